@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { findMatchedText } from './helpers/matched-words.ts';
+import { findComparedTexts, findMatchedText } from './helpers/matched-words.ts';
 
 /*
  * No rule may depend on the wording of our own messages: give the data a `kind` or a field instead.
@@ -15,14 +15,62 @@ const cited = new Set(
     .flatMap((line) => line.split(' | ')),
 );
 
-it('source/ matches only on messages of other programs, each with a cited origin', () => {
+function readSources(): ReadonlyMap<string, string> {
   const files = readdirSync('source', { recursive: true, encoding: 'utf8' }).filter(
     (file) => /\.tsx?$/.test(file) && !file.startsWith('simulator'),
   );
-  const found = findMatchedText(new Map(files.map((file) => [file, readFileSync(join('source', file), 'utf8')])));
+  return new Map(files.map((file) => [file, readFileSync(join('source', file), 'utf8')]));
+}
+
+it('source/ matches only on messages of other programs, each with a cited origin', () => {
+  const found = findMatchedText(readSources());
   const uncited = found.filter(({ words }) => !cited.has(words));
   expect(uncited.map(({ file, line, words }) => `source/${file}:${line}: ${words}`)).toEqual([]);
   expect(found.length).toBeGreaterThan(100);
+});
+
+/** Elsewhere, equal texts only save a redraw or a repeated line. */
+const rulesPattern = /^(domain|state\/run)\//;
+
+it('source/ compares two texts only where fixtures/compared-texts.txt gives a reason', () => {
+  const listed = readFileSync('test/fixtures/compared-texts.txt', 'utf8')
+    .split('\n')
+    .filter((line) => line !== '' && !line.startsWith('#'));
+  const found = findComparedTexts(readSources())
+    .filter(({ file, isEquality }) => !isEquality || rulesPattern.test(file))
+    .map(({ file, words }) => `${file}: ${words}`);
+  expect(found.toSorted()).toEqual(listed.toSorted());
+});
+
+describe('findComparedTexts', () => {
+  const comparisonsIn = (code: string) => findComparedTexts(new Map([['a.ts', code]])).map(({ words }) => words);
+
+  it('finds texts in the parameters of a function that is named after them', () => {
+    const comparisons = ['a === b', `a.startsWith(\`\${b} (\`)`, `b.startsWith(\`\${a} (\`)`];
+    const code = `const isSameWarning = (a: string, b: string): boolean => ${comparisons.join(' || ')};`;
+    expect(comparisonsIn(code)).toEqual(comparisons);
+  });
+
+  it.each([
+    'row.warnings.includes(text)',
+    'one.reason !== other?.reason',
+    'message.endsWith(remedy)',
+    `reason.startsWith(\`\${name} is \`)`,
+    'warnings.some((one) => one === text)',
+    'function hasReason(a: string, b: string) { return a.includes(b); }',
+  ])('finds %s', (code) => {
+    expect(comparisonsIn(code)).toHaveLength(1);
+  });
+
+  it.each([
+    'const isSameNode = (a: string, b: string) => a === b;',
+    'const isSameWarning = (a: Warning, b: Warning) => a.key === b.key;',
+    `key.startsWith(\`\${kind} \`)`,
+    'warnings.map((one) => one); nodes.some((one) => one === text)',
+    'reason === null',
+  ])('ignores %s', (code) => {
+    expect(comparisonsIn(code)).toEqual([]);
+  });
 });
 
 describe('findMatchedText', () => {

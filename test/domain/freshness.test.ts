@@ -5,7 +5,7 @@ import type { Failure } from '../../source/domain/failure.ts';
 import { forgetAtBoot, type ReadingName, type ReadResult, withResult } from '../../source/domain/freshness.ts';
 import { getLastValue, type Loaded, loadingState } from '../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../source/domain/node.ts';
-import { dateFinding, isSameWarning, listLastingFindings } from '../../source/domain/preflight/dated-findings.ts';
+import { dateFinding, listLastingFindings } from '../../source/domain/preflight/dated-findings.ts';
 import { getNodeSurvey, type PlanSurvey } from '../../source/domain/preflight/survey.ts';
 import { createSurveyStore, withCurrentBoots, withNodeFact } from '../../source/state/preflight/survey-store.ts';
 import { selectEtcd } from '../../source/state/selectors.ts';
@@ -112,6 +112,6 @@ describe("a finding of a plan's diagnosis", () => {
 
   it('shows its age, which does not make it a new warning', () => {
     expect(show('disk', ryzen, 16)).toEqual(['broken (as of 05:00)']);
-    expect(show('disk', ryzen, 16).map((one) => isSameWarning(one, 'broken'))).toEqual([true]);
+    expect(show('disk', ryzen, 16)).toEqual([expect.stringMatching(/^broken \(as of \d\d:\d\d\)$/)]);
   });
 });

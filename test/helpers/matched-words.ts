@@ -4,6 +4,7 @@ import { parseAst } from 'vitest/node';
 interface Syntax {
   readonly type: string;
   readonly start: number;
+  readonly end: number;
   readonly name?: string;
   readonly operator?: string;
   readonly value?: unknown;
@@ -23,6 +24,9 @@ interface Syntax {
   readonly test?: Syntax | null;
   readonly arguments?: readonly Syntax[];
   readonly elements?: readonly (Syntax | null)[];
+  readonly params?: readonly Syntax[];
+  readonly expressions?: readonly Syntax[];
+  readonly typeAnnotation?: Syntax | null;
   readonly cases?: readonly Syntax[];
 }
 
@@ -32,6 +36,8 @@ function nodesOf(value: unknown, found: Syntax[] = []): Syntax[] {
   for (const child of Object.values(value)) nodesOf(child, found);
   return found;
 }
+
+const parse = (file: string, code: string) => nodesOf(parseAst(code, { lang: file.endsWith('x') ? 'tsx' : 'ts' }));
 
 /** The names under which this project keeps sentences, also at the end of a longer name (`lastMessage`). */
 const sentenceNames =
@@ -105,7 +111,7 @@ export interface MatchedText {
  */
 export function findMatchedText(sources: ReadonlyMap<string, string>): readonly MatchedText[] {
   const parsed = [...sources].map(([file, code]) => {
-    const nodes = nodesOf(parseAst(code, { lang: file.endsWith('x') ? 'tsx' : 'ts' }));
+    const nodes = parse(file, code);
     const constants = nodes.flatMap(({ id, init }) =>
       id?.name && textOf(init) !== null && isAtTop.test(code.slice(Math.max(0, id.start - 14), id.start))
         ? [[id.name, init] as const]
@@ -136,5 +142,54 @@ export function findMatchedText(sources: ReadonlyMap<string, string>): readonly 
         words,
       }));
     });
+  });
+}
+
+/** The parameters that hold a sentence whatever their names: in `isSameWarning(a: string)` and `warnings.some((one) => …)`. */
+function listSentenceParameters(node: Syntax): readonly { name: string | undefined; scope: Syntax }[] {
+  const named = node.init ?? node;
+  if (named.params && isSentence(node.id)) {
+    const texts = named.params.filter(
+      ({ typeAnnotation }) => typeAnnotation?.typeAnnotation?.type === 'TSStringKeyword',
+    );
+    return /^(is|has)[A-Z]/.test(node.id?.name ?? '') ? texts.map(({ name }) => ({ name, scope: named })) : [];
+  }
+  const [callback] = node.arguments ?? [];
+  return callback?.params && isSentence(node.callee?.object)
+    ? [{ name: callback.params[0]?.name, scope: callback }]
+    : [];
+}
+
+export interface ComparedText extends MatchedText {
+  /** True for `===` and `!==`, which at least survive a rewording of both sides. */
+  readonly isEquality: boolean;
+}
+
+/** Finds where code compares a sentence with another, or with a template that has a space. `words` is that code. */
+export function findComparedTexts(sources: ReadonlyMap<string, string>): readonly ComparedText[] {
+  return [...sources].flatMap(([file, code]) => {
+    const nodes = parse(file, code);
+    const parameters = nodes.flatMap(listSentenceParameters);
+    const isText = (node: Syntax | null | undefined): boolean => {
+      const { name, start = 0, expressions } = bare(node ?? undefined) ?? {};
+      if (expressions) return expressions.some(isText);
+      const isParameter = parameters.some(
+        (one) => name !== undefined && one.name === name && one.scope.start <= start && start < one.scope.end,
+      );
+      return isParameter || isSentence(node ?? undefined);
+    };
+    const isWorded = (node: Syntax | null | undefined): boolean =>
+      Boolean(node?.expressions?.length && textOf(node)?.includes(' '));
+    return nodes
+      .filter(
+        ({ operator, callee }) => operator || /^(startsWith|endsWith|includes)$/.test(callee?.property?.name ?? ''),
+      )
+      .filter((node) => pairsOf(node).some(([subject, other]) => isText(subject) && (isText(other) || isWorded(other))))
+      .map(({ start, end, operator }) => ({
+        file,
+        isEquality: operator !== undefined,
+        line: code.slice(0, start).split('\n').length,
+        words: code.slice(start, end).replace(/\s+/g, ' '),
+      }));
   });
 }

@@ -49,7 +49,11 @@ export const mutationGroups = [
       'domain/run/{state-machine,apply-machine,power-machine,kubernetes-upgrade,final-check,move-back,steps}',
     ],
   ),
-  group('row of workers', ['domain/run/worker-row'], ['domain/run/worker-row']),
+  group(
+    'row of workers',
+    ['domain/run/worker-row', 'domain/preflight/fold-warnings'],
+    ['domain/run/worker-row', 'domain/preflight/warning-keys'],
+  ),
   group('forecast', ['domain/forecast/*'], ['domain/forecast/*']),
   group('comparison', ['domain/compare/*', 'domain/run/comparison'], ['domain/compare/*', 'domain/run/comparison']),
   group('pod network', ['domain/pod-network/*'], ['domain/pod-network/*']),

@@ -11,7 +11,7 @@ import { formatNameList, joinFirst, pluralize } from '../count-text.ts';
 import type { ConfigDifference } from '../drift/difference.ts';
 import { formatTrialDuration } from '../duration.ts';
 import { getNodeRole, nodeName } from '../node.ts';
-import { makeFinding } from '../preflight/finding.ts';
+import { makeFinding, makeWarning } from '../preflight/finding.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import type { Finding } from '../preflight/survey.ts';
 import type { NodeGoingDown } from './going-down.ts';
@@ -121,7 +121,7 @@ export function checkConfigChanges(
       return [makeFinding('blocked', `${name}: ${status.reason}`, status.remedy, { address })];
     }
     if (status.kind !== 'ready') return [];
-    return status.change.notes.map((note) => makeFinding('warning', `${name}: ${note}`, null, { address }));
+    return status.change.notes.map((note) => makeWarning(`note/${note}`, `${name}: ${note}`, null, { address }));
   });
   return [
     ...own,
@@ -146,7 +146,11 @@ function groupFindingsByReason(
       return node ? nodeName(node) : address;
     });
     const subject = names.length > maxListedNodes ? pluralize(names.length, 'node') : formatNameList(names);
-    return makeFinding('warning', `${subject}: ${reason}`, remedy);
+    return makeWarning(
+      { id: `unchanged/${reason}`, nodes: of.map(({ address }) => address) },
+      `${subject}: ${reason}`,
+      remedy,
+    );
   });
 }
 

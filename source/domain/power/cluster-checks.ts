@@ -5,7 +5,7 @@ import { nodeName } from '../node.ts';
 import type { StoppingControlPlane } from '../preflight/api-servers.ts';
 import { findEtcdBlockers } from '../preflight/etcd.ts';
 import { listRefusedEvictions } from '../preflight/evictions.ts';
-import { makeFinding, warnAbout } from '../preflight/finding.ts';
+import { makeFinding, makeWarning, warnAbout } from '../preflight/finding.ts';
 import { checkUnmovablePods, filterNodesWithFinding, getKubernetesNodeName } from '../preflight/kubernetes-state.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import type { Finding, KubernetesReport } from '../preflight/survey.ts';
@@ -25,7 +25,7 @@ export function buildQuorumWarnings(
   if (isRebootFree(input, task, address)) return [];
   const isWipedOut = endsCluster && task.kind === 'reset' && isEphemeralWiped(task);
   const reason = isWipedOut ? 'the only etcd member, so all etcd data is permanently lost' : warning;
-  return warnAbout(address, reason, null);
+  return warnAbout(address, isWipedOut ? 'etcd-lost' : 'no-spare-member', reason, null);
 }
 
 /** Cases without a quorum are skipped, because no API server works then and the etcd checks report that. */
@@ -59,7 +59,7 @@ function checkDrainBlockers(
     ? 'the drain waits, and then the run stops and asks'
     : 'the drain waits and then times out';
   const reason = `disruption budget ${first.budget} blocks the eviction of ${first.pod} from ${name}: ${end}`;
-  return [makeFinding('warning', reason, first.remedy, { address }), ...stuck];
+  return [makeWarning(`budget/${first.budget}`, reason, first.remedy, { address }), ...stuck];
 }
 
 /** Reports what would block the drain before a kubelet upgrade, during which the node stays up. */
@@ -83,7 +83,7 @@ function getKubeconfigDenial(input: PlanInput): Failure | null {
 /** Reports what happens to the node's pods, and what could not be checked. */
 export function checkPodImpact(input: PlanInput, task: PowerTask, going: NodeGoingDown): readonly Finding[] {
   const { record, name } = going;
-  const warn = (reason: string) => warnAbout(record.address, reason, null);
+  const warn = (topic: string, reason: string) => warnAbout(record.address, topic, reason, null);
   const drain = decideDrain(input, task, going);
   const kubernetes = input.survey.cluster.kubernetes;
   const report = getLastValue(kubernetes);
@@ -93,8 +93,10 @@ export function checkPodImpact(input: PlanInput, task: PowerTask, going: NodeGoi
   const stopping = `${pluralize(pods, 'pod')} on ${name} ${pods === 1 ? 'stops' : 'stop'}`;
   const denied = getKubeconfigDenial(input);
   return [
-    ...(drain.blocker === null ? [] : warn(`${name} is not drained: ${drain.blocker}`)),
-    ...(!drain.isDrained && pods > 0 ? warn(`${stopping} with it, and disruption budgets are ignored`) : []),
+    ...(drain.blocker === null ? [] : warn('undrained', `${name} is not drained: ${drain.blocker}`)),
+    ...(!drain.isDrained && pods > 0
+      ? warn('undrained-pods', `${stopping} with it, and disruption budgets are ignored`)
+      : []),
     ...(drain.isDrained && report ? checkDrainBlockers(report, task, going, own) : []),
     ...(error && drain.blocker === null
       ? [buildApiUnreachableFinding(task, going, denied ?? error, drain.isDrained)]
@@ -114,12 +116,12 @@ function buildApiUnreachableFinding(
 ): Finding {
   const reason = `could not check the pods on ${name}: ${message}`;
   if (!isDrained || !isSelfDraining(task) || kind === 'permission') {
-    return makeFinding('warning', reason, hint, { address });
+    return makeWarning('pods-unknown', reason, hint, { address });
   }
   const isShutdown = task.kind === 'shutdown';
   const end = isShutdown ? 'does not shut down' : 'is wiped anyway';
-  return makeFinding(
-    'warning',
+  return makeWarning(
+    'drain-unknown',
     `${reason}; it drains itself, and ${end} if it cannot reach Kubernetes either`,
     isShutdown ? 'if Kubernetes is down, choose force, which skips the drain' : hint,
     { address },
@@ -134,7 +136,13 @@ export function checkUnreadyNodes(input: PlanInput, going: readonly NodeGoingDow
   const unready = filterNodesWithFinding(others, 'kubernetes', input);
   if (unready.length === 0) return [];
   const names = formatNameList(unready.map(({ name }) => name));
-  return [makeFinding('warning', `not ready in Kubernetes: ${names}`, 'check them first')];
+  return [
+    makeWarning(
+      { id: 'not-ready', nodes: unready.map(({ address }) => address) },
+      `not ready in Kubernetes: ${names}`,
+      'check them first',
+    ),
+  ];
 }
 
 /** Reports contradictions and risks in the choice of what to wipe. */
@@ -165,15 +173,15 @@ export function checkWipeOptions(task: PowerTask, going: readonly NodeGoingDown[
     ),
     ...(isSystemDiskWiped(task) && reboot
       ? [
-          makeFinding(
-            'warning',
+          makeWarning(
+            'system-disk',
             'Talos itself is wiped from the disk, so the machine boots only from the network, an ISO or an image',
             'to keep Talos on the disk, choose STATE and EPHEMERAL',
           ),
         ]
       : []),
     ...(isEphemeralWiped(task) && !task.graceful
-      ? [makeFinding('warning', `not graceful: nothing is drained${member}`, null)]
+      ? [makeWarning('not-graceful', `not graceful: nothing is drained${member}`, null)]
       : []),
   ];
 }

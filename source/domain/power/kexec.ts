@@ -13,5 +13,5 @@ const mayUseKexecAnyway = (task: PowerTask): boolean =>
 export function checkKexec(input: PlanInput, task: PowerTask, record: NodeRecord): readonly Finding[] {
   if (!mayUseKexecAnyway(task) || !shouldPowercycle(input, record)) return [];
   const reason = `${nodeName(record)} may reboot with kexec, because a ${task.kind} has no mode powercycle`;
-  return warnAbout(record.address, reason, 'if it hangs, power it off and on');
+  return warnAbout(record.address, 'kexec', reason, 'if it hangs, power it off and on');
 }

@@ -10,12 +10,13 @@ import { checkClusterEndpoint, listClusterEndpoints } from '../preflight/check-e
 import { checkStage } from '../preflight/check-nodes.ts';
 import { findDowngradeConfigBlocker } from '../preflight/documents.ts';
 import { getVirtualIps } from '../preflight/endpoint.ts';
-import { makeFinding, warnAbout } from '../preflight/finding.ts';
+import { makeFinding, makeWarning, warnAbout } from '../preflight/finding.ts';
 import { checkNextBoot, findRollbackTarget } from '../preflight/next-boot.ts';
 import { checkSurveyPendingConfig } from '../preflight/pending.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { chooseTalosctl } from '../preflight/planned-commands.ts';
 import { repairPolicy } from '../preflight/policy.ts';
+import { listProblemTopics } from '../preflight/problems.ts';
 import { type Finding, getNodeSurvey } from '../preflight/survey.ts';
 import { findPermissionBlocker } from '../roles.ts';
 import { hasFeature } from '../talos-features.ts';
@@ -48,8 +49,8 @@ export function isBootingDefaultEntry(input: PlanInput, task: PowerTask, address
 
 /** Returns a warning for each service that is not up. */
 const warnUnhealthyServices = (node: NodeRecord, name: string, now: number): readonly Finding[] =>
-  checkServices(toBasicDiagnosedNode(node, now)).findings.map(({ text, next }) =>
-    makeFinding('warning', `${name}: ${text}`, next, { address: node.address }),
+  checkServices(toBasicDiagnosedNode(node, now)).findings.map((one) =>
+    makeWarning(listProblemTopics(one), `${name}: ${one.text}`, one.next, { address: node.address }),
   );
 
 /** Runs the task's own checks on a responding node. An unhealthy node may go down, since a reboot can be the fix. */
@@ -102,7 +103,7 @@ function checkRebootMode(
     const reason = `${name}: the mode "force" needs Talos and talosctl 1.12 or newer`;
     return [makeFinding('blocked', reason, 'choose another mode', { address })];
   }
-  return warnAbout(address, `${name}: nothing is stopped cleanly, and file systems are not unmounted`, null);
+  return warnAbout(address, 'forced', `${name}: nothing is stopped cleanly, and file systems are not unmounted`, null);
 }
 
 /**
@@ -132,7 +133,9 @@ export function checkRollbackConfig(input: PlanInput, { record, name }: NodeGoin
         key: `kubernetes-version/${kind}`,
       }),
     ),
-    ...(reason === null && getLoadError(configuration) ? warnAbout(record.address, unknown, null) : []),
+    ...(reason === null && getLoadError(configuration)
+      ? warnAbout(record.address, 'documents-unknown', unknown, null)
+      : []),
   ];
 }
 
@@ -160,7 +163,13 @@ export function checkVirtualIpOutage({ survey }: PlanInput): readonly Finding[] 
   const addresses = [...getVirtualIps(survey)];
   if (addresses.length === 0) return [];
   const reason = `the virtual IP ${formatNameList(addresses)} refuses kubectl for about 50 s whenever its holder's API server restarts, up to three times`;
-  return [makeFinding('warning', reason, 'to avoid that, point kubectl at another control plane or a load balancer')];
+  return [
+    makeWarning(
+      addresses.map((one) => `virtual-ip/${one}`),
+      reason,
+      'to avoid that, point kubectl at another control plane or a load balancer',
+    ),
+  ];
 }
 
 function describeDowntime(task: PowerTask): string {

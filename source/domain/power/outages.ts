@@ -1,7 +1,7 @@
 import { getLastValue } from '../loaded.ts';
 import { checkForwardedDrain } from '../preflight/check-endpoints.ts';
 import { checkSlowPods } from '../preflight/evictions.ts';
-import { makeFinding } from '../preflight/finding.ts';
+import { makeWarning } from '../preflight/finding.ts';
 import { getKubernetesNodeName } from '../preflight/kubernetes-state.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { describeLostReplicas } from '../preflight/replicas.ts';
@@ -103,7 +103,7 @@ export function checkWipedReplicas(
   const names = outages.map((one) => one.kubernetes);
   return outages.flatMap(({ address, kubernetes: name }, index) =>
     describeLostReplicas(kubernetes, name, names.slice(0, index)).map((reason) =>
-      makeFinding('warning', reason, null, { address }),
+      makeWarning(`lost-replicas/${reason}`, reason, null, { address }),
     ),
   );
 }

@@ -21,21 +21,24 @@ export function checkRollbackVersion(input: PlanInput, record: NodeRecord, name:
   const { defaultVersion } = getNodeSurvey(input.survey, record.address);
   if (isBeingRead(record, record.facts.version) || isBeingRead(record, defaultVersion)) return [];
   const [running, target] = [getTalosVersion(record), findRollbackTarget(input, record)?.version];
-  const warning = (reason: string, remedy: string) => warnAbout(record.address, reason, remedy);
+  const warning = (topic: string, reason: string, remedy: string) => warnAbout(record.address, topic, reason, remedy);
   const isWorker = getNodeRole(record) === 'worker';
   const etcd = 'if it has an older etcd minor, etcd may not start';
   const minors = 'the etcd minor changed from 1.10 to 1.11 and from 1.13 to 1.14';
   if (running === null || target === undefined) {
     const reason = `unknown which Talos version ${name} boots: after an earlier rollback, it is the newer one`;
     const remedy = 'check the report of its last upgrade';
-    return isWorker ? warning(reason, remedy) : warning(`${reason}; ${etcd}`, `${remedy}; ${minors}`);
+    return isWorker
+      ? warning('target-unknown', reason, remedy)
+      : warning('target-unknown', `${reason}; ${etcd}`, `${remedy}; ${minors}`);
   }
   if (compareVersions(target, running) > 0) {
     return warning(
+      'goes-forward',
       `this rollback goes forward: ${name} runs ${running}, and its other installation is ${target}`,
       'to get an older version, upgrade to it',
     );
   }
   const isOlderMinor = getMinorVersion(target) !== getMinorVersion(running);
-  return isOlderMinor && !isWorker ? warning(`${name} goes back to ${target}; ${etcd}`, minors) : [];
+  return isOlderMinor && !isWorker ? warning('older-minor', `${name} goes back to ${target}; ${etcd}`, minors) : [];
 }

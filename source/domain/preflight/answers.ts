@@ -2,7 +2,7 @@ import { formatNameList } from '../count-text.ts';
 import type { ReadingValues } from '../freshness.ts';
 import { getLastValue, getLoadError, type Loaded } from '../loaded.ts';
 import { createNodeRecord, type FactName, isUnresponsive, type NodeFacts, type NodeRecord } from '../node.ts';
-import { makeFinding } from './finding.ts';
+import { makeWarning } from './finding.ts';
 import type { NodePlan, PlanInput } from './plan.ts';
 import type { Finding } from './survey.ts';
 import { getNodeSurvey, type NodeSurveyKey } from './survey.ts';
@@ -132,7 +132,7 @@ export function createUnreadWarnings(what: string, unread: readonly UnreadNode[]
     // Several reads of one node can fail for the same reason.
     const nodes = new Set(unread.filter((one) => one.reason === reason).map(({ node }) => node));
     return createGroupFinding([...nodes], (names) =>
-      makeFinding('warning', `could not check ${what} of ${names}: ${reason}`, null),
+      makeWarning(`unread/${what}`, `could not check ${what} of ${names}: ${reason}`, null),
     );
   });
 }

@@ -1,7 +1,7 @@
 import { talosTuiLine } from '../command-line.ts';
 import { formatNameList } from '../count-text.ts';
 import { getLastList, getLoadError } from '../loaded.ts';
-import { makeFinding } from './finding.ts';
+import { makeFinding, makeWarning } from './finding.ts';
 import type { PlanInput } from './plan.ts';
 import type { RuleResult } from './policy.ts';
 import type { ApiServerStatus } from './survey.ts';
@@ -74,7 +74,9 @@ export function checkApiServers(input: PlanInput, nodes: readonly StoppingContro
   });
   const warnings = (servers ?? [])
     .filter((server) => nodes.some((node) => !node.gone.includes(server.address ?? '')))
-    .flatMap((server) => formatApiServerProblem(server) ?? [])
-    .map((reason) => makeFinding('warning', reason, null));
+    .flatMap((server) => {
+      const reason = formatApiServerProblem(server);
+      return reason === null ? [] : makeWarning(`${server.state}/${server.name}`, reason, null);
+    });
   return { findings: [...blockers, ...warnings], reading: null };
 }

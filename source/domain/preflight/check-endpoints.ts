@@ -10,7 +10,7 @@ import {
   type NodeLabel,
 } from './answers.ts';
 import { chooseEndpointForNode, getVirtualIps, listUndecidedEndpoints } from './endpoint.ts';
-import { makeFinding } from './finding.ts';
+import { makeFinding, makeWarning } from './finding.ts';
 import type { NodePlan, PlanInput } from './plan.ts';
 import type { NodeDownPolicy, RuleResult } from './policy.ts';
 import { type Finding, getNodeSurvey } from './survey.ts';
@@ -41,8 +41,8 @@ function checkLostRoutes(
     ),
     ...createGroupFinding(itself, (names) =>
       isSingle
-        ? makeFinding(
-            'warning',
+        ? makeWarning(
+            'only-endpoint',
             `${names} is the only control plane and the only endpoint, so the cluster is not visible while it is down`,
             null,
           )
@@ -50,6 +50,7 @@ function checkLostRoutes(
             policy.needsOtherEndpoint ? 'blocked' : 'warning',
             `the only endpoint for ${names} is the node itself, which goes down`,
             formatAddEndpointRemedy(),
+            { topics: 'own-endpoint' },
           ),
     ),
   ];
@@ -76,7 +77,11 @@ function checkHeldVirtualIps(
 function warnUncertainRoutes(routes: readonly EndpointRoute[], text: string): readonly Finding[] {
   return [...Map.groupBy(routes, ({ endpoint }) => endpoint)].flatMap(([endpoint, same]) =>
     createGroupFinding(same, (names) =>
-      makeFinding('warning', `${names}: the endpoint ${endpoint} ${text}`, formatAddEndpointRemedy()),
+      makeWarning(
+        same.map(({ kind }) => `route/${kind}/${endpoint}`),
+        `${names}: the endpoint ${endpoint} ${text}`,
+        formatAddEndpointRemedy(),
+      ),
     ),
   );
 }
@@ -177,7 +182,7 @@ export function checkForwardedDrain(input: PlanInput, drained: readonly NodeLabe
   }
   if (!input.isForwarded) return [];
   const reason = `the Kubernetes API is at ${host}, so talosctl's drain connects to this computer, not to the jump host`;
-  return [makeFinding('warning', reason, 'use --jump-mode remote, or forward its port with ssh -L')];
+  return [makeWarning('forwarded-drain', reason, 'use --jump-mode remote, or forward its port with ssh -L')];
 }
 
 /**
@@ -195,5 +200,10 @@ export function checkClusterEndpoint(
   const owner = nodes.find((node) => listNodeHosts(node, input).has(host));
   // Discovery lists a virtual IP for the node that holds it, but another control plane takes it over.
   if (!owner || getVirtualIps(input.survey).has(host)) return null;
-  return makeFinding('warning', `${owner.name} is the cluster endpoint: kubectl fails ${until}`, remedy, owner);
+  return makeWarning(
+    `cluster-endpoint/${host}`,
+    `${owner.name} is the cluster endpoint: kubectl fails ${until}`,
+    remedy,
+    owner,
+  );
 }

@@ -4,7 +4,7 @@ import { formatRemedyClause } from '../doctor/finding.ts';
 import type { EtcdSummary } from '../etcd.ts';
 import { createGroupFinding } from './answers.ts';
 import { etcdUnknownFindingKey, findEtcdBlockers } from './etcd.ts';
-import { makeFinding } from './finding.ts';
+import { makeFinding, makeWarning } from './finding.ts';
 import type { DownNode, NodeDownPolicy, RuleResult } from './policy.ts';
 import type { Finding } from './survey.ts';
 
@@ -44,7 +44,13 @@ function findOverridableProblem(
   }
   // Once the run has taken all the others down, no member is left to report, and there is no quorum to protect.
   const isHarmless = loss.role === 'worker' || (isLast === true && loss.down.length > 0);
-  return [makeFinding(isHarmless ? 'warning' : 'blocked', reason, remedy, { address, key: etcdUnknownFindingKey })];
+  return [
+    makeFinding(isHarmless ? 'warning' : 'blocked', reason, remedy, {
+      address,
+      key: etcdUnknownFindingKey,
+      topics: { id: etcdUnknownFindingKey, nodes: [] },
+    }),
+  ];
 }
 
 /** Checks for members that are unknown, unhealthy or learners, and for alarms. */
@@ -57,7 +63,9 @@ export function checkEtcdMembers(etcd: EtcdSummary, nodes: readonly DownNode[], 
     if (effect === 'override') return nodes.flatMap((node) => findOverridableProblem(etcd, problem, node));
     const blocks = effect === 'block' || (effect === 'block control planes' && hasControlPlane);
     const about = member?.address ? { address: member.address } : {};
-    return [makeFinding(blocks ? 'blocked' : 'warning', reason, remedy, about)];
+    return [
+      makeFinding(blocks ? 'blocked' : 'warning', reason, remedy, { ...about, topics: `${kind}/${member?.id ?? ''}` }),
+    ];
   });
   return { findings, reading: null };
 }
@@ -82,7 +90,7 @@ function checkLastMember(etcd: EtcdSummary, { name, loss, isLast, losesMember }:
   }
   const { unknown, breaks } = findEtcdBlockers(etcd, loss);
   if (!losesMember || (unknown ?? breaks) === null) return null;
-  return makeFinding('warning', 'no other etcd member is up, so there is no quorum to keep', null);
+  return makeWarning('no-quorum-left', 'no other etcd member is up, so there is no quorum to keep', null);
 }
 
 function findQuorumRisk(etcd: EtcdSummary, node: DownNode, policy: NodeDownPolicy): Finding | null {
@@ -92,7 +100,7 @@ function findQuorumRisk(etcd: EtcdSummary, node: DownNode, policy: NodeDownPolic
   if (unknown !== null) {
     // Only warn here, because `checkEtcdMembers` already asks for an override.
     return policy.etcd.unknown === 'override'
-      ? makeFinding('warning', 'unknown whether etcd keeps quorum', null)
+      ? makeWarning('quorum-unknown', 'unknown whether etcd keeps quorum', null)
       : makeFinding('blocked', unknown, explainUnknownEtcdState(etcd)?.hint ?? null);
   }
   const [lost] = policy.needsWorkingNode ? checkEtcdQuorum(etcd).findings : [];

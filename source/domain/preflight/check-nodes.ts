@@ -8,7 +8,7 @@ import { getTalosVersion } from '../node-facts.ts';
 import { explainStuckBoot, isTransitionalStage, stuckBootRemedy } from '../transitions.ts';
 import { createGroupFinding, type NodeLabel } from './answers.ts';
 import { getVirtualIps } from './endpoint.ts';
-import { makeFinding, warnAbout } from './finding.ts';
+import { makeFinding, makeWarning, warnAbout } from './finding.ts';
 import type { NodeParticipation, PlanInput } from './plan.ts';
 import type { NodeDownPolicy, RuleResult } from './policy.ts';
 import type { Finding } from './survey.ts';
@@ -53,7 +53,7 @@ function checkVersionKnown({ record, part }: CheckedNode, policy: NodeDownPolicy
     if (!error) return null;
     // The last known version proves nothing, because the node may have been upgraded since.
     const reason = `${name} last reported ${version}, but its version cannot be read now: ${error.message}`;
-    return makeFinding('warning', reason, `run: ${talosctlLine('version', '-n', address)}`, { address });
+    return makeWarning('version-stale', reason, `run: ${talosctlLine('version', '-n', address)}`, { address });
   }
   if (facts.version.status === 'loading') return 'reading';
   const reason = version === null ? (error?.message ?? 'it reports none') : `it reports ${version}`;
@@ -62,7 +62,7 @@ function checkVersionKnown({ record, part }: CheckedNode, policy: NodeDownPolicy
     isLeftOut ? 'warning' : 'blocked',
     `the Talos version of ${name} is unknown: ${reason}`,
     isLeftOut ? null : 'exclude the node, or find out why it does not report it',
-    { address },
+    { address, topics: 'version-unknown' },
   );
 }
 
@@ -148,7 +148,7 @@ export function checkStage(record: NodeRecord, now: number, policy: NodeDownPoli
   // A silent node may stay in its last stage for long, and `checkNodes` reports the silence.
   if (stage === 'running' || isUnresponsive(record)) return [];
   const stuck = explainStuckBoot(record, now);
-  if (stuck !== null) return warnAbout(address, `${name} is stuck: ${stuck}`, stuckBootRemedy);
+  if (stuck !== null) return warnAbout(address, `stuck/${stage}`, `${name} is stuck: ${stuck}`, stuckBootRemedy);
   if (!isTransitionalStage(stage) && !policy.needsWorkingNode) return [];
   const reason = `${name} is ${isTransitionalStage(stage) ? stage : `in stage ${stage}`}`;
   const about = { address, key: policy.needsWorkingNode ? undefined : `stage/${stage}` };

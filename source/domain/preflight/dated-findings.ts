@@ -44,7 +44,3 @@ export const listLastingFindings = (
     if (isReadWithin(2 * minuteMs, readAt, now)) return finding;
     return { ...finding, text: `${finding.text} (as of ${new Date(readAt).toTimeString().slice(0, 5)})` };
   });
-
-/** A warning that has only gained or lost its time is not a new one. */
-export const isSameWarning = (a: string, b: string): boolean =>
-  a === b || a.startsWith(`${b} (`) || b.startsWith(`${a} (`);

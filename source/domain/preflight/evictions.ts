@@ -1,7 +1,7 @@
 import { formatNameList } from '../count-text.ts';
 import { formatDuration } from '../duration.ts';
 import { getEvictionRemedy } from './disruptions.ts';
-import { makeFinding } from './finding.ts';
+import { makeWarning } from './finding.ts';
 import type { BlockedEviction, Finding, KubernetesReport } from './survey.ts';
 
 /**
@@ -76,9 +76,13 @@ export function checkSlowPods(
     const need = `${formatNameList(pods.map(({ pod }) => pod))} may take up to ${formatDuration(slowest.seconds * 1000)} to stop`;
     const given = formatDuration(limit * 1000);
     return byTalos
-      ? makeFinding('warning', `${need}, but Talos kills a pod after ${given}`, 'if that matters, drain the node first')
-      : makeFinding(
-          'warning',
+      ? makeWarning(
+          pods.map(({ pod }) => `killed-early/${pod}`),
+          `${need}, but Talos kills a pod after ${given}`,
+          'if that matters, drain the node first',
+        )
+      : makeWarning(
+          pods.map(({ pod }) => `slow-to-stop/${pod}`),
           `${need}, but the drain times out after ${given}`,
           'if that happens, raise upgrade.drainTimeout in config.json',
         );

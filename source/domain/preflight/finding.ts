@@ -1,15 +1,32 @@
 import { formatRemedyClause } from '../doctor/finding.ts';
 import type { BlockerOverride, Check, CheckStatus, NodePlan } from './plan.ts';
 import type { Finding } from './survey.ts';
+import { type Topics, toTopics } from './warning-keys.ts';
 
-/** Without an address, the finding is about the cluster. A blocker with a `key` can be overridden. */
+interface FindingSubject {
+  readonly address?: string;
+  readonly key?: string | undefined;
+  readonly topics?: Topics;
+}
+
+/**
+ * Without an address, the finding is about the cluster. A blocker with a `key` can be overridden.
+ * A finding that may be a warning needs `topics`, or else a `key` that serves as its topic.
+ */
+export function makeFinding(status: 'blocked', reason: string, remedy: string | null, about?: FindingSubject): Finding;
 export function makeFinding(
   status: Finding['status'],
   reason: string,
   remedy: string | null,
-  about: { readonly address?: string; readonly key?: string | undefined } = {},
+  about: FindingSubject & ({ readonly key: string } | { readonly topics: Topics }),
+): Finding;
+export function makeFinding(
+  status: Finding['status'],
+  reason: string,
+  remedy: string | null,
+  about: FindingSubject = {},
 ): Finding {
-  const { address = null, key } = about;
+  const { address = null, key, topics = key } = about;
   const concerns = address === null ? [] : [address];
   const canOverride = status === 'blocked' && key !== undefined;
   return {
@@ -21,8 +38,16 @@ export function makeFinding(
     canOverride,
     isOverridden: false,
     ...(canOverride && { key }),
+    ...(topics !== undefined && (status === 'warning' || canOverride) && { topics: toTopics(topics) }),
   };
 }
+
+export const makeWarning = (
+  topics: Topics,
+  reason: string,
+  remedy: string | null,
+  about: Pick<FindingSubject, 'address'> = {},
+): Finding => makeFinding('warning', reason, remedy, { ...about, topics });
 
 /** Creates a blocker whose remedy also says how to override it. */
 export function makeOverridableBlocker(
@@ -127,7 +152,6 @@ export function listOverrideOffers<Id extends string>(
 
 /** This blocker belongs to no node, so it cannot be overridden. */
 export const makeClusterBlocker = (reason: string, remedy: string | null) => makeFinding('blocked', reason, remedy);
-export const makeClusterWarning = (reason: string, remedy: string | null) => makeFinding('warning', reason, remedy);
 
 /** Overridden blockers count as warnings. */
 export const isWarning = ({ status, isOverridden }: Finding): boolean => status === 'warning' || isOverridden;
@@ -136,6 +160,6 @@ export const formatFindingWithRemedy = ({ reason, remedy }: Finding): string =>
   remedy === null ? reason : `${reason}; ${remedy.endsWith('.') ? formatRemedyClause({ next: remedy }) : remedy}`;
 
 /** What a rule returns if it has one warning about one node. */
-export const warnAbout = (address: string, reason: string, remedy: string | null): Finding[] => [
-  makeFinding('warning', reason, remedy, { address }),
+export const warnAbout = (address: string, topics: Topics, reason: string, remedy: string | null): Finding[] => [
+  makeWarning(topics, reason, remedy, { address }),
 ];

@@ -1,40 +1,33 @@
 import { formatNameList, joinFirst } from '../count-text.ts';
 import { type NodeRecord, nodeName } from '../node.ts';
+import { isWarning } from './finding.ts';
 import type { Finding } from './survey.ts';
-
-/** One warning, for all the nodes that share it. */
-export interface FoldedWarning {
-  readonly text: string;
-  /** The same for every node, and at any time. */
-  readonly kind: string;
-  readonly addresses: readonly string[];
-}
+import { type KeyedWarning, listFindingKeys, type WarningKey } from './warning-keys.ts';
 
 const placeholder = '{node}';
 
-/** @param targets - the addresses that the plan changes, which a warning may name without saying that it concerns them */
+const listNodes = (keys: readonly WarningKey[]): readonly string[] => [
+  ...new Set(keys.flatMap(({ node }) => node ?? [])),
+];
+
+/** Warnings that differ only in their nodes share a line. That changes what is shown, but never a key. */
 export function foldWarnings(
-  findings: readonly Finding[],
+  checks: readonly { readonly id: string; readonly findings: readonly Finding[] }[],
   nodes: readonly NodeRecord[],
-  targets: readonly string[] = [],
-): readonly FoldedWarning[] {
+): readonly KeyedWarning[] {
   const names = new Map(nodes.map((node) => [node.address, nodeName(node)]));
-  const parts = findings.map(({ common, reason, address, concerns }) => {
-    const about = [address === null ? concerns : [address], targets].find(({ length }) => length > 0) ?? [];
-    const named = formatNameList(about.map((one) => names.get(one) ?? one)) || placeholder;
-    const kind = common ? `${placeholder} ${common}` : reason.replaceAll(named, placeholder);
-    return { kind, reason, about: kind === reason ? [] : about };
-  });
-  return [...Map.groupBy(parts, ({ kind }) => kind)].map(([kind, same]) => {
-    const addresses = [...new Set(same.flatMap(({ about }) => about))];
-    const list = joinFirst(
-      addresses.map((one) => names.get(one) ?? one),
-      2,
-    );
-    return {
-      kind,
-      addresses,
-      text: same.length > 1 ? kind.replaceAll(placeholder, () => list) : String(same[0]?.reason),
-    };
+  const listNames = (keys: readonly WarningKey[]) => listNodes(keys).map((one) => names.get(one) ?? one);
+  const parts = checks.flatMap(({ id, findings }) =>
+    findings.filter(isWarning).map((finding) => {
+      const { common, reason } = finding;
+      const keys = listFindingKeys(id, finding);
+      const named = formatNameList(listNames(keys)) || placeholder;
+      return { template: common ? `${placeholder} ${common}` : reason.replaceAll(named, placeholder), reason, keys };
+    }),
+  );
+  return [...Map.groupBy(parts, ({ template }) => template)].map(([template, same]) => {
+    const keys = same.flatMap((one) => one.keys);
+    const list = joinFirst(listNames(keys), 2);
+    return { text: same.length > 1 ? template.replaceAll(placeholder, () => list) : String(same[0]?.reason), keys };
   });
 }

@@ -47,6 +47,7 @@ export function checkUnmovablePods(
   const remedy = isAlone ? '' : '; if that matters, uncordon a node';
   return warnAbout(
     address,
+    'no-other-node',
     `${pluralize(stuck, 'pod')} on ${name} cannot run elsewhere: ${reason}`,
     `${stuck === 1 ? 'it is' : 'they are'} down until ${name} is back${remedy}`,
   );

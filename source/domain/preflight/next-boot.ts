@@ -73,7 +73,11 @@ export function checkNextBoot(
   const effect = describeEffect(running, version, upgradeTo);
   const rebootFirst = isUpgrade ? `reboot it first: ${talosTuiLine('reboot', name)}` : null;
   const blockIf = (isBlocked: boolean, reason: string, remedy: string | null) => [
-    makeFinding(isBlocked ? 'blocked' : 'warning', reason, remedy, { address, key: 'boot-default' }),
+    makeFinding(isBlocked ? 'blocked' : 'warning', reason, remedy, {
+      address,
+      key: 'boot-default',
+      topics: `boot-default/${next.state}/${version}`,
+    }),
   ];
   const warning = (reason: string, remedy: string | null) => blockIf(false, reason, remedy);
   switch (next.state) {

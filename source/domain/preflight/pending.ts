@@ -22,7 +22,7 @@ function checkKnownPending(configuration: PendingConfiguration, { name, address 
   const pending = getLastValue(configuration)?.pending;
   if (pending === undefined) return [];
   const [reason, remedy] = getPendingWarnings(address)[pending];
-  return warnAbout(address, `${name} ${reason}`, remedy);
+  return warnAbout(address, `pending/${pending}`, `${name} ${reason}`, remedy);
 }
 
 /** Warns if a configuration is staged or on trial, and also if the configuration cannot be read. */
@@ -31,7 +31,7 @@ export function checkPendingConfig(configuration: PendingConfiguration, node: No
   const error = getLoadError(configuration);
   if (!error) return checkKnownPending(configuration, node);
   const reason = `unknown whether ${name} has a configuration staged or on trial: ${error.message}`;
-  return warnAbout(address, reason, null);
+  return warnAbout(address, 'pending-unknown', reason, null);
 }
 
 export const checkSurveyKnownPending = (survey: PlanSurvey, node: NodeLabel): readonly Finding[] =>

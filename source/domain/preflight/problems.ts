@@ -6,9 +6,10 @@ import { findingRulesByName, isProblemFinding } from '../finding-kinds.ts';
 import { isConditionFlapping, listConditionSubjects } from '../flaps.ts';
 import { getLastValue } from '../loaded.ts';
 import { isUnresponsive, type NodeRecord, nodeName } from '../node.ts';
-import { makeFinding, makeOverridableBlocker } from './finding.ts';
+import { makeOverridableBlocker, makeWarning } from './finding.ts';
 import type { PlanInput } from './plan.ts';
 import type { Finding } from './survey.ts';
+import { type Topic, toTopics } from './warning-keys.ts';
 
 const isNodeRunning = (node: NodeRecord): boolean =>
   !isUnresponsive(node) && (getLastValue(node.facts.machineStatus)?.stage ?? 'running') === 'running';
@@ -23,6 +24,25 @@ function listNodeProblems(node: NodeRecord, { now, etcd, problems = [] }: PlanIn
   return [...own, ...problems.filter((one) => isNew(one) && one.name !== 'condition')];
 }
 
+const extentBySeverity = { notice: 1, warning: 2, bad: 3 } as const;
+
+/** A problem is new to the user again once it is more severe, or affects more pods or nodes. */
+export function listProblemTopics({
+  name,
+  key,
+  subject = '',
+  severity,
+  pods,
+  concerns,
+}: DoctorFinding): readonly Topic[] {
+  const id = `${name}/${key}/${subject}`;
+  return [
+    { id, extent: extentBySeverity[severity] },
+    ...(pods ? [{ id: `${id}/pods`, extent: pods.length }] : []),
+    ...(concerns ? [{ id: `${id}/nodes`, extent: concerns.length }] : []),
+  ];
+}
+
 const flapRemedy = 'wait: on a busy machine this clears by itself; if it lasts, check the logs';
 
 /** Returns null unless `key` is that of a condition that may clear by itself. */
@@ -34,9 +54,10 @@ function toFlapFinding(node: NodeRecord, key: string, reason: string, canBlock: 
   const about = { name: nodeName(node), address: node.address };
   // The same failure is a warning once the service list has it, and the two are never read at the same moment.
   const isServiceOnly = condition.name === 'services' && !listConditionSubjects(condition).includes('etcd');
+  const topics = toTopics([key, ...listConditionSubjects(condition).map((one) => `${key}/${one}`)]);
   return canBlock && !isServiceOnly
-    ? { ...makeOverridableBlocker(key, reason, flapRemedy, about), isSettling: true }
-    : makeFinding('warning', reason, flapRemedy, about);
+    ? { ...makeOverridableBlocker(key, reason, flapRemedy, about), topics, isSettling: true }
+    : makeWarning(topics, reason, flapRemedy, about);
 }
 
 interface ProblemCheckOptions {
@@ -53,19 +74,21 @@ export function checkKnownProblems(
   input: PlanInput,
   { nodes, canBlock, checksApiServers }: ProblemCheckOptions,
 ): readonly Finding[] {
-  function toFindings({ name, key, text, next }: DoctorFinding, node: NodeRecord | null): readonly Finding[] {
+  function toFindings(problem: DoctorFinding, node: NodeRecord | null): readonly Finding[] {
+    const { name, key, text, next } = problem;
     const { beforeDown } = findingRulesByName[name];
     if (beforeDown === 'guard' || beforeDown === 'ignore' || (key === apiServerFindingKey && checksApiServers))
       return [];
-    if (node === null) return [makeFinding('warning', text, next)];
+    const topics = listProblemTopics(problem);
+    if (node === null) return [makeWarning(topics, text, next)];
     const about = { name: nodeName(node), address: node.address };
     const reason = `${about.name}: ${text}`;
     const flap = toFlapFinding(node, key, reason, canBlock);
     if (flap) return [flap];
     return [
       beforeDown === 'block' && canBlock
-        ? makeOverridableBlocker(key, reason, next, about)
-        : makeFinding('warning', reason, next, about),
+        ? { ...makeOverridableBlocker(key, reason, next, about), topics }
+        : makeWarning(topics, reason, next, about),
     ];
   }
   // For a node that is not running, only the first problem is shown, as the rest follow from its stage. Upgrade plans
@@ -75,7 +98,9 @@ export function checkKnownProblems(
     .flatMap((node) =>
       listNodeProblems(node, input)
         .slice(0, 1)
-        .map(({ text, next }) => makeFinding('warning', `${nodeName(node)}: ${text}`, next, { address: node.address })),
+        .map((one) =>
+          makeWarning(listProblemTopics(one), `${nodeName(node)}: ${one.text}`, one.next, { address: node.address }),
+        ),
     );
   return [
     ...notRunning,

@@ -3,10 +3,11 @@ import type { Failure } from '../failure.ts';
 import { hashText } from '../hash.ts';
 import { getLastValue, getLoadError } from '../loaded.ts';
 import type { DataDamage, NodeHazard, StorageReading, StorageState } from '../storage/types.ts';
-import { makeFinding } from './finding.ts';
+import { makeFinding, makeWarning } from './finding.ts';
 import type { PlanInput } from './plan.ts';
 import { groupDataByRisk } from './replicas.ts';
 import type { Finding, KubernetesReport } from './survey.ts';
+import type { Topic } from './warning-keys.ts';
 
 export interface NodeOutage {
   readonly address: string;
@@ -29,18 +30,26 @@ export const formatStoragePassed = (input: PlanInput): string =>
 /** Above this count, concerns of one kind are merged into one finding, as a node may have dozens of volumes. */
 const maxUngroupedConcerns = 3;
 
-type StorageConcern = Pick<DataDamage, 'key' | 'subject' | 'message' | 'remedy'>;
+type StorageConcern = Pick<DataDamage, 'key' | 'subject' | 'message' | 'remedy'> &
+  Partial<Pick<DataDamage, 'gravity' | 'extent'>>;
+
+type ConcernGroup = StorageConcern & { readonly topics: readonly Topic[] };
+
+const toTopic = ({ key, gravity, extent }: StorageConcern): Topic => ({
+  id: gravity ? `${key} ${gravity}` : key,
+  extent,
+});
 
 const getConcernKind = ({ key }: StorageConcern): string => key.split('/', 2).join('/');
 
 /** A group's key depends on its members, so that an earlier override does not cover a new member. */
-function groupSimilarConcerns(concerns: readonly StorageConcern[]): readonly StorageConcern[] {
+function groupSimilarConcerns(concerns: readonly StorageConcern[]): readonly ConcernGroup[] {
   return [...Map.groupBy(concerns, getConcernKind)].flatMap(([kind, same]) => {
     const [first, ...others] = same;
-    if (!first || same.length <= maxUngroupedConcerns) return same;
+    if (!first || same.length <= maxUngroupedConcerns) return same.map((one) => ({ ...one, topics: [toTopic(one)] }));
     const members = same.map(({ key }) => key).toSorted();
     const message = `${first.message}; also ${formatNameList(others.map(({ subject }) => subject))}`;
-    return [{ ...first, key: `${kind}/${hashText(members.join()).toString(16)}`, message }];
+    return [{ ...first, key: `${kind}/${hashText(members.join()).toString(16)}`, message, topics: same.map(toTopic) }];
   });
 }
 
@@ -51,11 +60,11 @@ function concernsToFindings<T extends StorageConcern>(
   warnedAt: { readonly address?: string },
 ): readonly Finding[] {
   return [
-    ...groupSimilarConcerns(concerns.filter(blocks)).map(({ key, message, remedy }) =>
-      makeFinding('blocked', message, remedy, { address: blockedAt, key }),
+    ...groupSimilarConcerns(concerns.filter(blocks)).map(({ key, topics, message, remedy }) =>
+      makeFinding('blocked', message, remedy, { address: blockedAt, key, topics }),
     ),
-    ...groupSimilarConcerns(concerns.filter((one) => !blocks(one))).map(({ message, remedy }) =>
-      makeFinding('warning', message, remedy, warnedAt),
+    ...groupSimilarConcerns(concerns.filter((one) => !blocks(one))).map(({ topics, message, remedy }) =>
+      makeWarning(topics, message, remedy, warnedAt),
     ),
   ];
 }
@@ -125,21 +134,22 @@ export function warnUncheckedStorage(
 ): readonly Finding[] {
   if (nodes.length <= 1) return [];
   const remedy = `check the replicas yourself${hasGate ? '; to wait for them between nodes, set upgrade.gateCommand' : ' first'}`;
-  const reasons = uncheckedStorage.map(({ title, isReplicated }) =>
-    isReplicated
+  const unchecked = uncheckedStorage.map(({ title, isReplicated }) => {
+    const reason = isReplicated
       ? `talos-tui does not check or wait for the replicas of ${title}`
-      : `talos-tui does not know the storage driver ${title}; if it has replicas on the nodes, they are not checked`,
-  );
-  const unknown =
-    unread?.drivers === undefined ? [] : [`unknown which storage drivers the cluster has: ${unread.drivers}`];
-  return [...reasons, ...unknown].map((reason) => makeFinding('warning', reason, remedy));
+      : `talos-tui does not know the storage driver ${title}; if it has replicas on the nodes, they are not checked`;
+    return makeWarning(`unchecked/${title}`, reason, remedy);
+  });
+  if (unread?.drivers === undefined) return unchecked;
+  const reason = `unknown which storage drivers the cluster has: ${unread.drivers}`;
+  return [...unchecked, makeWarning('drivers-unknown', reason, remedy)];
 }
 
 function warnUnreachableStorage(input: PlanInput, { message, hint }: Failure): Finding {
   const titles = formatNameList(getStorageSystems(input).map(({ title }) => title));
-  if (titles !== '') return makeFinding('warning', `could not check ${titles}: ${message}`, hint);
+  if (titles !== '') return makeWarning('unreachable', `could not check ${titles}: ${message}`, hint);
   const remedy = 'if the cluster has replicated storage, check its health yourself before each node';
-  return makeFinding('warning', `the state of the storage is unknown: ${message}`, remedy);
+  return makeWarning('unreachable', `the state of the storage is unknown: ${message}`, remedy);
 }
 
 /**

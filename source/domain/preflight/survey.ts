@@ -10,6 +10,7 @@ import { getLastValue, type Loaded, loadingState } from '../loaded.ts';
 import type { UncheckedStorage } from '../storage/drivers.ts';
 import type { StorageReading } from '../storage/types.ts';
 import type { DatedFinding } from './dated-findings.ts';
+import type { Topic } from './warning-keys.ts';
 
 /** These values come from `get securitystate`. */
 export interface BootSecurity {
@@ -258,6 +259,8 @@ export interface Finding {
   readonly canOverride: boolean;
   /** This stable key distinguishes the findings of one node. It is set only if `canOverride` is true. */
   readonly key?: string;
+  /** What it is about, as data. A run decides by these whether the user has seen a warning. */
+  readonly topics?: readonly Topic[];
   /** An overridden blocker counts as a warning. */
   readonly isOverridden: boolean;
   /** The blocker may clear by itself (see flaps.ts). */

@@ -1,6 +1,6 @@
 import { kubectlLine } from '../command-line.ts';
 import { getLastValue } from '../loaded.ts';
-import { makeFinding } from './finding.ts';
+import { makeWarning } from './finding.ts';
 import type { PlanInput } from './plan.ts';
 import type { Finding, UpgradeControllerObject } from './survey.ts';
 
@@ -19,12 +19,20 @@ function checkUpgrader(upgrader: UpgradeControllerObject, target: string | null)
   const isSame = version !== null && version.replace(/^v/, '') === target?.replace(/^v/, '');
   if (isSuspended) {
     const reason = `${label} is suspended, but will install ${product} ${version ?? 'again'} when it is resumed`;
-    return isSame ? [] : [makeFinding('warning', reason, 'change its version before you resume it')];
+    return isSame
+      ? []
+      : [
+          makeWarning(
+            `suspended-upgrader/${kind}/${name}/${version}`,
+            reason,
+            'change its version before you resume it',
+          ),
+        ];
   }
   const reason = isSame
     ? `${label} also upgrades ${product}, and may work on another node at the same time`
     : `${label} keeps ${product} at ${version ?? 'its own version'}, and may undo this change`;
-  return [makeFinding('warning', reason, getUpgraderRemedy(upgrader))];
+  return [makeWarning(`upgrader/${kind}/${name}/${version}`, reason, getUpgraderRemedy(upgrader))];
 }
 
 /**
@@ -40,6 +48,6 @@ export function checkUpgradeControllers(
   const unknown = `unknown whether a controller in the cluster also upgrades ${product}: ${unread?.upgraders}`;
   return [
     ...upgraders.filter((one) => one.product === product).flatMap((one) => checkUpgrader(one, target)),
-    ...(unread?.upgraders === undefined ? [] : [makeFinding('warning', unknown, null)]),
+    ...(unread?.upgraders === undefined ? [] : [makeWarning('upgraders-unknown', unknown, null)]),
   ];
 }

@@ -2,7 +2,7 @@ import { kubectlLine } from '../command-line.ts';
 import { formatNameList } from '../count-text.ts';
 import { forecastDrain } from '../forecast/forecast.ts';
 import { hasOtherOpenNode, type Pod } from './disruptions.ts';
-import { makeFinding, warnAbout } from './finding.ts';
+import { makeFinding, makeWarning, warnAbout } from './finding.ts';
 import type { Finding, KubernetesReport, VirtualMachine } from './survey.ts';
 
 /** This mirrors the KubeVirt resource of the same name. */
@@ -106,7 +106,14 @@ export function checkVirtualMachines(
     ...own
       .filter(({ onEviction }) => onEviction !== 'stops')
       .map((one) => buildMigrationFinding(one, address, mayBlock)),
-    ...(stopped.length > 0 ? warnAbout(address, reason, null) : []),
+    ...(stopped.length > 0
+      ? warnAbout(
+          address,
+          stopped.map((machine) => `virtual-machine-stops/${machine}`),
+          reason,
+          null,
+        )
+      : []),
   ];
 }
 
@@ -115,5 +122,7 @@ export function warnUnreadVirtualMachines({ unread }: KubernetesReport): readonl
   const problem = unread?.virtualMachines;
   if (problem === undefined) return [];
   const remedy = `check them: ${kubectlLine('get', 'vmi', '-A', '-o', 'wide')}`;
-  return [makeFinding('warning', `unknown whether the virtual machines can migrate: ${problem}`, remedy)];
+  return [
+    makeWarning('virtual-machines-unknown', `unknown whether the virtual machines can migrate: ${problem}`, remedy),
+  ];
 }

@@ -1,7 +1,8 @@
-import { isSameWarning } from '../preflight/dated-findings.ts';
+import { addSeenKeys } from '../preflight/warning-keys.ts';
 import { shouldDrainForStep } from '../upgrade-k8s/images.ts';
 import type { CurrentStep } from './kinds/kind.ts';
 import { getLeftoverCordons } from './leftovers.ts';
+import { findUnseenWarning, listWarningKeys } from './question-warnings.ts';
 import {
   getCurrentStep,
   getKubeUpgrade,
@@ -121,8 +122,7 @@ export function getAutoConfirmation(state: RunState, isUserPresent: boolean): Ru
   } as const;
   if (!upgrade?.part) return isUserPresent && isCoveredByRow(state) ? confirmed : null;
   // Warnings about the whole upgrade recur before each step, so only new ones count.
-  if (pendingConfirmation.warnings.some((warning) => !state.accepted?.some((one) => isSameWarning(one, warning))))
-    return null;
+  if (findUnseenWarning(pendingConfirmation, state.accepted ?? [])) return null;
   const isNext = isUserPresent && action === 'apply' && turn.nodeState.starts === 0 && canReuseConfirmation(state);
   return action === 'keep' || isNext ? confirmed : null;
 }
@@ -156,7 +156,7 @@ export function handleConfirmed(state: RunState, { typed }: RunEventOfType<'conf
     observation: null,
   });
   const about = { address: node.address, ticket };
-  const accepted = [...new Set([...(state.accepted ?? []), ...state.pendingConfirmation.warnings])];
+  const accepted = addSeenKeys(state.accepted ?? [], listWarningKeys(state.pendingConfirmation));
   return {
     state: {
       ...next,

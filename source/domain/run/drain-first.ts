@@ -1,9 +1,11 @@
 import { describeDrainWaits } from '../preflight/drain-waits.ts';
 import type { KubernetesReport } from '../preflight/survey.ts';
+import { makeKeyedWarning } from '../preflight/warning-keys.ts';
 import { shouldDrainForStep } from '../upgrade-k8s/images.ts';
 import { hasNodeToTry } from './comparison.ts';
 import { isDownAfterTask } from './kinds.ts';
 import { getCommandTraits } from './progress.ts';
+import { listKeyedWarnings, toQuestionWarnings } from './question-warnings.ts';
 import { getKubeUpgrade, getTaskAt } from './transitions.ts';
 import type { PendingConfirmation, RunAction, RunState, StepAttempt } from './types.ts';
 
@@ -85,7 +87,9 @@ export function withDrainFirst(
 ): PendingConfirmation {
   const step = { action, command: pending.command };
   if (run.failedDrain?.isOverridden && isDrainedByTalos(step)) {
-    return { ...pending, warnings: [formatFailedDrainWarning(step, run.failedDrain.reason), ...pending.warnings] };
+    const text = formatFailedDrainWarning(step, run.failedDrain.reason);
+    const warning = makeKeyedWarning('drain-overridden', pending.command.node, text);
+    return { ...pending, ...toQuestionWarnings([warning, ...listKeyedWarnings(pending)]) };
   }
   if (!report) return pending;
   const storageWaits = describeDrainWaits(report, node);

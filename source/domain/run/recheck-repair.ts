@@ -18,6 +18,7 @@ import type { Check, PlanInput, UpgradePlan } from '../preflight/plan.ts';
 import { chooseTalosctl, planCommandOnNode, shouldPowercycle } from '../preflight/planned-commands.ts';
 import { repairPolicy } from '../preflight/policy.ts';
 import { type Finding, getNodeSurvey } from '../preflight/survey.ts';
+import { type KeyedWarning, listFindingKeys, makeKeyedWarning } from '../preflight/warning-keys.ts';
 import { hasFeature } from '../talos-features.ts';
 import { findKubeDefaultChanges, formatPinImagesRemedy } from '../upgrade-k8s/talos-default.ts';
 import { captureStateBefore } from './cordons.ts';
@@ -25,6 +26,7 @@ import { findApiServerBlocker } from './etcd.ts';
 import { listRepairDrainFlags } from './installation.ts';
 import type { CurrentStep } from './kinds/kind.ts';
 import { hasOldEtcd } from './kinds/upgrade.ts';
+import { toQuestionWarnings } from './question-warnings.ts';
 import type { PendingConfirmation, RunAction, RunState } from './types.ts';
 
 export interface RecheckContext extends CurrentStep {
@@ -70,11 +72,11 @@ export function recheckRestart(context: RecheckContext, action: RestartAction): 
     ...findApiServerBlockers(restart),
     ...(action === 'rollback' ? [...findRollbackBlockers(restart), ...findKubeDowngradeBlockers(restart)] : []),
   ];
-  return {
-    blocked,
-    found: buildRestartConfirmation(restart, action, [...etcd.warnings, ...etcd.unhealthy.map((one) => one.sentence)]),
-    checks: [],
-  };
+  const etcdWarnings = [
+    ...etcd.warnings.map((text) => makeKeyedWarning('quorum/no-spare-member', node.address, text)),
+    ...etcd.unhealthy.map(({ id, sentence }) => makeKeyedWarning(`etcd/etcd-member/${id}`, null, sentence)),
+  ];
+  return { blocked, found: buildRestartConfirmation(restart, action, etcdWarnings), checks: [] };
 }
 
 function findApiServerBlockers({ run, node, input, role }: RebootOrRollbackContext): readonly string[] {
@@ -172,13 +174,16 @@ function planRepairDrain(restart: RebootOrRollbackContext, action: RestartAction
   if (blocker === null) return { flags, warnings: [] };
   const reason = blocker ? ` (${blocker})` : '';
   const warning = `the node is not drained${reason}; its remaining pods stop with it, and disruption budgets are ignored`;
-  return { flags: [], warnings: [warning] };
+  return { flags: [], warnings: [makeKeyedWarning('undrained', restart.node.address, warning)] };
 }
+
+const toWarnings = (check: RunCheck['id'], findings: readonly Finding[]): readonly KeyedWarning[] =>
+  findings.map((one) => ({ text: one.reason, keys: listFindingKeys(check, one) }));
 
 function buildRestartConfirmation(
   restart: RebootOrRollbackContext,
   action: RestartAction,
-  etcdWarnings: readonly string[],
+  etcdWarnings: readonly KeyedWarning[],
 ): RecheckResult['found'] {
   const { input, record, role, node, bootId } = restart;
   const before = captureStateBefore(input, record, bootId);
@@ -191,16 +196,14 @@ function buildRestartConfirmation(
     command,
     does: [],
     meanwhile: describeAvailability(input.etcd, goingDown, input.nodes),
-    warnings: [
-      ...checkStageAndEndpoints(restart)
-        .filter(isWarning)
-        .map(({ reason }) => reason),
-      ...checkSurveyPendingConfig(input.survey, node).map(({ reason }) => reason),
+    ...toQuestionWarnings([
+      ...toWarnings('nodes', checkStageAndEndpoints(restart).filter(isWarning)),
+      ...toWarnings('nodes', checkSurveyPendingConfig(input.survey, node)),
       ...etcdWarnings,
-      ...(action === 'rollback' ? checkKexec(input, { kind: action }, record) : []).map(({ reason }) => reason),
+      ...toWarnings('nodes', action === 'rollback' ? checkKexec(input, { kind: action }, record) : []),
       ...listVersionWarnings(restart, action),
       ...drain.warnings,
-    ],
+    ]),
   };
 }
 
@@ -214,8 +217,12 @@ function buildRestartArgs({ input, record }: RebootOrRollbackContext, action: Re
 }
 
 /** The reboot that finishes an upgrade also starts the new etcd, and a rollback may change the Kubernetes version. */
-function listVersionWarnings(restart: RebootOrRollbackContext, action: RestartAction): readonly string[] {
-  if (action === 'rollback') return listRollbackKubeChanges(restart).map(({ message }) => message);
+function listVersionWarnings(restart: RebootOrRollbackContext, action: RestartAction): readonly KeyedWarning[] {
+  if (action === 'rollback') {
+    return listRollbackKubeChanges(restart).map(({ kind, message }) =>
+      makeKeyedWarning(`kubernetes-version/${kind}`, restart.node.address, message),
+    );
+  }
   const check = restart.plan.checks.find(({ id }) => id === 'etcd-version');
-  return check?.findings.map(({ reason }) => reason) ?? [];
+  return toWarnings('etcd-version', check?.findings ?? []);
 }

@@ -5,6 +5,7 @@ import { formatFindingWithRemedy, isWarning } from '../preflight/finding.ts';
 import { foldWarnings } from '../preflight/fold-warnings.ts';
 import type { Check, NodePlan, PlanInput } from '../preflight/plan.ts';
 import type { Finding } from '../preflight/survey.ts';
+import { type KeyedWarning, makeKeyedWarning } from '../preflight/warning-keys.ts';
 import { buildUpgradePlan } from '../upgrade/make-plan.ts';
 import { compareVersions } from '../versions.ts';
 import { captureStateBefore, getCordonState } from './cordons.ts';
@@ -12,6 +13,7 @@ import { listNodesTakenDown } from './etcd.ts';
 import { listServiceBlockers } from './final-check.ts';
 import { isDownAfterTask, isPowerTask } from './kinds.ts';
 import { getActiveOverrides } from './overrides.ts';
+import { toQuestionWarnings } from './question-warnings.ts';
 import { buildRetryOverrides, isMovingOverride, isOwnCordon, narrowInputToNode } from './recheck-input.ts';
 import { type RecheckContext, type RecheckResult, type RunCheck, recheckRestart } from './recheck-repair.ts';
 import { withoutStorageBlockers } from './storage-wait.ts';
@@ -77,12 +79,13 @@ export function findLaterWarnings(run: RunState, cluster: PlanInput): Pick<Pendi
   if (rest.length < 2) return {};
   const input = withoutStorageBlockers(run, cluster);
   // What concerns the other nodes is in the question itself.
-  const findings = checkRemainingNodes(run, input)
-    .flatMap((check) => check.findings)
-    .filter((one) => isWarning(one) && (one.address === null || rest.includes(one.address)));
+  const checks = checkRemainingNodes(run, input).map(({ id, findings }) => ({
+    id,
+    findings: findings.filter(({ address }) => address === null || rest.includes(address)),
+  }));
   return {
-    laterWarnings: foldWarnings(findings, input.nodes, rest).filter(({ addresses }) =>
-      addresses.some((one) => rest.includes(one)),
+    laterWarnings: foldWarnings(checks, input.nodes).filter(({ keys }) =>
+      keys.some(({ node }) => node !== null && rest.includes(node)),
     ),
   };
 }
@@ -94,7 +97,7 @@ interface Replanned {
   readonly checks: readonly RunCheck[];
   readonly planned: Pick<NodePlan, 'command' | 'meanwhile'> | undefined;
   readonly blocked: readonly string[];
-  readonly warnings: readonly string[];
+  readonly warnings: readonly KeyedWarning[];
   readonly does?: readonly string[];
   /** This check may stay unread. Any other blocks while it is being read. */
   readonly optional?: RunCheck['id'];
@@ -113,14 +116,8 @@ function concludeRecheck({ node, input, bootId }: StepContext, own: Replanned): 
   const before = record && captureStateBefore(input, record, bootId);
   if (!before || !planned?.command) return { blocked, found: null, checks };
   const { command, meanwhile } = planned;
-  const folded = foldWarnings(findings.filter(isWarning), input.nodes, [node.address]);
-  // Two checks may report the same unresponsive node.
-  const warnings = [...new Set([...folded.map(({ text }) => text), ...own.warnings])];
-  return {
-    blocked,
-    found: { before, command, does, meanwhile, warnings, ...(folded.length > 0 && { folded }) },
-    checks,
-  };
+  const warnings = toQuestionWarnings([...foldWarnings(checks, input.nodes), ...own.warnings]);
+  return { blocked, found: { before, command, does, meanwhile, ...warnings }, checks };
 }
 
 function findCordon({ node, input }: StepContext): boolean | null | undefined {
@@ -165,8 +162,16 @@ function recheckPower(context: StepContext, task: PowerStepTask, action: RunActi
     planned: nodes[0],
     blocked: isLastNow ? [`${node.name} is now the last control plane; ${replanRemedy}`] : [],
     warnings: [
-      ...(isUnread ? ['its pods are unknown, because Kubernetes has not responded yet'] : []),
-      ...listUnknownCordon(context),
+      ...(isUnread
+        ? [
+            makeKeyedWarning(
+              'pods-unknown',
+              node.address,
+              'its pods are unknown, because Kubernetes has not responded yet',
+            ),
+          ]
+        : []),
+      ...listUnknownCordon(context).map((text) => makeKeyedWarning('cordon-unknown', node.address, text)),
     ],
     does: [...describeConfigAfterReboot(run, task, action), ...(nodes[0]?.does ?? [])],
     optional: 'kubernetes',
@@ -186,7 +191,9 @@ function recheckUpgrade(context: RecheckContext): RecheckResult {
       ...(nodeState.starts > 0 ? [] : listUnknownCordon(context)),
       ...listServiceBlockers(run, node, input),
     ],
-    warnings: isCordonLeft ? [`${node.name} is still cordoned from the last try`] : [],
+    warnings: isCordonLeft
+      ? [makeKeyedWarning('cordon-left', node.address, `${node.name} is still cordoned from the last try`)]
+      : [],
   });
 }
 

@@ -13,8 +13,8 @@ import type { NodeRole } from '../node.ts';
 import type { NetworkBaseline } from '../pod-network/types.ts';
 import type { FollowUpStep, PowerOverride, PowerTask } from '../power/types.ts';
 import type { CheckId, PowerCheckId } from '../preflight/check-list.ts';
-import type { FoldedWarning } from '../preflight/fold-warnings.ts';
 import type { BlockerOverride, PlannedCommand, TalosUpgradeStep, UpgradeChoices } from '../preflight/plan.ts';
+import type { KeyedWarning, WarningKey } from '../preflight/warning-keys.ts';
 import type { AcceptedStorageBlocker, StorageBlocker } from '../storage/blockers.ts';
 
 export type PowerStepTask = PowerTask & { readonly overrides: readonly PowerOverride[] };
@@ -201,11 +201,11 @@ export interface ConfigReplacement {
 
 /** What the user is asked to confirm: what would happen to the node, and its current state. */
 export interface PendingConfirmation {
-  /** Which nodes its warnings are about. */
-  readonly folded?: readonly FoldedWarning[] | undefined;
+  /** The keys of its warnings. Add a warning with `withWarnings`: one without keys is always new. */
+  readonly folded?: readonly KeyedWarning[] | undefined;
   /** What the workers after this one will interrupt. Absent unless they may be confirmed together. */
   readonly ahead?: DrainForecast | undefined;
-  readonly laterWarnings?: readonly FoldedWarning[] | undefined;
+  readonly laterWarnings?: readonly KeyedWarning[] | undefined;
   /** Set in an upgrade, if there is a new node and Kubernetes was read. */
   readonly tried?: TriedApplications | undefined;
   readonly before: StateBeforeStep;
@@ -414,7 +414,7 @@ export interface RunState {
   /** Null unless a confirmation is pending. */
   readonly pendingConfirmation: PendingConfirmation | null;
   /** The user has already confirmed a prompt that showed these warnings. */
-  readonly accepted?: readonly string[];
+  readonly accepted?: readonly WarningKey[];
   /** Null if no snapshot was taken. */
   readonly snapshot: RunSnapshot | null;
   /** The last ticket issued. A response with another ticket is late and is ignored. */

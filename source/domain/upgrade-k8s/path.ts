@@ -1,7 +1,7 @@
 import { talosTuiLine } from '../command-line.ts';
 import { pluralize } from '../count-text.ts';
 import { compareMinors, getMinorDistance, getMinorVersion, getNextMinor } from '../minor-versions.ts';
-import { makeClusterBlocker, makeClusterWarning } from '../preflight/finding.ts';
+import { makeClusterBlocker, makeWarning } from '../preflight/finding.ts';
 import type { KubernetesUpgradeStep, PathStep, TalosUpgradeStep, UpgradePath } from '../preflight/plan.ts';
 import type { Finding } from '../preflight/survey.ts';
 import {
@@ -36,7 +36,7 @@ function checkKubernetesTooNew(
   if (!isNewerThanMinor(newest, range.newest)) return [];
   const reason = `Kubernetes ${newest} is too new: ${describeSupportedRange(step.to, range)}`;
   // A Talos patch upgrade only gets a warning, because it makes nothing worse and may fix the problem.
-  if (getMinorVersion(step.from) === getMinorVersion(step.to)) return [makeClusterWarning(reason, null)];
+  if (getMinorVersion(step.from) === getMinorVersion(step.to)) return [makeWarning('kubernetes-too-new', reason, null)];
   return [
     makeClusterBlocker(
       reason,
@@ -53,7 +53,11 @@ function pickNextKubernetesVersion({ oldest, newest }: RunningVersionRange, tabl
   const to = known.sort(compareVersions).at(-1);
   if (to !== undefined) return { minor, to, problems: [] };
   const unsure = `no patch release of Kubernetes ${minor} is known, so the plan uses v${minor}.0`;
-  return { minor, to: `v${minor}.0`, problems: [makeClusterWarning(unsure, 'use its latest patch instead')] };
+  return {
+    minor,
+    to: `v${minor}.0`,
+    problems: [makeWarning(`kubernetes-patch-unknown/${minor}`, unsure, 'use its latest patch instead')],
+  };
 }
 
 function checkTalosSupportsMinor(talos: string, minor: string, table: ReleaseTable): readonly Finding[] {
@@ -64,7 +68,8 @@ function checkTalosSupportsMinor(talos: string, minor: string, table: ReleaseTab
 }
 
 const createUnknownRangeWarning = (talos: string) =>
-  makeClusterWarning(
+  makeWarning(
+    `range-unknown/${talos}`,
     `unknown which Kubernetes versions Talos ${talos} works with`,
     `add kubernetesRange of Talos ${toMinorVersion(talos)} to the releases in config.json`,
   );
@@ -99,17 +104,18 @@ function checkRunningVersions(versions: readonly (string | null)[], known: reado
   const [oldest, newest] = [known[0], known.at(-1)];
   if (oldest === undefined || newest === undefined) {
     const reason = 'the Kubernetes version is unknown, so its upgrade cannot be planned or checked';
-    return [makeClusterWarning(reason, 'check that each Talos version of the path supports it')];
+    return [makeWarning('kubernetes-unknown', reason, 'check that each Talos version of the path supports it')];
   }
   const unknown = versions.length - known.length;
   const partly = `the Kubernetes version of ${unknown} of ${pluralize(versions.length, 'node')} is unknown`;
   const distance = getMinorDistance(toMinorVersion(oldest), toMinorVersion(newest));
   return [
-    ...(unknown > 0 ? [makeClusterWarning(partly, null)] : []),
+    ...(unknown > 0 ? [makeWarning({ id: 'kubernetes-partly-unknown', extent: unknown }, partly, null)] : []),
     ...(distance === 0
       ? []
       : [
-          makeClusterWarning(
+          makeWarning(
+            'kubernetes-mixed',
             `Kubernetes runs in two versions, ${oldest} and ${newest}`,
             'finish the Kubernetes upgrade first',
           ),

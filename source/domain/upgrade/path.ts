@@ -7,7 +7,7 @@ import {
   isFullVersion,
   isStableVersion,
 } from '../minor-versions.ts';
-import { makeClusterBlocker, makeClusterWarning } from '../preflight/finding.ts';
+import { makeClusterBlocker, makeWarning } from '../preflight/finding.ts';
 import type { TalosUpgradeStep, UpgradePath } from '../preflight/plan.ts';
 import type { Finding } from '../preflight/survey.ts';
 import { describeWithdrawal, findLatestStablePatch, findRelease, type ReleaseTable } from '../releases.ts';
@@ -43,7 +43,8 @@ function findIntermediateVersions(from: string, target: string, table: ReleaseTa
   }
   const latest = findLatestStablePatch(table, source);
   const versions = latest !== null && compareVersions(from, latest) < 0 ? [latest] : [];
-  const unknownPatch = makeClusterWarning(
+  const unknownPatch = makeWarning(
+    `patch-unknown/${source}`,
     `the latest patch of Talos ${source} is unknown`,
     formatAddReleaseRemedy(source),
   );
@@ -139,16 +140,19 @@ function listTargetVersionWarnings(target: string, oldest: string, table: Releas
   const isListed = latest !== undefined && compareVersions(target, latest) <= 0;
   const withdrawn = describeWithdrawal(table, target);
   const warnings = [
-    withdrawn && makeClusterWarning(withdrawn.reason, withdrawn.remedy),
+    withdrawn && makeWarning('withdrawn', withdrawn.reason, withdrawn.remedy),
     isListed
       ? null
-      : makeClusterWarning(
+      : makeWarning(
+          'unlisted',
           `${target} is not in the release table of ${table.date}`,
           'read its release notes and add it to the releases in config.json',
         ),
-    isStableVersion(target) ? null : makeClusterWarning(`${target} is a pre-release`, 'choose a stable release'),
+    isStableVersion(target)
+      ? null
+      : makeWarning('pre-release', `${target} is a pre-release`, 'choose a stable release'),
     compareVersions(target, oldest) < 0
-      ? makeClusterWarning(`${target} is an older patch than the running ${oldest}`, 'choose a newer patch')
+      ? makeWarning('older-patch', `${target} is an older patch than the running ${oldest}`, 'choose a newer patch')
       : null,
   ];
   return warnings.filter((one) => one !== null);
@@ -163,9 +167,9 @@ function listRunningVersionWarnings(versions: readonly (string | null)[], target
   const unknownText = `the Talos version of ${unknown} of ${pluralize(versions.length, 'node')} is unknown; the path may start at an older version`;
   const newerText = `${newer.length} of ${pluralize(versions.length, 'node')} run a newer version than ${target} and stay as they are`;
   return [
-    ...(unknown > 0 ? [makeClusterWarning(unknownText, null)] : []),
+    ...(unknown > 0 ? [makeWarning({ id: 'versions-unknown', extent: unknown }, unknownText, null)] : []),
     ...(newer.length > 0 && !isDowngrade
-      ? [makeClusterWarning(newerText, 'choose the latest running version, or a newer one')]
+      ? [makeWarning('newer-nodes', newerText, 'choose the latest running version, or a newer one')]
       : []),
   ];
 }

@@ -3,7 +3,7 @@ import { formatNameList } from '../../domain/count-text.ts';
 import type { FolderReading } from '../../domain/drift/drift-state.ts';
 import { compareMinors, getMinorVersion } from '../../domain/minor-versions.ts';
 import { getKubernetesVersion } from '../../domain/node-facts.ts';
-import { makeFinding } from '../../domain/preflight/finding.ts';
+import { makeFinding, makeWarning } from '../../domain/preflight/finding.ts';
 import type { Finding, KubernetesUpgradeSurvey } from '../../domain/preflight/survey.ts';
 import type { KubernetesUpgrade } from '../../domain/upgrade-k8s/images.ts';
 import { describeRemovedUse, listRemovedApis, listRemovedUses } from '../../domain/upgrade-k8s/removals.ts';
@@ -41,14 +41,22 @@ async function checkRemovedApisInUse(
     return [
       ...(requested.length === 0
         ? []
-        : [makeFinding('warning', reason, 'update the programs and manifests that use them')]),
+        : [
+            makeWarning(
+              requested.map((api) => `removed-api/${api}`),
+              reason,
+              'update the programs and manifests that use them',
+            ),
+          ]),
       ...lost.map((resource) =>
-        makeFinding('warning', `Kubernetes ${minors[1]} drops ${resource}`, 'save what you still need'),
+        makeWarning(`dropped/${resource}`, `Kubernetes ${minors[1]} drops ${resource}`, 'save what you still need'),
       ),
     ];
   } catch (error) {
     if (!(error instanceof AppError)) throw error;
-    return [makeFinding('warning', `unknown which removed APIs the cluster uses: ${error.message}`, error.hint)];
+    return [
+      makeWarning('removed-apis-unknown', `unknown which removed APIs the cluster uses: ${error.message}`, error.hint),
+    ];
   }
 }
 
@@ -68,7 +76,7 @@ export function checkFolderForRemovals(folder: FolderReading, minors: MinorVersi
   if (folder.kind === 'none') return [];
   const reason = getFolderUnreadReason(folder);
   const unknown = `unknown whether your folder has settings that Kubernetes ${minors[1]} removes`;
-  const unread = reason === null ? [] : [makeFinding('warning', sanitizeLine(`${unknown}: ${reason}`), null)];
+  const unread = reason === null ? [] : [makeWarning('folder-unknown', sanitizeLine(`${unknown}: ${reason}`), null)];
   return folder.kind === 'read' ? [...unread, ...findRemovedSettings(folder, minors)] : unread;
 }
 
@@ -87,7 +95,11 @@ function findRemovedSettings(
   return [...Map.groupBy(found, ({ text }) => text)].map(([text, uses]) => {
     const locations = [...new Set(uses.map(({ where }) => where))];
     const remedy = 'remove it there, or the next apply brings it back';
-    return makeFinding('warning', sanitizeLine(`your folder, ${formatNameList(locations)}: ${text}`), remedy);
+    return makeWarning(
+      `removed-setting/${text}`,
+      sanitizeLine(`your folder, ${formatNameList(locations)}: ${text}`),
+      remedy,
+    );
   });
 }
 
@@ -116,13 +128,21 @@ async function checkApiServers(
       makeFinding('blocked', reason, remedy),
     ),
     ...down.map(({ name }) =>
-      makeFinding(
-        'warning',
+      makeWarning(
+        `api-server-down/${name}`,
         `the API server of ${name} is not serving, and no other is restarted until it does`,
         remedy,
       ),
     ),
-    ...(unchecked[0] ? [makeFinding('warning', uncheckedApiServerText(names, unchecked[0].reason), null)] : []),
+    ...(unchecked[0]
+      ? [
+          makeWarning(
+            names.map((name) => `api-server-unchecked/${name}`),
+            uncheckedApiServerText(names, unchecked[0].reason),
+            null,
+          ),
+        ]
+      : []),
   ];
   return { upgradeFindings, repairs: down.flatMap(({ address }) => address ?? []) };
 }

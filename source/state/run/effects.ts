@@ -1,4 +1,6 @@
+import { makeKeyedWarning } from '../../domain/preflight/warning-keys.ts';
 import { isRunDrainingNode } from '../../domain/run/leftovers.ts';
+import { withWarnings } from '../../domain/run/question-warnings.ts';
 import { getCurrentStep } from '../../domain/run/transitions.ts';
 import type { RunEffect, RunEvent, RunState } from '../../domain/run/types.ts';
 import { explainError } from '../../text/file-text.ts';
@@ -144,7 +146,7 @@ async function runCheckEffect(
     found: null,
     checks: [],
   });
-  const warnings = await lease.awaitFree(report, signal);
+  const warnings = (await lease.awaitFree(report, signal)).map((text) => makeKeyedWarning('no-lease', null, text));
   const { blocked: cordons, uncordoned } = await checkEmptiedNodes(context, signal);
   const worse = cordons.length > 0 ? cordons : await awaitSettled(context, 'check', signal);
   const result: StepCheckResult =
@@ -159,7 +161,7 @@ async function runCheckEffect(
     ticket,
     address,
     blocked,
-    found: found && { ...found, warnings: [...found.warnings, ...warnings] },
+    found: found && withWarnings(found, warnings),
     ...(uncordoned.length > 0 && { uncordoned }),
     ...(isStorageFound && { isStorageFound }),
     ...(baseline && { baseline }),

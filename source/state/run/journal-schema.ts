@@ -9,7 +9,8 @@ import { kubernetesParts } from '../../domain/upgrade-k8s/pods.ts';
 /** Increase this if an older talos-tui would resume a run wrongly. It will then refuse the unknown version. */
 export const journalVersion = 9;
 /** Each version only adds to the one before: 3 steps, 4 storage, 5 the final check, 6 the comparison and the lease, 7 the forecast,
- * 8 workers in a row, the wait for Jobs and the rollback of an earlier node, 9 the nodes that were upgraded before. */
+ * 8 workers in a row, the wait for Jobs and the rollback of an earlier node, 9 the nodes that were upgraded before
+ * and the keys of warnings. */
 export const supportedJournalVersions = [2, 3, 4, 5, 6, 7, 8, journalVersion];
 
 const textsSchema = z.array(z.string());
@@ -169,7 +170,9 @@ const nodeBaselineSchema = z.object({
     .optional(),
 });
 
-const foldedWarningsSchema = z.array(z.object({ text: textSchema, kind: textSchema, addresses: textsSchema }));
+const warningKeySchema = z.object({ id: textSchema, node: nullableSchemas.text, extent: z.number() });
+/** Version 8 has no keys. */
+const foldedWarningsSchema = z.array(z.object({ text: textSchema, keys: z.array(warningKeySchema).default([]) }));
 
 const forecastSchema = z.array(
   z.object({

@@ -1,10 +1,12 @@
 import { describe, expect, it } from 'vitest';
+import type { WarningKey } from '../../../source/domain/preflight/warning-keys.ts';
 import {
   getAutoConfirmation,
   handleChecked,
   handleConfirmed,
   listAutoConfirmedNodes,
 } from '../../../source/domain/run/confirmation.ts';
+import { toQuestionWarnings } from '../../../source/domain/run/question-warnings.ts';
 import { withNodeState } from '../../../source/domain/run/transitions.ts';
 import type { RunPlanNode, RunState, RunTask, StateBeforeStep } from '../../../source/domain/run/types.ts';
 import type { KubernetesUpgrade } from '../../../source/domain/upgrade-k8s/images.ts';
@@ -23,6 +25,9 @@ const kubeTask = (upgrade: Partial<KubernetesUpgrade>): RunTask => ({
   overrides: [],
   upgrade: { to: 'v1.35.0', ...upgrade },
 });
+
+const keyOf = (id: string, extent = 2): WarningKey => ({ id, node: null, extent });
+const warnOf = (...ids: string[]) => toQuestionWarnings(ids.map((id) => ({ text: id, keys: [keyOf(id)] })));
 
 describe('a checked node', () => {
   it.each<[string, Partial<RunPlanNode>, string]>([
@@ -81,7 +86,7 @@ describe('one confirmation for several nodes', () => {
   });
 
   const second = check({ ...withNodeState(stateOf(server, server), { state: 'done' }), at: 1, action: 'apply' });
-  const warned = { pendingConfirmation: { ...foundAt(address), warnings: ['old', 'new'] } };
+  const warned = { pendingConfirmation: { ...foundAt(address), ...warnOf('old', 'new') } };
 
   it.each<[string, Partial<RunState>, boolean]>([
     ['the next node', {}, true],
@@ -91,8 +96,9 @@ describe('one confirmation for several nodes', () => {
     ['a retry', withNodeState(second, { starts: 1 }), false],
     ['the node after a skipped one', { nodes: withNodeState({ ...second, at: 0 }, { state: 'skipped' }).nodes }, false],
     ['the first warnings', warned, false],
-    ['a new warning', { ...warned, accepted: ['old'] }, false],
-    ['accepted warnings', { ...warned, accepted: ['old', 'new'] }, true],
+    ['a new warning', { ...warned, accepted: [keyOf('old')] }, false],
+    ['accepted warnings', { ...warned, accepted: [keyOf('old'), keyOf('new')] }, true],
+    ['a warning that has grown', { ...warned, accepted: [keyOf('old'), keyOf('new', 1)] }, false],
     ['another kind of trial', { action: 'keep', plan: stateOf({}, {}).plan }, false],
   ])('is or is not reused for %s', (_, patch, isReused) => {
     expect(getAutoConfirmation({ ...second, ...patch }, true) !== null).toBe(isReused);
@@ -130,13 +136,13 @@ describe('a confirmation', () => {
   it('counts the attempt, adds its warnings to the accepted ones, and uses up the override of a drain', () => {
     const asked = {
       ...check(stateOf({})),
-      accepted: ['old'],
-      pendingConfirmation: { ...foundAt(address), warnings: ['new'] },
+      accepted: [keyOf('old')],
+      pendingConfirmation: { ...foundAt(address), ...warnOf('new') },
       failedDrain: { reason: 'a budget', isOverridden: true },
     };
     expect(confirm(asked, 'n0').state).toMatchObject({
       ticket: asked.ticket + 1,
-      accepted: ['old', 'new'],
+      accepted: [keyOf('old'), keyOf('new')],
       failedDrain: undefined,
       step: { isStarted: false, isSequenceDone: false, installed: 'not known' },
       nodes: [{ state: 'working', starts: 1, confirmations: 1, reasons: [] }],

@@ -1,8 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { describeRunChanges } from '../../../source/commands/run/progress-lines.ts';
 import type { PowerTask } from '../../../source/domain/power/types.ts';
+import { makeKeyedWarning } from '../../../source/domain/preflight/warning-keys.ts';
 import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
 import { getAutoConfirmation } from '../../../source/domain/run/confirmation.ts';
+import { withWarnings } from '../../../source/domain/run/question-warnings.ts';
 import { buildRunReport, describeNextUpgradeStep } from '../../../source/domain/run/report.ts';
 import { formatReportMarkdown } from '../../../source/domain/run/report-markdown.ts';
 import { describeRunPhase, getRunConfirmationText } from '../../../source/domain/run/run-text.ts';
@@ -139,10 +141,11 @@ describe('confirming the upgrade of a Kubernetes component', () => {
   it('does not cover a node whose check has new warnings', () => {
     const run = second('kube-apiserver');
     const { pendingConfirmation: found } = run.state();
-    const state = { ...run.state(), pendingConfirmation: found && { ...found, warnings: ['news'] } };
+    const warning = makeKeyedWarning('news', null, 'news');
+    const state = { ...run.state(), pendingConfirmation: found && withWarnings(found, [warning]) };
     expect(getAutoConfirmation(state, true)).toBeNull();
     // Of the whole upgrade, and confirmed with its first step.
-    expect(getAutoConfirmation({ ...state, accepted: ['news'] }, true)).not.toBeNull();
+    expect(getAutoConfirmation({ ...state, accepted: warning.keys }, true)).not.toBeNull();
   });
 
   it('covers the kubelets of other workers if the user opts in', () => {

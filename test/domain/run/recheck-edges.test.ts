@@ -313,7 +313,7 @@ describe('the question before the remaining workers', () => {
 
   it.each([4, 5])('shows the warning of the last worker at step %i', (at) => {
     expect(askAt(at, 6)?.laterWarnings).toMatchObject([
-      { addresses: [plan.nodes[6]?.address], text: expect.stringContaining('cordoned') },
+      { keys: [{ node: plan.nodes[6]?.address }], text: expect.stringContaining('cordoned') },
     ]);
   });
 
@@ -326,7 +326,7 @@ describe('the question before the remaining workers', () => {
   });
 
   it('keeps the nodes of its own warnings, if it has any', () => {
-    expect(askAt(4, 4)?.folded).toMatchObject([{ addresses: [plan.nodes[4]?.address] }]);
+    expect(askAt(4, 4)?.folded).toMatchObject([{ keys: [{ node: plan.nodes[4]?.address }] }]);
     expect(askAt(4, null)).not.toHaveProperty('folded');
   });
 });

@@ -1,8 +1,7 @@
 import { expect, it } from 'vitest';
-import { formatNameList } from '../../../source/domain/count-text.ts';
 import type { NodeRole } from '../../../source/domain/node.ts';
-import { makeFinding } from '../../../source/domain/preflight/finding.ts';
-import { foldWarnings } from '../../../source/domain/preflight/fold-warnings.ts';
+import { type KeyedWarning, makeKeyedWarning } from '../../../source/domain/preflight/warning-keys.ts';
+import { toQuestionWarnings, withWarnings } from '../../../source/domain/run/question-warnings.ts';
 import type { PendingConfirmation, RunEvent, RunState } from '../../../source/domain/run/types.ts';
 import {
   canConfirmRow,
@@ -13,8 +12,16 @@ import {
   mergeForecasts,
   withRowReviewed,
 } from '../../../source/domain/run/worker-row.ts';
+import { journalEntrySchema } from '../../../source/state/run/journal-schema.ts';
 import { workloadWith } from '../../helpers/interruptions.ts';
 import { drive, foundAt, runNode, runPlan } from './run-lab.ts';
+
+const warningOf = (id: string, ...nodes: string[]): KeyedWarning => ({
+  text: `${id} ${nodes.join()}`,
+  keys: nodes.map((node) => ({ id, node, extent: 0 })),
+});
+
+const warnOf = (...ids: string[]) => toQuestionWarnings(ids.map((id) => makeKeyedWarning(id, null, id)));
 
 function atSecondNode(roles: readonly NodeRole[]): RunState {
   const state = drive(runPlan({ nodes: roles.map((role, at) => runNode(`n${at}`, `10.0.0.${at}`, role)) })).state();
@@ -47,8 +54,8 @@ it.each([
   ['a new warning', [], ['new'], false],
   ['no forecast', undefined, [], false],
 ])('decides whether a question with %s needs no answer', (_, forecast, warnings, isCovered) => {
-  const row = { ...foundAt('10.0.0.1', { forecast: [] }), warnings: ['old'], ahead: [workloadWith('db', 'down')] };
-  const pendingConfirmation = { ...foundAt('10.0.0.1', forecast && { forecast }), warnings };
+  const row = { ...foundAt('10.0.0.1', { forecast: [] }), ...warnOf('old'), ahead: [workloadWith('db', 'down')] };
+  const pendingConfirmation = { ...foundAt('10.0.0.1', forecast && { forecast }), ...warnOf(...warnings) };
   expect(isCoveredByRow({ ...atSecondNode(['worker', 'worker']), row, pendingConfirmation })).toBe(isCovered);
 });
 
@@ -56,10 +63,8 @@ it.each([
   [['10.0.0.1', '10.0.0.2'], true],
   [['10.0.0.2'], false],
 ])('after a warning for %j, the same for the next worker needs no answer: %s', (shown, isCovered) => {
-  const fold = (some: readonly string[]) =>
-    foldWarnings([makeFinding('warning', `${formatNameList(some)}: unsigned`, null)], [], some);
-  const row = { ...foundAt('10.0.0.0'), laterWarnings: fold(shown) };
-  const pendingConfirmation = { ...foundAt('10.0.0.1'), folded: fold(['10.0.0.1']), warnings: ['10.0.0.1: unsigned'] };
+  const row = { ...foundAt('10.0.0.0'), laterWarnings: [warningOf('unsigned', ...shown)] };
+  const pendingConfirmation = withWarnings(foundAt('10.0.0.1'), [warningOf('unsigned', '10.0.0.1')]);
   expect(isCoveredByRow({ ...atSecondNode(['worker', 'worker']), row, pendingConfirmation })).toBe(isCovered);
 });
 
@@ -142,16 +147,31 @@ it.each<[string, Partial<RunState>, boolean]>([
   expect(canConfirmRow(inRow({ pendingConfirmation: question({ ahead: [] }), ...more }))).toBe(isOffered);
 });
 
-const warningOf = (kind: string, ...addresses: string[]) => ({ kind, addresses, text: `${kind} ${addresses.join()}` });
-
 it.each([
   ['the worker whose turn it was', warningOf('full', '10.0.0.0'), warningOf('full', '10.0.0.1'), true],
   ['one of its nodes', warningOf('full', '10.0.0.0'), warningOf('full', '10.0.0.1', '10.0.0.2'), false],
+  ['a later worker', warningOf('full', '10.0.0.2'), warningOf('full', '10.0.0.1'), false],
   ['another matter', warningOf('slow', '10.0.0.1'), warningOf('full', '10.0.0.1'), false],
 ])('decides whether a warning needs no answer after one about %s', (_, shown, now, isCovered) => {
   const row = { ...foundAt('10.0.0.0'), folded: [shown], warnings: [shown.text] };
-  const pendingConfirmation = question({ folded: [warningOf('other'), now], warnings: [now.text] });
+  const pendingConfirmation = question({ folded: [warningOf('other', '10.0.0.9'), now], warnings: [now.text] });
   expect(isCoveredByRow(inRow({ row, pendingConfirmation }))).toBe(isCovered);
+});
+
+it('asks again if the warnings have no keys, as in an old journal', () => {
+  const row = { ...foundAt('10.0.0.0'), warnings: ['old'] };
+  expect(isCoveredByRow(inRow({ row, pendingConfirmation: question({ warnings: ['old'] }) }))).toBe(false);
+  expect(isCoveredByRow(inRow({ row, pendingConfirmation: question(warnOf('old')) }))).toBe(false);
+});
+
+it('reads the warnings of a version 8 journal, without keys', () => {
+  const folded = [{ text: 'full', kind: '{node} full', addresses: ['10.0.0.1'] }];
+  const found = { ...foundAt('10.0.0.1'), warnings: ['full'], folded, laterWarnings: folded };
+  const event = { type: 'checked', ticket: 1, address: '10.0.0.1', blocked: [], found };
+  const unknown = [{ text: 'full', keys: [] }];
+  expect(journalEntrySchema.parse({ at: '2026-01-01T00:00:00Z', event }).event).toMatchObject({
+    found: { warnings: ['full'], folded: unknown, laterWarnings: unknown },
+  });
 });
 
 it('lists a warning that later workers share once', () => {

@@ -2,7 +2,7 @@ import { talosctlLine } from '../../command-line.ts';
 import { getLastValue, getLoadError } from '../../loaded.ts';
 import { isFullVersion } from '../../minor-versions.ts';
 import { formatNodePlanNames } from '../../preflight/answers.ts';
-import { makeFinding } from '../../preflight/finding.ts';
+import { makeFinding, makeWarning } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { chooseTalosctl, getVersionSkew } from '../../preflight/planned-commands.ts';
 import type { Finding, TalosctlProgram } from '../../preflight/survey.ts';
@@ -15,8 +15,8 @@ function findAccessProblems({ readOnly, roles }: PlanInput): readonly Finding[] 
   const findings: Finding[] = [];
   if (readOnly) {
     findings.push(
-      makeFinding(
-        'warning',
+      makeWarning(
+        'read-only',
         'this session is read-only: it can plan but not change anything',
         'to upgrade, start talos-tui without --read-only, or set readOnly to false',
       ),
@@ -24,8 +24,8 @@ function findAccessProblems({ readOnly, roles }: PlanInput): readonly Finding[] 
   }
   if (roles === null) {
     findings.push(
-      makeFinding(
-        'warning',
+      makeWarning(
+        'roles-unknown',
         `could not check whether the talosconfig has the role ${requiredRole}`,
         `check its roles: ${talosctlLine('config', 'info')}`,
       ),
@@ -99,7 +99,7 @@ function checkSkewAfterStep(
 ): readonly Finding[] {
   if (!step || before.length > 0 || getVersionSkew(program, step.to) !== 'too far') return [];
   const reason = `talosctl ${getLastValue(program.version)} is more than one minor away from ${step.to}, which the nodes run after the step`;
-  return [makeFinding('warning', reason, 'use a newer talosctl for the next step')];
+  return [makeWarning('skew-after-step', reason, 'use a newer talosctl for the next step')];
 }
 
 function talosctlPassedText(assignments: readonly TalosctlAssignment[]): string {

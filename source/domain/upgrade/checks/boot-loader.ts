@@ -2,7 +2,7 @@ import { isBootedWithUki, isImageOverwritten } from '../../boot-entries.ts';
 import { getLastValue } from '../../loaded.ts';
 import { hasNameOrAddress } from '../../node-facts.ts';
 import { createUnreadWarnings, describePendingRead, groupSurvey } from '../../preflight/answers.ts';
-import { makeFinding, warnAbout } from '../../preflight/finding.ts';
+import { makeFinding, makeWarning, warnAbout } from '../../preflight/finding.ts';
 import { checkNextBoot } from '../../preflight/next-boot.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { type Finding, getNodeSurvey, type NodeSurvey } from '../../preflight/survey.ts';
@@ -53,7 +53,12 @@ function checkGrubKernelArgs(node: NodePlan, survey: NodeSurvey): readonly Findi
   if (extra.length === 0 || isUki === true || hasFeature('clientDrivenUpgrade', from) !== true) return [];
   const boots = isUki === null ? 'may boot with GRUB' : 'boots with GRUB';
   const reason = `${name} ${boots} and has extraKernelArgs (${extra.join(' ')}): ${describeKernelArgsOutcome(node)}`;
-  return warnAbout(address, reason, "move them to the image's schematic when you can");
+  return warnAbout(
+    address,
+    extra.map((argument) => `kernel-argument/${argument}`),
+    reason,
+    "move them to the image's schematic when you can",
+  );
 }
 
 /** Since 1.7, a board's firmware and boot loader come from an overlay in its image (Talos 1.7 release notes). */
@@ -66,6 +71,7 @@ function checkBoardOverlay({ name, address, from, to, image }: NodePlan, survey:
   if (!board || board === 'none' || !isAffected || image?.how !== 'given') return [];
   return warnAbout(
     address,
+    `board/${board}`,
     `${name} is a board (${board}): since Talos 1.7 it boots only if its image has the board's overlay`,
     'make sure the image includes that overlay',
   );
@@ -80,7 +86,7 @@ function checkIpvsModules({ name, address, from, to }: NodePlan, { survey }: Pla
   if (!isAffected || isLoaded || !configurations.some((one) => one?.usesIpvs)) return [];
   const reason = `kube-proxy uses IPVS, but Talos ${to} does not load its kernel modules on ${name}: Services would fail`;
   const remedy = 'first add ip_vs and its schedulers to the kernel modules in the machine configuration';
-  return warnAbout(address, reason, remedy);
+  return warnAbout(address, 'ipvs', reason, remedy);
 }
 
 /**
@@ -96,8 +102,17 @@ function checkContainerdSettings({ name, address, from, to }: NodePlan, input: P
   const old = `${name} has settings for containerd that Talos ${to} no longer supports: ${oldContainerd.join(', ')}`;
   const gone = `${name} has ${toolkit?.name}, but Talos ${to} has no runtime "nvidia": pods with that RuntimeClass would fail`;
   return [
-    ...(oldContainerd.length === 0 ? [] : warnAbout(address, old, 'write them for version 4 of its configuration')),
-    ...(toolkit === undefined ? [] : warnAbout(address, gone, 'remove runtimeClassName: nvidia from the pods first')),
+    ...(oldContainerd.length === 0
+      ? []
+      : warnAbout(
+          address,
+          oldContainerd.map((setting) => `containerd/${setting}`),
+          old,
+          'write them for version 4 of its configuration',
+        )),
+    ...(toolkit === undefined
+      ? []
+      : warnAbout(address, 'nvidia-runtime', gone, 'remove runtimeClassName: nvidia from the pods first')),
   ];
 }
 
@@ -105,7 +120,7 @@ function checkFallbackImage({ name, address, from, to }: NodePlan, { security }:
   if (!isImageOverwritten(getLastValue(security), from, to)) return [];
   const reason = `${name} will have no image to fall back to: Talos ${to} overwrites the running one and deletes the other`;
   const remedy = 'choose another Talos version for this change, or have boot media ready';
-  return warnAbout(address, reason, remedy);
+  return warnAbout(address, 'no-fallback', reason, remedy);
 }
 
 function checkNodeBootSettings(node: NodePlan, input: PlanInput): readonly Finding[] {
@@ -130,8 +145,8 @@ const checkPowercycleNames = ({ nodes, choices: { powercycle = [] } }: PlanInput
   (powercycle === 'all' ? [] : powercycle)
     .filter((name) => !nodes.some((node) => hasNameOrAddress(node, name)))
     .map((name) =>
-      makeFinding(
-        'warning',
+      makeWarning(
+        `powercycle/${name}`,
         `upgrade.powercycleNodes names ${name}, which is not a node of this cluster`,
         'if that is a typo, correct it in config.json',
       ),

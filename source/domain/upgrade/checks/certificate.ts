@@ -4,7 +4,7 @@ import { pluralize } from '../../count-text.ts';
 import { checkClientCertificate } from '../../doctor/access.ts';
 import { formatRemedyClause } from '../../doctor/finding.ts';
 import { minuteMs } from '../../duration.ts';
-import { makeFinding } from '../../preflight/finding.ts';
+import { makeFinding, makeWarning } from '../../preflight/finding.ts';
 import type { PlanInput } from '../../preflight/plan.ts';
 import type { Finding } from '../../preflight/survey.ts';
 import { getUpgradeTargets, type PlanDraft, type UpgradeRule } from './check.ts';
@@ -18,8 +18,8 @@ function checkExpiry(input: PlanInput, draft: PlanDraft): readonly Finding[] {
   const { certificateNotAfter: notAfter, now, choices } = input;
   if (notAfter === null) {
     return [
-      makeFinding(
-        'warning',
+      makeWarning(
+        'expiry-unknown',
         'could not check when the client certificate expires',
         `run: ${talosctlLine('config', 'info')}`,
       ),
@@ -37,6 +37,7 @@ function checkExpiry(input: PlanInput, draft: PlanDraft): readonly Finding[] {
       isTooSoon || diagnosis.severity === 'bad' ? 'blocked' : 'warning',
       reason,
       formatRemedyClause(diagnosis),
+      { topics: diagnosis.key },
     );
   });
 }

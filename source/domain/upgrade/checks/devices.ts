@@ -1,6 +1,6 @@
 import { formatNameList } from '../../count-text.ts';
 import { getLastList, getLoadError } from '../../loaded.ts';
-import { makeFinding, makeOverridableBlocker } from '../../preflight/finding.ts';
+import { makeOverridableBlocker, makeWarning } from '../../preflight/finding.ts';
 import type { NodePlan } from '../../preflight/plan.ts';
 import type { Finding, NodeSurvey } from '../../preflight/survey.ts';
 import { applyExtensionEdits, listEditedExtensions, normalizeExtension } from '../../schematic-change.ts';
@@ -45,7 +45,7 @@ export const checkLostDrivers = (node: NodePlan, survey: NodeSurvey): readonly F
     const report = (key: string, reason: string, fix: string): Finding =>
       isVital
         ? makeOverridableBlocker(`${extension}/${key}`, reason, fix, node)
-        : makeFinding('warning', reason, fix, { address });
+        : makeWarning(`${extension}/${key}`, reason, fix, { address });
     const users = findUsers[fact](survey, pattern);
     if (users.length > 0) {
       const reason = `${name} would lose ${extension}, the driver or firmware of ${formatNameList(users)}`;

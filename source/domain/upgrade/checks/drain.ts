@@ -9,7 +9,7 @@ import {
 } from '../../preflight/answers.ts';
 import { checkForwardedDrain } from '../../preflight/check-endpoints.ts';
 import { checkSlowPods, listRefusedEvictions } from '../../preflight/evictions.ts';
-import { type CheckResult, makeFinding, warnAbout } from '../../preflight/finding.ts';
+import { type CheckResult, makeFinding, makeWarning, warnAbout } from '../../preflight/finding.ts';
 import {
   checkUnmovablePods,
   filterNodesWithFinding,
@@ -35,14 +35,14 @@ function buildCordonedTargetWarning(node: NodePlan, input: PlanInput): Finding {
 
   if (mode === 'talosctl' && command !== null) {
     const reason = `${name} is cordoned, but talosctl uncordons every node it drains`;
-    return makeFinding('warning', reason, `cordon it again afterwards: ${cordonCommand}`, { address });
+    return makeWarning('cordon-removed', reason, `cordon it again afterwards: ${cordonCommand}`, { address });
   }
   const why =
     mode === 'node'
       ? 'Talos removes only its own cordons, so this one'
       : 'it is upgraded with --drain=false, so its cordon';
   const reason = `${name} is cordoned; ${why} stays`;
-  return makeFinding('warning', reason, `check afterwards; if it is gone: ${cordonCommand}`, { address });
+  return makeWarning('cordon-stays', reason, `check afterwards; if it is gone: ${cordonCommand}`, { address });
 }
 
 /** Warns about a cordon that an interrupted run left behind. All other checks treat that node as uncordoned. */
@@ -51,7 +51,7 @@ function buildLeftoverCordonWarning(node: NodePlan, input: PlanInput): Finding {
   const after = part === 'upgrade' ? '; it will be drained again, and uncordoned after its upgrade' : '';
   const reason = `${name} is still cordoned from an interrupted run${after}`;
   const command = kubectlLine('uncordon', getKubernetesNodeName(input, node));
-  return makeFinding('warning', reason, `to uncordon it now: ${command}`, { address });
+  return makeWarning('cordon-left', reason, `to uncordon it now: ${command}`, { address });
 }
 
 /** Checks which nodes are cordoned, and whether they will stay cordoned. */
@@ -68,7 +68,7 @@ export const cordonsCheck: UpgradeRule = (input, { nodes }) => {
         .map((node) => buildLeftoverCordonWarning(node, input)),
       ...targets.map((node) => buildCordonedTargetWarning(node, input)),
       ...createGroupFinding(others, (left) =>
-        makeFinding('warning', `cordoned, and stays cordoned: ${left}; evicted pods cannot move there`, null),
+        makeWarning('cordoned', `cordoned, and stays cordoned: ${left}; evicted pods cannot move there`, null),
       ),
       ...createUnreadWarnings(cordonSubjectText, unread),
     ],
@@ -85,8 +85,8 @@ function warnKubernetesUnreachable(targets: readonly NodePlan[], cause: string):
   const prefix = `the Kubernetes API cannot be reached from here (${cause})`;
   return [
     ...createGroupFinding(targets.filter(isUndrained), (names) =>
-      makeFinding(
-        'warning',
+      makeWarning(
+        'undrained',
         `${prefix}, so ${names} will not be drained: pods stop with the node, and disruption budgets are ignored`,
         `run this from a machine that reaches the API server, or drain by hand: ${kubectlLine('drain', 'NODE', '--ignore-daemonsets', '--delete-emptydir-data')}`,
       ),
@@ -94,8 +94,8 @@ function warnKubernetesUnreachable(targets: readonly NodePlan[], cause: string):
     ...createGroupFinding(
       targets.filter((node) => !isUndrained(node)),
       (names) =>
-        makeFinding(
-          'warning',
+        makeWarning(
+          'drain-unknown',
           `${prefix}: the nodes (${names}) drain themselves; unknown whether anything blocks that`,
           `check the disruption budgets: ${kubectlLine('get', 'pdb', '-A')}`,
         ),
@@ -123,7 +123,11 @@ function checkBlockedEvictions(
       isByTalosctl && !eviction.hasStandby ? 'blocked' : 'warning',
       `${eviction.pod} on ${node.name} cannot be evicted now because of disruption budget ${eviction.budget}${eviction.hasStandby ? ', until another pod takes its role' : end}`,
       eviction.remedy,
-      { address: node.address, key: `budget/${eviction.budget.replaceAll(' ', '-')}` },
+      {
+        address: node.address,
+        key: `budget/${eviction.budget.replaceAll(' ', '-')}`,
+        topics: `budget/${eviction.budget}`,
+      },
     ),
   );
 }
@@ -139,7 +143,7 @@ function checkNodeDrain(node: NodePlan, input: PlanInput, report: KubernetesRepo
   const isRegistered = !isUnregistered(input, node);
   if (isRegistered && !report.nodes.some(({ name }) => name === kubernetes)) {
     const reason = `could not check the pods of ${node.name}: Kubernetes does not list this node`;
-    return warnAbout(node.address, reason, `check its name: ${kubectlLine('get', 'nodes')}`);
+    return warnAbout(node.address, 'unlisted', reason, `check its name: ${kubectlLine('get', 'nodes')}`);
   }
   if (getDrainMode(node) !== 'nobody') {
     const { name, address } = node;
@@ -153,6 +157,7 @@ function checkNodeDrain(node: NodePlan, input: PlanInput, report: KubernetesRepo
   if (pods === 0) return [];
   return warnAbout(
     node.address,
+    'undrained-pods',
     `${node.name} is upgraded with --drain=false, so its ${pluralize(pods, 'pod')} will stop with the node`,
     `drain it by hand first: ${kubectlLine('drain', kubernetes, '--ignore-daemonsets', '--delete-emptydir-data')}`,
   );

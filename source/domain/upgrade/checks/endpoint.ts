@@ -7,7 +7,7 @@ import {
 } from '../../preflight/answers.ts';
 import { checkClusterEndpoint, checkEndpoints, listClusterEndpoints } from '../../preflight/check-endpoints.ts';
 import { chooseEndpointForNode } from '../../preflight/endpoint.ts';
-import { makeFinding } from '../../preflight/finding.ts';
+import { makeWarning } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { upgradePolicy } from '../../preflight/policy.ts';
 import type { Finding } from '../../preflight/survey.ts';
@@ -18,7 +18,13 @@ function listTunnelWarnings(input: PlanInput, targets: readonly NodePlan[]): rea
   const tunnelled = targets.filter(({ address }) => chooseEndpointForNode(address, input).kind === 'tunnel');
   if (tunnelled.length === 0) return [];
   const reason = `${formatNodePlanNames(tunnelled)}: the endpoint is a tunnel`;
-  return [makeFinding('warning', reason, 'make sure that it does not end at the node itself')];
+  return [
+    makeWarning(
+      { id: 'tunnel', nodes: tunnelled.map(({ address }) => address) },
+      reason,
+      'make sure that it does not end at the node itself',
+    ),
+  ];
 }
 
 /** Checks that each node has an endpoint that stays up while the node is down. */
@@ -35,8 +41,8 @@ export const endpointCheck: UpgradeRule = (input, draft) => {
 
 const clusterEndpointSubjectText = 'the cluster endpoint in the machine configuration';
 
-const noClusterEndpointWarning = makeFinding(
-  'warning',
+const noClusterEndpointWarning = makeWarning(
+  'endpoint-unknown',
   'could not check the cluster endpoint: no machine configuration contains it',
   null,
 );
@@ -46,8 +52,8 @@ function checkEndpointHost(host: string, targets: readonly NodePlan[], input: Pl
   if (owned) return [owned];
   if (isIpAddress(host)) return [];
   return [
-    makeFinding(
-      'warning',
+    makeWarning(
+      `host-name/${host}`,
       `could not check the cluster endpoint ${host}, a host name: if it points to only one node, kubectl fails while that node is down`,
       null,
     ),

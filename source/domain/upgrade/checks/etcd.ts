@@ -1,7 +1,7 @@
 import { getLastValue } from '../../loaded.ts';
 import { formatNodePlanNames } from '../../preflight/answers.ts';
 import { checkEtcdMembers } from '../../preflight/check-etcd.ts';
-import { makeFinding } from '../../preflight/finding.ts';
+import { makeWarning } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput, TalosUpgradeStep } from '../../preflight/plan.ts';
 import { upgradePolicy } from '../../preflight/policy.ts';
 import { type Finding, getNodeSurvey } from '../../preflight/survey.ts';
@@ -38,10 +38,10 @@ function warnEtcdRollbackLimit(
   const about = { address: last.address };
   if (staying.length > 0) {
     const reason = `${change}: you can go back only while ${formatNodePlanNames(staying)} runs the old version`;
-    return [makeFinding('warning', reason, 'keep the etcd snapshot', about)];
+    return [makeWarning('old-etcd-stays', reason, 'keep the etcd snapshot', about)];
   }
   const reason = `${change}: you cannot go back after the last control plane, ${last.name}`;
-  return [makeFinding('warning', reason, 'check the others before it, and keep the etcd snapshot', about)];
+  return [makeWarning('last-old-etcd', reason, 'check the others before it, and keep the etcd snapshot', about)];
 }
 
 function checkEtcdVersionChange(input: PlanInput, draft: PlanDraft): readonly Finding[] {
@@ -51,7 +51,7 @@ function checkEtcdVersionChange(input: PlanInput, draft: PlanDraft): readonly Fi
   if (step.etcd) return warnEtcdRollbackLimit(step.etcd, input, draft);
   if (getBundledEtcdVersion(releases, step.from) && getBundledEtcdVersion(releases, step.to)) return [];
   const reason = `could not check: unknown which etcd comes with ${step.from} and ${step.to}`;
-  return [makeFinding('warning', reason, 'check the release notes')];
+  return [makeWarning('etcd-version-unknown', reason, 'check the release notes')];
 }
 
 const getBundledEtcdVersion = (releases: PlanInput['releases'], version: string): string | null =>

@@ -2,7 +2,7 @@ import { formatNameList } from '../../count-text.ts';
 import { getLastValue } from '../../loaded.ts';
 import { isAtLeastMinor } from '../../minor-versions.ts';
 import { describePendingRead, groupReadResults, withoutSilentNodes } from '../../preflight/answers.ts';
-import { makeFinding, makeOverridableBlocker } from '../../preflight/finding.ts';
+import { makeOverridableBlocker, makeWarning } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { type Finding, getNodeSurvey, type MachineConfigSummary } from '../../preflight/survey.ts';
 import {
@@ -48,7 +48,9 @@ function checkAwaitedDocuments(node: NodePlan, configuration: MachineConfigSumma
           return makeOverridableBlocker(`${extension}/${key}`, `${name} would not finish booting: ${lack}`, fix, node);
         }
         // The node has booted with this extension, so it may be a build that does not wait.
-        return configuration ? makeFinding('warning', `${name} may not finish booting: ${lack}`, fix, { address }) : [];
+        return configuration
+          ? makeWarning(`${extension}/${key}`, `${name} may not finish booting: ${lack}`, fix, { address })
+          : [];
       }),
   );
 }
@@ -60,8 +62,8 @@ const announceReplacements = (node: NodePlan): readonly Finding[] =>
         hasFeature(feature, node.to) && node.image?.schematicAfter && listExtensionsAfter(node).includes(name),
     )
     .map(({ name, by, caveat }) =>
-      makeFinding(
-        'warning',
+      makeWarning(
+        `${name}/replaced`,
         `${node.name} gets ${by} instead of ${name}; ${caveat}`,
         'exclude the node if that does not suit it',
         { address: node.address },
@@ -85,12 +87,17 @@ function checkExtensionRequirements(
     findings.push(
       waits
         ? makeOverridableBlocker(`${extension}/modules`, `${name} would not finish booting: ${lack}`, remedy, node)
-        : makeFinding('warning', `${name}: ${lack}`, remedy, { address }),
+        : makeWarning(
+            missing.map((one) => `${extension}/module/${one}`),
+            `${name}: ${lack}`,
+            remedy,
+            { address },
+          ),
     );
   }
   if (device) {
     const reason = `${name} may not finish booting: ${extension} needs ${device}`;
-    findings.push(makeFinding('warning', reason, 'exclude the node if that is not so', { address }));
+    findings.push(makeWarning(`${extension}/device`, reason, 'exclude the node if that is not so', { address }));
   }
   return findings;
 }

@@ -1,6 +1,6 @@
 import { evaluateHealthSteps } from '../../health/talosctl-steps.ts';
 import { getLastValue, getLoadError } from '../../loaded.ts';
-import { makeFinding } from '../../preflight/finding.ts';
+import { makeWarning } from '../../preflight/finding.ts';
 import { filterNodesWithFinding } from '../../preflight/kubernetes-state.ts';
 import type { UpgradeRule } from './check.ts';
 
@@ -29,11 +29,11 @@ export const healthCheck: UpgradeRule = (input, draft) => {
       : 'every step passed',
     findings: [
       ...failed.map(({ id, title, summary }) =>
-        makeFinding('warning', `talosctl health: ${id === 'ended' ? '' : `${title}: `}${summary}`, failedStepRemedy),
+        makeWarning(`step/${id}`, `talosctl health: ${id === 'ended' ? '' : `${title}: `}${summary}`, failedStepRemedy),
       ),
       ...(errorMessage === null
         ? []
-        : [makeFinding('warning', `talosctl health has no result: ${errorMessage}`, null)]),
+        : [makeWarning('no-result', `talosctl health has no result: ${errorMessage}`, null)]),
     ],
     reading: errorMessage === null && !report?.isOver ? reading : null,
   };

@@ -9,7 +9,7 @@ import {
   groupReadResults,
   type NodeReadResults,
 } from '../../preflight/answers.ts';
-import { makeFinding } from '../../preflight/finding.ts';
+import { makeFinding, makeWarning } from '../../preflight/finding.ts';
 import type { ImageChoice, NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { type Finding, getNodeSurvey, type ImagePullState } from '../../preflight/survey.ts';
 import { findPendingImageFact, listStaleImageFacts } from '../running-image.ts';
@@ -69,7 +69,7 @@ function warnImageNotices(nodes: readonly NodePlan[], input: PlanInput): readonl
   return distinct.flatMap((text) =>
     createGroupFinding(
       notices.filter(({ words: texts }) => texts.includes(text)).map(({ node }) => node),
-      (names) => makeFinding('warning', `${names}: ${text}`, null),
+      (names) => makeWarning(`notice/${text}`, `${names}: ${text}`, null),
     ),
   );
 }
@@ -79,7 +79,7 @@ function warnStaleImageFacts({ name, address }: NodePlan, input: PlanInput): rea
   const node = input.nodes.find((candidate) => candidate.address === address);
   if (!node) return [];
   return listStaleImageFacts(node, getNodeSurvey(input.survey, address)).map(({ name: fact, reason }) =>
-    makeFinding('warning', `could not check again: ${fact} of ${name}: ${reason}`, null, { address }),
+    makeWarning(`stale/${fact}`, `could not check again: ${fact} of ${name}: ${reason}`, null, { address }),
   );
 }
 
@@ -153,7 +153,7 @@ export const imagePulledCheck: UpgradeRule = (input, draft) => {
     .map(({ node }) => node);
   const all = targets.length === 1 ? 'this node' : formatAllCount(targets.length, 'node');
   const notes = createGroupFinding(missing, (names) =>
-    makeFinding('warning', `not pulled yet on ${names}`, 'nothing to do: the run pulls it'),
+    makeWarning('not-pulled', `not pulled yet on ${names}`, 'nothing to do: the run pulls it'),
   );
   return {
     notes,

@@ -14,7 +14,7 @@ import {
   groupSurvey,
 } from '../../preflight/answers.ts';
 import { findStuckBootReason } from '../../preflight/availability.ts';
-import { makeFinding, makeOverridableBlocker } from '../../preflight/finding.ts';
+import { makeFinding, makeOverridableBlocker, makeWarning } from '../../preflight/finding.ts';
 import {
   filterNodesWithFinding,
   getKubernetesNodeFact,
@@ -36,7 +36,7 @@ function createNotReadyFinding(input: PlanInput, node: NodePlan): Finding {
   const { name, address } = node;
   const reason = `${name} is not Ready in Kubernetes`;
   const remedy = `find out why: ${kubectlLine('describe', 'node', getKubernetesNodeName(input, node))}`;
-  if (findStuckBootReason(input, address) !== null) return makeFinding('warning', reason, remedy, { address });
+  if (findStuckBootReason(input, address) !== null) return makeWarning('not-ready', reason, remedy, { address });
   return makeOverridableBlocker('not-ready', reason, remedy, node);
 }
 
@@ -44,8 +44,8 @@ function createNotReadyFinding(input: PlanInput, node: NodePlan): Finding {
 function warnUnregisteredNodes(absent: readonly NodePlan[], nodes: readonly NodePlan[]): readonly Finding[] {
   if (absent.length === nodes.length) return [];
   return createGroupFinding(absent, (names) =>
-    makeFinding(
-      'warning',
+    makeWarning(
+      'unregistered',
       `not registered in Kubernetes: ${names}`,
       'check its kubelet, unless skipNodeRegistration is set',
     ),
@@ -60,7 +60,9 @@ function warnUnknownNodeObjects(nodes: readonly NodePlan[], input: PlanInput): r
   const left = nodes.flatMap(({ name, address }) =>
     [...former.values()]
       .filter(({ node }) => node === address)
-      .map((found) => makeFinding('warning', `${name} ${found.text}`, formatRemedyClause(found), { address })),
+      .map((found) =>
+        makeWarning(`former-node/${found.key}`, `${name} ${found.text}`, formatRemedyClause(found), { address }),
+      ),
   );
   const unknownNodes = listed.filter(({ name }) => !known.has(name) && !former.has(name));
   if (unknownNodes.length === 0) return left;
@@ -68,7 +70,11 @@ function warnUnknownNodeObjects(nodes: readonly NodePlan[], input: PlanInput): r
   const reason = `Kubernetes has nodes that talos-tui does not know, so they are not checked or upgraded: ${formatNameList(names)}`;
   return [
     ...left,
-    makeFinding('warning', reason, `add all nodes of the cluster: ${talosctlLine('config', 'node', 'ADDRESS…')}`),
+    makeWarning(
+      unknownNodes.map(({ name, ready }) => ({ id: `unknown-node/${name}`, extent: ready ? 1 : 2 })),
+      reason,
+      `add all nodes of the cluster: ${talosctlLine('config', 'node', 'ADDRESS…')}`,
+    ),
   ];
 }
 
@@ -119,6 +125,7 @@ function checkVersionsInRange(input: PlanInput, { from, to }: TalosUpgradeStep, 
         isSameMinor ? 'warning' : 'blocked',
         `Talos ${to} works with ${formatKubernetesRange(range)}, but the cluster runs ${version}`,
         isSameMinor ? 'continue to a Talos that works with it' : 'choose a Talos that works with it',
+        { topics: `out-of-range/${version}` },
       ),
     );
 }
@@ -128,7 +135,7 @@ function warnUnknownVersions(input: PlanInput, { nodes }: PlanDraft): readonly F
   const known = reported.filter(({ value }) => value !== null).map(({ node }) => node);
   const unknown = nodes.filter((node) => !known.includes(node) && !reading.includes(node));
   return createGroupFinding(unknown, (names) =>
-    makeFinding('warning', `could not check: the Kubernetes version of ${names} is unknown`, null),
+    makeWarning('version-unknown', `could not check: the Kubernetes version of ${names} is unknown`, null),
   );
 }
 
@@ -139,7 +146,7 @@ function checkKubernetesSupport(input: PlanInput, draft: PlanDraft): readonly Fi
   const range = findRelease(input.releases, draft.step.to)?.kubernetesRange ?? null;
   if (range) return [...checkVersionsInRange(input, draft.step, range), ...warnUnknownVersions(input, draft)];
   const reason = `could not check: unknown which Kubernetes versions Talos ${draft.step.to} works with`;
-  return [makeFinding('warning', reason, 'check its release notes'), ...warnUnknownVersions(input, draft)];
+  return [makeWarning('range-unknown', reason, 'check its release notes'), ...warnUnknownVersions(input, draft)];
 }
 
 /** Without an image in the configuration, a component runs the default version of the new Talos. */
@@ -162,7 +169,10 @@ function checkDefaultVersionChanges(input: PlanInput, nodes: readonly NodePlan[]
       const status = same.some(({ kind }) => kind === 'back' || kind === 'skips') ? 'blocked' : 'warning';
       return createGroupFinding(
         same.map(({ node }) => node),
-        (names) => makeFinding(status, `${names}: ${message}`, formatPinImagesRemedy()),
+        (names) =>
+          makeFinding(status, `${names}: ${message}`, formatPinImagesRemedy(), {
+            topics: same.flatMap(({ kind, parts }) => parts.map((part) => `default-version/${kind}/${part}`)),
+          }),
       );
     }),
   ];

@@ -2,7 +2,7 @@ import { formatAllCount } from '../../count-text.ts';
 import { getLoadError } from '../../loaded.ts';
 import { type NodeRecord, nodeName } from '../../node.ts';
 import { checkNodes, type NodeOutcome } from '../../preflight/check-nodes.ts';
-import { makeFinding } from '../../preflight/finding.ts';
+import { makeFinding, makeWarning } from '../../preflight/finding.ts';
 import type { PlanInput } from '../../preflight/plan.ts';
 import { upgradePolicy } from '../../preflight/policy.ts';
 import { getNodeSurvey } from '../../preflight/survey.ts';
@@ -23,7 +23,7 @@ function checkImageKnown(input: PlanInput, node: NodeRecord): NodeOutcome {
   }
   // A running custom image cannot be identified, so the node is skipped. Otherwise every plan would upgrade it again.
   const reason = `${question}; not upgraded, because it runs the same version`;
-  return makeFinding('warning', reason, 'if it needs the image, upgrade it by hand', { address });
+  return makeWarning('image-unknown', reason, 'if it needs the image, upgrade it by hand', { address });
 }
 
 export const nodesCheck: UpgradeRule = (input, draft) => {

@@ -2,7 +2,7 @@ import { talosctlLine } from '../../command-line.ts';
 import { pluralize } from '../../count-text.ts';
 import { findLeaderAddress } from '../../node-facts.ts';
 import { checkQuorum } from '../../preflight/check-etcd.ts';
-import { makeFinding, warnAbout } from '../../preflight/finding.ts';
+import { makeWarning, warnAbout } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { upgradePolicy } from '../../preflight/policy.ts';
 import type { Finding } from '../../preflight/survey.ts';
@@ -23,13 +23,14 @@ function checkLeaderIsLast(input: PlanInput, draft: PlanDraft): readonly Finding
   if (controlPlanes.length < 2 || !input.etcd.members) return [];
   const leaderAddress = findLeaderAddress(input.nodes, input.etcd);
   if (leaderAddress === null) {
-    return [makeFinding('warning', 'the etcd leader is unknown, so it may be upgraded before the others', null)];
+    return [makeWarning('leader-unknown', 'the etcd leader is unknown, so it may be upgraded before the others', null)];
   }
   const leader = controlPlanes.find(({ address }) => address === leaderAddress);
   if (!leader || leader === controlPlanes.at(-1)) return [];
   const remedy = `move it after the other control planes, or give up its leadership: ${talosctlLine('-n', leader.address, 'etcd', 'forfeit-leadership')}`;
   return warnAbout(
     leader.address,
+    'leader-not-last',
     `${leader.name} is the etcd leader, but is not the last control plane to be upgraded`,
     remedy,
   );
@@ -47,7 +48,7 @@ export const quorumCheck: UpgradeRule = (input, draft) => {
     input.etcd,
     listTargetsGoingDown(input, draft),
     upgradePolicy,
-    (node, text) => [makeFinding('warning', `${node.name}: ${text}`, formatSoleMemberRemedy(node))],
+    (node, text) => [makeWarning('no-spare-member', `${node.name}: ${text}`, formatSoleMemberRemedy(node))],
   );
   return {
     passed: quorumPassedText(input, draft),

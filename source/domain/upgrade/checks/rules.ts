@@ -2,7 +2,7 @@ import { joinFirst } from '../../count-text.ts';
 import { compareMinors, getMinorDistance, getMinorVersion } from '../../minor-versions.ts';
 import { describePendingRead, groupFact } from '../../preflight/answers.ts';
 import type { CheckId } from '../../preflight/check-list.ts';
-import { makeFinding, warnAbout } from '../../preflight/finding.ts';
+import { makeWarning, warnAbout } from '../../preflight/finding.ts';
 import { getKubernetesNodeName } from '../../preflight/kubernetes-state.ts';
 import type { PlanInput } from '../../preflight/plan.ts';
 import { checkStorageForPlan, formatStoragePassed } from '../../preflight/storage.ts';
@@ -34,7 +34,7 @@ function warnLaggingExcludedNodes({ step, nodes }: PlanDraft): readonly Finding[
     if (part !== 'left out' || own === null || compareMinors(own, minor) >= 0) return [];
     if (getMinorDistance(own, minor) <= 1) return [];
     const reason = `${name} is excluded and would lag by more than one minor: ${from} next to ${step.to}`;
-    return warnAbout(address, reason, 'include it and upgrade it first');
+    return warnAbout(address, 'lagging', reason, 'include it and upgrade it first');
   });
 }
 
@@ -51,8 +51,8 @@ function warnOfEarlierFailure({ survey }: PlanInput, { step }: PlanDraft): reado
   const failed = findFailedUpgrade(survey, step?.to);
   if (!failed) return [];
   return [
-    makeFinding(
-      'warning',
+    makeWarning(
+      `failed-before/${failed.to}`,
       `${failed.to} failed here on ${failed.day}: ${joinFirst(failed.broke, 1)}`,
       'fix the cause first, or choose another version',
     ),

@@ -65,14 +65,14 @@ function checkVolumeSpace(
       : `free space on the volume ${volume}: remove unneeded files`;
   return isTooSmall
     ? [makeFinding('blocked', `${of}: the installer image may not fit`, remedy, { address })]
-    : warnAbout(address, `${of}: ${fullVolumeEffects[volume]}`, remedy);
+    : warnAbout(address, `nearly-full/${volume}`, `${of}: ${fullVolumeEffects[volume]}`, remedy);
 }
 
 function checkEphemeralSpace(node: NodePlan, space: EphemeralSpace | null): readonly Finding[] {
   const { name, address } = node;
   if (space === null) {
     const reason = `could not check the free space of ${name}: EPHEMERAL is not mounted`;
-    return warnAbout(address, reason, null);
+    return warnAbout(address, 'space-unknown', reason, null);
   }
   const { volumes = [] } = space;
   const hasCri = volumes.some((volume) => volume.name === 'CRI');
@@ -94,7 +94,7 @@ function checkBootVolumeSize(node: NodePlan, volumes: readonly BootVolume[], inp
   const volume = findBootVolume(volumes, isUki);
   if (!volume) {
     const reason = `could not check the boot volume of ${name}: it reports none`;
-    return warnAbout(address, reason, null);
+    return warnAbout(address, 'boot-volume-unknown', reason, null);
   }
   const { extensions = [], edits = [] } = node.image ?? {};
   const large = applyExtensionEdits(extensions, edits).filter((one) => largeExtensionPattern.test(one));
@@ -103,7 +103,7 @@ function checkBootVolumeSize(node: NodePlan, volumes: readonly BootVolume[], inp
     large.length > 0 ? `two installations with ${formatNameList(large)}` : 'kernel and initramfs of two versions';
   const reason = `${volume.label} of ${name} is only ${formatDecimalSize(volume.bytes)}: ${what} may not fit`;
   const remedy = 'if the upgrade fails with "no space left on device", reset and reinstall the node';
-  return warnAbout(address, reason, remedy);
+  return warnAbout(address, 'boot-volume-small', reason, remedy);
 }
 
 /** Checks that the image fits on EPHEMERAL. The boot volume is not mounted, so Talos reports only its size. */

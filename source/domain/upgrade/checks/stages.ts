@@ -12,7 +12,7 @@ import {
   withoutSilentNodes,
 } from '../../preflight/answers.ts';
 import { checkStage } from '../../preflight/check-nodes.ts';
-import { makeFinding } from '../../preflight/finding.ts';
+import { makeFinding, makeWarning } from '../../preflight/finding.ts';
 import { checkSurveyKnownPending } from '../../preflight/pending.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { upgradePolicy } from '../../preflight/policy.ts';
@@ -74,7 +74,7 @@ function checkRecentReboot(record: NodeRecord, name: string, input: PlanInput): 
   if (isOwnReboot(input, address, at)) return [];
   const reason = `${name} rebooted ${formatTimeSince(at, now)} ago: somebody else may be upgrading`;
   const common = 'rebooted recently: somebody else may be upgrading';
-  return [{ ...makeFinding('warning', reason, 'make sure nobody else is upgrading', { address }), common }];
+  return [{ ...makeWarning('recent-reboot', reason, 'make sure nobody else is upgrading', { address }), common }];
 }
 
 /** A newer installer image that is not part of this plan suggests that somebody else is upgrading the node. */
@@ -89,8 +89,8 @@ function checkUnplannedInstallers(node: NodePlan, input: PlanInput): readonly Fi
     return tag !== null && isFullVersion(tag) && from !== null && compareVersions(tag, from) > 0;
   });
   return foreign.map((text) =>
-    makeFinding(
-      'warning',
+    makeWarning(
+      `installer/${text}`,
       `${name} has pulled ${text}, which is not part of this plan`,
       'make sure nobody else is upgrading it',
       { address },

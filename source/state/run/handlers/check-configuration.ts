@@ -10,7 +10,9 @@ import { formatNameList } from '../../../domain/count-text.ts';
 import { type ConfigDifference, formatConfigLocation } from '../../../domain/drift/difference.ts';
 import { getLastValue } from '../../../domain/loaded.ts';
 import { planCommandOnNode } from '../../../domain/preflight/planned-commands.ts';
+import type { KeyedWarning } from '../../../domain/preflight/warning-keys.ts';
 import { listHealthProblems } from '../../../domain/run/health.ts';
+import { withWarnings } from '../../../domain/run/question-warnings.ts';
 import { getKubeUpgrade, getTaskAt } from '../../../domain/run/transitions.ts';
 import type {
   ConfigReplacement,
@@ -76,7 +78,7 @@ export function createConfigurationChecks(
     node: RunPlanNode,
     report: StatusReporter,
     signal: AbortSignal,
-  ): Promise<{ readonly blocked: readonly string[]; readonly warnings: readonly string[] }> {
+  ): Promise<{ readonly blocked: readonly string[]; readonly warnings: readonly KeyedWarning[] }> {
     if (!upgrade && pods.length === 0) return { blocked: [], warnings: [] };
     report('checking the static pods and API servers');
     const all = upgrade || pods.includes('control plane') ? await planes.readAll(signal) : [];
@@ -86,7 +88,8 @@ export function createConfigurationChecks(
     // This warns but does not block, because the API servers that are down may need this same change to recover.
     const down = listOtherDownApiServers(all, node);
     const restart = `this may restart the API server of ${node.name} while the one on ${formatNameList(down)} is not serving`;
-    return { blocked: [], warnings: down.length > 0 ? [restart] : [] };
+    const keys = down.map((name) => ({ id: `api-server-restart/${name}`, node: node.address, extent: 0 }));
+    return { blocked: [], warnings: down.length > 0 ? [{ text: restart, keys }] : [] };
   }
 
   /** The node validates the configuration in one apply mode only, because any other would end somebody else's trial. */
@@ -119,7 +122,7 @@ export function createConfigurationChecks(
       const problems = findNodeProblems(state, node, await observeRunNode(options, state, node, {}, signal));
       const last = await readDerivedResources(options, types, node, via);
       baselines.set(node.address, { types, derived: first && last && [first, last], problems });
-      const warned = { ...found, warnings: [...found.warnings, ...warnings] };
+      const warned = withWarnings(found, warnings);
       return {
         ...result,
         found: withConfigToConfirm(warned, withChangedPods(prepared.replacement, pods), task.upgrade),

@@ -2,9 +2,11 @@ import { canInstallWithoutReboot } from '../../../domain/installations.ts';
 import { getLastValue } from '../../../domain/loaded.ts';
 import type { PlannedCommand } from '../../../domain/preflight/plan.ts';
 import { getNodeSurvey, type PlanSurvey, surveyReadings } from '../../../domain/preflight/survey.ts';
+import { makeKeyedWarning } from '../../../domain/preflight/warning-keys.ts';
 import { isMemberListRequired } from '../../../domain/run/etcd.ts';
 import { infoByAction } from '../../../domain/run/kinds.ts';
 import { withCurrentAddress, withCurrentAddresses } from '../../../domain/run/plan-run.ts';
+import { withWarnings } from '../../../domain/run/question-warnings.ts';
 import { recheckStep } from '../../../domain/run/recheck.ts';
 import type { SettlingInput } from '../../../domain/run/settling.ts';
 import type { RunAction, RunPlanNode, RunState } from '../../../domain/run/types.ts';
@@ -142,11 +144,19 @@ export async function runStepCheck(
     const isBlocking = memberListError !== null && isMemberListRequired(state, node, input.etcd);
     const blocked = isBlocking ? [...rechecked.blocked, memberListError] : rechecked.blocked;
     const warnings = [
-      ...(memberListError !== null && !isBlocking ? [memberListError] : []),
-      ...('id' in boot ? [] : [`the boot id of ${node.name} cannot be read: ${boot.problem}`]),
+      ...(memberListError !== null && !isBlocking ? [makeKeyedWarning('members-stale', null, memberListError)] : []),
+      ...('id' in boot
+        ? []
+        : [
+            makeKeyedWarning(
+              'boot-id-unknown',
+              node.address,
+              `the boot id of ${node.name} cannot be read: ${boot.problem}`,
+            ),
+          ]),
     ];
     const { found } = rechecked;
-    const result = found && { ...found, warnings: [...found.warnings, ...warnings] };
+    const result = found && withWarnings(found, warnings);
     return { ...rechecked, blocked, found: result };
   }
   const result = await judgeWhenSettled(options, state, judge, report, signal);

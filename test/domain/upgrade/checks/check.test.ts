@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { buildCheck, makeFinding } from '../../../../source/domain/preflight/finding.ts';
+import { buildCheck, makeFinding, makeWarning } from '../../../../source/domain/preflight/finding.ts';
 import type { UpgradeOverride } from '../../../../source/domain/preflight/plan.ts';
 import { makeInput } from './homelab.ts';
 
@@ -32,9 +32,9 @@ it('skips an unneeded check, unless it has findings or is still loading', () => 
   expect(buildCheck({ ...found, findings: [], skipped: 'nothing there' }, input.choices.overrides).summary).toBe(
     'nothing there',
   );
-  expect(
-    buildCheck({ ...found, findings: [makeFinding('warning', 'full', null)] }, input.choices.overrides).status,
-  ).toBe('warning');
+  expect(buildCheck({ ...found, findings: [makeWarning('full', 'full', null)] }, input.choices.overrides).status).toBe(
+    'warning',
+  );
   expect(
     buildCheck({ ...found, findings: [makeFinding('blocked', 'full', null)] }, input.choices.overrides).status,
   ).toBe('blocked');
