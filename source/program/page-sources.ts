@@ -6,6 +6,7 @@ import { getTaskAt } from '../domain/run/transitions.ts';
 import type { NodeCondition } from '../domain/run/types.ts';
 import { keepRowsDiagnosed } from '../state/findings.ts';
 import type { NewestBackup } from '../state/recovery/backup.ts';
+import { keepPastChanges } from '../state/run/keep-past-changes.ts';
 import type { RunView } from '../state/run/run-view.ts';
 import { createNodeFileReader } from '../state/tabs/node-file.ts';
 import { createTabReader } from '../state/tabs/tab-reader.ts';
@@ -25,6 +26,7 @@ import { openDoctor, updateMutedFindings } from './doctor/doctor.ts';
 import { openDrift } from './drift/drift.ts';
 import type { Engine } from './engine.ts';
 import { getImageFactory, openExtensionsSource } from './extensions/extensions.ts';
+import { readChangeHistory } from './history.ts';
 import { openKubeconfigSource } from './kubeconfig/kubeconfig.ts';
 import { openMeters } from './meters/meters.ts';
 import { openRecoveries } from './recovery/recoveries.ts';
@@ -171,9 +173,13 @@ export function openPageSources(
       engine.store.setState({ wantedVersions });
   });
   const stopRows = keepRowsDiagnosed(engine.store);
+  const stopChanges = keepPastChanges(engine.store, opened.upgrade.run, () =>
+    readChangeHistory(setup, engine.store.getState()),
+  );
   engine.beforeStop(async () => {
     stop();
     stopRows();
+    stopChanges();
     stopVersions();
   });
   const timeline = openTimeline(engine, setup);

@@ -5,6 +5,7 @@ import type { WantedVersions } from '../domain/drift/drift-state.ts';
 import type { Route } from '../domain/endpoint-failure.ts';
 import type { EtcdMember } from '../domain/etcd.ts';
 import type { Failure } from '../domain/failure.ts';
+import type { PastChange } from '../domain/history.ts';
 import type { NodeInventory } from '../domain/inventory.ts';
 import type { DiscoveryMember, KubernetesMachine } from '../domain/kubernetes-nodes.ts';
 import { type Loaded, loadingState } from '../domain/loaded.ts';
@@ -71,6 +72,8 @@ export interface ClusterState {
   readonly muted?: readonly string[];
   /** The problems that only the doctor detects. This is undefined until it has run. */
   readonly diagnosed?: readonly DoctorFinding[];
+  /** The changes that were made with this program, oldest first. Only the live view has them. */
+  readonly pastChanges?: readonly PastChange[];
   /** In the live view, this is true until the API servers have been read once. */
   readonly isCheckingApi?: boolean;
   /** The kubeconfig, or an API server that this computer reaches, did not respond in time. */

@@ -1,4 +1,5 @@
 import { type CustomKeysByAction, setCustomKeys, withCustomKeys } from '../domain/custom-keys.ts';
+import { isClientSideFailure } from '../domain/health.ts';
 import { getLastValue } from '../domain/loaded.ts';
 import type { LogArchive } from '../domain/logs/archive.ts';
 import type { LogSource } from '../domain/logs/source.ts';
@@ -43,8 +44,12 @@ import { createLogSync } from './logs/sync-followed-logs.ts';
 import { isLogInBackground } from './logs/warnings-view.ts';
 import { buildLogPaneLayout, getLogWindowSize } from './logs/window.ts';
 import { createProblemFollower } from './overview/follow-problems.ts';
-import { isExplainedByOutage, selectPlannedOutage } from './overview/planned-outage.ts';
-import { getSoleControlPlaneNotice } from './overview/sole-control-plane.ts';
+import {
+  describeOnlyPlannedOutages,
+  getSoleControlPlaneNotice,
+  listPlannedOutages,
+  selectRunOutage,
+} from './overview/planned-outage.ts';
 import { openPage } from './pages/commands.ts';
 import { createTypeAheadGuard } from './pages/key-hold.ts';
 import { getActiveRunNode } from './pages/run-view.ts';
@@ -255,12 +260,14 @@ function createNoticeReader(
     const focus = getFocus(view.getState());
     const expiring = certificateExpiryNotice(state, focus);
     const all = expiring === null ? warnings : [expiring, ...warnings];
-    const outageText =
-      getSoleControlPlaneNotice(upgrade.run.getState(), state) ?? getRestoreNotice(sources.recovery.getState().session);
+    const outages = listPlannedOutages(state, selectRunOutage(upgrade.run.getState()));
+    const restore = getRestoreNotice(sources.recovery.getState().session);
+    const isClientSide = state.accessFailure !== null && isClientSideFailure(state.accessFailure);
+    const outageText = getSoleControlPlaneNotice(state, outages) ?? (restore && !isClientSide ? `▲ ${restore}` : null);
     const { sort, filter } = view.getState();
     const byOrder = sort.column === 'health' && !sort.reversed ? null : 'order';
     const hiddenBy = focus !== 'table' ? null : filter === '' ? byOrder : 'filter';
-    const isPlanned = isExplainedByOutage(state, selectPlannedOutage(upgrade.run.getState()));
+    const isPlanned = describeOnlyPlannedOutages(state, outages) !== null;
     return pickClusterNotice(withRenewKeyHint(state, focus), all, unfinished(state), outageText, hiddenBy, isPlanned);
   };
 }

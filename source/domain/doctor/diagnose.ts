@@ -31,7 +31,7 @@ import {
   mapFindings,
 } from './finding.ts';
 import { buildFindingGroups, type FindingGroup } from './finding-groups.ts';
-import { checkBootDefault, checkRemovedNode, checkUpgradeApplied, explainPlannedShutdown } from './history.ts';
+import { checkBootDefault, checkRemovedNode, checkUpgradeApplied, explainChosenStop } from './history.ts';
 import { withFailingJobs } from './jobs.ts';
 import { checkKernelLog } from './kernel.ts';
 import {
@@ -159,7 +159,7 @@ export function runClusterChecks(cluster: DiagnosedCluster): readonly DoctorChec
         ? [
             checkRemovedNode(diagnosed, changes) ??
               checkTalosApiContact(diagnosed, {
-                ...explainPlannedShutdown(diagnosed, changes),
+                ...explainChosenStop(diagnosed, changes),
                 evidence: getIndirectEvidence(diagnosed),
               }),
           ]

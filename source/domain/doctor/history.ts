@@ -43,21 +43,35 @@ export function isDownForRestart(diagnosed: DiagnosedNode, changes: readonly Pas
   return wasRequested || isGoingDown(node);
 }
 
-/** Describes an unresponsive machine that was shut down with talos-tui and has not been switched on since. */
-export function explainPlannedShutdown(
+/** After such a change, a machine stays away until the user switches it on or configures it. */
+const isLastingStop = (change: PastChange): boolean =>
+  change.kind === 'shutdown' || (change.kind === 'reset' && !(change.restarts && change.keepsConfiguration));
+
+/** Finds the shutdown or reset with talos-tui that an unresponsive machine has not come back from. */
+export function findChosenStop(diagnosed: DiagnosedNode, changes: readonly PastChange[]): PastChange | null {
+  const { node } = diagnosed;
+  const last = changes.findLast((change) => change.node === node.address && !isIgnoredChange(change));
+  if (!last || !isLastingStop(last) || last.end === 'failed' || (getBootTime(node) ?? 0) > last.at) return null;
+  const since = getUnresponsiveSince(diagnosed);
+  return since !== null && (since < last.at - minuteMs || since - last.at > maxChangeDurationMs) ? null : last;
+}
+
+/** Describes an unresponsive machine that was shut down or reset with talos-tui. */
+export function explainChosenStop(
   diagnosed: DiagnosedNode,
   changes: readonly PastChange[],
 ): Pick<DoctorFinding, 'text' | 'next' | 'severity' | 'since'> | null {
-  const last = changes.findLast((change) => change.node === diagnosed.node.address && !isIgnoredChange(change));
-  if (last?.kind !== 'shutdown' || last.end === 'failed') return null;
-  const since = getUnresponsiveSince(diagnosed);
-  if (since !== null && (since < last.at - minuteMs || since - last.at > maxChangeDurationMs)) return null;
-  return {
-    text: 'is off: it was shut down with talos-tui',
-    next: 'Switch it on when it is needed again.',
-    severity: 'warning',
-    since: last.at,
-  };
+  const stop = findChosenStop(diagnosed, changes);
+  if (!stop) return null;
+  const common = { severity: 'warning', since: stop.at } as const;
+  if (stop.kind === 'shutdown')
+    return {
+      ...common,
+      text: 'is off: it was shut down with talos-tui',
+      next: 'Switch it on when it is needed again.',
+    };
+  const step = stop.kind === 'reset' && stop.keepsConfiguration ? 'Switch it on' : 'Install it again';
+  return { ...common, text: 'was reset with talos-tui', next: `${step} when it is needed.` };
 }
 
 /**
@@ -114,6 +128,9 @@ export function checkUpgradeApplied({ node }: DiagnosedNode, own: readonly PastC
     version !== null &&
     startedAt !== null &&
     startedAt > last.at &&
+    // Just after a boot, the version may still be the one from before it.
+    node.facts.version.status !== 'loading' &&
+    node.facts.version.at >= startedAt &&
     // An upgrade that failed early, e.g. while pulling its image, is unrelated to a much later restart.
     (last.end === 'failed' ? startedAt - last.at < hourMs : isSameMachine || startedAt - last.at < 24 * hourMs) &&
     compareVersions(version, target) < 0;

@@ -2,9 +2,10 @@ import { getApiServerProblem } from '../api-server.ts';
 import { minuteMs } from '../duration.ts';
 import { type FindingName, findingRulesByName, hasTrait, isProblemFinding } from '../finding-kinds.ts';
 import { hasHealthCheckTimedOut, isConditionFlapping, listConditionSubjects } from '../flaps.ts';
-import type { PastChange } from '../history.ts';
+import { maxStepDurationMs, type PastChange } from '../history.ts';
 import { getLastList, getLastValue } from '../loaded.ts';
 import { getNodeRole, isUnresponsive, type NodeRecord } from '../node.ts';
+import { findAbsentSoleControlPlane, isOnlyMissingControlPlane, notReadyFindingKeys } from '../planned-outage.ts';
 import { getBootTime, maxBootDurationMs } from '../transitions.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { isWithinJoinTimeout } from './etcd-member.ts';
@@ -122,6 +123,28 @@ function detectTransition(
   return isJustReconfigured(diagnosed, own, changes) ? 'reconfigured' : null;
 }
 
+const isEffectOfAbsentControlPlane = ({ name, key }: DoctorFinding): boolean =>
+  name === 'not-responding' || (name !== 'cni' && notReadyFindingKeys.includes(key));
+
+/** Returns the addresses of the workers that lack nothing but the only control plane, while talos-tui restarts it. */
+function listWaitingForSoleControlPlane(
+  diagnosedNodes: readonly DiagnosedNode[],
+  changes: readonly PastChange[],
+  isTransitioning: (address: string) => boolean,
+): ReadonlySet<string | null> {
+  const nodes = diagnosedNodes.map(({ node }) => node);
+  const sole = findAbsentSoleControlPlane(nodes);
+  const now = diagnosedNodes[0]?.now ?? 0;
+  const isOurs = ({ node, restarts, end, at, endedAt }: PastChange): boolean =>
+    node === sole?.address &&
+    restarts &&
+    end !== 'failed' &&
+    (endedAt === null ? isRecent(at, maxStepDurationMs, now) : isRecent(endedAt, maxBootDurationMs, now));
+  if (!sole || !isTransitioning(sole.address) || !changes.some(isOurs)) return new Set();
+  const waiting = nodes.filter((node) => node !== sole && isOnlyMissingControlPlane(node, nodes));
+  return new Set(waiting.map(({ address }) => address));
+}
+
 /**
  * Returns the machines that are known to be starting or restarting, and the findings that those starts do not explain.
  * A finding about a lost quorum is always kept.
@@ -141,10 +164,11 @@ export function withoutTransientFindings(
   );
   const isTransitioning = (address: string): boolean => transitioning.has(address);
   const silent = diagnosedNodes.filter(({ node }) => isUnresponsive(node)).map(({ node }) => node.address);
+  const waiting = listWaitingForSoleControlPlane(diagnosedNodes, changes, isTransitioning);
   function isExplained(finding: DoctorFinding): boolean {
     const { name, node, severity, concerns = [] } = finding;
     // The endpoint may be the machine that restarts.
-    if (name === 'access') return silent.length > 0 && silent.every(isTransitioning);
+    if (name === 'access') return silent.length > 0 && silent.every((one) => isTransitioning(one) || waiting.has(one));
     const own = node === null ? undefined : transitioning.get(node);
     if (own && isExpectedFinding(finding, own.diagnosedNode, own.transition)) return true;
     if (!hasTrait(name, 'indirect') || concerns.length === 0 || isPermanentFailure(finding)) return false;
@@ -153,7 +177,9 @@ export function withoutTransientFindings(
       ? concerns.some(isTransitioning)
       : concerns.every(isTransitioning);
   }
-  const left = findings.filter((one) => !isExplained(one));
+  const left = findings.filter(
+    (one) => !isExplained(one) && !(waiting.has(one.node) && isEffectOfAbsentControlPlane(one)),
+  );
   const failed = new Set(left.filter((one) => one.name === 'task' || isPermanentFailure(one)).map(({ node }) => node));
   const starting = [...transitioning.values()].map(({ diagnosedNode }) => diagnosedNode.node);
   return { starting: starting.filter(({ address }) => !failed.has(address)), left };

@@ -1,4 +1,5 @@
 import { minuteMs } from '../duration.ts';
+import { maxPlannedRebootMs } from '../planned-outage.ts';
 import { getShutdownStage, isPlannedAbsence, type MachineAbsence } from './absences.ts';
 import { type EntryDraft, mergeDraftSeries, type TimelineContext, toEntryNodes } from './drafts.ts';
 import type { KnownBoot } from './known-boots.ts';
@@ -10,9 +11,6 @@ import {
   isPeriodOngoing,
   type MergedPeriod,
 } from './periods.ts';
-
-/** A planned reboot that takes longer than this counts as a problem. */
-const maxPlannedRebootMs = 15 * minuteMs;
 
 export const captureKernelLogHint =
   'To see the cause next time, send the kernel log to another machine (KmsgLogConfig) or attach a serial console.';
@@ -38,6 +36,8 @@ export const describeCompletedOperation = (operation: string): string =>
 
 function getAbsenceOperation(absence: MachineAbsence): string {
   const { ours, boot } = absence;
+  // A rollback undoes an upgrade before it, whose boot may have gone unseen.
+  if (ours.at(-1)?.kind === 'rollback') return 'rollback';
   if (boot?.cause === 'upgrade' || ours.some(({ kind }) => kind === 'upgrade')) return 'upgrade';
   const logged = boot?.cause === 'requested' ? boot.detail : null;
   return ours.at(-1)?.kind ?? logged ?? operationByStage[getShutdownStage(absence) ?? ''] ?? 'reboot';
@@ -63,6 +63,13 @@ const describeRoutineEvent = (
 
 export const failedBootHint = 'Check its kernel log from before this boot for the task that failed.';
 
+/** Returns the version that an upgrade was to boot, or null if there was none or the user rolled it back. */
+function getUpgradeTarget(absence: MachineAbsence, boot: KnownBoot): string | null {
+  if (getAbsenceOperation(absence) === 'rollback') return null;
+  const requested = absence.ours.findLast((one) => one.kind === 'upgrade')?.version;
+  return requested ?? (boot.cause === 'upgrade' ? boot.detail : null);
+}
+
 function describePlannedBoot(absence: MachineAbsence, boot: KnownBoot, down: readonly string[]): EntryDescription {
   if (boot.cause === 'failed') {
     const text = `Talos rebooted itself: ${boot.detail}`;
@@ -70,8 +77,7 @@ function describePlannedBoot(absence: MachineAbsence, boot: KnownBoot, down: rea
   }
   const { from, ours } = absence;
   const [operation, by] = [getAbsenceOperation(absence), describeInitiator(absence)];
-  const requested = ours.findLast((one) => one.kind === 'upgrade')?.version;
-  const target = requested ?? (boot.cause === 'upgrade' ? boot.detail : null);
+  const target = getUpgradeTarget(absence, boot);
   if (target !== null && boot.version !== null && boot.version !== target && boot.version === from) {
     return {
       kind: 'upgrade',

@@ -21,7 +21,7 @@ export interface MachineAbsence {
 }
 
 /** A live view may take this long to notice that a machine has gone down or come back. */
-const maxDetectionDelayMs = 90_000;
+export const maxDetectionDelayMs = 90_000;
 
 export const isDisruptiveChange = ({ restarts, kind }: PastChange): boolean =>
   restarts || kind === 'shutdown' || kind === 'reset';

@@ -15,6 +15,8 @@ export interface TimelineContext {
 
 /** A draft is an entry that may still be merged with others. */
 export interface EntryDraft extends TimelineEntry {
+  /** True for a problem that the absence of the only control plane causes. */
+  readonly needsControlPlane?: boolean;
   /** Drafts with the same `name` that follow each other within `withinMs` become one entry. */
   readonly series?: {
     readonly name: string;
@@ -34,7 +36,7 @@ const severityOrder: readonly TimelineEntry['gravity'][] = ['bad', 'warning', 'c
 const maxDetailLines = 20;
 
 function mergeDrafts(first: EntryDraft, drafts: readonly EntryDraft[]): EntryDraft {
-  const { series, ...entry } = first;
+  const { series, needsControlPlane: _needsControlPlane, ...entry } = first;
   if (drafts.length === 1) return entry;
   const nodes = [...new Map(drafts.flatMap((one) => one.nodes).map((node) => [node.address, node])).values()];
   const isOngoing = drafts.some((one) => one.isOngoing);

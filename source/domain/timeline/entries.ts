@@ -2,10 +2,22 @@ import { minuteMs } from '../duration.ts';
 import { isHealthTimeout } from '../flaps.ts';
 import type { PastChange } from '../history.ts';
 import type { NodeRecord } from '../node.ts';
+import { notReadyFindingKeys } from '../planned-outage.ts';
 import { draftAbsenceEntry, mergeBootLoopEntries } from './absence-entries.ts';
 import { findAbsences, isPlannedAbsence } from './absences.ts';
 import { draftCommandEntries, draftMachineEntries, draftMemberEntries, findLeaderChanges } from './change-entries.ts';
 import { createInstantEntry, type EntryDraft, mergeDraftSeries, type TimelineContext, toEntryNodes } from './drafts.ts';
+import {
+  foldIntoIncidents,
+  foldIntoSoleControlPlaneAbsences,
+  getEntryEnd,
+  isDuringIncident,
+  isNearIncidentStartOrEnd,
+  isOnIncidentNode,
+  isOutageExplainedBy,
+  isSeparateServiceFailure,
+  recoveryGraceMs,
+} from './incidents.ts';
 import type { KnownBoot } from './known-boots.ts';
 import {
   filterByKind,
@@ -40,8 +52,6 @@ export interface TimelineInput {
   readonly now: number;
 }
 
-/** Services and etcd need this long to recover after a machine is back, or after a command. */
-const recoveryGraceMs = 5 * minuteMs;
 /** Problems shorter than this are ignored, e.g. an etcd election or a member that lags briefly. */
 const minProblemDurationMs = 15_000;
 
@@ -84,6 +94,7 @@ function draftPeriodEntry(
     ...times,
     key: `${what} ${getMachineKey(machine)} ${period.subject} ${period.at}`,
     kind: template.kind,
+    needsControlPlane: what === 'quorum' || (what === 'problem' && notReadyFindingKeys.includes(period.subject)),
     gravity: template.gravity,
     nodes: toEntryNodes(machine),
     text,
@@ -122,58 +133,6 @@ function draftPeriodEntries(
         what === 'service' || until - at - pausedMs >= minProblemDurationMs || (!sawStart && until >= context.now),
     )
     .map((period) => draftPeriodEntry(what, period, machine, context));
-}
-
-const getEntryEnd = ({ at, endedAt, isOngoing }: TimelineEntry, now: number): number =>
-  isOngoing ? now : (endedAt ?? at);
-
-/** Checks whether the entry `part` started during the incident and did not outlast it by much. */
-const isDuringIncident = (part: TimelineEntry, incident: TimelineEntry, now: number): boolean =>
-  part.at >= incident.at - minuteMs && getEntryEnd(part, now) <= getEntryEnd(incident, now) + recoveryGraceMs;
-
-const isOnIncidentNode = (part: TimelineEntry, incident: TimelineEntry): boolean =>
-  incident.nodes.some(({ address }) => address === part.nodes[0]?.address);
-
-/**
- * A service that fails for a minute, well after the machine is back, is a new failure. etcd is exempt, as it waits for
- * peers.
- */
-const isSeparateServiceFailure = (part: TimelineEntry, incident: TimelineEntry, now: number): boolean =>
-  part.kind === 'service' &&
-  part.log?.id !== 'etcd' &&
-  part.at - getEntryEnd(incident, now) > minuteMs / 2 &&
-  getEntryEnd(part, now) - part.at >= minuteMs;
-
-/** An election belongs to an incident only near its start or end, since the incident may last for days. */
-const isNearIncidentStartOrEnd = (part: TimelineEntry, incident: TimelineEntry, now: number): boolean =>
-  isDuringIncident(part, incident, now) &&
-  [incident.at, incident.endedAt ?? incident.at].some((at) => Math.abs(part.at - at) <= recoveryGraceMs);
-
-/** Whether the incident explains why the cluster was unreachable, e.g. because its only endpoint rebooted. */
-function isOutageExplainedBy(part: TimelineEntry, incident: TimelineEntry, now: number): boolean {
-  if (incident.gravity === 'calm' && isDuringIncident(part, incident, now)) return true;
-  const bootAt = incident.log?.isBeforeBoot ? incident.log.at : null;
-  return bootAt !== null && !part.isOngoing && bootAt >= part.at && bootAt <= getEntryEnd(part, now);
-}
-
-/** Adds each part to the details of its incident. Returns the incidents and the parts that belong to none. */
-function foldIntoIncidents(
-  incidents: readonly EntryDraft[],
-  parts: readonly EntryDraft[],
-  belongs: (part: EntryDraft, incident: EntryDraft) => boolean,
-): readonly [readonly EntryDraft[], readonly EntryDraft[]] {
-  const sorted = Map.groupBy(parts, (part) => incidents.findLast((incident) => belongs(part, incident)));
-  const formatPart = (part: EntryDraft, incident: EntryDraft): string =>
-    part.nodes[0] && !isOnIncidentNode(part, incident)
-      ? `${part.nodes[0].name}${part.series?.name === 'leader' ? '' : ':'} ${part.text}`
-      : part.text;
-  const withParts = (incident: EntryDraft): EntryDraft => ({
-    ...incident,
-    details: [
-      ...new Set([...incident.details, ...(sorted.get(incident) ?? []).map((part) => formatPart(part, incident))]),
-    ],
-  });
-  return [incidents.map(withParts), sorted.get(undefined) ?? []];
 }
 
 function draftUnwatchedEntries({ spans, now }: TimelineContext): readonly EntryDraft[] {
@@ -251,12 +210,18 @@ export function buildTimelineEntries(input: TimelineInput): readonly TimelineEnt
   );
 
   const away = absences.flatMap((one) => draftAbsenceEntry(one, context) ?? []).sort((a, b) => a.at - b.at);
-  const [withOwn, unexplained] = foldIntoIncidents(
+  const [withEffects, rest] = foldIntoSoleControlPlaneAbsences(
     away,
+    [...draftForMachines('problem'), ...draftForCluster('quorum')],
+    nodes,
+    now,
+  );
+  const [withOwn, unexplained] = foldIntoIncidents(
+    withEffects,
     [
       ...draftForMachines('service'),
       ...draftForMachines('member'),
-      ...draftForMachines('problem'),
+      ...rest.filter(({ kind }) => kind === 'problem'),
       ...draftForMachines('app'),
     ],
     // A problem that starts after the machine is back is a new incident, as problems caused by a boot are never noted.
@@ -271,8 +236,10 @@ export function buildTimelineEntries(input: TimelineInput): readonly TimelineEnt
     left.filter(({ kind }) => kind === 'etcd'),
     isOwnPart,
   );
-  const [quorums, lone] = foldIntoIncidents(draftForCluster('quorum'), members, (part, incident) =>
-    isDuringIncident(part, incident, now),
+  const [quorums, lone] = foldIntoIncidents(
+    rest.filter(({ kind }) => kind === 'etcd'),
+    members,
+    (part, incident) => isDuringIncident(part, incident, now),
   );
   const [incidents, others] = foldIntoIncidents(
     [...withOwn, ...quorums],

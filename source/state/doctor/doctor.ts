@@ -10,6 +10,7 @@ import type { PodWarning } from '../../domain/tabs/pods.ts';
 import { getReadingTerms } from '../../talosctl/readings/table.ts';
 import { asAppErrorOrRethrow } from '../../text/errors.ts';
 import { isClusterFullyRead, stretchInterval, waitUntilFullyRead } from '../fully-read.ts';
+import { followPastChanges } from '../past-changes.ts';
 import { abortableDelay, waitForState } from '../pause.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
@@ -201,17 +202,18 @@ export function createDoctor(options: DoctorOptions): DoctorController {
   return {
     store,
     read: (signal) => read(signal, options.checkApiServers),
-    ...scheduleReadings(cluster, store, read),
+    ...scheduleReadings(options, store, read),
   };
 }
 
 function scheduleReadings(
-  cluster: ClusterStore,
+  { cluster, readChanges }: DoctorOptions,
   store: DoctorStore,
   read: DoctorController['read'],
 ): Pick<DoctorController, 'start' | 'close' | 'stop'> {
   let running: AbortController | null = null;
   let stopPublishing: (() => void) | null = null;
+  let stopFollowing: (() => void) | null = null;
   let isOpen = false;
 
   function stop(): void {
@@ -219,6 +221,8 @@ function scheduleReadings(
     running = null;
     stopPublishing?.();
     stopPublishing = null;
+    stopFollowing?.();
+    stopFollowing = null;
     store.setState({ reading: null });
   }
 
@@ -241,6 +245,8 @@ function scheduleReadings(
       isOpen = true;
       running?.abort();
       running = new AbortController();
+      // This subscribes first, so that no new boot is judged by the changes from before it.
+      stopFollowing ??= followPastChanges(cluster, readChanges, (changes) => store.setState({ changes }));
       stopPublishing ??= publishDoctorProblems(cluster, store);
       void keepReading(running.signal);
     },

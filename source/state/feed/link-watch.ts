@@ -1,7 +1,7 @@
 import { toCanonicalHost } from '../../domain/address.ts';
 import type { FailureKind } from '../../domain/failure.ts';
 import { getLastValue } from '../../domain/loaded.ts';
-import { getNodeRole } from '../../domain/node.ts';
+import { findSoleControlPlane } from '../../domain/planned-outage.ts';
 import type { ReadPace } from '../../talosctl/read-pace.ts';
 import type { Reading } from '../../talosctl/reading.ts';
 import type { ClusterState, LinkOutage } from '../cluster.ts';
@@ -46,8 +46,8 @@ const hasCrossedLink = ({ values, errors }: Reading<unknown>): boolean =>
 
 /** Nothing can respond while the only control plane reboots, and it may go down before it has said so. */
 function isSilenceExpected({ nodes }: ClusterState, isRunActive: boolean): boolean {
-  const [only, ...others] = selectNodes(nodes).filter((node) => getNodeRole(node) !== 'worker');
-  if (!only || others.length > 0) return false;
+  const only = findSoleControlPlane(selectNodes(nodes));
+  if (!only) return false;
   return isRunActive || getLastValue(only.facts.machineStatus)?.stage !== 'running';
 }
 

@@ -4,7 +4,6 @@ import { andMore } from '../../domain/count-text.ts';
 import { keyLabel } from '../../domain/custom-keys.ts';
 import type { EtcdSummary } from '../../domain/etcd.ts';
 import { assessEtcd } from '../../domain/health/cluster.ts';
-import { isClientSideFailure } from '../../domain/health.ts';
 import { nodeName } from '../../domain/node.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectOtherHealthReasons, selectUnavailableData } from '../../state/findings.ts';
@@ -17,6 +16,8 @@ import {
   selectNodeVerdict,
 } from '../../state/selectors.ts';
 import { truncate, wrapWords } from '../../text/width.ts';
+import { stylesByTone } from '../core/theme.ts';
+import { plannedOutageGlyph } from '../format/cells.ts';
 
 /** With more nodes than this, some are off-screen, so the notice names an unhealthy one. */
 const offScreenNodeThreshold = 20;
@@ -80,8 +81,8 @@ function tipNotice(state: ClusterState): string | null {
 /**
  * Returns the most important cluster-wide notice: errors first, then start-up warnings, then tips.
  * @param unfinished - the text about an unfinished run, if any
- * @param outageText - set while our own run has taken down the only control plane, or our restore has stopped etcd
- * @param isPlanned - true if a run has taken a node down and nothing else is wrong
+ * @param outageText - the notice while the user has taken down the only control plane, or our restore has stopped etcd
+ * @param isPlanned - true if the user has taken a node down and nothing else is wrong
  */
 export function pickClusterNotice(
   state: ClusterState,
@@ -93,9 +94,8 @@ export function pickClusterNotice(
 ): string | null {
   const lost = linkLossNotice(state);
   if (lost !== null) return lost;
-  const { accessFailure } = state;
-  if (outageText !== null && (accessFailure === null || !isClientSideFailure(accessFailure))) return `▲ ${outageText}`;
-  const failure = accessFailure ?? state.reloadFailure;
+  if (outageText !== null) return outageText;
+  const failure = state.accessFailure ?? state.reloadFailure;
   if (failure) return `${errorGlyph} ${failure.message}${failure.hint ? ` → ${failure.hint}` : ''}`;
   // The run comes first, because other problems may be a result of it.
   if (unfinished !== null) return `▲ ${unfinished}`;
@@ -121,10 +121,12 @@ export interface NoticeProps {
 export function Notice({ lines, columns, rows }: NoticeProps): ReactElement | null {
   const [first = ''] = lines;
   if (rows === 0) return null;
-  const colour = isErrorNotice(first) ? 'red' : 'yellow';
+  const style = first.startsWith(plannedOutageGlyph)
+    ? stylesByTone.accent
+    : { color: isErrorNotice(first) ? 'red' : 'yellow' };
   const shown = lines.slice(0, rows);
   return (
-    <Text color={colour} wrap="truncate">
+    <Text {...style} wrap="truncate">
       {shown
         .map((line, index) => {
           const rest = index === rows - 1 ? lines.slice(rows).join(' ') : '';

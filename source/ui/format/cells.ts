@@ -74,6 +74,8 @@ export const healthGlyphs: Readonly<Record<Health, string>> = {
   unknown: '○',
 };
 
+export const plannedOutageGlyph = '◆';
+
 export function roleText(role: NodeRole | null): string {
   if (role === null) return unknownCellText;
   return role === 'controlplane' ? 'control plane' : 'worker';

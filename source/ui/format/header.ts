@@ -87,7 +87,7 @@ export function upgradeHeaderPart(progressText: string): HeaderPart {
   return { kind: 'upgrade', side: 'right', text: progressText, short: progressText.split(':')[0] ?? progressText };
 }
 
-/** Replaces the health with the run's text, for when a run has taken a node down and nothing else is wrong. */
+/** Replaces the health with this text, for when the user has taken a node down and nothing else is wrong. */
 export function withPlannedOutageText(parts: readonly HeaderPart[], text: string): readonly HeaderPart[] {
   return parts.flatMap((one) => (one.kind === 'other health' ? [] : one.kind === 'health' ? { ...one, text } : one));
 }

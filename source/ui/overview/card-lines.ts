@@ -10,19 +10,25 @@ import { displayWidth, fitToWidth, joinToFit, truncate, truncateMiddle, wrapWord
 import { contactProblemText } from '../../views/format.ts';
 import { classifyServiceStatus, getServicesNotice } from '../core/services.ts';
 import { healthTones } from '../core/theme.ts';
-import { formatPercentCell, healthGlyphs, type NodeCells, unknownCellText } from '../format/cells.ts';
+import {
+  formatPercentCell,
+  healthGlyphs,
+  type NodeCells,
+  plannedOutageGlyph,
+  unknownCellText,
+} from '../format/cells.ts';
 import { formatBitRate } from '../format/graph.ts';
 import { fullCardHeight, minCardRowsForPods } from '../format/layout.ts';
 import { blankLine, type Line, lineToText, span, type Tone, toLine } from '../text/lines.ts';
 import { graphLines } from './graph-lines.ts';
-import { type PlannedOutage, plannedOutageGlyph } from './planned-outage.ts';
+import type { PlannedOutage } from './planned-outage.ts';
 import { gaugeTones } from './row-line.ts';
 
 export interface CardInput {
   readonly node: NodeRecord;
   readonly cells: NodeCells;
   readonly meters: ClusterMeters;
-  readonly planned: PlannedOutage | null;
+  readonly planned: readonly PlannedOutage[];
   /** The size excludes the margins and the title. */
   readonly columns: number;
   readonly rows: number;
@@ -153,7 +159,8 @@ function formatHealthReason({ key, text }: HealthReason): string {
 
 /** Explains why the node is unhealthy in at most `rows` lines. Each service that is not up gets its own line. */
 function problemLines({ node, planned, columns }: CardInput, rows: number): readonly Line[] {
-  if (planned?.address === node.address) return [toLine(`${plannedOutageGlyph} ${planned.text}`, 'accent')];
+  const outage = planned.find(({ address }) => address === node.address);
+  if (outage) return [toLine(`${plannedOutageGlyph} ${outage.text}`, 'accent')];
   const verdict = selectNodeVerdict(node);
   const own = verdict === node.diagnosed ? verdict.reasons : assessNodeInDetail(node).reasons.map(formatHealthReason);
   const contact = contactProblemText(node);
@@ -179,7 +186,8 @@ function healthyServicesLine({ node, cells, planned, columns }: CardInput): Line
     return [label, span(services ? `last known: ${up.length} healthy` : 'unknown', 'dim')];
   }
   const notice = getServicesNotice(node);
-  const isExpected = planned?.address === node.address || node.facts.services.status === 'loading';
+  const isExpected =
+    planned.some(({ address }) => address === node.address) || node.facts.services.status === 'loading';
   if (notice !== null) return [label, span(notice, isExpected ? 'dim' : 'warning')];
   if (up.length === 0) return [label, span('none is up', 'dim')];
   const head = [label, span(`${healthGlyphs.healthy} ${up.length} healthy`, 'passed')];

@@ -15,7 +15,7 @@ interface NodeCardProps {
   readonly columns: number;
   /** The height includes the title line. */
   readonly rows: number;
-  readonly planned: PlannedOutage | null;
+  readonly planned: readonly PlannedOutage[];
   readonly hasStrip: boolean;
 }
 

@@ -58,7 +58,7 @@ interface NodeTableProps {
   /** The height in lines, including the heading and the notice. */
   readonly rows: number;
   readonly notice: { readonly lines: readonly string[]; readonly rows: number };
-  readonly planned: PlannedOutage | null;
+  readonly planned: readonly PlannedOutage[];
   readonly sources: Pick<PageSources, 'drift' | 'meters'>;
   readonly hasCard: boolean;
   readonly hasPods?: boolean;

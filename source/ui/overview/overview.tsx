@@ -3,7 +3,7 @@ import type { Screen } from '../core/screen.ts';
 import { minCardRowsForPods, type ScreenLayout } from '../format/layout.ts';
 import { NodeTable } from './node-table.tsx';
 import { DetailPanes } from './panes.tsx';
-import { usePlannedOutage } from './planned-outage.ts';
+import { usePlannedOutages } from './planned-outage.ts';
 
 interface OverviewProps {
   readonly screen: Screen;
@@ -14,7 +14,7 @@ interface OverviewProps {
 
 /** The main screen shows the node table, the card of the selected node and its log. */
 export function Overview({ screen, columns, layout, notice }: OverviewProps): ReactElement {
-  const planned = usePlannedOutage(screen.upgrade.run);
+  const planned = usePlannedOutages(screen.upgrade.run);
   return (
     <>
       {layout.table === 0 ? null : (

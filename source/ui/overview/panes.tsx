@@ -38,7 +38,7 @@ export class ErrorBoundary extends Component<ErrorBoundaryProps, { readonly mess
 interface DetailPanesProps {
   readonly layout: ScreenLayout;
   readonly columns: number;
-  readonly planned: PlannedOutage | null;
+  readonly planned: readonly PlannedOutage[];
   readonly timeline: TimelineSource;
 }
 

@@ -1,23 +1,35 @@
 import { useSyncExternalStore } from 'react';
+import { getUnresponsiveSince } from '../../domain/doctor/diagnosed-node.ts';
+import { findChosenStop } from '../../domain/doctor/history.ts';
+import { isGoingDown } from '../../domain/doctor/machine.ts';
+import { isClientSideFailure } from '../../domain/health.ts';
+import { mapChangesToNodes } from '../../domain/history.ts';
+import { isUnresponsive, type NodeRecord, nodeName } from '../../domain/node.ts';
+import { findAbsentSoleControlPlane, isOnlyPlannedDown, isRebootOverdue } from '../../domain/planned-outage.ts';
 import { infoByAction } from '../../domain/run/kinds.ts';
-import type { RunAction } from '../../domain/run/types.ts';
+import type { RunAction, RunState } from '../../domain/run/types.ts';
+import { maxDetectionDelayMs } from '../../domain/timeline/absences.ts';
+import { compareVersions } from '../../domain/versions.ts';
 import type { ClusterState } from '../../state/cluster.ts';
+import { selectOtherHealthReasons, toDoctorInput } from '../../state/findings.ts';
 import { selectLinkLoss } from '../../state/link-loss.ts';
 import type { RunView } from '../../state/run/run-view.ts';
-import { memoizeStable, selectEtcd, selectNodes, selectNodeVerdict } from '../../state/selectors.ts';
+import { memoize, memoizeStable, selectEtcd, selectNodes, selectNodeVerdict } from '../../state/selectors.ts';
 import type { RunSource } from '../core/screen.ts';
+import { useCluster } from '../core/stores.tsx';
+import { plannedOutageGlyph } from '../format/cells.ts';
 import { getRunProgress } from '../pages/run-view.ts';
 
-/** Describes a node that a run is taking down on purpose, which is no reason for an alarm. */
+/** Describes a node that the user has taken down, which is no reason for an alarm. */
 export interface PlannedOutage {
   readonly address: string;
   /** The activity, e.g. "upgrading". */
   readonly activity: string;
   /** The full description, e.g. "upgrading intel, 1 of 3". */
   readonly text: string;
+  /** True while a run works on the node. Otherwise it stays down until the user starts it. */
+  readonly isInProgress: boolean;
 }
-
-export const plannedOutageGlyph = '◆';
 
 const activityLabelsByAction: Readonly<Partial<Record<RunAction, string>>> = {
   upgrade: 'upgrading',
@@ -26,29 +38,82 @@ const activityLabelsByAction: Readonly<Partial<Record<RunAction, string>>> = {
   reset: 'resetting',
 };
 
+function describeActivity({ plan, at, action }: RunState): string {
+  const node = plan.nodes[at];
+  const isDowngrade = action === 'upgrade' && node && compareVersions(node.toVersion, node.fromVersion) < 0;
+  return isDowngrade ? 'downgrading' : (activityLabelsByAction[action] ?? 'rebooting');
+}
+
 /** Returns null as soon as the step has failed, so that the node's health counts again. */
-export const selectPlannedOutage = memoizeStable((view: RunView): PlannedOutage | null => {
+export const selectRunOutage = memoizeStable((view: RunView): PlannedOutage | null => {
   const state = getRunProgress(view)?.state;
   if (state?.phase !== 'working') return null;
   const { plan, at, action } = state;
   const node = plan.nodes[at];
   if (!node || !infoByAction[action].takesDown) return null;
-  const activity = activityLabelsByAction[action] ?? 'rebooting';
+  const activity = describeActivity(state);
   const count = plan.nodes.length > 1 ? `, ${at + 1} of ${plan.nodes.length}` : '';
-  return { address: node.address, activity, text: `${activity} ${node.name}${count}` };
+  return { address: node.address, activity, text: `${activity} ${node.name}${count}`, isInProgress: true };
 });
 
-export function usePlannedOutage({ subscribe, getState }: RunSource): PlannedOutage | null {
-  return useSyncExternalStore(subscribe, () => selectPlannedOutage(getState()));
+/** The live view shows a machine's last stage until it has noticed the silence. */
+const mayBeStopped = (node: NodeRecord): boolean => isUnresponsive(node) || isGoingDown(node);
+
+/** A machine counts only if it is known to have gone down right after the command. It may have run since. */
+const selectStoppedNodes = memoize((state: ClusterState): readonly PlannedOutage[] => {
+  const nodes = selectNodes(state.nodes);
+  if (!state.pastChanges?.length || !nodes.some(mayBeStopped)) return [];
+  const changes = mapChangesToNodes(state.pastChanges, nodes);
+  return toDoctorInput(state).diagnosedNodes.flatMap((diagnosed) => {
+    const { node } = diagnosed;
+    const stop = mayBeStopped(node) ? findChosenStop(diagnosed, changes) : null;
+    if (!stop) return [];
+    const hasJustStopped = stop.end === 'succeeded' && state.clock - (stop.endedAt ?? 0) < maxDetectionDelayMs;
+    if (isUnresponsive(node) ? getUnresponsiveSince(diagnosed) === null : !hasJustStopped) return [];
+    const activity = stop.kind === 'reset' ? 'reset' : 'shut down';
+    return { address: node.address, activity, text: `${nodeName(node)} was ${activity}`, isInProgress: false };
+  });
+});
+
+const toStableOutages = memoizeStable((outages: readonly PlannedOutage[]) => outages);
+
+/** The node of the run comes first, unless it takes too long. */
+export function listPlannedOutages(state: ClusterState, ofRun: PlannedOutage | null): readonly PlannedOutage[] {
+  const node = state.nodes.byId[ofRun?.address ?? ''];
+  const current = ofRun && !(node && isRebootOverdue(node, state.clock)) ? [ofRun] : [];
+  return toStableOutages([...current, ...selectStoppedNodes(state).filter((one) => one.address !== ofRun?.address)]);
 }
 
-export function isExplainedByOutage(state: ClusterState, planned: PlannedOutage | null): boolean {
-  if (planned === null || selectLinkLoss(state)) return false;
-  const { quorum, alarms, members, healthyVoters } = selectEtcd(state);
-  const voters = members?.filter(({ learner }) => !learner).length ?? 0;
-  const isEtcdFine = voters <= 1 || (quorum?.held === true && voters - (healthyVoters ?? 0) <= 1);
-  const areOthersFine = selectNodes(state.nodes).every(
-    (node) => node.address === planned.address || selectNodeVerdict(node).health === 'healthy',
-  );
-  return isEtcdFine && !alarms?.length && areOthersFine;
+export function usePlannedOutages({ subscribe, getState }: RunSource): readonly PlannedOutage[] {
+  const ofRun = useSyncExternalStore(subscribe, () => selectRunOutage(getState()));
+  return useCluster((state) => listPlannedOutages(state, ofRun));
+}
+
+/** Returns what the header says instead of the health, or null if anything else is wrong too. */
+export function describeOnlyPlannedOutages(state: ClusterState, outages: readonly PlannedOutage[]): string | null {
+  const [first] = outages;
+  if (!first || selectLinkLoss(state)) return null;
+  const isOnlyPlanned = isOnlyPlannedDown({
+    nodes: selectNodes(state.nodes),
+    etcd: selectEtcd(state),
+    planned: outages.map(({ address }) => address),
+    isHealthy: (node: NodeRecord) => selectNodeVerdict(node).health === 'healthy',
+  });
+  // A run watches the storage itself. A machine may stay off for weeks, and must not hide other problems for so long.
+  if (!isOnlyPlanned || (!first.isInProgress && selectOtherHealthReasons(state).length > 0)) return null;
+  const isSingle = first.isInProgress || outages.length === 1;
+  return `${plannedOutageGlyph} ${isSingle ? first.text : `${outages.length} nodes taken down`}`;
+}
+
+/** Returns a notice that replaces the read errors while the user has taken down the only control plane. */
+export function getSoleControlPlaneNotice(state: ClusterState, outages: readonly PlannedOutage[]): string | null {
+  const nodes = selectNodes(state.nodes);
+  const node = findAbsentSoleControlPlane(nodes);
+  const isPlanned = outages.some(({ address }) => address === node?.address);
+  const failure = state.accessFailure;
+  const isOwnFault = failure !== null && failure.kind !== 'endpoint' && isClientSideFailure(failure);
+  if (!node || !isPlanned || isOwnFault) return null;
+  const isBlind = nodes.every(({ contact }) => contact.state === 'failing');
+  const effect = isBlind ? 'nothing can be read' : 'Kubernetes is down';
+  return `${plannedOutageGlyph} ${nodeName(node)} is the only control plane: ${effect} until it is back`;
 }

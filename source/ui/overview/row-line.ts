@@ -6,11 +6,17 @@ import { getMemoryPercent } from '../../domain/smoothing.ts';
 import { selectNodeVerdict } from '../../state/selectors.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
 import { healthTones } from '../core/theme.ts';
-import { formatPercentCell, healthGlyphs, type NodeCells, unknownCellText } from '../format/cells.ts';
+import {
+  formatPercentCell,
+  healthGlyphs,
+  type NodeCells,
+  plannedOutageGlyph,
+  unknownCellText,
+} from '../format/cells.ts';
 import { columnSeparatorText, type NodeColumn, percentWidth } from '../format/columns.ts';
 import { chooseGraphMaximum, renderMeterBar, renderSparkline } from '../format/graph.ts';
 import { type Line, type Span, span, type Tone } from '../text/lines.ts';
-import { type PlannedOutage, plannedOutageGlyph } from './planned-outage.ts';
+import type { PlannedOutage } from './planned-outage.ts';
 
 export const gaugeTones = {
   filling: 'warning',
@@ -24,14 +30,15 @@ export interface NodeRowInput {
   readonly cells: NodeCells;
   readonly placed: readonly NodeColumn[];
   readonly meters: ClusterMeters;
-  readonly planned: PlannedOutage | null;
+  readonly planned: readonly PlannedOutage[];
 }
 
 const maxGraphMinutes = 120;
 
 function healthCell({ node, cells, placed, planned }: NodeRowInput, width: number): Span {
   const cell = (text: string, tone: Tone): Span => span(fitToWidth(text, width), tone);
-  if (planned?.address === node.address) return cell(`${plannedOutageGlyph} ${planned.activity}`, 'accent');
+  const outage = planned.find(({ address }) => address === node.address);
+  if (outage) return cell(`${plannedOutageGlyph} ${outage.activity}`, 'accent');
   const { health } = selectNodeVerdict(node);
   if (health === 'healthy' && cells.age !== '' && !getCachedNodeInfo(node)) {
     return cell(`${healthGlyphs.unknown} as of ${cells.age} ago`, 'warning');

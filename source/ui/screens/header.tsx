@@ -17,7 +17,7 @@ import {
   upgradeHeaderPart,
   withPlannedOutageText,
 } from '../format/header.ts';
-import { isExplainedByOutage, plannedOutageGlyph, usePlannedOutage } from '../overview/planned-outage.ts';
+import { describeOnlyPlannedOutages, usePlannedOutages } from '../overview/planned-outage.ts';
 import { isWizardOpen } from '../pages/upgrade-view.ts';
 import { describeRunForHeader } from '../run/notices.ts';
 import { useRunText } from '../run/use-run.ts';
@@ -58,8 +58,9 @@ export function Header({ columns, screen }: HeaderProps): ReactElement {
   const content = useCluster(selectHeader);
   const isOpen = useView(isWizardOpen);
   const run = useRunText(screen.upgrade.run, describeRunForHeader);
-  const outage = usePlannedOutage(screen.upgrade.run);
-  const planned = useCluster((state) => (isExplainedByOutage(state, outage) ? outage : null));
+  const outages = usePlannedOutages(screen.upgrade.run);
+  const planned = useCluster((state) => describeOnlyPlannedOutages(state, outages));
+  const isRunNamed = planned !== null && outages.some(({ isInProgress }) => isInProgress);
   const marked = useView((view) => view.marked.length);
   const isActionOpen = useView((view) => view.pages.at(-1) === 'action');
   const { subscribe, getState } = screen.sources.actions;
@@ -68,8 +69,8 @@ export function Header({ columns, screen }: HeaderProps): ReactElement {
   const parts = [
     ...(screen.faults === null ? [] : [practiceHeaderPart(practiceBadgeText)]),
     ...(marked === 0 ? [] : markedCountParts(marked)),
-    ...(planned ? withPlannedOutageText(content.parts, `${plannedOutageGlyph} ${planned.text}`) : content.parts),
-    ...(isOpen || planned || run === null ? [] : [upgradeHeaderPart(run)]),
+    ...(planned ? withPlannedOutageText(content.parts, planned) : content.parts),
+    ...(isOpen || isRunNamed || run === null ? [] : [upgradeHeaderPart(run)]),
     ...(isActionOpen || action === null ? [] : [actionHeaderPart(action)]),
   ];
   const placed = fitHeaderParts(parts, columns - (content.isConnecting ? spinnerWidth : 0));

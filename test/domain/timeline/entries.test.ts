@@ -212,6 +212,37 @@ describe('a planned change', () => {
     expect(waiting(200, 'shutdown')).toEqual(['calm [intel] shut down, by you']);
   });
 
+  it('is calm for a rollback after an upgrade whose boot went unseen', () => {
+    const changes = [ours('upgrade --image x:v1.13.9', 103), ours('rollback', 91)];
+    expect(lines([old('intel'), boot('intel', 90)], changes)).toEqual(['calm [intel] Talos rolled back, by you']);
+  });
+
+  describe('to the only control plane', () => {
+    const nodes = [homelabNode('ryzen'), homelabNode('intel', { machineType: 'worker' })];
+    const notReady = { subject: 'kubernetes', reason: 'not ready in Kubernetes' };
+    const report = (changes: readonly PastChange[], notReadyUntil: number) => {
+      const notes = [
+        ...[watch(600), old('ryzen'), spell('ryzen', 'silent', 100, 97), boot('ryzen', 98)],
+        ...[spell(null, 'quorum', 97, 96), spell('intel', 'problem', 96, notReadyUntil, notReady)],
+      ];
+      return buildTimelineEntries({ notes, changes, nodes, now: readAt }).map(
+        ({ gravity, kind }) => `${gravity} ${kind}`,
+      );
+    };
+
+    it('includes the lost quorum and the workers that were NotReady meanwhile', () => {
+      expect(report([ours('reboot', 101, 'ryzen')], 95)).toEqual(['calm boot']);
+    });
+
+    it('does not include a worker that stays NotReady', () => {
+      expect(report([ours('reboot', 101, 'ryzen')], 60)).toEqual(['calm boot', 'warning problem']);
+    });
+
+    it('is needed to explain them', () => {
+      expect(report([], 95)).toEqual(['warning outage', 'bad etcd', 'warning problem']);
+    });
+  });
+
   it('is one entry for all upgraded nodes, plus a warning for a node that rolled back', () => {
     const names = ['ryzen', 'intel', 'm1mac'] as const;
     const notes = names.flatMap((name, at) => [old(name), boot(name, 100 - 5 * at, at < 2 ? 'v1.13.9' : 'v1.13.1')]);

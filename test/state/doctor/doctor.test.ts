@@ -1,10 +1,12 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import { createDoctor, type DoctorOptions } from '../../../source/state/doctor/doctor.ts';
+import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { selectClusterVerdict } from '../../../source/state/findings.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import { getPartReading } from '../../../source/state/tabs/tab-store.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
+import { pastChange, succeeded } from '../../helpers/history.ts';
 import { failingContact, homelabNode, ok, readAt } from '../../helpers/nodes.ts';
 import { workers } from '../../helpers/plans.ts';
 
@@ -48,6 +50,37 @@ it('stays incomplete while a machine has neither responded nor been declared unr
   expect((await readOnce(clusterOf([...homelabNodes.slice(0, 2), undecided], members))).readAt).toBeNull();
   const silent = homelabNode('m1mac', {}, { contact: failingContact(2) });
   expect((await readOnce(clusterOf([...homelabNodes.slice(0, 2), silent], members))).readAt).toBe(readAt);
+});
+
+it.each([
+  ['the user rolled it back after the doctor’s last read', true, []],
+  ['Talos went back by itself', false, ['old-version']],
+])('judges a node that boots its old version when %s', async (_, isChosen, names) => {
+  vi.useFakeTimers();
+  const { address } = homelabNode('intel');
+  const changes = [pastChange(readAt - 600_000, address, 'upgrade --image x:v1.13.9', succeeded)];
+  const withIntel = (talosVersion: string, bootedAt: number) => {
+    const machineStatus = {
+      stage: 'running',
+      ready: true,
+      unmetConditions: [],
+      bootMarker: new Date(bootedAt).toISOString(),
+    };
+    const intel = homelabNode('intel', {
+      machineStatus,
+      version: { talosVersion, architecture: 'amd64', platform: 'metal' },
+    });
+    return clusterOf(homelabNodes.with(1, intel), { members: ok([]) });
+  };
+  const cluster = createClusterStore(withIntel('v1.13.9', readAt - 500_000));
+  const doctor = createDoctor({ cluster, ...silentMachines, readChanges: () => [...changes] });
+  doctor.start();
+  await vi.advanceTimersByTimeAsync(20_000);
+  if (isChosen) changes.push(pastChange(readAt - 60_000, address, 'rollback', succeeded));
+  cluster.setState({ nodes: withIntel('v1.13.1', readAt - 30_000).nodes });
+  const { problems } = selectDiagnosis(cluster.getState(), doctor.store.getState());
+  doctor.stop();
+  expect(problems.map(({ name }) => name).filter((name) => name === 'old-version')).toEqual(names);
 });
 
 it.each([

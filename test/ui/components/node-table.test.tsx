@@ -13,7 +13,7 @@ describe('the node table', () => {
     for (const [columns] of sizes) {
       const size = { columns, rows: 10 };
       const table = (
-        <NodeTable {...size} notice={{ lines: [], rows: 0 }} planned={null} sources={fakeSources()} hasCard={false} />
+        <NodeTable {...size} notice={{ lines: [], rows: 0 }} planned={[]} sources={fakeSources()} hasCard={false} />
       );
       const { lastFrame } = await renderPart(table, state, size);
       expectFits(lastFrame(), size);

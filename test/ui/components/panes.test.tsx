@@ -46,7 +46,7 @@ it('new log lines re-render only the log, not the table or the services', async 
             columns={80}
             rows={5}
             notice={{ lines: [], rows: 0 }}
-            planned={null}
+            planned={[]}
             sources={fakeSources()}
             hasCard={false}
           />,

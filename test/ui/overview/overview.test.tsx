@@ -3,7 +3,7 @@ import { getLastValue } from '../../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import type { RunView } from '../../../source/state/run/run-view.ts';
-import { selectPlannedOutage } from '../../../source/ui/overview/planned-outage.ts';
+import { selectRunOutage } from '../../../source/ui/overview/planned-outage.ts';
 import { defaultApplyTask } from '../../../source/ui/power/tasks.ts';
 import { renderApp } from '../../helpers/app.tsx';
 import { clusterOf } from '../../helpers/cluster.ts';
@@ -85,7 +85,7 @@ describe('a node that a run has taken down', () => {
     const { state } = view.run;
     const plan = { ...state.plan, task: { ...defaultApplyTask, overrides: [] } };
     const run = { ...view.run, state: { ...state, plan, action: 'reboot' as const } };
-    expect(selectPlannedOutage({ ...view, run })?.text).toBe('rebooting intel, 2 of 3');
+    expect(selectRunOutage({ ...view, run })?.text).toBe('rebooting intel, 2 of 3');
   });
 
   it('does not hide a problem of another node', async () => {

@@ -323,7 +323,7 @@ describe('the run', () => {
     expect(app.lastFrame()).toContain(message.slice(0, 60));
     run.confirm(question.ticket, 'ryzen');
     await app.press('u');
-    expect(app.lastFrame()).toContain('▲ ryzen is rebooting: nothing can be read until it is back');
+    expect(app.lastFrame()).toContain('◆ ryzen is the only control plane: nothing can be read until it is back');
     expect(app.lastFrame()).not.toContain('certificate signed');
   });
 
