@@ -6,6 +6,7 @@ import { foldWarnings } from '../../../source/domain/preflight/fold-warnings.ts'
 import { listProblemTopics } from '../../../source/domain/preflight/problems.ts';
 import type { Finding } from '../../../source/domain/preflight/survey.ts';
 import { isWarningSeen, type Topics } from '../../../source/domain/preflight/warning-keys.ts';
+import { homelabNode } from '../../helpers/nodes.ts';
 
 const fold = (findings: readonly Finding[], id = 'space') => foldWarnings([{ id, findings }], []);
 const warn = (topics: Topics, reason = 'x', address = 'a') => makeWarning(topics, reason, null, { address });
@@ -81,4 +82,13 @@ it.each<[string, readonly Finding[], readonly string[]]>([
   ['are about the cluster', [makeWarning('a', 'slow', null), makeWarning('b', 'slow', null)], ['slow']],
 ])('shows warnings that %s in as few true lines as it can', (_, findings, texts) => {
   expect(fold(findings).map(({ text }) => text)).toEqual(texts);
+});
+
+it('names the nodes of a shared warning, and leaves out the cluster', () => {
+  const findings = [
+    warn(['full', { id: 'full', nodes: [] }], 'intel: full', homelabNode('intel').address),
+    warn('full', 'm1mac: full', homelabNode('m1mac').address),
+  ];
+  const folded = foldWarnings([{ id: 'space', findings }], [homelabNode('intel'), homelabNode('m1mac')]);
+  expect(folded.map(({ text }) => text)).toEqual(['intel, m1mac: full']);
 });

@@ -127,7 +127,12 @@ it('keeps the reason until a step is confirmed', () => {
   const confirmed = { type: 'confirmed', typed: 'y', address: '10.0.0.1', ticket: 1 } as const;
   expect(review({ ...ended, phase: 'confirming' }, confirmed).rowEnd).toBe(ended.rowEnd);
   expect(review({ ...ended, phase: 'working' }).rowEnd).toBe(ended.rowEnd);
-  expect(review({ ...ended, phase: 'working' }, confirmed).rowEnd).toBeUndefined();
+  expect(review({ ...ended, phase: 'working' }, confirmed)).toEqual({ ...ended, phase: 'working', rowEnd: undefined });
+});
+
+it('covers no question without a row, and nothing without a question', () => {
+  expect(isCoveredByRow(inRow({ row: undefined }))).toBe(false);
+  expect(isCoveredByRow(inRow({ pendingConfirmation: null }))).toBe(false);
 });
 
 const withNodeStates = (...states: readonly ('done' | 'failed' | 'waiting' | 'skipped')[]) => ({
