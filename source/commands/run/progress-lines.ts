@@ -1,15 +1,15 @@
 import { joinFirst, pluralize } from '../../domain/count-text.ts';
 import { formatDuration } from '../../domain/duration.ts';
 import { describeComparison } from '../../domain/run/comparison.ts';
+import { formatEvidenceRow } from '../../domain/run/evidence.ts';
 import { formatRunTitle, getRunUnit } from '../../domain/run/kinds.ts';
-import { describeBlame } from '../../domain/run/move-back-text.ts';
 import { buildNodeStepRows, type StepRow } from '../../domain/run/node-steps.ts';
 import { describeDowngradeOption, describeNextUpgradeStep } from '../../domain/run/report.ts';
 import { describeRunNode, describeRunPhase } from '../../domain/run/run-text.ts';
 import { getAwaitedBlockers, listDistinctRemedies } from '../../domain/run/storage-wait.ts';
 import { getCurrentStep, hasRunSucceeded, isInFinalCheck, isRunComplete } from '../../domain/run/transitions.ts';
 import type { RunNodeState, RunPlanNode, RunState, TalosctlExit } from '../../domain/run/types.ts';
-import { describeFailedStep, formatSummaryItem, summarizeRun } from '../../state/run/run-summary.ts';
+import { formatSummaryItem, getRunOverview, summarizeRun } from '../../state/run/run-summary.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { getRunProgress } from '../../ui/pages/run-view.ts';
 
@@ -127,14 +127,7 @@ function nodeVerdictLines(run: RunProgress, index: number, node: RunPlanNode, ow
       ...compared.map((line) => `${node.name}: ${line.replaceAll(' → ', ' to ').replaceAll(' · ', '; ')}`),
     ];
   }
-  if (own.state === 'skipped') return [`${node.name}: ${describeRunNode(run.state, index)}`];
-  if (own.state !== 'failed') return [];
-  const { heading, explanation } = describeFailedStep(run, index);
-  return [
-    `${node.name}: ${heading}`,
-    ...(explanation === '' ? [] : [explanation]),
-    ...own.reasons.map((reason) => `${node.name}: ${reason}`),
-  ];
+  return own.state === 'skipped' ? [`${node.name}: ${describeRunNode(run.state, index)}`] : [];
 }
 
 function nodeChangeLines(before: RunState | null, run: RunProgress): readonly string[] {
@@ -142,18 +135,43 @@ function nodeChangeLines(before: RunState | null, run: RunProgress): readonly st
   return plan.nodes.flatMap((node, index) => {
     const [old, own] = [before?.nodes[index], nodes[index]];
     if (!own) return [];
-    const reportedFields = (one: RunNodeState | undefined) => [
-      one?.state,
-      one?.state === 'failed' && [one.condition, one.reasons],
-    ];
-    if (isChanged(reportedFields(old), reportedFields(own))) return nodeVerdictLines(run, index, node, own);
+    if (old?.state !== own.state) return nodeVerdictLines(run, index, node, own);
     const isWaiting = own.state === 'working' && own.reasons.length > 0 && isChanged(old?.reasons, own.reasons);
     return isWaiting ? [`${node.name}: waiting: ${joinFirst(own.reasons, maxReasonsPerLine)}`] : [];
   });
 }
 
-function phaseChangeLines(before: RunState | null, run: RunProgress, isUnattended: boolean): readonly string[] {
+/** Plain output has room for every cause. */
+function stopLines(run: RunProgress, isUnattended: boolean): readonly string[] {
+  const { stop, nodes } = getRunOverview(run);
+  if (!stop) return [];
+  const isPaused = run.state.phase === 'paused';
+  return [
+    ...(isPaused ? ['paused'] : []),
+    stop.headline.text,
+    ...nodes.flatMap(({ node, mark, status }) => (mark === 'faulty' ? `${node.name}: ${status}` : [])),
+    ...stop.causes.map((cause) => (isPaused ? `paused: ${cause}` : cause)),
+    ...stop.notes.map(({ text }) => text),
+    ...(isPaused || isUnattended ? [] : [describeRunPhase(run.state)]),
+  ];
+}
+
+/** Printed after each node, and when a row begins. */
+function overviewLines(before: RunProgress | null, run: RunProgress): readonly string[] {
+  const { progress, row, evidence } = getRunOverview(run);
+  const countDone = ({ state }: RunProgress): number => state.nodes.filter((one) => one.state === 'done').length;
+  const hasAdvanced = before !== null && countDone(run) > countDone(before);
+  const hasRowBegun = row !== null && before !== null && getRunOverview(before).row === null;
+  if (progress.length === 0 || !(hasAdvanced || hasRowBegun)) return [];
+  return [...(hasAdvanced ? evidence.map(formatEvidenceRow) : []), [...progress, ...(row ? [row] : [])].join('; ')];
+}
+
+function phaseChangeLines(last: RunProgress | null, run: RunProgress, isUnattended: boolean): readonly string[] {
   const { state } = run;
+  const before = last?.state;
+  const { stop } = getRunOverview(run);
+  const wasStopShown = last !== null && before?.phase === state.phase && !isChanged(getRunOverview(last).stop, stop);
+  if (stop) return wasStopShown ? [] : stopLines(run, isUnattended);
   const statusFields = ({ phase, at, reasons, pauseWanted, action, isGatePassed }: RunState) => [
     isGatePassed,
     phase,
@@ -170,10 +188,6 @@ function phaseChangeLines(before: RunState | null, run: RunProgress, isUnattende
   if (isInFinalCheck(state) || state.isMovingBack) return [text];
   const { length } = state.plan.nodes;
   const position = length === 1 ? '' : `${getRunUnit(state.plan.nodes)} ${state.at + 1} of ${length}: `;
-  // The node's verdict has already been printed on its own line.
-  if (state.phase === 'failed') return [...state.reasons, ...(isUnattended ? [] : [text]), ...describeBlame(state)];
-  if (state.phase === 'paused')
-    return ['paused', ...state.reasons.map((reason) => `paused: ${reason}`), ...describeBlame(state)];
   return [`${position}${prefixWithNodeName(turn.node.name, text)}`];
 }
 
@@ -244,7 +258,8 @@ function progressChangeLines(
     ...stepProgressLines(before, now),
     ...talosctlExitLines(old, now.state),
     ...nodeChangeLines(old, now),
-    ...phaseChangeLines(old, now, isUnattended),
+    ...overviewLines(before, now),
+    ...phaseChangeLines(before, now, isUnattended),
     ...newReportLines(before, now),
     ...(now.problem === null || now.problem === before?.problem ? [] : [`the run cannot continue: ${now.problem}`]),
   ];

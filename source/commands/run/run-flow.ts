@@ -2,6 +2,7 @@ import { getLastValue } from '../../domain/loaded.ts';
 import type { BlockedEviction } from '../../domain/preflight/survey.ts';
 import { hasRunSucceeded } from '../../domain/run/transitions.ts';
 import { waitForState } from '../../state/pause.ts';
+import { describeMissingReport } from '../../state/run/run-summary.ts';
 import type { RunView } from '../../state/run/run-view.ts';
 import { exitCodes } from '../../text/errors.ts';
 import type { RunSource, UpgradeSource } from '../../ui/core/screen.ts';
@@ -126,7 +127,8 @@ export function followRun({
     };
 
     const answer = (asked: RunQuestion, given: TypedAnswer): void => {
-      const intent = given.kind === 'option' ? asked.options[given.index] : asked.typed;
+      const listed = given.kind === 'option' ? asked.options[given.index] : asked.typed;
+      const intent = given.kind === 'other' ? asked.synonyms?.get(given.text) : listed;
       if (intent) handleIntent(intent);
     };
 
@@ -147,6 +149,7 @@ export function followRun({
       if (view.kind === 'ours' && view.run.state.phase === 'ended') {
         reportTimer ??= setTimeout(() => {
           isReportAwaited = false;
+          void dialogue.print([describeMissingReport()]);
           show();
         }, reportTimeoutMs);
       }

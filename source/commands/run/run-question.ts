@@ -7,15 +7,16 @@ import {
   listAvailableChoices,
   needsTypedConfirmation,
 } from '../../domain/run/choices.ts';
-import { describeChoiceEffects, describeStepQuestion, listOffers, type Statement } from '../../domain/run/dialogue.ts';
+import { describeChoiceEffects, describeRowExtras, describeStepQuestion } from '../../domain/run/dialogue.ts';
 import { infoByAction } from '../../domain/run/kinds.ts';
 import { listPendingInterruptions } from '../../domain/run/pending-forecast.ts';
 import { getRunConfirmationText } from '../../domain/run/run-text.ts';
+import type { Statement } from '../../domain/run/statement.ts';
 import { getAwaitedBlockers } from '../../domain/run/storage-wait.ts';
 import { getCurrentStep, isInFinalCheck } from '../../domain/run/transitions.ts';
 import type { RunState, RunUserChoice } from '../../domain/run/types.ts';
-import { describeRowEnd } from '../../domain/run/worker-row.ts';
-import { getOwnStep } from '../../state/run/run-summary.ts';
+import { canConfirmRow, describeRowEnd } from '../../domain/run/worker-row.ts';
+import { getRunOverview } from '../../state/run/run-summary.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { checkCountsText } from '../../views/check-text.ts';
 import { createOption, type Question, type QuestionOption } from '../shared/question.ts';
@@ -31,6 +32,8 @@ export interface RunQuestion {
   readonly question: Question;
   readonly typed: AnswerIntent | null;
   readonly options: readonly AnswerIntent[];
+  /** Words that work too, although the prompt does not name them. */
+  readonly synonyms?: ReadonlyMap<string, AnswerIntent>;
 }
 
 /** A choice that awaits confirmation. It is valid only while the run's state key is unchanged. */
@@ -83,6 +86,11 @@ const formatStatement = ({ role, text }: Statement): string => (role === 'warnin
 
 type CommandFormatter = (command: PlannedCommand) => string;
 
+const describeRowOffer = (state: RunState, word: string): readonly string[] => [
+  `With "${word}", the remaining workers follow without a question:`,
+  ...describeRowExtras(state, maxNamesInQuestion).map((one) => `  ${formatStatement(one)}`),
+];
+
 function buildStepConfirmation({ state, checks }: RunProgress, formatCommand: CommandFormatter): RunQuestion | null {
   const [turn, confirm] = [getCurrentStep(state), getRunConfirmationText(state)];
   const { pendingConfirmation } = state;
@@ -95,6 +103,7 @@ function buildStepConfirmation({ state, checks }: RunProgress, formatCommand: Co
     pauseOption,
     toChoiceOption('abort'),
   ];
+  const rowWord = canConfirmRow(state) ? getChoicePrompt('all workers', state)?.word : undefined;
   const change = infoByAction[state.action].takesDown ? 'goes down' : 'is changed';
   const text = [
     ...describeRowEnd(state),
@@ -103,37 +112,34 @@ function buildStepConfirmation({ state, checks }: RunProgress, formatCommand: Co
     `Will run: ${formatCommand(pendingConfirmation.command)}`,
     confirm.scope,
     ...describeInterruptions(listPendingInterruptions(state), name, maxNamesInQuestion),
+    ...(rowWord ? describeRowOffer(state, rowWord) : []),
   ];
   const [{ ticket }, { word, prompt }] = [state, confirm];
-  return withTypedWord(
-    buildQuestion(`confirm ${ticket}`, text, offers),
-    { word, prompt },
-    { kind: 'confirm', ticket, word },
-  );
+  const intent = { kind: 'confirm', ticket, word } as const;
+  const asked = withTypedWord(buildQuestion(`confirm ${ticket}`, text, offers), { word, prompt }, intent);
+  const synonyms = new Map<string, AnswerIntent>(word === 'y' ? [[name, intent]] : []);
+  if (rowWord) synonyms.set('all', toIntent('all workers')).set(rowWord, { kind: 'choose', choice: 'all workers' });
+  return { ...asked, question: { ...asked.question, synonyms: [...synonyms.keys()] }, synonyms };
 }
 
-const listDescribedOptions = (run: RunProgress): readonly OptionWithIntent[] =>
-  listOffers(run.state, getOwnStep(run)?.reported ?? null).map(({ choice, does, isRecommended }) => [
-    createOption(choice, isRecommended ? `${does} Recommended.` : does),
-    toIntent(choice),
-  ]);
-
-function pauseQuestion(run: RunProgress): RunQuestion {
-  const choices = listAvailableChoices(run.state);
-  const [key, text] = [`paused ${getRunStateKey(run.state)}`, 'It does not continue on its own.'];
-  return choices.includes('accept') || choices.includes('rollback earlier')
-    ? buildQuestion(key, [text, 'What you can do:'], [resumeOption, ...listDescribedOptions(run)])
-    : buildQuestion(key, [text], [resumeOption, ...choices.map(toChoiceOption)]);
-}
-
-function failureQuestion(run: RunProgress): RunQuestion {
+/** The options keep their numbers, so they stay in the order of the run's choices. */
+function stopQuestion(run: RunProgress): RunQuestion {
   const { state } = run;
-  const [choices, offers] = [listAvailableChoices(state), listDescribedOptions(run)];
-  const support: OptionWithIntent = [
-    createOption('support bundle', 'Collects one from this node, for support.'),
-    { kind: 'support' },
-  ];
-  return buildQuestion(`failed ${getRunStateKey(state)} ${choices.join()}`, ['What you can do:'], [...offers, support]);
+  const { offers } = getRunOverview(run);
+  const isPaused = state.phase === 'paused';
+  const choices = listAvailableChoices(state);
+  const options = [...(isPaused ? (['continue'] as const) : []), ...choices]
+    .flatMap((choice) => offers.find((one) => one.choice === choice) ?? [])
+    .map(
+      ({ choice, does, isRecommended, isInSight }): OptionWithIntent => [
+        { ...createOption(choice, isRecommended ? `${does} Recommended.` : does), isMinor: !isInSight },
+        choice === 'continue' ? { kind: 'resume' } : toIntent(choice),
+      ],
+    );
+  const key = `${state.phase} ${getRunStateKey(state)} ${choices.join()}`;
+  if (isPaused) return buildQuestion(key, ['It does not continue on its own.', 'What you can do:'], options);
+  const support: OptionWithIntent = [{ ...createOption('support bundle'), isMinor: true }, { kind: 'support' }];
+  return buildQuestion(key, ['What you can do:'], [...options, support]);
 }
 
 function inProgressMenu({ state }: RunProgress): RunQuestion {
@@ -179,9 +185,8 @@ function ownRunQuestion(
     case 'confirming':
       return buildStepConfirmation(run, formatCommand);
     case 'failed':
-      return failureQuestion(run);
     case 'paused':
-      return pauseQuestion(run);
+      return stopQuestion(run);
     default:
       return inProgressMenu(run);
   }

@@ -1,12 +1,14 @@
 import { describeLastSeen, describeTypicalDuration, formatDuration } from '../../domain/duration.ts';
 import type { BlockedEviction } from '../../domain/preflight/survey.ts';
 import { describeDrainDelay, filterSlowEvictions } from '../../domain/run/choice-text.ts';
+import { formatEvidenceRow } from '../../domain/run/evidence.ts';
 import { isDownAfterTask } from '../../domain/run/kinds.ts';
 import { buildNodeStepRows, getStepDurationKind } from '../../domain/run/node-steps.ts';
-import { describeRunNode, describeRunPhase } from '../../domain/run/run-text.ts';
+import { buildRunOverview } from '../../domain/run/overview.ts';
+import { describeRunPhase } from '../../domain/run/run-text.ts';
 import { getCurrentStep, getTaskAt } from '../../domain/run/transitions.ts';
 import { describeTrialCountdown } from '../../domain/run/trial.ts';
-import { listDoneNodeDurations } from '../../state/run/run-summary.ts';
+import { listDoneNodeDurations, toRunFacts } from '../../state/run/run-summary.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { getRunProgress } from '../../ui/pages/run-view.ts';
 import { prefixWithNodeName } from './progress-lines.ts';
@@ -91,13 +93,18 @@ export function fullRunStatusLines(view: RunView, context: RunStatusContext): re
   const run = getRunProgress(view);
   if (!run) return 'text' in view ? [view.text] : [];
   const { state, step, problem } = run;
+  const { progress, row, stop, nodes, evidence, outages } = buildRunOverview(toRunFacts(run), context.at);
   const isWorking = state.phase === 'working';
   const trial = trialCountdownLine(view, context.at);
   const lastPrinted = isWorking && step?.endedAt === null ? step.output.at(-1) : undefined;
   return [
     ...(view.kind === 'theirs' ? [view.text] : []),
     ...(trial === null ? [] : [trial]),
-    ...state.plan.nodes.map(({ name }, index) => prefixWithNodeName(name, describeRunNode(state, index))),
+    ...(progress.length > 0 ? [[...progress, ...(row ? [row] : [])].join('; ')] : []),
+    ...(stop ? [stop.headline.text, ...stop.causes] : []),
+    ...nodes.map(({ node, status }) => prefixWithNodeName(node.name, status)),
+    ...evidence.map(formatEvidenceRow),
+    ...outages,
     ...(isWorking
       ? [`per node: ${describeTypicalDuration(listDoneNodeDurations(run), getStepDurationKind(state))}`]
       : []),

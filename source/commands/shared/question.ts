@@ -3,6 +3,8 @@ export interface QuestionOption {
   readonly label: string;
   /** A sentence that describes the option, or null if the label is enough. */
   readonly text: string | null;
+  /** Only the prompt names it. */
+  readonly isMinor?: boolean;
 }
 
 export interface Question {
@@ -16,6 +18,8 @@ export interface Question {
   readonly options: readonly QuestionOption[];
   /** Describes the free text that is also accepted, e.g. "a version as v1.13.9", or is null if none is. */
   readonly other: string | null;
+  /** Further words that are accepted as `other`, although the prompt does not name them. */
+  readonly synonyms?: readonly string[];
   /** If true, options are chosen by label, which stays the same across questions. Numbers still work. */
   readonly isByLabel?: boolean;
   /** Marks the question as an optional menu. Only the first menu is printed unasked; Enter prints the current one. */
@@ -60,7 +64,8 @@ const maxLabelsInPrompt = 10;
 
 function formatLabelPrompt(question: Question): string {
   const { typed, options, other } = question;
-  const isLong = hasOptionDescriptions(question) && options.length > maxLabelsInPrompt;
+  const isLong =
+    hasOptionDescriptions(question) && options.length > maxLabelsInPrompt && !options.some(({ isMinor }) => isMinor);
   const labels = isLong ? ['one of the choices above'] : options.map(({ label }) => `"${label}"`);
   const named = [labels.slice(0, -1).join(', '), labels.at(-1)].filter(Boolean).join(' or ');
   const choices = other === null ? named : `${named}, or ${other}`;
@@ -85,7 +90,8 @@ export function formatQuestionPrompt(question: Question): string {
 export function questionLines(question: Question): readonly string[] {
   const { text, options } = question;
   const isByLabel = isAnsweredByLabel(question);
-  const list = options.map(({ label, text }, index) => {
+  const list = options.flatMap(({ label, text, isMinor }, index) => {
+    if (isMinor && isByLabel) return [];
     const head = isByLabel ? label : `${formatOptionNumber(question, index)} ${label}`;
     return text === null ? head : `${head}: ${text}`;
   });
@@ -108,5 +114,6 @@ export function parseAnswer(question: Question, line: string): TypedAnswer | nul
     ({ label }, at) => formatOptionNumber(question, at) === text || (isByLabel && label === text),
   );
   if (index >= 0) return { kind: 'option', index };
+  if (question.synonyms?.includes(line)) return { kind: 'other', text: line };
   return question.other === null || text === '' ? null : { kind: 'other', text };
 }

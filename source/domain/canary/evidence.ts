@@ -75,7 +75,7 @@ const listNear = (all: readonly Excuse[], kind: SignalKind, at: number): readonl
   all.filter(({ from, to }) => at >= from - leadMs && at <= to + soonMsByKind[kind]);
 
 /** Null for what counts for neither side: a node's own step, and a node that had the change and lost it. */
-function getGroup(
+export function getSightingGroup(
   node: string | null,
   at: number,
   steps: readonly NodeStep[],
@@ -115,7 +115,7 @@ export function createSightingLister(context: CanaryContext): (series: SignalSer
       ...(isWarning(kind) ? (outagesBySubject.get(subject) ?? []).map(toOutageExcuse) : []),
     ];
     return listOccurrences(series).flatMap(([at, count]) => {
-      const group = getGroup(node, at, node === null ? context.steps : steps, context);
+      const group = getSightingGroup(node, at, node === null ? context.steps : steps, context);
       if (group === null) return [];
       const near = at < context.begunAt ? [] : [...listNear(own, kind, at), ...listOthersNear(series, at)];
       return { series, at, count, group, excuse: near[0]?.name ?? null, isDuring: near.some(({ to }) => at <= to) };

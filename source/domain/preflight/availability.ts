@@ -43,9 +43,9 @@ function describeRemainingPeers(
   if (role === null) return [];
   const all = nodes.filter((node) => getNodeRole(node) === role);
   const up = all.filter((node) => node.address !== address && isNodeUp(node)).length;
-  if (role === 'worker') return [up === 0 ? 'no other worker is up' : `${up} of ${all.length} workers`];
+  if (role === 'worker') return [up === 0 ? 'no other worker is up' : `${up} of ${all.length} workers stay up`];
   if (up === 0) return ['no control plane is up: the Kubernetes API is down'];
-  return [`${up} of ${all.length} control planes`];
+  return [`${up} of ${all.length} control planes stay up`];
 }
 
 /** Describes what stays available while the node is down. */

@@ -147,7 +147,7 @@ export function describeStepCondition(state: RunState, at: number, isPostCheckPa
   if (!node || !own) return { heading: '', explanation: '' };
   if (at === state.at && isBlameElsewhere(state))
     return {
-      heading: `${own.starts === 0 ? 'Not started' : 'Back, but not verified'}, because of ${formatBlamedNodes(state)}.`,
+      heading: own.starts === 0 ? 'not started' : `back, but not verified until ${formatBlamedNodes(state)} is well`,
       explanation: '',
     };
   const { action = task, installed = 'not known' } = step ?? {};

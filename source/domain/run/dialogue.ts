@@ -3,24 +3,12 @@ import { limitLines } from '../count-text.ts';
 import { listInterruptions } from '../forecast/interruptions.ts';
 import { describeInterruptions } from '../forecast/text.ts';
 import type { PlannedCommand, UpgradePlan } from '../preflight/plan.ts';
-import { describeRunChoice, listAvailableChoices } from './choices.ts';
-import { listFailureReasons } from './comparison.ts';
-import { listBlamedSteps } from './move-back.ts';
-import { describeBlame, listMoveBackEffects } from './move-back-text.ts';
-import type { ReportedProgress } from './progress.ts';
+import { listMoveBackEffects } from './move-back-text.ts';
+import { type Statement, toStatements } from './statement.ts';
 import { getCurrentStep } from './transitions.ts';
-import { adviseOnUntried, describeTried } from './tried.ts';
-import type { NodeCondition, RunState, RunUserChoice } from './types.ts';
-import { getRowForecast, listRowWarnings } from './worker-row.ts';
-
-/** What a run says, made once for the screen and for `--plain`. */
-export interface Statement {
-  readonly role: 'problem' | 'warning' | 'fact' | 'advice';
-  readonly text: string;
-}
-
-const say = (role: Statement['role'], texts: readonly string[]): readonly Statement[] =>
-  texts.map((text) => ({ role, text }));
+import { describeTried } from './tried.ts';
+import type { RunState, RunUserChoice } from './types.ts';
+import { getRowForecast, listRowWarnings, listRowWorkers } from './worker-row.ts';
 
 /** The question before a node, without its command and its forecast. */
 export function describeStepQuestion(state: RunState, maxWarnings = Infinity): readonly Statement[] {
@@ -28,8 +16,8 @@ export function describeStepQuestion(state: RunState, maxWarnings = Infinity): r
   const whileDown =
     meanwhile.length > 0 ? [`While ${getCurrentStep(state)?.node.name} is down: ${meanwhile.join('; ')}`] : [];
   return [
-    ...say('warning', limitLines(warnings, maxWarnings)),
-    ...say('fact', [...describeTried(state), ...does, ...whileDown]),
+    ...toStatements('warning', limitLines(warnings, maxWarnings)),
+    ...toStatements('fact', [...describeTried(state), ...does, ...whileDown]),
   ];
 }
 
@@ -40,17 +28,17 @@ export function describeChoiceEffects(
   maxNames = Infinity,
 ): readonly Statement[] {
   const { pendingConfirmation: pending, comparison } = state;
-  if (choice === 'move back') return say('fact', listMoveBackEffects(state));
+  if (choice === 'move back') return toStatements('fact', listMoveBackEffects(state));
   if (choice === 'accept' || choice === 'accept all')
-    return say(
+    return toStatements(
       'problem',
       listDecisiveDifferences(comparison).map((one) => formatDifference(one)),
     );
   if (choice !== 'all workers' || !pending) return [];
   const lines = describeInterruptions(listInterruptions(getRowForecast(pending), 'all'), 'its node', maxNames);
   return [
-    ...say('warning', listRowWarnings(pending)),
-    ...say(
+    ...toStatements('warning', listRowWarnings(pending)),
+    ...toStatements(
       'fact',
       lines.length > 0
         ? lines
@@ -63,60 +51,33 @@ export function describeChoiceEffects(
   ];
 }
 
-/** @param errors - talosctl's, which come after the run's own reasons because they may only be a consequence */
-export function describeStop(state: RunState, errors: readonly string[], maxLines: number): readonly Statement[] {
-  const reasons = listFailureReasons(state);
-  const own = state.phase === 'failed' ? [...(getCurrentStep(state)?.nodeState.reasons ?? []), ...errors] : [];
-  return [
-    ...say(state.phase === 'failed' ? 'problem' : 'warning', limitLines(reasons, maxLines)),
-    ...say(
-      'fact',
-      limitLines(
-        own.filter((one) => !reasons.includes(one)),
-        maxLines,
-      ),
-    ),
-    ...say('advice', [...describeBlame(state), ...adviseOnUntried(state)]),
-  ];
-}
+/** What a row interrupts, and those of its warnings that the current worker's question does not have. */
+export const describeRowExtras = (state: RunState, maxNames: number): readonly Statement[] =>
+  describeChoiceEffects('all workers', state, maxNames).filter(
+    ({ text }) => !state.pendingConfirmation?.warnings.includes(text),
+  );
 
-/** Whether the blamed nodes have failing workloads, and none of them can run on another node. */
-function areFailingPodsTied(state: RunState): boolean {
-  const forecast = listBlamedSteps(state).flatMap(({ nodeState }) => nodeState.before?.forecast ?? []);
-  const listPods = (key: string) => forecast.flatMap((one) => (one.key === key ? one.pods : []));
-  const failing = (state.comparison?.differences ?? [])
-    .filter(({ verdict, failsOn }) => verdict !== 'fine' && failsOn)
-    // A difference may also be about something else than a workload.
-    .filter(({ key }) => state.workloadBaseline?.[key] !== undefined || listPods(key).length > 0)
-    .map(({ key }) => listPods(key));
-  return failing.length > 0 && failing.every((pods) => pods.length > 0 && pods.every(({ fate }) => fate === 'stays'));
-}
+const splitImage = ({ command }: PlannedCommand) => {
+  const at = command.indexOf('--image') + 1;
+  return { image: at > 0 ? command[at] : undefined, rest: JSON.stringify(command.toSpliced(at, 1)) };
+};
 
-/** Accepting, overriding and skipping are never recommended. */
-function recommendChoice(state: RunState, offered: readonly RunUserChoice[]): RunUserChoice | undefined {
-  const byCondition: Partial<Record<NodeCondition, RunUserChoice>> = {
-    'left cordoned': 'uncordon',
-    'not as planned': 'rollback',
-    // A retry would install what the user has just rejected.
-    'rolled back': state.action === 'rollback' ? 'abort' : 'rollback',
-    untouched: 'retry',
-  };
-  const own = byCondition[getCurrentStep(state)?.nodeState.condition ?? 'on its way'];
-  const waysBack = areFailingPodsTied(state)
-    ? (['rollback earlier', own, 'rollback'] as const)
-    : (['move back', 'rollback earlier', own] as const);
-  return ([...waysBack, 'reboot', 'watch', 'retry'] as const).find((one) => one && offered.includes(one));
-}
-
-/** The choices that are open now, with their texts. At a stop, one is recommended. */
-export function listOffers(state: RunState, reported: ReportedProgress | null) {
-  const offered = listAvailableChoices(state);
-  const recommended = recommendChoice(state, offered);
-  return offered.map((choice) => ({
-    choice,
-    ...describeRunChoice(choice, state, reported),
-    isRecommended: choice === recommended,
-  }));
+/** Once the user has confirmed a worker, one line is enough for a command that differs at most in its image. */
+export function shortenRepeatedCommand(
+  state: RunState,
+): { readonly text: string; readonly sameAs: string | null } | null {
+  const command = state.pendingConfirmation?.command;
+  if (!command || listRowWorkers(state).length === 0) return null;
+  const { image, rest } = splitImage(command);
+  const alike = state.plan.nodes.filter(
+    (node, at) => state.nodes[at]?.state === 'done' && splitImage(node.command).rest === rest,
+  );
+  if (image === undefined || alike.length === 0) return null;
+  const same = alike.findLast((node) => splitImage(node.command).image === image);
+  const shortImage = same
+    ? `…${image.slice(image.lastIndexOf(':'))}`
+    : image.replace(/^[^/]*/, '…').replace(/([0-9a-f]{8})[0-9a-f]{56}/, '$1…');
+  return { text: `talosctl upgrade --image ${shortImage} … -n ${command.node}`, sameAs: same?.name ?? null };
 }
 
 /** The steps of a plan, each with what stays up meanwhile. A step lacks commands if an image or endpoint is missing. */

@@ -61,9 +61,7 @@ function describeMoveWait(
 ): readonly string[] {
   const hasPods = nodes.some(({ name, ready }) => name === node && ready && (evictable[name] ?? 0) > 0);
   return hasPods && hasNodeToTry(run)
-    ? [
-        'Before talosctl starts, talos-tui evicts the pods that can move, and checks that they start on the nodes that are done.',
-      ]
+    ? ['Its pods move first. It goes down only once they have started elsewhere.']
     : [];
 }
 

@@ -110,7 +110,7 @@ export function listCordonProblems(before: StateBeforeStep, { cordoned }: NodeOb
   if (cordoned === before.cordoned) return [];
   if (cordoned === null) return ['unknown whether it is cordoned'];
   if (!cordoned) return before.cordoned === true ? ['its earlier cordon is gone'] : [];
-  return [before.cordoned === false ? 'cordoned, but was not before' : 'cordoned; unknown whether it was before'];
+  return [before.cordoned === false ? 'still cordoned' : 'cordoned; unknown whether it was before'];
 }
 
 /** The endpoint is named because the route through it may be all that is failing. */

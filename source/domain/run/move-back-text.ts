@@ -4,7 +4,6 @@ import { keyLabel } from '../custom-keys.ts';
 import { stepDefinitionByKind } from './kinds.ts';
 import {
   findEarlierRollback,
-  hasFailingPods,
   isEmptied,
   listBlamedNodes,
   listBlamedSteps,
@@ -40,13 +39,10 @@ function describeBlamedNode(state: RunState, node: RunNodeRef, canRollBack: bool
       `${node.name} stays cordoned. To go on, fix it, then run: ${kubectlLine('uncordon', node.name)}`,
       ...rollback,
     ];
-  if (node.address === state.plan.nodes[state.at]?.address) return [];
-  return [
-    [`${hasFailingPods(state, { node }) ? 'The pods fail' : 'The problem is'} on ${node.name}.`, ...rollback].join(' '),
-  ];
+  return node.address === state.plan.nodes[state.at]?.address ? [] : rollback;
 }
 
-/** Says which nodes have stopped the run, and what the run's own choices cannot do about them. */
+/** Says what the run's own choices cannot do about the nodes that have stopped it. */
 export const describeBlame = (state: RunState): readonly string[] =>
   [
     ...listBlamedUpgradedBefore(state).map((node) =>

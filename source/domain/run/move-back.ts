@@ -25,9 +25,9 @@ function listNodeSteps(state: RunState): readonly PlacedStep[] {
   return [...steps.values()];
 }
 
-function listStoppingDifferences({ phase, comparison }: RunState): readonly Difference[] {
-  const isStopped =
-    phase === 'failed' || (phase === 'paused' && comparison && getOverallVerdict(comparison) === 'worse');
+export function listStoppingDifferences({ phase, comparison }: RunState): readonly Difference[] {
+  const isWorse = comparison !== undefined && getOverallVerdict(comparison) === 'worse';
+  const isStopped = phase === 'failed' || ((phase === 'paused' || phase === 'ended') && isWorse);
   return isStopped ? listDecisiveDifferences(comparison) : [];
 }
 
@@ -38,6 +38,13 @@ const hasDifference = (state: RunState, step: { readonly node: RunNodeRef }): bo
   hasFailingPods(state, step) || listStoppingDifferences(state).some(({ node }) => node === step.node.name);
 
 export const isEmptied = ({ emptied = [] }: RunState, { address }: RunNodeRef): boolean => emptied.includes(address);
+
+/** Says what the comparisons have found wrong with a node that has the change, or returns null. */
+export function describeNodeFault(state: RunState, node: RunNodeRef): string | null {
+  if (hasFailingPods(state, { node })) return 'pods fail here';
+  if (isEmptied(state, node)) return 'cordoned, because pods failed here';
+  return hasDifference(state, { node }) ? 'worse than before' : null;
+}
 
 /** The nodes because of which the run has stopped. A node stays blamed after its pods were moved back. */
 export const listBlamedSteps = (state: RunState): readonly PlacedStep[] =>
@@ -143,12 +150,16 @@ export const withoutEmptied = (state: RunState, uncordoned: readonly string[] = 
 /** Returns to the stop. After a problem the differences stay, so the move is offered again. */
 export function endMoveBack(state: RunState, problem: string | null): RunTransition {
   const [turn, { step }] = [getCurrentStep(state), state];
-  const next = { ...state, isMovingBack: false, ...(problem === null && { comparison: undefined }) };
+  const next = {
+    ...state,
+    isMovingBack: false,
+    ...(problem === null && { comparison: undefined, movedBackTicket: state.ticket }),
+  };
   const reason =
     problem === null
       ? `the run stays stopped; the pods have left ${formatNameList(listBlamedNodes(state).map(({ name }) => name))}, so check that they start on the old nodes`
       : `moving the pods back did not finish: ${problem}`;
-  const halted = haltForUser(next, [reason], []).state;
+  const halted = haltForUser(next, [reason], problem === null ? [] : [reason]).state;
   const isWatched = turn && step && halted.phase === 'failed';
   return {
     state: halted,

@@ -5,7 +5,9 @@ import { kubernetesPartLabels } from '../upgrade-k8s/images.ts';
 import { describeDamage } from './breakage.ts';
 import { describeComparison } from './comparison.ts';
 import { getConditionLabel } from './condition-text.ts';
+import { formatEvidenceRow } from './evidence.ts';
 import { getRunUnit, infoByAction } from './kinds.ts';
+import type { RunOverview } from './overview.ts';
 import type { ReportCommand, ReportNode, RunReport } from './report.ts';
 import { describeDowntimes } from './report-downtime.ts';
 
@@ -106,12 +108,18 @@ const isStepNotReached = ({ state, commands, reasons }: ReportNode): boolean =>
 /** Beyond this many steps that the run did not reach, one sentence replaces their table rows. */
 const maxUnreachedRows = 5;
 
-function nodeTableLines(nodes: readonly ReportNode[]): readonly string[] {
+type ReportOverview = Pick<RunOverview, 'nodes' | 'evidence'>;
+
+function nodeTableLines(nodes: readonly ReportNode[], overview: ReportOverview): readonly string[] {
   // The version columns show Talos versions, which a Kubernetes upgrade does not change.
   const hasVersions = nodes.some(({ part }) => !part);
+  const faults = new Map(
+    overview.nodes.flatMap(({ at, mark, status }) => (mark === 'faulty' && at !== null ? [[nodes[at], status]] : [])),
+  );
   const row = (node: ReportNode): string => {
     const took = node.seconds === null ? '–' : formatDuration(node.seconds * 1000);
-    const condition = getConditionLabel(node.condition);
+    const fault = node.state === 'done' ? faults.get(node) : undefined;
+    const condition = `${getConditionLabel(node.condition)}${fault ? `; ${escapeText(fault)}` : ''}`;
     return tableRow([
       formatStepName(node, nodes),
       escapeText(node.address),
@@ -215,7 +223,11 @@ function staleImageLines({ stale, notRead }: RunReport['installImages']): readon
  * Untrusted content is escaped, and all times are in UTC.
  * @param undoHints - the sentences of `report.left` that only say how to undo the run and need no attention
  */
-export function formatReportMarkdown(report: RunReport, undoHints: readonly string[] = []): string {
+export function formatReportMarkdown(
+  report: RunReport,
+  undoHints: readonly string[] = [],
+  overview: ReportOverview = { nodes: [], evidence: [] },
+): string {
   const left = report.left.filter((sentence) => !undoHints.includes(sentence));
   const lines = [
     ...summaryLines(report),
@@ -223,7 +235,8 @@ export function formatReportMarkdown(report: RunReport, undoHints: readonly stri
     ...sectionLines('Problems in the cluster', bulletLines(report.problems.map(escapeText))),
     ...sectionLines('Left running, cordoned or unfinished', bulletLines(left.map(escapeText))),
     ...sectionLines('Downtime of applications', bulletLines(describeDowntimes(report.downtime).map(escapeText))),
-    ...sectionLines('Nodes', [...nodeTableLines(report.nodes), ...report.nodes.flatMap(nodeDetailLines)]),
+    ...sectionLines('Nodes', [...nodeTableLines(report.nodes, overview), ...report.nodes.flatMap(nodeDetailLines)]),
+    ...sectionLines('New and old nodes', bulletLines(overview.evidence.map(formatEvidenceRow).map(escapeText))),
     ...sectionLines('Accepted differences', bulletLines(report.accepted.map(escapeText))),
     ...sectionLines('Overridden', bulletLines(report.overrides.map(escapeText))),
     ...sectionLines(

@@ -13,8 +13,9 @@ import {
   isDownAfterTask,
   stepDefinitionByKind,
 } from './kinds.ts';
-import { hasFailingPods, isBlameElsewhere, isEmptied } from './move-back.ts';
+import { isBlameElsewhere } from './move-back.ts';
 import { formatBlamedNodes } from './move-back-text.ts';
+import { describeStop, noTalosctlResult } from './stop-text.ts';
 import {
   getCurrentStep,
   getKubeUpgrade,
@@ -85,15 +86,6 @@ function describeEndedRun(state: RunState): string {
   return `ended early: ${[count, ...reasons].join('; ')}`;
 }
 
-function describeStepFailure({ task, nodeState }: CurrentStep, state: RunState): string {
-  const { plan } = state;
-  if (nodeState.condition === stepDefinitionByKind[task.kind].wanted)
-    return `is ${getActionParticiple(task.kind, plan)} now`;
-  if (nodeState.starts === 0) return 'was not started';
-  if (isBlameElsewhere(state)) return `is held up by ${formatBlamedNodes(state)}`;
-  return nodeState.condition === 'on its way' ? 'is not finished' : 'failed';
-}
-
 /** Describes the state of the run in one line, naming the node if that is not obvious. */
 export function describeRunPhase(state: RunState): string {
   const turn = getCurrentStep(state);
@@ -116,7 +108,7 @@ export function describeRunPhase(state: RunState): string {
     case 'paused':
       return ['paused', state.reasons.join('; ')].filter(Boolean).join(': ');
     case 'failed':
-      return `${turn.node.name} ${describeStepFailure(turn, state)}; choose what to do next`;
+      return `${describeStop(state, noTalosctlResult)?.brief}; choose what to do next`;
   }
 }
 
@@ -197,16 +189,15 @@ function describeDoneStep(
  * @param isBrief - true if the current failure is explained elsewhere on the page
  */
 export function describeRunNode(state: RunState, index: number, isBrief = false): string {
-  const text = describeRelapse(state, index) ?? describeStepStatus(state, index, isBrief);
+  const text = describeStepStatus(state, index, isBrief);
   const { plan } = state;
   return getRunUnit(plan.nodes) === 'step' ? `${getStepLabel(getTaskAt(plan, index), plan)}: ${text}` : text;
 }
 
-function describeRelapse(state: RunState, at: number): string | null {
-  const step = getCurrentStep({ ...state, at });
-  if (step?.nodeState.state !== 'done') return null;
-  if (isEmptied(state, step.node)) return 'cordoned to move its pods back';
-  return hasFailingPods(state, step) ? 'pods fail on it' : null;
+function describeCurrentStep(state: RunState, isBrief: boolean): string {
+  const { phase, step, plan } = state;
+  if (!isBrief || phase !== 'working' || !step) return describeRunPhase(state);
+  return step.end === null ? `being ${getActionParticiple(step.action, plan)}` : 'being verified';
 }
 
 function describeStepStatus(state: RunState, index: number, isBrief: boolean): string {
@@ -216,10 +207,10 @@ function describeStepStatus(state: RunState, index: number, isBrief: boolean): s
   const isOver = phase === 'ended';
   if (own.state === 'done') return describeDoneStep(node, own, task);
   if (own.state === 'skipped') return own.starts === 0 ? 'skipped' : `skipped: ${getNodeConditionLabel(node, own)}`;
-  if (index === at && !isOver && phase !== 'failed') return describeRunPhase(state);
-  if (own.starts === 0)
-    return isOver || own.state === 'failed' ? `not ${getActionParticiple(task.kind, plan)}` : 'waiting';
-  return isBrief && index === at && !isOver && !isBlameElsewhere(state)
+  const isCurrent = index === at && !isOver;
+  if (isCurrent && phase !== 'failed' && phase !== 'paused') return describeCurrentStep(state, isBrief);
+  if (own.starts === 0) return isOver || isCurrent ? `not ${getActionParticiple(task.kind, plan)}` : 'waiting';
+  return isBrief && isCurrent && !isBlameElsewhere(state)
     ? getNodeConditionLabel(node, own)
     : describeStepCondition(state, index).heading;
 }

@@ -105,7 +105,8 @@ function handleAttemptChoice(
   const [turn, { step }] = [getCurrentStep(state), state];
   if (!turn || !step) return withoutEffects(state);
   const about = { address: turn.node.address, ticket: step.ticket };
-  if (choice === 'end talosctl') return { state, effects: [{ type: 'end step', ...about }] };
+  if (choice === 'end talosctl')
+    return { state: { ...state, step: { ...step, isEndChosen: true } }, effects: [{ type: 'end step', ...about }] };
   return {
     state: { ...withNodeState(state, { state: 'working', observation: null }), phase: 'working', reasons: [] },
     effects: [...(choice === 'uncordon' ? [{ type: 'uncordon' as const, ...about }] : []), { type: 'watch', ...about }],

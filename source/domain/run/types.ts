@@ -328,6 +328,8 @@ export interface StepAttempt {
   readonly saveProblem?: readonly string[] | undefined;
   /** If true, the user chose to let the trial revert and is not asked again. */
   readonly isRevertChosen?: boolean | undefined;
+  /** If true, the user chose to stop talosctl. */
+  readonly isEndChosen?: boolean | undefined;
   /** If true, talosctl disappeared during the drain, so nothing has requested the reboot. */
   readonly isLostInDrain?: boolean | undefined;
   /** This earlier state is restored if the command turns out never to have run. */
@@ -437,6 +439,8 @@ export interface RunState {
   /** Why the run has stopped for a version that no application has run on, if it ever has. */
   readonly untried?: string | undefined;
   readonly isMovingBack?: boolean | undefined;
+  /** The ticket of the last move back that succeeded. */
+  readonly movedBackTicket?: number | undefined;
   /** The addresses of the nodes that were cordoned to move their pods back, until they are seen uncordoned. */
   readonly emptied?: readonly string[] | undefined;
   /** Set while another run holds the cluster's lease. */

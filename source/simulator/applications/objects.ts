@@ -1,6 +1,6 @@
 import { getClaimVolumeName, parseNamespacedName, toKubernetesTimestamp } from '../storage/workloads.ts';
 import type { NodeState, World } from '../world-state.ts';
-import { countPodCrashes, isPodCrashing } from './runtime.ts';
+import { countPodCrashes, getLastCrashTime, isPodCrashing } from './runtime.ts';
 import { getTemplateHash, isCurrentPod } from './schedule.ts';
 import type { ApplicationPod, SimulatedApplication } from './types.ts';
 
@@ -20,7 +20,7 @@ interface PodStatus {
   readonly containerStatuses?: readonly object[];
 }
 
-export const buildCrashLoopStatus = (name: string, restartCount = 6): PodStatus => ({
+export const buildCrashLoopStatus = (name: string, restartCount = 6, crashedAt?: number): PodStatus => ({
   phase: 'Running',
   conditions: [{ type: 'Ready', status: 'False' }],
   containerStatuses: [
@@ -28,7 +28,13 @@ export const buildCrashLoopStatus = (name: string, restartCount = 6): PodStatus 
       name,
       restartCount,
       state: { waiting: { reason: 'CrashLoopBackOff' } },
-      lastState: { terminated: { exitCode: 1, reason: 'Error' } },
+      lastState: {
+        terminated: {
+          exitCode: 1,
+          reason: 'Error',
+          ...(crashedAt && { finishedAt: new Date(crashedAt).toISOString() }),
+        },
+      },
     },
   ],
 });
@@ -49,7 +55,8 @@ function buildStatus(
     };
   }
   const { name } = parseNamespacedName(pod.application.id);
-  if (isPodCrashing(world, state, pod)) return buildCrashLoopStatus(name, countPodCrashes(world, pod));
+  if (isPodCrashing(world, state, pod))
+    return buildCrashLoopStatus(name, countPodCrashes(world, pod), getLastCrashTime(world, pod));
   const readyAt = Math.max(pod.from, state.bootedAt) + podStartMs * world.scenario.pace;
   const status = isNodeReady(state) && readyAt <= world.now ? 'True' : 'False';
   const lastTransitionTime = toKubernetesTimestamp(

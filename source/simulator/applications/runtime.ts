@@ -38,6 +38,11 @@ export const isPodCrashing = (world: World, state: NodeState, { application }: A
 export const countPodCrashes = ({ now, scenario }: World, { from }: ApplicationPod): number =>
   Math.floor(Math.sqrt((2 * (now - Math.max(from, scenario.startedAt))) / (secondMs * scenario.pace)));
 
+/** When the latest of them happened. */
+export const getLastCrashTime = (world: World, pod: ApplicationPod): number =>
+  Math.max(pod.from, world.scenario.startedAt) +
+  (countPodCrashes(world, pod) ** 2 * secondMs * world.scenario.pace) / 2;
+
 const crashLog = ['@ FATAL cannot open a socket: operation not permitted'];
 
 export function createApplicationLog({ application, from }: ApplicationPod, isCrashing: boolean): LogGenerator {

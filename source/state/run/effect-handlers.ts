@@ -12,6 +12,7 @@ import type { PlannedCommand } from '../../domain/preflight/plan.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
 import type { ComparisonMoment } from '../../domain/run/comparison.ts';
 import type { QuorumRound } from '../../domain/run/etcd.ts';
+import type { RunEvidence } from '../../domain/run/evidence.ts';
 import type { CordonedNode } from '../../domain/run/leftovers.ts';
 import type { PodMove } from '../../domain/run/move-back.ts';
 import type { RecheckResult } from '../../domain/run/recheck-repair.ts';
@@ -77,6 +78,8 @@ export interface WatchedRun {
   /** The path of its journal. */
   readonly journal: string;
   readonly begunAt: number;
+  /** Called when what the run has seen on its new nodes changes. Undefined if there is no such node. */
+  readonly onEvidence: (evidence: RunEvidence | undefined) => void;
 }
 
 export interface SignalWatch {

@@ -5,6 +5,7 @@ import {
   getLeftoverCordons,
   isRunDrainingNode,
 } from '../../domain/run/leftovers.ts';
+import { buildRunOverview } from '../../domain/run/overview.ts';
 import {
   buildRunReport,
   describeDowngradeOption,
@@ -78,7 +79,8 @@ export async function finishRunReport(live: LiveRun, handlers: EffectHandlers, s
     alsoLeft: live.alsoLeft,
   });
   live.ended = report;
-  live.report = formatReportMarkdown(report, describeDowngradeOption(track.state));
+  const overview = buildRunOverview({ ...track, reported: null, evidence: live.evidence }, endedAt);
+  live.report = formatReportMarkdown(report, describeDowngradeOption(track.state), overview);
   try {
     writeReport(journal, report, live.report);
   } catch (error) {

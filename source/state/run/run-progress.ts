@@ -1,3 +1,4 @@
+import type { RunEvidence } from '../../domain/run/evidence.ts';
 import { hasRebooted } from '../../domain/run/health.ts';
 import type { RunCheck } from '../../domain/run/recheck-repair.ts';
 import type { RunReport } from '../../domain/run/report.ts';
@@ -142,6 +143,7 @@ export interface LiveRun {
   track: RunTracker;
   entries: readonly TimedEvent[];
   activity: RunActivity | null;
+  evidence?: RunEvidence | undefined;
   checks: readonly RunCheck[];
   /** The state before the run was resumed. It is null for a new run, and is reset to null once `meanwhile` is filled. */
   before: RunState | null;
@@ -185,6 +187,7 @@ export function toRunProgress(live: LiveRun, step: FollowedStep | null, recordPr
     milestones: track.milestones,
     trialEndsAt: getTrialDeadline(track.state, track.appliedAt),
     activity,
+    evidence: live.evidence,
     checks,
     // Once a resumed run has continued to its end, its final summary supersedes these lines.
     meanwhile: track.state.phase === 'ended' && !live.hadEnded ? [] : meanwhile,

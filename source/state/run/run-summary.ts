@@ -1,27 +1,37 @@
+import { talosTuiLine } from '../../domain/command-line.ts';
 import { limitLines } from '../../domain/count-text.ts';
 import { describeDamage } from '../../domain/run/breakage.ts';
 import { describeAccepted } from '../../domain/run/comparison.ts';
-import { describeStepCondition } from '../../domain/run/condition-text.ts';
 import { describeRunLeftovers } from '../../domain/run/leftovers.ts';
+import { buildRunOverview, type RunFacts, type RunOverview } from '../../domain/run/overview.ts';
 import { describeDowntimes } from '../../domain/run/report-downtime.ts';
-import { describeRunPhase } from '../../domain/run/run-text.ts';
 import type { FollowedStep, RunProgress } from './run-view.ts';
+
 /** talosctl's step, unless it is that of an earlier attempt. */
 export const getOwnStep = ({ step, state }: RunProgress): FollowedStep | null =>
   step?.ticket === state.step?.ticket ? step : null;
 
-export const describeFailedStep = (run: RunProgress, index: number) =>
-  describeStepCondition(run.state, index, getOwnStep(run)?.reported.isPostCheckPassed === true);
+const overviews = new WeakMap<RunProgress, RunOverview>();
+
+/** The overview for output that has no clock of its own. Its time left is that of the run's last change. */
+export function getRunOverview(run: RunProgress): RunOverview {
+  const overview = overviews.get(run) ?? buildRunOverview(toRunFacts(run), run.turns[run.state.at]?.startedAt ?? 0);
+  overviews.set(run, overview);
+  return overview;
+}
+
+export const toRunFacts = (run: RunProgress): RunFacts => ({ ...run, reported: getOwnStep(run)?.reported ?? null });
 
 export type SummaryItem = readonly [label: string, text: string];
 const label = (name: string, texts: readonly string[] = []): readonly SummaryItem[] =>
   texts.map((text) => [name, text]);
 
 /** How a run ended, for the screen, `--plain` and the lines at exit. `damage` and `reported` come with its report. */
-export function summarizeRun({ state, journal, alsoLeft, ended, report }: RunProgress, maxLines: number) {
+export function summarizeRun(run: RunProgress, maxLines: number) {
+  const { state, journal, alsoLeft, ended, report, problem } = run;
   const left = describeRunLeftovers(state);
   return {
-    outcome: describeRunPhase({ ...state, reasons: state.reasons.filter((reason) => !left.includes(reason)) }),
+    outcome: getRunOverview(run).headline?.text ?? '',
     damage: describeDamage(ended ?? {}, maxLines),
     known: [
       ...label('problem', state.finalProblems),
@@ -31,10 +41,14 @@ export function summarizeRun({ state, journal, alsoLeft, ended, report }: RunPro
     reported: [
       ...label('downtime', limitLines(describeDowntimes(ended?.downtime), maxLines)),
       ...label('left', alsoLeft),
-      ...label('report', report === null ? [] : [journal.replace(/jsonl$/, 'md')]),
+      ...label('report', report === null || problem !== null ? [] : [journal.replace(/jsonl$/, 'md')]),
     ],
   };
 }
+
+/** A run counts as unfinished until its report is written, so resuming it writes the report. */
+export const describeMissingReport = (): string =>
+  `the report is not written yet, because the nodes are slow to respond; to write it, run: ${talosTuiLine('upgrade')}`;
 
 export const formatSummaryItem = (item: SummaryItem): string => item.join(': ');
 

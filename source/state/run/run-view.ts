@@ -1,3 +1,4 @@
+import type { RunEvidence } from '../../domain/run/evidence.ts';
 import type { NodeMilestoneTimes } from '../../domain/run/node-steps.ts';
 import type { ReportedProgress } from '../../domain/run/progress.ts';
 import type { RunCheck } from '../../domain/run/recheck-repair.ts';
@@ -49,6 +50,8 @@ export interface RunProgress {
   /** When the trial configuration reverts, in ms, or null if there is no trial. */
   readonly trialEndsAt: number | null;
   readonly activity: RunActivity | null;
+  /** Only the talos-tui that owns the run has it, once a node has the change. */
+  readonly evidence?: RunEvidence | undefined;
   /** These come from the last preflight, and are empty before the first. */
   readonly checks: readonly RunCheck[];
   /** These sentences say what happened while no talos-tui was running. Only a resumed run has any. */

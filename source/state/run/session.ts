@@ -113,11 +113,20 @@ interface SessionInternals {
 
 /** Watches for what pauses the run, and for the signals that its comparisons judge. */
 function watchCluster(
-  { tools: { handlers }, journal, begunAt }: RunSessionOptions,
+  { tools: { handlers }, journal, begunAt, onChange }: RunSessionOptions,
   { state, dispatch }: Pick<EffectContext, 'state' | 'dispatch'>,
+  live: LiveRun,
 ): SignalWatch {
   const stopDisturbances = handlers.watchCluster(state, (reasons) => dispatch({ type: 'disturbed', reasons }));
-  const signals = handlers.watchSignals({ getState: state, journal: journal.path, begunAt });
+  const signals = handlers.watchSignals({
+    getState: state,
+    journal: journal.path,
+    begunAt,
+    onEvidence(evidence) {
+      live.evidence = evidence;
+      onChange();
+    },
+  });
   function stop(): void {
     stopDisturbances();
     signals.stop();
@@ -182,7 +191,7 @@ function createSession(options: RunSessionOptions, entries: readonly TimedEvent[
   const context = { tools, tasks, state, dispatch: dispatcher.dispatch };
   const followTrial = createTrialTimer(context, tools.now);
   const followAvailability = createAvailabilityWatch(context, () => live.entries);
-  const watch = watchCluster(options, context);
+  const watch = watchCluster(options, context, live);
 
   function applyAdvance(entry: TimedEvent, next: RunTransition): void {
     const before = state();

@@ -1,6 +1,8 @@
 import { runChoices } from '../../domain/run/choices.ts';
 import { type RunUserChoice, runUserChoices } from '../../domain/run/types.ts';
-import type { KeyBinding, Screen } from '../core/screen.ts';
+import { getRunOverview } from '../../state/run/run-summary.ts';
+import { showPodLogs } from '../apps/apps-page.ts';
+import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
 import { getPageViewState, openPage, toggleFullDetails } from '../pages/commands.ts';
 import { getActiveRunNode, getChoiceBindingName, getRunProgress } from '../pages/run-view.ts';
 import {
@@ -23,11 +25,19 @@ import {
   submitRunChoice,
   toggleRunPause,
 } from '../run/commands.ts';
+import { findCrashedPod } from '../run/crash-log.ts';
 import { findOutdatedFolder } from '../run/end-lines.ts';
 import { openView } from '../views/commands.ts';
 
 /** A run never offers both rollbacks at once, so either key starts the one that it offers. */
 const rollbacks: readonly RunUserChoice[] = ['rollback', 'rollback earlier'];
+
+/** At a stop, the footer names no more choices than the page. */
+function isOutOfSight({ upgrade }: Screen, choice: RunUserChoice): boolean {
+  const run = getRunProgress(upgrade.run.getState());
+  const overview = run && getRunOverview(run);
+  return Boolean(overview?.stop) && !overview?.offers.some((one) => one.choice === choice && one.isInSight);
+}
 
 /** A choice that takes effect at once must be confirmed by typing, after an explanation. Others need only the key. */
 function createChoiceBinding(own: RunUserChoice): KeyBinding {
@@ -41,8 +51,9 @@ function createChoiceBinding(own: RunUserChoice): KeyBinding {
     ...(yields && { yields }),
     focus: ['run'],
     footer,
+    footerNow: (screen) => (isOutOfSight(screen, resolve(screen)) ? null : footer),
     description: prompt ? `${help}; explains the result and asks first` : help,
-    ...(!prompt && { urgent: (screen) => unavailable(screen) === null }),
+    urgent: (screen) => own !== 'abort' && own !== 'skip' && own !== 'end talosctl' && unavailable(screen) === null,
     unavailable,
     run: (screen) => (prompt ? openChoiceConfirmField : submitRunChoice)(screen, resolve(screen)),
   };
@@ -87,11 +98,26 @@ const runDetailBindings: readonly KeyBinding[] = [
     name: 'details',
     keys: ['d'],
     focus: ['run', 'report'],
-    footer: 'checks',
-    description: 'show the last preflight results',
-    unavailable: (screen) =>
-      getRunProgress(screen.upgrade.run.getState())?.checks.length ? null : 'nothing checked yet',
+    footer: 'details',
+    description: 'show all causes, choices, workloads and checks, and the whole command',
+    unavailable(screen) {
+      const run = getRunProgress(screen.upgrade.run.getState());
+      return run && (run.checks.length > 0 || getRunOverview(run).stop) ? null : 'nothing checked yet';
+    },
     run: (screen) => openPage(screen, 'sheet'),
+  },
+  {
+    name: 'crash-log',
+    keys: ['P'],
+    yields: true,
+    focus: ['run'],
+    footer: 'crash log',
+    description: 'open the log of the crash that stopped the run',
+    ...defineKeyAction((screen) => {
+      const run = getRunProgress(screen.upgrade.run.getState());
+      const pod = run && findCrashedPod(screen, run);
+      return pod ? () => void showPodLogs(screen, [pod], true) : 'no crash has stopped the run';
+    }),
   },
   {
     name: 'run-support',

@@ -1,4 +1,5 @@
 import type { RunPlanNode, RunUserChoice } from '../../domain/run/types.ts';
+import { getOwnStep } from '../../state/run/run-summary.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import type { RunLogName, RunPageState } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
@@ -8,10 +9,13 @@ export const getChoiceBindingName = (choice: RunUserChoice): string => `run-${ch
 
 export const minWidthForBothLogs = 160;
 
-/** Until the user chooses a log, the kernel's is shown while a node is in progress, and talosctl's after a failure. */
+/** Until the user chooses a log, the kernel's is shown while a node is in progress, and talosctl's after its failure. */
 export function getVisibleRunLog({ log }: RunPageState, view: RunView): RunLogName {
-  const phase = getRunProgress(view)?.state.phase;
-  return log ?? (phase === 'failed' ? 'talosctl' : phase === 'working' ? 'kernel' : 'none');
+  const run = getRunProgress(view);
+  const hasOutput = run !== null && Boolean(getOwnStep(run)?.output.length);
+  if (log !== null) return log === 'talosctl' && !hasOutput ? 'kernel' : log;
+  if (run?.state.phase === 'working') return 'kernel';
+  return hasOutput && run.state.phase === 'failed' && run.step?.reported.problems.length ? 'talosctl' : 'none';
 }
 
 /** Returns the run to show, whether this or another talos-tui owns it, or null if there is none. */

@@ -11,7 +11,7 @@ import type { Screen } from '../core/screen.ts';
 import { buildTimestampedFileName } from '../format/file-name.ts';
 import { getPageViewState, openPageField, updatePageView } from '../pages/commands.ts';
 import type { ConfirmPrompt } from '../pages/confirm-field.ts';
-import { getActiveRunNode, getRunProgress, minWidthForBothLogs } from '../pages/run-view.ts';
+import { getActiveRunNode, getRunProgress, getVisibleRunLog, minWidthForBothLogs } from '../pages/run-view.ts';
 import { findReadOnlyBlocker, getUpgradeView, goToWizardPage, updateUpgradeView } from '../pages/upgrade-view.ts';
 
 export function updateRunPageView(screen: Screen, change: Partial<RunPageState>): void {
@@ -45,7 +45,7 @@ const confirmBlockersByPhase: Readonly<Record<RunPhase, string>> = {
   working: 'a node is in progress; nothing to confirm',
   between: 'nothing to confirm yet; soak time, gate and storage come first',
   paused: 'the run is paused; continue it first',
-  failed: 'a node failed; choose what to do next',
+  failed: 'the run has stopped; choose what to do next',
   ended: 'the run has ended',
 };
 
@@ -124,7 +124,7 @@ export function findPauseBlocker(screen: Screen): string | null {
   if (blocker !== null) return blocker;
   const state = getRunState(screen);
   if (state && isInFinalCheck(state)) return 'every node has had its turn';
-  return state?.phase === 'failed' ? 'a node failed; the run is already waiting for you' : null;
+  return state?.phase === 'failed' ? 'the run has stopped already' : null;
 }
 
 export function toggleRunPause(screen: Screen): void {
@@ -146,7 +146,11 @@ export async function collectRunSupportBundle(screen: Screen): Promise<void> {
 
 /** Shows the next log, or hides the log after the last one. */
 export function cycleRunLog(screen: Screen): void {
-  const shown = getUpgradeView(screen).run.log ?? (getRunState(screen)?.phase === 'failed' ? 'talosctl' : 'none');
+  const page = getUpgradeView(screen).run;
+  const shown =
+    page.log === null && getRunState(screen)?.phase === 'working'
+      ? 'none'
+      : getVisibleRunLog(page, screen.upgrade.run.getState());
   const isLast = shown === 'kernel' || screen.layout().needs.columns >= minWidthForBothLogs;
   const isStarted = ['working', 'failed'].includes(getRunState(screen)?.phase ?? '');
   if (shown === 'none') updateRunPageView(screen, { log: isStarted ? 'talosctl' : 'kernel' });

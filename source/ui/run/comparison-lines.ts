@@ -8,7 +8,9 @@ import type { RunState } from '../../domain/run/types.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { describeLinkLoss, selectLinkLoss } from '../../state/link-loss.ts';
 import { selectNodes, selectNodeVerdict } from '../../state/selectors.ts';
-import { type Line, statusGlyphs, toLine, wrapHanging } from '../text/lines.ts';
+import { padEnd, padStart } from '../../text/width.ts';
+import { blankLine, bulletLines, type Line, span, statusGlyphs, toLine, wrapHanging } from '../text/lines.ts';
+import { hasSpaceForGaps, type RunBodyInput } from './run-body.ts';
 
 const statusByVerdict = { fine: 'passed', settling: 'reading', worse: 'blocked' } as const;
 /** A coarse clock, so that a wait does not repaint its lines every second. */
@@ -59,6 +61,32 @@ export function describeOtherNodes(cluster: ClusterState, state: RunState): stri
   return [joinFirst(unwell, 2), healthy.length > 0 ? `${joinFirst(healthy.map(nodeName), 4)} healthy` : '']
     .filter(Boolean)
     .join('; ');
+}
+
+const evidenceStyles = { success: ['✔', 'passed'], fact: ['·', 'plain'], warning: ['▲', 'warning'] } as const;
+const evidenceWidths = { label: 22, count: 12 };
+
+/** The nodes that have the change, beside the others. */
+export function evidenceLines({
+  screen,
+  run,
+  overview: { evidence, outages },
+  columns,
+}: RunBodyInput): readonly Line[] {
+  if (evidence.length === 0) return [];
+  const formatRow = (label: string, ...counts: readonly string[]): string =>
+    padEnd(label, evidenceWidths.label + 3) + counts.map((count) => padStart(count, evidenceWidths.count)).join('');
+  const { step } = run.state.plan;
+  const titles = step ? ['new nodes', 'old nodes'] : ['nodes done', 'the others'];
+  return [
+    ...(hasSpaceForGaps(screen) ? [blankLine] : []),
+    toLine(formatRow(step && step.from !== step.to ? ` on ${step.to} so far` : ' so far', ...titles), 'dim'),
+    ...evidence.map(({ role, label, onNew, onOld, note }) => {
+      const [glyph, tone] = evidenceStyles[role];
+      return [span(formatRow(` ${glyph} ${label}`, onNew, onOld), tone), span(`   ${note}`, 'dim')];
+    }),
+    ...bulletLines(outages, columns, statusGlyphs.warning, 'warning'),
+  ];
 }
 
 export const changeHeadings = ['NODE', 'WORKLOADS', 'DIFFERENCES'];

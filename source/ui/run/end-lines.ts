@@ -2,8 +2,8 @@ import { joinFirst, pluralize } from '../../domain/count-text.ts';
 import { formatKey, keyLabel } from '../../domain/custom-keys.ts';
 import { formatDuration } from '../../domain/duration.ts';
 import { describeComparison } from '../../domain/run/comparison.ts';
+import { describeRunLeftovers } from '../../domain/run/leftovers.ts';
 import { describeDowngradeOption, describeNextUpgradeStep, type RunReport } from '../../domain/run/report.ts';
-import { describeRunPhase } from '../../domain/run/run-text.ts';
 import { getKubeUpgrade, hasRunSucceeded, isRunComplete } from '../../domain/run/transitions.ts';
 import { getOwnStep, type SummaryItem, summarizeRun } from '../../state/run/run-summary.ts';
 import type { RunProgress } from '../../state/run/run-view.ts';
@@ -16,6 +16,7 @@ import { dimFlagsAndHashes } from '../text/command-lines.ts';
 import { blankLine, type Line, toLine, wrapHanging } from '../text/lines.ts';
 import { type ResultSummary, resultSummaryLines } from '../text/summary.ts';
 import { findDismissBlocker, findRunUncordonBlocker } from './commands.ts';
+import type { RunBodyInput } from './run-body.ts';
 
 /** Returns the config folder if its files may still name the versions from before the run, or null. */
 export function findOutdatedFolder(screen: Screen): string | null {
@@ -108,16 +109,8 @@ function markdownReportLines(report: string, columns: number): readonly Line[] {
     .map(dimFlagsAndHashes);
 }
 
-export interface RunLinesInput {
-  readonly screen: Screen;
-  readonly run: RunProgress;
-  readonly columns: number;
-  /** The usual text would not fit. */
-  readonly isBrief?: boolean;
-}
-
 /** Shows the summary of an ended run, or its full report if the user has opened it. */
-export function endedRunLines({ screen, run, columns, isBrief }: RunLinesInput): readonly Line[] {
+export function endedRunLines({ screen, run, columns, isBrief }: RunBodyInput): readonly Line[] {
   const { state, report, ended, alsoLeft } = run;
   const { damage, known, reported } = summarizeRun(run, isBrief ? 1 : 3);
   if (report !== null && getPageViewState(screen, 'report').isWhole) return markdownReportLines(report, columns);
@@ -129,15 +122,15 @@ export function endedRunLines({ screen, run, columns, isBrief }: RunLinesInput):
   const failedStep = state.nodes[state.at]?.state === 'failed' ? getOwnStep(run) : null;
   const summary = {
     isComplete: hasRunSucceeded(state),
-    headline: describeRunPhase(state),
-    left: [...damage, ...(state.finalProblems ?? []), ...(ended?.left ?? alsoLeft)]
+    headline: null,
+    left: [...damage, ...(state.finalProblems ?? []), ...(ended?.left ?? [...describeRunLeftovers(state), ...alsoLeft])]
       .filter((text) => !unlisted.includes(text))
       .map(sanitizeLine),
     facts: [
       ...(failedStep?.reported.problems ?? []).map(({ message }) => ['error', message] as const),
       ...describeComparison(state.comparison, null)
         .slice(0, 1)
-        .map((text) => ['compared', text] as const),
+        .map((text) => ['at the end', text] as const),
       ...known.filter(([label]) => label === 'accepted'),
       ...(ended ? listReportFacts(ended, reported) : []),
       ...undoHints.map((text) => ['to undo', text] as const),
@@ -146,6 +139,6 @@ export function endedRunLines({ screen, run, columns, isBrief }: RunLinesInput):
   };
   return [
     ...resultSummaryLines(summary, columns),
-    ...(report === null ? [toLine(' … writing the report', 'dim')] : []),
+    ...(report === null ? [toLine(' … writing the report, once the nodes have responded', 'dim')] : []),
   ];
 }

@@ -2,10 +2,11 @@ import { keyLabel } from '../../domain/custom-keys.ts';
 import { getChoicePrompt, isRunChoice, listAvailableChoices } from '../../domain/run/choices.ts';
 import type { PageField } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
-import { combineFieldsByKind } from '../pages/commands.ts';
+import { createTextField } from '../input/text-field.ts';
+import { closePageField, combineFieldsByKind } from '../pages/commands.ts';
 import { defineConfirmField } from '../pages/confirm-field.ts';
 import type { FieldDefinition } from '../pages/page.ts';
-import { getRunProgress } from '../pages/run-view.ts';
+import { getActiveRunNode, getRunProgress } from '../pages/run-view.ts';
 import { defineSaveField } from '../pages/save-field.ts';
 import {
   findRunChoiceBlocker,
@@ -15,6 +16,7 @@ import {
   submitRunChoice,
   updateRunPageView,
 } from './commands.ts';
+import { layoutRunPage } from './run-layout.ts';
 
 /** The run checks the ticket and the text again, because only the run decides whether a node goes down. */
 const nodeConfirmField = defineConfirmField('run', {
@@ -38,15 +40,43 @@ const choiceConfirmField = defineConfirmField('run', {
   cancelled: openNodeConfirmIfReady,
 });
 
-/** "all" only opens the question about the remaining workers. */
+const getRowWord = (screen: Screen): string | undefined => {
+  const state = getRunProgress(screen.upgrade.run.getState())?.state;
+  return state && findRunChoiceBlocker(screen, 'all workers') === null
+    ? getChoicePrompt('all workers', state)?.word
+    : undefined;
+};
+
+function isRowShown(screen: Screen): boolean {
+  const { page, needs } = screen.layout();
+  return layoutRunPage(screen, needs.columns, page, screen.now()).isRowShown;
+}
+
+/** "all 26" confirms the remaining workers if the question has shown what they interrupt. Otherwise that comes first. */
 const nodeOrRowField: FieldDefinition = {
   ...nodeConfirmField,
+  label(screen, field) {
+    const label = nodeConfirmField.label(screen, field);
+    const rowWord = getRowWord(screen);
+    return rowWord && isRowShown(screen) ? label.replace(/:$/, `, or ${rowWord} for all remaining workers:`) : label;
+  },
   submit(screen, field) {
-    const isRow =
-      field.state.text.split(' ')[0] === 'all' &&
-      field.state.text !== getNodeConfirmPrompt(screen)?.word &&
-      findRunChoiceBlocker(screen, 'all workers') === null;
-    return isRow ? openChoiceConfirmField(screen, 'all workers') : nodeConfirmField.submit(screen, field);
+    const { text } = field.state;
+    const word = getNodeConfirmPrompt(screen)?.word;
+    const rowWord = getRowWord(screen);
+    // A worker's name is at least as good as "y".
+    if (
+      word !== undefined &&
+      (text === word || (word === 'y' && text === getActiveRunNode(screen.upgrade.run.getState())?.name))
+    )
+      return nodeConfirmField.submit(screen, { ...field, state: createTextField(word) });
+    if (text === rowWord && isRowShown(screen)) {
+      closePageField(screen, 'run');
+      return submitRunChoice(screen, 'all workers');
+    }
+    const wantsRow =
+      rowWord !== undefined && (text.split(' ')[0] === 'all' || text === keyLabel('run-all-workers', 'Y'));
+    return wantsRow ? openChoiceConfirmField(screen, 'all workers') : nodeConfirmField.submit(screen, field);
   },
 };
 
@@ -56,11 +86,10 @@ export const runPageField = combineFieldsByKind({ confirm: nodeOrRowField }, cho
 export function getNodeQuestionFooter(screen: Screen, { kind }: PageField): string | null {
   const run = getRunProgress(screen.upgrade.run.getState());
   if (kind !== 'confirm' || !run?.state.pendingConfirmation || run.problem !== null) return null;
+  const details = `Esc, then ${keyLabel('details', 'd')}`;
+  if (getRowWord(screen)) return `Type all to review the remaining workers. ${details} shows all details.`;
   const other = listAvailableChoices(run.state).find((one) => one === 'skip' || one === 'revert');
-  const hint = `To ${other ? `${other}, ` : ''}pause or abort, press Esc first.`;
-  return run.state.pendingConfirmation.before.forecast?.length
-    ? `${hint} Esc, then ${keyLabel('details', 'd')} lists all workloads.`
-    : hint;
+  return `To ${other ? `${other}, ` : ''}pause or abort, press Esc first. ${details} shows all details.`;
 }
 
 export const saveReportField = defineSaveField('report', 'the report', ({ upgrade }) =>

@@ -3,35 +3,24 @@ import { keyLabel } from '../../domain/custom-keys.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { formatRunTitle, getActionNoun, getRunUnit, getStepLabel, infoByAction } from '../../domain/run/kinds.ts';
 import { describeRunLeftovers } from '../../domain/run/leftovers.ts';
-import { isBlameElsewhere } from '../../domain/run/move-back.ts';
-import { formatBlamedNodes } from '../../domain/run/move-back-text.ts';
 import { describeRunNode } from '../../domain/run/run-text.ts';
 import { getCurrentStep, getTaskAt, isInFinalCheck, isRunComplete } from '../../domain/run/transitions.ts';
 import type { RunPhase, RunState } from '../../domain/run/types.ts';
 import type { ClusterState } from '../../state/cluster.ts';
-import { formatSummaryItem, summarizeRun } from '../../state/run/run-summary.ts';
+import { describeMissingReport, formatSummaryItem, getRunOverview, summarizeRun } from '../../state/run/run-summary.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import type { RunSource } from '../core/screen.ts';
-import { getActiveRunNode, getRunProgress } from '../pages/run-view.ts';
+import { getRunProgress } from '../pages/run-view.ts';
 
-const phaseLabels: Readonly<Record<RunPhase, string>> = {
-  preparing: 'preparing',
-  checking: 'checking',
+const phaseLabels: Partial<Readonly<Record<RunPhase, string>>> = {
   confirming: 'waiting for confirmation',
   working: 'in progress',
   between: 'next, waiting',
-  paused: 'paused',
-  failed: 'failed; choose what to do next',
-  ended: 'ended',
 };
 
-function describeStatus(state: RunState): string {
+function describeStatus({ state }: RunProgress): string {
   if (state.isMovingBack) return 'moving the pods back';
-  if (state.phase !== 'failed') return phaseLabels[state.phase];
-  if (isBlameElsewhere(state)) return `held up by ${formatBlamedNodes(state)}; choose what to do next`;
-  return getCurrentStep(state)?.nodeState.condition === 'on its way'
-    ? 'not finished; choose what to do next'
-    : phaseLabels.failed;
+  return `${getCurrentStep(state)?.node.name} · ${phaseLabels[state.phase] ?? state.phase}`;
 }
 
 /** Returns e.g. "upgrade 2/3: intel · waiting for confirmation" for other pages' headers, or null without a run. */
@@ -46,8 +35,7 @@ export function describeRunForHeader(view: RunView): string | null {
     return `${noun} ended: ${isCutShort ? `${getRunUnit(state.plan.nodes)}s skipped` : (state.outcome ?? '')}`;
   }
   if (isInFinalCheck(state)) return `${noun}: final check`;
-  const name = getActiveRunNode(view)?.name ?? '';
-  return `${noun} ${Math.min(state.at + 1, state.plan.nodes.length)}/${state.plan.nodes.length}: ${name} · ${describeStatus(state)}`;
+  return `${noun} ${Math.min(state.at + 1, state.plan.nodes.length)}/${state.plan.nodes.length}: ${getRunOverview(run).stop?.brief ?? describeStatus(run)}`;
 }
 
 interface RunNoticeGetterOptions {
@@ -111,7 +99,13 @@ function describeUnfinishedNodes(state: RunState): readonly string[] {
 function summarizeEndedRun(run: RunProgress): readonly string[] {
   const { outcome, damage, known, reported } = summarizeRun(run, 2);
   const items = [...known, ...reported.filter(([label]) => label !== 'downtime')].map(formatSummaryItem);
-  return [`${formatRunTitle(run.state.plan)}, ${outcome}`, ...damage, ...describeUnfinishedNodes(run.state), ...items];
+  return [
+    `${formatRunTitle(run.state.plan)}, ${outcome}`,
+    ...damage,
+    ...describeUnfinishedNodes(run.state),
+    ...items,
+    ...(run.report === null ? [describeMissingReport()] : []),
+  ];
 }
 
 function summarizeUnfinishedRun({ state }: RunProgress): readonly string[] {

@@ -1,5 +1,9 @@
 import type { PageDefinition } from '../pages/page.ts';
+import { getUpgradeView } from '../pages/upgrade-view.ts';
 import { cleanUpWizard } from '../upgrade/commands.ts';
+import { planDetailsContent } from '../upgrade/pages.ts';
+import { wizardStepsLine } from '../upgrade/target-page.ts';
+import { runDetailsContent } from './details.ts';
 import { getNodeQuestionFooter, runPageField, saveReportField } from './fields.ts';
 import { layoutRunPage } from './run-layout.ts';
 
@@ -16,4 +20,11 @@ const baseRunPage: PageDefinition = {
 export const runPageDefinitions = {
   run: { ...baseRunPage, field: runPageField, fieldFooter: getNodeQuestionFooter },
   report: { ...baseRunPage, field: saveReportField },
+  sheet: {
+    first: wizardStepsLine,
+    content(screen, columns) {
+      const { page } = getUpgradeView(screen);
+      return page === 'run' ? runDetailsContent(screen, columns) : planDetailsContent(page, screen, columns);
+    },
+  },
 } satisfies Record<string, PageDefinition>;

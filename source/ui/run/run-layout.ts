@@ -1,13 +1,11 @@
 import { keyLabel } from '../../domain/custom-keys.ts';
-import { formatCoarseDuration, minuteMs } from '../../domain/duration.ts';
 import { describeRunChoice, isRunChoice } from '../../domain/run/choices.ts';
 import { describeChoiceEffects } from '../../domain/run/dialogue.ts';
-import { formatRunHeading, getRunUnit } from '../../domain/run/kinds.ts';
+import { formatRunHeading } from '../../domain/run/kinds.ts';
 import { describeRunLeftovers } from '../../domain/run/leftovers.ts';
-import { isBlameElsewhere } from '../../domain/run/move-back.ts';
-import { formatBlamedNodes } from '../../domain/run/move-back-text.ts';
 import { listPendingInterruptions } from '../../domain/run/pending-forecast.ts';
 import { getRunConfirmationText } from '../../domain/run/run-text.ts';
+import type { Statement } from '../../domain/run/statement.ts';
 import { getCurrentStep, isInFinalCheck } from '../../domain/run/transitions.ts';
 import { describeTrialCountdown } from '../../domain/run/trial.ts';
 import type { RunAction, RunPhase, RunState } from '../../domain/run/types.ts';
@@ -23,8 +21,12 @@ import { getRunPageName, getRunProgress, getVisibleRunLog } from '../pages/run-v
 import { forecastSummaryLines, statementLines } from '../text/forecast-lines.ts';
 import { blankLine, bulletLines, type Line, toLine, wrapHanging } from '../text/lines.ts';
 import { wizardStepsLine } from '../upgrade/target-page.ts';
-import { type NodeLinesInput, nodeProgressLines, runNodeLines, sliceAroundCurrentNode } from './node-lines.ts';
-import { hasSpaceForGaps, lineBuildersByPhase, type RunBodyInput } from './phase-lines.ts';
+import { nodeListLines } from './node-list.ts';
+import { buildScreenOverview } from './overview.ts';
+import { lineBuildersByPhase } from './phase-lines.ts';
+import { layoutQuestion } from './question-lines.ts';
+import { hasSpaceForGaps, type RunBodyInput } from './run-body.ts';
+import { nodeProgressLines } from './step-progress.ts';
 
 interface RunPageBody {
   readonly title: string;
@@ -48,13 +50,8 @@ const titlesByPhase: Readonly<Record<RunPhase, (name: string, action: RunAction,
     if (state.isMovingBack) return 'moving the pods back';
     return isInFinalCheck(state) ? 'final check' : `before ${name}`;
   },
-  paused: () => 'paused',
-  failed(name, _, state) {
-    const own = getCurrentStep(state)?.nodeState;
-    if (own?.starts === 0) return `${name} was not started`;
-    if (isBlameElsewhere(state)) return `${name} is held up by ${formatBlamedNodes(state)}`;
-    return `${name} ${own?.condition === 'on its way' ? 'is not finished' : 'has failed'}`;
-  },
+  paused: () => '',
+  failed: () => '',
   ended: () => 'summary',
 };
 
@@ -82,7 +79,12 @@ function buildRunBody(input: RunBodyInput): RunPageBody {
     lines: [
       ...(problem === null
         ? []
-        : wrapHanging(' ✖ ', `the run cannot continue, because it cannot be recorded: ${problem}`, columns, 'blocked')),
+        : wrapHanging(
+            ' ✖ ',
+            state.phase === 'ended' ? problem : `the run cannot continue, because it cannot be recorded: ${problem}`,
+            columns,
+            'blocked',
+          )),
       ...trialCountdownLines(input),
       ...missedEventLines(input),
       ...lineBuildersByPhase[state.phase](input),
@@ -148,17 +150,28 @@ interface RunLayout {
   readonly forecast: readonly Line[];
   /** The prompt line, or null if there is no prompt. The open field takes its place. */
   readonly question: Line | null;
+  /** The question shows all that the user must see to confirm the remaining workers. */
+  readonly isRowShown: boolean;
 }
 
-/** Returns the parts of "Upgrade homelab v1.13.1 → v1.13.3 · node 2 of 3 · started 04:20, 6 min". */
-function listHeadingParts({ state, startedAt }: RunProgress, now: number): readonly string[] {
-  const { plan, at, phase } = state;
-  const position =
-    phase === 'ended' || plan.nodes.length === 1
+/** What the user chose has no mark. */
+const headlineLines = (headline: Statement, columns: number): readonly Line[] =>
+  headline.role === 'fact' ? wrapHanging(' ', headline.text, columns, 'bold') : statementLines([headline], columns);
+
+/** E.g. "Upgrade homelab v1.13.1 → v1.13.3 · 1 of 3 done · about 6 min left · started 04:20", and how the run stands. */
+function headingLines({
+  run: { state, startedAt },
+  overview: { progress, row, headline },
+  columns,
+}: RunBodyInput): readonly Line[] {
+  const parts = [formatRunHeading(state.plan), ...progress, `started ${formatClockTime(startedAt)}`];
+  return [
+    toLine(` ${joinToFit(parts, columns - 2)}`, headline ? 'plain' : 'bold'),
+    ...(row === null
       ? []
-      : [`${getRunUnit(plan.nodes)} ${Math.min(at + 1, plan.nodes.length)} of ${plan.nodes.length}`];
-  const age = phase === 'ended' || now - startedAt < minuteMs ? '' : `, ${formatCoarseDuration(now - startedAt)}`;
-  return [formatRunHeading(plan), ...position, `started ${formatClockTime(startedAt)}${age}`];
+      : wrapHanging(' ', `${row}. ${keyLabel('pause', 'p')} pauses after this one.`, columns, 'accent')),
+    ...(headline ? headlineLines(headline, columns) : []),
+  ];
 }
 
 function confirmPromptLine(screen: Screen, run: RunProgress): Line | null {
@@ -195,17 +208,13 @@ const shouldShowLog = (phase: RunPhase, log: RunLogName): boolean =>
  * Lists the nodes, with the phases of the node in progress below its row.
  * @param below - the number of lines that the rest of the page needs
  */
-function nodeLinesWithProgress(screen: Screen, input: NodeLinesInput, rows: number, below: number): readonly Line[] {
+function nodeLinesWithProgress(input: RunBodyInput, rows: number, below: number): readonly Line[] {
   // The report has its own table of nodes.
-  if (isReportOpen(screen, input.run)) return [];
-  const all = runNodeLines(input);
-  const { at } = input.run.state;
-  const work = nodeProgressLines(input, rows - 1 - Math.min(all.length, minNodes) - below);
-  const share = Math.max(Math.floor(rows * maxNodesHeightShare) - 1 - work.length, work.length > 0 ? minNodes : 1);
+  if (isReportOpen(input.screen, input.run)) return [];
+  const work = nodeProgressLines(input, rows - Math.min(input.overview.nodes.length, minNodes) - below);
+  const share = Math.max(Math.floor(rows * maxNodesHeightShare) - work.length, work.length > 0 ? minNodes : 1);
   // The body text takes priority over the rows of waiting nodes, which get only the space that is left.
-  const maxNodeRows = Math.max(Math.min(share, minNodes), rows - 1 - work.length - below);
-  const nodes = sliceAroundCurrentNode(all, at, maxNodeRows);
-  return nodes.toSpliced(nodes.indexOf(all[at] ?? []) + 1, 0, ...work);
+  return nodeListLines(input, Math.max(Math.min(share, minNodes), rows - work.length - below), work);
 }
 
 function pendingForecastLines(state: RunState, columns: number, rows: number): readonly Line[] {
@@ -231,19 +240,23 @@ function arrangePage(screen: Screen, columns: number, pageRows: number, now: num
   const scrolled = getPageViewState(screen, getRunPageName(view)).top;
   if (!run || view.kind === 'looking' || view.kind === 'none' || view.kind === 'broken') {
     const body = view.kind === 'ours' ? { title: '', lines: [] } : buildBodyWithoutRun(view, columns);
-    return { above: [], body, top: 0, bodyRows: rows - 1, logRows: 0, forecast: [], question: null };
+    return { above: [], body, top: 0, bodyRows: rows - 1, logRows: 0, forecast: [], question: null, isRowShown: false };
   }
-  const input = { run, now, columns };
+  const overview = buildScreenOverview(screen, run, now);
   const question = confirmPromptLine(screen, run);
   const sheet = buildChoiceConfirmBody(screen, columns, isBrief);
-  const forecast = sheet ? [] : pendingForecastLines(run.state, columns, rows);
-  const fixedRows = minRowsBesideForecast - 1 + Math.min(minNodes, run.state.nodes.length) + forecast.length;
-  const body = sheet ?? buildRunBody({ screen, ...input, isBrief, questionRows: rows - fixedRows });
+  const interruptions = sheet ? [] : pendingForecastLines(run.state, columns, rows);
+  const fixedRows = minRowsBesideForecast - 1 + Math.min(minNodes, run.state.nodes.length) + interruptions.length;
+  const input = { screen, run, overview, now, columns, isBrief, questionRows: rows - fixedRows };
+  const body = sheet ?? buildRunBody(input);
+  const row = sheet ? [] : layoutQuestion(input).row;
+  const forecast = [...interruptions, ...row];
+  const heading = headingLines(input);
   const { length } = body.lines;
   const [titleRows, questionRows] = [Math.min(1, length), forecast.length + Number(question !== null)];
   const wantsLog = sheet === null && shouldShowLog(run.state.phase, getVisibleRunLog(page, view));
   // A log that nobody asked for gets only the rows that are left over.
-  const isLogReserved = wantsLog && (page.log !== null || run.state.phase === 'failed');
+  const isLogReserved = wantsLog && page.log !== null;
   const below =
     Math.max(usualBody, length + 1) +
     (isLogReserved ? Math.max(usualLog, Math.floor(rows * logHeightShare)) : 0) +
@@ -252,9 +265,9 @@ function arrangePage(screen: Screen, columns: number, pageRows: number, now: num
   const gap = hasSpaceForGaps(screen) ? [blankLine] : [];
   const above = [
     ...gap,
-    toLine(` ${joinToFit(listHeadingParts(run, now), columns - 2)}`, 'bold'),
+    ...heading,
     ...theirs,
-    ...nodeLinesWithProgress(screen, input, rows - 2 * gap.length, below),
+    ...nodeLinesWithProgress(input, rows - 2 * gap.length - heading.length, below),
     ...gap,
   ].slice(0, Math.max(1, rows - 2 - questionRows));
   const freeRows = Math.max(0, rows - above.length - titleRows - questionRows);
@@ -268,5 +281,6 @@ function arrangePage(screen: Screen, columns: number, pageRows: number, now: num
     logRows: hasLog ? freeRows - length : 0,
     forecast,
     question,
+    isRowShown: row.length > 0,
   };
 }

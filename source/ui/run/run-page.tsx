@@ -31,7 +31,8 @@ const changeTableExtraRows = 3;
 
 const unselectedRowProps = { isCursor: false, isChosen: false, isMarked: false } as const;
 
-function KernelLogPane({ node, columns, rows }: PaneSizeProps & { readonly node: RunPlanNode }): ReactElement {
+function KernelLogPane({ node, columns, rows }: PaneSizeProps & { readonly node: RunPlanNode }): ReactElement | null {
+  const isAskedFor = useView((view) => view.upgrade.run.log !== null);
   const log = useLogState();
   const reader = useLogReader();
   const clock = useCluster((state) => state.clock);
@@ -47,10 +48,10 @@ function KernelLogPane({ node, columns, rows }: PaneSizeProps & { readonly node:
     : [];
   const format = buildLogPaneLayout({ ...log, sources: own }, initialLogView, { columns, rows }, { nodeNames, clock });
   const isSilent = own[0]?.status === 'waiting';
+  if (positions.length === 0 && !isAskedFor) return null;
   return (
     <Box flexDirection="column" width={columns} height={rows} overflow="hidden">
       <TitleRule title={`kernel log · ${node.name}${isSilent ? ' · trying again' : ''}`} columns={columns} />
-      {positions.length === 0 ? <Text dimColor> no line yet</Text> : null}
       {draw(positions, format).map((drawn, index) => (
         // biome-ignore lint/suspicious/noArrayIndexKey: by place: a new line changes texts, no row moves.
         <LogRow key={index} drawn={drawn} row={0} columns={columns} focused={false} {...unselectedRowProps} />
@@ -69,7 +70,6 @@ function TalosctlOutputPane({
   return (
     <Box flexDirection="column" width={columns} height={rows} overflow="hidden">
       <TitleRule title="talosctl says" columns={columns} />
-      {shown.length === 0 ? <Text dimColor> nothing yet</Text> : null}
       {shown.map((line, index) => (
         // biome-ignore lint/suspicious/noArrayIndexKey: by place, see above.
         <Text key={index} wrap="truncate">{` ${truncate(line, columns - 2) || ' '}`}</Text>
@@ -87,8 +87,8 @@ interface RunLogPanesProps extends PaneSizeProps {
 
 /** Shows talosctl's output and the node's kernel log. */
 function RunLogPanes({ node, output, shown, columns, rows }: RunLogPanesProps): ReactElement {
-  if (columns < minWidthForBothLogs) {
-    return shown === 'kernel' ? (
+  if (columns < minWidthForBothLogs || output.length === 0) {
+    return shown === 'kernel' || output.length === 0 ? (
       <KernelLogPane node={node} columns={columns} rows={rows} />
     ) : (
       <TalosctlOutputPane lines={output} columns={columns} rows={rows} />
@@ -105,7 +105,8 @@ function RunLogPanes({ node, output, shown, columns, rows }: RunLogPanesProps): 
 
 /** Returns e.g. "before intel goes down · lines 1–7 of 12". */
 function withLineRange(title: string, from: number, shown: number, all: number): string {
-  return shown >= all ? title : `${title} · lines ${from + 1}–${Math.min(all, from + shown)} of ${all}`;
+  const range = shown >= all ? '' : `lines ${from + 1}–${Math.min(all, from + shown)} of ${all}`;
+  return [title, range].filter(Boolean).join(' · ');
 }
 
 /** Shows the run's nodes, the current step or prompt, and the logs of talosctl and the node. */

@@ -1,6 +1,6 @@
 import type { Interruption } from '../../domain/forecast/interruptions.ts';
 import { formatInterruptionGroup, groupInterruptions } from '../../domain/forecast/text.ts';
-import type { Statement } from '../../domain/run/dialogue.ts';
+import type { Statement } from '../../domain/run/statement.ts';
 import { bulletLines, type Line, statusGlyphs, wrapHanging } from './lines.ts';
 
 const maxSummaryLines = 3;
@@ -54,6 +54,7 @@ export const forecastRestLines: typeof forecastListLines = (all, node, columns) 
 const stylesByRole = {
   problem: ['✖', 'blocked'],
   warning: ['▲', 'warning'],
+  success: ['✔', 'passed'],
   fact: ['·', 'plain'],
   advice: ['→', 'plain'],
 } as const;

@@ -98,6 +98,25 @@ function compactPhaseLines(phases: readonly ProgressPhase[], now: number, column
   return lines;
 }
 
+/** Fits the phases into one line. The running one keeps its time; the others are counted if their names do not fit. */
+export function foldedPhaseLine(phases: readonly ProgressPhase[], now: number, columns: number): Line {
+  const toSpans = (phase: ProgressPhase): readonly Span[] => {
+    const title = span(`  ${formatPhaseTitle(phase, now)}`, tonesByState[phase.state]);
+    if (phase.state !== 'running') return [title];
+    const { text, tone } = phaseNoteSpan(phase, now);
+    return [title, span(` ${formatElapsed(phase, now)}`.trimEnd()), span(text === '' ? '' : ` · ${text}`, tone)];
+  };
+  const filter = (...states: readonly ProgressState[]) => phases.filter(({ state }) => states.includes(state));
+  const count = (some: readonly ProgressPhase[], format: (count: number) => string, tone: Tone): readonly Span[] =>
+    some.length > 1 ? [span(`  ${format(some.length)}`, tone)] : some.flatMap(toSpans);
+  const active = filter('running', 'failed').flatMap(toSpans);
+  const ahead = count(filter('waiting'), (length) => `… ${length} more`, 'dim');
+  const shortest = [...count(filter('done'), (length) => `✔ ${length} steps`, 'passed'), ...active, ...ahead];
+  const lines = [phases.flatMap(toSpans), [...filter('done').flatMap(toSpans), ...active, ...ahead]];
+  const fitting = lines.find((line) => displayWidth(line.map(({ text }) => text).join('')) < columns - 1);
+  return [span(' '), ...(fitting ?? shortest)];
+}
+
 /** Gives each phase a row with a bar. If there are too few rows, only the running phase gets one. */
 export function progressLines(
   phases: readonly ProgressPhase[],

@@ -3,7 +3,8 @@ import { blankLine, type Line, labelledLines, span, statusGlyphs, wrapHanging } 
 
 export interface ResultSummary {
   readonly isComplete: boolean;
-  readonly headline: string;
+  /** Null if the page shows it elsewhere. */
+  readonly headline: string | null;
   /** Each sentence names something that still needs attention. None of them is ever omitted. */
   readonly left: readonly string[];
   readonly facts: readonly (readonly [label: string, text: string])[];
@@ -29,7 +30,7 @@ export function resultSummaryLines(
   const labelWidth = Math.max(0, ...facts.map(([label]) => displayWidth(label))) + 1;
   const parts = [
     [
-      ...wrapHanging(` ${statusGlyphs[status]} `, headline, columns, status),
+      ...(headline === null ? [] : wrapHanging(` ${statusGlyphs[status]} `, headline, columns, status)),
       ...left.flatMap((text) => wrapHanging(` ${statusGlyphs.warning} `, text, columns, 'warning')),
     ],
     nextKeyLines(next, columns),

@@ -115,6 +115,7 @@ describe('progress lines of a run', () => {
     expect(news(before, ours(run.state(), { turns }))).toEqual([
       'm1mac: from v1.13.1 to v1.13.3 after 2 min 41 s',
       'm1mac: verified: version, boot id, schematic, extensions, services, etcd in sync, Ready',
+      '1 of 3 done; about 5 min left',
       expect.stringMatching(/^node 2 of 3: .*intel/),
     ]);
   });
@@ -124,9 +125,10 @@ describe('progress lines of a run', () => {
     const before = ours(run.state());
     run.see(rolledBack);
     const lines = news(before, ours(run.state()));
-    expect(lines).toContainEqual(expect.stringMatching(/^m1mac: Rolled back to v1\.13\.1: /));
-    expect(lines).toContain('m1mac: runs v1.13.1 again');
-    expect(lines.at(-1)).toBe('m1mac failed; choose what to do next');
+    expect(lines).toContain('Stopped: m1mac is back on its old system.');
+    expect(lines).toContain('m1mac: rolled back');
+    expect(lines).toContain('Rolled back to v1.13.1: the new system did not boot.');
+    expect(lines.at(-1)).toMatch(/; choose what to do next$/);
   });
 
   it('report a pending pause and then the pause, each with the reason', () => {
@@ -189,7 +191,7 @@ describe('the status of a run', () => {
     const drain = step('drain', { state: 'running', startedAt: at - 14 * second });
     const view = reported(state, [step('pull', { state: 'done' }), drain]);
     const lines = fullRunStatusLines(view, { at, blocked: [] }).map(toPlainLine);
-    expect(lines.slice(0, 3)).toEqual(['m1mac is being upgraded', 'intel: waiting', 'pi: waiting']);
+    expect(lines.slice(0, 4)).toEqual(['0 of 3 done', 'm1mac: being upgraded', 'intel: waiting', 'pi: waiting']);
     expect(lines).toContain('m1mac: drain since 14 s');
     expect(heartbeatLinesForRun(view, { at, blocked: [] })).toEqual(['m1mac: drain since 14 s']);
   });

@@ -147,7 +147,7 @@ describe('a run in plain mode', () => {
     expect(signs.length).toBeGreaterThanOrEqual(4);
     expect(signs.length).toBeLessThanOrEqual(5);
     await type('');
-    expect(news()).toContain('m1mac is being upgraded');
+    expect(news()).toContain('m1mac: being upgraded');
   });
 
   it('is read-only when another process owns the run', async () => {

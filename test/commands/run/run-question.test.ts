@@ -74,7 +74,7 @@ describe('the prompt of a run', () => {
     expect(lines(ours(run.state())).at(-1)).toBe('Type "continue", "stop waiting" or "abort".');
   });
 
-  it('explains every choice after a failure, and never starts an action from a number alone', () => {
+  it('explains three choices after a failure, and never starts an action from a number alone', () => {
     const run = working((one) => {
       one.end(exit(1), 'yes');
       one.see({ ...unchanged, cordoned: true });
@@ -82,7 +82,8 @@ describe('the prompt of a run', () => {
     });
     const asked = ask(ours(run.state()));
     expect(asked?.question.typed).toBeNull();
-    expect(asked?.question.options.every(({ text }) => (text ?? '').length > 20)).toBe(true);
+    const described = asked?.question.options.filter(({ isMinor }) => !isMinor);
+    expect(described?.map(({ text }) => (text ?? '').length > 20)).toEqual([true, true, true]);
     expect(asked?.options).toContainEqual({ kind: 'choose', choice: 'reboot' });
     expect(asked?.options).toContainEqual({ kind: 'want', choice: 'uncordon' });
     expect(asked?.options.at(-1)).toEqual({ kind: 'support' });

@@ -51,15 +51,15 @@ describe('availability while a node is down', () => {
 
   it.each([
     [1, ['etcd 0/1, no quorum', 'no control plane is up: the Kubernetes API is down']],
-    [2, ['etcd 1/2, no quorum', '1 of 2 control planes']],
-    [3, ['etcd 2/3, can lose 0', '2 of 3 control planes']],
-    [5, ['etcd 4/5, can lose 1', '4 of 5 control planes']],
+    [2, ['etcd 1/2, no quorum', '1 of 2 control planes stay up']],
+    [3, ['etcd 2/3, can lose 0', '2 of 3 control planes stay up']],
+    [5, ['etcd 4/5, can lose 1', '4 of 5 control planes stay up']],
   ])('reports what remains when one of %i control planes is down', (count, expected) => {
     expect(describeAvailability(etcdOf(voters(count)), m1, clusterOf(count, 0))).toEqual(expected);
   });
 
   it('does not mention etcd for a worker', () => {
-    expect(describeAvailability(etcdOf(voters(3)), w1, clusterOf(3, 2))).toEqual(['1 of 2 workers']);
+    expect(describeAvailability(etcdOf(voters(3)), w1, clusterOf(3, 2))).toEqual(['1 of 2 workers stay up']);
   });
 
   it('does not reduce the etcd voter count for a learner', () => {
@@ -70,7 +70,7 @@ describe('availability while a node is down', () => {
   it('does not count unreachable nodes as up', () => {
     const nodes = [...clusterOf(2, 0), nodeOf('m3', 'controlplane', { contact: failingContact(2) })];
     const etcd = etcdOf([...voters(2), 'lost']);
-    expect(describeAvailability(etcd, m1, nodes)).toEqual(['etcd 1/3, no quorum', '1 of 3 control planes']);
+    expect(describeAvailability(etcd, m1, nodes)).toEqual(['etcd 1/3, no quorum', '1 of 3 control planes stay up']);
   });
 
   it.each([

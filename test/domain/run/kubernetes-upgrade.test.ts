@@ -210,7 +210,9 @@ describe('a step that the user has stopped waiting for', () => {
   }
 
   it('is described as unfinished, not as failed', () => {
-    expect(describeRunPhase(stopped().state())).toBe(`${names[0]} is not finished; choose what to do next`);
+    expect(describeRunPhase(stopped().state())).toBe(
+      `stopped: the configuration change of ${names[0]} is not finished; choose what to do next`,
+    );
   });
 
   it('is reported without versions of Talos, and without advice about the manifests', () => {

@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import type { Comparison } from '../../../source/domain/compare/types.ts';
 import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
 import { listFailureReasons } from '../../../source/domain/run/comparison.ts';
-import { listOffers } from '../../../source/domain/run/dialogue.ts';
 import { canAnyPodMove, planMoveBack } from '../../../source/domain/run/move-back.ts';
 import { describeBlame } from '../../../source/domain/run/move-back-text.ts';
+import { listOffers } from '../../../source/domain/run/offers.ts';
 import { describeRunPhase } from '../../../source/domain/run/run-text.ts';
 import { placementWithPending } from '../../helpers/workloads.ts';
 import { type Drive, exit, nodesOfLab, runPlan, upgraded, working } from './run-lab.ts';
@@ -36,7 +36,7 @@ describe('a stop while the second node is verified', () => {
 
   it('blames the first if the pods fail there, and gives the command that rolls it back', () => {
     const run = stop('m1mac');
-    expect(describeRunPhase(run.state())).toContain('intel is held up by m1mac');
+    expect(describeRunPhase(run.state())).toContain('pods fail on m1mac');
     expect(describeBlame(run.state()).join()).toContain('talosctl -n 10.0.0.3 rollback');
     expect(choicesOf(run)).not.toContain('rollback');
   });
@@ -47,9 +47,7 @@ describe('a stop while the second node is verified', () => {
   });
 
   it('gives no rollback command if the old etcd could not start', () => {
-    expect(describeBlame(stop('m1mac', upgraded, runPlan({ etcdMinor: 'changes' })).state())).toEqual([
-      'The pods fail on m1mac.',
-    ]);
+    expect(describeBlame(stop('m1mac', upgraded, runPlan({ etcdMinor: 'changes' })).state())).toEqual([]);
   });
 
   it('offers to move the pods back only while an old node is left', () => {

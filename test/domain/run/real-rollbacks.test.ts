@@ -9,9 +9,8 @@ import { describeRunNode, describeRunPhase } from '../../../source/domain/run/ru
 import type { RunEvent, RunPlan, RunPlanNode } from '../../../source/domain/run/types.ts';
 import { buildTimelineEntries } from '../../../source/domain/timeline/entries.ts';
 import type { TimelineNote } from '../../../source/domain/timeline/notes.ts';
-import { runNodeLines } from '../../../source/ui/run/node-lines.ts';
+import { renderNodeList } from '../../helpers/node-list.ts';
 import { replayRun } from '../../helpers/replay-run.ts';
-import { progressOf } from '../../helpers/runs.ts';
 
 const folder = new URL('../../fixtures/real-vm/', import.meta.url);
 const linesOf = <T>(name: string): readonly T[] =>
@@ -66,8 +65,7 @@ it('a recorded second rollback reports that the node went forward to the newer v
   const state = replayed('second-rollback.jsonl');
   expect(describeRunNode(state, 0)).toMatch(/^went forward to v1.13.4, verified/);
   expect(describeRunPhase(state)).toBe('complete: 1 node rolled back (vm-2 went forward to v1.13.4)');
-  const [row] = runNodeLines({ run: progressOf(state), now: 0, columns: 80 });
-  expect(row?.map(({ text }) => text).join('')).toContain('v1.13.3 → v1.13.4');
+  expect(renderNodeList(state)[0]).toContain('v1.13.3 → v1.13.4');
 });
 
 it('the recorded timeline lists every version change in order', () => {

@@ -96,7 +96,7 @@ it('lists the effects on the node separately from what stays available', () => {
   const scene = { task: reset, addresses: ['10.0.0.2'], began: { nodes: controlPlanes(3) }, name: 'cp-2' };
   const { found } = recheckOf(scene);
   expect(found?.does).toContain('This cannot be undone.');
-  expect(found?.meanwhile).toEqual(['etcd 2/3, can lose 0', '2 of 3 control planes']);
+  expect(found?.meanwhile).toEqual(['etcd 2/3, can lose 0', '2 of 3 control planes stay up']);
 });
 
 describe('when shutting down all nodes, the recheck', () => {

@@ -203,14 +203,14 @@ describe('the text for run choices and phases', () => {
     ]);
   });
 
-  it('says "not started" instead of "failed" if talosctl never ran', () => {
+  it('says that the node is still up if talosctl never ran', () => {
     const run = record(runPlan());
     run.prepare(null);
     run.check();
     run.confirm();
     const ticket = run.state().step?.ticket ?? -1;
     run.send({ type: 'not started', address: m1mac.address, ticket, reason: 'disk full' });
-    expect(describeRunPhase(run.state())).toBe('m1mac was not started; choose what to do next');
+    expect(describeRunPhase(run.state())).toBe('stopped before m1mac goes down; choose what to do next');
   });
 
   it('names the next node after a skip, or says that this is the last one', () => {

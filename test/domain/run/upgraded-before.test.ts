@@ -4,6 +4,7 @@ import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
 import { isComparisonDue, isPodWatchDue, listNewNodes } from '../../../source/domain/run/comparison.ts';
 import { beginMoveBack, listNodesToUncordonFirst, planMoveBack } from '../../../source/domain/run/move-back.ts';
 import { describeBlame } from '../../../source/domain/run/move-back-text.ts';
+import { describeRunPhase } from '../../../source/domain/run/run-text.ts';
 import type { UpgradedNode } from '../../../source/domain/run/types.ts';
 import { listUpgradedBefore } from '../../../source/domain/run/upgraded-before.ts';
 import { buildUpgradePlan } from '../../../source/domain/upgrade/make-plan.ts';
@@ -76,7 +77,8 @@ describe('if pods fail on a node that was upgraded before', () => {
   }
 
   it('the stop blames it, and says how to roll it back', () => {
-    expect(describeBlame(stop()).join()).toMatch(/The pods fail on canary.*talosctl -n 10.0.0.9 rollback/);
+    expect(describeRunPhase(stop())).toContain('pods fail on canary');
+    expect(describeBlame(stop()).join()).toMatch(/To roll canary back.*talosctl -n 10.0.0.9 rollback/);
   });
 
   it('its pods can move back, and no node goes down until it is uncordoned', () => {

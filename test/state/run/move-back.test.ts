@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { getRunQuestion, getRunStateKey } from '../../../source/commands/run/run-question.ts';
-import { listOffers } from '../../../source/domain/run/dialogue.ts';
 import { describeRunLeftovers } from '../../../source/domain/run/leftovers.ts';
+import { listOffers } from '../../../source/domain/run/offers.ts';
 import { hasRunSucceeded } from '../../../source/domain/run/transitions.ts';
 import { readPastUpgrades } from '../../../source/program/preflight/read-past.ts';
 import { heldByOther, type LeaseApi, openGate, otherRun } from '../../helpers/gate.ts';
@@ -87,7 +87,7 @@ it('rolls the blamed node back from the stop, after a question of its own', asyn
   const { lab, program } = await stopRun();
   program.runner.choose('move back');
   await runToEnd(lab, program);
-  expect(listOffers(stateIn(program), null).find((one) => one.isRecommended)?.label).toBe('roll intel back');
+  expect(listOffers(stateIn(program), null).find((one) => one.isRecommended)?.label).toBe('roll intel back to v1.13.1');
   program.runner.choose('rollback earlier');
   await lab.until(() => ['confirming', 'paused'].includes(stateIn(program).phase), 'asked');
   expect([stateIn(program).reasons, lab.steps.started.length]).toEqual([[], 1]);

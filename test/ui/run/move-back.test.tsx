@@ -40,13 +40,16 @@ it.each([
   ['before they are moved back', stop, 'm'],
   ['after they were moved back', move, ''],
 ])('the run page %s', async (_, steps, keys) => {
-  await expectAtEverySize(async (size) => {
-    const run = fakeRun({ kind: 'ours', run: progressOf(ranTo(steps)) });
-    const upgrade = fakeUpgrade((chosen) => planFor(homelabNodes, chosen), choices, null, run);
-    const app = await renderApp(clusterOf(homelabNodes), { ...size, upgrade });
-    await app.press('u5');
-    await app.elapse(400);
-    await app.press(keys);
-    return app.lastFrame();
-  });
+  await expectAtEverySize(
+    async (size) => {
+      const run = fakeRun({ kind: 'ours', run: progressOf(ranTo(steps)) });
+      const upgrade = fakeUpgrade((chosen) => planFor(homelabNodes, chosen), choices, null, run);
+      const app = await renderApp(clusterOf(homelabNodes), { ...size, upgrade });
+      await app.press('u5');
+      await app.elapse(400);
+      await app.press(keys);
+      return app.lastFrame();
+    },
+    { inShort: /… \d+ more/ },
+  );
 });

@@ -1,13 +1,10 @@
 import { expect, it } from 'vitest';
-import { runNodeLines } from '../../../source/ui/run/node-lines.ts';
-import { lineToText } from '../../../source/ui/text/lines.ts';
 import { exit, newVersion, oldVersion, rolledBack, upgraded, working } from '../../domain/run/run-lab.ts';
-import { progressOf } from '../../helpers/runs.ts';
+import { renderNodeList } from '../../helpers/node-list.ts';
 
 it.each([80, 120, 200])('the row of a degraded node follows its rollback, at %i columns', (columns) => {
   const run = working();
-  const row = () =>
-    lineToText(runNodeLines({ run: progressOf(run.state()), now: 0, columns })[0] ?? []).replace(/ +/g, ' ');
+  const row = () => renderNodeList(run.state(), columns)[0];
   run.end(exit(0), 'yes');
   run.see({ ...upgraded, ready: false });
   run.timeIsUp();

@@ -4,8 +4,6 @@ import { createKernelLogSource } from '../../../source/domain/logs/source.ts';
 import type { RunView } from '../../../source/state/run/run-view.ts';
 import type { PracticeFaults } from '../../../source/ui/core/screen.ts';
 import { getFocus } from '../../../source/ui/core/view-state.ts';
-import { sliceAroundCurrentNode } from '../../../source/ui/run/node-lines.ts';
-import { lineToText, toLine } from '../../../source/ui/text/lines.ts';
 import { unchanged } from '../../domain/run/run-lab.ts';
 import { type AppFrame, renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
@@ -102,15 +100,6 @@ it('shows the user’s custom keys', async () => {
   // Draws it again.
   await app.press('l');
   expect(app.lastFrame()).toMatch(/^ z continue;.*^ k skip this node/ms);
-});
-
-it.each([
-  [0, ['a', 'b', 'c', '… 4 more below']],
-  [3, ['… 2 more above', 'c', 'd', '… 3 more below']],
-  [6, ['… 4 more above', 'e', 'f', 'g']],
-])('fills the available rows with the nodes around index %i', (at, shown) => {
-  const rows = [...'abcdefg'].map((name) => toLine(name));
-  expect(sliceAroundCurrentNode(rows, at, 4).map((line) => lineToText(line).trim())).toEqual(shown);
 });
 
 describe('the confirmation prompt', () => {

@@ -23,7 +23,7 @@ import { selectEtcd, selectNodes } from '../../selectors.ts';
 import type { ControlPlaneReader } from '../../upgrade-k8s/control-plane-reader.ts';
 import type { EffectHandlers, HandlerOptions, StepCheckResult } from '../effect-handlers.ts';
 import type { Comparer } from './comparer.ts';
-import { findKubernetesNodeName, getKubernetesNodeName } from './cordon.ts';
+import { findKubernetesNodeName, getNodeObjectName } from './cordon.ts';
 import { getCurrentPlanInput, refreshClusterFacts } from './read.ts';
 
 /** Checks the rest of the cluster before a node goes down, and after the last node. */
@@ -62,7 +62,7 @@ export function createClusterChecker(
     return kubernetes.status === 'ok' ? kubernetes.value.placement : undefined;
   }
 
-  const getName = (node: RunPlanNode): string => getKubernetesNodeName(options, node);
+  const getName = (node: RunPlanNode): string => getNodeObjectName(options, node);
 
   /** A Job that is awaited ends before the drain, so it is no outage. */
   function forecastNode(run: RunState, placement: Placement, node: RunPlanNode, isWaiting: boolean): DrainForecast {

@@ -27,7 +27,7 @@ export function findKubernetesNodeName(
 }
 
 /** Most nodes have the same name in Kubernetes, so that stands in while the real one is unknown. */
-export const getKubernetesNodeName = (options: HandlerOptions, node: RunNodeRef): string =>
+export const getNodeObjectName = (options: HandlerOptions, node: RunNodeRef): string =>
   findKubernetesNodeName(options, node) ?? node.name;
 
 /** Lists the control planes that can provide the kubeconfig, with the node itself last. */

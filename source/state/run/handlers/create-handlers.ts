@@ -21,7 +21,7 @@ import { findMachineMismatch, pinCommandToMachine, runStepCheck } from './check.
 import { type ConfigurationCheck, createConfigurationChecks } from './check-configuration.ts';
 import { createClusterChecker } from './cluster-checker.ts';
 import { Comparer } from './comparer.ts';
-import { getKubernetesNodeName, listCordons, setCordon } from './cordon.ts';
+import { getNodeObjectName, listCordons, setCordon } from './cordon.ts';
 import { drainRunNode, readAwaitedJobs } from './drain.ts';
 import { checkQuorumWithoutNode } from './etcd-members.ts';
 import { waitForGate } from './gate.ts';
@@ -161,7 +161,7 @@ export function createEffectHandlers(
     hasStorage: () => getFreshStorageReadings(options.surveyStore.getState()).length > 0,
     async readStorage(node, signal) {
       const readings = await readKubernetes(options.readStorage, signal);
-      return 'problem' in readings ? readings : { readings, node: getKubernetesNodeName(options, currentNode(node)) };
+      return 'problem' in readings ? readings : { readings, node: getNodeObjectName(options, currentNode(node)) };
     },
     collectSupport: (node, ...rest) => collectSupportBundle(options, currentNode(node), ...rest),
     installImages: (...rest) => readInstallImages(options, ...rest),

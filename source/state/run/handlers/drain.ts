@@ -22,7 +22,7 @@ import { defaultActionTimings } from '../../actions/options.ts';
 import type { ApiCallLimits } from '../../call-limits.ts';
 import { abortableDelay } from '../../pause.ts';
 import type { DrainCallbacks, HandlerOptions } from '../effect-handlers.ts';
-import { getKubernetesNodeName, setCordon } from './cordon.ts';
+import { getNodeObjectName, setCordon } from './cordon.ts';
 import { createKubernetesReader, readCurrentPods } from './kubernetes-reader.ts';
 import { abortedMessage } from './read.ts';
 
@@ -148,7 +148,7 @@ export async function drainRunNode(
 ): Promise<string | null> {
   const isDrainedFirst = getCurrentStep(state)?.nodeState.before?.isDrainedFirst === true;
   if (!isDrainedFirst && !shouldDrainForKubelet(state)) return null;
-  const job = { ...progress, options, node, name: getKubernetesNodeName(options, node), signal };
+  const job = { ...progress, options, node, name: getNodeObjectName(options, node), signal };
   const report = getLastValue(options.surveyStore.getState().cluster.kubernetes);
   const hasStorage = isDrainedFirst && describeDrainWaits(report, job.name).length > 0;
   if (hasStorage && report?.storage) {
@@ -175,5 +175,5 @@ export async function readAwaitedJobs(
   if (!pods?.some((pod) => pod.hasClaims || mayBeBackup(pod))) return [];
   const found = await readCurrentPods(options, signal);
   if ('problem' in found || !found.placement) return null;
-  return listAwaitedJobs(found.placement, getKubernetesNodeName(options, node), options.now());
+  return listAwaitedJobs(found.placement, getNodeObjectName(options, node), options.now());
 }

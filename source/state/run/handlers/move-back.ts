@@ -4,13 +4,13 @@ import type { RunNodeRef } from '../../../domain/run/types.ts';
 import { evictUntilEmpty } from '../../actions/node-objects.ts';
 import { defaultActionTimings } from '../../actions/options.ts';
 import type { EffectHandlers, HandlerOptions } from '../effect-handlers.ts';
-import { getKubernetesNodeName } from './cordon.ts';
+import { getNodeObjectName } from './cordon.ts';
 import { createKubernetesReader, readCurrentPods } from './kubernetes-reader.ts';
 
 export function createMoveBackHandlers(
   options: HandlerOptions,
 ): Pick<EffectHandlers, 'findMoveBlocker' | 'evict' | 'readCordons'> {
-  const getName = (node: RunNodeRef): string => getKubernetesNodeName(options, node);
+  const getName = (node: RunNodeRef): string => getNodeObjectName(options, node);
   const readKubernetes = createKubernetesReader(options);
   return {
     async findMoveBlocker({ from, others }, signal) {

@@ -34,7 +34,7 @@ import type { RunPlanNode, RunState } from '../../../domain/run/types.ts';
 import { defaultApiServerPort } from '../../../talosctl/run-client.ts';
 import { selectNodes } from '../../selectors.ts';
 import type { HandlerOptions } from '../effect-handlers.ts';
-import { getKubernetesNodeName } from './cordon.ts';
+import { getNodeObjectName } from './cordon.ts';
 import { createKubernetesReader } from './kubernetes-reader.ts';
 
 const silenceMs = 5000;
@@ -135,7 +135,7 @@ export class PodNetworkTester {
     signal: AbortSignal,
   ): Promise<{ readonly network?: NetworkBaseline }> {
     const known = this.#describe(run, reading, listNewNodes(run, false));
-    const next = getKubernetesNodeName(this.#options, node);
+    const next = getNodeObjectName(this.#options, node);
     if (!known || chooseBaselineCalls(known, next).length === 0) return {};
     const network = { ...known, servers: await this.#findServers(signal) };
     const results = await this.#call(chooseBaselineCalls(network, next), true, signal);

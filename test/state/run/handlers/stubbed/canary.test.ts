@@ -47,7 +47,12 @@ function openRun(task: object = { kind: 'upgrade' }) {
       return () => {};
     };
     const canary = new Canary({ ...lab.options, apps: { listen, findPod: () => web } });
-    const watch = canary.watch({ getState: () => run.state, journal: path.join(folder, 'run.jsonl'), begunAt });
+    const watch = canary.watch({
+      getState: () => run.state,
+      journal: path.join(folder, 'run.jsonl'),
+      begunAt,
+      onEvidence: () => undefined,
+    });
     onTestFinished(watch.stop);
     return {
       ...watch,

@@ -1,0 +1,185 @@
+import { pluralize } from '../count-text.ts';
+import { formatCoarseDuration, minuteMs } from '../duration.ts';
+import { isRolledBackByUser } from './choice-rules.ts';
+import { listAutoConfirmedNodes } from './confirmation.ts';
+import { describeOutages, type EvidenceRow, listEvidenceRows, type RunEvidence } from './evidence.ts';
+import { getRunUnit } from './kinds.ts';
+import { describeRunLeftovers } from './leftovers.ts';
+import { describeNodeFault, isBackAtVerifiedNode, isBlameElsewhere } from './move-back.ts';
+import { listOffers, type Offer } from './offers.ts';
+import type { ReportedProgress } from './progress.ts';
+import { describeRunNode, describeRunPhase } from './run-text.ts';
+import type { Statement } from './statement.ts';
+import { describeStop, type RunStop } from './stop-text.ts';
+import { getCurrentStep, hasRunSucceeded } from './transitions.ts';
+import type { RunNodeRef, RunState } from './types.ts';
+import { listRowWorkers } from './worker-row.ts';
+
+// Answers the user's questions about a run: how far is it, is it going well, what broke, and what should I do?
+// The screen, `--plain`, the summary and the report all print this.
+
+export interface RunFacts {
+  readonly state: RunState;
+  /** When each step was confirmed and when it ended, in ms since the epoch. */
+  readonly turns: readonly { readonly startedAt: number | null; readonly endedAt: number | null }[];
+  /** What talosctl has reported in the current step. */
+  readonly reported: ReportedProgress | null;
+  readonly evidence?: RunEvidence | undefined;
+  /** What the live view finds wrong with nodes, by address. */
+  readonly nodeProblems?: ReadonlyMap<string, string>;
+}
+
+/** A mark is about its node, whichever step has noticed the fault. */
+export type NodeMark = 'waiting' | 'current' | 'done' | 'faulty' | 'skipped' | 'rolled back';
+
+export interface NodeOverview {
+  readonly node: RunNodeRef;
+  /** Its step in the plan, or null if an earlier run upgraded it. */
+  readonly at: number | null;
+  readonly mark: NodeMark;
+  readonly status: string;
+}
+
+export interface RunOverview {
+  /** E.g. "7 of 30 done" and "about 35 min left". */
+  readonly progress: readonly string[];
+  /** Set while nodes follow without a question. */
+  readonly row: string | null;
+  /** Set if the run has stopped, is paused or has ended. */
+  readonly headline: Statement | null;
+  readonly stop: RunStop | null;
+  readonly nodes: readonly NodeOverview[];
+  /** Empty until a node has the change. */
+  readonly evidence: readonly EvidenceRow[];
+  readonly outages: readonly string[];
+  readonly offers: readonly Offer[];
+}
+
+/** Each error includes its remedy, if one is known. */
+export const listTalosctlErrors = (reported: ReportedProgress | null): readonly string[] =>
+  (reported?.problems ?? []).map(({ message, hint }) => `talosctl: ${message}${hint === null ? '' : ` (${hint})`}`);
+
+/** The estimate follows this many of the latest nodes. */
+const estimateWindow = 5;
+
+/** Leaves out the time that questions wait for their answers. Null until a step is done, and once the run has stopped. */
+function estimateTimeLeft({ state, turns }: RunFacts, now: number): number | null {
+  const took = turns.flatMap(({ startedAt, endedAt }, at) =>
+    state.nodes[at]?.state === 'done' && startedAt !== null && endedAt !== null ? endedAt - startedAt : [],
+  );
+  const latest = took.slice(-estimateWindow).sort((a, b) => a - b);
+  // The median ignores the one node whose moved pods were watched.
+  const usualMs = latest[Math.floor((latest.length - 1) / 2)];
+  const open = state.nodes.filter((one) => one.state === 'waiting' || one.state === 'working').length;
+  if (usualMs === undefined || open === 0 || ['failed', 'paused', 'ended'].includes(state.phase) || state.isMovingBack)
+    return null;
+  if (state.action === 'rollback') return null;
+  const spentMs = state.phase === 'working' ? now - (turns[state.at]?.startedAt ?? now) : 0;
+  return open * usualMs + (open - 1) * state.plan.soak * 1000 - Math.min(usualMs, spentMs);
+}
+
+function describeProgress(facts: RunFacts, nodes: readonly NodeOverview[], now: number): readonly string[] {
+  const { phase, plan } = facts.state;
+  if (phase === 'ended' || plan.nodes.length === 1) return [];
+  const done = facts.state.nodes.filter(({ state }) => state === 'done').length;
+  const leftMs = nodes.some(({ mark }) => mark === 'faulty') ? null : estimateTimeLeft(facts, now);
+  return [
+    `${done} of ${plan.nodes.length}${getRunUnit(plan.nodes) === 'step' ? ' steps' : ''} done`,
+    ...(leftMs === null
+      ? []
+      : [`about ${formatCoarseDuration(Math.max(1, Math.round(leftMs / minuteMs)) * minuteMs)} left`]),
+  ];
+}
+
+/** How many steps after the current one need no confirmation, as long as all goes well. */
+function countConfirmedAhead(state: RunState): number {
+  if (state.pauseWanted) return 0;
+  if (state.row) return Math.max(0, listRowWorkers(state).length - 1);
+  return state.phase === 'working' ? listAutoConfirmedNodes(state).length : 0;
+}
+
+function describeRow(state: RunState, ahead: number): string | null {
+  if (ahead === 0) return null;
+  return `${pluralize(ahead, state.row ? 'more worker' : 'more node')} ${ahead === 1 ? 'follows' : 'follow'} without a question`;
+}
+
+function getStepMark(state: RunState, at: number, isStopChosen: boolean): NodeMark {
+  const turn = getCurrentStep({ plan: state.plan, nodes: state.nodes, at });
+  if (!turn) return 'waiting';
+  const own = turn.nodeState;
+  if (own.state === 'done' || own.state === 'skipped') return own.state;
+  if (at !== state.at) return 'waiting';
+  const isOver = state.phase === 'ended';
+  if (own.starts === 0) return isOver ? 'waiting' : 'current';
+  if (own.state !== 'failed') return 'current';
+  if (isRolledBackByUser(state, turn)) return 'rolled back';
+  // A step that something else has interrupted leaves its node unfinished, but not broken.
+  const isInterrupted = state.reasons.length > 0 && ['left cordoned', 'on its way'].includes(own.condition);
+  const isSound =
+    isStopChosen ||
+    isInterrupted ||
+    isBlameElsewhere(state) ||
+    isBackAtVerifiedNode(state) ||
+    own.condition === 'untouched';
+  return isSound ? (isOver ? 'waiting' : 'current') : 'faulty';
+}
+
+/** What is wrong with a node, apart from the failure of its own step. */
+function findFault(
+  { state, nodeProblems }: RunFacts,
+  { node, at, mark }: Omit<NodeOverview, 'status'>,
+  isStopped: boolean,
+): string | null {
+  const hasStarted = Boolean(state.nodes[at ?? -1]?.starts);
+  const live = (isStopped && nodeProblems?.get(node.address)) || null;
+  if (!hasStarted) return live;
+  if (mark === 'done') return describeNodeFault(state, node) ?? live;
+  // In any other condition, the node's own failure explains its pods.
+  const isAtRest = at === state.at && (state.phase === 'failed' || state.phase === 'ended');
+  return isAtRest && state.nodes[at]?.condition === 'not well' ? describeNodeFault(state, node) : null;
+}
+
+function listNodeOverviews(facts: RunFacts, stop: RunStop | null, ahead: number): readonly NodeOverview[] {
+  const { state } = facts;
+  const earlier = (state.plan.upgradedBefore ?? []).flatMap((node): NodeOverview | [] => {
+    const fault = describeNodeFault(state, node);
+    return fault === null ? [] : { node, at: null, mark: 'faulty', status: `${fault} (upgraded earlier)` };
+  });
+  const steps = state.plan.nodes.map((node, at): NodeOverview => {
+    const mark = getStepMark(state, at, stop !== null && stop.headline.role !== 'problem');
+    const fault = findFault(facts, { node, at, mark }, stop !== null);
+    if (fault !== null) return { node, at, mark: 'faulty', status: fault };
+    const isConfirmed = at > state.at && at <= state.at + ahead;
+    return { node, at, mark, status: isConfirmed ? 'confirmed, waits for its turn' : describeRunNode(state, at, true) };
+  });
+  return [...earlier, ...steps];
+}
+
+/** Ending a run is the user's choice. What it leaves behind has lines of its own. */
+function describeEnd(state: RunState): Statement {
+  const left = describeRunLeftovers(state);
+  const text = describeRunPhase({ ...state, reasons: state.reasons.filter((reason) => !left.includes(reason)) });
+  if (hasRunSucceeded(state)) return { role: 'success', text };
+  return { role: state.finalProblems?.length ? 'problem' : 'fact', text };
+}
+
+/** @param now - in ms since the epoch */
+export function buildRunOverview(facts: RunFacts, now: number): RunOverview {
+  const { state, reported, evidence } = facts;
+  const stop = describeStop(state, {
+    errors: listTalosctlErrors(reported),
+    isPostCheckPassed: reported?.isPostCheckPassed === true,
+  });
+  const ahead = countConfirmedAhead(state);
+  const nodes = listNodeOverviews(facts, stop, ahead);
+  return {
+    progress: describeProgress(facts, nodes, now),
+    row: describeRow(state, ahead),
+    headline: state.phase === 'ended' ? describeEnd(state) : (stop?.headline ?? null),
+    stop,
+    nodes,
+    evidence: evidence ? listEvidenceRows(evidence) : [],
+    outages: evidence ? describeOutages(state, evidence) : [],
+    offers: listOffers(state, reported),
+  };
+}

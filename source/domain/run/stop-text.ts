@@ -1,0 +1,181 @@
+import { formatDifferences } from '../compare/patience.ts';
+import { formatNameList, joinFirst } from '../count-text.ts';
+import { isRolledBackByUser } from './choice-rules.ts';
+import { listFailureReasons } from './comparison.ts';
+import { describeStepCondition, isBackOnOldVersion } from './condition-text.ts';
+import type { CurrentStep } from './kinds/kind.ts';
+import { getActionNoun, getActionParticiple, infoByAction, stepDefinitionByKind } from './kinds.ts';
+import {
+  hasFailingPods,
+  isBackAtVerifiedNode,
+  isBlameElsewhere,
+  listBlamedNodes,
+  listStoppingDifferences,
+} from './move-back.ts';
+import { describeBlame, formatBlamedNodes } from './move-back-text.ts';
+import { type Statement, toStatements } from './statement.ts';
+import { getCurrentStep } from './transitions.ts';
+import { adviseOnUntried, isStoppedAsUntried } from './tried.ts';
+import type { NodeCondition, RunState } from './types.ts';
+
+/** Why a run waits for the user. */
+export interface RunStop {
+  /** One sentence. It is no `problem` if the user asked for what has happened. */
+  readonly headline: Statement;
+  /** The same in a few words, for the header. */
+  readonly brief: string;
+  /** The first is the cause. The others are further faults, or follow from it. */
+  readonly causes: readonly string[];
+  /** The state of the node, and what the choices cannot do. */
+  readonly notes: readonly Statement[];
+}
+
+/** What talosctl has printed in the current step. */
+export interface TalosctlResult {
+  readonly errors: readonly string[];
+  readonly isPostCheckPassed: boolean;
+}
+
+export const noTalosctlResult: TalosctlResult = { errors: [], isPostCheckPassed: false };
+
+type StopText = Pick<RunStop, 'headline' | 'brief'> & Partial<Pick<RunStop, 'causes' | 'notes'>>;
+
+const stopBecause = (clause: string): StopText => ({
+  headline: { role: 'problem', text: `Stopped: ${clause}.` },
+  brief: `stopped: ${clause}`,
+});
+
+function describeRollback({ node, nodeState }: CurrentStep): StopText {
+  const old = node.fromVersion === node.toVersion ? 'the old image' : node.fromVersion;
+  const workloads = nodeState.observation?.workloads?.comparison?.workloads;
+  const back = workloads ? `, and ${workloads.back} of ${workloads.total} workloads are up` : '';
+  return {
+    headline: { role: 'success', text: `Rolled back to ${old}: ${node.name} is verified${back}.` },
+    brief: `${node.name} is rolled back`,
+  };
+}
+
+/** Returns null unless the run waits because of something that the user chose, and that has worked. */
+function describeChosenStop(state: RunState, turn: CurrentStep): StopText | null {
+  const { node, nodeState } = turn;
+  if (state.movedBackTicket === state.ticket && listStoppingDifferences(state).length === 0) {
+    const left = `pods have left ${formatBlamedNodes(state)}`;
+    const notes = toStatements('advice', ['Check that they start on the old nodes. The run stays stopped.']);
+    return { headline: { role: 'success', text: `The ${left}.` }, brief: `the ${left}`, notes };
+  }
+  if (state.phase === 'paused') {
+    const text = 'Paused. No node goes down until you continue.';
+    const isByUser = state.disturbances.length === 0;
+    return isByUser && listStoppingDifferences(state).length === 0
+      ? { headline: { role: 'fact', text }, brief: 'paused' }
+      : null;
+  }
+  // A later check has blocked, or something else has happened meanwhile.
+  if (state.reasons.length > 0) return null;
+  if (isRolledBackByUser(state, turn)) return describeRollback(turn);
+  if (!state.step?.isRevertChosen || nodeState.condition !== 'reverted' || nodeState.needsReboot) return null;
+  const text = `${node.name} has its previous configuration again`;
+  return { headline: { role: 'success', text: `${text}.` }, brief: text };
+}
+
+function describeWorseCluster(state: RunState, { task }: CurrentStep): string {
+  const noun = getActionNoun(task.kind, state.plan);
+  const version = state.plan.step && state.plan.step.from !== state.plan.step.to ? state.plan.step.to : null;
+  if (isStoppedAsUntried(state)) return `${version ?? 'the new image'} has not been tried`;
+  const blamed = listBlamedNodes(state);
+  const failing = blamed.filter((node) => hasFailingPods(state, { node })).map(({ name }) => name);
+  if (failing.length > 0)
+    return `pods fail on ${formatNameList(failing)} since the ${noun}${version ? ` to ${version}` : ''}`;
+  if (listStoppingDifferences(state).every(({ key }) => key === 'error' || key.startsWith('unread ')))
+    return 'the state of the cluster is unknown';
+  if (blamed.length === 0) return `the cluster is worse than before the ${noun}`;
+  return `${formatBlamedNodes(state)} ${blamed.length === 1 ? 'is' : 'are'} worse than before the ${noun}`;
+}
+
+function describeFailedNode(state: RunState, { node, nodeState, task }: CurrentStep): string {
+  const { name, toVersion, fromVersion } = node;
+  const step = `the ${getActionNoun(state.step?.action ?? task.kind, state.plan)} of ${name}`;
+  const clauses: Partial<Record<NodeCondition, string>> = {
+    untouched: `${step} did not take place`,
+    'installed, not rebooted': `${name} has installed ${toVersion}, but has not rebooted`,
+    'perhaps installed': `it is unknown whether ${name} has installed ${toVersion}`,
+    'left cordoned': `${name} is back, but still cordoned`,
+    'on its way': `${step} is not finished`,
+    'does not answer': `${name} is not responding`,
+    'rolled back': `${name} is back on its old system`,
+    'not well': isBackOnOldVersion(node, nodeState)
+      ? `${name} is back on ${fromVersion}, but degraded`
+      : `${name} is degraded`,
+    'on trial': `${name} still has its new configuration on trial`,
+    'on trial, without an end': `the trial on ${name} has lost its timeout`,
+    reverted: `${name} has reverted to its previous configuration`,
+    staged: `${name} needs a reboot for its new configuration`,
+  };
+  return clauses[nodeState.condition] ?? `${step} did not have the planned result`;
+}
+
+/** In these conditions talosctl has given up, so its error is the cause. In others it may only be a consequence. */
+const abandonedConditions: readonly NodeCondition[] = ['untouched', 'installed, not rebooted', 'perhaps installed'];
+/** The headline does not say all that the heading of these says. */
+const detailedConditions: readonly NodeCondition[] = ['rolled back', 'on trial, without an end'];
+const maxReasons = 3;
+
+function describeNodeStop(state: RunState, turn: CurrentStep, talosctl: TalosctlResult): StopText {
+  const { condition, reasons } = turn.nodeState;
+  const { heading, explanation } = describeStepCondition(state, state.at, talosctl.isPostCheckPassed);
+  const halts = listFailureReasons(state);
+  const own = reasons.filter((one) => !halts.includes(one));
+  const joined = own.length > 0 ? [joinFirst(own, maxReasons, '; ')] : [];
+  const seen = detailedConditions.includes(condition) ? [heading, ...joined] : joined;
+  const clause = describeFailedNode(state, turn);
+  const isAbandoned = abandonedConditions.includes(condition);
+  const notes = toStatements('fact', explanation === '' ? [] : [explanation]);
+  if (state.step?.isEndChosen && (isAbandoned || condition === 'left cordoned' || condition === 'on its way')) {
+    const headline = { role: 'fact', text: `You stopped talosctl: ${clause}.` } as const;
+    return { headline, brief: `talosctl was stopped on ${turn.node.name}`, causes: halts, notes };
+  }
+  const causes = isAbandoned ? [...talosctl.errors, ...seen] : [...seen, ...talosctl.errors];
+  if (halts.length === 0) return { ...stopBecause(clause), causes, notes };
+  // Something outside the node has interrupted its step, or blocks its repair.
+  const step = `the ${getActionNoun(state.action, state.plan)} of ${turn.node.name} cannot go on`;
+  return { ...stopBecause(step), causes: [...halts, ...causes], notes: toStatements('fact', [heading]) };
+}
+
+function describeUnwantedStop(state: RunState, turn: CurrentStep, talosctl: TalosctlResult): StopText {
+  const { node, nodeState, task } = turn;
+  const differences = formatDifferences(listStoppingDifferences(state));
+  const halts = listFailureReasons(state);
+  const isUntouched = nodeState.starts === 0 || state.phase === 'paused';
+  if (differences.length > 0 && (isUntouched || nodeState.condition === 'not well')) {
+    const others = isBlameElsewhere(state) || isUntouched ? halts : [...halts, ...nodeState.reasons];
+    const isCovered = (text: string): boolean =>
+      differences.some((one) => one === text || one === `${node.name}: ${text}`);
+    const causes = [...differences, ...others.filter((one) => !isCovered(one))];
+    return { ...stopBecause(describeWorseCluster(state, turn)), causes };
+  }
+  if (isUntouched) {
+    const before = `before ${node.name} ${infoByAction[state.action].takesDown ? 'goes down' : 'is changed'}`;
+    return { headline: { role: 'problem', text: `Stopped ${before}.` }, brief: `stopped ${before}`, causes: halts };
+  }
+  if (isBackAtVerifiedNode(state))
+    return { ...stopBecause(`the rollback of ${node.name} cannot start`), causes: halts };
+  if (nodeState.condition !== stepDefinitionByKind[task.kind].wanted) return describeNodeStop(state, turn, talosctl);
+  const late = `${node.name} is ${getActionParticiple(task.kind, state.plan)} now`;
+  return { headline: { role: 'success', text: `${late}. Check it again to go on.` }, brief: late, causes: halts };
+}
+
+/** Returns null unless the run has stopped or is paused. */
+export function describeStop(state: RunState, talosctl: TalosctlResult): RunStop | null {
+  const turn = getCurrentStep(state);
+  if (!turn || (state.phase !== 'failed' && state.phase !== 'paused')) return null;
+  const {
+    causes = [],
+    notes = [],
+    ...text
+  } = describeChosenStop(state, turn) ?? describeUnwantedStop(state, turn, talosctl);
+  return {
+    ...text,
+    causes,
+    notes: [...notes, ...toStatements('advice', [...describeBlame(state), ...adviseOnUntried(state)])],
+  };
+}

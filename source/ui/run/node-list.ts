@@ -1,0 +1,168 @@
+import { pluralize } from '../../domain/count-text.ts';
+import { formatCoarseDuration, formatDuration } from '../../domain/duration.ts';
+import { isBackOnOldVersion } from '../../domain/run/condition-text.ts';
+import { getRunUnit } from '../../domain/run/kinds.ts';
+import type { NodeMark, NodeOverview } from '../../domain/run/overview.ts';
+import { getKubeUpgrade } from '../../domain/run/transitions.ts';
+import type { RunState } from '../../domain/run/types.ts';
+import { displayWidth, padEnd } from '../../text/width.ts';
+import { fitNodeNames } from '../format/cells.ts';
+import { type ColumnLayout, formatCell, layoutColumns, type PlacedColumn } from '../text/columns.ts';
+import { type Line, span, type Tone, toLine } from '../text/lines.ts';
+import type { RunBodyInput } from './run-body.ts';
+
+type NodeListInput = Pick<RunBodyInput, 'run' | 'overview' | 'columns' | 'now'>;
+
+const stylesByMark: Readonly<Record<NodeMark, readonly [glyph: string, tone: Tone]>> = {
+  waiting: [' ', 'dim'],
+  current: ['▸', 'bold'],
+  done: ['✔', 'passed'],
+  faulty: ['✖', 'blocked'],
+  skipped: ['–', 'dim'],
+  'rolled back': ['–', 'bold'],
+};
+
+const rowIndentWidth = 3;
+const maxNameWidth = 24;
+/** This is wide enough for "12 min". */
+const minTimeWidth = 6;
+/** Below this width the address is hidden, because it would appear and disappear as the status text changes length. */
+const minWidthForAddress = 100;
+const nodeColumnGap = 3;
+/** The columns are the name, the address, the versions, the duration and the status. */
+const nodeColumnLayouts: readonly ColumnLayout[] = [
+  {},
+  { dropOrder: 3, hidesEmpty: true },
+  { dropOrder: 1, hidesEmpty: true },
+  { dropOrder: 2 },
+  { grows: true, min: 30 },
+];
+
+/** The times are those of the step itself, so they say nothing of its rollback. */
+function formatNodeDuration({ run: { state, turns }, now }: NodeListInput, { at, mark }: NodeOverview): string {
+  const times = turns[at ?? -1];
+  const isRollback = at === state.at && state.action === 'rollback' && state.plan.task.kind !== 'rollback';
+  if (!times || times.startedAt === null || isRollback || (mark !== 'done' && mark !== 'current')) return '';
+  if (mark === 'done' && times.endedAt !== null) return formatDuration(times.endedAt - times.startedAt);
+  return state.phase === 'working' ? formatCoarseDuration(now - times.startedAt) : '';
+}
+
+/** For an upgrade, the text is always as wide as both versions, so that no column moves when the node starts. */
+function formatVersions({ plan, nodes, step }: RunState, at: number | null): string {
+  const node = plan.nodes[at ?? -1];
+  const own = nodes[at ?? -1];
+  if (!node || !own) return plan.step?.to ?? '';
+  const { fromVersion, toVersion } = node;
+  if (fromVersion === toVersion) {
+    // A rollback has no planned version, and a reboot may boot a version that was installed earlier.
+    const running = own.observation?.version ?? fromVersion;
+    return running === fromVersion ? fromVersion : `${fromVersion} → ${running}`;
+  }
+  if (own.state === 'working' && step?.action === 'rollback') return `${toVersion} → ${fromVersion}`;
+  const both = `${fromVersion} → ${toVersion}`;
+  const isOld = own.starts === 0 || own.condition === 'rolled back' || own.condition === 'untouched';
+  return isOld || isBackOnOldVersion(node, own) ? padEnd(fromVersion, displayWidth(both)) : both;
+}
+
+/** If a comma-separated list is too wide, cuts it after the last item that fits completely. */
+function clipAtListItem(text: string, width: number): string {
+  const end = text.lastIndexOf(', ', width - ', …'.length);
+  return displayWidth(text) <= width || end < 0 ? text : `${text.slice(0, end)}, …`;
+}
+
+/** One line for each of the overview's nodes. */
+function nodeRowLines(input: NodeListInput): readonly Line[] {
+  const { run, overview, columns: space } = input;
+  // A node with several steps has several rows with the same name.
+  const machines = [...new Map(overview.nodes.map(({ node }) => [node.address, node])).values()];
+  const fitted = new Map(fitNodeNames(machines, maxNameWidth).map((name, at) => [machines[at]?.address, name]));
+  const all = overview.nodes.map((one) => [
+    fitted.get(one.node.address) ?? one.node.name,
+    one.node.name === one.node.address || space < minWidthForAddress ? '' : one.node.address,
+    // These are Talos versions, so a Kubernetes upgrade does not show them.
+    getKubeUpgrade(run.state.plan.task) === null ? formatVersions(run.state, one.at) : '',
+    padEnd(formatNodeDuration(input, one), minTimeWidth),
+    one.status,
+  ]);
+  const [name, ...placed] = layoutColumns(nodeColumnLayouts, all, space - rowIndentWidth, nodeColumnGap);
+  const textOf = (cells: readonly string[], column: PlacedColumn | undefined): string =>
+    column ? formatCell(cells, column) + ' '.repeat(nodeColumnGap) : '';
+  return overview.nodes.map(({ mark, status }, index) => {
+    const [glyph, tone] = stylesByMark[mark];
+    const cells = all[index] ?? [];
+    return [
+      span(` ${glyph} `, tone),
+      span(textOf(cells, name), tone === 'dim' ? 'plain' : tone),
+      span(
+        placed
+          .slice(0, -1)
+          .map((column) => textOf(cells, column))
+          .join(''),
+        tone === 'bold' ? 'plain' : 'dim',
+      ),
+      tone === 'passed' ? span(clipAtListItem(status, placed.at(-1)?.width ?? space)) : span(status, tone),
+    ];
+  });
+}
+
+/** E.g. "3 control planes and 4 workers". */
+function countNodes(nodes: readonly NodeOverview[], { plan }: RunState): string {
+  if (getRunUnit(plan.nodes) === 'step') return pluralize(nodes.length, 'step');
+  const workers = nodes.filter(({ node }) => node.role === 'worker').length;
+  const counts = [
+    [nodes.length - workers, 'control plane'],
+    [workers, 'worker'],
+  ] as const;
+  return counts.flatMap(([count, noun]) => (count > 0 ? pluralize(count, noun) : [])).join(' and ');
+}
+
+function foldedLine(nodes: readonly NodeOverview[], state: RunState): Line {
+  const done = nodes.filter(({ mark }) => mark === 'done');
+  const skipped = nodes.filter(({ mark }) => mark === 'skipped').length;
+  const faulty = nodes.filter(({ mark }) => mark === 'faulty').length;
+  const waiting = nodes.filter(({ mark }) => mark === 'waiting');
+  const parts = [
+    ...(faulty > 0 ? [`${faulty} more with a fault`] : []),
+    ...(done.length > 0 ? [`${countNodes(done, state)} done`] : []),
+    ...(skipped > 0 ? [`${skipped} skipped`] : []),
+    ...(waiting.length > 0
+      ? [`${countNodes(waiting, state)} ${state.phase === 'ended' ? 'not reached' : 'to go'}`]
+      : []),
+  ];
+  const [glyph, tone] = stylesByMark[faulty > 0 ? 'faulty' : done.length > 0 ? 'done' : 'waiting'];
+  return toLine(` ${glyph} ${parts.join(', ')}`, tone);
+}
+
+/** Folds the nodes that are not shown into one line above the others, and one below. */
+function chooseShownNodes(nodes: readonly NodeOverview[], current: number, space: number): ReadonlySet<number> {
+  if (nodes.length <= space) return new Set(nodes.keys());
+  const getUrgency = (index: number): number => {
+    if (index === current) return -2;
+    return nodes[index]?.mark === 'faulty' ? -1 : Math.abs(index - (current < 0 ? nodes.length : current));
+  };
+  const ranked = [...nodes.keys()].sort((a, b) => getUrgency(a) - getUrgency(b));
+  const countLines = (shown: readonly number[]): number => {
+    const hidden = ranked.slice(shown.length);
+    return shown.length + new Set(hidden.map((index) => current < 0 || index < current)).size;
+  };
+  const faults = Number(nodes.some(({ mark }, index) => mark === 'faulty' && index !== current));
+  let shown = ranked.slice(0, Math.max(1 + faults, space));
+  while (shown.length > 1 + faults && countLines(shown) > space) shown = shown.slice(0, -1);
+  return new Set(shown);
+}
+
+/** Lists the nodes in `space` lines, with `work` below the current one. A node with a fault is folded last. */
+export function nodeListLines(input: NodeListInput, space: number, work: readonly Line[]): readonly Line[] {
+  const { nodes } = input.overview;
+  const { state } = input.run;
+  const current = nodes.findIndex(({ at }) => at === state.at);
+  const shown = chooseShownNodes(nodes, current, space);
+  const fold = (isBefore: boolean): readonly Line[] => {
+    const hidden = nodes.filter((_, index) => !shown.has(index) && (current < 0 || index < current) === isBefore);
+    return hidden.length > 0 && space > 1 ? [foldedLine(hidden, state)] : [];
+  };
+  const rows = nodeRowLines(input).flatMap((line, index) =>
+    shown.has(index) ? [line, ...(index === current ? work : [])] : [],
+  );
+  return [...fold(true), ...rows, ...fold(false)];
+}

@@ -1,0 +1,79 @@
+import { pluralize } from '../../domain/count-text.ts';
+import { formatKey, keyLabel } from '../../domain/custom-keys.ts';
+import type { Offer } from '../../domain/run/offers.ts';
+import { toStatements } from '../../domain/run/statement.ts';
+import type { Screen } from '../core/screen.ts';
+import { getChoiceBindingName } from '../pages/run-view.ts';
+import { statementLines } from '../text/forecast-lines.ts';
+import { joinParagraphs, type Line, span, toLine, wrapHanging } from '../text/lines.ts';
+import { findRunControlBlocker } from './commands.ts';
+import { findCrashedPod } from './crash-log.ts';
+import type { RunBodyInput } from './run-body.ts';
+
+/** If the user's own keys have taken an action's key, the palette still finds the action. */
+function getActionKey({ bindings }: Screen, name: string): string {
+  const [key] = bindings.find((one) => one.name === name && one.focus.includes('run'))?.keys ?? [];
+  return key === undefined ? keyLabel('palette', ':') : formatKey(key);
+}
+
+const keyLine = (key: string, text: string, note = ''): Line => [
+  span(` ${key}  `, 'accent'),
+  span(text),
+  span(note, 'dim'),
+];
+
+/** A few words for each choice, and what it does if `isDescribed` says so. */
+export function offerLines(
+  screen: Screen,
+  offers: readonly Offer[],
+  columns: number,
+  isDescribed: (offer: Offer) => boolean,
+): readonly Line[] {
+  if (findRunControlBlocker(screen) !== null) return [];
+  return offers.flatMap((offer) => {
+    const { choice, label, does, isRecommended } = offer;
+    const key = getActionKey(screen, choice === 'continue' ? 'pause' : getChoiceBindingName(choice));
+    return [
+      keyLine(key, label, isRecommended ? '  (recommended)' : ''),
+      ...(isDescribed(offer) ? wrapHanging(' '.repeat(key.length + 3), does, columns, 'dim') : []),
+    ];
+  });
+}
+
+function describeHidden(causes: number, offers: number): string {
+  const parts = [
+    ...(causes > 0 ? [pluralize(causes, 'more finding')] : []),
+    ...(offers > 0 ? [pluralize(offers, 'more choice')] : []),
+  ];
+  return parts.length === 0 ? '' : `show ${parts.join(' and ')}`;
+}
+
+/** One cause, and at most three choices. The details sheet has the rest. */
+export function stopLines({
+  screen,
+  run,
+  overview: { stop, offers },
+  columns,
+  isBrief,
+}: RunBodyInput): readonly Line[] {
+  if (!stop) return [];
+  const choices = offerLines(
+    screen,
+    offers.filter(({ isInSight }) => isInSight),
+    columns,
+    ({ isRecommended }) => isRecommended && !isBrief,
+  );
+  const more = describeHidden(
+    stop.causes.length - 1,
+    choices.length === 0 ? 0 : offers.filter(({ isInSight }) => !isInSight).length,
+  );
+  const crashed = findCrashedPod(screen, run);
+  return joinParagraphs([
+    statementLines([...toStatements('problem', stop.causes.slice(0, 1)), ...stop.notes], columns),
+    choices.length === 0 ? [] : [toLine(' What you can do:', 'bold'), ...choices],
+    [
+      ...(crashed ? [keyLine(getActionKey(screen, 'crash-log'), `show the crash log of ${crashed.id}`)] : []),
+      ...(more === '' ? [] : [keyLine(getActionKey(screen, 'details'), more)]),
+    ],
+  ]);
+}
