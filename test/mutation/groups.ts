@@ -49,6 +49,7 @@ export const mutationGroups = [
       'domain/run/{state-machine,apply-machine,power-machine,kubernetes-upgrade,final-check,move-back,steps}',
     ],
   ),
+  group('overview', ['domain/run/{overview,stop-text,offers}'], ['domain/run/{overview,stop-text,offers}'], 85),
   group(
     'row of workers',
     ['domain/run/worker-row', 'domain/preflight/fold-warnings'],

@@ -25,7 +25,7 @@ import type {
   StateBeforeStep,
   StepAttempt,
 } from './types.ts';
-import { isCoveredByRow } from './worker-row.ts';
+import { isCoveredByRow, listRowWorkers } from './worker-row.ts';
 
 /** Returns the word that confirms the node. It is "y" only if the node is known to be a worker. */
 export function getConfirmationWord(
@@ -103,6 +103,21 @@ export function listAutoConfirmedNodes({ plan, at }: RunState): readonly string[
 
 const canReuseConfirmation = ({ plan, nodes, at }: RunState): boolean =>
   isCoveredByPreviousStep(plan, at) && nodes[at - 1]?.state === 'done';
+
+/**
+ * Counts the steps that have not begun and will need no confirmation, as long as all goes well.
+ * @param isUserPresent - see `getAutoConfirmation`
+ */
+export function countUnaskedSteps(state: RunState, isUserPresent: boolean): number {
+  const { phase, action, row, pauseWanted, nodes, at } = state;
+  if (!isUserPresent || pauseWanted || ['paused', 'failed', 'ended'].includes(phase)) return 0;
+  const isWaiting = nodes[at]?.state === 'waiting';
+  if (row) return Math.max(0, listRowWorkers(state).length - Number(!isWaiting));
+  if (phase === 'confirming') return 0;
+  const following = listAutoConfirmedNodes(state).length;
+  if (phase === 'working' || action === 'keep') return following;
+  return isWaiting && canReuseConfirmation(state) ? following + 1 : 0;
+}
 
 /**
  * Confirms a worker in a row, or a Kubernetes upgrade step, unless it has new warnings. A healthy trial is kept without asking.

@@ -36,6 +36,8 @@ const remediesByCondition: Partial<Readonly<Record<NodeCondition, RunUserChoice>
   'not as planned': 'rollback',
   'rolled back': 'rollback',
   untouched: 'retry',
+  // The user has returned to a verified node to roll it back.
+  upgraded: 'rollback',
 };
 
 /** What may help, best first. Accepting, overriding and skipping are never among them. */

@@ -1,7 +1,7 @@
 import { pluralize } from '../count-text.ts';
 import { formatCoarseDuration, minuteMs } from '../duration.ts';
 import { isRolledBackByUser } from './choice-rules.ts';
-import { listAutoConfirmedNodes } from './confirmation.ts';
+import { countUnaskedSteps } from './confirmation.ts';
 import { describeOutages, type EvidenceRow, listEvidenceRows, type RunEvidence } from './evidence.ts';
 import { getRunUnit } from './kinds.ts';
 import { describeRunLeftovers } from './leftovers.ts';
@@ -13,7 +13,6 @@ import type { Statement } from './statement.ts';
 import { describeStop, type RunStop } from './stop-text.ts';
 import { getCurrentStep, hasRunSucceeded } from './transitions.ts';
 import type { RunNodeRef, RunState } from './types.ts';
-import { listRowWorkers } from './worker-row.ts';
 
 // Answers the user's questions about a run: how far is it, is it going well, what broke, and what should I do?
 // The screen, `--plain`, the summary and the report all print this.
@@ -25,6 +24,8 @@ export interface RunFacts {
   /** What talosctl has reported in the current step. */
   readonly reported: ReportedProgress | null;
   readonly evidence?: RunEvidence | undefined;
+  /** False until the user has confirmed something in this program. A resumed run asks again first. */
+  readonly isUserPresent?: boolean | undefined;
   /** What the live view finds wrong with nodes, by address. */
   readonly nodeProblems?: ReadonlyMap<string, string>;
 }
@@ -91,13 +92,6 @@ function describeProgress(facts: RunFacts, nodes: readonly NodeOverview[], now: 
   ];
 }
 
-/** How many steps after the current one need no confirmation, as long as all goes well. */
-function countConfirmedAhead(state: RunState): number {
-  if (state.pauseWanted) return 0;
-  if (state.row) return Math.max(0, listRowWorkers(state).length - 1);
-  return state.phase === 'working' ? listAutoConfirmedNodes(state).length : 0;
-}
-
 function describeRow(state: RunState, ahead: number): string | null {
   if (ahead === 0) return null;
   return `${pluralize(ahead, state.row ? 'more worker' : 'more node')} ${ahead === 1 ? 'follows' : 'follow'} without a question`;
@@ -145,11 +139,12 @@ function listNodeOverviews(facts: RunFacts, stop: RunStop | null, ahead: number)
     const fault = describeNodeFault(state, node);
     return fault === null ? [] : { node, at: null, mark: 'faulty', status: `${fault} (upgraded earlier)` };
   });
+  const lastUnasked = state.at + ahead - Number(state.nodes[state.at]?.state === 'waiting');
   const steps = state.plan.nodes.map((node, at): NodeOverview => {
     const mark = getStepMark(state, at, stop !== null && stop.headline.role !== 'problem');
     const fault = findFault(facts, { node, at, mark }, stop !== null);
     if (fault !== null) return { node, at, mark: 'faulty', status: fault };
-    const isConfirmed = at > state.at && at <= state.at + ahead;
+    const isConfirmed = at > state.at && at <= lastUnasked;
     return { node, at, mark, status: isConfirmed ? 'confirmed, waits for its turn' : describeRunNode(state, at, true) };
   });
   return [...earlier, ...steps];
@@ -170,7 +165,7 @@ export function buildRunOverview(facts: RunFacts, now: number): RunOverview {
     errors: listTalosctlErrors(reported),
     isPostCheckPassed: reported?.isPostCheckPassed === true,
   });
-  const ahead = countConfirmedAhead(state);
+  const ahead = countUnaskedSteps(state, facts.isUserPresent !== false);
   const nodes = listNodeOverviews(facts, stop, ahead);
   return {
     progress: describeProgress(facts, nodes, now),

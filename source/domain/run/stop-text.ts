@@ -135,7 +135,10 @@ function describeNodeStop(state: RunState, turn: CurrentStep, talosctl: Talosctl
     return { headline, brief: `talosctl was stopped on ${turn.node.name}`, causes: halts, notes };
   }
   const causes = isAbandoned ? [...talosctl.errors, ...seen] : [...seen, ...talosctl.errors];
-  if (halts.length === 0) return { ...stopBecause(clause), causes, notes };
+  if (halts.length === 0) {
+    const open = condition === 'on its way' ? ['The wait for it has ended, but it may still finish.'] : [];
+    return { ...stopBecause(clause), causes, notes: [...notes, ...toStatements('fact', open)] };
+  }
   // Something outside the node has interrupted its step, or blocks its repair.
   const step = `the ${getActionNoun(state.action, state.plan)} of ${turn.node.name} cannot go on`;
   return { ...stopBecause(step), causes: [...halts, ...causes], notes: toStatements('fact', [heading]) };

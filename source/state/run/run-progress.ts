@@ -155,6 +155,7 @@ export interface LiveRun {
   alsoLeft: readonly string[];
   /** This holds any problem other than a failure to write the journal. */
   problem: string | null;
+  isUserPresent: boolean;
 }
 
 export function createLiveRun(
@@ -173,6 +174,7 @@ export function createLiveRun(
     report: null,
     alsoLeft: [],
     problem: null,
+    isUserPresent: false,
   };
 }
 
@@ -188,6 +190,7 @@ export function toRunProgress(live: LiveRun, step: FollowedStep | null, recordPr
     trialEndsAt: getTrialDeadline(track.state, track.appliedAt),
     activity,
     evidence: live.evidence,
+    isUserPresent: live.isUserPresent,
     checks,
     // Once a resumed run has continued to its end, its final summary supersedes these lines.
     meanwhile: track.state.phase === 'ended' && !live.hadEnded ? [] : meanwhile,

@@ -52,6 +52,8 @@ export interface RunProgress {
   readonly activity: RunActivity | null;
   /** Only the talos-tui that owns the run has it, once a node has the change. */
   readonly evidence?: RunEvidence | undefined;
+  /** Whether the user has confirmed anything in this talos-tui. Only the one that owns the run knows. */
+  readonly isUserPresent?: boolean | undefined;
   /** These come from the last preflight, and are empty before the first. */
   readonly checks: readonly RunCheck[];
   /** These sentences say what happened while no talos-tui was running. Only a resumed run has any. */

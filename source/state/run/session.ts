@@ -141,7 +141,6 @@ function createSession(options: RunSessionOptions, entries: readonly TimedEvent[
   const { tools, journal, plan, onAdvance, onChange } = options;
   const live = createLiveRun(journal.path, { plan, begunAt: options.begunAt, entries });
   const state = (): RunState => live.track.state;
-  let isPresent = false;
   const tasks = createBackgroundTasks();
   const dispatcher = createDispatcher({
     append: journal.append,
@@ -204,7 +203,7 @@ function createSession(options: RunSessionOptions, entries: readonly TimedEvent[
     followAvailability();
     watch.noteRun();
     updateResumeSummary(live, stepHandler.isRunning);
-    const confirmed = getAutoConfirmation(next.state, isPresent);
+    const confirmed = getAutoConfirmation(next.state, live.isUserPresent);
     if (confirmed) dispatcher.dispatch(confirmed);
     else {
       onAdvance();
@@ -217,7 +216,7 @@ function createSession(options: RunSessionOptions, entries: readonly TimedEvent[
     progress: () => toRunProgress(live, stepHandler.followed(), dispatcher.getProblem()),
     submitChoice(event) {
       if (isConsent(event) && effects.endOldQuestion()) return false;
-      isPresent ||= isConsent(event);
+      live.isUserPresent ||= isConsent(event);
       return dispatcher.submitChoice(event);
     },
     nudge: effects.nudge,

@@ -1,0 +1,137 @@
+import { expect, it } from 'vitest';
+import type { PodFate } from '../../../source/domain/forecast/types.ts';
+import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
+import { listOffers } from '../../../source/domain/run/offers.ts';
+import type { RunState } from '../../../source/domain/run/types.ts';
+import { applyPlan } from './apply-lab.ts';
+import { afterFirstNode, comparing, failedIn, failingOn, stopAtGate, webKey } from './overview-lab.ts';
+import { before, rolledBack, unchanged, working } from './run-lab.ts';
+
+const findRecommended = (state: RunState) => listOffers(state, null).find(({ isRecommended }) => isRecommended)?.choice;
+const listInSight = (state: RunState) =>
+  listOffers(state, null).flatMap(({ choice, isInSight }) => (isInSight ? choice : []));
+
+const workload = (key: string, ...fates: readonly PodFate[]) => ({
+  key,
+  outcome: 'down' as const,
+  reason: null,
+  pods: fates.map((fate, at) => ({ name: `apps/pod-${at}`, fate })),
+});
+
+it.each([
+  ['untouched', 'retry'],
+  ['installed, not rebooted', 'reboot'],
+  ['left cordoned', 'uncordon'],
+  ['not as planned', 'rollback'],
+  ['does not answer', 'watch'],
+  ['on its way', 'watch'],
+  ['not well', 'watch'],
+  ['upgraded', 'watch'],
+] as const)('for a node in the condition "%s", recommends "%s"', (condition, choice) => {
+  const state = failedIn(condition, condition === 'untouched' ? { observation: unchanged } : {});
+  expect(findRecommended(state)).toBe(choice);
+  expect(listInSight(state)[0]).toBe(choice);
+});
+
+it.each([
+  ['worse', 'rollback'],
+  ['settling', 'watch'],
+] as const)('for a degraded node whose difference is %s, recommends "%s"', (verdict, choice) => {
+  const disk = failingOn('m1mac', { key: 'disk', node: 'm1mac', failsOn: undefined, verdict });
+  expect(findRecommended(failedIn('not well', {}, comparing(disk)))).toBe(choice);
+  expect(findRecommended(failedIn('left cordoned', {}, comparing(disk)))).toBe('uncordon');
+});
+
+const dbKey = 'StatefulSet apps/db';
+const [web, db] = [webKey, dbKey].map((key) => failingOn('m1mac', { key }));
+const tiedWeb = workload(webKey, 'stays');
+
+it.each([
+  ['can move', [workload(webKey, 'moves')], [web], 'move back'],
+  ['are tied to it', [tiedWeb, workload(dbKey, 'moves')], [web], 'rollback earlier'],
+  ['are partly tied to it', [workload(webKey, 'stays', 'moves')], [web], 'move back'],
+  ['belong to a tied and a free workload', [tiedWeb, workload(dbKey, 'moves')], [web, db], 'move back'],
+  [
+    'are tied, and another is fine',
+    [tiedWeb, workload(dbKey, 'moves')],
+    [web, { ...db, verdict: 'fine' }],
+    'rollback earlier',
+  ],
+  ['are tied, and a signal names no workload', [tiedWeb], [web, { ...db, key: 'crashes' }], 'rollback earlier'],
+  ['have no forecast', [], [web], 'move back'],
+] as const)('if the pods that fail on an earlier node %s, recommends what can help', (_, forecast, found, choice) => {
+  const run = afterFirstNode(undefined, { forecast });
+  stopAtGate(run, ...found.map((one) => failingOn('m1mac', one)));
+  expect(findRecommended(run.state())).toBe(choice);
+});
+
+it('recommends the move for a workload that has come from another node, although a second one is tied', () => {
+  const run = stopAtGate(
+    afterFirstNode(undefined, { forecast: [tiedWeb] }),
+    failingOn('m1mac'),
+    failingOn('m1mac', db),
+  );
+  expect(findRecommended({ ...run.state(), workloadBaseline: { [dbKey]: 1 } })).toBe('move back');
+});
+
+it('never recommends moving tied pods, even if no rollback is possible', () => {
+  const state = failedIn('not well', { before: { ...before, forecast: [tiedWeb] } }, comparing(failingOn('m1mac')));
+  expect(findRecommended(state)).toBe('rollback');
+  const plan = { ...state.plan, etcdMinor: 'not known' as const };
+  expect(listAvailableChoices({ ...state, plan })).toContain('move back');
+  expect(findRecommended({ ...state, plan })).toBe('watch');
+});
+
+it('recommends the rollback once the pods have moved back', () => {
+  const run = stopAtGate(afterFirstNode(), failingOn('m1mac'));
+  run.choose('move back');
+  run.send({ type: 'moved back', problem: null, uncordoned: [], ticket: run.state().ticket });
+  expect(findRecommended(run.state())).toBe('rollback earlier');
+});
+
+it('recommends the rollback again if its check has blocked it', () => {
+  const run = stopAtGate(afterFirstNode(), failingOn('m1mac'));
+  run.choose('rollback earlier');
+  run.send({ type: 'checked', blocked: ['quorum'], found: null, address: '10.0.0.3', ticket: run.state().ticket });
+  expect(findRecommended(run.state())).toBe('rollback');
+});
+
+it('recommends the end of the run, not a retry, after the user has gone back', () => {
+  const own = { observation: rolledBack };
+  expect(findRecommended(failedIn('rolled back', own, {}, { action: 'rollback' }))).toBe('abort');
+  expect(findRecommended(failedIn('rolled back', own))).toBe('retry');
+  const more = { plan: applyPlan() };
+  expect(findRecommended(failedIn('reverted', {}, more, { isRevertChosen: true }))).toBe('abort');
+  expect(findRecommended(failedIn('reverted', { needsReboot: true }, more, { isRevertChosen: true }))).toBe('reboot');
+  expect(findRecommended(failedIn('does not answer', {}, more, { isRevertChosen: true }))).toBe('watch');
+  expect(findRecommended(failedIn('reverted', {}, more))).toBe('retry');
+});
+
+it('recommends continuing after a pause, and nothing while the run goes on', () => {
+  const run = afterFirstNode();
+  run.send({ type: 'paused' });
+  expect(listInSight(run.state())).toEqual(['continue', 'abort', 'skip']);
+  expect(findRecommended(run.state())).toBe('continue');
+  expect(listOffers(working().state(), null)).toMatchObject([
+    { choice: 'end talosctl', isRecommended: false },
+    { choice: 'abort', isRecommended: false },
+  ]);
+});
+
+it('lists every open choice once, with only the first three in sight', () => {
+  const state = failedIn('not well', {}, comparing(failingOn('m1mac')));
+  const choices = listOffers(state, null).map(({ choice }) => choice);
+  expect(choices.toSorted()).toEqual(listAvailableChoices(state).toSorted());
+  expect(listInSight(state)).toEqual(['move back', 'rollback', 'watch']);
+});
+
+it('ranks accepting before the end of the run only if it can finish the node', () => {
+  const isAcceptFirst = (state: RunState): boolean => {
+    const choices = listOffers(state, null).map(({ choice }) => choice);
+    expect(choices).toContain('accept');
+    return choices.indexOf('accept') < choices.indexOf('abort');
+  };
+  const found = comparing(failingOn('m1mac'));
+  expect(isAcceptFirst(failedIn('untouched', { observation: unchanged }, found))).toBe(true);
+  expect(isAcceptFirst(failedIn('does not answer', {}, found))).toBe(false);
+});

@@ -1,0 +1,171 @@
+import { describe, expect, it } from 'vitest';
+import { describeStepCondition } from '../../../source/domain/run/condition-text.ts';
+import { describeStop, noTalosctlResult, type RunStop } from '../../../source/domain/run/stop-text.ts';
+import type { RunState } from '../../../source/domain/run/types.ts';
+import { applyPlan } from './apply-lab.ts';
+import {
+  afterFirstNode,
+  comparing,
+  failedIn,
+  failingOn,
+  overviewOf,
+  reportedWith,
+  stopAtGate,
+} from './overview-lab.ts';
+import { newVersion, oldVersion, rolledBack, step, working } from './run-lab.ts';
+
+const stopOf = (state: RunState, errors: readonly string[] = []): RunStop =>
+  describeStop(state, { ...noTalosctlResult, errors }) ?? expect.unreachable();
+const roleOf = (state: RunState) => stopOf(state).headline.role;
+const listNames = ({ headline }: RunStop) => headline.text.match(/m1mac|intel/g) ?? [];
+
+it('describes no stop while the run goes on, or after its end', () => {
+  expect(describeStop(working().state(), noTalosctlResult)).toBeNull();
+  expect(describeStop(working((run) => run.choose('abort')).state(), noTalosctlResult)).toBeNull();
+});
+
+describe('what the user chose is no problem:', () => {
+  it('a pause, unless the cluster is disturbed or worse', () => {
+    const run = afterFirstNode();
+    run.send({ type: 'paused' });
+    expect(stopOf(run.state())).toMatchObject({ headline: { role: 'fact' }, causes: [], notes: [] });
+    expect(roleOf({ ...run.state(), ...comparing(failingOn('m1mac')) })).toBe('problem');
+    run.send({ type: 'disturbed', reasons: ['etcd has lost a member'] });
+    expect(roleOf(run.state())).toBe('problem');
+    expect(stopOf(run.state()).causes).toContain('etcd has lost a member');
+  });
+
+  it('a rollback, unless something has blocked since', () => {
+    const state = failedIn('rolled back', { observation: rolledBack }, {}, { action: 'rollback' });
+    expect(stopOf(state).headline).toEqual({ role: 'success', text: expect.stringContaining(oldVersion) });
+    expect(roleOf({ ...state, reasons: ['quorum'] })).toBe('problem');
+    expect(roleOf(failedIn('rolled back', { observation: rolledBack }))).toBe('problem');
+  });
+
+  it('a revert, once it is complete', () => {
+    const more = { plan: applyPlan() };
+    const chosen = { isRevertChosen: true };
+    expect(roleOf(failedIn('reverted', {}, more, chosen))).toBe('success');
+    expect(roleOf(failedIn('reverted', {}, more))).toBe('problem');
+    expect(roleOf(failedIn('reverted', { needsReboot: true }, more, chosen))).toBe('problem');
+    expect(roleOf(failedIn('does not answer', {}, more, chosen))).toBe('problem');
+  });
+
+  it.each([
+    [null, 'success'],
+    ['a budget blocks it', 'problem'],
+  ])('moving the pods back, whose problem is %j', (problem, role) => {
+    const run = stopAtGate(afterFirstNode(), failingOn('m1mac'));
+    run.choose('move back');
+    run.send({ type: 'moved back', problem, uncordoned: [], ticket: run.state().ticket });
+    expect(roleOf(run.state())).toBe(role);
+    expect(listNames(stopOf(run.state()))).toEqual(['m1mac']);
+    expect(roleOf({ ...run.state(), ...comparing(failingOn('m1mac')) })).toBe('problem');
+  });
+
+  it.each([
+    ['untouched', 'fact'],
+    ['perhaps installed', 'fact'],
+    ['left cordoned', 'fact'],
+    ['on its way', 'fact'],
+    ['does not answer', 'problem'],
+  ] as const)('stopping talosctl, which in the condition "%s" is a %s', (condition, role) => {
+    expect(roleOf(failedIn(condition, {}, {}, { isEndChosen: true }))).toBe(role);
+    expect(roleOf(failedIn(condition))).toBe('problem');
+  });
+});
+
+describe('a worse cluster', () => {
+  const headlineFor = (more: Parameters<typeof failingOn>[1]) =>
+    stopOf(stopAtGate(afterFirstNode(), failingOn('m1mac', more)).state());
+
+  it('names the node on which pods fail, the version, and the cause once in its own words', () => {
+    const stop = headlineFor({});
+    expect(listNames(stop)).toEqual(['m1mac']);
+    expect(stop.headline).toEqual({ role: 'problem', text: expect.stringContaining(newVersion) });
+    expect(stop.causes).toEqual([failingOn('m1mac').text]);
+  });
+
+  it('names no version if only the image changes', () => {
+    const state = stopAtGate(afterFirstNode(), failingOn('m1mac')).state();
+    const plan = { ...state.plan, step: { ...step, from: newVersion } };
+    expect(stopOf({ ...state, plan }).headline.text).not.toContain(newVersion);
+  });
+
+  it('names the node that has lost something, and none if no node is to blame', () => {
+    expect(listNames(headlineFor({ failsOn: undefined, node: 'm1mac' }))).toEqual(['m1mac']);
+    expect(listNames(headlineFor({ failsOn: undefined }))).toEqual([]);
+  });
+
+  it.each([
+    [['error'], true],
+    [['unread pods', 'error'], true],
+    [['error', 'disk'], false],
+    [['disk'], false],
+  ])('with the differences %j is called unknown: %s', (keys, isUnknown) => {
+    const run = stopAtGate(afterFirstNode(), ...keys.map((key) => failingOn('m1mac', { key, failsOn: undefined })));
+    expect(stopOf(run.state()).headline.text.includes('unknown')).toBe(isUnknown);
+  });
+
+  it('comes before the other faults of a degraded node, which do not repeat it', () => {
+    const disk = failingOn('m1mac', { node: 'm1mac', failsOn: undefined, text: 'a disk is missing' });
+    const own = { reasons: ['a disk is missing', 'etcd is down'] };
+    expect(stopOf(failedIn('not well', own, comparing(disk, failingOn('m1mac')))).causes).toEqual([
+      'm1mac: a disk is missing',
+      failingOn('m1mac').text,
+      'etcd is down',
+    ]);
+  });
+
+  it('is not the cause if the node itself is silent', () => {
+    const state = failedIn('does not answer', { reasons: ['timeout'] }, comparing(failingOn('m1mac')));
+    expect(stopOf(state).causes).toEqual(['timeout']);
+  });
+});
+
+describe('a failed step', () => {
+  const own = { reasons: ['kubelet is down'] };
+
+  it("has talosctl's error as its cause only if talosctl gave up", () => {
+    expect(stopOf(failedIn('untouched', own), ['no space']).causes).toEqual(['no space', 'kubelet is down']);
+    expect(stopOf(failedIn('not well', own), ['timeout']).causes).toEqual(['kubelet is down', 'timeout']);
+  });
+
+  it('has what interrupted it as its cause, and the state of the node as a note', () => {
+    const state = failedIn('not well', { reasons: ['quorum', ...own.reasons] }, { reasons: ['quorum'] });
+    expect(stopOf(state).causes).toEqual(['quorum', 'kubelet is down']);
+    expect(stopOf(state).notes).toEqual([{ role: 'fact', text: describeStepCondition(state, 0).heading }]);
+  });
+
+  it('says why Talos has rolled back, and what the next boot does', () => {
+    const state = failedIn('rolled back', { observation: rolledBack });
+    const { heading, explanation } = describeStepCondition(state, 0);
+    expect(stopOf(state)).toMatchObject({ causes: [heading], notes: [{ text: explanation }] });
+  });
+
+  it('has a note if it is only unfinished', () => {
+    expect(stopOf(failedIn('on its way')).notes).toHaveLength(1);
+    expect(stopOf(failedIn('not well', own)).notes).toEqual([]);
+  });
+
+  it('adds a note if talosctl has reported success', () => {
+    const countNotes = (isPostCheckPassed: boolean) =>
+      overviewOf(failedIn('not well', own), { reported: { ...reportedWith('late'), isPostCheckPassed } }).stop?.notes
+        .length;
+    expect([true, false].map(countNotes)).toEqual([1, 0]);
+  });
+
+  it('is a success if the node has reached its target late', () => {
+    expect(roleOf(failedIn('upgraded'))).toBe('success');
+  });
+
+  it('is a problem if the rollback of a verified node is blocked', () => {
+    const state = failedIn('upgraded', {}, { step: null, reasons: ['quorum'] });
+    expect(stopOf(state)).toMatchObject({ headline: { role: 'problem' }, causes: ['quorum'] });
+  });
+
+  it('has a different headline in each condition', () => {
+    const conditions = ['untouched', 'left cordoned', 'does not answer', 'not well', 'not as planned'] as const;
+    expect(new Set(conditions.map((one) => stopOf(failedIn(one)).headline.text)).size).toBe(conditions.length);
+  });
+});
