@@ -74,9 +74,11 @@ export function shortenRepeatedCommand(
   );
   if (image === undefined || alike.length === 0) return null;
   const same = alike.findLast((node) => splitImage(node.command).image === image);
+  const registry = image.slice(0, image.indexOf('/') + 1);
+  const isRegistryKnown = alike.some((node) => splitImage(node.command).image?.startsWith(registry));
   const shortImage = same
     ? `…${image.slice(image.lastIndexOf(':'))}`
-    : image.replace(/^[^/]*/, '…').replace(/([0-9a-f]{8})[0-9a-f]{56}/, '$1…');
+    : (isRegistryKnown ? image.replace(/^[^/]*\//, '…/') : image).replace(/([0-9a-f]{8})[0-9a-f]{56}/, '$1…');
   return { text: `talosctl upgrade --image ${shortImage} … -n ${command.node}`, sameAs: same?.name ?? null };
 }
 
