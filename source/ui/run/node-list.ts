@@ -120,7 +120,7 @@ function foldedLine(nodes: readonly NodeOverview[], state: RunState): Line {
   const done = nodes.filter(({ mark }) => mark === 'done');
   const skipped = nodes.filter(({ mark }) => mark === 'skipped').length;
   const faulty = nodes.filter(({ mark }) => mark === 'faulty').length;
-  const waiting = nodes.filter(({ mark }) => mark === 'waiting');
+  const waiting = nodes.filter(({ mark }) => !['done', 'skipped', 'faulty'].includes(mark));
   const parts = [
     ...(faulty > 0 ? [`${faulty} more with a fault`] : []),
     ...(done.length > 0 ? [`${countNodes(done, state)} done`] : []),
@@ -133,36 +133,49 @@ function foldedLine(nodes: readonly NodeOverview[], state: RunState): Line {
   return toLine(` ${glyph} ${parts.join(', ')}`, tone);
 }
 
-/** Folds the nodes that are not shown into one line above the others, and one below. */
-function chooseShownNodes(nodes: readonly NodeOverview[], current: number, space: number): ReadonlySet<number> {
-  if (nodes.length <= space) return new Set(nodes.keys());
-  const getUrgency = (index: number): number => {
-    if (index === current) return -2;
-    return nodes[index]?.mark === 'faulty' ? -1 : Math.abs(index - (current < 0 ? nodes.length : current));
-  };
-  const ranked = [...nodes.keys()].sort((a, b) => getUrgency(a) - getUrgency(b));
-  const countLines = (shown: readonly number[]): number => {
-    const hidden = ranked.slice(shown.length);
-    return shown.length + new Set(hidden.map((index) => current < 0 || index < current)).size;
-  };
-  const faults = Number(nodes.some(({ mark }, index) => mark === 'faulty' && index !== current));
-  let shown = ranked.slice(0, Math.max(1 + faults, space));
-  while (shown.length > 1 + faults && countLines(shown) > space) shown = shown.slice(0, -1);
-  return new Set(shown);
+interface Folding {
+  readonly shown: readonly number[];
+  /** The nodes that are counted in a line above the others, and in one below. */
+  readonly above: readonly number[];
+  readonly below: readonly number[];
 }
 
-/** Lists the nodes in `space` lines, with `work` below the current one. A node with a fault is folded last. */
+/** @param isCurrentKept - the current node comes before those with a fault */
+function foldNodes(nodes: readonly NodeOverview[], current: number, space: number, isCurrentKept: boolean): Folding {
+  const all = [...nodes.keys()];
+  if (nodes.length <= space) return { shown: all, above: [], below: [] };
+  const center = current < 0 ? nodes.length : current;
+  const getUrgency = (index: number): number => {
+    if (index === current && isCurrentKept) return -2;
+    return nodes[index]?.mark === 'faulty' ? -1 : Math.abs(index - center);
+  };
+  const ranked = all.toSorted((a, b) => getUrgency(a) - getUrgency(b));
+  const keep = (count: number): Folding => ({
+    shown: ranked.slice(0, count),
+    above: ranked.slice(count).filter((index) => index < center),
+    below: ranked.slice(count).filter((index) => index >= center),
+  });
+  if (space <= 1) return { ...keep(1), above: [], below: [] };
+  const most = keep(space - 1);
+  if (most.above.length === 0 || most.below.length === 0) return most;
+  // A second line of counts must not hide the current node, or one with a fault.
+  const urgent = all.filter((index) => getUrgency(index) <= 0).length;
+  return space - 2 >= urgent ? keep(space - 2) : { ...most, above: [], below: [...most.above, ...most.below] };
+}
+
+/** Lists the nodes in `space` lines, plus `work` below the current one. A node with a fault is folded last. */
 export function nodeListLines(input: NodeListInput, space: number, work: readonly Line[]): readonly Line[] {
   const { nodes } = input.overview;
   const { state } = input.run;
   const current = nodes.findIndex(({ at }) => at === state.at);
-  const shown = chooseShownNodes(nodes, current, space);
-  const fold = (isBefore: boolean): readonly Line[] => {
-    const hidden = nodes.filter((_, index) => !shown.has(index) && (current < 0 || index < current) === isBefore);
-    return hidden.length > 0 && space > 1 ? [foldedLine(hidden, state)] : [];
+  const isCurrentKept = work.length > 0 || nodes[current]?.mark === 'faulty';
+  const { shown, above, below } = foldNodes(nodes, current, space, isCurrentKept);
+  const fold = (indexes: readonly number[]): readonly Line[] => {
+    const hidden = indexes.flatMap((index) => nodes[index] ?? []);
+    return hidden.length > 0 ? [foldedLine(hidden, state)] : [];
   };
   const rows = nodeRowLines(input).flatMap((line, index) =>
-    shown.has(index) ? [line, ...(index === current ? work : [])] : [],
+    shown.includes(index) ? [line, ...(index === current ? work : [])] : [],
   );
-  return [...fold(true), ...rows, ...fold(false)];
+  return [...fold(above), ...rows, ...fold(below)];
 }

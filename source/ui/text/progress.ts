@@ -111,10 +111,10 @@ export function foldedPhaseLine(phases: readonly ProgressPhase[], now: number, c
     some.length > 1 ? [span(`  ${format(some.length)}`, tone)] : some.flatMap(toSpans);
   const active = filter('running', 'failed').flatMap(toSpans);
   const ahead = count(filter('waiting'), (length) => `… ${length} more`, 'dim');
-  const shortest = [...count(filter('done'), (length) => `✔ ${length} steps`, 'passed'), ...active, ...ahead];
-  const lines = [phases.flatMap(toSpans), [...filter('done').flatMap(toSpans), ...active, ...ahead]];
+  const counted = [...count(filter('done'), (length) => `✔ ${length} steps`, 'passed'), ...active, ...ahead];
+  const lines = [phases.flatMap(toSpans), [...filter('done').flatMap(toSpans), ...active, ...ahead], counted];
   const fitting = lines.find((line) => displayWidth(line.map(({ text }) => text).join('')) < columns - 1);
-  return [span(' '), ...(fitting ?? shortest)];
+  return [span(' '), ...(fitting ?? active)];
 }
 
 /** Gives each phase a row with a bar. If there are too few rows, only the running phase gets one. */
