@@ -70,25 +70,24 @@ function trialCountdownLines({ run, now, columns }: RunBodyInput): readonly Line
 const isReportOpen = (screen: Screen, { state }: RunProgress): boolean =>
   state.phase === 'ended' && getPageViewState(screen, 'report').isWhole;
 
+/** These come before the text of every phase. */
+function noticeLines(input: RunBodyInput): readonly Line[] {
+  const { state, problem } = input.run;
+  const cannotContinue = state.phase === 'ended' ? '' : 'the run cannot continue, because it cannot be recorded: ';
+  return [
+    ...(problem === null ? [] : wrapHanging(' ✖ ', cannotContinue + problem, input.columns, 'blocked')),
+    ...trialCountdownLines(input),
+    ...missedEventLines(input),
+  ];
+}
+
 function buildRunBody(input: RunBodyInput): RunPageBody {
-  const { screen, run, columns } = input;
-  const { state, problem } = run;
+  const { screen, run } = input;
+  const { state } = run;
   const name = getCurrentStep(state)?.node.name ?? '';
   return {
     title: isReportOpen(screen, run) ? 'report' : titlesByPhase[state.phase](name, state.action, state),
-    lines: [
-      ...(problem === null
-        ? []
-        : wrapHanging(
-            ' ✖ ',
-            state.phase === 'ended' ? problem : `the run cannot continue, because it cannot be recorded: ${problem}`,
-            columns,
-            'blocked',
-          )),
-      ...trialCountdownLines(input),
-      ...missedEventLines(input),
-      ...lineBuildersByPhase[state.phase](input),
-    ],
+    lines: [...noticeLines(input), ...lineBuildersByPhase[state.phase](input)],
   };
 }
 
@@ -195,6 +194,8 @@ const [usualBody, usualLog, minNodes] = [4, 8, 3];
 /** The heading, the title, one line of text and the prompt. */
 const minRowsBesideForecast = 4;
 
+const titleAndPromptRows = 2;
+
 const logHeightShare = 1 / 3;
 
 /** On a very small page, the node list gets at most this share of the height. */
@@ -246,12 +247,15 @@ function arrangePage(screen: Screen, columns: number, pageRows: number, now: num
   const question = confirmPromptLine(screen, run);
   const sheet = buildChoiceConfirmBody(screen, columns, isBrief);
   const interruptions = sheet ? [] : pendingForecastLines(run.state, columns, rows);
-  const fixedRows = minRowsBesideForecast - 1 + Math.min(minNodes, run.state.nodes.length) + interruptions.length;
-  const input = { screen, run, overview, now, columns, isBrief, questionRows: rows - fixedRows };
+  const known = { screen, run, overview, now, columns, isBrief };
+  const heading = headingLines(known);
+  const gap = hasSpaceForGaps(screen) ? [blankLine] : [];
+  const fixedLines = [...gap, ...heading, ...gap, ...noticeLines(known), ...interruptions];
+  const fixedRows = fixedLines.length + Math.min(minNodes, overview.nodes.length) + titleAndPromptRows;
+  const input = { ...known, questionRows: rows - fixedRows };
   const body = sheet ?? buildRunBody(input);
   const row = sheet ? [] : layoutQuestion(input).row;
   const forecast = [...interruptions, ...row];
-  const heading = headingLines(input);
   const { length } = body.lines;
   const [titleRows, questionRows] = [Math.min(1, length), forecast.length + Number(question !== null)];
   const wantsLog = sheet === null && shouldShowLog(run.state.phase, getVisibleRunLog(page, view));
@@ -262,7 +266,6 @@ function arrangePage(screen: Screen, columns: number, pageRows: number, now: num
     (isLogReserved ? Math.max(usualLog, Math.floor(rows * logHeightShare)) : 0) +
     questionRows;
   const theirs = view.kind === 'theirs' ? wrapHanging(' ▲ ', view.text, columns, 'warning') : [];
-  const gap = hasSpaceForGaps(screen) ? [blankLine] : [];
   const above = [
     ...gap,
     ...heading,
