@@ -85,7 +85,7 @@ copy | y | report
 new-plan | n | report
 run-log | l | run
 details | d | run report
-crash-log | P | run | yields
+run-crash-log | P | run | yields
 run-support | B S | run | yields
 - | enter | target
 - | space | target

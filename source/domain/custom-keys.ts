@@ -46,6 +46,14 @@ export function withCustomKeys<Row extends RemappableBinding>(
   }));
 }
 
+/** Adds the second key of each action that has lost its first, so that texts name one that works. */
+export function withFallbackKeys(table: readonly RemappableBinding[], custom: CustomKeysByAction): CustomKeysByAction {
+  const fallbacks = withCustomKeys(table, custom).flatMap(({ name, yields, keys: [key] }, at) =>
+    name && yields && key && key !== table[at]?.keys[0] ? [[name, key]] : [],
+  );
+  return { ...Object.fromEntries(fallbacks), ...custom };
+}
+
 const labelsByKey: Record<string, string> = {
   enter: '↵',
   escape: 'esc',

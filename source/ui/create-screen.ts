@@ -1,4 +1,4 @@
-import { type CustomKeysByAction, setCustomKeys, withCustomKeys } from '../domain/custom-keys.ts';
+import { type CustomKeysByAction, setCustomKeys, withCustomKeys, withFallbackKeys } from '../domain/custom-keys.ts';
 import { isClientSideFailure } from '../domain/health.ts';
 import { getLastValue } from '../domain/loaded.ts';
 import type { LogArchive } from '../domain/logs/archive.ts';
@@ -218,7 +218,7 @@ function subscribeToChanges(screen: Screen, { cluster, log, upgrade, sources, la
 
 /** Applies the user's custom keys, and keeps the bindings for either the deployment or the cluster screen. */
 function buildKeyBindings(keys: CustomKeysByAction, isDeploy: boolean): Pick<Screen, 'bindings' | 'bindingOf'> {
-  setCustomKeys(keys);
+  setCustomKeys(withFallbackKeys(defaultBindings, keys));
   const own = withCustomKeys(defaultBindings, keys);
   // The help dialog opens on both screens.
   const isOnThisScreen = (focusName: KeyboardFocus): boolean =>

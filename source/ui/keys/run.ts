@@ -4,7 +4,7 @@ import { getRunOverview } from '../../state/run/run-summary.ts';
 import { showPodLogs } from '../apps/apps-page.ts';
 import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
 import { getPageViewState, openPage, toggleFullDetails } from '../pages/commands.ts';
-import { getActiveRunNode, getChoiceBindingName, getRunProgress } from '../pages/run-view.ts';
+import { getActiveRunNode, getChoiceBindingName, getRunProgress, listChoicesOfKey } from '../pages/run-view.ts';
 import {
   collectRunSupportBundle,
   copyReport,
@@ -29,9 +29,6 @@ import { findCrashedPod } from '../run/crash-log.ts';
 import { findOutdatedFolder } from '../run/end-lines.ts';
 import { openView } from '../views/commands.ts';
 
-/** A run never offers both rollbacks at once, so either key starts the one that it offers. */
-const rollbacks: readonly RunUserChoice[] = ['rollback', 'rollback earlier'];
-
 /** At a stop, the footer names no more choices than the page. */
 function isOutOfSight({ upgrade }: Screen, choice: RunUserChoice): boolean {
   const run = getRunProgress(upgrade.run.getState());
@@ -43,7 +40,7 @@ function isOutOfSight({ upgrade }: Screen, choice: RunUserChoice): boolean {
 function createChoiceBinding(own: RunUserChoice): KeyBinding {
   const { keys, yields, footer, help, prompt } = runChoices[own];
   const resolve = (screen: Screen): RunUserChoice =>
-    (rollbacks.includes(own) && rollbacks.find((one) => findRunChoiceBlocker(screen, one) === null)) || own;
+    listChoicesOfKey(own).find((one) => findRunChoiceBlocker(screen, one) === null) ?? own;
   const unavailable = (screen: Screen): string | null => findRunChoiceBlocker(screen, resolve(screen));
   return {
     name: getChoiceBindingName(own),
@@ -107,7 +104,7 @@ const runDetailBindings: readonly KeyBinding[] = [
     run: (screen) => openPage(screen, 'sheet'),
   },
   {
-    name: 'crash-log',
+    name: 'run-crash-log',
     keys: ['P'],
     yields: true,
     focus: ['run'],

@@ -42,3 +42,9 @@ export function isOwnRunInProgress(view: RunView): boolean {
 /** No run may start during a manifest update: talosctl resends each control plane's config, which ends a config trial. */
 export const findManifestsRunBlocker = ({ sources }: Screen): string | null =>
   sources.manifests.getState().work === null ? null : 'the update of the manifests is in progress';
+
+const rollbacks: readonly RunUserChoice[] = ['rollback', 'rollback earlier'];
+
+/** A run never offers both rollbacks at once, so the key of either starts the one that it offers. */
+export const listChoicesOfKey = (own: RunUserChoice): readonly RunUserChoice[] =>
+  rollbacks.includes(own) ? [...new Set([own, ...rollbacks])] : [own];

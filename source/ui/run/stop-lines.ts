@@ -3,7 +3,7 @@ import { formatKey, keyLabel } from '../../domain/custom-keys.ts';
 import type { Offer } from '../../domain/run/offers.ts';
 import { toStatements } from '../../domain/run/statement.ts';
 import type { Screen } from '../core/screen.ts';
-import { getChoiceBindingName } from '../pages/run-view.ts';
+import { getChoiceBindingName, listChoicesOfKey } from '../pages/run-view.ts';
 import { statementLines } from '../text/forecast-lines.ts';
 import { joinParagraphs, type Line, span, toLine, wrapHanging } from '../text/lines.ts';
 import { findRunControlBlocker } from './commands.ts';
@@ -11,8 +11,10 @@ import { findCrashedPod } from './crash-log.ts';
 import type { RunBodyInput } from './run-body.ts';
 
 /** If the user's own keys have taken an action's key, the palette still finds the action. */
-function getActionKey({ bindings }: Screen, name: string): string {
-  const [key] = bindings.find((one) => one.name === name && one.focus.includes('run'))?.keys ?? [];
+function getActionKey({ bindings }: Screen, ...names: readonly string[]): string {
+  const [key] = names.flatMap(
+    (name) => bindings.find((one) => one.name === name && one.focus.includes('run'))?.keys ?? [],
+  );
   return key === undefined ? keyLabel('palette', ':') : formatKey(key);
 }
 
@@ -32,7 +34,10 @@ export function offerLines(
   if (findRunControlBlocker(screen) !== null) return [];
   return offers.flatMap((offer) => {
     const { choice, label, does, isRecommended } = offer;
-    const key = getActionKey(screen, choice === 'continue' ? 'pause' : getChoiceBindingName(choice));
+    const key = getActionKey(
+      screen,
+      ...(choice === 'continue' ? ['pause'] : listChoicesOfKey(choice).map(getChoiceBindingName)),
+    );
     return [
       keyLine(key, label, isRecommended ? '  (recommended)' : ''),
       ...(isDescribed(offer) ? wrapHanging(' '.repeat(key.length + 3), does, columns, 'dim') : []),
@@ -72,7 +77,7 @@ export function stopLines({
     statementLines([...toStatements('problem', stop.causes.slice(0, 1)), ...stop.notes], columns),
     choices.length === 0 ? [] : [toLine(' What you can do:', 'bold'), ...choices],
     [
-      ...(crashed ? [keyLine(getActionKey(screen, 'crash-log'), `show the crash log of ${crashed.id}`)] : []),
+      ...(crashed ? [keyLine(getActionKey(screen, 'run-crash-log'), `show the crash log of ${crashed.id}`)] : []),
       ...(more === '' ? [] : [keyLine(getActionKey(screen, 'details'), more)]),
     ],
   ]);
