@@ -149,7 +149,7 @@ export function followRun({
       if (view.kind === 'ours' && view.run.state.phase === 'ended') {
         reportTimer ??= setTimeout(() => {
           isReportAwaited = false;
-          void dialogue.print([describeMissingReport()]);
+          void dialogue.print([describeMissingReport('--plain')]);
           show();
         }, reportTimeoutMs);
       }

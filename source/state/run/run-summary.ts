@@ -46,9 +46,9 @@ export function summarizeRun(run: RunProgress, maxLines: number) {
   };
 }
 
-/** A run counts as unfinished until its report is written, so resuming it writes the report. */
-export const describeMissingReport = (): string =>
-  `the report is not written yet, because the nodes are slow to respond; to write it, run: ${talosTuiLine('upgrade')}`;
+/** A run counts as unfinished until its report is written. `upgrade` resumes one of any kind, and starts no other. */
+export const describeMissingReport = (...flags: readonly string[]): string =>
+  `the report is not written yet, because the nodes are slow to respond; to write it, run: ${talosTuiLine('upgrade', ...flags)}`;
 
 export const formatSummaryItem = (item: SummaryItem): string => item.join(': ');
 
