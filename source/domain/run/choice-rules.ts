@@ -112,6 +112,8 @@ export const canSkipWaitingNode = ({ phase }: RunState, { nodeState }: CurrentSt
 export const canSkipFailedNode = (_state: RunState, turn: CurrentStep): boolean =>
   turn.nodeState.condition !== 'on its way' && !isAtTarget(turn);
 
-/** The current node is back on its old version, because the user rolled it back. */
-export const isRolledBackByUser = ({ step }: RunState, { nodeState }: CurrentStep): boolean =>
-  step?.action === 'rollback' && nodeState.condition === 'rolled back';
+/** The current node is back on its old version, because the user rolled it back. If its pods were moved back first, it is still cordoned. */
+export const isRolledBackByUser = ({ step }: RunState, { task, nodeState }: CurrentStep): boolean =>
+  task.kind === 'upgrade' &&
+  step?.action === 'rollback' &&
+  ['rolled back', 'left cordoned'].includes(nodeState.condition);

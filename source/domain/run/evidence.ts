@@ -51,7 +51,7 @@ export interface EvidenceRow {
 }
 
 const toSignalRow = (label: string, { onNew, onOld, mostly }: SignalCount): EvidenceRow => ({
-  role: onNew === 0 ? 'success' : 'fact',
+  role: onNew === 0 ? 'success' : onOld === 0 ? 'warning' : 'fact',
   label,
   onNew: String(onNew),
   onOld: String(onOld),

@@ -34,6 +34,8 @@ function describeBlamedNode(state: RunState, node: RunNodeRef, canRollBack: bool
         `To roll ${node.name} back, abort; then choose it and press ${keyLabel('rollback', 'Z')}, or run without checks: ${talosctlLine('-n', node.address, 'rollback')}`,
       ]
     : [];
+  // The run's own choices are enough for the current node.
+  if (node.address === state.plan.nodes[state.at]?.address && state.step?.action === 'rollback') return [];
   if (isEmptied(state, node))
     return [
       `${node.name} stays cordoned. To go on, fix it, then run: ${kubectlLine('uncordon', node.name)}`,

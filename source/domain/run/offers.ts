@@ -46,7 +46,7 @@ function listRemedies(state: RunState): readonly OfferedChoice[] {
   if (!turn) return [];
   // A retry would bring back what the user has just rejected.
   if (isRolledBackByUser(state, turn) || (state.step?.isRevertChosen && turn.nodeState.condition === 'reverted'))
-    return ['reboot', 'abort'];
+    return ['uncordon', 'reboot', 'abort'];
   const { condition } = turn.nodeState;
   // Waiting has not helped a node that is worse, so checking it again is unlikely to.
   const isWorse = condition === 'not well' && listStoppingDifferences(state).some(({ verdict }) => verdict === 'worse');

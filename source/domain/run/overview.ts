@@ -144,6 +144,7 @@ function listNodeOverviews(facts: RunFacts, stop: RunStop | null, ahead: number)
     const mark = getStepMark(state, at, stop !== null && stop.headline.role !== 'problem');
     const fault = findFault(facts, { node, at, mark }, stop !== null);
     if (fault !== null) return { node, at, mark: 'faulty', status: fault };
+    if (mark === 'rolled back') return { node, at, mark, status: 'rolled back by you' };
     const isConfirmed = at > state.at && at <= lastUnasked;
     return { node, at, mark, status: isConfirmed ? 'confirmed, waits for its turn' : describeRunNode(state, at, true) };
   });

@@ -228,10 +228,21 @@ function handleEvent(state: RunState, event: RunEvent): RunTransition {
       return handleUnpaused(state);
     case 'resumed':
       return handleResumed(state);
+    case 'observed':
+      return advanceStep(withRollbackUncordoned(state, event), event);
     default:
       return advanceStep(state, event);
   }
 }
+
+/** A node whose pods were moved back is in use again once it is rolled back and uncordoned. */
+const withRollbackUncordoned = (
+  state: RunState,
+  { address, observation, ticket }: RunEventOfType<'observed'>,
+): RunState =>
+  state.step?.action === 'rollback' && state.step.ticket === ticket && observation.cordoned === false
+    ? withoutEmptied(state, [address])
+    : state;
 
 /** The run that holds the lease disturbs the cluster on purpose, and everything is checked after it. */
 const handleDisturbed = (state: RunState, { reasons }: RunEventOfType<'disturbed'>): RunTransition =>

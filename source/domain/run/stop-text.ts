@@ -1,4 +1,5 @@
 import { formatDifferences } from '../compare/patience.ts';
+import type { Difference, ItemKind } from '../compare/types.ts';
 import { formatNameList, joinFirst } from '../count-text.ts';
 import { isRolledBackByUser } from './choice-rules.ts';
 import { listFailureReasons } from './comparison.ts';
@@ -48,9 +49,11 @@ const stopBecause = (clause: string): StopText => ({
 function describeRollback({ node, nodeState }: CurrentStep): StopText {
   const old = node.fromVersion === node.toVersion ? 'the old image' : node.fromVersion;
   const workloads = nodeState.observation?.workloads?.comparison?.workloads;
+  const isCordoned = nodeState.condition === 'left cordoned';
   const back = workloads ? `, and ${workloads.back} of ${workloads.total} workloads are up` : '';
+  const state = isCordoned ? 'healthy, but still cordoned' : `healthy${back}`;
   return {
-    headline: { role: 'success', text: `Rolled back to ${old}: ${node.name} is verified${back}.` },
+    headline: { role: 'success', text: `Rolled back to ${old}: ${node.name} is ${state}.` },
     brief: `${node.name} is rolled back`,
   };
 }
@@ -119,12 +122,13 @@ const abandonedConditions: readonly NodeCondition[] = ['untouched', 'installed, 
 /** The headline does not say all that the heading of these says. */
 const detailedConditions: readonly NodeCondition[] = ['rolled back', 'on trial, without an end'];
 const maxReasons = 3;
+const basicKinds: readonly ItemKind[] = ['disk', 'volume', 'link', 'module', 'device', 'service'];
 
 function describeNodeStop(state: RunState, turn: CurrentStep, talosctl: TalosctlResult): StopText {
   const { condition, reasons } = turn.nodeState;
   const { heading, explanation } = describeStepCondition(state, state.at, talosctl.isPostCheckPassed);
   const halts = listFailureReasons(state);
-  const own = reasons.filter((one) => !halts.includes(one));
+  const own = condition === 'left cordoned' ? [] : reasons.filter((one) => !halts.includes(one));
   const joined = own.length > 0 ? [joinFirst(own, maxReasons, '; ')] : [];
   const seen = detailedConditions.includes(condition) ? [heading, ...joined] : joined;
   const clause = describeFailedNode(state, turn);
@@ -144,9 +148,19 @@ function describeNodeStop(state: RunState, turn: CurrentStep, talosctl: Talosctl
   return { ...stopBecause(step), causes: [...halts, ...causes], notes: toStatements('fact', [heading]) };
 }
 
+/** What a node's pods need comes before the pods, even if the run would still have waited for it. */
+function listCausesFirst(state: RunState): readonly Difference[] {
+  const stopping = listStoppingDifferences(state);
+  const isBasic = ({ key, node, verdict }: Difference): boolean =>
+    verdict !== 'fine' &&
+    stopping.some((one) => one.node === node) &&
+    basicKinds.some((kind) => key.startsWith(`${kind} `));
+  return [...new Set([...(state.comparison?.differences.filter(isBasic) ?? []), ...stopping])];
+}
+
 function describeUnwantedStop(state: RunState, turn: CurrentStep, talosctl: TalosctlResult): StopText {
   const { node, nodeState, task } = turn;
-  const differences = formatDifferences(listStoppingDifferences(state));
+  const differences = formatDifferences(listCausesFirst(state));
   const halts = listFailureReasons(state);
   const isUntouched = nodeState.starts === 0 || state.phase === 'paused';
   if (differences.length > 0 && (isUntouched || nodeState.condition === 'not well')) {

@@ -58,7 +58,10 @@ export function describeOtherNodes(cluster: ClusterState, state: RunState): stri
   const unwell = others
     .filter((node) => !healthy.includes(node))
     .map((node) => `${nodeName(node)}: ${selectNodeVerdict(node).reasons[0]}`);
-  return [joinFirst(unwell, 2), healthy.length > 0 ? `${joinFirst(healthy.map(nodeName), 4)} healthy` : '']
+  return [
+    joinFirst(unwell, 2),
+    healthy.length > 0 ? `${healthy.length > 4 ? healthy.length : healthy.map(nodeName).join(', ')} healthy` : '',
+  ]
     .filter(Boolean)
     .join('; ');
 }

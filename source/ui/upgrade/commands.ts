@@ -5,7 +5,7 @@ import { wizardPages } from '../core/page-names.ts';
 import type { Screen } from '../core/screen.ts';
 import { buildTimestampedFileName } from '../format/file-name.ts';
 import { closePage, openPageField, updatePageView } from '../pages/commands.ts';
-import { isOwnRunInProgress } from '../pages/run-view.ts';
+import { getRunProgress, isOwnRunInProgress } from '../pages/run-view.ts';
 import {
   findReadOnlyBlocker,
   getUpgradeView,
@@ -70,7 +70,11 @@ export function cleanUpWizard(screen: Screen): void {
   const isPulling = Object.values(pulls).some(({ pull }) => pull.state === 'pulling');
   screen.upgrade.stop();
   const view = screen.upgrade.run.getState();
-  if (isOwnRunInProgress(view)) screen.showNote(`the run continues; press ${keyLabel('upgrade', 'u')} to return to it`);
+  const isWaiting = ['failed', 'paused', 'confirming'].includes(getRunProgress(view)?.state.phase ?? '');
+  if (isOwnRunInProgress(view))
+    screen.showNote(
+      `the run ${isWaiting ? 'waits for you' : 'continues'}; press ${keyLabel('upgrade', 'u')} to return to it`,
+    );
   else if (isPulling) screen.showNote('stopped pulling the images');
 }
 
