@@ -141,12 +141,15 @@ export const describeRetry = ({ task, node }: CurrentStep): string =>
 
 export function formatRetryLabel(state: RunState, turn: CurrentStep): string {
   const { node, nodeState, task } = turn;
-  if (nodeState.starts === 0) return `check again, and go on with ${node.name}`;
+  if (nodeState.starts === 0) return `retry: check the cluster again, then ask about ${node.name}`;
   const isNewVersion = nodeState.condition === 'rolled back' && node.fromVersion !== node.toVersion;
   return isNewVersion
-    ? `try ${node.toVersion} on ${node.name} again`
-    : `retry the ${getActionNoun(task.kind, state.plan)} of ${node.name}`;
+    ? `retry ${node.toVersion} on ${node.name}`
+    : `retry the ${getActionNoun(task.kind, state.plan)} of ${node.name}, once the cause is fixed`;
 }
 
-export const formatRollbackLabel = ({ node }: CurrentStep): string =>
-  `roll ${node.name} back${node.fromVersion === node.toVersion ? '' : ` to ${node.fromVersion}`}`;
+export function formatRollbackLabel({ node, nodeState }: CurrentStep): string {
+  const version = node.fromVersion === node.toVersion ? '' : ` to ${node.fromVersion}`;
+  // Such a node runs the old version already, but its next boot would not.
+  return `roll ${node.name} back${version}${nodeState.condition === 'rolled back' ? ' for good' : ''}`;
+}

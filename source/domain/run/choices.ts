@@ -103,8 +103,7 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
     offered: { stopped: isWorthCheckingAgain, 'stopped while talosctl runs': true },
     unavailable: 'no failed node to check',
     label: (_state, { node }) => `check ${node.name} again`,
-    does: ({ step }, { node }) =>
-      `Checks ${node.name} until its state is known. Nothing is started${step?.end === null ? '; talosctl continues' : ''}.`,
+    does: (_state, { node }) => `Checks ${node.name} until its state is known. Nothing is started.`,
   },
   'end talosctl': {
     keys: ['E'],
@@ -266,7 +265,7 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
       'final check has problems': true,
     },
     unavailable: 'nothing to abort',
-    label: () => 'end the run',
+    label: () => 'abort the run',
     does: describeAbort,
     prompt: () => ({ word: 'abort', purpose: 'end the run' }),
   },

@@ -57,7 +57,7 @@ function describeRolledBack(
   }
   const heading = `Rolled back to ${fromVersion}: the new system did not boot`;
   if (observation?.defaultVersion === fromVersion) {
-    return [`${heading}, so Talos returned to the old one.`];
+    return [`${heading}, so Talos returned to the old one.`, 'Only its console shows why, while it boots.'];
   }
   return [
     `${heading}.`,
@@ -82,10 +82,7 @@ const describerByCondition: Readonly<Record<NodeCondition, ConditionDescriber>> 
       ? ['Reboot to find out: a second installation could delete the running image.']
       : []),
   ],
-  'left cordoned': () => [
-    'Left cordoned: Kubernetes schedules no new pods on it.',
-    'It was not cordoned before; everything else is as planned.',
-  ],
+  'left cordoned': () => ['Left cordoned: Kubernetes schedules no new pods on it.', 'Only the uncordon is missing.'],
   'on its way': (_node, { action }) => [`In progress: the ${infoByAction[action].noun} is not finished yet.`],
   'does not answer': () => [
     'Not responding.',
@@ -173,5 +170,7 @@ export const isBackOnOldVersion = (
 /** Labels a node's condition. "degraded" alone would hide that a rollback has worked. */
 export function getNodeConditionLabel(node: RunPlanNode, own: RunNodeState): string {
   const label = getConditionLabel(own.condition);
+  if (own.condition === 'rolled back' && getOtherBootVersion(own.observation) !== null)
+    return 'old version, for this boot only';
   return own.condition === 'not well' && isBackOnOldVersion(node, own) ? `rolled back, ${label}` : label;
 }

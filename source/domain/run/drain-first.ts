@@ -60,9 +60,7 @@ function describeMoveWait(
   node: string | null,
 ): readonly string[] {
   const hasPods = nodes.some(({ name, ready }) => name === node && ready && (evictable[name] ?? 0) > 0);
-  return hasPods && hasNodeToTry(run)
-    ? ['Its pods move first. It goes down only once they have started elsewhere.']
-    : [];
+  return hasPods && hasNodeToTry(run) ? [`${node} goes down only once its pods have moved and started elsewhere.`] : [];
 }
 
 /** Describes what the user accepts by continuing after a failed drain. */

@@ -1,3 +1,4 @@
+import { getAppName } from '../apps/summary.ts';
 import { kubectlLine, talosctlLine } from '../command-line.ts';
 import { formatNameList, joinFirst } from '../count-text.ts';
 import { keyLabel } from '../custom-keys.ts';
@@ -38,7 +39,7 @@ function describeBlamedNode(state: RunState, node: RunNodeRef, canRollBack: bool
   if (node.address === state.plan.nodes[state.at]?.address && state.step?.action === 'rollback') return [];
   if (isEmptied(state, node))
     return [
-      `${node.name} stays cordoned. To go on, fix it, then run: ${kubectlLine('uncordon', node.name)}`,
+      `${node.name} stays cordoned, and no other node goes down meanwhile. If you fix it without a rollback, run: ${kubectlLine('uncordon', node.name)}`,
       ...rollback,
     ];
   return node.address === state.plan.nodes[state.at]?.address ? [] : rollback;
@@ -73,14 +74,12 @@ export function listMoveBackEffects(state: RunState): readonly string[] {
     ...(uncordon.length > 0 ? [`Uncordons ${formatNodes(uncordon)}, if still cordoned.`] : []),
     `Cordons and drains ${formatNodes(from)}. The cordon stays, and nothing reboots.`,
     'Disruption budgets hold, and pods without an owner stay.',
-    `Pods that can run nowhere else stay if they work, or are down until you uncordon${
-      pinned.length > 0
-        ? `: ${joinFirst(
-            pinned.map(({ key }) => key),
-            maxNames,
-          )}`
-        : ''
-    }.`,
+    pinned.length > 0
+      ? `Cannot move: ${joinFirst(
+          pinned.map(({ key }) => getAppName(key)),
+          maxNames,
+        )}. What works there keeps running.`
+      : 'A pod that cannot move keeps running if it works.',
     ...(others.length > 0
       ? [
           `Pods may also land on other upgraded nodes: ${joinFirst(

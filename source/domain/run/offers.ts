@@ -51,7 +51,11 @@ function listRemedies(state: RunState): readonly OfferedChoice[] {
   // Waiting has not helped a node that is worse, so checking it again is unlikely to.
   const isWorse = condition === 'not well' && listStoppingDifferences(state).some(({ verdict }) => verdict === 'worse');
   const own = isWorse ? 'rollback' : remediesByCondition[condition];
-  const ownRemedies = own ? [own] : [];
+  // A system that did not boot will not do so the next time either.
+  const ownRemedies: readonly OfferedChoice[] = [
+    ...(own ? [own] : []),
+    ...(condition === 'rolled back' ? (['abort'] as const) : []),
+  ];
   // A node that is emptied, or whose pods cannot move, is only mended by a rollback.
   const needsRollback = areFailingPodsTied(state) || Boolean(state.emptied?.length);
   const waysBack: readonly OfferedChoice[] = needsRollback

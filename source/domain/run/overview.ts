@@ -1,9 +1,10 @@
-import { pluralize } from '../count-text.ts';
+import { listDecisiveDifferences } from '../compare/patience.ts';
+import { formatNameList, pluralize } from '../count-text.ts';
 import { formatCoarseDuration, minuteMs } from '../duration.ts';
 import { isRolledBackByUser } from './choice-rules.ts';
 import { countUnaskedSteps } from './confirmation.ts';
 import { describeOutages, type EvidenceRow, listEvidenceRows, type RunEvidence } from './evidence.ts';
-import { getRunUnit } from './kinds.ts';
+import { getActionParticiple, getRunUnit } from './kinds.ts';
 import { describeRunLeftovers } from './leftovers.ts';
 import { describeNodeFault, isBackAtVerifiedNode, isBlameElsewhere } from './move-back.ts';
 import { listOffers, type Offer } from './offers.ts';
@@ -30,8 +31,8 @@ export interface RunFacts {
   readonly nodeProblems?: ReadonlyMap<string, string>;
 }
 
-/** A mark is about its node, whichever step has noticed the fault. */
-export type NodeMark = 'waiting' | 'current' | 'done' | 'faulty' | 'skipped' | 'rolled back';
+/** A mark is about its node, whichever step has noticed the fault. The run still waits for the pods of a `doubtful` one. */
+export type NodeMark = 'waiting' | 'current' | 'done' | 'doubtful' | 'faulty' | 'skipped' | 'rolled back';
 
 export interface NodeOverview {
   readonly node: RunNodeRef;
@@ -83,9 +84,11 @@ function describeProgress(facts: RunFacts, nodes: readonly NodeOverview[], now: 
   const { phase, plan } = facts.state;
   if (phase === 'ended' || plan.nodes.length === 1) return [];
   const done = facts.state.nodes.filter(({ state }) => state === 'done').length;
-  const leftMs = nodes.some(({ mark }) => mark === 'faulty') ? null : estimateTimeLeft(facts, now);
+  const leftMs = nodes.some(({ mark }) => mark === 'faulty' || mark === 'doubtful')
+    ? null
+    : estimateTimeLeft(facts, now);
   return [
-    `${done} of ${plan.nodes.length}${getRunUnit(plan.nodes) === 'step' ? ' steps' : ''} done`,
+    `${done} of ${plan.nodes.length} ${getRunUnit(plan.nodes) === 'step' ? 'steps done' : getActionParticiple(plan.task.kind, plan)}`,
     ...(leftMs === null
       ? []
       : [`about ${formatCoarseDuration(Math.max(1, Math.round(leftMs / minuteMs)) * minuteMs)} left`]),
@@ -104,7 +107,7 @@ function getStepMark(state: RunState, at: number, isStopChosen: boolean): NodeMa
   if (own.state === 'done' || own.state === 'skipped') return own.state;
   if (at !== state.at) return 'waiting';
   const isOver = state.phase === 'ended';
-  if (own.starts === 0) return isOver ? 'waiting' : 'current';
+  if (own.starts === 0) return isOver || isBlameElsewhere(state) ? 'waiting' : 'current';
   if (own.state !== 'failed') return 'current';
   if (isRolledBackByUser(state, turn)) return 'rolled back';
   // A step that something else has interrupted leaves its node unfinished, but not broken.
@@ -135,6 +138,7 @@ function findFault(
 
 function listNodeOverviews(facts: RunFacts, stop: RunStop | null, ahead: number): readonly NodeOverview[] {
   const { state } = facts;
+  const doubted = new Set(listDecisiveDifferences(state.comparison).flatMap(({ failsOn = [] }) => failsOn));
   const earlier = (state.plan.upgradedBefore ?? []).flatMap((node): NodeOverview | [] => {
     const fault = describeNodeFault(state, node);
     return fault === null ? [] : { node, at: null, mark: 'faulty', status: `${fault} (upgraded earlier)` };
@@ -144,11 +148,22 @@ function listNodeOverviews(facts: RunFacts, stop: RunStop | null, ahead: number)
     const mark = getStepMark(state, at, stop !== null && stop.headline.role !== 'problem');
     const fault = findFault(facts, { node, at, mark }, stop !== null);
     if (fault !== null) return { node, at, mark: 'faulty', status: fault };
+    if (mark === 'done' && doubted.has(node.name))
+      return { node, at, mark: 'doubtful', status: 'pods are not ready here' };
     if (mark === 'rolled back') return { node, at, mark, status: 'rolled back by you' };
     const isConfirmed = at > state.at && at <= lastUnasked;
     return { node, at, mark, status: isConfirmed ? 'confirmed, waits for its turn' : describeRunNode(state, at, true) };
   });
   return [...earlier, ...steps];
+}
+
+/** The run's choices do nothing for a node that has failed outside its turn. */
+function adviseOnOtherNodes({ state, nodeProblems }: RunFacts, nodes: readonly NodeOverview[]): readonly Statement[] {
+  const others = nodes.filter(
+    ({ node, at }) => at !== state.at && nodeProblems?.has(node.address) && describeNodeFault(state, node) === null,
+  );
+  const names = [...new Set(others.map(({ node }) => node.name))];
+  return names.length === 0 ? [] : [{ role: 'advice', text: `Fix ${formatNameList(names)} first. This run waits.` }];
 }
 
 /** Ending a run is the user's choice. What it leaves behind has lines of its own. */
@@ -172,7 +187,7 @@ export function buildRunOverview(facts: RunFacts, now: number): RunOverview {
     progress: describeProgress(facts, nodes, now),
     row: describeRow(state, ahead),
     headline: state.phase === 'ended' ? describeEnd(state) : (stop?.headline ?? null),
-    stop,
+    stop: stop && { ...stop, notes: [...stop.notes, ...adviseOnOtherNodes(facts, nodes)] },
     nodes,
     evidence: evidence ? listEvidenceRows(evidence) : [],
     outages: evidence ? describeOutages(state, evidence) : [],

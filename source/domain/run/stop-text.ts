@@ -4,6 +4,7 @@ import { formatNameList, joinFirst } from '../count-text.ts';
 import { isRolledBackByUser } from './choice-rules.ts';
 import { listFailureReasons } from './comparison.ts';
 import { describeStepCondition, isBackOnOldVersion } from './condition-text.ts';
+import { hasRebooted } from './health.ts';
 import type { CurrentStep } from './kinds/kind.ts';
 import { getActionNoun, getActionParticiple, infoByAction, stepDefinitionByKind } from './kinds.ts';
 import {
@@ -145,7 +146,7 @@ function describeNodeStop(state: RunState, turn: CurrentStep, talosctl: Talosctl
   }
   // Something outside the node has interrupted its step, or blocks its repair.
   const step = `the ${getActionNoun(state.action, state.plan)} of ${turn.node.name} cannot go on`;
-  return { ...stopBecause(step), causes: [...halts, ...causes], notes: toStatements('fact', [heading]) };
+  return { ...stopBecause(step), causes: [...halts, ...causes], notes: toStatements('fact', [`${clause}.`]) };
 }
 
 /** What a node's pods need comes before the pods, even if the run would still have waited for it. */
@@ -181,6 +182,16 @@ function describeUnwantedStop(state: RunState, turn: CurrentStep, talosctl: Talo
   return { headline: { role: 'success', text: `${late}. Check it again to go on.` }, brief: late, causes: halts };
 }
 
+function describeRunningTalosctl(
+  { step }: RunState,
+  { node, nodeState: { before, observation } }: CurrentStep,
+): readonly Statement[] {
+  if (step?.end !== null || !infoByAction[step.action].takesDown) return [];
+  return before && observation && hasRebooted(before, observation)
+    ? toStatements('fact', [`talosctl still waits for ${node.name}, but will not reboot it again.`])
+    : toStatements('warning', [`talosctl is still running, and may still take ${node.name} down.`]);
+}
+
 /** Returns null unless the run has stopped or is paused. */
 export function describeStop(state: RunState, talosctl: TalosctlResult): RunStop | null {
   const turn = getCurrentStep(state);
@@ -193,6 +204,10 @@ export function describeStop(state: RunState, talosctl: TalosctlResult): RunStop
   return {
     ...text,
     causes,
-    notes: [...notes, ...toStatements('advice', [...describeBlame(state), ...adviseOnUntried(state)])],
+    notes: [
+      ...notes,
+      ...describeRunningTalosctl(state, turn),
+      ...toStatements('advice', [...describeBlame(state), ...adviseOnUntried(state)]),
+    ],
   };
 }

@@ -44,7 +44,7 @@ function listNextSteps(screen: Screen, { state, report }: RunProgress): ResultSu
     [
       folder !== null,
       keyLabel('compare', 'c'),
-      `compare with ${folder}, which may contain the old versions; ${keyLabel('write-versions', 'v')} updates them there`,
+      `show the drift from ${folder}, which may still name the old versions; ${keyLabel('write-versions', 'v')} on that page updates them`,
     ],
     [report !== null, formatKey('enter'), 'read the full report'],
   ] as const;

@@ -87,7 +87,7 @@ export function getNodeQuestionFooter(screen: Screen, { kind }: PageField): stri
   const run = getRunProgress(screen.upgrade.run.getState());
   if (kind !== 'confirm' || !run?.state.pendingConfirmation || run.problem !== null) return null;
   const details = `Esc, then ${keyLabel('details', 'd')}`;
-  if (getRowWord(screen)) return `Type all to review the remaining workers. ${details} shows all details.`;
+  if (getRowWord(screen)) return `Type all to list those workers first. ${details} shows all details.`;
   const other = listAvailableChoices(run.state).find((one) => one === 'skip' || one === 'revert');
   return `To ${other ? `${other}, ` : ''}pause or abort, press Esc first. ${details} shows all details.`;
 }

@@ -17,10 +17,13 @@ const stylesByMark: Readonly<Record<NodeMark, readonly [glyph: string, tone: Ton
   waiting: [' ', 'dim'],
   current: ['▸', 'bold'],
   done: ['✔', 'passed'],
+  doubtful: ['▲', 'warning'],
   faulty: ['✖', 'blocked'],
   skipped: ['–', 'dim'],
   'rolled back': ['–', 'bold'],
 };
+
+const isAtFault = (mark: NodeMark | undefined): boolean => mark === 'faulty' || mark === 'doubtful';
 
 const rowIndentWidth = 3;
 const maxNameWidth = 24;
@@ -48,7 +51,8 @@ function formatNodeDuration({ run: { state, turns }, now }: NodeListInput, { at,
 }
 
 /** For an upgrade, the text is always as wide as both versions, so that no column moves when the node starts. */
-function formatVersions({ plan, nodes, step }: RunState, at: number | null): string {
+function formatVersions(state: RunState, at: number | null): string {
+  const { plan, nodes } = state;
   const node = plan.nodes[at ?? -1];
   const own = nodes[at ?? -1];
   if (!node || !own) return plan.step?.to ?? '';
@@ -58,7 +62,8 @@ function formatVersions({ plan, nodes, step }: RunState, at: number | null): str
     const running = own.observation?.version ?? fromVersion;
     return running === fromVersion ? fromVersion : `${fromVersion} → ${running}`;
   }
-  if (own.state === 'working' && step?.action === 'rollback') return `${toVersion} → ${fromVersion}`;
+  const isActive = at === state.at && state.phase !== 'failed' && state.phase !== 'ended';
+  if (isActive && state.action === 'rollback') return `${toVersion} → ${fromVersion}`;
   const both = `${fromVersion} → ${toVersion}`;
   const isOld = own.starts === 0 || own.condition === 'rolled back' || own.condition === 'untouched';
   return isOld || isBackOnOldVersion(node, own) ? padEnd(fromVersion, displayWidth(both)) : both;
@@ -119,14 +124,14 @@ function countNodes(nodes: readonly NodeOverview[], { plan }: RunState): string 
 function foldedLine(nodes: readonly NodeOverview[], state: RunState): Line {
   const done = nodes.filter(({ mark }) => mark === 'done');
   const skipped = nodes.filter(({ mark }) => mark === 'skipped').length;
-  const faulty = nodes.filter(({ mark }) => mark === 'faulty').length;
-  const waiting = nodes.filter(({ mark }) => !['done', 'skipped', 'faulty'].includes(mark));
+  const faulty = nodes.filter(({ mark }) => isAtFault(mark)).length;
+  const waiting = nodes.filter(({ mark }) => mark !== 'done' && mark !== 'skipped' && !isAtFault(mark));
   const parts = [
     ...(faulty > 0 ? [`${faulty} more with a fault`] : []),
     ...(done.length > 0 ? [`${countNodes(done, state)} done`] : []),
     ...(skipped > 0 ? [`${skipped} skipped`] : []),
     ...(waiting.length > 0
-      ? [`${countNodes(waiting, state)} ${state.phase === 'ended' ? 'not reached' : 'to go'}`]
+      ? [`… and ${countNodes(waiting, state)}${state.phase === 'ended' ? ', not reached' : ' after that'}`]
       : []),
   ];
   const [glyph, tone] = stylesByMark[faulty > 0 ? 'faulty' : done.length > 0 ? 'done' : 'waiting'];
@@ -147,7 +152,7 @@ function foldNodes(nodes: readonly NodeOverview[], current: number, space: numbe
   const center = current < 0 ? nodes.length : current;
   const getUrgency = (index: number): number => {
     if (index === current && isCurrentKept) return -2;
-    return nodes[index]?.mark === 'faulty' ? -1 : Math.abs(index - center);
+    return isAtFault(nodes[index]?.mark) ? -1 : Math.abs(index - center);
   };
   const ranked = all.toSorted((a, b) => getUrgency(a) - getUrgency(b));
   const keep = (count: number): Folding => ({

@@ -65,8 +65,14 @@ function workingLines(input: RunBodyInput): readonly Line[] {
   const isDraining = step?.reported.steps.some(({ name, state: how }) => name === 'drain' && how === 'running');
   const late = step && isDraining ? filterSlowEvictions(step.reported.evictions, now) : [];
   const { pods, options } = describeDrainDelay(late, kubernetes?.blocked ?? [], now);
-  const others = describeOtherNodes(screen.cluster(), state);
+  const isHeld = input.overview.nodes.some(({ mark }) => mark === 'doubtful');
+  const others = isHeld ? '' : describeOtherNodes(screen.cluster(), state);
+  const held =
+    isHeld && state.step?.isStarted === false
+      ? [`${getCurrentStep(state)?.node.name} stays up until these pods are ready. If they are not, the run stops.`]
+      : [];
   return [
+    ...bulletLines(held, columns, statusGlyphs.warning, 'warning'),
     ...(run.activity === null ? liveComparisonLines(input) : activityOrComparisonLines(input)),
     ...choiceLines(input, ['skip watch', 'skip jobs']),
     ...bulletLines(listTalosctlErrors(step?.reported ?? null), columns, statusGlyphs.warning, 'warning'),

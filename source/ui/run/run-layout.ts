@@ -119,7 +119,9 @@ function buildChoiceConfirmBody(screen: Screen, columns: number, isBrief: boolea
   const { state } = run;
   const { label, does } = describeRunChoice(field.kind, state, getOwnStep(run)?.reported ?? null);
   // The description of the choice already has some of these sentences.
-  const left = describeRunLeftovers(state).filter((text) => !does.includes(text));
+  const left = (field.kind === 'end talosctl' ? [] : describeRunLeftovers(state)).filter(
+    (text) => !does.includes(text),
+  );
   return {
     title: label,
     lines: [

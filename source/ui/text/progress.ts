@@ -110,7 +110,7 @@ export function foldedPhaseLine(phases: readonly ProgressPhase[], now: number, c
   const count = (some: readonly ProgressPhase[], format: (count: number) => string, tone: Tone): readonly Span[] =>
     some.length > 1 ? [span(`  ${format(some.length)}`, tone)] : some.flatMap(toSpans);
   const active = filter('running', 'failed').flatMap(toSpans);
-  const ahead = count(filter('waiting'), (length) => `… ${length} more`, 'dim');
+  const ahead = count(filter('waiting'), (length) => `… ${length} more steps`, 'dim');
   const counted = [...count(filter('done'), (length) => `✔ ${length} steps`, 'passed'), ...active, ...ahead];
   const lines = [phases.flatMap(toSpans), [...filter('done').flatMap(toSpans), ...active, ...ahead], counted];
   const fitting = lines.find((line) => displayWidth(line.map(({ text }) => text).join('')) < columns - 1);

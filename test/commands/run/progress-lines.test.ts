@@ -115,7 +115,7 @@ describe('progress lines of a run', () => {
     expect(news(before, ours(run.state(), { turns }))).toEqual([
       'm1mac: from v1.13.1 to v1.13.3 after 2 min 41 s',
       'm1mac: verified: version, boot id, schematic, extensions, services, etcd in sync, Ready',
-      '1 of 3 done; about 5 min left',
+      '1 of 3 upgraded; about 5 min left',
       expect.stringMatching(/^node 2 of 3: .*intel/),
     ]);
   });
@@ -191,7 +191,7 @@ describe('the status of a run', () => {
     const drain = step('drain', { state: 'running', startedAt: at - 14 * second });
     const view = reported(state, [step('pull', { state: 'done' }), drain]);
     const lines = fullRunStatusLines(view, { at, blocked: [] }).map(toPlainLine);
-    expect(lines.slice(0, 4)).toEqual(['0 of 3 done', 'm1mac: being upgraded', 'intel: waiting', 'pi: waiting']);
+    expect(lines.slice(0, 4)).toEqual(['0 of 3 upgraded', 'm1mac: being upgraded', 'intel: waiting', 'pi: waiting']);
     expect(lines).toContain('m1mac: drain since 14 s');
     expect(heartbeatLinesForRun(view, { at, blocked: [] })).toEqual(['m1mac: drain since 14 s']);
   });

@@ -50,6 +50,6 @@ it.each([
       await app.press(keys);
       return app.lastFrame();
     },
-    { inShort: /… \d+ more/ },
+    { inShort: /… \d+ more steps/ },
   );
 });
