@@ -118,6 +118,13 @@ it('recommends continuing after a pause, and nothing while the run goes on', () 
   ]);
 });
 
+it('describes each choice with its own label and text', () => {
+  const run = afterFirstNode();
+  run.send({ type: 'paused' });
+  const texts = listOffers(run.state(), null).flatMap(({ label, does }) => [label, does]);
+  expect(new Set(texts.filter(Boolean)).size).toBe(6);
+});
+
 it('lists every open choice once, with only the first three in sight', () => {
   const state = failedIn('not well', {}, comparing(failingOn('m1mac')));
   const choices = listOffers(state, null).map(({ choice }) => choice);

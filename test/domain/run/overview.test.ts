@@ -122,6 +122,11 @@ describe('the mark of a node', () => {
     expect(statusOf('does not answer', { phase: 'failed', comparison })).not.toBe(podsFail);
   });
 
+  it('is not faulty while an emptied node is in progress again', () => {
+    const own = { state: 'working', starts: 2, condition: 'not well' } as const;
+    expect(marksOf(runWith(runPlan(), [own], { phase: 'working', emptied: ['10.0.0.3'] }))[0]).toBe('current');
+  });
+
   it('is listed for a node from an earlier run only if that has a fault', () => {
     const earlier = { ...runNode('old', '10.0.0.8'), kubernetesName: 'old', bootedAt: null, takesPods: true };
     const run = afterFirstNode(runPlan({ upgradedBefore: [earlier] }));
@@ -132,7 +137,8 @@ describe('the mark of a node', () => {
 });
 
 describe('the progress', () => {
-  const minutes = (...all: readonly number[]) => all.map((one) => ({ startedAt: 1000, endedAt: 1000 + one * 60_000 }));
+  const minutes = (...all: readonly number[]) =>
+    all.map((one) => ({ startedAt: 300_000, endedAt: 300_000 + one * 60_000 }));
   const done = { state: 'done', starts: 1 } as const;
   const afterDone = (count: number, more: Partial<RunState> = {}, soak = 0) =>
     runWith(workersPlan(count + 3, { soak }), [...Array(count).fill(done), {}], { phase: 'checking', ...more });
@@ -220,6 +226,7 @@ describe('the line of a row', () => {
       return overviewOf(state).nodes.flatMap(({ status, node }, at) => (status === usual[at]?.status ? [] : node.name));
     };
     expect(listChanged(run.state())).toEqual(['w2', 'w3']);
+    expect(overviewOf(run.state()).nodes[3]?.status).toContain('confirmed');
     finishNode(run);
     expect(listChanged(run.state())).toEqual(['w3']);
   });

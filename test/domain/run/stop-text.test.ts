@@ -86,6 +86,17 @@ describe('a worse cluster', () => {
     expect(stop.causes).toEqual([failingOn('m1mac').text]);
   });
 
+  it('speaks of pods only if they fail on the blamed node', () => {
+    expect(headlineFor({}).headline.text).toContain('pods');
+    expect(headlineFor({ failsOn: undefined, node: 'm1mac' }).headline.text).not.toContain('pods');
+  });
+
+  it('is not claimed if the new version has only not been tried', () => {
+    const untried = headlineFor({ key: 'untried', failsOn: undefined });
+    expect(untried.headline.text).toContain(newVersion);
+    expect(untried.notes.map(({ role }) => role)).toEqual(['advice']);
+  });
+
   it('names no version if only the image changes', () => {
     const state = stopAtGate(afterFirstNode(), failingOn('m1mac')).state();
     const plan = { ...state.plan, step: { ...step, from: newVersion } };
@@ -120,6 +131,16 @@ describe('a worse cluster', () => {
   it('is not the cause if the node itself is silent', () => {
     const state = failedIn('does not answer', { reasons: ['timeout'] }, comparing(failingOn('m1mac')));
     expect(stopOf(state).causes).toEqual(['timeout']);
+  });
+});
+
+it('does not call a stop before an untouched node a failure of its upgrade', () => {
+  const run = afterFirstNode();
+  run.send({ type: 'gate failed', reason: 'the gate has failed', ticket: run.state().ticket });
+  expect(stopOf(run.state())).toMatchObject({
+    headline: { role: 'problem', text: expect.stringContaining('before intel') },
+    causes: ['the gate has failed'],
+    notes: [],
   });
 });
 
