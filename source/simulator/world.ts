@@ -1,6 +1,7 @@
 import {
   type EtcdMembership,
   type FaultPeriod,
+  isFaultAction,
   isPullAction,
   type RecordedAction,
   type TimeInterval,
@@ -34,7 +35,12 @@ function buildWorld(declared: Scenario, actions: readonly RecordedAction[], now:
   const scenario = withFormedCluster(declared, actions, now);
   const history = buildFaultHistory(scenario, actions, now);
   const faults = history.at(-1)?.faults ?? [];
-  const undisturbed = listServiceRestarts(scenario, now).filter((restart) => !isDuringDisruption(history, restart));
+  // On a node that the user has changed, a crash would look like the result of that change, and hold a run up.
+  const isAfterChange = ({ address, at }: ServiceRestart): boolean =>
+    actions.some((one) => !isFaultAction(one) && one.node === address && one.at < at);
+  const undisturbed = listServiceRestarts(scenario, now).filter(
+    (restart) => !isDuringDisruption(history, restart) && !isAfterChange(restart),
+  );
   const etcd = computeRaftState(history, now);
   const applicationPods = scheduleApplications({ scenario, actions, history, now });
   const past = { scenario, actions, history, faults, now, restarts: undisturbed, etcd, applicationPods };

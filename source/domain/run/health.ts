@@ -65,19 +65,32 @@ const talosConditionByWorkload: Partial<Record<ItemKind, string>> = {
   'static pod': 'staticPods',
 };
 
+const listExcused = (before: Pick<StateBeforeStep, 'workloads'>, now: NodeObservation) => [
+  ...(before.workloads?.broken ?? []),
+  ...(now.workloads?.excused ?? []),
+];
+
+/** Returns undefined if the services are unknown. */
+export const listServiceProblems = (
+  before: Pick<StateBeforeStep, 'workloads'>,
+  now: NodeObservation,
+): readonly string[] | undefined =>
+  now.servicesDown
+    ?.filter((name) => !listExcused(before, now).some(({ id }) => id === name))
+    .map((name) => `service ${name} is not healthy`);
+
 /** Ignores the cordon and anything that was already broken. An unknown state counts as unhealthy. */
 export function listHealthProblems(
   before: Pick<StateBeforeStep, 'cordoned' | 'workloads'>,
   expected: { readonly isMember: boolean },
   now: NodeObservation,
 ): readonly string[] {
-  const broken = [...(before.workloads?.broken ?? []), ...(now.workloads?.excused ?? [])];
+  const broken = listExcused(before, now);
   const isExcused = now.unmet?.every((name) => broken.some(({ kind }) => talosConditionByWorkload[kind] === name));
-  const servicesDown = now.servicesDown?.filter((name) => !broken.some(({ id }) => id === name));
   return [
     ...listStageProblems(now),
     ...(now.ready === true || isExcused ? [] : [now.ready === false ? 'not ready' : 'unknown whether it is ready']),
-    ...(servicesDown?.map((name) => `service ${name} is not healthy`) ?? ['its services are unknown']),
+    ...(listServiceProblems(before, now) ?? ['its services are unknown']),
     ...listEtcdMemberProblems(expected, now),
     ...listKubernetesProblems(before, now),
   ];

@@ -4,7 +4,7 @@ import { formatNameList, joinFirst } from '../count-text.ts';
 import { isRolledBackByUser } from './choice-rules.ts';
 import { listFailureReasons } from './comparison.ts';
 import { describeStepCondition, isBackOnOldVersion } from './condition-text.ts';
-import { hasRebooted } from './health.ts';
+import { hasRebooted, listServiceProblems } from './health.ts';
 import type { CurrentStep } from './kinds/kind.ts';
 import { getActionNoun, getActionParticiple, infoByAction, stepDefinitionByKind } from './kinds.ts';
 import {
@@ -168,7 +168,9 @@ function describeUnwantedStop(state: RunState, turn: CurrentStep, talosctl: Talo
     const others = isBlameElsewhere(state) || isUntouched ? halts : [...halts, ...nodeState.reasons];
     const isCovered = (text: string): boolean =>
       differences.some((one) => one === text || one === `${node.name}: ${text}`);
-    const causes = [...differences, ...others.filter((one) => !isCovered(one))];
+    const { before, observation } = nodeState;
+    const services = (!isUntouched && before && observation && listServiceProblems(before, observation)) || [];
+    const causes = [...new Set([...services, ...differences, ...others.filter((one) => !isCovered(one))])];
     return { ...stopBecause(describeWorseCluster(state, turn)), causes };
   }
   if (isUntouched) {
