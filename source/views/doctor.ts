@@ -14,6 +14,7 @@ import {
   listEvidence,
 } from '../domain/doctor/finding.ts';
 import type { FindingGroup } from '../domain/doctor/finding-groups.ts';
+import { blindSpots } from '../domain/doctor/ruled-out.ts';
 import { isAwaitingResponse } from '../domain/doctor/unexplained.ts';
 import { hasTrait, isApplicationFinding } from '../domain/finding-kinds.ts';
 import { listReleaseBadgeVariants, shouldShowNotice } from '../domain/releases/notices.ts';
@@ -105,11 +106,22 @@ const quoteMatchLength = 30;
 const listUnquotedEvidence = ({ evidence = [], text }: DoctorFinding) =>
   evidence.filter((one) => !text.includes(one.text.slice(-quoteMatchLength)));
 
+function ruledOutDetails({ ruledOut, before }: FindingGroup): readonly DetailLine[] {
+  if (!ruledOut) return [];
+  const lines = [
+    { label: 'fine', text: ruledOut.fine.join('; ') },
+    { label: 'not checked', text: ruledOut.notChecked.join('; ') },
+    { label: 'before', text: before.length === 0 ? 'no change to Talos is known in the hour before' : '' },
+  ];
+  return lines.filter(({ text }) => text !== '');
+}
+
 function rowDetails({ finding, group, isCause }: DoctorRow, input: DoctorInput): readonly DetailLine[] {
   const undo = group.before[0]?.undo;
   return [
     ...(isCause ? [] : [{ label: 'caused by', text: findingSentence({ finding: group.cause, nodes: group.nodes }) }]),
     ...doctorFindingDetails({ ...finding, evidence: listUnquotedEvidence(finding) }, input.now),
+    ...(isCause ? ruledOutDetails(group) : []),
     ...(isCause ? group.before.map((change) => ({ label: 'before', text: changeText(change, input) })) : []),
     ...(isCause && undo !== undefined ? [{ label: 'undo', text: undo }] : []),
   ];
@@ -240,6 +252,7 @@ function caveatDetails(input: DoctorInput): readonly DetailLine[] {
       summaries.filter(({ notRead }) => notRead > 0),
       input,
     ),
+    ...(diagnosis.groups.length === 0 ? [{ label: 'not checked', text: Object.values(blindSpots).join('; ') }] : []),
     ...(diagnosis.starting.length === 0
       ? []
       : [{ label: 'starting', text: `${formatNameList(diagnosis.starting)}: waiting a few minutes is normal` }]),
@@ -391,12 +404,13 @@ export const doctorReport: CommandReport<DoctorState> = {
     ];
   },
   json: (input) => ({
-    troubles: listFindingGroups(input).map(({ cause, nodes, addresses, follows, before }) => ({
+    troubles: listFindingGroups(input).map(({ cause, nodes, addresses, follows, before, ruledOut }) => ({
       ...findingToJson(cause),
       nodes: addresses,
       names: nodes,
       follows: follows.map((one) => ({ ...findingToJson(one.finding), names: one.nodes })),
       before: before.map(changeToJson),
+      ruledOut,
     })),
     notices: listDoctorRows(input, 'notices').map(({ finding, nodes, addresses }) => ({
       ...findingToJson(finding),

@@ -58,6 +58,11 @@ export const mutationGroups = [
   group('forecast', ['domain/forecast/*'], ['domain/forecast/*']),
   group('comparison', ['domain/compare/*', 'domain/run/comparison'], ['domain/compare/*', 'domain/run/comparison']),
   group('pod network', ['domain/pod-network/*'], ['domain/pod-network/*']),
+  glue(
+    'causes',
+    ['domain/doctor/{dependence,bystanders}'],
+    ['domain/doctor/{dependence,causes,ladder,troubles,damage,jobs,pods,services,diagnose}'],
+  ),
   glue('record', ['domain/apps/{assess,ledger,services,wanted}'], ['domain/apps/*', 'kubernetes/app-objects']),
   glue('watch', ['kubernetes/reflector'], ['kubernetes/reflector']),
   glue('watch', ['state/apps/app-watch'], ['state/app-watch*']),

@@ -3,6 +3,7 @@ import { buildReportText } from '../../source/commands/views/run.ts';
 import { groupByRootCause } from '../../source/domain/doctor/causes.ts';
 import { listChangesBeforeProblem } from '../../source/domain/doctor/changes-before.ts';
 import type { DoctorFinding } from '../../source/domain/doctor/finding.ts';
+import { completeFinding } from '../../source/domain/doctor/finding.ts';
 import { groupMatchingFindings, mergeFindings } from '../../source/domain/doctor/finding-groups.ts';
 import type { ReadingValues } from '../../source/domain/freshness.ts';
 import { selectDiagnosedNodes, selectDiagnosis } from '../../source/state/doctor/select-diagnosis.ts';
@@ -128,7 +129,12 @@ describe('grouping by root cause', () => {
 it('lists a change to all nodes once, offering undo only if the problem began soon after', () => {
   const { cluster, viewState } = doctorInput({ read: each(() => ({ configurationAt: ago(50) })) });
   const before = (since: number) =>
-    listChangesBeforeProblem({ cause: { since }, addresses: [] }, [], selectDiagnosedNodes(cluster, viewState), readAt);
+    listChangesBeforeProblem(
+      { cause: completeFinding({ name: 'service', text: '', next: '', since }), addresses: [] },
+      [],
+      selectDiagnosedNodes(cluster, viewState),
+      readAt,
+    );
   expect(before(ago(48))).toMatchObject([{ what: expect.stringMatching(/^3 nodes, /), undo: expect.any(String) }]);
   expect(before(ago(1)).map(({ undo }) => undo)).toEqual([undefined]);
 });

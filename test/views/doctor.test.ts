@@ -20,11 +20,13 @@ const dead = clusterOf([
 const peer = { name: 'm1mac', state: 'down', handshakeAt: readAt };
 
 describe('the doctor page', () => {
-  it('is short if nothing is wrong, and says what was checked', () => {
+  it('is short if nothing is wrong, and says what was checked and what was not', () => {
     const input = inputOf({});
     expect(doctorView.verdict(input)).toEqual({ text: 'nothing is wrong', severity: 'fine' });
     expect(doctorView.rows(input)).toEqual([]);
     expect(doctorView.waiting(input)).toMatchObject([
+      { label: 'not checked', text: expect.stringContaining('logs of applications') },
+      { text: '' },
       { label: 'checked', text: '3 nodes' },
       { kind: 'names', text: expect.stringMatching(/^services$/m) },
     ]);

@@ -30,7 +30,8 @@ const toFinding = (app: Application): FindingDraft => ({
   name: 'application',
   key: `application:${app.key}`,
   text: `${getAppName(app.key)} is ${app.state === 'down' ? 'down' : 'degraded'}: ${app.reason}`,
-  next: 'The cause is unknown. Check its pods and their logs, and what changed just before.',
+  next: 'No cause was found. Read the logs of its pods.',
+  isCauseUnknown: true,
   isAlone: true,
   // The creation of a running pod says nothing about when it failed.
   since:
@@ -47,8 +48,8 @@ export function withApplications(
 ): readonly DoctorFinding[] {
   const missed = apps.filter((app) => !findings.some((one) => isProblemFinding(one) && isAbout(one, app)));
   return [...findings, ...completeFindings(missed.map(toFinding))].map((one) => {
-    if (!one.pods) return one;
-    const own = apps.filter((app) => isAbout(one, app));
+    if (!one.pods && one.podHost === undefined) return one;
+    const own = apps.filter((app) => one.pods && isAbout(one, app));
     const down = own.filter(({ state }) => state === 'down').map(({ key }) => getAppName(key));
     const more = [
       { label: 'down', text: joinFirst(down, 5) },

@@ -1,9 +1,11 @@
 import { talosctlLine } from '../command-line.ts';
 import { formatNameList } from '../count-text.ts';
 import { hourMs, minuteMs } from '../duration.ts';
+import type { FindingName } from '../finding-kinds.ts';
 import { isCauseOfConfigUpdate, maxStepDurationMs, type PastChange } from '../history.ts';
 import { getLastList, getLastValue } from '../loaded.ts';
 import { getBootTime } from '../transitions.ts';
+import { hasRegistryResponded } from './dependence.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { type DoctorFinding, toLocalClock } from './finding.ts';
 
@@ -142,12 +144,39 @@ function mergeAcrossNodes(newestFirst: readonly RecentChange[]): readonly Recent
 /** A change is not suspected if the cluster then worked for this long before the next change or the problem. */
 const maxSuspectAgeMs = 15 * minuteMs;
 
+/** No setting and no version of Talos wears a part out, fills a disk, or changes what is stored in Kubernetes. */
+const kindsBeyondChanges: readonly FindingName[] = [
+  'disk',
+  'disk-full',
+  'image-damaged',
+  'talosconfig',
+  'pod-security',
+  'events',
+  'lost-node',
+];
+
+/** A new kernel can cause these, but the machine config cannot. */
+const kindsBeyondSettings: readonly FindingName[] = [
+  'hardware',
+  'network-card',
+  'file-system',
+  'memory',
+  'out-of-memory',
+  'application',
+];
+
+function canExplain({ kind, node }: RecentChange, problem: DoctorFinding): boolean {
+  const { name, concerns = [] } = problem;
+  if (problem.isFromLoad || kindsBeyondChanges.includes(name)) return false;
+  if (problem.node === null && name === 'image-pull' && hasRegistryResponded(problem)) return false;
+  // An application that fails on another node, or on several, has a problem of its own.
+  if (problem.node === null && name === 'application' && !concerns.includes(node ?? '')) return false;
+  return kind === 'upgrade' || !kindsBeyondSettings.includes(name);
+}
+
 /** Lists the changes to these nodes in the hour before a problem started, newest first. */
 export function listChangesBeforeProblem(
-  {
-    cause,
-    addresses,
-  }: { readonly cause: Pick<DoctorFinding, 'since' | 'isFromLoad'>; readonly addresses: readonly string[] },
+  { cause, addresses }: { readonly cause: DoctorFinding; readonly addresses: readonly string[] },
   changes: readonly PastChange[],
   diagnosedNodes: readonly DiagnosedNode[],
   now: number,
@@ -165,7 +194,7 @@ export function listChangesBeforeProblem(
     .toSorted((a, b) => b.at - a.at);
   // Boots and reboots do not count as the newest change, because they may only bring an older change into effect.
   const newest = recent.find(({ kind }) => kind !== 'boot' && kind !== 'reboot')?.at ?? 0;
-  const isSuspect = ({ at }: RecentChange): boolean => !cause.isFromLoad && until - at < maxSuspectAgeMs;
+  const isSuspect = (change: RecentChange): boolean => until - change.at < maxSuspectAgeMs && canExplain(change, cause);
   return mergeAcrossNodes(recent.filter(({ at }) => newest - at < maxSuspectAgeMs))
     .slice(0, maxChangesShown)
     .map(({ undo, ...one }) => (undo !== undefined && isSuspect(one) ? { ...one, undo } : one));

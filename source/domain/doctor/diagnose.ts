@@ -11,6 +11,7 @@ import type { PodWarning } from '../tabs/pods.ts';
 import type { KnownBoot } from '../timeline/known-boots.ts';
 import { type ClusterAccessState, checkClientCertificate, checkClusterAccess, findIssuerAddress } from './access.ts';
 import { withApplications } from './applications.ts';
+import { markBystanders } from './bystanders.ts';
 import { groupByRootCause, includesProblem, markUnseenStarts } from './causes.ts';
 import { checkSettingsAcrossNodes } from './compare-nodes.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
@@ -201,7 +202,8 @@ export interface Diagnosis {
 const isRecoveringData = (one: DoctorFinding): boolean => one.name === 'data-degraded' && !isProblemFinding(one);
 
 /** Returns every finding that a start or a restart does not explain. */
-function collectCurrentFindings(cluster: DiagnosedCluster, all: readonly DoctorFinding[]) {
+function collectCurrentFindings(cluster: DiagnosedCluster, found: readonly DoctorFinding[]) {
+  const all = markBystanders(found, cluster.diagnosedNodes);
   const explained = new Set(
     all.filter(({ name, key }) => name === 'etcd-join' || key === foreignEtcdDataKey).map(({ node }) => node),
   );
@@ -263,11 +265,11 @@ export function diagnoseCluster(cluster: DiagnosedCluster, muted: readonly strin
   const suspects = findSuspects([...chains.map(({ cause }) => cause), ...notices], left, cluster.diagnosedNodes);
   return {
     toCompare: [...listNodesToCompare(suspects), ...left.flatMap((one) => (one.advises && getMainNode(one)) || [])],
-    groups: buildFindingGroups(chains, notices, { ...cluster, suspects }),
+    groups: buildFindingGroups(chains, notices, { ...cluster, suspects, checks }),
     notices: buildFindingGroups(
       notices.map((cause) => ({ cause, follows: [] })),
       [],
-      { ...cluster, suspects },
+      { ...cluster, suspects, checks },
     ),
     problems: open.flatMap(({ cause, follows }) => [cause, ...follows]).filter(isProblemFinding),
     muted: Object.fromEntries([...Map.groupBy(hidden, ({ name }) => name)].map(([name, all]) => [name, all.length])),

@@ -27,8 +27,6 @@ export interface OomAction {
 export interface NameServer {
   readonly address: string;
   readonly isHealthy: boolean;
-  /** The time when the health last changed, by the machine's clock, if known. */
-  readonly changedAt?: number | null;
 }
 
 /** The desired state of a link, from `get linkspecs`. */

@@ -8,7 +8,7 @@ import { etcdNotAllowedMessage, isCorruptEverywhere } from '../etcd-text.ts';
 import { hasServiceFailed } from '../health.ts';
 import { getLoadError } from '../loaded.ts';
 import { getNodeRole, isUnresponsive } from '../node.ts';
-import { isEtcdStartBlocker } from './causes.ts';
+import { isEtcdStartBlocker } from './dependence.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { buildAlarmProblem, buildUnhealthyProblem, type EtcdMemberProblem, learnerProblem } from './etcd.ts';
 import { findForeignEtcdData } from './etcd-data.ts';

@@ -42,7 +42,12 @@ function withLogQuotes(finding: DoctorFinding, diagnosed: NodeContext): DoctorFi
     const quotes = errorLines
       .filter((text) => !evidence.some((one) => one.text.includes(text)))
       .map((text) => ({ label: getLogLabel(log), text }));
-    return { ...finding, evidence: [...quotes, ...evidence] };
+    // The last words of a program that has exited say why. A running one logs errors about all kinds of things.
+    return {
+      ...finding,
+      evidence: [...quotes, ...evidence],
+      ...(log.hasExited && !log.wasKilled && { quotesError: true }),
+    };
   }
   const read = logs.find(
     ({ kind, name, about }) => !about && diagnosed.getDetail(logPartByKind[kind], name).status === 'ok',

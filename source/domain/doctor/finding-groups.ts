@@ -4,8 +4,9 @@ import { nodeName } from '../node.ts';
 import { type CauseWithEffects, mayExplain, withoutRefutedStart } from './causes.ts';
 import { listChangesBeforeProblem, type RecentChange } from './changes-before.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
-import { type DoctorFinding, getEarliestTime } from './finding.ts';
+import { type DoctorCheck, type DoctorFinding, getEarliestTime } from './finding.ts';
 import { findPeerLeads, type Suspect } from './peer-leads.ts';
+import { listRuledOut, type RuledOut } from './ruled-out.ts';
 
 type MatchingFindings = readonly [DoctorFinding, ...DoctorFinding[]];
 type NodeNameLookup = (address: string) => string;
@@ -81,6 +82,8 @@ export interface FindingGroup {
   }[];
   /** These changes happened on the nodes just before the problem, newest first. */
   readonly before: readonly RecentChange[];
+  /** Set if the doctor has found no cause. */
+  readonly ruledOut: RuledOut | null;
 }
 
 /** Falls back to the Kubernetes name, which is still known for an unresponsive machine. */
@@ -93,8 +96,13 @@ interface GroupingContext {
   readonly diagnosedNodes: readonly DiagnosedNode[];
   readonly changes: readonly PastChange[];
   readonly suspects: readonly Suspect[];
+  readonly checks: readonly DoctorCheck[];
   readonly now: number;
 }
+
+/** The nodes of a problem, or of its pods. None means that it may concern any. */
+const listHosts = ({ pods, concerns = [] }: DoctorFinding, addresses: readonly string[]): readonly string[] =>
+  addresses.length === 0 && pods ? concerns : addresses;
 
 const maxNoticesQuoted = 2;
 
@@ -109,6 +117,8 @@ export function buildFindingGroups(
   const listNodeNames = (findings: readonly DoctorFinding[]): readonly string[] => [
     ...new Set(findings.flatMap(({ node }) => (node === null ? [] : nameOf(node)))),
   ];
+  const selectNames = (hosts: readonly string[]) =>
+    hosts.length > 0 ? new Map(hosts.map((one) => [one, nameOf(one)])) : names;
   const effectsByCause = new Map(problemChains.map(({ cause, follows }) => [cause, follows]));
   const about = (same: readonly DoctorFinding[]) => ({
     nodes: listNodeNames(same),
@@ -131,6 +141,7 @@ export function buildFindingGroups(
         .filter(({ finding }) => finding === same[0])
         .flatMap((one) => findPeerLeads(one, cluster.changes)),
     ];
+    const hosts = listHosts(cause, addresses);
     const explains = !isProblemFinding(cause) && follows.some(isProblemFinding);
     const shown: DoctorFinding = explains ? { ...cause, severity: 'warning' } : cause;
     return {
@@ -140,11 +151,15 @@ export function buildFindingGroups(
       nodes,
       addresses,
       before: listChangesBeforeProblem(
-        { cause: { since: cause.since ?? getEarliestTime(follows.map(({ since }) => since)) }, addresses },
+        {
+          cause: { ...cause, since: cause.since ?? getEarliestTime(follows.map(({ since }) => since)) },
+          addresses: hosts,
+        },
         cluster.changes,
         cluster.diagnosedNodes,
         cluster.now,
       ),
+      ruledOut: cause.isCauseUnknown ? listRuledOut(cause, selectNames(hosts), cluster.checks) : null,
       follows: groupMatchingFindings(follows, nameOf).map((all) => ({
         finding: mergeFindings(all, nameOf),
         ...about(all),

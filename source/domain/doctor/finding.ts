@@ -56,6 +56,16 @@ export interface DoctorFinding {
   readonly fix?: FindingFix;
   /** This finding is never the cause of another one. */
   readonly isAlone?: true;
+  /** It has stopped happening, and has left no damage. */
+  readonly isOver?: true;
+  /** The network link that it is about. */
+  readonly link?: string;
+  /** That link carries neither the node's address nor its default route. */
+  readonly isSpare?: true;
+  /** Its evidence has the error with which it fails, so only a fault that gives this error can be its cause. */
+  readonly quotesError?: true;
+  /** It is only a symptom. If nothing explains it, the doctor says what it has ruled out. */
+  readonly isCauseUnknown?: true;
   /** Marks a crash or a restart loop, which cannot be blamed on a recent start or a lost quorum. */
   readonly hasFailed?: true;
   /** The stored data whose damage this finding shows. */
@@ -174,6 +184,8 @@ export interface DoctorCheck {
   readonly name: string;
   /** The talosctl arguments that read the data (e.g. "get diagnostics"), a full kubectl command, or empty if none does. */
   readonly command: string;
+  /** The address of the node that it is about, if there is one. */
+  readonly node?: string;
   /** A check that has only stale values counts as `not read`. */
   readonly state: 'read' | 'reading' | 'not read';
   /** The summary to show if nothing is wrong, e.g. "12 up", or null if the data could not be read. */
@@ -225,13 +237,13 @@ export function buildNodeCheck<T>(node: NodeRecord, spec: NodeCheckSpec<T>): Doc
   const error = getLoadError(loaded);
   if (!isRead || isUnresponsive(node)) {
     const state = loaded.status === 'loading' && !isUnresponsive(node) ? 'reading' : 'not read';
-    return createCheck(name, command, null, { state, error });
+    return createCheck(name, command, null, { state, error, node: node.address });
   }
   const state = error === null ? 'read' : 'not read';
   const found = completeFindings(findings(loaded.value), node.address).map((one) =>
     loaded.status === 'stale' ? { ...one, staleSince: loaded.at } : one,
   );
-  return createCheck(name, command, found, { state, summary: summary(loaded.value), error });
+  return createCheck(name, command, found, { state, summary: summary(loaded.value), error, node: node.address });
 }
 
 /** Returns null if none of the times is known. */

@@ -1,6 +1,7 @@
 import { formatNameList } from '../count-text.ts';
 import { listSymptoms } from '../health.ts';
 import { isContainerNode } from '../node.ts';
+import { hasStopped } from './bystanders.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { buildNodeCheck, type DoctorCheck, type FindingDraft, type Findings } from './finding.ts';
 import { isHarmlessMessage } from './harmless-messages.ts';
@@ -66,6 +67,12 @@ const textsByLimit = {
   },
 };
 
+const markIfOver = (messages: readonly KernelMessage[], { node, now }: DiagnosedNode) =>
+  hasStopped(
+    messages.map(({ at }) => at),
+    now + node.clockDifferenceMs,
+  ) && ({ isOver: true } as const);
+
 const applicationFindingFields = { name: 'application', severity: 'warning', isAlone: true } as const;
 
 /** A pod that hit its own limit only once or twice is not a cluster problem, and is not reported. */
@@ -85,6 +92,7 @@ function findKernelOomKills(messages: readonly KernelMessage[], diagnosed: Diagn
     return {
       ...classification,
       ...(!isCurrent && { severity: 'notice', isAlone: true }),
+      ...markIfOver(kills, diagnosed),
       key: `out-of-memory:${key}`,
       text: text(formatProcessNames(kills)),
       next,
@@ -139,6 +147,8 @@ function evaluateKnownError(key: string, all: readonly MatchedKernelMessage[], d
     severity: explains && isUnhealthy ? 'bad' : isBroken ? 'warning' : 'notice',
     ...(first.rule.key === 'oops' && { cannotBeMuted: true }),
     ...(!explains && { isAlone: true }),
+    ...(!lingers && markIfOver(all, diagnosed)),
+    ...(name === 'network-card' && { link: first.subject }),
     text: text(first.subject),
     next,
     ...kernelEvidence(getLatestEpisode(all), diagnosed),

@@ -245,6 +245,11 @@ const validNamespacePattern = /^[a-z\d-]+$/;
 /** A controller retries within 17 minutes, so an event that has not recurred for longer is resolved. */
 const maxEventAgeMs = 20 * minuteMs;
 
+function findSharedHost(events: readonly PodWarning[]): Pick<DoctorFinding, 'podHost'> {
+  const [host, ...others] = new Set(events.map(({ pod, held }) => pod?.node ?? held?.node));
+  return host && others.length === 0 ? { podHost: host } : {};
+}
+
 /** Returns one finding for each namespace and reason. */
 export function checkPodStartFailures(
   warnings: Loaded<readonly PodWarning[]>,
@@ -268,6 +273,7 @@ export function checkPodStartFailures(
       ...(command && validNamespacePattern.test(namespace) && { run: command(namespace) }),
       opens: { tab: 'containers' },
       since: getEarliestTime(events.map(({ at }) => at)),
+      ...findSharedHost(events),
       evidence: [...new Set(events.map(({ object, message }) => `${object}: ${message}`))]
         .slice(0, 3)
         .map((text) => ({ label: 'event', text: cleanMessage(text) })),

@@ -7,6 +7,7 @@ import { getLastValue, type Loaded } from '../loaded.ts';
 import { isUnresponsive, type NodeRecord } from '../node.ts';
 import { isMemoryFull } from '../tabs/diagnostics.ts';
 import { type ClockOffset, describeClockOffset, isClockSkewed } from '../tabs/overview.ts';
+import { hasStopped } from './bystanders.ts';
 import {
   type DiagnosedNode,
   getUnresponsiveSince,
@@ -185,6 +186,10 @@ function findRecentOomActions(actions: readonly OomAction[], now: number): Findi
   return {
     name: 'out-of-memory',
     severity: recent.some(({ at }) => now - (at ?? 0) < 30 * minuteMs) ? 'warning' : 'notice',
+    ...(hasStopped(
+      recent.map(({ at }) => at ?? 0).sort((a, b) => a - b),
+      now,
+    ) && { isOver: true }),
     text: 'out of memory: Talos killed processes in the last 6 h',
     next: 'Set memory limits for its pods. Talos 1.12 and 1.13 may also do this while the disk is busy: use the latest patch release.',
     since: recent.at(-1)?.at ?? null,

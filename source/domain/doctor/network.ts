@@ -13,11 +13,10 @@ import {
   createCheck,
   type DoctorCheck,
   type Findings,
-  toLocalClock,
 } from './finding.ts';
 import { formatTalosMessage, listTalosMessages } from './talos-log.ts';
 
-function findNameServerOutage(servers: readonly NameServer[], node: NodeRecord): Findings {
+function findNameServerOutage(servers: readonly NameServer[]): Findings {
   const unhealthy = servers.filter(({ isHealthy }) => !isHealthy).map(({ address }) => address);
   // Names still resolve as long as one server works.
   if (unhealthy.length === 0 || unhealthy.length < servers.length) return [];
@@ -26,8 +25,7 @@ function findNameServerOutage(servers: readonly NameServer[], node: NodeRecord):
     severity: 'bad',
     text: 'names do not resolve: no name server responds',
     next: 'Check that it can reach them, or set others in its configuration.',
-    // The outage started when the last server stopped responding.
-    since: toLocalClock(node, Math.max(...servers.map(({ changedAt }) => changedAt ?? 0)) || null),
+    // It has no start time: Talos computes a server's health when asked, and never records it (dns_upstream.go).
     evidence: [{ label: 'asked', text: formatNameList(unhealthy) }],
   };
 }
@@ -37,7 +35,7 @@ export const checkNameServers = ({ node, getDetail }: DiagnosedNode): DoctorChec
     name: 'name servers',
     command: 'get dnsupstreams',
     loaded: getDetail('nameServers'),
-    findings: (servers) => findNameServerOutage(servers, node),
+    findings: (servers) => findNameServerOutage(servers),
     summary: (servers) => `${pluralize(servers.filter(({ isHealthy }) => isHealthy).length, 'server')} healthy`,
   });
 
@@ -117,7 +115,7 @@ function findRouteProblem(routes: readonly NetworkRoute[], diagnosed: DiagnosedN
   const isAwaited = getLastValue(node.facts.machineStatus)?.unmetConditions.some(({ reason }) =>
     reason.includes('connectivity'),
   );
-  if (!isAwaited && completeFindings(findNameServerOutage(getLastList(getDetail('nameServers')), node)).length === 0)
+  if (!isAwaited && completeFindings(findNameServerOutage(getLastList(getDetail('nameServers')))).length === 0)
     return null;
   const [best, ...others] = routes
     .filter(({ destination, table }) => destination === null && table === 'main')

@@ -29,12 +29,18 @@ const minLoopExits = 3;
 /** Exits that are further apart than this are separate incidents. */
 const maxExitGapMs = 30 * minuteMs;
 
-/** Returns the latest series of exits, newest first, or nothing if the service was since started on request. */
+/** A loop has ended if the service then stayed up this many times as long as it does now. */
+const pauseFactor = 10;
+
+/** Returns the latest series of exits, newest first. It reaches back to the last start on request, or a long pause. */
 function listLatestExits(events: ServiceEvents): readonly { readonly at: number; readonly message: string }[] {
-  const latest = events.find((event) => isUnexpectedExit(event) || event.state === 'Starting');
-  if (!latest || !isUnexpectedExit(latest)) return [];
-  const exits = events.filter(isUnexpectedExit).flatMap(({ at, message }) => (at === null ? [] : { at, message }));
-  const end = exits.findIndex(({ at }, index) => (exits[index - 1]?.at ?? at) - at > maxExitGapMs);
+  const started = events.findIndex(({ state }) => state === 'Starting');
+  const exits = (started < 0 ? events : events.slice(0, started))
+    .filter(isUnexpectedExit)
+    .flatMap(({ at, message }) => (at === null ? [] : { at, message }));
+  const usualGapMs = exits.length < minLoopExits ? maxExitGapMs : getMedianGapMs(exits.slice(0, 6).map(({ at }) => at));
+  const maxGapMs = Math.min(maxExitGapMs, Math.max(2 * minuteMs, pauseFactor * usualGapMs));
+  const end = exits.findIndex(({ at }, index) => (exits[index - 1]?.at ?? at) - at > maxGapMs);
   return end < 0 ? exits : exits.slice(0, end);
 }
 

@@ -122,6 +122,7 @@ function buildExitFinding(service: TalosService, loop: RestartLoop | null): Find
     opens: { log: id },
     evidenceLogs: getLastRunLogs(id, exit, wasKilled),
     since: loop?.since ?? changedAt,
+    ...(lastLog !== null && !wasKilled && { quotesError: true }),
     evidence: [
       ...(lastLog === null ? [] : [{ label: 'last line', text: lastLog }]),
       ...(loop && code ? [] : [{ label: 'last event', text: exit }]),

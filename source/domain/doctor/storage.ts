@@ -98,6 +98,7 @@ function buildVolumeFinding({ name, phase, error, changedAt }: VolumeStatus, nod
     ...(name === 'EPHEMERAL' && corruptVolumePattern.test(error ?? '') && { damaged: 'EPHEMERAL' }),
     ...(!systemVolumeNames.includes(name) && !isBlockingBoot && { isAlone: true }),
     since: toLocalClock(node, changedAt),
+    ...(error !== null && { quotesError: true }),
     evidence: error === null ? [] : [{ label: 'error', text: error }],
   };
 }

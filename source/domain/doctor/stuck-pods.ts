@@ -121,7 +121,7 @@ function getRemedy({ state, id }: StuckPod, count: number): Pick<DoctorFinding, 
       : kubectlLine('describe', 'pod', '-n', namespace, name);
   return {
     next: hasStarted(state)
-      ? `The cause is unknown. Check ${count === 1 ? 'its log' : 'their logs'}, and what changed just before.`
+      ? `No cause was found. Read ${count === 1 ? 'its log' : 'their logs'}.`
       : 'Fix the error that Kubernetes reports. It then retries automatically.',
     ...(/^[a-z\d][a-z\d./-]+$/.test(id) && { run: command }),
   };
@@ -144,6 +144,7 @@ function buildPodGroupFindings(group: readonly StuckPod[], key: string): Finding
     pods: pods.map((one) => one.id),
     ...(pods.some(({ message }) => /untolerated taint/.test(message)) && { causedBy: ['node-condition'] }),
     ...getRemedy(first, pods.length),
+    ...(hasStarted(state) ? { isCauseUnknown: true } : { quotesError: true }),
     isAlone: true,
     since: getEarliestTime(pods.map(({ since }) => since)),
     evidence: pods.slice(0, 3).map((one) => ({ label: 'pod', text: `${one.id}: ${one.message}` })),

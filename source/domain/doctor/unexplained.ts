@@ -34,7 +34,8 @@ function findUnexplainedOnNode(node: NodeRecord): Findings {
     name: isUnknown ? 'unknown' : 'unexplained',
     node: node.address,
     text: reasons.map(({ key, short, text }) => (key === 'contact' ? `${short}: ${text}` : text)).join('; '),
-    next: isUnknown ? tryAgainRemedy : 'The cause is unknown. Check the events of the node.',
+    next: isUnknown ? tryAgainRemedy : 'No cause was found. Check the events of the node.',
+    ...(!isUnknown && { isCauseUnknown: true }),
     opens: isUnknown ? { log: 'machined' } : { tab: 'events' },
   };
 }
@@ -85,7 +86,8 @@ function findUnexplainedInEtcd(
     name: 'unexplained',
     key: 'etcd:unexplained',
     text: unreported.map(({ sentence }) => sentence).join('; '),
-    next: 'The cause is unknown. Check the members, their disks and the network between them.',
+    next: 'No cause was found. Check the members, their disks and the network between them.',
+    isCauseUnknown: true,
     opens: { tab: 'etcd' },
   };
 }

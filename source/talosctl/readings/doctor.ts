@@ -41,9 +41,9 @@ export const readOomActions: ResourceReader<readonly OomAction[]> = (resources) 
 const dnsUpstreamSchema = z.object({ healthy: z.union([z.boolean(), z.string()]), addr: textSchema });
 
 export const readNameServers: ResourceReader<readonly NameServer[]> = (resources) =>
-  resources.map(({ metadata, spec }) => {
+  resources.map(({ spec }) => {
     const { healthy, addr } = dnsUpstreamSchema.parse(spec);
-    return { address: addr, isHealthy: String(healthy) === 'true', changedAt: parseTimestamp(metadata.updated) };
+    return { address: addr, isHealthy: String(healthy) === 'true' };
   });
 
 const linkSpecSchema = z.object({ name: textSchema, logical: z.boolean().nullish(), layer: textSchema.nullish() });

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { listChangesBeforeProblem } from '../../../source/domain/doctor/changes-before.ts';
+import { completeFinding } from '../../../source/domain/doctor/finding.ts';
 import type { PastChange } from '../../../source/domain/history.ts';
 import { summarizeConfigChange } from '../../../source/domain/run/change-summary.ts';
 import { selectDiagnosedNodes } from '../../../source/state/doctor/select-diagnosis.ts';
@@ -8,6 +9,7 @@ import { pastChange, succeeded } from '../../helpers/history.ts';
 import { readAt } from '../../helpers/nodes.ts';
 
 const ago = (minutes: number): number => readAt - minutes * 60_000;
+const cause = completeFinding({ name: 'service', text: '', next: '' }, addresses.ryzen);
 const summary = 'API server to v1.34.5';
 
 const apply = (minutes: number, mode: string, node: string = addresses.ryzen) =>
@@ -19,12 +21,7 @@ const step = (minutes: number, node?: string) => [
 
 function before(changes: readonly PastChange[], configurationAt: number | null = null) {
   const { cluster, viewState } = doctorInput({ read: { ryzen: { configurationAt } } });
-  return listChangesBeforeProblem(
-    { cause: {}, addresses: [] },
-    changes,
-    selectDiagnosedNodes(cluster, viewState),
-    readAt,
-  );
+  return listChangesBeforeProblem({ cause, addresses: [] }, changes, selectDiagnosedNodes(cluster, viewState), readAt);
 }
 
 const wordsOf = (...input: Parameters<typeof before>) => before(...input).map(({ what }) => what);
@@ -60,7 +57,33 @@ it('summarizes a new machine config', () => {
 it('offers no rollback for health checks that time out', () => {
   const { cluster, viewState } = doctorInput({});
   const upgrade = pastChange(ago(5), addresses.ryzen, 'upgrade --image a/installer:v1.13.4', succeeded);
-  const problem = { cause: { isFromLoad: true }, addresses: [] };
+  const problem = { cause: { ...cause, isFromLoad: true }, addresses: [] };
   const changes = listChangesBeforeProblem(problem, [upgrade], selectDiagnosedNodes(cluster, viewState), readAt);
   expect(JSON.stringify(changes)).not.toContain('rollback');
+});
+
+it.each([
+  ['service', addresses.ryzen, {}, true, true],
+  ['dns', addresses.ryzen, {}, true, true],
+  ['disk-full', addresses.ryzen, {}, false, false],
+  ['network-card', addresses.ryzen, {}, false, true],
+  ['application', null, { concerns: [addresses.ryzen] }, false, true],
+  ['application', null, { concerns: [addresses.intel] }, false, false],
+  ['application', null, {}, false, false],
+  ['image-pull', null, { text: 'ghcr.io/shop/mailer:2.4: NotFound' }, false, false],
+  ['image-pull', null, { text: 'no such host' }, true, true],
+] as const)('advises an undo for %s on %s with %j only if that change can cause it', (name, node, more, ...wanted) => {
+  const problem = { cause: { ...cause, name, node, ...more }, addresses: [] };
+  const hasUndo = (changes: readonly PastChange[], configurationAt: number | null) => {
+    const { cluster, viewState } = doctorInput({ read: { ryzen: { configurationAt } } });
+    const [change] = listChangesBeforeProblem(problem, changes, selectDiagnosedNodes(cluster, viewState), readAt);
+    return change?.undo !== undefined;
+  };
+  const upgrade = pastChange(
+    ago(5),
+    addresses.ryzen,
+    'upgrade --image ghcr.io/siderolabs/installer:v1.13.9',
+    succeeded,
+  );
+  expect([hasUndo([], ago(5)), hasUndo([upgrade], null)]).toEqual(wanted);
 });

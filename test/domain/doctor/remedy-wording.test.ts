@@ -18,7 +18,7 @@ it('no remedy needs a shell on the machine', () => {
 it('a remedy sends the user only to a log that its finding does not quote', () => {
   const advice = texts.flatMap((text) => /\b(?:check|read|see) [^.]*? logs?\b[^.'`]*/i.exec(text) ?? []);
   expect(advice).toEqual([
-    'Check its pods and their logs, and what changed just before',
+    'Read the logs of its pods',
     'Check that its value and host fit the error, then the controller-runtime log',
     'Check the kernel log for the boot step that blocks it',
     'check the kernel log',

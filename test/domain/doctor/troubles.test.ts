@@ -1,3 +1,4 @@
+import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { findingNames } from '../../../source/domain/finding-kinds.ts';
 import type { ReadingValues } from '../../../source/domain/freshness.ts';
@@ -170,7 +171,7 @@ const troubles: readonly (readonly [name: string, first: string, wanted: Case])[
   [
     'out-of-memory',
     'm1mac: out of memory',
-    { read: { m1mac: { memoryActions: [{ at: readAt - hour / 4, processes: ['/usr/bin/java'] }] } } },
+    { read: { m1mac: { memoryActions: [{ at: readAt - hour / 12, processes: ['/usr/bin/java'] }] } } },
   ],
   ['static-pods', 'ryzen: runs no control plane components', { read: { ryzen: { staticPods: [] } } }],
   [
@@ -251,6 +252,75 @@ describe('the doctor reports the root cause first', () => {
   it.each(troubles)('%s', (name, text, wanted) => {
     expect(findingNames).toContain(name);
     expect(firstOf(wanted)).toEqual({ name, text: expect.stringContaining(text) });
+  });
+});
+
+const kernelLine = (secondsAgo: number, text: string): string =>
+  `kern: crit: [${new Date(readAt - secondsAgo * 1000).toISOString()}]: ${text}`;
+
+/** Faults that are over, if they ended long enough ago, and faults of things that nothing relies on. */
+const bystanders = {
+  hang: (ago: number) => `virtio_net virtio1 enp9s0: NETDEV WATCHDOG: CPU: 0: transmit queue 0 timed out ${ago} ms`,
+  flap: () => 'igc 0000:09:00.0 enp9s0: NIC Link is Down',
+  kill: () => 'Out of memory: Killed process 4242 (java) total-vm:25744kB, anon-rss:24200kB',
+  conntrack: () => 'nf_conntrack: nf_conntrack: table full, dropping packet',
+};
+
+const bystanderArbitrary = fc.record({
+  kinds: fc.uniqueArray(fc.constantFrom(...(Object.keys(bystanders) as (keyof typeof bystanders)[])), { minLength: 1 }),
+  endedMinutesAgo: fc.integer({ min: 11, max: 300 }),
+  times: fc.integer({ min: 1, max: 40 }),
+  isSpareCardStillHung: fc.boolean(),
+  isUserVolumeFull: fc.boolean(),
+});
+
+function withBystanders(
+  wanted: Case,
+  noise: typeof bystanderArbitrary extends fc.Arbitrary<infer T> ? T : never,
+): Case {
+  const repeat = (secondsAgo: number, text: (ago: number) => string) =>
+    Array.from({ length: noise.times }, (_, at) => kernelLine(secondsAgo + (noise.times - at) * 5, text(at)));
+  const lines = [
+    ...noise.kinds.flatMap((kind) => repeat(noise.endedMinutesAgo * 60, bystanders[kind])),
+    ...(noise.isSpareCardStillHung ? repeat(0, bystanders.hang) : []),
+  ];
+  const volume = {
+    device: '/dev/sdb1',
+    place: '/var/mnt/media',
+    totalBytes: 1e11,
+    usedBytes: 1e11,
+    availableBytes: 0,
+    usedPercent: 100,
+  };
+  const read = Object.entries(addresses).map(([name, address]) => {
+    const own = wanted.read?.[name as keyof typeof addresses] ?? {};
+    const spare = { ...link, name: 'enp9s0', index: 9 };
+    return [
+      name,
+      {
+        addresses: [{ address: `${address}/24`, link: link.name, scope: 'global' }],
+        ...own,
+        links: [...(own.links ?? [link]), spare],
+        kernelLog: [...lines, ...(own.kernelLog ?? [])],
+        mounts: [...(own.mounts ?? []), ...(noise.isUserVolumeFull ? [volume] : [])],
+      },
+    ];
+  });
+  return { ...wanted, read: Object.fromEntries(read) };
+}
+
+describe('unrelated and finished faults hide neither the finding nor its cure', () => {
+  const listCauses = (wanted: Case) => {
+    const { cluster, viewState } = doctorInput(wanted);
+    return selectDiagnosis(cluster, viewState).groups.map(({ cause: { name, key, next } }) => ({ name, key, next }));
+  };
+
+  it.each(troubles)('%s', (_name, _text, wanted) => {
+    const [expected] = listCauses(wanted);
+    const property = fc.property(bystanderArbitrary, (noise) => {
+      expect(listCauses(withBystanders(wanted, noise))).toContainEqual(expected);
+    });
+    fc.assert(property, { numRuns: 10 });
   });
 });
 

@@ -1,0 +1,55 @@
+import { formatNameList } from '../count-text.ts';
+import { isProblemFinding } from '../finding-kinds.ts';
+import type { DoctorCheck, DoctorFinding } from './finding.ts';
+
+/** What the doctor can say about a problem whose cause it has not found. */
+export interface RuledOut {
+  /** E.g. "the network, disks and services of intel". */
+  readonly fine: readonly string[];
+  readonly notChecked: readonly string[];
+}
+
+/** The parts of a node, with the commands of their checks. */
+const commandsByPart: Readonly<Record<string, readonly string[]>> = {
+  network: ['get links', 'get dnsupstreams'],
+  disks: ['mounts', 'get volumestatus'],
+  memory: ['memory', 'get oomactions'],
+  services: ['service'],
+  'kernel log': ['dmesg'],
+};
+
+/** The doctor never sees these. */
+export const blindSpots = {
+  appLogs: 'the logs of applications',
+  outside: 'traffic into and out of the cluster',
+} as const;
+
+const joinWithAnd = (words: readonly string[]): string =>
+  [words.slice(0, -1).join(', '), words.at(-1)].filter(Boolean).join(' and ');
+
+function assessPart(commands: readonly string[], checks: readonly DoctorCheck[]): 'fine' | 'unread' | 'faulty' {
+  const own = checks.filter(({ command }) => commands.includes(command));
+  if (own.some(({ findings }) => findings.some(isProblemFinding))) return 'faulty';
+  const isRead =
+    commands.every((command) => own.some((one) => one.command === command)) &&
+    own.every(({ state }) => state === 'read');
+  return isRead ? 'fine' : 'unread';
+}
+
+/** @param hosts - the names of the nodes on which the problem shows, by address; all nodes if it has none */
+export function listRuledOut(
+  finding: DoctorFinding,
+  hosts: ReadonlyMap<string, string>,
+  checks: readonly DoctorCheck[],
+): RuledOut {
+  const own = checks.filter(({ node }) => node !== undefined && hosts.has(node));
+  const parts = Map.groupBy(Object.entries(commandsByPart), ([, commands]) => assessPart(commands, own));
+  const describe = (state: 'fine' | 'unread'): readonly string[] => {
+    const names = parts.get(state)?.map(([name]) => name);
+    return names ? [`the ${joinWithAnd(names)} of ${formatNameList([...hosts.values()])}`] : [];
+  };
+  return {
+    fine: describe('fine'),
+    notChecked: [...(finding.pods ? ['the application’s own log', blindSpots.outside] : []), ...describe('unread')],
+  };
+}
