@@ -46,6 +46,16 @@ export function getFullness(mount: Pick<Mount, 'device' | 'usedPercent'>): Fulln
   return mount.usedPercent >= usedPercentThresholds.filling ? 'filling' : null;
 }
 
+/** Talos mounts its own overlays, such as /etc/cni, with the device "none". They have the size of the disk below them. */
+function withOverlaysNamed(mounts: readonly Mount[]): readonly Mount[] {
+  const diskSizes = new Set(
+    mounts.flatMap(({ device, totalBytes }) => (device.startsWith('/dev/') && totalBytes) || []),
+  );
+  return mounts.map((one) =>
+    one.device === 'none' && diskSizes.has(one.totalBytes ?? 0) ? { ...one, device: 'overlay' } : one,
+  );
+}
+
 /** /var is the best known of EPHEMERAL's many mount points. */
 const sortVarFirst = (mountPoints: readonly string[]): readonly string[] =>
   mountPoints.toSorted((a, b) => Number(b === '/var') - Number(a === '/var'));
@@ -55,7 +65,7 @@ const sortVarFirst = (mountPoints: readonly string[]): readonly string[] =>
  * those on a disk, then the rest, each group with the fullest first.
  */
 export function listFileSystems(mounts: readonly Mount[]): readonly FileSystem[] {
-  const groups = Map.groupBy(mounts, ({ device, totalBytes, availableBytes }) =>
+  const groups = Map.groupBy(withOverlaysNamed(mounts), ({ device, totalBytes, availableBytes }) =>
     // Every tmpfs has the same device name and mostly the same size, so merge those with equal numbers.
     JSON.stringify([device, totalBytes, ...(device === 'tmpfs' ? [availableBytes] : [])]),
   );

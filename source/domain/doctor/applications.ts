@@ -1,5 +1,5 @@
 import { getAppName } from '../apps/summary.ts';
-import type { Application, AppPod } from '../apps/types.ts';
+import type { Application, AppPod, AppRecord } from '../apps/types.ts';
 import { joinFirst } from '../count-text.ts';
 import { minuteMs } from '../duration.ts';
 import { isProblemFinding } from '../finding-kinds.ts';
@@ -39,6 +39,30 @@ const toFinding = (app: Application): FindingDraft => ({
   podHost: app.node,
   pods: listFailingPods(app).map(({ id }) => id),
 });
+
+/** The record has no pods of Jobs, so an unknown pod counts as gone only once the kills have paused for this long. */
+const unknownPodQuietMs = 2 * minuteMs;
+
+/** Names the pods that the kernel has killed in. Once they are gone, the finding is over. */
+export function withKilledPods(
+  findings: readonly DoctorFinding[],
+  apps: AppRecord | null,
+  now: number,
+): readonly DoctorFinding[] {
+  return findings.map((one): DoctorFinding => {
+    const { killed } = one;
+    if (!apps || !killed?.podUids.length) return one;
+    const pods = [...apps.values()]
+      .flatMap((app) => app.pods)
+      .flatMap(({ id, uid }) => (killed.podUids.includes(uid) ? id : []));
+    if (pods.length === 0) return now - killed.lastAt > unknownPodQuietMs ? { ...one, isOver: true } : one;
+    return {
+      ...one,
+      pods,
+      text: `${joinFirst(pods, 2)} reached ${pods.length === 1 ? 'its' : 'their'} memory limit: the kernel killed a process`,
+    };
+  });
+}
 
 /** Adds the troubled applications that no finding covers, and ties failing pods to the nodes that may explain them. */
 export function withApplications(

@@ -1,4 +1,4 @@
-import type { Application } from '../apps/types.ts';
+import type { Application, AppRecord } from '../apps/types.ts';
 import type { EtcdMember, EtcdSummary } from '../etcd.ts';
 import { type FindingName, isApplicationFinding, isProblemFinding } from '../finding-kinds.ts';
 import type { PastChange } from '../history.ts';
@@ -10,7 +10,7 @@ import type { StorageReading } from '../storage/types.ts';
 import type { PodWarning } from '../tabs/pods.ts';
 import type { KnownBoot } from '../timeline/known-boots.ts';
 import { type ClusterAccessState, checkClientCertificate, checkClusterAccess, findIssuerAddress } from './access.ts';
-import { withApplications } from './applications.ts';
+import { withApplications, withKilledPods } from './applications.ts';
 import { markBystanders } from './bystanders.ts';
 import { groupByRootCause, includesProblem, markUnseenStarts } from './causes.ts';
 import { checkSettingsAcrossNodes } from './compare-nodes.ts';
@@ -77,6 +77,7 @@ export const runBasicNodeChecks = (diagnosed: DiagnosedNode): readonly DoctorChe
 export interface DiagnosedCluster extends ClusterAccessState {
   readonly diagnosedNodes: readonly DiagnosedNode[];
   readonly etcd: EtcdSummary;
+  readonly apps?: AppRecord | null;
   readonly troubledApps?: readonly Application[];
   readonly etcdMembers: readonly EtcdMember[];
   readonly machines: Loaded<readonly KubernetesMachine[]>;
@@ -203,7 +204,7 @@ const isRecoveringData = (one: DoctorFinding): boolean => one.name === 'data-deg
 
 /** Returns every finding that a start or a restart does not explain. */
 function collectCurrentFindings(cluster: DiagnosedCluster, found: readonly DoctorFinding[]) {
-  const all = markBystanders(found, cluster.diagnosedNodes);
+  const all = markBystanders(withKilledPods(found, cluster.apps ?? null, cluster.now), cluster.diagnosedNodes);
   const explained = new Set(
     all.filter(({ name, key }) => name === 'etcd-join' || key === foreignEtcdDataKey).map(({ node }) => node),
   );

@@ -8,6 +8,14 @@ import type { InsecureProbeResult } from '../machine.ts';
 import type { NodeRecord } from '../node.ts';
 import { getBootTime, maxBootDurationMs } from '../transitions.ts';
 
+/** From `get probestatuses`. */
+export interface NetworkProbe {
+  /** E.g. "tcp:proxy.example.com:3128". */
+  readonly id: string;
+  /** Null if it succeeds. */
+  readonly error: string | null;
+}
+
 /** A peer from `get kubespanpeerstatuses`. */
 export interface KubeSpanPeer {
   readonly name: string;

@@ -83,6 +83,8 @@ export interface DoctorFinding {
   readonly causedBy?: readonly FindingName[];
   /** The pods that it is about, as NAMESPACE/NAME. */
   readonly pods?: readonly string[];
+  /** The pods in which the kernel has killed processes. Its log names them only by their UIDs. */
+  readonly killed?: { readonly podUids: readonly string[]; readonly lastAt: number };
   /** The setting that its remedy advises. */
   readonly advises?: 'registry CA' | 'registry login' | 'no host DNS' | 'KubePrism' | 'no NTS' | undefined;
   /** The host, and port if any, at which the node fails to reach Kubernetes. */

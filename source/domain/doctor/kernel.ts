@@ -21,6 +21,7 @@ import {
 
 interface MemoryKill extends KernelMessage {
   readonly process: string;
+  readonly podUid: string | undefined;
   /** This says whose memory limit was reached. */
   readonly limit: 'machine' | 'service' | 'pod';
 }
@@ -37,14 +38,18 @@ const parseMemoryKills = memoizeByLog((messages: readonly KernelMessage[]): read
   const kills: MemoryKill[] = [];
   /** The summary line before a kill names the cgroup that reached its limit. */
   let group: string | undefined;
+  let podUid: string | undefined;
   for (const message of messages) {
-    if (message.text.startsWith('oom-kill:')) group = /oom_memcg=([^,]+)/.exec(message.text)?.[1];
+    if (message.text.startsWith('oom-kill:')) {
+      group = /oom_memcg=([^,]+)/.exec(message.text)?.[1];
+      podUid = /\/pod([\da-f-]{36})/.exec(group ?? '')?.[1];
+    }
     const [, inGroup, process] = oomKillPattern.exec(message.text) ?? [];
     if (process === undefined) continue;
     const isService = group === undefined ? talosProcessPattern.test(process) : !group.startsWith('/kubepods');
     // The limit of /kubepods is all the memory that the machine can spare, so it counts as the machine's limit.
     const limit = !inGroup || group === '/kubepods' ? 'machine' : isService ? 'service' : 'pod';
-    kills.push({ ...message, process, limit });
+    kills.push({ ...message, process, limit, podUid });
   }
   return kills;
 });
@@ -73,6 +78,11 @@ const markIfOver = (messages: readonly KernelMessage[], { node, now }: Diagnosed
     now + node.clockDifferenceMs,
   ) && ({ isOver: true } as const);
 
+const describeKilledPods = (kills: readonly MemoryKill[], { node }: DiagnosedNode) => ({
+  podUids: [...new Set(kills.flatMap(({ podUid }) => podUid ?? []))],
+  lastAt: Number(kills.at(-1)?.at) - node.clockDifferenceMs,
+});
+
 const applicationFindingFields = { name: 'application', severity: 'warning', isAlone: true } as const;
 
 /** A pod that hit its own limit only once or twice is not a cluster problem, and is not reported. */
@@ -93,6 +103,7 @@ function findKernelOomKills(messages: readonly KernelMessage[], diagnosed: Diagn
       ...classification,
       ...(!isCurrent && { severity: 'notice', isAlone: true }),
       ...markIfOver(kills, diagnosed),
+      ...(!isEssential && { killed: describeKilledPods(kills, diagnosed) }),
       key: `out-of-memory:${key}`,
       text: text(formatProcessNames(kills)),
       next,

@@ -5,7 +5,7 @@ import { getHostname, getNodeRole, isUnresponsive, type NodeRecord } from '../no
 import { isLinkUp, isVirtualLink, type NetworkLink, type NetworkRoute } from '../tabs/network.ts';
 import { getBootTime, maxBootDurationMs } from '../transitions.ts';
 import { findMainLink } from './compare-nodes.ts';
-import type { DiagnosedNode, KubeSpanPeer, LinkSpec, NameServer } from './diagnosed-node.ts';
+import type { DiagnosedNode, KubeSpanPeer, LinkSpec, NameServer, NetworkProbe } from './diagnosed-node.ts';
 import {
   buildCheckIfFound,
   buildNodeCheck,
@@ -109,12 +109,29 @@ export function checkVirtualIp(diagnosedNodes: readonly DiagnosedNode[]): Doctor
   return createCheck('virtual IP', 'get addresses', state === 'read' && findings, { state, summary, error });
 }
 
+export const isAwaitingConnectivity = ({ facts }: NodeRecord): boolean =>
+  getLastValue(facts.machineStatus)?.unmetConditions.some(({ reason }) => reason.includes('connectivity')) === true;
+
+const findFailedProbes = (probes: readonly NetworkProbe[]): Findings =>
+  probes.map(
+    ({ id, error }) =>
+      error !== null && {
+        name: 'route',
+        key: `probe:${id}`,
+        severity: 'bad',
+        text: `its network probe ${id} fails`,
+        next: 'Talos waits for its probes instead of a default route. Check that the target is up and reachable, or remove the probe.',
+        evidence: error === '' ? [] : [{ label: 'error', text: error }],
+      },
+  );
+
 /** A cluster may do without a default route, so it is judged only if Talos misses it or nothing outside responds. */
 function findRouteProblem(routes: readonly NetworkRoute[], diagnosed: DiagnosedNode): Findings {
   const { node, getDetail } = diagnosed;
-  const isAwaited = getLastValue(node.facts.machineStatus)?.unmetConditions.some(({ reason }) =>
-    reason.includes('connectivity'),
-  );
+  const isAwaited = isAwaitingConnectivity(node);
+  // If there are probes, only they count for Talos (network/status.go).
+  const probes = getLastList(getDetail('probes'));
+  if (isAwaited && probes.length > 0) return completeFindings(findFailedProbes(probes), node.address);
   if (!isAwaited && completeFindings(findNameServerOutage(getLastList(getDetail('nameServers')))).length === 0)
     return null;
   const [best, ...others] = routes
@@ -123,12 +140,14 @@ function findRouteProblem(routes: readonly NetworkRoute[], diagnosed: DiagnosedN
   const common = { name: 'route', node: node.address, severity: 'bad' } as const;
   if (!best)
     return (
-      isAwaited === true && {
+      isAwaited && {
         ...common,
         text: 'has no default route',
         next: 'Give its link a route with a gateway, in the machine config or by DHCP.',
       }
     );
+  // A multipath route, as from BGP, has several next hops instead of a link.
+  if (best.link === null) return null;
   const isDead = getLastList(getDetail('links')).some((link) => link.name === best.link && isLinkUp(link) === false);
   const usual = others.find(
     ({ link, family }) => family === best.family && link !== best.link && link === findMainLink(diagnosed),

@@ -2,6 +2,7 @@ import { findEndpointOutliers } from '../../domain/doctor/compare-nodes.ts';
 import type { DiagnosedNode } from '../../domain/doctor/diagnosed-node.ts';
 import { type LogToRead, maxEvidenceLogs } from '../../domain/doctor/evidence-logs.ts';
 import { hasKernelDiskErrors } from '../../domain/doctor/kernel-disks.ts';
+import { isAwaitingConnectivity } from '../../domain/doctor/network.ts';
 import { listServicesToInspect } from '../../domain/doctor/service-loop.ts';
 import type { ReadingName } from '../../domain/freshness.ts';
 import { listSymptoms } from '../../domain/health.ts';
@@ -105,6 +106,7 @@ const unhealthyNodeRequests: readonly DoctorPartRequest[] = [
       listSymptoms(node).length > 0 ||
       getLastList(getPartReading(read, 'nameServers').loaded).some((one) => !one.isHealthy),
   ],
+  ['probes', isAwaitingConnectivity],
   // Unlike the kernel log, this log has severity levels and each controller's first errors.
   ['serviceLog', (node, context) => !isContainerNode(node) && shouldReadKernelLog(node, context), 'controller-runtime'],
   ['disks', hasDiskErrors],

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { StoreApi } from 'zustand/vanilla';
-import { listTroubledApps } from '../../domain/apps/summary.ts';
+import { getCurrentApps, listTroubledApps } from '../../domain/apps/summary.ts';
 import { type Diagnosis, diagnoseCluster } from '../../domain/doctor/diagnose.ts';
 import type { DiagnosedNode } from '../../domain/doctor/diagnosed-node.ts';
 import { type LogToRead, planLogReads } from '../../domain/doctor/evidence-logs.ts';
@@ -79,6 +79,7 @@ function computeDiagnosis(cluster: ClusterState, read: DoctorState): Diagnosis {
       changes,
       kubernetesRollback,
       stops,
+      apps: getCurrentApps(cluster),
       troubledApps: listTroubledApps(cluster),
     },
     muted,

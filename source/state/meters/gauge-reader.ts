@@ -205,7 +205,8 @@ export class GaugeReader {
     for (const entry of entries) {
       const disk = toDiskMeter(reading?.values.get(entry.address) ?? []);
       this.#show(entry, { disk });
-      if (disk === null) this.#retry(entry, 'disk');
+      // A full disk is a problem that must end soon after the user has freed space.
+      if (disk === null || disk.fullness !== null) this.#retry(entry, 'disk');
     }
   }
 
@@ -242,7 +243,7 @@ export class GaugeReader {
     if (sensor !== 'none') this.#show(entry, { temperature: await readCpuTemperature(read, sensor) });
   }
 
-  /** Retries early, because a node that has just booted may not have mounted /var yet. */
+  /** Reads again early, e.g. because a node that has just booted may not have mounted /var yet. */
   #retry({ dueAt }: NodeGaugeState, gauge: GaugeName): void {
     dueAt[gauge] = Date.now() + intervalMsByGauge[gauge] / 5;
   }

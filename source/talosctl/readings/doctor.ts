@@ -4,6 +4,7 @@ import type {
   KubeSpanPeer,
   LinkSpec,
   NameServer,
+  NetworkProbe,
   OomAction,
   ServiceHistory,
   VirtualIpSpec,
@@ -44,6 +45,14 @@ export const readNameServers: ResourceReader<readonly NameServer[]> = (resources
   resources.map(({ spec }) => {
     const { healthy, addr } = dnsUpstreamSchema.parse(spec);
     return { address: addr, isHealthy: String(healthy) === 'true' };
+  });
+
+const probeSchema = z.object({ success: z.boolean(), lastError: textSchema.nullish() });
+
+const readProbes: ResourceReader<readonly NetworkProbe[]> = (resources) =>
+  resources.map(({ metadata, spec }) => {
+    const { success, lastError } = probeSchema.parse(spec);
+    return { id: textSchema.parse(metadata.id), error: success ? null : (lastError ?? '') };
   });
 
 const linkSpecSchema = z.object({ name: textSchema, logical: z.boolean().nullish(), layer: textSchema.nullish() });
@@ -144,6 +153,7 @@ const evidenceLineCount = 300;
 export const doctorReadings = {
   kubeSpanPeers: defineResources('kubespanpeerstatuses', readKubeSpanPeers),
   memoryActions: defineResources('oomactions', readOomActions, { since: firstMinorWith.oomActions }),
+  probes: defineResources('probestatuses', readProbes),
   nameServers: defineResources('dnsupstreams', readNameServers, { since: firstMinorWith.dnsUpstreams }),
   wantedLinks: defineResources('linkspecs', readDesiredLinks),
   sharedAddresses: defineResources('operatorspecs', readVirtualIps),
