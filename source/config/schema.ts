@@ -164,7 +164,10 @@ const upgradeSchema = z.strictObject({
     120,
     'Seconds to watch the first pods that move to an upgraded node, before the next node reboots.',
   ),
-  testPodNetwork: z.boolean().default(true).describe('Test the pod network during runs, by calling HTTP probes.'),
+  testPodNetwork: z
+    .boolean()
+    .default(true)
+    .describe('In runs and the doctor, test the pod network by calling HTTP probes.'),
   jobWaitTime: buildSecondsSchema(
     0,
     86_400,

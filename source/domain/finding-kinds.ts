@@ -203,6 +203,9 @@ const rulesByName = {
     ],
     normalWhile: 'reconfigured',
   }),
+  'pods-unreachable': defineKind('degraded', 'warn', 'ignore', 'ignore', {
+    causes: [...below('names'), 'kubespan', 'network-pod', 'cni'],
+  }),
   'system-pod': defineKind('degraded', 'warn', 'wait', 'ignore', {
     traits: ['pod network'],
     causes: [...below('pods'), 'pod-security', 'mtu'],
@@ -242,7 +245,9 @@ const rulesByName = {
     normalWhile: 'booting',
   }),
   unexplained: defineKind('degraded', 'guard', 'wait', 'ignore'),
-  application: defineKind('apart', 'ignore', 'ignore', 'ignore', { causes: [...nodeDownCauses, ...below('pods')] }),
+  application: defineKind('apart', 'ignore', 'ignore', 'ignore', {
+    causes: [...nodeDownCauses, ...below('pods'), 'pods-unreachable'],
+  }),
   cordon: defineKind('notice', 'ignore', 'ignore', 'pause'),
   withdrawn: noticeKind,
   unsupported: noticeKind,

@@ -17,6 +17,7 @@ export const firstMinorWith = {
   /** A node may boot a UKI without Secure Boot, and reports that. */
   ukiBoot: '1.10',
   selinuxStatus: '1.10',
+  ethernetStatus: '1.10',
   userVolumeConfig: '1.10',
 
   /** A second image of one version no longer overwrites the first. */

@@ -127,10 +127,11 @@ describe('talos-tui doctor', { timeout: 300_000 }, () => {
     expect(JSON.parse(stdout).troubles.map((one: Told) => one.name)).toEqual(['talosconfig']);
   });
 
-  it('completes every check and finds no problems in a healthy cluster', async () => {
+  it('finds no problems in a healthy cluster, and completes every check but that of the pod network', async () => {
     const { stdout, exitCode } = await runProgram(openSandbox(), ['doctor', '--demo']);
     expect(stdout).toMatch(/^doctor: nothing is wrong$/m);
-    expect(stdout).not.toContain('not read');
+    // No pod of the practice cluster has an HTTP probe.
+    expect(stdout.match(/.*not read.*/g)).toEqual(['not read: pod network']);
     expect(exitCode).toBe(0);
   });
 });

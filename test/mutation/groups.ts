@@ -57,7 +57,11 @@ export const mutationGroups = [
   ),
   group('forecast', ['domain/forecast/*'], ['domain/forecast/*']),
   group('comparison', ['domain/compare/*', 'domain/run/comparison'], ['domain/compare/*', 'domain/run/comparison']),
-  group('pod network', ['domain/pod-network/*'], ['domain/pod-network/*']),
+  group(
+    'pod network',
+    ['domain/pod-network/*'],
+    ['domain/pod-network/*', 'domain/compare/path-record', 'state/doctor/test-pod-network'],
+  ),
   glue(
     'causes',
     ['domain/doctor/{dependence,bystanders}'],

@@ -33,6 +33,20 @@ describe('the doctor reads', () => {
     expect(readFrom('sharedAddresses')).toEqual([{ address: '192.168.1.100', link: 'enp1s0' }]);
   });
 
+  it('whether each feature of a card is on', () => {
+    expect(readFrom('linkFeatures')).toEqual([
+      { link: 'enp5s0', features: { 'tx-checksum-ipv4': false, 'tx-checksum-ip-generic': false, highdma: true } },
+    ]);
+  });
+
+  it('the default of the firewall, and its rules that name ports', () => {
+    expect(readFrom('firewallRules')).toEqual([
+      'drop by default',
+      'accept tcp 50000 from 192.168.1.0/24',
+      'accept udp 4789 from 192.168.1.0/24',
+    ]);
+  });
+
   it('the cluster endpoint, without the machine config', () => {
     expect(readFrom('clusterEndpoint')).toBe('192.168.1.100:6443');
   });

@@ -48,6 +48,7 @@ import { checkClock, checkMachineStage, checkMemoryUsage, checkOutOfMemory, chec
 import { checkKubeSpan, checkLinks, checkNameServers, checkRoutes, checkVirtualIp } from './network.ts';
 import { findLostNodes, findNodeConditionProblems } from './node-objects.ts';
 import { findSuspects, listNodesToCompare, withTellingNotices } from './peer-leads.ts';
+import { checkPodNetwork, mapPodReach, type PodNetworkTest, type PodReach } from './pod-network.ts';
 import { withFittingRemedies, withSpecificRemedies } from './remedies.ts';
 import { checkServices } from './services.ts';
 import { withFreshTimeoutsAsNotices, withoutTransientFindings } from './starting.ts';
@@ -78,6 +79,7 @@ export interface DiagnosedCluster extends ClusterAccessState {
   readonly diagnosedNodes: readonly DiagnosedNode[];
   readonly etcd: EtcdSummary;
   readonly apps?: AppRecord | null;
+  readonly podNetwork?: PodNetworkTest | undefined;
   readonly troubledApps?: readonly Application[];
   readonly etcdMembers: readonly EtcdMember[];
   readonly machines: Loaded<readonly KubernetesMachine[]>;
@@ -176,6 +178,7 @@ export function runClusterChecks(cluster: DiagnosedCluster): readonly DoctorChec
     ...checkSettingsAcrossNodes(diagnosedNodes),
     checkVirtualIp(diagnosedNodes),
     ...runKubernetesChecks(cluster),
+    ...checkPodNetwork(cluster),
     ...checkSystemPods(warnings, diagnosedNodes),
     ...checkStorageData(cluster.storage, diagnosedNodes, changes),
   ];
@@ -194,6 +197,8 @@ export interface Diagnosis {
   readonly recovering: readonly string[];
   /** These storage systems are installed, but could not be read. */
   readonly unreadStorage: readonly string[];
+  /** By address: whether other nodes reach the node's pods. */
+  readonly podReach: ReadonlyMap<string, PodReach>;
   /** The addresses of the nodes whose configurations may give a lead. */
   readonly toCompare: readonly string[];
   readonly checks: readonly DoctorCheck[];
@@ -276,6 +281,7 @@ export function diagnoseCluster(cluster: DiagnosedCluster, muted: readonly strin
     muted: Object.fromEntries([...Map.groupBy(hidden, ({ name }) => name)].map(([name, all]) => [name, all.length])),
     starting: starting.map(nodeName),
     recovering: all.filter(isRecoveringData).map(({ text }) => text),
+    podReach: mapPodReach(cluster),
     unreadStorage: listUnreadStorage(cluster.storage),
     checks,
   };

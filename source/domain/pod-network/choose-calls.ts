@@ -3,11 +3,11 @@ import type { NetworkPath, PodCall, PodNetwork, ProbedPod } from './types.ts';
 const maxPods = { firstSample: 24, laterSample: 6, path: 3, others: 3 };
 
 /** Puts those first that pass the first test, then the second, and so on. */
-const prefer = <T>(all: readonly T[], ...tests: readonly ((one: T) => boolean)[]): readonly T[] =>
+export const prefer = <T>(all: readonly T[], ...tests: readonly ((one: T) => boolean)[]): readonly T[] =>
   tests.reduceRight((rest, test) => [...rest.filter(test), ...rest.filter((one) => !test(one))], all);
 
 /** Takes one of each group in turn, so that a small sample has many groups. */
-function spread<T>(all: readonly T[], getGroup: (one: T) => string): readonly T[] {
+export function spread<T>(all: readonly T[], getGroup: (one: T) => string): readonly T[] {
   const turns = [...Map.groupBy(all, getGroup).values()].flatMap((group) => group.map((one, turn) => ({ one, turn })));
   return turns.sort((a, b) => a.turn - b.turn).map(({ one }) => one);
 }

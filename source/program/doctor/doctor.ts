@@ -5,17 +5,20 @@ import { describeDowngradeOption } from '../../domain/run/report.ts';
 import { getKubeUpgrade } from '../../domain/run/transitions.ts';
 import type { PodWarning } from '../../domain/tabs/pods.ts';
 import { createDoctor, type DoctorController } from '../../state/doctor/doctor.ts';
+import { testPodNetwork } from '../../state/doctor/test-pod-network.ts';
 import { waitUntilFullyRead } from '../../state/fully-read.ts';
+import type { KubernetesReader } from '../../state/pod-network/pod-caller.ts';
 import { selectControlPlanesToTry } from '../../state/preflight/cluster-sources.ts';
 import { listEndedRuns } from '../../state/run/find-run.ts';
 import { updateStore } from '../../state/store.ts';
 import { runLocalProgram } from '../../talosctl/child-process.ts';
 import { createMaintenanceClient } from '../../talosctl/maintenance.ts';
-import { AppError } from '../../text/errors.ts';
+import { AppError, asAppErrorOrRethrow } from '../../text/errors.ts';
 import { listPodWarnings } from '../apps/app-watch.ts';
 import type { ClusterSetup } from '../cluster-setup.ts';
 import type { Engine } from '../engine.ts';
 import { readChangeHistory } from '../history.ts';
+import { createKubernetesCalls } from '../kubernetes-calls.ts';
 import { readAllMuted, readMutedIds, writeMutedIds } from '../muted-findings.ts';
 import { loadClusterIdIntoSurvey } from '../run/unfinished-run.ts';
 import { openTimeline } from '../timeline/timeline.ts';
@@ -26,6 +29,17 @@ const kubernetesTimeoutMs = 10_000;
 
 /** A machine that is running responds much sooner than this. */
 const directProbeTimeoutMs = 5000;
+
+/** Unlike a run's reader, it fetches no new kubeconfig after a failure, because the pods were just listed with this one. */
+const createQuietReader =
+  ({ readKubeconfig }: Engine): KubernetesReader =>
+  async (read, signal) => {
+    const kubeconfig = await readKubeconfig(signal);
+    if ('problem' in kubeconfig) return { problem: kubeconfig.problem.message };
+    return read(kubeconfig.value, { signal, timeoutMs: kubernetesTimeoutMs }).catch((error) => ({
+      problem: asAppErrorOrRethrow(error).message,
+    }));
+  };
 
 /** Creates the doctor, with its reads of data that the live view lacks. It stops when the engine does, if not before. */
 export function openDoctor(
@@ -76,6 +90,17 @@ export function openDoctor(
     return values.has(address) ? 'configured' : 'silent';
   }
 
+  const { requestReadyz, reachPods } = createKubernetesCalls(transport);
+  const podNetworkOptions = {
+    cluster,
+    client,
+    requestReadyz,
+    reachPods: settings.upgrade.testPodNetwork ? reachPods : undefined,
+    listPods: () => engine.apps.listPods(),
+    readKubernetes: createQuietReader(engine),
+    now: Date.now,
+  };
+
   const doctor = createDoctor({
     comparesPeers: true,
     cluster,
@@ -87,7 +112,7 @@ export function openDoctor(
     readRollback,
     readUnexpectedBoots: timeline.readUnexpectedBoots,
     checkApiServers: engine.apiServers.read,
-
+    testPodNetwork: (read, signal) => testPodNetwork(podNetworkOptions, read, signal),
     muted: readAllMuted(setup, cluster.getState()),
     now: Date.now,
   });

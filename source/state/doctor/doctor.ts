@@ -1,6 +1,7 @@
 import { createStore } from 'zustand/vanilla';
 import { collectFindings } from '../../domain/doctor/finding.ts';
 import { isComponentFinding, type KubernetesRollback } from '../../domain/doctor/kubernetes.ts';
+import { listNetworksToCompare, type PodNetworkTest } from '../../domain/doctor/pod-network.ts';
 import { maxStopAgeMs } from '../../domain/doctor/unexpected-stops.ts';
 import type { PastChange } from '../../domain/history.ts';
 import { loadingState, withError } from '../../domain/loaded.ts';
@@ -19,6 +20,7 @@ import { emptyTabsState, getPartKey } from '../tabs/tab-store.ts';
 import {
   type DoctorPartRequest,
   planFirstPass,
+  planNetworkComparison,
   planPeerComparison,
   planSecondPass,
   readEvidenceLogs,
@@ -56,6 +58,7 @@ export interface DoctorOptions extends Pick<ReadTabsOptions, 'client' | 'readFro
   readonly readUnexpectedBoots?: (since: number, signal: AbortSignal) => Promise<DoctorState['stops']>;
   /** Updates the API servers' status from the first pass. Only `read` needs this, as a live view refreshes it itself. */
   readonly checkApiServers?: (firstPass: Promise<DoctorState['nodes']>) => Promise<void>;
+  readonly testPodNetwork?: (read: DoctorState, signal: AbortSignal) => Promise<PodNetworkTest>;
   /** Also reads the configurations that give leads. A plan needs none. */
   readonly comparesPeers?: boolean;
   readonly muted: readonly string[];
@@ -112,9 +115,26 @@ async function probeUnresponsiveNodes(
   if (!signal.aborted) store.setState({ insecureResponses: Object.fromEntries(results) });
 }
 
+/** Returns what has to be read to compare the nodes that are cut off with their peers. */
+async function loadPodNetwork(
+  { cluster, testPodNetwork }: DoctorOptions,
+  store: DoctorStore,
+  signal: AbortSignal,
+): Promise<readonly DoctorPartRequest[]> {
+  const podNetwork = await testPodNetwork?.(store.getState(), signal);
+  if (!podNetwork || signal.aborted) return [];
+  store.setState({ podNetwork });
+  const diagnosedNodes = selectDiagnosedNodes(cluster.getState(), store.getState());
+  return planNetworkComparison(listNetworksToCompare({ diagnosedNodes, podNetwork }));
+}
+
 export function createDoctor(options: DoctorOptions): DoctorController {
   const { cluster, client, readFromNodes, readWarnings, muted, now } = options;
-  const store = createStore<DoctorState>()(() => ({ ...initialDoctorState, muted }));
+  const store = createStore<DoctorState>()(() => ({
+    ...initialDoctorState,
+    muted,
+    ...(options.testPodNetwork && { podNetwork: { kind: 'pending' } }),
+  }));
 
   async function readPart(
     [part, shouldRead = () => true, word]: DoctorPartRequest,
@@ -189,6 +209,7 @@ export function createDoctor(options: DoctorOptions): DoctorController {
     const booted = isClusterFullyRead(cluster.getState()) ? Promise.resolve() : known;
     await Promise.all([
       known.then(() => Promise.all([readSecondPass(signal), readLogs(signal)])),
+      known.then(async () => readParts(await loadPodNetwork(options, store, signal), signal)),
       booted.then(() => loadUnexpectedStops(options, store, signal)),
     ]);
     if (options.comparesPeers && cluster.getState().allowance.background)

@@ -145,6 +145,12 @@ export const planPeerComparison = (addresses: readonly string[]): readonly Docto
   ['configurationAt', only(addresses)],
 ];
 
+export const planNetworkComparison = (addresses: readonly string[]): readonly DoctorPartRequest[] => [
+  ['addresses', (node, context) => addresses.includes(node.address) && !shouldCompareNode(node, context)],
+  ['linkFeatures', only(addresses)],
+  ['firewallRules', only(addresses)],
+];
+
 export const toLogRequest = ({ part, name, addresses }: LogToRead): DoctorPartRequest => [part, only(addresses), name];
 
 const getLogKey = ({ part, name }: LogToRead): string => getPartKey({ part, args: [name] });

@@ -8,6 +8,7 @@ import { collectFindings, type DoctorFinding } from '../../domain/doctor/finding
 import { listReplicaLogsToRead } from '../../domain/doctor/jobs.ts';
 import type { KubernetesRollback } from '../../domain/doctor/kubernetes.ts';
 import { listStormLogsToRead } from '../../domain/doctor/log-storm.ts';
+import type { PodNetworkTest } from '../../domain/doctor/pod-network.ts';
 import { isApplicationFinding } from '../../domain/finding-kinds.ts';
 import { mapChangesToNodes, type PastChange } from '../../domain/history.ts';
 import type { Loaded } from '../../domain/loaded.ts';
@@ -39,6 +40,8 @@ export interface DoctorState {
   readonly kubernetesRollback: KubernetesRollback | null;
   /** This maps each address to the boots that followed an unexpected stop. */
   readonly stops: ReadonlyMap<string, readonly KnownBoot[]>;
+  /** Undefined if this doctor does not test the pod network, as in a plan. */
+  readonly podNetwork?: PodNetworkTest;
   /** The findings that the user has accepted. See `isFindingMuted`. */
   readonly muted: readonly string[];
   /** When a command began its burst of reads. */
@@ -80,6 +83,7 @@ function computeDiagnosis(cluster: ClusterState, read: DoctorState): Diagnosis {
       kubernetesRollback,
       stops,
       apps: getCurrentApps(cluster),
+      podNetwork: read.podNetwork,
       troubledApps: listTroubledApps(cluster),
     },
     muted,

@@ -7,7 +7,7 @@ import type {
   WorkloadOwners,
   WorkloadReading,
 } from '../../domain/compare/types.ts';
-import type { CallOutcome, NetworkBaseline, ProbedPod } from '../../domain/pod-network/types.ts';
+import type { NetworkBaseline } from '../../domain/pod-network/types.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
 import type { ComparisonMoment } from '../../domain/run/comparison.ts';
@@ -41,6 +41,7 @@ import type { AuditEntry } from '../audit.ts';
 import type { ApiCallLimits } from '../call-limits.ts';
 import type { ChangeGate } from '../change-gate.ts';
 import type { ClusterFeed } from '../feed/feed.ts';
+import type { PodCallerOptions } from '../pod-network/pod-caller.ts';
 import type { SurveyReader } from '../preflight/survey.ts';
 import type { SurveyStore } from '../preflight/survey-store.ts';
 import type { ClusterStore } from '../store.ts';
@@ -253,18 +254,7 @@ export interface HandlerOptions {
     owners?: WorkloadOwners,
     recorded?: RecordedPods,
   ) => Promise<WorkloadReading>;
-  /** Absent if `upgrade.testPodNetwork` is off. @throws AppError (free of secrets) */
-  readonly reachPods?:
-    | ((
-        kubeconfig: string,
-        pods: readonly ProbedPod[],
-        limits: ApiCallLimits & {
-          readonly server: { readonly host: string; readonly port: number } | undefined;
-          readonly silenceMs: number;
-          readonly afterReachedMs?: number;
-        },
-      ) => Promise<readonly CallOutcome[]>)
-    | undefined;
+  readonly reachPods?: PodCallerOptions['reachPods'];
   /** `upgrade.patience` */
   readonly patienceMs: number;
   /** The workloads of a rebooted node must stay ready for this long. */

@@ -12,6 +12,7 @@ import type {
 import { firstMinorWith } from '../../domain/talos-features.ts';
 import { sanitizeMessage } from '../../text/sanitize.ts';
 import { settingsReader } from '../configuration-client.ts';
+import { readFirewallRules, readLinkFeatures } from '../parse/packet-path.ts';
 import { messageSchema, type ResourceReader, textSchema } from '../parse/resources.ts';
 import { parseServiceEventLines } from '../parse/services.ts';
 import { groupByNode, type OutputParser, takeFirstByNode } from '../parsers.ts';
@@ -158,6 +159,8 @@ export const doctorReadings = {
   wantedLinks: defineResources('linkspecs', readDesiredLinks),
   sharedAddresses: defineResources('operatorspecs', readVirtualIps),
   clusterEndpoint: defineResources('kubeprismendpoints', readClusterEndpoint),
+  linkFeatures: defineResources('ethernetstatuses', readLinkFeatures, { since: firstMinorWith.ethernetStatus }),
+  firewallRules: defineResources('nftableschains', readFirewallRules),
   settings: defineReading(settingsReader),
   configurationAt: defineReading({
     command: configDateCommand,

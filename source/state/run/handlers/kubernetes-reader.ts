@@ -1,15 +1,9 @@
 import { AppError } from '../../../text/errors.ts';
-import type { ApiCallLimits } from '../../call-limits.ts';
+import type { KubernetesReader } from '../../pod-network/pod-caller.ts';
 import { fetchAdminKubeconfig } from '../../preflight/survey.ts';
 import type { HandlerOptions } from '../effect-handlers.ts';
 
 const apiTimeoutMs = 20_000;
-
-/** Calls `read` with a kubeconfig, and returns either its result or the reason it failed. */
-export type KubernetesReader = <T extends object>(
-  read: (kubeconfig: string, limits: ApiCallLimits) => Promise<T>,
-  signal: AbortSignal,
-) => Promise<T | { readonly problem: string }>;
 
 export function createKubernetesReader({ survey, cluster, client }: HandlerOptions): KubernetesReader {
   return async (read, signal) => {

@@ -1,16 +1,3 @@
-import { toCanonicalHost } from '../../../domain/address.ts';
-import type { NetworkReport, WorkloadReading } from '../../../domain/compare/types.ts';
-import { getLastValue } from '../../../domain/loaded.ts';
-import { isUnresponsive, nodeName } from '../../../domain/node.ts';
-import { isControlPlane } from '../../../domain/node-facts.ts';
-import {
-  chooseBaselineCalls,
-  chooseCrossChecks,
-  choosePathCalls,
-  isAnyReached,
-  withoutRepeats,
-} from '../../../domain/pod-network/choose-calls.ts';
-import { judgePath, toNetworkBaseline } from '../../../domain/pod-network/judge-paths.ts';
 import {
   countTestedNodes,
   getPathKey,
@@ -21,96 +8,43 @@ import {
   toNetworkDifferences,
   untestedNetworkNote,
   updatePathRecord,
-} from '../../../domain/pod-network/path-record.ts';
-import type {
-  NetworkBaseline,
-  NetworkPath,
-  PodCall,
-  PodCallResult,
-  PodNetwork,
-} from '../../../domain/pod-network/types.ts';
+} from '../../../domain/compare/path-record.ts';
+import type { NetworkReport, WorkloadReading } from '../../../domain/compare/types.ts';
+import {
+  chooseBaselineCalls,
+  chooseCrossChecks,
+  choosePathCalls,
+  isAnyReached,
+} from '../../../domain/pod-network/choose-calls.ts';
+import { judgePath, toNetworkBaseline } from '../../../domain/pod-network/judge-paths.ts';
+import type { NetworkBaseline, NetworkPath, PodCallResult, PodNetwork } from '../../../domain/pod-network/types.ts';
 import { getReturnedName, listNewNodes, type ReturnedNode } from '../../../domain/run/comparison.ts';
 import type { RunPlanNode, RunState } from '../../../domain/run/types.ts';
-import { defaultApiServerPort } from '../../../talosctl/run-client.ts';
-import { selectNodes } from '../../selectors.ts';
+import { PodCaller, patientWait } from '../../pod-network/pod-caller.ts';
 import type { HandlerOptions } from '../effect-handlers.ts';
 import { getNodeObjectName } from './cordon.ts';
 import { createKubernetesReader } from './kubernetes-reader.ts';
 
-const silenceMs = 5000;
 /** One pod that responds is enough at first, so the others get only a moment more. */
-const afterReachedMs = 1000;
-const connectMs = 1000;
-const serversMaxAgeMs = 20_000;
+const quickWait = { ...patientWait, afterReachedMs: 1000 };
 
 /** Tests the pod network for a run. Only the baseline is in the journal, so a resumed run tests its nodes again. */
 export class PodNetworkTester {
   readonly #options: HandlerOptions;
   readonly #records = new Map<string, PathRecord>();
   readonly #oldNodes = new Map<string, boolean>();
-  #servers: { readonly names: readonly string[]; readonly at: number } | null = null;
-  #hasReachedServer = false;
+  readonly #caller: PodCaller;
 
   constructor(options: HandlerOptions) {
     this.#options = options;
-  }
-
-  #listControlPlanes() {
-    const { cluster, client } = this.#options;
-    return selectNodes(cluster.getState().nodes)
-      .filter(isControlPlane)
-      .map((node) => ({
-        name: getLastValue(node.facts.kubernetes)?.name ?? nodeName(node),
-        isUp: !isUnresponsive(node),
-        host: toCanonicalHost(node.address),
-        port: client.getApiServerPort(node.address)?.port ?? defaultApiServerPort,
-      }));
-  }
-
-  /** If none can be reached at first, a firewall is in the way, and they are not tried again. */
-  async #findServers(signal: AbortSignal): Promise<readonly string[]> {
-    const { requestReadyz, now } = this.#options;
-    const all = this.#listControlPlanes();
-    if (all.length === 1) return all.map(({ name }) => name);
-    const last = this.#servers;
-    if (last && (!this.#hasReachedServer || now() - last.at < serversMaxAgeMs)) return last.names;
-    const names = await createKubernetesReader(this.#options)(async (kubeconfig) => {
-      const limits = { signal, timeoutMs: silenceMs, connectMs };
-      const found = all.map(async ({ name, isUp, host, port }) =>
-        isUp && (await requestReadyz(kubeconfig, { host, port }, limits)).kind === 'serving' ? name : [],
-      );
-      return (await Promise.all(found)).flat();
-    }, signal);
-    if ('problem' in names || signal.aborted) return [];
-    this.#servers = { names, at: now() };
-    this.#hasReachedServer ||= names.length > 0;
-    return names;
-  }
-
-  async #call(calls: readonly PodCall[], isQuick: boolean, signal: AbortSignal): Promise<readonly PodCallResult[]> {
-    const planes = this.#listControlPlanes();
-    const groups = [...Map.groupBy(withoutRepeats(calls), ({ from }) => from)].map(async ([from, own]) => {
-      // The cluster endpoint leads to the only control plane.
-      const server = planes.length > 1 ? planes.find(({ name }) => name === from) : undefined;
-      const wait = { server, silenceMs, ...(isQuick && { afterReachedMs }) };
-      const pods = own.map(({ pod }) => pod);
-      const outcomes = await createKubernetesReader(this.#options)(
-        async (kubeconfig, limits) => (await this.#options.reachPods?.(kubeconfig, pods, { ...limits, ...wait })) ?? [],
-        signal,
-      );
-      return own.map((call, index) => ({
-        ...call,
-        outcome: ('problem' in outcomes ? null : outcomes[index]) ?? 'unknown',
-      }));
-    });
-    return (await Promise.all(groups)).flat();
+    this.#caller = new PodCaller(options, createKubernetesReader(options));
   }
 
   /** Null if the test is turned off, or no pod offers a probe. The API servers are found only when they are needed. */
   #describe(run: RunState, reading: WorkloadReading | null, changed: readonly ReturnedNode[]): PodNetwork | null {
     const pods = reading && this.#options.reachPods ? listProbedPods(reading) : [];
     if (pods.length === 0) return null;
-    const controlPlanes = this.#listControlPlanes().map(({ name }) => name);
+    const controlPlanes = this.#caller.listControlPlanes().map(({ name }) => name);
     const baseline = run.networkBaseline ?? {};
     return { pods, controlPlanes, servers: controlPlanes, changed: new Set(changed.map(getReturnedName)), baseline };
   }
@@ -137,22 +71,22 @@ export class PodNetworkTester {
     const known = this.#describe(run, reading, listNewNodes(run, false));
     const next = getNodeObjectName(this.#options, node);
     if (!known || chooseBaselineCalls(known, next).length === 0) return {};
-    const network = { ...known, servers: await this.#findServers(signal) };
-    const results = await this.#call(chooseBaselineCalls(network, next), true, signal);
+    const network = { ...known, servers: await this.#caller.findServers(signal) };
+    const results = await this.#caller.call(chooseBaselineCalls(network, next), quickWait, signal);
     this.#noteOldNodes(network, results);
     return { network: toNetworkBaseline(network, results) };
   }
 
   async #testPaths(network: PodNetwork, paths: readonly NetworkPath[], signal: AbortSignal): Promise<void> {
-    const first = await this.#call(
+    const first = await this.#caller.call(
       paths.flatMap((path) => choosePathCalls(network, path)),
-      true,
+      quickWait,
       signal,
     );
     const failed = paths.filter((path) => ['lost', 'untested'].includes(judgePath(network, path, first).kind));
-    const second = await this.#call(
+    const second = await this.#caller.call(
       failed.flatMap((path) => chooseCrossChecks(network, path)),
-      false,
+      patientWait,
       signal,
     );
     if (signal.aborted) return;
@@ -191,7 +125,8 @@ export class PodNetworkTester {
         (one) => one.key === podNetworkKey && (one.extent === null || one.node === node.name),
       );
     const due = listDuePaths(known, nodes.filter((one) => !isAccepted(one)).map(getReturnedName), this.#records);
-    if (due.length > 0) await this.#testPaths({ ...known, servers: await this.#findServers(signal) }, due, signal);
+    if (due.length > 0)
+      await this.#testPaths({ ...known, servers: await this.#caller.findServers(signal) }, due, signal);
     const byNode = Map.groupBy(this.#records.values(), ({ node }) => node);
     return {
       differences: nodes.flatMap((one) => toNetworkDifferences(one.node.name, byNode.get(getReturnedName(one)) ?? [])),

@@ -1,8 +1,8 @@
-import type { Difference, NetworkCounts, WorkloadReading } from '../compare/types.ts';
 import { joinFirst } from '../count-text.ts';
 import { minuteMs } from '../duration.ts';
-import { choosePathCalls } from './choose-calls.ts';
-import type { NetworkPath, PathVerdict, PodNetwork, ProbedPod } from './types.ts';
+import { choosePathCalls } from '../pod-network/choose-calls.ts';
+import type { NetworkPath, PathVerdict, PodNetwork, ProbedPod } from '../pod-network/types.ts';
+import type { Difference, NetworkCounts, WorkloadReading } from './types.ts';
 
 /** What a run remembers of one path, until its node goes down again. */
 export interface PathRecord extends NetworkPath {

@@ -7,10 +7,10 @@ import {
   type PathRecord,
   toNetworkDifferences,
   updatePathRecord,
-} from '../../../source/domain/pod-network/path-record.ts';
+} from '../../../source/domain/compare/path-record.ts';
 import type { PathVerdict, PodNetwork } from '../../../source/domain/pod-network/types.ts';
 import { podOn, workloadReading } from '../../helpers/workloads.ts';
-import { into, networkOf, outOf, probe, reached } from './network-lab.ts';
+import { into, networkOf, outOf, probe, reached } from '../pod-network/network-lab.ts';
 
 const network = networkOf('web@w1 dns@w2');
 const record = (kind: PathVerdict['kind'], at = 1, last?: PathRecord, path = into('w1'), now = network) =>
