@@ -1,15 +1,17 @@
 import { joinFirst, pluralize } from '../../domain/count-text.ts';
 import { formatDuration } from '../../domain/duration.ts';
 import { describeComparison } from '../../domain/run/comparison.ts';
+import { describeStepCondition } from '../../domain/run/condition-text.ts';
 import { formatEvidenceRow } from '../../domain/run/evidence.ts';
 import { formatRunTitle, getRunUnit } from '../../domain/run/kinds.ts';
 import { buildNodeStepRows, type StepRow } from '../../domain/run/node-steps.ts';
 import { describeDowngradeOption, describeNextUpgradeStep } from '../../domain/run/report.ts';
 import { describeRunNode, describeRunPhase } from '../../domain/run/run-text.ts';
+import type { RunStop } from '../../domain/run/stop-text.ts';
 import { getAwaitedBlockers, listDistinctRemedies } from '../../domain/run/storage-wait.ts';
 import { getCurrentStep, hasRunSucceeded, isInFinalCheck, isRunComplete } from '../../domain/run/transitions.ts';
 import type { RunNodeState, RunPlanNode, RunState, TalosctlExit } from '../../domain/run/types.ts';
-import { formatSummaryItem, getRunOverview, summarizeRun } from '../../state/run/run-summary.ts';
+import { formatSummaryItem, getOwnStep, getRunOverview, summarizeRun } from '../../state/run/run-summary.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { getRunProgress } from '../../ui/pages/run-view.ts';
 
@@ -141,6 +143,19 @@ function nodeChangeLines(before: RunState | null, run: RunProgress): readonly st
   });
 }
 
+/** What the stop leaves out about a node whose step has failed. */
+function failedNodeLines(run: RunProgress, stop: RunStop): readonly string[] {
+  const { state } = run;
+  const turn = getCurrentStep(state);
+  if (turn?.nodeState.state !== 'failed') return [];
+  const isPostCheckPassed = getOwnStep(run)?.reported.isPostCheckPassed === true;
+  const { heading, explanation } = describeStepCondition(state, state.at, isPostCheckPassed);
+  const printed = [...stop.causes, ...stop.notes.map(({ text }) => text)].join('\n');
+  return [heading, explanation, ...turn.nodeState.reasons]
+    .filter((text) => !printed.includes(text))
+    .map((text) => `${turn.node.name}: ${text}`);
+}
+
 /** Plain output has room for every cause. */
 function stopLines(run: RunProgress, isUnattended: boolean): readonly string[] {
   const { stop, nodes } = getRunOverview(run);
@@ -151,6 +166,7 @@ function stopLines(run: RunProgress, isUnattended: boolean): readonly string[] {
     stop.headline.text,
     ...nodes.flatMap(({ node, mark, status }) => (mark === 'faulty' ? `${node.name}: ${status}` : [])),
     ...stop.causes.map((cause) => (isPaused ? `paused: ${cause}` : cause)),
+    ...failedNodeLines(run, stop),
     ...stop.notes.map(({ text }) => text),
     ...(isPaused || isUnattended ? [] : [describeRunPhase(run.state)]),
   ];

@@ -1,6 +1,6 @@
 import { formatDifferences } from '../compare/patience.ts';
 import type { Difference, ItemKind } from '../compare/types.ts';
-import { formatNameList, joinFirst } from '../count-text.ts';
+import { formatNameList } from '../count-text.ts';
 import { isRolledBackByUser } from './choice-rules.ts';
 import { listFailureReasons } from './comparison.ts';
 import { describeStepCondition, isBackOnOldVersion } from './condition-text.ts';
@@ -130,7 +130,7 @@ function describeNodeStop(state: RunState, turn: CurrentStep, talosctl: Talosctl
   const { heading, explanation } = describeStepCondition(state, state.at, talosctl.isPostCheckPassed);
   const halts = listFailureReasons(state);
   const own = condition === 'left cordoned' ? [] : reasons.filter((one) => !halts.includes(one));
-  const joined = own.length > 0 ? [joinFirst(own, maxReasons, '; ')] : [];
+  const joined = own.length > 0 ? [own.slice(0, maxReasons).join('; '), ...own.slice(maxReasons)] : [];
   const seen = detailedConditions.includes(condition) ? [heading, ...joined] : joined;
   const clause = describeFailedNode(state, turn);
   const isAbandoned = abandonedConditions.includes(condition);
@@ -146,7 +146,11 @@ function describeNodeStop(state: RunState, turn: CurrentStep, talosctl: Talosctl
   }
   // Something outside the node has interrupted its step, or blocks its repair.
   const step = `the ${getActionNoun(state.action, state.plan)} of ${turn.node.name} cannot go on`;
-  return { ...stopBecause(step), causes: [...halts, ...causes], notes: toStatements('fact', [`${clause}.`]) };
+  return {
+    ...stopBecause(step),
+    causes: [...halts, ...causes],
+    notes: [...toStatements('fact', [`${clause}.`]), ...notes],
+  };
 }
 
 /** What a node's pods need comes before the pods, even if the run would still have waited for it. */

@@ -2,6 +2,7 @@ import { pluralize } from '../../domain/count-text.ts';
 import { formatKey, keyLabel } from '../../domain/custom-keys.ts';
 import type { Offer } from '../../domain/run/offers.ts';
 import { toStatements } from '../../domain/run/statement.ts';
+import { displayWidth } from '../../text/width.ts';
 import type { Screen } from '../core/screen.ts';
 import { getChoiceBindingName, listChoicesOfKey } from '../pages/run-view.ts';
 import { statementLines } from '../text/forecast-lines.ts';
@@ -38,9 +39,12 @@ export function offerLines(
       screen,
       ...(choice === 'continue' ? ['pause'] : listChoicesOfKey(choice).map(getChoiceBindingName)),
     );
+    const indent = ' '.repeat(key.length + 3);
+    const note = isRecommended ? '  (recommended)' : '';
+    const isOneLine = displayWidth(indent + label + note) < columns;
     return [
-      keyLine(key, label, isRecommended ? '  (recommended)' : ''),
-      ...(isDescribed(offer) ? wrapHanging(' '.repeat(key.length + 3), does, columns, 'dim') : []),
+      ...(isOneLine ? [keyLine(key, label, note)] : wrapHanging(` ${key}  `, label + note, columns)),
+      ...(isDescribed(offer) ? wrapHanging(indent, does, columns, 'dim') : []),
     ];
   });
 }

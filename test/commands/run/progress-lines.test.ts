@@ -131,6 +131,16 @@ describe('progress lines of a run', () => {
     expect(lines.at(-1)).toMatch(/; choose what to do next$/);
   });
 
+  it('report what a stop leaves out about its node, and nothing twice', () => {
+    const run = working((one) => one.end(exit(0), 'yes'));
+    const before = ours(run.state());
+    run.see({ ...upgraded, cordoned: true });
+    run.choose('stop waiting');
+    const lines = news(before, ours(run.state()));
+    expect(lines).toContain('m1mac: Left cordoned: Kubernetes schedules no new pods on it.');
+    expect(lines.filter((line) => line.includes('Only the uncordon is missing.'))).toHaveLength(1);
+  });
+
   it('report a pending pause and then the pause, each with the reason', () => {
     const run = working();
     const before = ours(run.state());

@@ -155,7 +155,17 @@ describe('a failed step', () => {
   it('has what interrupted it as its cause, and the state of the node as a note', () => {
     const state = failedIn('not well', { reasons: ['quorum', ...own.reasons] }, { reasons: ['quorum'] });
     expect(stopOf(state).causes).toEqual(['quorum', 'kubelet is down']);
-    expect(stopOf(state).notes).toEqual([{ role: 'fact', text: describeStepCondition(state, 0).heading }]);
+    expect(stopOf(state).notes).toEqual([{ role: 'fact', text: 'm1mac is degraded.' }]);
+  });
+
+  it('keeps the explanation of the node’s state if something has interrupted it', () => {
+    const state = failedIn('installed, not rebooted', {}, { reasons: ['quorum'] });
+    expect(stopOf(state).notes).toContainEqual({ role: 'fact', text: describeStepCondition(state, 0).explanation });
+  });
+
+  it('has every reason of the node among its causes', () => {
+    const state = failedIn('not well', { reasons: ['a', 'b', 'c', 'd', 'e'] });
+    expect(stopOf(state).causes).toEqual(['a; b; c', 'd', 'e']);
   });
 
   it('says why Talos has rolled back, and what the next boot does', () => {
