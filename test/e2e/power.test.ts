@@ -116,7 +116,7 @@ it.concurrent('reboots two marked nodes in turn, confirms each separately, and r
   await sees(/Reboot · homelab · 2 nodes · ✔ ready/);
   const rebootIntel = lab.talosctl.hold('reboot');
   await begin(run, 'intel');
-  await sees('intel is being rebooted');
+  await sees(/▸ intel .*being rebooted/);
   await vi.waitFor(() => expect(started(lab, 'reboot')).toEqual([intel]), { timeout: 60_000 });
   killAll([run.terminal.pid]);
   await run.terminal.waitForExit();
@@ -125,7 +125,7 @@ it.concurrent('reboots two marked nodes in turn, confirms each separately, and r
   await second.sees(/✔ intel .*verified: version, boot id, services/);
   const rebootM1mac = lab.talosctl.hold('reboot');
   await second.confirm('m1mac');
-  await second.sees('m1mac is being rebooted');
+  await second.sees(/▸ m1mac .*being rebooted/);
   await vi.waitFor(() => expect(started(lab, 'reboot')).toEqual([intel, m1mac]), { timeout: 60_000 });
   killAll([...lab.supervisors(), second.terminal.pid]);
   await second.terminal.waitForExit();
@@ -148,7 +148,7 @@ it.concurrent('stops and retries a hanging shutdown, and shows the node healthy 
   const { lab, sees } = run;
   await openPage(run, 'intel', 'X', 'Shut down', readyVerdict);
   await begin(run, 'intel');
-  await sees('intel is being shut down');
+  await sees(/▸ intel .*being shut down/);
   // The node has begun: else nothing is to be waited for.
   await sees(/[⠋⠙⠸⠴⠦⠇✔] (drain|stop|reboot) /);
   run.key('l');
@@ -157,7 +157,7 @@ it.concurrent('stops and retries a hanging shutdown, and shows the node healthy 
   await endTalosctl(run);
   await sees('What you can do:');
   lab.practice.clearFaults();
-  await sees('r retry: Checks intel again');
+  await sees(/r {2}retry.*\s+Checks intel again/);
   run.key('r');
   await run.confirm('intel');
   await sees(/✔ intel .*shut down, now offline/);
@@ -227,13 +227,13 @@ it.concurrent('breaking quorum needs a typed override; a reboot that never start
   }
   await sees(/Reboot \S+ · homelab · ✔ ready, 2 overridden/);
   await begin(run, 'intel');
-  await sees('intel is being rebooted');
+  await sees(/▸ intel .*being rebooted/);
   // The node has begun: it is on its way, and stays so.
   await sees(/[⠋⠙⠸⠴⠦⠇✔] (drain|stop|reboot) /);
   run.key('l');
   await sees(/phase: \w+ action: START/);
   await endTalosctl(run);
-  await sees('In progress: the reboot is not finished yet.');
+  await sees('You stopped talosctl: the reboot of intel is not finished.');
   await run.choose('x', 'abort');
   await sees('ended early: no node rebooted');
   expect(started(lab, 'reboot')).toEqual([intel]);

@@ -200,7 +200,7 @@ async function mend(user: RunDriver, terminal: Terminal, condition: NodeConditio
       break;
     case 'installed, not rebooted':
     case 'perhaps installed':
-      user.key('b');
+      user.key('R');
       break;
     case 'untouched':
       user.key('r');

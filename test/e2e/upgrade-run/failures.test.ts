@@ -16,9 +16,9 @@ it.concurrent('a version that failed to boot remains the boot default until a ro
   await run.confirm('intel');
   await sees('Back on v1.13.1 for this boot only');
   expect((await lab.run('doctor', '--json')).stdout).toContain('v1.13.3 did not boot');
-  key('B');
+  key('Z');
   await run.confirm('intel');
-  await sees('Rolled back to v1.13.1, as chosen.');
+  await sees('✔ Rolled back to v1.13.1: intel is healthy');
   await run.choose('x', 'abort');
   await sees('ended early');
   await run.quit();
@@ -36,12 +36,12 @@ it.concurrent('a version that breaks the network stops the run at its first node
   await run.sees(/waiting: pod \S+kube-flannel/);
   await run.sees('W stop waiting');
   run.key('W');
-  await run.sees('intel has failed');
+  await run.sees('✖ Stopped: intel is worse than before the upgrade.');
   await run.sees(/kube-flannel-\d+ is not ready: CrashLoopBackOff/);
-  await run.sees('B roll back');
-  run.key('B');
+  await run.sees('Z  roll intel back to v1.13.1');
+  run.key('Z');
   await run.confirm('intel');
-  await run.sees('Rolled back to v1.13.1, as chosen.');
+  await run.sees('✔ Rolled back to v1.13.1: intel is healthy');
   expect(run.lab.upgradeCalls()).toEqual({ [intel]: 1 });
   expect(await run.quit()).toEqual({ exitCode: 0, signal: 0 });
 });

@@ -30,7 +30,7 @@ it.concurrent('upgrades three nodes with a gate command between them, and ends w
   await run.begin();
   await run.confirm('intel');
   await sees(/✔ intel .*verified: version, boot id, schematic, extensions, services/);
-  await sees(/▲ .*gate/);
+  await sees(/✖ .*gate/);
   expect(lab.upgradeCalls()).toEqual({ '192.168.1.102': 1 });
   writeFileSync(join(lab.sandbox.workingDirectory, 'gate'), '');
   key('p');
@@ -80,8 +80,8 @@ it.concurrent('upgrades a sole control plane via its own endpoint, confirmed by 
   await sees(/✔ ryzen .*verified: version, boot id/);
   expect(lab.journal()?.entries.some(({ event }) => event.type === 'step ended')).toBe(false);
   // While its only endpoint was away the worker could not answer either: that may have paused the run.
-  await sees(/─ paused|Type y to /);
-  if (run.terminal.text().includes('─ paused')) run.key('p');
+  await sees(/Stopped before intel|Type y to /);
+  if (run.terminal.text().includes('Stopped before intel')) run.key('p');
   await run.confirm('y');
   await sees('✔ complete: 2 of 2 nodes upgraded');
   expect(lab.installs()).toEqual({ [ryzen.address]: 1, [intel.address]: 1 });

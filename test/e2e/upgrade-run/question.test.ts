@@ -13,17 +13,17 @@ it('a pending confirmation handles quorum loss, pause, skip, quit, other session
   await run.begin();
   await run.asked('intel');
   lab.fault('node-down:m1mac', 'node-down:ryzen');
-  await sees('etcd has lost its quorum');
-  await sees('─ paused');
+  await sees('✖ Stopped before intel goes down.');
   // The header is painted later than the run: what it shows of before the loss is no news of its end.
   await sees(/etcd \d\/3, no quorum/);
+  await expect.poll(() => JSON.stringify(lab.journal())).toContain('etcd has lost its quorum');
   lab.practice.clearFaults();
   await sees(/etcd 3\/3.* ● healthy/);
   key('p');
   await run.asked('intel');
   await run.otherKeys();
   key('p');
-  await sees('▲ paused by you');
+  await sees('Paused. No node goes down until you continue.');
   key('p');
   await run.asked('intel');
   await run.otherKeys();

@@ -76,9 +76,9 @@ it.concurrent('still waits for a hanging rebuild after kill -9, and reports its 
   await run.choose('o', 'm1mac');
   await run.confirm('m1mac');
   // The last node gets the same wait.
-  await run.sees((shown) => shown.text().includes('W stop waiting: Ends the run') && shown.text().includes(rebuild));
+  await run.sees((shown) => /W {2}stop waiting\s+Ends the run/.test(shown.text()) && shown.text().includes(rebuild));
   run.key('W');
-  const report = await reportOf(run, 2, '▲ ended with problems');
+  const report = await reportOf(run, 2, '✖ ended with problems');
   expect(report).toMatch(/Problems in the cluster\n[^#]*media\/photos/);
   expect(report).toMatch(/Overridden\n[^#]*m1mac[^#]*media\/photos/);
   expectNoDoubleUpgrade(lab);

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
-import { setCustomKeys } from '../../../source/domain/custom-keys.ts';
+import { type CustomKeysByAction, setCustomKeys } from '../../../source/domain/custom-keys.ts';
 import { createKernelLogSource } from '../../../source/domain/logs/source.ts';
 import type { RunView } from '../../../source/state/run/run-view.ts';
 import type { PracticeFaults } from '../../../source/ui/core/screen.ts';
@@ -26,6 +26,7 @@ interface Options {
   readonly faults?: PracticeFaults;
   readonly unfinished?: string;
   readonly columns?: number;
+  readonly keys?: CustomKeysByAction;
 }
 
 interface Opened {
@@ -34,13 +35,14 @@ interface Opened {
 }
 
 async function start(view: RunView, options: Options = {}): Promise<Opened> {
-  const { readOnly = false, blocked = false, faults, unfinished = null, columns = 120 } = options;
+  const { readOnly = false, blocked = false, faults, unfinished = null, columns = 120, keys = {} } = options;
   const run = fakeRun(view, unfinished);
   const checks = blocked ? checksWith(check('quorum', [finding('blocked', 'no quorum')])) : checksWith();
   const upgrade = fakeUpgrade((chosen) => planFor(homelabNodes, chosen, checks), choices, null, run);
   const app = await renderApp(clusterOf(homelabNodes, { readOnly }), {
     columns,
     rows: 40,
+    keys,
     upgrade,
     ...(faults ? { faults } : {}),
   });
@@ -85,7 +87,7 @@ describe('waiting for storage', () => {
       { ...homelabPlan, storage: { systems: [], accepted: [], budgets: [] } },
     );
     const { app, run } = await open({ kind: 'ours', run: progressOf(state) });
-    expect(app.lastFrame()).toMatch(/Vault is rebuilding a\s+→ add a disk\s+o overrides the wait/);
+    expect(app.lastFrame()).toMatch(/Vault is rebuilding a\s+→ add a disk\s+o {2}override the wait/);
     await type(app, 'ooverride\r');
     expect(reported(run)).toEqual([]);
     await type(app, `${homelabPlan.nodes[0]?.name}\r`);
@@ -94,12 +96,9 @@ describe('waiting for storage', () => {
 });
 
 it('shows the user’s custom keys', async () => {
-  const { app } = await open(runViews.paused);
-  setCustomKeys({ 'run-skip': 'k', pause: 'z' });
   onTestFinished(() => setCustomKeys({}));
-  // Draws it again.
-  await app.press('l');
-  expect(app.lastFrame()).toMatch(/^ z continue;.*^ k skip this node/ms);
+  const { app } = await open(runViews.paused, '', { keys: { 'run-skip': 'z', pause: 'v' } });
+  expect(app.lastFrame()).toMatch(/^ v {2}continue.*^ z {2}skip intel/ms);
 });
 
 describe('the confirmation prompt', () => {
@@ -345,9 +344,9 @@ describe('the run', () => {
     const { app, run } = await open(runViews['rolled back'], 'b');
     expect(inputRow(app)).toContain('b: no node is waiting to boot its new system');
     await app.press('c');
-    expect(inputRow(app)).toContain('c: a node failed; choose what to do next');
+    expect(inputRow(app)).toContain('c: the run has stopped; choose what to do next');
     await app.press('p');
-    expect(inputRow(app)).toContain('p: a node failed');
+    expect(inputRow(app)).toContain('p: the run has stopped already');
     await app.press('r');
     expect(reported(run)).toEqual(['choose retry']);
     expect(phase(run)).toBe('checking');
@@ -381,7 +380,7 @@ describe('the run', () => {
 
   it('shows all checks with d', async () => {
     const { app } = await open(runViews.confirming, 'd');
-    expect(app.lastFrame()).toContain('the checks of the last preflight');
+    expect(app.lastFrame()).toContain('The last checks:');
     expect(app.lastFrame()).toContain('▲ warning: the certificate expires in 27 days');
     await app.press('q');
     expect(app.lastFrame()).toContain('before intel goes down');
@@ -424,7 +423,7 @@ describe('the run', () => {
     run.send({ type: 'step ended', end: { kind: 'code', code: 1 }, installed: 'no', address: intel, ticket });
     run.send({ type: 'observed', observation: unchanged, address: intel, ticket });
     await app.press('');
-    expect(app.lastFrame()).toContain('Untouched');
+    expect(app.lastFrame()).toContain('Stopped: the upgrade of intel did not take place.');
     await app.press('x');
     await type(app, 'abort\r');
     expect(getFocus(app.screen.view.getState())).toBe('report');
@@ -494,9 +493,9 @@ describe('a node that has failed', () => {
       run.send({ type: 'not started', address: '192.168.1.103', ticket, reason: 'intel is not responding' });
     });
     const { app } = await open({ kind: 'ours', run: progressOf(state) });
-    expect(app.lastFrame()).toContain('─ m1mac was not started ─');
+    expect(app.lastFrame()).toContain('Stopped before m1mac goes down.');
     expect(app.lastFrame()).toContain('intel is not responding');
-    expect(app.lastFrame()).not.toContain('has failed');
+    expect(app.lastFrame()).toMatch(/▸ m1mac .*not upgraded/);
   });
 
   it('shows what disrupted the run before the talosctl errors', async () => {
@@ -514,10 +513,12 @@ describe('a node that has failed', () => {
     const step = { ...view.run.step, reported: { ...view.run.step.reported, problems } };
     const state = { ...run.state, reasons: ['ryzen stopped responding'] };
     const { app } = await open({ ...view, run: { ...run, step, state } });
+    expect(app.lastFrame()).toContain('✖ ryzen stopped responding');
+    await app.press('d');
     const frame = app.lastFrame();
-    expect(frame).toContain('· talosctl: no space left on device (the boot partition is small)');
+    expect(frame).toContain('✖ talosctl: no space left on device (the boot partition is small)');
     // It may only follow from that.
-    expect(frame.indexOf('✖ ryzen stopped responding')).toBeLessThan(frame.indexOf('· talosctl:'));
+    expect(frame.indexOf('✖ ryzen stopped responding')).toBeLessThan(frame.indexOf('✖ talosctl:'));
   });
 });
 
@@ -541,7 +542,7 @@ describe('quitting', () => {
     const { app } = await open(runViews.working, ctrlC);
     expect(app.lastFrame()).toContain('talosctl upgrade of intel may be running and continues on its own');
     await app.press(escapeKey);
-    expect(app.lastFrame()).toContain('intel is being upgraded');
+    expect(app.lastFrame()).toMatch(/▸ intel .*being upgraded/);
     expect(app.asked).not.toContain('quit');
     await app.press('q');
     await app.press('q');
