@@ -54,7 +54,7 @@ describe('the mark of a node', () => {
 
   it('is faulty for the upgraded node on which pods fail, and not for the untouched one', () => {
     const run = stopAtGate(afterFirstNode(), failingOn('m1mac'));
-    expect(marksOf(run.state())).toEqual(['faulty', 'current', 'waiting']);
+    expect(marksOf(run.state())).toEqual(['faulty', 'waiting', 'waiting']);
     run.choose('abort');
     expect(marksOf(run.state())).toEqual(['faulty', 'waiting', 'waiting']);
   });
