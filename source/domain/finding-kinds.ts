@@ -171,6 +171,7 @@ const rulesByName = {
     traits: ['indirect', 'echo'],
     causes: [...ladder.etcd, 'static-pods', 'virtual-ip', 'service', ...nodeDownCauses, 'unknown'],
   }),
+  'no-component': defineKind('unhealthy', 'warn', 'ignore', 'ignore', { traits: ['indirect'] }),
   'api-access': defineKind('degraded', 'warn', 'ignore', 'ignore', {
     traits: ['echo'],
     causes: ['setting', ...below('control plane'), 'virtual-ip', ...ladder['control plane'], 'kubelet-certificate'],
@@ -231,6 +232,8 @@ const rulesByName = {
   events: defineKind('degraded', 'ignore', 'ignore', 'ignore'),
   pods: defineKind('degraded', 'warn', 'ignore', 'ignore', { causes: [...nodeDownCauses, ...below('pods')] }),
   'two-nodes': defineKind('degraded', 'guard', 'ignore', 'ignore', { traits: ['lasting'] }),
+  taint: defineKind('degraded', 'ignore', 'ignore', 'ignore', { causes: ['two-nodes', 'network-pod', 'cni'] }),
+  device: defineKind('degraded', 'ignore', 'ignore', 'ignore', { causes: ['driver'] }),
   'lost-node': defineKind('degraded', 'guard', 'ignore', 'ignore'),
   'pod-security': defineKind('degraded', 'ignore', 'ignore', 'ignore', { traits: ['lasting'] }),
   // This kind has no causes, so that neither a muted cause nor a restart hides it.

@@ -11,6 +11,10 @@ export interface KubernetesMachine {
   readonly addresses: readonly string[];
   /** The time of the last change to Ready in epoch milliseconds. It is null or unset if not reported. */
   readonly changedAt?: number | null;
+  /** The keys of the taints that keep pods off it. This is unset if there are none. */
+  readonly taints?: readonly string[];
+  /** The devices that it offers to pods, e.g. "nvidia.com/gpu". This is unset if there are none. */
+  readonly devices?: readonly string[];
   /** The active conditions such as DiskPressure. This is unset if there are none. */
   readonly problems?: readonly {
     readonly type: string;

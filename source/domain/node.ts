@@ -166,6 +166,12 @@ export type ApiServerProblem =
   | { readonly kind: 'not serving'; readonly checks: readonly string[] }
   | { readonly kind: 'unread'; readonly message: string };
 
+/** A static pod that does not run on a control plane, as found by `listIdleComponents`. */
+export interface IdleComponent {
+  readonly name: 'kube-scheduler' | 'kube-controller-manager';
+  readonly state: 'missing' | 'stopped' | 'disabled';
+}
+
 export interface NodeRecord {
   /** Problems that its own status does not show, such as a full disk. */
   readonly diagnosed?:
@@ -195,6 +201,8 @@ export interface NodeRecord {
   readonly remembered?: CachedNodeInfo;
   /** Undefined on workers and until it has been read, and null if nothing is wrong. */
   readonly apiServer?: ApiServerProblem | null;
+  /** Read together with `apiServer`. */
+  readonly idleComponents?: readonly IdleComponent[];
   /** Our own talosctl has told it to go down, which may be newer than anything read from it. */
   readonly isTakenDown?: boolean;
 }

@@ -119,9 +119,18 @@ const controlPlaneLabel = 'node-role.kubernetes.io/control-plane';
 export const machineSchema = z
   .object({
     metadata: z.object({ name: oneLineSchema, labels: stringRecordSchema }),
-    status: z.object({ conditions: conditionsSchema, addresses: internalAddressesSchema }).nullish(),
+    spec: z.object({ taints: taintsSchema }).nullish(),
+    status: z
+      .object({ conditions: conditionsSchema, addresses: internalAddressesSchema, allocatable: stringRecordSchema })
+      .nullish(),
   })
-  .transform(({ metadata: { name, labels }, status }): KubernetesMachine => {
+  .transform(({ metadata: { name, labels }, spec, status }): KubernetesMachine => {
+    const taints = (spec?.taints ?? []).flatMap(({ key, effect }) =>
+      effect === 'PreferNoSchedule' ? [] : sanitizeMessage(key),
+    );
+    const devices = Object.entries(status?.allocatable ?? {}).flatMap(([resource, count]) =>
+      resource.includes('/') && count !== '0' ? resource : [],
+    );
     const changedAt = getReadyTransitionTime(status?.conditions ?? []);
     const problems = (status?.conditions ?? [])
       .filter((one) => one.status === 'True' && problemConditionPattern.test(one.type))
@@ -137,6 +146,8 @@ export const machineSchema = z
       addresses: status?.addresses ?? [],
       ...(changedAt === null ? {} : { changedAt }),
       ...(problems.length > 0 && { problems }),
+      ...(taints.length > 0 && { taints: [...new Set(taints)] }),
+      ...(devices.length > 0 && { devices }),
     };
   });
 

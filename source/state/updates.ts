@@ -49,7 +49,7 @@ function withResourceUsage(node: NodeRecord, fact: FactName, value: unknown): No
 
 function forgetEarlierBoot(before: NodeRecord, now: NodeRecord): NodeRecord {
   if (!hasNewBootMarker(before, now)) return now;
-  const { apiServer: _, isTakenDown: __, ...node } = now;
+  const { apiServer: _, isTakenDown: __, idleComponents: ___, ...node } = now;
   const shown = { ...now.shown, cpuPercent: null };
   return { ...node, cpuPercent: null, shown, facts: forgetAtBoot(now.facts, getReadingTerms) };
 }

@@ -4,6 +4,7 @@ import { joinFirst } from '../count-text.ts';
 import { minuteMs } from '../duration.ts';
 import { isProblemFinding } from '../finding-kinds.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
+import { getPodCure } from './error-cures.ts';
 import type { DoctorFinding } from './finding.ts';
 import { completeFindings, type FindingDraft } from './finding.ts';
 
@@ -26,12 +27,14 @@ const isAbout = (finding: DoctorFinding, app: Application): boolean =>
     ? app.pods.some(({ id }) => finding.pods?.includes(id))
     : app.key.includes(` ${finding.namespace}/`) || finding.key === `pod:${app.key.split('/')[1]}`;
 
+/** The scheduler adds at length that evicting other pods would not help. */
+const preemptionPattern = /\. (?:no new claims to deallocate, )?preemption: .*/;
+
 const toFinding = (app: Application): FindingDraft => ({
   name: 'application',
   key: `application:${app.key}`,
-  text: `${getAppName(app.key)} is ${app.state === 'down' ? 'down' : 'degraded'}: ${app.reason}`,
-  next: 'No cause was found. Read the logs of its pods.',
-  isCauseUnknown: true,
+  text: `${getAppName(app.key)} is ${app.state === 'down' ? 'down' : 'degraded'}: ${app.reason.replace(preemptionPattern, '')}`,
+  ...getPodCure(app.reason, { next: 'No cause was found. Read the logs of its pods.', isCauseUnknown: true }),
   isAlone: true,
   // The creation of a running pod says nothing about when it failed.
   since:

@@ -5,7 +5,8 @@ import { getLastList, getLastValue } from '../loaded.ts';
 import { getMessageSignature } from '../logs/pattern-key.ts';
 import { isContainerNode, type NodeRecord } from '../node.ts';
 import { type DiagnosedNode, hasJustBooted } from './diagnosed-node.ts';
-import type { FindingDraft, Findings } from './finding.ts';
+import { admitNoCure } from './error-cures.ts';
+import type { FindingDraft, Findings, Remedy } from './finding.ts';
 import { findJobCause, type JobCauses } from './job-causes.ts';
 import { quoteKernelErrorsBefore } from './kernel.ts';
 import { findCurrentStreak, formatTalosMessage, type TalosMessage } from './talos-log.ts';
@@ -70,17 +71,20 @@ function withFailedSetting(finding: FindingDraft, last: TalosMessage, node: Node
   const isExpected = harmlessErrorPattern.test(last.error) || (isContainerNode(node) && !controller.startsWith('k8s.'));
   if (!settings || isExpected || last.text !== 'controller failed') return finding;
   const cause = findJobCause(settingCauses, formatTalosMessage(last));
-  if (finding.severity !== 'notice') return cause ? { ...finding, next: cause.next } : finding;
+  const { isCauseUnknown: _, ...explained } = finding;
+  const cured = cause ? { ...explained, next: cause.next } : finding;
+  if (finding.severity !== 'notice') return cured;
   return {
-    ...finding,
+    ...cured,
     severity: 'warning',
     mutedAs: 'notice',
     text: `its ${settings} are not all applied: ${cause?.reason ?? finding.text}`,
-    next: cause?.next ?? finding.next,
   };
 }
 
 const minRepeatedFailures = 4;
+/** Talos waits longer after each failure: up to this long within the first minutes. */
+const maxBootErrorAgeMs = minuteMs;
 const controllerLogLink = { log: 'controller-runtime' } as const;
 
 /** This detects errors in lines that have no log level. */
@@ -131,17 +135,20 @@ const isWaitingForNetwork = ({ facts }: NodeRecord): boolean =>
 const maxHeadlineErrorLength = 100;
 
 /** Talos gets only an error number if a module does not load. The driver gives its reason in the kernel log. */
-function explainControllerError(last: TalosMessage, diagnosed: DiagnosedNode): Pick<FindingDraft, 'evidence' | 'next'> {
+function explainControllerError(last: TalosMessage, diagnosed: DiagnosedNode): Pick<FindingDraft, 'evidence'> & Remedy {
   const reasons =
     last.controller === 'runtime.KernelModuleSpecController'
       ? quoteKernelErrorsBefore(last.at + secondMs, diagnosed)
       : [];
   return {
     evidence: [{ label: 'Talos log', text: formatTalosMessage(last) }, ...reasons],
-    next:
-      reasons.length > 0
-        ? "Check the kernel's reason. If the driver does not support the device, use an image with one that does, or remove the module from the machine config."
-        : 'Fix what the error names, usually in the machine config. Talos then retries automatically.',
+    ...(reasons.length > 0
+      ? {
+          next: "Check the kernel's reason. If the driver does not support the device, use an image with one that does, or remove the module from the machine config.",
+        }
+      : admitNoCure(
+          'If it began with a change to the machine config, undo that. If not, it may be a bug of this Talos release: try its latest patch.',
+        )),
   };
 }
 
@@ -173,13 +180,28 @@ function buildControllerFinding(
   };
 }
 
+/** Controllers fail while the network comes up or the cluster forms, and while they wait for each other. */
+const startupErrorPattern =
+  /\bdial |\blookup |unreachable|no route|refused|timeout|timed out|deadline|canceled|\bEOF\b|x509|no such (?:device|network)|not (?:ready|found)|\byet\b/i;
+
+/** A node in a boot loop is always young, so one error that has gone on for a minute ends its grace. */
+function findBootStreak(errors: readonly TalosMessage[], now: number) {
+  const crashes = errors.filter(({ text, error }) => text === 'controller failed' && !startupErrorPattern.test(error));
+  const last = crashes.at(-1);
+  if (!last || now - last.at > maxBootErrorAgeMs) return null;
+  const same = crashes.filter(({ error }) => getMessageSignature(error) === getMessageSignature(last.error));
+  return findCurrentStreak(same, now, 2 * minRepeatedFailures, minuteMs);
+}
+
 function findFailingControllers(messages: readonly TalosMessage[], diagnosed: DiagnosedNode): Findings {
   const { node, now } = diagnosed;
   const isUnhealthy = listSymptoms(node).length > 0;
   const minDurationMs = (hasJustBooted(diagnosed) ? 3 : isUnhealthy ? 1 : 2) * minuteMs;
   return [...Map.groupBy(messages, ({ controller }) => controller).values()].map((all) => {
     const logErrors = all.filter((one) => isControllerError(one) && !isApiAccessError(one));
-    const streak = findCurrentStreak(logErrors, now, minRepeatedFailures, minDurationMs);
+    const streak =
+      findCurrentStreak(logErrors, now, minRepeatedFailures, minDurationMs) ??
+      (hasJustBooted(diagnosed) ? findBootStreak(logErrors, now) : null);
     if (streak) {
       const shouldReport = !isToleratedError(streak.last) || (isNodeWaiting(node) && !hasJustBooted(diagnosed));
       const finding = buildControllerFinding(streak.last, streak.since, 'keeps failing', diagnosed);

@@ -45,6 +45,7 @@ import {
 } from './kubernetes.ts';
 import { findLogStorms } from './log-storm.ts';
 import { checkClock, checkMachineStage, checkMemoryUsage, checkOutOfMemory, checkTalosApiContact } from './machine.ts';
+import { checkMissingComponents } from './missing-components.ts';
 import { checkKubeSpan, checkLinks, checkNameServers, checkRoutes, checkVirtualIp } from './network.ts';
 import { findLostNodes, findNodeConditionProblems } from './node-objects.ts';
 import { findSuspects, listNodesToCompare, withTellingNotices } from './peer-leads.ts';
@@ -59,6 +60,7 @@ import { checkSystemPods } from './system-pods.ts';
 import { checkTalosLog, withTalosLogEvidence } from './talos-log-check.ts';
 import { checkUnexpectedStops, findRebootsInEvents } from './unexpected-stops.ts';
 import { findUnexplainedProblems } from './unexplained.ts';
+import { withPodObstacles } from './waiting-pods.ts';
 
 /** Runs the checks of the diagnostics tab, in the order in which it shows them. */
 export const runBasicNodeChecks = (diagnosed: DiagnosedNode): readonly DoctorCheck[] => [
@@ -177,6 +179,7 @@ export function runClusterChecks(cluster: DiagnosedCluster): readonly DoctorChec
     ...runEtcdClusterChecks(diagnosedNodes, etcd, cluster.etcdMembers),
     ...checkSettingsAcrossNodes(diagnosedNodes),
     checkVirtualIp(diagnosedNodes),
+    ...checkMissingComponents(diagnosedNodes),
     ...runKubernetesChecks(cluster),
     ...checkPodNetwork(cluster),
     ...checkSystemPods(warnings, diagnosedNodes),
@@ -221,10 +224,13 @@ function collectCurrentFindings(cluster: DiagnosedCluster, found: readonly Docto
   const storms = completeFindings(findLogStorms(cluster.diagnosedNodes, [...problems, ...rest]));
   const { starting, left } = withoutTransientFindings(
     withFailingJobs(
-      withApplications(
-        [...withoutUntimelyBootstrap(candidates), ...rest, ...storms],
-        cluster.troubledApps ?? [],
-        cluster.diagnosedNodes,
+      withPodObstacles(
+        withApplications(
+          [...withoutUntimelyBootstrap(candidates), ...rest, ...storms],
+          cluster.troubledApps ?? [],
+          cluster.diagnosedNodes,
+        ),
+        cluster,
       ),
       cluster.diagnosedNodes,
       getLastList(cluster.warnings),

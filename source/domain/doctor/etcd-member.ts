@@ -64,7 +64,7 @@ export function withoutUntimelyBootstrap(findings: readonly DoctorFinding[]): re
   return findings.map((one) => {
     if (one.name !== 'bootstrap' || !one.concerns?.some((address) => blocked.includes(address))) return one;
     const { run: _, ...rest } = one;
-    const next = 'Fix what keeps etcd from starting, then run the doctor again.';
+    const next = 'etcd needs its image and the time first. Once it has both, run the doctor again.';
     return { ...rest, text: 'etcd has not started on any control plane', next, since: null };
   });
 }

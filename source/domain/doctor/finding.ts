@@ -108,10 +108,13 @@ export interface DoctorFinding {
   readonly command?: string;
 }
 
-export type Remedy = Pick<DoctorFinding, 'next' | 'run' | 'fix' | 'advises'>;
+export type Remedy = Pick<DoctorFinding, 'next' | 'run' | 'fix' | 'advises' | 'isCauseUnknown'>;
 
 /** Also drops the command and the action of the old remedy, which would contradict the new one. */
-export const withRemedy = ({ run: _run, fix: _fix, ...finding }: DoctorFinding, remedy: Remedy): DoctorFinding => ({
+export const withRemedy = (
+  { run: _run, fix: _fix, isCauseUnknown: _unknown, ...finding }: DoctorFinding,
+  remedy: Remedy,
+): DoctorFinding => ({
   ...finding,
   ...remedy,
 });
@@ -138,7 +141,7 @@ export function completeFindings(found: Findings, node?: string): readonly Docto
 }
 
 const kindsByTab: readonly (readonly [Extract<FindingLink, { tab: string }>['tab'], readonly FindingName[]])[] = [
-  ['containers', ['application', 'pods', 'api-down', 'static-pods', 'image-damaged']],
+  ['containers', ['application', 'pods', 'api-down', 'static-pods', 'no-component', 'image-damaged']],
   ['etcd', ['bootstrap', 'etcd-quorum', 'etcd-data', 'etcd-split', 'etcd-leftover', 'etcd-peers', 'etcd-alarm']],
   ['network', ['mtu', 'link', 'bond', 'clock', 'dns', 'kubespan', 'virtual-ip', 'route', 'network-card']],
   ['disks', ['disk-full', 'volume', 'disk']],

@@ -3,6 +3,7 @@ import type { FindingName } from '../finding-kinds.ts';
 import { isSameKubernetesNode, type KubernetesMachine } from '../kubernetes-nodes.ts';
 import { isUnresponsive } from '../node.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
+import { admitNoCure } from './error-cures.ts';
 import type { Findings } from './finding.ts';
 
 const remediesByCondition: Readonly<Record<string, string>> = {
@@ -25,7 +26,9 @@ export const findNodeConditionProblems = ({ node, object }: DiagnosedNode): Find
     key: `node-condition:${type}`,
     node: node.address,
     text: `Kubernetes reports ${type}`,
-    next: remediesByCondition[type] ?? 'Fix what the condition names. Whatever set it then clears it.',
+    ...(remediesByCondition[type]
+      ? { next: remediesByCondition[type] }
+      : admitNoCure('Drain the node and check its disks, then reboot it.')),
     opens: { tab: type === 'DiskPressure' ? 'disks' : 'overview' },
     evidenceLogs: [{ kind: 'service', name: 'kubelet' }],
     since,

@@ -167,7 +167,11 @@ export function findPeerLeads(
     .sort((a, b) => b.shared - a.shared)
     .slice(0, maxDifferences)
     .map(({ text }) => text);
+  const isCompared = [own, ...peers.slice(0, 1)].every(({ getDetail }) => getLastValue(getDetail('settings')));
+  // Pods that fail on one node only raise the question, so it is answered even if nothing differs.
+  const isAlike = finding.name === 'pods' && isCompared && differences.length === 0;
   return [
+    ...(isAlike ? ['none: only this node has it, but comparing versions, extensions and settings showed nothing'] : []),
     ...(error ? [`only this node keeps logging: ${error}`] : []),
     ...(differences.length > 0 ? [`perhaps related: only this node ${differences.join('; ')}`] : []),
   ].map((text) => ({ label: 'lead', text }));

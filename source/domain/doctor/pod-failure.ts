@@ -6,8 +6,9 @@ import { isSafeLogName, parseContainerId } from '../logs/source.ts';
 import { type Container, isContainerRunning } from '../tabs/containers.ts';
 import type { PodFailure } from '../tabs/pods.ts';
 import type { NodeContext } from './diagnosed-node.ts';
+import { admitNoCure, getPodCure } from './error-cures.ts';
 import { cleanMessage } from './evidence-line.ts';
-import type { DoctorFinding, EvidenceLog } from './finding.ts';
+import type { DoctorFinding, EvidenceLog, Remedy } from './finding.ts';
 
 /** A container that has run this long is stable. The kubelet also forgets earlier crashes after this time. */
 export const minStableRunMs = 10 * minuteMs;
@@ -91,27 +92,38 @@ export function describeLastExit({ lastExit, restarts }: PodFailure): string {
 export const describeRestartLoop = ({ lastExit }: PodFailure): string =>
   lastExit?.code === 0 ? 'keeps restarting' : 'keeps crashing';
 
-function getPodRemedy({ waiting, lastExit, running }: PodFailure, hasCrashed: boolean): string {
-  if (waiting !== undefined) {
-    return /Image/.test(waiting.split(':')[0] ?? '')
-      ? 'Check that its image tag exists and that the node can reach the registry.'
-      : 'The kubelet cannot start its container. Fix the error that the kubelet reports.';
+function getPodRemedy({ waiting, lastExit, running }: PodFailure, hasCrashed: boolean): Remedy {
+  if (/Image/.test(waiting?.split(':')[0] ?? '')) {
+    return { next: 'Check that its image tag exists and that the node can reach the registry.' };
   }
-  if (hasCrashed && lastExit?.startError) {
-    return 'The runtime cannot start its container. Fix what the error names, usually its command, mounts or capabilities.';
+  const startError = waiting ?? (hasCrashed ? lastExit?.startError : undefined);
+  if (startError !== undefined) {
+    return getPodCure(
+      startError,
+      admitNoCure('Its container cannot start. Check its command, mounts and capabilities.'),
+    );
   }
   if (hasCrashed && lastExit?.code === sigkillExitCode) {
-    return 'It was killed, usually for lack of memory or by a failed liveness probe. Check its memory limit and the load of the node.';
+    return {
+      next: 'It was killed, usually for lack of memory or by a failed liveness probe. Check its memory limit and the load of the node.',
+    };
   }
   if (hasCrashed && lastExit?.code === 0) {
-    return 'It exited without an error, often after a failed liveness probe. Check the load of the node, and the events of the pod.';
+    return {
+      next: 'It exited without an error, often after a failed liveness probe. Check the load of the node, and the events of the pod.',
+    };
   }
   if (hasCrashed) {
-    return 'Undo the last change to its configuration or version, or fix what its error names, if it gives one. Restarting it will not help.';
+    return {
+      next: 'No cause was found. Undo the last change to its configuration or version, if there was one. Restarting it will not help.',
+      isCauseUnknown: true,
+    };
   }
-  return running
-    ? 'It is running but fails its readiness probe. Check what it connects to, and undo the last change to its configuration.'
-    : 'Check that its volumes and the pod network are ready, and undo the last change to its configuration.';
+  return {
+    next: running
+      ? 'It is running but fails its readiness probe. Check what it connects to, and undo the last change to its configuration.'
+      : 'Check that its volumes and the pod network are ready, and undo the last change to its configuration.',
+  };
 }
 
 /** Returns the fields that all pod findings share: the remedy, the last exit and the logs to quote. */
@@ -119,7 +131,7 @@ export function buildPodFindingFields(
   pod: PodFailure,
   containers: readonly Container[],
   hasCrashed: boolean,
-): Required<Pick<DoctorFinding, 'next' | 'opens' | 'evidenceLogs' | 'evidence'>> {
+): Remedy & Required<Pick<DoctorFinding, 'opens' | 'evidenceLogs' | 'evidence'>> {
   const startError = hasCrashed ? pod.lastExit?.startError : undefined;
   const evidence = [
     { label: 'cannot start', text: cleanMessage(startError ?? '') },
@@ -134,7 +146,7 @@ export function buildPodFindingFields(
         containers.filter(isContainerRunning),
       ];
   return {
-    next: getPodRemedy(pod, hasCrashed),
+    ...getPodRemedy(pod, hasCrashed),
     opens: { tab: 'containers' },
     // No logs are needed if the error is known, because the kubelet would only add that it is backing off.
     evidenceLogs: startError || pod.waiting?.includes(': ') ? [] : listPodEvidenceLogs(logSource, listed),

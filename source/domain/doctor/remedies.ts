@@ -2,6 +2,7 @@ import { getLastList, getLastValue } from '../loaded.ts';
 import { compareVersions } from '../versions.ts';
 import { withDamagedImages } from './damaged-images.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
+import { findErrorCure } from './error-cures.ts';
 import {
   type DoctorFinding,
   type FindingPass,
@@ -75,7 +76,10 @@ export const withSpecificRemedies: FindingPass = (findings, nodes) => {
     const diagnosed = byAddress.get(finding.node);
     if (!diagnosed) return finding;
     const known = findKnownRemedy(finding, diagnosed);
-    if (finding.damaged !== 'EPHEMERAL') return known ? withRemedy(finding, known) : finding;
+    if (finding.damaged !== 'EPHEMERAL') {
+      const remedy = known ?? (finding.damaged ? null : findErrorCure(finding));
+      return remedy ? withRemedy(finding, remedy) : finding;
+    }
     const wipe = getWipeRemedy(diagnosed, findings);
     // If it is not mounted, Talos has already tried what it can.
     const isMounted = getLastList(diagnosed.getDetail('mounts')).some(({ place }) => place === '/var');

@@ -6,6 +6,7 @@ import { getLastList, getLastValue } from '../loaded.ts';
 import type { TalosService } from '../node.ts';
 import { explainUnsupportedVerb } from '../service-verbs.ts';
 import type { NodeContext } from './diagnosed-node.ts';
+import { admitNoCure } from './error-cures.ts';
 import {
   buildNodeCheck,
   type DoctorCheck,
@@ -13,6 +14,7 @@ import {
   type FindingDraft,
   type FindingLink,
   type Findings,
+  type Remedy,
 } from './finding.ts';
 import { findKeyErrorLines } from './log-errors.ts';
 import type { Recurrence } from './recurring.ts';
@@ -111,14 +113,19 @@ function buildExitFinding(service: TalosService, loop: RestartLoop | null): Find
   const code = /^(?:exit (?:code|status) \d+|signal: [a-z]+(?: [a-z]+)?)/.exec(exit)?.[0];
   const wasKilled = /\b(?:137|killed)$/.test(code ?? '');
   const lastLog = omitStackFrame(parseLastLogLine(message, wasKilled));
-  const settings = isExtensionService(id) ? 'its ExtensionServiceConfig' : 'recent changes to the machine config';
+  const settings = isExtensionService(id) ? 'its ExtensionServiceConfig' : 'the machine config';
   return {
     name: known?.name ?? (isExtensionService(id) ? 'extension' : 'service'),
     key: `service:${id}`,
     severity: 'bad',
     hasFailed: true,
     text: loop ? `${id} is in a restart loop${code ? `: ${code}` : ''}` : `${id} failed: ${exit}`,
-    next: known?.next ?? `Talos restarts it automatically. Look for the cause in ${settings}.`,
+    ...(known
+      ? { next: known.next }
+      : {
+          next: `No cause was found. Talos keeps restarting it; undo any recent change to ${settings}.`,
+          isCauseUnknown: true,
+        }),
     opens: { log: id },
     evidenceLogs: getLastRunLogs(id, exit, wasKilled),
     since: loop?.since ?? changedAt,
@@ -132,10 +139,7 @@ function buildExitFinding(service: TalosService, loop: RestartLoop | null): Find
 }
 
 /** The service is down but has not exited. Talos restarts only the kubelet and extensions on request. */
-function getDownServiceRemedy(
-  service: TalosService,
-  services: readonly TalosService[],
-): Pick<FindingDraft, 'next' | 'fix'> {
+function getDownServiceRemedy(service: TalosService, services: readonly TalosService[]): Remedy {
   const { id, state, message } = service;
   if (state === 'Waiting') return getWaitingServiceRemedy(service, services);
   if (state === 'Stopping') return { next: 'Talos is stopping it. If that takes minutes, check the kernel log.' };
@@ -152,15 +156,16 @@ function getDownServiceRemedy(
     };
   }
   if (explainUnsupportedVerb(id, 'restart') === null) {
-    const first = isFailed ? 'Fix this error, then' : 'If no error names a cause,';
     return {
-      next: `${first} restart the service.`,
+      ...(isFailed
+        ? admitNoCure('Undo any recent change to its settings, then restart the service.')
+        : { next: 'If no error names a cause, restart the service.' }),
       fix: { action: 'restart', service: id },
     };
   }
   if (isFailed) {
     return {
-      next: 'Fix this error, then reboot the node: Talos does not try again.',
+      ...admitNoCure('Undo any recent change to its settings, then reboot the node: Talos does not try again.'),
       fix: { action: 'reboot' },
     };
   }

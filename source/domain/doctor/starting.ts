@@ -180,7 +180,9 @@ export function withoutTransientFindings(
   const left = findings.filter(
     (one) => !isExplained(one) && !(waiting.has(one.node) && isEffectOfAbsentControlPlane(one)),
   );
-  const failed = new Set(left.filter((one) => one.name === 'task' || isPermanentFailure(one)).map(({ node }) => node));
+  const endsGrace = (one: DoctorFinding): boolean =>
+    one.name === 'task' || (one.name === 'controller' && isProblemFinding(one)) || isPermanentFailure(one);
+  const failed = new Set(left.filter(endsGrace).map(({ node }) => node));
   const starting = [...transitioning.values()].map(({ diagnosedNode }) => diagnosedNode.node);
   return { starting: starting.filter(({ address }) => !failed.has(address)), left };
 }

@@ -16,6 +16,7 @@ import {
   type Findings,
   mapFindings,
   toLocalClock,
+  withRemedy,
 } from './finding.ts';
 import {
   buildPodFindingFields,
@@ -75,7 +76,8 @@ const noStaticPodsFinding: FindingDraft = {
   name: 'static-pods',
   severity: 'bad',
   text: 'runs no control plane components: it has no static pods',
-  next: 'Fix the error in the kubelet log or the machined log. If they show none, restart the kubelet, then the machine.',
+  next: 'No cause was found. Undo any recent change to the machine config. Otherwise restart the kubelet, then the machine.',
+  isCauseUnknown: true,
   fix: { action: 'restart', service: 'kubelet' },
   opens: { log: 'machined' },
   evidenceLogs: [
@@ -112,9 +114,19 @@ function withApiServerPodDetails(
   }
   const isUp = containers.some((one) => one.isInPod && isServer(one) && isContainerRunning(one));
   const hasCrashed = diagnosed.node.apiServer?.kind !== 'not serving' || !isUp;
-  const { next, ...podFields } = buildPodFindingFields({ ...pod, container: 'kube-apiserver' }, containers, hasCrashed);
+  const { next, isCauseUnknown, ...podFields } = buildPodFindingFields(
+    { ...pod, container: 'kube-apiserver' },
+    containers,
+    hasCrashed,
+  );
   const since = 'isReady' in pod && !pod.isReady ? toLocalClock(diagnosed.node, pod.changedAt) : null;
-  return { ...finding, ...podFields, ...getCrashFailureFields(pod.id, diagnosed), since, ...(hasCrashed && { next }) };
+  return {
+    ...finding,
+    ...podFields,
+    ...getCrashFailureFields(pod.id, diagnosed),
+    since,
+    ...(hasCrashed && { next, ...(isCauseUnknown && { isCauseUnknown }) }),
+  };
 }
 
 export function checkStaticPods(diagnosed: DiagnosedNode): readonly DoctorCheck[] {
@@ -137,7 +149,7 @@ export function checkStaticPods(diagnosed: DiagnosedNode): readonly DoctorCheck[
     const next = 'It needs the API server on this node. Fix that first.';
     return podFindings
       .filter(({ key }) => !isServerKnown || (key !== apiServerFindingKey && key !== noStaticPodsFinding.name))
-      .map((one) => (staticPodNames.slice(1).some((name) => one.key.endsWith(name)) ? { ...one, next } : one));
+      .map((one) => (staticPodNames.slice(1).some((name) => one.key.endsWith(name)) ? withRemedy(one, { next }) : one));
   }
   return [
     ...server,

@@ -58,6 +58,8 @@ export const checkFileSystems = ({ node, getDetail }: DiagnosedNode): DoctorChec
     summary: (mounts) => `${pluralize(listFileSystems(mounts).length, 'file system')} with free space`,
   });
 
+const noRoomPattern = /[1-9]\d* have not enough space|not enough space on/;
+
 /** The patterns match errors from Talos' volume manager. The first match wins. */
 const volumeRemedies: readonly (readonly [RegExp, string])[] = [
   [/input\/output error/, 'Check its disk, cable and power supply, or the storage of the hypervisor.'],
@@ -71,7 +73,7 @@ const volumeRemedies: readonly (readonly [RegExp, string])[] = [
     'Check its key source (KMS or TPM), and undo any change to its encryption settings, the firmware or Secure Boot. Do not wipe it: its data is probably intact.',
   ],
   [
-    /[1-9]\d* have not enough space|not enough space on/,
+    noRoomPattern,
     'Lower its minSize, or select a disk with unpartitioned space. EPHEMERAL fills the system disk unless it has a maxSize.',
   ],
   [
@@ -83,7 +85,26 @@ const volumeRemedies: readonly (readonly [RegExp, string])[] = [
 /** After an I/O error, a repair fails because of the disk. */
 const corruptVolumePattern = /^(?!.*input\/output error).*(?:structure needs cleaning|error repairing)/is;
 
-function buildVolumeFinding({ name, phase, error, changedAt }: VolumeStatus, node: NodeRecord): FindingDraft {
+/** From Talos' system requirements. */
+const minSystemDiskBytes = 10 * 2 ** 30;
+
+export const lacksRoomForTalos = ({ name, error }: VolumeStatus): boolean =>
+  systemVolumeNames.includes(name) && noRoomPattern.test(error ?? '');
+
+function getSystemDiskRemedy(volume: string, { getDetail }: DiagnosedNode): string {
+  const id = getLastValue(getDetail('systemDisk'));
+  const disk = getLastList(getDetail('disks')).find((one) => one.id === id || one.path === id);
+  const reinstall = 'Enlarge the disk and reboot, or install Talos on a larger one.';
+  if (!disk?.bytes) return `Talos needs a system disk of at least 10 GiB. ${reinstall}`;
+  const size = `Its system disk ${disk.id} has ${formatBytes(disk.bytes)}`;
+  return disk.bytes < minSystemDiskBytes
+    ? `${size}, and Talos needs at least 10 GiB. ${reinstall}`
+    : `${size}, which is enough for Talos. Check the minSize and disk selector in the VolumeConfig of ${volume}, and whether other partitions fill the disk.`;
+}
+
+function buildVolumeFinding(volume: VolumeStatus, diagnosed: DiagnosedNode): FindingDraft {
+  const { name, phase, error, changedAt } = volume;
+  const { node } = diagnosed;
   const hasFailed = phase === 'failed' || error !== null;
   // The boot waits for the partitions in `machine.disks`, which are named after their device.
   const isBlockingBoot = name.startsWith('/dev/') && getLastValue(node.facts.machineStatus)?.stage === 'booting';
@@ -95,6 +116,8 @@ function buildVolumeFinding({ name, phase, error, changedAt }: VolumeStatus, nod
     next:
       volumeRemedies.find(([pattern]) => pattern.test(error ?? ''))?.[1] ??
       'Check that its disk is there, that the disk selector matches it, and that it has free space.',
+    // Talos keeps trying, so the status may be much newer than the failure.
+    ...(lacksRoomForTalos(volume) && { next: getSystemDiskRemedy(name, diagnosed), mayBeOlder: true }),
     ...(name === 'EPHEMERAL' && corruptVolumePattern.test(error ?? '') && { damaged: 'EPHEMERAL' }),
     ...(!systemVolumeNames.includes(name) && !isBlockingBoot && { isAlone: true }),
     since: toLocalClock(node, changedAt),
@@ -107,17 +130,19 @@ function buildVolumeFinding({ name, phase, error, changedAt }: VolumeStatus, nod
 const isClosedOnPurpose = (node: NodeRecord, { phase, error }: VolumeStatus): boolean =>
   phase === 'closed' && error === null && isGoingDown(node);
 
-export const checkVolumes = ({ node, getDetail }: DiagnosedNode): DoctorCheck =>
-  buildNodeCheck(node, {
+export function checkVolumes(diagnosed: DiagnosedNode): DoctorCheck {
+  const { node, getDetail } = diagnosed;
+  return buildNodeCheck(node, {
     name: 'volumes',
     command: 'get volumestatus',
     loaded: getDetail('volumes'),
     findings: (volumes) =>
       volumes
         .filter((one) => hasVolumeProblem(one) && !isContainerMetaVolume(node, one) && !isClosedOnPurpose(node, one))
-        .map((one) => buildVolumeFinding(one, node)),
+        .map((one) => buildVolumeFinding(one, diagnosed)),
     summary: (volumes) => `${pluralize(volumes.length, 'volume')} ready`,
   });
+}
 
 /** Checks the SMART status. A failing disk may still work, so it is not used to explain other findings. */
 export function checkDiskHealth(diagnosed: DiagnosedNode): DoctorCheck | null {

@@ -1,7 +1,8 @@
 import { kubectlLine } from '../command-line.ts';
 import type { PodWarning } from '../tabs/pods.ts';
+import { admitNoCure, getPodCure } from './error-cures.ts';
 import { cleanMessage } from './evidence-line.ts';
-import { type DoctorFinding, type Findings, getEarliestTime } from './finding.ts';
+import { type Findings, getEarliestTime, type Remedy } from './finding.ts';
 import { isHarmlessMessage } from './harmless-messages.ts';
 import { describeLastExit, isBetweenCrashes } from './pod-failure.ts';
 import { getControlPlaneComponent } from './static-pods.ts';
@@ -113,16 +114,39 @@ function isClusterProblem(pods: readonly StuckPod[], state: StuckState): boolean
   return workloads >= 3;
 }
 
-function getRemedy({ state, id }: StuckPod, count: number): Pick<DoctorFinding, 'next' | 'run'> {
+/** For an error of no known class. */
+function getGeneralAdvice({ state, reason, node }: StuckPod, count: number): Remedy {
+  if (hasStarted(state)) {
+    return { next: `No cause was found. Read ${count === 1 ? 'its log' : 'their logs'}.`, isCauseUnknown: true };
+  }
+  if (state === 'stuck in Terminating') {
+    return {
+      next: 'No cause was found. Check its finalizers, and that the storage of its volumes is reachable.',
+      isCauseUnknown: true,
+    };
+  }
+  if (node === '') return admitNoCure('Undo any recent change to the workload.');
+  if (/Volume|Mount/.test(reason)) return admitNoCure("Try restarting the storage driver's pod on the node.");
+  return admitNoCure(`Try restarting ${/SandBox/.test(reason) ? "the CNI's pod" : 'the kubelet'} on the node.`);
+}
+
+/** @param host - the node of all these pods, or empty if they share none */
+function getRemedy(pod: StuckPod, count: number, host: string): Remedy {
+  const { state, id, reason } = pod;
+  const cure = getPodCure(pod.message, getGeneralAdvice(pod, count));
   const [namespace = '', name = ''] = id.split('/');
   const command =
     state === 'crashing'
       ? kubectlLine('logs', '--previous', '--all-containers', '-n', namespace, name)
       : kubectlLine('describe', 'pod', '-n', namespace, name);
   return {
-    next: hasStarted(state)
-      ? `No cause was found. Read ${count === 1 ? 'its log' : 'their logs'}.`
-      : 'Fix the error that Kubernetes reports. It then retries automatically.',
+    ...cure,
+    ...(host !== '' &&
+      pod.isApplication &&
+      /^Failed(?:Mount|CreatePodSandBox)$/.test(reason) &&
+      isPlatformFailure(pod) && {
+        next: `${cure.next} Meanwhile, cordon ${host} and delete ${count === 1 ? 'the pod, if it' : 'the pods, if they'} can run elsewhere.`,
+      }),
     ...(/^[a-z\d][a-z\d./-]+$/.test(id) && { run: command }),
   };
 }
@@ -143,8 +167,8 @@ function buildPodGroupFindings(group: readonly StuckPod[], key: string): Finding
     ...(nodeText !== '' && { podHost: node }),
     pods: pods.map((one) => one.id),
     ...(pods.some(({ message }) => /untolerated taint/.test(message)) && { causedBy: ['node-condition'] }),
-    ...getRemedy(first, pods.length),
-    ...(hasStarted(state) ? { isCauseUnknown: true } : { quotesError: true }),
+    ...getRemedy(first, pods.length, nodeText === '' ? '' : node),
+    ...(!hasStarted(state) && { quotesError: true }),
     isAlone: true,
     since: getEarliestTime(pods.map(({ since }) => since)),
     evidence: pods.slice(0, 3).map((one) => ({ label: 'pod', text: `${one.id}: ${one.message}` })),
@@ -195,7 +219,10 @@ export function findRepeatedWarnings(warnings: readonly PodWarning[], now: numbe
     severity:
       /Fail/.test(reason) && group.some(({ object }) => platformObjectPattern.test(object)) ? 'warning' : 'notice',
     text: `Kubernetes keeps warning: ${reason}`,
-    next: 'Fix the error that Kubernetes reports. It then retries automatically.',
+    ...getPodCure(
+      group.map(({ message }) => message).join('\n'),
+      admitNoCure('Check the controller that manages these objects, and undo any recent change to them.'),
+    ),
     isAlone: true,
     since: Math.min(...group.map(({ at }) => at ?? now)),
     evidence: group.slice(0, 3).map(({ object, message }) => ({

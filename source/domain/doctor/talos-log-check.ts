@@ -6,6 +6,7 @@ import { getMessageSignature } from '../logs/pattern-key.ts';
 import { isContainerNode } from '../node.ts';
 import { errorKeywordPattern, findControllerProblems } from './controller-errors.ts';
 import { type DiagnosedNode, hasJustBooted } from './diagnosed-node.ts';
+import { admitNoCure } from './error-cures.ts';
 import { buildNodeCheck, completeFindings, type DoctorCheck, type DoctorFinding, type Findings } from './finding.ts';
 import { findJobCause, registryCauses } from './job-causes.ts';
 import { quoteKernelErrorsBefore } from './kernel.ts';
@@ -60,9 +61,11 @@ function findFailedTasks(messages: TalosMessages, diagnosed: DiagnosedNode): Fin
     key: `task:${task}`,
     severity: isRunning ? 'warning' : 'bad',
     text: `${isInstaller ? `the Talos ${operation}` : `the Talos task ${task}`} failed: ${reason}`,
-    next: isInstaller
-      ? 'Fix what the error names, then try again.'
-      : 'Fix what the error names, usually in the machine config. A reboot alone is likely to fail the same way.',
+    ...admitNoCure(
+      isInstaller
+        ? 'Check the installer image and the disk in machine.install before you try again.'
+        : 'If the machine config has changed, undo that. A reboot alone is likely to fail the same way.',
+    ),
     hasFailed: true,
     ...(isRunning && { isAlone: true }),
     ...getLogLinkFields(diagnosed),
@@ -83,7 +86,9 @@ function findFailedRestore(diagnosed: DiagnosedNode): Findings {
     key: 'task:restore',
     severity: 'bad',
     text: `the etcd restore failed: ${cleanTalosError(error).replace(/:$/, '')}`,
-    next: 'Keep the snapshot. Fix what the error names, then restore it again. Do not bootstrap without it: that creates an empty cluster.',
+    ...admitNoCure(
+      'Keep the snapshot, and restore it again or try another. Do not bootstrap without one: that creates an empty cluster.',
+    ),
     hasFailed: true,
     opens: { tab: 'services' },
     evidenceLogs: [],

@@ -55,7 +55,8 @@ function explainMissingEtcdStatus({ nodes, etcd }: LiveClusterState, controlPlan
   const common = { ...lostQuorumFields, concerns: listAddresses(controlPlanes) };
   if (isLost) {
     const text = `etcd has no quorum: it is down on ${down.length} of ${pluralize(voters, 'control plane')}`;
-    const next = 'Kubernetes is down until enough members are back. Fix what stops etcd, and do not bootstrap again.';
+    const next =
+      'Kubernetes is down until enough members are back. Bring etcd back on those control planes, and do not bootstrap again.';
     return { ...common, text, next };
   }
   return {

@@ -20,7 +20,7 @@ const maxCrashLoopRunMs = 10 * minuteMs;
 
 const isApiServerPod = ({ id }: { readonly id: string }): boolean => id.startsWith('kube-system/kube-apiserver-');
 
-function isKubeletSteady({ facts }: NodeRecord, now: number): boolean {
+export function isKubeletSteady({ facts }: NodeRecord, now: number): boolean {
   const kubelet = getLastValue(facts.services)?.find(({ id }) => id === 'kubelet');
   return kubelet?.state === 'Running' && kubelet.changedAt !== null && now - kubelet.changedAt > kubeletSettleMs;
 }

@@ -33,6 +33,7 @@ import {
   publishDoctorProblems,
   selectDiagnosedNodes,
   selectDiagnosis,
+  selectLacksDevice,
   selectLogsToRead,
 } from './select-diagnosis.ts';
 
@@ -166,7 +167,9 @@ export function createDoctor(options: DoctorOptions): DoctorController {
     const unhealthy = new Set(
       groups.flatMap(({ addresses, follows }) => [addresses, ...follows.map((one) => one.addresses)]).flat(),
     );
-    await readParts(planSecondPass(selectDiagnosedNodes(cluster.getState(), store.getState()), unhealthy), signal);
+    const requests = planSecondPass(selectDiagnosedNodes(cluster.getState(), store.getState()), unhealthy);
+    const lacksDevice = selectLacksDevice(cluster.getState(), store.getState());
+    await readParts([...requests, ['cards', () => lacksDevice]], signal);
     if (signal.aborted || !collectFindings(checks).some(isComponentFinding)) return;
     store.setState({ kubernetesRollback: await options.readRollback(signal) });
   }

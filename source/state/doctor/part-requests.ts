@@ -4,6 +4,7 @@ import { type LogToRead, maxEvidenceLogs } from '../../domain/doctor/evidence-lo
 import { hasKernelDiskErrors } from '../../domain/doctor/kernel-disks.ts';
 import { isAwaitingConnectivity } from '../../domain/doctor/network.ts';
 import { listServicesToInspect } from '../../domain/doctor/service-loop.ts';
+import { lacksRoomForTalos } from '../../domain/doctor/storage.ts';
 import type { ReadingName } from '../../domain/freshness.ts';
 import { listSymptoms } from '../../domain/health.ts';
 import { getLastList, getLastValue } from '../../domain/loaded.ts';
@@ -45,6 +46,7 @@ const shouldReadBootLog: NodeFilter = (node, { read }) =>
     getPartReading(read, 'serviceLog', ['machined']).loaded.status !== 'loading');
 
 const hasDiskErrors: NodeFilter = (_, { read }) =>
+  getLastList(getPartReading(read, 'volumes').loaded).some(lacksRoomForTalos) ||
   hasKernelDiskErrors(getLastValue(getPartReading(read, 'kernelLog').loaded) ?? []) ||
   (getLastValue(getPartReading(read, 'diskHealth').loaded) ?? []).some(({ isHealthy }) => !isHealthy);
 

@@ -9,9 +9,10 @@ import { listReplicaLogsToRead } from '../../domain/doctor/jobs.ts';
 import type { KubernetesRollback } from '../../domain/doctor/kubernetes.ts';
 import { listStormLogsToRead } from '../../domain/doctor/log-storm.ts';
 import type { PodNetworkTest } from '../../domain/doctor/pod-network.ts';
+import { listUnofferedDevices } from '../../domain/doctor/unoffered-devices.ts';
 import { isApplicationFinding } from '../../domain/finding-kinds.ts';
 import { mapChangesToNodes, type PastChange } from '../../domain/history.ts';
-import type { Loaded } from '../../domain/loaded.ts';
+import { getLastList, type Loaded } from '../../domain/loaded.ts';
 import type { InsecureProbeResult } from '../../domain/machine.ts';
 import type { PodWarning } from '../../domain/tabs/pods.ts';
 import type { KnownBoot } from '../../domain/timeline/known-boots.ts';
@@ -113,6 +114,12 @@ export function selectLogsToRead(cluster: ClusterState, read: DoctorState, round
   const running = seemsHealthy && round === 0 ? listStormLogsToRead(diagnosedNodes, shown) : [];
   const replicas = seemsHealthy && round === 1 ? listReplicaLogsToRead(diagnosedNodes, toDoctorInput(cluster).now) : [];
   return [...planLogReads(shown, diagnosedNodes, round), ...running, ...replicas];
+}
+
+/** Whether a pod waits for a device that no node offers. */
+export function selectLacksDevice(cluster: ClusterState, { warnings }: DoctorState): boolean {
+  const waiting = getLastList(warnings).flatMap(({ held, message }) => (held ? message : []));
+  return listUnofferedDevices(waiting, getLastList(cluster.kubernetesNodes)).length > 0;
 }
 
 export const selectDoctorOnlyProblems = (cluster: ClusterState, read: DoctorState): readonly DoctorFinding[] =>

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Failure, FailureKind } from '../../domain/failure.ts';
 import { detectApiServerProblem } from '../../domain/health/assess-api-server.ts';
+import { listIdleComponents } from '../../domain/health/idle-components.ts';
 import { getLastValue, getLoadError } from '../../domain/loaded.ts';
 import { type ApiServerProblem, getNodeRole, hasNewBootMarker, type NodeRecord } from '../../domain/node.ts';
 import type { ReadyzResult } from '../../domain/upgrade-k8s/serving.ts';
@@ -19,7 +20,7 @@ import type { ApiServerProber } from './probe-api-servers.ts';
 /** The control planes' `pods` and `staticPods` readings, by address. */
 type PendingPodReadings = Promise<ReadonlyMap<string, TabsState>>;
 
-/** Records any API server problem on each control plane's node record. */
+/** Records any problem of its static pods on each control plane's node record. */
 export interface ApiServerWatch {
   /** Pass `pods` if the caller is already reading the pods, to avoid a second read. */
   read(pods?: PendingPodReadings): Promise<void>;
@@ -94,10 +95,24 @@ function judgeApiServer(node: NodeRecord, own = emptyTabsState, response?: Ready
   return detectApiServerProblem(node, { containers, pods, failing }, Date.now()) ?? (unread && (known ?? unread));
 }
 
-function withApiServerProblem(state: ClusterState, address: string, problem: ApiServerProblem | null): ClusterState {
+function judgeComponents(node: NodeRecord, own = emptyTabsState, configuration = emptyTabsState) {
+  const containers = getLastValue(getPartReading(own, 'pods').loaded);
+  const pods = getLastValue(getPartReading(own, 'staticPods').loaded);
+  const settings = getLastValue(getPartReading(configuration, 'settings').loaded);
+  return containers
+    ? listIdleComponents(node, { containers, pods }, settings, Date.now())
+    : (node.idleComponents ?? []);
+}
+
+type ControlPlaneStatus = Required<Pick<NodeRecord, 'apiServer' | 'idleComponents'>>;
+
+const hasControlPlaneProblem = ({ apiServer, idleComponents = [] }: NodeRecord): boolean =>
+  apiServer != null || idleComponents.some(({ state }) => state !== 'disabled');
+
+function withControlPlaneStatus(state: ClusterState, address: string, status: ControlPlaneStatus): ClusterState {
   const node = state.nodes.byId[address];
-  if (!node || isDeepStrictEqual(node.apiServer, problem)) return state;
-  const byId = { ...state.nodes.byId, [address]: { ...node, apiServer: problem } };
+  if (!node || isDeepStrictEqual(node, { ...node, ...status })) return state;
+  const byId = { ...state.nodes.byId, [address]: { ...node, ...status } };
   return { ...state, nodes: { ...state.nodes, byId } };
 }
 
@@ -132,19 +147,28 @@ export function watchApiServers({
     const { allowance, isCheckingApi } = cluster.getState();
     const queue: QueueOptions =
       !allowance.early && !isCheckingApi ? { priority: 'health', maxAgeMs: unhealthyPollIntervalMs } : {};
+    const options = { client, readFromNodes, signal, now: Date.now, queue };
     const [readings, responses] = await Promise.all([
-      given ?? readTabs(nodes, podPartRequests, { client, readFromNodes, signal, now: Date.now, queue }),
+      given ?? readTabs(nodes, podPartRequests, options),
       probeServers(nodes, isShown),
     ]);
+    // Only the machine config tells whether a static pod is missing on purpose.
+    const lacking = nodes.filter((node) =>
+      judgeComponents(node, readings.get(node.address)).some(({ state }) => state === 'missing'),
+    );
+    const settings = lacking.length > 0 ? await readTabs(lacking, [{ part: 'settings', args: [] }], options) : null;
     if (signal.aborted) return;
     const problems = nodes.flatMap((node, at) => {
       const current = cluster.getState().nodes.byId[node.address];
       // The read may have waited for its turn while the node went down.
       if (current?.contact.state !== 'answering' || hasNewBootMarker(node, current)) return [];
-      return [[node.address, judgeApiServer(current, readings.get(node.address), responses[at])] as const];
+      const own = readings.get(node.address);
+      const apiServer = judgeApiServer(current, own, responses[at]);
+      const idleComponents = judgeComponents(current, own, settings?.get(node.address));
+      return [[node.address, { apiServer, idleComponents }] as const];
     });
     updateStore(cluster, (now) =>
-      problems.reduce((next, [address, one]) => withApiServerProblem(next, address, one), now),
+      problems.reduce((next, [address, one]) => withControlPlaneStatus(next, address, one), now),
     );
   }
 
@@ -159,7 +183,7 @@ export function watchApiServers({
       currentRead = currentRead.then(async () => {
         await read(isShown);
         updateStore(cluster, (now) => (now.isCheckingApi ? { ...now, isCheckingApi: false } : now));
-        const hasProblem = listLiveControlPlanes(cluster.getState()).some(({ apiServer }) => apiServer);
+        const hasProblem = listLiveControlPlanes(cluster.getState()).some(hasControlPlaneProblem);
         scheduleRead(hasProblem ? unhealthyPollIntervalMs : healthyPollIntervalMs, isShown);
       });
     }, ms);

@@ -1,3 +1,4 @@
+import { deviceFacts, listNeededDeviceFacts } from '../../domain/extension-devices.ts';
 import { wholeBootMs } from '../../domain/freshness.ts';
 import { getLastValue, getLoadError } from '../../domain/loaded.ts';
 import { getBootMarker, type NodeRecord, nodeName } from '../../domain/node.ts';
@@ -9,7 +10,6 @@ import {
   type RecordedHistory,
   surveyReadings,
 } from '../../domain/preflight/survey.ts';
-import { deviceFacts, listNeededDeviceFacts } from '../../domain/upgrade/extension-devices.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { getReadingTerms } from '../../talosctl/readings/table.ts';
 import { planReadBatches, readInBatches, toReadResults } from '../batches.ts';

@@ -174,7 +174,7 @@ describe("Talos' controllers", () => {
 
   it.each([
     ['network is unreachable', 'Correct the gateway'],
-    ['invalid argument', 'Fix what the error names'],
+    ['invalid argument', 'No fix is known for this error'],
   ])('give the remedy for a setting during the boot too: %s', (error, remedy) => {
     const ryzen = homelabNode('ryzen', {
       machineStatus: { stage: 'booting', ready: false, unmetConditions: [], bootMarker: iso(60) },

@@ -27,3 +27,8 @@ it('a remedy sends the user only to a log that its finding does not quote', () =
     'Check the log of its last pod',
   ]);
 });
+
+it('no remedy just tells the user to fix the error or to look for its cause', () => {
+  const emptyPattern = /\bfix (?:what|(?:the|this|that|its) (?:error|problem|cause))|\b(?:look for|find) the cause/i;
+  expect(texts.filter((text) => emptyPattern.test(text))).toEqual([]);
+});

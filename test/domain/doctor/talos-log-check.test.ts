@@ -77,6 +77,28 @@ describe('controllers', () => {
     expect(findingsIn(lines, withService('kubelet', 'Failed', 'Failed'))[0]?.cause.name).toBe('service');
   });
 
+  describe('in the first minutes after a boot', () => {
+    const bootMarker = new Date(ago(1.5)).toISOString();
+    const young = homelabNode('ryzen', {
+      machineStatus: { stage: 'booting', ready: false, unmetConditions: [], bootMarker },
+    });
+    const failing = (error: string, count = 40) =>
+      Array.from({ length: count }, (_, at) => talos(1.4 - at / 30, says('network.PlatformConfigController', error)));
+
+    it('shows an error that repeats all the time', () => {
+      expect(textsOf(failing('error adding finalizer'), young)).toEqual([
+        'network.PlatformConfigController keeps failing: error adding finalizer',
+      ]);
+    });
+
+    it.each([
+      ['an error that lasted 20 seconds', failing('error adding finalizer', 10)],
+      ['a wait for the network', failing('dial tcp 10.0.0.9:80: connect: network is unreachable')],
+    ])('ignores %s', (_, lines) => {
+      expect(textsOf(lines, young)).toEqual([]);
+    });
+  });
+
   it('quotes a one-off error only while the boot is stalled', () => {
     const lines = [talos(20, 'no suitable node IP found {"controller": "k8s.NodeIPController"}')];
     expect(textsOf(lines, booting)[0]).toBe('k8s.NodeIPController reports: no suitable node IP found');

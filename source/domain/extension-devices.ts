@@ -1,6 +1,6 @@
-import { getLastValue } from '../loaded.ts';
-import type { NodeRecord } from '../node.ts';
-import { normalizeExtension } from '../schematic-change.ts';
+import { getLastValue } from './loaded.ts';
+import type { NodeRecord } from './node.ts';
+import { normalizeExtension } from './schematic-change.ts';
 
 interface ServedDevices {
   /** Matches the driver of a network link. */
