@@ -21,8 +21,8 @@ export const limitLines = (lines: readonly string[], max: number): string[] =>
   lines.length <= max ? [...lines] : [...lines.slice(0, max), andMore(lines.length - max, '')];
 
 /** Joins the first `max` names and counts the rest: "intel, ryzen and 2 more". */
-export const joinFirst = (names: readonly string[], max: number): string =>
-  `${names.slice(0, max).join(', ')}${andMore(names.length - max)}`;
+export const joinFirst = (names: readonly string[], max: number, separator = ', '): string =>
+  `${names.slice(0, max).join(separator)}${andMore(names.length - max)}`;
 
 /** Joins up to four names. A longer list is cut to three, and the rest are counted. */
 export const formatNameList = (names: readonly string[]): string => joinFirst(names, names.length > 4 ? 3 : 4);
