@@ -176,14 +176,20 @@ function listReadErrorReasons({ contact, facts }: NodeRecord): HealthReason[] {
   });
 }
 
+function assessUnresponsiveNode({ contact: { error }, isInMaintenance }: NodeRecord): HealthAssessment {
+  const reason = isInMaintenance
+    ? { short: 'maintenance mode', text: 'is in maintenance mode, and waits for a configuration' }
+    : { short: 'not responding', text: error?.message ?? 'is not responding' };
+  return {
+    health: error !== null && isClientSideFailure(error) ? 'unknown' : 'unhealthy',
+    reasons: [{ key: 'contact', ...reason }],
+  };
+}
+
 /** The age of the data is ignored, because stale data already shows up as a read error. */
 export function assessNodeInDetail(node: NodeRecord): HealthAssessment {
   const { contact, facts } = node;
-  if (isUnresponsive(node)) {
-    const isClientSide = contact.error !== null && isClientSideFailure(contact.error);
-    const reasons = [{ key: 'contact', short: 'not responding', text: contact.error?.message ?? 'is not responding' }];
-    return { health: isClientSide ? 'unknown' : 'unhealthy', reasons };
-  }
+  if (isUnresponsive(node)) return assessUnresponsiveNode(node);
   const status = getLastValue(facts.machineStatus);
   if (!status && !isNotAllowed(facts.machineStatus)) {
     const error = contact.error ?? getLoadError(facts.machineStatus);

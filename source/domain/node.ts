@@ -173,6 +173,8 @@ export interface IdleComponent {
 }
 
 export interface NodeRecord {
+  /** It refuses the talosconfig, but responds without one. */
+  readonly isInMaintenance?: boolean;
   /** Problems that its own status does not show, such as a full disk. */
   readonly diagnosed?:
     | { readonly health: 'healthy' | 'unknown' | 'degraded' | 'unhealthy'; readonly reasons: readonly string[] }

@@ -28,6 +28,7 @@ import type { Engine } from './engine.ts';
 import { getImageFactory, openExtensionsSource } from './extensions/extensions.ts';
 import { readChangeHistory } from './history.ts';
 import { openKubeconfigSource } from './kubeconfig/kubeconfig.ts';
+import { keepMaintenanceModeMarked } from './maintenance-mode.ts';
 import { openMeters } from './meters/meters.ts';
 import { openRecoveries } from './recovery/recoveries.ts';
 import { describeSavedSnapshot, openSnapshotService, type SnapshotService } from './recovery/snapshots.ts';
@@ -185,6 +186,7 @@ export function openPageSources(
   const timeline = openTimeline(engine, setup);
   timeline.keepUpdated();
   const doctor = openDoctor(engine, setup, timeline);
+  keepMaintenanceModeMarked(engine, setup);
   return {
     actions: openActions(engine, setup, (address) => getNodeBusyReason(opened, address)),
     power: opened.power,

@@ -14,7 +14,8 @@ import {
   listEvidence,
 } from '../domain/doctor/finding.ts';
 import type { FindingGroup } from '../domain/doctor/finding-groups.ts';
-import { blindSpots } from '../domain/doctor/ruled-out.ts';
+import { podNetworkCheckName } from '../domain/doctor/pod-network.ts';
+import { listUnchecked } from '../domain/doctor/ruled-out.ts';
 import { isAwaitingResponse } from '../domain/doctor/unexplained.ts';
 import { hasTrait, isApplicationFinding } from '../domain/finding-kinds.ts';
 import { listReleaseBadgeVariants, shouldShowNotice } from '../domain/releases/notices.ts';
@@ -249,10 +250,12 @@ function caveatDetails(input: DoctorInput): readonly DetailLine[] {
   const muted = Object.entries(countMutedFindings(input)).map(([name, count]) => `${name} (${count})`);
   return [
     ...unreadCheckDetails(
-      summaries.filter(({ notRead }) => notRead > 0),
+      summaries.filter(({ name, notRead }) => notRead > 0 && name !== podNetworkCheckName),
       input,
     ),
-    ...(diagnosis.groups.length === 0 ? [{ label: 'not checked', text: Object.values(blindSpots).join('; ') }] : []),
+    ...(diagnosis.groups.length === 0
+      ? [{ label: 'not checked', text: listUnchecked(diagnosis.checks).join('; ') }]
+      : []),
     ...(diagnosis.starting.length === 0
       ? []
       : [{ label: 'starting', text: `${formatNameList(diagnosis.starting)}: waiting a few minutes is normal` }]),

@@ -130,8 +130,8 @@ describe('talos-tui doctor', { timeout: 300_000 }, () => {
   it('finds no problems in a healthy cluster, and completes every check but that of the pod network', async () => {
     const { stdout, exitCode } = await runProgram(openSandbox(), ['doctor', '--demo']);
     expect(stdout).toMatch(/^doctor: nothing is wrong$/m);
-    // No pod of the practice cluster has an HTTP probe.
-    expect(stdout.match(/.*not read.*/g)).toEqual(['not read: pod network']);
+    expect(stdout).not.toContain('not read');
+    expect(stdout).toMatch(/not checked: .*pod network \(no ready pod on another node has an HTTP probe\)/);
     expect(exitCode).toBe(0);
   });
 });

@@ -12,6 +12,7 @@ import type { Failure } from '../../domain/failure.ts';
 import { describeUnknownStorage } from '../../domain/health/storage-checks.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { clusterStateFromSettings } from '../../program/engine.ts';
+import { markMaintenanceModeOnce } from '../../program/maintenance-mode.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import {
@@ -131,6 +132,7 @@ export async function printNodesOnce(program: ProgramOptions, shutdown: Shutdown
     // The storage is read only if Kubernetes has responded.
     if (engine.store.getState().storage?.status === 'ok') await engine.apps.read();
     await outwaitHealthTimeouts(engine);
+    await markMaintenanceModeOnce(engine, setup);
     return engine.store.getState();
   };
   const state = missing ? markTalosctlMissing(clusterStateFromSettings(setup.settings), missing) : await read();

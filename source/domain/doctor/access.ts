@@ -74,6 +74,8 @@ const isExplainedByNodes = ({ kind }: Failure, diagnosedNodes: readonly Diagnose
       (withoutCredentials === 'configured' && node.contact.error?.kind === 'certificate'),
   );
 
+const silenceKinds: readonly Failure['kind'][] = ['timeout', 'no-route', 'unavailable'];
+
 /** Reports a failure that prevents all reads. */
 export function checkClusterAccess(
   { certificateNotAfter, now, ...access }: ClusterAccessState,
@@ -87,6 +89,7 @@ export function checkClusterAccess(
     key: 'access',
     severity: 'bad',
     text: failure.message,
+    ...(silenceKinds.includes(failure.kind) && !isComputerBusy(failure) && { isSilence: true }),
     next:
       failure.hint ??
       (isClientSideFailure(failure) ? 'Nothing can be read until this works.' : 'Check the network to the cluster.'),

@@ -52,6 +52,7 @@ import { findSuspects, listNodesToCompare, withTellingNotices } from './peer-lea
 import { checkPodNetwork, mapPodReach, type PodNetworkTest, type PodReach } from './pod-network.ts';
 import { withFittingRemedies, withSpecificRemedies } from './remedies.ts';
 import { checkServices } from './services.ts';
+import { type SilentMachineSources, withSilentMachinesExplained } from './silent-machines.ts';
 import { withFreshTimeoutsAsNotices, withoutTransientFindings } from './starting.ts';
 import { checkStaticPods } from './static-pods.ts';
 import { checkDiskHealth, checkFileSystems, checkStorageData, checkVolumes } from './storage.ts';
@@ -77,8 +78,7 @@ export const runBasicNodeChecks = (diagnosed: DiagnosedNode): readonly DoctorChe
   ...checkClock(diagnosed),
 ];
 
-export interface DiagnosedCluster extends ClusterAccessState {
-  readonly diagnosedNodes: readonly DiagnosedNode[];
+export interface DiagnosedCluster extends ClusterAccessState, SilentMachineSources {
   readonly etcd: EtcdSummary;
   readonly apps?: AppRecord | null;
   readonly podNetwork?: PodNetworkTest | undefined;
@@ -268,26 +268,30 @@ export function findProblems(cluster: DiagnosedCluster, muted: readonly string[]
 /** Returns the cluster's problems, causes first. See `isFindingMuted` for the format of `muted`. */
 export function diagnoseCluster(cluster: DiagnosedCluster, muted: readonly string[]): Diagnosis {
   const checks = withLogEvidence(runClusterChecks(cluster), cluster.diagnosedNodes);
-  const all = withSpecificRemedies(collectFindings(checks), cluster.diagnosedNodes);
+  const all = withSpecificRemedies(
+    withSilentMachinesExplained(collectFindings(checks), cluster),
+    cluster.diagnosedNodes,
+  );
   const { starting, left: current } = collectCurrentFindings(cluster, all);
   const left = withFittingRemedies(withTellingNotices(current, cluster.diagnosedNodes), cluster.diagnosedNodes);
   const { open, hidden } = splitMutedFindings(left, muted);
   const notices = open.flatMap((one) => (includesProblem(one) ? [] : [one.cause, ...one.follows]));
   const chains = open.filter(includesProblem);
   const suspects = findSuspects([...chains.map(({ cause }) => cause), ...notices], left, cluster.diagnosedNodes);
+  const context = { ...cluster, suspects, checks, podReach: mapPodReach(cluster) };
   return {
     toCompare: [...listNodesToCompare(suspects), ...left.flatMap((one) => (one.advises && getMainNode(one)) || [])],
-    groups: buildFindingGroups(chains, notices, { ...cluster, suspects, checks }),
+    groups: buildFindingGroups(chains, notices, context),
     notices: buildFindingGroups(
       notices.map((cause) => ({ cause, follows: [] })),
       [],
-      { ...cluster, suspects, checks },
+      context,
     ),
     problems: open.flatMap(({ cause, follows }) => [cause, ...follows]).filter(isProblemFinding),
     muted: Object.fromEntries([...Map.groupBy(hidden, ({ name }) => name)].map(([name, all]) => [name, all.length])),
     starting: starting.map(nodeName),
     recovering: all.filter(isRecoveringData).map(({ text }) => text),
-    podReach: mapPodReach(cluster),
+    podReach: context.podReach,
     unreadStorage: listUnreadStorage(cluster.storage),
     checks,
   };

@@ -4,9 +4,9 @@ import { nodeName } from '../node.ts';
 import { type CauseWithEffects, mayExplain, withoutRefutedStart } from './causes.ts';
 import { listChangesBeforeProblem, type RecentChange } from './changes-before.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
-import { type DoctorCheck, type DoctorFinding, getEarliestTime } from './finding.ts';
+import { type DoctorFinding, getEarliestTime } from './finding.ts';
 import { findPeerLeads, type Suspect } from './peer-leads.ts';
-import { listRuledOut, type RuledOut } from './ruled-out.ts';
+import { type CheckResults, listRuledOut, type RuledOut } from './ruled-out.ts';
 
 type MatchingFindings = readonly [DoctorFinding, ...DoctorFinding[]];
 type NodeNameLookup = (address: string) => string;
@@ -92,11 +92,10 @@ function getDisplayName({ node, object }: DiagnosedNode): string {
   return own === node.address ? (object?.name ?? own) : own;
 }
 
-interface GroupingContext {
+interface GroupingContext extends CheckResults {
   readonly diagnosedNodes: readonly DiagnosedNode[];
   readonly changes: readonly PastChange[];
   readonly suspects: readonly Suspect[];
-  readonly checks: readonly DoctorCheck[];
   readonly now: number;
 }
 
@@ -159,7 +158,7 @@ export function buildFindingGroups(
         cluster.diagnosedNodes,
         cluster.now,
       ),
-      ruledOut: cause.isCauseUnknown ? listRuledOut(cause, selectNames(hosts), cluster.checks) : null,
+      ruledOut: cause.isCauseUnknown ? listRuledOut(cause, selectNames(hosts), cluster) : null,
       follows: groupMatchingFindings(follows, nameOf).map((all) => ({
         finding: mergeFindings(all, nameOf),
         ...about(all),

@@ -58,6 +58,8 @@ export interface DoctorFinding {
   readonly isAlone?: true;
   /** It has stopped happening, and has left no damage. */
   readonly isOver?: true;
+  /** No machine has responded at all. */
+  readonly isSilence?: true;
   /** The network link that it is about. */
   readonly link?: string;
   /** That link carries neither the node's address nor its default route. */

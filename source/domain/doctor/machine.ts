@@ -32,8 +32,8 @@ const findingsByInsecureProbe: Partial<
 > = {
   answers: {
     name: 'maintenance',
-    text: 'runs from an image, without a configuration (maintenance mode)',
-    next: 'Send it its configuration, or restart it from its disk if it has been installed.',
+    text: 'is in maintenance mode, without a configuration',
+    next: 'Apply its configuration, or restart it from its disk if it has been installed.',
   },
   configured: {
     name: 'other-secrets',

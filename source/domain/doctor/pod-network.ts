@@ -9,6 +9,8 @@ import { type DiagnosedNode, hasJustBooted } from './diagnosed-node.ts';
 import { createCheck, type DoctorCheck, type FindingDraft } from './finding.ts';
 import { compareNetworkSetup } from './network-differences.ts';
 
+export const podNetworkCheckName = 'pod network';
+
 const untestedReasons = {
   off: 'upgrade.testPodNetwork is off',
   'one node': 'there is only one node',
@@ -139,7 +141,7 @@ export function checkPodNetwork(cluster: TestedCluster): readonly DoctorCheck[] 
   const { podNetwork: test } = cluster;
   if (!test) return [];
   const check = (rest: Partial<DoctorCheck>) => [
-    createCheck('pod network', '', listCutOffNodes(cluster).map(toFinding), rest),
+    createCheck(podNetworkCheckName, '', listCutOffNodes(cluster).map(toFinding), rest),
   ];
   if (test.kind === 'pending') return check({ state: 'reading' });
   if (test.kind === 'untested') return check({ state: 'not read', summary: untestedReasons[test.reason] });

@@ -1,6 +1,7 @@
 import { formatNameList } from '../count-text.ts';
 import { isProblemFinding } from '../finding-kinds.ts';
 import type { DoctorCheck, DoctorFinding } from './finding.ts';
+import { type PodReach, podNetworkCheckName } from './pod-network.ts';
 
 /** What the doctor can say about a problem whose cause it has not found. */
 export interface RuledOut {
@@ -19,10 +20,18 @@ const commandsByPart: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** The doctor never sees these. */
-export const blindSpots = {
+const blindSpots = {
   appLogs: 'the logs of applications',
   outside: 'traffic into and out of the cluster',
 } as const;
+
+/** What "nothing is wrong" does not cover. */
+export const listUnchecked = (checks: readonly DoctorCheck[]): readonly string[] => [
+  ...Object.values(blindSpots),
+  ...checks
+    .filter(({ name, state }) => name === podNetworkCheckName && state === 'not read')
+    .map(({ summary }) => `the pod network (${summary})`),
+];
 
 const joinWithAnd = (words: readonly string[]): string =>
   [words.slice(0, -1).join(', '), words.at(-1)].filter(Boolean).join(' and ');
@@ -36,11 +45,17 @@ function assessPart(commands: readonly string[], checks: readonly DoctorCheck[])
   return isRead ? 'fine' : 'unread';
 }
 
+export interface CheckResults {
+  readonly checks: readonly DoctorCheck[];
+  /** The key is the node's address. */
+  readonly podReach: ReadonlyMap<string, PodReach>;
+}
+
 /** @param hosts - the names of the nodes on which the problem shows, by address; all nodes if it has none */
 export function listRuledOut(
   finding: DoctorFinding,
   hosts: ReadonlyMap<string, string>,
-  checks: readonly DoctorCheck[],
+  { checks, podReach }: CheckResults,
 ): RuledOut {
   const own = checks.filter(({ node }) => node !== undefined && hosts.has(node));
   const parts = Map.groupBy(Object.entries(commandsByPart), ([, commands]) => assessPart(commands, own));
@@ -48,8 +63,18 @@ export function listRuledOut(
     const names = parts.get(state)?.map(([name]) => name);
     return names ? [`the ${joinWithAnd(names)} of ${formatNameList([...hosts.values()])}`] : [];
   };
+  if (!finding.pods) return { fine: describe('fine'), notChecked: describe('unread') };
+  const describeReach = (reach: PodReach): readonly string[] => {
+    const names = [...hosts].flatMap(([address, name]) => (podReach.get(address) === reach ? name : []));
+    return names.length > 0 ? [`traffic from other nodes to pods on ${formatNameList(names)}`] : [];
+  };
   return {
-    fine: describe('fine'),
-    notChecked: [...(finding.pods ? ['the application’s own log', blindSpots.outside] : []), ...describe('unread')],
+    fine: [...describe('fine'), ...describeReach('reachable')],
+    notChecked: [
+      'the application’s own log',
+      blindSpots.outside,
+      ...describe('unread'),
+      ...describeReach('not tested'),
+    ],
   };
 }

@@ -16,6 +16,7 @@ import { createMaintenanceClient } from '../../talosctl/maintenance.ts';
 import { AppError, asAppErrorOrRethrow } from '../../text/errors.ts';
 import { listPodWarnings } from '../apps/app-watch.ts';
 import type { ClusterSetup } from '../cluster-setup.ts';
+import { readPlannedMachines } from '../drift/drift.ts';
 import type { Engine } from '../engine.ts';
 import { readChangeHistory } from '../history.ts';
 import { createKubernetesCalls } from '../kubernetes-calls.ts';
@@ -26,6 +27,8 @@ import { withDialer } from '../transport.ts';
 
 /** This timeout covers the kubeconfig and the events together. */
 const kubernetesTimeoutMs = 10_000;
+
+const folderTimeoutMs = 10_000;
 
 /** A machine that is running responds much sooner than this. */
 const directProbeTimeoutMs = 5000;
@@ -107,6 +110,9 @@ export function openDoctor(
     client,
     readFromNodes: feed.readFromNodes,
     probe: transport.link === null ? maintenance.probe : probeDirectly,
+    readBareMachine: maintenance.read,
+    readPlannedMachines: (signal) =>
+      readPlannedMachines(engine, setup, AbortSignal.any([signal, AbortSignal.timeout(folderTimeoutMs)])),
     readWarnings,
     readChanges: () => readChangeHistory(setup, cluster.getState()),
     readRollback,

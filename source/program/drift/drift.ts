@@ -2,12 +2,14 @@ import { X509Certificate } from 'node:crypto';
 import { createPatchAssignmentStore } from '../../config/patch-answers.ts';
 import { getHostEnv } from '../../config/paths.ts';
 import { isCommandTrusted, trustCommand } from '../../config/trust.ts';
+import type { PlannedMachine } from '../../domain/doctor/planned-machines.ts';
 import type { NodesByPatch } from '../../domain/drift/assignment.ts';
 import { getPersistedDocuments } from '../../domain/drift/node-drift.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { getNodeRole, type NodeRecord } from '../../domain/node.ts';
 import { watchFolder } from '../../folder/list-files.ts';
 import type { ConfigFolder, FolderOptions } from '../../folder/open-folder.ts';
+import { toPlannedMachine } from '../../folder/planned-machine.ts';
 import { getShortNodeName, type NodeConfigReport, type RunningCluster } from '../../folder/running-cluster.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { findConfigReadBlocker, toMatchedNode } from '../../state/drift/compare-nodes.ts';
@@ -107,13 +109,34 @@ export function createRunningClusterAccess(
   };
 }
 
-/** Returns the patches whose nodes the user has yet to confirm, or null. None of the folder's programs is run. */
-export async function findUnconfirmedPatches(engine: Engine, setup: ClusterSetup) {
+/** None of the folder's programs is run. */
+async function readFolderFiles(engine: Engine, setup: ClusterSetup, signal: AbortSignal) {
   const { openConfigFolder } = await import('../../folder/open-folder.ts');
   const trust = { isTrusted: async () => false, add: async () => {} };
   const folder = openConfigFolder({ ...buildFolderOptions(setup, false), trust });
   const cluster = createRunningClusterAccess(engine.store.getState(), engine);
-  const reading = await folder.read(cluster, new AbortController().signal);
+  return { folder, cluster, reading: await folder.read(cluster, signal) };
+}
+
+/** What the folder says about each machine's disk and network. It is empty if the folder cannot be read. */
+export async function readPlannedMachines(
+  engine: Engine,
+  setup: ClusterSetup,
+  signal: AbortSignal,
+): Promise<readonly PlannedMachine[]> {
+  const { reading } = (await readFolderFiles(engine, setup, signal).catch(() => null)) ?? {};
+  if (reading?.kind !== 'read') return [];
+  // The last patch wins, and the first document of a kind is the one that counts.
+  return reading.entries.map((entry) => ({
+    ...toPlannedMachine(entry.file, entry.layers?.toReversed().flat() ?? entry.documents),
+    hostname: entry.hostname,
+    role: entry.role,
+  }));
+}
+
+/** Returns the patches whose nodes the user has yet to confirm, or null. */
+export async function findUnconfirmedPatches(engine: Engine, setup: ClusterSetup) {
+  const { folder, cluster, reading } = await readFolderFiles(engine, setup, new AbortController().signal);
   if (reading.kind !== 'read' || reading.assignments?.isConfirmed !== false) return null;
   return {
     patches: reading.assignments.patches,

@@ -5,7 +5,6 @@ import { listNetworksToCompare, type PodNetworkTest } from '../../domain/doctor/
 import { maxStopAgeMs } from '../../domain/doctor/unexpected-stops.ts';
 import type { PastChange } from '../../domain/history.ts';
 import { loadingState, withError } from '../../domain/loaded.ts';
-import type { InsecureProbeResult } from '../../domain/machine.ts';
 import { isUnresponsive } from '../../domain/node.ts';
 import type { PodWarning } from '../../domain/tabs/pods.ts';
 import { getReadingTerms } from '../../talosctl/readings/table.ts';
@@ -14,7 +13,6 @@ import { isClusterFullyRead, stretchInterval, waitUntilFullyRead } from '../full
 import { followPastChanges } from '../past-changes.ts';
 import { abortableDelay, waitForState } from '../pause.ts';
 import { selectNodes } from '../selectors.ts';
-import type { ClusterStore } from '../store.ts';
 import { type ReadTabsOptions, readTabs } from '../tabs/read-tabs.ts';
 import { emptyTabsState, getPartKey } from '../tabs/tab-store.ts';
 import {
@@ -36,6 +34,7 @@ import {
   selectLacksDevice,
   selectLogsToRead,
 } from './select-diagnosis.ts';
+import { readSilentMachines, type SilentMachineReaders } from './silent-machines.ts';
 
 export interface DoctorController {
   readonly store: DoctorStore;
@@ -47,10 +46,7 @@ export interface DoctorController {
   read(signal: AbortSignal): Promise<void>;
 }
 
-export interface DoctorOptions extends Pick<ReadTabsOptions, 'client' | 'readFromNodes' | 'now'> {
-  readonly cluster: ClusterStore;
-  /** Probes a machine without the talosconfig. */
-  readonly probe: (address: string, signal: AbortSignal) => Promise<InsecureProbeResult>;
+export interface DoctorOptions extends Pick<ReadTabsOptions, 'client' | 'readFromNodes' | 'now'>, SilentMachineReaders {
   /** @throws AppError if Kubernetes cannot be reached. */
   readonly readWarnings: (signal: AbortSignal) => Promise<readonly PodWarning[]>;
   readonly readChanges: () => readonly PastChange[];
@@ -71,13 +67,12 @@ const refreshIntervalsMs = { open: 60_000, closed: 120_000 };
 /** After this timeout, the doctor reads only the nodes that respond. */
 const firstResponseTimeoutMs = 10_000;
 
-/** Probing an unresponsive machine takes seconds, and when many are down they usually share one cause. */
-const maxInsecureProbes = 8;
-
 export const initialDoctorState: DoctorState = {
   nodes: new Map(),
   warnings: loadingState,
   insecureResponses: {},
+  bareMachines: {},
+  plannedMachines: [],
   changes: [],
   kubernetesRollback: null,
   stops: new Map(),
@@ -102,18 +97,6 @@ function mergeReadings(before: DoctorState['nodes'], results: DoctorState['nodes
 async function loadUnexpectedStops(options: DoctorOptions, store: DoctorStore, signal: AbortSignal): Promise<void> {
   const stops = await options.readUnexpectedBoots?.(options.now() - maxStopAgeMs, signal);
   if (stops && !signal.aborted) store.setState({ stops });
-}
-
-async function probeUnresponsiveNodes(
-  { cluster, probe }: DoctorOptions,
-  store: DoctorStore,
-  signal: AbortSignal,
-): Promise<void> {
-  const silent = selectNodes(cluster.getState().nodes).filter(isUnresponsive).slice(0, maxInsecureProbes);
-  const results = await Promise.all(
-    silent.map(async ({ address }) => [address, await probe(address, signal)] as const),
-  );
-  if (!signal.aborted) store.setState({ insecureResponses: Object.fromEntries(results) });
 }
 
 /** Returns what has to be read to compare the nodes that are cut off with their peers. */
@@ -205,7 +188,7 @@ export function createDoctor(options: DoctorOptions): DoctorController {
     const known = Promise.all([
       first,
       check?.(first),
-      probeUnresponsiveNodes(options, store, signal),
+      readSilentMachines(options, store, signal),
       loadPodWarnings(signal),
     ]);
     // Finding unexpected stops needs the boot times, which the live view may still be loading.

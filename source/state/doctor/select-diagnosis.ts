@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { StoreApi } from 'zustand/vanilla';
 import { getCurrentApps, listTroubledApps } from '../../domain/apps/summary.ts';
+import type { BareMachine } from '../../domain/deploy/machine.ts';
 import { type Diagnosis, diagnoseCluster } from '../../domain/doctor/diagnose.ts';
 import type { DiagnosedNode } from '../../domain/doctor/diagnosed-node.ts';
 import { type LogToRead, planLogReads } from '../../domain/doctor/evidence-logs.ts';
@@ -8,6 +9,7 @@ import { collectFindings, type DoctorFinding } from '../../domain/doctor/finding
 import { listReplicaLogsToRead } from '../../domain/doctor/jobs.ts';
 import type { KubernetesRollback } from '../../domain/doctor/kubernetes.ts';
 import { listStormLogsToRead } from '../../domain/doctor/log-storm.ts';
+import type { PlannedMachine } from '../../domain/doctor/planned-machines.ts';
 import type { PodNetworkTest } from '../../domain/doctor/pod-network.ts';
 import { listUnofferedDevices } from '../../domain/doctor/unoffered-devices.ts';
 import { isApplicationFinding } from '../../domain/finding-kinds.ts';
@@ -35,6 +37,10 @@ export interface DoctorState {
   readonly warnings: Loaded<readonly PodWarning[]>;
   /** How each unresponsive machine responds to a request without credentials, by address. */
   readonly insecureResponses: Readonly<Record<string, InsecureProbeResult>>;
+  /** What the machines in maintenance mode have listed, by address. */
+  readonly bareMachines: Readonly<Record<string, BareMachine>>;
+  /** The user's folder is read only while a machine does not respond. */
+  readonly plannedMachines: readonly PlannedMachine[];
   /** The changes that were made with this program, oldest first. */
   readonly changes: readonly PastChange[];
   /** How to revert a Kubernetes upgrade. It is read only if there is a problem that such an upgrade could have caused. */
@@ -83,6 +89,8 @@ function computeDiagnosis(cluster: ClusterState, read: DoctorState): Diagnosis {
       changes,
       kubernetesRollback,
       stops,
+      bareMachines: read.bareMachines,
+      plannedMachines: read.plannedMachines,
       apps: getCurrentApps(cluster),
       podNetwork: read.podNetwork,
       troubledApps: listTroubledApps(cluster),

@@ -81,7 +81,8 @@ export function roleText(role: NodeRole | null): string {
   return role === 'controlplane' ? 'control plane' : 'worker';
 }
 
-function contactFailureText({ contact }: NodeRecord): string {
+function contactFailureText({ contact, isInMaintenance }: NodeRecord): string {
+  if (isInMaintenance) return 'maintenance mode';
   if (contact.error?.kind === 'certificate-expired') return 'certificate expired';
   if (contact.error?.kind === 'talosctl-missing') return 'no talosctl';
   if (contact.error?.kind === 'jump-host') return 'no jump host';

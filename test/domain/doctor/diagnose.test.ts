@@ -224,7 +224,7 @@ describe('the doctor', () => {
       homelabNode('m1mac', {}, { contact: failingContact(3) }),
     ]);
     expect(reported(examine({ cluster, insecureResponses: { [addresses.m1mac]: 'answers' } }))).toEqual([
-      'm1mac: runs from an image, without a configuration (maintenance mode)',
+      'm1mac: is in maintenance mode, without a configuration',
     ]);
   });
 

@@ -56,7 +56,7 @@ const kubeletLine =
 const troubles: readonly (readonly [name: string, first: string, wanted: Case])[] = [
   [
     'maintenance',
-    'm1mac: runs from an image',
+    'm1mac: is in maintenance mode',
     { cluster: silent('no-route'), insecureResponses: { [addresses.m1mac]: 'answers' } },
   ],
   [

@@ -2,6 +2,7 @@ import { getLastValue } from '../../../domain/loaded.ts';
 import { getStorageReadProblem } from '../../../domain/storage/blockers.ts';
 import type { ClusterSetup } from '../../../program/cluster-setup.ts';
 import { type Engine, startEngine } from '../../../program/engine.ts';
+import { keepMaintenanceModeMarked } from '../../../program/maintenance-mode.ts';
 import type { ProgramOptions } from '../../../program/program-options.ts';
 import { syncReleasesToStore } from '../../../program/releases/sync-releases.ts';
 import { openTimeline } from '../../../program/timeline/timeline.ts';
@@ -104,6 +105,7 @@ export async function runPlainLiveView(program: ProgramOptions, shutdown: Shutdo
   const { store } = engine;
   syncReleasesToStore(store, setup);
   openTimeline(engine, setup).keepUpdated();
+  keepMaintenanceModeMarked(engine, setup);
   await printLines([`connecting to ${getLastValue(store.getState().clusterName) ?? store.getState().context}`]);
   if (!(await waitUntilFullyRead(store, clusterReadTimeoutMs, isHealthKnown))) printWarning('some requests timed out');
   void printLines(clusterSummaryLines(store.getState()));

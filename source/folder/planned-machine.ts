@@ -1,0 +1,64 @@
+import * as z from 'zod';
+import type { PlannedLink, PlannedMachine } from '../domain/doctor/planned-machines.ts';
+import { getConfigFacts, getDocumentValue } from '../domain/drift/configuration-facts.ts';
+import type { ConfigDocument } from '../domain/drift/difference.ts';
+import { sanitizeLine } from '../text/sanitize.ts';
+
+const textSchema = z.string().transform((text) => sanitizeLine(text));
+const optionalText = textSchema
+  .nullish()
+  .catch(null)
+  .transform((text) => text || null);
+const listOf = <T extends z.ZodType>(item: T) => z.array(item).catch([]);
+
+const interfaceSchema = z
+  .looseObject({
+    interface: optionalText,
+    addresses: listOf(textSchema),
+    routes: listOf(z.object({ network: optionalText, gateway: optionalText })),
+    dhcp: z.boolean().catch(false),
+  })
+  .transform(
+    (one): PlannedLink => ({
+      name: ['bond', 'bridge', 'wireguard', 'dummy', 'ignore'].some((key) => one[key]) ? null : one.interface,
+      addresses: one.addresses,
+      routes: one.routes.map(({ network, gateway }) => ({ destination: network, gateway })),
+      hasDhcp: one.dhcp,
+    }),
+  );
+
+const linkConfigSchema = z.object({
+  addresses: listOf(z.object({ address: textSchema })),
+  routes: listOf(z.object({ destination: optionalText, gateway: optionalText })),
+});
+
+function listDocumentLinks(documents: readonly ConfigDocument[]): readonly PlannedLink[] {
+  const listNames = (kind: string) => documents.flatMap((one) => (one.kind === kind ? one.name : []));
+  const aliases = listNames('LinkAliasConfig');
+  return documents
+    .filter(({ kind }) => ['LinkConfig', 'BondConfig', 'BridgeConfig', 'VLANConfig'].includes(kind))
+    .map(({ kind, name, value }) => {
+      const { addresses, routes } = linkConfigSchema.parse(value);
+      return {
+        name: kind === 'LinkConfig' && aliases.length === 0 ? optionalText.parse(name) : null,
+        addresses: addresses.map(({ address }) => address),
+        routes,
+        hasDhcp: listNames('DHCPv4Config').includes(name),
+      };
+    });
+}
+
+export function toPlannedMachine(file: string, documents: readonly ConfigDocument[]): PlannedMachine {
+  const getMachineValue = (...path: readonly string[]) => getDocumentValue(documents, 'v1alpha1', 'machine', ...path);
+  return {
+    ...getConfigFacts(documents),
+    file: sanitizeLine(file),
+    installDisk: getMachineValue('install', 'diskSelector')
+      ? null
+      : optionalText.parse(getMachineValue('install', 'disk')),
+    links: [
+      ...listOf(interfaceSchema).parse(getMachineValue('network', 'interfaces')),
+      ...listDocumentLinks(documents),
+    ],
+  };
+}
