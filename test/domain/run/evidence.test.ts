@@ -36,7 +36,7 @@ describe('the rows of evidence', () => {
     expect(listRoles({ watched, network: null })).toEqual(['success', 'success', 'success']);
     const apps = { ...watched.apps, onNew: 0 };
     const counts = { apps, crashes: { ...none, onNew: 1 }, warnings: { ...none, onOld: 9 } };
-    expect(listRoles({ watched: counts, network: null })).toEqual(['fact', 'fact', 'success']);
+    expect(listRoles({ watched: counts, network: null })).toEqual(['fact', 'warning', 'success']);
   });
 
   it('call nothing good while Kubernetes cannot be read', () => {

@@ -96,10 +96,10 @@ it('recommends the rollback again if its check has blocked it', () => {
   expect(findRecommended(run.state())).toBe('rollback');
 });
 
-it('recommends the end of the run, not a retry, after the user has gone back', () => {
+it('recommends the end of the run, not a retry, after a rollback', () => {
   const own = { observation: rolledBack };
   expect(findRecommended(failedIn('rolled back', own, {}, { action: 'rollback' }))).toBe('abort');
-  expect(findRecommended(failedIn('rolled back', own))).toBe('retry');
+  expect(findRecommended(failedIn('rolled back', own))).toBe('abort');
   const more = { plan: applyPlan() };
   expect(findRecommended(failedIn('reverted', {}, more, { isRevertChosen: true }))).toBe('abort');
   expect(findRecommended(failedIn('reverted', { needsReboot: true }, more, { isRevertChosen: true }))).toBe('reboot');
