@@ -69,13 +69,16 @@ const isQuorumFinding = ({ name }: DoctorFinding): boolean => name === 'etcd-quo
 const compareByKind = (a: DoctorFinding, b: DoctorFinding): number =>
   findingNames.indexOf(a.name) - findingNames.indexOf(b.name);
 
-/** Rank 0 is the most urgent. */
+/** Rank 0 is the most urgent. Among warnings, those that have broken something else come first. */
 function getUrgencyRank({ cause, follows }: CauseWithEffects): number {
   const isBad = ({ severity, name }: DoctorFinding): boolean =>
     severity === 'bad' && name !== 'dns' && name !== 'unknown';
-  if (isApplicationFinding(cause)) return 3;
+  if (isApplicationFinding(cause)) return 4;
+  // A full disk that has broken nothing yet is only a risk.
+  if (follows.length === 0 && cause.name === 'disk-full') return 2;
   if ([cause, ...follows].some(isBad)) return 0;
-  return follows.length === 0 && hasTrait(cause.name, 'lasting') ? 2 : 1;
+  if (follows.length > 0) return 1;
+  return hasTrait(cause.name, 'lasting') ? 3 : 2;
 }
 
 /**

@@ -89,7 +89,14 @@ const podCures: Cures = [
     /didn't match (?:Pod's node affinity|pod |existing pods)/,
     'No node fits its selector, affinity or spread rules. Label a node, or relax those rules.',
   ],
-  [/untolerated taint/, 'Give it a toleration, or remove the taint from a node.'],
+  [
+    /untolerated taint \{node\.kubernetes\.io\//,
+    'It waits for a node that is not Ready, under pressure or cordoned. Kubernetes removes that taint once the node is back.',
+  ],
+  [
+    /untolerated taint/,
+    'If a node is not Ready or is cordoned, bring it back. Otherwise give the pod a toleration, or remove the taint.',
+  ],
   [
     /Multi-Attach error/,
     'Another node still holds its volume. Stop the pod that uses it there; a Deployment needs the strategy Recreate.',
@@ -124,6 +131,10 @@ const machineCures: Cures = [
   [
     /snapshot missing hash|invalid database|file size too small/,
     'The file is not a complete etcd snapshot. Keep it, and restore another. Do not bootstrap without one: that creates an empty cluster.',
+  ],
+  [
+    /(?:\/proc\/sys|\/sys)\/[\w./-]+: no such file or directory/,
+    'The kernel does not provide this path. Load its module with machine.kernel.modules. If Talos runs in a container, set that up on the host.',
   ],
   [/no space left on device/, 'Free some space, or use a larger disk. The disks tab shows what fills it.'],
   [

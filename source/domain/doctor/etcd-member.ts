@@ -108,10 +108,7 @@ function buildJoinFinding(diagnosed: DiagnosedNode, since: number | null): Findi
     name: 'etcd-join',
     key: since === null ? 'etcd:learner' : 'etcd:member',
     severity: isLate && since !== null ? 'bad' : 'warning',
-    text:
-      since === null
-        ? `its etcd member ${learnerProblem.wording}, without a vote`
-        : 'its etcd has not joined the others',
+    text: since === null ? `its etcd member ${learnerProblem.wording}, without a vote` : 'its etcd is not a member yet',
     next: isLate
       ? 'Check that it and the other control planes can reach each other on port 2380.'
       : learnerProblem.next,

@@ -142,7 +142,7 @@ export function findEtcdPeerProblems(controlPlanes: readonly DiagnosedNode[]): F
     })),
     buildPeerFinding('certificate', filterByKind('certificate'), (names) => ({
       text: `etcd rejects the TLS connections between ${names}`,
-      next: 'Check that their clocks are right, that they have the same etcd CA (cluster.etcd.ca), and that they reach each other from their own addresses, without NAT.',
+      next: 'Each must connect from an address in its own certificate, without NAT; cluster.etcd.advertisedSubnets chooses it. They also need the same etcd CA (cluster.etcd.ca), and right clocks.',
     })),
     buildPeerFinding('cluster', otherCluster, (names) => ({
       text: `the etcd members on ${names} belong to different clusters`,

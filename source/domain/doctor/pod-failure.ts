@@ -114,10 +114,7 @@ function getPodRemedy({ waiting, lastExit, running }: PodFailure, hasCrashed: bo
     };
   }
   if (hasCrashed) {
-    return {
-      next: 'No cause was found. Undo the last change to its configuration or version, if there was one. Restarting it will not help.',
-      isCauseUnknown: true,
-    };
+    return admitNoCure('Undo any recent change to its configuration or version. Restarting it will not help.');
   }
   return {
     next: running

@@ -15,7 +15,7 @@ const commandsByPart: Readonly<Record<string, readonly string[]>> = {
   network: ['get links', 'get dnsupstreams'],
   disks: ['mounts', 'get volumestatus'],
   memory: ['memory', 'get oomactions'],
-  services: ['service'],
+  services: ['service', 'get machinestatus'],
   'kernel log': ['dmesg'],
 };
 

@@ -122,10 +122,7 @@ function buildExitFinding(service: TalosService, loop: RestartLoop | null): Find
     text: loop ? `${id} is in a restart loop${code ? `: ${code}` : ''}` : `${id} failed: ${exit}`,
     ...(known
       ? { next: known.next }
-      : {
-          next: `No cause was found. Talos keeps restarting it; undo any recent change to ${settings}.`,
-          isCauseUnknown: true,
-        }),
+      : admitNoCure(`Talos keeps restarting it; undo any recent change to ${settings}.`)),
     opens: { log: id },
     evidenceLogs: getLastRunLogs(id, exit, wasKilled),
     since: loop?.since ?? changedAt,

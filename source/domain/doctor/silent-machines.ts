@@ -48,22 +48,30 @@ function findMissingDisk(machine: BareMachine, planned: PlannedMachine | undefin
   };
 }
 
-function findMissingLink(machine: BareMachine, planned: PlannedMachine | undefined): Explanation | undefined {
+function findMissingLink(machine: BareMachine, planned: PlannedMachine): Explanation | undefined {
   const known = new Set(machine.links.flatMap(({ name, otherNames = [] }) => [name, ...otherNames]));
-  const missing = planned?.links.find(({ name }) => name !== null && !known.has(name));
-  if (!planned || !missing || known.size === 0) return undefined;
+  const missing = planned.links.find(({ name }) => name !== null && !known.has(name));
+  if (!missing || known.size === 0) return undefined;
   return {
     text: `is in maintenance mode, and has no link ${missing.name}, which ${planned.file} sets up`,
     next: 'Name one of its links there, or select it by its MAC address. Then apply its configuration.',
   };
 }
 
+/** If it is not known which file is the machine's, none of them may fit. */
+function findMisfit(machine: BareMachine, candidates: readonly PlannedMachine[]): Explanation | undefined {
+  if (candidates.length === 0) return findMissingDisk(machine, undefined);
+  const misfits = candidates.map((one) => findMissingDisk(machine, one) ?? findMissingLink(machine, one));
+  return misfits.includes(undefined) ? undefined : misfits[0];
+}
+
 function explainMaintenance(
   finding: DoctorFinding,
   machine: BareMachine,
   planned: PlannedMachine | undefined,
+  folder: readonly PlannedMachine[],
 ): DoctorFinding {
-  const found = findInstalledSystem(machine) ?? findMissingDisk(machine, planned) ?? findMissingLink(machine, planned);
+  const found = findInstalledSystem(machine) ?? findMisfit(machine, planned ? [planned] : folder);
   const disks = machine.disks.filter(({ readOnly }) => !readOnly).map((disk) => summarizeDisk(disk));
   const seen = [
     { label: 'its disks', text: disks.slice(0, 4).join('; ') },
@@ -112,7 +120,8 @@ export function withSilentMachinesExplained(
     const diagnosed = diagnosedNodes.find(({ node }) => node.address === finding.node);
     const planned = diagnosed && findPlannedMachine(diagnosed, plannedMachines);
     const machine = bareMachines[finding.node ?? ''];
-    if (finding.name === 'maintenance') return machine ? explainMaintenance(finding, machine, planned) : finding;
+    if (finding.name === 'maintenance')
+      return machine ? explainMaintenance(finding, machine, planned, plannedMachines) : finding;
     return explainSilence(finding, planned ? [planned] : []);
   });
 }

@@ -30,6 +30,12 @@ export function isKeptOff(message: string, { taints = [], devices = [] }: Kubern
   );
 }
 
+/** Kubernetes sets these itself. */
+const notReadyTaints = ['node.kubernetes.io/not-ready', 'node.kubernetes.io/unreachable'];
+
+export const waitsForUnreadyNode = (message: string, machines: readonly KubernetesMachine[]): boolean =>
+  machines.some((one) => !one.ready && isKeptOff(message, { ...one, taints: notReadyTaints }));
+
 function describeStartupTaint(taint: string): Pick<FindingDraft, 'text' | 'next' | 'causedBy'> {
   return taint === cloudTaint
     ? {

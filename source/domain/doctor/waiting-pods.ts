@@ -6,7 +6,7 @@ import type { PodWarning } from '../tabs/pods.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { completeFindings, type DoctorFinding } from './finding.ts';
 import { noSchedulerKey } from './missing-components.ts';
-import { findBlockingTaint, isKeptOff, withEarlierNameRemedy } from './taints.ts';
+import { findBlockingTaint, isKeptOff, waitsForUnreadyNode, withEarlierNameRemedy } from './taints.ts';
 import { findUnofferedDevice, getDeviceKey, listLackingDevices, listUnofferedDevices } from './unoffered-devices.ts';
 
 interface PodSources {
@@ -16,6 +16,9 @@ interface PodSources {
   /** All applications, if they are known. */
   readonly apps?: AppRecord | null;
 }
+
+/** The keys of the findings about a node that is not Ready. */
+const unreadyNodeKeys = ['cni', 'kubernetes', 'contact'];
 
 const listApps = ({ apps }: PodSources): readonly Application[] => [...(apps?.values() ?? [])];
 
@@ -71,6 +74,7 @@ export function withPodObstacles(findings: readonly DoctorFinding[], sources: Po
         : [
             ...listLackingDevices(message).map(getDeviceKey),
             ...tainted.filter((one) => isKeptOff(message, one)).map(({ name }) => `taint:${name}`),
+            ...(waitsForUnreadyNode(message, getLastList(machines)) ? unreadyNodeKeys : []),
             ...(message === '' ? [noSchedulerKey] : []),
           ];
     return candidates.find((key) => keys.has(key));

@@ -11,7 +11,7 @@ import { selectClusterVerdict } from '../../../source/state/findings.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { addresses, type Case, doctorInput } from '../../helpers/doctor.ts';
 import { ago, causesOf, every, iso, talos } from '../../helpers/doctor-findings.ts';
-import { homelabNode, ok, readAt } from '../../helpers/nodes.ts';
+import { failingContact, homelabNode, ok, readAt } from '../../helpers/nodes.ts';
 
 /** The keys of each cause and its effects. */
 function chainsOf(wanted: Case) {
@@ -43,10 +43,15 @@ const appOn = (node: string, changes: Partial<Application> = {}) =>
 const withApps = (...apps: Application[]) => ({ apps: ok(new Map(apps.map((one) => [one.key, one]))) });
 
 /** The three Node objects, of which intel's has these fields. */
-function withNodes(own: { taints?: object[]; allocatable?: object; readyFor?: number }): Partial<ClusterState> {
+function withNodes(own: {
+  taints?: object[];
+  allocatable?: object;
+  readyFor?: number;
+  ready?: string;
+}): Partial<ClusterState> {
   const objects = Object.entries(addresses).map(([name, address]) => {
-    const { taints, allocatable, readyFor = 60 } = name === 'intel' ? own : {};
-    const conditions = [{ type: 'Ready', status: 'True', lastTransitionTime: iso(readyFor) }];
+    const { taints, allocatable, readyFor = 60, ready = 'True' } = name === 'intel' ? own : {};
+    const conditions = [{ type: 'Ready', status: ready, lastTransitionTime: iso(readyFor) }];
     const status = { conditions, allocatable, addresses: [{ type: 'InternalIP', address }] };
     return machineSchema.parse({ metadata: { name }, spec: { taints }, status });
   });
@@ -155,6 +160,23 @@ describe('a taint', () => {
     ],
   ])('is no problem if %s', (_, wanted) => {
     expect(chainsOf(wanted).flat()).not.toContain('taint:intel');
+  });
+});
+
+describe('a pod that waits for a node that is not Ready', () => {
+  const isListedUnder = (message: string) => {
+    const intel = homelabNode('intel', {}, { contact: failingContact(3) });
+    const cluster = clusterOf(homelabNodes.with(1, intel), withNodes({ ready: 'Unknown', readyFor: 21 }));
+    return chainsOf({ cluster, warnings: ok([pending(message)]) }).length === 1;
+  };
+
+  it.each([
+    ['2 Insufficient cpu, 1 node(s) had untolerated taint {node.kubernetes.io/unreachable: }', true],
+    ['2 Insufficient cpu, 1 node(s) had untolerated taint(s)', true],
+    ['3 node(s) had untolerated taint {dedicated: gpu}', false],
+    ["1 node(s) had untolerated taint(s), 2 node(s) didn't match Pod's node affinity/selector", false],
+  ])('with "%s" is listed under that node: %s', (message, isListed) => {
+    expect(isListedUnder(message)).toBe(isListed);
   });
 });
 

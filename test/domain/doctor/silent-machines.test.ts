@@ -64,10 +64,10 @@ describe('a machine in maintenance mode', () => {
   };
   const finding = completeFinding({ name: 'maintenance', text: 'waits', next: '' }, addresses.intel);
 
-  function explain(more: object, planned = plan({})) {
+  function explain(more: object, ...plannedMachines: ReturnType<typeof plan>[]) {
     const links = [{ name: 'enp1s0', otherNames: ['enx0011'], kind: '', type: 'ether' }];
     const machine = { disks: [disk], links, unread: [], ...more } as unknown as BareMachine;
-    const sources = { diagnosedNodes, bareMachines: { [addresses.intel]: machine }, plannedMachines: [planned] };
+    const sources = { diagnosedNodes, bareMachines: { [addresses.intel]: machine }, plannedMachines };
     return withSilentMachinesExplained([finding], sources)[0]?.text;
   }
 
@@ -86,6 +86,12 @@ describe('a machine in maintenance mode', () => {
     { disk: '/dev/vda', diskSelector: { size: '> 1GB' } },
   ])('has the disk of %j', (install) => {
     expect(explain({}, plan({}, install))).toBe('waits');
+  });
+
+  it('whose file is not known lacks a disk only if it lacks that of every file', () => {
+    const installingTo = (disk: string) => ({ ...plan({}, { disk }), hostname: 'other' });
+    expect(explain({}, installingTo('/dev/vda'), installingTo('/dev/vdb'))).toContain('no disk /dev/vda');
+    expect(explain({}, installingTo('/dev/vda'), installingTo('/dev/sda'))).toBe('waits');
   });
 
   it('has no disk, unless its disks could not be read', () => {

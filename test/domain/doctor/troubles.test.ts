@@ -156,7 +156,7 @@ const troubles: readonly (readonly [name: string, first: string, wanted: Case])[
   ],
   [
     'etcd-join',
-    'ryzen: its etcd has not joined the others',
+    'ryzen: its etcd is not a member yet',
     { cluster: withService(service('etcd', 'Preparing', 'Running pre state')) },
   ],
   [
