@@ -74,8 +74,8 @@ function getUrgencyRank({ cause, follows }: CauseWithEffects): number {
   const isBad = ({ severity, name }: DoctorFinding): boolean =>
     severity === 'bad' && name !== 'dns' && name !== 'unknown';
   if (isApplicationFinding(cause)) return 4;
-  // A full disk that has broken nothing yet is only a risk.
-  if (follows.length === 0 && cause.name === 'disk-full') return 2;
+  // A full data volume does not endanger its node.
+  if (cause.name === 'disk-full' && cause.isAlone) return 2;
   if ([cause, ...follows].some(isBad)) return 0;
   if (follows.length > 0) return 1;
   return hasTrait(cause.name, 'lasting') ? 3 : 2;

@@ -11,7 +11,7 @@ import { selectClusterVerdict } from '../../../source/state/findings.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { addresses, type Case, doctorInput } from '../../helpers/doctor.ts';
 import { ago, causesOf, every, iso, talos } from '../../helpers/doctor-findings.ts';
-import { failingContact, homelabNode, ok, readAt } from '../../helpers/nodes.ts';
+import { homelabNode, ok, readAt } from '../../helpers/nodes.ts';
 
 /** The keys of each cause and its effects. */
 function chainsOf(wanted: Case) {
@@ -165,9 +165,14 @@ describe('a taint', () => {
 
 describe('a pod that waits for a node that is not Ready', () => {
   const isListedUnder = (message: string) => {
-    const intel = homelabNode('intel', {}, { contact: failingContact(3) });
-    const cluster = clusterOf(homelabNodes.with(1, intel), withNodes({ ready: 'Unknown', readyFor: 21 }));
-    return chainsOf({ cluster, warnings: ok([pending(message)]) }).length === 1;
+    const intel = homelabNode('intel', { kubernetes: ok({ name: 'intel', ready: false, cordoned: false }) });
+    const cluster = clusterOf(homelabNodes.with(1, intel), {
+      ...withNodes({ ready: 'False', readyFor: 21 }),
+      ...withApps(appOn('', { state: 'down', isTroubled: true })),
+    });
+    const chains = chainsOf({ cluster, warnings: ok([{ ...pending(message), object: 'Pod/db-1' }]) });
+    expect(chains.flat()).toHaveLength(2);
+    return chains.length === 1;
   };
 
   it.each([
