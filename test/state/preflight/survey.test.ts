@@ -146,6 +146,16 @@ describe('a survey', () => {
     expect(now.ephemeral).toMatchObject({ status: 'stale', error: { kind: 'permission' } });
   });
 
+  it('reads the free space again before each node of a run, but not what lasts for a boot', async () => {
+    const lab = begin();
+    await complete(lab);
+    lab.calls.splice(0);
+    void lab.reader.readFresh();
+    await complete(lab);
+    expect(callsOf(lab, 'mounts')).toEqual([`mounts -n ${ryzen},${intel},${m1mac} -e 127.0.0.1`]);
+    expect(callsOf(lab, 'securitystate')).toEqual([]);
+  });
+
   it('merges refresh requests made during a read into one more read', async () => {
     const lab = begin();
     for (let index = 0; index < 20; index++) lab.reader.refresh();
