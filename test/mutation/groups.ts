@@ -90,5 +90,6 @@ export const mutationGroups = [
   ),
   glue("Lease's client", ['kubernetes/lease'], ['kubernetes/lease']),
   glue('etcd', ['domain/etcd'], ['domain/{etcd*,health}', 'state/etcd-doubt']),
+  glue('transport', ['program/{transport,proxy-route}'], ['program/{transport,proxy-route}']),
   glue('kept responses', ['talosctl/kept-responses'], ['talosctl/kept-responses']),
 ];

@@ -2,8 +2,8 @@ import { format } from 'node:util';
 
 export { expect, vi } from 'vitest';
 
-// Vitest's fake timers read their defaults here.
-Object.assign(globalThis, { __vitest_worker__: { config: { fakeTimers: {} } } });
+// Vitest's fake timers read their defaults here, and `vi.stubEnv` its environment.
+Object.assign(globalThis, { __vitest_worker__: { config: { fakeTimers: {} }, metaEnv: process.env } });
 
 type Body = (...row: unknown[]) => unknown;
 
