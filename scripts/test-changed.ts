@@ -1,16 +1,12 @@
-import { execFileSync, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { listAffectedTests } from './affected-tests.ts';
+import { listChangedFiles } from './changed-files.ts';
 
 // npm run test:changed -- [--all] [COMMIT]
 const { values, positionals } = parseArgs({ options: { all: { type: 'boolean' } }, allowPositionals: true });
-const git = (...args: string[]): string[] =>
-  execFileSync('git', args, { encoding: 'utf8' }).split('\0').filter(Boolean);
-const changed = [
-  ...git('diff', '-z', '--name-only', '--no-renames', positionals[0] ?? 'HEAD', '--'),
-  ...git('ls-files', '-z', '--others', '--exclude-standard'),
-];
+const changed = listChangedFiles(positionals[0] ?? 'HEAD');
 const files = globSync('{source,test,scripts}/**/*.{ts,tsx}', { exclude: ['test/release/**'] });
 const { direct, throughProgram } = listAffectedTests(
   changed,
