@@ -65,7 +65,7 @@ export const mutationGroups = [
   glue(
     'causes',
     ['domain/doctor/{dependence,bystanders}'],
-    ['domain/doctor/{dependence,causes,ladder,troubles,damage,jobs,pods,services,diagnose}'],
+    ['domain/doctor/{dependence*,causes,ladder,troubles,damage,jobs,pods,services,diagnose}'],
   ),
   glue('record', ['domain/apps/{assess,ledger,services,wanted}'], ['domain/apps/*', 'kubernetes/app-objects']),
   glue('watch', ['kubernetes/reflector'], ['kubernetes/reflector']),
