@@ -175,7 +175,7 @@ upgrade | u | doctor node-security | yields
 refresh | r | doctor
 apps | p | table | yields
 - | enter | apps
-logs | L | apps
+logs | L l | apps
 crash-log | P | apps | yields
 sort | s | apps
 mute-app | m | apps | yields

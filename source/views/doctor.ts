@@ -18,6 +18,7 @@ import { podNetworkCheckName } from '../domain/doctor/pod-network.ts';
 import { listUnchecked } from '../domain/doctor/ruled-out.ts';
 import { isAwaitingResponse } from '../domain/doctor/unexplained.ts';
 import { hasTrait, isApplicationFinding } from '../domain/finding-kinds.ts';
+import { loadingState } from '../domain/loaded.ts';
 import { listReleaseBadgeVariants, shouldShowNotice } from '../domain/releases/notices.ts';
 import { type DoctorState, selectDiagnosis } from '../state/doctor/select-diagnosis.ts';
 import { selectClusterVerdict } from '../state/findings.ts';
@@ -29,6 +30,7 @@ import { getFindingStyle, getMostSevereStyle } from './finding-styles.ts';
 import { withoutRpcWrapping } from './format.ts';
 import { dueReleaseLines, upgradeKeyHint } from './releases.ts';
 import type { DetailLine, SheetColumn, SheetRow, SheetSection } from './sheet.ts';
+import { describeStorage, listStorageDetails } from './storage.ts';
 import { doctorFindingDetails } from './tabs/diagnostics-tab.ts';
 import type { CommandReport, ViewDefinition, ViewInput, ViewVerdict } from './view.ts';
 
@@ -319,7 +321,10 @@ export const doctorView: ViewDefinition<DoctorRow, DoctorState> = {
   key: 'h',
   keyName: 'health',
   description: 'run the doctor: what is wrong, and how to fix it',
-  searchNames: ['doctor', 'health', 'problems', 'diagnose', 'popeye', 'pulse', 'pulses'],
+  searchNames: [
+    ...(['doctor', 'health', 'problems', 'diagnose', 'popeye', 'pulse', 'pulses'] as const),
+    ...['storage', 'longhorn', 'ceph', 'rook', 'cloudnativepg', 'cnpg', 'pvc', 'pv'],
+  ],
   isWanted: (cluster) => ['degraded', 'unhealthy'].includes(selectClusterVerdict(cluster).health),
   refresh: 'check again',
   rows: listPageRows,
@@ -334,9 +339,15 @@ export const doctorView: ViewDefinition<DoctorRow, DoctorState> = {
     return { text: isPending ? `${text}; still looking …` : text, severity };
   },
   remarks: (input) =>
-    listPageRows(input).length === 0 ? [] : [...caveatDetails(input), ...dueReleaseDetails(input, true)],
+    listPageRows(input).length === 0
+      ? []
+      : [
+          ...listStorageDetails(input.cluster.storage ?? loadingState),
+          ...caveatDetails(input),
+          ...dueReleaseDetails(input, true),
+        ],
   none: 'nothing is wrong',
-  waiting: allClearDetails,
+  waiting: (input) => [...describeStorage(input.cluster.storage ?? loadingState), ...allClearDetails(input)],
   actions: [],
 };
 

@@ -1,4 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest';
+import { listCustomKeyErrors } from '../../source/config/custom-keys.ts';
 import { createContainerLogSource } from '../../source/domain/logs/source.ts';
 import { renderApp } from '../helpers/app.tsx';
 import { appPod, crashLoop, openLedger } from '../helpers/apps.ts';
@@ -46,7 +47,28 @@ it('lists the worst application first, filters, shows its pods, mutes it and ope
   for (const key of ['/', 'web', '\r', '\r']) await app.press(key);
   expect(app.lastFrame()).toContain('└ web-2');
   expect(app.lastFrame()).not.toContain('apps/api');
-  await app.press('mL');
+  await app.press('ml');
   expect(mute).toHaveBeenCalledWith('app Deployment apps/web', true);
   expect(findLogs).toHaveBeenCalledWith([pod, well], false);
+});
+
+it('names its key in the footer of the first screen at 80 columns, while all is well', async () => {
+  const app = await renderApp(doctorInput({}).cluster, { columns: 80, rows: 24 });
+  expect(app.lastFrame().split('\n').at(-1)).toContain('p apps');
+});
+
+it.each([
+  ['L', {}],
+  ['z', { logs: 'z' }],
+  ['L', { 'mute-app': 'l' }],
+])('opens the logs with %s if the custom keys are %j', async (key, keys) => {
+  const findLogs = vi.fn(async () => [log]);
+  const app = await renderApp(
+    { ...doctorInput({}).cluster, apps: { status: 'ok', value: openLedger(pod).at(0), at: 0 } },
+    { keys, sources: { apps: { ...fakeSources().apps, findLogs } } },
+  );
+  await app.press('p');
+  await app.press(key);
+  expect(listCustomKeyErrors(keys)).toEqual([]);
+  expect(findLogs).toHaveBeenCalledWith([pod], false);
 });

@@ -37,7 +37,7 @@ const bindings: readonly KeyBinding[] = [
   },
   {
     name: 'logs',
-    keys: ['L'],
+    keys: ['L', 'l'],
     footer: 'logs',
     description: 'open the merged logs of its pods',
     ...defineRowAction((row, screen) => () => void showPodLogs(screen, listRowPods(row), false)),
@@ -85,4 +85,5 @@ export const appsPage = createViewPage('apps', {
   source: ({ sources: { apps } }) => ({ store: apps, open: () => apps.setShown(true) }),
   onClose: ({ sources }) => sources.apps.setShown(false),
   bindings,
+  isOffered: () => true,
 });

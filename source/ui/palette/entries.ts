@@ -26,8 +26,6 @@ export interface PaletteEntry extends SearchableEntry {
   readonly blocker: string | null;
   /** If the entry only opens a page, this names that page and the key to press there. */
   readonly there?: { readonly page: string; readonly key: string };
-  /** The command line that the entry copies, for a command that has no page in the UI. */
-  readonly line?: string;
   /** Runs the action or, if it belongs to another page, opens that page and names the key. */
   readonly run: () => void;
 }

@@ -8,6 +8,8 @@ export interface SearchableEntry {
   readonly context: string;
   /** True if the entry runs at once, and false if it only takes the user to its page. */
   readonly isHere: boolean;
+  /** The command line that the entry copies, for a command that has no page in the UI. */
+  readonly line?: string;
 }
 
 const hasWordStart = (text: string, word: string): boolean =>
@@ -41,6 +43,13 @@ const getQueryRank = (query: string, entry: SearchableEntry): number =>
 
 /** With this penalty, an exact name on another page ranks below a synonym or name prefix of an entry that runs at once. */
 const otherPagePenalty = 2.5;
+/** With this penalty, a command for the shell ranks below a page that has its name as a synonym. */
+const shellPenalty = 1.5;
+
+function getPenalty({ isHere, line }: SearchableEntry): number {
+  if (line !== undefined) return shellPenalty;
+  return isHere ? 0 : otherPagePenalty;
+}
 
 /** Returns the entries that match all words, best first: by key, then by name, synonym and description. */
 export function searchEntries<Entry extends SearchableEntry>(
@@ -52,7 +61,7 @@ export function searchEntries<Entry extends SearchableEntry>(
   const matched = entries.flatMap((entry) => {
     const isKeyMatch = entry.isHere && entry.keys === query;
     const fit = isKeyMatch ? -1 : getQueryRank(query.toLowerCase(), entry);
-    return Number.isFinite(fit) ? [{ entry, fit, rank: fit + (entry.isHere ? 0 : otherPagePenalty) }] : [];
+    return Number.isFinite(fit) ? [{ entry, fit, rank: fit + getPenalty(entry) }] : [];
   });
   const good = matched.filter(({ fit }) => fit < substringMatchRank);
   return (good.length > 0 ? good : matched).sort((one, other) => one.rank - other.rank).map(({ entry }) => entry);

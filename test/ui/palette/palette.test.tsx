@@ -205,7 +205,16 @@ const typedText = [
   ['usage', 'node-disks'],
   // kubectl and k9s
   ['ctx', 'contexts'],
-  ['pods', 'node-containers'],
+  ['pods', 'apps'],
+  ['po', 'apps'],
+  ['deploy', 'apps'],
+  ['deployments', 'apps'],
+  ['sts', 'apps'],
+  ['ds', 'apps'],
+  ['longhorn', 'doctor'],
+  ['ceph', 'doctor'],
+  ['pvc', 'doctor'],
+  ['storage', 'doctor'],
   ['restart', 'services'],
   ['nodes', 'table'],
   // ours
@@ -287,7 +296,7 @@ it('resolves every CLI command name to a page, a row action or a command line', 
     files: node-files
     usage: node-disks
     get: node-resources
-    deploy: talos-tui deploy
+    deploy: apps
     talosconfig: talos-tui talosconfig --from secrets.yaml
     trust: talos-tui trust
     completion: talos-tui completion bash
@@ -302,6 +311,17 @@ it('shows the command line of a command that has no page, and copies it', async 
   expect(app.lastFrame()).toContain('talos-tui completion bash');
   await app.press('\r');
   expect(app.lastFrame()).toContain('copied talos-tui completion bash');
+});
+
+it.each([
+  ['pods', 'containers'],
+  ['deploy', 'deploy'],
+])('offers the applications first for :%s, and then %s', async (typed, second) => {
+  const { screen } = await renderApp(clusterOf(homelabNodes));
+  openPalette(screen);
+  updatePageView(screen, 'palette', { filter: typed });
+  const names = listVisibleEntries(screen).map(({ names: [name] }) => name);
+  expect(names.slice(0, 2)).toEqual(['apps', second]);
 });
 
 it('lists the keys of other pages only once something is typed', async () => {
