@@ -110,7 +110,7 @@ function parseFilterToken([whole, , quoted, quote, regex, word]: RegExpExecArray
  */
 export function parseLogFilter(
   text: string,
-  now = 0,
+  now: number,
 ): Pick<LogFilter, 'include' | 'exclude' | 'since' | 'around'> | SearchProblem {
   const include: SearchPattern[] = [];
   const exclude: SearchPattern[] = [];

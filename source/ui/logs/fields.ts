@@ -32,7 +32,7 @@ export function openLogField(screen: Screen, kind: LogFieldKind): void {
 }
 
 function findInputError(kind: LogFieldKind, text: string): SearchProblem | null {
-  const parsed = kind === 'search' ? parseSearch(text) : kind === 'filter' ? parseLogFilter(text) : null;
+  const parsed = kind === 'search' ? parseSearch(text) : kind === 'filter' ? parseLogFilter(text, Date.now()) : null;
   return parsed !== null && 'problem' in parsed ? parsed : null;
 }
 

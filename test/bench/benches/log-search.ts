@@ -99,7 +99,7 @@ function load(archive: LogArchive, path: string): readonly Figure[] {
 }
 
 async function measure(archive: LogArchive, search: Search, path: string): Promise<readonly Figure[]> {
-  const read = parseLogFilter(search.filter);
+  const read = parseLogFilter(search.filter, Date.now());
   if ('problem' in read) throw new Error(read.problem);
   const now = (): number => performance.now();
   const startedAt = now();

@@ -230,7 +230,7 @@ describe('--tail with a filter', () => {
 
 it.each([1, 3, 99])('shows the lines around each match once, as the screen does, if %i arrive at a time', (batch) => {
   const { archive, rings } = open('etcd');
-  const test = compileLogFilter({ ...(parseLogFilter('X around:2') as LogFilter), level: 0 }, null);
+  const test = compileLogFilter({ ...(parseLogFilter('X around:2', 10_000) as LogFilter), level: 0 }, null);
   const merger = createLogMerger({ ...all, test });
   const printed = splitIntoChunks([...'aXbcdefgXhXijklmXn'], batch).flatMap((some) => {
     for (const text of some) put(archive, rings[0] as LogRing, text, 1);
@@ -251,6 +251,6 @@ it('limits the lines and their patterns to the time window of a filter', () => {
   const [lines, table] = [createFilteredSequence(archive, test), createPatternTable(rings, test)];
   for (const one of [lines, table]) one.advance(1, () => 0);
   expect([lines.count, table.lineCount]).toEqual([2, 2]);
-  expect(parseLogFilter('since:then')).toHaveProperty('problem');
-  expect(parseLogFilter('"since:then"')).toHaveProperty('include.length', 1);
+  expect(parseLogFilter('since:then', 10_000)).toHaveProperty('problem');
+  expect(parseLogFilter('"since:then"', 10_000)).toHaveProperty('include.length', 1);
 });

@@ -5,7 +5,7 @@ import { noFilter, patternOf } from './naive.ts';
 
 /** Which of the lines pass. @throws Error when there is a problem with the filter */
 function passing(typed: string, lines: readonly string[]): readonly string[] {
-  const filter = parseLogFilter(typed);
+  const filter = parseLogFilter(typed, Date.now());
   if ('problem' in filter) throw new Error(filter.problem);
   return lines.filter(
     (line) =>
@@ -48,7 +48,7 @@ describe('parseLogFilter', () => {
     ['-/x', 'the regular expression is not finished: a / is missing at the end'],
     ['ok /(/', 'invalid regular expression: missing closing )'],
   ])('reports the syntax error in %s', (typed, problem) => {
-    expect(parseLogFilter(typed)).toEqual({ problem });
+    expect(parseLogFilter(typed, Date.now())).toEqual({ problem });
   });
 });
 
