@@ -4,6 +4,7 @@ import { hiddenSecretText, redactField } from '../tabs/secrets.ts';
 import type { ConfigDifference, ConfigDocument, KeyPathSegment } from './difference.ts';
 import { pairListEntries } from './merge-patches.ts';
 import { isSameTalosValue, isValuePlaceholder, type PublicKeyGetter } from './placeholder-values.ts';
+import { findRenamedField, getObeyedValue } from './renamed-fields.ts';
 
 /**
  * Talos uses these values for missing fields, so writing them out changes nothing. Defaults that are false, empty or
@@ -73,11 +74,14 @@ function enterField(location: CompareContext, key: string): CompareContext {
   return { ...inside, field: known, isOpen: !field.fields.has(key) && known.fields === null };
 }
 
+const joinFieldNames = ({ document, path }: CompareContext): string =>
+  [document.kind, ...path.filter((step) => typeof step === 'string')].join('.');
+
 /** Returns true if Talos behaves as if the value were missing. */
 function isEffectivelyUnset(value: unknown, location: CompareContext): boolean {
   if (value === undefined || value === null || isValuePlaceholder(value)) return true;
-  const { document, path, isOpen, publicKeyOf } = location;
-  const defaultValue = getTalosDefault([document.kind, ...path.filter((step) => typeof step === 'string')].join('.'));
+  const { document, isOpen, publicKeyOf } = location;
+  const defaultValue = getTalosDefault(joinFieldNames(location));
   if (defaultValue !== undefined) return isSameTalosValue(value, defaultValue, publicKeyOf);
   if (isOpen) return false;
   // In the newer document kinds, an empty list may be meaningful.
@@ -149,13 +153,29 @@ function isEquivalent(folder: unknown, node: unknown, location: CompareContext):
   return location.isOpen ? String(folder) === String(node) : isSameTalosValue(folder, node, location.publicKeyOf);
 }
 
+/** A renamed field differs only if Talos obeys different values. It is then reported as it is written. */
+function diffFields(
+  folder: Readonly<Record<string, unknown>>,
+  node: Readonly<Record<string, unknown>>,
+  location: CompareContext,
+): readonly ConfigDifference[] {
+  const renamed = findRenamedField(joinFieldNames(location));
+  const keys = [...new Set([...Object.keys(folder), ...Object.keys(node)])];
+  const diffKey = (key: string) => diffValues(folder[key], node[key], enterField(location, key));
+  if (!renamed) return keys.flatMap(diffKey);
+  const names = [renamed.oldName, renamed.newName];
+  const inside = enterField(location, renamed.newName);
+  const obeyed = diffValues(getObeyedValue(folder, renamed), getObeyedValue(node, renamed), inside);
+  if (obeyed.length === 0) return keys.filter((key) => !names.includes(key)).flatMap(diffKey);
+  // An explicit false looks like no value, but it overrides the old name.
+  const isOverlooked = names.flatMap(diffKey).length === 0;
+  return [...keys.flatMap(diffKey), ...(isOverlooked ? obeyed : [])];
+}
+
 /** Differences follow the folder's order. Fields that only the node has come last. */
 function diffValues(folder: unknown, node: unknown, location: CompareContext): readonly ConfigDifference[] {
   if (isEquivalent(folder, node, location)) return [];
-  if (isPlainObject(folder) && isPlainObject(node)) {
-    const keys = [...new Set([...Object.keys(folder), ...Object.keys(node)])];
-    return keys.flatMap((key) => diffValues(folder[key], node[key], enterField(location, key)));
-  }
+  if (isPlainObject(folder) && isPlainObject(node)) return diffFields(folder, node, location);
   if (folder === undefined || folder === null) return diffOneSided(node, location, false);
   if (node === undefined || node === null) return diffOneSided(folder, location, true);
   if (isPlainObject(folder) || isPlainObject(node)) return [createDifference(location, folder, node)];
@@ -167,7 +187,7 @@ const getDocumentKey = ({ kind, name }: ConfigDocument): string => `${kind} ${na
 
 /**
  * Returns the differences in meaning between the folder's and the node's configuration. It ignores order, comments,
- * quotes, explicit defaults and alternative spellings of a value.
+ * quotes, explicit defaults, old field names and alternative spellings of a value.
  */
 export function compareConfigurations(
   folder: readonly ConfigDocument[],

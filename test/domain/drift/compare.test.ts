@@ -249,3 +249,31 @@ describe('a difference', () => {
     expect(JSON.stringify(found)).not.toContain('canary');
   });
 });
+
+describe('a setting with an old and a new name', () => {
+  const cluster = (fields: string) => `version: v1alpha1\ncluster: {${fields}}`;
+  const link = (fields: string) =>
+    `version: v1alpha1\nmachine: {network: {interfaces: [{interface: eth0, ${fields}}]}}`;
+  const oldScheduling = cluster('allowSchedulingOnMasters: true');
+
+  it.each([
+    [cluster('allowSchedulingOnControlPlanes: true'), oldScheduling],
+    [cluster('allowSchedulingOnControlPlanes: true, allowSchedulingOnMasters: false'), oldScheduling],
+    [link('addresses: [10.0.0.2/24]'), link('cidr: 10.0.0.2/24')],
+    [link('vlans: [{vlanId: 2, addresses: [10.0.0.2/24]}]'), link('vlans: [{vlanId: 2, cidr: 10.0.0.2/24}]')],
+  ])('is no difference if Talos obeys the same value: %j and %j', (one, other) => {
+    expect(compare(one, other)).toEqual([]);
+    expect(compare(other, one)).toEqual([]);
+  });
+
+  it.each([
+    [cluster('allowSchedulingOnControlPlanes: false'), oldScheduling],
+    [cluster('allowSchedulingOnControlPlanes: false, allowSchedulingOnMasters: true'), oldScheduling],
+    [link('addresses: [10.0.0.3/24]'), link('cidr: 10.0.0.2/24')],
+    [link('addresses: [10.0.0.2/24, 10.0.0.3/24]'), link('cidr: 10.0.0.2/24')],
+    [cluster('etcd: {advertisedSubnets: [10.0.0.0/24]}'), cluster('etcd: {subnet: 10.0.0.0/24}')],
+  ])('is a difference if Talos behaves differently: %j and %j', (one, other) => {
+    expect(compare(one, other)).not.toEqual([]);
+    expect(compare(other, one)).not.toEqual([]);
+  });
+});
