@@ -45,7 +45,7 @@ function withRouteNamed(failure: Failure, route: Route | undefined): Failure {
     const hint =
       route.setIn === 'talosconfig'
         ? 'check the proxy, or proxy-url in the talosconfig; talosctl before 1.14 ignores that'
-        : `check the proxy in ${route.setIn}, or add the endpoints to NO_PROXY`;
+        : `check the proxy in ${route.setIn}, or add the endpoints' IP addresses to NO_PROXY`;
     return { ...failure, message: `through the proxy ${route.address}: ${failure.message}`, hint };
   }
   // macOS 15 and newer give this error to an app without the permission (siderolabs/talos#10880).

@@ -29,7 +29,8 @@ loopback.addAddress('::1', 'ipv6');
 const isLoopback = (host: string): boolean =>
   host === 'localhost' || loopback.check(host, isIPv6(host) ? 'ipv6' : 'ipv4');
 
-const joinHostPort = (host: string, port: number | string): string => `${isIPv6(host) ? `[${host}]` : host}:${port}`;
+export const joinHostPort = (host: string, port: number | string): string =>
+  `${isIPv6(host) ? `[${host}]` : host}:${port}`;
 
 export function toDialAddress(endpoint: string): string {
   const port = isIPv6(endpoint) ? undefined : /:(\d+)\/?$/.exec(endpoint)?.[1];

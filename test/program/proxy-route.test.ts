@@ -7,6 +7,7 @@ import { parse } from 'yaml';
 import { resolveSettings } from '../../source/config/resolve.ts';
 import { explainEndpointFailure, type Route } from '../../source/domain/endpoint-failure.ts';
 import { withoutProxyUrl } from '../../source/jump/session.ts';
+import { listDialledAddresses } from '../../source/program/dialled-addresses.ts';
 import { findProxyRoute } from '../../source/program/proxy-route.ts';
 import { openLocalTransport } from '../../source/program/transport.ts';
 import { listen } from '../helpers/api-server.ts';
@@ -97,4 +98,21 @@ it.each([
   ['', undefined],
 ])('lets proxy-url "%s" outrank HTTPS_PROXY in a drain, unless it is empty', async (proxyUrl, variables) => {
   expect((await openTransport(proxyUrl, 'http://env:1')).step.secretEnvironment).toEqual(variables);
+});
+
+it.each([
+  ['talos.example', true],
+  ['192.0.2.10', true],
+  ['192.0.2.0/24,2001:db8::/32', false],
+  ['192.0.2.10:50001,[2001:db8::1]:50001', false],
+])('compares NO_PROXY=%s with the addresses of a named endpoint; proxied: %s', async (NO_PROXY, isProxied) => {
+  const found = [{ address: '192.0.2.10' }, { address: '2001:db8::1' }];
+  const addresses = await listDialledAddresses('talos.example:50001', async () => found);
+  const { route } = findProxyRoute(undefined, addresses, { HTTPS_PROXY: 'env:1', NO_PROXY });
+  expect(route !== undefined).toBe(isProxied);
+});
+
+it('keeps the name of an endpoint that cannot be resolved', async () => {
+  const addresses = await listDialledAddresses('talos.example', () => Promise.reject(new Error('ENOTFOUND')));
+  expect(addresses).toEqual(['talos.example:50000']);
 });
