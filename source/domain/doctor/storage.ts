@@ -95,10 +95,10 @@ function getSystemDiskRemedy(volume: string, { getDetail }: DiagnosedNode): stri
   const id = getLastValue(getDetail('systemDisk'));
   const disk = getLastList(getDetail('disks')).find((one) => one.id === id || one.path === id);
   const reinstall = 'Enlarge the disk and reboot, or install Talos on a larger one.';
-  if (!disk?.bytes) return `Talos needs a system disk of at least 10 GiB. ${reinstall}`;
+  if (!disk?.bytes) return `Talos needs a system disk of at least ${formatBytes(minSystemDiskBytes)}. ${reinstall}`;
   const size = `Its system disk ${disk.id} has ${formatBytes(disk.bytes)}`;
   return disk.bytes < minSystemDiskBytes
-    ? `${size}, and Talos needs at least 10 GiB. ${reinstall}`
+    ? `${size}, and Talos needs at least ${formatBytes(minSystemDiskBytes)}. ${reinstall}`
     : `${size}, which is enough for Talos. Check the minSize and disk selector in the VolumeConfig of ${volume}, and whether other partitions fill the disk.`;
 }
 

@@ -1,16 +1,14 @@
+import { formatBytes } from '../bytes.ts';
+
 /** `entries` is null if the content of the bundle is unknown. */
 interface BundleContents {
   readonly bytes: number;
   readonly entries: readonly { readonly name: string }[] | null;
 }
 
-function formatSize(bytes: number): string {
-  return bytes < 1024 * 1024 ? `${Math.ceil(bytes / 1024)} KiB` : `${(bytes / 1024 / 1024).toFixed(1)} MiB`;
-}
-
 /** Returns the size and file count, followed by a second line if the content is unknown. */
 export function describeBundle({ bytes, entries }: BundleContents): readonly string[] {
-  if (entries === null) return [`${formatSize(bytes)}`, 'content unknown: it is encrypted or not an archive'];
+  if (entries === null) return [formatBytes(bytes), 'content unknown: it is encrypted or not an archive'];
   const files = `${entries.length} file${entries.length === 1 ? '' : 's'}`;
-  return [`${formatSize(bytes)}, ${files}`];
+  return [`${formatBytes(bytes)}, ${files}`];
 }

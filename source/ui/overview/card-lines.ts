@@ -1,4 +1,4 @@
-import { formatMemory } from '../../domain/bytes.ts';
+import { formatBytes, formatMemory } from '../../domain/bytes.ts';
 import { andMore } from '../../domain/count-text.ts';
 import { assessNodeInDetail, type HealthReason } from '../../domain/health.ts';
 import { getLastValue } from '../../domain/loaded.ts';
@@ -81,7 +81,7 @@ function listGauges({ node, meters }: CardInput): readonly Gauge[] {
     value,
     tone: severity ? gaugeTones[severity] : 'plain',
   });
-  const size = disk?.totalBytes ? ` of ${formatMemory(disk.totalBytes)}` : '';
+  const size = disk?.totalBytes ? ` of ${formatBytes(disk.totalBytes)}` : '';
   return [
     traffic &&
       gauge(
