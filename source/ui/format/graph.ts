@@ -26,6 +26,14 @@ export function chooseGraphMaximum(values: PercentSeries): number {
   return [25, 50].find((top) => highest <= top) ?? 100;
 }
 
+/** A curve that varies by fewer percentage points than this looks like a line at any height. */
+const minVisibleSpread = 5;
+
+export function isFlatSeries(values: PercentSeries): boolean {
+  const known = values.filter((value) => value !== null);
+  return Math.max(...known) - Math.min(...known) < minVisibleSpread;
+}
+
 /** Returns two parts that can be coloured separately. The bar is empty only at 0 % and full only from 95 %. */
 export function renderMeterBar(percent: number, width: number): { filled: string; rest: string } {
   const [minCells, maxCells] = [percent > 0 ? 1 : 0, percent >= 95 ? width : width - 1];

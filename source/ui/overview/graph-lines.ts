@@ -11,7 +11,7 @@ import { isUnresponsive, type NodeRecord } from '../../domain/node.ts';
 import { getMemoryPercent } from '../../domain/smoothing.ts';
 import { displayWidth, fitToWidth, truncate } from '../../text/width.ts';
 import { formatPercentCell, unknownCellText } from '../format/cells.ts';
-import { chooseGraphMaximum, renderGraphRows, renderMeterBar } from '../format/graph.ts';
+import { chooseGraphMaximum, isFlatSeries, renderGraphRows, renderMeterBar } from '../format/graph.ts';
 import { type Line, span } from '../text/lines.ts';
 
 interface GraphInput {
@@ -21,6 +21,8 @@ interface GraphInput {
   readonly width: number;
   /** The height excludes the label. */
   readonly height: number;
+  /** The percentage that fills the CPU graph. By default, it follows this node's own load. */
+  readonly cpuTop?: number;
 }
 
 function graphLabelLine(name: string, value: string, note: string, width: number): Line {
@@ -59,10 +61,28 @@ export function graphLines(input: GraphInput): readonly Line[] {
       ...Array.from({ length: height }, (_, row) => (row === 0 ? bar : blank)),
     ];
   }
-  const top = name === 'cpu' ? chooseGraphMaximum(values) : 100;
+  const top = name === 'cpu' ? (input.cpuTop ?? chooseGraphMaximum(values)) : 100;
   const note = name === 'cpu' ? `0–${top} %` : `last ${formatTimeSpan(seconds)}`;
   return [
     graphLabelLine(label, text, note, width),
     ...renderGraphRows(values, height, { top }).map((row) => [span(row, name)]),
   ];
+}
+
+export interface StripScale {
+  readonly cpuTop: number;
+  readonly cpuHeight: number;
+  readonly memoryHeight: number;
+}
+
+/** Graphs side by side share one scale. Memory gets one of the `height` rows if it is flat on all of these nodes. */
+export function chooseStripScale(
+  meters: ClusterMeters,
+  graphs: readonly { readonly address: string; readonly width: number }[],
+  height: number,
+): StripScale {
+  const listSeries = (name: GraphInput['name']) =>
+    graphs.map(({ address, width }) => buildLargeLoadGraph(meters, address, name, width).values);
+  const memoryHeight = listSeries('memory').every(isFlatSeries) ? 1 : Math.max(1, Math.floor(height * 0.4));
+  return { cpuTop: chooseGraphMaximum(listSeries('cpu').flat()), cpuHeight: height - memoryHeight, memoryHeight };
 }

@@ -5,7 +5,7 @@ import { selectMeters } from '../../state/meters/select-meters.ts';
 import { PaneLines, TitleRule } from '../components/lines.tsx';
 import { useCluster } from '../core/stores.tsx';
 import { blankLine } from '../text/lines.ts';
-import { graphLines } from './graph-lines.ts';
+import { chooseStripScale, graphLines, type StripScale } from './graph-lines.ts';
 
 const maxNodesInStrip = 3;
 
@@ -22,16 +22,20 @@ interface StripSize {
   readonly rows: number;
 }
 
-const NodeGraphs = memo(function NodeGraphs({ address, columns, rows }: StripSize & { readonly address: string }) {
+/** The title, two labels and a blank line take four lines. */
+const linesAroundGraphs = 4;
+const marginColumns = 2;
+
+const NodeGraphs = memo(function NodeGraphs(props: StripSize & StripScale & { readonly address: string }) {
+  const { address, columns, rows, cpuTop, cpuHeight, memoryHeight } = props;
   const node = useCluster((state) => state.nodes.byId[address]);
   const meters = useCluster(selectMeters);
   if (!node) return null;
-  // The title, two labels and a blank line take four lines.
-  const [width, cpuHeight] = [columns - 2, Math.min(rows - 5, Math.ceil((rows - 4) * 0.6))];
+  const width = columns - marginColumns;
   const lines = [
-    ...graphLines({ node, meters, name: 'cpu', width, height: cpuHeight }),
+    ...graphLines({ node, meters, name: 'cpu', width, height: cpuHeight, cpuTop }),
     blankLine,
-    ...graphLines({ node, meters, name: 'memory', width, height: rows - 4 - cpuHeight }),
+    ...graphLines({ node, meters, name: 'memory', width, height: memoryHeight }),
   ];
   return (
     <Box flexDirection="column" width={columns} height={rows} flexShrink={0} overflow="hidden">
@@ -45,10 +49,13 @@ const NodeGraphs = memo(function NodeGraphs({ address, columns, rows }: StripSiz
 export function GraphStrip(props: StripSize & { readonly addresses: readonly string[] }): ReactElement {
   const { addresses, columns, rows } = props;
   const edge = (at: number): number => Math.round((at * columns) / addresses.length);
+  const meters = useCluster(selectMeters);
+  const graphs = addresses.map((address, at) => ({ address, width: edge(at + 1) - edge(at) - marginColumns }));
+  const scale = chooseStripScale(meters, graphs, rows - linesAroundGraphs);
   return (
     <Box height={rows} flexShrink={0}>
-      {addresses.map((address, at) => (
-        <NodeGraphs key={address} address={address} columns={edge(at + 1) - edge(at)} rows={rows} />
+      {graphs.map(({ address, width }) => (
+        <NodeGraphs key={address} address={address} columns={width + marginColumns} rows={rows} {...scale} />
       ))}
     </Box>
   );

@@ -18,7 +18,7 @@ import { buildTableContent } from '../format/table-content.ts';
 import type { Line } from '../text/lines.ts';
 import { GraphStrip, pickStripNodes } from './graph-strip.tsx';
 import type { PlannedOutage } from './planned-outage.ts';
-import { nodeRowLine } from './row-line.ts';
+import { chooseTableCpuTop, nodeRowLine } from './row-line.ts';
 
 interface NodeRowProps {
   /** The name is already padded to the width of its column. */
@@ -143,7 +143,9 @@ export function NodeTable({
   const capacity = Math.max(1, rows - 1 - Math.max(1, notice.rows));
   const { top, end } = getRowsAroundCursor(heights, cursor, previousTop.current, capacity);
   previousTop.current = top;
-  const meteredAddresses = placed.some(({ name }) => name === 'disk') ? selectNodeAddresses(shown).slice(top, end) : [];
+  const visibleAddresses = selectNodeAddresses(shown).slice(top, end);
+  const meteredAddresses = placed.some(({ name }) => name === 'disk') ? visibleAddresses : [];
+  const cpuTop = chooseTableCpuTop(meters, visibleAddresses, placed);
   const graphs = pickStripNodes(selectNodeAddresses(shown), shown[cursor]?.address ?? null);
   useRequestMeters(sources.meters, {
     rows: meteredAddresses,
@@ -165,7 +167,7 @@ export function NodeTable({
             <NodeRow
               key={node.address}
               name={fitToWidth(row.name, placed[0]?.width ?? 0)}
-              line={nodeRowLine({ node, cells: row, placed, meters, planned })}
+              line={nodeRowLine({ node, cells: row, placed, meters, planned, cpuTop })}
               selected={top + offset === cursor}
               focused={focused && top + offset === cursor}
               marked={markedSet.has(node.address)}

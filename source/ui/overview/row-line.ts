@@ -31,9 +31,26 @@ export interface NodeRowInput {
   readonly placed: readonly NodeColumn[];
   readonly meters: ClusterMeters;
   readonly planned: readonly PlannedOutage[];
+  /** The percentage that fills the CPU graph, from `chooseTableCpuTop`. */
+  readonly cpuTop: number;
 }
 
 const maxGraphMinutes = 120;
+
+const buildSparklineValues = (meters: ClusterMeters, address: string, name: 'cpu' | 'memory', cellWidth: number) =>
+  buildLoadGraph(meters, address, name, cellWidth - percentWidth - 1, maxGraphMinutes).values;
+
+/** The rows share one scale. 100 % would flatten quiet machines' graphs, and less than 50 % would make them look busy. */
+export function chooseTableCpuTop(
+  meters: ClusterMeters,
+  addresses: readonly string[],
+  placed: readonly NodeColumn[],
+): number {
+  const width = placed.find(({ name }) => name === 'cpu')?.width ?? 0;
+  const values =
+    width > percentWidth ? addresses.flatMap((one) => buildSparklineValues(meters, one, 'cpu', width)) : [];
+  return Math.max(50, chooseGraphMaximum(values));
+}
 
 function healthCell({ node, cells, placed, planned }: NodeRowInput, width: number): Span {
   const cell = (text: string, tone: Tone): Span => span(fitToWidth(text, width), tone);
@@ -59,20 +76,20 @@ const alignPercentText = (text: string): string =>
 const minSparklineColumns = 3;
 
 /** The number comes first, so that it sits below its heading. */
-function loadCell({ node, cells, meters }: NodeRowInput, name: 'cpu' | 'memory', width: number, tone: Tone): Line {
+function loadCell(input: NodeRowInput, name: 'cpu' | 'memory', width: number, tone: Tone): Line {
+  const { node, cells, meters, cpuTop } = input;
   const cpu = name === 'cpu' ? getDisplayedCpu(node) : null;
   const text = name === 'cpu' ? formatPercentCell(cpu?.percent ?? null) : cells.memory;
   const value = span(alignPercentText(/\d/.test(text) ? text : unknownCellText), cpu?.isRough ? 'dim' : tone);
   if (width <= percentWidth) return [value];
-  const { values } = buildLoadGraph(meters, node.address, name, width - percentWidth - 1, maxGraphMinutes);
+  const values = buildSparklineValues(meters, node.address, name, width);
   const memory = getLastValue(node.facts.memory);
   const share = name === 'cpu' ? cpu?.percent : memory && getMemoryPercent(memory);
   if (values.filter((one) => one !== null).length < minSparklineColumns && share != null && !isUnresponsive(node)) {
     const { filled, rest } = renderMeterBar(share, values.length);
     return [value, span(` ${filled}`, name), span(rest, 'dim')];
   }
-  // A fixed CPU scale of 100 % would flatten a quiet machine's graph, and a scale below 50 % would make it look busy.
-  const top = name === 'cpu' ? Math.max(50, chooseGraphMaximum(values)) : 100;
+  const top = name === 'cpu' ? cpuTop : 100;
   // The top eighth of the row stays empty, so that a peak does not touch the row above.
   const lower = values.map((one) => one && (one * 7) / 8);
   return [value, span(` ${renderSparkline(lower, { top })}`, name)];
