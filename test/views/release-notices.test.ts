@@ -28,6 +28,10 @@ describe('the header', () => {
     expect(talosIn(withdrawn, 80, true)).toBe('Talos v1.13.1');
   });
 
+  it('shows the arrow alone if the newer version does not fit', () => {
+    expect(talosIn(behind, 72)).toBe('Talos v1.13.1 ↑');
+  });
+
   it('keeps the word "withdrawn" as the terminal gets wider, and marks it as a warning', () => {
     for (let columns = 80; columns <= 200; columns += 1) expect(talosIn(withdrawn, columns)).toContain('withdrawn');
     const warnings = (state: ClusterState) => placed(state, 120).flatMap((one) => (one.isWarning ? one.kind : []));

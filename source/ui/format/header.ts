@@ -120,7 +120,9 @@ function versionParts(
     return [
       { ...part, text: `${name} ${oldest}`, marks: [`↑ ${wanted} in the folder`, `↑ ${wanted}`], isWarning: true },
     ];
-  const marks = due ? listReleaseBadgeVariants(due) : [];
+  const badges = due ? listReleaseBadgeVariants(due) : [];
+  // If there is no room for the newer version, the arrow alone says that there is one.
+  const marks = badges.at(-1)?.startsWith('↑') ? [...badges, '↑'] : badges;
   return [{ ...part, text: `${name} ${oldest}`, marks, isWarning: due?.notices[0] === 'withdrawn' }];
 }
 

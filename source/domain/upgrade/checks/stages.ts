@@ -45,7 +45,7 @@ export const stagesCheck: UpgradeRule = (input, draft) => {
     describePendingRead('the stage', stages.reading) ??
     describePendingRead('the services', services.reading) ??
     describePendingRead('the configuration', configurations.reading) ??
-    (input.survey.diagnosed === null ? 'reading logs, disks and links' : null);
+    (input.survey.diagnosed === null ? 'logs, disks and links' : null);
   const passed = 'all nodes are running and ready, and all services are healthy';
   return { passed, findings, reading };
 };
