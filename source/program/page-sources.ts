@@ -18,6 +18,7 @@ import { openActions } from './actions/actions.ts';
 import { createConfigurationEditor } from './apply/edit-configuration.ts';
 import { openAppsSource } from './apps/apps-source.ts';
 import { createPodHistoryReader } from './apps/pod-history.ts';
+import { createWarningReader } from './apps/warning-reader.ts';
 import { openCertificateSource } from './certificate/certificate.ts';
 import type { ClusterSetup } from './cluster-setup.ts';
 import { openContextsSource } from './contexts/contexts.ts';
@@ -204,8 +205,11 @@ export function openPageSources(
     },
     ...openFileSources(engine, setup, opened),
     tabs: openTabsSource(engine, setup),
-    apps: openAppsSource(engine, createPodHistoryReader(engine, setup.transport), (id, isMuted) =>
-      updateMutedFindings(doctor, engine, setup, id, isMuted),
+    apps: openAppsSource(
+      engine,
+      createPodHistoryReader(engine, setup.transport),
+      createWarningReader(engine, setup.transport),
+      (id, isMuted) => updateMutedFindings(doctor, engine, setup, id, isMuted),
     ),
     meters: openMeters(engine, setup),
     drift,

@@ -4,7 +4,6 @@ import {
   compareByTrouble,
   countAppRestarts,
   describeAppState,
-  describeAppTrouble,
   getAppMuteId,
   getAppName,
   getCurrentApps,
@@ -14,16 +13,15 @@ import {
 } from '../domain/apps/summary.ts';
 import type { Application, AppPod, AppRecord } from '../domain/apps/types.ts';
 import { formatMemory } from '../domain/bytes.ts';
-import { joinFirst } from '../domain/count-text.ts';
 import { formatWholeUnit, minuteMs } from '../domain/duration.ts';
 import { getLastValue, getLoadError, loadingState } from '../domain/loaded.ts';
 import type { AppListState } from '../state/apps/app-list.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import { memoize } from '../state/selectors.ts';
 import { exitCodes } from '../text/errors.ts';
+import { listAppDetails } from './app-details.ts';
 import { unknownText } from './format.ts';
-import type { DetailLine, SheetColumn, SheetRow, SheetSection, SheetTone } from './sheet.ts';
-import { formatDayAndTime } from './timeline/format.ts';
+import type { SheetColumn, SheetRow, SheetSection, SheetTone } from './sheet.ts';
 import type { CommandReport, ViewDefinition, ViewInput } from './view.ts';
 
 /** An application, or one of its pods. */
@@ -96,33 +94,6 @@ function describeStatus({ app, pod }: AppRow, { cluster, now }: Input): readonly
   return [`${appGlyphs[app.state]} ${lasted}${app.reason}`, app.state === 'down' ? 'bad' : 'warning'];
 }
 
-const maxHistoryLines = 6;
-
-function listDetails(row: AppRow, now: number): readonly DetailLine[] {
-  const { app, pod } = row;
-  const events = [
-    ...(pod ? [] : app.periods.slice(1)).map(({ since, state }) => ({
-      at: since,
-      text: state === 'short' ? 'short of replicas' : state,
-    })),
-    ...app.setbacks
-      .filter((one) => !pod || one.pod === pod.id)
-      .map(({ at, crash, node }) => ({
-        at,
-        text: crash ? `crashed on ${node}: ${crash}` : `became unready on ${node}`,
-      })),
-  ].sort((a, b) => b.at - a.at);
-  const facts = [
-    ['problem', pod ? pod.problem : app.reason !== '' && describeAppTrouble(app, now)],
-    ['nodes', joinFirst(listAppNodes({ pods: listRowPods(row) }), 8)],
-    ['image', [...new Set(listRowPods(row).map(({ image }) => image))].join(', ')],
-    ...events
-      .slice(0, maxHistoryLines)
-      .map(({ at, text }) => ['history', `${formatDayAndTime(at, now)} ${text}`] as const),
-  ] as const;
-  return facts.flatMap(([label, text]) => (text ? { label, text } : []));
-}
-
 function toSheetRow(row: AppRow, input: Input): SheetRow {
   const { app, pod } = row;
   const pods = listRowPods(row);
@@ -143,7 +114,7 @@ function toSheetRow(row: AppRow, input: Input): SheetRow {
     tone,
     depth: pod ? 1 : 0,
     text: `${app.key} ${app.state} ${nodes.join(' ')}`,
-    details: () => listDetails(row, input.now),
+    details: () => listAppDetails(app, pod, input.viewState.warnings, input.now),
   };
 }
 

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import type { AppPod } from '../../source/domain/apps/types.ts';
 import { getKubernetesName } from '../../source/domain/kubernetes-nodes.ts';
 import { parseContainerHistories } from '../../source/kubernetes/container-history.ts';
@@ -27,6 +27,7 @@ async function findLogs(pod: AppPod, isCrash: boolean, running: readonly string[
   const source = openAppsSource(
     engine,
     async () => histories,
+    async () => ({ value: [] }),
     async () => {},
   );
   const found = await source.findLogs([pod], isCrash);
@@ -45,4 +46,22 @@ it('finds the last run, and the crash, of a pod whose sandbox is gone', async ()
 it('says that there is no log if no container has run, or none has crashed', async () => {
   expect(await findLogs(appPod('web-2', node), false)).toContain('has no such log');
   expect(await findLogs(appPod('web-1', node), true)).toContain('has no such log');
+});
+
+it('reads the warnings when the list opens and on a refresh, and forgets them when it closes', async () => {
+  const store = createClusterStore(clusterOf([]));
+  const engine = { store, beforeStop() {}, feed: { readFromNodes: async () => new Map() } } as unknown as Engine;
+  const readWarnings = vi.fn(async () => ({ value: [] }));
+  const source = openAppsSource(
+    engine,
+    async () => [],
+    readWarnings,
+    async () => {},
+  );
+  source.setShown(true);
+  await vi.waitFor(() => expect(source.getState().warnings).toEqual({ value: [] }));
+  store.setState({ refreshed: 1 });
+  await vi.waitFor(() => expect(readWarnings).toHaveBeenCalledTimes(2));
+  source.setShown(false);
+  expect(source.getState().warnings).toBeNull();
 });

@@ -1,6 +1,6 @@
 import { formatNameList } from '../count-text.ts';
 import { minuteMs } from '../duration.ts';
-import type { Application, AppOwner, AppPeriod, AppPod, PodCrash, Setback } from './types.ts';
+import type { Application, AppOwner, AppPeriod, AppPod, AppService, PodCrash, Setback } from './types.ts';
 
 /** Everything that is known of one workload at this moment. */
 export interface AppEvidence {
@@ -8,6 +8,7 @@ export interface AppEvidence {
   readonly pods: readonly AppPod[];
   readonly owner: AppOwner | undefined;
   readonly wanted: number;
+  readonly services: readonly AppService[];
   readonly emptyServices: readonly string[];
   readonly refusal: string | null;
   readonly setbacks: readonly Setback[];
@@ -146,6 +147,7 @@ export function assessApp(evidence: AppEvidence, before: Application | undefined
     node: (worst ?? pods[0] ?? evidence.pods[0])?.node || before?.node || '',
     isRollingOut: owner?.isRollingOut ?? false,
     isFiller,
+    services: evidence.services,
     emptyServices,
     refusal: state === 'up' ? null : refusal,
     pods,

@@ -1,4 +1,5 @@
-import type { AppPod, ServiceSlice } from './types.ts';
+import { ServiceIndex } from './service-index.ts';
+import type { AppPod, AppService, ServiceSlice } from './types.ts';
 
 /** A Service that had a ready endpoint and has none. */
 export interface EmptyService {
@@ -50,6 +51,7 @@ export class ServiceLedger {
   readonly #serviceBySlice = new Map<string, string>();
   readonly #changed = new Set<string>();
   readonly #emptyByWorkload = new Map<string, Set<string>>();
+  readonly #index = new ServiceIndex();
   #isFirstList = true;
 
   putSlice(slice: ServiceSlice): void {
@@ -77,9 +79,12 @@ export class ServiceLedger {
       if (slices.some(({ endpoints }) => endpoints.some(({ node }) => isChanged(node)))) this.#changed.add(name);
   }
 
-  /** Returns the workloads whose empty Services have changed. */
+  /** Returns the workloads whose Services have changed. */
   settle(pods: ReadonlyMap<string, AppPod>, downNodes: ReadonlySet<string>, now: number): readonly string[] {
-    const affected = [...this.#changed].flatMap((name) => this.#settleService(name, pods, downNodes, now));
+    const affected = [...this.#changed].flatMap((name) => [
+      ...this.#settleService(name, pods, downNodes, now),
+      ...this.#indexService(name, pods, downNodes),
+    ]);
     this.#changed.clear();
     this.#isFirstList = false;
     return affected;
@@ -109,6 +114,25 @@ export class ServiceLedger {
     for (const key of service.workloads)
       this.#emptyByWorkload.set(key, (this.#emptyByWorkload.get(key) ?? new Set()).add(name));
     return [...recovered, ...service.workloads];
+  }
+
+  #indexService(name: string, pods: ReadonlyMap<string, AppPod>, downNodes: ReadonlySet<string>): readonly string[] {
+    const service = this.#services.get(name);
+    const endpoints = service?.slices.flatMap((slice) => slice.endpoints) ?? [];
+    // With IPv4 and IPv6, each pod is in two slices.
+    const all = new Set(endpoints.map(({ pod }) => pod));
+    const ready = new Set(
+      endpoints.filter(({ isReady, node }) => isReady && !downNodes.has(node)).map(({ pod }) => pod),
+    );
+    const workloads = new Set([
+      ...(service?.workloads ?? []),
+      ...[...all].flatMap((id) => pods.get(id)?.workload ?? []),
+    ]);
+    return this.#index.put({ name, ready: ready.size, endpoints: all.size }, workloads);
+  }
+
+  listServices(workload: string): readonly AppService[] {
+    return this.#index.list(workload);
   }
 
   listEmpty(workload: string): readonly EmptyService[] {

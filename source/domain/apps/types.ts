@@ -83,6 +83,14 @@ export interface ServiceSlice {
   readonly endpoints: readonly { readonly pod: string; readonly node: string; readonly isReady: boolean }[];
 }
 
+/** A Service that selects an application's pods, with the number of all its endpoints and of the ready ones. */
+export interface AppService {
+  /** "NAMESPACE/NAME" */
+  readonly name: string;
+  readonly ready: number;
+  readonly endpoints: number;
+}
+
 /** A pod that was ready has crashed or failed its probe. */
 export interface Setback {
   readonly at: number;
@@ -120,6 +128,7 @@ export interface Application {
   readonly isRollingOut: boolean;
   /** All that it lacks are pods that wait for spare room, by design. */
   readonly isFiller: boolean;
+  readonly services: readonly AppService[];
   /** "NAMESPACE/NAME" of its Services that had a ready endpoint and have none. Any of them makes it `down`. */
   readonly emptyServices: readonly string[];
   /** Why a kubelet has refused one of its pods since it was last up. */

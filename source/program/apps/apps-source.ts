@@ -4,14 +4,16 @@ import { listLastExits } from '../../domain/logs/exited.ts';
 import { createContainerLogSource, type LogSource, parseContainerId } from '../../domain/logs/source.ts';
 import { type AppListState, createAppListStore, createUsageReader } from '../../state/apps/app-list.ts';
 import { stretchInterval } from '../../state/fully-read.ts';
-import { abortableDelay } from '../../state/pause.ts';
+import { abortableDelay, runWithTimeout, waitForState } from '../../state/pause.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { minRateSampleGapMs } from '../../state/tabs/tab-reader.ts';
 import type { AppsSource } from '../../ui/core/data-sources.ts';
 import type { Engine } from '../engine.ts';
 import type { PodHistoryReader } from './pod-history.ts';
+import type { WarningReader } from './warning-reader.ts';
 
 const usageIntervalsMs = { min: 10_000, perNode: 200 };
+const warningIntervalMs = 30_000;
 /** Each log is a talosctl. */
 const maxLoggedPods = 10;
 
@@ -51,12 +53,17 @@ async function findPodLogs(
   return ids.map((id) => createContainerLogSource(node.address, id));
 }
 
-export function openAppsSource(engine: Engine, readPodHistory: PodHistoryReader, mute: AppsSource['mute']): AppsSource {
+export function openAppsSource(
+  engine: Engine,
+  readPodHistory: PodHistoryReader,
+  readWarnings: WarningReader,
+  mute: AppsSource['mute'],
+): AppsSource {
   const store = createAppListStore();
   let reading = new AbortController();
   engine.beforeStop(async () => reading.abort());
 
-  async function poll(signal: AbortSignal): Promise<void> {
+  async function pollUsages(signal: AbortSignal): Promise<void> {
     const read = openUsageReader(engine, signal);
     for (let isFirst = true; !signal.aborted; isFirst = false) {
       const usages = await read();
@@ -69,14 +76,26 @@ export function openAppsSource(engine: Engine, readPodHistory: PodHistoryReader,
     }
   }
 
+  async function pollWarnings(signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      const { refreshed } = engine.store.getState();
+      const warnings = await readWarnings(signal);
+      if (!signal.aborted) store.setState({ warnings });
+      await runWithTimeout(stretchInterval(engine.store, warningIntervalMs), signal, async (waiting) => {
+        await waitForState(engine.store, (state) => state.refreshed !== refreshed, waiting);
+        return {};
+      });
+    }
+  }
+
   return {
     ...store,
     mute,
     setShown(isShown) {
       reading.abort();
       reading = new AbortController();
-      if (isShown) void poll(reading.signal);
-      else store.setState({ usages: new Map() });
+      if (isShown) void Promise.all([pollUsages(reading.signal), pollWarnings(reading.signal)]);
+      else store.setState({ usages: new Map(), warnings: null });
     },
     async findLogs(pods, isCrash) {
       const found = await Promise.all(

@@ -1,7 +1,8 @@
 import { createStore } from 'zustand/vanilla';
 import type { appSortKeys } from '../../domain/apps/types.ts';
+import type { ReadResult } from '../../domain/freshness.ts';
 import { getContainerCpuPercents } from '../../domain/tabs/containers.ts';
-import { getPodUsages, type PodUsage } from '../../domain/tabs/pods.ts';
+import { getPodUsages, type PodUsage, type PodWarning } from '../../domain/tabs/pods.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 import { type ReadTabsOptions, readTabs } from '../tabs/read-tabs.ts';
@@ -14,11 +15,13 @@ export interface AppListState {
   readonly opened: string | null;
   /** By pod, from Talos, so it needs no metrics server. */
   readonly usages: ReadonlyMap<string, PodUsage>;
+  /** The Warning events of all namespaces. Null until they are read. */
+  readonly warnings: ReadResult<readonly PodWarning[]> | null;
   /** For the command: only the names that contain one of these. */
   readonly names?: readonly string[];
 }
 
-export const initialAppList: AppListState = { sort: 'trouble', opened: null, usages: new Map() };
+export const initialAppList: AppListState = { sort: 'trouble', opened: null, usages: new Map(), warnings: null };
 
 /** Each call reads all nodes. The CPU is known from the second on. */
 export function createUsageReader(

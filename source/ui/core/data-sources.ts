@@ -291,7 +291,7 @@ export interface DriftSource extends DataSource<DriftState> {
 
 export interface AppsSource extends DataSource<AppListState> {
   setState(change: Partial<AppListState>): void;
-  /** The usage is read only while the list is shown. */
+  /** The usage and the warnings are read only while the list is shown. */
   setShown(isShown: boolean): void;
   /** Returns the logs of the running containers, or of those that crashed. A text says why there are none. */
   findLogs(pods: readonly AppPod[], isCrash: boolean): Promise<readonly LogSource[] | string>;

@@ -14,7 +14,14 @@ const setback = (more: Partial<Setback> = {}): Setback => ({
 const { crash } = crashLoop;
 
 function assess(pods: readonly AppPod[], more: Partial<AppEvidence> = {}, before?: Application): Application {
-  const calm = { owner: undefined, emptyServices: [], refusal: null, setbacks: [], downNodes: new Set<string>() };
+  const calm = {
+    owner: undefined,
+    services: [],
+    emptyServices: [],
+    refusal: null,
+    setbacks: [],
+    downNodes: new Set<string>(),
+  };
   return assessApp({ key: appKey('web'), pods, wanted: pods.length, ...calm, ...more }, before, now);
 }
 

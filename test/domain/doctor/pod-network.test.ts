@@ -103,6 +103,7 @@ it.each([
       isTroubled: true,
       isRollingOut: false,
       isFiller: false,
+      services: [],
       emptyServices: [],
       refusal: null,
       periods: [],

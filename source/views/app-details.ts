@@ -1,0 +1,74 @@
+import { describeAppTrouble, listAppNodes } from '../domain/apps/summary.ts';
+import type { Application, AppPod, AppService } from '../domain/apps/types.ts';
+import { listAppWarnings } from '../domain/apps/warnings.ts';
+import { joinFirst } from '../domain/count-text.ts';
+import type { AppListState } from '../state/apps/app-list.ts';
+import type { DetailLine } from './sheet.ts';
+import { formatDayAndTime } from './timeline/format.ts';
+
+const maxHistoryLines = 6;
+const maxWarningLines = 5;
+const maxNames = 8;
+
+function describeService({ name, ready, endpoints }: AppService): string {
+  const count = endpoints === 0 ? 'no endpoints' : `${ready}/${endpoints} ready`;
+  return `${name.slice(name.indexOf('/') + 1)} (${count})`;
+}
+
+function listWarningDetails(
+  app: Application,
+  pod: AppPod | undefined,
+  events: AppListState['warnings'],
+  now: number,
+): readonly DetailLine[] {
+  const label = 'warnings';
+  if (events === null) return [{ label, text: 'reading …', tone: 'dim' }];
+  if ('problem' in events) return [{ label, text: `unknown: ${events.problem.message}`, tone: 'dim' }];
+  const warnings = listAppWarnings(events.value, app, pod);
+  if (warnings.length === 0) return [{ label, text: 'none recently' }];
+  const lines = warnings.slice(0, maxWarningLines).map(({ lastAt, reason, message }): DetailLine => {
+    const time = lastAt ? `${formatDayAndTime(lastAt, now)} ` : '';
+    return { label, text: `${time}${reason}: ${message}`, tone: 'warning' };
+  });
+  const older = warnings.length - lines.length;
+  return older === 0 ? lines : [...lines, { label, text: `and ${older} older`, tone: 'dim' }];
+}
+
+function listHistoryDetails(app: Application, pod: AppPod | undefined, now: number): readonly DetailLine[] {
+  const events = [
+    ...(pod ? [] : app.periods.slice(1)).map(({ since, state }) => ({
+      at: since,
+      text: state === 'short' ? 'short of replicas' : state,
+    })),
+    ...app.setbacks
+      .filter((one) => !pod || one.pod === pod.id)
+      .map(({ at, crash, node }) => ({
+        at,
+        text: crash ? `crashed on ${node}: ${crash}` : `became unready on ${node}`,
+      })),
+  ].sort((a, b) => b.at - a.at);
+  return events
+    .slice(0, maxHistoryLines)
+    .map(({ at, text }) => ({ label: 'history', text: `${formatDayAndTime(at, now)} ${text}` }));
+}
+
+/** The details of an application, or of one of its pods. */
+export function listAppDetails(
+  app: Application,
+  pod: AppPod | undefined,
+  events: AppListState['warnings'],
+  now: number,
+): readonly DetailLine[] {
+  const pods = pod ? [pod] : app.pods;
+  const facts = [
+    ['problem', pod ? pod.problem : app.reason !== '' && describeAppTrouble(app, now)],
+    ['nodes', joinFirst(listAppNodes({ pods }), maxNames)],
+    ['image', [...new Set(pods.map(({ image }) => image))].join(', ')],
+    ['Services', !pod && (joinFirst(app.services.map(describeService), maxNames) || 'none seen')],
+  ] as const;
+  return [
+    ...facts.flatMap(([label, text]) => (text ? { label, text } : [])),
+    ...listWarningDetails(app, pod, events, now),
+    ...listHistoryDetails(app, pod, now),
+  ];
+}
