@@ -81,9 +81,12 @@ const bindings: readonly KeyBinding[] = [
   },
 ];
 
+/** In a narrower footer, the page's key would displace Enter. */
+const minColumnsForKey = 80;
+
 export const appsPage = createViewPage('apps', {
   source: ({ sources: { apps } }) => ({ store: apps, open: () => apps.setShown(true) }),
   onClose: ({ sources }) => sources.apps.setShown(false),
   bindings,
-  isOffered: () => true,
+  isOffered: (screen) => screen.layout().needs.columns >= minColumnsForKey,
 });
