@@ -45,7 +45,7 @@ export const mutationGroups = [
     'choice of repairs',
     ['domain/run/{choices,choice-rules,confirmation,installation,kinds/upgrade}'],
     [
-      'domain/run/{choices,*-edges,installation,kinds/upgrade*,real-rollbacks,run-text,trial}',
+      'domain/run/{choices,choice-keys,offers,*-edges,installation,kinds/upgrade*,real-rollbacks,run-text,trial}',
       'domain/run/{state-machine,apply-machine,power-machine,kubernetes-upgrade,final-check,move-back,steps}',
     ],
   ),
@@ -67,7 +67,11 @@ export const mutationGroups = [
     ['domain/doctor/{dependence,bystanders}'],
     ['domain/doctor/{dependence*,causes,ladder,troubles,damage,jobs,pods,services,diagnose}'],
   ),
-  glue('record', ['domain/apps/{assess,ledger,services,wanted}'], ['domain/apps/*', 'kubernetes/app-objects']),
+  glue(
+    'record',
+    ['domain/apps/{assess,ledger,services,wanted}'],
+    ['domain/apps/*', 'kubernetes/app-objects', 'views/app-details'],
+  ),
   glue('watch', ['kubernetes/reflector'], ['kubernetes/reflector']),
   glue('watch', ['state/apps/app-watch'], ['state/app-watch*']),
   glue('wait for Jobs', ['domain/run/job-wait', 'domain/forecast/backups'], ['domain/run/job-wait']),
