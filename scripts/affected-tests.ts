@@ -36,7 +36,8 @@ export function listAffectedTests(changed: readonly string[], code: ReadonlyMap<
   }
 
   const outsideProgram = changed.filter((file) => !programPattern.test(file));
-  const [ofAll, ofOthers] = [findUsers(changed), findUsers(outsideProgram)];
+  const ofAll = findUsers(changed);
+  const ofOthers = findUsers(outsideProgram);
   const direct = tests.filter((file) => (wholeProgramTestPattern.test(file) ? ofOthers : ofAll).has(file));
   const others = tests.filter((file) => wholeProgramTestPattern.test(file) && !direct.includes(file));
   return { direct, throughProgram: outsideProgram.length < changed.length ? others : [] };

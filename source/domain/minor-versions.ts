@@ -29,7 +29,8 @@ export function compareMinors(a: string, b: string): number {
  * major versions, and NaN for invalid input, so that every comparison fails.
  */
 export function getMinorDistance(a: string, b: string): number {
-  const [left, right] = [parseMinor(a), parseMinor(b)];
+  const left = parseMinor(a);
+  const right = parseMinor(b);
   if (!left || !right) return Number.NaN;
   if (left.major !== right.major) return left.major < right.major ? Infinity : -Infinity;
   return right.minor - left.minor;

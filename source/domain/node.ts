@@ -243,7 +243,8 @@ export function getBootMarker(node: NodeRecord | undefined): string | null {
 }
 
 export function hasNewBootMarker(before: NodeRecord | undefined, now: NodeRecord | undefined): boolean {
-  const [old, current] = [getBootMarker(before), getBootMarker(now)];
+  const old = getBootMarker(before);
+  const current = getBootMarker(now);
   return Boolean(old && current && old !== current);
 }
 

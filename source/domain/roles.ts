@@ -38,7 +38,10 @@ export interface RoleRule {
   readonly changes: boolean;
 }
 
-const [admin, operator, reader, backup] = ['os:admin', 'os:operator', 'os:reader', 'os:etcd:backup'];
+const admin = 'os:admin';
+const operator = 'os:operator';
+const reader = 'os:reader';
+const backup = 'os:etcd:backup';
 
 const createChangeRule = (noun: string, ...roles: readonly string[]): RoleRule => ({ noun, roles, changes: true });
 const createReadRule = (noun: string, ...roles: readonly string[]): RoleRule => ({ noun, roles, changes: false });

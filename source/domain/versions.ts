@@ -4,7 +4,8 @@ import { compareNames } from './order.ts';
 
 /** Sorts older versions first. Strings that are not versions come last, in name order. */
 export function compareVersions(a: string, b: string): number {
-  const [left, right] = [parse(a), parse(b)];
+  const left = parse(a);
+  const right = parse(b);
   if (left && right) return left.compare(right);
   if (left || right) return left ? -1 : 1;
   return compareNames(a, b);

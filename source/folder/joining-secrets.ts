@@ -91,7 +91,8 @@ export function withBundleSecrets(
  * @param hasPlaceholders - true if the output was generated from `fillSecretsPlaceholders`
  */
 export function withClusterSecrets(generated: string, running: string, hasPlaceholders: boolean): string {
-  const [own, theirs] = [parseDocumentsOrThrow(generated), parseDocumentsOrThrow(running)];
+  const own = parseDocumentsOrThrow(generated);
+  const theirs = parseDocumentsOrThrow(running);
   if (!hasPlaceholders && !getDocumentValue(theirs, 'v1alpha1', 'cluster', 'aescbcEncryptionSecret')) return generated;
   const parts = [
     identitySettings,
@@ -99,7 +100,8 @@ export function withClusterSecrets(generated: string, running: string, hasPlaceh
     // A cluster without an ID keeps its own discovery settings, because talosctl enables discovery, which needs an ID.
     ...(getConfiguredClusterId(theirs) ? [] : [discoverySettings]),
   ];
-  const [fields, kinds] = [parts.flatMap((part) => part.fields), parts.flatMap((part) => part.kinds)];
+  const fields = parts.flatMap((part) => part.fields);
+  const kinds = parts.flatMap((part) => part.kinds);
   const cluster = Object.fromEntries([
     ...listClusterEntries(own).filter(([name]) => !fields.includes(name)),
     ...listClusterEntries(theirs).filter(([name]) => fields.includes(name)),

@@ -35,7 +35,10 @@ const withLengthPrefix = (text: string): readonly number[] => [Buffer.byteLength
 
 /** This follows RFC 1928, and RFC 1929 for the login. The proxy resolves the name, as it does for kubectl. */
 const socks5Handshake: ProxyHandshake = async (socket, read, { username, password }, server) => {
-  const [noLogin, login, ipv4, name] = [0, 2, 1, 3];
+  const noLogin = 0;
+  const login = 2;
+  const ipv4 = 1;
+  const name = 3;
   socket.write(Buffer.from(username === '' ? [5, 1, noLogin] : [5, 2, noLogin, login]));
   const [version, method] = await read(2);
   if (version !== 5) return 'is not a SOCKS5 proxy';

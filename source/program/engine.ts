@@ -151,7 +151,8 @@ function openLogs(
 /** Returns true if the link stayed up and its round-trip time barely changed, so no update is needed. */
 function isLinkStateSimilar(before: LinkState | undefined, now: LinkState): boolean {
   if (before?.kind !== 'up' || now.kind !== 'up') return false;
-  const [previous = null, roundTrip] = [before.roundTripMs, now.roundTripMs];
+  const previous = before.roundTripMs ?? null;
+  const roundTrip = now.roundTripMs;
   return previous !== null && roundTrip !== null && Math.abs(previous - roundTrip) < Math.max(20, previous / 3);
 }
 

@@ -38,7 +38,8 @@ export function createZipArchive(files: readonly ZipInputFile[]): Uint8Array {
   const directory: Buffer[] = [];
   let offset = 0;
   for (const { name, text } of files) {
-    const [nameBytes, content] = [Buffer.from(name), Buffer.from(text)];
+    const nameBytes = Buffer.from(name);
+    const content = Buffer.from(text);
     const fields = buildZipHeaderFields(nameBytes, content);
     const body = Buffer.concat([Buffer.from('PK\u0003\u0004'), fields, nameBytes, content]);
     const offsetFields = Buffer.alloc(14);

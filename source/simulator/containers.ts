@@ -123,7 +123,8 @@ function listApplicationContainers(world: World, state: NodeState): readonly Sim
 
 /** Returns the Kubernetes containers on a machine, sorted by pod name. */
 export function listSimulatedContainers(world: World, state: NodeState): readonly SimulatedContainer[] {
-  const [{ scenario }, { node, drained }] = [world, state];
+  const { scenario } = world;
+  const { node, drained } = state;
   const hasStaticPods = node.role === 'controlplane' && !state.has('static-pods-missing');
   // These are in the order of their process IDs.
   const templates = [

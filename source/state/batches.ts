@@ -55,7 +55,8 @@ const nodesPerGetLimits = { min: 25, max: 250 };
 const hasYamlOutput = (command: readonly string[]): boolean => command.join(' ').endsWith('-o yaml');
 
 function getBatchSize(part: PartRequest, nodes: number): number {
-  const [command, { nodesPerCall }] = [getPartCommand(part), getReadingTerms(part.part)];
+  const command = getPartCommand(part);
+  const { nodesPerCall } = getReadingTerms(part.part);
   if (nodesPerCall) return nodesPerCall;
   if (isSingleNodeCommand(command) || hasYamlOutput(command)) return 1;
   if (command[0] !== 'get') return maxNodesPerCall;
@@ -90,7 +91,8 @@ const partsPerHungBatch = 8;
 /** Reads one thing from many nodes, so that a node that hangs costs the others no value. */
 export async function readInBatches<T>(addresses: readonly string[], job: BatchJob<T>): Promise<void> {
   async function readBatch(batch: readonly string[]) {
-    const [dropped, requestedAt] = [new AbortController(), performance.now()];
+    const dropped = new AbortController();
+    const requestedAt = performance.now();
     const signal = job.signal ? AbortSignal.any([job.signal, dropped.signal]) : dropped.signal;
     const { values, errors } = await job.read(batch, signal, () => dropped.abort());
     const isOpen = (error: NodeFailure): boolean =>

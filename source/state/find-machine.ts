@@ -146,7 +146,8 @@ export async function resolveTarget<Command extends CommandTarget>(
   signal: AbortSignal,
 ): Promise<{ readonly command: Command; readonly identity: string } | TargetProblem> {
   const state = options.cluster.getState();
-  const [nodes, lists] = [selectNodes(state.nodes), selectMemberLists(state)];
+  const nodes = selectNodes(state.nodes);
+  const lists = selectMemberLists(state);
   const getAddresses = createAddressLookup(nodes, lists);
   const isIntended = (row: NodeRecord): boolean =>
     intended.identity === null || getNodeIdentity(row) === null || getNodeIdentity(row) === intended.identity;

@@ -62,7 +62,8 @@ export function startEarlyChild(
   });
   const { pid } = child;
   // The output is buffered, because Node would discard it if the child ended before `takeEarlyChild` is called.
-  const [stdout, stderr] = [child.stdout.pipe(new PassThrough()), child.stderr.pipe(new PassThrough())];
+  const stdout = child.stdout.pipe(new PassThrough());
+  const stderr = child.stderr.pipe(new PassThrough());
   const parts: Buffer[] = [];
   const getOutput = (): string => Buffer.concat(parts).toString();
   const completed = new Promise<void>((resolve) =>

@@ -81,7 +81,8 @@ export function createKeptResponses(): KeptResponses {
       return readings.length === 0 ? null : readings.reduce(mergeReadings);
     },
     expect(command, targets, endpoint) {
-      const [key, requestedAt] = [command.join(' '), Date.now()];
+      const key = command.join(' ');
+      const requestedAt = Date.now();
       const boots = isResponseKept(command) ? targets.map((node) => nodes.get(node)) : [];
       return (response) => {
         if (command[1] === 'machineconfig') noteConfigVersions(response.stdout);

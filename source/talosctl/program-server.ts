@@ -78,7 +78,8 @@ function startServer({ file, leadingArguments, environment }: TalosctlExecutable
       lastId += 1;
       const id = lastId;
       const { promise, resolve } = Promise.withResolvers<ChildExit>();
-      const [stdout, stderr] = [new PassThrough(), new PassThrough()];
+      const stdout = new PassThrough();
+      const stderr = new PassThrough();
       calls.set(id, { stdout, stderr, settle: resolve });
       server.send([id, args]);
       return {

@@ -194,7 +194,8 @@ export function openTerminalInput({
   /** Resolves when no report from the terminal is in flight any more. */
   const pauseReports = async (): Promise<void> => {
     const stop = (onMouse ? disableMouseSequence : '') + (reportsFocus ? disableFocusSequence : '');
-    [isLeaving, reportsFocus] = [true, false];
+    isLeaving = true;
+    reportsFocus = false;
     // A terminal that is not reading its output would not respond to a query.
     if (stop !== '') stdout.write(stop + (output.isDrained() ? queries.last() : ''));
     if (!queries.hasPendingQueries()) return;

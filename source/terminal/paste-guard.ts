@@ -32,7 +32,8 @@ export function guardUnterminatedPaste(stdin: ReadStream): { stop(): void } {
     }
     const text = previousTail + input;
     previousTail = text.slice(1 - pasteEndSequence.length);
-    const [started, ended] = [text.lastIndexOf(pasteStartSequence), text.lastIndexOf(pasteEndSequence)];
+    const started = text.lastIndexOf(pasteStartSequence);
+    const ended = text.lastIndexOf(pasteEndSequence);
     const wasOpen = isOpen;
     if (started >= 0 || ended >= 0) isOpen = started > ended;
     // A single key press is not part of the paste, so it does not extend the timeout.

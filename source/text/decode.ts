@@ -15,11 +15,13 @@ function tryDecode(bytes: Uint8Array, encoding: string): string | null {
 
 /** Lines count from 1. Splitting at 0x0a is safe because that byte never occurs inside a UTF-8 character. */
 function findInvalidUtf8Line(bytes: Uint8Array): number {
-  let [line, start] = [1, 0];
+  let line = 1;
+  let start = 0;
   for (;;) {
     const end = bytes.indexOf(0x0a, start);
     if (end === -1 || tryDecode(bytes.subarray(start, end), 'utf-8') === null) return line;
-    [line, start] = [line + 1, end + 1];
+    line = line + 1;
+    start = end + 1;
   }
 }
 

@@ -119,7 +119,8 @@ const toPlainSource = <S,>({ getState, subscribe }: DataSource<S>): DataSource<S
 
 /** Limits how often each source is drawn, and pauses while the terminal accepts no output. */
 function createRenderGates(options: StartScreenOptions) {
-  let [usedAt, isLogFull] = [performance.now(), false];
+  let usedAt = performance.now();
+  let isLogFull = false;
   const isLogIdle = (): boolean => !isLogFull && performance.now() - usedAt > idleTimeoutMs;
   const gateOptions = {
     isOpen: options.output.isDrained,
@@ -145,7 +146,8 @@ function createRenderGates(options: StartScreenOptions) {
   const gates = { cluster, log, survey, run, actions, doctor, timeline, support, tabs, drift };
   function endRest(isFull = isLogFull): void {
     const wasIdle = isLogIdle();
-    [usedAt, isLogFull] = [performance.now(), isFull];
+    usedAt = performance.now();
+    isLogFull = isFull;
     if (wasIdle) log.hurry();
   }
   return {

@@ -98,7 +98,8 @@ function toSheetRow(row: AppRow, input: Input): SheetRow {
   const { app, pod } = row;
   const pods = listRowPods(row);
   const [status, tone] = describeStatus(row, input);
-  const [cpu, memory] = [sumUsage(pods, input.viewState, 'cpuPercent'), sumUsage(pods, input.viewState, 'memoryBytes')];
+  const cpu = sumUsage(pods, input.viewState, 'cpuPercent');
+  const memory = sumUsage(pods, input.viewState, 'memoryBytes');
   const nodes = listAppNodes({ pods });
   return {
     key: getKey(row),

@@ -14,7 +14,8 @@ function findDifferenceStart(one: string, other: string): number {
 
 /** Fits each side of a difference to the width. Long values show only the differing part, e.g. "…v1.33.5". */
 export function shortenValuePair(folder: unknown, node: unknown, maxWidth: number): readonly [string, string] {
-  const [folderText, nodeText] = [configValueText(folder), configValueText(node)];
+  const folderText = configValueText(folder);
+  const nodeText = configValueText(node);
   const at = findDifferenceStart(folderText, nodeText);
   const shorten = (text: string): string =>
     displayWidth(text) <= maxWidth ? text : truncateMiddle(at === 0 ? text : `…${text.slice(at)}`, maxWidth);

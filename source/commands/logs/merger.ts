@@ -47,7 +47,8 @@ function findTailStart(ring: LogRing, options: LogMergerOptions): number {
   const end = findEndLine(ring, options);
   const passing: number[] = [];
   for (const chunk of ring.chunks) {
-    const [from, to] = [Math.max(0, ring.first - chunk.first), Math.min(chunk.count, end - chunk.first)];
+    const from = Math.max(0, ring.first - chunk.first);
+    const to = Math.min(chunk.count, end - chunk.first);
     if (from < to) scanLines(test, chunk, from, to, (line) => void passing.push(chunk.first + line));
   }
   return passing.at(-tail) ?? 0;
@@ -98,7 +99,8 @@ interface RingCursor {
 
 /** Returns a function that adds the neighbours to each batch of matches. A batch ends before line `end`. */
 function createNeighbourAdder(ring: LogRing, first: number, count: number) {
-  let [next, until] = [first, first];
+  let next = first;
+  let until = first;
   return (matches: readonly number[], end: number): readonly number[] => {
     const lines: number[] = [];
     function flush(): void {
@@ -107,7 +109,8 @@ function createNeighbourAdder(ring: LogRing, first: number, count: number) {
     flush();
     for (const match of matches) {
       const reach = ring.mark(match) ? 0 : count;
-      [next, until] = [Math.max(next, match - reach), Math.max(until, match + reach + 1)];
+      next = Math.max(next, match - reach);
+      until = Math.max(until, match + reach + 1);
       flush();
     }
     return lines;
@@ -202,10 +205,12 @@ export function createLogMerger(options: LogMergerOptions): LogMerger {
 /** Counts the lines that match, but that `--level` hides because they state no level. */
 export function countLinesWithoutLevel(ring: LogRing, options: LogMergerOptions): number {
   if (options.test.level === noLevel) return 0;
-  const [start, end] = [findStartLine(ring, options), findEndLine(ring, options)];
+  const start = findStartLine(ring, options);
+  const end = findEndLine(ring, options);
   let count = 0;
   for (const chunk of ring.chunks) {
-    const [from, to] = [Math.max(0, start - chunk.first), Math.min(chunk.count, end - chunk.first)];
+    const from = Math.max(0, start - chunk.first);
+    const to = Math.min(chunk.count, end - chunk.first);
     if (from >= to) continue;
     scanLines({ ...options.test, level: noLevel }, chunk, from, to, (line) => {
       if (chunk.levels[line] === noLevel) count++;

@@ -135,7 +135,8 @@ function nodeVerdictLines(run: RunProgress, index: number, node: RunPlanNode, ow
 function nodeChangeLines(before: RunState | null, run: RunProgress): readonly string[] {
   const { plan, nodes } = run.state;
   return plan.nodes.flatMap((node, index) => {
-    const [old, own] = [before?.nodes[index], nodes[index]];
+    const old = before?.nodes[index];
+    const own = nodes[index];
     if (!own) return [];
     if (old?.state !== own.state) return nodeVerdictLines(run, index, node, own);
     const isWaiting = own.state === 'working' && own.reasons.length > 0 && isChanged(old?.reasons, own.reasons);

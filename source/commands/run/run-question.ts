@@ -92,7 +92,8 @@ const describeRowOffer = (state: RunState, word: string): readonly string[] => [
 ];
 
 function buildStepConfirmation({ state, checks }: RunProgress, formatCommand: CommandFormatter): RunQuestion | null {
-  const [turn, confirm] = [getCurrentStep(state), getRunConfirmationText(state)];
+  const turn = getCurrentStep(state);
+  const confirm = getRunConfirmationText(state);
   const { pendingConfirmation } = state;
   if (!turn || !confirm || !pendingConfirmation) return null;
   const { name } = turn.node;
@@ -114,7 +115,8 @@ function buildStepConfirmation({ state, checks }: RunProgress, formatCommand: Co
     ...describeInterruptions(listPendingInterruptions(state), name, maxNamesInQuestion),
     ...(rowWord ? describeRowOffer(state, rowWord) : []),
   ];
-  const [{ ticket }, { word, prompt }] = [state, confirm];
+  const { ticket } = state;
+  const { word, prompt } = confirm;
   const intent = { kind: 'confirm', ticket, word } as const;
   const asked = withTypedWord(buildQuestion(`confirm ${ticket}`, text, offers), { word, prompt }, intent);
   const synonyms = new Map<string, AnswerIntent>(word === 'y' ? [[name, intent]] : []);

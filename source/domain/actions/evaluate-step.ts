@@ -23,7 +23,8 @@ function evaluateDefragment(observation: EvaluationContext): StepEvaluation {
   const own = members?.find(({ id }) => id === status.memberId);
   if (!own) return goalPending('the state of its etcd member is unknown');
   if (!own.healthy) return goalPending(`its etcd member ${own.reason ?? 'is not healthy'}`);
-  const [previousSize, size] = [before?.status?.dbBytes ?? null, status.dbBytes];
+  const previousSize = before?.status?.dbBytes ?? null;
+  const size = status.dbBytes;
   const isSmaller = previousSize !== null && size !== null && size < previousSize;
   if (isSmaller) {
     return goalReached(

@@ -26,7 +26,8 @@ const mostlyUsedRatio = 0.9;
 
 /** Returns the size of the database and of its used part in bytes, or null if they are unknown. */
 function getDatabaseUsage(status: EtcdStatus | null): { readonly db: number; readonly inUse: number } | null {
-  const [db, inUse] = [status?.dbBytes ?? null, status?.inUseBytes ?? null];
+  const db = status?.dbBytes ?? null;
+  const inUse = status?.inUseBytes ?? null;
   return db === null || inUse === null || db <= 0 ? null : { db, inUse: Math.min(db, inUse) };
 }
 

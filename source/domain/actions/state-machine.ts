@@ -129,7 +129,8 @@ function handleConfirmed(state: ActionState, { typed }: ActionEventOfType<'confi
 }
 
 function handleCommandEnded(state: ActionState, end: ActionCommandOutcome, now: number): ActionTransition {
-  const [step, { startedAt }] = [state.plan.steps[state.at], getCurrentProgress(state)];
+  const step = state.plan.steps[state.at];
+  const { startedAt } = getCurrentProgress(state);
   if (!step) return withoutEffects(state);
   if (end.kind === 'refused')
     return withoutEffects(withProgress(markStepFailed(state, [end.text], now), { refusal: end.refusal }));

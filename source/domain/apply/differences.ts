@@ -105,7 +105,8 @@ function isKubernetesVersionChange(difference: ConfigDifference): boolean {
 
 function explainUnchangedVersion(difference: ConfigDifference): string {
   const { folder, node } = difference;
-  const [folderVersion, nodeVersion] = [extractVersion(folder), extractVersion(node)];
+  const folderVersion = extractVersion(folder);
+  const nodeVersion = extractVersion(node);
   return isFolderBehind(difference)
     ? `stays at ${nodeVersion}: ${folderVersion} would downgrade ${isTalosUpgradeDifference(difference) ? 'Talos' : 'Kubernetes'}`
     : `stays at ${nodeVersion}: run ${talosTuiLine('upgrade-k8s', '--to', folderVersion.replace(/^v/, ''))}`;

@@ -135,7 +135,8 @@ export function withNodeValues(
 
   /** Checks whether two list entries describe the same object, even if some of their values differ. */
   function isSameEntity(one: unknown, other: unknown): boolean {
-    const [name, otherName] = [getEntryIdentity(one), getEntryIdentity(other)];
+    const name = getEntryIdentity(one);
+    const otherName = getEntryIdentity(other);
     if (name !== null || otherName !== null) return name === otherName;
     if (!isPlainObject(one) || !isPlainObject(other)) return false;
     return Object.entries(one).some(

@@ -149,7 +149,8 @@ export interface UsualRates {
  */
 function findMoveTime(all: readonly Sighting[], onOldNodes: readonly Sighting[]): number | null {
   const failures = onOldNodes.filter(({ series }) => series.kind === 'failed');
-  const [first, last] = [failures[0], failures.at(-1)];
+  const first = failures[0];
+  const last = failures.at(-1);
   if (!first || !last || last.at - first.at < minuteMs || failures.every(({ excuse }) => excuse !== null)) return null;
   return all.find(({ group, at }) => group === 'new' && at > last.at)?.at ?? null;
 }

@@ -53,7 +53,8 @@ export const getItemLabel = ({ kind, id, name }: RecordedItem): string =>
   `${kind === 'DaemonSet pod' ? 'pod' : kind} ${name ?? id}`;
 
 function compareAmounts(before: RecordedItem, now: NodeItem): NodeDifference | null {
-  const [from, to] = [before.amount, now.amount];
+  const from = before.amount;
+  const to = now.amount;
   if (from === undefined || to === undefined || from === to) return null;
   const text = now.kind === 'link' ? `${now.name} ${from / 1000} → ${to / 1000} Gbit/s` : `${now.id} ${from} → ${to}`;
   return {
@@ -139,7 +140,8 @@ function listNotes({ baseline, now }: ComparedNode): readonly NodeDifference[] {
 }
 
 function findRename({ baseline, now, isReconfigured }: ComparedNode): readonly NodeDifference[] {
-  const [before, name] = [baseline.kubernetesName, now.kubernetesName];
+  const before = baseline.kubernetesName;
+  const name = now.kubernetesName;
   if (isReconfigured || before === null || name === null || name === before) return [];
   const text = `it came back as ${name}: the Node ${before} keeps its labels and local volumes, and stays NotReady; set its host name in the machine configuration`;
   return [{ key: 'name', verdict: 'worse', text, extent: 1 }];

@@ -106,7 +106,8 @@ function withStableRouteKeys(derived: DerivedValues): DerivedValues {
 
 /** Lists the values that differ, except those that every reboot or every conversion changes. */
 export function diffDerivedValues(first: DerivedValues, last: DerivedValues): readonly DerivedChange[] {
-  const [before, after] = [withStableRouteKeys(first), withStableRouteKeys(last)];
+  const before = withStableRouteKeys(first);
+  const after = withStableRouteKeys(last);
   const places = [...new Set([...Object.keys(before), ...Object.keys(after)])].toSorted();
   // Values saved by earlier talos-tui versions lack the DHCP and virtual IP operators, so those are then skipped.
   const hasOperators = Object.keys(before).some((place) => place.startsWith(operatorsLabel));

@@ -53,7 +53,8 @@ function convertDiskSelector(old: OldFormReader, selector: PlainObject): string 
 function convertDiskPath(disk: unknown): string | undefined {
   if (typeof disk !== 'string') return undefined;
   const text = JSON.stringify(disk);
-  const [device, link] = [`disk.dev_path == ${text}`, `${text} in disk.symlinks`];
+  const device = `disk.dev_path == ${text}`;
+  const link = `${text} in disk.symlinks`;
   if (!disk.startsWith('/dev/')) return `${device} || ${link}`;
   return /^\/dev\/[^/]+$/.test(disk) ? device : link;
 }
@@ -77,7 +78,8 @@ function buildDiskMatch(old: OldFormReader, { earlier, isFirst }: ConversionCont
 function canKeepKernelArguments(old: OldFormReader, { others, bootsWithUki }: ConversionContext): boolean {
   const all = (name: string): readonly unknown[] =>
     [old.at(installPath).read(name), ...others.values(`${installPath}.${name}`)].filter((one) => one !== undefined);
-  const [switches, images] = [all('grubUseUKICmdline'), all('image')];
+  const switches = all('grubUseUKICmdline');
+  const images = all('image');
   const isTrue = switches.length > 0 && switches.every((one) => one === true);
   const isSecureBoot = images.length > 0 && images.every((one) => /installer-secureboot\//.test(String(one)));
   return isTrue || isSecureBoot || bootsWithUki === true || others.has('UnattendedInstallConfig');

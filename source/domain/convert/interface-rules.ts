@@ -29,7 +29,8 @@ function convertRoute(old: OldFormReader, route: OldFormSection) {
 
 /** Adds a missing prefix length. On a VLAN this is refused, because the old form ignores such an address there. */
 function convertAddress(old: OldFormReader, address: OldFormSection) {
-  const [written, text] = [address.whole(), String(address.value)];
+  const written = address.whole();
+  const text = String(address.value);
   if (!/^[\da-f.:]+$/i.test(text)) return { address: written };
   if (address.path.includes('vlans'))
     old.refuse(`${formatFieldPath(address.path)} has no prefix length, so Talos ignores it`);
@@ -50,7 +51,8 @@ function convertLinkFields(old: OldFormReader, link: OldFormSection) {
 
 function convertDhcp(link: OldFormSection, name: string): readonly NewDocument[] {
   const options = link.in('dhcpOptions');
-  const [ipv4, ipv6] = [options.read('ipv4') !== false, options.read('ipv6') === true];
+  const ipv4 = options.read('ipv4') !== false;
+  const ipv6 = options.read('ipv6') === true;
   const metric = options.take('routeMetric');
   const duidRaw = String(options.read('duidv6') ?? '')
     .match(/../g)
@@ -164,7 +166,8 @@ function getLinkKind(old: OldFormReader, link: OldFormSection, name: string, ear
     .filter(isPlainObject)
     .filter((one) => one.interface === name);
   const kinds = Object.entries(linkKindsByField).flatMap(([field, kind]) => {
-    const [isOwn, isEarlier] = [Boolean(link.in(field).value), before.some((one) => one[field])];
+    const isOwn = Boolean(link.in(field).value);
+    const isEarlier = before.some((one) => one[field]);
     if (isOwn && before.length > 0) refuseSplitSetting(old, `the interface ${name}`);
     return isOwn || isEarlier ? [kind] : [];
   });

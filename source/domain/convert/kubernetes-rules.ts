@@ -153,7 +153,8 @@ const clusterNetworkSubsystem: Subsystem = {
 /** In the new form, a certificate without a key belongs in `acceptedCAs`. */
 function convertKubernetesCa(old: OldFormReader, { earlier }: ConversionContext): NewDocument['content'] {
   const own = old.at('cluster.ca');
-  const [cert, key] = [readPem(old, own, 'crt'), readPem(old, own, 'key')];
+  const cert = readPem(old, own, 'crt');
+  const key = readPem(old, own, 'key');
   if (own.isPresent && earlier.values('cluster.ca').length > 0) refuseSplitSetting(old, 'cluster.ca');
   if (own.value !== null && cert === undefined) old.refuse('cluster.ca has no certificate');
   const others = old

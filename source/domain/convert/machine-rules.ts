@@ -90,7 +90,8 @@ function convertRegistryConfig(
   earlier: MergedFilesLookup,
 ): readonly NewDocument[] {
   const name = String(registry.path.at(-1));
-  const [auth, tls] = [registry.in('auth'), registry.in('tls')];
+  const auth = registry.in('auth');
+  const tls = registry.in('tls');
   const identity = tls.in('clientIdentity');
   const hasTls = (all: unknown): boolean => isPlainObject(all) && getValueAtPath(all, [name, 'tls']) !== undefined;
   if (tls.isPresent && earlier.values('machine.registries.config').some(hasTls))
@@ -99,7 +100,8 @@ function convertRegistryConfig(
   if ([login?.username, login?.auth, login?.identityToken].filter(Boolean).length > 1) {
     old.refuse(`${formatFieldPath(auth.path)} has more than one of username, auth and identityToken: keep one`);
   }
-  const [cert, key] = [readPem(old, identity, 'crt'), readPem(old, identity, 'key')];
+  const cert = readPem(old, identity, 'crt');
+  const key = readPem(old, identity, 'key');
   if (!cert !== !key) old.refuse(`${formatFieldPath(identity.path)} needs both crt and key`);
   const security = groupFields({
     clientIdentity: groupFields({ cert, key }),

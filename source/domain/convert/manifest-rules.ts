@@ -11,11 +11,9 @@ import {
   type Subsystem,
 } from './subsystem.ts';
 
-const [extra, headers, inline] = [
-  'cluster.extraManifests',
-  'cluster.extraManifestHeaders',
-  'cluster.inlineManifests',
-] as const;
+const extra = 'cluster.extraManifests';
+const headers = 'cluster.extraManifestHeaders';
+const inline = 'cluster.inlineManifests';
 const cniUrlsPath = 'cluster.network.cni.urls';
 
 /** Returns the URL's file name without the characters that are invalid in a document name. */

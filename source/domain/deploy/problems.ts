@@ -56,7 +56,8 @@ function validateJoin(
   { machines, table }: ValidationContext,
 ): readonly ChoiceProblem[] {
   const booted = getOldestBootedVersion(machines);
-  const [from, to] = [getMinorVersion(booted ?? ''), getContractMinor(contract)];
+  const from = getMinorVersion(booted ?? '');
+  const to = getContractMinor(contract);
   if (from === null || to === null) return [];
   const needs = (reason: string, minVersion: string): string =>
     `a machine was booted from Talos ${booted}, which does not ${reason}: boot it from Talos ${minVersion} or newer`;

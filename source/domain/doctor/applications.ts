@@ -12,7 +12,8 @@ const listFailingPods = ({ pods }: Application): readonly AppPod[] => pods.filte
 
 /** What several failing pods have in common. */
 function describeShared(apps: readonly Application[]): readonly string[] {
-  const [pods, starts] = [apps.flatMap(listFailingPods), apps.map(({ since }) => since)];
+  const pods = apps.flatMap(listFailingPods);
+  const starts = apps.map(({ since }) => since);
   const shared = (['node', 'image'] as const).flatMap((field) =>
     pods[1]?.[field] && pods.every((one) => one[field] === pods[1]?.[field]) ? `the ${field} ${pods[1][field]}` : [],
   );

@@ -128,7 +128,8 @@ function getIndirectEvidence({ object, member, etcd }: DiagnosedNode): NonNullab
 
 function runKubernetesChecks(cluster: DiagnosedCluster): readonly DoctorCheck[] {
   const { diagnosedNodes, machines, warnings, changes, now, stops } = cluster;
-  const [objects, events] = [getLastList(machines), getLastList(warnings)];
+  const objects = getLastList(machines);
+  const events = getLastList(warnings);
   const notReady = new Set(objects.filter(({ ready }) => !ready).map(({ name }) => name));
   // A machine's own log says more about its reboots than Kubernetes does.
   const stopping = diagnosedNodes.flatMap((diagnosed) =>

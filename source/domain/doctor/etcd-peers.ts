@@ -50,7 +50,8 @@ function listPeerFailures(from: DiagnosedNode, controlPlanes: readonly Diagnosed
       same.at(-1);
     if (last === undefined) return [];
     const to = findTarget(last);
-    const [since, until] = [same[0]?.at ?? 0, same.at(-1)?.at ?? 0];
+    const since = same[0]?.at ?? 0;
+    const until = same.at(-1)?.at ?? 0;
     const isOngoing = until - since >= healthyPeerThresholds.lastsMs && from.now - until <= healthyPeerThresholds.agoMs;
     const isReal = isOngoing || !isEtcdHealthy(from) || (to !== undefined && !isEtcdHealthy(to));
     return to !== from && isReal ? [{ from, to, last }] : [];

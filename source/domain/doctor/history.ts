@@ -178,7 +178,9 @@ export function checkBootDefault(
   { node, getDetail }: DiagnosedNode,
   nodeChanges: readonly PastChange[],
 ): DoctorCheck | null {
-  const [loaded, running, at] = [getDetail('defaultEntry'), getTalosVersion(node), getBootTime(node)];
+  const loaded = getDetail('defaultEntry');
+  const running = getTalosVersion(node);
+  const at = getBootTime(node);
   if (loaded.status !== 'ok' || running === null || at === null || loaded.at < at) return null;
   const booted = getLastValue(getDetail('bootedEntry'));
   const schematic = getLastValue(node.facts.extensions)?.schematic;

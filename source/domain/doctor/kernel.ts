@@ -117,7 +117,9 @@ interface MatchedKernelMessage extends KernelMessage {
   readonly subject: string;
 }
 
-const [warning, error, critical] = [3, 4, 5];
+const warning = 3;
+const error = 4;
+const critical = 5;
 
 const isKernelNoise = ({ text }: KernelMessage): boolean => isHarmlessMessage('kernel', text);
 

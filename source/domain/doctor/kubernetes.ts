@@ -196,7 +196,8 @@ export function findStaleNodeObjects(
 
 /** Unlike a node's checks, a check of Kubernetes counts as read even if its last value is stale. */
 function describeReading<T>(loaded: Loaded<T>, fine: (value: T) => string): Partial<DoctorCheck> {
-  const [value, error] = [getLastValue(loaded), getLoadError(loaded)];
+  const value = getLastValue(loaded);
+  const error = getLoadError(loaded);
   return value === null ? { state: error ? 'not read' : 'reading', error } : { summary: fine(value), error };
 }
 

@@ -195,10 +195,8 @@ export const withTellingNotices: FindingPass = (findings, nodes) => {
     nodes,
   );
   return findings.map((one) => {
-    const [suspect, read] = [
-      suspects.find(({ finding }) => finding === one),
-      settingsByComponent[one.key.replace('log-errors:', '')],
-    ];
+    const suspect = suspects.find(({ finding }) => finding === one);
+    const read = settingsByComponent[one.key.replace('log-errors:', '')];
     const [setting] =
       suspect && read && !isLoggedByPeer(suspect) ? listOwnSettings(suspect.own, suspect.peers, read) : [];
     return setting

@@ -24,7 +24,8 @@ export function findRecurrence(all: readonly number[], now: number, maxGapMs: nu
   const distinct = sorted.filter((at, index) => at - (sorted[index - 1] ?? 0) >= duplicateWindowMs);
   const start = distinct.findLastIndex((at, index) => at - (distinct[index - 1] ?? at) > maxGapMs);
   const times = distinct.slice(Math.max(start, 0));
-  const [since, last] = [times[0], times.at(-1)];
+  const since = times[0];
+  const last = times.at(-1);
   if (since === undefined || last === undefined) return null;
   return now - last > Math.max(2 * getMedianGapMs(times), minIdleTimeoutMs)
     ? null

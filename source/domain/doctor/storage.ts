@@ -213,7 +213,8 @@ export function checkStorageData(
 ): readonly DoctorCheck[] {
   const buildSystemCheck = (name: string, error: Failure | null, found: Findings = null) =>
     createCheck(name, '', found, error === null ? { summary: 'no data is missing' } : { state: 'not read', error });
-  const [systems, error] = [getLastList(storage), getLoadError(storage)];
+  const systems = getLastList(storage);
+  const error = getLoadError(storage);
   if (systems.length === 0) return error === null ? [] : [buildSystemCheck('storage', error)];
   const inMaintenance = diagnosedNodes.filter((one) => isInMaintenance(one, changes));
   const concerns = diagnosedNodes

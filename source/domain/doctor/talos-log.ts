@@ -103,10 +103,14 @@ const maxStreakIdleMs = 180_000;
 export function findCurrentStreak(messages: readonly TalosMessage[], now: number, minCount: number, minMs = 0) {
   const last = messages.at(-1);
   if (!last || now - last.at > maxStreakIdleMs) return null;
-  let [since, count] = [last.at, 1];
+  let since = last.at;
+  let count = 1;
   for (const { at } of messages.toReversed()) {
     if (since - at > maxStreakGapMs) break;
-    if (since - at >= sameEntryWindowMs) [since, count] = [at, count + 1];
+    if (since - at >= sameEntryWindowMs) {
+      since = at;
+      count = count + 1;
+    }
   }
   return count >= minCount && last.at - since >= minMs ? { since, last } : null;
 }

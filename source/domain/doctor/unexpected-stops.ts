@@ -57,7 +57,8 @@ export function checkUnexpectedStops(
 
 function findUnexpectedStops({ node, now }: DiagnosedNode, boots: readonly KnownBoot[]): Findings {
   const recent = boots.filter(({ at }) => now - at < maxStopAgeMs);
-  const [first, last] = [recent[0], recent.at(-1)];
+  const first = recent[0];
+  const last = recent.at(-1);
   const isRare = recent.length < minRepeatedStops;
   if (!first || !last || (isRare && now - last.at >= hourMs)) return [];
   const reasons = [...new Set(recent.flatMap(({ hardware, detail }) => hardware ?? detail ?? []))];
@@ -106,7 +107,8 @@ export function findRebootsInEvents(
   const boots = new Map(events.map(({ message, at }) => [message, at ?? 0]));
   const times = [...boots.values()].filter((at) => now - at < hourMs);
   const ours = changes.filter((one) => one.node === node.address && now - one.at < hourMs);
-  const [others, last] = [times.length - ours.length, Math.max(...times)];
+  const others = times.length - ours.length;
+  const last = Math.max(...times);
   const base = { ...rebootFindingFields, node: node.address, since: Math.min(...times) };
   const evidence = [{ label: 'Kubernetes', text: `${pluralize(times.length, 'reboot')} in the last hour` }];
   const text = others > 0 ? findXfsRecoveryMessage(last, diagnosed) : undefined;

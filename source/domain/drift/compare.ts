@@ -199,7 +199,8 @@ export function compareConfigurations(
   );
   const keys = [...new Set([...folder, ...node].map(getDocumentKey))];
   return keys.flatMap((key) => {
-    const [one, other] = [inFolder?.get(key), onNode?.get(key)];
+    const one = inFolder?.get(key);
+    const other = onNode?.get(key);
     const document = one ?? other;
     if (!document) return [];
     const { kind, name } = document;

@@ -142,7 +142,8 @@ const isVersionDifference = ({ kind, path }: ConfigDifference): boolean =>
 export function findOlderSide(difference: ConfigDifference): 'folder' | 'node' | null {
   if (!isVersionDifference(difference)) return null;
   const { folder, node } = difference;
-  const [inFolder, onNode] = [extractVersion(folder), extractVersion(node)];
+  const inFolder = extractVersion(folder);
+  const onNode = extractVersion(node);
   if (!versionPattern.test(inFolder) || !versionPattern.test(onNode)) return null;
   const order = compareVersions(inFolder, onNode);
   return order === 0 ? null : order < 0 ? 'folder' : 'node';

@@ -51,7 +51,8 @@ const numberParsers: readonly ((text: string) => number | null)[] = [parseIntege
  * key in base64 or PEM, and a certificate that was reissued for the same key.
  */
 export function isSameTalosValue(one: unknown, other: unknown, getPublicKey: PublicKeyGetter): boolean {
-  const [first, second] = [String(one), String(other)];
+  const first = String(one);
+  const second = String(other);
   if (first === second) return true;
   if (numberParsers.some((read) => read(first) !== null && read(first) === read(second))) return true;
   const [a, b] = [first, second].map((text) => normalizeText(decodeBase64Pem(text))) as [string, string];

@@ -98,7 +98,8 @@ function hasSureNode(
   // The cost of a node is how many rivals must land on it to close it. This quick count lets them all go anywhere.
   const costs = limits.map(({ topologyKey, getSlack, getWeight }) => {
     const weights = rivals.map(getWeight);
-    const [load, max] = [sum(weights), Math.max(...weights)];
+    const load = sum(weights);
+    const max = Math.max(...weights);
     return (node: PlacementNode): number => {
       const slack = getSlack(node);
       if (slack >= load) return Infinity;

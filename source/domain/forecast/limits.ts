@@ -28,7 +28,8 @@ function listNeighbours({ lookup }: DrainScene, pods: ReadonlySet<PlacementPod>,
 
 export const listRoomLimits = (scene: DrainScene, pod: PlacementPod): readonly PlacementLimit[] =>
   Object.entries(pod.requests).map(([resource, amount]) => {
-    const [getMax, getMin] = [scene.getMaxRoom(resource), scene.getMinRoom(resource)];
+    const getMax = scene.getMaxRoom(resource);
+    const getMin = scene.getMinRoom(resource);
     return {
       reason: describeShortage(resource),
       mayPass: (node) => amount <= getMax(node),

@@ -22,7 +22,8 @@ function describePendingReads(nodes: readonly NodeRecord[]): string | null {
 }
 
 function getFindingTarget(finding: DoctorFinding, address: string): InspectTarget {
-  const [{ key }, opens] = [finding, getFindingLink(finding)];
+  const { key } = finding;
+  const opens = getFindingLink(finding);
   if ('log' in opens) return { kind: 'log', address, service: opens.log };
   const [, service] = /^service:(.*)/.exec(key) ?? [];
   return service === undefined ? { kind: 'node', address } : { kind: 'service', address, service };
@@ -30,7 +31,8 @@ function getFindingTarget(finding: DoctorFinding, address: string): InspectTarge
 
 /** A read error also becomes a finding, because a check that could not be read has not passed. */
 function toHealthFindings(node: NodeRecord, { findings, error }: DoctorCheck): readonly HealthFinding[] {
-  const [name, { address }] = [nodeName(node), node];
+  const name = nodeName(node);
+  const { address } = node;
   const failed = findings.map((one) =>
     healthFinding('failed', `${name}: ${one.text}`, getFindingTarget(one, address), one.next || null),
   );

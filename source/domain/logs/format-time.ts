@@ -129,8 +129,10 @@ export function parseKlogTime(text: string, at: number, near: number): number | 
   const nearYear = new Date(near).getUTCFullYear();
   let nearest: number | null = null;
   for (const year of [nearYear, nearYear - 1, nearYear + 1]) {
-    const [month, day] = [readTwoDigits(text, at), readTwoDigits(text, at + 2)];
-    const [hours, minutes] = [readTwoDigits(text, at + 5), readTwoDigits(text, at + 8)];
+    const month = readTwoDigits(text, at);
+    const day = readTwoDigits(text, at + 2);
+    const hours = readTwoDigits(text, at + 5);
+    const minutes = readTwoDigits(text, at + 8);
     const time = toUtcTime(year, month, day, hours, minutes, readTwoDigits(text, at + 11));
     if (time === null) continue;
     // Most lines are this recent, and then no other year can be closer.

@@ -75,7 +75,8 @@ export function getPatternText({ id, names }: { readonly id: string; readonly na
   return id.slice(1).replaceAll(placeholder, () => shared.shift() || placeholder);
 }
 
-const [letter, digit] = [1, 2];
+const letter = 1;
+const digit = 2;
 const kindByByte = Uint8Array.from({ length: 256 }, (_, byte) => {
   if (byte >= 0x30 && byte <= 0x39) return digit;
   return (byte | 0x20) >= 0x61 && (byte | 0x20) <= 0x7a ? letter : 0;
@@ -87,7 +88,8 @@ const fixedWordHashes = new Set(fixedWords.map(hashWord));
 const codeWordHashes = new Set(codeWords.map(hashWord));
 const linkWordHashes = new Set(linkWords.map(hashWord));
 const statusHashes = new Set([...httpStatuses].map(hashWord));
-const [backslash, dot] = [0x5c, 0x2e];
+const backslash = 0x5c;
+const dot = 0x2e;
 
 /** A tail holds a word's last four letters. */
 const addToTail = (tail: number, byte: number): number => ((tail << 7) | byte | 0x20) & 0xfffffff;

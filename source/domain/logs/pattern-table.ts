@@ -110,7 +110,9 @@ export function createPatternTable(
   const fullLevels = new Set<LogLevel>();
   const cursors = rings.map((ring) => ({ ring, ...getRange(ring) }));
   type Cursor = (typeof cursors)[number];
-  let [lineCount, ungroupedCount, readCount] = [0, 0, 0];
+  let lineCount = 0;
+  let ungroupedCount = 0;
+  let readCount = 0;
 
   let findPattern = createPatternLookup(resolvePattern);
 

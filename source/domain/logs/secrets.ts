@@ -137,7 +137,8 @@ function isFollowedBySecret(text: string, match: RegExpExecArray): boolean {
   const from = match.index + match[0].length;
   const after = text.slice(from, from + maxInspectedChars);
   const value = after.slice(0, findValueEnd(after, 0, opening));
-  const [isPassword, isQuoted] = [password !== undefined, opening !== undefined];
+  const isPassword = password !== undefined;
+  const isQuoted = opening !== undefined;
   const isClosingQuote = isQuoted && /^[\s,)}\]]/.test(value);
   if (isClosingQuote || nonSecretValuePattern.test(value) || (!isPassword && pathOrObjectPattern.test(value)))
     return false;

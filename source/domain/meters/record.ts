@@ -29,7 +29,8 @@ function shiftMeters(meters: ClusterMeters, minute: number): ClusterMeters {
   const by = minute - meters.minute;
   if (by === 0) return meters;
   const moved = Object.entries(meters.byAddress).flatMap(([address, one]) => {
-    const [cpu, memory] = [shiftSeries(one.cpu, by), shiftSeries(one.memory, by)];
+    const cpu = shiftSeries(one.cpu, by);
+    const memory = shiftSeries(one.memory, by);
     return isSeriesEmpty(cpu) && isSeriesEmpty(memory) ? [] : [[address, { ...one, cpu, memory }] as const];
   });
   return { minute, watched: shiftSeries(meters.watched, by), byAddress: Object.fromEntries(moved) };
@@ -61,7 +62,8 @@ export function recordMeters(before: ClusterMeters, step: MeterTick): ClusterMet
   // Ticks are slightly over a minute apart, so one sometimes has to fill two minutes.
   const minutes = meters.minute - before.minute === 2 ? 2 : 1;
   const changed = Object.values(step.nodes.byId).flatMap((node) => {
-    const [old, values] = [getNodeMeters(meters, node.address), sampleNode(node, step)];
+    const old = getNodeMeters(meters, node.address);
+    const values = sampleNode(node, step);
     const cpu = fillNewestGaps(old.cpu, values.cpu, minutes);
     const memory = fillNewestGaps(old.memory, values.memory, minutes);
     return cpu === old.cpu && memory === old.memory ? [] : [[node.address, { ...old, cpu, memory }] as const];

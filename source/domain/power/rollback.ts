@@ -20,7 +20,8 @@ export function describeRollback(input: PlanInput, record: NodeRecord): string {
 export function checkRollbackVersion(input: PlanInput, record: NodeRecord, name: string): readonly Finding[] {
   const { defaultVersion } = getNodeSurvey(input.survey, record.address);
   if (isBeingRead(record, record.facts.version) || isBeingRead(record, defaultVersion)) return [];
-  const [running, target] = [getTalosVersion(record), findRollbackTarget(input, record)?.version];
+  const running = getTalosVersion(record);
+  const target = findRollbackTarget(input, record)?.version;
   const warning = (topic: string, reason: string, remedy: string) => warnAbout(record.address, topic, reason, remedy);
   const isWorker = getNodeRole(record) === 'worker';
   const etcd = 'if it has an older etcd minor, etcd may not start';

@@ -48,7 +48,9 @@ function checkNodeResponds({ record, part }: CheckedNode, now: number): NodeOutc
 
 function checkVersionKnown({ record, part }: CheckedNode, policy: NodeDownPolicy): NodeOutcome {
   const { address, facts } = record;
-  const [name, version, error] = [nodeName(record), getTalosVersion(record), getLoadError(facts.version)];
+  const name = nodeName(record);
+  const version = getTalosVersion(record);
+  const error = getLoadError(facts.version);
   if (version !== null && (isFullVersion(version) || !policy.needsWorkingNode)) {
     if (!error) return null;
     // The last known version proves nothing, because the node may have been upgraded since.

@@ -17,7 +17,8 @@ export function getDefaultBootVersion(survey: PlanSurvey, address: string): stri
 }
 
 function getRecordedInstallations({ survey: { past }, nodes }: PlanInput, record: NodeRecord): DiskInstallations {
-  const [at, version] = [getBootTime(record), getTalosVersion(record)];
+  const at = getBootTime(record);
+  const version = getTalosVersion(record);
   if (!past || at === null) return { other: null, upgrade: null };
   const changes = mapChangesToNodes(past.changes, nodes).filter(({ node }) => node === record.address);
   const schematic = getLastValue(record.facts.extensions)?.schematic;
@@ -37,7 +38,8 @@ export function findRollbackTarget(
   input: PlanInput,
   record: NodeRecord,
 ): { readonly version: string; readonly isRead: boolean } | null {
-  const [running, defaultVersion] = [getTalosVersion(record), getDefaultBootVersion(input.survey, record.address)];
+  const running = getTalosVersion(record);
+  const defaultVersion = getDefaultBootVersion(input.survey, record.address);
   if (running === null) return null;
   if (defaultVersion !== null && defaultVersion !== running) return { version: running, isRead: true };
   const { other, upgrade } = getRecordedInstallations(input, record);
@@ -65,7 +67,8 @@ export function checkNextBoot(
 ): readonly Finding[] {
   const next = findNextBootChange(input, record);
   if (next === null || isBeingRead(record, getNodeSurvey(input.survey, record.address).defaultVersion)) return [];
-  const [{ address }, { version }] = [record, next];
+  const { address } = record;
+  const { version } = next;
   const running = describeRunningEntry(getTalosVersion(record) ?? '', version);
   const isUpgrade = upgradeTo !== null;
   const isKept = isUpgrade && isChosenEntryKept(upgradeTo);

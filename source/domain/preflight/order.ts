@@ -28,7 +28,8 @@ function orderControlPlanes(nodes: readonly NodeRecord[], last: string | null): 
 /** Nodes with an unknown role come last, because they may be control planes. */
 function orderByRole({ nodes, leaderAddress, lastServerAddress, choices }: NodeOrderInput): readonly string[] {
   const ofRole = (role: NodeRole | null) => getAddresses(nodes.filter((node) => getNodeRole(node) === role));
-  const [first, workers] = [orderControlPlanes(nodes, lastServerAddress ?? leaderAddress), ofRole('worker')];
+  const first = orderControlPlanes(nodes, lastServerAddress ?? leaderAddress);
+  const workers = ofRole('worker');
   const known = choices.order === 'controlplanes-first' ? [...first, ...workers] : [...workers, ...first];
   return [...known, ...ofRole(null)];
 }

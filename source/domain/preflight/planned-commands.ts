@@ -31,7 +31,8 @@ export function chooseTalosctl(nodeVersion: string | null, programs: readonly Ta
 type VersionSkew = 'same' | 'adjacent' | 'too far' | 'not known';
 
 export function getVersionSkew({ version }: TalosctlProgram, nodeVersion: string | null): VersionSkew {
-  const [client, node] = [getMinorVersion(getLastValue(version) ?? ''), getMinorVersion(nodeVersion ?? '')];
+  const client = getMinorVersion(getLastValue(version) ?? '');
+  const node = getMinorVersion(nodeVersion ?? '');
   if (client === null || node === null) return 'not known';
   const distance = Math.abs(getMinorDistance(client, node));
   if (distance === 0) return 'same';

@@ -169,7 +169,8 @@ function waitForEtcdStatus({ observation, memory, where, withData, hasLeader }: 
  */
 function canHaveUnknownMembers({ observation, where, hasLeader }: RestoreContext): boolean {
   const { responding, silent } = groupControlPlanes(observation.nodes);
-  const [running, known] = [where('reports').length, responding.length + silent.length];
+  const running = where('reports').length;
+  const known = responding.length + silent.length;
   return running > 0 && !hasLeader && (running * 2 > known || known % 2 === 0 || observation.isListIncomplete);
 }
 

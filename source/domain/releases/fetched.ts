@@ -35,7 +35,8 @@ export function parseWithdrawnVersions(response: unknown, offered: readonly stri
   // Go writes an empty list as null.
   if (response === null) return [];
   if (!Array.isArray(response)) return null;
-  const [versions, good] = [listStableVersions(response), new Set(offered)];
+  const versions = listStableVersions(response);
+  const good = new Set(offered);
   return versions.length > 1000 || versions.some((version) => good.has(version)) ? null : versions;
 }
 

@@ -121,7 +121,8 @@ export function describeSkip(state: RunState, { node, nodeState }: CurrentStep):
 export function describeAbort(state: RunState): string {
   const left = describeRunLeftovers(state).map((sentence) => ` ${sentence}.`);
   const { task, step, nodes } = state.plan;
-  const [isOne, unit] = [nodes.length === 1, getRunUnit(nodes)];
+  const isOne = nodes.length === 1;
+  const unit = getRunUnit(nodes);
   const to = unit === 'step' ? null : (step?.to ?? null);
   // A node that was left cordoned also counts if it runs the new version.
   const done = state.nodes.filter((own) => own.state === 'done' || (to !== null && own.observation?.version === to));

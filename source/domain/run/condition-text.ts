@@ -140,7 +140,9 @@ export function describeCondition(
 /** Describes the condition of the step at index `at`. `isPostCheckPassed` means that talosctl reported success. */
 export function describeStepCondition(state: RunState, at: number, isPostCheckPassed = false): ConditionText {
   const { plan, nodes, step } = state;
-  const [node, own, { kind: task }] = [plan.nodes[at], nodes[at], getTaskAt(plan, at)];
+  const node = plan.nodes[at];
+  const own = nodes[at];
+  const { kind: task } = getTaskAt(plan, at);
   if (!node || !own) return { heading: '', explanation: '' };
   if (at === state.at && isBlameElsewhere(state))
     return {

@@ -23,7 +23,8 @@ const apiServersUnreadKey = 'api-servers-unread';
 
 function findNodeProblems({ nodes }: PlanInput): readonly ClusterProblem[] {
   return nodes.flatMap((node) => {
-    const [{ address }, name] = [node, nodeName(node)];
+    const { address } = node;
+    const name = nodeName(node);
     const key = `node/${name}`;
     if (isUnresponsive(node)) return [{ key, address, text: `${name} is not responding` }];
     const isReady = getLastValue(node.facts.kubernetes)?.ready;

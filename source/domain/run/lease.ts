@@ -53,7 +53,8 @@ export const describeLeaseHolder = ({ identity, node }: LeaseHolder): string =>
 
 /** Whole minutes, so that plain output does not repeat the line at every renewal. */
 function describeHeldLease(holder: LeaseHolder, { now, renewedAt = holder.since }: LeaseResponse): string {
-  const [ago, left] = [Math.floor((now - renewedAt) / minuteMs), Math.ceil((holder.until - now) / minuteMs)];
+  const ago = Math.floor((now - renewedAt) / minuteMs);
+  const left = Math.ceil((holder.until - now) / minuteMs);
   const format = (minutes: number): string => formatCoarseDuration(minutes * minuteMs);
   const renewal = ago > 0 ? `last renewed ${format(ago)} ago, expires in ${format(left)}` : 'renewed just now';
   return `${describeLeaseHolder(holder)} (${renewal})`;

@@ -41,7 +41,8 @@ const describeEmptiedNodes = ({ plan, emptied = [] }: RunState): readonly string
   });
 
 function describeRunningStep(state: RunState): readonly string[] {
-  const [turn, { step }] = [getCurrentStep(state), state];
+  const turn = getCurrentStep(state);
+  const { step } = state;
   if (!step || !turn) return [];
   const { name } = turn.node;
   const talosctl = `talosctl ${step.action} of ${name}`;
@@ -91,7 +92,8 @@ function describePendingChanges(
 /** Describes what the step at index `at` left behind. Omits the current talosctl and anything that later steps undid. */
 export function describeStepLeftovers(state: RunState, at: number): readonly string[] {
   const { plan, nodes } = state;
-  const [node, own] = [plan.nodes[at], nodes[at]];
+  const node = plan.nodes[at];
+  const own = nodes[at];
   if (!node || !own) return [];
   const { name, address } = node;
   const later = nodes.filter((_, index) => index > at && plan.nodes[index]?.address === address);

@@ -149,7 +149,8 @@ export const withoutEmptied = (state: RunState, uncordoned: readonly string[] = 
 
 /** Returns to the stop. After a problem the differences stay, so the move is offered again. */
 export function endMoveBack(state: RunState, problem: string | null): RunTransition {
-  const [turn, { step }] = [getCurrentStep(state), state];
+  const turn = getCurrentStep(state);
+  const { step } = state;
   const next = {
     ...state,
     isMovingBack: false,

@@ -269,7 +269,8 @@ function buildReportedRows(
  * step is over. The list is empty if nothing was started on the node.
  */
 export function buildNodeStepRows({ state, step: followed, milestones }: NodeStepsInput): readonly StepRow[] {
-  const [turn, { step }] = [getCurrentStep(state), state];
+  const turn = getCurrentStep(state);
+  const { step } = state;
   if (!turn || !step || turn.nodeState.starts === 0) return [];
   const reported = followed?.ticket === step.ticket ? followed.reported : null;
   const seen = milestones?.address === turn.node.address ? milestones : null;

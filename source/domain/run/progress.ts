@@ -156,7 +156,8 @@ export const interpretExit = ({ problems }: ReportedProgress, end: TalosctlExit)
 
 /** Whether talosctl disappeared during the drain. It has not requested the reboot, and nothing else will. */
 export function isInterruptedInDrain({ generation, steps }: ReportedProgress, end: TalosctlExit): boolean {
-  const [drain, reboot] = [steps.find(({ name }) => name === 'drain'), steps.find(({ name }) => name === 'reboot')];
+  const drain = steps.find(({ name }) => name === 'drain');
+  const reboot = steps.find(({ name }) => name === 'reboot');
   const isDraining = drain !== undefined && drain.startedAt !== null && drain.state !== 'done';
   return end.kind === 'unknown' && generation === 'client-driven' && isDraining && reboot?.state === 'waiting';
 }

@@ -202,7 +202,9 @@ function describeCurrentStep(state: RunState, isBrief: boolean): string {
 
 function describeStepStatus(state: RunState, index: number, isBrief: boolean): string {
   const { plan, phase, at } = state;
-  const [node, own, task] = [plan.nodes[index], state.nodes[index], getTaskAt(plan, index)];
+  const node = plan.nodes[index];
+  const own = state.nodes[index];
+  const task = getTaskAt(plan, index);
   if (!node || !own) return '';
   const isOver = phase === 'ended';
   if (own.state === 'done') return describeDoneStep(node, own, task);

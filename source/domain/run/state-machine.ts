@@ -102,7 +102,8 @@ function handleAttemptChoice(
   state: RunState,
   choice: Extract<RunUserChoice, 'watch' | 'uncordon' | 'end talosctl'>,
 ): RunTransition {
-  const [turn, { step }] = [getCurrentStep(state), state];
+  const turn = getCurrentStep(state);
+  const { step } = state;
   if (!turn || !step) return withoutEffects(state);
   const about = { address: turn.node.address, ticket: step.ticket };
   if (choice === 'end talosctl')
@@ -351,7 +352,8 @@ function handleUnpaused(state: RunState): RunTransition {
  * stays paused.
  */
 function handleResumed(state: RunState): RunTransition {
-  const [turn, { step, phase }] = [getCurrentStep(state), state];
+  const turn = getCurrentStep(state);
+  const { step, phase } = state;
   if (phase === 'paused' || !turn) return withoutEffects(state);
   if (phase !== 'working' && phase !== 'failed') return goToNextPhase(state);
   if (!step) return withoutEffects(state);

@@ -189,7 +189,8 @@ function withTrialFailureReasons(
 
 /** Ends the wait and assesses the node on what has been observed so far. */
 export function stopWaitingForNode(state: RunState): RunTransition {
-  const [turn, { step }] = [getCurrentStep(state), state];
+  const turn = getCurrentStep(state);
+  const { step } = state;
   return turn && step ? handleTimeout(state, { ...turn, step }) : withoutEffects(state);
 }
 

@@ -14,7 +14,8 @@ import type {
 
 /** Returns null once all steps are over. */
 export function getCurrentStep({ plan, nodes, at }: Pick<RunState, 'plan' | 'nodes' | 'at'>): CurrentStep | null {
-  const [node, nodeState] = [plan.nodes[at], nodes[at]];
+  const node = plan.nodes[at];
+  const nodeState = nodes[at];
   return node && nodeState ? { task: getTaskAt(plan, at), node, nodeState } : null;
 }
 
@@ -124,7 +125,8 @@ export function haltForUser(state: RunState, reasons: readonly string[], disturb
 
 /** Returns to the node in progress and reassesses it from a new observation. No command is started. */
 export function resumeWatchingNode(state: RunState, reasons: readonly string[] = []): RunTransition {
-  const [turn, { step }] = [getCurrentStep(state), state];
+  const turn = getCurrentStep(state);
+  const { step } = state;
   if (!turn || !step) return withoutEffects(state);
   return {
     state: {

@@ -11,7 +11,9 @@ import type { RunNodeState, RunPlanNode, RunState, StepAttempt } from './types.t
  */
 export function describeChangesWhileAway(before: RunState, now: RunState): readonly string[] {
   if (before.phase === 'ended') return [];
-  const [node, then, own] = [before.plan.nodes[before.at], before.nodes[before.at], now.nodes[before.at]];
+  const node = before.plan.nodes[before.at];
+  const then = before.nodes[before.at];
+  const own = now.nodes[before.at];
   const nodeChanges = node && then && own && before.step ? describeNodeChange(node, then, own, now) : [];
   return [
     ...(node ? describeTalosctlChange(node, before, now) : []),

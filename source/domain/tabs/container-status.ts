@@ -29,7 +29,8 @@ export function summarizeContainerStates(
   const running = statuses.find(({ state }) => state?.running);
   const since = parseTimestamp(running?.state?.running?.startedAt);
   const [exit] = statuses.flatMap(({ state, lastState }) => state?.terminated ?? lastState?.terminated ?? []);
-  const [from, to] = [parseTimestamp(exit?.startedAt), parseTimestamp(exit?.finishedAt)];
+  const from = parseTimestamp(exit?.startedAt);
+  const to = parseTimestamp(exit?.finishedAt);
   const ran = from !== null && to !== null && { ranMs: to - from };
   const startFailure = exit?.reason === 'StartError' && exit.message && { startError: exit.message };
   const waiting = statuses

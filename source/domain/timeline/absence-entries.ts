@@ -76,7 +76,8 @@ function describePlannedBoot(absence: MachineAbsence, boot: KnownBoot, down: rea
     return { kind: 'outage', gravity: 'bad', text, details: [...down, failedBootHint] };
   }
   const { from, ours } = absence;
-  const [operation, by] = [getAbsenceOperation(absence), describeInitiator(absence)];
+  const operation = getAbsenceOperation(absence);
+  const by = describeInitiator(absence);
   const target = getUpgradeTarget(absence, boot);
   if (target !== null && boot.version !== null && boot.version !== target && boot.version === from) {
     return {
@@ -197,7 +198,8 @@ function describePlannedAbsence(
   now: number,
   details: readonly string[],
 ): EntryDescription | null {
-  const [operation, by] = [getAbsenceOperation(absence), describeInitiator(absence)];
+  const operation = getAbsenceOperation(absence);
+  const by = describeInitiator(absence);
   if (operation === 'shutdown' || operation === 'reset')
     return describeRoutineEvent('boot', `${describeCompletedOperation(operation)}${by}`, details);
   if (period.until - period.at > maxPlannedRebootMs) return null;

@@ -104,7 +104,8 @@ function determineBootReason(before: BootLog | undefined, boot: BootLog): BootRe
   if (!before) return { cause: 'unknown', detail: 'the kernel log has no earlier boot' };
   const reason = findShutdownReason(before, boot.startedAt);
   if (reason === null) return { cause: 'unexpected', detail: findKernelCrash(before) };
-  const [from, to] = [findBootedTalosVersion(before), findBootedTalosVersion(boot)];
+  const from = findBootedTalosVersion(before);
+  const to = findBootedTalosVersion(boot);
   // Talos 1.14 writes nothing about an upgrade to this log, so only the version reveals it.
   const isNewVersion = from !== null && to !== null && from !== to;
   const isUpgrade =

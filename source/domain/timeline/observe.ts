@@ -225,7 +225,9 @@ export function getCurrentBootNote(
   own: readonly TimelineNote[],
   now: number,
 ): NoteOfKind<'boot'> | null {
-  const [marker, at, version] = [getBootMarker(node), getBootTime(node), getTalosVersion(node)];
+  const marker = getBootMarker(node);
+  const at = getBootTime(node);
+  const version = getTalosVersion(node);
   if (!isResponding(node) || marker === null || at === null || version === null) return null;
   if (node.facts.identity.status === 'loading') return null;
   // A machine without a hardware clock may have the same marker in every boot.
@@ -257,7 +259,8 @@ function buildEtcdNotes(
   const address = findLeaderAddress(nodes, etcd);
   const leader = nodes.find((node) => node.address === address);
   if (leader) {
-    const [last, machine] = [filterByKind(notes, 'leader').at(-1), toMachineSnapshot(leader)];
+    const last = filterByKind(notes, 'leader').at(-1);
+    const machine = toMachineSnapshot(leader);
     const isSame =
       last && (last.machine.address === address || (machine.id !== null && last.machine.id === machine.id));
     facts.push(isSame ? last : { kind: 'leader', machine, at });

@@ -221,7 +221,8 @@ export function canChangeKubernetesVersion(difference: ConfigDifference): boolea
 
 export const isKubernetesDowngrade = (differences: readonly ConfigDifference[]): boolean =>
   differences.some((difference) => {
-    const [now, then] = [extractVersion(difference.node), extractVersion(difference.folder)];
+    const now = extractVersion(difference.node);
+    const then = extractVersion(difference.folder);
     const isImage = findChangedParts([difference]).length > 0 && isFullVersion(now) && isFullVersion(then);
     return isImage && compareVersions(now, then) > 0;
   });

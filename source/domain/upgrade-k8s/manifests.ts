@@ -123,7 +123,8 @@ function findTalosctlBlocker({ talosctl, talos, version, releases }: ManifestsIn
   if (tool && node && compareMinors(tool, node) < 0) {
     return `talosctl ${talosctl} cannot do this for Talos ${talos}: install talosctl ${node} first`;
   }
-  const [newest, minor] = [findRelease(releases, talosctl ?? '')?.kubernetesRange?.newest, getMinorVersion(version)];
+  const newest = findRelease(releases, talosctl ?? '')?.kubernetesRange?.newest;
+  const minor = getMinorVersion(version);
   if (!newest || minor === null || compareMinors(minor, newest) <= 0) return null;
   return `talosctl ${talosctl} knows Kubernetes up to ${newest}: install a newer one first`;
 }
@@ -202,7 +203,8 @@ export function manifestsAdviceLines(input: ManifestsInput): readonly string[] {
   const command = planManifestsCommand(input);
   if (command === null) return [];
   if ('instead' in command) return command.instead;
-  const [preview, update] = [input.shown([...withoutNoPruneFlag(command), '--dry-run']), input.shown(command)];
+  const preview = input.shown([...withoutNoPruneFlag(command), '--dry-run']);
+  const update = input.shown(command);
   if (preview === null || update === null) return [outdatedManifestsText(input)];
   return [
     outdatedManifestsText(input),

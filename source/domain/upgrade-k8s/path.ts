@@ -101,7 +101,8 @@ function planPrerequisiteUpgrades(
 
 /** Warns if the running Kubernetes versions are unknown or differ. */
 function checkRunningVersions(versions: readonly (string | null)[], known: readonly string[]): readonly Finding[] {
-  const [oldest, newest] = [known[0], known.at(-1)];
+  const oldest = known[0];
+  const newest = known.at(-1);
   if (oldest === undefined || newest === undefined) {
     const reason = 'the Kubernetes version is unknown, so its upgrade cannot be planned or checked';
     return [makeWarning('kubernetes-unknown', reason, 'check that each Talos version of the path supports it')];
@@ -135,7 +136,8 @@ export function withKubernetesSteps(
   if (steps.length === 0) return { steps, problems: [] };
   const known = versions.filter((version) => version !== null && getMinorVersion(version) !== null) as string[];
   known.sort(compareVersions);
-  const [oldest, newest] = [known[0], known.at(-1)];
+  const oldest = known[0];
+  const newest = known.at(-1);
   const problems: Finding[] = [...checkRunningVersions(versions, known)];
   if (oldest === undefined || newest === undefined) return { steps, problems };
   let running: RunningVersionRange = { oldest, newest };

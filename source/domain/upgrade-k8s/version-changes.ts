@@ -36,7 +36,8 @@ export function listPreservedImagePaths(
   isWanted: boolean,
 ): ReturnType<typeof listImageLocations> {
   return listImageLocations(node).filter(({ part }) => {
-    const [desired, own] = [getConfiguredImage(folder, part), getConfiguredImage(node, part)];
+    const desired = getConfiguredImage(folder, part);
+    const own = getConfiguredImage(node, part);
     if (own !== null) return desired === null;
     return desired !== null && !isWanted && parseImageVersion(desired) !== withoutTagVariant(running ?? '');
   });
@@ -68,7 +69,8 @@ const describeVersionChange = ({ part, from, to }: VersionChange): string =>
 
 function listVersionChanges({ before, after, role, running }: VersionCheckInput): readonly VersionChange[] {
   return listPartsForRole(role).flatMap((part) => {
-    const [old, image] = [getConfiguredImage(before, part), getConfiguredImage(after, part)];
+    const old = getConfiguredImage(before, part);
+    const image = getConfiguredImage(after, part);
     const from = old === null ? running && withoutTagVariant(running) : parseImageVersion(old);
     const to = parseImageVersion(image);
     return old === image || (from !== null && from === to) ? [] : [{ part, from, to }];
@@ -86,7 +88,8 @@ function findMinorChangeBlocker(
   { from, to }: VersionChange,
   { after, role, others }: VersionCheckInput,
 ): VersionCheckResult | null {
-  const [old, minor] = [getMinorVersion(from ?? ''), getMinorVersion(to ?? '')];
+  const old = getMinorVersion(from ?? '');
+  const minor = getMinorVersion(to ?? '');
   if (old === null || minor === null || old === minor) return null;
   const isUp = compareMinors(old, minor) < 0;
   if (others.length === 0 || others.some((one) => getMinorVersion(one ?? '') !== minor)) {

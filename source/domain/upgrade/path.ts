@@ -32,7 +32,8 @@ const formatAddReleaseRemedy = (minor: string) =>
 
 /** Lists the latest patch of the running minor, then of each minor in between (Talos docs, Upgrading Talos). */
 function findIntermediateVersions(from: string, target: string, table: ReleaseTable): IntermediateVersions {
-  const [source, goal] = [getMinorVersion(from), getMinorVersion(target)];
+  const source = getMinorVersion(from);
+  const goal = getMinorVersion(target);
   if (source === null || goal === null || source === goal) {
     return { versions: [], problems: [], reachesTarget: true };
   }
@@ -66,7 +67,8 @@ function findIntermediateVersions(from: string, target: string, table: ReleaseTa
 
 /** Returns the etcd minor versions before and after, or null if they are equal or one is unknown. */
 function getEtcdVersionChange(from: string, to: string, table: ReleaseTable): TalosUpgradeStep['etcd'] {
-  const [before, after] = [findRelease(table, from)?.etcd ?? null, findRelease(table, to)?.etcd ?? null];
+  const before = findRelease(table, from)?.etcd ?? null;
+  const after = findRelease(table, to)?.etcd ?? null;
   if (before === null || after === null || before === after) return null;
   return { from: before, to: after };
 }

@@ -84,7 +84,8 @@ export function withoutConditions(template: string, certain: readonly boolean[] 
   const kept = read.lines.map((line, index) => {
     if (line.startsWith('---') || !(read.inside.has(index) || isExpressionLine(line))) return line;
     if (isBlankOrComment(line)) return '';
-    const [path = [], kind] = [paths[index], findDocumentKind(read.lines, index)];
+    const path = paths[index] ?? [];
+    const kind = findDocumentKind(read.lines, index);
     // A section's key is kept, because lines outside the conditional block may belong to it.
     if (kind === undefined && !path.includes(undefined) && /^[^:]*:\s*(?:#.*)?$/.test(line)) return line;
     places.add(kind ?? path.filter(Boolean).join('.'));

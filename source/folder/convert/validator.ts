@@ -63,7 +63,8 @@ async function findFirstRefusedSubsystem(
   moved: readonly string[],
   isRefused: (only: readonly string[]) => Promise<boolean>,
 ): Promise<readonly string[]> {
-  let [good, bad] = [0, moved.length];
+  let good = 0;
+  let bad = moved.length;
   while (bad - good > 1) {
     const middle = Math.floor((good + bad) / 2);
     if (await isRefused(moved.slice(0, middle))) bad = middle;

@@ -53,7 +53,8 @@ function applyStatement(
   rest: string,
   holds: boolean | null,
 ): readonly OpenTemplateBlock[] | null {
-  const [outer, last] = [blocks.slice(0, -1), blocks.at(-1)];
+  const outer = blocks.slice(0, -1);
+  const last = blocks.at(-1);
   if (/^(?:include|import|from|extends|template)$/.test(word)) return null;
   if (word.startsWith('end')) return last ? outer : null;
   if (word.startsWith('el')) {
@@ -128,14 +129,18 @@ export function scanTemplate(original: string, given: TemplateVariables): readon
   let blocks: readonly OpenTemplateBlock[] = [];
   let at = 0;
   for (const match of source.matchAll(templateStatementPattern)) {
-    const [word, rest] = [match[1] ?? match[3] ?? '', match[2] ?? match[4] ?? ''];
-    const [tag, text, applies] = [match[0], source.slice(at, match.index), areAllBlocksActive(blocks)];
+    const word = match[1] ?? match[3] ?? '';
+    const rest = match[2] ?? match[4] ?? '';
+    const tag = match[0];
+    const text = source.slice(at, match.index);
+    const applies = areAllBlocksActive(blocks);
     const holds = word.endsWith('if') ? evaluateCondition(rest, detectTagLanguage(tag), own) : null;
     const next = applyStatement(blocks, word, rest, holds);
     if (next === null) return null;
     segments.push({ text, applies, tag, isClosed: next.length < blocks.length, names: new Map(own) });
     if (word === 'set') applySetStatement(own, rest, applies);
-    [blocks, at] = [next, match.index + tag.length];
+    blocks = next;
+    at = match.index + tag.length;
   }
   const last = { text: source.slice(at), applies: true, tag: '', isClosed: true, names: own };
   return blocks.length === 0 ? [...segments, last] : null;
@@ -148,7 +153,8 @@ const joinSegments = (segments: readonly TemplateSegment[]): string =>
 export function fillTemplate(original: string, known: TemplateVariables): FilledTemplate | null {
   const segments = scanTemplate(original, known);
   if (segments === null) return null;
-  let [text, left] = ['', ''];
+  let text = '';
+  let left = '';
   for (const [index, { text: own, applies, tag, isClosed, names }] of segments.entries()) {
     text += applies ? fillExpressions(own, names) : keepLineBreaks(own);
     const rest = segments.slice(index + 1);

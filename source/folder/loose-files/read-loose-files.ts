@@ -60,13 +60,13 @@ function pickSecretsFile(folder: string, files: readonly FileReadResult[]): Patc
   const own =
     (all.length === 1 ? all[0] : all.find(({ file }) => path.dirname(file) === '.')) ?? findUnreadableSecrets(files);
   if (own) return isParsedFile(own) ? own : { ...toFileWithProblem(own), problem: own.fileError.reason };
-  const [file, documents, lineOf] = ['secrets.yaml', [], () => null];
+  const file = 'secrets.yaml';
   return {
     file,
     path: path.join(folder, file),
     state: '',
-    documents,
-    lineOf,
+    documents: [],
+    lineOf: () => null,
     isJsonPatch: false,
     isAbsent: true,
   };

@@ -89,7 +89,8 @@ function toPathGlob(argument: string): string | null {
 
 function findCommandRole(rest: string, isGenerate: boolean): NodeRole | null {
   const named = isGenerate ? (/(?:--output-types|-t)[= ]+(\S+)/.exec(rest)?.[1] ?? '') : rest;
-  const [isControlPlane, isWorker] = [/control-?plane/.test(named), /worker/.test(named)];
+  const isControlPlane = /control-?plane/.test(named);
+  const isWorker = /worker/.test(named);
   if (isControlPlane === isWorker) return null;
   return isWorker ? 'worker' : 'controlplane';
 }

@@ -102,7 +102,8 @@ export async function readDerivedState(
     applyReading(
       await feed.readFromNodes(remaining, (addresses, via) => client.read(request, addresses, via), { signal }),
       (address, value) => {
-        const [before, digest] = [results.get(address), digests.get(address)];
+        const before = results.get(address);
+        const digest = digests.get(address);
         if (!before || !('derived' in before) || !digest) return null;
         const own = extractDerivedValues(type, (value ?? []) as readonly DerivedResource[], digest);
         return { ...before, derived: { ...before.derived, ...own } };
@@ -127,7 +128,9 @@ export async function saveDerivedState(
   const now = await readDerivedState(engine, unrecorded);
   const failed = new Map<string, string>();
   for (const node of unrecorded) {
-    const [file, boot, own] = [getBaselinePath(stateFolder, node), getBootMarker(node), now.get(node.address)];
+    const file = getBaselinePath(stateFolder, node);
+    const boot = getBootMarker(node);
+    const own = now.get(node.address);
     if (file === null || boot === null || !own || 'problem' in own) {
       failed.set(node.address, own && 'problem' in own ? own.problem : 'not responding');
       continue;

@@ -54,7 +54,8 @@ async function readPendingConfiguration(
     (nodes, via) => client.read('configuration', nodes, via),
     { signal, timeoutMs: readTimeoutsMs.part },
   );
-  const [value, at] = [values.get(address), Date.now()];
+  const value = values.get(address);
+  const at = Date.now();
   if (value) return { status: 'ok', value, at };
   return {
     status: 'failed',

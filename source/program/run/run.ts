@@ -56,7 +56,8 @@ function nudgeRunOnNodeChange({ store }: Engine, runner: RunDriver): () => void 
     if (view.kind !== 'ours' || view.run.state.phase !== 'working') return;
     const address = view.run.state.plan.nodes[view.run.state.at]?.address;
     if (address === undefined) return;
-    const [previous, now] = [before.nodes.byId[address], nodes.byId[address]];
+    const previous = before.nodes.byId[address];
+    const now = nodes.byId[address];
     // A health check that flaps must not cause more reads.
     const getStatus = (node?: NodeRecord) =>
       node && !allowance.early ? getLastValue(node.facts.machineStatus)?.stage : node?.facts.machineStatus;

@@ -84,7 +84,8 @@ export function listApplicationPodObjects(world: World, isNodeReady: ReadinessCh
     const { kind } = application;
     const state = world.nodes.find(({ applicationPods }) => applicationPods.includes(pod));
     if (state?.nodeDeleted) return [];
-    const [{ name }, hash] = [parseNamespacedName(application.id), getTemplateHash(application)];
+    const { name } = parseNamespacedName(application.id);
+    const hash = getTemplateHash(application);
     return {
       metadata: {
         ...parseNamespacedName(pod.id),

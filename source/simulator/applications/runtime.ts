@@ -15,7 +15,8 @@ export function getPodCpuSeconds(
   { bootedAt }: NodeState,
   now: number,
 ): number {
-  const [start, end] = [Math.max(from, bootedAt), Math.min(to, now)];
+  const start = Math.max(from, bootedAt);
+  const end = Math.min(to, now);
   if (end <= start) return 0;
   const busy = getBusySeconds({ ...loadCurve, address: application.id }, start, end);
   return (busy / loadCurve.average) * (application.millicores / 1000);

@@ -46,7 +46,8 @@ function classifyNodes({ nodes }: World['scenario'], faults: readonly ActiveFaul
     nodes
       .filter(({ address }) => names.some((name) => isFaultActive(faults, name, address)))
       .map((one) => one.hostname);
-  const [closed, rebooting] = [listWith(unschedulableFaults), listWith(['rebooting'])];
+  const closed = listWith(unschedulableFaults);
+  const rebooting = listWith(['rebooting']);
   return {
     open: nodes.map(({ hostname }) => hostname).filter((name) => !closed.includes(name)),
     lost: listWith(lostFaults).filter((name) => !rebooting.includes(name)),

@@ -150,7 +150,8 @@ function validateAndApply(call: TalosctlCall, state: NodeState, text: string): A
 /** Only a fault triggers this, because a practice cluster's Kubernetes is never really too old for Talos. */
 function findKubernetesAgeErrors({ faults }: World, { node }: NodeState): readonly string[] {
   if (!isFaultActive(faults, 'kubernetes-too-old', node.address)) return [];
-  const [talos, minor] = [node.talosVersion.replace('v', ''), parseMinorVersion(node.talosVersion) + 17];
+  const talos = node.talosVersion.replace('v', '');
+  const minor = parseMinorVersion(node.talosVersion) + 17;
   const reason = `version of Kubernetes 1.${minor}.4 is too old to be used with Talos ${talos}`;
   return [`kube-scheduler image is not valid: ${reason}`];
 }

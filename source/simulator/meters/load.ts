@@ -43,7 +43,8 @@ function integrateJobLoad({ period, length, height }: PeriodicJob, seconds: numb
 
 /** Returns how long one core was busy. `from` and `to` are in ms since the epoch. */
 export function getBusySeconds(node: LoadInputs, from: number, to: number): number {
-  const [start, end] = [getShiftedUptimeSeconds(node, from), getShiftedUptimeSeconds(node, to)];
+  const start = getShiftedUptimeSeconds(node, from);
+  const end = getShiftedUptimeSeconds(node, to);
   const base = node.load / 2;
   const done = periodicJobs.reduce((sum, job) => sum + integrateJobLoad(job, end) - integrateJobLoad(job, start), 0);
   return base * (end - start) + (1 - base) * done;

@@ -81,7 +81,8 @@ function getCephHealthChecks(
   const quorum = listMonitorPods(conditions).filter((pod) => isWorkloadRunning(pods, pod));
   const monitorsDown = conditions.hosts.length - quorum.length;
   const pgs = recovery?.degradedGroups ?? 0;
-  const [objects, total] = [pgs * 100, placementGroupCounts.all * 300];
+  const objects = pgs * 100;
+  const total = placementGroupCounts.all * 300;
   const share = ((100 * objects) / total).toFixed(3);
   return {
     ...(osdsDown > 0 && { OSD_DOWN: `${osdsDown} osds down` }),

@@ -13,7 +13,9 @@ import {
 
 /* Simulates Longhorn with its default settings. The objects and rules follow longhorn-manager. */
 
-const [photos, documents, archive] = ['media/photos', 'home/documents', 'backup/archive'] as const;
+const photos = 'media/photos';
+const documents = 'home/documents';
+const archive = 'backup/archive';
 
 /** A number is the progress of a rebuild, in percent. */
 type ReplicaState = 'good' | 'failed' | number;

@@ -32,7 +32,8 @@ function findRemovedFeatureUses(
 ): { readonly settings: readonly string[]; readonly notes: readonly string[] } {
   // A kubelet that is down does not report its version, so the configured image's tag is used.
   const version = running ?? parseImage(getConfiguredImage(documents, 'kubelet') ?? '')?.tag ?? '';
-  const [from, minor] = [getMinorVersion(version), getMinorVersion(to)];
+  const from = getMinorVersion(version);
+  const minor = getMinorVersion(to);
   if (from === null || minor === null || compareMinors(from, minor) >= 0) return { settings: [], notes: [] };
   const uses = listRemovedUses(documents, from, minor);
   const settings = uses.filter(
@@ -57,7 +58,8 @@ function checkTalosCompatibility(
   to: string,
   releases: ReleaseTable,
 ): UnreadyStatus | null | undefined {
-  const [minor, range] = [getMinorVersion(to), findRelease(releases, talos)?.kubernetesRange];
+  const minor = getMinorVersion(to);
+  const range = findRelease(releases, talos)?.kubernetesRange;
   if (minor === null || !range) return undefined;
   const supportedRangeText = `Talos ${talos} works with Kubernetes ${range.oldest} to ${range.newest}`;
   if (compareMinors(minor, range.newest) > 0) {
@@ -77,7 +79,8 @@ export function buildConfigForUpgrade(
 ): ProposedConfig | UnreadyStatus {
   const documents = getPersistedDocuments(there);
   if (!documents) return toBlockedStatus('its configuration cannot be read');
-  const [role, running] = [getNodeRole(node), getLastValue(node.facts.kubernetesVersion)];
+  const role = getNodeRole(node);
+  const running = getLastValue(node.facts.kubernetesVersion);
   const talos = getLastValue(node.facts.version)?.talosVersion ?? '';
   const blocker = checkTalosCompatibility(talos, running, upgrade.to, releases);
   if (blocker) return blocker;

@@ -59,7 +59,8 @@ function getValidationCacheKey(text: string, node: NodeRecord): string {
 }
 
 function isTalosctlOlder(talosctl: string | null, talos: string | null): boolean {
-  const [own, its] = [getMinorVersion(talosctl ?? ''), getMinorVersion(talos ?? '')];
+  const own = getMinorVersion(talosctl ?? '');
+  const its = getMinorVersion(talos ?? '');
   return own === null || its === null || getMinorDistance(own, its) > 0;
 }
 

@@ -84,7 +84,8 @@ export const initialDoctorState: DoctorState = {
 /** Other parts are read at the same time, so only this one is taken from the results. */
 function mergeReadings(before: DoctorState['nodes'], results: DoctorState['nodes'], key: string): DoctorState['nodes'] {
   const merged = [...results].map(([address, result]) => {
-    const [known, reading] = [before.get(address), result.readings[key]];
+    const known = before.get(address);
+    const reading = result.readings[key];
     const others = known?.boot === result.boot ? known?.readings : result.readings;
     return [
       address,

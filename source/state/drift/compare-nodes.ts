@@ -145,7 +145,8 @@ function convertToEntryLayout(
   const { hostname, role, address } = toMatchedNode(node);
   const convert = (one: ActiveAndDiskConfigs['disk']) =>
     one?.documents && convertLayout?.(getEntryDocuments(entry), one.documents, { name: hostname ?? address, role });
-  const [active, disk] = [convert(current.active), convert(current.disk)];
+  const active = convert(current.active);
+  const disk = convert(current.disk);
   if (!active && !disk) return { current, oldForm: null };
   const own = disk ?? (current.disk?.documents ? null : active);
   return {
@@ -200,7 +201,8 @@ export async function compareNodesWithFolder(
     const reading = await readConfigs(addresses, signal);
     for (const node of group) {
       if (signal.aborted) return;
-      const [entry, there] = [entries[node.address], reading.values.get(node.address)];
+      const entry = entries[node.address];
+      const there = reading.values.get(node.address);
       const reason = reading.errors.get(node.address)?.message ?? reading.endpointFailure?.message ?? 'no response';
       if (entry) saveComparisons({ [node.address]: there ? compare(node, entry, there) : { kind: 'unread', reason } });
       // Yielding between nodes lets key presses be handled.

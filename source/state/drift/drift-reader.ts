@@ -29,7 +29,8 @@ const serializeConfigs = (reading: FolderReading): string =>
 function hasAnyVersionChanged({ nodes }: ClusterState, { nodes: before }: ClusterState): boolean {
   if (nodes === before) return false;
   return nodes.ids.some((id) => {
-    const [facts, old] = [nodes.byId[id]?.facts, before.byId[id]?.facts];
+    const facts = nodes.byId[id]?.facts;
+    const old = before.byId[id]?.facts;
     if (!facts || !old || facts === old) return false;
     const pairs = [
       [getLastValue(old.version)?.talosVersion, getLastValue(facts.version)?.talosVersion],

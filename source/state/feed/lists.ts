@@ -184,7 +184,8 @@ export function watchEtcdList(store: ClusterStore, readList: () => void): () => 
     const before = lastNodes;
     lastNodes = nodes;
     const hasChanged = nodes.ids.some((id) => {
-      const [old, now] = [before.byId[id], nodes.byId[id]];
+      const old = before.byId[id];
+      const now = nodes.byId[id];
       if (!old || !now || old === now) return false;
       const signature = getEtcdStatusSignature(old);
       return signature !== null && signature !== getEtcdStatusSignature(now);

@@ -157,7 +157,8 @@ function hasServicesChanged(before: NodeRecord, now: NodeRecord | undefined): bo
     const list = node && getLastValue(node.facts.services);
     return list ? list.map(({ id, state, health }) => `${id} ${state} ${health}`).join() : null;
   };
-  const [old, current] = [states(before), states(now)];
+  const old = states(before);
+  const current = states(now);
   return old !== null && current !== null && old !== current;
 }
 

@@ -88,7 +88,8 @@ const toUnreadProblem = (error: Failure | null): ApiServerProblem | null =>
 /** A failed read keeps a known problem. */
 function judgeApiServer(node: NodeRecord, own = emptyTabsState, response?: ReadyzResult): ApiServerProblem | null {
   const listed = getPartReading(own, 'pods').loaded;
-  const [containers, pods] = [getLastValue(listed), getLastValue(getPartReading(own, 'staticPods').loaded)];
+  const containers = getLastValue(listed);
+  const pods = getLastValue(getPartReading(own, 'staticPods').loaded);
   const failing = response?.kind === 'failing' ? response.checks : null;
   const unread = containers || pods?.length ? null : toUnreadProblem(getLoadError(listed));
   const known = node.apiServer?.kind === 'unread' ? null : node.apiServer;

@@ -220,7 +220,8 @@ export class GaugeReader {
 
   async #readPods(entry: NodeGaugeState): Promise<void> {
     const stats = await this.#createNodeReader(entry)('podStats');
-    const [before, at] = [entry.pods, Date.now()];
+    const before = entry.pods;
+    const at = Date.now();
     entry.pods = typeof stats === 'string' ? null : { uses: stats.value, at };
     if (!entry.pods) return this.#show(entry, { pods: null });
     const now = entry.pods.uses;

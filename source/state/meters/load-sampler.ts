@@ -121,7 +121,8 @@ export function startLoadSampler({ store, client, channel, isWatched }: LoadSamp
 
   const unsubscribe = store.subscribe(({ nodes }, before) => {
     for (const address of shown) {
-      const [node, old] = [nodes.byId[address], before.nodes.byId[address]];
+      const node = nodes.byId[address];
+      const old = before.nodes.byId[address];
       const isSampled = isCurrent(address) && counters.get(address)?.sample !== null;
       if (getCpuSampleVersion(node) === getCpuSampleVersion(old) || isSampled) continue;
       const percent = node?.cpuPercent ?? null;

@@ -44,7 +44,8 @@ function buildNodeFlags(state: ClusterState): readonly string[] {
   if (!isKnown || machines.length === 0) return [];
   const joinAddresses = (requiredRole: NodeRole): string =>
     machines.flatMap(({ role, address }) => (role === requiredRole && address ? [address] : [])).join();
-  const [controlPlanes, workers] = [joinAddresses('controlplane'), joinAddresses('worker')];
+  const controlPlanes = joinAddresses('controlplane');
+  const workers = joinAddresses('worker');
   return [
     ...(controlPlanes ? ['--control-plane-nodes', controlPlanes] : []),
     ...(workers ? ['--worker-nodes', workers] : []),

@@ -44,7 +44,8 @@ export function withNodeFact<K extends NodeSurveyKey>(
 /** Forgets what was read from these nodes in an earlier boot. */
 export function withCurrentBoots(survey: PlanSurvey, nodes: readonly NodeRecord[]): PlanSurvey {
   const changed = nodes.flatMap((node) => {
-    const [{ boot: before, ...own }, boot] = [getNodeSurvey(survey, node.address), getBootMarker(node)];
+    const { boot: before, ...own } = getNodeSurvey(survey, node.address);
+    const boot = getBootMarker(node);
     if (!boot || boot === before) return [];
     return [[node.address, { ...(before ? forgetAtBoot(own, getReadingTerms) : own), boot }] as const];
   });

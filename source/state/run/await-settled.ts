@@ -48,8 +48,8 @@ class MovedPodWatch {
 
   /** A restart starts the time again, because a pod without a probe looks well between its crashes. */
   note(restarts: readonly RestartCount[]): void {
-    if (restarts.some(({ label, count }) => count > (this.#restarts.get(label) ?? count)))
-      [this.#until, this.hasSeenRestart] = [null, true];
+    if (restarts.some(({ label, count }) => count > (this.#restarts.get(label) ?? count))) this.#until = null;
+    this.hasSeenRestart = true;
     this.#restarts = new Map([...this.#restarts, ...restarts.map(({ label, count }) => [label, count] as const)]);
   }
 

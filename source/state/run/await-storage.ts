@@ -57,7 +57,8 @@ async function waitForHealthyStorage(
     if (serializeBlockers(awaited) !== serializeBlockers(last))
       context.dispatch({ type: 'storage awaited', ticket, awaited });
     stalledMs = JSON.stringify(awaited) === JSON.stringify(last) ? stalledMs + storagePollIntervalMs : 0;
-    [marks, last] = [next, awaited];
+    marks = next;
+    last = awaited;
     await abortableDelay(storagePollIntervalMs / waitSpeed, signal);
   }
   return {

@@ -134,7 +134,9 @@ async function runCheckEffect(
   signal: AbortSignal,
 ): Promise<RunEvent> {
   const { tools, state, onChecks } = context;
-  const [{ handlers }, run, { ticket }] = [tools, state(), effect];
+  const { handlers } = tools;
+  const run = state();
+  const { ticket } = effect;
   if (effect.type === 'prepare') {
     const problems = (error: unknown) => ({ problems: [explainError(error)], snapshot: null });
     return { type: 'prepared', ticket, ...(await handlers.prepare(run, report, signal).catch(problems)) };

@@ -36,7 +36,8 @@ export function createRunNodeWatcher(context: EffectContext): RunNodeWatcher {
     )
       return false;
     if (isStuck() || state().phase !== 'working') return false;
-    const [at, { since }] = [now(), waited];
+    const at = now();
+    const { since } = waited;
     const silentSince = Math.max(since, context.answeredAt() ?? since);
     if (at - since >= limits.maxWait || at - silentSince >= limits.silence) return true;
     // The `quiet` limit applies only to a responding node, because an unresponsive one has the `silence` limit.

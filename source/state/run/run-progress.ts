@@ -206,7 +206,8 @@ export function toRunProgress(live: LiveRun, step: FollowedStep | null, recordPr
  * observed. `isRunning` returns true if the talosctl of a ticket was found to be running.
  */
 export function updateResumeSummary(live: LiveRun, isRunning: (ticket: number) => boolean): void {
-  const [{ state }, { before }] = [live.track, live];
+  const { state } = live.track;
+  const { before } = live;
   if (before === null) return;
   const { step, phase } = state;
   const isOpen = (phase === 'working' || phase === 'failed') && step !== null;

@@ -37,11 +37,9 @@ function createTrialTimer(
 ): (track: RunTracker) => void {
   let running: number | null = null;
   return ({ state, appliedAt }) => {
-    const [end, address, ticket] = [
-      getTrialDeadline(state, appliedAt),
-      getCurrentStep(state)?.node.address,
-      state.step?.ticket ?? null,
-    ];
+    const end = getTrialDeadline(state, appliedAt);
+    const address = getCurrentStep(state)?.node.address;
+    const ticket = state.step?.ticket ?? null;
     // A new step cancels the timer. If that step never starts, the trial continues and needs a new timer.
     if (ticket !== running) running = null;
     if (end === null || address === undefined || ticket === null || ticket === running) return;

@@ -141,7 +141,9 @@ export function readNoteFiles(
   const files: NoteFile[] = [];
   let bytesLeft = maxFolderBytes;
   for (const { name, stats } of listed) {
-    const [file, writtenAt, bytes] = [path.join(folder, name), stats.mtimeMs, Math.max(stats.size, diskBlockBytes)];
+    const file = path.join(folder, name);
+    const writtenAt = stats.mtimeMs;
+    const bytes = Math.max(stats.size, diskBlockBytes);
     if (now - writtenAt > maxTimelineAgeMs || bytes > maxFileBytes || bytesLeft < bytes) {
       emptyOnError(() => [rmSync(file)]);
       continue;

@@ -70,9 +70,11 @@ const toTimelineObservation = (state: ClusterState, at: number): TimelineObserva
  */
 function findNodesWorthReading(state: ClusterState, before: ClusterState): readonly string[] {
   if (state.nodes === before.nodes) return [];
-  const [current, earlier] = [selectHealthByKey(state), selectHealthByKey(before)];
+  const current = selectHealthByKey(state);
+  const earlier = selectHealthByKey(before);
   return state.nodes.ids.filter((address) => {
-    const [old, node] = [before.nodes.byId[address], state.nodes.byId[address]];
+    const old = before.nodes.byId[address];
+    const node = state.nodes.byId[address];
     const [then, memory] = [old, node].map((one) => one && getLastValue(one.facts.memory));
     const hasFreed = then && memory && then.usedBytes - memory.usedBytes > memory.totalBytes / 10;
     return (
@@ -165,7 +167,8 @@ function recordLiveView({ cluster, now }: TimelineRecorderOptions, record: () =>
     await record().readLogs(running.signal);
     publish();
     await record().readRecent(only, running.signal);
-    [isRequesting, isReading] = [false, false];
+    isRequesting = false;
+    isReading = false;
     publish();
     if (pending === null) scheduleTick();
   }
@@ -176,7 +179,8 @@ function recordLiveView({ cluster, now }: TimelineRecorderOptions, record: () =>
     isAskedFor = false;
     if (pending === null || (pending.size > 0 && now() - requestedAt >= minuteMs)) {
       void readHistory(pending);
-      [pending, requestedAt] = [new Set(), now()];
+      pending = new Set();
+      requestedAt = now();
     } else if (record().isLogDue()) void readHistory(new Set());
   }
 
@@ -197,7 +201,8 @@ function recordLiveView({ cluster, now }: TimelineRecorderOptions, record: () =>
   }
 
   function refresh(): void {
-    [pending, isAskedFor] = [null, true];
+    pending = null;
+    isAskedFor = true;
     scheduleTick();
   }
 

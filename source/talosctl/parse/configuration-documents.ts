@@ -116,7 +116,9 @@ function findChild(
 
 /** Returns how many segments of the path exist, and the offset at which the last of them starts. */
 function findDeepestMatch(contents: YAML.ParsedNode | null, path: readonly DocumentPathSegment[]) {
-  let [start, value, depth]: [number, unknown, number] = [contents?.range[0] ?? 0, contents, 0];
+  let start: number = contents?.range[0] ?? 0;
+  let value: unknown = contents;
+  let depth: number = 0;
   for (const step of path) {
     const child = findChild(value, step);
     if (child === null) break;
@@ -141,7 +143,8 @@ export function createLineFinder(text: string): LineFinder {
   return (at, path) => {
     const same = [...documents].filter((one) => {
       if (!YAML.isMap(one.contents)) return false;
-      const [kind, name] = [toNonEmptyString(one.get('kind')) ?? 'v1alpha1', toNonEmptyString(one.get('name'))];
+      const kind = toNonEmptyString(one.get('kind')) ?? 'v1alpha1';
+      const name = toNonEmptyString(one.get('name'));
       return kind === at.kind && (at.name === null || name === at.name);
     });
     // A patch may repeat a document, so the one that matches most of the path is used.

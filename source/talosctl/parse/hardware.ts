@@ -123,7 +123,8 @@ function parseGoTime(cell: string | undefined): { readonly seconds: number; read
 }
 
 export function parseTimeCheckRow(row: TalosctlRow): ClockOffset | null {
-  const [own, server] = [parseGoTime(row['NODE-TIME']), parseGoTime(row['NTP-SERVER-TIME'])];
+  const own = parseGoTime(row['NODE-TIME']);
+  const server = parseGoTime(row['NTP-SERVER-TIME']);
   const name = sanitizeLine(row['NTP-SERVER'] ?? '');
   if (own === null || server === null || name === '') return null;
   return { server: name, aheadMs: own.seconds - server.seconds + (own.fraction - server.fraction) };

@@ -130,7 +130,8 @@ export function applyTextEdits(text: string, edits: readonly TextEdit[]): Edited
   const parts: string[] = [];
   /** This records the line at which each edit starts in the new text, and how many lines it adds. */
   const moves: { readonly line: number; readonly breaks: number; readonly more: number }[] = [];
-  let [at, line] = [0, 1];
+  let at = 0;
+  let line = 1;
   for (const edit of edits.toSorted((one, other) => one.start - other.start)) {
     if (edit.start < at) continue;
     const between = text.slice(at, edit.start);

@@ -198,7 +198,8 @@ function writeChangedCells(writer: CellWriter, row: number, before: PaintedLine,
     writer.write(cell, width);
     nextColumn = column + width;
   }
-  const [end, shownEnd] = [after.cells.length, before.cells.length];
+  const end = after.cells.length;
+  const shownEnd = before.cells.length;
   if (shownEnd <= end) return;
   writer.moveOver(row, end, after.cells.slice(nextColumn, end));
   if (shownEnd - end >= minEraseLength) writer.erase();

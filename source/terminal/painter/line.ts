@@ -99,7 +99,8 @@ export const getBlankStyle = (style: SgrStyle): SgrStyle => (style === '' ? '' :
 export const getSgrTransition = memoize((from, to) => {
   if (from === to) return '';
   if (to === '') return '\x1b[m';
-  const [before, after] = [parseStyle(from), parseStyle(to)];
+  const before = parseStyle(from);
+  const after = parseStyle(to);
   const ends = sgrAttributeCodes.filter(
     ([brightness]) => before.attributes.has(brightness) && !after.attributes.has(brightness),
   );

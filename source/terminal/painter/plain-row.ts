@@ -10,7 +10,8 @@ export interface PositionedText {
 }
 
 function writeTextToCells(glyphs: string[], styles: SgrStyle[], { x, styled, clip }: PositionedText): void {
-  const [from, to] = [Math.max(0, clip.x1), clip.x2];
+  const from = Math.max(0, clip.x1);
+  const to = clip.x2;
   let style: SgrStyle = '';
   let column = x;
   for (let at = 0; at < styled.length && column < to; at++) {

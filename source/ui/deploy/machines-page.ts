@@ -30,7 +30,8 @@ const memoryText = ({ memoryBytes }: BareMachine): string =>
 
 /** Returns a name such as "Dell OptiPlex 7050". Some product names already include the manufacturer. */
 function describeMakeAndModel({ system }: BareMachine): string {
-  const [maker, product] = [system?.manufacturer ?? '', system?.product ?? ''];
+  const maker = system?.manufacturer ?? '';
+  const product = system?.product ?? '';
   return product.startsWith(maker) ? product : `${maker} ${product}`.trim();
 }
 

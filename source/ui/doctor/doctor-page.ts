@@ -120,7 +120,8 @@ const getFindingNode = (screen: Screen): string | null => getViewNodeAtCursor(sc
 
 /** Opens the tab, log or resource that shows more about the finding. */
 function openFindingDetails(screen: Screen): void {
-  const [finding, address] = [getSelectedFinding(screen), getFindingNode(screen)];
+  const finding = getSelectedFinding(screen);
+  const address = getFindingNode(screen);
   if (!finding) return;
   const opens = getFindingLink(finding);
   const crashed = [...(getCurrentApps(screen.cluster())?.values() ?? [])]

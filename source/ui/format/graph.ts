@@ -36,7 +36,8 @@ export function isFlatSeries(values: PercentSeries): boolean {
 
 /** Returns two parts that can be coloured separately. The bar is empty only at 0 % and full only from 95 %. */
 export function renderMeterBar(percent: number, width: number): { filled: string; rest: string } {
-  const [minCells, maxCells] = [percent > 0 ? 1 : 0, percent >= 95 ? width : width - 1];
+  const minCells = percent > 0 ? 1 : 0;
+  const maxCells = percent >= 95 ? width : width - 1;
   const cells = Math.max(0, Math.min(maxCells, Math.max(minCells, Math.round((percent * width) / 100))));
   // Full blocks would merge with the rows above and below. The Linux console has both characters.
   return { filled: '■'.repeat(cells), rest: '·'.repeat(width - cells) };
@@ -46,7 +47,8 @@ const bitRateUnits = ['bit/s', 'kbit/s', 'Mbit/s', 'Gbit/s'];
 
 /** Returns a text such as "3.1 Mbit/s" or "420 kbit/s". */
 export function formatBitRate(bitsPerSecond: number): string {
-  let [value, unit] = [bitsPerSecond, 0];
+  let value = bitsPerSecond;
+  let unit = 0;
   for (; value >= 999.5 && unit < bitRateUnits.length - 1; unit += 1) value /= 1000;
   return `${value.toFixed(unit > 0 && value < 9.95 ? 1 : 0)} ${bitRateUnits[unit]}`;
 }

@@ -78,7 +78,8 @@ export function allKeysHelpLines(screen: Screen, columns: number): readonly Line
     ];
   };
   const { here, others } = orderKeyGroups(screen.bindings, focus);
-  const [currentLines, otherLines] = [here.flatMap(groupLines), others.flatMap(groupLines)];
+  const currentLines = here.flatMap(groupLines);
+  const otherLines = others.flatMap(groupLines);
   if (currentLines.length + otherLines.length === 0)
     return [toLine(` No key matches “${search}”. Esc clears the search.`)];
   return [

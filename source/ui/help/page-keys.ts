@@ -102,7 +102,8 @@ export function pageKeysHelpLines(screen: Screen, columns: number, rows: number)
     helpColumnLines(screen, cells, width),
   );
   const lines = Array.from({ length: Math.max(left.length, right.length) }, (_, row): Line => {
-    const [first = blankLine, second] = [left[row], right[row]];
+    const first = left[row] ?? blankLine;
+    const second = right[row];
     return second
       ? [...first, span(' '.repeat(Math.max(0, width - displayWidth(lineToText(first))))), ...second]
       : first;

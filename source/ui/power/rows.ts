@@ -88,7 +88,8 @@ const formatCheckTitle = ({ title, findings: { length } }: PowerCheck): string =
   length > 1 ? `${title} (${length})` : title;
 
 function checkRows({ plan: { checks } }: PowerPageData, columns: number): readonly PowerRow[] {
-  const [own, folded] = [listUnfoldedChecks(checks), checks.filter(isCheckFolded)];
+  const own = listUnfoldedChecks(checks);
+  const folded = checks.filter(isCheckFolded);
   const titled = own.map((check) => ({ ...check, title: formatCheckTitle(check) }));
   const lines = formatCheckRows(titled, columns);
   const passed: PowerRow = { key: 'passed', kind: 'folded', checks: folded, line: formatFoldedRow(folded) };
@@ -130,7 +131,8 @@ function withGroupLabels(rows: readonly PowerRow[]): readonly PowerRow[] {
 function buildRows(data: PowerPageData, columns: number): readonly PowerRow[] {
   // The options stay visible because a different option may result in something to apply.
   if (data.plan.verdict === 'nothing to do') return withGroupLabels(optionRows(data));
-  const [nodes, checks] = [nodeRows(data, columns), checkRows(data, columns)];
+  const nodes = nodeRows(data, columns);
+  const checks = checkRows(data, columns);
   return withGroupLabels([
     taskSummaryRow(data),
     ...optionRows(data),

@@ -116,7 +116,9 @@ const planTextsByTask = {
 const valueColumnOffset = 18;
 
 function buildPlanContent(screen: Screen, columns: number): PageContent {
-  const [draft, rows, row] = [getRecoveryDraft(screen), listDraftRows(screen), getSelectedDraftRow(screen)];
+  const draft = getRecoveryDraft(screen);
+  const rows = listDraftRows(screen);
+  const row = getSelectedDraftRow(screen);
   if (!draft || !row) return { head: [], rows: [], keys: [], title: '', details: [] };
   const { title, start, notes } = planTextsByTask[draft.task];
   const idle = draft.path ? `${keyLabel('continue', 'c')} to start` : '↵ to choose a snapshot';

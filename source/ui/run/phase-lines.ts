@@ -60,7 +60,8 @@ const activityOrComparisonLines = (input: RunBodyInput): readonly Line[] => [
 
 function workingLines(input: RunBodyInput): readonly Line[] {
   const { screen, run, now, columns } = input;
-  const [{ state }, step] = [run, getOwnStep(run)];
+  const { state } = run;
+  const step = getOwnStep(run);
   const kubernetes = getLastValue(screen.upgrade.survey.getState().cluster.kubernetes);
   const isDraining = step?.reported.steps.some(({ name, state: how }) => name === 'drain' && how === 'running');
   const late = step && isDraining ? filterSlowEvictions(step.reported.evictions, now) : [];

@@ -191,7 +191,9 @@ function confirmPromptLine(screen: Screen, run: RunProgress): Line | null {
 const minLogRows = 3;
 
 /** This many rows are reserved for the text, an open log and the nodes, so that the progress bars rarely change layout. */
-const [usualBody, usualLog, minNodes] = [4, 8, 3];
+const usualBody = 4;
+const usualLog = 8;
+const minNodes = 3;
 
 /** The heading, the title, one line of text and the prompt. */
 const minRowsBesideForecast = 4;
@@ -259,7 +261,8 @@ function arrangePage(screen: Screen, columns: number, pageRows: number, now: num
   const row = sheet ? [] : layoutQuestion(input).row;
   const forecast = [...interruptions, ...row];
   const { length } = body.lines;
-  const [titleRows, questionRows] = [Math.min(1, length), forecast.length + Number(question !== null)];
+  const titleRows = Math.min(1, length);
+  const questionRows = forecast.length + Number(question !== null);
   const wantsLog = sheet === null && shouldShowLog(run.state.phase, getVisibleRunLog(page, view));
   // A log that nobody asked for gets only the rows that are left over.
   const isLogReserved = wantsLog && page.log !== null;

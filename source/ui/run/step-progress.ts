@@ -68,7 +68,8 @@ function describeWaitTime(run: RunProgress, now: number): string {
   const observation = state.nodes[state.at]?.observation ?? null;
   const isDown = observation !== null && !observation.answers;
   const isBackSoon = !isDownAfterTask(getTaskAt(state.plan, state.at));
-  const [done, kind] = [listDoneNodeDurations(run), getStepDurationKind(state)];
+  const done = listDoneNodeDurations(run);
+  const kind = getStepDurationKind(state);
   return [
     ...(isDown && milestones ? [describeLastSeen(milestones.answeredAt, now, isBackSoon && done.length === 0)] : []),
     // The typical duration is left out if the "last seen" text or the progress bar of a new image already shows it.

@@ -13,7 +13,8 @@ export const dimFlagsAndHashes = (line: Line): Line =>
     text.split(dimmedPartPattern).flatMap((part, index) => (part ? span(part, index % 2 === 1 ? 'dim' : tone) : [])),
   );
 
-const [first, further] = [3, 7];
+const first = 3;
+const further = 7;
 
 /** Wraps the whole command. A flag stays on one line with its value if both fit. */
 export function fullCommandLines(command: string, columns: number): readonly Line[] {

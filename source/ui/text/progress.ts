@@ -85,7 +85,8 @@ function compactPhaseLines(phases: readonly ProgressPhase[], now: number, column
   const lines: Span[][] = [];
   let freeWidth = 0;
   for (const phase of phases) {
-    const [outcome, time] = [describeOutcome(phase), formatElapsed(phase, now)];
+    const outcome = describeOutcome(phase);
+    const time = formatElapsed(phase, now);
     const text = [formatPhaseTitle(phase, now), outcome, outcome && time && 'after', time].filter(Boolean).join(' ');
     const width = displayWidth(text) + 2;
     if (width > freeWidth) {

@@ -56,7 +56,8 @@ const maxNameWidth = 20;
 /** Draws a strip for each marked node (or every node if none is marked), with a time axis below. */
 export function timelineStripLines(screen: Screen, columns: number): readonly Line[] {
   const { entries } = screen.sources.timeline.getState();
-  const [{ nodes, clock }, { marked }] = [screen.cluster(), screen.view.getState()];
+  const { nodes, clock } = screen.cluster();
+  const { marked } = screen.view.getState();
   const shown = selectNodes(nodes).filter(({ address }) => marked.length === 0 || marked.includes(address));
   if (screen.layout().page < minPageRows || shown.length > maxStripNodes || entries.length === 0) return [];
   const nameWidth = Math.min(maxNameWidth, Math.max(...shown.map((node) => displayWidth(nodeName(node)))));

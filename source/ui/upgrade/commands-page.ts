@@ -21,7 +21,9 @@ const isKubernetesFirst = ({ steps }: UpgradePlan): boolean =>
 
 /** Explains what the start key does, or why a run cannot start. */
 function startKeyHint(screen: Screen): { readonly text: string; readonly tone: Tone } {
-  const [start, copy, write] = [keyLabel('start-run', 'R'), keyLabel('copy', 'y'), keyLabel('write', 'w')];
+  const start = keyLabel('start-run', 'R');
+  const copy = keyLabel('copy', 'y');
+  const write = keyLabel('write', 'w');
   const isKubernetes = getKubernetesPlan(screen) !== null;
   if (!isKubernetes && isKubernetesFirst(screen.plan())) {
     return { text: `${start} plans this Kubernetes upgrade. Talos comes after it.`, tone: 'accent' };

@@ -126,7 +126,8 @@ const nodeColumnLayouts: readonly ColumnLayout[] = [
   { hidesEmpty: true },
   { grows: true, min: 22, hidesEmpty: true },
 ];
-const [standsAt, placeAt] = [6, 7];
+const standsAt = 6;
+const placeAt = 7;
 
 /** Cuts the text at its first comma if it is too wide. */
 const shortenToFirstClause = (text: string, width: number): string =>

@@ -146,7 +146,8 @@ export function preflightContent(screen: Screen, columns: number): PageContent {
   const check = getCheckAtCursor(screen);
   const pulls = 'path' in plan ? pullSummaryText(plan, screen.upgrade.survey.getState()) : null;
   const all: readonly RunCheck[] = plan.checks;
-  const [own, folded] = [listUnfoldedChecks(all), all.filter(isCheckFolded)];
+  const own = listUnfoldedChecks(all);
+  const folded = all.filter(isCheckFolded);
   return {
     head: [toLine(` ${checkCountsText(all)}`, 'bold'), ...(pulls === null ? [] : [toLine(` ${pulls}`)])],
     rows: [...formatCheckRows(own, columns), formatFoldedRow(folded)],

@@ -25,7 +25,8 @@ export function releaseLines(
   columns: number,
 ): readonly Line[] {
   const talos = steps.filter(({ kind }) => kind === 'talos');
-  const [from, to] = [talos[0]?.from, talos.at(-1)?.to];
+  const from = talos[0]?.from;
+  const to = talos.at(-1)?.to;
   if (!from || !to || from === to) return [];
   const why = `Talos ${getMinorVersion(to)} is no longer supported, but the way to a newer minor leads through its latest patch.`;
   return [

@@ -215,9 +215,11 @@ export const containersTab: TabDefinition = {
   sheet({ read, node, cluster, choices }) {
     const reportedPods = getLastValue(read('pods').loaded);
     const reportedTalos = getLastValue(read('talosContainers').loaded);
-    const [pods, own] = [reportedPods ?? [], reportedTalos ?? []];
+    const pods = reportedPods ?? [];
+    const own = reportedTalos ?? [];
     const staticPods = getLastValue(read('staticPods').loaded) ?? [];
-    const [usage, talosUsage] = [buildUsageIndex(read('podStats')), buildUsageIndex(read('talosStats'))];
+    const usage = buildUsageIndex(read('podStats'));
+    const talosUsage = buildUsageIndex(read('talosStats'));
     const { podReports = loadingState } = cluster;
     const reports = getLastList(podReports).filter((one) => one.node === getKubernetesName(node));
     const hasReports = getLastValue(podReports) !== null;

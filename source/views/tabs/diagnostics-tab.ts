@@ -89,7 +89,8 @@ export const doctorFindingDetails = (
 ];
 
 function findingRow(found: DoctorFinding, now: number): SheetRow {
-  const [{ key, text, command }, opens] = [found, getFindingLink(found)];
+  const { key, text, command } = found;
+  const opens = getFindingLink(found);
   const { glyph, tone } = getFindingStyle(found);
   return {
     key: `problem:${key}`,
@@ -147,7 +148,8 @@ function summaryText(checks: readonly DoctorCheck[], found: readonly DoctorFindi
   const problemCount = found.filter(({ severity }) => severity !== 'notice').length;
   const count = (expected: DoctorCheck['state']): number => checks.filter(({ state }) => state === expected).length;
   const all = pluralize(checks.length, 'check');
-  const [reading, unread] = [count('reading'), count('not read')];
+  const reading = count('reading');
+  const unread = count('not read');
   const rest = [
     ...(reading === 0 ? [] : [`${reading} of ${all} still running`]),
     ...(unread === 0 ? [] : [`${unread} of ${all} could not run`]),

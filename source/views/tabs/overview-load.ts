@@ -39,7 +39,8 @@ function formatSparkline({ values, minutes }: LoadGraph): { line: string; span: 
   const measured = values.filter((value) => value !== null);
   if (measured.length < 2) return { line: '', span: '' };
   const shown = values.slice(values.findIndex((value) => value !== null));
-  const [lowest, highest] = [percentText(Math.min(...measured)), percentText(Math.max(...measured))];
+  const lowest = percentText(Math.min(...measured));
+  const highest = percentText(Math.max(...measured));
   const range = lowest === highest ? 'steady' : `${lowest} to ${highest}`;
   return {
     line: shown.flatMap((value) => renderGraphColumn(value === null ? null : value / 100, 1)).join(''),

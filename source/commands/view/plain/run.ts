@@ -38,7 +38,8 @@ function isHealthKnown(state: ClusterState): boolean {
 
 /** Lists data that became unavailable or available again. Recovery is reported only if all storage could be read. */
 export function dataAvailabilityLines(before: ClusterState | null, now: ClusterState): readonly string[] {
-  const [old, current] = [before ? selectUnavailableData(before) : [], selectUnavailableData(now)];
+  const old = before ? selectUnavailableData(before) : [];
+  const current = selectUnavailableData(now);
   const isRead =
     now.storage?.status === 'ok' && now.storage.value.every((system) => getStorageReadProblem(system) === null);
   return [

@@ -304,6 +304,7 @@ function isRunningOldSystem(node: RunNodeState | undefined): boolean {
  */
 export function hasOldEtcd(version: string, step: Pick<TalosUpgradeStep, 'from'> | null): boolean {
   if (step === null) return false;
-  const [own, oldest] = [getMinorVersion(version), getMinorVersion(step.from)];
+  const own = getMinorVersion(version);
+  const oldest = getMinorVersion(step.from);
   return own !== null && oldest !== null && compareMinors(own, oldest) <= 0;
 }

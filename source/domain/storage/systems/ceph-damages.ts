@@ -62,7 +62,8 @@ function listReportedDamages(context: CephClusterContext): readonly DataDamage[]
   if (checks.length === 0 && health !== 'HEALTH_OK' && !isExternal)
     return [buildDegradedDamage(context, health, `${title} reports ${health}`)];
   return checks.map((check) => {
-    const [extent, gravity] = [parseCheckExtent(check), getCheckSeverity(check, cluster)];
+    const extent = parseCheckExtent(check);
+    const gravity = getCheckSeverity(check, cluster);
     const isUrgent = urgentCodePattern.test(check.code) || (gravity === 'notice' && check.severity === 'HEALTH_ERR');
     return {
       ...buildDegradedDamage(context, check.code, `${title} reports ${check.code}: ${check.message}`),

@@ -127,7 +127,8 @@ export async function runStepCheck(
   if (readError !== null) return toBlockedResult(readError);
   // The fresh data may show that the node's address was a virtual IP, or that it has a new address.
   const known = selectNodes(options.cluster.getState().nodes);
-  const [state, node] = [withCurrentAddresses(initialState, known), withCurrentAddress(planned, known)];
+  const state = withCurrentAddresses(initialState, known);
+  const node = withCurrentAddress(planned, known);
   if (await isInstallerRunning(options, node, signal))
     return toBlockedResult(`an installer is running on ${node.name}; continue once it has finished`);
   const readGuarded = () => readGuardedValues(options, node, signal);

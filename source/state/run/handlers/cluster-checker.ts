@@ -114,7 +114,8 @@ export function createClusterChecker(
 
   return {
     async completeCheck(run, planned, checked, signal) {
-      const [result, node] = [withEndedOverrides(run, checked), currentNode(planned)];
+      const result = withEndedOverrides(run, checked);
+      const node = currentNode(planned);
       if (!result.found) return result;
       const found = withStorage(run, node, result.found);
       if (!infoByAction[run.action].takesDown || result.blocked.length > 0) return { ...result, found };

@@ -116,7 +116,8 @@ export function createEffectHandlers(
   return {
     prepare: (run, ...rest) => prepareRun(options, now(run), ...rest),
     async check(run, planned, action, report, signal) {
-      const [state, node] = [now(run), currentNode(planned)];
+      const state = now(run);
+      const node = currentNode(planned);
       const checks = ownChecks[action]?.(state, node, report, signal);
       const result = await (checks ?? runStepCheck(options, state, node, action, report, signal));
       return pinCommandToMachine(
@@ -146,7 +147,8 @@ export function createEffectHandlers(
     changedPaths: (node) => changedPaths(currentNode(node)),
     configurationFor: (node) => options.configurations.textFor(currentNode(node).address),
     async observe(run, planned, signal) {
-      const [state, node] = [now(run), currentNode(planned)];
+      const state = now(run);
+      const node = currentNode(planned);
       const observation = await watch.complete(
         state,
         node,

@@ -127,7 +127,8 @@ async function findUnmetTrialConditions(
   observed: PodObservation,
   context: PodWatchContext,
 ): Promise<Pick<NodeObservation, 'lacks' | 'causes'>> {
-  const [problems, now] = [listPodProblems(observed), context.options.now()];
+  const problems = listPodProblems(observed);
+  const now = context.options.now();
   const isHealthy = problems.length === 0;
   // The healthy period starts only after talosctl exits, because until then the old pods are still running.
   memory.steady = isHealthy && step?.end ? updateStablePeriod(memory.steady, observed.pods, now) : null;

@@ -49,7 +49,10 @@ export class WorkloadReader {
   /** Each step begins with a list. After that, pods come from the record, unless `isFresh`. */
   async read(run: RunState, nodes: readonly ReturnedNode[], isFresh: boolean, signal: AbortSignal) {
     const { cluster, now, readWorkloads } = this.#options;
-    const [{ apps }, last, at, key] = [cluster.getState(), this.#last, now(), `${run.ticket} ${nodes.length}`];
+    const { apps } = cluster.getState();
+    const last = this.#last;
+    const at = now();
+    const key = `${run.ticket} ${nodes.length}`;
     const isUnchanged = last?.key === key && apps?.status === 'ok' && last.at - apps.at > reuseLimitsMs.minQuiet;
     if (!isFresh && isUnchanged && isReadWithin(reuseLimitsMs.maxAge, last.at, at)) return last.reading;
     const recorded = !isFresh && last?.key === key ? this.#getRecordedPods() : undefined;
@@ -72,7 +75,10 @@ export class WorkloadReader {
 
   /** Call it with each observation of a node that has rebooted. The key is that of its boot. */
   noteNode(key: string, isBack: boolean): void {
-    if (key !== this.#bootKey) [this.#bootKey, this.#backAt] = [key, null];
+    if (key !== this.#bootKey) {
+      this.#bootKey = key;
+      this.#backAt = null;
+    }
     this.#backAt = isBack ? (this.#backAt ?? this.#options.now()) : null;
   }
 
