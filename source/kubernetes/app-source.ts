@@ -1,4 +1,4 @@
-import { type AppLedger, watchedOwnerKinds } from '../domain/apps/ledger.ts';
+import { type AppRecorder, watchedOwnerKinds } from '../domain/apps/recorder.ts';
 import type { ClusterListener } from '../domain/apps/types.ts';
 import { AppError } from '../text/errors.ts';
 import { type KubernetesClient, withKubernetesClient } from './api.ts';
@@ -15,12 +15,12 @@ const foreverMs = 2 ** 31 - 1;
 const maxListedEvents = 20_000;
 
 /** Reads the owners that are not watched. Returns false if none was due. One that cannot be read keeps its last count. */
-async function readCustomOwners(api: KubernetesClient, ledger: AppLedger): Promise<boolean> {
-  const due = ledger.takeOwnersToRead(Date.now());
+async function readCustomOwners(api: KubernetesClient, recorder: AppRecorder): Promise<boolean> {
+  const due = recorder.takeOwnersToRead(Date.now());
   if (due.length === 0) return false;
   const readOwner = createOwnerReader(api);
   // One at a time leaves the other connections to the watches.
-  for (const { key, api: version } of due) ledger.setCustomOwner(key, await readOwner(key, version));
+  for (const { key, api: version } of due) recorder.setCustomOwner(key, await readOwner(key, version));
   return true;
 }
 
@@ -50,8 +50,8 @@ const createListenerReflectors = (listener: ClusterListener) => [
   }),
 ];
 
-/** Feeds a ledger with the pods, their owners and the EndpointSlices. */
-export function createAppSource(ledger: AppLedger) {
+/** Feeds a recorder with the pods, their owners and the EndpointSlices. */
+export function createAppSource(recorder: AppRecorder) {
   let listener: ClusterListener | undefined;
   const ownReflectors = [
     new Reflector({
@@ -60,28 +60,28 @@ export function createAppSource(ledger: AppLedger) {
       fieldSelector: 'status.phase!=Succeeded',
       parse: parseAppPod,
       put(pod) {
-        const before = ledger.findPod(pod.id);
-        ledger.putPod(pod, Date.now());
+        const before = recorder.findPod(pod.id);
+        recorder.putPod(pod, Date.now());
         listener?.onPod(before, pod, Date.now());
       },
       remove(id) {
-        ledger.removePod(id);
+        recorder.removePod(id);
         listener?.onPodRemoved(id);
       },
     }),
     new Reflector({
       path: endpointSlicesPath,
       parse: parseEndpointSlice,
-      put: (slice) => ledger.putSlice(slice),
-      remove: (id) => ledger.removeSlice(id),
+      put: (slice) => recorder.putSlice(slice),
+      remove: (id) => recorder.removeSlice(id),
     }),
     ...watchedOwnerKinds.map(
       (kind) =>
         new Reflector({
           path: `/apis/apps/v1/${kind.toLowerCase()}s`,
           parse: (item) => parseAppOwner(kind, item),
-          put: (owner) => ledger.setOwner(owner.id, owner),
-          remove: (id) => ledger.setOwner(id, undefined),
+          put: (owner) => recorder.setOwner(owner.id, owner),
+          remove: (id) => recorder.setOwner(id, undefined),
         }),
     ),
   ];
@@ -114,7 +114,7 @@ export function createAppSource(ledger: AppLedger) {
     /** @throws AppError */
     list: (kubeconfig: string, limits: ApiRequestOptions): Promise<void> =>
       connect(kubeconfig, limits, (api) => [
-        Promise.all(reflectors.map((one) => one.list(api))).then(() => readCustomOwners(api, ledger)),
+        Promise.all(reflectors.map((one) => one.list(api))).then(() => readCustomOwners(api, recorder)),
       ]),
 
     /** Watches until the connection fails. `timeoutMs` is for the start of each watch. @throws AppError */
@@ -132,7 +132,7 @@ export function createAppSource(ledger: AppLedger) {
       async function followOwners(api: KubernetesClient): Promise<void> {
         if (isReadingOwners) return;
         isReadingOwners = true;
-        while (isOpen && (await readCustomOwners(api, ledger))) if (isOpen && behind.size === 0) onCurrent();
+        while (isOpen && (await readCustomOwners(api, recorder))) if (isOpen && behind.size === 0) onCurrent();
         await readChangeTimes(api, events.listener);
         isReadingOwners = false;
       }

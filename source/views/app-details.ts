@@ -40,7 +40,7 @@ function listHistoryDetails(app: Application, pod: AppPod | undefined, now: numb
       at: since,
       text: state === 'short' ? 'short of replicas' : state,
     })),
-    ...app.setbacks
+    ...app.failures
       .filter((one) => !pod || one.pod === pod.id)
       .map(({ at, crash, node }) => ({
         at,

@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { AppLedger } from '../../source/domain/apps/ledger.ts';
+import { AppRecorder } from '../../source/domain/apps/recorder.ts';
 import type { AppOwner, AppPod, ServiceSlice } from '../../source/domain/apps/types.ts';
 
 export const appKey = (name: string): string => `Deployment apps/${name}`;
@@ -27,23 +27,23 @@ export const crashLoop = {
 };
 
 /** A record with these pods. Its times are in seconds. */
-export function openLedger(...pods: readonly AppPod[]) {
-  const ledger = new AppLedger();
-  for (const pod of pods) ledger.putPod(pod, 0);
-  const at = (seconds: number) => ledger.settle(seconds * 1000);
-  const find = (name: string) => ledger.listPods().find(({ uid }) => uid === name) ?? expect.unreachable();
+export function openRecorder(...pods: readonly AppPod[]) {
+  const recorder = new AppRecorder();
+  for (const pod of pods) recorder.putPod(pod, 0);
+  const at = (seconds: number) => recorder.settle(seconds * 1000);
+  const find = (name: string) => recorder.listPods().find(({ uid }) => uid === name) ?? expect.unreachable();
   function change(seconds: number, name: string, more: Partial<AppPod>): void {
-    ledger.putPod({ ...find(name), changedAt: seconds * 1000, ...more }, seconds * 1000);
+    recorder.putPod({ ...find(name), changedAt: seconds * 1000, ...more }, seconds * 1000);
     at(seconds);
   }
   at(0);
   return {
-    ledger,
+    recorder,
     at,
     change,
     app: (name: string, seconds: number) => at(seconds).get(appKey(name)),
     own: (name: string, more: Partial<AppOwner> = {}) =>
-      ledger.setOwner(appKey(name), { id: appKey(name), wanted: 1, isRollingOut: false, problem: null, ...more }),
+      recorder.setOwner(appKey(name), { id: appKey(name), wanted: 1, isRollingOut: false, problem: null, ...more }),
     /** It is ready again two seconds later. */
     stumble(seconds: number, name: string, isCrash = true): void {
       const restarts = find(name).restarts + Number(isCrash);

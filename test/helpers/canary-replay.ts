@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { AppLedger, watchedOwnerKinds } from '../../source/domain/apps/ledger.ts';
+import { AppRecorder, watchedOwnerKinds } from '../../source/domain/apps/recorder.ts';
 import type { CurrentNodeStep } from '../../source/domain/canary/disruptions.ts';
 import { judgeSignals } from '../../source/domain/canary/judge.ts';
 import { CanaryRecord } from '../../source/domain/canary/record.ts';
@@ -36,8 +36,8 @@ export const loadRecordedRun = (name: string): RecordedRun =>
 
 /** Does what `createAppSource` does with a change. */
 function openCluster(begunAt: number) {
-  const ledger = new AppLedger();
-  const record = new CanaryRecord((id) => ledger.findPod(id), begunAt);
+  const recorder = new AppRecorder();
+  const record = new CanaryRecord((id) => recorder.findPod(id), begunAt);
   const { collector } = record;
   const down = new Set<string>();
 
@@ -45,12 +45,12 @@ function openCluster(begunAt: number) {
     const pod = parseAppPod(object);
     if (!pod) throw new Error('not a pod');
     if (type === 'DELETED' || pod.phase === 'Succeeded') {
-      ledger.removePod(pod.id);
+      recorder.removePod(pod.id);
       collector.onPodRemoved(pod.id);
       return;
     }
-    const before = ledger.findPod(pod.id);
-    ledger.putPod(pod, now);
+    const before = recorder.findPod(pod.id);
+    recorder.putPod(pod, now);
     collector.onPod(before, pod, now);
   }
 
@@ -60,7 +60,7 @@ function openCluster(begunAt: number) {
     collector.onNode(node, now);
     if (node.conditions.some(({ type, status }) => type === 'Ready' && status === 'True')) down.delete(node.id);
     else down.add(node.id);
-    ledger.setDownNodes(new Set(down));
+    recorder.setDownNodes(new Set(down));
   }
 
   function apply(change: RecordedChange, now: number): void {
@@ -70,10 +70,10 @@ function openCluster(begunAt: number) {
     const event = object.kind === 'Event' && 'type' in object && object.type === 'Warning' && parseWarningEvent(object);
     if (event && type !== 'DELETED') collector.onEvent(event);
     const owner = watchedOwnerKinds.some((kind) => kind === object.kind) && parseAppOwner(object.kind, object);
-    if (owner) ledger.setOwner(owner.id, type === 'DELETED' ? undefined : owner);
+    if (owner) recorder.setOwner(owner.id, type === 'DELETED' ? undefined : owner);
   }
 
-  return { ledger, record, apply };
+  return { recorder, record, apply };
 }
 
 /** The first lists have each object once, as it was then. */
@@ -97,7 +97,7 @@ export function replayRun({
   moments,
   changes,
 }: RecordedRun): readonly Judgement[] {
-  const { ledger, record, apply } = openCluster(begunAt);
+  const { recorder, record, apply } = openCluster(begunAt);
   for (const change of listObjectsAt(changes, begunAt)) apply(change, begunAt);
   const bySecond = Map.groupBy(changes, ({ at }) => Math.ceil((at - begunAt) / 1000));
   const earlier = Object.entries(upgradedBefore).map(([name, since]) => [name, { name, since }] as const);
@@ -108,7 +108,7 @@ export function replayRun({
     record.disruptions.noteStep(step, now);
     for (const change of second === 0 ? [] : (bySecond.get(second) ?? [])) apply(change, change.at);
     record.collector.onCurrent(now);
-    record.disruptions.noteApps(ledger.settle(now), now);
+    record.disruptions.noteApps(recorder.settle(now), now);
     if (second % 5 !== 0 && now < endedAt) continue;
     const newNodes = new Map([...earlier, ...names.map((name) => [name, { name }] as const)]);
     const differences = judgeSignals({ ...record.current, now, begunAt, newNodes, patienceMs: 300_000, ignored: [] });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { AppLedger } from '../../source/domain/apps/ledger.ts';
+import { AppRecorder } from '../../source/domain/apps/recorder.ts';
 import type { AppPod } from '../../source/domain/apps/types.ts';
 import type { KubernetesClient } from '../../source/kubernetes/api.ts';
 import { parseAppOwner, parseAppPod } from '../../source/kubernetes/app-objects.ts';
@@ -92,25 +92,25 @@ describe('the recordings of CloudNativePG', () => {
   }
 
   /** No slices were recorded, so they follow from the labels that the operator's Services select. */
-  async function update(ledger: AppLedger, objects: readonly RecordedObject[], name: string, now: number) {
+  async function update(recorder: AppRecorder, objects: readonly RecordedObject[], name: string, now: number) {
     const pods = objects.filter(({ kind }) => kind === 'Pod');
     const parsed = pods.map(parsePod);
-    for (const { id } of ledger.listPods()) if (!parsed.some((one) => one.id === id)) ledger.removePod(id);
-    for (const pod of parsed) ledger.putPod(pod, now);
+    for (const { id } of recorder.listPods()) if (!parsed.some((one) => one.id === id)) recorder.removePod(id);
+    for (const pod of parsed) recorder.putPod(pod, now);
     const isPrimary = ({ metadata }: RecordedObject) => (metadata.labels as { role?: string }).role === 'primary';
-    ledger.putSlice(serviceSlice(`${name}-rw`, ...pods.filter(isPrimary).map(parsePod)));
-    ledger.setCustomOwner(`Cluster apps/${name}`, await readOwner(objects, name));
-    return ledger.settle(now).get(`Cluster apps/${name}`);
+    recorder.putSlice(serviceSlice(`${name}-rw`, ...pods.filter(isPrimary).map(parsePod)));
+    recorder.setCustomOwner(`Cluster apps/${name}`, await readOwner(objects, name));
+    return recorder.settle(now).get(`Cluster apps/${name}`);
   }
 
   async function replay(name: Parameters<typeof replayPostgresRecording>[0]) {
-    const ledger = new AppLedger();
+    const recorder = new AppRecorder();
     for (const { objects, seconds } of replayPostgresRecording(name))
-      await update(ledger, objects, 'shop', seconds * 1000);
-    const app = ledger.settle(0).get('Cluster apps/shop');
+      await update(recorder, objects, 'shop', seconds * 1000);
+    const app = recorder.settle(0).get('Cluster apps/shop');
     return {
       periods: app?.periods.map(({ since, state }) => `${Math.round(since / 1000)} ${state}`),
-      crashes: app?.setbacks.flatMap(({ crash }) => crash ?? []),
+      crashes: app?.failures.flatMap(({ crash }) => crash ?? []),
     };
   }
 
@@ -129,15 +129,15 @@ describe('the recordings of CloudNativePG', () => {
   });
 
   it('show an evicted only instance as down', async () => {
-    const app = await update(new AppLedger(), loadPostgresRecording('one-instance-stopping'), 'solo', 0);
+    const app = await update(new AppRecorder(), loadPostgresRecording('one-instance-stopping'), 'solo', 0);
     expect(app).toMatchObject({ state: 'down', ready: 0, wanted: 1 });
   });
 
   it('show no outage when a database hibernates', async () => {
-    const ledger = new AppLedger();
-    expect((await update(ledger, loadPostgresRecording('one-instance'), 'solo', 0))?.state).toBe('up');
+    const recorder = new AppRecorder();
+    expect((await update(recorder, loadPostgresRecording('one-instance'), 'solo', 0))?.state).toBe('up');
     const hibernated = loadPostgresRecording('fenced-and-hibernated').filter(({ kind }) => kind !== 'Pod');
-    expect(await update(ledger, hibernated, 'solo', 60_000)).toBeUndefined();
+    expect(await update(recorder, hibernated, 'solo', 60_000)).toBeUndefined();
   });
 
   it('show a replica that keeps exiting with 0 as crashing', () => {

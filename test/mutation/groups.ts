@@ -69,7 +69,7 @@ export const mutationGroups = [
   ),
   glue(
     'record',
-    ['domain/apps/{assess,ledger,services,wanted}'],
+    ['domain/apps/{assess,recorder,services,wanted}'],
     ['domain/apps/*', 'kubernetes/app-objects', 'views/app-details'],
   ),
   glue('watch', ['kubernetes/reflector'], ['kubernetes/reflector']),

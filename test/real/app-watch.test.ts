@@ -47,7 +47,7 @@ async function openRecord(kubernetes: RealKubernetes) {
     readKubeconfig: async () => ({ value: kubernetes.kubeconfig.replace(kubernetes.access.url, link.url) }),
     doubtKubeconfig() {},
     getApiServerPort: () => ownServer.port,
-    openSource: async (ledger) => createAppSource(ledger),
+    openSource: async (recorder) => createAppSource(recorder),
   });
   onTestFinished(() => watch.stop());
   const list = () =>

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { AppLedger } from '../../source/domain/apps/ledger.ts';
+import { AppRecorder } from '../../source/domain/apps/recorder.ts';
 import { compareWithBaseline, listBaselineChanges } from '../../source/domain/compare/compare.ts';
 import type { WorkloadBaseline } from '../../source/domain/compare/types.ts';
 import { createAppSource } from '../../source/kubernetes/app-source.ts';
@@ -69,8 +69,8 @@ describe.skipIf(lacksKubernetes)('the before/after workload comparison, with rea
 
   it('reads the same workloads from the record as from a list', async () => {
     await startApp('record', 'StatefulSet', 2);
-    const ledger = new AppLedger();
-    await createAppSource(ledger).list(cluster.kubeconfig, unhurried);
+    const recorder = new AppRecorder();
+    await createAppSource(recorder).list(cluster.kubeconfig, unhurried);
     const { workloads, placement = expect.unreachable() } = await read();
     const recorded = await readWorkloads(
       cluster.kubeconfig,
@@ -78,7 +78,7 @@ describe.skipIf(lacksKubernetes)('the before/after workload comparison, with rea
       new Map(),
       unhurried,
       {},
-      { pods: ledger.listPods(), placement },
+      { pods: recorder.listPods(), placement },
     );
     expect(recorded.workloads.get('StatefulSet record/app')).toEqual({
       pods: workloads.get('StatefulSet record/app')?.pods,

@@ -32,11 +32,11 @@ function openWatch(changes: Partial<ClusterState> = {}, options: Partial<AppWatc
     readKubeconfig: async () => ({ value: '' }),
     doubtKubeconfig,
     getApiServerPort: () => 6443,
-    async openSource(ledger) {
+    async openSource(recorder) {
       async function list(_: string, limits: (typeof server.requests)[number]) {
         server.requests.push(limits);
         if (server.error) throw server.error;
-        ledger.putPod(appPod('web-1', name), Date.now());
+        recorder.putPod(appPod('web-1', name), Date.now());
       }
       return {
         forgetVersions() {},

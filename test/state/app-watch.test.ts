@@ -19,14 +19,14 @@ async function startWatch() {
     readKubeconfig: async () => ({ value: '' }),
     doubtKubeconfig() {},
     getApiServerPort: () => 6443,
-    openSource: async (ledger) => ({
+    openSource: async (recorder) => ({
       ...source,
       watch: (_, { signal, server: own }, { onCurrent, onExpired }) =>
         new Promise((end, fail) => {
           server.asked.push(own?.host);
           if (!server.isUp) return fail(new AppError('unavailable', 'refused'));
           Object.assign(server, { heard: onCurrent, expire: onExpired });
-          ledger.putPod(appPod('web-1', workers(1).map(getKubernetesName).join()), Date.now());
+          recorder.putPod(appPod('web-1', workers(1).map(getKubernetesName).join()), Date.now());
           onCurrent();
           connections.push(end);
           signal?.addEventListener('abort', () => end());

@@ -2,7 +2,7 @@ import { afterEach, expect, it, vi } from 'vitest';
 import { listCustomKeyErrors } from '../../source/config/custom-keys.ts';
 import { createContainerLogSource } from '../../source/domain/logs/source.ts';
 import { renderApp } from '../helpers/app.tsx';
-import { appPod, crashLoop, openLedger } from '../helpers/apps.ts';
+import { appPod, crashLoop, openRecorder } from '../helpers/apps.ts';
 import { addresses, doctorInput } from '../helpers/doctor.ts';
 import { unmountAllFrames } from '../helpers/render.tsx';
 import { fakeSources } from '../helpers/sources.ts';
@@ -20,7 +20,7 @@ it.each([
   const { doctor, apps } = fakeSources();
   const findLogs = vi.fn(async () => [log]);
   const app = await renderApp(
-    { ...cluster, apps: { status: 'ok', value: openLedger(pod).at(0), at: 0 } },
+    { ...cluster, apps: { status: 'ok', value: openRecorder(pod).at(0), at: 0 } },
     {
       columns: 120,
       rows: 40,
@@ -36,7 +36,7 @@ it.each([
 it('lists the worst application first, filters, shows its pods, mutes it and opens its merged logs', async () => {
   const well = appPod('web-2', 'ryzen');
   const [findLogs, mute] = [vi.fn(async () => [log]), vi.fn(async () => {})];
-  const value = openLedger(appPod('api-1', 'ryzen'), pod, well).at(0);
+  const value = openRecorder(appPod('api-1', 'ryzen'), pod, well).at(0);
   const sources = { apps: { ...fakeSources().apps, findLogs, mute } };
   const app = await renderApp(
     { ...doctorInput({}).cluster, apps: { status: 'ok', value, at: 0 } },
@@ -64,7 +64,7 @@ it.each([
 ])('opens the logs with %s if the custom keys are %j', async (key, keys) => {
   const findLogs = vi.fn(async () => [log]);
   const app = await renderApp(
-    { ...doctorInput({}).cluster, apps: { status: 'ok', value: openLedger(pod).at(0), at: 0 } },
+    { ...doctorInput({}).cluster, apps: { status: 'ok', value: openRecorder(pod).at(0), at: 0 } },
     { keys, sources: { apps: { ...fakeSources().apps, findLogs } } },
   );
   await app.press('p');

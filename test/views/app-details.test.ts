@@ -3,7 +3,7 @@ import type { Application, AppPod } from '../../source/domain/apps/types.ts';
 import type { PodWarning } from '../../source/domain/tabs/pods.ts';
 import type { AppListState } from '../../source/state/apps/app-list.ts';
 import { listAppDetails } from '../../source/views/app-details.ts';
-import { appPod, crashLoop, openLedger, serviceSlice } from '../helpers/apps.ts';
+import { appPod, crashLoop, openRecorder, serviceSlice } from '../helpers/apps.ts';
 
 const ready = appPod('web-1', 'intel');
 const crashing = appPod('web-2', 'ryzen', crashLoop);
@@ -17,36 +17,36 @@ function listTexts(label: string, app: Application | undefined, events: AppListS
 
 describe('the Services of an application', () => {
   it('count each pod once, and leave out those of other applications', () => {
-    const { ledger, app } = openLedger(ready, crashing, other);
-    ledger.putSlice(serviceSlice('web', ready, crashing));
-    ledger.putSlice({ ...serviceSlice('web', ready, crashing), id: 'apps/web-ipv6' });
-    ledger.putSlice(serviceSlice('admin', ready));
-    ledger.putSlice(serviceSlice('api', other));
+    const { recorder, app } = openRecorder(ready, crashing, other);
+    recorder.putSlice(serviceSlice('web', ready, crashing));
+    recorder.putSlice({ ...serviceSlice('web', ready, crashing), id: 'apps/web-ipv6' });
+    recorder.putSlice(serviceSlice('admin', ready));
+    recorder.putSlice(serviceSlice('api', other));
     expect(listTexts('Services', app('web', 1))).toEqual(['admin (1/1 ready), web (1/2 ready)']);
   });
 
   it('keep one that has lost its endpoints, until it is deleted', () => {
-    const { ledger, app } = openLedger(ready);
-    ledger.putSlice(serviceSlice('front', ready));
+    const { recorder, app } = openRecorder(ready);
+    recorder.putSlice(serviceSlice('front', ready));
     app('web', 1);
-    ledger.putSlice(serviceSlice('front'));
+    recorder.putSlice(serviceSlice('front'));
     expect(listTexts('Services', app('web', 2))).toEqual(['front (no endpoints)']);
-    ledger.removeSlice(serviceSlice('front').id);
+    recorder.removeSlice(serviceSlice('front').id);
     expect(listTexts('Services', app('web', 3))).toEqual(['none seen']);
   });
 
   it('lose one that now selects another application', () => {
-    const { ledger, app } = openLedger(ready, other);
-    ledger.putSlice(serviceSlice('front', ready));
+    const { recorder, app } = openRecorder(ready, other);
+    recorder.putSlice(serviceSlice('front', ready));
     app('web', 1);
-    ledger.putSlice(serviceSlice('front', other));
+    recorder.putSlice(serviceSlice('front', other));
     expect(app('web', 2)?.services).toEqual([]);
     expect(app('api', 2)?.services).toEqual([{ name: 'apps/front', ready: 1, endpoints: 1 }]);
   });
 });
 
 describe('the warnings of an application', () => {
-  const web = openLedger(ready, crashing).app('web', 0);
+  const web = openRecorder(ready, crashing).app('web', 0);
   const event = (object: string, more: Partial<PodWarning> = {}): PodWarning => ({
     namespace: 'apps',
     object,

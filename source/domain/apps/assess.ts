@@ -1,6 +1,6 @@
 import { formatNameList } from '../count-text.ts';
 import { minuteMs } from '../duration.ts';
-import type { Application, AppOwner, AppPeriod, AppPod, AppService, PodCrash, Setback } from './types.ts';
+import type { Application, AppOwner, AppPeriod, AppPod, AppService, PodCrash, RecordedFailure } from './types.ts';
 
 /** Everything that is known of one workload at this moment. */
 export interface AppEvidence {
@@ -11,7 +11,7 @@ export interface AppEvidence {
   readonly services: readonly AppService[];
   readonly emptyServices: readonly string[];
   readonly refusal: string | null;
-  readonly setbacks: readonly Setback[];
+  readonly failures: readonly RecordedFailure[];
   readonly downNodes: ReadonlySet<string>;
 }
 
@@ -22,7 +22,7 @@ const graceMs = minuteMs;
 const rolloutGraceMs = 10 * minuteMs;
 /** An exit's time moves a little with our estimate of the cluster's clock. */
 const sameExitMs = 5000;
-const minSetbacksOfTrouble = 3;
+const minFailuresOfTrouble = 3;
 const nodeDownProblem = 'its node is down';
 
 /** The kubelet reports one exit twice: as the state, and after the restart as the last state. */
@@ -31,15 +31,15 @@ function isNewCrash(before: AppPod, crash: PodCrash, restarts: number): boolean 
   return before.problem === null && restarts > before.restarts;
 }
 
-/** Returns the workload's setbacks after this change of a pod. A failed probe and the crash that follows it count once. */
-export function noteSetback(
-  all: readonly Setback[],
+/** Returns the workload's failures after this change of a pod. A failed probe and the crash that follows it count once. */
+export function noteFailure(
+  all: readonly RecordedFailure[],
   before: AppPod | undefined,
   pod: AppPod,
   now: number,
-): readonly Setback[] {
+): readonly RecordedFailure[] {
   const { id, node, crash, restarts } = pod;
-  const add = (one: Omit<Setback, 'pod' | 'node'>) => [...all, { ...one, pod: id, node }].slice(-maxKeptPerApp);
+  const add = (one: Omit<RecordedFailure, 'pod' | 'node'>) => [...all, { ...one, pod: id, node }].slice(-maxKeptPerApp);
   if (before?.uid !== pod.uid) {
     return crash ? add({ at: crash.at, crash: crash.reason, readyMs: 0 }) : all;
   }
@@ -59,12 +59,12 @@ function estimateStart(pods: readonly AppPod[], now: number): number {
 }
 
 function isAppTroubled(app: Omit<Application, 'isTroubled'>, owner: AppOwner | undefined, now: number): boolean {
-  const { state, since, pods, setbacks, isRollingOut } = app;
+  const { state, since, pods, failures, isRollingOut } = app;
   if (state === 'up') return app.reason !== '';
   if (app.isFiller) return false;
   const keepsFailing =
     pods.some(({ isInCrashLoop }) => isInCrashLoop) ||
-    setbacks.filter(({ at }) => now - at < rolloutGraceMs).length >= minSetbacksOfTrouble;
+    failures.filter(({ at }) => now - at < rolloutGraceMs).length >= minFailuresOfTrouble;
   return keepsFailing || Boolean(owner?.problem) || now - since >= (isRollingOut ? rolloutGraceMs : graceMs);
 }
 
@@ -86,7 +86,7 @@ function describeEmptyServices(names: readonly string[]): string {
 function extendPeriods(
   before: Application | undefined,
   state: Application['state'],
-  { pods, setbacks }: AppEvidence,
+  { pods, failures }: AppEvidence,
   now: number,
 ): readonly AppPeriod[] {
   const { periods = [] } = before ?? {};
@@ -96,7 +96,7 @@ function extendPeriods(
   if (!last) return [{ state, since: state === 'up' ? now : estimateStart(failing, now) }];
   return [
     ...periods,
-    { state, since: now, isDisplaced: last.state !== 'not seen' && setbacks === before?.setbacks },
+    { state, since: now, isDisrupted: last.state !== 'not seen' && failures === before?.failures },
   ].slice(-maxKeptPerApp);
 }
 
@@ -119,7 +119,7 @@ function describeShortage(
 }
 
 export function assessApp(evidence: AppEvidence, before: Application | undefined, now: number): Application {
-  const { key, owner, wanted, emptyServices, downNodes, setbacks, refusal } = evidence;
+  const { key, owner, wanted, emptyServices, downNodes, failures, refusal } = evidence;
   const pods = evidence.pods
     .filter(({ isLeaving }) => !isLeaving)
     .map((pod) => (downNodes.has(pod.node) ? { ...pod, problem: nodeDownProblem } : pod));
@@ -152,7 +152,7 @@ export function assessApp(evidence: AppEvidence, before: Application | undefined
     refusal: state === 'up' ? null : refusal,
     pods,
     periods,
-    setbacks,
+    failures,
   } as const;
   return { ...app, isTroubled: isAppTroubled(app, owner, now) };
 }

@@ -46,7 +46,7 @@ function isRedirected(service: Service, selected: readonly string[], pods: Reado
 }
 
 /** Follows EndpointSlices, and remembers which workloads served each Service. */
-export class ServiceLedger {
+export class ServiceRecorder {
   readonly #services = new Map<string, Service>();
   readonly #serviceBySlice = new Map<string, string>();
   readonly #changed = new Set<string>();

@@ -92,7 +92,7 @@ export interface AppService {
 }
 
 /** A pod that was ready has crashed or failed its probe. */
-export interface Setback {
+export interface RecordedFailure {
   readonly at: number;
   readonly pod: string;
   readonly node: string;
@@ -109,7 +109,7 @@ export interface AppPeriod {
   readonly state: (typeof appStates)[number] | 'not seen';
   readonly since: number;
   /** Its pods did not fail: they were evicted or replaced, or their node went down. */
-  readonly isDisplaced?: boolean;
+  readonly isDisrupted?: boolean;
 }
 
 export interface Application {
@@ -137,7 +137,7 @@ export interface Application {
   readonly pods: readonly AppPod[];
   /** These two keep the latest, oldest first. */
   readonly periods: readonly AppPeriod[];
-  readonly setbacks: readonly Setback[];
+  readonly failures: readonly RecordedFailure[];
 }
 
 export type AppRecord = ReadonlyMap<string, Application>;

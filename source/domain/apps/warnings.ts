@@ -18,7 +18,7 @@ export function listAppWarnings(events: readonly PodWarning[], app: Application,
       : [
           app.key,
           ...app.pods.map(({ id }) => `Pod ${id}`),
-          ...app.setbacks.map((setback) => `Pod ${setback.pod}`),
+          ...app.failures.map((failure) => `Pod ${failure.pod}`),
           ...app.services.map(({ name }) => `Service ${name}`),
         ],
   );

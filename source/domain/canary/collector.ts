@@ -1,5 +1,12 @@
-import { noteSetback } from '../apps/assess.ts';
-import type { AppPod, ClusterListener, NodeConditions, ObjectReference, Setback, WarningEvent } from '../apps/types.ts';
+import { noteFailure } from '../apps/assess.ts';
+import type {
+  AppPod,
+  ClusterListener,
+  NodeConditions,
+  ObjectReference,
+  RecordedFailure,
+  WarningEvent,
+} from '../apps/types.ts';
 import { minuteMs, secondMs } from '../duration.ts';
 import { type Occurrence, type Signal, type SignalLog, spreadOccurrences, toSubject } from './signals.ts';
 
@@ -52,7 +59,7 @@ export class SignalCollector implements ClusterListener {
   /** The latest time of any event whose count was forgotten. */
   #forgottenUntil: number;
   /** The pods that were ready, and are not now. */
-  readonly #setbacks = new Map<string, readonly Setback[]>();
+  readonly #failures = new Map<string, readonly RecordedFailure[]>();
   readonly #leaving = new Set<string>();
   /** For each subject of Jobs and the like: its only owner, or null if it has had several or is older than the run. */
   readonly #onlyOwners = new Map<string, string | null>();
@@ -97,12 +104,12 @@ export class SignalCollector implements ClusterListener {
     const isOneOff = this.#isOneOff(about.subject, pod);
     if (pod.isLeaving || isOneOff) return;
     if (!this.hasListed) this.#notePast(about, pod);
-    else if (pod.phase !== 'Failed') this.#noteSetback(about, before, pod, now);
+    else if (pod.phase !== 'Failed') this.#noteFailure(about, before, pod, now);
     else if (before) this.#add(describeFailure(about, pod, now), [[now, 1]]);
   }
 
   onPodRemoved(id: string): void {
-    this.#setbacks.delete(id);
+    this.#failures.delete(id);
     this.#leaving.delete(id);
   }
 
@@ -129,14 +136,14 @@ export class SignalCollector implements ClusterListener {
     }
   }
 
-  #noteSetback(about: Pick<Signal, 'subject' | 'node'>, before: AppPod | undefined, pod: AppPod, now: number): void {
-    const known = this.#setbacks.get(pod.id) ?? [];
-    const setback = noteSetback(known, before, pod, now).at(-1);
-    if (pod.problem === null) this.#setbacks.delete(pod.id);
-    else if (setback) this.#setbacks.set(pod.id, [setback]);
-    if (!setback || setback === known[0]) return;
-    const signal = describeSetback(pod, setback);
-    if (signal) this.#add({ ...about, ...signal, uptimeMs: setback.readyMs }, [[now, 1]]);
+  #noteFailure(about: Pick<Signal, 'subject' | 'node'>, before: AppPod | undefined, pod: AppPod, now: number): void {
+    const known = this.#failures.get(pod.id) ?? [];
+    const failure = noteFailure(known, before, pod, now).at(-1);
+    if (pod.problem === null) this.#failures.delete(pod.id);
+    else if (failure) this.#failures.set(pod.id, [failure]);
+    if (!failure || failure === known[0]) return;
+    const signal = describeCrashOrProbe(pod, failure);
+    if (signal) this.#add({ ...about, ...signal, uptimeMs: failure.readyMs }, [[now, 1]]);
   }
 
   onEvent(event: WarningEvent): void {
@@ -245,7 +252,10 @@ export class SignalCollector implements ClusterListener {
   }
 }
 
-function describeSetback(pod: AppPod, { crash, readyMs }: Setback): Omit<Signal, 'subject' | 'node'> | null {
+function describeCrashOrProbe(
+  pod: AppPod,
+  { crash, readyMs }: RecordedFailure,
+): Omit<Signal, 'subject' | 'node'> | null {
   const isJob = pod.workload === null && !pod.isStatic;
   // A Job's pod becomes unready when it finishes. If it is not restarted, its phase shows whether it has failed.
   if (isJob && (crash === null || pod.restarts === 0)) return null;

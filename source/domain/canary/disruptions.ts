@@ -39,11 +39,11 @@ const maxOutages = 2000;
 const getAppSubject = ({ key }: Application): string => toSubject(getAppName(key));
 
 /** Applications whose new pods fail must not excuse each other. */
-const isDisplaced = ({ state, periods, refusal, pods }: Application): boolean =>
+const isDisrupted = ({ state, periods, refusal, pods }: Application): boolean =>
   state !== 'up' &&
   refusal === null &&
   !pods.some(({ isInCrashLoop }) => isInCrashLoop) &&
-  periods.findLast((one) => one.isDisplaced !== undefined)?.isDisplaced === true;
+  periods.findLast((one) => one.isDisrupted !== undefined)?.isDisrupted === true;
 
 export const getNamespacePrefix = (subject: string): string => subject.slice(0, subject.indexOf('/') + 1);
 
@@ -91,14 +91,14 @@ export class DisruptionLog {
       if (this.#apps) this.#openOutages([{ subject: '', isDown: true }], now);
       return;
     }
-    const displaced = [...apps.values()]
-      .filter(isDisplaced)
+    const disrupted = [...apps.values()]
+      .filter(isDisrupted)
       .map((app) => ({ subject: getAppSubject(app), isDown: app.state === 'down' }));
-    const lasting = new Set(displaced.map(getOutageId));
+    const lasting = new Set(disrupted.map(getOutageId));
     this.#outages = this.#outages.map((one) =>
       one.to === null && !lasting.has(getOutageId(one)) ? { ...one, to: now } : one,
     );
-    if (this.#steps.at(-1)?.to === null) this.#openOutages(displaced, now);
+    if (this.#steps.at(-1)?.to === null) this.#openOutages(disrupted, now);
     for (const app of apps.values()) if (app !== this.#apps?.get(app.key)) this.#noteChange(app);
     for (const app of this.#apps ? [] : apps.values()) this.#namespaces.add(getNamespacePrefix(getAppSubject(app)));
     this.#apps = apps;

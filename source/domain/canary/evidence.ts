@@ -13,7 +13,7 @@ export interface CanaryContext extends Disruptions {
 }
 
 /** One occurrence of a signal, with its place in the run. */
-export interface Sighting {
+export interface RunOccurrence {
   readonly series: SignalSeries;
   readonly at: number;
   readonly count: number;
@@ -40,7 +40,7 @@ const maxOutageMs = 15 * minuteMs;
 const leadMs = 2 * secondMs;
 
 interface Excuse {
-  readonly name: NonNullable<Sighting['excuse']>;
+  readonly name: NonNullable<RunOccurrence['excuse']>;
   readonly from: number;
   readonly to: number;
 }
@@ -75,12 +75,12 @@ const listNear = (all: readonly Excuse[], kind: SignalKind, at: number): readonl
   all.filter(({ from, to }) => at >= from - leadMs && at <= to + soonMsByKind[kind]);
 
 /** Null for what counts for neither side: a node's own step, and a node that had the change and lost it. */
-export function getSightingGroup(
+export function getOccurrenceGroup(
   node: string | null,
   at: number,
   steps: readonly NodeStep[],
   context: CanaryContext,
-): Sighting['group'] | null {
+): RunOccurrence['group'] | null {
   const changedAt = steps.find(({ downAt }) => downAt !== null)?.from ?? Number.POSITIVE_INFINITY;
   if (node === null) return at < changedAt ? 'before' : 'new';
   if (steps.some((step) => at >= step.from - leadMs && at <= getEnd(step))) return null;
@@ -90,7 +90,7 @@ export function getSightingGroup(
 }
 
 /** Returns a function that places each occurrence of a series in the run. */
-export function createSightingLister(context: CanaryContext): (series: SignalSeries) => readonly Sighting[] {
+export function createOccurrenceLister(context: CanaryContext): (series: SignalSeries) => readonly RunOccurrence[] {
   const stepsByNode = Map.groupBy(context.steps, ({ node }) => node);
   const outagesBySubject = Map.groupBy(context.outages, ({ subject }) => subject);
   // A storm has thousands of warnings, which share their excuses.
@@ -115,7 +115,7 @@ export function createSightingLister(context: CanaryContext): (series: SignalSer
       ...(isWarning(kind) ? (outagesBySubject.get(subject) ?? []).map(toOutageExcuse) : []),
     ];
     return listOccurrences(series).flatMap(([at, count]) => {
-      const group = getSightingGroup(node, at, node === null ? context.steps : steps, context);
+      const group = getOccurrenceGroup(node, at, node === null ? context.steps : steps, context);
       if (group === null) return [];
       const near = at < context.begunAt ? [] : [...listNear(own, kind, at), ...listOthersNear(series, at)];
       return { series, at, count, group, excuse: near[0]?.name ?? null, isDuring: near.some(({ to }) => at <= to) };
@@ -123,9 +123,9 @@ export function createSightingLister(context: CanaryContext): (series: SignalSer
   };
 }
 
-export const countSightings = (all: readonly Sighting[]): number => all.reduce((sum, { count }) => sum + count, 0);
+export const sumOccurrences = (all: readonly RunOccurrence[]): number => all.reduce((sum, { count }) => sum + count, 0);
 
-const countNodes = (all: readonly Sighting[]): number => new Set(all.map(({ series }) => series.node)).size;
+const countNodes = (all: readonly RunOccurrence[]): number => new Set(all.map(({ series }) => series.node)).size;
 
 /** Failing this many times as often as usual is still chance. */
 const chanceFactor = 3;
@@ -133,7 +133,7 @@ const chanceFactor = 3;
 const slack = { count: 3, ms: 30 * minuteMs };
 
 /** From the first of them until `end`. */
-const getSpanUntil = (all: readonly Sighting[], end: number): number =>
+const getSpanUntil = (all: readonly RunOccurrence[], end: number): number =>
   Math.max(minuteMs, end - all.reduce((first, { at }) => Math.min(first, at), end));
 
 /** How often something happens without the change, in occurrences a millisecond. */
@@ -147,7 +147,7 @@ export interface UsualRates {
  * A pod that keeps failing is replaced, and the scheduler prefers the node that was just emptied. From then on, the
  * quiet on old nodes proves nothing. Returns that time, or null if no pod kept failing on them.
  */
-function findMoveTime(all: readonly Sighting[], onOldNodes: readonly Sighting[]): number | null {
+function findMoveTime(all: readonly RunOccurrence[], onOldNodes: readonly RunOccurrence[]): number | null {
   const failures = onOldNodes.filter(({ series }) => series.kind === 'failed');
   const first = failures[0];
   const last = failures.at(-1);
@@ -155,11 +155,11 @@ function findMoveTime(all: readonly Sighting[], onOldNodes: readonly Sighting[])
   return all.find(({ group, at }) => group === 'new' && at > last.at)?.at ?? null;
 }
 
-/** @param all - sightings of any group, oldest first, of which those on new nodes are left out */
-export function getUsualRates(all: readonly Sighting[], { now, begunAt }: CanaryContext): UsualRates {
+/** @param all - occurrences of any group, oldest first, of which those on new nodes are left out */
+export function getUsualRates(all: readonly RunOccurrence[], { now, begunAt }: CanaryContext): UsualRates {
   const before = all.filter(({ group }) => group === 'before');
   // What old nodes report only because of a reboot or an outage shows what is usual for just as long.
-  const isCurrent = ({ at, series }: Sighting): boolean => series.kind === 'warning' && now - at < minuteMs;
+  const isCurrent = ({ at, series }: RunOccurrence): boolean => series.kind === 'warning' && now - at < minuteMs;
   const onOldNodes = all.filter(({ group }) => group === 'old');
   const movedAt = findMoveTime(all, onOldNodes);
   const old = onOldNodes.filter((one) => one.excuse === null || movedAt !== null || isCurrent(one));
@@ -167,16 +167,16 @@ export function getUsualRates(all: readonly Sighting[], { now, begunAt }: Canary
   const returnedAt = all.find(({ group, series }) => group === 'new' && series.node === null)?.at ?? begunAt;
   const beforeEnd = before.reduce((last, { at }) => Math.max(last, at), Math.max(begunAt, returnedAt));
   return {
-    before: countSightings(before) / getSpanUntil(before, beforeEnd),
-    old: countSightings(old) / getSpanUntil(old, movedAt ?? now),
+    before: sumOccurrences(before) / getSpanUntil(before, beforeEnd),
+    old: sumOccurrences(old) / getSpanUntil(old, movedAt ?? now),
     oldNodes: countNodes(old),
   };
 }
 
 /** Whether the time before or the old nodes show these signals about as often. */
-export function isUsual(found: readonly Sighting[], { before, old, oldNodes }: UsualRates): boolean {
+export function isUsual(found: readonly RunOccurrence[], { before, old, oldNodes }: UsualRates): boolean {
   const rate = Math.max(before, old * Math.max(1, countNodes(found) / Math.max(1, oldNodes)));
   // Counting until now would make a signal usual again between two of its occurrences.
   const expected = rate * getSpanUntil(found, found.at(-1)?.at ?? 0);
-  return countSightings(found) <= Math.ceil(chanceFactor * expected + Math.min(slack.count, rate * slack.ms));
+  return sumOccurrences(found) <= Math.ceil(chanceFactor * expected + Math.min(slack.count, rate * slack.ms));
 }

@@ -5,14 +5,14 @@ import { hourMs } from '../duration.ts';
 import { getNamespacePrefix } from './disruptions.ts';
 import {
   type CanaryContext,
-  countSightings,
-  createSightingLister,
+  createOccurrenceLister,
   getUsualRates,
   isUsual,
-  type Sighting,
+  type RunOccurrence,
+  sumOccurrences,
   type UsualRates,
 } from './evidence.ts';
-import { getLastSighting, judgePattern, listIncidents, patternSizeByKind, sortSightings } from './patterns.ts';
+import { getLastOccurrence, judgePattern, listIncidents, patternSizeByKind, sortOccurrences } from './patterns.ts';
 import { type SignalSeries, signalKinds } from './signals.ts';
 
 // One rule for all signals: what is new or much more frequent on the new nodes, and goes on, is worse. While it may
@@ -28,8 +28,8 @@ export interface JudgeInput extends CanaryContext {
 const minSubjects = 3;
 const memoryMs = hourMs;
 
-function describeCount(all: readonly Sighting[]): string {
-  const count = Math.round(countSightings(all));
+function describeCount(all: readonly RunOccurrence[]): string {
+  const count = Math.round(sumOccurrences(all));
   return ['never', 'once'][count] ?? `${count} times`;
 }
 
@@ -37,13 +37,13 @@ function describeCount(all: readonly Sighting[]): string {
 function toDifference(
   key: string,
   verdict: Difference['verdict'],
-  found: readonly Sighting[],
-  usual: readonly Sighting[],
+  found: readonly RunOccurrence[],
+  usual: readonly RunOccurrence[],
   { newNodes }: JudgeInput,
 ): Difference {
   const subjects = [...new Set(found.map(({ series }) => series.subject))].filter(Boolean);
   const failsOn = [...new Set(found.flatMap(({ series }) => newNodes.get(series.node ?? '')?.name ?? []))];
-  const count = (group: Sighting['group']): string => describeCount(usual.filter((one) => one.group === group));
+  const count = (group: RunOccurrence['group']): string => describeCount(usual.filter((one) => one.group === group));
   const where = failsOn.length > 0 ? `on ${formatNameList(failsOn)}` : 'since the first node';
   const usually = `${failsOn.length > 0 ? `${count('old')} on other nodes, ` : ''}${count('before')} before`;
   // While the run waits, a rising count would print a new line each time.
@@ -51,20 +51,20 @@ function toDifference(
     verdict === 'settling'
       ? `${found.length > 1 ? 'repeatedly' : 'once'} ${where}`
       : `${describeCount(found)} ${where}; ${usually}`;
-  const text = `${subjects.length > 0 ? `${joinFirst(subjects, 3)}: ` : ''}${getLastSighting(found).series.text} (${counts})`;
+  const text = `${subjects.length > 0 ? `${joinFirst(subjects, 3)}: ` : ''}${getLastOccurrence(found).series.text} (${counts})`;
   const difference = { key, node: null, verdict, text, extent: 1, endsByItself: true };
   if (subjects.length === 0 && failsOn.length === 1) return { ...difference, node: String(failsOn[0]) };
   return failsOn.length > 0 ? { ...difference, failsOn } : difference;
 }
 
-const countSubjects = (all: readonly Sighting[]): number => new Set(all.map(({ series }) => series.subject)).size;
+const countSubjects = (all: readonly RunOccurrence[]): number => new Set(all.map(({ series }) => series.subject)).size;
 
 /** Returns a function that says whether other subjects show that a warning has nothing to do with the change. */
 function createSharedCheck(
-  all: readonly Sighting[],
+  all: readonly RunOccurrence[],
   anywhere: UsualRates,
   input: JudgeInput,
-): (found: readonly Sighting[]) => boolean {
+): (found: readonly RunOccurrence[]) => boolean {
   const chronic = new Set(all.flatMap(({ group, series }) => (group === 'before' ? series.subject : [])));
   const warnings = all.filter(({ series }) => series.kind === 'warning');
   const begun = warnings.filter(({ group, series }) => group === 'old' && !chronic.has(series.subject));
@@ -76,7 +76,7 @@ function createSharedCheck(
       .map(([node, own]) => [node, getUsualRates(own, input)]),
   );
   return (found) => {
-    const { node } = getLastSighting(found).series;
+    const { node } = getLastOccurrence(found).series;
     // Nobody knows what a node reported before an earlier run upgraded it.
     const hasNoBefore = input.newNodes.get(node ?? '')?.since !== undefined;
     const candidates = [hasNoBefore ? anywhere : onOldNodes, beforeByNode.get(node)];
@@ -84,15 +84,15 @@ function createSharedCheck(
   };
 }
 
-/** @param all - the sightings of one signature, oldest first */
+/** @param all - the occurrences of one signature, oldest first */
 function judgeSignature(
   signature: string,
-  all: readonly Sighting[],
+  all: readonly RunOccurrence[],
   isIgnored: (subject: string) => boolean,
-  getProbeFailures: (subject: string) => readonly Sighting[],
+  getProbeFailures: (subject: string) => readonly RunOccurrence[],
   input: JudgeInput,
 ): readonly Difference[] {
-  const isFound = ({ group, series, at }: Sighting): boolean =>
+  const isFound = ({ group, series, at }: RunOccurrence): boolean =>
     group === 'new' && series.kind !== 'starting' && input.now - at < memoryMs && !isIgnored(series.subject);
   if (!all.some(isFound)) return [];
   const isNovel = all.every(({ group, excuse }) => group === 'new' || excuse !== null);
@@ -112,7 +112,7 @@ function judgeSignature(
   if (each.some(({ verdict }) => verdict === 'worse')) return each;
   const together = [...Map.groupBy(unusual, ({ kind }) => kind).values()]
     .filter((same) => same.length >= minSubjects)
-    .map((same) => sortSightings(same.flatMap(({ found }) => found)))
+    .map((same) => sortOccurrences(same.flatMap(({ found }) => found)))
     .filter((found) => listIncidents(found).length >= minSubjects && !isUsual(found, anywhere))
     .flatMap((found) => {
       const verdict = judgePattern(found, { minSize: minSubjects, isNovel: false }, input);
@@ -128,18 +128,19 @@ export function judgeSignals(input: JudgeInput): readonly Difference[] {
   const ignored = new Set([...input.ignored, ...input.changed]);
   const isIgnored = (subject: string): boolean => ignored.has(subject) || ignored.has(getNamespacePrefix(subject));
   const bySubject = Map.groupBy(input.signals, ({ subject }) => subject);
-  const listSightings = createSightingLister(input);
-  const toSightings = (all: readonly SignalSeries[]): readonly Sighting[] => sortSightings(all.flatMap(listSightings));
+  const listOccurrences = createOccurrenceLister(input);
+  const toOccurrences = (all: readonly SignalSeries[]): readonly RunOccurrence[] =>
+    sortOccurrences(all.flatMap(listOccurrences));
   // Kubernetes does not keep when a pod was unready, but it keeps the events that came with it.
   const getProbeFailures = (subject: string) =>
-    toSightings(bySubject.get(subject) ?? []).filter(({ group }) => group === 'before');
+    toOccurrences(bySubject.get(subject) ?? []).filter(({ group }) => group === 'before');
   const mayCount = ({ kind, node }: SignalSeries): boolean =>
     kind !== 'starting' && (node === null || input.newNodes.has(node));
   const heaviestFirst = input.signals.toSorted(
     (a, b) => signalKinds.indexOf(b.kind) - signalKinds.indexOf(a.kind) || Number(a.times[0]) - Number(b.times[0]),
   );
   const found = [...Map.groupBy(heaviestFirst, ({ signature }) => signature)].flatMap(([signature, all]) =>
-    all.some(mayCount) ? judgeSignature(signature, toSightings(all), isIgnored, getProbeFailures, input) : [],
+    all.some(mayCount) ? judgeSignature(signature, toOccurrences(all), isIgnored, getProbeFailures, input) : [],
   );
   // A crash comes with warnings and a failed probe, but the user reads and accepts one line for each subject.
   return [...Map.groupBy(sortDifferences(found), ({ key }) => key).values()].flatMap(([worst]) => worst ?? []);

@@ -1,6 +1,6 @@
 import type { DifferenceVerdict } from '../compare/types.ts';
 import { minuteMs, secondMs } from '../duration.ts';
-import { type CanaryContext, countSightings, type Sighting } from './evidence.ts';
+import { type CanaryContext, type RunOccurrence, sumOccurrences } from './evidence.ts';
 import type { SignalKind } from './signals.ts';
 
 /** How many occurrences without an excuse are a pattern. For warnings, a whole streak is one. */
@@ -21,28 +21,29 @@ const maxStreakGapMs = 150 * secondMs;
 const start = { maxUptimeMs: minuteMs, withinMs: 2 * minuteMs };
 const repeatWaitsMs = { min: 15 * secondMs, single: minuteMs, max: 5 * minuteMs };
 
-/** Sightings on one node without a long pause, oldest first. */
-type Streak = readonly Sighting[];
+/** Occurrences on one node without a long pause, oldest first. */
+type Streak = readonly RunOccurrence[];
 
-export const getLastSighting = (all: readonly Sighting[]): Sighting => all.at(-1) as Sighting;
-export const sortSightings = (all: readonly Sighting[]): readonly Sighting[] => all.toSorted((a, b) => a.at - b.at);
-const getSpanMs = (all: readonly Sighting[]): number => getLastSighting(all).at - Number(all[0]?.at);
+export const getLastOccurrence = (all: readonly RunOccurrence[]): RunOccurrence => all.at(-1) as RunOccurrence;
+export const sortOccurrences = (all: readonly RunOccurrence[]): readonly RunOccurrence[] =>
+  all.toSorted((a, b) => a.at - b.at);
+const getSpanMs = (all: readonly RunOccurrence[]): number => getLastOccurrence(all).at - Number(all[0]?.at);
 
-export function listIncidents(all: readonly Sighting[]): readonly Sighting[] {
-  const incidents: Sighting[] = [];
+export function listIncidents(all: readonly RunOccurrence[]): readonly RunOccurrence[] {
+  const incidents: RunOccurrence[] = [];
   for (const one of all)
     if (one.at - (incidents.at(-1)?.at ?? Number.NEGATIVE_INFINITY) >= sameIncidentMs) incidents.push(one);
   return incidents;
 }
 
-/** Splits sightings by node and at pauses. For those without a node, each node that goes down also starts a new streak. */
-function listStreaks(all: readonly Sighting[], { steps }: CanaryContext): readonly Streak[] {
-  const streaks: Sighting[][] = [];
+/** Splits occurrences by node and at pauses. For those without a node, each node that goes down also starts a new streak. */
+function listStreaks(all: readonly RunOccurrence[], { steps }: CanaryContext): readonly Streak[] {
+  const streaks: RunOccurrence[][] = [];
   for (const [node, own] of Map.groupBy(all, ({ series }) => series.node)) {
     const downTimes = steps.flatMap((step) => (node === null || step.node === node ? (step.downAt ?? []) : []));
     for (const [index, one] of own.entries()) {
       const lastAt = own[index - 1]?.at ?? Number.NEGATIVE_INFINITY;
-      // A sighting with a count stands for all since the one before it.
+      // An occurrence with a count stands for all since the one before it.
       const gapMs = (one.at - lastAt) / Math.max(1, one.count);
       if (gapMs > maxStreakGapMs || downTimes.some((at) => lastAt < at && at < one.at)) streaks.push([one]);
       else streaks.at(-1)?.push(one);
@@ -57,15 +58,15 @@ function getNextDueAt(streak: Streak): number {
   if (incidents.length < 2) return 0;
   const gapMs = Math.max(...incidents.slice(1).map(({ at }, index) => at - Number(incidents[index]?.at)));
   return (
-    getLastSighting(streak).at + Math.min(repeatWaitsMs.max, Math.max(repeatWaitsMs.min, 2 * gapMs + sameIncidentMs))
+    getLastOccurrence(streak).at + Math.min(repeatWaitsMs.max, Math.max(repeatWaitsMs.min, 2 * gapMs + sameIncidentMs))
   );
 }
 
-const getReturnTime = ({ at, series }: Sighting, { steps }: CanaryContext): number =>
+const getReturnTime = ({ at, series }: RunOccurrence, { steps }: CanaryContext): number =>
   steps.findLast(({ node, to }) => node === series.node && to !== null && to <= at)?.to ?? Number.NEGATIVE_INFINITY;
 
 /** When its node came back, or its subject's moved pods did, whichever was later. */
-function getStartTime(one: Sighting, context: CanaryContext): number {
+function getStartTime(one: RunOccurrence, context: CanaryContext): number {
   const moves = context.outages.filter(
     ({ subject, from }) => subject === one.series.subject && subject !== '' && from <= one.at,
   );
@@ -76,7 +77,7 @@ function getStartTime(one: Sighting, context: CanaryContext): number {
 }
 
 /** What has failed after some time may do so again after as long. */
-function getRepeatDeadline(one: Sighting, context: CanaryContext): number {
+function getRepeatDeadline(one: RunOccurrence, context: CanaryContext): number {
   const { at, series } = one;
   if (series.kind === 'warning') return at + repeatWaitsMs.single;
   const uptimeMs = Math.min(series.uptimeMs ?? Number.POSITIVE_INFINITY, at - getReturnTime(one, context));
@@ -84,8 +85,8 @@ function getRepeatDeadline(one: Sighting, context: CanaryContext): number {
 }
 
 interface Weighing {
-  /** The sightings that count, oldest first. */
-  readonly evidence: readonly Sighting[];
+  /** The occurrences that count, oldest first. */
+  readonly evidence: readonly RunOccurrence[];
   /** How many separate times it has happened. */
   readonly size: number;
   /** It has outlasted the patience, and has not stopped. */
@@ -95,9 +96,9 @@ interface Weighing {
 }
 
 /** The crashes of a start, such as those of a CSI sidecar that waits for its driver. */
-function listStartCrashes(all: readonly Sighting[], context: CanaryContext): readonly Sighting[] {
+function listStartCrashes(all: readonly RunOccurrence[], context: CanaryContext): readonly RunOccurrence[] {
   return listStreaks(all, context).flatMap((streak) => {
-    const first = streak[0] as Sighting;
+    const first = streak[0] as RunOccurrence;
     const startedAt = getStartTime(first, context);
     const isEarly = Number(first.series.uptimeMs) < start.maxUptimeMs && first.at - startedAt <= start.withinMs;
     return isEarly ? streak.filter(({ at }) => at - startedAt < context.patienceMs) : [];
@@ -105,7 +106,7 @@ function listStartCrashes(all: readonly Sighting[], context: CanaryContext): rea
 }
 
 /** An excused crash is no proof that all is well either. It is waited for, and counts if one without an excuse follows. */
-function weighCrashes(all: readonly Sighting[], context: CanaryContext): Weighing {
+function weighCrashes(all: readonly RunOccurrence[], context: CanaryContext): Weighing {
   // After a reboot, and without an API server, too many programs exit for a wait to be worth it.
   const suspects = all.filter(
     ({ excuse, series }) => excuse === null || excuse === 'outage' || (excuse === 'control plane' && series.isKilled),
@@ -113,36 +114,36 @@ function weighCrashes(all: readonly Sighting[], context: CanaryContext): Weighin
   const early = new Set(listStartCrashes(suspects, context));
   const evidence = suspects.slice(0, suspects.findLastIndex((one) => one.excuse === null && !early.has(one)) + 1);
   const waitUntil = suspects.reduce((until, one) => Math.max(until, getRepeatDeadline(one, context)), 0);
-  return { evidence, size: countSightings(evidence), isEndless: false, waitUntil };
+  return { evidence, size: sumOccurrences(evidence), isEndless: false, waitUntil };
 }
 
 /** Warnings, failed probes and refused pods may go on for a while after a reboot or a move, if they then stop. */
-function weighStreaks(all: readonly Sighting[], isNovel: boolean, context: CanaryContext): Weighing {
-  const { kind } = getLastSighting(all).series;
+function weighStreaks(all: readonly RunOccurrence[], isNovel: boolean, context: CanaryContext): Weighing {
+  const { kind } = getLastOccurrence(all).series;
   const streaks = listStreaks(
     all.filter(({ isDuring }) => !isDuring),
     context,
   );
   // What began during an outage and outlives it has shown its rhythm already.
-  const outliving = listStreaks(all, context).filter((streak) => !getLastSighting(streak).isDuring);
+  const outliving = listStreaks(all, context).filter((streak) => !getLastOccurrence(streak).isDuring);
   const endless = streaks.filter(
     (streak) =>
       context.now < getNextDueAt(streak) &&
       getSpanMs(streak) >= context.patienceMs &&
-      countSightings(streak) >= patternSizeByKind[kind],
+      sumOccurrences(streak) >= patternSizeByKind[kind],
   );
   const unexcused = streaks.filter(([first]) => first?.excuse === null);
-  const evidence = sortSightings((endless.length > 0 ? endless : unexcused).flat());
-  const separate = kind === 'warning' ? sortSightings(unexcused.flatMap((streak) => streak.slice(0, 1))) : evidence;
+  const evidence = sortOccurrences((endless.length > 0 ? endless : unexcused).flat());
+  const separate = kind === 'warning' ? sortOccurrences(unexcused.flatMap((streak) => streak.slice(0, 1))) : evidence;
   // Single warnings are too common to wait for, unless the cluster has had none of that sort.
   const awaited = kind === 'warning' ? unexcused.filter((streak) => isNovel && getNextDueAt(streak) === 0) : unexcused;
   const deadlines = [
     ...[...streaks, ...outliving].map(getNextDueAt),
-    ...awaited.map((streak) => getRepeatDeadline(getLastSighting(streak), context)),
+    ...awaited.map((streak) => getRepeatDeadline(getLastOccurrence(streak), context)),
   ];
   return {
     evidence,
-    size: kind === 'failed' ? countSightings(evidence) : listIncidents(separate).length,
+    size: kind === 'failed' ? sumOccurrences(evidence) : listIncidents(separate).length,
     isEndless: endless.length > 0,
     waitUntil: deadlines.reduce((latest, at) => Math.max(latest, at), 0),
   };
@@ -151,20 +152,20 @@ function weighStreaks(all: readonly Sighting[], isNovel: boolean, context: Canar
 /** A pattern has not ended while its next occurrence is not overdue. */
 function isGoingOn({ evidence, size }: Weighing, now: number): boolean {
   const meanGapMs = getSpanMs(evidence) / Math.max(1, size - 1);
-  return now - getLastSighting(evidence).at <= Math.max(repeatWaitsMs.max, 2 * meanGapMs);
+  return now - getLastOccurrence(evidence).at <= Math.max(repeatWaitsMs.max, 2 * meanGapMs);
 }
 
 /**
  * Says whether unusual signals go on. Null if all of them have an excuse and have ended.
- * @param found - the sightings on new nodes of one signature and kind, oldest first
+ * @param found - the occurrences on new nodes of one signature and kind, oldest first
  * @param isNovel - no subject has had this signature before, or on an old node
  */
 export function judgePattern(
-  found: readonly Sighting[],
+  found: readonly RunOccurrence[],
   { minSize, isNovel }: { readonly minSize: number; readonly isNovel: boolean },
   context: CanaryContext,
 ): DifferenceVerdict | null {
-  const { kind } = getLastSighting(found).series;
+  const { kind } = getLastOccurrence(found).series;
   const weighing =
     kind === 'crash' || kind === 'boot' ? weighCrashes(found, context) : weighStreaks(found, isNovel, context);
   if (weighing.isEndless || (weighing.size >= minSize && isGoingOn(weighing, context.now))) return 'worse';

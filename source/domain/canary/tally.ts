@@ -1,6 +1,6 @@
 import { minuteMs } from '../duration.ts';
 import type { NodeStep } from './disruptions.ts';
-import { type CanaryContext, getSightingGroup } from './evidence.ts';
+import { type CanaryContext, getOccurrenceGroup } from './evidence.ts';
 import { listOccurrences, type SignalSeries } from './signals.ts';
 
 /** How often something has happened since the run began. It is for the user's eyes; `judge.ts` decides. */
@@ -35,7 +35,7 @@ function countSignals(all: readonly SignalSeries[], context: CanaryContext): Sig
       .map(([at, count]) => ({
         subject: subject || node,
         count,
-        group: getSightingGroup(node, at, steps, context),
+        group: getOccurrenceGroup(node, at, steps, context),
       }));
   });
   const sum = (some: typeof seen): number => Math.round(some.reduce((total, { count }) => total + count, 0));

@@ -81,10 +81,10 @@ const getProblem = (key: string, failing: readonly WorkloadPod[], { history, ret
 function explainLateFailure({ key, failing }: Shortfall, { history, returned, isRetry }: Scope): string | null {
   const app = history?.apps.get(key);
   if (!history || !app || app.isRollingOut || isRetry) return null;
-  const setback = app.setbacks.find(
+  const failure = app.failures.find(
     ({ pod, at }) => at > (history.backAt ?? at) && failing.some(({ name }) => name === pod),
   );
-  return setback ? describeMovesBefore(setback, history, returned) : null;
+  return failure ? describeMovesBefore(failure, history, returned) : null;
 }
 
 /** @param down - a workload that is down as forecast, which others may need */

@@ -1,5 +1,5 @@
 import { getAppName } from '../apps/summary.ts';
-import type { AppRecord, Setback } from '../apps/types.ts';
+import type { AppRecord, RecordedFailure } from '../apps/types.ts';
 import { formatNameList } from '../count-text.ts';
 import { minuteMs, secondMs } from '../duration.ts';
 
@@ -15,7 +15,7 @@ const leadMs = 10 * secondMs;
 
 /** Names the pods that came to a returned node shortly before this one failed. */
 export function describeMovesBefore(
-  { at, pod }: Setback,
+  { at, pod }: RecordedFailure,
   { apps }: AppHistory,
   returned: ReadonlyMap<string | null, string>,
 ): string {

@@ -130,12 +130,12 @@ function withNotReadyCauses(
   { nodes, causes = [] }: TimelineObservation,
   known: ReadonlySet<string>,
 ): readonly RootCause[] {
-  const relapsed = nodes
+  const unreadyAgain = nodes
     .filter((node) => known.has(getHealthyTopic(node)) && getLastValue(node.facts.kubernetes)?.ready === false)
     .filter(({ facts }) => getLastValue(facts.machineStatus)?.stage === 'running')
     .filter(({ address }) => !causes.some(({ node }) => node === address));
   const notReady = { name: 'kubernetes', key: 'kubernetes', text: 'not ready in Kubernetes' } as const;
-  return [...causes, ...relapsed.filter(isResponding).map(({ address }) => ({ ...notReady, node: address }))];
+  return [...causes, ...unreadyAgain.filter(isResponding).map(({ address }) => ({ ...notReady, node: address }))];
 }
 
 function findClusterConditions(

@@ -21,8 +21,10 @@ export const openAppWatch = ({ cluster, client, survey, transport }: AppWatchPar
     readKubeconfig: (signal) => fetchAdminKubeconfig(survey, cluster, signal),
     doubtKubeconfig: survey.doubtKubeconfig,
     getApiServerPort: (address) => client.getApiServerPort(address)?.port ?? defaultApiServerPort,
-    async openSource(ledger) {
-      const { list, watch, forgetVersions } = (await import('../../kubernetes/app-source.ts')).createAppSource(ledger);
+    async openSource(recorder) {
+      const { list, watch, forgetVersions } = (await import('../../kubernetes/app-source.ts')).createAppSource(
+        recorder,
+      );
       return {
         forgetVersions,
         list: (kubeconfig, limits) => list(kubeconfig, withDialer(transport, limits)),

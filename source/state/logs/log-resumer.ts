@@ -57,7 +57,7 @@ export function getLongTailPerLog(logs: number): number {
 }
 
 /** Compares a new process's first output with the known lines, so that only new lines are added. */
-export function createLogResumer(kind: LogKind, ledger: LogRecorder) {
+export function createLogResumer(kind: LogKind, recorder: LogRecorder) {
   let join: OverlapFinder | null = null;
   let pending = createPendingLineBuffer();
   let needsLongTail = false;
@@ -68,7 +68,7 @@ export function createLogResumer(kind: LogKind, ledger: LogRecorder) {
 
   /** Appends the pending lines from this index on, which are the new ones. */
   function flushPending(from: number): void {
-    for (const { text, key } of pending.from(from)) ledger.appendText(text, key);
+    for (const { text, key } of pending.from(from)) recorder.appendText(text, key);
     stop();
   }
 
@@ -85,7 +85,7 @@ export function createLogResumer(kind: LogKind, ledger: LogRecorder) {
   function requestMoreBacklog(): boolean {
     // The kernel log is always read in full.
     if (kind === 'kernel') return false;
-    if (!ledger.isBehindStall()) {
+    if (!recorder.isBehindStall()) {
       needsLongTail = !hasRequestedLong;
       return needsLongTail;
     }
@@ -98,12 +98,12 @@ export function createLogResumer(kind: LogKind, ledger: LogRecorder) {
     if (verdict === 'apart' && requestMoreBacklog()) return;
     const { from, isReported } = interruption ?? { from: Date.now(), isReported: false };
     if (verdict === 'apart') {
-      ledger.markMissing(from);
+      recorder.markMissing(from);
       flushPending(0);
       return;
     }
-    if (isReported) ledger.markResumed(from);
-    ledger.noteBoot();
+    if (isReported) recorder.markResumed(from);
+    recorder.noteBoot();
     flushPending(verdict.known);
   }
 
@@ -118,8 +118,8 @@ export function createLogResumer(kind: LogKind, ledger: LogRecorder) {
       if (recovery === 'needed') recovery = 'tried';
       hasRequestedLong = needsLongTail && isLong;
       pending = createPendingLineBuffer();
-      ledger.learnBoot();
-      const known = ledger.known();
+      recorder.learnBoot();
+      const known = recorder.known();
       const tolerance = kind === 'kernel' ? kernelTimeToleranceMs : null;
       const history = kind === 'kernel' ? Number.POSITIVE_INFINITY : tail;
       join = known.length > 0 && history > 0 ? createOverlapFinder({ known, history, tolerance }) : null;
@@ -136,7 +136,7 @@ export function createLogResumer(kind: LogKind, ledger: LogRecorder) {
       applyVerdict(join.silent(mayStall && (hasRequestedLong || kind === 'kernel')));
     },
     interrupt(isAlreadyReported: boolean): void {
-      ledger.learnBoot();
+      recorder.learnBoot();
       const { from, isReported: wasReported } = interruption ?? { from: Date.now(), isReported: false };
       interruption = { from, isReported: isAlreadyReported || wasReported };
     },

@@ -71,21 +71,21 @@ export function replayJournal(plan: RunPlan, entries: readonly TimedEvent[]): Ru
 
 /** Applies an observation of the current node, whether or not it is recorded in the journal. */
 export function withObservation(
-  sightings: StepMilestones | null,
+  occurrences: StepMilestones | null,
   state: RunState,
   now: NodeObservation,
   at: number,
 ): StepMilestones | null {
-  if (sightings === null) return null;
-  if (!now.answers) return { ...sightings, downAt: sightings.downAt ?? at };
+  if (occurrences === null) return null;
+  if (!now.answers) return { ...occurrences, downAt: occurrences.downAt ?? at };
   const { before } = getCurrentStep(state)?.nodeState ?? {};
   const isBooted = before ? hasRebooted(before, now) === true : false;
   const isRunning = isBooted && now.stage === 'running';
   return {
-    ...sightings,
+    ...occurrences,
     answeredAt: at,
-    bootedAt: sightings.bootedAt ?? (isBooted ? at : null),
-    runningAt: sightings.runningAt ?? (isRunning ? at : null),
+    bootedAt: occurrences.bootedAt ?? (isBooted ? at : null),
+    runningAt: occurrences.runningAt ?? (isRunning ? at : null),
   };
 }
 
@@ -113,28 +113,28 @@ function createStepMilestones(state: RunState): StepMilestones | null {
 }
 
 function withObservedEvent(
-  sightings: StepMilestones | null,
+  occurrences: StepMilestones | null,
   before: RunState,
   { at, event }: TimedEvent,
 ): StepMilestones | null {
   const isForCurrentStep = event.type === 'observed' && event.ticket === before.step?.ticket;
-  return isForCurrentStep ? withObservation(sightings, before, event.observation, at) : sightings;
+  return isForCurrentStep ? withObservation(occurrences, before, event.observation, at) : occurrences;
 }
 
 /** Sets `verifiedAt` when the node is done or has failed, and clears it when the node is watched again. */
 function withVerifiedAt(
-  sightings: StepMilestones | null,
+  occurrences: StepMilestones | null,
   before: RunState,
   state: RunState,
   at: number,
 ): StepMilestones | null {
-  if (sightings === null || before.phase !== 'working') {
-    const isAgain = sightings !== null && state.phase === 'working';
-    return isAgain ? { ...sightings, verifiedAt: null } : sightings;
+  if (occurrences === null || before.phase !== 'working') {
+    const isAgain = occurrences !== null && state.phase === 'working';
+    return isAgain ? { ...occurrences, verifiedAt: null } : occurrences;
   }
   const own = state.nodes[before.at];
   const isFinal = own?.state === 'done' || own?.state === 'failed';
-  return isFinal && sightings.verifiedAt === null ? { ...sightings, verifiedAt: at } : sightings;
+  return isFinal && occurrences.verifiedAt === null ? { ...occurrences, verifiedAt: at } : occurrences;
 }
 
 export interface LiveRun {

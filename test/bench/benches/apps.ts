@@ -104,7 +104,7 @@ export async function apps(): Promise<readonly Figure[]> {
     readKubeconfig: async () => ({ value }),
     doubtKubeconfig() {},
     getApiServerPort: () => port,
-    openSource: async (ledger) => createAppSource(ledger),
+    openSource: async (recorder) => createAppSource(recorder),
   });
   try {
     const [emptyMb, startedAt, delay] = [measureHeapMb(), performance.now(), monitorEventLoopDelay({ resolution: 5 })];

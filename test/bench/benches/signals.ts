@@ -1,4 +1,4 @@
-import { AppLedger } from '../../../source/domain/apps/ledger.ts';
+import { AppRecorder } from '../../../source/domain/apps/recorder.ts';
 import { judgeSignals } from '../../../source/domain/canary/judge.ts';
 import { CanaryRecord } from '../../../source/domain/canary/record.ts';
 import { parseAppPod } from '../../../source/kubernetes/app-objects.ts';
@@ -34,15 +34,15 @@ function getCpuMsSince(before: NodeJS.CpuUsage): number {
 
 /** An hour of a run in simulated time, with half of the nodes upgraded. The record of applications is not counted. */
 export async function signals(): Promise<readonly Figure[]> {
-  const ledger = new AppLedger();
+  const recorder = new AppRecorder();
   for (let index = 0; index < podCount; index++) {
     const pod = parseAppPod(podObject(getPodName(index), `worker-${index % nodeCount}`));
-    if (pod) ledger.putPod(pod, begunAt);
+    if (pod) recorder.putPod(pod, begunAt);
   }
-  const apps = ledger.settle(begunAt);
+  const apps = recorder.settle(begunAt);
   const emptyMb = measureHeapMb();
-  const record = new CanaryRecord((id) => ledger.findPod(id), begunAt);
-  for (const pod of ledger.listPods()) record.collector.onPod(undefined, pod, begunAt);
+  const record = new CanaryRecord((id) => recorder.findPod(id), begunAt);
+  for (const pod of recorder.listPods()) record.collector.onPod(undefined, pod, begunAt);
   record.collector.onCurrent(begunAt);
   record.disruptions.noteApps(apps, begunAt);
   const names = Array.from({ length: nodeCount / 2 }, (_, index) => `worker-${index}`);

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { type AppEvidence, assessApp, noteSetback } from '../../../source/domain/apps/assess.ts';
-import type { Application, AppPod, Setback } from '../../../source/domain/apps/types.ts';
+import { type AppEvidence, assessApp, noteFailure } from '../../../source/domain/apps/assess.ts';
+import type { Application, AppPod, RecordedFailure } from '../../../source/domain/apps/types.ts';
 import { minuteMs } from '../../../source/domain/duration.ts';
 import { appKey, appPod, crashLoop } from '../../helpers/apps.ts';
 
 const now = 60 * minuteMs;
 const web = (more: Partial<AppPod> = {}) => appPod('web-1', 'intel', more);
 const unready = (more: Partial<AppPod> = {}) => web({ problem: 'not ready', changedAt: now, ...more });
-const setback = (more: Partial<Setback> = {}): Setback => ({
+const failure = (more: Partial<RecordedFailure> = {}): RecordedFailure => ({
   ...{ at: now, pod: 'apps/web-1', node: 'intel', crash: null, readyMs: 0 },
   ...more,
 });
@@ -19,39 +19,39 @@ function assess(pods: readonly AppPod[], more: Partial<AppEvidence> = {}, before
     services: [],
     emptyServices: [],
     refusal: null,
-    setbacks: [],
+    failures: [],
     downNodes: new Set<string>(),
   };
   return assessApp({ key: appKey('web'), pods, wanted: pods.length, ...calm, ...more }, before, now);
 }
 
-describe('setbacks', () => {
+describe('failures', () => {
   it("take a crash before the first look from the pod's status", () => {
     const pod = web({ crash, restarts: 4, createdAt: 20 * minuteMs });
-    expect(noteSetback([], undefined, pod, now)).toEqual([setback({ at: crash.at, crash: crash.reason })]);
-    expect(noteSetback([], undefined, { ...pod, crash: null }, now)).toEqual([]);
+    expect(noteFailure([], undefined, pod, now)).toEqual([failure({ at: crash.at, crash: crash.reason })]);
+    expect(noteFailure([], undefined, { ...pod, crash: null }, now)).toEqual([]);
   });
 
   it('count a restart of a ready pod with how long it was ready, and no other update', () => {
     const before = web({ crash, restarts: 1, changedAt: now - 5000 });
-    expect(noteSetback([], before, before, now)).toEqual([]);
-    expect(noteSetback([], before, { ...before, restarts: 2 }, now)).toEqual([
-      setback({ crash: crash.reason, readyMs: 5000 }),
+    expect(noteFailure([], before, before, now)).toEqual([]);
+    expect(noteFailure([], before, { ...before, restarts: 2 }, now)).toEqual([
+      failure({ crash: crash.reason, readyMs: 5000 }),
     ]);
   });
 
   it("add a crash to the same pod's failed probe, and count any other crash anew", () => {
-    const other = setback({ pod: 'apps/web-2' });
-    const crashed = setback({ crash: crash.reason });
-    const note = (...all: readonly Setback[]) => noteSetback(all, unready(), unready({ crash }), now);
-    expect(note(setback(), other)).toEqual([crashed, other]);
+    const other = failure({ pod: 'apps/web-2' });
+    const crashed = failure({ crash: crash.reason });
+    const note = (...all: readonly RecordedFailure[]) => noteFailure(all, unready(), unready({ crash }), now);
+    expect(note(failure(), other)).toEqual([crashed, other]);
     expect(note(other)).toEqual([other, crashed]);
     expect(note(crashed)).toEqual([crashed, crashed]);
   });
 
   it('are limited to the latest 50', () => {
-    const all = Array.from({ length: 50 }, (_, at) => setback({ at }));
-    expect(noteSetback(all, web(), unready(), now).map(({ at }) => at)).toEqual([
+    const all = Array.from({ length: 50 }, (_, at) => failure({ at }));
+    expect(noteFailure(all, web(), unready(), now).map(({ at }) => at)).toEqual([
       ...all.slice(1).map(({ at }) => at),
       now,
     ]);
@@ -75,11 +75,11 @@ describe('the start of a state', () => {
   it('is put down to a move only if no pod failed and the time before was seen', () => {
     const up = assess([web()]);
     const unseen: Application = { ...up, periods: [{ state: 'not seen', since: 0 }] };
-    const isDisplaced = (before: Application, setbacks: readonly Setback[]) =>
-      assess([], { wanted: 1, setbacks }, before).periods.at(-1)?.isDisplaced;
-    expect(isDisplaced(up, up.setbacks)).toBe(true);
-    expect(isDisplaced(up, [setback()])).toBe(false);
-    expect(isDisplaced(unseen, up.setbacks)).toBe(false);
+    const isDisrupted = (before: Application, failures: readonly RecordedFailure[]) =>
+      assess([], { wanted: 1, failures }, before).periods.at(-1)?.isDisrupted;
+    expect(isDisrupted(up, up.failures)).toBe(true);
+    expect(isDisrupted(up, [failure()])).toBe(false);
+    expect(isDisrupted(unseen, up.failures)).toBe(false);
   });
 });
 
@@ -88,9 +88,9 @@ describe('trouble', () => {
     [3, 10 * minuteMs - 1, true],
     [2, 0, false],
     [3, 10 * minuteMs, false],
-  ])('after %i setbacks %i ms ago, begins at once: %s', (length, ageMs, isTroubled) => {
-    const setbacks = Array.from({ length }, () => setback({ at: now - ageMs }));
-    expect(assess([unready()], { setbacks }).isTroubled).toBe(isTroubled);
+  ])('after %i failures %i ms ago, begins at once: %s', (length, ageMs, isTroubled) => {
+    const failures = Array.from({ length }, () => failure({ at: now - ageMs }));
+    expect(assess([unready()], { failures }).isTroubled).toBe(isTroubled);
   });
 
   it('begins at once if one of several pods is in a crash loop', () => {
@@ -125,5 +125,5 @@ it.each([
   const first = { at: 0, reason: 'exit code 1', container: 'main' };
   const before = web({ crash: first, restarts: 1 });
   const pod = { ...before, problem: 'not ready', crash: { ...first, at: ms } };
-  expect(noteSetback([], before, pod, ms)[0]?.crash).toBe(reason);
+  expect(noteFailure([], before, pod, ms)[0]?.crash).toBe(reason);
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { AppPod, CustomOwner } from '../../../source/domain/apps/types.ts';
-import { appPod, openLedger } from '../../helpers/apps.ts';
+import { appPod, openRecorder } from '../../helpers/apps.ts';
 
 describe("an operator's workload", () => {
   const key = 'Database apps/db';
@@ -8,8 +8,8 @@ describe("an operator's workload", () => {
     appPod(name, 'intel', { workload: key, ownerApi: 'db.example/v1', ...more });
 
   function openDatabase(owner: CustomOwner | null, ...pods: readonly AppPod[]) {
-    const record = openLedger(...pods);
-    if (owner) record.ledger.setCustomOwner(key, owner);
+    const record = openRecorder(...pods);
+    if (owner) record.recorder.setCustomOwner(key, owner);
     function count(seconds: number): string {
       const app = record.at(seconds).get(key);
       return app ? `${app.ready}/${app.wanted} ${app.state}` : 'not listed';
@@ -23,18 +23,18 @@ describe("an operator's workload", () => {
     ['does not say its count', { generation: 1 }],
     ['cannot be read', null],
   ])('stays down when its only pod leaves, if its owner %s', (_, owner) => {
-    const { ledger, change, at, count } = openDatabase(owner, dbPod('db-1'));
+    const { recorder, change, at, count } = openDatabase(owner, dbPod('db-1'));
     change(10, 'db-1', { isLeaving: true });
     expect([count(10), at(10).get(key)?.reason]).toEqual(['0/1 down', 'its pod is terminating']);
-    ledger.setDownNodes(new Set(['intel']));
+    recorder.setDownNodes(new Set(['intel']));
     expect(at(15).get(key)).toMatchObject({ reason: 'its node is down', node: 'intel' });
-    ledger.removePod('apps/db-1');
+    recorder.removePod('apps/db-1');
     expect([count(900), at(900).get(key)?.reason]).toEqual(['0/1 down', 'a pod is missing']);
   });
 
   it('says how many pods are missing', () => {
-    const { ledger, at } = openDatabase({ wanted: 3 }, dbPod('db-1'), dbPod('db-2'), dbPod('db-3'));
-    for (const id of ['apps/db-1', 'apps/db-2']) ledger.removePod(id);
+    const { recorder, at } = openDatabase({ wanted: 3 }, dbPod('db-1'), dbPod('db-2'), dbPod('db-3'));
+    for (const id of ['apps/db-1', 'apps/db-2']) recorder.removePod(id);
     expect(at(5).get(key)?.reason).toBe('2 pods are missing');
   });
 
@@ -53,8 +53,8 @@ describe("an operator's workload", () => {
   });
 
   it('does not believe an owner that still calls a lost pod ready', () => {
-    const { ledger, count } = openDatabase({ wanted: 2, isComplete: true }, dbPod('db-1'), dbPod('db-2'));
-    ledger.removePod('apps/db-2');
+    const { recorder, count } = openDatabase({ wanted: 2, isComplete: true }, dbPod('db-1'), dbPod('db-2'));
+    recorder.removePod('apps/db-2');
     expect(count(5)).toBe('1/2 short');
   });
 
@@ -65,12 +65,12 @@ describe("an operator's workload", () => {
     [{ isRemoved: true }, 'not listed'],
     [{ isRemoved: true, isKindUnknown: true }, '0/1 down'],
   ])('ends with its pod if its owner becomes %j', (owner, whileLeaving) => {
-    const { ledger, change, count } = openDatabase({ generation: 1 }, dbPod('db-1'));
+    const { recorder, change, count } = openDatabase({ generation: 1 }, dbPod('db-1'));
     change(10, 'db-1', { isLeaving: true });
-    ledger.setCustomOwner(key, owner);
+    recorder.setCustomOwner(key, owner);
     expect(count(11)).toBe(whileLeaving);
-    ledger.removePod('apps/db-1');
-    expect([count(12), ledger.takeOwnersToRead(99_000)]).toEqual(['not listed', []]);
+    recorder.removePod('apps/db-1');
+    expect([count(12), recorder.takeOwnersToRead(99_000)]).toEqual(['not listed', []]);
   });
 
   it.each([
@@ -78,25 +78,25 @@ describe("an operator's workload", () => {
     ['a lasting pod', 700, null, '1/2 short'],
     ['a pod that started with the first', 30, 0, '1/2 short'],
   ])('without a stated count, misses %s or not', (_, seconds, createdAt, expected) => {
-    const { ledger, change, count } = openDatabase({ generation: 1 }, dbPod('db-1', { createdAt }));
-    ledger.putPod(dbPod('db-2', { createdAt: 10_000 }), 10_000);
+    const { recorder, change, count } = openDatabase({ generation: 1 }, dbPod('db-1', { createdAt }));
+    recorder.putPod(dbPod('db-2', { createdAt: 10_000 }), 10_000);
     expect(count(10)).toBe('2/2 up');
     change(seconds, 'db-2', {});
-    ledger.removePod('apps/db-1');
+    recorder.removePod('apps/db-1');
     expect(count(seconds + 1)).toBe(expected);
   });
 
   it('has its owner read when pods come and go, after a gap, and regularly while it is not up', () => {
-    const { ledger, change, at } = openDatabase(null, dbPod('db-1'), appPod('web-1', 'intel'));
-    const isDue = (seconds: number) => ledger.takeOwnersToRead(seconds * 1000).length > 0;
-    expect(ledger.takeOwnersToRead(1000)).toEqual([{ key, api: 'db.example/v1' }]);
+    const { recorder, change, at } = openDatabase(null, dbPod('db-1'), appPod('web-1', 'intel'));
+    const isDue = (seconds: number) => recorder.takeOwnersToRead(seconds * 1000).length > 0;
+    expect(recorder.takeOwnersToRead(1000)).toEqual([{ key, api: 'db.example/v1' }]);
     change(100, 'db-1', { restarts: 1 });
     expect(isDue(100)).toBe(false);
-    ledger.markUnseen(0);
+    recorder.markUnseen(0);
     expect(isDue(101)).toBe(true);
     change(102, 'db-1', { isLeaving: true });
     expect([isDue(102), isDue(110), isDue(120)]).toEqual([true, false, true]);
-    ledger.removePod('apps/db-1');
+    recorder.removePod('apps/db-1');
     at(121);
     expect(isDue(121)).toBe(true);
   });
@@ -110,19 +110,19 @@ describe('a DaemonSet with a dead node and a failing pod elsewhere', () => {
     ['still counts that node', { wanted: 3 }],
     ['has left that node out', { wanted: 2, misscheduled: 1 }],
   ])('is short if the controller %s', (_, status) => {
-    const { ledger, change, at } = openLedger(...pods);
-    ledger.setOwner(id, { id, isRollingOut: false, problem: null, ...status });
-    ledger.setDownNodes(new Set(['m1mac']));
+    const { recorder, change, at } = openRecorder(...pods);
+    recorder.setOwner(id, { id, isRollingOut: false, problem: null, ...status });
+    recorder.setDownNodes(new Set(['m1mac']));
     expect(at(1).get(id)).toMatchObject({ state: 'up', ready: 2, wanted: 2, isTroubled: false });
     change(5, 'agent-intel', { problem: 'not ready' });
     expect(at(5).get(id)).toMatchObject({ state: 'short', ready: 1, wanted: 2 });
-    ledger.removePod('apps/agent-intel');
+    recorder.removePod('apps/agent-intel');
     expect(at(6).get(id)).toMatchObject({ state: 'short', ready: 1, wanted: 2 });
   });
 });
 
 it('drops a Deployment that was deleted while its pod is still terminating', () => {
-  const { change, app } = openLedger(appPod('web-1', 'intel'));
+  const { change, app } = openRecorder(appPod('web-1', 'intel'));
   change(5, 'web-1', { isLeaving: true });
   expect(app('web', 5)).toBeUndefined();
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { AppLedger } from '../../../source/domain/apps/ledger.ts';
+import { AppRecorder } from '../../../source/domain/apps/recorder.ts';
 import type { AppPod, WarningEvent } from '../../../source/domain/apps/types.ts';
 import {
   listKernelSignals,
@@ -31,12 +31,12 @@ const nodeWith = (bootId: string, ...bad: string[]) => ({
 
 /** Times are in seconds. The first lists arrive at 1000. */
 function open(pods: readonly AppPod[] = [web], saved?: SavedCanary) {
-  const ledger = new AppLedger();
-  const record = new CanaryRecord((id) => ledger.findPod(id), 900_000, saved);
+  const recorder = new AppRecorder();
+  const record = new CanaryRecord((id) => recorder.findPod(id), 900_000, saved);
   const { collector } = record;
   function put(seconds: number, pod: AppPod): void {
-    const before = ledger.findPod(pod.id);
-    ledger.putPod(pod, seconds * 1000);
+    const before = recorder.findPod(pod.id);
+    recorder.putPod(pod, seconds * 1000);
     collector.onPod(before, pod, seconds * 1000);
   }
   for (const pod of pods) put(1000, pod);

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import { DisruptionLog } from '../../../source/domain/canary/disruptions.ts';
-import { appPod, openLedger } from '../../helpers/apps.ts';
+import { appPod, openRecorder } from '../../helpers/apps.ts';
 
 const step = { ticket: 3, node: 'intel', isControlPlane: false, isStarted: false };
 
 function open() {
-  const apps = openLedger(appPod('web-1', 'intel'), appPod('web-2', 'ryzen'));
+  const apps = openRecorder(appPod('web-1', 'intel'), appPod('web-2', 'ryzen'));
   apps.own('web', { wanted: 2 });
   const log = new DisruptionLog();
   const see = (seconds: number) => log.noteApps(apps.at(seconds), seconds);
@@ -22,7 +22,7 @@ it('keeps when a step was confirmed, started and over, and does not begin it aga
 });
 
 it('keeps the outages that a step causes, until they end', () => {
-  const { log, see, change, ledger } = open();
+  const { log, see, change, recorder } = open();
   log.noteStep(step, 5);
   for (const [index, name] of ['web-1', 'web-2'].entries()) {
     change(10 + index, name, { isLeaving: true });
@@ -31,7 +31,7 @@ it('keeps the outages that a step causes, until they end', () => {
   }
   log.noteStep(null, 15);
   see(16);
-  for (const name of ['web-3', 'web-4']) ledger.putPod(appPod(name, 'm1mac'), 20_000);
+  for (const name of ['web-3', 'web-4']) recorder.putPod(appPod(name, 'm1mac'), 20_000);
   see(20);
   expect(log.current.outages).toEqual([
     { subject: 'apps/web', isDown: false, from: 10, to: 11 },
@@ -54,10 +54,10 @@ it.each([
   ['is refused', { phase: 'Failed' }],
   ['keeps crashing', { isInCrashLoop: true }],
 ])('ends an outage once the new pod %s', (_, more) => {
-  const { log, see, change, ledger } = open();
+  const { log, see, change, recorder } = open();
   log.noteStep(step, 5);
   change(10, 'web-1', { isLeaving: true });
-  ledger.putPod(appPod('web-3', 'm1mac', { phase: 'Pending', problem: 'starting' }), 10_000);
+  recorder.putPod(appPod('web-3', 'm1mac', { phase: 'Pending', problem: 'starting' }), 10_000);
   see(10);
   change(20, 'web-3', more);
   see(20);
@@ -74,13 +74,13 @@ it('keeps the time in which Kubernetes was not seen, but not the wait for the fi
 });
 
 it.each<[string, (apps: ReturnType<typeof open>) => void, string[]]>([
-  ['a moved pod', ({ ledger }) => ledger.putPod(appPod('web-3', 'm1mac'), 0), []],
+  ['a moved pod', ({ recorder }) => recorder.putPod(appPod('web-3', 'm1mac'), 0), []],
   ['a rollout', ({ own }) => own('web', { isRollingOut: true }), ['apps/web']],
-  ['a new image', ({ ledger }) => ledger.putPod(appPod('web-3', 'm1mac', { image: 'app:2' }), 0), ['apps/web']],
-  ['a new application', ({ ledger }) => ledger.putPod(appPod('db-1', 'm1mac'), 0), ['apps/db']],
+  ['a new image', ({ recorder }) => recorder.putPod(appPod('web-3', 'm1mac', { image: 'app:2' }), 0), ['apps/web']],
+  ['a new application', ({ recorder }) => recorder.putPod(appPod('db-1', 'm1mac'), 0), ['apps/db']],
   [
     'a new namespace',
-    ({ ledger }) => ledger.putPod(appPod('db-1', 'm1mac', { workload: 'Deployment pr/db' }), 0),
+    ({ recorder }) => recorder.putPod(appPod('db-1', 'm1mac', { workload: 'Deployment pr/db' }), 0),
     ['pr/db', 'pr/'],
   ],
 ])('after %s, knows what was changed', (_, act, changed) => {

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { createSightingLister, getUsualRates, isUsual } from '../../../source/domain/canary/evidence.ts';
+import { createOccurrenceLister, getUsualRates, isUsual } from '../../../source/domain/canary/evidence.ts';
 import type { JudgeInput } from '../../../source/domain/canary/judge.ts';
-import { sortSightings } from '../../../source/domain/canary/patterns.ts';
+import { sortOccurrences } from '../../../source/domain/canary/patterns.ts';
 import { crash, every, failure, inputAt, outage, step, type TimedSignal, warning } from './canary-lab.ts';
 
 // Times are in seconds. The run began at 800, and intel has been back with the change since 1000.
 function sight(signals: TimedSignal[], more: Partial<JudgeInput> = {}, now = 2000) {
   const input = inputAt(now, signals, more);
-  return { input, all: sortSightings(input.signals.flatMap(createSightingLister(input))) };
+  return { input, all: sortOccurrences(input.signals.flatMap(createOccurrenceLister(input))) };
 }
 
 const old = { node: 'ryzen' };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Application, Setback } from '../../../source/domain/apps/types.ts';
+import type { Application, RecordedFailure } from '../../../source/domain/apps/types.ts';
 import { type ComparisonInput, compareWithBaseline } from '../../../source/domain/compare/compare.ts';
 import { type AppHistory, describeMovesBefore } from '../../../source/domain/compare/moves.ts';
 import { appKey, appPod } from '../../helpers/apps.ts';
@@ -7,7 +7,7 @@ import { podOn, workloadReading } from '../../helpers/workloads.ts';
 import { comparedNode } from './compare-lab.ts';
 
 // Times are in seconds. intel has been back since 100.
-const crash = (at: number, more: Partial<Setback> = {}): Setback => ({
+const crash = (at: number, more: Partial<RecordedFailure> = {}): RecordedFailure => ({
   at: at * 1000,
   pod: 'apps/web-1',
   node: 'intel',
@@ -20,7 +20,7 @@ const app = (name: string, more: Partial<Application> = {}) =>
     key: appKey(name),
     pods: [1, 2].map((n) => appPod(`${name}-${n}`, 'intel')),
     periods: [],
-    setbacks: [],
+    failures: [],
     ...more,
   }) as Application;
 const toHistory = (...apps: Application[]): AppHistory => ({
@@ -68,11 +68,11 @@ describe('a comparison with the record', () => {
   });
 
   it.each<[string, boolean, Partial<Application>, boolean?]>([
-    ['failed after the return', true, { setbacks: [crash(101)] }],
-    ['failed before it', false, { setbacks: [crash(100)] }],
-    ['was never seen ready', false, { setbacks: [crash(101, second)] }],
-    ['is being rolled out', false, { setbacks: [crash(101)], isRollingOut: true }],
-    ['failed before a retry', false, { setbacks: [crash(101)] }, true],
+    ['failed after the return', true, { failures: [crash(101)] }],
+    ['failed before it', false, { failures: [crash(100)] }],
+    ['was never seen ready', false, { failures: [crash(101, second)] }],
+    ['is being rolled out', false, { failures: [crash(101)], isRollingOut: true }],
+    ['failed before a retry', false, { failures: [crash(101)] }, true],
     ['is not in the record', false, { key: 'other' }],
   ])('waits for a pod on another node that %s: %s', (_, waits, own, isRetry = false) => {
     const found = compare(own, { ...failingOn('ryzen'), isRetry }).find(({ key }) => key === web);

@@ -107,7 +107,7 @@ it.each([
       emptyServices: [],
       refusal: null,
       periods: [],
-      setbacks: [],
+      failures: [],
     },
     pods: [appPod('shop-1', node, crashLoop)],
   } as const;

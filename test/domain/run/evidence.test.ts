@@ -7,7 +7,7 @@ import {
   listEvidenceRows,
   type RunEvidence,
 } from '../../../source/domain/run/evidence.ts';
-import { appKey, appPod, crashLoop, openLedger } from '../../helpers/apps.ts';
+import { appKey, appPod, crashLoop, openRecorder } from '../../helpers/apps.ts';
 import { workloadWith } from '../../helpers/interruptions.ts';
 import { drive, runPlan, upgraded } from './run-lab.ts';
 import { runWith } from './state-lab.ts';
@@ -21,7 +21,7 @@ const networkWith = (reachable: number, tested: number, old = 0) => ({
 const listRoles = (evidence: RunEvidence) => listEvidenceRows(evidence).map(({ role }) => role);
 
 it('counts the applications with a ready pod on new and on old nodes, without DaemonSets', () => {
-  const record = openLedger(
+  const record = openRecorder(
     appPod('web-1', 'new'),
     appPod('web-2', 'old'),
     appPod('api-1', 'old'),

@@ -266,7 +266,7 @@ describe.each(['upgrade-ok', 'upgrade-never-comes-back', 'upgrade-killed-in-drai
       following.push('stderr', `${line}\n`, index);
       return following.progress();
     });
-    const sightings = [{}, { downAt: 1 }, { downAt: 1, bootedAt: 2 }, { bootedAt: 2, runningAt: 3 }];
+    const occurrences = [{}, { downAt: 1 }, { downAt: 1, bootedAt: 2 }, { bootedAt: 2, runningAt: 3 }];
 
     it.each([
       ['silent', silent],
@@ -278,7 +278,7 @@ describe.each(['upgrade-ok', 'upgrade-never-comes-back', 'upgrade-killed-in-drai
       const run = atWork();
       run.see(observation);
       const max = run.state().nodes[0]?.state === 'working' ? 1 : 0;
-      const texts = tolds.flatMap((reported) => sightings.map((seen) => shown(run.state(), reported, seen)));
+      const texts = tolds.flatMap((reported) => occurrences.map((seen) => shown(run.state(), reported, seen)));
       expect(texts.length).toBeGreaterThan(10);
       expect(texts.filter((text) => (text.match(/running/g)?.length ?? 0) > max)).toEqual([]);
     });

@@ -100,7 +100,7 @@ function stepOf(state: RunState, what: ReportedProgress): FollowedStep {
   };
 }
 
-const sightings = {
+const occurrences = {
   address: '192.168.1.102',
   answeredAt: readAt - 29_000,
   downAt: readAt - 27_000,
@@ -197,7 +197,7 @@ export const runViews = {
   'taken up again': ours(confirming, {
     meanwhile: ['m1mac has rebooted and runs v1.13.3', 'nothing was started: intel is waiting for confirmation'],
   }),
-  working: ours(working, { step: stepOf(working, reported), milestones: sightings }),
+  working: ours(working, { step: stepOf(working, reported), milestones: occurrences }),
   'drain blocked': ours(drain, { step: stepOf(drain, draining), milestones: null }),
   between: ours(ranTo(firstDone, { ...homelabPlan, soak: 600 }), {
     activity: { text: 'soaking', since: readAt, until: readAt + 600_000 },
@@ -214,9 +214,9 @@ export const runViews = {
   ),
   'rolled back': ours(rolled, {
     step: stepOf(rolled, { ...reported, isPostCheckPassed: true }),
-    milestones: sightings,
+    milestones: occurrences,
   }),
-  'installed, not rebooted': ours(notRebooted, { step: stepOf(notRebooted, reported), milestones: sightings }),
+  'installed, not rebooted': ours(notRebooted, { step: stepOf(notRebooted, reported), milestones: occurrences }),
   ended: ours(complete, {
     report,
     ended: buildRunReport({
@@ -237,6 +237,6 @@ export const runViews = {
     run: progressOf(confirming),
   },
   'asked for a reset': ours(ranTo(toReset, resetPlan)),
-  'being reset': ours(wiping, { step: stepOf(wiping, wiped), milestones: sightings }),
+  'being reset': ours(wiping, { step: stepOf(wiping, wiped), milestones: occurrences }),
   problem: ours(confirming, { problem: 'no space left on device' }),
 } as const satisfies Readonly<Record<string, RunView>>;

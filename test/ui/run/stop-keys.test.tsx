@@ -7,7 +7,7 @@ import { listOffers, type OfferedChoice } from '../../../source/domain/run/offer
 import type { RunState } from '../../../source/domain/run/types.ts';
 import { getFocus } from '../../../source/ui/core/view-state.ts';
 import { afterFirstNode, failedIn, failingOn, stopAtGate } from '../../domain/run/overview-lab.ts';
-import { appPod, crashLoop, openLedger } from '../../helpers/apps.ts';
+import { appPod, crashLoop, openRecorder } from '../../helpers/apps.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { readAt } from '../../helpers/nodes.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
@@ -24,7 +24,7 @@ const log = createContainerLogSource('192.168.1.103', 'apps/web-1:main:7');
 
 async function openStop(pods: readonly AppPod[], keys: CustomKeysByAction = {}) {
   const findLogs = vi.fn(async () => [log]);
-  const apps = { status: 'ok', value: openLedger(...pods).at(0), at: 0 } as const;
+  const apps = { status: 'ok', value: openRecorder(...pods).at(0), at: 0 } as const;
   const sources = { apps: { ...fakeSources().apps, findLogs } };
   return { findLogs, ...(await openRunPage(podsFail, { sources, keys }, {}, { ...clusterOf(homelabNodes), apps })) };
 }

@@ -1,14 +1,14 @@
 import { expect, it, vi } from 'vitest';
 import { AppError } from '../../../../../source/text/errors.ts';
 import { unchanged } from '../../../../domain/run/run-lab.ts';
-import { appKey, appPod, crashLoop, openLedger } from '../../../../helpers/apps.ts';
+import { appKey, appPod, crashLoop, openRecorder } from '../../../../helpers/apps.ts';
 import { ok } from '../../../../helpers/nodes.ts';
 import { runOf, signal, stubHandlers } from './handler-stubs.ts';
 
 /** Returns the states by name. It is the turn of m1mac. */
 function sample(names: readonly string[], run = runOf()) {
   const failing = ['half-1', 'broken-1', 'chronic-1', 'idle-1'].map((name) => appPod(name, 'intel', crashLoop));
-  const record = openLedger(appPod('web-1', 'm1mac'), appPod('half-2', 'intel'), ...failing);
+  const record = openRecorder(appPod('web-1', 'm1mac'), appPod('half-2', 'intel'), ...failing);
   record.own('idle', { wanted: 0 });
   const { handlers } = stubHandlers({}, { apps: ok(record.at(0)) });
   const states = handlers.sampleAvailability(run, names.map(appKey));
@@ -52,7 +52,7 @@ it.each([
   ['is active', ['default', 'apps'], []],
   ['cannot be read', null, []],
 ])('decides whether a workload that loses its pods was deleted, if its namespace %s', async (_, active, deleted) => {
-  const record = openLedger(appPod('web-1', 'intel', { isLeaving: true }), appPod('db-1', 'intel', crashLoop));
+  const record = openRecorder(appPod('web-1', 'intel', { isLeaving: true }), appPod('db-1', 'intel', crashLoop));
   const { handlers, listNamespaces } = stubHandlers({}, { apps: ok(record.at(0)) });
   if (active) listNamespaces.mockResolvedValue(active);
   else listNamespaces.mockRejectedValue(new AppError('other', 'forbidden'));
@@ -68,7 +68,7 @@ it.each([
   ['kept its pod', false, { createdAt: 0, changedAt: 129_000 }, []],
   ['was ready all along', true, { createdAt: 0, changedAt: 0 }, []],
 ])('reads from the pods what a workload did in half an hour without talos-tui: it %s', (_, wasDown, pod, times) => {
-  const { handlers } = stubHandlers({}, { apps: ok(openLedger(appPod('db-1', 'intel', pod)).at(0)) });
+  const { handlers } = stubHandlers({}, { apps: ok(openRecorder(appPod('db-1', 'intel', pod)).at(0)) });
   vi.setSystemTime(2_000_000);
   const missed = handlers.listMissedOutages([{ workload: appKey('db'), since: 100_000, wasDown }]);
   expect(missed.map(({ from, to }) => [from, to])).toEqual(times);

@@ -11,7 +11,7 @@ import type { RunState } from '../../../../../source/domain/run/types.ts';
 import { Canary } from '../../../../../source/state/run/handlers/canary.ts';
 import { cancelledFailure } from '../../../../../source/talosctl/runner.ts';
 import { ryzen } from '../../../../domain/compare/compare-lab.ts';
-import { appKey, appPod, openLedger } from '../../../../helpers/apps.ts';
+import { appKey, appPod, openRecorder } from '../../../../helpers/apps.ts';
 import { homelabNode, ok } from '../../../../helpers/nodes.ts';
 import { stubHandlers } from './handler-stubs.ts';
 
@@ -19,7 +19,7 @@ const web = appPod('web-1', 'intel');
 
 /** A run whose first node, intel, is done. */
 function openRun(task: object = { kind: 'upgrade' }) {
-  const lab = stubHandlers({}, { apps: ok(openLedger(web).at(0)) });
+  const lab = stubHandlers({}, { apps: ok(openRecorder(web).at(0)) });
   const folder = mkdtempSync(path.join(tmpdir(), 'canary-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const nodes = ['intel', 'm1mac'].map((name) => ({

@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { AppLedger } from '../../../../../source/domain/apps/ledger.ts';
+import { AppRecorder } from '../../../../../source/domain/apps/recorder.ts';
 import { describeDowntimes, measureDowntime } from '../../../../../source/domain/run/report-downtime.ts';
 import type { TimedEvent } from '../../../../../source/domain/run/report-history.ts';
 import { parseAppPod } from '../../../../../source/kubernetes/app-objects.ts';
@@ -17,17 +17,17 @@ import { runOf, stubHandlers } from './handler-stubs.ts';
 function reportDowntime(cluster: string, moments: readonly Omit<RecordedMoment, 'seen'>[]): readonly string[] {
   const startedAt = Date.parse('2026-12-30T12:46:15Z');
   const run = runOf([{}], { workloadBaseline: { [`Cluster apps/${cluster}`]: 1 } });
-  const ledger = new AppLedger();
+  const recorder = new AppRecorder();
   const entries: TimedEvent[] = [];
   let watched: readonly string[] = [];
   for (const { seconds, objects } of moments) {
     const at = startedAt + seconds * 1000;
     const pods = objects.flatMap((one) => (one.kind === 'Pod' && parseAppPod(one)) || []);
-    for (const { id } of ledger.listPods()) if (!pods.some((pod) => pod.id === id)) ledger.removePod(id);
-    for (const pod of pods) ledger.putPod(pod, at);
+    for (const { id } of recorder.listPods()) if (!pods.some((pod) => pod.id === id)) recorder.removePod(id);
+    for (const pod of pods) recorder.putPod(pod, at);
     for (const slice of listPostgresSlices(objects, cluster))
-      ledger.putSlice(parseEndpointSlice(slice) ?? expect.unreachable());
-    const { handlers } = stubHandlers({}, { apps: ok(ledger.settle(at)) });
+      recorder.putSlice(parseEndpointSlice(slice) ?? expect.unreachable());
+    const { handlers } = stubHandlers({}, { apps: ok(recorder.settle(at)) });
     vi.setSystemTime(at);
     const sample = handlers.sampleAvailability(run, watched);
     watched = [...sample.keys()];

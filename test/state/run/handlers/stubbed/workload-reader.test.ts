@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import type { AppPod } from '../../../../../source/domain/apps/types.ts';
 import { WorkloadReader } from '../../../../../source/state/run/handlers/workload-reader.ts';
-import { appPod, openLedger } from '../../../../helpers/apps.ts';
+import { appPod, openRecorder } from '../../../../helpers/apps.ts';
 import { ok, readAt } from '../../../../helpers/nodes.ts';
 import { placementWithPending, workloadReading } from '../../../../helpers/workloads.ts';
 import { runOf, signal, stubHandlers } from './handler-stubs.ts';
@@ -12,7 +12,7 @@ async function openAfterList() {
   const reader = new WorkloadReader(options);
   await reader.read(runOf(), [], false, signal);
   return async (pod: AppPod, { isFresh = false, heardMs = 1000, ticket = runOf().ticket } = {}) => {
-    options.cluster.setState({ apps: { status: 'ok', value: openLedger(pod).at(0), at: Date.now() + heardMs } });
+    options.cluster.setState({ apps: { status: 'ok', value: openRecorder(pod).at(0), at: Date.now() + heardMs } });
     await reader.read({ ...runOf(), ticket }, [], isFresh, signal);
     return readWorkloads.mock.lastCall?.[5]?.pods;
   };

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { buildReportText } from '../../../source/commands/views/run.ts';
-import { AppLedger } from '../../../source/domain/apps/ledger.ts';
+import { AppRecorder } from '../../../source/domain/apps/recorder.ts';
 import { getAppMuteId, listTroubledApps } from '../../../source/domain/apps/summary.ts';
 import { isHealthChange, observeAppHealth } from '../../../source/domain/changes/health-observations.ts';
 import { withError } from '../../../source/domain/loaded.ts';
@@ -11,14 +11,14 @@ import { selectEtcd } from '../../../source/state/selectors.ts';
 import { cancelledFailure } from '../../../source/talosctl/runner.ts';
 import { headerTexts } from '../../../source/ui/format/header.ts';
 import { appsView } from '../../../source/views/apps.ts';
-import { appKey, appPod, crashLoop, openLedger } from '../../helpers/apps.ts';
+import { appKey, appPod, crashLoop, openRecorder } from '../../helpers/apps.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { ok, readAt } from '../../helpers/nodes.ts';
 
 const web = appPod('web-1', 'intel');
 
 it('keeps when an application was up, short of replicas and down', () => {
-  const { change, app } = openLedger(web, appPod('web-2', 'ryzen'));
+  const { change, app } = openRecorder(web, appPod('web-2', 'ryzen'));
   change(10, 'web-1', { problem: 'not ready' });
   change(20, 'web-2', { problem: 'not ready' });
   expect(app('web', 30)?.periods.map(({ state, since }) => `${since} ${state}`)).toEqual([
@@ -28,12 +28,12 @@ it('keeps when an application was up, short of replicas and down', () => {
   ]);
 });
 
-it('counts a failed probe, its crash and the restart as one setback', () => {
-  const { change, app } = openLedger(web);
+it('counts a failed probe, its crash and the restart as one failure', () => {
+  const { change, app } = openRecorder(web);
   change(100, 'web-1', { problem: 'not ready' });
   change(110, 'web-1', { crash: crashLoop.crash });
   change(112, 'web-1', { problem: null, restarts: 1 });
-  expect(app('web', 120)?.setbacks).toMatchObject([{ at: 100_000, crash: 'exit code 1', readyMs: 100_000 }]);
+  expect(app('web', 120)?.failures).toMatchObject([{ at: 100_000, crash: 'exit code 1', readyMs: 100_000 }]);
 });
 
 it.each([
@@ -43,21 +43,21 @@ it.each([
   ['a slow rollout', {}, { isRollingOut: true }, 500, false],
   ['a stuck rollout', {}, { isRollingOut: true }, 700, true],
 ])('tells trouble from routine: %s', (_, pod, owner, seconds, isTroubled) => {
-  const { own, change, app } = openLedger(web);
+  const { own, change, app } = openRecorder(web);
   own('web', owner);
   change(0, 'web-1', { problem: 'starting', ...pod });
   expect(app('web', seconds)).toMatchObject({ state: 'down', isTroubled });
 });
 
 it('does not believe a pod on a node that is down, and wants no daemon there', () => {
-  const { ledger, at } = openLedger(web, appPod('agent', 'intel', { workload: 'DaemonSet apps/agent' }));
-  ledger.setDownNodes(new Set(['intel']));
+  const { recorder, at } = openRecorder(web, appPod('agent', 'intel', { workload: 'DaemonSet apps/agent' }));
+  recorder.setDownNodes(new Set(['intel']));
   expect([...at(5).values()]).toMatchObject([{ state: 'down', reason: 'its node is down' }, { state: 'up' }]);
 });
 
 it('records the time that it did not see', () => {
-  const { ledger, app } = openLedger(web);
-  ledger.markUnseen(5000);
+  const { recorder, app } = openRecorder(web);
+  recorder.markUnseen(5000);
   expect(app('web', 60)?.periods).toMatchObject([
     { state: 'up' },
     { state: 'not seen', since: 5000 },
@@ -66,28 +66,28 @@ it('records the time that it did not see', () => {
 });
 
 it('keeps an application without pods until its owner wants none', () => {
-  const { ledger, own, app } = openLedger(web);
+  const { recorder, own, app } = openRecorder(web);
   own('web', { problem: 'exceeded quota' });
-  ledger.removePod(web.id);
+  recorder.removePod(web.id);
   expect(app('web', 1)).toMatchObject({ state: 'down', reason: 'exceeded quota' });
   own('web', { wanted: 0 });
   expect(app('web', 2)).toBeUndefined();
 });
 
 it("gives the kubelet's reason for a pod that it refused", () => {
-  const { own, change, app } = openLedger({ ...web, phase: 'Pending', problem: 'starting' });
+  const { own, change, app } = openRecorder({ ...web, phase: 'Pending', problem: 'starting' });
   own('web');
   change(1, 'web-1', { phase: 'Failed', problem: 'AppArmor' });
   expect(app('web', 2)?.reason).toBe('intel refuses its pods: AppArmor');
 });
 
 it('returns the same record while nothing changes', () => {
-  const { at } = openLedger(web);
+  const { at } = openRecorder(web);
   expect(at(600)).toBe(at(1));
 });
 
 describe('an application that is down', () => {
-  const value = openLedger(web, appPod('db-1', 'intel', crashLoop)).at(0);
+  const value = openRecorder(web, appPod('db-1', 'intel', crashLoop)).at(0);
   const cluster = { ...clusterOf(homelabNodes), apps: ok(value) };
 
   it('is in the header, unless it is muted or not seen', () => {
@@ -138,7 +138,7 @@ describe('an application that is down', () => {
 
   it('is news, also beside another one', () => {
     const two = [
-      ...openLedger(appPod('db-1', 'intel', crashLoop), { ...web, ...crashLoop })
+      ...openRecorder(appPod('db-1', 'intel', crashLoop), { ...web, ...crashLoop })
         .at(0)
         .values(),
     ];
@@ -152,16 +152,16 @@ it.each([
   [{ hasReadyPods: true } as const, undefined],
   [{}, 'down'],
 ])('calls an owner with %j and no known pod %s', (status, state) => {
-  const [ledger, id] = [new AppLedger(), appKey('web')];
-  ledger.setOwner(id, { id, wanted: 2, isRollingOut: false, problem: null, ...status });
-  expect(ledger.settle(0).get(id)?.state).toBe(state);
+  const [recorder, id] = [new AppRecorder(), appKey('web')];
+  recorder.setOwner(id, { id, wanted: 2, isRollingOut: false, problem: null, ...status });
+  expect(recorder.settle(0).get(id)?.state).toBe(state);
 });
 
 it('calls an application up again when its node is back', () => {
-  const { ledger, app } = openLedger(web);
-  ledger.setDownNodes(new Set(['intel']));
+  const { recorder, app } = openRecorder(web);
+  recorder.setDownNodes(new Set(['intel']));
   expect(app('web', 5)?.state).toBe('down');
-  ledger.setDownNodes(new Set());
+  recorder.setDownNodes(new Set());
   expect(app('web', 10)?.state).toBe('up');
 });
 
@@ -187,15 +187,15 @@ describe('a rollout behind a ready old pod', () => {
     ],
     ['is fine if the new pod is a filler', { problem: 'no room', isFiller: true }, { isPastDeadline: true }, 700, ''],
   ] as const)('%s', (_, pod, owner, seconds, reason) => {
-    const { ledger, own, app } = openLedger(web);
+    const { recorder, own, app } = openRecorder(web);
     own('web', { isRollingOut: true, ...owner });
-    if (pod) ledger.putPod(appPod('web-2', 'ryzen', pod), 0);
+    if (pod) recorder.putPod(appPod('web-2', 'ryzen', pod), 0);
     app('web', 0);
     expect(app('web', seconds)).toMatchObject({ state: 'up', reason, isTroubled: reason !== '' });
   });
 
   it('is in the header and the list', () => {
-    const { own, at } = openLedger(web, appPod('web-2', 'ryzen', crashLoop));
+    const { own, at } = openRecorder(web, appPod('web-2', 'ryzen', crashLoop));
     own('web');
     const cluster = { ...clusterOf(homelabNodes), apps: ok(at(1)) };
     expect(headerTexts(cluster)).toContain('▲ 1 of 1 app degraded');
@@ -210,12 +210,12 @@ it.each([
   [{ isFiller: true } as const, '1 app up'],
   [{}, '✖ 1 of 2 apps down'],
 ])('with a pending pod %j, the header says "%s"', (more, text) => {
-  const value = openLedger(web, appPod('filler-1', '', { problem: 'no room', ...more })).at(3000);
+  const value = openRecorder(web, appPod('filler-1', '', { problem: 'no room', ...more })).at(3000);
   expect(headerTexts({ ...clusterOf(homelabNodes), apps: ok(value) })).toContain(text);
 });
 
 it('fails the command if a name matches no application', () => {
-  const cluster = { ...clusterOf(homelabNodes), apps: ok(openLedger(web).at(0)) };
+  const cluster = { ...clusterOf(homelabNodes), apps: ok(openRecorder(web).at(0)) };
   const input = { cluster, viewState: { ...initialAppList, names: ['web', 'jelyfin'] }, nodes: [], now: 0 };
   expect([appsView.exitCode(input), appsView.warnings?.(input)]).toEqual([1, ['No application matches "jelyfin".']]);
 });

@@ -3,13 +3,13 @@ import { isNamedAfterPod } from '../../../source/domain/apps/services.ts';
 import type { AppPod } from '../../../source/domain/apps/types.ts';
 import { countWantedOfBuiltIn, countWantedOfCustom, keepCount } from '../../../source/domain/apps/wanted.ts';
 import { minuteMs } from '../../../source/domain/duration.ts';
-import { appKey, appPod, openLedger, serviceSlice } from '../../helpers/apps.ts';
+import { appKey, appPod, openRecorder, serviceSlice } from '../../helpers/apps.ts';
 
 const first = appPod('web-1', 'intel');
 const second = appPod('web-2', 'ryzen');
 
 function openWeb(...pods: readonly AppPod[]) {
-  const record = openLedger(...pods);
+  const record = openRecorder(...pods);
   record.own('web', { wanted: pods.length });
   record.at(0);
   return record;
@@ -17,104 +17,104 @@ function openWeb(...pods: readonly AppPod[]) {
 
 describe('the record', () => {
   it('has an open outage only while an application that was up is not', () => {
-    const { ledger, change } = openLedger(first, appPod('broken-1', 'intel', { problem: 'not ready' }));
-    expect(ledger.hasOpenOutage()).toBe(false);
+    const { recorder, change } = openRecorder(first, appPod('broken-1', 'intel', { problem: 'not ready' }));
+    expect(recorder.hasOpenOutage()).toBe(false);
     change(10, 'web-1', { problem: 'not ready' });
-    expect(ledger.hasOpenOutage()).toBe(true);
+    expect(recorder.hasOpenOutage()).toBe(true);
     change(20, 'web-1', { problem: null });
-    expect(ledger.hasOpenOutage()).toBe(false);
+    expect(recorder.hasOpenOutage()).toBe(false);
   });
 
   it.each(['Succeeded', 'Failed'])('drops a pod that ran and has %s, without calling it refused', (phase) => {
-    const { ledger, change, app } = openWeb(first);
+    const { recorder, change, app } = openWeb(first);
     change(10, 'web-1', { phase });
-    expect(ledger.listPods()).toEqual([]);
+    expect(recorder.listPods()).toEqual([]);
     expect(app('web', 10)).toMatchObject({ state: 'down', refusal: null, pods: [] });
   });
 
   it('takes a pod from its workload when it loses its owner, and forgets it when it is deleted', () => {
-    const { ledger, change, at, app } = openWeb(first);
+    const { recorder, change, at, app } = openWeb(first);
     change(10, 'web-1', { workload: null });
     expect([...at(10).keys()]).toEqual([appKey('web')]);
     expect(app('web', 10)?.ready).toBe(0);
-    ledger.removePod(first.id);
-    expect(ledger.listPods()).toEqual([]);
+    recorder.removePod(first.id);
+    expect(recorder.listPods()).toEqual([]);
   });
 
-  it('counts no setback for a pod that is leaving, or whose node is down', () => {
-    const { ledger, change, app } = openWeb(first, second);
-    ledger.setDownNodes(new Set(['ryzen']));
+  it('counts no failure for a pod that is leaving, or whose node is down', () => {
+    const { recorder, change, app } = openWeb(first, second);
+    recorder.setDownNodes(new Set(['ryzen']));
     change(10, 'web-1', { isLeaving: true, problem: 'not ready' });
     change(10, 'web-2', { problem: 'not ready' });
-    expect(app('web', 10)?.setbacks).toEqual([]);
+    expect(app('web', 10)?.failures).toEqual([]);
   });
 
   it('stays the same object if a node without pods goes down, or an application is still in its grace', () => {
-    const { ledger, change, at } = openWeb(first);
+    const { recorder, change, at } = openWeb(first);
     change(10, 'web-1', { problem: 'not ready' });
     const before = at(10);
-    ledger.setDownNodes(new Set(['m1mac']));
+    recorder.setDownNodes(new Set(['m1mac']));
     expect(at(20)).toBe(before);
   });
 
   it('notes one period for repeated losses of the watch, which begins no earlier than the last change', () => {
-    const { ledger, change, app } = openWeb(first);
+    const { recorder, change, app } = openWeb(first);
     change(10, 'web-1', { problem: 'not ready' });
-    ledger.markUnseen(5000);
-    ledger.markUnseen(15_000);
+    recorder.markUnseen(5000);
+    recorder.markUnseen(15_000);
     expect(app('web', 20)?.periods.filter(({ state }) => state === 'not seen')).toEqual([
       { state: 'not seen', since: 10_000 },
     ]);
   });
 
   it('lists an application whose pods are there, even if its owner already calls them ready', () => {
-    const { ledger, own, app } = openLedger();
+    const { recorder, own, app } = openRecorder();
     own('web', { hasReadyPods: true });
-    ledger.putPod(first, 0);
+    recorder.putPod(first, 0);
     expect(app('web', 1)?.state).toBe('up');
   });
 
   it("reads the owner of an operator's kind that is named like a built-in one", () => {
-    const { ledger } = openLedger(first, appPod('db-1', 'intel', { ownerApi: 'db.example/v1' }));
-    expect(ledger.takeOwnersToRead(1)).toEqual([{ key: appKey('db'), api: 'db.example/v1' }]);
+    const { recorder } = openRecorder(first, appPod('db-1', 'intel', { ownerApi: 'db.example/v1' }));
+    expect(recorder.takeOwnersToRead(1)).toEqual([{ key: appKey('db'), api: 'db.example/v1' }]);
   });
 });
 
 describe('a Service', () => {
   it('is empty when the nodes of its ready endpoints go down, in whichever slice they are', () => {
-    const { ledger, at, app } = openWeb(first, second);
-    ledger.putSlice(serviceSlice('leader', first, { ...second, problem: 'not ready' }));
-    ledger.putSlice({ ...serviceSlice('leader'), id: 'apps/leader-other' });
+    const { recorder, at, app } = openWeb(first, second);
+    recorder.putSlice(serviceSlice('leader', first, { ...second, problem: 'not ready' }));
+    recorder.putSlice({ ...serviceSlice('leader'), id: 'apps/leader-other' });
     at(1);
-    ledger.setDownNodes(new Set(['intel']));
+    recorder.setDownNodes(new Set(['intel']));
     expect(app('web', 2)?.emptyServices).toEqual(['apps/leader']);
   });
 
   it('is empty if only some of its pods share its name', () => {
-    const { ledger, at, app } = openWeb(first, second);
-    ledger.putSlice(serviceSlice('web-1', first, second));
+    const { recorder, at, app } = openWeb(first, second);
+    recorder.putSlice(serviceSlice('web-1', first, second));
     at(1);
-    ledger.putSlice(serviceSlice('web-1'));
+    recorder.putSlice(serviceSlice('web-1'));
     expect(app('web', 2)?.emptyServices).toEqual(['apps/web-1']);
   });
 
   it('stays empty when another Service of the workload recovers', () => {
-    const { ledger, at, app } = openWeb(first);
-    for (const name of ['read', 'write']) ledger.putSlice(serviceSlice(name, first));
+    const { recorder, at, app } = openWeb(first);
+    for (const name of ['read', 'write']) recorder.putSlice(serviceSlice(name, first));
     at(1);
-    for (const name of ['read', 'write']) ledger.putSlice(serviceSlice(name));
+    for (const name of ['read', 'write']) recorder.putSlice(serviceSlice(name));
     at(2);
-    ledger.putSlice(serviceSlice('read', first));
+    recorder.putSlice(serviceSlice('read', first));
     expect(app('web', 3)?.emptyServices).toEqual(['apps/write']);
   });
 
   it('counts against nobody if it has no name, or its endpoints are no known pods', () => {
-    const { ledger, at, app } = openWeb(first);
-    ledger.putSlice({ ...serviceSlice('loose', first), service: null });
-    ledger.putSlice(serviceSlice('outside', appPod('unknown-1', 'intel')));
+    const { recorder, at, app } = openWeb(first);
+    recorder.putSlice({ ...serviceSlice('loose', first), service: null });
+    recorder.putSlice(serviceSlice('outside', appPod('unknown-1', 'intel')));
     at(1);
-    ledger.putSlice({ ...serviceSlice('loose'), service: null });
-    ledger.putSlice(serviceSlice('outside'));
+    recorder.putSlice({ ...serviceSlice('loose'), service: null });
+    recorder.putSlice(serviceSlice('outside'));
     expect(app('web', 2)?.state).toBe('up');
   });
 
@@ -123,13 +123,13 @@ describe('a Service', () => {
     ['its pod went ten minutes after a scale-down', [second], 3600, ['apps/leader']],
     ['one of its pods has stayed', [first, second], 3000, ['apps/leader']],
   ])('is excused only by a scale-down: %s', (_, serving, seconds, empty) => {
-    const { ledger, own, at, app } = openWeb(first, second);
-    ledger.putSlice(serviceSlice('leader', ...serving));
+    const { recorder, own, at, app } = openWeb(first, second);
+    recorder.putSlice(serviceSlice('leader', ...serving));
     at(1);
     own('web', { wanted: 1 });
     at(3000);
-    ledger.removePod(second.id);
-    ledger.putSlice(serviceSlice('leader'));
+    recorder.removePod(second.id);
+    recorder.putSlice(serviceSlice('leader'));
     expect(app('web', seconds)?.emptyServices).toEqual(empty);
   });
 

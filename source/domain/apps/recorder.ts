@@ -1,6 +1,6 @@
 import { minuteMs } from '../duration.ts';
-import { assessApp, noteSetback } from './assess.ts';
-import { ServiceLedger } from './services.ts';
+import { assessApp, noteFailure } from './assess.ts';
+import { ServiceRecorder } from './services.ts';
 import type {
   Application,
   AppOwner,
@@ -8,8 +8,8 @@ import type {
   AppRecord,
   CustomOwner,
   ObjectReference,
+  RecordedFailure,
   ServiceSlice,
-  Setback,
 } from './types.ts';
 import { countWantedOfBuiltIn, countWantedOfCustom, type KeptCount, keepCount } from './wanted.ts';
 
@@ -21,7 +21,7 @@ interface Entry {
   /** When it last wanted fewer pods than before. */
   loweredAt?: number;
   refusal: string | null;
-  setbacks: readonly Setback[];
+  failures: readonly RecordedFailure[];
 }
 
 export const watchedOwnerKinds = ['Deployment', 'StatefulSet', 'DaemonSet'] as const;
@@ -36,10 +36,10 @@ const hasWatchedOwner = ({ workload, ownerApi }: AppPod): boolean =>
   ownerApi === undefined && watchedOwnerKinds.some((kind) => workload?.startsWith(`${kind} `));
 
 /** Builds the record of applications from changes of pods, owners and Services. A change costs only its own workload. */
-export class AppLedger {
+export class AppRecorder {
   readonly #pods = new Map<string, AppPod>();
   readonly #entries = new Map<string, Entry>();
-  readonly #services = new ServiceLedger();
+  readonly #services = new ServiceRecorder();
   readonly #changed = new Set<string>();
   /** When each owner that is not watched should be read next. */
   readonly #ownerReadTimes = new Map<string, number>();
@@ -63,7 +63,7 @@ export class AppLedger {
   }
 
   #open(key: string): Entry {
-    const entry = this.#entries.get(key) ?? { pods: new Map(), refusal: null, setbacks: [] };
+    const entry = this.#entries.get(key) ?? { pods: new Map(), refusal: null, failures: [] };
     this.#entries.set(key, entry);
     this.#changed.add(key);
     return entry;
@@ -86,7 +86,7 @@ export class AppLedger {
       this.#ownerReadTimes.set(pod.workload, 0);
     }
     if (!pod.isLeaving && !this.#downNodes.has(pod.node))
-      entry.setbacks = noteSetback(entry.setbacks, before, pod, now);
+      entry.failures = noteFailure(entry.failures, before, pod, now);
   }
 
   removePod(id: string): void {
@@ -207,7 +207,7 @@ export class AppLedger {
     }
     // The pods of an adopted ReplicaSet do not name their Deployment, and are listed under the ReplicaSet.
     if (pods.length === 0 && entry.owner?.hasReadyPods && !before) return null;
-    const { owner, refusal, setbacks } = entry;
+    const { owner, refusal, failures } = entry;
     const services = this.#services.listServices(key);
     const evidence = {
       key,
@@ -217,7 +217,7 @@ export class AppLedger {
       services,
       emptyServices,
       refusal,
-      setbacks,
+      failures,
       downNodes: this.#downNodes,
     };
     const app = assessApp(evidence, before, now);
