@@ -70,9 +70,12 @@ const simulated = [
   'test/commands/recovery/guided-restore.test.ts',
   'test/domain/command-line.test.ts',
   'test/domain/recovery/*-properties.test.ts',
-  'test/state/feed/{idle,feed,outage,partial-answers}.test.ts',
+  'test/domain/run/machine-properties.test.ts',
+  'test/simulator/kubernetes-api.test.ts',
+  'test/state/deploy/deployment.test.ts',
+  'test/state/feed/{idle,feed,outage,partial-answers,silence-limit}.test.ts',
   'test/state/logs/simulated-logs.test.ts',
-  'test/state/run/storage-properties.test.ts',
+  'test/state/run/{comparison,move-back,storage-properties}.test.ts',
   'test/simulated/**/*.test.ts',
 ];
 
