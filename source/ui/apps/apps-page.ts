@@ -81,7 +81,7 @@ const bindings: readonly KeyBinding[] = [
   },
 ];
 
-/** In a narrower footer, the page's key would displace Enter. */
+/** In a narrower footer, the page's key would displace more useful ones. */
 const minColumnsForKey = 80;
 
 export const appsPage = createViewPage('apps', {

@@ -17,8 +17,8 @@ import { usePageSources } from '../router/page-view.tsx';
 import { useRun } from '../run/use-run.ts';
 import { type Line, span } from '../text/lines.ts';
 
-/** The footer gives space to these keys first, in this order: help, quit or back, next pane, palette, upgrade. */
-const priorityKeyGroups = [['help'], ['quit', 'back', 'q'], ['tab'], ['palette'], ['upgrade']];
+/** The footer gives space to these keys first, in this order: help, quit or back, next pane, palette, upgrade, Enter. */
+const priorityKeyGroups = [['help'], ['quit', 'back', 'q'], ['tab'], ['palette'], ['upgrade'], ['enter']];
 const itemGapText = '   ';
 
 interface FooterItem {
