@@ -31,10 +31,11 @@ describe.skipIf(lacksKubernetes)('with a real API server', () => {
       const labels = { 'node-role.kubernetes.io/control-plane': '' };
       await addNode(cluster, 'plane', { labels, address: '2001:db8::1' });
       await addNode(cluster, 'worker', { isReady: false });
+      const taints = ['node.kubernetes.io/not-ready'];
       expect(await listKubernetesMachines(cluster.kubeconfig, unhurried)).toEqual(
         expect.arrayContaining([
           { name: 'plane', role: 'controlplane', ready: true, addresses: ['2001:db8::1'] },
-          { name: 'worker', role: 'worker', ready: false, addresses: ['192.0.2.1'] },
+          { name: 'worker', role: 'worker', ready: false, addresses: ['192.0.2.1'], taints },
         ]),
       );
     });
