@@ -17,8 +17,8 @@ import { usePageSources } from '../router/page-view.tsx';
 import { useRun } from '../run/use-run.ts';
 import { type Line, span } from '../text/lines.ts';
 
-/** The footer gives space to these keys first, in this order: help, quit or back, next pane, palette, upgrade, Enter. */
-const priorityKeyGroups = [['help'], ['quit', 'back', 'q'], ['tab'], ['palette'], ['upgrade'], ['enter']];
+/** The footer gives space to these keys first, in this order: help, quit or back, next pane, palette, upgrade. */
+const priorityKeyGroups = [['help'], ['quit', 'back', 'q'], ['tab'], ['palette'], ['upgrade']];
 const itemGapText = '   ';
 
 interface FooterItem {
@@ -37,10 +37,11 @@ export interface FooterKeyStatus {
   readonly footer?: string | null | undefined;
 }
 
-function getItemRank({ name = '', keys }: KeyBinding, isUrgent: boolean): number {
+function getItemRank({ name = '', keys, focus }: KeyBinding, isUrgent: boolean): number {
   const at = priorityKeyGroups.findIndex((group) => group.includes(name) || keys.some((key) => group.includes(key)));
   if (at >= 0) return at;
-  return priorityKeyGroups.length + (isUrgent ? 0 : 1);
+  const opensNode = keys.includes('enter') && focus.includes('table');
+  return priorityKeyGroups.length + (isUrgent || opensNode ? 0 : 1);
 }
 
 /** If two keys have the same label, only the first is listed. */
