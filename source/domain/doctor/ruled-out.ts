@@ -33,9 +33,6 @@ export const listUnchecked = (checks: readonly DoctorCheck[]): readonly string[]
     .map(({ summary }) => `the pod network (${summary})`),
 ];
 
-const joinWithAnd = (words: readonly string[]): string =>
-  [words.slice(0, -1).join(', '), words.at(-1)].filter(Boolean).join(' and ');
-
 function assessPart(commands: readonly string[], checks: readonly DoctorCheck[]): 'fine' | 'unread' | 'faulty' {
   const own = checks.filter(({ command }) => commands.includes(command));
   if (own.some(({ findings }) => findings.some(isProblemFinding))) return 'faulty';
@@ -61,7 +58,7 @@ export function listRuledOut(
   const parts = Map.groupBy(Object.entries(commandsByPart), ([, commands]) => assessPart(commands, own));
   const describe = (state: 'fine' | 'unread'): readonly string[] => {
     const names = parts.get(state)?.map(([name]) => name);
-    return names ? [`the ${joinWithAnd(names)} of ${formatNameList([...hosts.values()])}`] : [];
+    return names ? [`the ${new Intl.ListFormat('en-GB').format(names)} of ${formatNameList([...hosts.values()])}`] : [];
   };
   if (!finding.pods) return { fine: describe('fine'), notChecked: describe('unread') };
   const describeReach = (reach: PodReach): readonly string[] => {
