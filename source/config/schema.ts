@@ -62,7 +62,7 @@ const pollSchema = z.strictObject({
   ),
   inventory: buildIntervalSchema(
     600,
-    'Seconds between refreshes of versions, extensions and members. A reboot triggers an immediate refresh.',
+    'Seconds between refreshes of members and Kubernetes versions. A reboot refreshes everything at once.',
   ),
   probeTimeout: buildSecondsSchema(
     1,

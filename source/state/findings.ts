@@ -25,10 +25,17 @@ import {
   selectNodeNameLookup,
   selectNodes,
   selectOwnVerdict,
+  selectSilentNameServers,
   withLinkLoss,
 } from './selectors.ts';
 import { type ClusterStore, updateStore } from './store.ts';
 import { withUpdatedNodes } from './updates.ts';
+
+/** The gauges that show a problem, as the readings that the doctor would make. */
+function selectGaugeReadings(state: ClusterState, address: string): Partial<Record<ReadingName, unknown>> {
+  const disk = selectFullDisk(state, address);
+  return { mounts: disk && [disk], nameServers: selectSilentNameServers(state, address) };
+}
 
 /** Converts the live view's data into the input of the doctor's rules. The doctor adds its own readings later. */
 export function toDoctorInput(cluster: ClusterState): DiagnosedCluster {
@@ -43,9 +50,9 @@ export function toDoctorInput(cluster: ClusterState): DiagnosedCluster {
   const diagnosedNodes = selectNodes(cluster.nodes).map((node): DiagnosedNode => {
     const object = objects.get(toCanonicalHost(node.address));
     const member = members.get(node.address);
-    const disk = selectFullDisk(cluster, node.address);
+    const gauges = selectGaugeReadings(cluster, node.address);
     const getDetail = (part: ReadingName) =>
-      (disk && part === 'mounts' ? { status: 'ok', value: [disk], at: cluster.clock } : loadingState) as Loaded<never>;
+      (gauges[part] ? { status: 'ok', value: gauges[part], at: cluster.clock } : loadingState) as Loaded<never>;
     return { node, now: cluster.clock, getDetail, member, etcd, ...(object && { object }) };
   });
   return {
@@ -77,8 +84,8 @@ const selectLiveDiagnosis = memoize((state: ClusterState): LiveDiagnosis => {
   // The result is cached: the rules are slow with many nodes, and most state changes are only load and timing data.
   const { etcdMembers, kubernetesNodes, storage, accessFailure, certificateNotAfter, clock, muted } = state;
   const nodes = selectNodes(state.nodes).map(toProblemCacheKey);
-  const disks = state.nodes.ids.map((address) => selectFullDisk(state, address));
-  const from = [nodes, disks, etcdMembers, kubernetesNodes, storage, accessFailure, certificateNotAfter, clock, muted];
+  const gauges = state.nodes.ids.map((address) => selectGaugeReadings(state, address));
+  const from = [nodes, gauges, etcdMembers, kubernetesNodes, storage, accessFailure, certificateNotAfter, clock, muted];
   const diagnosis =
     cached && isDeepStrictEqual(cached.from, from) ? cached.diagnosis : findProblems(toDoctorInput(state), muted ?? []);
   cached = { from, diagnosis };

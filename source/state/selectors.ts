@@ -194,6 +194,9 @@ export function selectFullDisk({ meters = emptyMeters }: ClusterState, address: 
   return disk?.fullness ? disk : null;
 }
 
+export const selectSilentNameServers = ({ meters = emptyMeters }: ClusterState, address: string) =>
+  getNodeMeters(meters, address).silentNameServers;
+
 export const selectMemberLists = ({ members, etcdMembers, kubernetesNodes }: ClusterState): MembershipLists => ({
   members: getLastValue(members),
   etcdMembers: getLastValue(etcdMembers),

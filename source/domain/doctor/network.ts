@@ -16,17 +16,19 @@ import {
 } from './finding.ts';
 import { formatTalosMessage, listTalosMessages } from './talos-log.ts';
 
+/** Names still resolve as long as one server works. */
+export const areAllNameServersSilent = (servers: readonly NameServer[]): boolean =>
+  servers.length > 0 && servers.every(({ isHealthy }) => !isHealthy);
+
 function findNameServerOutage(servers: readonly NameServer[]): Findings {
-  const unhealthy = servers.filter(({ isHealthy }) => !isHealthy).map(({ address }) => address);
-  // Names still resolve as long as one server works.
-  if (unhealthy.length === 0 || unhealthy.length < servers.length) return [];
+  if (!areAllNameServersSilent(servers)) return [];
   return {
     name: 'dns',
     severity: 'bad',
     text: 'names do not resolve: no name server responds',
     next: 'Check that it can reach them, or set others in its configuration.',
     // It has no start time: Talos computes a server's health when asked, and never records it (dns_upstream.go).
-    evidence: [{ label: 'asked', text: formatNameList(unhealthy) }],
+    evidence: [{ label: 'asked', text: formatNameList(servers.map(({ address }) => address)) }],
   };
 }
 

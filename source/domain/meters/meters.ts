@@ -1,4 +1,5 @@
 import { getCpuPercentSinceBoot } from '../cpu.ts';
+import type { NameServer } from '../doctor/diagnosed-node.ts';
 import type { FullnessLevel, Mount } from '../file-systems.ts';
 import { getLastValue } from '../loaded.ts';
 import type { NodeRecord } from '../node.ts';
@@ -32,6 +33,8 @@ export interface NodeGauges {
   readonly traffic: TrafficMeter | null;
   /** The busiest pod comes first. */
   readonly pods: readonly PodUsage[] | null;
+  /** Set only while none of them responds. */
+  readonly silentNameServers: readonly NameServer[] | null;
   readonly recent: RecentLoad | null;
 }
 
@@ -49,7 +52,14 @@ export interface ClusterMeters {
   readonly byAddress: Readonly<Record<string, NodeMeters>>;
 }
 
-export const emptyGauges: NodeGauges = { disk: null, temperature: null, traffic: null, pods: null, recent: null };
+export const emptyGauges: NodeGauges = {
+  disk: null,
+  temperature: null,
+  traffic: null,
+  pods: null,
+  silentNameServers: null,
+  recent: null,
+};
 const emptyNodeMeters: NodeMeters = { ...emptyGauges, cpu: emptySeries, memory: emptySeries };
 export const emptyMeters: ClusterMeters = { minute: 0, watched: emptySeries, byAddress: {} };
 

@@ -146,7 +146,7 @@ const secondCpuSampleMs = 31_000;
 /** Without events, the services are polled this many times as often. */
 const noEventsSpeedupFactor = 3;
 /** Facts that change only at boot are reread after each boot anyway, so they are polled this many times less often. */
-const staticFactIntervalFactor = 3;
+const staticFactIntervalFactor = 4;
 /** The etcd member list is mainly read when a member changes (lists.ts), so it is polled rarely. */
 const etcdListIntervalFactor = 10;
 /** An unhealthy etcd member may soon be removed, so for this long each status poll also reads the member list. */
@@ -253,10 +253,10 @@ export function createPollTasks(options: PollTaskOptions): readonly PollTask[] {
     fact('cpu', () => poll.resources, Math.min(secondCpuSampleMs, poll.resources)),
     fact('memory', () => poll.resources),
     list('etcdMembers', poll.etcd * etcdListIntervalFactor),
-    fact('version', () => poll.inventory),
     fact('kubernetesVersion', () => poll.inventory),
     fact('extensions', () => poll.inventory),
     list('members', poll.inventory),
+    fact('version', () => staticIntervalMs),
     fact('machineType', () => staticIntervalMs),
     fact('hostname', () => staticIntervalMs),
     fact('identity', () => staticIntervalMs),

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { areAllNameServersSilent } from '../../domain/doctor/network.ts';
 import type { ReadingName } from '../../domain/freshness.ts';
 import { type TrafficSample, toDiskMeter, toTrafficMeter } from '../../domain/meters/gauges.ts';
 import { emptyGauges, getNodeMeters, type NodeGauges, type VisibleMeters } from '../../domain/meters/meters.ts';
@@ -18,20 +19,22 @@ import { selectMeters } from './select-meters.ts';
 
 type GaugeName = Exclude<keyof NodeGauges, 'recent'>;
 
-/** Each read starts a talosctl process. With three nodes, these intervals add up to 1.8 processes a minute. */
+/** Each read starts a talosctl process. With three nodes, these intervals add up to 1.9 processes a minute. */
 const intervalMsByGauge: Readonly<Record<GaugeName, number>> = {
   disk: 300_000,
   temperature: 300_000,
   traffic: 120_000,
   pods: 120_000,
+  silentNameServers: 600_000,
 };
 const unwatchedIntervalMs = 600_000;
+const retryDelayMs = 60_000;
 const gaugeNames = Object.keys(intervalMsByGauge) as readonly GaugeName[];
 /** Gauges that need one call per node are read for all nodes only up to this cluster size. */
 export const maxNodesReadIndividually = 6;
 /** Reads start once the selection has not moved for this long. */
 const readDebounceMs = 700;
-/** The time between the first two samples of a counter. */
+/** The time between the two samples that a rate or an outage needs. */
 const secondSampleDelayMs = 1500;
 
 /** This state is kept until the node reboots or stops responding. */
@@ -40,6 +43,8 @@ interface NodeGaugeState {
   readonly bootMarker: string | null;
   /** The time at which each gauge expires, in ms since the epoch. A gauge without a value has no entry. */
   readonly dueAt: Partial<Record<GaugeName, number>>;
+  /** No name server responded at the last read. */
+  wasSilent?: boolean;
   sensor?: CpuTemperatureSensor | 'none';
   counters?: TrafficSample | null;
   pods?: { readonly uses: readonly ContainerUsage[]; readonly at: number } | null;
@@ -57,7 +62,7 @@ interface GaugeReaderOptions {
 export const isReadyForGauges = ({ contact, facts }: NodeRecord): boolean =>
   contact.state === 'answering' && facts.cpu.status !== 'loading';
 
-/** Reads /var, temperatures, network rates and the busiest pods. A value that nothing on the screen uses is not read. */
+/** Reads /var, name servers, temperatures, network rates and the busiest pods. A value that nothing on the screen uses is not read. */
 export class GaugeReader {
   readonly #options: GaugeReaderOptions;
   readonly #entries = new Map<string, NodeGaugeState>();
@@ -118,9 +123,12 @@ export class GaugeReader {
     const isCard = ({ address }: NodeGaugeState): boolean => mayRead && address === card;
     const isSmall = state.nodes.ids.length <= maxNodesReadIndividually;
 
-    // A full disk is a problem in the header of every page. A large cluster lists too many mounts to read them all.
+    // These two are problems in the header of every page. A large cluster has too many nodes to read them all.
     const isFull = ({ address }: NodeGaugeState): boolean => selectFullDisk(state, address) !== null;
     void this.#readDisks(this.#takeDue('disk', entries, (entry) => isSmall || isShown(entry) || isFull(entry)));
+    const needsNameServers = (entry: NodeGaugeState): boolean =>
+      entry.wasSilent === true || (state.allowance.background && (isSmall || isShown(entry)));
+    void this.#readNameServers(this.#takeDue('silentNameServers', entries, needsNameServers));
     for (const entry of this.#takeDue('traffic', entries, isCard)) void this.#readTraffic(entry);
     const hasPods = ({ address }: NodeGaugeState): boolean =>
       state.allowance.background && address === card && this.#requested.hasPods === true;
@@ -210,6 +218,24 @@ export class GaugeReader {
     }
   }
 
+  /** One lost packet makes a server unhealthy for a moment, so only a second read proves an outage. */
+  async #readNameServers(entries: readonly NodeGaugeState[]): Promise<void> {
+    if (entries.length === 0) return;
+    const addresses = entries.map(({ address }) => address);
+    const reading = await this.#read('nameServers', [], addresses);
+    for (const entry of entries) {
+      const servers = reading?.values.get(entry.address);
+      const wasSilent = entry.wasSilent === true;
+      // A failed read proves nothing either way.
+      if (servers !== undefined) {
+        entry.wasSilent = areAllNameServersSilent(servers);
+        this.#show(entry, { silentNameServers: wasSilent && entry.wasSilent ? servers : null });
+      }
+      if (wasSilent && entry.wasSilent) this.#retry(entry, 'silentNameServers');
+      else if (entry.wasSilent) this.#scheduleSecondSample(entry, 'silentNameServers');
+    }
+  }
+
   async #readTraffic(entry: NodeGaugeState): Promise<void> {
     const counters = await this.#createNodeReader(entry)('deviceCounters');
     const before = entry.counters;
@@ -230,7 +256,6 @@ export class GaugeReader {
     if (!before) this.#scheduleSecondSample(entry, 'pods');
   }
 
-  /** A rate needs two samples. */
   #scheduleSecondSample({ dueAt }: NodeGaugeState, gauge: GaugeName): void {
     dueAt[gauge] = Date.now() + secondSampleDelayMs;
     setTimeout(() => this.#scheduleRead(), secondSampleDelayMs).unref();
@@ -246,6 +271,6 @@ export class GaugeReader {
 
   /** Reads again early, e.g. because a node that has just booted may not have mounted /var yet. */
   #retry({ dueAt }: NodeGaugeState, gauge: GaugeName): void {
-    dueAt[gauge] = Date.now() + intervalMsByGauge[gauge] / 5;
+    dueAt[gauge] = Date.now() + retryDelayMs;
   }
 }

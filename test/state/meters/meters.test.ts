@@ -7,7 +7,7 @@ import {
 } from '../../../source/domain/meters/meters.ts';
 import { outageMark, unmeasuredMark } from '../../../source/domain/meters/series.ts';
 import { createFleetScenario } from '../../../source/simulator/clusters.ts';
-import { selectProblems } from '../../../source/state/findings.ts';
+import { selectProblems, withDiagnosedRows } from '../../../source/state/findings.ts';
 import { startAttentionTracker } from '../../../source/state/meters/attention.ts';
 import { GaugeReader } from '../../../source/state/meters/gauge-reader.ts';
 import { startLoadSampler } from '../../../source/state/meters/load-sampler.ts';
@@ -147,6 +147,32 @@ describe('the gauges', () => {
     lab.runner.clear();
     await pass(7 * minute);
     expect(problems()).toEqual([]);
+  });
+
+  it('put a node without DNS into its row, and clear it within two minutes of its repair', async () => {
+    const lab = start();
+    lab.runner.fault({ name: 'name-servers-down', node: intel });
+    await pass(9000);
+    expect(selectProblems(lab.state())).toMatchObject([{ name: 'dns', node: intel }]);
+    expect(withDiagnosedRows(lab.state()).nodes.byId[intel]?.diagnosed?.health).toBe('degraded');
+    lab.runner.clear();
+    await pass(2 * minute);
+    expect(selectProblems(lab.state())).toEqual([]);
+  });
+
+  it('raise no alarm for name servers that are silent at one read only', async () => {
+    const lab = start();
+    const seen = new Set<string>();
+    lab.store.subscribe((state) => {
+      for (const { name } of selectProblems(state)) seen.add(name);
+    });
+    const reads = () => lab.runner.calls.filter(({ text }) => text.includes('dnsupstreams')).length;
+    lab.runner.fault({ name: 'name-servers-down', node: intel });
+    for (let step = 0; step < 60 && reads() === 0; step++) await pass(100);
+    await pass(500);
+    lab.runner.clear();
+    await pass(3 * minute);
+    expect([reads(), seen.has('dns')]).toEqual([2, false]);
   });
 
   it('of three nodes appear within seconds, and then need fewer than 1.5 calls a minute', async () => {
