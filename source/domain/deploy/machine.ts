@@ -103,7 +103,7 @@ export function guessArchitecture(
 }
 
 /** Talos needs 10 GB, according to "System Requirements" in its documentation. */
-const minInstallDiskBytes = 10_000_000_000;
+export const minInstallDiskBytes = 10_000_000_000;
 
 const talosPartitionNames = ['META', 'STATE', 'EPHEMERAL'];
 

@@ -1,5 +1,6 @@
 import { formatBytes } from '../bytes.ts';
 import { andMore, pluralize } from '../count-text.ts';
+import { minInstallDiskBytes } from '../deploy/machine.ts';
 import { type DiskHealth, hasVolumeProblem, isContainerMetaVolume, type VolumeStatus } from '../disks.ts';
 import { minuteMs } from '../duration.ts';
 import type { Failure } from '../failure.ts';
@@ -85,9 +86,6 @@ const volumeRemedies: readonly (readonly [RegExp, string])[] = [
 /** After an I/O error, a repair fails because of the disk. */
 const corruptVolumePattern = /^(?!.*input\/output error).*(?:structure needs cleaning|error repairing)/is;
 
-/** From Talos' system requirements. */
-const minSystemDiskBytes = 10 * 2 ** 30;
-
 export const lacksRoomForTalos = ({ name, error }: VolumeStatus): boolean =>
   systemVolumeNames.includes(name) && noRoomPattern.test(error ?? '');
 
@@ -95,10 +93,10 @@ function getSystemDiskRemedy(volume: string, { getDetail }: DiagnosedNode): stri
   const id = getLastValue(getDetail('systemDisk'));
   const disk = getLastList(getDetail('disks')).find((one) => one.id === id || one.path === id);
   const reinstall = 'Enlarge the disk and reboot, or install Talos on a larger one.';
-  if (!disk?.bytes) return `Talos needs a system disk of at least ${formatBytes(minSystemDiskBytes)}. ${reinstall}`;
+  if (!disk?.bytes) return `Talos needs a system disk of at least ${formatBytes(minInstallDiskBytes)}. ${reinstall}`;
   const size = `Its system disk ${disk.id} has ${formatBytes(disk.bytes)}`;
-  return disk.bytes < minSystemDiskBytes
-    ? `${size}, and Talos needs at least ${formatBytes(minSystemDiskBytes)}. ${reinstall}`
+  return disk.bytes < minInstallDiskBytes
+    ? `${size}, and Talos needs at least ${formatBytes(minInstallDiskBytes)}. ${reinstall}`
     : `${size}, which is enough for Talos. Check the minSize and disk selector in the VolumeConfig of ${volume}, and whether other partitions fill the disk.`;
 }
 
