@@ -25,9 +25,12 @@ function runSince(commit: string, flags: readonly string[]): void {
   for (const file of ungrouped) process.stdout.write(`  ${file}\n`);
 }
 
+const isCommit = (name: string): boolean => spawnSync('git', ['cat-file', '-e', `${name}^{commit}`]).status === 0;
+
 if (!since) runStryker(args);
-else if (since.value) runSince(since.value, args.toSpliced(since.index, since.inlineValue ? 1 : 2));
+else if (since.value && isCommit(since.value))
+  runSince(since.value, args.toSpliced(since.index, since.inlineValue ? 1 : 2));
 else {
-  process.stderr.write('--since needs a commit.\n');
+  process.stderr.write('--since needs a commit of this repository.\n');
   process.exitCode = 2;
 }
