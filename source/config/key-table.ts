@@ -128,6 +128,7 @@ actions | a | table services node-overview node-services node-disks node-process
 - | space | table
 mark-all | * ctrl+a | table
 cordon | o | table | yields
+uncordon-node | U | table | yields
 drain | O | table | yields
 delete-node | D | table
 - | space | services

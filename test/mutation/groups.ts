@@ -68,6 +68,16 @@ export const mutationGroups = [
     ['domain/doctor/{dependence*,causes,ladder,troubles,damage,jobs,pods,services,diagnose}'],
   ),
   glue(
+    'what is missing',
+    ['domain/doctor/{missing-components,taints,unoffered-devices,waiting-pods,ruled-out}'],
+    ['domain/doctor/{missing,troubles,pods}'],
+  ),
+  glue(
+    'what is missing',
+    ['domain/doctor/{pod-network,network-differences,silent-machines,planned-machines}'],
+    ['domain/doctor/{pod-network,silent-machines}'],
+  ),
+  glue(
     'record',
     ['domain/apps/{assess,recorder,services,wanted}'],
     ['domain/apps/*', 'kubernetes/app-objects', 'views/app-details'],

@@ -37,7 +37,8 @@ const bindings: readonly KeyBinding[] = [
   },
   {
     name: 'logs',
-    keys: ['L', 'l'],
+    keys: ['l', 'L'],
+    yields: true,
     footer: 'logs',
     description: 'open the merged logs of its pods',
     ...defineRowAction((row, screen) => () => void showPodLogs(screen, listRowPods(row), false)),
@@ -81,12 +82,9 @@ const bindings: readonly KeyBinding[] = [
   },
 ];
 
-/** In a narrower footer, the page's key would displace more useful ones. */
-const minColumnsForKey = 80;
-
 export const appsPage = createViewPage('apps', {
   source: ({ sources: { apps } }) => ({ store: apps, open: () => apps.setShown(true) }),
   onClose: ({ sources }) => sources.apps.setShown(false),
   bindings,
-  isOffered: (screen) => screen.layout().needs.columns >= minColumnsForKey,
+  isOffered: () => true,
 });

@@ -149,6 +149,8 @@ export interface KeyBinding {
   readonly footer: string | null;
   /** Returns a footer label that depends on the current state, or null to omit the key. */
   readonly footerNow?: (screen: Screen) => string | null;
+  /** In a footer that is too narrow for all keys, this one gets space as early as an urgent one. */
+  readonly isPreferred?: true;
   readonly description: string;
   /** The palette finds the key by these words. */
   readonly searchNames?: PaletteEntryNames;

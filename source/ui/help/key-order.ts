@@ -24,7 +24,7 @@ export const isCursorBinding = (binding: KeyBinding): boolean =>
 
 /** People guess these keys or rarely need them, so they are only shown if there is space. */
 const minorBindingIds: readonly string[] = [
-  ...['refresh', 'mark-all', 'reverse', 'escape', 'more-nodes', 'fewer-nodes', 'backtab'],
+  ...['uncordon-node', 'refresh', 'mark-all', 'reverse', 'escape', 'more-nodes', 'fewer-nodes', 'backtab'],
   ...['help', 'ctrl+c', 'ctrl+z', 'redraw', ...'1234567890', ...movementBindingIds],
 ];
 

@@ -30,7 +30,10 @@ const isCordoned = (node: NodeRecord | undefined): boolean =>
   node !== undefined && getLastValue(node.facts.kubernetes)?.cordoned === true;
 
 /** Builds the key behaviour of an action that applies to only one node at a time. */
-const defineSingleNodeAction = (kind: 'cordon' | 'drain', requestFor: (node: NodeRecord) => ActionRequest) =>
+const defineSingleNodeAction = (
+  kind: 'cordon' | 'uncordon' | 'drain',
+  requestFor: (node: NodeRecord) => ActionRequest | string,
+) =>
   defineKeyAction((screen) => {
     const reason =
       findPermissionBlocker(screen.cluster(), kind) ??
@@ -38,14 +41,18 @@ const defineSingleNodeAction = (kind: 'cordon' | 'drain', requestFor: (node: Nod
       findEmptyTableBlocker(screen);
     const node = getSingleTargetNode(screen);
     if (reason !== null) return reason;
-    return node ? () => startAction(screen, requestFor(node)) : `several nodes are marked; ${kind} one at a time`;
+    const request = node ? requestFor(node) : `several nodes are marked; ${kind} one at a time`;
+    return typeof request === 'string' ? request : () => startAction(screen, request);
   });
 
 /** A cordoned node is uncordoned, no matter who cordoned it. */
-const buildCordonToggleRequest = (node: NodeRecord): ActionRequest =>
+const buildUncordonRequest = (node: NodeRecord): ActionRequest | string =>
   isCordoned(node)
     ? { kind: 'uncordon', addresses: [node.address], includesManualCordons: true }
-    : { kind: 'cordon', address: node.address };
+    : `${nodeName(node)} is not cordoned`;
+
+const buildCordonToggleRequest = (node: NodeRecord): ActionRequest | string =>
+  isCordoned(node) ? buildUncordonRequest(node) : { kind: 'cordon', address: node.address };
 
 const deleteNodeAction = defineKeyAction((screen) => {
   const reason = findPermissionBlocker(screen.cluster(), 'delete node') ?? findRunningActionBlocker(screen);
@@ -98,10 +105,22 @@ const nodeTableBindings: readonly KeyBinding[] = [
     focus: ['table'],
     yields: true,
     footer: null,
-    description: 'cordon the node, or uncordon it; asks first',
-    searchNames: ['cordon', 'uncordon'],
+    description: 'cordon the node, or undo that; asks first',
+    searchNames: ['cordon'],
     isRowAction: true,
     ...defineSingleNodeAction('cordon', buildCordonToggleRequest),
+  },
+  {
+    name: 'uncordon-node',
+    keys: ['U'],
+    focus: ['table'],
+    yields: true,
+    footer: null,
+    footerNow: () => 'uncordon',
+    description: 'uncordon the node; asks first',
+    searchNames: ['uncordon'],
+    isRowAction: true,
+    ...defineSingleNodeAction('uncordon', buildUncordonRequest),
   },
   {
     name: 'drain',

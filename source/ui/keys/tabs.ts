@@ -46,6 +46,7 @@ export const nodeScreenBindings: readonly KeyBinding[] = [
     keys: ['enter'],
     focus: ['table'],
     footer: 'open',
+    isPreferred: true,
     description: 'open the selected node',
     searchNames: ['open node', 'describe'],
     unavailable: (screen) => (screen.shownIds().length === 0 ? 'no nodes to show' : null),

@@ -37,11 +37,9 @@ export interface FooterKeyStatus {
   readonly footer?: string | null | undefined;
 }
 
-function getItemRank({ name = '', keys, focus }: KeyBinding, isUrgent: boolean): number {
+function getItemRank({ name = '', keys, isPreferred }: KeyBinding, isUrgent: boolean): number {
   const at = priorityKeyGroups.findIndex((group) => group.includes(name) || keys.some((key) => group.includes(key)));
-  if (at >= 0) return at;
-  const opensNode = keys.includes('enter') && focus.includes('table');
-  return priorityKeyGroups.length + (isUrgent || opensNode ? 0 : 1);
+  return at >= 0 ? at : priorityKeyGroups.length + (isUrgent || isPreferred ? 0 : 1);
 }
 
 /** If two keys have the same label, only the first is listed. */

@@ -255,6 +255,17 @@ describe('P (replace node)', () => {
   });
 });
 
+describe('U (uncordon)', () => {
+  it('uncordons the selected node, and never cordons one', async () => {
+    const cordoned = homelabNode('intel', { kubernetes: { name: 'intel', ready: true, cordoned: true } });
+    const { app, actions } = await open(beginning(), clusterOf([homelabNode('ryzen'), cordoned]));
+    await app.press('U');
+    expect(note(app)).toBe('U: ryzen is not cordoned');
+    await app.press('jU');
+    expect(begun(actions)).toEqual([{ kind: 'uncordon', addresses: [cordoned.address], includesManualCordons: true }]);
+  });
+});
+
 describe('D (delete node)', () => {
   it('is refused while the cluster cannot be read', async () => {
     const { app } = await open(fakeActions(), states['the view lost']);
