@@ -70,21 +70,21 @@ describe('a dry run on recordings', () => {
       talosctl image pull --namespace system factory.talos.dev/metal-installer-secureboot/b8e8fbbe…:v1.13.14 -e OTHER -n 192.168.1.101 --talosconfig FILE --context homelab
 
       # 1 of 3: intel
-      # while intel is down: etcd 2/3, can lose 0; 2 of 3 control planes stay up
+      # while intel is down: etcd keeps quorum (2 of 3), with none to spare
       talosctl upgrade --image factory.talos.dev/metal-installer-secureboot/613e1592…:v1.13.14 --progress plain --drain=false -e OTHER -n 192.168.1.102 --talosconfig FILE --context homelab
 
       # Health check after intel
       talosctl health --wait-timeout 60s -e OTHER -n 192.168.1.101 --talosconfig FILE --context homelab
 
       # 2 of 3: m1mac
-      # while m1mac is down: etcd 2/3, can lose 0; 2 of 3 control planes stay up
+      # while m1mac is down: etcd keeps quorum (2 of 3), with none to spare
       talosctl upgrade --image factory.talos.dev/metal-installer-secureboot/ce4c9805…:v1.13.14 --progress plain --drain=false -e OTHER -n 192.168.1.103 --talosconfig FILE --context homelab
 
       # Health check after m1mac
       talosctl health --wait-timeout 60s -e OTHER -n 192.168.1.102 --talosconfig FILE --context homelab
 
       # 3 of 3: ryzen
-      # while ryzen is down: etcd 2/3, can lose 0; 2 of 3 control planes stay up
+      # while ryzen is down: etcd keeps quorum (2 of 3), with none to spare
       talosctl upgrade --image factory.talos.dev/metal-installer-secureboot/b8e8fbbe…:v1.13.14 --progress plain --drain=false -e OTHER -n 192.168.1.101 --talosconfig FILE --context homelab
 
       ✔ ready: 17 passed, 5 warnings, 1 left to the run
@@ -110,21 +110,21 @@ describe('a dry run on recordings', () => {
       talosctl image pull --namespace system factory.talos.dev/installer-secureboot/b8e8fbbe…:v1.9.6 -e OTHER -n 192.168.1.101 --talosconfig FILE --context homelab
 
       # 1 of 3: intel
-      # while intel is down: etcd 2/3, can lose 0; 2 of 3 control planes stay up
+      # while intel is down: etcd keeps quorum (2 of 3), with none to spare
       talosctl upgrade --image factory.talos.dev/installer-secureboot/613e1592…:v1.9.6 --wait --timeout 30m -e OTHER -n 192.168.1.102 --talosconfig FILE --context homelab
 
       # Health check after intel
       talosctl health --wait-timeout 60s -e OTHER -n 192.168.1.101 --talosconfig FILE --context homelab
 
       # 2 of 3: m1mac
-      # while m1mac is down: etcd 2/3, can lose 0; 2 of 3 control planes stay up
+      # while m1mac is down: etcd keeps quorum (2 of 3), with none to spare
       talosctl upgrade --image factory.talos.dev/installer-secureboot/ce4c9805…:v1.9.6 --wait --timeout 30m -e OTHER -n 192.168.1.103 --talosconfig FILE --context homelab
 
       # Health check after m1mac
       talosctl health --wait-timeout 60s -e OTHER -n 192.168.1.102 --talosconfig FILE --context homelab
 
       # 3 of 3: ryzen
-      # while ryzen is down: etcd 2/3, can lose 0; 2 of 3 control planes stay up
+      # while ryzen is down: etcd keeps quorum (2 of 3), with none to spare
       talosctl upgrade --image factory.talos.dev/installer-secureboot/b8e8fbbe…:v1.9.6 --wait --timeout 30m -e OTHER -n 192.168.1.101 --talosconfig FILE --context homelab
 
       ✔ ready for step 1 of 5: 17 passed, 5 warnings, 1 left to the run; then plan the next 4 steps
@@ -155,21 +155,21 @@ describe('a dry run on recordings', () => {
       talosctl image pull --namespace system factory.talos.dev/installer-secureboot/b8e8fbbe…:v1.6.8 -e OTHER -n 192.168.1.101 --talosconfig FILE --context homelab
 
       # 1 of 3: intel
-      # while intel is down: etcd 2/3, can lose 0; 2 of 3 control planes stay up
+      # while intel is down: etcd keeps quorum (2 of 3), with none to spare
       talosctl upgrade --image factory.talos.dev/installer-secureboot/613e1592…:v1.6.8 --preserve --wait --timeout 30m -e OTHER -n 192.168.1.102 --talosconfig FILE --context homelab
 
       # Health check after intel
       talosctl health --wait-timeout 60s -e OTHER -n 192.168.1.101 --talosconfig FILE --context homelab
 
       # 2 of 3: m1mac
-      # while m1mac is down: etcd 2/3, can lose 0; 2 of 3 control planes stay up
+      # while m1mac is down: etcd keeps quorum (2 of 3), with none to spare
       talosctl upgrade --image factory.talos.dev/installer-secureboot/ce4c9805…:v1.6.8 --preserve --wait --timeout 30m -e OTHER -n 192.168.1.103 --talosconfig FILE --context homelab
 
       # Health check after m1mac
       talosctl health --wait-timeout 60s -e OTHER -n 192.168.1.102 --talosconfig FILE --context homelab
 
       # 3 of 3: ryzen
-      # while ryzen is down: etcd 2/3, can lose 0; 2 of 3 control planes stay up
+      # while ryzen is down: etcd keeps quorum (2 of 3), with none to spare
       talosctl upgrade --image factory.talos.dev/installer-secureboot/b8e8fbbe…:v1.6.8 --preserve --wait --timeout 30m -e OTHER -n 192.168.1.101 --talosconfig FILE --context homelab
 
       ✔ ready for step 1 of 10: 15 passed, 7 warnings, 1 left to the run; then plan the next 9 steps
@@ -201,21 +201,21 @@ describe('a dry run on the practice clusters', () => {
       talosctl image pull --namespace system factory.talos.dev/metal-installer/b8e8fbbe…:v1.13.14 -e OTHER -n 192.168.1.101 --talosconfig FILE --context homelab
 
       # 1 of 3: intel
-      # while intel is down: etcd 2/3, can lose 0; 2 of 3 control planes stay up
+      # while intel is down: etcd keeps quorum (2 of 3), with none to spare
       talosctl upgrade --image factory.talos.dev/metal-installer/613e1592…:v1.13.14 --progress plain --drain=false -e OTHER -n 192.168.1.102 --talosconfig FILE --context homelab
 
       # Health check after intel
       talosctl health --wait-timeout 60s -e OTHER -n 192.168.1.101 --talosconfig FILE --context homelab
 
       # 2 of 3: m1mac
-      # while m1mac is down: etcd 2/3, can lose 0; 2 of 3 control planes stay up
+      # while m1mac is down: etcd keeps quorum (2 of 3), with none to spare
       talosctl upgrade --image factory.talos.dev/metal-installer/ce4c9805…:v1.13.14 --progress plain --drain=false -e OTHER -n 192.168.1.103 --talosconfig FILE --context homelab
 
       # Health check after m1mac
       talosctl health --wait-timeout 60s -e OTHER -n 192.168.1.102 --talosconfig FILE --context homelab
 
       # 3 of 3: ryzen
-      # while ryzen is down: etcd 2/3, can lose 0; 2 of 3 control planes stay up
+      # while ryzen is down: etcd keeps quorum (2 of 3), with none to spare
       talosctl upgrade --image factory.talos.dev/metal-installer/b8e8fbbe…:v1.13.14 --progress plain --drain=false -e OTHER -n 192.168.1.101 --talosconfig FILE --context homelab
 
       ✔ ready: 17 passed, 5 warnings, 1 left to the run

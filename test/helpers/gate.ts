@@ -13,7 +13,7 @@ export const otherRun = (): LeaseHolder => ({
   until: Date.now() + leaseDurationMs,
 });
 
-export const heldByOther = "admin@laptop holds the cluster's lease for intel";
+export const heldByOther = "admin@laptop is changing intel, and holds the cluster's lease";
 
 export interface LeaseApi {
   holder: LeaseHolder | null;

@@ -70,7 +70,7 @@ export const mutationGroups = [
   glue(
     'what is missing',
     ['domain/doctor/{missing-components,taints,unoffered-devices,waiting-pods,ruled-out}'],
-    ['domain/doctor/{missing,troubles,pods}'],
+    ['domain/doctor/{missing,ruled-out}'],
   ),
   glue(
     'what is missing',

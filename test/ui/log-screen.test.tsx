@@ -292,6 +292,13 @@ describe('filter and level', () => {
     expect(app.lastFrame()).toContain('No lines match the filter. Esc clears it.');
   });
 
+  it('accept a time of day, as in their own example', async () => {
+    const app = await openLog(50);
+    await app.press('&since:04:20');
+    expect(footerOf(app)).toMatch(/since:04:20/);
+    expect(footerOf(app)).not.toContain('✖');
+  });
+
   it('fill the page with earlier lines when few lines match', async () => {
     const app = await openLog(200);
     await app.press('kkkk');

@@ -151,7 +151,7 @@ export const formatDifference = (
   about: string | null = null,
 ): string => (node === null || node === about ? text : `${node}: ${text}`);
 
-/** Returns e.g. "kernel 6.18.5 → 6.18.9 · 41 of 42 workloads back", and the differences that this leaves out. */
+/** Returns e.g. "kernel 6.18.5 → 6.18.9 · 41 of 42 applications up", and the differences that this leaves out. */
 export function summarizeComparison<T extends Pick<Difference, 'key' | 'text'>>({
   workloads,
   differences,
@@ -162,8 +162,8 @@ export function summarizeComparison<T extends Pick<Difference, 'key' | 'text'>>(
   const details = differences.filter(({ key }) => key !== 'kernel');
   const parts = [
     ...differences.filter(({ key }) => key === 'kernel').map(({ text }) => text),
-    workloads ? `${workloads.back} of ${workloads.total} workloads back` : 'workloads not compared',
-    ...(details.length === 0 ? ['no other difference'] : []),
+    workloads ? `${workloads.back} of ${workloads.total} applications up` : 'applications not compared',
+    ...(details.length === 0 ? ['nothing else changed'] : []),
   ];
   return { summary: parts.join(' · '), details };
 }

@@ -75,7 +75,7 @@ const describersByMethod: Readonly<Record<ApplyMethod, (task: ApplyTask) => stri
     upgrade
       ? `one image at a time; each reverts within ${formatTrialDuration(trial)} unless it is healthy`
       : `on trial for ${formatTrialDuration(trial)}; reverts automatically unless you keep it`,
-  staged: () => 'staged for a reboot with a drain, which asks for its own confirmation',
+  staged: () => 'active after a reboot with a drain, which you confirm separately',
   written: () => 'without a trial: only an upgrade or installation uses it',
 };
 

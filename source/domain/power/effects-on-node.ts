@@ -117,7 +117,8 @@ function describeEtcdEffect(
       : [];
   }
   const { rest } = findEtcdBlockers(etcd, loss);
-  const left = rest
+  // If none is to spare, a warning gives the count.
+  const left = rest?.tolerates
     ? ` ${rest.voters} ${rest.voters === 1 ? 'member stays' : 'members stay'}; etcd can lose ${rest.tolerates} more.`
     : '';
   return [`Its etcd member leaves the cluster.${left}`];
@@ -127,13 +128,10 @@ function describeWipe(task: ResetTask): readonly string[] {
   const { wipeMode, userDisks, labels } = task;
   const disks = userDisks.length > 0 ? [`The user disks ${userDisks.join(', ')} are wiped.`] : [];
   if (wipeMode === 'user-disks') return [...disks, 'The system disk is kept.'];
-  const users = userDisks.length === 0 ? ['User disks are kept, because none is named.'] : [];
-  if (isSystemDiskWiped(task)) return ['The whole system disk is wiped, including Talos.', ...disks, ...users];
-  return [
-    `${labels.join(' and ')} on the system disk ${labels.length === 1 ? 'is' : 'are'} wiped; Talos stays.`,
-    ...disks,
-    ...users,
-  ];
+  const system = isSystemDiskWiped(task)
+    ? 'The whole system disk is wiped, including Talos.'
+    : `${labels.join(' and ')} on the system disk ${labels.length === 1 ? 'is' : 'are'} wiped; Talos stays.`;
+  return disks.length > 0 ? [system, ...disks] : [`${system} User disks are kept.`];
 }
 
 function describeStateAfterReset(task: ResetTask, { endsCluster, loss }: NodeGoingDown): string {

@@ -123,8 +123,9 @@ function buildPowerNode(input: PlanInput, task: PowerTask, going: NodeGoingDown,
     command: buildNodeCommand(input, task, going),
     place,
     does: describeNodeEffects(input, task, going),
+    // A member that leaves etcd changes the quorum, which the node's effects describe.
     meanwhile:
-      task.kind === 'apply'
+      task.kind === 'apply' || (task.kind === 'reset' && task.graceful && role === 'controlplane' && !endsCluster)
         ? []
         : describeAvailability(input.etcd, { role, memberId: loss.memberId, address }, input.nodes),
     confirmation: endsCluster ? 'cluster' : own,

@@ -13,10 +13,10 @@ export interface EtcdNodeIdentity {
   readonly memberId: string | null;
 }
 
-/** Returns e.g. "etcd 2/3, can lose 0". */
 function formatEtcdQuorum(healthy: number, voters: number): string {
   const { held, tolerates } = computeQuorum(voters, healthy);
-  return `etcd ${healthy}/${voters}, ${held ? `can lose ${tolerates}` : 'no quorum'}`;
+  const count = `${healthy} of ${voters}`;
+  return held ? `etcd keeps quorum (${count}), with ${tolerates || 'none'} to spare` : `etcd has no quorum (${count})`;
 }
 
 const listVoters = (members: readonly EtcdMemberCondition[]) => members.filter(({ learner }) => !learner);
@@ -34,7 +34,7 @@ function describeRemainingEtcd(
 
 const isNodeUp = ({ contact }: NodeRecord) => contact.state !== 'unasked' && contact.failures < failureThreshold;
 
-/** Says how many nodes of the same role stay up, e.g. "2 of 3 control planes". */
+/** Says how many nodes of the same role stay up. etcd's count stands for the control planes, unless one more is down. */
 function describeRemainingPeers(
   role: NodeRole | null,
   address: string,
@@ -45,7 +45,7 @@ function describeRemainingPeers(
   const up = all.filter((node) => node.address !== address && isNodeUp(node)).length;
   if (role === 'worker') return [up === 0 ? 'no other worker is up' : `${up} of ${all.length} workers stay up`];
   if (up === 0) return ['no control plane is up: the Kubernetes API is down'];
-  return [`${up} of ${all.length} control planes stay up`];
+  return up === all.length - 1 ? [] : [`${up} of ${all.length} control planes stay up`];
 }
 
 /** Describes what stays available while the node is down. */

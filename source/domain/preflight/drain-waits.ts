@@ -35,11 +35,10 @@ export function listOperatorHeldPods(
 export function describeDrainWaits(report: KubernetesReport | null, node: string | null): readonly string[] {
   const own = report?.nodes.find(({ name }) => name === node);
   if (!report || !own || !(own.hasVolumes || report.storage)) return [];
-  const upTo = `up to ${volumeWaitMinutes} min for`;
-  const backups = report.storage ? `${upTo} running backups, and ` : '';
+  const awaited = report.storage ? 'each for backups and volumes' : 'for volumes to detach';
   const released = [...Map.groupBy(listOperatorHeldPods(report, own.name), ({ operator }) => operator)];
   return [
-    `Before talosctl starts, talos-tui drains the node. It waits ${backups}${upTo} volumes to detach.`,
+    `talos-tui drains it, and waits up to ${volumeWaitMinutes} min ${awaited}.`,
     ...released.map(
       ([operator, pods]) =>
         `The drain waits until ${operator} allows the eviction of ${formatNameList(pods.map(({ pod }) => pod))}.`,

@@ -46,7 +46,7 @@ export function describeDamage(
   const down = downtime.flatMap(({ workload, last }) => (last === 'down' ? getAppName(workload) : []));
   return [
     ...limitLines(
-      broke.map((text) => `broke during the run: ${text}`),
+      broke.map((text) => `what stopped the run: ${text}`),
       maxLines,
     ),
     ...(down.length > 0 ? [`still down: ${joinFirst(down, 2 * maxLines)}`] : []),

@@ -108,14 +108,14 @@ export function describeSkip(state: RunState, { node, nodeState }: CurrentStep):
   const { plan, at, phase } = state;
   const left = describeStepLeftovers(state, at).join('; ');
   const leaves =
-    nodeState.starts === 0
+    nodeState.starts === 0 || (nodeState.condition === 'untouched' && left === '')
       ? `Leaves ${node.name} as it is`
-      : `Leaves ${node.name} "${getConditionLabel(nodeState.condition)}"${left === '' ? '' : `: ${left}`}`;
+      : `Leaves ${node.name} as it is (${getConditionLabel(nodeState.condition)})${left === '' ? '' : `: ${left}`}`;
   const next = plan.nodes[at + 1];
   if (!next) return `${leaves}, and the run ends: it is the last ${getRunUnit(plan.nodes)}.`;
   if (next.address === node.address) return `${leaves}; its next step waits until you continue.`;
   if (phase === 'paused') return `${leaves}; ${next.name} is next, and the run stays paused.`;
-  return `${leaves}; ${next.name} is checked next, and asks for confirmation.`;
+  return `${leaves}; you are asked about ${next.name} next.`;
 }
 
 export function describeAbort(state: RunState): string {
@@ -131,18 +131,18 @@ export function describeAbort(state: RunState): string {
       ? `${isOne ? 'is' : 'are'} ${unit === 'step' ? 'done' : infoByAction[task.kind].participle}`
       : `run${isOne ? 's' : ''} ${to}`;
   const count = formatCountOfTotal(done.length, nodes.length, unit);
-  return `Ends the run for good: ${count} ${are}.${left.join('')}`;
+  return `It cannot be resumed. ${count} ${are}.${left.join('')}`;
 }
 
 export const describeRepair = (action: 'reboot' | 'rollback', turn: CurrentStep): string =>
-  `Checks ${turn.node.name} and asks for confirmation; then ${stepDefinitionByKind[turn.task.kind].repairs?.[action]?.does(turn) ?? `starts a ${action}.`}`;
+  `Asks first, then ${stepDefinitionByKind[turn.task.kind].repairs?.[action]?.does(turn) ?? `starts a ${action}.`}`;
 
-export const describeRetry = ({ task, node }: CurrentStep): string =>
-  `Checks ${node.name} again and asks for confirmation; then starts the ${infoByAction[task.kind].noun} again from the beginning.`;
+export const describeRetry = ({ task }: CurrentStep): string =>
+  `Checks and asks first, then starts the ${infoByAction[task.kind].noun} from the beginning.`;
 
 export function formatRetryLabel(state: RunState, turn: CurrentStep): string {
   const { node, nodeState, task } = turn;
-  if (nodeState.starts === 0) return `retry: check the cluster again, then ask about ${node.name}`;
+  if (nodeState.starts === 0) return `retry: go on with ${node.name} if all is well now`;
   const isNewVersion = nodeState.condition === 'rolled back' && node.fromVersion !== node.toVersion;
   return isNewVersion
     ? `retry ${node.toVersion} on ${node.name}`

@@ -25,7 +25,7 @@ import {
 import { canAcceptDifferences } from './comparison.ts';
 import type { CurrentStep } from './kinds/kind.ts';
 import { getRunUnit } from './kinds.ts';
-import { describeLeaseHolder } from './lease.ts';
+import { formatLeaseOwner } from './lease.ts';
 import { findEarlierRollback, planMoveBack } from './move-back.ts';
 import { describeMoveBack } from './move-back-text.ts';
 import type { ReportedProgress } from './progress.ts';
@@ -103,7 +103,7 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
     offered: { stopped: isWorthCheckingAgain, 'stopped while talosctl runs': true },
     unavailable: 'no failed node to check',
     label: (_state, { node }) => `check ${node.name} again`,
-    does: (_state, { node }) => `Checks ${node.name} until its state is known. Nothing is started.`,
+    does: (_state, { node }) => `Changes nothing. If ${node.name} has recovered, the run goes on.`,
   },
   'end talosctl': {
     keys: ['E'],
@@ -168,11 +168,11 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
     help: 'stop waiting for the storage before this node',
     offered: { 'waiting for storage': true, stopped: ({ failedDrain }) => failedDrain !== undefined },
     unavailable: 'the run is not waiting for the storage',
-    label: (state) => `override the ${getOverridden(state)}`,
+    label: ({ phase }) => (phase === 'failed' ? 'override the failed drain' : 'stop waiting, at the risk of data loss'),
     does: ({ storage, phase }, { node }) =>
       phase === 'failed'
-        ? `Leaves the drain to Talos, which ignores disruption budgets and stops the pods that are left. ${node.name} is checked next, and asks for confirmation.`
-        : `Stops waiting, although the storage is not ready: ${summarizeBlockers(storage?.awaited ?? [])}. If ${node.name} goes down now, data may become unavailable or be lost. ${node.name} is checked next, and asks for confirmation.`,
+        ? `Leaves the drain to Talos, which ignores disruption budgets and stops the pods that are left. You still confirm ${node.name}.`
+        : `Stops waiting, although the storage is not ready: ${summarizeBlockers(storage?.awaited ?? [])}. If ${node.name} goes down now, data may become unavailable or be lost.`,
     // The node's name, just as when overriding a blocker in a plan.
     prompt: (state, { node }) => ({ word: node.name, purpose: `override the ${getOverridden(state)}` }),
   },
@@ -183,8 +183,8 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
     offered: { 'waiting for the lease': true },
     unavailable: 'no other run holds the lease',
     label: () => 'take over the lease',
-    does: ({ awaitedLease }, { node }) =>
-      `${awaitedLease ? `${describeLeaseHolder(awaitedLease)}. ` : ''}Take over only if that run has ended and its talosctl has exited, or two nodes may go down together. ${node.name} is checked next, and asks for confirmation.`,
+    does: ({ awaitedLease }) =>
+      `Do this only if the run of ${awaitedLease ? formatLeaseOwner(awaitedLease) : 'the other user'} has ended, and its talosctl too. Otherwise two nodes may go down together.`,
     prompt: () => ({ word: 'take over', purpose: 'take the lease from the other run' }),
   },
   revert: {
@@ -204,8 +204,7 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
     offered: { stopped: canKeep },
     unavailable: 'no configuration is on trial',
     label: () => 'keep the new configuration',
-    does: (_state, { node }) =>
-      `Checks ${node.name} and asks for confirmation; then makes its new configuration permanent.`,
+    does: (_state, { node }) => `Asks first, then makes the new configuration of ${node.name} permanent.`,
   },
   reboot: {
     keys: ['R', 'b'],
@@ -224,8 +223,7 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
     offered: { stopped: isCordonLeft },
     unavailable: 'this run left no node cordoned',
     label: (_state, { node }) => `uncordon ${node.name}`,
-    does: (_state, { node }) =>
-      `Lets Kubernetes schedule pods on ${node.name} again, then checks it. Nothing else on it changes.`,
+    does: (_state, { node }) => `Lets Kubernetes schedule pods on ${node.name} again.`,
     prompt: (_state, { node }) => ({ word: 'uncordon', purpose: `uncordon ${node.name}` }),
   },
   rollback: {
@@ -250,7 +248,7 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
   },
   abort: {
     keys: ['x'],
-    footer: 'abort',
+    footer: 'end run',
     help: 'end the run here',
     offered: {
       waiting: true,
@@ -265,7 +263,7 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
       'final check has problems': true,
     },
     unavailable: 'nothing to abort',
-    label: () => 'abort the run',
+    label: () => 'end the run',
     does: describeAbort,
     prompt: () => ({ word: 'abort', purpose: 'end the run' }),
   },

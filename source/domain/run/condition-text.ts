@@ -57,7 +57,7 @@ function describeRolledBack(
   }
   const heading = `Rolled back to ${fromVersion}: the new system did not boot`;
   if (observation?.defaultVersion === fromVersion) {
-    return [`${heading}, so Talos returned to the old one.`, 'Only its console shows why, while it boots.'];
+    return [`${heading}, so Talos returned to the old one.`, 'To see why, watch its console while it boots.'];
   }
   return [
     `${heading}.`,
@@ -82,12 +82,9 @@ const describerByCondition: Readonly<Record<NodeCondition, ConditionDescriber>> 
       ? ['Reboot to find out: a second installation could delete the running image.']
       : []),
   ],
-  'left cordoned': () => ['Left cordoned: Kubernetes schedules no new pods on it.', 'Only the uncordon is missing.'],
+  'left cordoned': () => ['Left cordoned.', 'No new pod starts on it.'],
   'on its way': (_node, { action }) => [`In progress: the ${infoByAction[action].noun} is not finished yet.`],
-  'does not answer': () => [
-    'Not responding.',
-    'What runs on it is unknown. It may still be booting; if not, check its console.',
-  ],
+  'does not answer': () => ['Not responding.', 'It may still be booting. If it stays away, check its console.'],
   'rolled back': describeRolledBack,
   'not as planned': (_node, _course, noun) => [`Not as planned: the ${noun} did not have the planned result.`],
   'not well': () => ['Degraded: it responds, but something on it is wrong.'],
@@ -108,15 +105,13 @@ const describerByCondition: Readonly<Record<NodeCondition, ConditionDescriber>> 
   configured: () => ['It has the new configuration, verified.'],
 };
 
-const wrongSuccessText = 'talosctl reported success, which is wrong.';
-
-/** These conditions need a comment on talosctl's "post check passed". A degraded node may well have been upgraded. */
-const successNotesByCondition: Partial<Readonly<Record<NodeCondition, string>>> = {
-  'rolled back': wrongSuccessText,
-  'not as planned': wrongSuccessText,
-  'left cordoned': wrongSuccessText,
-  'not well': 'talosctl reported success, but it checks less than talos-tui.',
-};
+/** These conditions need a comment on talosctl's "post check passed". */
+const conditionsMissedByTalosctl: readonly NodeCondition[] = [
+  'rolled back',
+  'not as planned',
+  'left cordoned',
+  'not well',
+];
 
 export function describeCondition(
   condition: NodeCondition,
@@ -133,8 +128,11 @@ export function describeCondition(
     stepDefinitionByKind[task].wording?.[condition] ?? describerByCondition[condition];
   const [heading, ...sentences] = describe(node, { action, installed, observation }, infoByAction[task].noun);
   const isSuccessReported = isPostCheckPassed && task === 'upgrade' && action === 'upgrade';
-  const note = isSuccessReported && successNotesByCondition[condition];
-  return { heading, explanation: [...sentences, ...(note ? [note] : [])].join(' ') };
+  const isMissed = isSuccessReported && conditionsMissedByTalosctl.includes(condition);
+  return {
+    heading,
+    explanation: [...sentences, ...(isMissed ? ['talosctl missed this, and reported success.'] : [])].join(' '),
+  };
 }
 
 /** Describes the condition of the step at index `at`. `isPostCheckPassed` means that talosctl reported success. */

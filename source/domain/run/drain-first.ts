@@ -50,7 +50,7 @@ function isWorthDraining({ plan, at }: RunState, step: StepCommand, { nodes }: K
 function describeBudgetWait(step: StepCommand, report: KubernetesReport, node: string | null): readonly string[] {
   const own = report.nodes.find(({ name }) => name === node);
   const isGuarded = own?.ready === true && (report.evictable[own.name] ?? 0) > 0 && isDrainedByTalos(step);
-  return isGuarded ? ['Before talosctl starts, talos-tui drains the node, and asks if a pod cannot leave.'] : [];
+  return isGuarded ? ['If a pod cannot be evicted, the run stops before the node goes down.'] : [];
 }
 
 /** A node comes back empty. Only the next drain shows whether it can run pods, and talosctl would not wait for that. */
@@ -101,6 +101,6 @@ export function withDrainFirst(
   const isDrained = cordoned === false || (cordoned === true && isDrainedByTalos(step));
   if (!isDrained || !isWorthDraining(run, step, report)) return pending;
   // The plan of a reboot already includes these sentences, so duplicates are removed.
-  const does = [...new Set([...waits, ...pending.does])];
+  const does = [...new Set([...pending.does, ...waits])];
   return { ...pending, before: { ...pending.before, isDrainedFirst: true }, does };
 }

@@ -47,9 +47,11 @@ export const isSameHolder = (a: LeaseHolder | null | undefined, b: LeaseHolder |
 export const isHeldByOther = (holder: LeaseHolder, { identity, takeFrom }: LeaseRequest, now: number): boolean =>
   holder.identity !== identity && holder.until > now && !isSameHolder(holder, takeFrom);
 
-/** Returns e.g. "admin@laptop holds the cluster's lease for intel". The identity ends with a hash. */
-export const describeLeaseHolder = ({ identity, node }: LeaseHolder): string =>
-  `${identity.replace(/_[^_]+$/, '')} holds the cluster's lease for ${node}`;
+/** Returns e.g. "admin@laptop is changing intel, and holds the cluster's lease". The identity ends with a hash. */
+export const formatLeaseOwner = ({ identity }: LeaseHolder): string => identity.replace(/_[^_]+$/, '');
+
+export const describeLeaseHolder = (holder: LeaseHolder): string =>
+  `${formatLeaseOwner(holder)} is changing ${holder.node}, and holds the cluster's lease`;
 
 /** Whole minutes, so that plain output does not repeat the line at every renewal. */
 function describeHeldLease(holder: LeaseHolder, { now, renewedAt = holder.since }: LeaseResponse): string {

@@ -1,6 +1,7 @@
 import { kubectlLine, talosctlLine } from '../command-line.ts';
 import { getOtherBootVersion, hasRebooted, isLeftCordoned } from './health.ts';
-import { getCurrentStep } from './transitions.ts';
+import { isDownAfterTask } from './kinds.ts';
+import { getCurrentStep, getTaskAt } from './transitions.ts';
 import type { RunNodeState, RunPlanNode, RunState } from './types.ts';
 
 /** Whether the run cordoned the node and has not observed it uncordoned since. */
@@ -131,7 +132,10 @@ export function describeOtherCordons(
   const { plan, nodes } = state;
   const left = getLeftoverCordons(state);
   return cordoned.flatMap(({ address, name }) => {
-    const last = nodes.findLast((own, index) => plan.nodes[index]?.address === address && own.starts > 0);
+    const at = nodes.findLastIndex((own, index) => plan.nodes[index]?.address === address && own.starts > 0);
+    const last = nodes[at];
+    // Talos cordons a node that it shuts down or resets, and removes that cordon at the next boot.
+    if (last?.state === 'done' && last.before?.cordoned === false && isDownAfterTask(getTaskAt(plan, at))) return [];
     const isDraining = last === nodes[state.at] && isRunDrainingNode(state);
     if (state.emptied?.includes(address) || (last && isCordonedNow(last) && !isDraining)) return [];
     const earlier = ownCordons.includes(address) ? 'by an earlier run' : 'not by this run';

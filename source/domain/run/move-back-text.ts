@@ -71,14 +71,14 @@ export function listMoveBackEffects(state: RunState): readonly string[] {
     .flatMap(({ nodeState }) => nodeState.before?.forecast ?? [])
     .filter(({ outcome }) => outcome === 'down');
   return [
-    ...(uncordon.length > 0 ? [`Uncordons ${formatNodes(uncordon)}, if still cordoned.`] : []),
-    `Cordons and drains ${formatNodes(from)}. The cordon stays, and nothing reboots.`,
-    'Disruption budgets hold, and pods without an owner stay.',
+    ...(uncordon.length > 0 ? [`Uncordons ${formatNodes(uncordon)} first, to make room.`] : []),
+    `Leaves ${formatNodes(from)} cordoned. Nothing reboots.`,
+    'Respects disruption budgets, and evicts no pod without a controller.',
     pinned.length > 0
       ? `Cannot move: ${joinFirst(
           pinned.map(({ key }) => getAppName(key)),
           maxNames,
-        )}. What works there keeps running.`
+        )}. If it works there, it keeps running.`
       : 'A pod that cannot move keeps running if it works.',
     ...(others.length > 0
       ? [

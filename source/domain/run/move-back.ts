@@ -43,7 +43,7 @@ export const isEmptied = ({ emptied = [] }: RunState, { address }: RunNodeRef): 
 export function describeNodeFault(state: RunState, node: RunNodeRef): string | null {
   if (hasFailingPods(state, { node })) return 'pods fail here';
   if (isEmptied(state, node)) return 'cordoned, because pods failed here';
-  return hasDifference(state, { node }) ? 'worse than before' : null;
+  return hasDifference(state, { node }) ? 'has a new problem' : null;
 }
 
 /** The nodes because of which the run has stopped. A node stays blamed after its pods were moved back. */

@@ -196,6 +196,7 @@ export function describeRunNode(state: RunState, index: number, isBrief = false)
 
 function describeCurrentStep(state: RunState, isBrief: boolean): string {
   const { phase, step, plan } = state;
+  if (isBrief && phase === 'between' && isAwaitingStorage(state)) return 'waiting for storage';
   if (!isBrief || phase !== 'working' || !step) return describeRunPhase(state);
   return step.end === null ? `being ${getActionParticiple(step.action, plan)}` : 'being verified';
 }

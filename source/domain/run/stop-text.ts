@@ -51,7 +51,7 @@ function describeRollback({ node, nodeState }: CurrentStep): StopText {
   const old = node.fromVersion === node.toVersion ? 'the old image' : node.fromVersion;
   const workloads = nodeState.observation?.workloads?.comparison?.workloads;
   const isCordoned = nodeState.condition === 'left cordoned';
-  const back = workloads ? `, and ${workloads.back} of ${workloads.total} workloads are up` : '';
+  const back = workloads ? `, and ${workloads.back} of ${workloads.total} applications are up` : '';
   const state = isCordoned ? 'healthy, but still cordoned' : `healthy${back}`;
   return {
     headline: { role: 'success', text: `Rolled back to ${old}: ${node.name} is ${state}.` },
@@ -88,12 +88,12 @@ function describeWorseCluster(state: RunState, { task }: CurrentStep): string {
   if (isStoppedAsUntried(state)) return `${version ?? 'the new image'} has not been tried`;
   const blamed = listBlamedNodes(state);
   const failing = blamed.filter((node) => hasFailingPods(state, { node })).map(({ name }) => name);
-  if (failing.length > 0)
-    return `pods fail on ${formatNameList(failing)} since the ${noun}${version ? ` to ${version}` : ''}`;
+  const since = `since the ${noun}${version ? ` to ${version}` : ''}`;
+  if (failing.length > 0) return `pods fail on ${formatNameList(failing)} ${since}`;
   if (listStoppingDifferences(state).every(({ key }) => key === 'error' || key.startsWith('unread ')))
     return 'the state of the cluster is unknown';
-  if (blamed.length === 0) return `the cluster is worse than before the ${noun}`;
-  return `${formatBlamedNodes(state)} ${blamed.length === 1 ? 'is' : 'are'} worse than before the ${noun}`;
+  if (blamed.length === 0) return `the cluster has a new problem ${since}`;
+  return `${formatBlamedNodes(state)} ${blamed.length === 1 ? 'has' : 'have'} a new problem ${since}`;
 }
 
 function describeFailedNode(state: RunState, { node, nodeState, task }: CurrentStep): string {
@@ -106,7 +106,8 @@ function describeFailedNode(state: RunState, { node, nodeState, task }: CurrentS
     'left cordoned': `${name} is back, but still cordoned`,
     'on its way': `${step} is not finished`,
     'does not answer': `${name} is not responding`,
-    'rolled back': `${name} is back on its old system`,
+    'rolled back':
+      fromVersion === toVersion ? `${name} is back on its old image` : `${name} runs ${fromVersion}, not ${toVersion}`,
     'not well': isBackOnOldVersion(node, nodeState)
       ? `${name} is back on ${fromVersion}, but degraded`
       : `${name} is degraded`,

@@ -49,15 +49,17 @@ function getSubject(run: RunState): string {
   return node && node.fromVersion !== node.toVersion ? node.toVersion : 'the new image';
 }
 
-/** E.g. "v1.14.9 has run 14 applications for 6 min." */
+/** E.g. "14 applications have run on v1.14.9 for 6 min." */
 export function describeTried(run: RunState): readonly string[] {
   const tried = run.pendingConfirmation?.tried;
   if (!tried) return [];
-  const subject = getSubject(run).replace(/^the/, 'The');
-  if (tried.count === 0) return [`${subject} runs no application yet.`];
+  const subject = getSubject(run);
+  if (tried.count === 0) return [`No application runs on ${subject} yet.`];
   const longest = formatCoarseDuration(tried.longestMs);
   const time = formatCoarseDuration(tried.shortestMs) === longest ? longest : `up to ${longest}`;
-  return [`${subject} has run ${pluralize(tried.count, 'application')} for ${time}.`];
+  return [
+    `${pluralize(tried.count, 'application')} ${tried.count === 1 ? 'has' : 'have'} run on ${subject} for ${time}.`,
+  ];
 }
 
 /** An administrator has not told the scheduler to keep ordinary pods away from it. It may be unready. */

@@ -118,9 +118,9 @@ function formatDifference(difference: ConfigDifference): string {
   const location = formatConfigLocation(difference);
   const text =
     folder === undefined
-      ? `${location}: ${formatShortValue(node)}, removed`
+      ? `${location}: ${formatShortValue(node)} (removed)`
       : node === undefined
-        ? `${location}: ${formatShortValue(folder)}, new`
+        ? `${location}: ${formatShortValue(folder)} (new)`
         : isSecret && formatShortValue(node) === formatShortValue(folder)
           ? `${location}: changed, hidden`
           : `${location}: ${formatShortValue(node)} → ${formatShortValue(folder)}`;

@@ -45,7 +45,7 @@ export function classifyUpgradeProblem(text: string): ReportedProblemKind {
 
 /** An old boot partition may have been sized for smaller images (siderolabs/talos#12551). */
 const getBootSpaceHint = (): string =>
-  `the boot partition of nodes installed long ago can be too small for this image: see \`${talosctlLine('get', 'discoveredvolumes', '-n', 'NODE')}\``;
+  `an old boot partition may be too small for this image; check: ${talosctlLine('get', 'discoveredvolumes', '-n', 'NODE')}`;
 
 /** talosctl reports only the installer's exit code. */
 const kernelLogHint = "the installer's output is in the node's kernel log until it reboots";

@@ -37,8 +37,7 @@ const bindings: readonly KeyBinding[] = [
   },
   {
     name: 'logs',
-    keys: ['l', 'L'],
-    yields: true,
+    keys: ['L', 'l'],
     footer: 'logs',
     description: 'open the merged logs of its pods',
     ...defineRowAction((row, screen) => () => void showPodLogs(screen, listRowPods(row), false)),

@@ -14,8 +14,7 @@ export function getVisibleRunLog({ log }: RunPageState, view: RunView): RunLogNa
   const run = getRunProgress(view);
   const hasOutput = run !== null && Boolean(getOwnStep(run)?.output.length);
   if (log !== null) return log === 'talosctl' && !hasOutput ? 'kernel' : log;
-  if (run?.state.phase === 'working') return 'kernel';
-  return hasOutput && run.state.phase === 'failed' && run.step?.reported.problems.length ? 'talosctl' : 'none';
+  return run?.state.phase === 'working' ? 'kernel' : 'none';
 }
 
 /** Returns the run to show, whether this or another talos-tui owns it, or null if there is none. */

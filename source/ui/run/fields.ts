@@ -1,12 +1,12 @@
 import { keyLabel } from '../../domain/custom-keys.ts';
-import { getChoicePrompt, isRunChoice, listAvailableChoices } from '../../domain/run/choices.ts';
+import { getChoicePrompt, isRunChoice, listAvailableChoices, runChoices } from '../../domain/run/choices.ts';
 import type { PageField } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
 import { createTextField } from '../input/text-field.ts';
 import { closePageField, combineFieldsByKind } from '../pages/commands.ts';
 import { defineConfirmField } from '../pages/confirm-field.ts';
 import type { FieldDefinition } from '../pages/page.ts';
-import { getActiveRunNode, getRunProgress } from '../pages/run-view.ts';
+import { getActiveRunNode, getChoiceBindingName, getRunProgress } from '../pages/run-view.ts';
 import { defineSaveField } from '../pages/save-field.ts';
 import {
   findRunChoiceBlocker,
@@ -17,6 +17,7 @@ import {
   updateRunPageView,
 } from './commands.ts';
 import { layoutRunPage } from './run-layout.ts';
+import { getActionKey } from './stop-lines.ts';
 
 /** The run checks the ticket and the text again, because only the run decides whether a node goes down. */
 const nodeConfirmField = defineConfirmField('run', {
@@ -86,10 +87,12 @@ export const runPageField = combineFieldsByKind({ confirm: nodeOrRowField }, cho
 export function getNodeQuestionFooter(screen: Screen, { kind }: PageField): string | null {
   const run = getRunProgress(screen.upgrade.run.getState());
   if (kind !== 'confirm' || !run?.state.pendingConfirmation || run.problem !== null) return null;
-  const details = `Esc, then ${keyLabel('details', 'd')}`;
-  if (getRowWord(screen)) return `Type all to list those workers first. ${details} shows all details.`;
-  const other = listAvailableChoices(run.state).find((one) => one === 'skip' || one === 'revert');
-  return `To ${other ? `${other}, ` : ''}pause or abort, press Esc first. ${details} shows all details.`;
+  const isRowOffered = getRowWord(screen) !== undefined;
+  const choices = listAvailableChoices(run.state)
+    .filter((one) => one === 'abort' || one === 'revert' || (one === 'skip' && !isRowOffered))
+    .map((one) => `${getActionKey(screen, getChoiceBindingName(one))} ${runChoices[one].footer}`);
+  const keys = [`${getActionKey(screen, 'pause')} pause`, ...choices, `${getActionKey(screen, 'details')} details`];
+  return `${isRowOffered ? 'Type all to list the workers. ' : ''}After Esc:  ${keys.join('   ')}`;
 }
 
 export const saveReportField = defineSaveField('report', 'the report', ({ upgrade }) =>

@@ -23,7 +23,8 @@ const choiceLines = ({ screen, overview, columns }: RunBodyInput, choices: reado
     screen,
     overview.offers.filter(({ choice }) => choices.includes(choice)),
     columns,
-    () => true,
+    // Its text would repeat the blockers above it, and its confirmation shows that text.
+    ({ choice }) => choice !== 'override',
   );
 
 /** Names the nodes that are pulling their image or failed to. The line above counts the others. */
@@ -102,6 +103,7 @@ function betweenNodesLines(input: RunBodyInput): readonly Line[] {
   if (isInFinalCheck(run.state)) return finalCheckLines(input);
   if (run.state.isMovingBack) return activityLines(input);
   const awaited = getAwaitedBlockers(run.state);
+  const next = getCurrentStep(run.state)?.node.name;
   // A talos-tui that only watches the run reads its journal, which has no live progress.
   const summary =
     awaited.length > 0 && !run.activity
@@ -111,8 +113,8 @@ function betweenNodesLines(input: RunBodyInput): readonly Line[] {
     ...liveComparisonLines(input),
     ...summary,
     ...bulletLines(listDistinctRemedies(awaited), columns, '→', 'plain'),
+    ...(input.overview.row || run.state.row ? [] : [toLine(` Then you are asked about ${next}.`, 'dim')]),
     ...choiceLines(input, ['override']),
-    ...(input.overview.row || run.state.row ? [] : [toLine(' Nothing starts before you confirm it.', 'dim')]),
     ...evidenceLines(input),
   ];
 }

@@ -1,6 +1,7 @@
 import { formatBytes } from '../../domain/bytes.ts';
 import { getChoicePrompt } from '../../domain/run/choices.ts';
 import { describeRowExtras, describeStepQuestion, shortenRepeatedCommand } from '../../domain/run/dialogue.ts';
+import { infoByAction } from '../../domain/run/kinds.ts';
 import type { RunCheck } from '../../domain/run/recheck-repair.ts';
 import { getRunConfirmationText } from '../../domain/run/run-text.ts';
 import { canConfirmRow, describeRowEnd } from '../../domain/run/worker-row.ts';
@@ -84,7 +85,8 @@ export function layoutQuestion(input: RunBodyInput): QuestionLayout {
     row.length > 0 ? [] : wrapHanging(' ', prompt.scope, columns, 'dim'),
   ];
   const whole = { lines: isRoomy ? joinParagraphs(parts) : parts.flat(), row };
-  if (state.action !== 'upgrade') return whole;
+  // A configuration's scope line may name further nodes.
+  if (!infoByAction[state.action].takesDown) return whole;
   const needed = [...rowEnd(), ...statementLines(statements, columns), ...command];
   const clip = (text: string): string => truncate(text, columns - 4);
   const clipped = statements.map((one) => ({ ...one, text: clip(one.text) }));
@@ -92,7 +94,10 @@ export function layoutQuestion(input: RunBodyInput): QuestionLayout {
     whole,
     { lines: needed, row },
     { lines: needed, row: [] },
-    { lines: [...rowEnd(clip), ...statementLines(clipped, columns), ...command], row: [] },
+    // Only an upgrade's sentences are mild enough to be cut.
+    ...(state.action === 'upgrade'
+      ? [{ lines: [...rowEnd(clip), ...statementLines(clipped, columns), ...command], row: [] }]
+      : []),
   ];
   return layouts.find((one) => one.lines.length + one.row.length <= questionRows) ?? { ...whole, row: [] };
 }

@@ -119,7 +119,7 @@ function buildChoiceConfirmBody(screen: Screen, columns: number, isBrief: boolea
   const { state } = run;
   const { label, does } = describeRunChoice(field.kind, state, getOwnStep(run)?.reported ?? null);
   // The description of the choice already has some of these sentences.
-  const left = (field.kind === 'end talosctl' ? [] : describeRunLeftovers(state)).filter(
+  const left = (['end talosctl', 'uncordon'].includes(field.kind) ? [] : describeRunLeftovers(state)).filter(
     (text) => !does.includes(text),
   );
   return {
@@ -128,10 +128,9 @@ function buildChoiceConfirmBody(screen: Screen, columns: number, isBrief: boolea
       ...wrapHanging(' ', does, columns, 'warning'),
       ...statementLines(describeChoiceEffects(field.kind, state, isBrief ? 2 : Infinity), columns),
       ...left.flatMap((text) => wrapHanging(' · ', `now: ${text}`, columns)),
-      toLine(
-        ` Escape cancels.${isBrief && field.kind === 'all workers' ? ` Esc again, then ${keyLabel('details', 'd')} lists all workloads.` : ''}`,
-        'dim',
-      ),
+      ...(isBrief && field.kind === 'all workers'
+        ? [toLine(` To list all applications, press Esc twice, then ${keyLabel('details', 'd')}.`, 'dim')]
+        : []),
     ],
   };
 }

@@ -12,7 +12,7 @@ import { findCrashedPod } from './crash-log.ts';
 import type { RunBodyInput } from './run-body.ts';
 
 /** If the user's own keys have taken an action's key, the palette still finds the action. */
-function getActionKey({ bindings }: Screen, ...names: readonly string[]): string {
+export function getActionKey({ bindings }: Screen, ...names: readonly string[]): string {
   const [key] = names.flatMap(
     (name) => bindings.find((one) => one.name === name && one.focus.includes('run'))?.keys ?? [],
   );
@@ -50,10 +50,7 @@ export function offerLines(
 }
 
 function describeHidden(causes: number, offers: number): string {
-  const parts = [
-    ...(causes > 0 ? [pluralize(causes, 'more finding')] : []),
-    ...(offers > 0 ? [pluralize(offers, 'more choice')] : []),
-  ];
+  const parts = [...(causes > 0 ? ['all details'] : []), ...(offers > 0 ? [pluralize(offers, 'more choice')] : [])];
   return parts.length === 0 ? '' : `show ${parts.join(' and ')}`;
 }
 

@@ -125,7 +125,7 @@ describe('progress lines of a run', () => {
     const before = ours(run.state());
     run.see(rolledBack);
     const lines = news(before, ours(run.state()));
-    expect(lines).toContain('Stopped: m1mac is back on its old system.');
+    expect(lines).toContain('Stopped: m1mac runs v1.13.1, not v1.13.3.');
     expect(lines).toContain('m1mac: rolled back');
     expect(lines).toContain('Rolled back to v1.13.1: the new system did not boot.');
     expect(lines.at(-1)).toMatch(/; choose what to do next$/);
@@ -137,8 +137,8 @@ describe('progress lines of a run', () => {
     run.see({ ...upgraded, cordoned: true });
     run.choose('stop waiting');
     const lines = news(before, ours(run.state()));
-    expect(lines).toContain('m1mac: Left cordoned: Kubernetes schedules no new pods on it.');
-    expect(lines.filter((line) => line.includes('Only the uncordon is missing.'))).toHaveLength(1);
+    expect(lines).toContain('m1mac: Left cordoned.');
+    expect(lines.filter((line) => line.includes('No new pod starts on it.'))).toHaveLength(1);
   });
 
   it('report a pending pause and then the pause, each with the reason', () => {

@@ -32,7 +32,7 @@ it('a plan counts what it removes from a node', () => {
     ...{ lines: ['machine.env: A, removed'], notes: [], method: 'staged' as const },
   };
   expect(describeApplySteps(inputWith({ [ryzen]: { kind: 'ready', change } }), task, ryzen)).toEqual([
-    expect.stringMatching(/^1 change \(1 removal\), staged/),
+    expect.stringMatching(/^1 change \(1 removal\), active after a reboot/),
     'machine.env: A, removed',
   ]);
 });

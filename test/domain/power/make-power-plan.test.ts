@@ -66,7 +66,7 @@ describe('a reboot plan', () => {
       },
     ]);
     expect(plan.nodes[0]?.command?.endpoint).not.toBe('10.0.0.2');
-    expect(plan.nodes[0]?.meanwhile).toContain('etcd 2/3, can lose 0');
+    expect(plan.nodes[0]?.meanwhile).toContain('etcd keeps quorum (2 of 3), with none to spare');
     expect(check(plan, 'quorum')).toMatchObject({ status: 'passed' });
   });
 
@@ -342,9 +342,8 @@ describe('a reset', () => {
     const [node] = planOf(reset, ['10.0.0.2']).nodes;
     expect(node?.does).toEqual([
       'Its pods are evicted (cordon and drain).',
-      'Its etcd member leaves the cluster. 2 members stay; etcd can lose 0 more.',
-      'The whole system disk is wiped, including Talos.',
-      'User disks are kept, because none is named.',
+      'Its etcd member leaves the cluster.',
+      'The whole system disk is wiped, including Talos. User disks are kept.',
       'The machine powers off.',
       'This cannot be undone.',
     ]);
@@ -393,8 +392,7 @@ describe('a reset', () => {
     expect(plan.nodes[0]?.does).toEqual([
       'Its pods are evicted (cordon and drain).',
       'Its etcd member leaves the cluster.',
-      'The whole system disk is wiped, including Talos.',
-      'User disks are kept, because none is named.',
+      'The whole system disk is wiped, including Talos. User disks are kept.',
       'The machine powers off.',
       'This cannot be undone.',
     ]);
@@ -417,8 +415,7 @@ describe('a reset', () => {
     expect(plan.nodes[0]?.does).toEqual([
       'The node is not drained; its pods stop with it.',
       'It is the last control plane, so etcd and the cluster are lost.',
-      'The whole system disk is wiped, including Talos.',
-      'User disks are kept, because none is named.',
+      'The whole system disk is wiped, including Talos. User disks are kept.',
       'The machine powers off.',
       'This cannot be undone.',
     ]);

@@ -50,10 +50,10 @@ describe('availability while a node is down', () => {
   const w1 = { ...worker, address: 'w1' };
 
   it.each([
-    [1, ['etcd 0/1, no quorum', 'no control plane is up: the Kubernetes API is down']],
-    [2, ['etcd 1/2, no quorum', '1 of 2 control planes stay up']],
-    [3, ['etcd 2/3, can lose 0', '2 of 3 control planes stay up']],
-    [5, ['etcd 4/5, can lose 1', '4 of 5 control planes stay up']],
+    [1, ['etcd has no quorum (0 of 1)', 'no control plane is up: the Kubernetes API is down']],
+    [2, ['etcd has no quorum (1 of 2)']],
+    [3, ['etcd keeps quorum (2 of 3), with none to spare']],
+    [5, ['etcd keeps quorum (4 of 5), with 1 to spare']],
   ])('reports what remains when one of %i control planes is down', (count, expected) => {
     expect(describeAvailability(etcdOf(voters(count)), m1, clusterOf(count, 0))).toEqual(expected);
   });
@@ -64,13 +64,16 @@ describe('availability while a node is down', () => {
 
   it('does not reduce the etcd voter count for a learner', () => {
     const etcd = etcdOf(['learner', ...voters(3)]);
-    expect(describeAvailability(etcd, m1, clusterOf(4, 0))[0]).toBe('etcd 3/3, can lose 1');
+    expect(describeAvailability(etcd, m1, clusterOf(4, 0))[0]).toBe('etcd keeps quorum (3 of 3), with 1 to spare');
   });
 
   it('does not count unreachable nodes as up', () => {
     const nodes = [...clusterOf(2, 0), nodeOf('m3', 'controlplane', { contact: failingContact(2) })];
     const etcd = etcdOf([...voters(2), 'lost']);
-    expect(describeAvailability(etcd, m1, nodes)).toEqual(['etcd 1/3, no quorum', '1 of 3 control planes stay up']);
+    expect(describeAvailability(etcd, m1, nodes)).toEqual([
+      'etcd has no quorum (1 of 3)',
+      '1 of 3 control planes stay up',
+    ]);
   });
 
   it.each([
@@ -84,6 +87,8 @@ describe('availability while a node is down', () => {
 
   it("omits the node count when the node's role is unknown", () => {
     const down = { role: null, memberId: 'm1', address: 'm1' };
-    expect(describeAvailability(etcdOf(voters(3)), down, clusterOf(3, 0))).toEqual(['etcd 2/3, can lose 0']);
+    expect(describeAvailability(etcdOf(voters(3)), down, clusterOf(3, 0))).toEqual([
+      'etcd keeps quorum (2 of 3), with none to spare',
+    ]);
   });
 });

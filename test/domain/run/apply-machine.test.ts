@@ -95,7 +95,7 @@ describe('the choices for a configuration that is not permanent', () => {
     endless.see(onTrial);
     expect(endless.state().nodes[0]).toMatchObject({ condition: 'on trial, without an end' });
     expect(describeRunChoice('reboot', endless.state()).does).toBe(
-      'Checks pi and asks for confirmation; then drains and reboots it. It has its previous configuration after that.',
+      'Asks first, then drains and reboots it. It has its previous configuration after that.',
     );
     expect(describeRunChoice('abort', endless.state()).does).toMatch(
       / are configured\. pi has its new configuration on trial until its next reboot\.$/,

@@ -198,10 +198,10 @@ describe('accepting differences', () => {
 
 it.each([
   [undefined, []],
-  [comparisonOf(difference('fine', 'kernel')), ['kernel · workloads not compared · no other difference']],
+  [comparisonOf(difference('fine', 'kernel')), ['kernel · applications not compared · nothing else changed']],
   [
     { ...comparisonOf(difference('worse', 'a', null), difference('fine', 'b')), workloads: { back: 1, total: 2 } },
-    ['1 of 2 workloads back', 'worse: a', 'b'],
+    ['1 of 2 applications up', 'worse: a', 'b'],
   ],
 ])('the report of %j says %j', (comparison, lines) => {
   expect(describeComparison(toReportComparison(comparison).comparison, 'intel')).toEqual(lines);

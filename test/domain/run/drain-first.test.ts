@@ -75,7 +75,7 @@ it('explains that the drain waits for backups, volumes and storage operators', (
   ];
   const storage = [{ id: 'postgres', title: 'CloudNativePG', state }];
   expect(asked('upgrade', { ...bare, blocked, storage }).does).toEqual([
-    'Before talosctl starts, talos-tui drains the node. It waits up to 2 min for running backups, and up to 2 min for volumes to detach.',
+    'talos-tui drains it, and waits up to 2 min each for backups and volumes.',
     'The drain waits until CloudNativePG allows the eviction of db/pg-1.',
   ]);
 });

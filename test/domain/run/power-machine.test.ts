@@ -4,6 +4,7 @@ import type { PowerTask } from '../../../source/domain/power/types.ts';
 import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
 import { describeCondition } from '../../../source/domain/run/condition-text.ts';
 import { stepDefinitionByKind } from '../../../source/domain/run/kinds.ts';
+import { describeOtherCordons } from '../../../source/domain/run/leftovers.ts';
 import { buildRunReport } from '../../../source/domain/run/report.ts';
 import { formatReportMarkdown } from '../../../source/domain/run/report-markdown.ts';
 import { describeRunNode, describeRunPhase, getRunConfirmationText } from '../../../source/domain/run/run-text.ts';
@@ -171,6 +172,22 @@ describe('a reset', () => {
     run.timeIsUp();
     expect(run.state().nodes[0]).toMatchObject({ state: 'done', condition: 'reset', isTalosctlLeft: true });
     expect(describeRunNode(run.state(), 0)).toBe('reset, now offline; its talosctl was left running');
+  });
+
+  it('does not report the cordon that Talos has set, but one on any other node', () => {
+    const run = drive(powerPlan(reset));
+    run.toQuestion();
+    run.confirm();
+    run.send({ type: 'sequence done', address: '10.0.0.3', ticket: run.state().step?.ticket ?? 0 });
+    run.see({ ...silent, member: 'gone' });
+    run.timeIsUp();
+    const cordoned = [
+      { address: '10.0.0.3', name: 'm1mac' },
+      { address: '10.0.0.2', name: 'intel' },
+    ];
+    expect(describeOtherCordons(run.state(), cordoned, [])).toEqual([
+      'intel is cordoned, not by this run: kubectl uncordon intel',
+    ]);
   });
 
   it('reports what was done, and what is left to do', () => {

@@ -96,7 +96,10 @@ it('lists the effects on the node separately from what stays available', () => {
   const scene = { task: reset, addresses: ['10.0.0.2'], began: { nodes: controlPlanes(3) }, name: 'cp-2' };
   const { found } = recheckOf(scene);
   expect(found?.does).toContain('This cannot be undone.');
-  expect(found?.meanwhile).toEqual(['etcd 2/3, can lose 0', '2 of 3 control planes stay up']);
+  // Its member leaves etcd, so "2 of 3" would be wrong.
+  expect(found?.meanwhile).toEqual([]);
+  const forced = recheckOf({ ...scene, task: { ...reset, graceful: false } });
+  expect(forced.found?.meanwhile).toEqual(['etcd keeps quorum (2 of 3), with none to spare']);
 });
 
 describe('when shutting down all nodes, the recheck', () => {

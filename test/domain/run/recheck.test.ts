@@ -44,7 +44,7 @@ describe('recheck of an upgrade', () => {
         memberId: '00000000000000c2',
       },
       command: { program: 'talosctl', endpoint: '10.0.0.1', node: '10.0.0.2' },
-      meanwhile: ['etcd 2/3, can lose 0', '2 of 3 control planes stay up'],
+      meanwhile: ['etcd keeps quorum (2 of 3), with none to spare'],
     });
     expect(found?.command.command).toEqual(expect.arrayContaining(['upgrade', '--drain-timeout', '300s']));
     expect(checks.length).toBeGreaterThan(15);
@@ -272,7 +272,7 @@ describe('recheck of a reboot', () => {
         endpoint: '10.0.0.1',
         node: '10.0.0.2',
       },
-      meanwhile: ['etcd 2/3, can lose 0', '2 of 3 control planes stay up'],
+      meanwhile: ['etcd keeps quorum (2 of 3), with none to spare'],
     });
     expect(found?.warnings).toEqual([
       'the node is not drained; its remaining pods stop with it, and disruption budgets are ignored',

@@ -120,14 +120,14 @@ describe('describeCondition', () => {
     expect(describeCondition('rolled back', m1mac, { isPostCheckPassed: true })).toEqual({
       heading: 'Rolled back to v1.13.1: the new system did not boot.',
       explanation: expect.stringMatching(
-        /^It is unknown which version .* talosctl reported success, which is wrong\.$/,
+        /^It is unknown which version .* talosctl missed this, and reported success\.$/,
       ),
     });
   });
 
   it('does not call talosctl wrong about a node that is upgraded but degraded', () => {
     expect(describeCondition('not well', m1mac, { isPostCheckPassed: true }).explanation).toBe(
-      'talosctl reported success, but it checks less than talos-tui.',
+      'talosctl missed this, and reported success.',
     );
   });
 
@@ -157,7 +157,7 @@ describe('the text for run choices and phases', () => {
 
   it('says what an abort leaves behind', () => {
     expect(describeRunChoice('abort', atWork().state()).does).toBe(
-      'Ends the run for good: 0 of 3 nodes run v1.13.3. talosctl upgrade of m1mac is running and continues on its own.',
+      'It cannot be resumed. 0 of 3 nodes run v1.13.3. talosctl upgrade of m1mac is running and continues on its own.',
     );
   });
 
@@ -165,7 +165,7 @@ describe('the text for run choices and phases', () => {
     const run = atWork();
     run.end(exit(1), 'yes');
     run.see({ ...upgraded, cordoned: true });
-    expect(describeRunChoice('abort', run.state()).does).toContain(': 1 of 3 nodes run v1.13.3. ');
+    expect(describeRunChoice('abort', run.state()).does).toContain(' 1 of 3 nodes run v1.13.3. ');
   });
 
   it('says what a skip leaves behind, and does not call a run with skipped nodes complete', () => {
@@ -173,7 +173,7 @@ describe('the text for run choices and phases', () => {
     run.end(exit(1), 'yes');
     run.see({ ...unchanged, cordoned: true });
     expect(describeRunChoice('skip', run.state()).does).toMatch(
-      /^Leaves m1mac "installed, not rebooted": m1mac boots .*; m1mac stays cordoned: kubectl uncordon m1mac; intel/,
+      /^Leaves m1mac as it is \(installed, not rebooted\): m1mac boots .*; m1mac stays cordoned: kubectl uncordon m1mac; you are asked about intel/,
     );
     for (const _ of nodesOfLab) {
       run.choose('skip');
@@ -217,9 +217,7 @@ describe('the text for run choices and phases', () => {
     const run = record(runPlan());
     run.prepare(null);
     run.check();
-    expect(describeRunChoice('skip', run.state()).does).toBe(
-      'Leaves m1mac as it is; intel is checked next, and asks for confirmation.',
-    );
+    expect(describeRunChoice('skip', run.state()).does).toBe('Leaves m1mac as it is; you are asked about intel next.');
     expect(describeRunChoice('skip', { ...run.state(), phase: 'paused' }).does).toContain('the run stays paused');
     expect(describeRunChoice('skip', { ...run.state(), at: 2 }).does).toContain('the last node');
   });

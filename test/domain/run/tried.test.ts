@@ -170,13 +170,16 @@ describe('the question before a node', () => {
   });
 
   it.each([
-    ['v1.13.3 has run 2 applications for 6 min.', { 'Deployment a/a': readyFor(6), 'StatefulSet a/b': readyFor(6.5) }],
     [
-      'v1.13.3 has run 2 applications for up to 9 min.',
+      '2 applications have run on v1.13.3 for 6 min.',
+      { 'Deployment a/a': readyFor(6), 'StatefulSet a/b': readyFor(6.5) },
+    ],
+    [
+      '2 applications have run on v1.13.3 for up to 9 min.',
       { 'Deployment a/a': readyFor(1), 'Deployment a/b': readyFor(9) },
     ],
     [
-      'v1.13.3 runs no application yet.',
+      'No application runs on v1.13.3 yet.',
       {
         'DaemonSet a/a': readyFor(6),
         'Deployment a/b': readyFor(6, 'ryzen'),

@@ -53,7 +53,7 @@ describe('the plan for a healthy cluster', () => {
   });
 
   it('shows what stays available while a node is down', () => {
-    expect(plan.nodes[0]?.meanwhile).toContain('etcd 2/3, can lose 0');
+    expect(plan.nodes[0]?.meanwhile).toContain('etcd keeps quorum (2 of 3), with none to spare');
   });
 
   it('lists every command in order, with another control plane as the endpoint', () => {

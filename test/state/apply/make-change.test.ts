@@ -52,7 +52,7 @@ describe('a new configuration', () => {
         change: {
           lines: [
             'machine.time.servers[1]: own → b',
-            'machine.token: ●●● hidden, removed',
+            'machine.token: ●●● hidden (removed)',
             'machine.sysctls["vm.swappiness"]: 60 → 10',
           ],
         },

@@ -48,7 +48,9 @@ it('waits for a run that confirmed first, also while the API is down, and then a
   await confirm();
   await lab.until(
     () =>
-      JSON.stringify(program.runner.getState()).includes("waiting: admin@laptop holds the cluster's lease for intel"),
+      JSON.stringify(program.runner.getState()).includes(
+        "waiting: admin@laptop is changing intel, and holds the cluster's lease",
+      ),
     'shown',
     20_000,
   );

@@ -277,7 +277,7 @@ it('resolves every CLI command name to a page, a row action or a command line', 
     restart: R in services
     cordon: o in table
     drain: O in table
-    uncordon: o in table
+    uncordon: U in table
     replace: P in table
     overview: node-overview
     disks: node-disks

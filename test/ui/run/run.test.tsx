@@ -87,7 +87,9 @@ describe('waiting for storage', () => {
       { ...homelabPlan, storage: { systems: [], accepted: [], budgets: [] } },
     );
     const { app, run } = await open({ kind: 'ours', run: progressOf(state) });
-    expect(app.lastFrame()).toMatch(/Vault is rebuilding a\s+→ add a disk\s+o {2}override the wait/);
+    expect(app.lastFrame()).toMatch(
+      /Vault is rebuilding a\s+→ add a disk\s+Then you are asked about m1mac\.\s+o {2}stop waiting/,
+    );
     await type(app, 'ooverride\r');
     expect(reported(run)).toEqual([]);
     await type(app, `${homelabPlan.nodes[0]?.name}\r`);
@@ -122,7 +124,7 @@ describe('the confirmation prompt', () => {
 
   it('shows its instructions untruncated at 80 columns', async () => {
     const { app } = await open(runViews.confirming, '', { columns: 80 });
-    expect(app.lastFrame()).toContain('To skip, pause or abort, press Esc first.');
+    expect(app.lastFrame()).toContain('After Esc:  p pause   s skip   x end run   d details');
   });
 
   it('is reported as not shown yet while the help covers it', async () => {
@@ -195,7 +197,7 @@ describe('the confirmation prompt', () => {
     const { app, run } = await open(runViews.confirming);
     await type(app, 'int');
     await app.press(escapeKey);
-    expect(inputRow(app)).toMatch(/c confirm .*s skip .*x abort/);
+    expect(inputRow(app)).toMatch(/c confirm .*s skip .*x end run/);
     expect(app.lastFrame()).toContain('▸ Press Enter, then type intel to upgrade it.');
     await app.press('\r');
     expect(inputRow(app)).toContain('Type intel to upgrade it: ▏');
@@ -329,7 +331,7 @@ describe('the run', () => {
   ] as const)('explains what %s does, and requires a confirmation word', async (key, choice, word, view) => {
     const { app, run } = await open(view, key);
     expect(inputRow(app)).toContain(`Type ${word} to `);
-    expect(app.lastFrame()).toContain('Escape cancels.');
+    expect(app.lastFrame()).toContain('Esc cancels');
     await app.press('\r');
     expect(inputRow(app)).toContain('✖ ');
     await app.press(escapeKey);

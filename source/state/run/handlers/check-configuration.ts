@@ -59,7 +59,7 @@ export type ConfigurationCheck = (
   signal: AbortSignal,
 ) => Promise<StepCheckResult>;
 
-const effectsHeadingText = 'Effects on the node:';
+const keepWarningText = 'If the change has caused this, type nothing: it reverts by itself.';
 
 export function createConfigurationChecks(
   options: HandlerOptions,
@@ -154,7 +154,7 @@ export function createConfigurationChecks(
         found: {
           before,
           command,
-          does: describeEffects(changes),
+          does: [...(newProblems.length > 0 ? [keepWarningText] : []), ...describeEffects(changes)],
           meanwhile: [],
           warnings: newProblems.map((one) => `since the trial began: ${one}`),
         },
@@ -208,7 +208,7 @@ function getAffectedResourceTypes(
 /** `changes` is null if the states could not be compared. */
 function describeEffects(changes: readonly string[] | null): readonly string[] {
   if (changes === null) return ['Its effects could not be compared with the previous state.'];
-  return changes.length === 0 ? ['Talos reports no resulting change.'] : [effectsHeadingText, ...changes];
+  return changes.length === 0 ? ['Talos reports no resulting change.'] : changes.map((one) => `in effect: ${one}`);
 }
 
 /** Returns null if the resources cannot be read. */

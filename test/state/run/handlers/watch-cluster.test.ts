@@ -252,7 +252,7 @@ describe('the cluster watch during a run', () => {
     pass();
     expect(reported).toEqual(
       expect.arrayContaining([
-        expect.stringMatching(/etcd has lost its quorum|etcd members could be read/),
+        expect.stringMatching(/etcd lost its quorum|etcd members could be read/),
         expect.stringContaining('ryzen stopped responding'),
       ]),
     );

@@ -155,7 +155,7 @@ describe('before a trial is kept', () => {
       found: { does: ['Talos reports no resulting change.'], meanwhile: [], warnings: [] },
     });
     client.readDerived.mockResolvedValue(new Map([['kernelparamstatus a', '1']]));
-    expect((await keep()).found?.does).toEqual(['Effects on the node:', expect.stringContaining('kernelparamstatus')]);
+    expect((await keep()).found?.does).toEqual(['in effect: kernelparamstatus a: none → 1']);
   });
 
   it.each([0, 1, 2, null])('its effects are unknown if reading %s fails', async (failed) => {
