@@ -45,7 +45,7 @@ export const mutationGroups = [
     'choice of repairs',
     ['domain/run/{choices,choice-rules,confirmation,installation,kinds/upgrade}'],
     [
-      'domain/run/{choices,choice-keys,offers,*-edges,installation,kinds/upgrade*,real-rollbacks,run-text,trial}',
+      'domain/run/{choices,choice-keys,offers,overview,job-wait,worker-row,*-edges,installation,kinds/upgrade*,real-rollbacks,run-text,trial}',
       'domain/run/{state-machine,apply-machine,power-machine,kubernetes-upgrade,final-check,move-back,steps}',
     ],
   ),

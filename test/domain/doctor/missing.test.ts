@@ -1,6 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import type { Application } from '../../../source/domain/apps/types.ts';
+import type { DiagnosedNode } from '../../../source/domain/doctor/diagnosed-node.ts';
+import { completeFinding } from '../../../source/domain/doctor/finding.ts';
+import { checkMissingComponents } from '../../../source/domain/doctor/missing-components.ts';
+import { isKeptOff, waitsForUnreadyNode, withEarlierNameRemedy } from '../../../source/domain/doctor/taints.ts';
+import { findUnofferedDevice, listUnofferedDevices } from '../../../source/domain/doctor/unoffered-devices.ts';
 import { listIdleComponents } from '../../../source/domain/health/idle-components.ts';
+import type { KubernetesMachine } from '../../../source/domain/kubernetes-nodes.ts';
 import type { IdleComponent } from '../../../source/domain/node.ts';
 import type { Container } from '../../../source/domain/tabs/containers.ts';
 import type { PodWarning } from '../../../source/domain/tabs/pods.ts';
@@ -11,7 +17,7 @@ import { selectClusterVerdict } from '../../../source/state/findings.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { addresses, type Case, doctorInput } from '../../helpers/doctor.ts';
 import { ago, causesOf, every, iso, talos } from '../../helpers/doctor-findings.ts';
-import { homelabNode, ok, readAt } from '../../helpers/nodes.ts';
+import { failingContact, homelabNode, ok, readAt } from '../../helpers/nodes.ts';
 
 /** The keys of each cause and its effects. */
 function chainsOf(wanted: Case) {
@@ -106,6 +112,32 @@ describe('a scheduler', () => {
     expect(selectClusterVerdict(clusterWith(states)).health).toBe(health);
   });
 
+  const idleComponents = [{ name: 'kube-scheduler', state: 'missing' }] as const;
+  const lacking = { ...homelabNode('ryzen'), idleComponents };
+  const listKeys = (memberCount: number, ...nodes: object[]) =>
+    checkMissingComponents(nodes.map((node) => ({ node, etcd: { memberCount } }) as DiagnosedNode)).flatMap(
+      ({ findings }) => findings.map(({ key }) => key),
+    );
+
+  it('is lost to the cluster only if every control plane was read, whatever the workers run', () => {
+    const worker = homelabNode('intel', { machineType: 'worker' });
+    expect(listKeys(1, lacking, worker)).toEqual(['static-pod:kube-scheduler', 'no-component:kube-scheduler']);
+    expect(listKeys(3, lacking)).toEqual(['static-pod:kube-scheduler']);
+    expect(listKeys(1)).toEqual([]);
+  });
+
+  it.each([
+    ['is not responding', { contact: failingContact(3) }],
+    [
+      'is booting',
+      homelabNode('ryzen', {
+        machineStatus: { stage: 'booting', ready: false, unmetConditions: [], bootMarker: null },
+      }),
+    ],
+  ])('is not missed on a machine that %s', (_, changes) => {
+    expect(listKeys(1, { ...lacking, ...changes, idleComponents })).toEqual([]);
+  });
+
   it('that Talos refuses to create is listed under that error, with the application that waits', () => {
     const controller = 'k8s.ControlPlaneStaticPodController';
     const error =
@@ -140,6 +172,61 @@ describe('a taint', () => {
     expect(causesOf(tainted(cloud, []))).toMatchObject([{ text: expect.stringContaining(cloud) }]);
     expect(causesOf(tainted(cloud, [], 'ryzen', 3))).toEqual([]);
   });
+
+  it('for new Nodes names who should have removed it', () => {
+    expect(causesOf(tainted(cloud, []))).toMatchObject([{ next: expect.stringContaining('cloud controller runs') }]);
+    expect(causesOf(tainted('node.cilium.io/agent-not-ready', []))).toMatchObject([
+      { next: expect.stringContaining('The agent') },
+    ]);
+    expect(causesOf(tainted(cloud, [], 'ryzen', 10))).toEqual([]);
+  });
+
+  it.each<[string, Partial<Application>]>([
+    ['a DaemonSet', { key: 'DaemonSet apps/agent' }],
+    ['a static pod', { pods: appOn('intel').pods.map((pod) => ({ ...pod, isStatic: true })) }],
+  ])('keeps a node empty although %s runs there', (_, changes) => {
+    const wanted = tainted('dedicated', [noRoom]);
+    const cluster = { ...wanted.cluster, ...withApps(appOn('intel', changes)) };
+    expect(chainsOf({ ...wanted, cluster })[0]?.[0]).toBe('taint:intel');
+  });
+
+  it('is not the cause of a pod that another taint keeps off', () => {
+    const other = { ...pending('3 node(s) had untolerated taint {other: }'), object: 'Pod/web' };
+    expect(chainsOf(tainted(cloud, [other]))).toHaveLength(2);
+  });
+
+  const machine = { name: 'intel', ready: true, taints: ['dedicated'] } as unknown as KubernetesMachine;
+
+  it.each([
+    ['1 node(s) had untolerated taint {other: }, 1 node(s) had untolerated taint {dedicated: }', true],
+    ['3 Insufficient cpu', false],
+    ['2 Insufficient nvidia.com/gpu, 1 node(s) had untolerated taint(s)', false],
+  ])('keeps off a pod with "%s": %s', (reasons, expected) => {
+    expect(isKeptOff(pending(reasons).message, machine)).toBe(expected);
+  });
+
+  it('keeps off no pod whose message is unknown, and a Ready node has no taint for being unready', () => {
+    expect(isKeptOff('', machine)).toBe(false);
+    expect(waitsForUnreadyNode(noRoom.message, [machine])).toBe(false);
+  });
+
+  it.each([
+    ['two-nodes', addresses.intel, true],
+    ['two-nodes', addresses.ryzen, false],
+    ['two-nodes', addresses.m1mac, false],
+    ['disk-full', addresses.intel, false],
+  ] as const)(
+    'of the cloud controller makes the remedy for %s on %s the earlier name: %s',
+    (name, address, expected) => {
+      const nodes = [
+        { node: homelabNode('ryzen'), object: {} },
+        { node: homelabNode('intel'), object: { taints: [cloud] } },
+        { node: homelabNode('m1mac') },
+      ] as unknown as DiagnosedNode[];
+      const { next } = withEarlierNameRemedy(completeFinding({ name, text: '', next: '' }, address), nodes);
+      expect(next.includes('earlier host name')).toBe(expected);
+    },
+  );
 
   it('that keeps a node empty is the cause of pods that wait for room', () => {
     expect(chainsOf(tainted('dedicated', [noRoom]))).toEqual([['taint:intel', 'application:stuck in Pending:']]);
@@ -201,6 +288,43 @@ describe('a device that a pod asks for', () => {
   it('is no cause if a node offers it, or none has the card', () => {
     expect(chainsOf(asking('1'))).toEqual([['pods:stuck in Pending:']]);
     expect(chainsOf(asking('0', [{ ...card, vendor: 'ASPEED' }]))).toEqual([['pods:stuck in Pending:']]);
+  });
+
+  const find = (resource: string, vendor: string, ...extensions: string[]) => {
+    const list = extensions.map((name) => ({ name, version: '1' }));
+    const node = homelabNode('intel', { extensions: { schematic: null, list } });
+    const getDetail = () => ok([{ ...card, vendor }]);
+    return findUnofferedDevice(resource, { node, getDetail } as unknown as DiagnosedNode);
+  };
+
+  it.each([
+    ['nvidia.com/gpu', 'NVIDIA', 'a driver such as nvidia-open-gpu-kernel-modules-production,'],
+    ['gpu.intel.com/i915', 'Intel', 'the extension i915,'],
+    ['gpu.intel.com/xe', 'Intel', 'the extension xe,'],
+    ['amd.com/gpu', 'AMD', 'the extension amdgpu,'],
+    ['squat.ai/coral', 'Coral', 'the extension gasket-driver,'],
+    ['hailo.ai/h8', 'Hailo', 'the extension hailort,'],
+    ['tenstorrent.com/n150', 'Tenstorrent', 'the extension tenstorrent,'],
+  ])('%s needs the driver for a card of %s', (resource, vendor, advice) => {
+    expect(find(resource, vendor)).toMatchObject({
+      next: expect.stringContaining(advice),
+      evidence: [{ label: 'card', text: `${vendor} GA106` }],
+    });
+    expect(find(resource, 'ASPEED')).toBeNull();
+  });
+
+  it('needs its plugin if the driver is installed', () => {
+    expect(find('gpu.intel.com/i915', 'Intel', 'i915')).toMatchObject({
+      next: expect.stringContaining('kernel module is loaded'),
+      evidence: [{ label: 'card' }, { label: 'extension', text: 'i915' }],
+    });
+  });
+
+  it('is not looked for if its hardware or the Nodes are unknown', () => {
+    const machines = [{ name: 'intel' }] as unknown as KubernetesMachine[];
+    expect(listUnofferedDevices(['3 Insufficient example.com/dongle'], machines)).toEqual([]);
+    expect(listUnofferedDevices(['3 Insufficient nvidia.com/gpu'], [])).toEqual([]);
+    expect(listUnofferedDevices(['3 Insufficient nvidia.com/gpu'], machines)).toEqual(['nvidia.com/gpu']);
   });
 
   it('makes the doctor read the cards only if no node offers it', () => {

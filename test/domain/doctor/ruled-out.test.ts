@@ -33,6 +33,10 @@ describe('a problem without a cause', () => {
     });
   });
 
+  it('calls nothing fine if nothing was read', () => {
+    expect(ruleOut([]).fine).toEqual([]);
+  });
+
   it('leaves out a part that has a problem, but not one with only a notice', () => {
     const notice = { ...problem, severity: 'notice' };
     const withFindings = (...findings: object[]) => ruleOut(allRead.with(2, check('mounts', { findings })));

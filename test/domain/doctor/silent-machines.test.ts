@@ -64,12 +64,40 @@ describe('a machine in maintenance mode', () => {
   };
   const finding = completeFinding({ name: 'maintenance', text: 'waits', next: '' }, addresses.intel);
 
-  function explain(more: object, ...plannedMachines: ReturnType<typeof plan>[]) {
+  function explainInFull(more: object, ...plannedMachines: ReturnType<typeof plan>[]) {
     const links = [{ name: 'enp1s0', otherNames: ['enx0011'], kind: '', type: 'ether' }];
     const machine = { disks: [disk], links, unread: [], ...more } as unknown as BareMachine;
     const sources = { diagnosedNodes, bareMachines: { [addresses.intel]: machine }, plannedMachines };
-    return withSilentMachinesExplained([finding], sources)[0]?.text;
+    return withSilentMachinesExplained([finding], sources)[0];
   }
+  const explain = (...args: Parameters<typeof explainInFull>) => explainInFull(...args)?.text;
+  const listEvidence = (...args: Parameters<typeof explainInFull>) =>
+    explainInFull(...args)?.evidence?.map(({ label, text }) => `${label}: ${text}`);
+
+  it('lists its first four writable disks, and its ports', () => {
+    const disks = ['sr0', 'sda', 'sdb', 'sdc', 'sdd', 'sde'].map((id) => ({ ...disk, id, readOnly: id === 'sr0' }));
+    const links = [
+      { name: 'lo', kind: '', type: 'loopback' },
+      { name: 'bond0', kind: 'bond', type: 'ether' },
+      { name: 'enp1s0', kind: '', type: 'ether' },
+    ];
+    expect(listEvidence({ disks, links })).toEqual([
+      expect.stringMatching(/^its disks: [^;]*sda[^;]*(; [^;]*sd[bcd][^;]*){3}$/),
+      'its links: enp1s0',
+    ]);
+  });
+
+  it('says that its file fits only if it does', () => {
+    const disks = [{ ...disk, path: '/dev/sdb' }, disk];
+    expect(listEvidence({ disks }, plan({}, { disk: '/dev/sda' }))?.[2]).toBe(
+      'folder: its disk and links fit intel.yaml',
+    );
+    expect(listEvidence({ disks }, plan({}, { disk: '/dev/vda' }))).toHaveLength(2);
+  });
+
+  it('lacks no link if none could be read', () => {
+    expect(explain({ links: [] }, planLink({}))).toBe('waits');
+  });
 
   it('is said to have Talos on its disk if it has STATE', () => {
     expect(explain({ disks: [{ ...disk, volumes: [{ name: 'STATE' }] }] })).toContain('installed on sda');
@@ -119,6 +147,19 @@ it('looks in the folder if a machine is silent, but only in its own file', () =>
     );
   expect(listQuoted(broken)).toEqual([true, false, true]);
   expect(listQuoted({ ...broken, hostname: 'ryzen', file: 'ryzen.yaml' })).toEqual([true, false, false]);
+});
+
+it('points to the console if nothing responds, and leaves other findings of the machine alone', () => {
+  const silence = completeFinding({ name: 'access', text: '', next: '', isSilence: true });
+  const other = completeFinding({ name: 'disk-full', text: '', next: '' }, addresses.intel);
+  const elsewhere = completeFinding({ name: 'not-responding', text: '', next: '' }, addresses.ryzen);
+  const plannedMachines = [planLink({ addresses: ['198.51.100.71'] })];
+  const [first, ...rest] = withSilentMachinesExplained([silence, other, elsewhere], {
+    diagnosedNodes,
+    plannedMachines,
+  });
+  expect(first?.evidence).toMatchObject([{ label: 'console' }]);
+  expect(rest).toEqual([other, elsewhere]);
 });
 
 it.each([

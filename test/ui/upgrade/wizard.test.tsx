@@ -596,7 +596,7 @@ describe('the commands', () => {
     const places = order.map((text) => frame.indexOf(text));
     expect(places).toEqual(places.toSorted((a, b) => a - b));
     expect(places).not.toContain(-1);
-    expect(frame).toContain('while intel is down: etcd keeps quorum (2 of 3), with none to spare');
+    expect(frame).toContain('while intel is down: etcd 2/3, can lose 0; 2 of 3 control planes');
   });
 
   it('scroll', async () => {
@@ -624,7 +624,7 @@ describe('the commands', () => {
     const commands = lines.filter((line) => line !== '' && !line.startsWith('#'));
     expect(commands).toHaveLength(7);
     for (const command of commands) expect(command).toMatch(/^talosctl -e 192\.168\.1\.101 -n 192\.168\.1\.10\d /);
-    expect(lines).toContain('# while intel is down: etcd keeps quorum (2 of 3), with none to spare');
+    expect(lines).toContain('# while intel is down: etcd 2/3, can lose 0; 2 of 3 control planes');
     expect(footer(app)).toContain('copied');
   });
 

@@ -84,7 +84,7 @@ describe('the upgrade wizard in plain mode', () => {
     await type('1');
     const commands = news();
     expect(commands).toContain('1 of 3: ryzen:');
-    expect(commands).toContain('while ryzen is down: etcd keeps quorum (2 of 3), with none to spare');
+    expect(commands).toContain('while ryzen is down: etcd 2/3, can lose 0; 2 of 3 control planes');
     expect(commands.some((line) => line.startsWith('talosctl -e 192.168.1.101 -n 192.168.1.102 upgrade '))).toBe(true);
     expect(run.asked).toEqual(['open']);
     await type('1');
