@@ -162,7 +162,7 @@ it.concurrent('stops and retries a hanging shutdown, and shows the node healthy 
   await run.confirm('intel');
   await sees(/✔ intel .*shut down, now offline/);
   await sees('complete: 1 node shut down');
-  await sees('Power it on by hand');
+  await sees('Power the machine on by hand');
   await backToTable(run);
   lab.practice.clearFaults();
   await sees(/ intel .*● healthy/);

@@ -108,7 +108,7 @@ function explainUnchangedVersion(difference: ConfigDifference): string {
   const folderVersion = extractVersion(folder);
   const nodeVersion = extractVersion(node);
   return isFolderBehind(difference)
-    ? `stays at ${nodeVersion}: ${folderVersion} would downgrade ${isTalosUpgradeDifference(difference) ? 'Talos' : 'Kubernetes'}`
+    ? `stays at ${nodeVersion}: ${folderVersion} in your files would downgrade ${isTalosUpgradeDifference(difference) ? 'Talos' : 'Kubernetes'}`
     : `stays at ${nodeVersion}: run ${talosTuiLine('upgrade-k8s', '--to', folderVersion.replace(/^v/, ''))}`;
 }
 

@@ -47,7 +47,7 @@ export function formatInterruptionGroup(
   all: readonly Interruption[],
   maxNames: number,
 ): string {
-  if (maxNames === 0 && workloads.length > 1) return `${label}: ${workloads.length} workloads`;
+  if (maxNames === 0 && workloads.length > 1) return `${label}: ${workloads.length} applications`;
   const byName = Map.groupBy(all, ({ key }) => getBareName(key));
   const names = workloads.flatMap(({ key, reason, services = [] }) => {
     const isAmbiguous = byName.get(getBareName(key))?.length !== 1;

@@ -73,7 +73,7 @@ export function buildNodeApplyCommand(input: PlanInput, task: ApplyTask, address
 const describersByMethod: Readonly<Record<ApplyMethod, (task: ApplyTask) => string>> = {
   trial: ({ trial, upgrade }) =>
     upgrade
-      ? `one image at a time; each reverts within ${formatTrialDuration(trial)} unless it is healthy`
+      ? `on trial: an image that is not healthy within ${formatTrialDuration(trial)} reverts`
       : `on trial for ${formatTrialDuration(trial)}; reverts automatically unless you keep it`,
   staged: () => 'active after a reboot with a drain, which you confirm separately',
   written: () => 'without a trial: only an upgrade or installation uses it',

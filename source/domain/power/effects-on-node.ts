@@ -131,7 +131,7 @@ function describeWipe(task: ResetTask): readonly string[] {
   const system = isSystemDiskWiped(task)
     ? 'The whole system disk is wiped, including Talos.'
     : `${labels.join(' and ')} on the system disk ${labels.length === 1 ? 'is' : 'are'} wiped; Talos stays.`;
-  return disks.length > 0 ? [system, ...disks] : [`${system} User disks are kept.`];
+  return disks.length > 0 ? [system, ...disks] : [`${system} No user disk is named, so all are kept.`];
 }
 
 function describeStateAfterReset(task: ResetTask, { endsCluster, loss }: NodeGoingDown): string {
@@ -144,7 +144,7 @@ function describeStateAfterReset(task: ResetTask, { endsCluster, loss }: NodeGoi
   }
   return isStateWiped(task) && !isSystemDiskWiped(task)
     ? 'It boots into maintenance mode and waits for a configuration.'
-    : 'It boots from whatever else it finds; if that is Talos, it waits for a configuration.';
+    : 'It boots whatever else it finds; Talos then waits for a configuration.';
 }
 
 const describeNodeDrainWaits = ({ survey }: PlanInput, { record }: NodeGoingDown): readonly string[] =>

@@ -38,7 +38,7 @@ const formatClusterGoneHint = (): string =>
 function listFollowUps(task: PowerTask, going: readonly NodeGoingDown[]): readonly FollowUpStep[] {
   if (task.kind === 'apply' && task.upgrade) return kubernetesUpgradeFollowUps;
   if (task.kind === 'shutdown') {
-    const text = `Power ${going.length === 1 ? 'it' : 'them'} on by hand or through the BMC; Talos cannot.`;
+    const text = `Power ${going.length === 1 ? 'the machine' : 'the machines'} on by hand or through the BMC; Talos cannot.`;
     return [{ address: null, words: text }];
   }
   if (task.kind !== 'reset') return [];
@@ -55,7 +55,7 @@ function listFollowUps(task: PowerTask, going: readonly NodeGoingDown[]): readon
         : []),
       ...(isGone && kubernetes !== null
         ? [
-            `The Node object ${kubernetes} stays in Kubernetes. Delete it: ${kubectlLine('delete', 'node', kubernetes)}, or ${keyLabel('delete-node', 'D')} on its row.`,
+            `The Node object ${kubernetes} stays in Kubernetes. Delete it: ${kubectlLine('delete', 'node', kubernetes)}, or ${keyLabel('delete-node', 'D')} in the node list.`,
           ]
         : []),
     ];

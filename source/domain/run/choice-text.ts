@@ -71,9 +71,9 @@ export const filterSlowEvictions = (evictions: readonly PendingEviction[], now: 
   evictions.filter(({ since, reason }) => reason !== null || now - since >= slowEvictionThresholdMs);
 
 const stuckDrainHints: readonly string[] = [
-  'Wait: the pods may still stop, or their disruption budgets may allow it. talosctl gives up when the drain times out.',
-  'Stop talosctl, then reboot to finish. A cordoned node is not drained again; its pods stop with it.',
-  'Stop talosctl and uncordon. The node keeps running the old system; its next boot starts the new one.',
+  'Either wait: the pods may still stop, or their disruption budgets may allow it. talosctl gives up when the drain times out.',
+  'Or stop talosctl and reboot. The pods that are left stop with the node.',
+  'Or stop talosctl and uncordon. The node keeps running the old system; its next boot starts the new one.',
 ];
 
 /** `evictions` come from talosctl's output and `blocked` from the Kubernetes API. `now` is in ms since the epoch. */
@@ -131,18 +131,21 @@ export function describeAbort(state: RunState): string {
       ? `${isOne ? 'is' : 'are'} ${unit === 'step' ? 'done' : infoByAction[task.kind].participle}`
       : `run${isOne ? 's' : ''} ${to}`;
   const count = formatCountOfTotal(done.length, nodes.length, unit);
-  return `It cannot be resumed. ${count} ${are}.${left.join('')}`;
+  return `You cannot resume it later. ${count} ${are}.${left.join('')}`;
 }
 
 export const describeRepair = (action: 'reboot' | 'rollback', turn: CurrentStep): string =>
   `Asks first, then ${stepDefinitionByKind[turn.task.kind].repairs?.[action]?.does(turn) ?? `starts a ${action}.`}`;
 
-export const describeRetry = ({ task }: CurrentStep): string =>
-  `Checks and asks first, then starts the ${infoByAction[task.kind].noun} from the beginning.`;
+export const describeRetry = ({ task, nodeState }: CurrentStep): string =>
+  nodeState.starts === 0
+    ? 'No node goes down before you confirm it.'
+    : `Checks and asks first, then starts the ${infoByAction[task.kind].noun} from the beginning.`;
 
 export function formatRetryLabel(state: RunState, turn: CurrentStep): string {
   const { node, nodeState, task } = turn;
-  if (nodeState.starts === 0) return `retry: go on with ${node.name} if all is well now`;
+  if (nodeState.starts === 0) return `retry: check again, and go on with ${node.name} if all is well`;
+  if (nodeState.condition === 'reverted') return `try the change on ${node.name} again`;
   const isNewVersion = nodeState.condition === 'rolled back' && node.fromVersion !== node.toVersion;
   return isNewVersion
     ? `retry ${node.toVersion} on ${node.name}`

@@ -103,7 +103,7 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
     offered: { stopped: isWorthCheckingAgain, 'stopped while talosctl runs': true },
     unavailable: 'no failed node to check',
     label: (_state, { node }) => `check ${node.name} again`,
-    does: (_state, { node }) => `Changes nothing. If ${node.name} has recovered, the run goes on.`,
+    does: () => 'Changes nothing. If all is well now, the run goes on.',
   },
   'end talosctl': {
     keys: ['E'],
@@ -149,7 +149,7 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
     does: (state) =>
       isStoppedAsUntried(state)
         ? 'Goes on untried, and does not ask again. The report will say so.'
-        : `Goes on despite ${pluralize(listDecisiveDifferences(state.comparison).length, 'difference')}, which the report will list.`,
+        : `Goes on despite ${pluralize(listDecisiveDifferences(state.comparison).length, 'new problem')}, which the report will list.`,
     prompt: () => ({ word: 'accept', purpose: 'go on with these differences' }),
   },
   'accept all': {
@@ -172,7 +172,7 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
     does: ({ storage, phase }, { node }) =>
       phase === 'failed'
         ? `Leaves the drain to Talos, which ignores disruption budgets and stops the pods that are left. You still confirm ${node.name}.`
-        : `Stops waiting, although the storage is not ready: ${summarizeBlockers(storage?.awaited ?? [])}. If ${node.name} goes down now, data may become unavailable or be lost.`,
+        : `Stops waiting, although the storage is not ready: ${summarizeBlockers(storage?.awaited ?? [])}. If ${node.name} goes down now, data may become unavailable or be lost. You still confirm ${node.name}.`,
     // The node's name, just as when overriding a blocker in a plan.
     prompt: (state, { node }) => ({ word: node.name, purpose: `override the ${getOverridden(state)}` }),
   },

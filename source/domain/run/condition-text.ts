@@ -100,7 +100,7 @@ const describerByCondition: Readonly<Record<NodeCondition, ConditionDescriber>> 
     'On trial, no timeout: something else was applied, and that stopped the timer.',
     'The new configuration stays active until the next reboot, which brings back the previous one. Keep it, or reboot.',
   ],
-  reverted: () => ['Reverted: it has its previous configuration again.'],
+  reverted: () => ['Reverted: it has its previous configuration again.', 'Its trial ended before it was kept.'],
   staged: () => ['Staged: the new configuration takes effect at the next reboot.'],
   configured: () => ['It has the new configuration, verified.'],
 };

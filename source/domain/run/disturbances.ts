@@ -142,5 +142,5 @@ function hasLostQuorum(voters: ClusterObservation['voters'], activeAddress: stri
 function describeLostQuorum(voters: readonly VoterObservation[]): string {
   const healthy = voters.filter(({ condition }) => condition === 'healthy').length;
   const { needed } = computeQuorum(voters.length, healthy);
-  return `etcd lost its quorum: only ${healthy} of ${voters.length} were healthy, and it needs ${needed}`;
+  return `etcd lost its quorum during the run (${healthy} of ${voters.length} healthy, ${needed} needed)`;
 }

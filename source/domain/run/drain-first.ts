@@ -60,7 +60,7 @@ function describeMoveWait(
   node: string | null,
 ): readonly string[] {
   const hasPods = nodes.some(({ name, ready }) => name === node && ready && (evictable[name] ?? 0) > 0);
-  return hasPods && hasNodeToTry(run) ? [`${node} goes down only once its pods have moved and started elsewhere.`] : [];
+  return hasPods && hasNodeToTry(run) ? [`${node} stays up until the pods that can move have started elsewhere.`] : [];
 }
 
 /** Describes what the user accepts by continuing after a failed drain. */

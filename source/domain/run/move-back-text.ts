@@ -71,7 +71,7 @@ export function listMoveBackEffects(state: RunState): readonly string[] {
     .flatMap(({ nodeState }) => nodeState.before?.forecast ?? [])
     .filter(({ outcome }) => outcome === 'down');
   return [
-    ...(uncordon.length > 0 ? [`Uncordons ${formatNodes(uncordon)} first, to make room.`] : []),
+    ...(uncordon.length > 0 ? [`Uncordons ${formatNodes(uncordon)}, if the run has cordoned it.`] : []),
     `Leaves ${formatNodes(from)} cordoned. Nothing reboots.`,
     'Respects disruption budgets, and evicts no pod without a controller.',
     pinned.length > 0

@@ -31,6 +31,9 @@ export function listStoppingDifferences({ phase, comparison }: RunState): readon
   return isStopped ? listDecisiveDifferences(comparison) : [];
 }
 
+/** The difference is only that something could not be compared. */
+export const isUnread = ({ key }: Difference): boolean => key === 'error' || key.startsWith('unread ');
+
 export const hasFailingPods = (state: RunState, { node }: { readonly node: RunNodeRef }): boolean =>
   listStoppingDifferences(state).some(({ failsOn }) => failsOn?.includes(node.name));
 
@@ -43,7 +46,9 @@ export const isEmptied = ({ emptied = [] }: RunState, { address }: RunNodeRef): 
 export function describeNodeFault(state: RunState, node: RunNodeRef): string | null {
   if (hasFailingPods(state, { node })) return 'pods fail here';
   if (isEmptied(state, node)) return 'cordoned, because pods failed here';
-  return hasDifference(state, { node }) ? 'has a new problem' : null;
+  const own = listStoppingDifferences(state).filter((one) => one.node === node.name);
+  if (own.length === 0) return null;
+  return own.every(isUnread) ? 'not fully checked' : 'has a new problem';
 }
 
 /** The nodes because of which the run has stopped. A node stays blamed after its pods were moved back. */

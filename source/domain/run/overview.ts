@@ -163,7 +163,7 @@ function adviseOnOtherNodes({ state, nodeProblems }: RunFacts, nodes: readonly N
     ({ node, at }) => at !== state.at && nodeProblems?.has(node.address) && describeNodeFault(state, node) === null,
   );
   const names = [...new Set(others.map(({ node }) => node.name))];
-  return names.length === 0 ? [] : [{ role: 'advice', text: `Fix ${formatNameList(names)} first. This run waits.` }];
+  return names.length === 0 ? [] : [{ role: 'advice', text: `Fix ${formatNameList(names)} first, then check again.` }];
 }
 
 /** Ending a run is the user's choice. What it leaves behind has lines of its own. */
@@ -178,7 +178,8 @@ function describeEnd(state: RunState): Statement {
 export function buildRunOverview(facts: RunFacts, now: number): RunOverview {
   const { state, reported, evidence } = facts;
   const stop = describeStop(state, {
-    errors: listTalosctlErrors(reported),
+    errors: (reported?.problems ?? []).map(({ message }) => `talosctl: ${message}`),
+    hint: reported?.problems[0]?.hint,
     isPostCheckPassed: reported?.isPostCheckPassed === true,
   });
   const ahead = countUnaskedSteps(state, facts.isUserPresent !== false);

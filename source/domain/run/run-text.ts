@@ -130,10 +130,11 @@ export function getRunConfirmationText(state: RunState): RunConfirmationText | n
   const { node, task } = turn;
   const word = getConfirmationWord(node, state.plan);
   const row = state.action === 'apply' ? listAutoConfirmedNodes(state) : [];
+  const alone = state.plan.nodes.every(({ address }) => address === node.address)
+    ? `Only ${node.name} will be ${getActionParticiple(state.action, state.plan)}.`
+    : `You confirm only ${node.name} now.`;
   const scope =
-    row.length === 0
-      ? `Only ${node.name} will be ${getActionParticiple(state.action, state.plan)}.`
-      : `After ${node.name}, the same follows on ${formatNameList(row)}, unless something fails.`;
+    row.length === 0 ? alone : `${formatNameList(row)} will follow without a question, unless something fails.`;
   const purpose =
     task.kind === 'reset' && state.action === 'reset'
       ? `wipe ${describeWipeTargets(task)}`
@@ -212,7 +213,7 @@ function describeStepStatus(state: RunState, index: number, isBrief: boolean): s
   if (own.state === 'skipped') return own.starts === 0 ? 'skipped' : `skipped: ${getNodeConditionLabel(node, own)}`;
   const isCurrent = index === at && !isOver;
   if (isCurrent && phase !== 'failed' && phase !== 'paused') return describeCurrentStep(state, isBrief);
-  if (own.starts === 0) return isOver || isCurrent ? `not ${getActionParticiple(task.kind, plan)}` : 'waiting';
+  if (own.starts === 0) return isOver ? `not ${getActionParticiple(task.kind, plan)}` : 'waiting';
   return isBrief && isCurrent && !isBlameElsewhere(state)
     ? getNodeConditionLabel(node, own)
     : describeStepCondition(state, index).heading;

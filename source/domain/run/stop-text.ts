@@ -11,6 +11,7 @@ import {
   hasFailingPods,
   isBackAtVerifiedNode,
   isBlameElsewhere,
+  isUnread,
   listBlamedNodes,
   listStoppingDifferences,
 } from './move-back.ts';
@@ -35,6 +36,8 @@ export interface RunStop {
 /** What talosctl has printed in the current step. */
 export interface TalosctlResult {
   readonly errors: readonly string[];
+  /** What to do about the first error. */
+  readonly hint?: string | null | undefined;
   readonly isPostCheckPassed: boolean;
 }
 
@@ -90,8 +93,7 @@ function describeWorseCluster(state: RunState, { task }: CurrentStep): string {
   const failing = blamed.filter((node) => hasFailingPods(state, { node })).map(({ name }) => name);
   const since = `since the ${noun}${version ? ` to ${version}` : ''}`;
   if (failing.length > 0) return `pods fail on ${formatNameList(failing)} ${since}`;
-  if (listStoppingDifferences(state).every(({ key }) => key === 'error' || key.startsWith('unread ')))
-    return 'the state of the cluster is unknown';
+  if (listStoppingDifferences(state).every(isUnread)) return 'the state of the cluster is unknown';
   if (blamed.length === 0) return `the cluster has a new problem ${since}`;
   return `${formatBlamedNodes(state)} ${blamed.length === 1 ? 'has' : 'have'} a new problem ${since}`;
 }
@@ -143,7 +145,8 @@ function describeNodeStop(state: RunState, turn: CurrentStep, talosctl: Talosctl
   const causes = isAbandoned ? [...talosctl.errors, ...seen] : [...seen, ...talosctl.errors];
   if (halts.length === 0) {
     const open = condition === 'on its way' ? ['The wait for it has ended, but it may still finish.'] : [];
-    return { ...stopBecause(clause), causes, notes: [...notes, ...toStatements('fact', open)] };
+    const advice = toStatements('advice', talosctl.hint && causes[0] === talosctl.errors[0] ? [talosctl.hint] : []);
+    return { ...stopBecause(clause), causes, notes: [...advice, ...notes, ...toStatements('fact', open)] };
   }
   // Something outside the node has interrupted its step, or blocks its repair.
   const step = `the ${getActionNoun(state.action, state.plan)} of ${turn.node.name} cannot go on`;
@@ -169,10 +172,16 @@ function describeUnwantedStop(state: RunState, turn: CurrentStep, talosctl: Talo
   const differences = formatDifferences(listCausesFirst(state));
   const halts = listFailureReasons(state);
   const isUntouched = nodeState.starts === 0 || state.phase === 'paused';
-  if (differences.length > 0 && (isUntouched || nodeState.condition === 'not well')) {
+  const isCovered = (text: string): boolean =>
+    differences.some((one) => one === text || one === `${node.name}: ${text}`);
+  // What is known to be wrong with the node comes before what could not be compared.
+  const hasOwnFault =
+    !isUntouched &&
+    !isBlameElsewhere(state) &&
+    listStoppingDifferences(state).every(isUnread) &&
+    !nodeState.reasons.every(isCovered);
+  if (differences.length > 0 && !hasOwnFault && (isUntouched || nodeState.condition === 'not well')) {
     const others = isBlameElsewhere(state) || isUntouched ? halts : [...halts, ...nodeState.reasons];
-    const isCovered = (text: string): boolean =>
-      differences.some((one) => one === text || one === `${node.name}: ${text}`);
     const { before, observation } = nodeState;
     const services = (!isUntouched && before && observation && listServiceProblems(before, observation)) || [];
     const causes = [...new Set([...services, ...differences, ...others.filter((one) => !isCovered(one))])];
@@ -195,7 +204,7 @@ function describeRunningTalosctl(
 ): readonly Statement[] {
   if (step?.end !== null || !infoByAction[step.action].takesDown) return [];
   return before && observation && hasRebooted(before, observation)
-    ? toStatements('fact', [`talosctl still waits for ${node.name}, but will not reboot it again.`])
+    ? toStatements('fact', [`talosctl still waits for ${node.name}. That is harmless: it reboots nothing more.`])
     : toStatements('warning', [`talosctl is still running, and may still take ${node.name} down.`]);
 }
 

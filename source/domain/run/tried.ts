@@ -49,7 +49,7 @@ function getSubject(run: RunState): string {
   return node && node.fromVersion !== node.toVersion ? node.toVersion : 'the new image';
 }
 
-/** E.g. "14 applications have run on v1.14.9 for 6 min." */
+/** E.g. "Tested so far: 14 applications have run on v1.14.9 for 6 min." */
 export function describeTried(run: RunState): readonly string[] {
   const tried = run.pendingConfirmation?.tried;
   if (!tried) return [];
@@ -58,7 +58,7 @@ export function describeTried(run: RunState): readonly string[] {
   const longest = formatCoarseDuration(tried.longestMs);
   const time = formatCoarseDuration(tried.shortestMs) === longest ? longest : `up to ${longest}`;
   return [
-    `${pluralize(tried.count, 'application')} ${tried.count === 1 ? 'has' : 'have'} run on ${subject} for ${time}.`,
+    `Tested so far: ${pluralize(tried.count, 'application')} ${tried.count === 1 ? 'has' : 'have'} run on ${subject} for ${time}.`,
   ];
 }
 

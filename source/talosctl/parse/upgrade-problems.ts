@@ -1,4 +1,5 @@
 import { kubectlLine, talosctlLine } from '../../domain/command-line.ts';
+import { joinFirst } from '../../domain/count-text.ts';
 import type { PendingEviction, ReportedProblem, ReportedProblemKind } from '../../domain/run/progress.ts';
 import { classifyFailure, stripErrorPrefixes } from '../failures.ts';
 
@@ -55,8 +56,7 @@ const getHintsByKind = (): Readonly<Record<ReportedProblemKind, string | null>> 
   image: `the tag, the name or the registry is wrong, or the node cannot reach it; try \`${talosctlLine('image', 'pull', 'IMAGE', '-n', 'NODE')}\``,
   permission: `an upgrade needs the role os:admin, a reboot os:operator; see \`${talosctlLine('config', 'info')}\``,
   install: null,
-  drain:
-    'a disruption budget (PDB) or a pod that does not stop blocks the drain: wait, skip the drain, or abort and uncordon',
+  drain: 'a disruption budget (PDB), or a pod that does not stop, blocks the drain',
   uncordon: `the node may still be cordoned: \`${kubectlLine('uncordon', 'NODE')}\``,
   connection: null,
   'given up': 'the node may still come back: check the node itself',
@@ -92,12 +92,26 @@ function formatImageError(text: string): string {
 const isInterruptedDrain = ({ kind, text }: RawProblem): boolean =>
   kind === 'drain' && text.includes('context canceled');
 
+/**
+ * kubectl's drain (k8s.io/kubectl, pkg/drain/drain.go) names pods as `error when evicting pods/"web" -n "default": …`
+ * or `error when waiting for pod "web" in namespace "default" to terminate: …`. One line may contain several.
+ */
+const podErrorPattern =
+  /error when evicting pods?\/"([^"]{1,253})" -n "([^"]{1,253})"(?: \([^()]*\))?: |error when waiting for pod "([^"]{1,253})" in namespace "([^"]{1,253})" to terminate: /g;
+
+/** The rest of such an error is often about a rate limiter, which only happened to notice the timeout. */
+function describeDrainTimeout(text: string): string | null {
+  const pods = [...text.matchAll(podErrorPattern)].map((match) => `${match[2] ?? match[4]}/${match[1] ?? match[3]}`);
+  const hasTimedOut = pods.length > 0 && /deadline|timeout/.test(text);
+  return hasTimedOut ? `the drain timed out waiting for ${joinFirst([...new Set(pods)], 3)}` : null;
+}
+
 function formatProblemMessage(recorded: RawProblem): string {
   const { kind, text } = recorded;
   if (isInterruptedDrain(recorded)) return 'it was killed while draining the node';
   const installer = installerFailurePattern.exec(text)?.[1];
   if (installer !== undefined) return `the installer failed: ${installer}`.slice(0, maxMessageLength);
-  const message = kind === 'image' ? formatImageError(text) : unwrapErrorText(text);
+  const message = kind === 'image' ? formatImageError(text) : (describeDrainTimeout(text) ?? unwrapErrorText(text));
   return message.slice(0, maxMessageLength);
 }
 
@@ -150,13 +164,6 @@ export interface EvictionTracker {
   clear(): void;
   left(): readonly PendingEviction[];
 }
-
-/**
- * kubectl's drain (k8s.io/kubectl, pkg/drain/drain.go) names pods as `error when evicting pods/"web" -n "default": …`
- * or `error when waiting for pod "web" in namespace "default" to terminate: …`. One line may contain several.
- */
-const podErrorPattern =
-  /error when evicting pods?\/"([^"]{1,253})" -n "([^"]{1,253})"(?: \([^()]*\))?: |error when waiting for pod "([^"]{1,253})" in namespace "([^"]{1,253})" to terminate: /g;
 
 const getPodKey = (namespace: string, name: string) => `${namespace}/${name}`;
 

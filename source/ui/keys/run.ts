@@ -26,7 +26,7 @@ import {
   toggleRunPause,
 } from '../run/commands.ts';
 import { findCrashedPod } from '../run/crash-log.ts';
-import { findOutdatedFolder } from '../run/end-lines.ts';
+import { isFolderOutdated } from '../run/end-lines.ts';
 import { openView } from '../views/commands.ts';
 
 /** At a stop, the footer names no more choices than the page. */
@@ -146,7 +146,7 @@ const reportPageBindings: readonly KeyBinding[] = [
     footer: 'drift',
     description: 'show drift: your files may still name the old versions',
     yields: true,
-    unavailable: (screen) => (findOutdatedFolder(screen) === null ? 'no folder to update' : null),
+    unavailable: (screen) => (isFolderOutdated(screen) ? null : 'no folder to update'),
     run: (screen) => openView(screen, 'drift'),
   },
   {

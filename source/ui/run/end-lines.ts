@@ -18,16 +18,15 @@ import { type ResultSummary, resultSummaryLines } from '../text/summary.ts';
 import { findDismissBlocker, findRunUncordonBlocker } from './commands.ts';
 import type { RunBodyInput } from './run-body.ts';
 
-/** Returns the config folder if its files may still name the versions from before the run, or null. */
-export function findOutdatedFolder(screen: Screen): string | null {
+/** Whether the files of the config folder may still name the versions from before the run. */
+export function isFolderOutdated(screen: Screen): boolean {
   const state = getRunProgress(screen.upgrade.run.getState())?.state;
   const { folder } = screen.sources.drift.getState();
-  if (!state || !isRunComplete(state) || folder.kind !== 'read') return null;
-  return state.plan.step !== null || getKubeUpgrade(state.plan.task) !== null ? sanitizeLine(folder.path) : null;
+  if (!state || !isRunComplete(state) || folder.kind !== 'read') return false;
+  return state.plan.step !== null || getKubeUpgrade(state.plan.task) !== null;
 }
 
 function listNextSteps(screen: Screen, { state, report }: RunProgress): ResultSummary['next'] {
-  const folder = findOutdatedFolder(screen);
   const isOnPath = isRunComplete(state) && describeNextUpgradeStep(state) !== null;
   const isKubernetes = getKubeUpgrade(state.plan.task) !== null;
   const isUnfinished = !isRunComplete(state) && (state.plan.task.kind === 'upgrade' || isKubernetes);
@@ -42,9 +41,9 @@ function listNextSteps(screen: Screen, { state, report }: RunProgress): ResultSu
     [canPlan && isOnPath, keyLabel('new-plan', 'n'), 'plan the next step of the upgrade path'],
     [canPlan && isUnfinished, keyLabel('new-plan', 'n'), 'plan the rest of the upgrade'],
     [
-      folder !== null,
+      isFolderOutdated(screen),
       keyLabel('compare', 'c'),
-      `show the drift from ${folder}, which may still name the old versions; ${keyLabel('write-versions', 'v')} on that page updates them`,
+      'show drift: your config files may still name the old versions',
     ],
     [report !== null, formatKey('enter'), 'read the full report'],
   ] as const;
@@ -63,7 +62,7 @@ function listReportFacts(ended: RunReport, reported: readonly SummaryItem[]): Re
     [
       'installer',
       stale.length > 0 &&
-        `still the old image in the configuration of ${joinFirst(stale, 3)}; the report has the patch`,
+        `the machine config of ${joinFirst(stale, 3)} still names the old image; the report has a patch for that`,
     ],
     ['snapshot', snapshot?.path],
     ...reported.filter(([label]) => label === 'report'),
@@ -119,7 +118,7 @@ export function endedRunLines({ screen, run, columns, isBrief }: RunBodyInput): 
   // The follow-up tasks for the manifests and the config folder are not listed, as this page offers a key for each.
   const coveredByKeys = getKubeUpgrade(state.plan.task) ? state.plan.afterwards.map(({ words }) => words) : [];
   const unlisted = [...undoHints, ...coveredByKeys];
-  const failedStep = state.nodes[state.at]?.state === 'failed' ? getOwnStep(run) : null;
+  const failedStep = state.nodes[state.at]?.state === 'failed' && !state.step?.isEndChosen ? getOwnStep(run) : null;
   const summary = {
     isComplete: hasRunSucceeded(state),
     headline: null,

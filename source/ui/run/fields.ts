@@ -59,7 +59,7 @@ const nodeOrRowField: FieldDefinition = {
   label(screen, field) {
     const label = nodeConfirmField.label(screen, field);
     const rowWord = getRowWord(screen);
-    return rowWord && isRowShown(screen) ? label.replace(/:$/, `, or ${rowWord} for all remaining workers:`) : label;
+    return rowWord && isRowShown(screen) ? label.replace(/:$/, `, or "${rowWord}" for all remaining workers:`) : label;
   },
   submit(screen, field) {
     const { text } = field.state;

@@ -113,7 +113,7 @@ function betweenNodesLines(input: RunBodyInput): readonly Line[] {
     ...liveComparisonLines(input),
     ...summary,
     ...bulletLines(listDistinctRemedies(awaited), columns, '→', 'plain'),
-    ...(input.overview.row || run.state.row ? [] : [toLine(` Then you are asked about ${next}.`, 'dim')]),
+    ...(input.overview.row || run.state.row ? [] : [toLine(` After this wait, you are asked about ${next}.`, 'dim')]),
     ...choiceLines(input, ['override']),
     ...evidenceLines(input),
   ];

@@ -61,7 +61,7 @@ function runPromptAdapter(view: ViewStore, run: Pick<RunSource, 'getState'>, ope
     change: (asked) => view.setState(({ upgrade }) => ({ upgrade: { ...upgrade, run: { ...upgrade.run, ...asked } } })),
     dropField: () =>
       view.setState(({ pageViews }) => ({
-        note: 'the run has moved on; the question is no longer open',
+        note: 'too late to confirm: the run has moved on',
         pageViews: { ...pageViews, run: initialPageViewState },
       })),
     openField,

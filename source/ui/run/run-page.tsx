@@ -146,7 +146,7 @@ export function RunPage({
       {field ?? (question && <LineText line={question} />)}
       {hasChangeTable && (
         <Box flexDirection="column" marginTop={1}>
-          <TitleRule title="what changed" columns={columns} />
+          <TitleRule title="side effects" columns={columns} />
           <ShortTable headings={changeHeadings} rows={changes} columns={columns} />
         </Box>
       )}

@@ -221,7 +221,7 @@ describe('the status of a run', () => {
       'drain: default/web has been waiting for 1 min: disruption budget default/web allows no eviction',
     );
     expect(lines.join('\n')).not.toContain('soon');
-    expect(fullRunStatusLines(view, { at, blocked }).join('\n')).toContain('Wait: ');
+    expect(fullRunStatusLines(view, { at, blocked }).join('\n')).toContain('Either wait: ');
   });
 
   it('prints no heartbeat while waiting for the user', () => {

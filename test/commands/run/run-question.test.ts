@@ -31,7 +31,7 @@ describe('the prompt of a run', () => {
       'Warning: certificate expires in 27 days',
       'While m1mac is down: etcd 2/3, can lose 0',
       'Will run: talosctl upgrade -n 10.0.0.3',
-      'Only m1mac will be upgraded.',
+      'You confirm only m1mac now.',
       'down until m1mac is back: db (local volume)',
       'Type m1mac to upgrade it, or "skip", "pause" or "abort".',
     ]);

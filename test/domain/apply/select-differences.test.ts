@@ -23,7 +23,7 @@ describe('differences that are not applied', () => {
       'v1alpha1 cluster.apiServer.image',
       'registry.k8s.io/kube-apiserver:v1.33.5',
       `registry.k8s.io/kube-apiserver:v1.34.1@sha256:${'ab'.repeat(32)}`,
-      'cluster.apiServer.image stays at v1.34.1: v1.33.5 would downgrade Kubernetes',
+      'cluster.apiServer.image stays at v1.34.1: v1.33.5 in your files would downgrade Kubernetes',
     ],
     [
       'KubeletConfig image',
@@ -86,7 +86,7 @@ describe('findNeededUpgrade', () => {
     const image = 'factory.talos.dev/installer/bbb:v1.13.3';
     expect(findNeededUpgrade([talos], image)).toBeNull();
     expect(selectDifferencesToApply([talos], false).notes).toEqual([
-      'Talos stays at v1.13.9: v1.13.3 would downgrade Talos',
+      'Talos stays at v1.13.9: v1.13.3 in your files would downgrade Talos',
     ]);
     const schematic = difference('running schematic', 'bbb', 'aaa');
     expect(findNeededUpgrade([talos, schematic], image)?.target).toEqual({

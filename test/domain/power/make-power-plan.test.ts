@@ -264,7 +264,7 @@ describe('a shutdown', () => {
     const broken = check(plan, 'quorum').findings.filter(({ status }) => status === 'blocked');
     expect(broken.map(({ address }) => address)).toEqual(['10.0.0.3']);
     expect(plan.afterwards.map(({ words }) => words)).toEqual([
-      'Power them on by hand or through the BMC; Talos cannot.',
+      'Power the machines on by hand or through the BMC; Talos cannot.',
     ]);
   });
 
@@ -343,7 +343,7 @@ describe('a reset', () => {
     expect(node?.does).toEqual([
       'Its pods are evicted (cordon and drain).',
       'Its etcd member leaves the cluster.',
-      'The whole system disk is wiped, including Talos. User disks are kept.',
+      'The whole system disk is wiped, including Talos. No user disk is named, so all are kept.',
       'The machine powers off.',
       'This cannot be undone.',
     ]);
@@ -357,7 +357,7 @@ describe('a reset', () => {
       summary: 'cp-2 leaves etcd; 2 members stay, and etcd cannot lose another',
     });
     expect(plan.afterwards.map(({ words }) => words)).toEqual([
-      'The Node object cp-2 stays in Kubernetes. Delete it: kubectl delete node cp-2, or D on its row.',
+      'The Node object cp-2 stays in Kubernetes. Delete it: kubectl delete node cp-2, or D in the node list.',
     ]);
   });
 
@@ -392,7 +392,7 @@ describe('a reset', () => {
     expect(plan.nodes[0]?.does).toEqual([
       'Its pods are evicted (cordon and drain).',
       'Its etcd member leaves the cluster.',
-      'The whole system disk is wiped, including Talos. User disks are kept.',
+      'The whole system disk is wiped, including Talos. No user disk is named, so all are kept.',
       'The machine powers off.',
       'This cannot be undone.',
     ]);
@@ -415,7 +415,7 @@ describe('a reset', () => {
     expect(plan.nodes[0]?.does).toEqual([
       'The node is not drained; its pods stop with it.',
       'It is the last control plane, so etcd and the cluster are lost.',
-      'The whole system disk is wiped, including Talos. User disks are kept.',
+      'The whole system disk is wiped, including Talos. No user disk is named, so all are kept.',
       'The machine powers off.',
       'This cannot be undone.',
     ]);

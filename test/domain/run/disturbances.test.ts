@@ -88,7 +88,7 @@ describe('an unreachable control plane', () => {
 });
 
 describe('an etcd quorum problem during a run', () => {
-  const lost = 'etcd lost its quorum: only 1 of 3 were healthy, and it needs 2';
+  const lost = 'etcd lost its quorum during the run (1 of 3 healthy, 2 needed)';
   const quorumIn = (now: readonly NodeRecord[], at: string | null, before = baseline) =>
     listDisturbances(before, lookAt(now), at).filter((reason) => reason.includes('quorum'));
 
@@ -140,7 +140,7 @@ describe('an etcd quorum problem during a run', () => {
     const before = observeCluster([one], summarizeEtcd([one], members));
     expect(listDisturbances(before, look, one.address)).toEqual([]);
     expect(listDisturbances(before, look, null)).toEqual([
-      'etcd lost its quorum: only 0 of 1 were healthy, and it needs 1',
+      'etcd lost its quorum during the run (0 of 1 healthy, 1 needed)',
     ]);
   });
 
@@ -151,7 +151,7 @@ describe('an etcd quorum problem during a run', () => {
       return { ...node, facts: { ...node.facts, etcdStatus: ok({ ...etcdStatus.value, leaderId: null }) } };
     });
     expect(quorumIn(electing, '10.0.0.1')).toEqual([]);
-    expect(quorumIn(electing, null)).toEqual(['etcd lost its quorum: only 0 of 3 were healthy, and it needs 2']);
+    expect(quorumIn(electing, null)).toEqual(['etcd lost its quorum during the run (0 of 3 healthy, 2 needed)']);
   });
 
   it('is not reported without the member list', () => {

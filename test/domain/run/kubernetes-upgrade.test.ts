@@ -133,7 +133,7 @@ describe('confirming the upgrade of a Kubernetes component', () => {
 
   it('lists the nodes that follow without another prompt', () => {
     expect(getRunConfirmationText(asked('kube-apiserver').state())?.scope).toMatch(
-      new RegExp(`After ${names[0]}, the same follows on ${names[1]}, unless`),
+      new RegExp(`^${names[1]} will follow without a question, unless`),
     );
     expect(getRunConfirmationText(asked('kubelet').state())?.scope).toMatch(`Only ${names[0]} will be configured`);
   });

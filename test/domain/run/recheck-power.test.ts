@@ -98,7 +98,7 @@ it('lists the effects on the node separately from what stays available', () => {
   expect(found?.does).toContain('This cannot be undone.');
   // Its member leaves etcd, so "2 of 3" would be wrong.
   expect(found?.meanwhile).toEqual([]);
-  const forced = recheckOf({ ...scene, task: { ...reset, graceful: false } });
+  const forced = recheckOf({ ...scene, task: { ...reset, graceful: false } as typeof reset });
   expect(forced.found?.meanwhile).toEqual(['etcd keeps quorum (2 of 3), with none to spare']);
 });
 

@@ -200,3 +200,15 @@ describe('a failed step', () => {
     expect(new Set(conditions.map((one) => stopOf(failedIn(one)).headline.text)).size).toBe(conditions.length);
   });
 });
+
+it('puts what is wrong with a node before what could not be compared', () => {
+  const text = 'its disks are not compared yet';
+  const unread = { key: 'unread hardware', node: 'm1mac', verdict: 'settling', text, extent: 0 } as const;
+  const stoppedWith = (...reasons: string[]) => failedIn('not well', { reasons }, comparing(unread));
+  expect(stopOf(stoppedWith(text)).brief).toBe('stopped: the state of the cluster is unknown');
+  expect(overviewOf(stoppedWith(text)).nodes[0]?.status).toBe('not fully checked');
+  expect(stopOf(stoppedWith('its etcd member is gone', text))).toMatchObject({
+    brief: 'stopped: m1mac is degraded',
+    causes: [expect.stringMatching(/^its etcd member is gone/)],
+  });
+});

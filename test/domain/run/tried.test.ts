@@ -171,11 +171,11 @@ describe('the question before a node', () => {
 
   it.each([
     [
-      '2 applications have run on v1.13.3 for 6 min.',
+      'Tested so far: 2 applications have run on v1.13.3 for 6 min.',
       { 'Deployment a/a': readyFor(6), 'StatefulSet a/b': readyFor(6.5) },
     ],
     [
-      '2 applications have run on v1.13.3 for up to 9 min.',
+      'Tested so far: 2 applications have run on v1.13.3 for up to 9 min.',
       { 'Deployment a/a': readyFor(1), 'Deployment a/b': readyFor(9) },
     ],
     [

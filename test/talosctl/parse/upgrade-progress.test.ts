@@ -253,6 +253,12 @@ describe.each([
 });
 
 describe('a drain that does not end', () => {
+  it('is reported as a timeout, with its pod and without the rate limiter', () => {
+    expect(toldBy('v1.13.3', 'upgrade-drain-blocked', 'upgrade').problems).toMatchObject([
+      { message: 'the drain timed out waiting for default/web-6d4cf56db6-00002' },
+    ]);
+  });
+
   it.each([
     ['upgrade-drain-blocked', /would exceed context deadline$/],
     ['upgrade-killed-in-drain', /^global timeout reached: 5m0s$/],

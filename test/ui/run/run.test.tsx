@@ -88,7 +88,7 @@ describe('waiting for storage', () => {
     );
     const { app, run } = await open({ kind: 'ours', run: progressOf(state) });
     expect(app.lastFrame()).toMatch(
-      /Vault is rebuilding a\s+→ add a disk\s+Then you are asked about m1mac\.\s+o {2}stop waiting/,
+      /Vault is rebuilding a\s+→ add a disk\s+After this wait, you are asked about m1mac\.\s+o {2}stop waiting/,
     );
     await type(app, 'ooverride\r');
     expect(reported(run)).toEqual([]);
@@ -497,7 +497,7 @@ describe('a node that has failed', () => {
     const { app } = await open({ kind: 'ours', run: progressOf(state) });
     expect(app.lastFrame()).toContain('Stopped before m1mac goes down.');
     expect(app.lastFrame()).toContain('intel is not responding');
-    expect(app.lastFrame()).toMatch(/▸ m1mac .*not upgraded/);
+    expect(app.lastFrame()).toMatch(/▸ m1mac .*waiting/);
   });
 
   it('shows what disrupted the run before the talosctl errors', async () => {
@@ -518,7 +518,7 @@ describe('a node that has failed', () => {
     expect(app.lastFrame()).toContain('✖ ryzen stopped responding');
     await app.press('d');
     const frame = app.lastFrame();
-    expect(frame).toContain('✖ talosctl: no space left on device (the boot partition is small)');
+    expect(frame).toContain('✖ talosctl: no space left on device');
     // It may only follow from that.
     expect(frame.indexOf('✖ ryzen stopped responding')).toBeLessThan(frame.indexOf('✖ talosctl:'));
   });

@@ -76,10 +76,11 @@ export const upgradeStepDefinition: StepKindDefinition = {
 };
 
 function describeRepairReboot(turn: CurrentStep): string {
-  const reboots =
-    listRepairDrainFlags(turn).length > 0 ? 'drains it if possible, and reboots it' : 'reboots it, without a drain,';
-  const installed = turn.nodeState.condition === 'perhaps installed' ? 'if that is installed' : 'which is installed';
-  return `${reboots} into ${turn.node.toVersion}, ${installed}.`;
+  const doubt = turn.nodeState.condition === 'perhaps installed' ? ', if that is installed' : '';
+  const reboots = `reboots it into ${turn.node.toVersion}${doubt}.`;
+  return listRepairDrainFlags(turn).length > 0
+    ? `drains it if possible, and ${reboots}`
+    : `${reboots} It goes down without a drain: its pods stop, despite any disruption budget.`;
 }
 
 /** A rollback expects only a version, because nothing else is known about the previous installation. */
