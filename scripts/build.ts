@@ -1,5 +1,5 @@
 import { globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { type BuildOptions, build, type Plugin } from 'esbuild';
+import { type BuildOptions, build, type Plugin, transform } from 'esbuild';
 import { manualPages } from '../source/commands/docs/pages.ts';
 import { forNode, joinStages } from './join-stages.ts';
 import { keptCleanTexts, keptTexts } from './kept-frames.ts';
@@ -52,6 +52,16 @@ const lateStringWidth: Plugin = {
   },
 };
 
+/** V8 keeps the text of all code in memory, and each name in it once more. Our own names stay, for the traces of --debug. */
+const shortLibraryNames: Plugin = {
+  name: 'short-library-names',
+  setup({ onLoad }) {
+    onLoad({ filter: /\/node_modules\/.*\.[cm]?js$/, namespace: 'file' }, async ({ path }) => ({
+      contents: (await transform(readFileSync(path, 'utf8'), { minifyIdentifiers: true })).code,
+    }));
+  },
+};
+
 const options = {
   ...forNode,
   outdir: 'dist',
@@ -71,7 +81,7 @@ const options = {
   banner: {
     js: "import { createRequire as createRequireOfBundle } from 'node:module';const require = createRequireOfBundle(import.meta.url);",
   },
-  plugins: [withoutDevtools, requiredBuiltins, lateStringWidth, keptTexts, keptCleanTexts],
+  plugins: [withoutDevtools, requiredBuiltins, lateStringWidth, keptTexts, keptCleanTexts, shortLibraryNames],
 } satisfies BuildOptions;
 
 // Executables and packages for a release stay.
