@@ -12,7 +12,7 @@ import {
   reportedWith,
   stopAtGate,
 } from './overview-lab.ts';
-import { newVersion, oldVersion, rolledBack, step, working } from './run-lab.ts';
+import { newVersion, oldVersion, rolledBack, step, upgraded, working } from './run-lab.ts';
 
 const stopOf = (state: RunState, errors: readonly string[] = []): RunStop =>
   describeStop(state, { ...noTalosctlResult, errors }) ?? expect.unreachable();
@@ -211,4 +211,53 @@ it('puts what is wrong with a node before what could not be compared', () => {
     brief: 'stopped: m1mac is degraded',
     causes: [expect.stringMatching(/^its etcd member is gone/)],
   });
+});
+
+it('advises on talosctl’s error only if that is the cause', () => {
+  const listAdvice = (state: RunState) =>
+    overviewOf(state, { reported: reportedWith('no space left', 'free some') }).stop?.notes.filter(
+      ({ role }) => role === 'advice',
+    );
+  expect(listAdvice(failedIn('untouched'))).toEqual([{ role: 'advice', text: 'free some' }]);
+  expect(listAdvice(failedIn('does not answer', { reasons: ['not responding'] }))).toEqual([]);
+});
+
+it.each([
+  ['a link of the same node', { key: 'link eth0' }, true],
+  ['a link that is fine', { key: 'link eth0', verdict: 'fine' }, false],
+  ['a link of another node', { key: 'link eth0', node: 'intel' }, false],
+  ['a label', { key: 'label gpu' }, false],
+] as const)('puts a settling difference before the pods that fail, if it is %s: %#', (_, changes, isFirst) => {
+  const pods = { key: 'pod flannel', node: 'm1mac', verdict: 'worse', text: 'pods', extent: 1 } as const;
+  const basic = { ...pods, verdict: 'settling', text: 'basic', ...changes } as const;
+  const { causes } = stopOf(failedIn('not well', {}, comparing(pods, basic)));
+  expect(causes).toEqual(isFirst ? ['m1mac: basic', 'm1mac: pods'] : ['m1mac: pods']);
+});
+
+it.each([
+  ['has not rebooted', null, 'warning'],
+  ['has rebooted', upgraded, 'fact'],
+])('says whether a talosctl that still runs is a danger to a node that %s', (_, observation, role) => {
+  const { notes } = stopOf(failedIn('not well', { observation }, {}, { end: null }));
+  expect(notes.filter(({ text }) => text.startsWith('talosctl')).map((one) => one.role)).toEqual([role]);
+});
+
+it('says to fix another node first, but not the node of the step', () => {
+  const state = failedIn('left cordoned');
+  const listAdvice = (at: number) =>
+    overviewOf(state, { nodeProblems: new Map([[state.plan.nodes[at]?.address ?? '', 'not responding']]) })
+      .stop?.notes.filter(({ role }) => role === 'advice')
+      .map(({ text }) => text);
+  expect([listAdvice(0), listAdvice(1)]).toEqual([[], ['Fix intel first, then check again.']]);
+});
+
+it('doubts an upgraded node while its pods are not ready, and then gives no time left', () => {
+  const run = afterFirstNode();
+  run.send({
+    type: 'compared',
+    comparison: { workloads: null, differences: [failingOn('m1mac', { verdict: 'settling' })] },
+  });
+  const { nodes, progress } = overviewOf(run.state(), { turns: [{ startedAt: 0, endedAt: 60_000 }] });
+  expect(nodes[0]).toMatchObject({ mark: 'doubtful', status: 'pods are not ready here' });
+  expect(progress).toEqual(['1 of 3 upgraded']);
 });
