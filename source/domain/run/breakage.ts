@@ -43,7 +43,8 @@ export function describeDamage(
   { broke = [], downtime = [] }: { readonly broke?: readonly string[]; readonly downtime?: readonly Downtime[] },
   maxLines: number,
 ): readonly string[] {
-  const down = downtime.flatMap(({ workload, last }) => (last === 'down' ? getAppName(workload) : []));
+  // A Service often has the name of its workload.
+  const down = [...new Set(downtime.flatMap(({ workload, last }) => (last === 'down' ? getAppName(workload) : [])))];
   return [
     ...limitLines(
       broke.map((text) => `what stopped the run: ${text}`),
