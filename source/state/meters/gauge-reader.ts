@@ -32,6 +32,8 @@ const retryDelayMs = 60_000;
 const gaugeNames = Object.keys(intervalMsByGauge) as readonly GaugeName[];
 /** Gauges that need one call per node are read for all nodes only up to this cluster size. */
 export const maxNodesReadIndividually = 6;
+/** One call reads the name servers of this many nodes, one after another. */
+const maxNodesForNameServers = 100;
 /** Reads start once the selection has not moved for this long. */
 const readDebounceMs = 700;
 /** The time between the two samples that a rate or an outage needs. */
@@ -62,7 +64,7 @@ interface GaugeReaderOptions {
 export const isReadyForGauges = ({ contact, facts }: NodeRecord): boolean =>
   contact.state === 'answering' && facts.cpu.status !== 'loading';
 
-/** Reads /var, name servers, temperatures, network rates and the busiest pods. A value that nothing on the screen uses is not read. */
+/** Reads /var, name servers, temperatures, network rates and the busiest pods. What the screen does not use is not read. */
 export class GaugeReader {
   readonly #options: GaugeReaderOptions;
   readonly #entries = new Map<string, NodeGaugeState>();
@@ -127,7 +129,7 @@ export class GaugeReader {
     const isFull = ({ address }: NodeGaugeState): boolean => selectFullDisk(state, address) !== null;
     void this.#readDisks(this.#takeDue('disk', entries, (entry) => isSmall || isShown(entry) || isFull(entry)));
     const needsNameServers = (entry: NodeGaugeState): boolean =>
-      entry.wasSilent === true || (state.allowance.background && (isSmall || isShown(entry)));
+      entries.length <= maxNodesForNameServers || isShown(entry) || entry.wasSilent === true;
     void this.#readNameServers(this.#takeDue('silentNameServers', entries, needsNameServers));
     for (const entry of this.#takeDue('traffic', entries, isCard)) void this.#readTraffic(entry);
     const hasPods = ({ address }: NodeGaugeState): boolean =>

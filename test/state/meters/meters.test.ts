@@ -160,6 +160,15 @@ describe('the gauges', () => {
     expect(selectProblems(lab.state())).toEqual([]);
   });
 
+  it('find a node without DNS in a larger cluster, even off the screen', async () => {
+    const scenario = createFleetScenario(12, now);
+    const rows = scenario.nodes.map(({ address }) => address);
+    const lab = start({ scenario, nodes: rows, endpoints: rows.slice(0, 3) });
+    lab.runner.fault({ name: 'name-servers-down', node: rows[9] ?? '' });
+    await pass(12_000);
+    expect(selectProblems(lab.state())).toMatchObject([{ name: 'dns', node: rows[9] }]);
+  });
+
   it('raise no alarm for name servers that are silent at one read only', async () => {
     const lab = start();
     const seen = new Set<string>();
