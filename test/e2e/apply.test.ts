@@ -49,7 +49,7 @@ it.concurrent('applies configuration drift from the TUI: one node with a reboot,
   await sees(/Apply · homelab · \d nodes · ✔ ready/);
   await run.start('R start');
   await run.asked('intel');
-  await sees('machine.nodeLabels.gpu: i915, new');
+  await sees('machine.nodeLabels.gpu: i915 (new)');
   await run.confirm('intel');
   await sees('takes effect with this reboot');
   await run.confirm('intel');
@@ -145,7 +145,7 @@ it.concurrent('the CLI resumes an interrupted run before it handles the requeste
   const second = lab.open(['apply', 'intel']);
   await second.waitFor(/this comes first; then intel is compared with the folder/);
   await answerPlainly(second, apply, 'm1mac', keep);
-  await answerPlainly(second, keep, 'm1mac', /intel: 2 changes, staged/);
+  await answerPlainly(second, keep, 'm1mac', /intel: 2 changes, active after a reboot/);
   await answerPlainly(second, /Type "start" or "quit"/, '2', /nothing is in progress|nothing was started/);
   expect(await second.waitForExit()).toMatchObject({ exitCode: 1 });
   expect(applied(lab)).toEqual(['try', 'no-reboot']);

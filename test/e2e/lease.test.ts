@@ -4,7 +4,7 @@ import { closeRunPractices, openRunPractice } from '../helpers/run-practice.ts';
 
 afterAll(closeRunPractices);
 
-const held = /admin@laptop holds the cluster's lease/;
+const held = /admin@laptop is changing .*, and holds the cluster's lease/;
 
 it.concurrent('scripts end with exit code 1 while another computer has the lease', async () => {
   const lab = await openRunPractice();

@@ -157,7 +157,7 @@ it.concurrent('stops and retries a hanging shutdown, and shows the node healthy 
   await endTalosctl(run);
   await sees('What you can do:');
   lab.practice.clearFaults();
-  await sees(/r {2}retry.*\s+Checks intel again/);
+  await sees(/r {2}retry.*\s+Checks and asks first/);
   run.key('r');
   await run.confirm('intel');
   await sees(/✔ intel .*shut down, now offline/);

@@ -47,7 +47,7 @@ export const isSameHolder = (a: LeaseHolder | null | undefined, b: LeaseHolder |
 export const isHeldByOther = (holder: LeaseHolder, { identity, takeFrom }: LeaseRequest, now: number): boolean =>
   holder.identity !== identity && holder.until > now && !isSameHolder(holder, takeFrom);
 
-/** Returns e.g. "admin@laptop is changing intel, and holds the cluster's lease". The identity ends with a hash. */
+/** Returns e.g. "admin@laptop". The identity ends with a hash. */
 export const formatLeaseOwner = ({ identity }: LeaseHolder): string => identity.replace(/_[^_]+$/, '');
 
 export const describeLeaseHolder = (holder: LeaseHolder): string =>

@@ -135,7 +135,7 @@ describe('confirming the upgrade of a Kubernetes component', () => {
     expect(getRunConfirmationText(asked('kube-apiserver').state())?.scope).toMatch(
       new RegExp(`^${names[1]} will follow without a question, unless`),
     );
-    expect(getRunConfirmationText(asked('kubelet').state())?.scope).toMatch(`Only ${names[0]} will be configured`);
+    expect(getRunConfirmationText(asked('kubelet').state())?.scope).toMatch(`You confirm only ${names[0]} now`);
   });
 
   it('does not cover a node whose check has new warnings', () => {

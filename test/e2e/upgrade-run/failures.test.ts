@@ -36,7 +36,7 @@ it.concurrent('a version that breaks the network stops the run at its first node
   await run.sees(/waiting: pod \S+kube-flannel/);
   await run.sees('W stop waiting');
   run.key('W');
-  await run.sees('✖ Stopped: intel is worse than before the upgrade.');
+  await run.sees('✖ Stopped: intel has a new problem since the upgrade to v1.13.3.');
   await run.sees(/kube-flannel-\d+ is not ready: CrashLoopBackOff/);
   await run.sees('Z  roll intel back to v1.13.1');
   run.key('Z');

@@ -16,7 +16,7 @@ it('a pending confirmation handles quorum loss, pause, skip, quit, other session
   await sees('✖ Stopped before intel goes down.');
   // The header is painted later than the run: what it shows of before the loss is no news of its end.
   await sees(/etcd \d\/3, no quorum/);
-  await expect.poll(() => JSON.stringify(lab.journal())).toContain('etcd has lost its quorum');
+  await expect.poll(() => JSON.stringify(lab.journal())).toContain('etcd lost its quorum');
   lab.practice.clearFaults();
   await sees(/etcd 3\/3.* ● healthy/);
   key('p');
@@ -28,7 +28,7 @@ it('a pending confirmation handles quorum loss, pause, skip, quit, other session
   await run.asked('intel');
   await run.otherKeys();
   key('s');
-  await sees('Leaves intel as it is; m1mac is checked next, and asks for confirmation.');
+  await sees('Leaves intel as it is; you are asked about m1mac next.');
   key('\x1b');
   await run.asked('intel');
   await run.choose('s', 'skip');
