@@ -18,6 +18,8 @@ import {
   failingContact,
   homelabMembers,
   homelabNode,
+  member,
+  memberId,
   ok,
   readAt,
   silentMember,
@@ -92,6 +94,18 @@ describe('during a planned reboot of the only control plane', () => {
     );
     const accessFailure = { ...noEndpoint, kind: 'certificate-expired' } as const;
     expect(getSoleControlPlaneNotice({ ...state, accessFailure }, [reboot])).toBeNull();
+  });
+});
+
+describe('during a planned reboot of one of three control planes', () => {
+  const reboot = { address: addresses.intel, activity: 'rebooting', text: 'rebooting intel', isInProgress: true };
+
+  it.each([
+    ['names the reboot if etcd has no alarm', [], '◆ rebooting intel'],
+    ['raises an alarm if etcd is out of space', [{ memberId: memberId('ryzen'), alarm: 'NOSPACE' }], null],
+  ])('the header %s', (_, alarms, text) => {
+    const nodes = [member('ryzen', { alarms }), silentMember('intel', 60_000), member('m1mac', { alarms })];
+    expect(headerText(clusterOf(nodes), reboot)).toBe(text);
   });
 });
 

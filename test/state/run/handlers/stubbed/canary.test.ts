@@ -186,3 +186,22 @@ it.each([
     Array(count).fill(expect.stringMatching(/^worse: the kernel logged: eth0.*12 times on intel/)),
   );
 });
+
+it.each([
+  ['is right', 0],
+  ['is an hour behind', -3_600_000],
+  ['is an hour ahead', 3_600_000],
+])('counts only the kernel errors since the step of a node whose clock %s', (_, clockDifferenceMs) => {
+  const { canary, judge } = openRun();
+  const logError = (at: number, text: string) =>
+    `kern:     err: [${new Date(at + clockDifferenceMs).toISOString()}]: ${text}`;
+  const kernelLog = [logError(Date.now() - 30_000, 'ata1: link is slow during the boot')];
+  for (let round = 0; round < 12; round++) {
+    vi.advanceTimersByTime(30_000);
+    kernelLog.push(logError(Date.now(), 'eth0: Detected Hardware Unit Hang'));
+  }
+  const { diagnosed } = ryzen({ kernelLog });
+  const baseline = { kubernetesName: 'intel', kernelPatterns: [] } as unknown as NodeBaseline;
+  canary.noteKernelLog({ ...diagnosed, node: { ...diagnosed.node, clockDifferenceMs } }, baseline);
+  expect(judge()).toEqual([expect.stringMatching(/^worse: the kernel logged: eth0.*12 times on intel/)]);
+});

@@ -1,4 +1,5 @@
 import { expect, it, vi } from 'vitest';
+import { podNetworkKey } from '../../../../../source/domain/compare/path-record.ts';
 import type { NetworkBaseline } from '../../../../../source/domain/pod-network/types.ts';
 import { listReturnedNodes } from '../../../../../source/domain/run/comparison.ts';
 import type { HandlerOptions } from '../../../../../source/state/run/effect-handlers.ts';
@@ -44,6 +45,19 @@ it('calls a node worse if its pods stay silent for two minutes', async () => {
     differences: [{ verdict: 'worse' }],
     counts: { new: { reachable: 0, tested: 1 } },
   });
+});
+
+it.each([
+  ['still tests a node if a loss was accepted only on another node', 'intel', 1, ['settling']],
+  ['does not test a node whose own loss was accepted', 'm1mac', 1, []],
+  ['does not test a node if a loss on another node was accepted for all nodes', 'intel', null, []],
+])('%s', async (_, node, extent, verdicts) => {
+  const { tester } = open('m1mac');
+  const acceptedDifferences = [{ key: podNetworkKey, node, text: '', extent }];
+  const run = { ...afterFirst, networkBaseline: { web: reached }, acceptedDifferences };
+  const changed = listReturnedNodes(run, false);
+  const report = await tester.test(run, reading, { changed, isLatestBack: true }, signal);
+  expect(report?.differences.map(({ verdict }) => verdict)).toEqual(verdicts);
 });
 
 it('sends nothing if nothing was ever reached, or before the kubelet has reported', async () => {
