@@ -79,27 +79,31 @@ const simulated = [
   'test/simulated/**/*.test.ts',
 ];
 
-/** These wait for supervisors and calls of talosctl that are real processes. */
+/** These test one part with real processes: a supervisor, talosctl, sshd or a terminal. */
 const withProcesses = [
+  'test/helpers/pty.test.ts',
+  'test/jump/with-sshd/*.test.ts',
   'test/run-step/**/*.test.ts',
   'test/simulator/{deploy-process,upgrade-process,practice}.test.ts',
   'test/state/run/{lock,real-steps}.test.ts',
   'test/talosctl/process-runner.test.ts',
+  'test/terminal/in-pty/*.test.ts',
 ];
 
 /** What only computes gets a core for each file, before the terminals start. Beside dozens of programs it would starve. */
 const computing = { testTimeout: 300_000, hookTimeout: 300_000 };
 
-const slowWithOwnModules = ['test/state/run/survive.test.ts', 'test/ui/upgrade/overloaded.test.ts'];
+const slowWithOwnModules = ['test/state/run/survive.test.ts'];
 
-const wholeProgram = {
+const buildOnce = 'test/helpers/build-once.ts';
+
+const realTime = {
   // A smaller heap makes the start of each child process cheaper.
   execArgv: [...preloads, '--single-threaded-gc'],
   // They wait most of their time, for clusters and terminals: each core has work for several files.
   maxWorkers: 3 * availableParallelism(),
   maxConcurrency: 2,
   sequence: { groupOrder: 1 },
-  globalSetup: ['test/helpers/build-once.ts'],
   testTimeout: 300_000,
   hookTimeout: 300_000,
 };
@@ -112,15 +116,16 @@ const withOwnModules = [
 ];
 
 /** These files are small but take longest. If they started last, the cores would be idle while they end. */
-const longRunningPattern =
-  /kill|journey|power|upgrade|kubernetes|recovery|restore|notify|deploy|guard|logs|drain|manual|install|app-watch|jump\//;
+const longRunningPattern = /app-watch|upgrade|kill|jump|survive|overloaded|storage|manual|power|guard|install/;
 
 class LongRunningFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const isLong = ({ moduleId }: TestSpecification) =>
       Number(
         slowWithOwnModules.some((file) => moduleId.endsWith(file)) ||
-          longRunningPattern.test(moduleId.split(/\/test\/(?:e2e|real|simulated)\//)[1] ?? ''),
+          longRunningPattern.test(
+            moduleId.split(/\/test\/(?:e2e|real|simulated|scenarios|jump|run-step)(?=\/)/)[1] ?? '',
+          ),
       );
     return (await super.sort(files)).sort((a, b) => isLong(b) - isLong(a));
   }
@@ -138,7 +143,7 @@ export default defineConfig({
           name: 'fast',
           include: ['test/**/*.test.{ts,tsx}'],
           exclude: [
-            'test/{cli,e2e,real,release}/**',
+            'test/{scenarios,e2e,real,release}/**',
             ...simulated,
             ...withProcesses,
             ...slowScreens,
@@ -168,24 +173,35 @@ export default defineConfig({
       {
         test: {
           ...native,
-          ...wholeProgram,
-          name: 'cli',
-          include: ['test/cli/*.test.ts'],
-          // A command runs in the test's own process, and takes over its environment and output.
-          maxConcurrency: 1,
-          env: { ...shared.env, TALOS_TUI_TEST_SPEED: '3' },
-          execArgv: [...wholeProgram.execArgv, '--import=./test/helpers/in-process/load.ts'],
-          setupFiles: [...native.setupFiles, 'test/helpers/in-process/run.ts'],
+          ...computing,
+          name: 'scenarios',
+          execArgv: [
+            ...native.execArgv,
+            '--initial-old-space-size=1000',
+            '--invocation-count-for-turbofan=30000',
+            '--no-flush-bytecode',
+          ],
+          include: ['test/scenarios/**/*.test.ts'],
+          globalSetup: [buildOnce, 'test/helpers/simulation/bundles.ts'],
+          setupFiles: [...native.setupFiles, 'test/helpers/simulation/setup.ts'],
         },
       },
-      { test: { ...native, ...wholeProgram, name: 'e2e', include: ['test/e2e/**/*.test.{ts,tsx}', ...withProcesses] } },
       {
         test: {
           ...native,
-          ...wholeProgram,
+          ...realTime,
+          name: 'e2e',
+          globalSetup: [buildOnce, 'test/helpers/build-terminal-programs.ts'],
+          include: ['test/e2e/**/*.test.{ts,tsx}', ...withProcesses],
+        },
+      },
+      {
+        test: {
+          ...native,
+          ...realTime,
           name: 'real',
           include: ['test/real/**/*.test.ts'],
-          globalSetup: [...wholeProgram.globalSetup, 'test/real/helpers/programs.ts'],
+          globalSetup: [buildOnce, 'test/real/helpers/programs.ts'],
         },
       },
       // Only for scripts/check-release.ts, which prepares what they need.

@@ -15,7 +15,6 @@ import type { Failure } from '../domain/failure.ts';
 import type { ClusterMeters } from '../domain/meters/meters.ts';
 import type { Downloader } from '../state/releases/read-lists.ts';
 import type { TalosctlExecutable } from '../talosctl/commands.ts';
-import { withTestServer } from '../talosctl/program-server.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import type { PracticeFaults } from '../ui/core/screen.ts';
 import { configureCommandLines } from './command-lines.ts';
@@ -150,7 +149,7 @@ async function resolveRealCluster(
   } = await resolveJumpSetup({ ...places, flags, newTalosconfig }, handOver, isInstalled);
   // In remote mode, `talosctlPath` may be a path on the jump host.
   const own = typed.jumpHost?.mode === 'remote' ? 'talosctl' : typed.talosctlPath;
-  const { stop, ...program } = withTestServer({ file: own, leadingArguments: [], environment: {} });
+  const program: TalosctlExecutable = { file: own, leadingArguments: [], environment: {} };
   const transport = withOmniSignIn(typed, byJump ?? (await openLocalTransport(typed, program)));
   configureCommandLines({
     settings: typed,
@@ -162,10 +161,7 @@ async function resolveRealCluster(
     places,
   });
   const first = origin ?? { flags, context: typed.context };
-  const close = (): void | Promise<void> => {
-    stop?.();
-    return transport.link?.close();
-  };
+  const close = (): void | Promise<void> => transport.link?.close();
   const { settings, typedNames } = await resolveNodeAddresses(typed, transport, places);
   return {
     settings,

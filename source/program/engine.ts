@@ -13,7 +13,6 @@ import { isClusterFullyRead, stretchDeadline, waitUntilFullyRead } from '../stat
 import { type ApiServerWatch, watchApiServers } from '../state/health/api-servers.ts';
 import { createApiServerProber } from '../state/health/probe-api-servers.ts';
 import { createLogStore, createLogTailer, type LogStore, type LogTailer } from '../state/logs/log-tail.ts';
-import { waitSpeed } from '../state/pause.ts';
 import { selectControlPlanesToTry } from '../state/preflight/cluster-sources.ts';
 import {
   createKubernetesNodePoller,
@@ -41,7 +40,7 @@ import type { RememberedNodes } from './remembered-nodes.ts';
 import { getInitialNodes, type Transport, withDialer } from './transport.ts';
 
 /** Each poll costs only one system call. */
-const filePollIntervalMs = Math.ceil(5000 / waitSpeed);
+const filePollIntervalMs = 5000;
 
 /** Calls back when the file is changed or replaced, even through a symbolic link. Deletion does not count. */
 function watchFileChanges(path: string, callback: () => void): { stop(): void } {

@@ -1,11 +1,5 @@
 import type { DataSource } from './data-source.ts';
 
-/**
- * The clock of deliberate waits, such as grace periods and the pauses between polls. Whole-program tests make it run
- * this many times as fast. Timeouts never use it, because programs and nodes do not get faster with it.
- */
-export const waitSpeed = Math.max(1, Number(process.env.TALOS_TUI_TEST_SPEED) || 1);
-
 export function abortableDelay(ms: number, signal?: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     const end = (): void => {

@@ -115,8 +115,8 @@ export interface TalosctlExecutable {
   readonly leadingArguments: readonly string[];
   /** These variables are added to the environment of every call. */
   readonly environment: Readonly<Record<string, string>>;
-  /** Starts a call more cheaply than by spawning a process. Returns null if this command needs a process. */
-  readonly start?: (args: readonly string[], command: readonly string[]) => RunningChild | null;
+  /** Starts a call more cheaply than by spawning a process. */
+  readonly start?: (args: readonly string[]) => RunningChild;
 }
 
 /** Returns the program, arguments and environment that run talosctl with these arguments. */

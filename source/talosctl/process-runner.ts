@@ -92,7 +92,7 @@ export function createProcessRunner(program: TalosctlExecutable, identity: Talos
     if (abortSignal.aborted) return null;
     const { file, leadingArguments, start } = program;
     const environment = { ...childOptions.environment, ...program.environment };
-    const served = childOptions.descriptors?.length ? null : start?.(args, target.command);
+    const served = childOptions.descriptors?.length ? null : start?.(args);
     const child = served ?? startChild(file, [...leadingArguments, ...args], { ...childOptions, environment });
     const unguard = killGroupOnExit(child.pid);
     const owned = startWatchdog(child, timeoutMs, abortSignal);

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { PassThrough } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import { killGroupOnExit } from './cleanup-guard.ts';
-import { isMutatingCommand, type TalosctlExecutable } from './commands.ts';
+import type { TalosctlExecutable } from './commands.ts';
 import { withPrivateUmask } from './early-child.ts';
 import type { ChildExit, RunningChild } from './runner.ts';
 
@@ -109,14 +109,4 @@ export function openProgramServer(program: TalosctlExecutable): ProgramServer {
     },
     stop: () => server?.stop(),
   };
-}
-
-/**
- * Long whole-program tests name their simulated talosctl in TALOS_TUI_TEST_SERVER, because a process for each read
- * would take most of their CPU time. A change always gets a process of its own.
- */
-export function withTestServer(program: TalosctlExecutable): TalosctlExecutable & Partial<Pick<ProgramServer, 'stop'>> {
-  if (program.file !== process.env.TALOS_TUI_TEST_SERVER) return program;
-  const { start, stop } = openProgramServer(program);
-  return { ...program, stop, start: (args, command) => (isMutatingCommand(command) ? null : start(args)) };
 }

@@ -1,7 +1,5 @@
 import type { Terminal } from './pty.ts';
 
-const patience = { timeoutMs: 120_000 };
-
 /**
  * Answers a question of a program that prints lines. What is typed before the question was printed to its end is dropped: then it is
  * typed again.
@@ -9,7 +7,7 @@ const patience = { timeoutMs: 120_000 };
  * @param next - what follows the answer
  */
 export async function answerPlainly(terminal: Terminal, question: RegExp, text: string, next: RegExp): Promise<void> {
-  await terminal.waitFor(question, patience);
+  await terminal.waitFor(question);
   const known = terminal.text().length;
   /** What was printed since; all of a page that has taken the place of the lines. */
   const news = (): string => terminal.text().slice(terminal.isAlternateScreen() ? 0 : known);
@@ -17,6 +15,6 @@ export async function answerPlainly(terminal: Terminal, question: RegExp, text: 
   while (!next.test(news())) {
     const before = drops();
     terminal.write(`${text}\r`);
-    await terminal.waitFor(() => drops() > before || next.test(news()), patience);
+    await terminal.waitFor(() => drops() > before || next.test(news()));
   }
 }

@@ -24,7 +24,7 @@ export interface JumpServer {
   /** Ends all connections; new ones are taken. */
   cut(): void;
   start(): Promise<void>;
-  /** Its connections stand, and nothing goes through them any more; new ones are taken. */
+  /** Its connections stay open, but nothing goes through them any more; new ones are refused until `start`. */
   freeze(): void;
   /** The server shows another host key from now on. */
   replaceHostKey(): void;
@@ -127,6 +127,7 @@ export async function openJumpServer(ownSettings: readonly string[] = []): Promi
   );
 
   let child: ReturnType<typeof spawn> | null = null;
+  const frozen: number[] = [];
   /** The processes of its connections, which lead no group of their own. */
   const connections = (): readonly number[] => {
     if (child?.pid === undefined) return [];
@@ -182,9 +183,14 @@ export async function openJumpServer(ownSettings: readonly string[] = []): Promi
     countFailedLogins: () => readFileSync(at('log'), 'utf8').match(/authenticating user.*preauth/g)?.length ?? 0,
     countWrongPasswords: () => readFileSync(at('log'), 'utf8').match(/Failed (password|none)/g)?.length ?? 0,
     cut: () => kill(connections()),
-    freeze: () => kill(connections(), 'SIGSTOP'),
+    freeze() {
+      frozen.push(...connections());
+      kill(frozen, 'SIGSTOP');
+      child?.kill('SIGKILL');
+      child = null;
+    },
     stop() {
-      const pids = [...connections(), ...(child?.pid === undefined ? [] : [child.pid])];
+      const pids = [...frozen.splice(0), ...connections(), ...(child?.pid === undefined ? [] : [child.pid])];
       child = null;
       kill(pids);
     },
@@ -194,7 +200,8 @@ export async function openJumpServer(ownSettings: readonly string[] = []): Promi
     },
     greet: () =>
       own.force(`echo "Permission denied to all but you"; echo mind the gap >&2; exec sh -c "$SSH_ORIGINAL_COMMAND"`),
-    force: (command) => appendFileSync(at('sshd_config'), `ForceCommand ${command}\n`),
+    // The first line for a setting counts.
+    force: (command) => writeFileSync(at('sshd_config'), `ForceCommand ${command}\n${readFileSync(at('sshd_config'))}`),
     onlyForward: () => appendFileSync(at('sshd_config'), 'MaxSessions 0\n'),
     refuseKeys: () => writeFileSync(at('authorized'), ''),
     close() {

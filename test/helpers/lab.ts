@@ -3,7 +3,8 @@ import { createPracticeCluster, type PracticeCluster, parseFault } from '../../s
 import { appendAction } from '../../source/simulator/practice-folder.ts';
 import { cleanUp, type Ended, openProgram, runProgram } from './program.ts';
 import type { Terminal, TerminalOptions } from './pty.ts';
-import { openSandbox, type Sandbox, type SandboxOptions } from './sandbox.ts';
+import { openSandbox, type Sandbox } from './sandbox.ts';
+import { isSimulated } from './simulation/computer.ts';
 import { installSimulator, type TalosctlProgram } from './talosctl-programs.ts';
 
 /** talos-tui on a practice cluster of the test's own: its folder, faults and calls are known. */
@@ -23,20 +24,20 @@ export interface LabView extends Omit<TerminalOptions, 'args' | 'command' | 'cwd
   readonly args?: readonly string[];
 }
 
-export interface LabOptions extends SandboxOptions {
+export interface LabOptions {
   readonly faults?: readonly string[];
   readonly scenario?: Partial<Scenario>;
   /** Seconds, as in config.json. */
   readonly poll?: Readonly<Record<string, number>>;
 }
 
-/** Fast enough for a test to see a change soon, slow enough for two cores; a slow answer there is no node that is away. */
+/** In real time: fast enough for a test to see a change soon, slow enough for two cores; a slow answer there is no node that is away. */
 const fastPoll = { machineStatus: 1, services: 1, kubernetes: 2, etcd: 2, probeTimeout: 30 };
 
 const labs: Lab[] = [];
 
-export function openLab({ faults = [], scenario = {}, poll = fastPoll, ...options }: LabOptions = {}): Lab {
-  const sandbox = openSandbox(options);
+export function openLab({ faults = [], scenario = {}, poll = isSimulated() ? {} : fastPoll }: LabOptions = {}): Lab {
+  const sandbox = openSandbox();
   const practice = createPracticeCluster({ faults: faults.map(parseFault), scenario });
   const talosctl = installSimulator(sandbox, practice.directory);
   sandbox.configure({ poll, talosconfig: practice.talosconfigPath, talosctl: { path: talosctl.path } });
@@ -53,9 +54,6 @@ export function openLab({ faults = [], scenario = {}, poll = fastPoll, ...option
   labs.push(lab);
   return lab;
 }
-
-/** For tests that are not about the processes of talosctl. */
-export const openServedLab = (options: LabOptions = {}): Lab => openLab({ ...options, servesReads: true });
 
 /** A reboot of the node with this address, each part of which lasts until the next one begins. */
 export const rebootOf = ({ practice, fault }: Lab, node: string) => ({

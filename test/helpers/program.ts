@@ -1,8 +1,9 @@
-import { type ChildProcess, spawn } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
+import type { ChildProcess } from 'node:child_process';
+import { readdirSync } from 'node:fs';
 import { resolve } from 'node:path';
 import process from 'node:process';
 import { text } from 'node:stream/consumers';
+import { computer, readProcessFile, readProcessState } from './computer.ts';
 import { closeAllTerminals, openTerminal, type Terminal, type TerminalOptions } from './pty.ts';
 import { compileCache, removeSandboxes, type Sandbox } from './sandbox.ts';
 
@@ -38,13 +39,8 @@ const running = new Set<ChildProcess>();
 
 /** Starts talos-tui without a terminal: standard input is closed, the output goes into pipes. */
 export function spawnProgram(sandbox: Sandbox, args: readonly string[], environment = {}): ChildProcess {
-  const child = spawn(command, [...leading, ...args], {
-    cwd: sandbox.workingDirectory,
-    env: { ...sandbox.environment, ...environment },
-    stdio: ['ignore', 'pipe', 'pipe'],
-    // A group of its own, so that nothing of it outlives the test.
-    detached: true,
-  });
+  const env = { ...sandbox.environment, ...environment };
+  const child = computer.spawn({ command, args: [...leading, ...args], cwd: sandbox.workingDirectory, env });
   running.add(child);
   return child;
 }
@@ -53,7 +49,7 @@ export function spawnProgram(sandbox: Sandbox, args: readonly string[], environm
 export async function whenEnded(child: ChildProcess): Promise<Ended> {
   const { promise, resolve: resolveEnd } = Promise.withResolvers<Pick<Ended, 'exitCode' | 'signal'>>();
   child.on('close', (exitCode, signal) => resolveEnd({ exitCode, signal }));
-  const [end, stdout, stderr] = await Promise.all([promise, all(child.stdout), all(child.stderr)]);
+  const [end, stdout, stderr] = await computer.wait(Promise.all([promise, all(child.stdout), all(child.stderr)]));
   running.delete(child);
   return { ...end, stdout, stderr };
 }
@@ -62,14 +58,9 @@ async function all(stream: ChildProcess['stdout']): Promise<string> {
   return stream === null || stream.destroyed ? '' : text(stream);
 }
 
-/** Set for the tests in test/cli. It returns null for a command that needs a process. */
-export const inProcess: {
-  run?: (sandbox: Sandbox, args: readonly string[], environment: object) => Promise<Ended> | null;
-} = {};
-
 /** Runs talos-tui to its end without a terminal. */
 export function runProgram(sandbox: Sandbox, args: readonly string[], environment = {}): Promise<Ended> {
-  return inProcess.run?.(sandbox, args, environment) ?? whenEnded(spawnProgram(sandbox, args, environment));
+  return whenEnded(spawnProgram(sandbox, args, environment));
 }
 
 /** Starts talos-tui in a terminal. */
@@ -96,21 +87,16 @@ export function openProgram(
 export async function cleanUp(): Promise<void> {
   await closeAllTerminals();
   for (const child of running) {
-    if (child.pid !== undefined && child.exitCode === null) process.kill(-child.pid, 'SIGKILL');
+    if (child.pid !== undefined && child.exitCode === null) computer.kill(-child.pid, 'SIGKILL');
   }
   running.clear();
   removeSandboxes();
 }
 
-/** Whether the process runs; one that has ended and waits for its parent does not. */
-export function isRunning(pid: number): boolean {
-  return !['Z', ''].includes(stateOf(pid));
-}
-
 /** Whether the process has nothing to do: it has, while it waits for a busy processor, or for a thread of its own. */
 export function isAsleep(pid: number): boolean {
   // The kernel's function in which it waits; "0" or empty where the kernel does not tell.
-  return stateOf(pid) === 'S' && /epoll|ep_poll|^0?$/.test(toldOf(`${pid}/wchan`));
+  return readProcessState(pid) === 'S' && /epoll|ep_poll|^0?$/.test(readProcessFile(`${pid}/wchan`));
 }
 
 /**
@@ -118,17 +104,11 @@ export function isAsleep(pid: number): boolean {
  * that starts it, which waits until that has changed: it would wait for ever if somebody stopped the copy.
  */
 export function childrenOf(pid: number): readonly number[] {
-  const command = toldOf(`${pid}/cmdline`);
+  const command = readProcessFile(`${pid}/cmdline`);
   return threadsOf(pid)
-    .flatMap((thread) => toldOf(`${pid}/task/${thread}/children`).split(' '))
-    .filter((child) => child !== '' && toldOf(`${child}/cmdline`) !== command)
+    .flatMap((thread) => readProcessFile(`${pid}/task/${thread}/children`).split(' '))
+    .filter((child) => child !== '' && readProcessFile(`${child}/cmdline`) !== command)
     .map(Number);
-}
-
-/** As in proc(5): R, S, Z …; empty if there is no such process. */
-function stateOf(pid: number): string {
-  const stat = toldOf(`${pid}/stat`);
-  return stat.charAt(stat.lastIndexOf(')') + 2);
 }
 
 function threadsOf(pid: number): readonly string[] {
@@ -136,14 +116,5 @@ function threadsOf(pid: number): readonly string[] {
     return readdirSync(`/proc/${pid}/task`);
   } catch {
     return [];
-  }
-}
-
-/** Empty if the process has ended. */
-function toldOf(file: string): string {
-  try {
-    return readFileSync(`/proc/${file}`, 'utf8');
-  } catch {
-    return '';
   }
 }

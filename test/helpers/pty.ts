@@ -1,11 +1,10 @@
 import { resolve } from 'node:path';
 import process from 'node:process';
-import type { IPty } from '@lydell/node-pty';
-import { spawn } from '@lydell/node-pty';
+import { computer, type Pty } from './computer.ts';
 import type { Cell } from './screen.ts';
 import { Screen } from './screen.ts';
 
-/** A real terminal for tests: a pseudo-terminal with a program in it, and the screen the program paints. */
+/** A terminal for tests: a pseudo-terminal with a program in it, and the screen the program paints. */
 
 export interface TerminalOptions {
   /** A program; by default the Node that runs the tests. */
@@ -29,9 +28,6 @@ export interface Exit {
 /** A text or a pattern in `text()`, or any test. */
 export type Expectation = string | RegExp | ((terminal: Terminal) => boolean);
 
-/** No statement about speed: a program that is well gets there, also on a machine that is busy with ten others. */
-const patienceMs = 120_000;
-
 const removedVariables = ['CI', 'NO_COLOR', 'FORCE_COLOR', 'TMUX', 'TMUX_PANE', 'STY', 'COLUMNS', 'LINES'];
 const open = new Set<Terminal>();
 
@@ -48,7 +44,7 @@ export async function closeAllTerminals(): Promise<void> {
 
 export class Terminal {
   readonly pid: number;
-  readonly #pty: IPty;
+  readonly #pty: Pty;
   readonly #delayMs: number;
   readonly #screen: Screen;
   readonly #changed = new Set<() => void>();
@@ -62,14 +58,12 @@ export class Terminal {
     const rows = options.rows ?? 24;
     this.#delayMs = options.delayMs ?? 0;
     this.#screen = new Screen(columns, rows);
-    this.#pty = spawn(options.command ?? process.execPath, [...options.args], {
-      // It puts this into TERM, whatever the environment says.
-      name: options.environment?.TERM ?? 'xterm-256color',
-      cols: columns,
+    const { command = process.execPath, args, cwd = '.', environment = {} } = options;
+    this.#pty = computer.openPty(
+      { command, args, cwd: resolve(cwd), env: childEnvironment(environment) },
+      columns,
       rows,
-      cwd: resolve(options.cwd ?? '.'),
-      env: childEnvironment(options.environment ?? {}),
-    });
+    );
     this.pid = this.#pty.pid;
     // A terminal answers questions (device attributes, cursor position).
     this.#screen.onAnswer((answer) => this.write(answer));
@@ -153,8 +147,8 @@ export class Terminal {
    *
    * @throws with the last screen, when the time is over or the program has ended before.
    */
-  waitFor(expectation: Expectation, { timeoutMs = patienceMs } = {}): Promise<void> {
-    return new Promise((resolveWait, reject) => {
+  waitFor(expectation: Expectation, { timeoutMs = computer.patienceMs } = {}): Promise<void> {
+    const seen = new Promise<void>((resolveWait, reject) => {
       const finish = (problem: string | null) => {
         clearTimeout(timer);
         this.#changed.delete(check);
@@ -169,6 +163,7 @@ export class Terminal {
       this.#changed.add(check);
       check();
     });
+    return computer.wait(seen);
   }
 
   hasEnded(): boolean {
@@ -176,7 +171,7 @@ export class Terminal {
   }
 
   /** When the program has ended and its last output is on the screen. */
-  async waitForExit({ timeoutMs = patienceMs } = {}): Promise<Exit> {
+  async waitForExit({ timeoutMs = computer.patienceMs } = {}): Promise<Exit> {
     await this.waitFor((terminal) => terminal.#ended !== null, { timeoutMs });
     return this.#exit;
   }
@@ -208,22 +203,16 @@ export class Terminal {
 
   /** Closes the terminal's window: the program gets HUP, and nothing it writes arrives any more. */
   hangUp(): void {
-    // On Unix there is a `destroy`; node-pty's types leave it out.
-    (this.#pty as IPty & { destroy(): void }).destroy();
+    this.#pty.destroy();
   }
 
   kill(signal: NodeJS.Signals): void {
-    if (this.isRunning()) process.kill(this.pid, signal);
+    if (this.isRunning()) computer.kill(this.pid, signal);
   }
 
   /** Whether there is a process. It is gone a moment before `hasEnded`. */
   isRunning(): boolean {
-    if (this.#ended) return false;
-    try {
-      return process.kill(this.pid, 0);
-    } catch {
-      return false;
-    }
+    return !this.#ended && computer.isRunning(this.pid);
   }
 
   /** Ends the program with its process group, whatever state it is in, and waits for its end. */
@@ -231,8 +220,9 @@ export class Terminal {
     open.delete(this);
     if (!this.#ended) {
       this.#pty.resume();
-      killGroup(this.pid);
-      await this.#exit;
+      // The program leads its session and its group, so its pid is the group's id.
+      computer.kill(-this.pid, 'SIGKILL');
+      await computer.wait(this.#exit);
     }
     this.#screen.dispose();
   }
@@ -268,13 +258,4 @@ function childEnvironment(added: Readonly<Record<string, string>>): Record<strin
     (entry): entry is [string, string] => entry[1] !== undefined && !removedVariables.includes(entry[0]),
   );
   return { ...Object.fromEntries(inherited), TERM: 'xterm-256color', ...added };
-}
-
-/** The program leads its session and its group, so its pid is the group's id. */
-function killGroup(pid: number): void {
-  try {
-    process.kill(-pid, 'SIGKILL');
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error;
-  }
 }

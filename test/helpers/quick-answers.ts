@@ -3,10 +3,9 @@ import { createServer, type Socket } from 'node:net';
 import { executeTalosctl } from '../../source/simulator/execute.ts';
 import { encodeOutputBytes, openPracticeEnvironment, readScenario } from '../../source/simulator/practice-folder.ts';
 import type { Scenario } from '../../source/simulator/scenario.ts';
-import { replayCall } from './replay-call.ts';
 
 /**
- * Whole-program tests start talosctl thousands of times, and starting a Node took most of their time. Here the test's
+ * A journey starts talosctl hundreds of times, and starting a Node would take most of its time. Here the test's
  * own process answers a small shell script. It leaves to a process of its own what takes time, changes the cluster or
  * writes a file: such a call is to be killed, to hang and to outlive the program as talosctl would.
  */
@@ -61,18 +60,6 @@ function readQuestion(received: string): Question | null {
 
 type Responder = (question: Question) => Promise<Answer | null>;
 
-export function fromPractice(directory: string): Responder {
-  const scenario = readScenario(directory);
-  return (question) => answer(directory, scenario, question);
-}
-
-export const fromRecordings =
-  (place: string): Responder =>
-  async ({ argv }) => {
-    const { file, exitCode, stdout, stderr } = replayCall(argv, place);
-    return file ? null : { exitCode, stdout: Buffer.from(stdout), stderr: Buffer.from(stderr) };
-  };
-
 function serve(socket: Socket, respond: Responder): void {
   let received = '';
   // Whoever asked may be killed at any time.
@@ -91,8 +78,9 @@ function serve(socket: Socket, respond: Responder): void {
 }
 
 /** Answers on a port that is written into a file as soon as it is there. */
-export function answerQuickly(respond: Responder, portFile: string): { readonly stop: () => void } {
-  const server = createServer((socket) => serve(socket, respond));
+export function answerQuickly(directory: string, portFile: string): { readonly stop: () => void } {
+  const scenario = readScenario(directory);
+  const server = createServer((socket) => serve(socket, (question) => answer(directory, scenario, question)));
   server.listen(0, '127.0.0.1', () => {
     const address = server.address();
     if (address && typeof address === 'object') writeFileSync(portFile, `${address.port}\n`);
@@ -110,7 +98,6 @@ export function answerQuickly(respond: Responder, portFile: string): { readonly 
  */
 export function quickProgram(log: string, portFile: string, own: string): string {
   return `#!/bin/bash
-[ "$1" != serve ] || ${own} serve
 printf '%s\\n' "$$ $*" >>'${log}'
 while [ -e '${log}'".$1" ] || [ -e '${log}'".$1 $2" ]; do /bin/sleep 0.05; done
 if read -r port 2>/dev/null <'${portFile}' && exec {socket}<>"/dev/tcp/127.0.0.1/$port"; then

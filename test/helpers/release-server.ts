@@ -1,5 +1,7 @@
+import { createHash } from 'node:crypto';
 import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { text } from 'node:stream/consumers';
 import { onTestFinished } from 'vitest';
 
 export type Reply = string | ((response: ServerResponse) => void);
@@ -20,4 +22,15 @@ export async function serveReleases(files: Record<string, Reply>) {
   });
   const host = `127.0.0.1:${(server.address() as AddressInfo).port}`;
   return { url: `http://${host}`, host, asked, files, server };
+}
+
+/** An Image Factory that takes any schematic. @returns its URL */
+export async function serveImageFactory(): Promise<string> {
+  async function hashSchematic(response: ServerResponse): Promise<void> {
+    const id = createHash('sha256')
+      .update(await text(response.req))
+      .digest('hex');
+    response.writeHead(201).end(JSON.stringify({ id }));
+  }
+  return (await serveReleases({ '/schematics': hashSchematic })).url;
 }

@@ -1,7 +1,6 @@
-import { spawnSync } from 'node:child_process';
-import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { replay } from './replay.ts';
+import { replayCall } from './replay-call.ts';
 import { documents } from './simulate.ts';
 
 const ask = (command: string, place: string) => replay(command.split(' '), place);
@@ -73,11 +72,9 @@ describe('replay', () => {
 
   it('reports a command that has no recording', () => {
     expect(ask('get frobnicate -n 192.168.1.101', 'v1.13.3/healthy')).toBeNull();
-    const program = join(import.meta.dirname, 'replay-talosctl.ts');
-    const { status, stderr } = spawnSync(process.execPath, [program, 'frobnicate', '-n', 'x'], {
-      env: { TALOS_TUI_REPLAY: 'v1.13.3/healthy' },
-      encoding: 'utf8',
+    expect(replayCall(['frobnicate', '-n', 'x'], 'v1.13.3/healthy')).toMatchObject({
+      exitCode: 97,
+      stderr: 'replay: no recording for frobnicate -n x\n',
     });
-    expect({ status, stderr }).toEqual({ status: 97, stderr: 'replay: no recording for frobnicate -n x\n' });
   });
 });

@@ -1,11 +1,10 @@
-import { expect, vi } from 'vitest';
+import { expect } from 'vitest';
+import { eventually } from './computer.ts';
 import type { Exit, Expectation, Terminal, TerminalOptions } from './pty.ts';
 import { openRunPractice, type RunPractice, type RunPracticeOptions } from './run-practice.ts';
 
 /** The upgrade that every run of these tests does, unless they say otherwise. */
 const upgrade = ['upgrade', '--to', 'v1.13.3'];
-/** Two cores, and other programs beside it. */
-const patience = { timeoutMs: 120_000 };
 
 /** Whoever sits before the wizard: reads the screen, and types what is asked for. */
 export interface RunDriver {
@@ -31,7 +30,7 @@ export interface RunDriver {
 }
 
 export function drive(lab: RunPractice, terminal: Terminal): RunDriver {
-  const sees = (expectation: Expectation): Promise<void> => terminal.waitFor(expectation, patience);
+  const sees = (expectation: Expectation): Promise<void> => terminal.waitFor(expectation);
 
   /** Enter comes by itself: what comes together with others is taken for pasted. */
   async function type(word: string, hint: string): Promise<void> {
@@ -89,7 +88,7 @@ export function drive(lab: RunPractice, terminal: Terminal): RunDriver {
       terminal.write('\x03');
       await sees((shown) => shown.text().includes('q or Ctrl+C quits.') || !shown.isAlternateScreen());
       if (terminal.isAlternateScreen()) terminal.write('q');
-      return terminal.waitForExit(patience);
+      return terminal.waitForExit();
     },
   };
 }
@@ -123,5 +122,5 @@ export function expectNoDoubleUpgrade(lab: RunPractice): void {
 
 /** Nothing that changes the cluster runs any more. */
 export async function expectNothingRuns(lab: RunPractice): Promise<void> {
-  await vi.waitFor(() => expect([lab.supervisors(), lab.mutating()]).toEqual([[], []]), { timeout: 60_000 });
+  await eventually(() => expect([lab.supervisors(), lab.mutating()]).toEqual([[], []]));
 }

@@ -11,9 +11,11 @@ import {
 } from '../../source/simulator/practice.ts';
 import { createActionReader } from '../../source/simulator/practice-folder.ts';
 import { parseJournal, type RunRecord } from '../../source/state/run/journal.ts';
-import { cleanUp, type Ended, isRunning, openProgram, runProgram } from './program.ts';
+import { computer } from './computer.ts';
+import { cleanUp, type Ended, openProgram, runProgram } from './program.ts';
 import type { Terminal, TerminalOptions } from './pty.ts';
-import { openSandbox, type Sandbox, type SandboxOptions } from './sandbox.ts';
+import { openSandbox, type Sandbox } from './sandbox.ts';
+import { isSimulated } from './simulation/computer.ts';
 import { installSimulator, type TalosctlProgram } from './talosctl-programs.ts';
 
 /** A practice cluster that belongs to the test: it survives the death of the program, and is upgraded for real. */
@@ -45,10 +47,10 @@ export interface RunPractice {
   mutating(): readonly number[];
 }
 
-export interface RunPracticeOptions extends SandboxOptions {
+export interface RunPracticeOptions {
   readonly faults?: readonly string[];
   readonly scenario?: Partial<Scenario>;
-  /** How long upgrades take: 1 is two minutes a node. */
+  /** How long upgrades take: 1 is two minutes a node. In real time, the default is a tenth of that. */
   readonly pace?: number;
   /** What config.json says. */
   readonly config?: Readonly<Record<string, unknown>>;
@@ -60,22 +62,22 @@ interface Opened extends RunPractice {
 
 const opened: Opened[] = [];
 
-/** Seconds: fast enough for a test to see a change soon, slow enough for two cores; a slow answer there is no node that is away. */
-const fastPoll = { machineStatus: 3, services: 6, kubernetes: 3, etcd: 3, probeTimeout: 30 };
+/** A test in real time gets short waits as a user would. Its polls are slow enough for two busy cores. */
+const shortWaits = {
+  poll: { machineStatus: 3, services: 6, kubernetes: 3, etcd: 3, probeTimeout: 30 },
+  upgrade: { steadyTime: 0, podWatchTime: 0 },
+};
 const size = { columns: 120, rows: 40 };
 
 export async function openRunPractice(options: RunPracticeOptions = {}): Promise<RunPractice> {
-  const { faults = [], pace = 0.1, config = {}, servesReads = true } = options;
-  const sandbox = openSandbox({ servesReads });
-  const scenario = { ...createHomelabScenario(Date.now()), ...options.scenario, pace, hasVaryingLoad: false };
+  const { faults = [], pace = isSimulated() ? 1 : 0.1, config = {} } = options;
+  const sandbox = openSandbox();
+  const scenario = { ...createHomelabScenario(Date.now()), hasVaryingLoad: false, ...options.scenario, pace };
   const practice = createPracticeCluster({ faults: faults.map(parseFault), scenario });
   const api = await startKubernetesApi(practice.directory);
   const talosctl = installSimulator(sandbox, practice.directory);
-  sandbox.configure({
-    poll: fastPoll,
-    ...config,
-    upgrade: { steadyTime: 0, podWatchTime: 0, ...(config.upgrade as object) },
-  });
+  const upgrade = { ...shortWaits.upgrade, ...(config.upgrade as object) };
+  sandbox.configure(isSimulated() ? config : { ...shortWaits, ...config, upgrade });
   const places = ['--talosconfig', practice.talosconfigPath, '--talosctl', talosctl.path];
   const stateFolder = join(sandbox.environment.XDG_STATE_HOME ?? '', 'talos-tui');
   const lab: Opened = {
@@ -92,12 +94,14 @@ export async function openRunPractice(options: RunPracticeOptions = {}): Promise
     ...journalOf(join(stateFolder, 'runs')),
     ...upgradesOf(practice, talosctl),
     supervisors: () =>
-      processes(
+      computer.findProcesses(
         ([, program = '', folder = '']) =>
           /\/supervise(-step)?\.[jt]s$/.test(program) && folder.startsWith(stateFolder),
       ),
     mutating: () =>
-      processes((words) => words.slice(0, 2).some((one) => one.startsWith(talosctl.path)) && words.some(isMutating)),
+      computer.findProcesses(
+        (words) => words.slice(0, 2).some((one) => one.startsWith(talosctl.path)) && words.some(isMutating),
+      ),
   };
   opened.push(lab);
   return lab;
@@ -147,32 +151,9 @@ function counted(names: readonly string[]): Readonly<Record<string, number>> {
 const isMutating = (word: string): boolean =>
   ['upgrade', 'reboot', 'rollback', 'shutdown', 'reset', 'apply-config', 'upgrade-k8s'].includes(word);
 
-/** The pids of the processes whose command line is so. */
-function processes(isMeant: (commandLine: readonly string[]) => boolean): readonly number[] {
-  return readdirSync('/proc')
-    .filter((name) => /^\d+$/.test(name))
-    .map(Number)
-    .filter((pid) => isRunning(pid) && isMeant(commandLineOf(pid)));
-}
-
-function commandLineOf(pid: number): readonly string[] {
-  try {
-    return readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0');
-  } catch {
-    // It has ended.
-    return [];
-  }
-}
-
 /** kill -9; one that has ended by itself is passed over. */
-export function killAll(pids: readonly number[], signal: NodeJS.Signals = 'SIGKILL'): void {
-  for (const pid of pids) {
-    try {
-      process.kill(pid, signal);
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error;
-    }
-  }
+export function killAll(pids: readonly number[]): void {
+  for (const pid of pids) computer.kill(pid, 'SIGKILL');
 }
 
 /** For `afterEach`: ends the programs, their supervisors and all that these have started, and removes the folders. */

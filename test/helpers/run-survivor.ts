@@ -1,14 +1,14 @@
-import { readdirSync, readFileSync, renameSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, vi } from 'vitest';
+import { expect } from 'vitest';
 import { getCurrentStep } from '../../source/domain/run/transitions.ts';
 import type { NodeCondition } from '../../source/domain/run/types.ts';
 import type { JsonSnapshot } from '../../source/state/json-snapshot.ts';
-import { isRunning } from './program.ts';
+import { eventually, until } from './computer.ts';
 import type { Terminal } from './pty.ts';
 import { drive, expectNothingRuns, type RunDriver } from './run-driver.ts';
-import { killAll, openRunPractice, type RunPractice } from './run-practice.ts';
-import { markOf, type Stage, stageOf, stateOf } from './run-stage.ts';
+import { killAll, openRunPractice, type RunPractice, type RunPracticeOptions } from './run-practice.ts';
+import { type Stage, stageOf, stateOf } from './run-stage.ts';
 
 /** `terminal` is closed; the others get kill -9. */
 export type Victim = 'talos-tui' | 'terminal' | 'supervisor' | 'talosctl';
@@ -45,13 +45,11 @@ const addresses: Readonly<Record<string, string>> = {
   m1mac: '192.168.1.103',
 };
 
-/** These commands wait until they were hit. hold-step.cjs does the same for the stages of a node's step. */
+/** These commands wait until they were hit. */
 const brief: Partial<Record<Stage, string>> = { snapshot: 'etcd snapshot', images: 'image pull' };
 
 type Due = 'blow' | 'confirm' | 'choose' | 'over';
 
-/** Seconds: several of these runs share two cores, on which an answer may take long without a node that is away. */
-const poll = { machineStatus: 5, services: 15, kubernetes: 10, etcd: 10, probeTimeout: 60 };
 const upgrade = ['upgrade', '--to', 'v1.13.3'];
 
 interface Survivor {
@@ -61,15 +59,9 @@ interface Survivor {
 }
 
 /** One who sits before the wizard of a three-node upgrade that is hit again and again, and goes on each time. */
-async function openSurvivor(): Promise<Survivor> {
-  const lab = await openRunPractice({ pace: 0.2, config: { upgrade: { soak: 3 }, poll } });
-  const holdFile = lab.sandbox.put('hold', {});
-  const environment = {
-    NODE_OPTIONS: `--require "${join(import.meta.dirname, 'hold-step.cjs')}"`,
-    TEST_HOLD_FILE: holdFile,
-  };
-  // The executable loads no scripts.
-  const open = (): Terminal => lab.open(upgrade, process.env.TALOS_TUI_COMMAND ? {} : { environment });
+async function openSurvivor(options: RunPracticeOptions): Promise<Survivor> {
+  const lab = await openRunPractice(options);
+  const open = (): Terminal => lab.open(upgrade);
   let terminal = open();
   let user = drive(lab, terminal);
   const answered = new Set<number>();
@@ -80,8 +72,6 @@ async function openSurvivor(): Promise<Survivor> {
     const command = blow && brief[blow.at];
     letGo = command === undefined ? () => {} : lab.talosctl.hold(command);
     letPreviousGo();
-    const hold = blow ? { at: blow.at, mark: markOf(blow.at), address: addresses[blow.node ?? ''] } : {};
-    renameSync(lab.sandbox.put('hold.new', hold), holdFile);
   }
 
   async function strike({ at, kills, wording }: Blow, next: Blow | undefined): Promise<void> {
@@ -91,7 +81,10 @@ async function openSurvivor(): Promise<Survivor> {
       terminal.kill('SIGKILL');
       await terminal.waitForExit();
     }
-    if (kills.includes('terminal')) await hangUp(terminal);
+    if (kills.includes('terminal')) {
+      terminal.hangUp();
+      await eventually(() => expect(terminal.isRunning()).toBe(false));
+    }
     // The checks follow the images at once, and must not be over before the new screen has been read.
     if (at !== 'images') holdFor(next);
     if (isLeft(kills)) await again(wording);
@@ -133,16 +126,11 @@ async function openSurvivor(): Promise<Survivor> {
     }
   }
 
-  function moment(blow: Blow | undefined): Promise<Due> {
-    // The screen is read only for the last error: a hundred times a second, it would keep a core busy.
-    return vi
-      .waitUntil(() => due(blow), { timeout: 120_000, interval: 10 })
-      .catch((cause) => {
-        throw new Error(`nothing to be done at ${stageOf(lab)}, waiting for ${blow?.at}:\n${terminal.text()}`, {
-          cause,
-        });
-      });
-  }
+  /** Some stages last only as long as a program takes to start. */
+  const moment = (blow: Blow | undefined): Promise<Due> =>
+    until(() => due(blow), 40).catch((cause) => {
+      throw new Error(`nothing to be done at ${stageOf(lab)}, waiting for ${blow?.at}:\n${terminal.text()}`, { cause });
+    });
 
   async function act(what: 'confirm' | 'choose'): Promise<void> {
     const state = stateOf(lab);
@@ -166,19 +154,13 @@ async function openSurvivor(): Promise<Survivor> {
         else await act(what);
       }
       expect(left).toEqual([]);
-      await vi.waitFor(() => expect(isReported(lab)).toBe(true), { timeout: 60_000 });
+      await eventually(() => expect(isReported(lab)).toBe(true));
       await user.quit();
     },
   };
 }
 
 const isLeft = (kills: readonly Victim[]): boolean => kills.includes('talos-tui') || kills.includes('terminal');
-
-/** As the closing of a window: the program gets HUP, and ends by itself. */
-async function hangUp(terminal: Terminal): Promise<void> {
-  terminal.hangUp();
-  await vi.waitFor(() => expect(isRunning(terminal.pid)).toBe(false), { timeout: 60_000 });
-}
 
 /** Whether each run has its report, in both forms. */
 function isReported(lab: RunPractice): boolean {
@@ -212,8 +194,8 @@ async function mend(user: RunDriver, terminal: Terminal, condition: NodeConditio
 }
 
 /** A run with these blows has every node upgraded once, each start after its own confirmation, and leaves nothing running. */
-export async function endsWell(blows: readonly Blow[]): Promise<void> {
-  const { lab, survive } = await openSurvivor();
+export async function endsWell(blows: readonly Blow[], options: RunPracticeOptions = {}): Promise<void> {
+  const { lab, survive } = await openSurvivor(options);
   await survive(blows);
   const state = stateOf(lab);
   expect(state?.nodes.map(({ state: how, condition }) => [how, condition])).toEqual(

@@ -23,12 +23,7 @@ const folders: string[] = [];
 /** What Node has compiled once starts in half the time; keyed by content, so it is never stale. */
 export const compileCache = resolve('node_modules/.cache/talos-tui-e2e');
 
-export interface SandboxOptions {
-  /** One process of the simulated talosctl answers all reads, at a fraction of the cost. Not for tests about processes. */
-  readonly servesReads?: boolean;
-}
-
-export function openSandbox({ servesReads = false }: SandboxOptions = {}): Sandbox {
+export function openSandbox(): Sandbox {
   const root = mkdtempSync(join(tmpdir(), 'talos-tui-e2e-'));
   folders.push(root);
   const at = (...names: string[]) => join(root, ...names);
@@ -57,10 +52,6 @@ export function openSandbox({ servesReads = false }: SandboxOptions = {}): Sandb
       // A node name that the cluster does not know is looked up. With this, glibc asks no name server.
       RES_OPTIONS: 'attempts:0',
       NODE_COMPILE_CACHE: compileCache,
-      // Grace periods and pauses between polls pass sooner (source/state/pause.ts).
-      TALOS_TUI_TEST_SPEED: '3',
-      // The test of a release has no Node that could record the calls of a server.
-      TALOS_TUI_TEST_SERVER: servesReads && !process.env.TALOS_TUI_COMMAND ? at('bin', 'talosctl') : '',
       // The times on the screen are then the same everywhere.
       TZ: 'UTC',
     },

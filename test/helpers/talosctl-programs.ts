@@ -2,47 +2,63 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import process from 'node:process';
 import { practiceFolderEnvName } from '../../source/simulator/practice-folder.ts';
-import { answerQuickly, fromPractice, fromRecordings, quickProgram } from './quick-answers.ts';
+import { computer, readProcessFile } from './computer.ts';
+import { answerQuickly, quickProgram } from './quick-answers.ts';
 import type { Sandbox } from './sandbox.ts';
+import { installProgram, isSimulated } from './simulation/computer.ts';
+import type { Program } from './simulation/process.ts';
+import { practiceTalosctl, recordedTalosctl } from './simulation/talosctl.ts';
 
 /** A program named `talosctl` in a sandbox's PATH. */
 export interface TalosctlProgram {
   readonly path: string;
   /** The command lines of all calls so far. */
   readonly calls: () => readonly string[];
-  /** The pids of all calls so far. A served read has the pid of its server. */
+  /** The pids of all calls so far. */
   readonly pids: () => readonly number[];
-  /** From now on, calls of this command (its first word, or two) begin and wait, whatever time passes elsewhere. Served reads do not. @returns lets them go on */
+  /** From now on, calls of this command (its first word, or two) begin and wait, whatever time passes elsewhere. @returns lets them go on */
   readonly hold: (command: string) => () => void;
   /** Ends the calls that still run, were talos-tui killed. */
   readonly endAll: () => void;
 }
 
-export type InstalledProgram = { readonly log: string } & ({ readonly place: string } | { readonly folder: string });
-export const installedPrograms = new Map<string, InstalledProgram>();
+/** Makes this the talosctl of a scenario. */
+export function installTalosctl(sandbox: Sandbox, talosctl: Program): TalosctlProgram {
+  const calls = new Map<number, string>();
+  const held = new Set<string>();
+  const path = installProgram(sandbox, 'talosctl', async (call) => {
+    const [first = '', second] = call.args;
+    calls.set(call.pid, call.args.join(' '));
+    while (held.has(first) || held.has(`${first} ${second}`)) await call.sleep(100);
+    return talosctl(call);
+  });
+  return {
+    path,
+    calls: () => [...calls.values()],
+    pids: () => [...calls.keys()],
+    hold(command) {
+      held.add(command);
+      return () => held.delete(command);
+    },
+    // They end with the simulated computer.
+    endAll() {},
+  };
+}
 
 /** Answers with the recordings of `VERSION/SCENARIO`. */
-export function installReplay(sandbox: Sandbox, place: string): TalosctlProgram {
-  const log = join(sandbox.binaries, 'calls');
-  const portFile = join(sandbox.binaries, 'port');
-  const script = sandbox.put('bin/talosctl.cjs', nodeProgram('replay', 'TALOS_TUI_REPLAY', place));
-  const path = sandbox.put(
-    'bin/talosctl',
-    quickProgram(log, portFile, `exec '${process.execPath}' '${script}'`),
-    0o755,
-  );
-  installedPrograms.set(path, { log, place });
-  return program(path, log, answerQuickly(fromRecordings(place), portFile).stop);
-}
+export const installReplay = (sandbox: Sandbox, place: string): TalosctlProgram =>
+  installTalosctl(sandbox, recordedTalosctl(place));
 
 /** The practice cluster's talosctl, on the practice folder given. */
 export function installSimulator(sandbox: Sandbox, practiceFolder: string): TalosctlProgram {
+  if (isSimulated()) return installTalosctl(sandbox, practiceTalosctl(practiceFolder));
   const log = join(sandbox.binaries, 'calls');
   const portFile = join(sandbox.binaries, 'port');
-  const script = sandbox.put(
-    'bin/talosctl.cjs',
-    recordServedCalls(log) + nodeProgram('simulator', practiceFolderEnvName, practiceFolder),
-  );
+  const lines = [
+    `process.env.${practiceFolderEnvName} = ${JSON.stringify(practiceFolder)};`,
+    `import(${JSON.stringify(simulatorPath)});`,
+  ];
+  const script = sandbox.put('bin/talosctl.cjs', lines.join('\n'));
   const executable = process.env.TALOS_TUI_COMMAND?.split(' ').at(-1);
   // On a machine without Node, the executable has the simulator in it. It goes by the name of talosctl, as the script does.
   const own =
@@ -50,27 +66,10 @@ export function installSimulator(sandbox: Sandbox, practiceFolder: string): Talo
       ? `exec '${process.execPath}' '${script}'`
       : `${practiceFolderEnvName}='${practiceFolder}' exec -a "$0" ${executable} /dev/null/talos-tui/simulated-talosctl.js`;
   const path = sandbox.put('bin/talosctl', quickProgram(log, portFile, own), 0o755);
-  installedPrograms.set(path, { log, folder: practiceFolder });
-  return program(path, log, answerQuickly(fromPractice(practiceFolder), portFile).stop);
+  return program(path, log, answerQuickly(practiceFolder, portFile).stop);
 }
 
-const scripts = {
-  replay: join(import.meta.dirname, 'replay-talosctl.ts'),
-  simulator: resolve('dist/simulated-talosctl.js'),
-};
-
-const nodeProgram = (script: keyof typeof scripts, variable: string, value: string): string =>
-  `process.env[${JSON.stringify(variable)}] = ${JSON.stringify(value)};\nimport(${JSON.stringify(scripts[script])});\n`;
-
-/** A listener of its own would take the first messages before the simulator has loaded. */
-const recordServedCalls = (log: string): string => `
-const emit = process.emit.bind(process);
-process.emit = (event, ...values) => {
-  const words = event === 'message' && values[0][1];
-  if (words) require('node:fs').appendFileSync(${JSON.stringify(log)}, [process.pid, ...words].join(' ') + '\\n');
-  return emit(event, ...values);
-};
-`;
+const simulatorPath = resolve('dist/simulated-talosctl.js');
 
 function program(path: string, log: string, stop: () => void): TalosctlProgram {
   const logged = () => (existsSync(log) ? readFileSync(log, 'utf8').split('\n').filter(Boolean) : []);
@@ -86,25 +85,10 @@ function program(path: string, log: string, stop: () => void): TalosctlProgram {
     },
     endAll: () => {
       stop();
-      for (const pid of [...new Set(pids())].filter((candidate) => isCallOf(path, candidate))) {
-        try {
-          process.kill(pid, 'SIGKILL');
-        } catch (error) {
-          // It has ended by itself since.
-          if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error;
-        }
-      }
+      // A pid may belong to another process by now.
+      for (const pid of pids()) if (readProcessFile(`${pid}/cmdline`).includes(path)) computer.kill(pid, 'SIGKILL');
     },
   };
-}
-
-/** Whether this process is a call of that program still, and not somebody else with the same pid. */
-function isCallOf(program: string, pid: number): boolean {
-  try {
-    return readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes(program);
-  } catch {
-    return false;
-  }
 }
 
 /** A talosconfig for the three machines of the recordings. Its key is none. */

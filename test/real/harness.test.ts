@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { describe, expect, it } from 'vitest';
-import { isRunning } from '../helpers/program.ts';
+import { isRunning } from '../helpers/computer.ts';
 import { startKubernetes } from './helpers/kubernetes.ts';
 import { lacksKubernetes } from './helpers/programs.ts';
 

@@ -33,5 +33,7 @@ describe('the executable, without Node', () => {
   });
 
   it('upgrades three nodes despite kill -9 midway', () =>
-    endsWell([working('install', 'intel', 'talos-tui'), working('reboot', 'm1mac', 'talos-tui', 'supervisor')]));
+    endsWell([working('install', 'intel', 'talos-tui'), working('reboot', 'm1mac', 'talos-tui', 'supervisor')], {
+      pace: 0.2,
+    }));
 });

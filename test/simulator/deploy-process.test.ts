@@ -8,7 +8,7 @@ import { startKubernetesApi } from '../../source/simulator/kubernetes-api.ts';
 import { createBareScenario, createPracticeCluster } from '../../source/simulator/practice.ts';
 import { compileCache } from '../helpers/sandbox.ts';
 
-const program = join(import.meta.dirname, '..', '..', 'source', 'simulator', 'main.ts');
+const program = join(import.meta.dirname, '..', '..', 'dist', 'simulated-talosctl.js');
 const folder = mkdtempSync(join(tmpdir(), 'talos-tui-deploy-'));
 const practice = createPracticeCluster({
   scenario: { ...createBareScenario(Date.now()), hasVaryingLoad: true, pace: 0.02 },

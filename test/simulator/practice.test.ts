@@ -9,7 +9,7 @@ import { createPracticeCluster, parseFault } from '../../source/simulator/practi
 import { AppError } from '../../source/text/errors.ts';
 import { compileCache } from '../helpers/sandbox.ts';
 
-const program = join(import.meta.dirname, '..', '..', 'source', 'simulator', 'main.ts');
+const program = join(import.meta.dirname, '..', '..', 'dist', 'simulated-talosctl.js');
 
 const open: PracticeCluster[] = [];
 function practice(options: Parameters<typeof createPracticeCluster>[0] = {}): PracticeCluster {

@@ -7,7 +7,7 @@ import { createActionReader, readScenario } from '../../source/simulator/practic
 import { getWorldAt } from '../../source/simulator/world.ts';
 import { readZipEntries } from '../../source/state/support/zip-entries.ts';
 
-const program = join(import.meta.dirname, '..', '..', 'source', 'simulator', 'main.ts');
+const program = join(import.meta.dirname, '..', '..', 'dist', 'simulated-talosctl.js');
 const node = '192.168.1.103';
 const upgrade = ['upgrade', '-n', node, '-i', 'ghcr.io/siderolabs/installer:v1.13.3'];
 

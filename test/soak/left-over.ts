@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { isRunning } from '../helpers/program.ts';
+import { isRunning } from '../helpers/computer.ts';
 import type { Sandbox } from '../helpers/sandbox.ts';
 
 /** What hangs gets a second, then is killed; the last one removes the folders. */

@@ -1,6 +1,7 @@
 import process from 'node:process';
 import { setTimeout as delay } from 'node:timers/promises';
-import { childrenOf, isAsleep, isRunning } from '../helpers/program.ts';
+import { isRunning } from '../helpers/computer.ts';
+import { childrenOf, isAsleep } from '../helpers/program.ts';
 import type { Terminal } from '../helpers/pty.ts';
 
 /** Ink has no name for it: it does nothing, but what waits to be painted is painted at once. */

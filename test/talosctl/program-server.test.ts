@@ -1,6 +1,6 @@
-import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
+import { afterEach, expect, it } from 'vitest';
 import { createProcessRunner } from '../../source/talosctl/process-runner.ts';
-import { openProgramServer, withTestServer } from '../../source/talosctl/program-server.ts';
+import { openProgramServer } from '../../source/talosctl/program-server.ts';
 import type { TalosctlRunner } from '../../source/talosctl/runner.ts';
 
 /** `config info` tells its pid, `config contexts` never ends, `version` takes the whole process along. */
@@ -54,17 +54,4 @@ it('fails pending calls if the process dies, and restarts it for the next call',
     expect([exitCode, failure?.kind]).toEqual([null, 'other']);
   }
   expect((await runner.run({ ...target, command: ['config', 'info'] })).exitCode).toBe(4);
-});
-
-it('serves only the talosctl that a test names, and never a change', async () => {
-  expect(withTestServer(program)).toBe(program);
-  vi.stubEnv('TALOS_TUI_TEST_SERVER', program.file);
-  onTestFinished(() => void vi.unstubAllEnvs());
-  expect(withTestServer({ ...program, file: 'talosctl' }).start).toBeUndefined();
-  const served = withTestServer(program);
-  onTestFinished(() => served.stop?.());
-  const runner = createProcessRunner(served, { talosconfig: '/t', context: 'c' });
-  const run = (...command: string[]) => runner.run({ ...target, endpoint: '127.0.0.1', nodes: ['127.0.0.1'], command });
-  expect(await run('service', 'kubelet')).toMatchObject({ exitCode: 4 });
-  expect(await run('service', 'kubelet', 'restart')).toMatchObject({ exitCode: 0, stdout: '' });
 });

@@ -4,7 +4,6 @@ import { getLastValue } from '../../domain/loaded.ts';
 import { reportHealthChanges } from '../../state/changes/report-changes.ts';
 import { remindOfUnansweredQuestions } from '../../state/changes/report-questions.ts';
 import { trackUserChanges, type UserChangeTrackerOptions } from '../../state/changes/user-changes.ts';
-import { waitSpeed } from '../../state/pause.ts';
 import type { ClusterStore } from '../../state/store.ts';
 import { type ProgramRunner, runLocalProgram } from '../../talosctl/child-process.ts';
 import { buildNotificationSequence } from '../../terminal/notification.ts';
@@ -67,11 +66,11 @@ export interface StartNotifyingOptions
 }
 
 /** A user who has typed within this time is assumed to be looking at the screen. */
-export const userIdleTimeoutMs = 15_000 / waitSpeed;
+export const userIdleTimeoutMs = 15_000;
 /** A health change is reported only after it has lasted this long, so that a brief service restart is ignored. */
-const minHealthChangeAgeMs = 15_000 / waitSpeed;
+const minHealthChangeAgeMs = 15_000;
 /** Changes are batched, because nodes that go down together are noticed within seconds of each other. */
-const healthBatchWindowMs = 5000 / waitSpeed;
+const healthBatchWindowMs = 5000;
 
 /** Sends notifications while the user is away, until the program ends. */
 export function startNotifying(options: StartNotifyingOptions, shutdown: Shutdown): void {

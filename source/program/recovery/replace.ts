@@ -9,7 +9,7 @@ import {
   recordStep,
 } from '../../domain/recovery/replacement.ts';
 import { rankSnapshotSources } from '../../domain/recovery/snapshots.ts';
-import { abortableDelay, waitSpeed } from '../../state/pause.ts';
+import { abortableDelay } from '../../state/pause.ts';
 import { findNodeRemains, selectMembers } from '../../state/selectors.ts';
 import { confirmAndApplyChange } from './apply-change.ts';
 import { takeBackupFromAny } from './back-up.ts';
@@ -41,7 +41,7 @@ const buildJoinInstructions = (node: NodeRecord): readonly MessageLine[] => [
 ];
 
 /** The Kubernetes Node objects are read again at this interval. */
-const nodePollIntervalMs = 3000 / waitSpeed;
+const nodePollIntervalMs = 3000;
 
 /** Returns whether the step succeeded. */
 async function runReplacementStep(

@@ -24,7 +24,7 @@ import {
   type RestoreStepOfKind,
 } from '../../domain/recovery/restore-text.ts';
 import { describeWipeLosses } from '../../domain/recovery/wipe-loss.ts';
-import { abortableDelay, waitSpeed } from '../../state/pause.ts';
+import { abortableDelay } from '../../state/pause.ts';
 import { confirmAndApplyChange } from './apply-change.ts';
 import { takeBackupFromAny } from './back-up.ts';
 import type { RecoveryContext } from './recovery-context.ts';
@@ -45,7 +45,7 @@ export interface RestoreStepContext {
 
 type StepResult = Promise<RestoreProgress | null>;
 
-const pollIntervalMs = 3000 / waitSpeed;
+const pollIntervalMs = 3000;
 
 async function askWhichSnapshot(context: RestoreStepContext, question: RestoreStepOfKind<'choose'>): StepResult {
   const { work, memory } = context;

@@ -1,5 +1,4 @@
 import path from 'node:path';
-import { waitSpeed } from '../../state/pause.ts';
 import type { HandlerOptions } from '../../state/run/effect-handlers.ts';
 import { createEffectHandlers } from '../../state/run/handlers/create-handlers.ts';
 import { createRunDriver, type RunDriver } from '../../state/run/run-driver.ts';
@@ -45,7 +44,7 @@ export function openRunDriver(
     limits: {
       patience: patienceMs,
       jobWait: upgrade.jobWaitTime * 1000,
-      podWatch: (upgrade.podWatchTime * 1000) / waitSpeed,
+      podWatch: upgrade.podWatchTime * 1000,
     },
     isReadOnly: readOnly,
     now: Date.now,

@@ -2,7 +2,6 @@ import { fullAllowance, tightAllowances } from '../../domain/allowance.ts';
 import { minuteMs } from '../../domain/duration.ts';
 import type { ReadPace } from '../../talosctl/read-pace.ts';
 import type { ReadPriority } from '../../talosctl/runner.ts';
-import { waitSpeed } from '../pause.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
 
 /** A slow cluster may only be far away. It struggles if its health checks time out too, or a run keeps it busy. */
@@ -19,11 +18,11 @@ const maxCallsPerMinute: Readonly<Record<ClusterLoad, Readonly<Record<RoutinePri
 };
 
 /** However much the others spend, one read of each priority starts this often, unless its limit is 0. */
-const maxTurnIntervalMs = 30_000 / waitSpeed;
+const maxTurnIntervalMs = 30_000;
 
 /** A cluster struggles for this long after a health check has timed out. */
 const recoveryMs = 3 * minuteMs;
-const reviewIntervalMs = 1000 / waitSpeed;
+const reviewIntervalMs = 1000;
 
 /** The one budget for all calls to a cluster. */
 export interface CallBudget {
@@ -65,7 +64,7 @@ export function createCallBudget(
 
   function isDue({ priority, since }: Waiter): boolean {
     const waitedMs = performance.now() - Math.max(since, lastTurnAt[priority]);
-    const limit = maxCallsPerMinute[getLoad()][priority] * getScale() * waitSpeed;
+    const limit = maxCallsPerMinute[getLoad()][priority] * getScale();
     return pace.listRecentCalls().length + granted < limit || (limit > 0 && waitedMs >= maxTurnIntervalMs);
   }
 

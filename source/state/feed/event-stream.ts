@@ -4,7 +4,6 @@ import { createEventLineParser, type NodeEvent } from '../../talosctl/parse/even
 import type { StreamResult } from '../../talosctl/runner.ts';
 import { defaultCallTimeoutMs } from '../call-limits.ts';
 import type { ClusterState } from '../cluster.ts';
-import { waitSpeed } from '../pause.ts';
 import type { ClusterStore } from '../store.ts';
 import type { FailoverChannel } from './channel.ts';
 
@@ -55,7 +54,7 @@ interface EventFeedOptions {
 }
 
 /** Nodes come and go in groups (at start-up, or when a switch fails), so one restart covers the whole group. */
-const restartDebounceMs = 1500 / waitSpeed;
+const restartDebounceMs = 1500;
 /** If the nodes keep changing, the delay between restarts grows up to this limit. */
 const maxRestartDebounceMs = 30_000;
 /** The delay returns to its minimum after this long without a change. */

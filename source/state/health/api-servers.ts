@@ -10,7 +10,6 @@ import type { QueueOptions } from '../../talosctl/runner.ts';
 import type { ClusterState } from '../cluster.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
 import { waitUntilFullyRead } from '../fully-read.ts';
-import { waitSpeed } from '../pause.ts';
 import { selectNodes } from '../selectors.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
 import { readTabs } from '../tabs/read-tabs.ts';
@@ -45,7 +44,7 @@ export interface ApiServerWatchOptions {
 const healthyPollIntervalMs = 600_000;
 const unhealthyPollIntervalMs = 30_000;
 /** A restart changes the status several times. */
-const changeDebounceMs = 5000 / waitSpeed;
+const changeDebounceMs = 5000;
 const firstReadTimeoutMs = 60_000;
 /** The first read waits this long for the Node objects before it probes the API servers instead. */
 const nodeListTimeoutMs = 2000;

@@ -4,12 +4,12 @@ import { getLastList, getLastValue } from '../../domain/loaded.ts';
 import { isUpAndRunning, type NodeRecord } from '../../domain/node.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { ClusterFeed } from '../feed/feed.ts';
-import { abortableDelay, waitSpeed } from '../pause.ts';
+import { abortableDelay } from '../pause.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 
 /** Talos repeats a health check every 5 s. */
-const quietMs = 6000 / waitSpeed;
+const quietMs = 6000;
 const maxRounds = 3;
 
 /** Names what may only be a health check that has timed out, by the reading that shows it. */

@@ -14,13 +14,13 @@ import { findFinalStorageBlockers } from '../../domain/run/storage-wait.ts';
 import type { RunState } from '../../domain/run/types.ts';
 import { type StatusTimesAfterReturn, summarizeProblems } from '../../domain/storage/blockers.ts';
 import { explainError } from '../../text/file-text.ts';
-import { abortableDelay, waitSpeed } from '../pause.ts';
+import { abortableDelay } from '../pause.ts';
 import { awaitJobs } from './await-jobs.ts';
 import { readRunStorage } from './await-storage.ts';
 import type { EffectContext, EffectOfType } from './effect-context.ts';
 import type { ComparisonReading } from './effect-handlers.ts';
 
-const pollIntervalMs = 5000 / waitSpeed;
+const pollIntervalMs = 5000;
 
 const toFailedComparison = (error: unknown): ComparisonReading => ({
   workloads: null,

@@ -9,7 +9,7 @@ import {
   summarizeBlockers,
 } from '../../domain/storage/blockers.ts';
 import { explainError } from '../../text/file-text.ts';
-import { abortableDelay, waitSpeed } from '../pause.ts';
+import { abortableDelay } from '../pause.ts';
 import { type EffectContext, type EffectOfType, getCurrentRunNode, isStepActive } from './effect-context.ts';
 
 const storagePollIntervalMs = 5000;
@@ -59,7 +59,7 @@ async function waitForHealthyStorage(
     stalledMs = JSON.stringify(awaited) === JSON.stringify(last) ? stalledMs + storagePollIntervalMs : 0;
     marks = next;
     last = awaited;
-    await abortableDelay(storagePollIntervalMs / waitSpeed, signal);
+    await abortableDelay(storagePollIntervalMs, signal);
   }
   return {
     type: 'gate failed',

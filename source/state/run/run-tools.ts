@@ -5,7 +5,6 @@ import { followStep } from '../../run-step/follow-step.ts';
 import { startStep } from '../../run-step/start-step.ts';
 import { getStepEndTime, type StepCommand, withdrawPendingStep } from '../../run-step/step-state.ts';
 import type { AuditLog } from '../audit.ts';
-import { waitSpeed } from '../pause.ts';
 import type { EffectHandlers } from './effect-handlers.ts';
 
 /** All values are in ms. */
@@ -42,14 +41,14 @@ export interface RunTimings {
 }
 
 export const defaultRunTimings: RunTimings = {
-  observe: (2.5 * secondMs) / waitSpeed,
-  observeFailed: (15 * secondMs) / waitSpeed,
-  observeCalm: (10 * secondMs) / waitSpeed,
+  observe: 2.5 * secondMs,
+  observeFailed: 15 * secondMs,
+  observeCalm: 10 * secondMs,
   members: 5 * secondMs,
   silence: 15 * minuteMs,
   quiet: 10 * minuteMs,
   maxWait: 60 * minuteMs,
-  grace: (30 * secondMs) / waitSpeed,
+  grace: 30 * secondMs,
   patience: 5 * minuteMs,
   podWatch: 2 * minuteMs,
   jobWait: 15 * minuteMs,

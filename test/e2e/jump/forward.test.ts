@@ -1,14 +1,16 @@
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { afterEach, describe, expect, it, vi } from 'vitest';
-import { closeJumpServers, type JumpServer, openJumpServer, whyNoJumpServer } from '../../helpers/jump-server.ts';
+import { afterAll, describe, expect, it } from 'vitest';
+import { eventually } from '../../helpers/computer.ts';
+import { closeJumpLabs, openJumpLab } from '../../helpers/jump-lab.ts';
+import { openJumpServer, whyNoJumpServer } from '../../helpers/jump-server.ts';
+import { closeLabs, openLab } from '../../helpers/lab.ts';
+import { loopbackMachines } from '../../helpers/machines.ts';
 import { runProgram } from '../../helpers/program.ts';
-import { closeRunPractices, openRunPractice } from '../../helpers/run-practice.ts';
 
-afterEach(async () => {
-  await closeRunPractices();
-  closeJumpServers();
-});
+afterAll(closeJumpLabs);
+
+afterAll(closeLabs);
 
 /** What a node would hear: where each connection comes from is ssh's own business. */
 const listen = () =>
@@ -47,55 +49,29 @@ Promise.all([ask({ 'proxy-authorization': authorization }), ask({})]).then((told
 });
 `;
 
-/** One look at the practice cluster with a talosctl of this machine. */
-async function openForward(change: (jump: JumpServer) => void = () => {}) {
-  const jump = await openJumpServer();
-  change(jump);
-  jump.stop();
-  await jump.start();
-  const lab = await openRunPractice({ config: { jumpMode: 'forward' } });
-  jump.install(lab.sandbox);
-  const node = await listen();
-  const log = `${lab.sandbox.temporary}/told`;
-  const talosctl = lab.sandbox.put(
-    'bin/talosctl-by-proxy.cjs',
-    asksByProxy(`${lab.talosctl.path}.cjs`, node.port, log),
-    0o755,
-  );
-  const places = ['--talosconfig', lab.practice.talosconfigPath, '--talosctl', talosctl];
-  const ended = await runProgram(lab.sandbox, ['--once', '--jump', 'jump', ...places]);
-  node.close();
-  return { ...ended, jump, told: new Set(readFileSync(log, 'utf8').trim().split('\n')), node };
-}
+describe.skipIf(whyNoJumpServer !== null).concurrent('the local talosctl in forward mode', () => {
+  it('reaches the nodes through a private proxy, and needs no shell on the jump host', async () => {
+    const { jump, lab, open, restart } = await openJumpLab({ config: { jumpMode: 'forward' } });
+    const node = await listen();
+    const log = `${lab.sandbox.temporary}/told`;
+    const script = asksByProxy(`${lab.talosctl.path}.cjs`, node.port, log);
+    const talosctl = lab.sandbox.put('bin/talosctl-by-proxy.cjs', script, 0o755);
+    const places = ['--talosconfig', lab.practice.talosconfigPath, '--talosctl', talosctl];
+    const logs = await runProgram(lab.sandbox, ['logs', '192.168.1.101', '-s', 'etcd', '--jump', 'jump', ...places]);
+    node.close();
+    expect(logs).toMatchObject({ exitCode: 0, stderr: '' });
+    expect([readFileSync(log, 'utf8'), node.heard]).toEqual(['node says hello | 407\n', ['hello node']]);
+    expect((await lab.run('--once', '--jump', 'jump')).stdout).toMatch(/through jump, \d+ ms.*● healthy/);
 
-describe.skipIf(whyNoJumpServer !== null)(`local talosctl in forward mode ${whyNoJumpServer ?? ''}`, () => {
-  it('reaches the nodes through a jump host proxy that rejects unauthenticated clients', async () => {
-    const { stdout, exitCode, told: reported, node } = await openForward();
-    expect(stdout).toMatch(/through jump, \d+ ms.*● healthy/);
-    expect(exitCode).toBe(0);
-    expect([...reported]).toEqual(['node says hello | 407']);
-    expect(new Set(node.heard)).toEqual(new Set(['hello node']));
-  });
+    jump.force('echo This account is not available; exit 1');
+    await restart();
+    const stdout = expect.stringMatching(/through jump .*● healthy/);
+    expect(await lab.run('--once', '--jump', 'jump')).toMatchObject({ exitCode: 0, stderr: '', stdout });
+    await eventually(() => expect(jump.isUsed()).toBe(false));
 
-  it.each<readonly [string, (jump: JumpServer) => void]>([
-    ['an account without a shell', (jump) => jump.force('echo This account is not available; exit 1')],
-    ['a server that only forwards', (jump) => jump.onlyForward()],
-  ])('works with %s, and leaves no connection open', async (_, change) => {
-    const { stdout, stderr, exitCode, jump } = await openForward(change);
-    expect(stderr).toBe('');
-    expect(stdout).toMatch(/through jump .*● healthy/);
-    expect(exitCode).toBe(0);
-    await vi.waitFor(() => expect(jump.isUsed()).toBe(false), { timeout: 60_000 });
-  });
-
-  it('reconnects to a jump host that only allows forwarding', async () => {
-    const jump = await openJumpServer();
     jump.onlyForward();
-    jump.stop();
-    await jump.start();
-    const lab = await openRunPractice({ config: { jumpMode: 'forward' } });
-    jump.install(lab.sandbox);
-    const terminal = lab.open(['--jump', jump.destination]);
+    await restart();
+    const terminal = open();
     await terminal.waitFor(/3 nodes .*through jump.*● healthy/);
     jump.stop();
     await terminal.waitFor(/✖ jump host lost .*○ unknown/);
@@ -103,6 +79,29 @@ describe.skipIf(whyNoJumpServer !== null)(`local talosctl in forward mode ${whyN
     await terminal.waitFor(/3 nodes .*through jump.*● healthy/);
     terminal.write('q');
     expect((await terminal.waitForExit()).exitCode).toBe(0);
-    await vi.waitFor(() => expect(jump.isUsed()).toBe(false), { timeout: 60_000 });
+    await eventually(() => expect(jump.isUsed()).toBe(false));
+  });
+
+  it('reads bare machines through it, too', async () => {
+    const jump = await openJumpServer();
+    const { sandbox, talosctl, view } = openLab({ scenario: loopbackMachines(0.1) });
+    jump.install(sandbox);
+    const log = `${sandbox.temporary}/proxies`;
+    const script = `#!/bin/sh\necho "$HTTPS_PROXY" >> ${log}\nexec ${talosctl.path} "$@"\n`;
+    const path = sandbox.put('bin/talosctl-by-proxy', script, 0o755);
+    sandbox.configure({ talosctl: { path }, jumpMode: 'forward' });
+    const terminal = view({
+      args: ['deploy', '--jump', jump.destination, '127.0.0.101'],
+      columns: 120,
+      rows: 40,
+    });
+    await terminal.waitFor('c continue');
+    expect(terminal.text()).toContain('ready for a configuration');
+    expect(new Set(readFileSync(log, 'utf8').trim().split('\n'))).toEqual(
+      new Set([expect.stringMatching(/^http:\/\/talos-tui:\w+@127\.0\.0\.1:\d+$/)]),
+    );
+    terminal.write('q');
+    expect((await terminal.waitForExit()).exitCode).toBe(0);
+    await eventually(() => expect(jump.isUsed()).toBe(false));
   });
 });

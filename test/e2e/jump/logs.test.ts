@@ -1,60 +1,41 @@
-import { afterEach, describe, expect, it, vi } from 'vitest';
-import { closeJumpServers, openJumpServer, whyNoJumpServer } from '../../helpers/jump-server.ts';
-import { closeLabs, openLab } from '../../helpers/lab.ts';
+import { afterAll, describe, expect, it } from 'vitest';
+import { until } from '../../helpers/computer.ts';
+import { closeJumpLabs, openJumpLab, passphrase, secondPromptPattern, typePassphrase } from '../../helpers/jump-lab.ts';
+import { whyNoJumpServer } from '../../helpers/jump-server.ts';
 import { spawnProgram, whenEnded } from '../../helpers/program.ts';
 
-afterEach(async () => {
-  await closeLabs();
-  closeJumpServers();
-});
+afterAll(closeJumpLabs);
 
-describe.skipIf(whyNoJumpServer !== null)(`logs through a jump host ${whyNoJumpServer ?? ''}`, () => {
-  it('resume without lost or duplicate lines after the connection drops', async () => {
-    const jump = await openJumpServer();
-    const lab = openLab({ scenario: { hasVaryingLoad: true } });
-    jump.install(lab.sandbox);
+describe.skipIf(whyNoJumpServer !== null).concurrent('logs -f through a jump host', () => {
+  it('loses and repeats no line when the link drops, and asks again for a passphrase', async () => {
+    const { jump, lab, open, run } = await openJumpLab({ scenario: { hasVaryingLoad: true } });
     const places = ['--talosconfig', lab.practice.talosconfigPath, '--talosctl', lab.talosctl.path];
-    const logs = ['logs', 'ryzen', '-s', 'kubelet', '--raw', '--jump', jump.destination, ...places];
-    const following = spawnProgram(lab.sandbox, [...logs, '-f', '--tail', '20']);
+    const logs = ['logs', 'ryzen', '-s', 'kubelet', '--raw'];
+    const following = spawnProgram(lab.sandbox, [...logs, '-f', '--tail', '20', '--jump', jump.destination, ...places]);
     const ended = whenEnded(following);
     let text = '';
     following.stdout?.on('data', (piece) => {
       text += piece;
     });
     const lines = () => text.split('\n').filter(Boolean);
-    for (let cuts = 0; cuts < 3; cuts++) {
+    for (let cuts = 0; cuts <= 2; cuts++) {
       const before = lines().length;
-      await vi.waitFor(() => expect(lines().length).toBeGreaterThan(before), { timeout: 90_000 });
-      jump.cut();
+      if (cuts > 0) jump.cut();
+      await until(() => lines().length > before);
     }
-    const before = lines().length;
-    await vi.waitFor(() => expect(lines().length).toBeGreaterThan(before), { timeout: 90_000 });
     following.kill('SIGTERM');
     await ended;
-    const whole = await whenEnded(spawnProgram(lab.sandbox, [...logs, '--tail', '2000']));
-    const known = whole.stdout.split('\n').filter(Boolean);
-    const seen = lines();
-    const from = known.indexOf(seen[0] ?? '');
+    const known = (await run(...logs, '--tail', '2000')).stdout.split('\n');
+    const from = known.indexOf(lines()[0] ?? '');
     expect(from).toBeGreaterThanOrEqual(0);
-    expect(seen).toEqual(known.slice(from, from + seen.length));
-  });
+    expect(lines()).toEqual(known.slice(from, from + lines().length));
 
-  it('resume after the connection stalls without closing, which the screen says within 30 s', async () => {
-    const jump = await openJumpServer();
-    const lab = openLab({ scenario: { hasVaryingLoad: true } });
-    jump.install(lab.sandbox);
-    const args = ['--jump', jump.destination, '--talosctl', lab.talosctl.path];
-    const terminal = lab.view({ args, columns: 200, rows: 40 });
-    const patience = { timeoutMs: 120_000 };
-    await terminal.waitFor(/kubelet log · following/, patience);
-    await terminal.waitFor(/through jump.*● healthy/, patience);
-    jump.freeze();
-    await terminal.waitFor(/✖ jump host lost +data .* old +etcd \?\/3.*○ unknown[\s\S]*m1mac .*○ as of .* ago/, {
-      timeoutMs: 30_000,
-    });
-    await terminal.waitFor(/through jump.*● healthy/, patience);
-    await terminal.waitFor(/kubelet log · following/, patience);
-    terminal.write('q');
-    expect((await terminal.waitForExit(patience)).exitCode).toBe(0);
+    jump.protectKey(passphrase);
+    const terminal = open('logs', 'ryzen', '-s', 'kubelet', '-f', '--tail', '1');
+    await typePassphrase(terminal);
+    await terminal.waitFor(/\d\d:\d\d:\d\d/);
+    jump.cut();
+    await typePassphrase(terminal, secondPromptPattern);
+    await terminal.waitFor(/reconnected to the jump host/);
   });
 });

@@ -3,7 +3,7 @@ import type { UpgradeChoices, UpgradePlan } from '../../../domain/preflight/plan
 import type { Finding } from '../../../domain/preflight/survey.ts';
 import { describeSettling } from '../../../domain/run/settling.ts';
 import { stretchDeadline } from '../../../state/fully-read.ts';
-import { runWithTimeout, waitForState, waitSpeed } from '../../../state/pause.ts';
+import { runWithTimeout, waitForState } from '../../../state/pause.ts';
 import { longVerdictLabel } from '../../../ui/pages/plan-lines.ts';
 import { checkTextLines, findingText } from '../../../views/check-text.ts';
 import { askToOverride } from '../../shared/overrides.ts';
@@ -118,7 +118,7 @@ async function askWhichToOverride(context: PlanningContext, choices: UpgradeChoi
 }
 
 /** On overloaded machines, static pods were unready for up to a minute. */
-const settlingTimeoutMs = 90_000 / waitSpeed;
+const settlingTimeoutMs = 90_000;
 
 /** Waits for a while if only flaps block the plan. */
 async function planWhenSettled(

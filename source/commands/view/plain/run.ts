@@ -10,7 +10,6 @@ import { reportHealthChanges, selectHealthByKey } from '../../../state/changes/r
 import type { ClusterState } from '../../../state/cluster.ts';
 import { formatProblemWithNode, selectOtherProblems, selectUnavailableData } from '../../../state/findings.ts';
 import { waitUntilFullyRead } from '../../../state/fully-read.ts';
-import { waitSpeed } from '../../../state/pause.ts';
 import { selectReleaseNotices } from '../../../state/release-notices.ts';
 import { selectIncompleteListReason } from '../../../state/selectors.ts';
 import type { Shutdown } from '../../../terminal/shutdown.ts';
@@ -23,7 +22,7 @@ import { clusterReadTimeoutMs } from '../../shared/read-cluster.ts';
 import { healthChangeLines, unhealthyLines } from './change-lines.ts';
 
 /** A change is printed once it has lasted this long. Notifications wait longer, because they interrupt the user. */
-const minChangeAgeMs = 5000 / waitSpeed;
+const minChangeAgeMs = 5000;
 const changeBatchWindowMs = 1000;
 
 /** Returns true once the nodes and their health are known. Other data is not awaited, as it is slow on large clusters. */

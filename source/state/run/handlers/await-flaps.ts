@@ -1,16 +1,16 @@
 import { getNodeRole } from '../../../domain/node.ts';
 import { describeSettling, type Flap, listBlockingFlaps, type SettlingInput } from '../../../domain/run/settling.ts';
 import type { RunState } from '../../../domain/run/types.ts';
-import { abortableDelay, runWithTimeout, waitForState, waitSpeed } from '../../pause.ts';
+import { abortableDelay, runWithTimeout, waitForState } from '../../pause.ts';
 import { refreshLiveData } from '../../preflight/read-live.ts';
 import { selectNodes } from '../../selectors.ts';
 import type { HandlerOptions, StatusReporter, StepCheckResult } from '../effect-handlers.ts';
 import { getCurrentPlanInput, refreshClusterFacts } from './read.ts';
 
 /** Reads are rare, because their load is what makes health checks time out. Events bring most news sooner. */
-const flapRereadIntervalMs = 20_000 / waitSpeed;
+const flapRereadIntervalMs = 20_000;
 /** Events come in bursts. */
-const burstMs = 500 / waitSpeed;
+const burstMs = 500;
 
 async function rereadFlaps(options: HandlerOptions, flaps: readonly Flap[], signal: AbortSignal): Promise<void> {
   const { feed, client, cluster } = options;

@@ -3,12 +3,12 @@ import type { RunPlan, RunPlanNode } from '../../../domain/run/types.ts';
 import type { GateResult } from '../../../run-step/run-gate.ts';
 import { explainErrorMessage } from '../../../text/file-text.ts';
 import { sanitizeMessage } from '../../../text/sanitize.ts';
-import { abortableDelay, waitSpeed } from '../../pause.ts';
+import { abortableDelay } from '../../pause.ts';
 import type { HandlerOptions, StatusReporter } from '../effect-handlers.ts';
 import { abortedMessage } from './read.ts';
 
 const attemptTimeoutMs = 10 * minuteMs;
-const retryDelayMs = 15_000 / waitSpeed;
+const retryDelayMs = 15_000;
 /** The command's last line of output is truncated to this many characters. */
 const maxOutputLength = 200;
 

@@ -11,12 +11,11 @@ import {
   type StablePeriod,
   updateStablePeriod,
 } from '../../../domain/upgrade-k8s/serving.ts';
-import { waitSpeed } from '../../pause.ts';
 import type { ControlPlaneReader } from '../../upgrade-k8s/control-plane-reader.ts';
 import type { HandlerOptions } from '../effect-handlers.ts';
 import { listExistingContainers, readKubeletFailure, readPodExits } from './pod-exits.ts';
 
-const causeSearchIntervalMs = 15_000 / waitSpeed;
+const causeSearchIntervalMs = 15_000;
 
 interface PodObservation {
   /** These pods must keep running without a restart for the step to succeed. */
@@ -134,7 +133,7 @@ async function findUnmetTrialConditions(
   memory.steady = isHealthy && step?.end ? updateStablePeriod(memory.steady, observed.pods, now) : null;
   const changed = getKubeUpgrade(getTaskAt(plan, at))?.part ?? 'configuration';
   const lacks = isHealthy
-    ? describeStabilityWait(changed, observed.server, (now - (memory.steady?.since ?? now)) * waitSpeed)
+    ? describeStabilityWait(changed, observed.server, now - (memory.steady?.since ?? now))
     : problems;
   const isSuspect = !isHealthy || observed.pods.some(({ lastExit }) => lastExit);
   if (lacks.length > 0 && isSuspect) await updateCauses(memory, observed, context);

@@ -4,7 +4,6 @@ import type { RecordedPods, WorkloadReading } from '../../../domain/compare/type
 import { isReadWithin } from '../../../domain/freshness.ts';
 import type { ReturnedNode } from '../../../domain/run/comparison.ts';
 import type { RunState } from '../../../domain/run/types.ts';
-import { waitSpeed } from '../../pause.ts';
 import type { HandlerOptions } from '../effect-handlers.ts';
 import { createKubernetesReader } from './kubernetes-reader.ts';
 
@@ -18,7 +17,7 @@ function listDaemonNodes(nodes: readonly ReturnedNode[]): ReadonlyMap<string, re
 }
 
 /** Budgets and Node objects are not watched, and follow a pod's change a moment later. */
-const reuseLimitsMs = { minQuiet: 3000, maxAge: 20_000 / waitSpeed };
+const reuseLimitsMs = { minQuiet: 3000, maxAge: 20_000 };
 
 /** Gives a comparison the workloads: as they are now, and from the record as they were meanwhile. */
 export class WorkloadReader {

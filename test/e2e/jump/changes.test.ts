@@ -1,0 +1,93 @@
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
+import { answerPlainly } from '../../helpers/answer-plainly.ts';
+import { eventually, until } from '../../helpers/computer.ts';
+import { closeJumpLabs, openJumpLab, passphrase, secondPromptPattern, typePassphrase } from '../../helpers/jump-lab.ts';
+import { whyNoJumpServer } from '../../helpers/jump-server.ts';
+import { drive, expectNothingRuns } from '../../helpers/run-driver.ts';
+
+afterAll(closeJumpLabs);
+
+const intel = '192.168.1.102';
+const upgrade = ['upgrade', '--to', 'v1.13.3', '--nodes', 'intel'];
+
+describe.skipIf(whyNoJumpServer !== null).concurrent('a change through a jump host', () => {
+  it('is stopped once the link is back, and an upgrade goes on while the link is down', async () => {
+    const { jump, lab, open } = await openJumpLab();
+    const run = drive(lab, open(...upgrade));
+    async function startAndLoseLink(): Promise<void> {
+      await run.confirm('intel');
+      await eventually(() => expect(lab.mutating()).toHaveLength(1));
+      jump.stop();
+      await run.sees('jump host lost');
+    }
+    await run.begin();
+    const goOn = lab.talosctl.hold('upgrade');
+    await startAndLoseLink();
+    await run.choose('E', 'end');
+    await run.sees('the stop is sent again');
+    await jump.start();
+    await eventually(() => expect(lab.mutating()).toEqual([]));
+
+    await run.sees(/W stop waiting|r {2}retry/);
+    if (!run.terminal.text().includes('What you can do:')) run.key('W');
+    await run.sees(/r {2}retry/);
+    run.key('r');
+    await startAndLoseLink();
+    expect(lab.mutating()).toHaveLength(1);
+    goOn();
+    await until(() => lab.installs()[intel]);
+    await jump.start();
+    await run.sees(/✔ intel .*verified: version, boot id/);
+    await run.sees('✔ complete: 1 node upgraded');
+    expect([lab.upgradeCalls(), lab.installs()]).toEqual([{ [intel]: 2 }, { [intel]: 1 }]);
+    await expectNothingRuns(lab);
+    expect(await run.quit()).toEqual({ exitCode: 0, signal: 0 });
+    await eventually(() => expect(jump.left()).toEqual([]));
+  });
+
+  it('is followed again after a new login with a passphrase, also after kill -9', async () => {
+    const { jump, lab, open } = await openJumpLab();
+    jump.protectKey(passphrase);
+    const killed = drive(lab, open(...upgrade));
+    await typePassphrase(killed.terminal);
+    await killed.begin();
+    const goOn = lab.talosctl.hold('upgrade');
+    await killed.confirm('intel');
+    await eventually(() => expect(lab.mutating()).toHaveLength(1));
+    jump.cut();
+    await killed.sees('needs a new login');
+    killed.terminal.kill('SIGKILL');
+    await killed.terminal.waitForExit();
+
+    const run = drive(lab, open(...upgrade));
+    await typePassphrase(run.terminal);
+    await run.sees('While you were away:');
+    jump.cut();
+    await run.sees(/press r to/);
+    expect(lab.mutating()).toHaveLength(1);
+    goOn();
+    run.key('r');
+    await typePassphrase(run.terminal, secondPromptPattern);
+    await run.sees(/✔ intel .*verified: version, boot id/);
+    expect(lab.upgradeCalls()).toEqual({ [intel]: 1 });
+    expect(run.terminal.raw()).not.toContain(passphrase);
+    await expectNothingRuns(lab);
+    expect(await run.quit()).toEqual({ exitCode: 0, signal: 0 });
+    await eventually(() => expect(jump.left()).toEqual([]));
+  });
+
+  it('applies a configuration, and leaves no copy there', async () => {
+    const { jump, lab, open } = await openJumpLab();
+    const folder = join(lab.practice.directory, 'configuration');
+    const terminal = open('apply', 'm1mac', '--folder', folder);
+    const apply = /Type m1mac to apply its new configuration/;
+    const keep = /Type m1mac to keep its new configuration/;
+    await answerPlainly(terminal, /Type "start"/, 'start', apply);
+    await answerPlainly(terminal, apply, 'm1mac', keep);
+    await answerPlainly(terminal, keep, 'm1mac', /the run is complete/);
+    expect((await terminal.waitForExit()).exitCode).toBe(0);
+    expect(await lab.run('drift', 'm1mac', '--folder', folder)).toMatchObject({ exitCode: 0 });
+    await eventually(() => expect(jump.left()).toEqual([]));
+  });
+});

@@ -1,0 +1,36 @@
+import { closeJumpServers, openJumpServer } from './jump-server.ts';
+import type { Terminal } from './pty.ts';
+import { closeRunPractices, openRunPractice, type RunPracticeOptions } from './run-practice.ts';
+
+export const passphrase = 'open sesame';
+export const promptPattern = /Enter passphrase for key[^\n]*\s*$/;
+export const secondPromptPattern = /Logging in to jump again.*\s+Enter passphrase/;
+
+/** A practice cluster behind a real jump host. `open` and `run` go through it. */
+export async function openJumpLab(options: RunPracticeOptions = {}) {
+  const jump = await openJumpServer();
+  const lab = await openRunPractice(options);
+  jump.install(lab.sandbox);
+  return {
+    jump,
+    lab,
+    open: (...args: readonly string[]) => lab.open([...args, '--jump', jump.destination]),
+    run: (...args: readonly string[]) => lab.run(...args, '--jump', jump.destination),
+    /** The server reads its settings again. */
+    async restart(): Promise<void> {
+      jump.stop();
+      await jump.start();
+    },
+  };
+}
+
+export async function typePassphrase(terminal: Terminal, prompt = promptPattern): Promise<void> {
+  await terminal.waitFor(prompt);
+  terminal.write(`${passphrase}\r`);
+}
+
+/** For `afterAll`. */
+export async function closeJumpLabs(): Promise<void> {
+  await closeRunPractices();
+  closeJumpServers();
+}

@@ -1,0 +1,66 @@
+import { writeFileSync } from 'node:fs';
+import path from 'node:path';
+import type { CallerFileSystem } from '../../../source/simulator/call.ts';
+import { executeTalosctl } from '../../../source/simulator/execute.ts';
+import { encodeOutputBytes, openPracticeEnvironment, readScenario } from '../../../source/simulator/practice-folder.ts';
+import { replayCall } from '../replay-call.ts';
+import type { Program, SimulatedProcess } from './process.ts';
+
+/** A call's own descriptors and working directory are not those of the test's process. */
+function resolvePath({ descriptors, cwd }: SimulatedProcess, file: string): string {
+  return descriptors[Number(/^\/dev\/fd\/(\d+)$/.exec(file)?.[1])]?.path ?? (file && path.resolve(cwd, file));
+}
+
+/** As in source/simulator/main.ts, a call that pauses reacts to SIGTERM and SIGINT, and one that hangs ignores SIGTERM. */
+function createWaits({ events, sleep }: SimulatedProcess) {
+  let isInterrupted = false;
+  let wake = (): void => {};
+  function interrupt(): void {
+    isInterrupted = true;
+    wake();
+  }
+  return {
+    wait(ms: number): Promise<void> {
+      return Number.isFinite(ms) ? sleep(ms) : new Promise(() => events.on('SIGTERM', () => {}));
+    },
+    async pause(ms: number): Promise<boolean> {
+      if (events.listenerCount('SIGINT') === 0) events.on('SIGTERM', interrupt).on('SIGINT', interrupt);
+      if (isInterrupted) return false;
+      await new Promise<void>((resolve) => {
+        wake = resolve;
+        void sleep(ms).then(resolve);
+      });
+      return !isInterrupted;
+    },
+  };
+}
+
+/** The talosctl of the practice cluster in this folder. */
+export function practiceTalosctl(folder: string): Program {
+  const scenario = readScenario(folder);
+  return (call) => {
+    const environment = openPracticeEnvironment(folder, scenario, call.env.TALOSCONFIG);
+    const methods = Object.entries(environment.files).map(([name, method]) => [
+      name,
+      (file: string, ...rest: readonly unknown[]) => method(resolvePath(call, file), ...rest),
+    ]);
+    return executeTalosctl(call.args, {
+      ...environment,
+      ...createWaits(call),
+      files: Object.fromEntries(methods) as CallerFileSystem,
+      stdout: (text) => call.print(1, encodeOutputBytes(text)),
+      stderr: (text) => call.print(2, text),
+    });
+  };
+}
+
+/** A talosctl that answers with the recordings of `VERSION/SCENARIO`. */
+export const recordedTalosctl =
+  (place: string): Program =>
+  (call) => {
+    const { file, stdout, stderr, exitCode } = replayCall(call.args, place);
+    if (file) writeFileSync(resolvePath(call, file), stdout);
+    else call.print(1, stdout);
+    call.print(2, stderr);
+    return exitCode;
+  };

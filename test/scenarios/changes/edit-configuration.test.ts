@@ -1,0 +1,36 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { canary } from '../../helpers/canary.ts';
+import { openLab } from '../../helpers/lab.ts';
+import { quit, selectNode, whenHealthy } from '../../helpers/live-view.ts';
+import { installProgram } from '../../helpers/simulation/computer.ts';
+import type { Program } from '../../helpers/simulation/process.ts';
+
+/** Makes a mistake, and corrects it when it is opened again. */
+const editor: Program = ({ args }) => {
+  const file = args.at(-1) ?? '';
+  const text = readFileSync(file, 'utf8');
+  const edited = text.includes('Not valid yet')
+    ? text.replace(/^( +)type: contrlplane/m, '$1type: controlplane').replace('wipe: false', 'wipe: true')
+    : text.replace(/^( +)type: controlplane/m, '$1type: contrlplane');
+  writeFileSync(file, edited);
+  return 0;
+};
+
+it('reopens the editor until the configuration is valid, with secrets masked', async () => {
+  const lab = openLab();
+  const environment = { EDITOR: `"${installProgram(lab.sandbox, 'my editor', editor)}" --wait` };
+  const terminal = lab.view({ columns: 200, rows: 30, environment });
+  await whenHealthy(terminal);
+  await selectNode(terminal, 'intel');
+  terminal.write('E');
+  await terminal.waitFor(/Apply to \w+ · homelab · ✔ ready[\s\S]*machine\.install\.wipe: false → true/);
+  const state = lab.sandbox.environment.XDG_STATE_HOME ?? '';
+  const text = readFileSync(join(state, 'talos-tui/edits/homelab/intel.yaml'), 'utf8');
+  expect(text).toMatch(/^#: Begun [\s\S]*token: <secret machine\.token>[\s\S]*wipe: true/m);
+  expect(text).not.toMatch(canary);
+  terminal.write('\u001b');
+  await terminal.waitFor(/q quit$/m);
+  await quit(terminal);
+});

@@ -1,0 +1,233 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import type { AuditEntry } from '../../../source/state/audit.ts';
+import { eventually } from '../../helpers/computer.ts';
+import type { Exit } from '../../helpers/pty.ts';
+import { drive, expectNothingRuns, type RunDriver } from '../../helpers/run-driver.ts';
+import { killAll, openRunPractice, type RunPractice, type RunPracticeOptions } from '../../helpers/run-practice.ts';
+
+const left = { exitCode: 0, signal: 0 } as const satisfies Exit;
+const escapeKey = '\x1b';
+
+interface TableOptions extends RunPracticeOptions {
+  readonly args?: readonly string[];
+}
+
+/** The nodes of a cluster, with etcd read. */
+async function openTable({ args = [], ...options }: TableOptions = {}): Promise<RunDriver> {
+  const lab = await openRunPractice({ ...options });
+  const run = drive(lab, lab.open(args));
+  await run.sees(/etcd \d\/3/);
+  await run.sees(/^ ▸ \S+ /m);
+  return run;
+}
+
+/** Presses the key until the row with the cursor is meant. */
+async function moveTo({ terminal, sees, key }: RunDriver, wanted: RegExp, by = 'j'): Promise<void> {
+  const row = (): number => terminal.screen().findIndex((line) => line.startsWith(' ▸ '));
+  const current = (): string => terminal.screen()[row()] ?? '';
+  // The values of a node also change by themselves.
+  const place = (): number | string => (by === 'j' ? row() : current());
+  for (let presses = 0; presses < 20 && !wanted.test(current()); presses += 1) {
+    const before = place();
+    key(by);
+    await sees(() => place() !== before);
+  }
+  expect(current()).toMatch(wanted);
+}
+
+/** Puts the cursor on the node, and opens the page with this title for it. */
+async function openPage(run: RunDriver, name: string, page: string, title: string, verdict: RegExp) {
+  await moveTo(run, new RegExp(`^ ▸ ${name} `));
+  run.key(page);
+  await run.sees(new RegExp(`^ ${title} ${name} · \\w+ · ${verdict.source}`, 'm'));
+}
+
+const readyVerdict = /✔ ready/;
+
+/** Chooses the value of the option. */
+async function choose(run: RunDriver, option: string, value: string): Promise<void> {
+  await moveTo(run, new RegExp(`^ ▸ +(options +)?${option} `));
+  await moveTo(run, new RegExp(` ${option} +${value}`), ' ');
+}
+
+/** Begins the run of the one node, and confirms it. */
+async function begin(run: RunDriver, name: string): Promise<void> {
+  await run.start('R start');
+  await run.confirm(name);
+}
+
+/** Ends the talosctl that hangs, and what is waited for after it. */
+async function endTalosctl(run: RunDriver): Promise<void> {
+  await run.choose('E', 'end');
+  await run.sees('W stop waiting');
+  run.key('W');
+}
+
+/** From the report back to the nodes. */
+async function backToTable(run: RunDriver): Promise<void> {
+  run.key(escapeKey);
+  await run.sees(/NODE +HEALTH/);
+}
+
+/** The nodes for which this was started, in order. */
+const started = ({ talosctl }: RunPractice, verb: string): readonly string[] =>
+  talosctl
+    .calls()
+    .filter((call) => new RegExp(`(^| )${verb} --wait`).test(call))
+    .map((call) => / -n (\S+)/.exec(call)?.[1] ?? '');
+
+/** What the audit log has of this, as "192.168.1.102 begun". */
+const audited = ({ stateFolder }: RunPractice, verb: string): readonly string[] =>
+  readFileSync(join(stateFolder, 'audit.jsonl'), 'utf8')
+    .split('\n')
+    .filter(Boolean)
+    .map((line) => JSON.parse(line) as AuditEntry)
+    .filter(({ what }) => what.includes(verb))
+    .map(({ node, outcome }) => `${node} ${outcome}`);
+
+const intel = '192.168.1.102';
+const m1mac = '192.168.1.103';
+
+/** Marks intel and m1mac. */
+async function markTwo(run: Awaited<ReturnType<typeof openTable>>): Promise<void> {
+  const { sees, key } = run;
+  await moveTo(run, /^ ▸ intel /);
+  key(' ');
+  await sees(/\* +intel[\s\S]* ▸ m1mac/);
+  key(' ');
+  await sees('2 marked');
+}
+
+it('reboots two marked nodes in turn, confirms each separately, and resumes after kill -9', async () => {
+  const run = await openTable();
+  const { lab, sees, key } = run;
+  await markTwo(run);
+  key('R');
+  await sees(/Reboot · homelab · 2 nodes · ✔ ready/);
+  const rebootIntel = lab.talosctl.hold('reboot');
+  await begin(run, 'intel');
+  await sees(/▸ intel .*being rebooted/);
+  await eventually(() => expect(started(lab, 'reboot')).toEqual([intel]));
+  killAll([run.terminal.pid]);
+  await run.terminal.waitForExit();
+  rebootIntel();
+  const second = drive(lab, lab.open(['upgrade']));
+  await second.sees(/✔ intel .*verified: version, boot id, services/);
+  const rebootM1mac = lab.talosctl.hold('reboot');
+  await second.confirm('m1mac');
+  await second.sees(/▸ m1mac .*being rebooted/);
+  await eventually(() => expect(started(lab, 'reboot')).toEqual([intel, m1mac]));
+  killAll([...lab.supervisors(), second.terminal.pid]);
+  await second.terminal.waitForExit();
+  rebootM1mac();
+  const third = drive(lab, lab.open(['upgrade']));
+  await third.sees('complete: 2 of 2 nodes rebooted');
+  expect(started(lab, 'reboot')).toEqual([intel, m1mac]);
+  expect(audited(lab, 'reboot')).toEqual([
+    `${intel} begun`,
+    `${intel} exit code 0`,
+    `${m1mac} begun`,
+    `${m1mac} its result is unknown`,
+  ]);
+  expect(await third.quit()).toEqual(left);
+  await expectNothingRuns(lab);
+});
+
+it('stops and retries a hanging shutdown, and shows the node healthy once it is powered on', async () => {
+  const run = await openTable({ faults: ['shutdown-hangs:intel'] });
+  const { lab, sees } = run;
+  await openPage(run, 'intel', 'X', 'Shut down', readyVerdict);
+  await begin(run, 'intel');
+  await sees(/▸ intel .*being shut down/);
+  // The node has begun: else nothing is to be waited for.
+  await sees(/[⠋⠙⠸⠴⠦⠇✔] (drain|stop|reboot) /);
+  run.key('l');
+  await sees(/phase: \w+ action: START/);
+  expect(started(lab, 'shutdown')).toEqual([intel]);
+  await endTalosctl(run);
+  await sees('What you can do:');
+  lab.practice.clearFaults();
+  await sees(/r {2}retry.*\s+Checks and asks first/);
+  run.key('r');
+  await run.confirm('intel');
+  await sees(/✔ intel .*shut down, now offline/);
+  await sees('complete: 1 node shut down');
+  await sees('Power the machine on by hand');
+  await backToTable(run);
+  lab.practice.clearFaults();
+  await sees(/ intel .*● healthy/);
+  expect(started(lab, 'shutdown')).toEqual([intel, intel]);
+  expect(await run.quit()).toEqual(left);
+});
+
+it('reports the dead member left by a non-graceful reset, and removes it on the etcd page', async () => {
+  const run = await openTable();
+  const { lab, sees, key } = run;
+  await openPage(run, 'intel', 'W', 'Reset', readyVerdict);
+  await choose(run, 'graceful', 'no');
+  await choose(run, 'snapshot', 'no');
+  await begin(run, 'intel');
+  await sees(/✔ intel .*reset, now offline/);
+  await sees('The etcd member of intel stays. Remove it from another control plane');
+  await backToTable(run);
+  key('e');
+  await sees(/^ . intel .*✖ not responding/m);
+  await moveTo(run, /^ ▸ intel /);
+  // One try that failed is not enough to call it dead.
+  await sees('x remove a dead member from etcd · The member');
+  key('x');
+  await sees(/Type intel to .*Esc: other keys/);
+  key('intel');
+  await sees(/Type intel to .*: intel/);
+  key('\r');
+  await sees(/✔ etcd member intel +done/);
+  expect(audited(lab, 'remove-member')).toHaveLength(2);
+  expect(await run.quit()).toEqual(left);
+});
+
+it('breaking quorum needs a typed override; a reboot that never starts can be aborted', async () => {
+  const run = await openTable({ faults: ['node-down:m1mac', 'reboot-fails:intel'] });
+  const { lab, sees, key } = run;
+  await sees(/▲ etcd member m1mac is not responding/);
+  // The node with the problem was selected automatically.
+  await sees(/^ ▸ m1mac /m);
+  key('g');
+  await sees(/^ ▸ ryzen /m);
+  await openPage(run, 'intel', 'R', 'Reboot', /✖ 2 blocked/);
+  // What is ended in the midst of a drain would be left cordoned.
+  await choose(run, 'drain first', 'no');
+  await sees('etcd would have no quorum without intel');
+  key('R');
+  await sees(/^ R: (a check blocks it|still looking for an unfinished run)/m);
+  expect(lab.journals()).toEqual([]);
+  for (const [check, wrong, word] of [
+    ['etcd', 'ryzen', 'intel'],
+    ['Quorum', 'intel', 'break quorum'],
+  ] as const) {
+    key('n');
+    await sees(new RegExp(`^ ▸ .*blocked +${check} `, 'm'));
+    key('o');
+    for (const typed of [wrong, word]) {
+      await sees(new RegExp(`^ Type ${word} to override it: *(✖ .*|Esc cancels)$`, 'm'));
+      key(typed);
+      await sees(new RegExp(`to override it: ${typed}`));
+      key('\r');
+      await sees((shown) => !shown.text().includes(`to override it: ${typed}`));
+    }
+  }
+  await sees(/Reboot \S+ · homelab · ✔ ready, 2 overridden/);
+  await begin(run, 'intel');
+  await sees(/▸ intel .*being rebooted/);
+  // The node has begun: it is on its way, and stays so.
+  await sees(/[⠋⠙⠸⠴⠦⠇✔] (drain|stop|reboot) /);
+  run.key('l');
+  await sees(/phase: \w+ action: START/);
+  await endTalosctl(run);
+  await sees('You stopped talosctl: the reboot of intel is not finished.');
+  await run.choose('x', 'abort');
+  await sees('ended early: no node rebooted');
+  expect(started(lab, 'reboot')).toEqual([intel]);
+  expect(await run.quit()).toEqual(left);
+});

@@ -1,0 +1,78 @@
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { generateX25519Identity, identityToRecipient } from 'age-encryption';
+import { expect, it } from 'vitest';
+import { buildSnapshotFile } from '../../../source/simulator/etcd-data.ts';
+import { parseFault } from '../../../source/simulator/practice.ts';
+import { getPracticePaths } from '../../../source/simulator/practice-folder.ts';
+import { answerPlainly } from '../../helpers/answer-plainly.ts';
+import { openLab } from '../../helpers/lab.ts';
+
+const cordonOf = ({ hostname, kubernetes }: { hostname: string; kubernetes: { cordoned: boolean } }) => [
+  hostname,
+  kubernetes.cordoned,
+];
+
+it('restores an encrypted snapshot exactly once, even if talos-tui is killed midway', async () => {
+  const lab = openLab({ faults: ['cordoned:intel'] });
+  const key = await generateX25519Identity();
+  writeFileSync(path.join(lab.sandbox.workingDirectory, 'key.txt'), `# created: today\n${key}\n`);
+  const recipient = await identityToRecipient(key);
+  const saved = await lab.run('etcd', 'snapshot', 'backups/', '--age-recipient', recipient, '--json');
+  const { snapshot } = JSON.parse(saved.stdout);
+  // What is changed later is lost.
+  lab.practice.clearFaults(parseFault('cordoned:intel'));
+  lab.fault('cordoned:m1mac', 'quorum-lost');
+  const args = ['etcd', 'restore', snapshot.path, '--age-identity', 'key.txt'];
+
+  const first = lab.view({ args });
+  await first.waitFor(/Saved what etcd has on ryzen, revision 1201/);
+  await answerPlainly(first, /or "mine" to restore your snapshot/, 'mine', /Type ryzen to wipe/);
+  await answerPlainly(first, /Type ryzen to wipe EPHEMERAL/, 'ryzen', /etcd data is wiped/);
+  first.kill('SIGKILL');
+
+  const { restore } = JSON.parse((await lab.run(...args, '--json')).stdout);
+  expect(restore).toMatchObject({ step: 'recover', snapshot: { isEncrypted: true, revision: 1199 } });
+  expect(restore.commands).toEqual([
+    expect.stringMatching(/^age --decrypt -i key\.txt -o etcd-\S+\.db \/\S+\.db\.age$/),
+    expect.stringMatching(/talosctl bootstrap --recover-from=etcd-\S+\.db /),
+  ]);
+
+  const second = lab.view({ args });
+  await answerPlainly(second, /Type ryzen to restore etcd/, 'ryzen', /etcd is running and healthy/);
+  second.kill('SIGKILL');
+  // What talosctl was given.
+  const snapshots = path.join(lab.sandbox.environment.XDG_STATE_HOME ?? '', 'talos-tui', 'snapshots');
+  const name = readdirSync(snapshots).find((file) => file.endsWith('.decrypted')) ?? '';
+  const decrypted = path.join(snapshots, name);
+  expect(readFileSync(decrypted)).toHaveLength(snapshot.decrypted.bytes);
+
+  const third = lab.view({ args });
+  await third.waitFor(/etcd is restored, and all control planes that respond are members/);
+  expect((await third.waitForExit()).exitCode).toBe(0);
+  expect(existsSync(decrypted)).toBe(false);
+  const happened = readFileSync(getPracticePaths(lab.practice.directory).actions, 'utf8');
+  expect([happened.match(/"wiped"/g), happened.match(/"restored"/g)]).toEqual([['"wiped"'], ['"restored"']]);
+
+  expect(JSON.parse((await lab.run('nodes', '--json')).stdout).nodes.map(cordonOf)).toEqual([
+    ['ryzen', false],
+    ['intel', true],
+    ['m1mac', false],
+  ]);
+});
+
+it('before wiping, confirms abandoning an unreachable control plane and reports unsaved data', async () => {
+  const lab = openLab({ faults: ['quorum-lost', 'node-down:m1mac', 'snapshot-fails:ryzen'] });
+  const backup = buildSnapshotFile({ ...{ at: 0, revision: 1, cordoned: [], deleted: [] }, hostnames: [] });
+  writeFileSync(path.join(lab.sandbox.workingDirectory, 'backup.db'), backup);
+  const terminal = lab.view({ args: ['etcd', 'restore', 'backup.db'] });
+  await terminal.waitFor(/m1mac .*is not responding\.\s+First try to start it again/);
+  const wipePattern = /Type ryzen to wipe/;
+  expect(terminal.text()).not.toMatch(wipePattern);
+  await answerPlainly(terminal, /Type m1mac to continue without it/, 'm1mac', wipePattern);
+  expect(terminal.text()).toContain('Nothing could be saved on ryzen');
+  expect(terminal.text()).toContain('nothing of its data was saved');
+  expect(lab.talosctl.calls().filter((call) => / (reset|bootstrap) /.test(call))).toEqual([]);
+  terminal.write('\x03');
+  expect((await terminal.waitForExit()).exitCode).toBe(130);
+});

@@ -1,0 +1,60 @@
+import { cpSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { answerPlainly } from '../../helpers/answer-plainly.ts';
+import { pass } from '../../helpers/computer.ts';
+import { type Lab, openLab } from '../../helpers/lab.ts';
+import { quit } from '../../helpers/live-view.ts';
+import type { Terminal } from '../../helpers/pty.ts';
+import { openRunPractice } from '../../helpers/run-practice.ts';
+import { installProgram } from '../../helpers/simulation/computer.ts';
+
+/** The live view of a healthy cluster, in which a node then goes down. */
+async function loseNode(lab: Lab, notify: unknown): Promise<Terminal> {
+  lab.sandbox.configure({
+    talosconfig: lab.practice.talosconfigPath,
+    talosctl: { path: lab.talosctl.path },
+    notify,
+  });
+  const terminal = lab.view();
+  await terminal.waitFor(/etcd 3\/3, can lose 1 +● healthy/);
+  lab.fault('node-down:m1mac');
+  return terminal;
+}
+
+it('a node going down triggers one terminal notification and one notify.command call', async () => {
+  const lab = openLab();
+  const reported: string[] = [];
+  installProgram(lab.sandbox, 'notify-me', ({ args }) => {
+    reported.push(...args);
+    return 0;
+  });
+  const terminal = await loseNode(lab, { bell: true, desktop: 'osc9', command: ['notify-me', '{text}'] });
+  await pass(10 * 60_000);
+  const news = ['unhealthy: m1mac (not responding)', 'degraded: etcd ('];
+  const count = (text: string, part: string): number => text.split(part).length - 1;
+  for (const one of news) expect(count(reported.join('\n'), one)).toBe(1);
+  for (const line of reported) {
+    expect(line).toMatch(/^Talos homelab: /);
+    await terminal.waitFor((one) => count(one.raw(), `\x1b]9;${line}\x07\x07`) === 1);
+  }
+  await quit(terminal);
+});
+
+it('a notify.command failure is shown when the user returns', async () => {
+  const terminal = await loseNode(openLab(), { bell: true, command: ['no-such-program'] });
+  await terminal.waitFor((one) => one.raw().includes('\x07'));
+  terminal.write('j');
+  await terminal.waitFor(/notify\.command failed: no-such-program cannot be started: ENOENT/);
+  await quit(terminal);
+});
+
+it('an unanswered apply prompt triggers a notification', async () => {
+  const lab = await openRunPractice({ config: { notify: { desktop: 'osc9' } } });
+  const folder = join(lab.sandbox.workingDirectory, 'talos');
+  cpSync(join(lab.practice.directory, 'configuration'), folder, { recursive: true });
+  const terminal = lab.open(['apply', 'm1mac']);
+  await answerPlainly(terminal, /Type "start"/, 'start', /Type m1mac to apply its new configuration/);
+  const reported = 'Talos homelab: configuration change of m1mac waits for your confirmation';
+  await terminal.waitFor((one) => one.raw().includes(`\x1b]9;${reported}\x07`));
+});

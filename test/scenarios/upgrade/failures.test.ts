@@ -1,0 +1,41 @@
+import { expect, it } from 'vitest';
+import { driveRun } from '../../helpers/run-driver.ts';
+
+const intel = '192.168.1.102';
+const only = (...names: readonly string[]) => ['upgrade', '--to', 'v1.13.3', '--nodes', names.join(',')];
+
+it('a version that failed to boot remains the boot default until a rollback', async () => {
+  const run = await driveRun({ args: only('intel'), faults: ['upgrade-panics:intel'] });
+  const { lab, sees, key } = run;
+  await run.begin();
+  await run.confirm('intel');
+  await sees('Back on v1.13.1 for this boot only');
+  expect((await lab.run('doctor', '--json')).stdout).toContain('v1.13.3 did not boot');
+  key('Z');
+  await run.confirm('intel');
+  await sees('✔ Rolled back to v1.13.1: intel is healthy');
+  await run.choose('x', 'abort');
+  await sees('ended early');
+  await run.quit();
+  expect(await lab.run('reboot', 'intel', '--dry-run')).toMatchObject({ exitCode: 0 });
+});
+
+it('a version that breaks the network stops the run at its first node, until that is rolled back', async () => {
+  const run = await driveRun({
+    args: only('intel', 'm1mac'),
+    faults: ['upgrade-breaks-network:intel'],
+  });
+  await run.begin();
+  await run.confirm('intel');
+  await run.sees(/waiting: pod \S+kube-flannel/);
+  await run.sees('W stop waiting');
+  run.key('W');
+  await run.sees('✖ Stopped: intel has a new problem since the upgrade to v1.13.3.');
+  await run.sees(/kube-flannel-\d+ is not ready: CrashLoopBackOff/);
+  await run.sees('Z  roll intel back to v1.13.1');
+  run.key('Z');
+  await run.confirm('intel');
+  await run.sees('✔ Rolled back to v1.13.1: intel is healthy');
+  expect(run.lab.upgradeCalls()).toEqual({ [intel]: 1 });
+  expect(await run.quit()).toEqual({ exitCode: 0, signal: 0 });
+});
