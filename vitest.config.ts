@@ -1,7 +1,9 @@
 import { randomInt } from 'node:crypto';
 import { availableParallelism } from 'node:os';
+import { relative } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import storedTimes from './.ci/times.json' with { type: 'json' };
 import { compileCache } from './test/helpers/sandbox.ts';
 
 // The same commit must give the same result. With SEED=random, property tests look for new counterexamples.
@@ -14,8 +16,8 @@ if (process.env.SEED === 'random') {
 const withoutProxy = { HTTPS_PROXY: '', https_proxy: '', NO_PROXY: '', no_proxy: '' };
 
 /**
- * `npm test` runs the fast ones: everything but whole programs in a terminal, and real processes. `test:e2e` runs those,
- * `test:real` what needs a real Kubernetes, etcd or talosctl. CI runs all three.
+ * `npm test` runs the fast tests, `test:slow` the scenarios and others that compute for long, `test:e2e` those with real
+ * processes, and `test:real` those that need a real Kubernetes, etcd or talosctl. CI runs all four.
  */
 const shared = {
   deps: { interopDefault: false },
@@ -44,6 +46,11 @@ const native = {
     '--max-semi-space-size=64',
     // Every core is busy, so helper threads only cost.
     '--single-threaded-gc',
+    // Memory is cheaper than collecting it, and most code is not hot for long enough to pay for optimizing it.
+    '--initial-old-space-size=1000',
+    '--no-flush-bytecode',
+    '--invocation-count-for-maglev=2000',
+    '--invocation-count-for-turbofan=30000',
   ],
   // What is loaded is loaded once: most of it is pure, and loading took longer than the tests.
   isolate: false,
@@ -57,7 +64,7 @@ const screens = {
   setupFiles: [...native.setupFiles, 'test/helpers/ink-for-commonjs.ts', 'test/helpers/no-owner-stacks.ts'],
 };
 
-/** These draw hundreds of frames, so they are left to `test:e2e`. */
+/** These draw hundreds of frames, so they are left to `test:slow`. */
 const slowScreens = [
   'test/ui/**/frames.test.tsx',
   'test/ui/{log-screen,panes}.test.tsx',
@@ -90,8 +97,8 @@ const withProcesses = [
   'test/terminal/in-pty/*.test.ts',
 ];
 
-/** What only computes gets a core for each file, before the terminals start. Beside dozens of programs it would starve. */
-const computing = { testTimeout: 300_000, hookTimeout: 300_000 };
+/** These only compute, so they take many times as long on a busy computer. */
+const computing = { testTimeout: 1_200_000, hookTimeout: 300_000 };
 
 const slowWithOwnModules = ['test/state/run/survive.test.ts'];
 
@@ -101,7 +108,7 @@ const realTime = {
   // A smaller heap makes the start of each child process cheaper.
   execArgv: [...preloads, '--single-threaded-gc'],
   // They wait most of their time, for clusters and terminals: each core has work for several files.
-  maxWorkers: 3 * availableParallelism(),
+  maxWorkers: 2 * availableParallelism(),
   maxConcurrency: 2,
   sequence: { groupOrder: 1 },
   testTimeout: 300_000,
@@ -115,25 +122,21 @@ const withOwnModules = [
   'test/state/run/journal.test.ts',
 ];
 
-/** These files are small but take longest. If they started last, the cores would be idle while they end. */
-const longRunningPattern = /app-watch|upgrade|kill|jump|survive|overloaded|storage|manual|power|guard|install/;
+const secondsByFile: Readonly<Record<string, number>> = storedTimes.files;
 
-class LongRunningFirst extends BaseSequencer {
+/** If the longest files started last, the cores would be idle while they end. */
+class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const isLong = ({ moduleId }: TestSpecification) =>
-      Number(
-        slowWithOwnModules.some((file) => moduleId.endsWith(file)) ||
-          longRunningPattern.test(
-            moduleId.split(/\/test\/(?:e2e|real|simulated|scenarios|jump|run-step)(?=\/)/)[1] ?? '',
-          ),
-      );
-    return (await super.sort(files)).sort((a, b) => isLong(b) - isLong(a));
+    const getSeconds = ({ moduleId }: TestSpecification) => secondsByFile[relative('.', moduleId)] ?? 0;
+    // Vitest keeps a worker only while the files are of one project.
+    const byProject = Map.groupBy(await super.sort(files), ({ project }) => project);
+    return [...byProject.values()].flatMap((own) => own.toSorted((a, b) => getSeconds(b) - getSeconds(a)));
   }
 }
 
 export default defineConfig({
   test: {
-    sequence: { sequencer: LongRunningFirst },
+    sequence: { sequencer: LongestFirst },
     // The main process has little to do beside them.
     maxWorkers: '100%',
     projects: [
@@ -175,12 +178,6 @@ export default defineConfig({
           ...native,
           ...computing,
           name: 'scenarios',
-          execArgv: [
-            ...native.execArgv,
-            '--initial-old-space-size=1000',
-            '--invocation-count-for-turbofan=30000',
-            '--no-flush-bytecode',
-          ],
           include: ['test/scenarios/**/*.test.ts'],
           globalSetup: [buildOnce, 'test/helpers/simulation/bundles.ts'],
           setupFiles: [...native.setupFiles, 'test/helpers/simulation/setup.ts'],

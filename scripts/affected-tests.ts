@@ -6,7 +6,7 @@ const importPattern = /(?:from |import\(?|import )'(\.[^']+)'/g;
 const setupPattern =
   /^(package(-lock)?\.json|vitest\.config\.ts|test\/helpers\/(load-tsx|property-seed|plain-commands|ink-for-commonjs|no-owner-stacks)\.ts)$/;
 const programPattern = /^(source|bin|scripts)\//;
-const wholeProgramTestPattern = /^test\/(cli|e2e|real)\//;
+const wholeProgramTestPattern = /^test\/(scenarios|e2e|real)\//;
 
 /** What a test that reads this file has in its code. */
 function listMentions(file: string): readonly string[] {

@@ -31,12 +31,12 @@ export interface LabOptions {
   readonly poll?: Readonly<Record<string, number>>;
 }
 
-/** In real time: fast enough for a test to see a change soon, slow enough for two cores; a slow answer there is no node that is away. */
-const fastPoll = { machineStatus: 1, services: 1, kubernetes: 2, etcd: 2, probeTimeout: 30 };
+/** In seconds, for a test in real time. It sees a change soon, and a slow answer on a busy computer is no lost node. */
+export const realTimePoll = { machineStatus: 5, services: 15, kubernetes: 5, etcd: 10, probeTimeout: 30 };
 
 const labs: Lab[] = [];
 
-export function openLab({ faults = [], scenario = {}, poll = isSimulated() ? {} : fastPoll }: LabOptions = {}): Lab {
+export function openLab({ faults = [], scenario = {}, poll = isSimulated() ? {} : realTimePoll }: LabOptions = {}): Lab {
   const sandbox = openSandbox();
   const practice = createPracticeCluster({ faults: faults.map(parseFault), scenario });
   const talosctl = installSimulator(sandbox, practice.directory);

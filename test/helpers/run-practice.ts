@@ -12,6 +12,7 @@ import {
 import { createActionReader } from '../../source/simulator/practice-folder.ts';
 import { parseJournal, type RunRecord } from '../../source/state/run/journal.ts';
 import { computer } from './computer.ts';
+import { realTimePoll } from './lab.ts';
 import { cleanUp, type Ended, openProgram, runProgram } from './program.ts';
 import type { Terminal, TerminalOptions } from './pty.ts';
 import { openSandbox, type Sandbox } from './sandbox.ts';
@@ -50,7 +51,7 @@ export interface RunPractice {
 export interface RunPracticeOptions {
   readonly faults?: readonly string[];
   readonly scenario?: Partial<Scenario>;
-  /** How long upgrades take: 1 is two minutes a node. In real time, the default is a tenth of that. */
+  /** How long upgrades take: 1 is two minutes a node. The default is a quarter, and in real time a tenth. */
   readonly pace?: number;
   /** What config.json says. */
   readonly config?: Readonly<Record<string, unknown>>;
@@ -62,15 +63,12 @@ interface Opened extends RunPractice {
 
 const opened: Opened[] = [];
 
-/** A test in real time gets short waits as a user would. Its polls are slow enough for two busy cores. */
-const shortWaits = {
-  poll: { machineStatus: 3, services: 6, kubernetes: 3, etcd: 3, probeTimeout: 30 },
-  upgrade: { steadyTime: 0, podWatchTime: 0 },
-};
+/** A test in real time gets short waits through config.json, as a user would. */
+const shortWaits = { poll: realTimePoll, upgrade: { steadyTime: 0, podWatchTime: 0 } };
 const size = { columns: 120, rows: 40 };
 
 export async function openRunPractice(options: RunPracticeOptions = {}): Promise<RunPractice> {
-  const { faults = [], pace = isSimulated() ? 1 : 0.1, config = {} } = options;
+  const { faults = [], pace = isSimulated() ? 0.25 : 0.1, config = {} } = options;
   const sandbox = openSandbox();
   const scenario = { ...createHomelabScenario(Date.now()), hasVaryingLoad: false, ...options.scenario, pace };
   const practice = createPracticeCluster({ faults: faults.map(parseFault), scenario });

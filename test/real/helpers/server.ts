@@ -54,8 +54,9 @@ const longestWaitMs = 120_000;
 
 /** Starts a server that ends with this process, even if this process is killed. */
 export function startServer(program: RealProgram, flags: readonly string[]): RealServer {
-  // No environment: neither the machine's proxy nor its ETCD_ variables may reach the server.
-  const child = spawn(pathOf(program), flags, { env: {}, detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
+  // Neither the machine's proxy nor its ETCD_ variables may reach the server. These two save CPU time.
+  const env = { GOGC: '400', GOMAXPROCS: '1' };
+  const child = spawn(pathOf(program), flags, { env, detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
   const release = killGroupOnExit(child.pid);
   let log = '';
   let hasEnded = false;
@@ -79,7 +80,7 @@ export function startServer(program: RealProgram, flags: readonly string[]): Rea
       while (!(await condition().catch(() => false))) {
         if (hasEnded) throw new Error(`${program} has exited:\n${log}`);
         if (Date.now() > deadline) throw new Error(`timed out waiting for ${program}:\n${log}`);
-        await sleep(100);
+        await sleep(250);
       }
     },
     stop() {

@@ -44,7 +44,7 @@ const countBusiestMinute = (calls: readonly Call[]): number =>
 it('the wizard upgrades three overloaded nodes within the budget, with no key but the confirmations', async () => {
   // The hour decides which health checks time out.
   vi.setSystemTime(Date.UTC(2026, 11, 21, 14));
-  const lab = await openRunPractice({ faults: ['overloaded'] });
+  const lab = await openRunPractice({ faults: ['overloaded'], pace: 1 });
   const calls = recordCalls(lab);
   // Drawing would take most of the time.
   const run = drive(lab, lab.open(['upgrade', '--to', 'v1.13.3', '--fps', '0.1']));
