@@ -39,52 +39,24 @@ export async function startKubernetesApi(directory: string): Promise<SimulatedKu
     token,
     record: (action: RecordedAction) => appendAction(directory, action),
   });
-  const [{ url, stop }, nodeServers] = await Promise.all([
-    startHttpServer(getContext, null),
-    startApiServers(getContext),
-  ]);
-  const { kubeconfig, apiServers } = getPracticePaths(directory);
+  const { url, stop } = await startHttpServer(getContext);
+  const { kubeconfig } = getPracticePaths(directory);
   writeFileSync(kubeconfig, buildKubeconfig(scenario.clusterName, url, token), { mode: 0o600, flag: 'wx' });
-  writeFileSync(apiServers, JSON.stringify(nodeServers.urls), { mode: 0o600 });
   return {
     stop() {
       stop();
-      nodeServers.stop();
       rmSync(kubeconfig, { force: true });
-      rmSync(apiServers, { force: true });
     },
   };
 }
 
-/** Each control plane has its own API server, so that a client can see which ones are down. */
-export interface SimulatedApiServers {
-  /** The keys are node addresses. */
-  readonly urls: Readonly<Record<string, string>>;
-  readonly stop: () => void;
-}
-
-/** @param getContext - is called for each request */
-export async function startApiServers(getContext: () => RequestContext): Promise<SimulatedApiServers> {
-  const planes = getContext().world.nodes.filter(({ node }) => node.role === 'controlplane');
-  const servers = await Promise.all(
-    planes.map(async ({ node: { address } }) => ({ address, ...(await startHttpServer(getContext, address)) })),
-  );
-  return {
-    urls: Object.fromEntries(servers.map(({ address, url }) => [address, url])),
-    stop: () => {
-      for (const { stop } of servers) stop();
-    },
-  };
-}
-
-/** @param plane - the control plane's address, or null for the cluster-wide API, which is up if any server is */
-export async function startHttpServer(getContext: (at?: number) => RequestContext, plane: string | null) {
+async function startHttpServer(getContext: (at?: number) => RequestContext) {
   const server = createServer((request, response) => {
     const context = getContext();
     const { world } = context;
     // Simulated machines have no real addresses, so a request selects one through its Host header.
     const host = URL.parse(`http://${request.headers.host}`)?.hostname.replace(/^\[|\]$/g, '');
-    const targetNode = world.nodes.find(({ node }) => node.address === (plane ?? host));
+    const targetNode = world.nodes.find(({ node }) => node.address === host);
     if (targetNode && !isApiServerServing(targetNode, world)) request.socket.resetAndDestroy();
     else void handleRequest(request, response, context, (at) => getContext(at).world);
   });

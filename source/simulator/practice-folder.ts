@@ -24,8 +24,6 @@ interface PracticeFolderPaths {
   readonly talosconfig: string;
   /** This file exists only while the simulated Kubernetes API is running. */
   readonly kubeconfig: string;
-  /** This file lists the address of each control plane's API server while the simulated Kubernetes API runs. */
-  readonly apiServers: string;
   /** This folder has mode 0700, and holds the machine configurations as a user would store them. */
   readonly configuration: string;
 }
@@ -36,7 +34,6 @@ export function getPracticePaths(directory: string): PracticeFolderPaths {
     actions: join(directory, 'actions.jsonl'),
     talosconfig: join(directory, 'talosconfig'),
     kubeconfig: join(directory, 'kubeconfig'),
-    apiServers: join(directory, 'api-servers.json'),
     configuration: join(directory, 'configuration'),
   };
 }

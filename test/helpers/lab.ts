@@ -36,7 +36,11 @@ export const realTimePoll = { machineStatus: 5, services: 15, kubernetes: 5, etc
 
 const labs: Lab[] = [];
 
-export function openLab({ faults = [], scenario = {}, poll = isSimulated() ? {} : realTimePoll }: LabOptions = {}): Lab {
+export function openLab({
+  faults = [],
+  scenario = {},
+  poll = isSimulated() ? {} : realTimePoll,
+}: LabOptions = {}): Lab {
   const sandbox = openSandbox();
   const practice = createPracticeCluster({ faults: faults.map(parseFault), scenario });
   const talosctl = installSimulator(sandbox, practice.directory);

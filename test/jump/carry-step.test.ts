@@ -23,12 +23,17 @@ const wait = setTimeout;
 globalThis.setTimeout = (run, ms, ...rest) => wait(run, ms === 3000 ? 300 : ms, ...rest);`;
 
 /** Runs the command as a step, in a folder of its own and with this script as ssh. */
-function startRelay(sshScript: string, [program, ...args]: [string, ...string[]], { onTestFinished }: TestContext) {
+function startRelay(
+  sshScript: string,
+  [program, ...args]: [string, ...string[]],
+  { onTestFinished }: TestContext,
+  mode: JumpStepRequest['mode'] = 'remote',
+) {
   const cwd = mkdtempSync(path.join(tmpdir(), 'carry-step-'));
   writeFileSync(path.join(cwd, 'ssh'), sshScript, { mode: 0o700 });
   writeFileSync(path.join(cwd, 'clock.cjs'), clockScript);
   const request: JumpStepRequest = {
-    mode: 'remote',
+    mode,
     sshTarget: { host: { destination: '127.0.0.1', port: 1 }, controlPath: path.join(cwd, 's') },
     step: randomBytes(8).toString('hex'),
     program,
@@ -64,4 +69,12 @@ it.concurrent('prints each output of a step once if the connection breaks before
   const { relay } = startRelay(breakingSshScript, ['sh', '-c', 'echo result; echo progress >&2; exit 3'], context);
   const [stdout, stderr, [code]] = await Promise.all([text(relay.stdout), text(relay.stderr), once(relay, 'exit')]);
   context.expect({ stdout, stderr, code }).toEqual({ stdout: 'result\n', stderr: 'progress\n', code: 3 });
+});
+
+it.concurrent('passes a stop on to a local talosctl, and waits for its exit code', async (context) => {
+  const script = 'trap "exit 5" TERM; echo started; while kill -0 $PPID; do sleep 0.1; done';
+  const { relay } = startRelay('', ['sh', '-c', script, '-e', '127.0.0.1'], context, 'forward');
+  await once(relay.stdout, 'data');
+  relay.kill('SIGTERM');
+  context.expect(await once(relay, 'exit')).toEqual([5, null]);
 });

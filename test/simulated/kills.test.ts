@@ -6,7 +6,7 @@ import { passUntil } from '../helpers/handler-lab.ts';
 import { markOf } from '../helpers/run-stage.ts';
 import { applyRun, openWholeLab, runToEnd, stateIn } from '../helpers/whole-lab.ts';
 
-// e2e/upgrade-run/kill.test.ts kills real processes, once for each kind.
+// scenarios/upgrade/kill.test.ts kills the whole program, and e2e/killed-upgrade.test.ts real processes.
 const stages = ['pull', 'install', 'drain', 'reboot', 'down', 'boot', 'services', 'uncordon'] as const;
 const victims = [['talos-tui'], ['talosctl'], ['supervisor'], ['talosctl', 'talos-tui'], ['supervisor', 'talos-tui']];
 

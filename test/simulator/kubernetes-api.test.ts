@@ -45,9 +45,8 @@ describe('the Kubernetes API of the practice cluster', () => {
   });
 
   it('sets no keep-alive timeout', async () => {
-    const { practice } = await open();
-    const urls = JSON.parse(readFileSync(join(practice.directory, 'api-servers.json'), 'utf8'));
-    const { headers } = await fetch(`${urls['192.168.1.101']}/readyz`);
+    const { kubeconfig } = await open();
+    const { headers } = await fetch(`${/server: (\S+)/.exec(kubeconfig)?.[1]}/readyz`);
     expect([headers.get('connection'), headers.get('keep-alive')]).toEqual(['keep-alive', null]);
   });
 

@@ -102,6 +102,9 @@ it('the CLI reports an invalid configuration, and lets the user revert a trial',
   await answerPlainly(terminal, apply, 'm1mac', keep);
   await answerPlainly(terminal, keep, '1', /It reverts in \d+:\d\d, as you chose/);
   expect(applied(lab)).toEqual(['try']);
+  expect(lab.talosctl.calls().find((call) => /--mode try/.test(call) && !/--dry-run/.test(call))).toContain(
+    ' --timeout 600s',
+  );
 });
 
 it('the JSON plan keeps node-only settings, and is blocked by a partially read folder', async () => {

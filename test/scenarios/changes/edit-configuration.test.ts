@@ -1,9 +1,11 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { canary } from '../../helpers/canary.ts';
 import { openLab } from '../../helpers/lab.ts';
 import { quit, selectNode, whenHealthy } from '../../helpers/live-view.ts';
+import { drive } from '../../helpers/run-driver.ts';
+import { openRunPractice } from '../../helpers/run-practice.ts';
 import { installProgram } from '../../helpers/simulation/computer.ts';
 import type { Program } from '../../helpers/simulation/process.ts';
 
@@ -33,4 +35,24 @@ it('reopens the editor until the configuration is valid, with secrets masked', a
   terminal.write('\u001b');
   await terminal.waitFor(/q quit$/m);
   await quit(terminal);
+});
+
+it('keeps the edited file until the node has the configuration for good', async () => {
+  const lab = await openRunPractice();
+  const editor = installProgram(lab.sandbox, 'editor', ({ args: [file = ''] }) => {
+    writeFileSync(file, readFileSync(file, 'utf8').replace('1048576', '524288'));
+    return 0;
+  });
+  const run = drive(lab, lab.open([], { columns: 200, environment: { EDITOR: editor } }));
+  await whenHealthy(run.terminal);
+  await selectNode(run.terminal, 'm1mac');
+  run.key('E');
+  await run.start('R start');
+  await run.confirm('m1mac');
+  await run.sees('is on trial');
+  const file = join(lab.stateFolder, 'edits/homelab/m1mac.yaml');
+  expect(existsSync(file)).toBe(true);
+  await run.confirm('m1mac');
+  await run.sees('complete: 1 node configured');
+  expect(existsSync(file)).toBe(false);
 });

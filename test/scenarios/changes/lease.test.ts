@@ -30,3 +30,11 @@ it('the manifests are not even previewed while another computer has the lease', 
   await answerPlainly(lab.open(['upgrade-k8s', '--to', 'v1.34.1']), /Type "preview"/, 'preview', held);
   expect(lab.talosctl.calls().filter((call) => call.includes('upgrade-k8s'))).toEqual([]);
 });
+
+it('a dry run of a reboot is blocked while another computer has the lease', async () => {
+  const lab = await openRunPractice({ faults: ['lease-held'] });
+  expect(await lab.run('reboot', 'intel', '--dry-run')).toMatchObject({
+    exitCode: 1,
+    stdout: expect.stringMatching(held),
+  });
+});

@@ -6,6 +6,8 @@ import { eventually } from '../../helpers/computer.ts';
 import type { Exit } from '../../helpers/pty.ts';
 import { drive, expectNothingRuns, type RunDriver } from '../../helpers/run-driver.ts';
 import { killAll, openRunPractice, type RunPractice, type RunPracticeOptions } from '../../helpers/run-practice.ts';
+import { practiceTalosctl } from '../../helpers/simulation/talosctl.ts';
+import { installTalosctl } from '../../helpers/talosctl-programs.ts';
 
 const left = { exitCode: 0, signal: 0 } as const satisfies Exit;
 const escapeKey = '\x1b';
@@ -230,4 +232,16 @@ it('breaking quorum needs a typed override; a reboot that never starts can be ab
   await sees('ended early: no node rebooted');
   expect(started(lab, 'reboot')).toEqual([intel]);
   expect(await run.quit()).toEqual(left);
+});
+
+it('stops counting an etcd member as soon as talosctl reports that its node goes down', async () => {
+  const run = await openTable();
+  const own = practiceTalosctl(run.lab.practice.directory);
+  const other = practiceTalosctl((await openRunPractice()).practice.directory);
+  // The reboot goes to a copy of the cluster, so no read can show it.
+  installTalosctl(run.lab.sandbox, (call) => (call.args[0] === 'reboot' ? other : own)(call));
+  await openPage(run, 'intel', 'R', 'Reboot', readyVerdict);
+  await begin(run, 'intel');
+  await run.sees(/etcd 2\/3, can lose 0/);
+  expect(run.lab.mutating()).toHaveLength(1);
 });

@@ -62,3 +62,11 @@ it('refuses to replace a machine that still responds', async () => {
   await terminal.waitFor('intel responds, and is a healthy member of etcd');
   expect((await terminal.waitForExit()).exitCode).toBe(1);
 });
+
+it('changes nothing if no etcd snapshot can be saved first', async () => {
+  const lab = openLab({ faults: ['node-down:m1mac', 'snapshot-fails:ryzen', 'snapshot-fails:intel'] });
+  const terminal = lab.view({ args: ['replace', 'm1mac'] });
+  await answerPlainly(terminal, /Type m1mac to confirm that it is dead/, 'm1mac', /no etcd snapshot could be saved/);
+  await terminal.waitFor('Nothing was changed.');
+  expect((await terminal.waitForExit()).exitCode).toBe(1);
+});

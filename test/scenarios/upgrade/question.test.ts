@@ -43,6 +43,7 @@ it('a pending confirmation handles quorum loss, pause, skip, quit, other session
   await sees('A run is in progress. If you quit now:');
   await sees('nothing is in progress; no node goes down on its own');
   expect(await run.quit()).toEqual(quitWell);
+  expect(run.terminal.text()).toContain('talos-tui upgrade');
 
   const reader = drive(lab, lab.open([...args, '--read-only']));
   await reader.sees('▲ this session is read-only, so you can only watch the run');
