@@ -207,7 +207,7 @@ export class Terminal {
   }
 
   kill(signal: NodeJS.Signals): void {
-    if (this.isRunning()) computer.kill(this.pid, signal);
+    if (!this.#ended) computer.kill(this.pid, signal);
   }
 
   /** Whether there is a process. It is gone a moment before `hasEnded`. */
