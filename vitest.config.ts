@@ -27,8 +27,8 @@ const shared = {
   // Programs that tests start find there what Node has compiled before.
   env: { TZ: 'UTC', NODE_COMPILE_CACHE: compileCache, ...withoutProxy },
   // No statement about speed: they only end what hangs.
-  testTimeout: 90_000,
-  hookTimeout: 90_000,
+  testTimeout: 300_000,
+  hookTimeout: 300_000,
   expect: { poll: { timeout: 60_000 } },
   setupFiles: ['test/helpers/property-seed.ts'],
 };
@@ -98,7 +98,7 @@ const withProcesses = [
 ];
 
 /** These only compute, so they take many times as long on a busy computer. */
-const computing = { testTimeout: 1_200_000, hookTimeout: 300_000 };
+const computing = { testTimeout: 1_200_000 };
 
 const slowWithOwnModules = ['test/state/run/survive.test.ts'];
 
@@ -111,8 +111,6 @@ const realTime = {
   maxWorkers: 2 * availableParallelism(),
   maxConcurrency: 2,
   sequence: { groupOrder: 1 },
-  testTimeout: 300_000,
-  hookTimeout: 300_000,
 };
 
 /** They put something else in the place of a module. */

@@ -51,7 +51,7 @@ export interface RunPractice {
 export interface RunPracticeOptions {
   readonly faults?: readonly string[];
   readonly scenario?: Partial<Scenario>;
-  /** How long upgrades take: 1 is two minutes a node. The default is a quarter, and in real time a tenth. */
+  /** How long upgrades take: 1 is two minutes a node. The default is a tenth of that. */
   readonly pace?: number;
   /** What config.json says. */
   readonly config?: Readonly<Record<string, unknown>>;
@@ -68,7 +68,7 @@ const shortWaits = { poll: realTimePoll, upgrade: { steadyTime: 0, podWatchTime:
 const size = { columns: 120, rows: 40 };
 
 export async function openRunPractice(options: RunPracticeOptions = {}): Promise<RunPractice> {
-  const { faults = [], pace = isSimulated() ? 0.25 : 0.1, config = {} } = options;
+  const { faults = [], pace = 0.1, config = {} } = options;
   const sandbox = openSandbox();
   const scenario = { ...createHomelabScenario(Date.now()), hasVaryingLoad: false, ...options.scenario, pace };
   const practice = createPracticeCluster({ faults: faults.map(parseFault), scenario });

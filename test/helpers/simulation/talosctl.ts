@@ -6,13 +6,18 @@ import { encodeOutputBytes, openPracticeEnvironment, readScenario } from '../../
 import { replayCall } from '../replay-call.ts';
 import type { Program, SimulatedProcess } from './process.ts';
 
+const streams = ['events', 'logs', 'dmesg'];
+/** Each look for news computes the whole cluster, so streams look less often than those of --demo. */
+const streamIntervalMs = 1000;
+
 /** A call's own descriptors and working directory are not those of the test's process. */
 function resolvePath({ descriptors, cwd }: SimulatedProcess, file: string): string {
   return descriptors[Number(/^\/dev\/fd\/(\d+)$/.exec(file)?.[1])]?.path ?? (file && path.resolve(cwd, file));
 }
 
 /** As in source/simulator/main.ts, a call that pauses reacts to SIGTERM and SIGINT, and one that hangs ignores SIGTERM. */
-function createWaits({ events, sleep }: SimulatedProcess) {
+function createWaits({ args, events, sleep }: SimulatedProcess) {
+  const minPauseMs = streams.includes(args[0] ?? '') ? streamIntervalMs : 0;
   let isInterrupted = false;
   let wake = (): void => {};
   function interrupt(): void {
@@ -28,7 +33,7 @@ function createWaits({ events, sleep }: SimulatedProcess) {
       if (isInterrupted) return false;
       await new Promise<void>((resolve) => {
         wake = resolve;
-        void sleep(ms).then(resolve);
+        void sleep(Math.max(ms, minPauseMs)).then(resolve);
       });
       return !isInterrupted;
     },

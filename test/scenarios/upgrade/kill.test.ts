@@ -16,5 +16,5 @@ it('a three-node upgrade resumes after each kill, from the snapshot to the repor
       working('boot', 'ryzen', 'talos-tui'),
       { at: 'ended', kills: ['talos-tui'], wording: null },
     ],
-    { config: { upgrade: { soak: 30 } } },
+    { pace: 0.25, config: { upgrade: { soak: 30 } } },
   ));
