@@ -96,6 +96,9 @@ export async function openJumpServer(ownSettings: readonly string[] = []): Promi
     PermitRootLogin: 'yes',
     PasswordAuthentication: 'no',
     KbdInteractiveAuthentication: 'no',
+    // The default key exchange and the user's own shell profile would take most of a login's time.
+    KexAlgorithms: 'curve25519-sha256',
+    SetEnv: `HOME=${folder}`,
   };
   const lines = Object.entries(settings).map(([key, value]) => `${key} ${value}`);
   writeFileSync(at('sshd_config'), `${[...ownSettings, ...lines].join('\n').replaceAll('FOLDER', folder)}\n`);

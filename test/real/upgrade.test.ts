@@ -32,7 +32,7 @@ async function openCluster(upgrade: object, taintKey?: string) {
   await addApp(real, 'deployments', 'web', 2, apartFrom(appTerm('web')));
   await addApp(real, 'deployments', 'wiki', 1);
   await expect.poll(() => listRunningPods(real), { interval: 250 }).toHaveLength(4);
-  return { real, ...bridge, open: () => drive(lab, lab.open(['upgrade', '--to', 'v1.13.3'])) };
+  return { real, ...bridge, open: () => drive(lab, lab.open(['upgrade', '--to', 'v1.13.3', '--fps', '0.5'])) };
 }
 
 describe.skipIf(lacksKubernetes)('a whole upgrade under the real controllers', () => {

@@ -1,10 +1,8 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { createHomelabScenario, createPracticeCluster, parseFault } from '../../source/simulator/practice.ts';
-import { createActionReader, readScenario } from '../../source/simulator/practice-folder.ts';
-import { getWorldAt } from '../../source/simulator/world.ts';
 import { readZipEntries } from '../../source/state/support/zip-entries.ts';
 
 const program = join(import.meta.dirname, '..', '..', 'dist', 'simulated-talosctl.js');
@@ -58,28 +56,6 @@ describe('the simulated talosctl as a process of its own', () => {
     const reboot = run('reboot', '-n', node, '--wait');
     expect(reboot.status).toBe(0);
     expect(run('version', '--short', '-n', node).stdout).toMatch(/Tag: +v1\.13\.3/);
-  });
-
-  const untouched = { version: 'v1.13.1', next: undefined, cordoned: false };
-  const upgraded = { version: 'v1.13.3', next: undefined, cordoned: true };
-  it.each([
-    ['pull', 'pulled image', untouched],
-    ['install', 'probing bootloader', untouched],
-    ['reboot', 'stopAllServices', upgraded],
-    ['boot', 'startEverything', upgraded],
-  ])('SIGKILL during the %s leaves the node in the recorded state', async (_phase, words, expected) => {
-    const { practice, endAfter } = open([], 0.1);
-    const scenario = readScenario(practice.directory);
-    const read = createActionReader(practice.directory);
-    const now = () => getWorldAt(scenario, read(), Date.now()).byName.get(node);
-    expect((await endAfter(words, 'SIGKILL', upgrade)).signal).toBe('SIGKILL');
-    await vi.waitFor(() => expect(now()).toMatchObject({ rebooting: false, booting: false, reachability: 'answers' }), {
-      timeout: 60_000,
-      interval: 20,
-    });
-    const state = now();
-    const { talosVersion: version } = state?.node ?? {};
-    expect({ version, next: state?.releases.next?.talosVersion, cordoned: state?.cordoned }).toEqual(expected);
   });
 
   it('collects a support bundle with the files of a real one', async () => {

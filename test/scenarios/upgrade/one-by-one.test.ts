@@ -17,7 +17,7 @@ function openToOthers({ stateFolder }: RunPractice): readonly string[] {
 
 it('upgrades three nodes with a gate command between them, and ends with a report', async () => {
   const run = await driveRun({
-    config: { upgrade: { gateCommand: ['gate', 'open'], gateRetries: 0, soak: 60 } },
+    config: { upgrade: { gateCommand: ['gate', 'open'], gateRetries: 0, soak: 1 } },
     terminal: { columns: 140 },
   });
   const { lab, sees, key } = run;
