@@ -9,6 +9,7 @@ const probeSchema = z
         scheme: z.string().nullish(),
         port: z.union([z.number(), z.string()]),
         path: z.string().nullish(),
+        httpHeaders: z.array(z.unknown()).nullish(),
       })
       .nullish(),
   })
@@ -36,8 +37,9 @@ function toSafePath(path: string): string | null {
 }
 
 function toHttpProbe({ ports }: Container, probe: Container['readinessProbe']): HttpProbe | null {
-  // With a host, the kubelet asks something other than the pod.
-  if (!probe?.httpGet || probe.httpGet.host) return null;
+  // With a host, the kubelet asks something other than the pod. Headers may be all that makes a path harmless, and
+  // passing them on would let a pod set those of an admin's request.
+  if (!probe?.httpGet || probe.httpGet.host || probe.httpGet.httpHeaders?.length) return null;
   const { scheme, port: given, path: wanted } = probe.httpGet;
   const port = typeof given === 'number' ? given : ports?.find(({ name }) => name === given)?.containerPort;
   const path = toSafePath(wanted ?? '/');

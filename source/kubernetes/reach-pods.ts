@@ -14,6 +14,8 @@ export interface ReachOptions extends ApiRequestOptions {
 
 const statusSchema = z.object({ kind: z.literal('Status'), message: z.string().default('') });
 const maxStatusBytes = 4096;
+/** Knative and others know a probe by this prefix, and pass any other request on to the application. */
+const userAgent = 'kube-probe/talos-tui';
 
 /** The API server's proxy puts this before the error of its connection. */
 const proxyErrorPrefix = 'error trying to reach service: ';
@@ -54,7 +56,7 @@ export function reachPods(
   pods: readonly ProbedPod[],
   { silenceMs, afterReachedMs, ...limits }: ReachOptions,
 ): Promise<readonly CallOutcome[]> {
-  const options = { ...limits, timeoutMs: limits.timeoutMs + silenceMs, maxConnections: pods.length + 1 };
+  const options = { ...limits, userAgent, timeoutMs: limits.timeoutMs + silenceMs, maxConnections: pods.length + 1 };
   return withKubernetesClient(kubeconfig, options, async (api) => {
     const outcomes: (CallOutcome | null)[] = pods.map(() => null);
     const { promise: silence, resolve: giveUp } = Promise.withResolvers<void>();

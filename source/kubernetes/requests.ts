@@ -27,6 +27,7 @@ export interface ApiRequestOptions {
   readonly maxConnections?: number;
   /** Replaces `timeoutMs` once the server has been reached. */
   readonly reachedTimeoutMs?: number;
+  readonly userAgent?: string;
 }
 
 /**
@@ -163,7 +164,7 @@ export function createRequester(connection: ApiConnection, limits: ApiRequestOpt
   function open(method: string, path: string, body?: RequestBody): Promise<http.IncomingMessage> {
     const headers = {
       accept: 'application/json',
-      'user-agent': 'talos-tui',
+      'user-agent': limits.userAgent ?? 'talos-tui',
       ...(token !== null && { authorization: `Bearer ${token}` }),
       ...(body && { 'content-type': body.type }),
     };

@@ -19,6 +19,7 @@ it('takes the scheme, the named port and the path of a probe', () => {
 it.each([
   ['a TCP probe', { readinessProbe: { tcpSocket: { port: 80 } } }, {}],
   ['a probe of another host', readiness({ port: 80, host: 'localhost' }), {}],
+  ['a probe with headers, as Knative has', readiness({ port: 80, httpHeaders: [{ name: 'K-Network-Probe' }] }), {}],
   ['a port name that the container lacks', readiness({ port: 'health' }), {}],
   ["a pod in the host's network", readiness({ port: 80 }), { hostNetwork: true }],
   ['a path with hidden parent steps', readiness({ port: 80, path: '/..%2fstatus' }), {}],

@@ -44,11 +44,11 @@ describe.skipIf(lacksKubernetes)("the test of the pod network, through a real AP
   });
 
   it.skipIf(!ownAddress)(
-    'takes any response or refusal for reached and silence for lost, and sends no credentials',
+    'takes any response or refusal for reached and silence for lost, and calls as a probe, without credentials',
     async () => {
-      const credentials: unknown[] = [];
+      const callers = new Set<string>();
       const server = createServer(({ url, headers }, response) => {
-        credentials.push(headers.authorization);
+        callers.add(`${headers['user-agent']} ${headers.authorization}`);
         if (url !== '/silent') response.writeHead(Number(url?.slice(1))).end('text');
       }).listen(0, ownAddress);
       onTestFinished(() => server.close().closeAllConnections());
@@ -62,7 +62,7 @@ describe.skipIf(lacksKubernetes)("the test of the pod network, through a real AP
       expect(
         await reachPods(cluster.kubeconfig, [pod('web', port, '/silent')], { ...unhurried, silenceMs: 500 }),
       ).toEqual(['lost']);
-      expect(new Set(credentials)).toEqual(new Set([undefined]));
+      expect([...callers]).toEqual(['kube-probe/talos-tui undefined']);
     },
   );
 });
