@@ -261,3 +261,10 @@ it.each([
   onTestFinished(() => void vi.useRealTimers());
   expect(getClockLead({ now: () => Date.now() + aheadMs } as KubernetesClient)).toBe(lead);
 });
+
+it('keeps the version of a quiet watch without bookmarks recent, so that a compaction does not expire it', async () => {
+  const { server, pass } = await openReflector('a');
+  Object.assign(server, { hasBookmarks: false, revision: 20 });
+  expect(await pass(45)).toEqual(['read', 'read']);
+  expect(server.watches.map(({ resourceVersion }) => resourceVersion)).toEqual(['10', '10', '20']);
+});
