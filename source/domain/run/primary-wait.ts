@@ -34,7 +34,7 @@ function listAwaited(
 /** Lists the databases whose switchover has not ended since the cordon. */
 export const listAwaitedSwitchovers = (leaving: readonly LeavingPrimary[], readings: readonly StorageReading[]) =>
   listAwaited(
-    leaving.filter(({ leavesBy }) => leavesBy === 'switchover'),
+    leaving.filter(({ leavesBy, isBesideReplica }) => leavesBy === 'switchover' && !isBesideReplica),
     readings,
     (now, before) => !now.isServing || now.node === before.node,
   );

@@ -63,6 +63,8 @@ export interface DatabasePrimary {
   readonly isServing: boolean;
   /** A cordon starts a `switchover`, and an eviction a `failover`. It is null if no instance can take over. */
   readonly leavesBy: 'switchover' | 'failover' | null;
+  /** The operator begins no switchover before such a replica has left the node. */
+  readonly isBesideReplica?: boolean;
 }
 
 export interface StorageState {

@@ -134,7 +134,11 @@ function describePrimary(database: PostgresDatabase, cordoned: ReadonlySet<strin
   const state = { subject: id, node, isServing: hasPrimary };
   const hasSuccessor = instances.some((one) => one.isReady && one.node !== node);
   if (node === null || !hasSuccessor || isPaused || own?.isFenced) return { ...state, leavesBy: null };
-  return { ...state, leavesBy: findPrimaryBlocker(database, node, cordoned) ? 'failover' : 'switchover' };
+  return {
+    ...state,
+    leavesBy: findPrimaryBlocker(database, node, cordoned) ? 'failover' : 'switchover',
+    ...(instances.some((one) => one !== own && one.node === node) && { isBesideReplica: true }),
+  };
 }
 
 /** An evicted primary waits for its clients to leave. One with a budget is a replica by the time it is evicted. */

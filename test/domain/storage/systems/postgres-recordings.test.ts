@@ -237,3 +237,16 @@ it('a primary that the operator will not switch is awaited only after its evicti
   const leaving = listLeavingPrimaries(readings, 'ryzen');
   expect([leaving[0]?.leavesBy, listAwaitedSwitchovers(leaving, readings)]).toEqual(['failover', []]);
 });
+
+it.each([
+  [['ryzen', 'intel', 'm1mac'], ['data/shop']],
+  [['ryzen', 'ryzen', 'm1mac'], []],
+])('with instances on %j, the drain of the primary waits for the switchovers %j before it evicts', (nodes, awaited) => {
+  const networkVolumes = [1, 2, 3].map((number) => ({
+    ...{ apiVersion: 'v1', kind: 'PersistentVolume', metadata: { name: `pv-${number}` } },
+    ...{ spec: { claimRef: { namespace: 'data', name: `shop-${number}` } }, status: { phase: 'Bound' } },
+  }));
+  const readings = read([...postgresCluster({ nodes }), ...networkVolumes]);
+  const leaving = listLeavingPrimaries(readings, 'ryzen');
+  expect([leaving[0]?.leavesBy, listAwaitedSwitchovers(leaving, readings)]).toEqual(['switchover', awaited]);
+});
