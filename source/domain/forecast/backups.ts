@@ -29,10 +29,20 @@ export function mayBeBackup(pod: PlacementPod): boolean {
   );
 }
 
-/** Returns the keys of the backups on the node, and of the Jobs that use a claim, as backups do. */
+/** The labels are those of its Helm chart and of `velero install`. */
+const isVeleroServer = ({ labels, isDaemon }: PlacementPod): boolean =>
+  !isDaemon && (labels['app.kubernetes.io/name'] === 'velero' || labels.deploy === 'velero');
+
+/**
+ * Returns the keys of the backups on the node, and of the Jobs that use a claim, as backups do. Velero's server fails
+ * every backup in progress when it restarts, so its node waits for the movers on all nodes.
+ */
 export function listAwaitedWorkloads({ nodes, pods }: Placement, node: string, now: number): readonly string[] {
   if (!nodes.some(({ name, isReady }) => name === node && isReady)) return [];
-  const own = pods.filter((pod) => pod.node === node && mayBeBackup(pod) && !pod.isTerminating);
+  const servers = pods.filter((pod) => pod.node === node && isVeleroServer(pod)).map(({ namespace }) => namespace);
+  const isTied = (pod: PlacementPod): boolean =>
+    pod.node === node || (moverOwnerPattern.test(pod.workload) && servers.includes(pod.namespace));
+  const own = pods.filter((pod) => isTied(pod) && mayBeBackup(pod) && !pod.isTerminating);
   return [
     ...new Set(own.filter(({ createdAt }) => now - (createdAt ?? now) < maxJobAgeMs).map(({ workload }) => workload)),
   ];

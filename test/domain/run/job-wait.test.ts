@@ -91,3 +91,22 @@ it('announces the wait only if there are Jobs', () => {
   expect(describeJobWait([], hourMs)).toEqual([]);
   expect(describeJobWait(['shop/backup'], hourMs)).toEqual([expect.stringContaining('shop/backup')]);
 });
+
+it.each([
+  ["Velero's server", { deploy: 'velero' }, 'Deployment', ['velero/daily']],
+  ["the server of Velero's chart", { 'app.kubernetes.io/name': 'velero' }, 'Deployment', ['velero/daily']],
+  ["only Velero's node agent", { 'app.kubernetes.io/name': 'velero' }, 'DaemonSet', []],
+  ['another pod', {}, 'Deployment', []],
+])('for a node with %s, knows which backups on other nodes its drain would end', async (_, labels, kind, expected) => {
+  const ownedBy = (ownerKind: string, name: string) => ({
+    namespace: 'velero',
+    ownerReferences: [{ kind: ownerKind, name, controller: true }],
+  });
+  const placement = await readPlacementOf([
+    ...['intel', 'ryzen'].map((name) => nodeObject(name)),
+    podObject('one', 'intel', {}, { ...ownedBy(kind, 'velero'), labels }),
+    podObject('mover', 'ryzen', {}, ownedBy('DataUpload', 'daily')),
+    podObject('dump', 'ryzen', {}, ownedBy('Job', 'db-backup')),
+  ]);
+  expect(listAwaitedJobs(placement, 'intel', 0)).toEqual(expected);
+});
