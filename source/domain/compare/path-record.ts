@@ -1,6 +1,7 @@
 import { joinFirst } from '../count-text.ts';
 import { minuteMs } from '../duration.ts';
-import { choosePathCalls } from '../pod-network/choose-calls.ts';
+import { choosePathCalls, listNodePaths } from '../pod-network/choose-calls.ts';
+import { getPathKey } from '../pod-network/judge-paths.ts';
 import type { NetworkPath, PathVerdict, PodNetwork, ProbedPod } from '../pod-network/types.ts';
 import type { Difference, NetworkCounts, WorkloadReading } from './types.ts';
 
@@ -29,8 +30,6 @@ export const listProbedPods = ({ workloads, nodes }: WorkloadReading): readonly 
     ),
   );
 
-export const getPathKey = ({ node, direction }: NetworkPath): string => `${direction} ${node}`;
-
 const listKnownPods = ({ pods, baseline }: PodNetwork): readonly ProbedPod[] =>
   pods.filter(({ workload }) => baseline[workload]?.isReached);
 
@@ -44,15 +43,10 @@ export function listDuePaths(
   nodes: readonly string[],
   records: ReadonlyMap<string, PathRecord>,
 ): readonly NetworkPath[] {
-  const { pods, baseline, controlPlanes } = network;
+  const { pods, baseline } = network;
   const known = Map.groupBy(listKnownPods(network), ({ node }) => node);
   const withPods = new Set(pods.flatMap(({ workload, node }) => (baseline[workload]?.isReached === false ? [] : node)));
-  const paths = nodes
-    .toReversed()
-    .flatMap((node): readonly NetworkPath[] => [
-      { node, direction: 'in' },
-      ...(controlPlanes.includes(node) ? [{ node, direction: 'out' } as const] : []),
-    ]);
+  const paths = nodes.toReversed().flatMap((node) => listNodePaths(network, node));
   const due = paths.flatMap((path) => {
     const last = records.get(getPathKey(path));
     if (last?.verdict.kind === 'lost') return { path, rank: -1 };

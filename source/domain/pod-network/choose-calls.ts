@@ -69,6 +69,11 @@ function chooseOtherPods(network: PodNetwork, node: string): readonly ProbedPod[
   ).slice(0, maxPods.others);
 }
 
+export const listNodePaths = ({ controlPlanes }: PodNetwork, node: string): readonly NetworkPath[] => [
+  { node, direction: 'in' },
+  ...(controlPlanes.includes(node) ? [{ node, direction: 'out' } as const] : []),
+];
+
 /** Chooses a few calls, of which one has to succeed. A workload that was hidden before is left alone. */
 export function choosePathCalls(network: PodNetwork, { node, direction }: NetworkPath): readonly PodCall[] {
   const { pods, baseline, servers } = network;

@@ -4,6 +4,8 @@ const isReached = ({ outcome }: PodCallResult): boolean => outcome === 'reached'
 
 const isKnown = ({ outcome }: PodCallResult): boolean => outcome !== 'unknown';
 
+export const getPathKey = ({ node, direction }: NetworkPath): string => `${direction} ${node}`;
+
 /** What these calls say about the workloads. A changed node says nothing, since it may be the cause. */
 export function toNetworkBaseline(
   { changed, controlPlanes }: PodNetwork,
@@ -33,20 +35,22 @@ function judgeLoss(missed: readonly PodCallResult[], isExcused: boolean): PathVe
 
 /**
  * A path is lost if none of its calls arrived, although they did before or do on unchanged nodes. It is not if
- * unchanged nodes fail in the same way. Where none is left to compare with, the time before decides alone.
+ * unchanged nodes fail in the same way, or it did so before its node changed. Where none is left to compare with, the time before decides alone.
  */
-export function judgePath(
-  network: PodNetwork,
-  { node, direction }: NetworkPath,
-  results: readonly PodCallResult[],
-): PathVerdict {
+export function judgePath(network: PodNetwork, path: NetworkPath, results: readonly PodCallResult[]): PathVerdict {
+  const { node, direction } = path;
   const known = results.filter(isKnown);
   const caller = network.servers.length > 0 ? node : null;
   const isOwn = ({ pod, from }: PodCallResult): boolean =>
     direction === 'in' ? pod.node === node : from === caller && pod.node !== node;
   const own = known.filter(isOwn);
   if (own.length === 0) return { kind: 'unknown' };
-  if (own.some(isReached)) return { kind: 'reached' };
+  // A load balancer may have sent a call to the API server on the pod's own node, so the others count too.
+  const mayBeLocal = network.controlPlanes.includes(node) && own.every(({ from }) => from === null);
+  const lost = own.filter((one) => !isReached(one));
+  if (own.some(isReached) && !(direction === 'in' && mayBeLocal && listMissed(network.baseline, lost).length > 0))
+    return { kind: 'reached' };
+  if (network.baseline[getPathKey(path)]?.isReached === false) return { kind: 'untested' };
   const others = known.filter((one) => !isOwn(one));
   if (direction === 'out') {
     const same = others.filter(({ pod }) => own.some((one) => one.pod.name === pod.name));
@@ -58,5 +62,22 @@ export function judgePath(
   const isEverywhere =
     !others.some(isReached) &&
     others.some(({ pod }) => !network.changed.has(pod.node) && network.baseline[pod.workload]?.isReached);
-  return judgeLoss(listMissed({ ...network.baseline, ...Object.fromEntries(news) }, own), isEverywhere);
+  return judgeLoss(listMissed({ ...network.baseline, ...Object.fromEntries(news) }, lost), isEverywhere);
+}
+
+/** Routes and firewalls differ by node, so the baseline also has the paths that do not work before a node changes. */
+export function toPathBaseline(
+  network: PodNetwork,
+  paths: readonly NetworkPath[],
+  results: readonly PodCallResult[],
+): NetworkBaseline {
+  return Object.fromEntries(
+    paths.flatMap((path) => {
+      const { kind } = judgePath(network, path, results);
+      const key = getPathKey(path);
+      return kind === 'lost' || (kind === 'reached' && key in network.baseline)
+        ? [[key, { isReached: kind === 'reached' }]]
+        : [];
+    }),
+  );
 }

@@ -28,7 +28,7 @@ export interface WorkloadReach {
   readonly onlyOn?: string | undefined;
 }
 
-/** By workload: whether its pods were reached on nodes that had not changed yet. */
+/** By workload: whether its pods were reached on nodes that had not changed yet. By `getPathKey`: a path that was lost. */
 export type NetworkBaseline = Readonly<Record<string, WorkloadReach>>;
 
 /** All names are those in Kubernetes. */

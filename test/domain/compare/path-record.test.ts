@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
 import {
   countTestedNodes,
-  getPathKey,
   listDuePaths,
   listProbedPods,
   type PathRecord,
   toNetworkDifferences,
   updatePathRecord,
 } from '../../../source/domain/compare/path-record.ts';
+import { getPathKey } from '../../../source/domain/pod-network/judge-paths.ts';
 import type { PathVerdict, PodNetwork } from '../../../source/domain/pod-network/types.ts';
 import { podOn, workloadReading } from '../../helpers/workloads.ts';
 import { into, networkOf, outOf, probe, reached } from '../pod-network/network-lab.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { judgePath, toNetworkBaseline } from '../../../source/domain/pod-network/judge-paths.ts';
+import { judgePath, toNetworkBaseline, toPathBaseline } from '../../../source/domain/pod-network/judge-paths.ts';
 import type { CallOutcome } from '../../../source/domain/pod-network/types.ts';
 import { into, judge, networkOf, outOf, podAt, reached } from './network-lab.ts';
 
@@ -82,4 +82,37 @@ describe('the way out of an upgraded control plane', () => {
     const results = [result('web@c1', 'c1'), result('web@w2', 'c1', 'lost'), result('dns@w1', 'c2', 'lost')];
     expect(judgePath(networkOf(''), outOf('c1'), results).kind).toBe('lost');
   });
+});
+
+describe('through a load balancer, one response of three', () => {
+  const results = (node: string) =>
+    ['web', 'dns', 'mail'].map((name, index) => result(`${name}@${node}`, null, index === 0 ? 'reached' : 'lost'));
+  const judgeOn = (node: string, baseline = networkOf('').baseline) =>
+    judgePath(networkOf('', { servers: [], changed: new Set([node]), baseline }), into(node), results(node));
+
+  it("does not prove the way to a control plane, since it may come from that node's own API server", () => {
+    expect(judgeOn('c1')).toEqual({ kind: 'lost', pods: ['dns@c1'] });
+  });
+
+  it('proves the way to a worker, and to a control plane whose silent pods may be behind a policy', () => {
+    expect([judgeOn('w1').kind, judgeOn('c1', { web: reached, dns: onlyOn('c2') }).kind]).toEqual([
+      'reached',
+      'reached',
+    ]);
+  });
+});
+
+it('does not blame an upgrade for a node that no API server reached before it either', () => {
+  const before = networkOf('web@w1 web@w2', { changed: new Set() });
+  const noted = toPathBaseline(before, [into('w1')], [result('web@w1', 'c1', 'lost')]);
+  const after = networkOf('web@w1 web@w2', { baseline: { ...before.baseline, ...noted } });
+  expect([judge(after, into('w1'), /@w1/).kind, judge(networkOf('web@w1 web@w2'), into('w1'), /@w1/).kind]).toEqual([
+    'untested',
+    'lost',
+  ]);
+  const responses = [result('web@w1', 'c1')];
+  expect([before, after].map((one) => toPathBaseline(one, [into('w1')], responses))).toEqual([
+    {},
+    { 'in w1': reached },
+  ]);
 });

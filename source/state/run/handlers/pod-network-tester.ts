@@ -1,6 +1,5 @@
 import {
   countTestedNodes,
-  getPathKey,
   listDuePaths,
   listProbedPods,
   type PathRecord,
@@ -15,8 +14,9 @@ import {
   chooseCrossChecks,
   choosePathCalls,
   isAnyReached,
+  listNodePaths,
 } from '../../../domain/pod-network/choose-calls.ts';
-import { judgePath, toNetworkBaseline } from '../../../domain/pod-network/judge-paths.ts';
+import { getPathKey, judgePath, toNetworkBaseline, toPathBaseline } from '../../../domain/pod-network/judge-paths.ts';
 import type { NetworkBaseline, NetworkPath, PodCallResult, PodNetwork } from '../../../domain/pod-network/types.ts';
 import { getReturnedName, listNewNodes, type ReturnedNode } from '../../../domain/run/comparison.ts';
 import type { RunPlanNode, RunState } from '../../../domain/run/types.ts';
@@ -70,11 +70,17 @@ export class PodNetworkTester {
   ): Promise<{ readonly network?: NetworkBaseline }> {
     const known = this.#describe(run, reading, listNewNodes(run, false));
     const next = getNodeObjectName(this.#options, node);
-    if (!known || chooseBaselineCalls(known, next).length === 0) return {};
+    if (!known || (chooseBaselineCalls(known, next).length === 0 && !isAnyReached(known.baseline))) return {};
     const network = { ...known, servers: await this.#caller.findServers(signal) };
     const results = await this.#caller.call(chooseBaselineCalls(network, next), quickWait, signal);
     this.#noteOldNodes(network, results);
-    return { network: toNetworkBaseline(network, results) };
+    const added = toNetworkBaseline(network, results);
+    const before = { ...network, baseline: { ...network.baseline, ...added } };
+    const paths = isAnyReached(before.baseline) ? listNodePaths(before, next) : [];
+    const calls = paths.flatMap((path) => choosePathCalls(before, path));
+    return {
+      network: { ...added, ...toPathBaseline(before, paths, await this.#caller.call(calls, quickWait, signal)) },
+    };
   }
 
   async #testPaths(network: PodNetwork, paths: readonly NetworkPath[], signal: AbortSignal): Promise<void> {

@@ -71,7 +71,17 @@ it('uses the cluster endpoint if no API server responds at its own address', asy
   const { tester, reachPods, requestReadyz } = open(null);
   requestReadyz.mockResolvedValue({ kind: 'silent', problem: 'timed out' });
   expect(await tester.record(runOf(), reading, m1mac, signal)).toEqual({ network: { web: reached } });
-  expect(reachPods.mock.calls.map(([, , { server }]) => server)).toEqual([undefined]);
+  expect(reachPods.mock.calls.map(([, , { server }]) => server)).toEqual([undefined, undefined]);
+});
+
+it('records that the next node is cut off already', async () => {
+  const { network } = await open('m1mac').tester.record(
+    { ...runOf(), networkBaseline: { web: reached } },
+    reading,
+    m1mac,
+    signal,
+  );
+  expect(network).toMatchObject({ 'in m1mac': { isReached: false } });
 });
 
 it('records nothing if the test is turned off', async () => {
