@@ -24,13 +24,15 @@ async function readCustomOwners(api: KubernetesClient, recorder: AppRecorder): P
   return true;
 }
 
-async function readChangeTimes(api: KubernetesClient, listener: ClusterListener | undefined): Promise<void> {
-  const due = listener?.takeObjectsToRead(Date.now()) ?? [];
+async function readWarningObjects(api: KubernetesClient, listener: ClusterListener | undefined): Promise<void> {
+  const due = listener?.objects.takeDue(Date.now()) ?? [];
   if (due.length === 0) return;
   const readObject = createOwnerReader(api);
   for (const { key, api: version } of due) {
-    const { changedAt = 0 } = await readObject(key, version || undefined);
-    listener?.onObjectRead(key, changedAt - getClockLead(api));
+    const { changedAt = 0, conditions = [], ...rest } = await readObject(key, version || undefined);
+    const aheadMs = getClockLead(api);
+    const byOurClock = conditions.map((one) => ({ ...one, since: one.since - aheadMs }));
+    listener?.objects.noteRead(key, { ...rest, changedAt: changedAt - aheadMs, conditions: byOurClock }, Date.now());
   }
 }
 
@@ -66,7 +68,7 @@ export function createAppSource(recorder: AppRecorder) {
       },
       remove(id) {
         recorder.removePod(id);
-        listener?.onPodRemoved(id);
+        listener?.onPodRemoved(id, Date.now());
       },
     }),
     new Reflector({
@@ -133,7 +135,7 @@ export function createAppSource(recorder: AppRecorder) {
         if (isReadingOwners) return;
         isReadingOwners = true;
         while (isOpen && (await readCustomOwners(api, recorder))) if (isOpen && behind.size === 0) onCurrent();
-        await readChangeTimes(api, events.listener);
+        await readWarningObjects(api, events.listener);
         isReadingOwners = false;
       }
 

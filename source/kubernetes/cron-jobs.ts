@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import type { CronJobState, WorkloadReading } from '../domain/compare/types.ts';
 import { dayMs } from '../domain/duration.ts';
+import type { CronJobState, WorkloadReading } from '../domain/judge/types.ts';
 import { asAppErrorOrRethrow } from '../text/errors.ts';
 import type { KubernetesClient } from './api.ts';
 import { podsListRequest, readResourceList } from './read-kubernetes.ts';
@@ -101,7 +101,9 @@ async function readCronJobStates(api: KubernetesClient): Promise<ReadonlyMap<str
       const hasFailed = listSince(Math.min(succeededAt, api.now() - minReliableMs)).some((job) =>
         hasCondition(job, 'Failed'),
       );
-      return [`CronJob ${getId(cronJob)}`, { isReliable: succeededAt > 0 && !hasFailed && !failure, failure }];
+      const isReliable = succeededAt > 0 && !hasFailed && !failure;
+      const isFailing = succeededAt === 0 || listSince(succeededAt).some((job) => hasCondition(job, 'Failed'));
+      return [`CronJob ${getId(cronJob)}`, { isReliable, isFailing, failure }];
     }),
   );
 }

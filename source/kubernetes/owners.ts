@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import type { CustomOwner } from '../domain/apps/types.ts';
-import type { Workload } from '../domain/compare/types.ts';
+import type { Workload } from '../domain/judge/types.ts';
 import { asAppErrorOrRethrow } from '../text/errors.ts';
 import type { KubernetesClient } from './api.ts';
 import { unreadableResponseError } from './failures.ts';
@@ -71,6 +71,13 @@ function getChangeTime({ metadata }: z.output<typeof ownerSchema>): number {
   );
 }
 
+const toCondition = ({ type, status, reason, lastTransitionTime }: z.output<typeof conditionsSchema>[number]) => ({
+  type,
+  reason: reason ?? '',
+  isTrue: status === 'Unknown' ? null : status === 'True',
+  since: Date.parse(lastTransitionTime ?? '') || 0,
+});
+
 const resourcesSchema = z.object({
   resources: listSchema(z.object({ name: z.string(), kind: z.string(), namespaced: z.boolean().default(true) })),
 });
@@ -124,6 +131,7 @@ async function readOwnerFrom(
     wanted,
     generation: owner.metadata?.generation,
     changedAt: getChangeTime(owner),
+    ...(status?.conditions.length && { conditions: status.conditions.map(toCondition) }),
     ...(isSuspended(owner) && { isSuspended: true }),
     ...(Number(status?.readyReplicas ?? status?.readyInstances) >= Number(wanted) && { isComplete: true }),
     nodeSelector: spec?.template?.spec?.nodeSelector ?? {},

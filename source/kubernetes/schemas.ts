@@ -57,6 +57,7 @@ export const conditionsSchema = listSchema(
   z.object({
     type: z.string(),
     status: z.string(),
+    reason: z.string().nullish(),
     message: z.string().transform(sanitizeMessage).nullish(),
     lastTransitionTime: z.string().nullish(),
   }),

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import type { AppPod } from '../domain/apps/types.ts';
-import { hasReplicas } from '../domain/compare/compare-workloads.ts';
+import { minuteMs } from '../domain/duration.ts';
+import { hasReplicas } from '../domain/judge/compare-workloads.ts';
 import type {
   RecordedPods,
   Workload,
@@ -8,8 +9,7 @@ import type {
   WorkloadOwners,
   WorkloadPod,
   WorkloadReading,
-} from '../domain/compare/types.ts';
-import { minuteMs } from '../domain/duration.ts';
+} from '../domain/judge/types.ts';
 import { sanitizeMessage } from '../text/sanitize.ts';
 import { type ApiRequestOptions, type KubernetesClient, withKubernetesClient } from './api.ts';
 import { toAppPod } from './app-objects.ts';
@@ -47,9 +47,7 @@ function toWorkloadPod(pod: AppPod, aheadMs: number, event?: PodEvent): Workload
     stage: node ? `${started} started${isPulling ? ', pulling' : ''}` : 'pending',
     hasStarted: started > 0,
     isPulling,
-    isCrashing: crash !== null && restarts > 0,
     readySince: problem === null && changedAt ? changedAt + aheadMs : undefined,
-    restarts,
     ...(pod.probe && { probe: pod.probe }),
     isUnstable: restarts >= minCrashLoopRestarts && crash !== null && Date.now() - crash.at < stableRunMs,
   };

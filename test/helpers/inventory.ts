@@ -1,6 +1,7 @@
-import { compareNode } from '../../source/domain/compare/compare-node.ts';
-import { buildInventory, buildNodeBaseline, type InventorySources } from '../../source/domain/compare/inventory.ts';
 import type { DiagnosedNode } from '../../source/domain/doctor/diagnosed-node.ts';
+import { compareNode } from '../../source/domain/judge/compare-node.ts';
+import { buildInventory, buildNodeBaseline, type InventorySources } from '../../source/domain/judge/inventory.ts';
+import { toDifferences } from './findings.ts';
 import { ok } from './nodes.ts';
 import { workloadReading } from './workloads.ts';
 
@@ -10,7 +11,7 @@ export const inventorySources = (diagnosed: DiagnosedNode, more: Partial<Invento
   ...more,
 });
 
-export function compareSources(before: InventorySources, after: InventorySources, isReconfigured = false) {
+export function listNodeFindings(before: InventorySources, after: InventorySources, isReconfigured = false) {
   const node = {
     name: 'ryzen',
     baseline: buildNodeBaseline(before),
@@ -20,3 +21,6 @@ export function compareSources(before: InventorySources, after: InventorySources
   };
   return compareNode(node, after.kubernetes, after.muted);
 }
+
+export const compareSources = (...args: Parameters<typeof listNodeFindings>) =>
+  listNodeFindings(...args).flatMap((one) => toDifferences([one]));

@@ -1,12 +1,12 @@
-import type { Workload, WorkloadPod, WorkloadReading } from '../../source/domain/compare/types.ts';
 import type { Placement } from '../../source/domain/forecast/placement.ts';
+import type { Workload, WorkloadPod, WorkloadReading } from '../../source/domain/judge/types.ts';
 
 export const podOn = (
   node: string | null,
   problem: string | null = null,
   more: Partial<WorkloadPod> = {},
 ): WorkloadPod => ({
-  ...{ name: 'shop/pod-1', node, problem, stage: 'same', hasStarted: problem === null, restarts: 0 },
+  ...{ name: 'shop/pod-1', node, problem, stage: 'same', hasStarted: problem === null },
   ...more,
 });
 

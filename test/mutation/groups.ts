@@ -56,11 +56,16 @@ export const mutationGroups = [
     ['domain/run/worker-row', 'domain/preflight/warning-keys'],
   ),
   group('forecast', ['domain/forecast/*'], ['domain/forecast/*']),
-  group('comparison', ['domain/compare/*', 'domain/run/comparison'], ['domain/compare/*', 'domain/run/comparison']),
+  group(
+    'judge',
+    ['domain/judge/*', 'domain/run/{comparison,canary}'],
+    ['domain/judge/!(corpus)', 'domain/run/{comparison,canary}'],
+    85,
+  ),
   group(
     'pod network',
     ['domain/pod-network/*'],
-    ['domain/pod-network/*', 'domain/compare/path-record', 'state/doctor/test-pod-network'],
+    ['domain/pod-network/*', 'domain/judge/path-record', 'state/doctor/test-pod-network'],
   ),
   glue(
     'causes',
@@ -89,12 +94,6 @@ export const mutationGroups = [
   glue('watch', ['kubernetes/reflector'], ['kubernetes/reflector']),
   glue('watch', ['state/apps/app-watch'], ['state/app-watch*']),
   glue('wait for Jobs', ['domain/run/job-wait', 'domain/forecast/backups'], ['domain/run/job-wait']),
-  group(
-    'canary',
-    ['domain/canary/*', 'domain/run/canary'],
-    ['domain/canary/{judge,evidence,patterns,collector,disruptions}', 'domain/run/canary'],
-    85,
-  ),
   // A simulated cluster is slow, so only the tests of the handler itself use one.
   ...['await-flaps', 'old-snapshots', 'prepare'].map((name) => handlers(name, name)),
   handlers('{cordon,create-handlers,gate}', '{small-handlers,stubbed/*}'),

@@ -2,7 +2,7 @@ import { connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { getCurrentApps } from '../../source/domain/apps/summary.ts';
-import { CanaryRecord } from '../../source/domain/canary/record.ts';
+import { SignalRecord } from '../../source/domain/judge/record.ts';
 import { createAppSource } from '../../source/kubernetes/app-source.ts';
 import { AppWatch } from '../../source/state/apps/app-watch.ts';
 import { createClusterStore } from '../../source/state/store.ts';
@@ -155,7 +155,7 @@ it.skipIf(lacksKubernetes)(
     await expect.poll(list).toBe('a');
 
     const begunAt = Date.now();
-    const record = new CanaryRecord((id) => watch.findPod(id), begunAt);
+    const record = new SignalRecord((id) => watch.findPod(id), begunAt);
     const listSubjects = () => record.signals.list().map(({ subject }) => subject);
     watch.listen(record.collector);
     // Kubernetes dates an edit in whole seconds.
@@ -168,8 +168,12 @@ it.skipIf(lacksKubernetes)(
       metadata: { annotations: { a: 'b' } },
     });
     await warn('calm', 'Normal');
+    const lastTransitionTime = new Date().toISOString().replace(/\.\d+/, '');
+    const conditions = [{ type: 'Ready', status: 'False', reason: 'Odd', message: '', lastTransitionTime }];
+    await kubernetes.must('PATCH', `${servicesPath}/annotated/status`, { status: { conditions } });
     for (const name of ['annotated', 'edited']) await warn(name);
     await expect.poll(() => record.current.changed).toEqual(['default/edited']);
     expect(listSubjects()).toEqual(['default/earlier', 'default/annotated', 'default/edited']);
+    expect(record.signals.list().map(({ state }) => state?.isFailing)).toEqual([undefined, true, undefined]);
   },
 );

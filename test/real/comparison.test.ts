@@ -1,9 +1,10 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { AppRecorder } from '../../source/domain/apps/recorder.ts';
-import { compareWithBaseline, listBaselineChanges } from '../../source/domain/compare/compare.ts';
-import type { WorkloadBaseline } from '../../source/domain/compare/types.ts';
+import { judge, listBaselineChanges } from '../../source/domain/judge/judge.ts';
+import type { WorkloadBaseline } from '../../source/domain/judge/types.ts';
 import { createAppSource } from '../../source/kubernetes/app-source.ts';
 import { readWorkloads } from '../../source/kubernetes/workloads.ts';
+import { toComparison } from '../helpers/findings.ts';
 import { addNode, podSpec, podsOn, podsPath, reportPod, stopTerminatingPods } from './helpers/kubelet.ts';
 import { type RealKubernetes, startKubernetes } from './helpers/kubernetes.ts';
 import { addBudget, addNamespace, unhurried } from './helpers/objects.ts';
@@ -42,15 +43,17 @@ describe.skipIf(lacksKubernetes)('the before/after workload comparison, with rea
       return baseline;
     }
     async function compare() {
-      const { differences } = compareWithBaseline({
-        baseline,
-        kubernetes: await read(baseline),
-        nodes: [],
-        away: [],
-        isDrained: false,
-        accepted: [],
-        muted: [],
-      });
+      const { differences } = toComparison(
+        judge({
+          baseline,
+          kubernetes: await read(baseline),
+          nodes: [],
+          away: [],
+          isDrained: false,
+          accepted: [],
+          muted: [],
+        }),
+      );
       return differences
         .filter(({ key }) => key.includes(` ${name}/`))
         .map(({ verdict, text }) => `${verdict}: ${text}`);
@@ -207,7 +210,7 @@ describe.skipIf(lacksKubernetes)('the before/after workload comparison, with rea
         generation: 1,
         changedAt: expect.closeTo(Date.now(), -6),
         nodeSelector,
-        pods: [expect.objectContaining({ problem: 'CrashLoopBackOff, exit code 3', restarts: 6 })],
+        pods: [expect.objectContaining({ problem: 'CrashLoopBackOff, exit code 3' })],
       },
       { pods: [], isRemoved: true },
     ]);

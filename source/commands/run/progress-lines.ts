@@ -165,8 +165,10 @@ function stopLines(run: RunProgress, isUnattended: boolean): readonly string[] {
   return [
     ...(isPaused ? ['paused'] : []),
     stop.headline.text,
-    ...nodes.flatMap(({ node, mark, status }) => (mark === 'faulty' ? `${node.name}: ${status}` : [])),
     ...stop.causes.map((cause) => (isPaused ? `paused: ${cause}` : cause)),
+    ...nodes
+      .filter(({ node, mark }) => mark === 'faulty' && !stop.headline.text.includes(node.name))
+      .map(({ node, status }) => `${node.name}: ${status}`),
     ...failedNodeLines(run, stop),
     ...stop.notes.map(({ text }) => text),
     ...(isPaused || isUnattended ? [] : [describeRunPhase(run.state)]),

@@ -1,5 +1,5 @@
-import { listDecisiveDifferences } from '../../domain/compare/patience.ts';
 import { describeInterruptions } from '../../domain/forecast/text.ts';
+import { listDecisiveDifferences } from '../../domain/judge/findings.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
 import {
   describeRunChoice,

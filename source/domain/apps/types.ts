@@ -72,6 +72,13 @@ export interface CustomOwner {
   readonly isSuspended?: boolean;
   /** By its own status, as many replicas are ready as it wants. */
   readonly isComplete?: boolean;
+  /** `isTrue` is null for the status Unknown. `since` is by the same clock as `changedAt`. */
+  readonly conditions?: readonly {
+    readonly type: string;
+    readonly reason: string;
+    readonly isTrue: boolean | null;
+    readonly since: number;
+  }[];
 }
 
 /** One EndpointSlice. A Service may have several. */
@@ -172,17 +179,21 @@ export interface NodeConditions {
   readonly conditions: readonly { readonly type: string; readonly status: string; readonly message: string }[];
 }
 
+/** Names the objects whose conditions and time of change it wants, and gets their times by this computer's clock. */
+export interface ObjectReader {
+  takeDue(now: number): readonly ObjectReference[];
+  noteRead(key: string, object: CustomOwner, now: number): void;
+}
+
 /** Gets every change that the watch delivers, beginning with fresh lists. Events and nodes are watched only for it. */
 export interface ClusterListener {
   /** @param before - undefined if the pod is new, or had finished */
   onPod(before: AppPod | undefined, pod: AppPod, now: number): void;
-  onPodRemoved(id: string): void;
+  onPodRemoved(id: string, now: number): void;
   onEvent(event: WarningEvent): void;
   onNode(node: NodeConditions, now: number): void;
   onNodeRemoved(name: string): void;
-  /** The objects of which it wants to know when they were last created or edited. */
-  takeObjectsToRead(now: number): readonly ObjectReference[];
-  onObjectRead(key: string, changedAt: number): void;
+  readonly objects: ObjectReader;
   /** Everything up to now has been delivered. */
   onCurrent(now: number): void;
 }

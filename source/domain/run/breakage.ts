@@ -1,7 +1,6 @@
 import { getAppName } from '../apps/summary.ts';
-import { formatDifferences } from '../compare/patience.ts';
-import type { Comparison, Difference } from '../compare/types.ts';
 import { joinFirst, limitLines } from '../count-text.ts';
+import { type Comparison, type Difference, formatDifferences } from '../judge/findings.ts';
 import type { Downtime } from './report-downtime.ts';
 import type { TimedEvent } from './report-history.ts';
 import type { NodeCondition, RunState } from './types.ts';
@@ -24,8 +23,8 @@ export function listBreakages(
   lastSuccessAt: number,
 ): readonly string[] {
   if (state.outcome !== 'aborted') return [];
-  const isBreakage = ({ verdict, key }: Difference): boolean =>
-    verdict !== 'fine' && !key.startsWith('unread ') && !state.acceptedDifferences?.some((one) => one.key === key);
+  const isBreakage = ({ verdict, key, subject }: Difference): boolean =>
+    verdict !== 'fine' && subject.kind !== 'unread' && !state.acceptedDifferences?.some((one) => one.key === key);
   const last = entries
     .filter(({ at }) => at > lastSuccessAt)
     .map((entry) => getComparison(entry)?.differences.filter(isBreakage) ?? [])

@@ -1,5 +1,5 @@
-import { listDecisiveDifferences } from '../compare/patience.ts';
 import { formatNameList, pluralize } from '../count-text.ts';
+import { listDecisiveDifferences } from '../judge/findings.ts';
 import { summarizeBlockers } from '../storage/blockers.ts';
 import {
   canKeep,

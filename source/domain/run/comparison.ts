@@ -1,13 +1,15 @@
-import { getItemKey } from '../compare/compare-node.ts';
+import { limitLines } from '../count-text.ts';
+import { getItemKey } from '../judge/compare-node.ts';
 import {
+  type Comparison,
+  type Difference,
   formatDifference,
   formatDifferences,
   getOverallVerdict,
   listDecisiveDifferences,
   summarizeComparison,
-} from '../compare/patience.ts';
-import type { Comparison, Difference, NodeBaseline } from '../compare/types.ts';
-import { limitLines } from '../count-text.ts';
+} from '../judge/findings.ts';
+import type { NodeBaseline } from '../judge/types.ts';
 import { infoByAction, isDownAfterTask } from './kinds.ts';
 import { getCurrentStep, getTaskAt, goToNextPhase, resumeWatchingNode } from './transitions.ts';
 import type {
@@ -133,7 +135,14 @@ export function getAbsences(run: RunState, moment: ComparisonMoment | 'verify') 
 export function withUnreadHardware(comparison: Comparison, node: string): Comparison {
   if (getOverallVerdict(comparison) !== 'fine') return comparison;
   const text = 'its disks, links and kernel log are not compared yet';
-  const unread: Difference = { key: 'unread hardware', node, verdict: 'settling', text, extent: 0 };
+  const unread: Difference = {
+    key: 'unread hardware',
+    subject: { kind: 'unread' },
+    node,
+    verdict: 'settling',
+    text,
+    extent: 0,
+  };
   return { ...comparison, differences: [unread, ...comparison.differences] };
 }
 
@@ -189,8 +198,9 @@ export const canAcceptDifferences = ({ phase, comparison }: RunState): boolean =
 
 /** Accepts what holds the run up, and compares again. Nothing is started. */
 export function acceptDifferences(state: RunState, isForAll: boolean): RunTransition {
-  const added = listDecisiveDifferences(state.comparison).map(({ key, node, text, extent }) => ({
+  const added = listDecisiveDifferences(state.comparison).map(({ key, subject, node, text, extent }) => ({
     key,
+    subject,
     node,
     text,
     extent: isForAll ? null : extent,
@@ -208,7 +218,7 @@ export const describeAccepted = ({ acceptedDifferences = [] }: RunState): readon
   acceptedDifferences.map((one) => `${formatDifference(one)}${one.extent === null ? ' (on all nodes)' : ''}`);
 
 export interface ReportComparison extends Pick<Comparison, 'workloads'> {
-  readonly differences: readonly Pick<Difference, 'key' | 'node' | 'verdict' | 'text'>[];
+  readonly differences: readonly Pick<Difference, 'key' | 'subject' | 'node' | 'verdict' | 'isNote' | 'text'>[];
 }
 
 export const toReportComparison = (found: Comparison | undefined): { readonly comparison?: ReportComparison } =>
@@ -216,17 +226,35 @@ export const toReportComparison = (found: Comparison | undefined): { readonly co
     ? {
         comparison: {
           workloads: found.workloads,
-          differences: found.differences.map(({ key, node, verdict, text }) => ({ key, node, verdict, text })),
+          differences: found.differences.map(({ key, subject, node, verdict, isNote, text }) => ({
+            key,
+            subject,
+            node,
+            verdict,
+            ...(isNote && { isNote }),
+            text,
+          })),
         },
       }
     : {};
+
+function getPrefix({ verdict, isNote }: Pick<Difference, 'verdict' | 'isNote'>): string {
+  if (isNote) return 'note: ';
+  return verdict === 'fine' ? '' : `${verdict}: `;
+}
+
+const maxNotes = 3;
+
+/** What is odd but does no harm, for the question before a node. */
+export const describeNotes = ({ comparison }: RunState): readonly string[] =>
+  limitLines(
+    (comparison?.differences ?? []).flatMap((one) => (one.isNote ? `Note: ${formatDifference(one)}` : [])),
+    maxNotes,
+  );
 
 /** The summary, and a line for each difference. */
 export function describeComparison(comparison: ReportComparison | undefined, about: string | null): readonly string[] {
   if (!comparison) return [];
   const { summary, details } = summarizeComparison(comparison);
-  return [
-    summary,
-    ...details.map((one) => `${one.verdict === 'fine' ? '' : `${one.verdict}: `}${formatDifference(one, about)}`),
-  ];
+  return [summary, ...details.map((one) => `${getPrefix(one)}${formatDifference(one, about)}`)];
 }

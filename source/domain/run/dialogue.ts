@@ -1,8 +1,9 @@
-import { formatDifference, listDecisiveDifferences } from '../compare/patience.ts';
 import { limitLines } from '../count-text.ts';
 import { listInterruptions } from '../forecast/interruptions.ts';
 import { describeInterruptions } from '../forecast/text.ts';
+import { formatDifference, listDecisiveDifferences } from '../judge/findings.ts';
 import type { PlannedCommand, UpgradePlan } from '../preflight/plan.ts';
+import { describeNotes } from './comparison.ts';
 import { listMoveBackEffects } from './move-back-text.ts';
 import { type Statement, toStatements } from './statement.ts';
 import { getCurrentStep } from './transitions.ts';
@@ -17,7 +18,7 @@ export function describeStepQuestion(state: RunState, maxWarnings = Infinity): r
     meanwhile.length > 0 ? [`While ${getCurrentStep(state)?.node.name} is down: ${meanwhile.join('; ')}`] : [];
   return [
     ...toStatements('warning', limitLines(warnings, maxWarnings)),
-    ...toStatements('fact', [...describeTried(state), ...does, ...whileDown]),
+    ...toStatements('fact', [...describeTried(state), ...describeNotes(state), ...does, ...whileDown]),
   ];
 }
 

@@ -1,8 +1,9 @@
 import { getAppName } from '../apps/summary.ts';
 import type { Application } from '../apps/types.ts';
-import type { SignalCount, SignalTally } from '../canary/tally.ts';
-import type { NetworkCounts } from '../compare/types.ts';
 import { joinFirst } from '../count-text.ts';
+import { toWorkloadSubject } from '../judge/findings.ts';
+import type { SignalCount, SignalTally } from '../judge/tally.ts';
+import type { NetworkCounts } from '../judge/types.ts';
 import { getCurrentStep } from './transitions.ts';
 import type { RunState } from './types.ts';
 
@@ -25,7 +26,7 @@ export interface RunEvidence {
 
 /** @param newNodes - their names in Kubernetes */
 export function countApps(apps: readonly Application[], newNodes: ReadonlySet<string | null>): AppEvidence {
-  const movable = apps.filter(({ key, wanted }) => wanted > 0 && !key.startsWith('DaemonSet '));
+  const movable = apps.filter(({ key, wanted }) => wanted > 0 && toWorkloadSubject(key).kind === 'workload');
   const countOn = (isNew: boolean): number =>
     movable.filter(({ pods }) => pods.some(({ node, problem }) => problem === null && newNodes.has(node) === isNew))
       .length;

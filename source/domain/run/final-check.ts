@@ -1,7 +1,7 @@
-import type { Difference } from '../compare/types.ts';
 import { explainUnknownEtcdState, listEtcdMemberProblems } from '../doctor/etcd.ts';
 import { hasHealthCheckTimedOut } from '../flaps.ts';
 import { describeServiceProblem, hasServiceFailed } from '../health.ts';
+import { type RunFinding, stopAfterPatience } from '../judge/findings.ts';
 import { getLastList, getLastValue } from '../loaded.ts';
 import { isUnresponsive, nodeName } from '../node.ts';
 import { formatApiServerProblem } from '../preflight/api-servers.ts';
@@ -100,7 +100,7 @@ export function listServiceBlockers(run: RunState, next: RunPlanNode, input: Pla
 }
 
 /** Lists what has broken on the nodes, in etcd and in the API servers since the run started. */
-export function listNewProblems(run: RunState, input: PlanInput): readonly Difference[] {
+export function listNewProblems(run: RunState, input: PlanInput): readonly RunFinding[] {
   const known = new Set(run.plan.baseline);
   const explained = new Set<string | null>(listExpectedDownAddresses(run));
   const servers = known.has(apiServersUnreadKey) ? [] : findApiServerProblems(input);
@@ -109,6 +109,8 @@ export function listNewProblems(run: RunState, input: PlanInput): readonly Diffe
   );
   // A node that is down takes its etcd member and API server with it, so only its first problem is reported.
   return [...Map.groupBy(problems, ({ address, key }) => address ?? key).values()].flatMap(([first]) =>
-    first ? { key: first.key, node: null, verdict: 'settling', text: first.text, extent: 1 } : [],
+    first
+      ? { key: first.key, subject: { kind: 'cluster' }, node: null, ...stopAfterPatience, text: first.text, extent: 1 }
+      : [],
   );
 }

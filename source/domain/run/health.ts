@@ -1,5 +1,5 @@
-import type { ItemKind } from '../compare/types.ts';
 import { isServiceDown } from '../health.ts';
+import type { ItemKind } from '../judge/types.ts';
 import type { KubernetesNode, MachineStatus, NodeExtensions, TalosService, VersionInfo } from '../node.ts';
 import type { NodeObservation, StateBeforeStep, StepVerdict, TalosctlExit } from './types.ts';
 

@@ -1,8 +1,7 @@
-import { getOverallVerdict, listDecisiveDifferences } from '../compare/patience.ts';
-import type { Difference } from '../compare/types.ts';
 import { formatNameList } from '../count-text.ts';
 import { forecastDrain } from '../forecast/forecast.ts';
 import type { Placement } from '../forecast/placement.ts';
+import { type Difference, getOverallVerdict, listDecisiveDifferences } from '../judge/findings.ts';
 import { listHealthProblems } from './health.ts';
 import type { CurrentStep } from './kinds/kind.ts';
 import { stepDefinitionByKind } from './kinds.ts';
@@ -32,24 +31,31 @@ export function listStoppingDifferences({ phase, comparison }: RunState): readon
 }
 
 /** The difference is only that something could not be compared. */
-export const isUnread = ({ key }: Difference): boolean => key === 'error' || key.startsWith('unread ');
+export const isUnread = ({ subject }: Difference): boolean => subject.kind === 'unread';
 
-export const hasFailingPods = (state: RunState, { node }: { readonly node: RunNodeRef }): boolean =>
-  listStoppingDifferences(state).some(({ failsOn }) => failsOn?.includes(node.name));
+/** A warning, an error in a log or a broken pod network leaves the pods ready. */
+export const isAboutPods = ({ subject }: Difference): boolean => ['workload', 'CronJob', 'pods'].includes(subject.kind);
+
+const listAppDifferences = (state: RunState, { name }: RunNodeRef): readonly Difference[] =>
+  listStoppingDifferences(state).filter(({ failsOn }) => failsOn?.includes(name));
+
+const hasAppDifference = (state: RunState, { node }: { readonly node: RunNodeRef }): boolean =>
+  listAppDifferences(state, node).length > 0;
 
 const listOwnDifferences = (state: RunState, { name }: RunNodeRef): readonly Difference[] =>
   listStoppingDifferences(state).filter(({ node }) => node === name);
 
 const hasDifference = (state: RunState, step: { readonly node: RunNodeRef }): boolean =>
-  hasFailingPods(state, step) || listOwnDifferences(state, step.node).length > 0;
+  hasAppDifference(state, step) || listOwnDifferences(state, step.node).length > 0;
 
 export const isEmptied = ({ emptied = [] }: RunState, { address }: RunNodeRef): boolean => emptied.includes(address);
 
 /** Says what the comparisons have found wrong with a node that has the change, or returns null. */
 export function describeNodeFault(state: RunState, node: RunNodeRef): string | null {
-  if (hasFailingPods(state, { node })) return 'pods fail here';
-  if (isEmptied(state, node)) return 'cordoned, because pods failed here';
-  const own = listOwnDifferences(state, node);
+  const ofApps = listAppDifferences(state, node);
+  if (ofApps.some(isAboutPods)) return 'pods fail here';
+  if (isEmptied(state, node)) return 'cordoned; its pods were moved back';
+  const own = [...ofApps, ...listOwnDifferences(state, node)];
   if (own.length === 0) return null;
   return own.every(isUnread) ? 'not fully checked' : 'has a new problem';
 }
@@ -100,7 +106,7 @@ export function planMoveBack(state: RunState): PodMove | null {
   const steps = listNodeSteps(state).filter(({ task }) => task.kind === 'upgrade');
   const upgraded = steps.filter((step) => !isOldAndUsable(step));
   // The node that is being verified came back empty, unless pods fail on it.
-  const blamed = upgraded.filter((step) => (step.at === state.at ? hasFailingPods : hasDifference)(state, step));
+  const blamed = upgraded.filter((step) => (step.at === state.at ? hasAppDifference : hasDifference)(state, step));
   const { upgradedBefore = [] } = state.plan;
   const from = [...upgradedBefore.filter((node) => hasDifference(state, { node })), ...blamed.map(({ node }) => node)];
   // Control planes often take no pods, so one counts only if pods have run on it or on its like.

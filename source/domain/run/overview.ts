@@ -1,12 +1,12 @@
-import { listDecisiveDifferences } from '../compare/patience.ts';
 import { formatNameList, pluralize } from '../count-text.ts';
 import { formatCoarseDuration, minuteMs } from '../duration.ts';
+import { listDecisiveDifferences } from '../judge/findings.ts';
 import { isRolledBackByUser } from './choice-rules.ts';
 import { countUnaskedSteps } from './confirmation.ts';
 import { describeOutages, type EvidenceRow, listEvidenceRows, type RunEvidence } from './evidence.ts';
 import { getActionParticiple, getRunUnit } from './kinds.ts';
 import { describeRunLeftovers } from './leftovers.ts';
-import { describeNodeFault, isBackAtVerifiedNode, isBlameElsewhere } from './move-back.ts';
+import { describeNodeFault, isAboutPods, isBackAtVerifiedNode, isBlameElsewhere } from './move-back.ts';
 import { listOffers, type Offer } from './offers.ts';
 import type { ReportedProgress } from './progress.ts';
 import { describeRunNode, describeRunPhase } from './run-text.ts';
@@ -135,7 +135,11 @@ function findFault(
 
 function listNodeOverviews(facts: RunFacts, stop: RunStop | null, ahead: number): readonly NodeOverview[] {
   const { state } = facts;
-  const doubted = new Set(listDecisiveDifferences(state.comparison).flatMap(({ failsOn = [] }) => failsOn));
+  const doubted = new Set(
+    listDecisiveDifferences(state.comparison)
+      .filter(isAboutPods)
+      .flatMap(({ failsOn = [] }) => failsOn),
+  );
   const earlier = (state.plan.upgradedBefore ?? []).flatMap((node): NodeOverview | [] => {
     const fault = describeNodeFault(state, node);
     return fault === null ? [] : { node, at: null, mark: 'faulty', status: `${fault} (upgraded earlier)` };

@@ -1,6 +1,7 @@
-import { formatDifferences } from '../compare/patience.ts';
-import type { Difference, ItemKind } from '../compare/types.ts';
 import { formatNameList } from '../count-text.ts';
+import type { Difference, Subject } from '../judge/findings.ts';
+import { formatDifferences } from '../judge/findings.ts';
+import { formatLogDateTime } from '../logs/times.ts';
 import { isRolledBackByUser } from './choice-rules.ts';
 import { listFailureReasons } from './comparison.ts';
 import { describeStepCondition, isBackOnOldVersion } from './condition-text.ts';
@@ -8,7 +9,6 @@ import { hasRebooted, listServiceProblems } from './health.ts';
 import type { CurrentStep } from './kinds/kind.ts';
 import { getActionNoun, getActionParticiple, infoByAction, stepDefinitionByKind } from './kinds.ts';
 import {
-  hasFailingPods,
   isBackAtVerifiedNode,
   isBlameElsewhere,
   isUnread,
@@ -80,17 +80,32 @@ function describeChosenStop(state: RunState, turn: CurrentStep): StopText | null
   return { headline: { role: 'success', text: `${text}.` }, brief: text };
 }
 
-function describeWorseCluster(state: RunState, { task }: CurrentStep): string {
-  const noun = getActionNoun(task.kind, state.plan);
-  const version = state.plan.step && state.plan.step.from !== state.plan.step.to ? state.plan.step.to : null;
-  if (isStoppedAsUntried(state)) return `${version ?? 'the new image'} has not been tried`;
+/** Says what fails, where, and since when. */
+function describeFault(
+  { brief, node, failsOn = node ? [node] : [] }: Difference,
+  since: number,
+  version: string | null,
+): StopText {
+  const clause = failsOn.length > 0 ? `${brief} on ${formatNameList(failsOn)}` : brief;
+  const runs = version && failsOn.length > 0 ? ` (${version})` : '';
+  const text = `Stopped: ${clause}${runs}, first seen at ${formatLogDateTime(since, 'local').slice(11, 16)}.`;
+  return { headline: { role: 'problem', text }, brief: `stopped: ${clause}` };
+}
+
+function describeWorseCluster(state: RunState, { task }: CurrentStep): StopText {
+  const { step } = state.plan;
+  const version = step && step.from !== step.to ? step.to : null;
+  if (isStoppedAsUntried(state)) return stopBecause(`${version ?? 'the new image'} has not been tried`);
+  const stopping = listStoppingDifferences(state);
+  if (stopping.every(isUnread)) return stopBecause('the state of the cluster is unknown');
+  const first = stopping.find((one) => !isUnread(one));
+  if (first?.brief && first.since) return describeFault(first, first.since, version);
   const blamed = listBlamedNodes(state);
-  const failing = blamed.filter((node) => hasFailingPods(state, { node })).map(({ name }) => name);
-  const since = `since the ${noun}${version ? ` to ${version}` : ''}`;
-  if (failing.length > 0) return `pods fail on ${formatNameList(failing)} ${since}`;
-  if (listStoppingDifferences(state).every(isUnread)) return 'the state of the cluster is unknown';
-  if (blamed.length === 0) return `the cluster has a new problem ${since}`;
-  return `${formatBlamedNodes(state)} ${blamed.length === 1 ? 'has' : 'have'} a new problem ${since}`;
+  const who =
+    blamed.length === 0 ? 'the cluster has' : `${formatBlamedNodes(state)} ${blamed.length === 1 ? 'has' : 'have'}`;
+  return stopBecause(
+    `${who} a new problem since the ${getActionNoun(task.kind, state.plan)}${version ? ` to ${version}` : ''}`,
+  );
 }
 
 function describeFailedNode(state: RunState, { node, nodeState, task }: CurrentStep): string {
@@ -121,7 +136,7 @@ const abandonedConditions: readonly NodeCondition[] = ['untouched', 'installed, 
 /** The headline does not say all that the heading of these says. */
 const detailedConditions: readonly NodeCondition[] = ['rolled back', 'on trial, without an end'];
 const maxReasons = 3;
-const basicKinds: readonly ItemKind[] = ['disk', 'volume', 'link', 'module', 'device', 'service'];
+const basicKinds: readonly Subject['kind'][] = ['disk', 'volume', 'link', 'module', 'device', 'service', 'log'];
 
 /** If the first error is the stop's cause, its remedy is advice of its own. Other remedies stay beside their errors. */
 function describeTalosctlErrors(reported: ReportedProgress | null, isCause: boolean) {
@@ -166,10 +181,8 @@ function describeNodeStop(state: RunState, turn: CurrentStep, reported: Reported
 /** What a node's pods need comes before the pods, even if the run would still have waited for it. */
 function listCausesFirst(state: RunState): readonly Difference[] {
   const stopping = listStoppingDifferences(state);
-  const isBasic = ({ key, node, verdict }: Difference): boolean =>
-    verdict !== 'fine' &&
-    stopping.some((one) => one.node === node) &&
-    basicKinds.some((kind) => key.startsWith(`${kind} `));
+  const isBasic = ({ subject, node, verdict }: Difference): boolean =>
+    verdict !== 'fine' && stopping.some((one) => one.node === node) && basicKinds.includes(subject.kind);
   return [...new Set([...(state.comparison?.differences.filter(isBasic) ?? []), ...stopping])];
 }
 
@@ -201,7 +214,7 @@ function describeUnwantedStop(state: RunState, turn: CurrentStep, reported: Repo
     const { before, observation } = nodeState;
     const services = (!isUntouched && before && observation && listServiceProblems(before, observation)) || [];
     const causes = [...new Set([...services, ...differences, ...others.filter((one) => !isCovered(one))])];
-    return { ...stopBecause(describeWorseCluster(state, turn)), causes };
+    return { ...describeWorseCluster(state, turn), causes };
   }
   if (isUntouched) {
     const before = `before ${node.name} ${infoByAction[state.action].takesDown ? 'goes down' : 'is changed'}`;

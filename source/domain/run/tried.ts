@@ -1,12 +1,13 @@
 import { getAppName } from '../apps/summary.ts';
-import { isPodWell } from '../compare/compare-workloads.ts';
-import type { Comparison, Difference, WorkloadReading } from '../compare/types.ts';
 import { formatNameList, pluralize } from '../count-text.ts';
 import { formatCoarseDuration } from '../duration.ts';
 import { listPlacementLimits } from '../forecast/fit.ts';
 import { getPlacementLookup } from '../forecast/lookup.ts';
 import type { Placement, PlacementNode, PlacementPod } from '../forecast/placement.ts';
 import { buildDrainScene } from '../forecast/scene.ts';
+import { isPodWell } from '../judge/compare-workloads.ts';
+import { type Assessment, type Comparison, type RunFinding, toWorkloadSubject } from '../judge/findings.ts';
+import type { WorkloadReading } from '../judge/types.ts';
 import { type ComparisonMoment, getLastMoment, getReturnedName, listNewNodes } from './comparison.ts';
 import { getCurrentStep } from './transitions.ts';
 import type {
@@ -22,14 +23,14 @@ import { isControlPlaneTaint } from './upgraded-before.ts';
 // sends them all to old nodes, nothing has tested the new version, and the run stops until the user accepts that.
 // DaemonSets do not count, because they run on every node whatever its state.
 
-const untriedKey = 'untried';
+const isUntried = ({ subject }: Pick<RunFinding, 'subject'>): boolean => subject.kind === 'untried';
 
 const listNewNames = (run: RunState): readonly string[] => listNewNodes(run, false).map(getReturnedName);
 
 /** The pods of each application that are on these nodes. */
 const listApplicationsOn = ({ workloads }: WorkloadReading, nodes: ReadonlySet<string | null>) =>
   [...workloads]
-    .filter(([key]) => !key.startsWith('DaemonSet '))
+    .filter(([key]) => toWorkloadSubject(key).kind === 'workload')
     .map(([, { pods }]) => pods.filter(({ node }) => nodes.has(node)))
     .filter((pods) => pods.length > 0);
 
@@ -136,8 +137,8 @@ function explainMissedChance({ triable }: Pick<StateBeforeStep, 'triable'>, read
   return `${formatNameList(moved.map(getAppName))} moved to old nodes, ${explainAvoidance(triable, reading)}`;
 }
 
-function findUntried(run: RunState, moment: ComparisonMoment, reading: WorkloadReading): Difference | null {
-  const isAccepted = run.acceptedDifferences?.some(({ key }) => key === untriedKey);
+function findUntried(run: RunState, moment: ComparisonMoment, reading: WorkloadReading): RunFinding | null {
+  const isAccepted = run.acceptedDifferences?.some(isUntried);
   if (run.action !== 'upgrade' || moment !== getLastMoment(run) || isAccepted) return null;
   const reason = explainMissedChance(getCurrentStep(run)?.nodeState.before ?? {}, reading);
   // A retry finds the node empty, which is no evidence either.
@@ -146,28 +147,31 @@ function findUntried(run: RunState, moment: ComparisonMoment, reading: WorkloadR
   const shunned = new Set(reading.placement?.nodes.flatMap((node) => (isMeantForPods(node) ? [] : node.name)));
   const targets = new Set(listNewNames(run).filter((name) => !shunned.has(name)));
   const isTried = listApplicationsOn(reading, targets).length > 0;
-  return isTried ? null : { key: untriedKey, node: null, verdict: 'worse', text, extent: 0 };
+  return isTried
+    ? null
+    : { key: 'untried', subject: { kind: 'untried' }, node: null, verdict: 'stop', text, extent: 0 };
 }
 
-export const isStoppedAsUntried = ({ comparison }: RunState): boolean => comparison?.differences[0]?.key === untriedKey;
+export const isStoppedAsUntried = ({ comparison }: RunState): boolean =>
+  comparison?.differences[0]?.subject.kind === 'untried';
 
 /** What the user can do instead of accepting. */
 export const adviseOnUntried = (run: RunState): readonly string[] =>
   isStoppedAsUntried(run) ? ['To try one, restart its pod so that it lands on an upgraded node; then retry.'] : [];
 
 export function noteUntried(run: RunState, { differences }: Comparison): RunState {
-  const untried = differences.find(({ key }) => key === untriedKey)?.text;
+  const untried = differences.find(isUntried)?.text;
   return untried === undefined ? run : { ...run, untried };
 }
 
 /** Adds the stop for an untried version, but only once the moved pods have found their nodes. */
 export function withUntried(
-  comparison: Comparison,
+  assessment: Assessment,
   run: RunState,
   moment: ComparisonMoment,
   reading: WorkloadReading | { readonly problem: string },
-): Comparison {
-  const isOpen = comparison.differences.some(({ verdict, isElsewhere }) => verdict !== 'fine' && !isElsewhere);
+): Assessment {
+  const isOpen = assessment.findings.some(({ verdict, isElsewhere }) => verdict === 'stop' && !isElsewhere);
   const untried = isOpen || 'problem' in reading ? null : findUntried(run, moment, reading);
-  return untried ? { ...comparison, differences: [untried, ...comparison.differences] } : comparison;
+  return untried ? { ...assessment, findings: [untried, ...assessment.findings] } : assessment;
 }

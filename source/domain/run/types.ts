@@ -1,14 +1,8 @@
 import type { ApplyMethod } from '../apply/change.ts';
 import type { StaticPodGroups } from '../apply/derived.ts';
-import type {
-  AcceptedDifference,
-  Comparison,
-  NodeBaseline,
-  RecordedItem,
-  WorkloadBaseline,
-  WorkloadOwners,
-} from '../compare/types.ts';
 import type { DrainForecast } from '../forecast/types.ts';
+import type { AcceptedDifference, Comparison } from '../judge/findings.ts';
+import type { NodeBaseline, RecordedItem, WorkloadBaseline, WorkloadOwners } from '../judge/types.ts';
 import type { NodeRole } from '../node.ts';
 import type { NetworkBaseline } from '../pod-network/types.ts';
 import type { FollowUpStep, PowerOverride, PowerTask } from '../power/types.ts';

@@ -1,7 +1,13 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type RestartCount, sortDifferences } from '../../domain/compare/compare.ts';
-import { formatDifference, getOverallVerdict, type Patience, trackPatience } from '../../domain/compare/patience.ts';
-import type { Comparison, Difference } from '../../domain/compare/types.ts';
+import { type Clock, decide } from '../../domain/judge/clock.ts';
+import {
+  type Assessment,
+  type Comparison,
+  formatDifference,
+  getOverallVerdict,
+  type RunFinding,
+  stopAfterPatience,
+} from '../../domain/judge/findings.ts';
 import { areOnlySignalsDue } from '../../domain/run/canary.ts';
 import {
   type ComparisonMoment,
@@ -24,14 +30,16 @@ const pollIntervalMs = 5000;
 
 const toFailedComparison = (error: unknown): ComparisonReading => ({
   workloads: null,
-  differences: [{ key: 'error', node: null, verdict: 'worse', text: explainError(error), extent: 1 }],
+  findings: [
+    { key: 'error', subject: { kind: 'unread' }, node: null, verdict: 'stop', text: explainError(error), extent: 1 },
+  ],
 });
 
 interface WaitOptions {
   readonly read: (isFirst: boolean) => Promise<ComparisonReading>;
   readonly intervalMs?: () => number;
   readonly onWait?: (comparison: Comparison) => void;
-  /** Counts restarts too, and says until when a wait goes on although everything is fine. */
+  /** Says until when a wait goes on although everything is fine. */
   readonly watch?: MovedPodWatch;
 }
 
@@ -39,24 +47,16 @@ interface WaitOptions {
 class MovedPodWatch {
   readonly #context: EffectContext;
   #until: number | null = null;
-  #restarts: ReadonlyMap<string, number> = new Map();
-  hasSeenRestart = false;
+  hasPods = false;
 
   constructor(context: EffectContext) {
     this.#context = context;
   }
 
-  /** A restart starts the time again, because a pod without a probe looks well between its crashes. */
-  note(restarts: readonly RestartCount[]): void {
-    if (restarts.some(({ label, count }) => count > (this.#restarts.get(label) ?? count))) this.#until = null;
-    this.hasSeenRestart = true;
-    this.#restarts = new Map([...this.#restarts, ...restarts.map(({ label, count }) => [label, count] as const)]);
-  }
-
   /** Call it while everything is fine. Returns when the watch ends, or null if it has, or there is nothing to watch. */
   advance(): number | null {
     const { tools, state, dispatch } = this.#context;
-    if (this.#restarts.size === 0 || state().podWatch === 'done') return null;
+    if (!this.hasPods || state().podWatch === 'done') return null;
     this.#until ??= tools.now() + tools.limits.podWatch;
     const status = tools.now() < this.#until ? 'running' : 'done';
     if (state().podWatch !== status) dispatch({ type: 'pod watch', status });
@@ -68,24 +68,18 @@ class MovedPodWatch {
 async function compareOnce(
   { tools, state, dispatch }: EffectContext,
   { read, watch }: WaitOptions,
-  last: Patience | null,
+  last: Clock | null,
   signal: AbortSignal,
 ) {
-  const { restarts = [], ...found } = await read(last === null).catch(toFailedComparison);
+  const found = await read(last === null).catch(toFailedComparison);
   if (signal.aborted) return null;
-  watch?.note(restarts);
-  const input = { comparison: found, date: tools.now(), patienceMs: tools.limits.patience };
-  const { comparison, patience } = trackPatience({ ...input, ...(watch && { restarts }) }, last);
+  if (watch && found.hasPodsToWatch) watch.hasPods = true;
+  const { comparison, clock } = decide(found, { date: tools.now(), patienceMs: tools.limits.patience }, last);
   if (!isDeepStrictEqual(comparison, state().comparison ?? { workloads: null, differences: [] }))
     dispatch({ type: 'compared', comparison });
   const verdict = getOverallVerdict(comparison);
   // During a watch, a workload that is scaled up twice is not one that has never settled.
-  const isHealed = verdict === 'fine' && !watch?.hasSeenRestart;
-  return {
-    comparison,
-    verdict,
-    patience: isHealed ? { ...patience, seen: new Map(), marks: new Set<string>() } : patience,
-  };
+  return { comparison, verdict, clock: verdict === 'fine' ? { ...clock, seen: new Map(), marks: new Map() } : clock };
 }
 
 /** Compares until everything is fine or something is worse. Returns null if it is aborted. */
@@ -107,7 +101,7 @@ async function compareUntilDecided(
       notify('watching the pods that run on the new version', until);
     }
     await abortableDelay(intervalMs(), signal);
-    last = signal.aborted ? null : await compareOnce(context, options, last.patience, signal);
+    last = signal.aborted ? null : await compareOnce(context, options, last.clock, signal);
   }
   done();
   return last?.comparison ?? null;
@@ -134,13 +128,15 @@ export async function awaitSettled(
 async function runLastGate(
   { tools, state, reporter }: EffectContext,
   signal: AbortSignal,
-): Promise<readonly Difference[]> {
+): Promise<Comparison['differences']> {
   const { plan } = state();
   if (!plan.gateAtEnds) return [];
   const { notify, done } = reporter(signal);
   const text = await tools.handlers.gate({ ...plan, soak: 0 }, null, notify, signal).catch(explainError);
   done();
-  return text === null ? [] : [{ key: 'gate', node: null, verdict: 'worse', text, extent: 1 }];
+  return text === null
+    ? []
+    : [{ key: 'gate', subject: { kind: 'cluster' }, node: null, verdict: 'worse', text, extent: 1 }];
 }
 
 /** No preflight and no wait for the storage follow the last node, so their subjects join the comparison. */
@@ -153,7 +149,7 @@ export function runFinalCheck(
   const isNeeded = (now: RunState): boolean => now.phase === 'between' && now.ticket === ticket;
   let marks = earlyMarks;
 
-  async function read(signal: AbortSignal): Promise<Comparison> {
+  async function read(signal: AbortSignal): Promise<Assessment> {
     const [comparison, storage] = await Promise.all([
       tools.handlers.compare(state(), 'end', false, signal),
       state().storage?.wasNodeDown ? readRunStorage(context, signal) : null,
@@ -161,16 +157,17 @@ export function runFinalCheck(
     const found = storage ? findFinalStorageBlockers(state(), storage, marks) : { blockers: [], marks };
     ({ marks } = found);
     const data = found.blockers.map(
-      ({ key, message, extent }): Difference => ({
+      ({ key, message, extent }): RunFinding => ({
         key,
+        subject: { kind: 'cluster' },
         node: null,
-        verdict: 'settling',
+        ...stopAfterPatience,
         text: message,
         extent,
         progress: message,
       }),
     );
-    return { ...comparison, differences: sortDifferences([...comparison.differences, ...data]) };
+    return { ...comparison, findings: [...comparison.findings, ...data] };
   }
 
   function record({ differences }: Comparison, isFinal = false): void {

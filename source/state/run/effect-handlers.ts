@@ -1,12 +1,6 @@
 import type { ChangePermit } from '../../domain/change-permit.ts';
-import type { RestartCount } from '../../domain/compare/compare.ts';
-import type {
-  Comparison,
-  RecordedPods,
-  WorkloadBaseline,
-  WorkloadOwners,
-  WorkloadReading,
-} from '../../domain/compare/types.ts';
+import type { Assessment } from '../../domain/judge/findings.ts';
+import type { RecordedPods, WorkloadBaseline, WorkloadOwners, WorkloadReading } from '../../domain/judge/types.ts';
 import type { NetworkBaseline } from '../../domain/pod-network/types.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
@@ -70,8 +64,8 @@ export interface StepCheckResult extends RecheckResult {
   readonly network?: NetworkBaseline;
 }
 
-export interface ComparisonReading extends Comparison {
-  readonly restarts?: readonly RestartCount[];
+export interface ComparisonReading extends Assessment {
+  readonly hasPodsToWatch?: boolean;
 }
 
 export interface WatchedRun {

@@ -1,10 +1,12 @@
 import * as z from 'zod';
-import { differenceVerdicts, itemKinds } from '../../domain/compare/types.ts';
 import { drainOutcomes, podFates } from '../../domain/forecast/types.ts';
+import { differenceVerdicts, subjectKinds } from '../../domain/judge/findings.ts';
+import { itemKinds } from '../../domain/judge/types.ts';
 import { checkIds, powerCheckIds } from '../../domain/preflight/check-list.ts';
 import type { RunEvent, RunPlan } from '../../domain/run/types.ts';
 import { runUserChoices } from '../../domain/run/types.ts';
 import { kubernetesParts } from '../../domain/upgrade-k8s/pods.ts';
+import { toOldSubject } from './old-subjects.ts';
 
 /** Increase this if an older talos-tui would resume a run wrongly. It will then refuse the unknown version. */
 export const journalVersion = 9;
@@ -192,16 +194,21 @@ const comparisonSchema = z.object({
   network: z.object({ new: nodeCountSchema, old: nodeCountSchema }).optional(),
   workloads: z.object({ back: z.int(), total: z.int() }).nullable(),
   differences: z.array(
-    z.object({
-      key: textSchema,
-      node: nullableSchemas.text,
-      verdict: z.enum(differenceVerdicts),
-      text: textSchema,
-      extent: z.number(),
-      cause: textSchema.optional(),
-      failsOn: textsSchema.optional(),
-      since: z.number().optional(),
-    }),
+    z
+      .object({
+        key: textSchema,
+        node: nullableSchemas.text,
+        verdict: z.enum(differenceVerdicts),
+        text: textSchema,
+        extent: z.number(),
+        cause: textSchema.optional(),
+        failsOn: textsSchema.optional(),
+        since: z.number().optional(),
+        subject: z.object({ kind: z.enum(subjectKinds), app: textSchema.optional() }).optional(),
+        brief: textSchema.optional(),
+        isNote: z.boolean().optional(),
+      })
+      .transform(({ subject, ...one }) => ({ ...one, subject: subject ?? toOldSubject(one.key) })),
   ),
 });
 

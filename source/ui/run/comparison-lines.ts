@@ -1,7 +1,11 @@
-import { formatDifference, listDecisiveDifferences, summarizeComparison } from '../../domain/compare/patience.ts';
-import type { Difference } from '../../domain/compare/types.ts';
 import { joinFirst } from '../../domain/count-text.ts';
 import { formatDuration } from '../../domain/duration.ts';
+import {
+  type Difference,
+  formatDifference,
+  listDecisiveDifferences,
+  summarizeComparison,
+} from '../../domain/judge/findings.ts';
 import { nodeName } from '../../domain/node.ts';
 import { getCurrentStep } from '../../domain/run/transitions.ts';
 import type { RunState } from '../../domain/run/types.ts';
@@ -18,7 +22,8 @@ const waitStepMs = 10_000;
 
 function differenceLines(one: Difference, about: string | null, now: number, columns: number): readonly Line[] {
   const text = formatDifference(one, about);
-  if (one.verdict === 'fine') return wrapHanging('   · ', text, columns, 'dim');
+  if (one.verdict === 'fine')
+    return wrapHanging('   · ', one.isNote ? `note: ${text}` : text, columns, one.isNote ? 'plain' : 'dim');
   const waitedMs = Math.floor((now - (one.since ?? now)) / waitStepMs) * waitStepMs;
   const status = statusByVerdict[one.verdict];
   const shown =
@@ -30,7 +35,9 @@ function differenceLines(one: Difference, about: string | null, now: number, col
 export function comparisonLines(state: RunState, now: number, columns: number, maxDetails: number): readonly Line[] {
   const { comparison, plan, nodes } = state;
   if (!comparison) return [];
-  const { summary, details } = summarizeComparison(comparison);
+  const { summary, details: all } = summarizeComparison(comparison);
+  // A question has the notes itself.
+  const details = all.filter(({ isNote }) => !(isNote && state.phase === 'confirming'));
   const name =
     plan.nodes[nodes.findLastIndex(({ state: how, observation }) => how === 'done' || observation?.workloads)]?.name ??
     null;
@@ -108,7 +115,7 @@ export function listChangeRows({
     const hasFailed =
       emptied?.includes(address) || listDecisiveDifferences(last).some(({ failsOn }) => failsOn?.includes(name));
     if (hasFailed && nodes[index]?.state === 'done')
-      return [[name, 'failed later', 'pods failed on it after it was verified']];
+      return [[name, 'failed later', 'a problem showed on it after it was verified']];
     const { workloads, differences } = comparison;
     const texts = differences.map((one) => formatDifference(one, name));
     return [[name, workloads ? `${workloads.back} of ${workloads.total} back` : '–', texts.join('; ') || 'none']];

@@ -1,6 +1,6 @@
-import { getAppName, getCurrentApps } from '../../domain/apps/summary.ts';
+import { getCurrentApps } from '../../domain/apps/summary.ts';
 import type { AppPod } from '../../domain/apps/types.ts';
-import { toSubject } from '../../domain/canary/signals.ts';
+import { toSubject } from '../../domain/judge/signals.ts';
 import { getKubernetesName } from '../../domain/kubernetes-nodes.ts';
 import { listBlamedNodes, listStoppingDifferences } from '../../domain/run/move-back.ts';
 import type { RunProgress } from '../../state/run/run-view.ts';
@@ -9,7 +9,7 @@ import type { Screen } from '../core/screen.ts';
 /** The pod that has crashed last among those that have stopped the run. */
 export function findCrashedPod(screen: Screen, { state, startedAt }: RunProgress): AppPod | undefined {
   const cluster = screen.cluster();
-  const subjects = listStoppingDifferences(state).map(({ key }) => toSubject(getAppName(key)));
+  const subjects = listStoppingDifferences(state).map(({ subject }) => toSubject(subject.app ?? ''));
   if (subjects.length === 0) return undefined;
   const blamed = listBlamedNodes(state).map(({ address, name }) => {
     const node = cluster.nodes.byId[address];

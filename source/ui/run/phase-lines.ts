@@ -1,5 +1,5 @@
-import { listDecisiveDifferences } from '../../domain/compare/patience.ts';
 import { joinFirst } from '../../domain/count-text.ts';
+import { listDecisiveDifferences } from '../../domain/judge/findings.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { describeDrainDelay, filterSlowEvictions } from '../../domain/run/choice-text.ts';
 import type { OfferedChoice } from '../../domain/run/offers.ts';

@@ -1,5 +1,5 @@
-import { listDecisiveDifferences } from '../../domain/compare/patience.ts';
 import { describeLastSeen, describeTypicalDuration } from '../../domain/duration.ts';
+import { listDecisiveDifferences } from '../../domain/judge/findings.ts';
 import { infoByAction, isDownAfterTask } from '../../domain/run/kinds.ts';
 import { isRunDrainingNode } from '../../domain/run/leftovers.ts';
 import { buildNodeStepRows, getStepDurationKind, type StepRow } from '../../domain/run/node-steps.ts';

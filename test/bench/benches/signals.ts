@@ -1,6 +1,6 @@
 import { AppRecorder } from '../../../source/domain/apps/recorder.ts';
-import { judgeSignals } from '../../../source/domain/canary/judge.ts';
-import { CanaryRecord } from '../../../source/domain/canary/record.ts';
+import { countSignals } from '../../../source/domain/judge/count-signals.ts';
+import { SignalRecord } from '../../../source/domain/judge/record.ts';
 import { parseAppPod } from '../../../source/kubernetes/app-objects.ts';
 import { parseWarningEvent } from '../../../source/kubernetes/signal-objects.ts';
 import { podObject } from '../../helpers/scheduling.ts';
@@ -41,7 +41,7 @@ export async function signals(): Promise<readonly Figure[]> {
   }
   const apps = recorder.settle(begunAt);
   const emptyMb = measureHeapMb();
-  const record = new CanaryRecord((id) => recorder.findPod(id), begunAt);
+  const record = new SignalRecord((id) => recorder.findPod(id), begunAt);
   for (const pod of recorder.listPods()) record.collector.onPod(undefined, pod, begunAt);
   record.collector.onCurrent(begunAt);
   record.disruptions.noteApps(apps, begunAt);
@@ -57,7 +57,7 @@ export async function signals(): Promise<readonly Figure[]> {
   const heapMb = measureHeapMb() - emptyMb;
   const atJudgement = process.cpuUsage();
   const newNodes = new Map(names.map((name) => [name, { name }]));
-  judgeSignals({
+  countSignals({
     ...record.current,
     now: begunAt + seconds * 1000,
     begunAt,

@@ -80,7 +80,9 @@ describe('the choices after a failure', () => {
 
 const awaited = [{ key: 'a', extent: 0, message: '', remedy: null }];
 const storage = { awaited, overridden: [], wasNodeDown: false, isRepair: false };
-const differences = [{ key: 'a', node: null, verdict: 'worse', text: '', extent: 1 }] as const;
+const differences = [
+  { key: 'a', subject: { kind: 'workload' }, node: null, verdict: 'worse', text: '', extent: 1 },
+] as const;
 
 it.each<[Partial<RunState>, Partial<RunNodeState>, string]>([
   [{ phase: 'paused' }, {}, 'skip, abort'],

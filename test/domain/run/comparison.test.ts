@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { Difference, NodeBaseline } from '../../../source/domain/compare/types.ts';
+import type { Difference } from '../../../source/domain/judge/findings.ts';
+import type { NodeBaseline } from '../../../source/domain/judge/types.ts';
 import {
   acceptDifferences,
   canAcceptDifferences,
@@ -13,7 +14,7 @@ import {
   toWorkloadReport,
   withUnreadHardware,
 } from '../../../source/domain/run/comparison.ts';
-import { describeChoiceEffects } from '../../../source/domain/run/dialogue.ts';
+import { describeChoiceEffects, describeStepQuestion } from '../../../source/domain/run/dialogue.ts';
 import type { RunNodeState, RunState } from '../../../source/domain/run/types.ts';
 import { apply } from './apply-lab.ts';
 import { alternating, powerPlan, shutdown } from './power-lab.ts';
@@ -42,7 +43,7 @@ const difference = (
   verdict: Difference['verdict'],
   key: string = verdict,
   node: string | null = 'intel',
-): Difference => ({ key, node, verdict, text: key, extent: 1 });
+): Difference => ({ key, subject: { kind: key === 'kernel' ? key : 'node' }, node, verdict, text: key, extent: 1 });
 const comparisonOf = (...differences: Difference[]) => ({ workloads: null, differences });
 
 it.each([
@@ -205,4 +206,23 @@ it.each([
   ],
 ])('the report of %j says %j', (comparison, lines) => {
   expect(describeComparison(toReportComparison(comparison).comparison, 'intel')).toEqual(lines);
+});
+
+describe('a note', () => {
+  const notes = ['a', 'b', 'c', 'd', 'e'].map((key) => ({ ...difference('fine', key), isNote: true }));
+  const comparison = comparisonOf(...notes, difference('fine'));
+
+  it('is a fact in the next question, and nothing to accept', () => {
+    const run = upgrade([{}], { comparison, phase: 'paused' });
+    const texts = ['Note: intel: a', 'Note: intel: b', 'Note: intel: c', 'and 2 more'];
+    expect(describeStepQuestion(run)).toEqual(texts.map((text) => ({ role: 'fact', text })));
+    expect(canAcceptDifferences(run)).toBe(false);
+  });
+
+  it('is marked in the report', () => {
+    expect(describeComparison(toReportComparison(comparison).comparison, 'intel').slice(-2)).toEqual([
+      'note: e',
+      'fine',
+    ]);
+  });
 });

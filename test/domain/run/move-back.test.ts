@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Comparison } from '../../../source/domain/compare/types.ts';
+import type { Comparison } from '../../../source/domain/judge/findings.ts';
 import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
 import { listFailureReasons } from '../../../source/domain/run/comparison.ts';
 import { canAnyPodMove, planMoveBack } from '../../../source/domain/run/move-back.ts';
@@ -12,7 +12,15 @@ import { type Drive, exit, nodesOfLab, runPlan, upgraded, working } from './run-
 const failingOn = (name: string): Comparison => ({
   workloads: null,
   differences: [
-    { key: 'Deployment shop/web', node: null, verdict: 'worse', text: 'crashes', extent: 1, failsOn: [name] },
+    {
+      key: 'Deployment shop/web',
+      subject: { kind: 'workload' },
+      node: null,
+      verdict: 'worse',
+      text: 'crashes',
+      extent: 1,
+      failsOn: [name],
+    },
   ],
 });
 
@@ -36,7 +44,7 @@ describe('a stop while the second node is verified', () => {
 
   it('blames the first if the pods fail there, and gives the command that rolls it back', () => {
     const run = stop('m1mac');
-    expect(describeRunPhase(run.state())).toContain('pods fail on m1mac');
+    expect(describeRunPhase(run.state())).toContain('m1mac has a new problem');
     expect(describeBlame(run.state()).join()).toContain('talosctl -n 10.0.0.3 rollback');
     expect(choicesOf(run)).not.toContain('rollback');
   });

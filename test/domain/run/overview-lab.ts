@@ -1,4 +1,4 @@
-import type { Difference } from '../../../source/domain/compare/types.ts';
+import type { Difference } from '../../../source/domain/judge/findings.ts';
 import { buildRunOverview, type RunFacts, type RunOverview } from '../../../source/domain/run/overview.ts';
 import type { ReportedProgress } from '../../../source/domain/run/progress.ts';
 import { withNodeState } from '../../../source/domain/run/transitions.ts';
@@ -48,6 +48,7 @@ export const webKey = 'Deployment apps/web';
 
 export const failingOn = (name: string, more: Partial<Difference> = {}): Difference => ({
   key: webKey,
+  subject: { kind: 'workload', app: 'apps/web' },
   node: null,
   verdict: 'worse',
   text: `apps/web on ${name}: OOMKilled`,

@@ -137,9 +137,18 @@ export function eventOf(draw: Draw, state: RunState, past: readonly RunEvent[]):
         holder: problems.map(() => ({ identity: 'other', node: 'intel', since: 1, until: 2 }))[0] ?? null,
       };
     case 'compared': {
-      const differences = ['crashes']
-        .slice(draw.nth % 2)
-        .map((text) => ({ key: text, node: null, failsOn: ['m1mac'], verdict: 'worse', text, extent: 1 }) as const);
+      const differences = ['crashes'].slice(draw.nth % 2).map(
+        (text) =>
+          ({
+            key: text,
+            subject: { kind: 'workload' },
+            node: null,
+            failsOn: ['m1mac'],
+            verdict: 'worse',
+            text,
+            extent: 1,
+          }) as const,
+      );
       return { type, comparison: { workloads: null, differences } };
     }
     case 'moved back':

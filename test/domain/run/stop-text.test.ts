@@ -93,13 +93,8 @@ describe('a worse cluster', () => {
     expect(stop.causes).toEqual([failingOn('m1mac').text]);
   });
 
-  it('speaks of pods only if they fail on the blamed node', () => {
-    expect(headlineFor({}).headline.text).toContain('pods');
-    expect(headlineFor({ failsOn: undefined, node: 'm1mac' }).headline.text).not.toContain('pods');
-  });
-
   it('is not claimed if the new version has only not been tried', () => {
-    const untried = headlineFor({ key: 'untried', failsOn: undefined });
+    const untried = headlineFor({ subject: { kind: 'untried' }, failsOn: undefined });
     expect(untried.headline.text).toContain(newVersion);
     expect(untried.notes.map(({ role }) => role)).toEqual(['advice']);
   });
@@ -116,12 +111,14 @@ describe('a worse cluster', () => {
   });
 
   it.each([
-    [['error'], true],
-    [['unread pods', 'error'], true],
-    [['error', 'disk'], false],
+    [['unread'], true],
+    [['unread', 'disk'], false],
     [['disk'], false],
-  ])('with the differences %j is called unknown: %s', (keys, isUnknown) => {
-    const run = stopAtGate(afterFirstNode(), ...keys.map((key) => failingOn('m1mac', { key, failsOn: undefined })));
+  ] as const)('with differences about %j is called unknown: %s', (kinds, isUnknown) => {
+    const run = stopAtGate(
+      afterFirstNode(),
+      ...kinds.map((kind) => failingOn('m1mac', { subject: { kind }, failsOn: undefined })),
+    );
     expect(stopOf(run.state()).headline.text.includes('unknown')).toBe(isUnknown);
   });
 
@@ -218,7 +215,14 @@ describe('a failed step', () => {
 
 it('puts what is wrong with a node before what could not be compared', () => {
   const text = 'its disks are not compared yet';
-  const unread = { key: 'unread hardware', node: 'm1mac', verdict: 'settling', text, extent: 0 } as const;
+  const unread = {
+    key: 'unread hardware',
+    subject: { kind: 'unread' },
+    node: 'm1mac',
+    verdict: 'settling',
+    text,
+    extent: 0,
+  } as const;
   const stoppedWith = (...reasons: string[]) => failedIn('not well', { reasons }, comparing(unread));
   expect(stopOf(stoppedWith(text)).brief).toBe('stopped: the state of the cluster is unknown');
   expect(overviewOf(stoppedWith(text)).nodes[0]?.status).toBe('not fully checked');
@@ -230,7 +234,14 @@ it('puts what is wrong with a node before what could not be compared', () => {
 });
 
 it('counts a fault as the node’s own only if it was changed, and all else is only unread', () => {
-  const unread = { key: 'unread hardware', node: 'm1mac', verdict: 'worse', text: 'unread', extent: 0 } as const;
+  const unread = {
+    key: 'unread hardware',
+    subject: { kind: 'unread' },
+    node: 'm1mac',
+    verdict: 'worse',
+    text: 'unread',
+    extent: 0,
+  } as const;
   const own = { reasons: ['its etcd member is gone'] };
   expect(hasOwnFault(failedIn('not well', own, comparing(unread)))).toBe(true);
   expect(hasOwnFault(failedIn('not well', { ...own, starts: 0 }, comparing(unread)))).toBe(false);
@@ -276,12 +287,20 @@ it('advises on talosctl’s error only if that is the cause', () => {
 });
 
 it.each([
-  ['a link of the same node', { key: 'link eth0' }, true],
-  ['a link that is fine', { key: 'link eth0', verdict: 'fine' }, false],
-  ['a link of another node', { key: 'link eth0', node: 'intel' }, false],
-  ['a label', { key: 'label gpu' }, false],
+  ['a link of the same node', { subject: { kind: 'link' } }, true],
+  ['a link that is fine', { subject: { kind: 'link' }, verdict: 'fine' }, false],
+  ['a link of another node', { subject: { kind: 'link' }, node: 'intel' }, false],
+  ['a label', { subject: { kind: 'node' } }, false],
+  ['a controller that fails', { subject: { kind: 'log' } }, true],
 ] as const)('puts a settling difference before the pods that fail, if it is %s: %#', (_, changes, isFirst) => {
-  const pods = { key: 'pod flannel', node: 'm1mac', verdict: 'worse', text: 'pods', extent: 1 } as const;
+  const pods = {
+    key: 'pod flannel',
+    subject: { kind: 'DaemonSet pod' },
+    node: 'm1mac',
+    verdict: 'worse',
+    text: 'pods',
+    extent: 1,
+  } as const;
   const basic = { ...pods, verdict: 'settling', text: 'basic', ...changes } as const;
   const { causes } = stopOf(failedIn('not well', {}, comparing(pods, basic)));
   expect(causes).toEqual(isFirst ? ['m1mac: basic', 'm1mac: pods'] : ['m1mac: pods']);
@@ -313,4 +332,36 @@ it('doubts an upgraded node while its pods are not ready, and then gives no time
   const { nodes, progress } = overviewOf(run.state(), { turns: [{ startedAt: 0, endedAt: 60_000 }] });
   expect(nodes[0]).toMatchObject({ mark: 'doubtful', status: 'pods are not ready here' });
   expect(progress).toEqual(['1 of 3 upgraded']);
+});
+
+describe('the first line of a stop', () => {
+  const since = new Date(2026, 10, 23, 14, 2, 30).getTime();
+  const crashes = failingOn('m1mac', { brief: 'apps/web keeps crashing', since });
+  const ofKernel = {
+    ...crashes,
+    subject: { kind: 'log' },
+    brief: 'the kernel keeps logging errors',
+    node: 'm1mac',
+    failsOn: undefined,
+  } as const;
+
+  it.each([
+    ['apps/web keeps crashing on m1mac (v1.13.3), first seen at 14:02', [crashes]],
+    ['apps/web keeps crashing, first seen at 14:02', [{ ...crashes, failsOn: undefined }]],
+    [
+      'the kernel keeps logging errors on m1mac (v1.13.3), first seen at 14:02',
+      [{ ...crashes, subject: { kind: 'unread' } }, ofKernel],
+    ],
+    ['m1mac has a new problem since the upgrade to v1.13.3', [failingOn('m1mac')]],
+  ] as const)('is "%s"', (text, differences) => {
+    expect(stopOf(failedIn('not well', {}, comparing(...differences))).headline.text).toBe(`Stopped: ${text}.`);
+  });
+
+  it.each([
+    ['pods', 'pods fail here'],
+    ['signal', 'has a new problem'],
+  ] as const)('goes with a status that says whether pods fail: %s', (kind, status) => {
+    const state = failedIn('not well', {}, comparing({ ...crashes, subject: { kind } }));
+    expect(overviewOf(state).nodes[0]?.status).toBe(status);
+  });
 });

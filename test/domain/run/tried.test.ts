@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { Comparison } from '../../../source/domain/compare/types.ts';
 import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
 import { describeStepQuestion } from '../../../source/domain/run/dialogue.ts';
 import { countTried, findTriable, withUntried } from '../../../source/domain/run/tried.ts';
+import { toComparison } from '../../helpers/findings.ts';
 import {
   apartFrom,
   appTerm,
@@ -21,7 +21,7 @@ import { type Drive, drive, exit, upgraded, working } from './run-lab.ts';
 
 // m1mac is upgraded, intel is drained, and ryzen is old.
 
-const fine: Comparison = { workloads: null, differences: [] };
+const fine = { workloads: null, findings: [] };
 
 function afterFirstNode() {
   const run = drive();
@@ -56,7 +56,7 @@ async function drain(to: string, spec: object = {}, others: readonly CoreObject[
   run.toQuestion({ isDrainedFirst: true, cordoned: false, triable: findTriable(run.state(), before, 'intel') });
   run.confirm();
   const reading = await read([podObject('web-1', to, spec, metadata), ...others]);
-  return { run, reading, comparison: withUntried(fine, run.state(), 'drained', reading) };
+  return { run, reading, comparison: toComparison(withUntried(fine, run.state(), 'drained', reading)) };
 }
 
 const preferring = (kind: string, term: object) => ({
@@ -111,24 +111,31 @@ describe('a drain that sends every application to old nodes', () => {
     ['the pod prefers another pod', preferring('podAffinity', { podAffinityTerm: appTerm('db') })],
     ['the pod prefers another zone', spreadBy({ ...appTerm('web', 'zone'), whenUnsatisfiable: 'ScheduleAnyway' })],
   ])('needs no key if %s', async (_, spec, ...others) => {
-    expect((await drain('ryzen', spec, others)).comparison).toEqual(fine);
+    expect((await drain('ryzen', spec, others)).comparison.differences).toEqual([]);
   });
 
   it('needs no key if it only ends a Job', async () => {
-    expect((await drain('ryzen', {}, [], controlledBy('Job'))).comparison).toEqual(fine);
+    expect((await drain('ryzen', {}, [], controlledBy('Job'))).comparison.differences).toEqual([]);
   });
 
   it('does not stop the run before all pods have left, or while one is missing', async () => {
     const { run, reading } = await drain('ryzen');
-    const difference = { key: 'db', node: null, verdict: 'settling', text: 'a pod is missing', extent: 1 } as const;
-    const settling = { ...fine, differences: [difference] };
+    const difference = {
+      key: 'db',
+      subject: { kind: 'workload' },
+      node: null,
+      verdict: 'stop',
+      text: 'a pod is missing',
+      extent: 1,
+    } as const;
+    const settling = { ...fine, findings: [difference] };
     expect(withUntried(fine, run.state(), 'draining', reading)).toEqual(fine);
     expect(withUntried(settling, run.state(), 'drained', reading)).toEqual(settling);
   });
 });
 
 it.each(['m1mac', 'intel'])('a drain after which the pod is on %s needs no key', async (node) => {
-  expect((await drain(node)).comparison).toEqual(fine);
+  expect((await drain(node)).comparison.differences).toEqual([]);
 });
 
 describe('after the stop for an untried version', () => {
@@ -140,10 +147,10 @@ describe('after the stop for an untried version', () => {
   }
 
   async function startAgain(run: Drive, podNode: string) {
-    run.send({ type: 'compared', comparison: fine });
+    run.send({ type: 'compared', comparison: toComparison(fine) });
     run.toQuestion();
     run.confirm();
-    return withUntried(fine, run.state(), 'start', await read([podObject('web-1', podNode)])).differences;
+    return toComparison(withUntried(fine, run.state(), 'start', await read([podObject('web-1', podNode)]))).differences;
   }
 
   it.each([

@@ -67,7 +67,14 @@ describe('the drain of the first node', () => {
 describe('if pods fail on a node that was upgraded before', () => {
   function stop() {
     const run = drainFirstNode(canary);
-    const difference = { key: 'web', node: null, verdict: 'worse', text: 'crashes', extent: 1 } as const;
+    const difference = {
+      key: 'web',
+      subject: { kind: 'workload' },
+      node: null,
+      verdict: 'worse',
+      text: 'crashes',
+      extent: 1,
+    } as const;
     run.send({
       type: 'compared',
       comparison: { workloads: null, differences: [{ ...difference, failsOn: ['canary'] }] },
@@ -77,7 +84,7 @@ describe('if pods fail on a node that was upgraded before', () => {
   }
 
   it('the stop blames it, and says how to roll it back', () => {
-    expect(describeRunPhase(stop())).toContain('pods fail on canary');
+    expect(describeRunPhase(stop())).toContain('canary has a new problem');
     expect(describeBlame(stop()).join()).toMatch(/To roll canary back.*talosctl -n 10.0.0.9 rollback/);
   });
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { getOverallVerdict } from '../../../source/domain/compare/patience.ts';
-import type { WorkloadPod } from '../../../source/domain/compare/types.ts';
+import { getOverallVerdict } from '../../../source/domain/judge/findings.ts';
+import type { WorkloadPod } from '../../../source/domain/judge/types.ts';
 import { describeAccepted } from '../../../source/domain/run/comparison.ts';
 import { hasRunSucceeded } from '../../../source/domain/run/transitions.ts';
 import { listChangeRows } from '../../../source/ui/run/comparison-lines.ts';
@@ -84,17 +84,18 @@ describe('the pods that have moved to the first node', () => {
     });
   }
 
-  it.each([
-    ['fail their probe after 100 s', (seconds: number) => ({ problem: seconds > 100 ? 'probe failed' : null })],
-    ['look ready, but restart every 90 s', (seconds: number) => ({ restarts: Math.floor(seconds / 90) })],
-  ])('keep the second from rebooting if they %s', async (_, change) => {
-    const { state, first, second, sinceUpgrade } = await upgradeWith(change);
+  it('keep the second from rebooting if they fail their probe after 100 s', async () => {
+    const { state, first, second, sinceUpgrade } = await upgradeWith((seconds) => ({
+      problem: seconds > 100 ? 'probe failed' : null,
+    }));
     expect(sinceUpgrade(second)).toBeNull();
     expect(state.comparison?.differences[0]).toMatchObject({ verdict: 'worse', failsOn: [first] });
   });
 
-  it('let the run go on after a single restart', async () => {
-    const { state } = await upgradeWith((seconds) => ({ restarts: Number(seconds > 30) }));
+  it('let the run go on if they are unready for a moment', async () => {
+    const { state } = await upgradeWith((seconds) => ({
+      problem: seconds > 30 && seconds < 50 ? 'probe failed' : null,
+    }));
     expect([hasRunSucceeded(state), state.podWatch]).toEqual([true, 'done']);
   });
 });

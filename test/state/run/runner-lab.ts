@@ -84,7 +84,7 @@ export function createHandlers(world: World, watches: Set<(reasons: readonly str
     findRestartBlocker: async () => null,
     changeGate: openGate(),
     watchPeers: () => async () => null,
-    compare: async () => ({ workloads: null, differences: [] }),
+    compare: async () => ({ workloads: null, findings: [] }),
     isTrialChanged: async () => false,
     async observe(_state, node, signal) {
       calls.push(`observe ${node.address}`);

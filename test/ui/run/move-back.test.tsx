@@ -23,7 +23,19 @@ function watch(run: Drive): void {
 function stop(run: Drive): void {
   watch(run);
   const text = 'Deployment shop/web has 1 of 2 ready: web-1 on m1mac: CrashLoopBackOff';
-  const differences = [{ key: 'web', node: null, verdict: 'worse', text, extent: 1, failsOn: ['m1mac'] }] as const;
+  const differences = [
+    {
+      key: 'web',
+      subject: { kind: 'workload' },
+      brief: 'shop/web keeps crashing',
+      since: new Date(2026, 10, 23, 4, 20).getTime(),
+      node: null,
+      verdict: 'worse',
+      text,
+      extent: 1,
+      failsOn: ['m1mac'],
+    },
+  ] as const;
   run.send({ type: 'compared', comparison: { workloads: null, differences } });
   run.send({ type: 'not started', reason: text, address: '192.168.1.102', ticket: run.state().ticket });
 }

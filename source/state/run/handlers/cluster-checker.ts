@@ -1,9 +1,8 @@
-import { sortDifferences } from '../../../domain/compare/compare.ts';
-import type { Difference } from '../../../domain/compare/types.ts';
 import { listAwaitedWorkloads } from '../../../domain/forecast/backups.ts';
 import { forecastDrain } from '../../../domain/forecast/forecast.ts';
 import type { Placement } from '../../../domain/forecast/placement.ts';
 import type { DrainForecast } from '../../../domain/forecast/types.ts';
+import { toUnreadFinding } from '../../../domain/judge/findings.ts';
 import { getAbsences } from '../../../domain/run/comparison.ts';
 import { withDrainFirst } from '../../../domain/run/drain-first.ts';
 import { findApiServerBlocker, isStepStoppingApiServer } from '../../../domain/run/etcd.ts';
@@ -138,11 +137,11 @@ export function createClusterChecker(
         refreshLiveData(options, signal),
         refreshClusterFacts(options, ['apiServers'], signal),
       ]);
-      const problems: readonly Difference[] =
+      const problems =
         text === null
           ? listNewProblems(currentRun(run), getCurrentPlanInput(options, run.plan.choices))
-          : [{ key: 'unread', node: null, verdict: 'settling', text, extent: 1 }];
-      return { ...comparison, differences: sortDifferences([...problems, ...comparison.differences]) };
+          : [toUnreadFinding('unread', text)];
+      return { ...comparison, findings: [...problems, ...comparison.findings] };
     },
   };
 }

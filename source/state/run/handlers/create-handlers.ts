@@ -169,7 +169,7 @@ export function createEffectHandlers(
     installImages: (...rest) => readInstallImages(options, ...rest),
     listJobs: (node, signal) => readAwaitedJobs(options, currentNode(node), signal),
     sampleAvailability: createAvailabilitySampler(options),
-    watchSignals: (run) => comparer.canary.watch(run),
+    watchSignals: (run) => comparer.signals.watch(run),
     listDeletedWorkloads: (...rest) => listDeletedWorkloads(options, ...rest),
     listMissedOutages: (gaps) => listMissedOutages(options, gaps),
     listCordons: (signal) => listCordons(options, signal),

@@ -1,14 +1,14 @@
+import type { NetworkReport } from '../../../domain/judge/judge.ts';
 import {
   countTestedNodes,
   listDuePaths,
   listProbedPods,
   type PathRecord,
-  podNetworkKey,
-  toNetworkDifferences,
-  untestedNetworkNote,
+  toNetworkFindings,
+  untestedNetwork,
   updatePathRecord,
-} from '../../../domain/compare/path-record.ts';
-import type { NetworkReport, WorkloadReading } from '../../../domain/compare/types.ts';
+} from '../../../domain/judge/path-record.ts';
+import type { WorkloadReading } from '../../../domain/judge/types.ts';
 import {
   chooseBaselineCalls,
   chooseCrossChecks,
@@ -124,18 +124,18 @@ export class PodNetworkTester {
     if (!known) return undefined;
     if (!isAnyReached(known.baseline)) {
       const isFirstNode = run.nodes.filter(({ starts }) => starts > 0).length === 1 && run.nodes[run.at]?.starts === 1;
-      return { differences: isFirstNode ? [untestedNetworkNote] : [], counts: countTestedNodes([], new Map()) };
+      return { findings: isFirstNode ? [untestedNetwork] : [], counts: countTestedNodes([], new Map()) };
     }
     const isAccepted = ({ node }: ReturnedNode): boolean =>
       (run.acceptedDifferences ?? []).some(
-        (one) => one.key === podNetworkKey && (one.extent === null || one.node === node.name),
+        (one) => one.subject.kind === 'pod network' && (one.extent === null || one.node === node.name),
       );
     const due = listDuePaths(known, nodes.filter((one) => !isAccepted(one)).map(getReturnedName), this.#records);
     if (due.length > 0)
       await this.#testPaths({ ...known, servers: await this.#caller.findServers(signal) }, due, signal);
     const byNode = Map.groupBy(this.#records.values(), ({ node }) => node);
     return {
-      differences: nodes.flatMap((one) => toNetworkDifferences(one.node.name, byNode.get(getReturnedName(one)) ?? [])),
+      findings: nodes.flatMap((one) => toNetworkFindings(one.node.name, byNode.get(getReturnedName(one)) ?? [])),
       counts: countTestedNodes([...this.#records.values()], this.#oldNodes),
     };
   }

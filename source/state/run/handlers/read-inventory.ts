@@ -1,7 +1,8 @@
-import type { InventorySources } from '../../../domain/compare/inventory.ts';
-import type { NodeBaseline, WorkloadPod, WorkloadReading } from '../../../domain/compare/types.ts';
 import { hasKernelDiskErrors } from '../../../domain/doctor/kernel-disks.ts';
 import type { ReadingName } from '../../../domain/freshness.ts';
+import { toWorkloadSubject } from '../../../domain/judge/findings.ts';
+import type { InventorySources } from '../../../domain/judge/inventory.ts';
+import type { NodeBaseline, WorkloadPod, WorkloadReading } from '../../../domain/judge/types.ts';
 import { getLastList, getLastValue, getLoadError } from '../../../domain/loaded.ts';
 import type { NodeRecord } from '../../../domain/node.ts';
 import { getNodeSurvey } from '../../../domain/preflight/survey.ts';
@@ -120,8 +121,8 @@ export function createSourcesLookup(
   const state = options.cluster.getState();
   const daemons = Map.groupBy(
     [...(kubernetes?.workloads ?? [])].flatMap(([key, { pods }]) => {
-      const [kind, id = ''] = key.split(' ');
-      return kind === 'DaemonSet' ? pods.map((pod): readonly [string, WorkloadPod] => [id, pod]) : [];
+      const { kind, app = '' } = toWorkloadSubject(key);
+      return kind === 'DaemonSet pod' ? pods.map((pod): readonly [string, WorkloadPod] => [app, pod]) : [];
     }),
     ([, pod]) => pod.node,
   );

@@ -1,7 +1,7 @@
 import { getCurrentApps } from '../../../domain/apps/summary.ts';
-import type { AppHistory } from '../../../domain/compare/moves.ts';
-import type { RecordedPods, WorkloadReading } from '../../../domain/compare/types.ts';
 import { isReadWithin } from '../../../domain/freshness.ts';
+import type { AppHistory } from '../../../domain/judge/compare-workloads.ts';
+import type { RecordedPods, WorkloadReading } from '../../../domain/judge/types.ts';
 import type { ReturnedNode } from '../../../domain/run/comparison.ts';
 import type { RunState } from '../../../domain/run/types.ts';
 import type { HandlerOptions } from '../effect-handlers.ts';

@@ -11,6 +11,7 @@ import { createClusterChecker } from '../../../../../source/state/run/handlers/c
 import { Comparer } from '../../../../../source/state/run/handlers/comparer.ts';
 import { before, foundAt, newVersion, oldVersion } from '../../../../domain/run/run-lab.ts';
 import { homelabNodes } from '../../../../helpers/cluster.ts';
+import { toComparison } from '../../../../helpers/findings.ts';
 import { denied, homelabMembers, ok, readAt, silentMember } from '../../../../helpers/nodes.ts';
 import { type InputOptions, quietKubernetes, talosctl } from '../../../../helpers/plans.ts';
 import { checksWith } from '../../../../helpers/upgrade.ts';
@@ -260,7 +261,7 @@ describe('the check of the cluster', () => {
   it('reads all nodes at the end, and does not pass if it cannot', async () => {
     const { handlers, setNode, feed, survey } = stubHandlers();
     const differencesAt = async (moment: ComparisonMoment) =>
-      (await finish(handlers.compare(runOf(), moment, true, signal))).differences;
+      toComparison(await finish(handlers.compare(runOf(), moment, true, signal))).differences;
     setNode(silentMember('intel', 60_000));
     expect(await differencesAt('check')).toEqual([]);
     expect(await differencesAt('end')).toMatchObject([{ text: expect.stringContaining('intel') }]);

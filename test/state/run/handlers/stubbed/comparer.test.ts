@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
-import { getNodeTraits } from '../../../../../source/domain/compare/compare-workloads.ts';
-import { getOverallVerdict } from '../../../../../source/domain/compare/patience.ts';
-import type { ItemKind, RecordedItem } from '../../../../../source/domain/compare/types.ts';
+import { getNodeTraits } from '../../../../../source/domain/judge/compare-workloads.ts';
+import { getOverallVerdict } from '../../../../../source/domain/judge/findings.ts';
+import type { ItemKind, RecordedItem } from '../../../../../source/domain/judge/types.ts';
 import { getLastValue } from '../../../../../source/domain/loaded.ts';
 import { nodeName } from '../../../../../source/domain/node.ts';
 import type { MachineConfigSummary } from '../../../../../source/domain/preflight/survey.ts';
@@ -9,8 +9,9 @@ import type { ComparisonMoment } from '../../../../../source/domain/run/comparis
 import type { NodeObservation, RunState, StateBeforeStep } from '../../../../../source/domain/run/types.ts';
 import { Comparer } from '../../../../../source/state/run/handlers/comparer.ts';
 import { AppError } from '../../../../../source/text/errors.ts';
-import { comparedNode } from '../../../../domain/compare/compare-lab.ts';
+import { comparedNode } from '../../../../domain/judge/compare-lab.ts';
 import { before, foundAt, runNode, silent, unchanged, upgraded } from '../../../../domain/run/run-lab.ts';
+import { toComparison } from '../../../../helpers/findings.ts';
 import { denied, failingContact, homelabNode, ok } from '../../../../helpers/nodes.ts';
 import { readSurvey, workers } from '../../../../helpers/plans.ts';
 import { placementWithPending, podOn, workloadReading } from '../../../../helpers/workloads.ts';
@@ -64,7 +65,7 @@ describe('a comparison', () => {
   it('remembers a loss between two readings of the hardware', async () => {
     const { comparer } = open();
     for (const isFresh of [true, false]) {
-      const { differences } = await comparer.compare(afterFirst([lostVolume]), 'check', isFresh, signal);
+      const { differences } = toComparison(await comparer.compare(afterFirst([lostVolume]), 'check', isFresh, signal));
       expect(differences).toMatchObject([{ node: 'm1mac', text: expect.stringContaining('u-data') }]);
     }
   });
@@ -153,9 +154,9 @@ describe('a comparison', () => {
   it('passes a difference that the user has accepted', async () => {
     const { comparer } = open();
     const run = afterFirst([lostVolume]);
-    const { differences } = await comparer.compare(run, 'check', true, signal);
+    const { differences } = toComparison(await comparer.compare(run, 'check', true, signal));
     const accepted = await comparer.compare({ ...run, acceptedDifferences: differences }, 'check', true, signal);
-    expect(getOverallVerdict(accepted)).toBe('fine');
+    expect(getOverallVerdict(toComparison(accepted))).toBe('fine');
   });
 });
 

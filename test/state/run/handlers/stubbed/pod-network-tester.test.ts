@@ -1,10 +1,9 @@
 import { expect, it, vi } from 'vitest';
-import { podNetworkKey } from '../../../../../source/domain/compare/path-record.ts';
 import type { NetworkBaseline } from '../../../../../source/domain/pod-network/types.ts';
 import { listReturnedNodes } from '../../../../../source/domain/run/comparison.ts';
 import type { HandlerOptions } from '../../../../../source/state/run/effect-handlers.ts';
 import { PodNetworkTester } from '../../../../../source/state/run/handlers/pod-network-tester.ts';
-import { comparedNode } from '../../../../domain/compare/compare-lab.ts';
+import { comparedNode } from '../../../../domain/judge/compare-lab.ts';
 import { probe, reached } from '../../../../domain/pod-network/network-lab.ts';
 import { before } from '../../../../domain/run/run-lab.ts';
 import { podOn, workloadReading } from '../../../../helpers/workloads.ts';
@@ -33,31 +32,31 @@ function open(lostOn: string | null) {
 it('tests a healthy node once, without talosctl', async () => {
   const { test, reachPods, takeReads } = open(null);
   const counts = { new: { reachable: 1, tested: 1 }, old: { reachable: 1, tested: 1 } };
-  expect([await test(), await test()]).toEqual([1, 2].map(() => ({ differences: [], counts })));
+  expect([await test(), await test()]).toEqual([1, 2].map(() => ({ findings: [], counts })));
   expect([reachPods.mock.calls.length, takeReads()]).toEqual([2, []]);
 });
 
-it('calls a node worse if its pods stay silent for two minutes', async () => {
+it('stops for a node if its pods stay silent for two minutes', async () => {
   const { test } = open('m1mac');
-  expect((await test())?.differences).toMatchObject([{ verdict: 'settling', failsOn: ['m1mac'] }]);
+  expect((await test())?.findings).toMatchObject([{ waitUntil: 'patience', failsOn: ['m1mac'] }]);
   vi.advanceTimersByTime(120_000);
   expect(await test()).toMatchObject({
-    differences: [{ verdict: 'worse' }],
+    findings: [{ verdict: 'stop', waitUntil: undefined }],
     counts: { new: { reachable: 0, tested: 1 } },
   });
 });
 
 it.each([
-  ['still tests a node if a loss was accepted only on another node', 'intel', 1, ['settling']],
+  ['still tests a node if a loss was accepted only on another node', 'intel', 1, ['stop']],
   ['does not test a node whose own loss was accepted', 'm1mac', 1, []],
   ['does not test a node if a loss on another node was accepted for all nodes', 'intel', null, []],
 ])('%s', async (_, node, extent, verdicts) => {
   const { tester } = open('m1mac');
-  const acceptedDifferences = [{ key: podNetworkKey, node, text: '', extent }];
+  const acceptedDifferences = [{ key: '', subject: { kind: 'pod network' }, node, text: '', extent }] as const;
   const run = { ...afterFirst, networkBaseline: { web: reached }, acceptedDifferences };
   const changed = listReturnedNodes(run, false);
   const report = await tester.test(run, reading, { changed, isLatestBack: true }, signal);
-  expect(report?.differences.map(({ verdict }) => verdict)).toEqual(verdicts);
+  expect(report?.findings.map(({ verdict }) => verdict)).toEqual(verdicts);
 });
 
 it('sends nothing if nothing was ever reached, or before the kubelet has reported', async () => {

@@ -1,0 +1,87 @@
+import { minuteMs } from '../duration.ts';
+import { type Assessment, type Comparison, type Difference, differenceVerdicts, type RunFinding } from './findings.ts';
+
+/** What one wait remembers between assessments. Its times count from the start of the wait, unless they are dates. */
+export interface Clock {
+  readonly lastDate: number;
+  readonly waitedMs: number;
+  readonly progressAtMs: number;
+  /** Everything that has held the run. It stays after it has healed, so that flapping renews nothing. */
+  readonly seen: ReadonlyMap<string, { readonly atMs: number; readonly date: number }>;
+  /** The progress that has counted already, by what has needed patience. */
+  readonly marks: ReadonlyMap<string, ReadonlySet<string | undefined>>;
+  /** For how long only signals and pods on untouched nodes have held the run, or null if they do not. */
+  readonly doubtMs: number | null;
+  /** For how long nothing has been missing, or null if something is. */
+  readonly steadyMs: number | null;
+}
+
+/** A longer gap between assessments is a suspended computer. */
+const maxGapMs = 2 * minuteMs;
+/** Keeps the journal and the screen small. The others show once these have healed or are accepted. */
+const maxDifferences = 40;
+/** A pull says nothing of its progress, so it has a limit of its own. */
+const maxPullMs = 30 * minuteMs;
+/** In a large cluster something is always restarting. After this long, further doubts are notes, or the wait would never end. */
+const maxDoubtMs = 10 * minuteMs;
+
+const getId = ({ key, node }: RunFinding): string => `${node} ${key}`;
+
+const isDoubt = ({ waitUntil, isElsewhere }: RunFinding): boolean =>
+  typeof waitUntil === 'number' || isElsewhere === true;
+
+function toDifference(finding: RunFinding, isWaiting: boolean, firstSeenAt: number | undefined): Difference {
+  const { verdict, waitUntil: _until, progress: _progress, isPulling: _pull, isElsewhere: _other, ...rest } = finding;
+  const { counts, since = firstSeenAt, ...about } = rest;
+  const text = counts ? `${about.text} (${counts})` : about.text;
+  if (verdict === 'stop') return { ...about, text, since, verdict: isWaiting ? 'settling' : 'worse' };
+  return { ...about, text, verdict: 'fine', ...(verdict === 'note' && { isNote: true }) };
+}
+
+const getRank = ({ verdict, isNote }: Difference): number => differenceVerdicts.indexOf(verdict) + (isNote ? 0.5 : 0);
+
+/**
+ * Ends the wait of each finding whose time has come. The patience runs while nothing reaches a state that this wait has
+ * not seen. Any progress counts for all, because a kubelet pulls one image at a time, and an application waits for its
+ * database.
+ */
+export function decide(
+  { findings, workloads, network }: Assessment,
+  { date, patienceMs }: { readonly date: number; readonly patienceMs: number },
+  last: Clock | null,
+): { readonly comparison: Comparison; readonly clock: Clock } {
+  const gapMs = last ? Math.max(0, Math.min(maxGapMs, date - last.lastDate)) : 0;
+  const addGap = (ms: number | null | undefined): number => (ms == null ? 0 : ms + gapMs);
+  const waitedMs = addGap(last?.waitedMs);
+  const isLate = (one: RunFinding): boolean =>
+    addGap(last?.doubtMs) >= maxDoubtMs && isDoubt(one) && !last?.seen.has(getId(one));
+  const all = findings.map((one): RunFinding => (isLate(one) ? { ...one, verdict: 'note' } : one));
+  const open = all.filter(({ verdict }) => verdict === 'stop');
+  const seen = new Map([...open.map((one) => [getId(one), { atMs: waitedMs, date }] as const), ...(last?.seen ?? [])]);
+  const getAgeMs = (one: RunFinding): number => waitedMs - (seen.get(getId(one))?.atMs ?? 0);
+
+  const states = new Map(open.flatMap((one) => (one.waitUntil === 'patience' ? [[getId(one), one.progress]] : [])));
+  const getState = (id: string) => (states.has(id) ? states.get(id) : 'healed');
+  const hasProgress =
+    [...(last?.marks ?? [])].some(([id, known]) => !known.has(getState(id))) ||
+    open.some((one) => one.isPulling && getAgeMs(one) < maxPullMs - patienceMs);
+  const progressAtMs = hasProgress ? waitedMs : (last?.progressAtMs ?? 0);
+  const marks = new Map(
+    [...(last?.marks.keys() ?? []), ...states.keys()].map((id) => [id, new Set(last?.marks.get(id)).add(getState(id))]),
+  );
+
+  const isWaiting = (one: RunFinding): boolean =>
+    one.waitUntil === 'patience'
+      ? Math.min(getAgeMs(one), waitedMs - progressAtMs) < patienceMs
+      : Number(one.waitUntil) > date;
+  const differences = all
+    .map((one) => toDifference(one, isWaiting(one), seen.get(getId(one))?.date))
+    .sort((a, b) => getRank(b) - getRank(a))
+    .slice(0, maxDifferences);
+  const doubtMs = open.length > 0 && open.every(isDoubt) ? addGap(last?.doubtMs) : null;
+  const steadyMs = open.some(({ waitUntil }) => typeof waitUntil !== 'number') ? null : addGap(last?.steadyMs);
+  return {
+    comparison: { workloads, differences, ...(network && { network }) },
+    clock: { lastDate: date, waitedMs, progressAtMs, seen, marks, doubtMs, steadyMs },
+  };
+}

@@ -1,0 +1,228 @@
+import { runAllNodeChecks } from '../doctor/diagnose.ts';
+import type { DiagnosedNode } from '../doctor/diagnosed-node.ts';
+import { type DoctorFinding, getFindingLink, isFindingMuted, toLocalClock } from '../doctor/finding.ts';
+import { parseKernelMessages } from '../doctor/kernel-log.ts';
+import { findingRulesByName, hasTrait, isProblemFinding } from '../finding-kinds.ts';
+import { hashText } from '../hash.ts';
+import { formatLastEvent, formatServiceState, isServiceDown } from '../health.ts';
+import { getLastList, getLastValue, getLoadError, type Loaded } from '../loaded.ts';
+import { levelNames } from '../logs/level.ts';
+import { getPatternKey } from '../logs/pattern-key.ts';
+import { isContainerNode } from '../node.ts';
+import type { StaticPod } from '../tabs/containers.ts';
+import { getBootTime } from '../transitions.ts';
+import type { ApiServerState } from '../upgrade-k8s/serving.ts';
+import { listDiskItems, listLinkItems } from './hardware.ts';
+import type { CurrentInventory, NodeBaseline, NodeItem, WorkloadPod, WorkloadReading } from './types.ts';
+
+export interface InventorySources {
+  readonly diagnosed: DiagnosedNode;
+  readonly kubernetesName: string | null;
+  readonly kubernetes: WorkloadReading | null;
+  /** The DaemonSet pods on this node, by the NAMESPACE/NAME of their DaemonSet. */
+  readonly daemons: readonly (readonly [string, WorkloadPod])[];
+  /** Null if it was not asked. */
+  readonly server: ApiServerState | null;
+  /** The loaded kernel modules, and those that the machine configuration names. */
+  readonly modules: Loaded<readonly string[]>;
+  readonly configuredModules: readonly string[];
+  readonly muted: readonly string[];
+}
+
+/** Directories and overlays are left out, because each Talos has other ones. */
+const listVolumes = ({ getDetail }: DiagnosedNode): readonly NodeItem[] =>
+  getLastList(getDetail('volumes'))
+    .filter(({ type }) => type === null || type === 'partition' || type === 'disk')
+    .map(({ name, phase, error }) => ({
+      kind: 'volume',
+      id: name,
+      ...(phase !== 'ready' && { problem: error ?? phase }),
+    }));
+
+/** Talos' own services must be healthy after every step anyway. */
+const listServices = ({ node }: DiagnosedNode): readonly NodeItem[] =>
+  getLastList(node.facts.services)
+    .filter(({ id }) => id.startsWith('ext-'))
+    .map((service) => ({
+      kind: 'service',
+      id: service.id,
+      ...(isServiceDown(service) && { problem: `${formatServiceState(service)}: ${formatLastEvent(service)}` }),
+      isFinal: service.state === 'Failed',
+      stage: service.state,
+    }));
+
+function toStaticPodItem({ id, isReady, phase, waiting, lastExit }: StaticPod, node: string | null): NodeItem {
+  const exit = lastExit?.code ? `exit code ${lastExit.code}` : null;
+  return {
+    kind: 'static pod',
+    // The kubelet appends the node's name.
+    id: node !== null && id.endsWith(`-${node}`) ? id.slice(0, -node.length - 1) : id,
+    name: id,
+    ...(!isReady && phase !== 'Succeeded' && { problem: waiting ?? exit ?? 'starting' }),
+  };
+}
+
+function toDaemonItem([id, { name, problem, stage, isPulling }]: readonly [string, WorkloadPod]): NodeItem {
+  return {
+    kind: 'DaemonSet pod',
+    id,
+    name,
+    stage,
+    ...(isPulling && { isPulling }),
+    ...(problem !== null && { problem }),
+  };
+}
+
+const findingSources = ['dmesg', 'get volumestatus', 'get links', 'get smartstatuses'];
+
+const runChecks = (diagnosed: DiagnosedNode) =>
+  runAllNodeChecks(diagnosed, [diagnosed.node], []).filter(({ command }) => findingSources.includes(command));
+
+const getFindingId = ({ key, subject = '' }: DoctorFinding): string => `${key} ${subject}`.trim();
+
+const stopsRun = ({ name }: DoctorFinding): boolean => findingRulesByName[name].afterStep === 'stop';
+
+/** Keeps the journal small, and the kernel's text out of it. */
+export const getKernelDigest = (text: string): string => hashText(getPatternKey(text)).toString(36);
+
+const maxKernelPatterns = 300;
+
+function readKernelAndFindings(diagnosed: DiagnosedNode, muted: readonly string[]) {
+  const messages = isContainerNode(diagnosed.node)
+    ? []
+    : parseKernelMessages(getLastList(diagnosed.getDetail('kernelLog')));
+  const bootEnd = toLocalClock(diagnosed.node, messages.findLast(({ isDuringBoot }) => isDuringBoot)?.at);
+  const checks = runChecks(diagnosed);
+  const findings = checks.flatMap(({ command, findings: all }) =>
+    all
+      .filter((one) => stopsRun(one) && isProblemFinding(one))
+      .map(
+        (one): NodeItem => ({
+          kind: 'finding',
+          id: getFindingId(one),
+          name: one.text,
+          problem: [
+            one.text,
+            ...('log' in getFindingLink(one)
+              ? (one.evidence ?? [])
+                  .slice(0, 1)
+                  .map(({ text }) => text)
+                  .filter((text) => !one.text.includes(text))
+              : []),
+          ].join(': '),
+          source: command,
+          isFinal: 'log' in getFindingLink(one),
+          isMuted: isFindingMuted(one, muted),
+          isBootError:
+            hasTrait(one.name, 'logged once') &&
+            !one.cannotBeMuted &&
+            one.since != null &&
+            bootEnd != null &&
+            one.since <= bootEnd,
+        }),
+      ),
+  );
+  const warnings = messages.filter(({ level }) => level >= levelNames.indexOf('warning'));
+  return {
+    findings,
+    sources: [...new Set(checks.filter(({ state }) => state === 'read').map(({ command }) => command))],
+    kernelMessages: new Map(
+      [...new Map(warnings.map(({ text }) => [getKernelDigest(text), text]))].slice(0, maxKernelPatterns),
+    ),
+    hasBootLog: bootEnd != null,
+  };
+}
+
+function listUnread(readings: Readonly<Record<string, Loaded<unknown>>>): CurrentInventory['unread'] {
+  const unread = Object.entries(readings).filter(([, { status }]) => status !== 'ok');
+  return Object.fromEntries(
+    unread.map(([name, loaded]) => {
+      const error = getLoadError(loaded);
+      // After a rollback, Talos may be too old for a resource.
+      return [name, error === null || error.kind === 'unimplemented' ? null : error.message];
+    }),
+  );
+}
+
+/** The kernel lists a module with underscores, however it was named. */
+const toModuleId = (name: string): string => name.replaceAll('-', '_');
+
+export function buildInventory(sources: InventorySources): CurrentInventory {
+  const { diagnosed, kubernetesName, kubernetes, daemons, server, modules, configuredModules, muted } = sources;
+  const { node, getDetail } = diagnosed;
+  const object = kubernetes?.nodes.get(kubernetesName ?? '');
+  const { findings, ...kernel } = readKernelAndFindings(diagnosed, muted);
+  const loaded = getLastList(modules).map(toModuleId);
+  // A container sees the hardware of its host.
+  const hardware = isContainerNode(node) ? [] : [...listDiskItems(diagnosed), ...listLinkItems(diagnosed)];
+  return {
+    ...kernel,
+    kubernetesName,
+    kernel: object?.kernel ?? null,
+    extensions: getLastValue(node.facts.extensions)?.list.map(({ name }) => name) ?? null,
+    wantedLinks: getLastValue(getDetail('wantedLinks'))?.map(({ name }) => name),
+    items: [
+      ...hardware,
+      ...listVolumes(diagnosed),
+      ...configuredModules
+        .map(toModuleId)
+        .filter((id) => loaded.includes(id))
+        .map((id) => ({ kind: 'module', id }) as const),
+      ...Object.entries(object?.devices ?? {}).map(([id, amount]) => ({ kind: 'device', id, amount }) as const),
+      ...listServices(diagnosed),
+      ...getLastList(getDetail('staticPods')).map((pod) => toStaticPodItem(pod, kubernetesName)),
+      // The API server's pod counts as ready whenever its process exists.
+      ...(server
+        ? [
+            {
+              kind: 'API server',
+              id: 'kube-apiserver',
+              ...(server.kind === 'down' && { problem: server.reason }),
+            } as const,
+          ]
+        : []),
+      // During a rollout a node may have two pods of a DaemonSet, and the ready one counts.
+      ...[...new Map(daemons.toSorted(([, a], [, b]) => Number(a.problem === null) - Number(b.problem === null)))].map(
+        toDaemonItem,
+      ),
+      ...findings,
+    ],
+    unread: {
+      ...listUnread({
+        disk: getDetail('disks'),
+        volume: getDetail('volumes'),
+        link: getDetail('links'),
+        module: modules,
+        service: node.facts.services,
+        'static pod': getDetail('staticPods'),
+        dmesg: getDetail('kernelLog'),
+        'get smartstatuses': getDetail('diskHealth'),
+      }),
+      ...(!server && { 'API server': null }),
+      // An unreadable Kubernetes is one difference for the whole cluster.
+      ...(!kubernetes && { device: null, 'DaemonSet pod': null }),
+    },
+  };
+}
+
+export function buildNodeBaseline(sources: InventorySources): NodeBaseline {
+  const { items, kernelMessages, hasBootLog, unread: _unread, wantedLinks: _links, ...about } = buildInventory(sources);
+  const { diagnosed, daemons } = sources;
+  // Checking as of the boot also finds old log entries, which the next boot will probably repeat.
+  const findings = [diagnosed, { ...diagnosed, now: getBootTime(diagnosed.node) ?? diagnosed.now }]
+    .flatMap(runChecks)
+    .flatMap((check) => check.findings.filter(stopsRun).map(getFindingId));
+  const unstable = daemons.filter(([, pod]) => pod.isUnstable).map(([id]) => id);
+  return {
+    ...about,
+    kernelPatterns: hasBootLog ? [...kernelMessages.keys()] : null,
+    items: [
+      ...items
+        .filter(({ kind, isTransient }) => kind !== 'finding' && !isTransient)
+        .map(({ isFinal: _isFinal, stage: _stage, isPulling: _isPulling, ...item }) =>
+          item.kind === 'DaemonSet pod' && unstable.includes(item.id) ? { ...item, problem: 'keeps crashing' } : item,
+        ),
+      ...[...new Set(findings)].map((id) => ({ kind: 'finding', id, problem: '' }) as const),
+    ],
+  };
+}

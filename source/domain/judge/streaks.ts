@@ -1,0 +1,160 @@
+import { minuteMs, secondMs } from '../duration.ts';
+import { type RunContext, type RunOccurrence, sumOccurrences } from './occurrences.ts';
+import { minUptimeMs, type SignalKind } from './signals.ts';
+import { readIntervalsMs } from './warning-objects.ts';
+
+/** What stops a run: so many separate times, or a streak that has lasted this long. Warnings count by streaks. */
+const limitsByKind: Readonly<Partial<Record<SignalKind, { readonly times: number; readonly lastingMs?: number }>>> = {
+  boot: { times: 1 },
+  // With the kubelet's back-off, that is five or six crashes in a row.
+  crash: { times: 2, lastingMs: 2 * minuteMs },
+  failed: { times: 3 },
+  unready: { times: 3 },
+  warning: { times: 3 },
+};
+
+/** A streak that begins this soon after a reboot or an outage may be part of the start, and counts only if it lasts. */
+const startMs = 2 * minuteMs;
+/** Occurrences this close together are one incident. */
+const sameIncidentMs = 5 * secondMs;
+/** A longer pause ends a streak, unless a back-off explains it. Kubernetes retries most things sooner. */
+const maxPauseMs = 150 * secondMs;
+const waitsMs = { min: 15 * secondMs, single: minuteMs, max: 5 * minuteMs, maxBackOff: 6 * minuteMs };
+/** client-go writes 25 events about an object, and then one every five minutes. Some of the 25 are no warnings. */
+const throttle = { burst: 25, margin: 5, ms: 5 * minuteMs };
+
+/** Occurrences on one node, oldest first. */
+type Streak = readonly RunOccurrence[];
+
+export const getLast = (all: readonly RunOccurrence[]): RunOccurrence => all.at(-1) as RunOccurrence;
+export const sortOccurrences = (all: readonly RunOccurrence[]): readonly RunOccurrence[] =>
+  all.toSorted((a, b) => a.at - b.at);
+
+export function listIncidents(all: readonly RunOccurrence[]): readonly RunOccurrence[] {
+  const incidents: RunOccurrence[] = [];
+  for (const one of all)
+    if (one.at - (incidents.at(-1)?.at ?? Number.NEGATIVE_INFINITY) >= sameIncidentMs) incidents.push(one);
+  return incidents;
+}
+
+/** Twice the longest recent gap allows for a back-off. It is 0 if nothing has repeated. */
+function getRhythmMs(streak: Streak): number {
+  const incidents = listIncidents(streak).slice(-4);
+  const gapsMs = incidents.slice(1).map(({ at }, index) => at - Number(incidents[index]?.at));
+  return gapsMs.length === 0 ? 0 : Math.min(waitsMs.maxBackOff, 2 * Math.max(...gapsMs) + sameIncidentMs);
+}
+
+function listStreaks(all: readonly RunOccurrence[], { isHeldBack }: StreakSources): readonly Streak[] {
+  return [...Map.groupBy(all, ({ series }) => series.node).values()].flatMap((own) => {
+    const streaks: RunOccurrence[][] = [];
+    const limitMs = maxPauseMs + (isHeldBack(getLast(own)) ? throttle.ms : 0);
+    for (const one of own) {
+      const streak = streaks.at(-1);
+      // An occurrence with a count stands for all since the one before it.
+      const pauseMs = streak ? (one.at - getLast(streak).at) / Math.max(1, one.count) : 0;
+      if (streak && (pauseMs <= limitMs || pauseMs <= getRhythmMs(streak))) streak.push(one);
+      else streaks.push([one]);
+    }
+    return streaks;
+  });
+}
+
+/** @param events - all that one reporter has had about one object, oldest first */
+export function isThrottled(events: readonly (readonly [at: number, count: number])[]): boolean {
+  let used = 0;
+  for (const [index, [at, count]] of events.entries())
+    used = Math.min(throttle.burst, Math.max(0, used - (at - (events[index - 1]?.[0] ?? at)) / throttle.ms) + count);
+  return used >= throttle.burst - throttle.margin;
+}
+
+/** What has failed after some time may do so again after as long. */
+function getRepeatMs(streak: Streak, { steps }: RunContext): number {
+  const { at, series } = getLast(streak);
+  const rhythmMs = getRhythmMs(streak);
+  if (series.kind === 'warning') return rhythmMs === 0 ? waitsMs.single : Math.max(waitsMs.min, rhythmMs);
+  const backAt = steps.findLast(({ node, to }) => node === series.node && to !== null && to <= at)?.to ?? 0;
+  const uptimeMs = Math.min(series.uptimeMs ?? at, at - backAt);
+  // What comes and goes has no rhythm.
+  const pauseMs = series.kind === 'unready' && rhythmMs > 0 ? maxPauseMs : 0;
+  return Math.min(waitsMs.max, Math.max(rhythmMs, pauseMs, waitsMs.single + 1.5 * uptimeMs));
+}
+
+/** Until when a streak's source would have repeated it, or 0 if its excuse is enough. */
+function getDueAt(streak: Streak, isHeldBack: boolean, context: RunContext): number {
+  const { at, excuse, calmFrom, series } = getLast(streak);
+  const { kind, source, state, uptimeMs = 0 } = series;
+  const isRepeating = getRhythmMs(streak) > 0 && (at > calmFrom || (source === 'log' && context.now > calmFrom));
+  // An outage may explain a crash, but does not prove that it was the cause. A pod that stays down is compared.
+  const isSuspect = kind === 'crash' && excuse === 'outage' && uptimeMs >= minUptimeMs;
+  const isAwaited = excuse === null || isRepeating || isSuspect;
+  const hasEnded = state !== undefined && !state.isFailing && state.at >= at;
+  return Math.max(
+    isAwaited ? at + getRepeatMs(streak, context) : 0,
+    isAwaited && state?.isFailing ? state.at + 2 * readIntervalsMs.max : 0,
+    isHeldBack && !hasEnded && context.now > calmFrom ? at + throttle.ms + getRepeatMs(streak, context) : 0,
+  );
+}
+
+function hasLasted(streak: Streak, context: RunContext): boolean {
+  const { at, calmFrom, series } = getLast(streak);
+  const { times = Number.POSITIVE_INFINITY, lastingMs = context.patienceMs } = limitsByKind[series.kind] ?? {};
+  const failingAt = series.state?.isFailing && at > calmFrom ? series.state.at : 0;
+  const spanMs = Math.max(at, failingAt) - Math.max(Number(streak[0]?.at), calmFrom);
+  return spanMs >= lastingMs && (failingAt > 0 || sumOccurrences(streak) >= times);
+}
+
+/** Whether a streak may be part of a start. What had worked for a minute before it crashed was past that. */
+function mayBeStart([first]: Streak): boolean {
+  const { at, calmFrom, series } = first as RunOccurrence;
+  if (series.kind === 'boot') return at - calmFrom <= minuteMs;
+  return at - calmFrom <= startMs && (series.kind !== 'crash' || Number(series.uptimeMs) < minuteMs);
+}
+
+/** Returns the separate times that it has happened without an excuse, and apart from a start. */
+function listTimes(streaks: readonly Streak[], kind: SignalKind): readonly RunOccurrence[] {
+  const later = streaks.filter((streak) => !mayBeStart(streak));
+  const all = sortOccurrences(later.flat());
+  // A crash during an outage counts after all if another follows without one.
+  const lastAt = kind === 'crash' ? Number(all.findLast(({ excuse }) => excuse === null)?.at) : 0;
+  if (kind !== 'warning')
+    return all.filter(({ excuse, at }) => excuse === null || (excuse === 'outage' && at < lastAt));
+  // Once on each of several nodes is nothing that goes on.
+  const byNode = Map.groupBy(later.map(getLast), ({ series }) => series.node);
+  return [...byNode.values()].sort((a, b) => b.length - a.length)[0] ?? [];
+}
+
+export interface StreakSources {
+  /** Up to which time its source has been read. */
+  readonly getReadAt: (one: RunOccurrence) => number;
+  /** Whether Kubernetes is holding back the events of its object. */
+  readonly isHeldBack: (one: RunOccurrence) => boolean;
+}
+
+/**
+ * Says whether unusual signals stop the run, and when the next is due. Silence proves nothing: a streak has ended only
+ * once its source has been read after that time. `dueAt` is 0 if all have ended.
+ * @param found - the occurrences on new nodes of one signature and kind, oldest first
+ * @param minTimes - replaces the limit of their kind
+ */
+export function weighStreaks(
+  found: readonly RunOccurrence[],
+  context: RunContext & StreakSources,
+  minTimes?: number,
+): { readonly stops: boolean; readonly dueAt: number } {
+  const { kind } = getLast(found).series;
+  const limit = limitsByKind[kind];
+  if (!limit) return { stops: false, dueAt: 0 };
+  const streaks = listStreaks(found, context);
+  const open = streaks
+    .map((streak) => ({ streak, dueAt: getDueAt(streak, context.isHeldBack(getLast(streak)), context) }))
+    .filter(({ streak, dueAt }) => context.getReadAt(getLast(streak)) < dueAt);
+  const times = listTimes(streaks, kind);
+  const count = kind === 'failed' ? sumOccurrences(times) : listIncidents(times).length;
+  const meanGapMs = (Number(times.at(-1)?.at) - Number(times[0]?.at)) / Math.max(1, count - 1);
+  const isPattern =
+    count >= (minTimes ?? limit.times) && context.now - getLast(times).at <= Math.max(waitsMs.max, 2 * meanGapMs);
+  return {
+    stops: isPattern || open.some(({ streak }) => hasLasted(streak, context)),
+    dueAt: Math.max(0, ...open.map(({ dueAt }) => dueAt)),
+  };
+}

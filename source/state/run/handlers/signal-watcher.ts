@@ -1,0 +1,233 @@
+import { isDeepStrictEqual } from 'node:util';
+import { getAppMuteId, getAppName, getCurrentApps } from '../../../domain/apps/summary.ts';
+import type { DiagnosedNode } from '../../../domain/doctor/diagnosed-node.ts';
+import { minuteMs } from '../../../domain/duration.ts';
+import { signalRepeatMs } from '../../../domain/judge/collector.ts';
+import { countSignals } from '../../../domain/judge/count-signals.ts';
+import { type RunFinding, toUnreadFinding } from '../../../domain/judge/findings.ts';
+import { listLogSignals, listNodeSignals, listServiceWarnings } from '../../../domain/judge/machine-signals.ts';
+import type { RunContext } from '../../../domain/judge/occurrences.ts';
+import { SignalRecord } from '../../../domain/judge/record.ts';
+import { toSubject } from '../../../domain/judge/signals.ts';
+import { tallySignals } from '../../../domain/judge/tally.ts';
+import type { WorkloadReading } from '../../../domain/judge/types.ts';
+import { getKubernetesName } from '../../../domain/kubernetes-nodes.ts';
+import { getLoadError, loadingState } from '../../../domain/loaded.ts';
+import { getNodeRole, isUnresponsive, type NodeRecord } from '../../../domain/node.ts';
+import { prefer } from '../../../domain/pod-network/choose-calls.ts';
+import { getNodeInProgress, listChangedNodes } from '../../../domain/run/canary.ts';
+import { countApps, findLatestNetworkTest, type RunEvidence } from '../../../domain/run/evidence.ts';
+import type { RunNodeRef, RunState } from '../../../domain/run/types.ts';
+import type { ClusterState } from '../../cluster.ts';
+import { createDetailsLookup } from '../../doctor/select-diagnosis.ts';
+import { stretchInterval } from '../../fully-read.ts';
+import { selectNodes } from '../../selectors.ts';
+import { readTabs } from '../../tabs/read-tabs.ts';
+import type { HandlerOptions, SignalWatch, WatchedRun } from '../effect-handlers.ts';
+import { loadSignals, saveSignals } from '../signal-file.ts';
+import { getNodeObjectName } from './cordon.ts';
+
+const saveIntervalMs = 30_000;
+const evidenceIntervalMs = 3000;
+/** While the run waits for an error in a log, it reads that log this often, and those of a few old nodes. */
+const logIntervalsMs = { new: 15_000, old: minuteMs };
+const maxOldLogs = 2;
+/** What a node reports this soon after its boot is part of the boot. */
+const bootMs = 3 * minuteMs;
+
+interface Watched extends WatchedRun {
+  readonly record: SignalRecord;
+  readonly watchedAt: number;
+}
+
+/** Collects the signals of one run at a time, and has them judged. */
+export class SignalWatcher {
+  readonly #options: HandlerOptions;
+  #watched: Watched | null = null;
+  /** The time of the latest error that has been counted, by node and by its own clock. */
+  #logTimes = new Map<string, number>();
+
+  constructor(options: HandlerOptions) {
+    this.#options = options;
+  }
+
+  #getName(node: RunNodeRef): string {
+    return getNodeObjectName(this.#options, node);
+  }
+
+  watch(run: WatchedRun): SignalWatch {
+    const { apps, cluster, now } = this.#options;
+    const saved = loadSignals(run.journal);
+    const record = new SignalRecord((id) => apps.findPod(id), run.begunAt, saved);
+    const watched = { ...run, record, watchedAt: now() };
+    this.#watched = watched;
+    this.#logTimes = new Map();
+    let lastSaved = '';
+    function save(): void {
+      const revision = JSON.stringify([record.signals.revision, record.disruptions.current]);
+      if (revision !== lastSaved) saveSignals(run.journal, record.current);
+      lastSaved = revision;
+    }
+    let lastEvidence: RunEvidence | undefined;
+    const reportEvidence = (): void => {
+      const evidence = this.#collectEvidence(watched);
+      if (!isDeepStrictEqual(evidence, lastEvidence)) run.onEvidence(evidence);
+      lastEvidence = evidence;
+    };
+    const timers = [
+      setInterval(save, saveIntervalMs),
+      setInterval(reportEvidence, evidenceIntervalMs),
+      setInterval(() => this.#noteServices(record), signalRepeatMs),
+    ];
+    const stops = [
+      ...timers.map((timer) => timer.unref()).map((timer) => () => clearInterval(timer)),
+      apps.listen(record.collector),
+      cluster.subscribe((state, before) => this.#noteCluster(record, state, before)),
+    ];
+    record.disruptions.noteApps(getCurrentApps(cluster.getState()), now());
+    return {
+      noteRun: () => {
+        const state = run.getState();
+        const node = getNodeInProgress(state);
+        const { ticket = 0, isStarted = false } = state.step ?? {};
+        const step = node && { ticket, isStarted, node: this.#getName(node), isControlPlane: node.role !== 'worker' };
+        if (record.disruptions.noteStep(step, now())) save();
+      },
+      stop() {
+        if (stops.length === 0) return;
+        for (const stop of stops.splice(0)) stop();
+        reportEvidence();
+        saveSignals(run.journal, run.getState().phase === 'ended' ? null : record.current);
+      },
+    };
+  }
+
+  #noteCluster({ signals, disruptions }: SignalRecord, state: ClusterState, before: ClusterState): void {
+    const now = this.#options.now();
+    if (state.apps !== before.apps) disruptions.noteApps(getCurrentApps(state), now);
+    if (state.nodes === before.nodes) return;
+    for (const node of selectNodes(state.nodes)) {
+      const last = before.nodes.byId[node.address];
+      const name = getKubernetesName(node);
+      if (!last || last === node || name === null || before.accessFailure || before.linkOutage) continue;
+      for (const one of listNodeSignals(last, node)) signals.add({ ...one, subject: '', node: name }, [[now, 1]]);
+    }
+  }
+
+  #noteServices({ signals }: SignalRecord): void {
+    const { cluster, now } = this.#options;
+    for (const node of selectNodes(cluster.getState().nodes)) {
+      const name = getKubernetesName(node);
+      const { services } = node.facts;
+      if (name === null || services.status !== 'ok' || isUnresponsive(node)) continue;
+      for (const one of listServiceWarnings(services.value))
+        signals.add({ ...one, subject: '', node: name }, [[now(), 1]]);
+    }
+  }
+
+  /** Takes the errors from a node's kernel log. The log from before its step shows which are usual. */
+  noteLog(diagnosed: Pick<DiagnosedNode, 'node' | 'getDetail'>): void {
+    const { address, clockDifferenceMs } = diagnosed.node;
+    const record = this.#watched?.record;
+    const node = getKubernetesName(diagnosed.node);
+    const log = diagnosed.getDetail('kernelLog');
+    const readAt = record?.logsReadAt[node ?? ''] ?? 0;
+    if (!record || node === null || log.status !== 'ok' || log.at <= readAt) return;
+    // An error's time by our clock moves a little with each estimate of the difference.
+    const countedUntil = (this.#logTimes.get(address) ?? readAt + clockDifferenceMs) - clockDifferenceMs;
+    const errors = listLogSignals(diagnosed).filter(([, at]) => at > countedUntil);
+    record.addLog(node, errors, log.at);
+    this.#logTimes.set(address, Math.max(countedUntil, ...errors.map(([, at]) => at)) + clockDifferenceMs);
+  }
+
+  /** Call it before the first node. */
+  noteCronJobs({ cronJobs }: WorkloadReading): void {
+    if (!this.#watched || !cronJobs || 'problem' in cronJobs) return;
+    const failing = [...cronJobs].flatMap(([key, { isFailing }]) => (isFailing ? toSubject(getAppName(key)) : []));
+    this.#watched.record.disruptions.failingJobs = failing;
+  }
+
+  #listNewNodes(run: RunState, { record, watchedAt }: Watched): RunContext['newNodes'] {
+    const { steps } = record.disruptions.current;
+    const earlier = (run.plan.upgradedBefore ?? []).map((node) => ({ node, since: (node.bootedAt ?? 0) + bootMs }));
+    // A resumed run may have no record of a node's step.
+    const own = listChangedNodes(run).map((node) => {
+      const hasStep = steps.some((step) => step.node === this.#getName(node) && step.downAt !== null);
+      return { node, since: hasStep ? undefined : watchedAt };
+    });
+    return new Map([...earlier, ...own].map(({ node, since }) => [this.#getName(node), { name: node.name, since }]));
+  }
+
+  #collectEvidence(watched: Watched): RunEvidence | undefined {
+    const { cluster, now, patienceMs } = this.#options;
+    const { record, begunAt, getState } = watched;
+    const newNodes = this.#listNewNodes(getState(), watched);
+    if (newNodes.size === 0) return undefined;
+    const apps = record.collector.hasListed ? getCurrentApps(cluster.getState()) : null;
+    const { signals, ...disruptions } = record.current;
+    return {
+      watched: apps && {
+        ...tallySignals(signals, { ...disruptions, now: now(), begunAt, newNodes, patienceMs }),
+        apps: countApps([...apps.values()], new Set(newNodes.keys())),
+      },
+      network: findLatestNetworkTest(getState()),
+    };
+  }
+
+  #count(run: RunState, { record, begunAt }: Watched, newNodes: RunContext['newNodes']): readonly RunFinding[] {
+    const { cluster, now, patienceMs } = this.#options;
+    const state = cluster.getState();
+    const muted = [...(getCurrentApps(state)?.keys() ?? [])].filter((key) => state.muted?.includes(getAppMuteId(key)));
+    const accepted = (run.acceptedDifferences ?? []).flatMap(({ subject }) => subject.app ?? []);
+    const ignored = [...muted.map(getAppName), ...accepted].map((name) => toSubject(name));
+    return countSignals({ ...record.current, now: now(), begunAt, newNodes, patienceMs, ignored });
+  }
+
+  /** Only a later reading shows that an error has ended, and only old nodes show that it is not the change's fault. */
+  #listDueLogs(
+    found: readonly RunFinding[],
+    { record }: Watched,
+    newNodes: RunContext['newNodes'],
+  ): readonly NodeRecord[] {
+    const { cluster, now } = this.#options;
+    const names = found.flatMap(({ subject, verdict, node, failsOn = [node] }) =>
+      subject.kind === 'log' && verdict === 'stop' ? failsOn : [],
+    );
+    const nodes = selectNodes(cluster.getState().nodes).filter((node) => !isUnresponsive(node));
+    const getNewName = (node: NodeRecord) => newNodes.get(getKubernetesName(node) ?? '')?.name;
+    const suspects = nodes.filter((node) => names.includes(getNewName(node) ?? ''));
+    const old = prefer(
+      nodes.filter((node) => suspects.length > 0 && getNewName(node) === undefined),
+      (node) => suspects.some((one) => getNodeRole(one) === getNodeRole(node)),
+    );
+    const isOlderThan = (ms: number) => (node: NodeRecord) =>
+      now() - (record.logsReadAt[getKubernetesName(node) ?? ''] ?? 0) >= stretchInterval(cluster, ms);
+    return [
+      ...suspects.filter(isOlderThan(logIntervalsMs.new)),
+      ...old.slice(0, maxOldLogs).filter(isOlderThan(logIntervalsMs.old)),
+    ];
+  }
+
+  /** Without the watch, a quiet cluster proves nothing. */
+  #findLostWatch({ collector }: SignalRecord): readonly RunFinding[] {
+    const error = getLoadError(this.#options.cluster.getState().apps ?? loadingState);
+    const text = `events and crashes are not seen: ${error?.message ?? 'they are still being listed'}`;
+    return collector.hasListed && !error ? [] : [toUnreadFinding('unread signals', text)];
+  }
+
+  /** @param signal - for the logs that it has to read */
+  async judge(run: RunState, signal: AbortSignal): Promise<readonly RunFinding[]> {
+    const { client, feed, now } = this.#options;
+    const watched = this.#watched;
+    const newNodes = watched && this.#listNewNodes(run, watched);
+    if (!watched || !newNodes?.size) return [];
+    const found = this.#count(run, watched, newNodes);
+    const due = this.#listDueLogs(found, watched, newNodes);
+    const lost = () => (run.workloadBaseline ? this.#findLostWatch(watched.record) : []);
+    if (due.length === 0) return [...found, ...lost()];
+    const options = { client, readFromNodes: feed.readFromNodes, signal, now, queue: { maxAgeMs: 0 } };
+    const parts = await readTabs(due, [{ part: 'kernelLog', args: [] }], options);
+    for (const node of due) this.noteLog({ node, getDetail: createDetailsLookup(parts.get(node.address)) });
+    return [...this.#count(run, watched, newNodes), ...lost()];
+  }
+}
