@@ -31,6 +31,8 @@ const getReadySince = (conditions: Readonly<z.output<typeof conditionsSchema>> =
 const stableRunMs = 10 * minuteMs;
 const minCrashLoopRestarts = 5;
 
+const isRecent = (at: number | null | undefined): boolean => Date.now() - Number(at) < stableRunMs;
+
 const creatingReasons = [null, 'waiting', 'ContainerCreating', 'PodInitializing'];
 
 function toWorkloadPod(pod: AppPod, aheadMs: number, event?: PodEvent): WorkloadPod {
@@ -49,7 +51,7 @@ function toWorkloadPod(pod: AppPod, aheadMs: number, event?: PodEvent): Workload
     isPulling,
     readySince: problem === null && changedAt ? changedAt + aheadMs : undefined,
     ...(pod.probe && { probe: pod.probe }),
-    isUnstable: restarts >= minCrashLoopRestarts && crash !== null && Date.now() - crash.at < stableRunMs,
+    isUnstable: isRecent(crash?.at) && (restarts >= minCrashLoopRestarts || isRecent(pod.createdAt)),
   };
 }
 

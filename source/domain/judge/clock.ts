@@ -32,7 +32,7 @@ const isDoubt = ({ waitUntil, isElsewhere }: RunFinding): boolean =>
 
 function toDifference(finding: RunFinding, isWaiting: boolean, firstSeenAt: number | undefined): Difference {
   const { verdict, waitUntil: _until, progress: _progress, isPulling: _pull, isElsewhere: _other, ...rest } = finding;
-  const { counts, since = firstSeenAt, ...about } = rest;
+  const { counts, reason: _reason, since = firstSeenAt, ...about } = rest;
   const text = counts ? `${about.text} (${counts})` : about.text;
   if (verdict === 'stop') return { ...about, text, since, verdict: isWaiting ? 'settling' : 'worse' };
   return { ...about, text, verdict: 'fine', ...(verdict === 'note' && { isNote: true }) };

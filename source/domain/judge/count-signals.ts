@@ -70,6 +70,7 @@ function toFinding(found: Occurrences, others: Occurrences, outcome: Outcome, sc
     ...(node === null && nodes.length > 0 && { failsOn: nodes }),
     text: [joinFirst(apps, 3), text].filter(Boolean).join(': '),
     brief: isMany ? `${apps.length} applications fail in the same way` : `${subject} ${brief}`.trim(),
+    reason: text,
     extent: 1,
     since: (found.find(({ excuse }) => excuse === null) ?? found[0])?.at,
     counts: isFinalStop(outcome) ? describeCounts(found, others, nodes) : describeRepeats(found, nodes, scope),

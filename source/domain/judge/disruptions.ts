@@ -41,22 +41,31 @@ const maxOutages = 2000;
 
 const getAppSubject = ({ key }: Application): string => toSubject(getAppName(key));
 
-/** Applications whose new pods keep failing must not excuse themselves or each other. */
-function isDisrupted({ state, periods, refusal, failures }: Application): boolean {
-  const period = periods.findLast((one) => one.isDisrupted !== undefined);
-  const isCrashing = failures.filter(({ at }) => at >= Number(period?.since)).length > 1;
-  return state !== 'up' && refusal === null && !isCrashing && period?.isDisrupted === true;
-}
+/** A kubelet reports its pods a moment after its node. */
+const reportDelayMs = 30_000;
 
-const findStartingNode = ({ pods }: Application): string | undefined =>
-  pods.find(({ problem, node }) => problem !== null && node)?.node;
+/** Returns what an application lacks because of a step. One whose new pods keep failing excuses nothing. */
+function findOutage(app: Application, steps: readonly NodeStep[]): Omit<Outage, 'from' | 'to'> | [] {
+  const { state, periods, refusal, failures, pods } = app;
+  if (state === 'up' || refusal !== null) return [];
+  const { since = app.since, isDisrupted } = periods.findLast((one) => one.isDisrupted !== undefined) ?? {};
+  const node = pods.find((pod) => pod.problem !== null && pod.node)?.node;
+  // The pod of a DaemonSet is not evicted. It seems to fail when its node is back.
+  const isRebooted = steps.some(
+    (one) => one.node === node && since >= one.from && since <= (one.to ?? since) + reportDelayMs,
+  );
+  const isCrashing = failures.filter(({ at, crash }) => crash !== null && at >= since).length > 1;
+  const isOfStep = isRebooted || (isDisrupted && steps.some(({ from, to }) => since >= from && since <= (to ?? since)));
+  return isOfStep && !isCrashing ? { subject: getAppSubject(app), isDown: state === 'down', node } : [];
+}
 
 /** Follows a run's steps and the record of applications. */
 export class DisruptionLog {
   #steps: readonly NodeStep[];
   #outages: readonly Outage[];
   readonly changed: Set<string>;
-  #apps: AppRecord | null = null;
+  /** An application leaves the record while it has no pod. */
+  #known: ReadonlySet<string> | null = null;
   failingJobs: readonly string[];
 
   constructor(saved: Disruptions = { steps: [], outages: [], changed: [], failingJobs: [] }) {
@@ -91,23 +100,19 @@ export class DisruptionLog {
   /** @param apps - null while they are not seen */
   noteApps(apps: AppRecord | null, now: number): void {
     if (!apps) return;
-    const disrupted = [...apps.values()]
-      .filter(isDisrupted)
-      .map((app) => ({ subject: getAppSubject(app), isDown: app.state === 'down', node: findStartingNode(app) }));
+    const disrupted = [...apps.values()].flatMap((app) => findOutage(app, this.#steps));
     const lasting = new Set(disrupted.map(getOutageId));
     this.#outages = this.#outages.map((one) =>
       one.to === null && !lasting.has(getOutageId(one)) ? { ...one, to: now } : one,
     );
-    if (this.#steps.at(-1)?.to === null) this.#openOutages(disrupted, now);
-    for (const app of apps.values())
-      if (app.isRollingOut || this.#apps?.has(app.key) === false) this.changed.add(getAppSubject(app));
-    this.#apps = apps;
-  }
-
-  #openOutages(all: readonly Omit<Outage, 'from' | 'to'>[], now: number): void {
     const open = new Set(this.#outages.filter(({ to }) => to === null).map(getOutageId));
-    const added = all.filter((one) => !open.has(getOutageId(one))).map((one) => ({ ...one, from: now, to: null }));
+    const added = disrupted
+      .filter((one) => !open.has(getOutageId(one)))
+      .map((one) => ({ ...one, from: now, to: null }));
     this.#outages = [...this.#outages, ...added].slice(-maxOutages);
+    for (const app of apps.values())
+      if (app.isRollingOut || this.#known?.has(app.key) === false) this.changed.add(getAppSubject(app));
+    this.#known = new Set([...(this.#known ?? []), ...apps.keys()]);
   }
 }
 

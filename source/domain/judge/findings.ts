@@ -60,6 +60,8 @@ export interface RunFinding extends Description {
   readonly isPulling?: boolean | undefined;
   /** Only pods on nodes that the run has not touched are affected. */
   readonly isElsewhere?: boolean | undefined;
+  /** A signal's own words, e.g. "crashed with exit code 1". */
+  readonly reason?: string | undefined;
   /** E.g. "2 times on intel; never on other nodes, never before". */
   readonly counts?: string | undefined;
 }

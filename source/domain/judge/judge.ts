@@ -1,3 +1,4 @@
+import { formatNameList } from '../count-text.ts';
 import { compareNode, getItemKey } from './compare-node.ts';
 import { compareWorkloads, hasReplicas, isPodWell, type WorkloadComparisonInput } from './compare-workloads.ts';
 import {
@@ -85,9 +86,10 @@ function joinByApp(state: readonly RunFinding[], signals: readonly RunFinding[])
     ...state.map((one): RunFinding => {
       const stop = joined.find((other) => isFinalStop(other) && other.subject.app === getApp(one));
       if (!stop) return one;
-      const { brief, since, counts } = stop;
-      const failsOn = one.failsOn && [...new Set([...(stop.failsOn ?? []), ...one.failsOn])];
-      return { ...one, brief, since, counts, waitUntil: undefined, ...(failsOn && { failsOn }) };
+      const { brief, since, counts, reason } = stop;
+      const failsOn = [...new Set([...(stop.failsOn ?? []), ...(one.failsOn ?? [])])];
+      const blame = one.failsOn && { failsOn, cause: `on ${formatNameList(failsOn)}: ${reason}` };
+      return { ...one, ...blame, text: `${one.brief}: ${reason}`, brief, since, counts, waitUntil: undefined };
     }),
     ...signals.filter((one) => !joined.includes(one)),
   ];

@@ -65,7 +65,6 @@ export function createOccurrenceLister(context: RunContext): (series: SignalSeri
   const outages = context.outages.map((one) => ({ ...one, to: Math.min(getEnd(one), one.from + maxOutageMs) }));
   const absences = context.steps.flatMap((one) => (one.downAt === null ? [] : { ...one, from: one.downAt }));
   const stepsByNode = Map.groupBy(context.steps, ({ node }): string | null => node);
-  const outagesBySubject = Map.groupBy(outages, ({ subject }) => subject);
   const outagesByNode = Map.groupBy(outages, ({ node }): string | null | undefined => node);
   const findAnyNodeBack = createEndLookup(absences);
   const findControlPlaneBack = createEndLookup(absences.filter(({ isControlPlane }) => isControlPlane));
@@ -78,15 +77,11 @@ export function createOccurrenceLister(context: RunContext): (series: SignalSeri
     return kind === 'warning' || kind === 'notice' ? findAnyNodeBack(at) : findControlPlaneBack(at);
   }
 
-  /** A pod may need any application, or a neighbour that is still starting, such as the network's agent. A node needs none. */
+  /** A pod may need any application, or a pod that still starts on its node, such as the network's agent. A node needs none. */
   function findAppsBack({ subject, node }: SignalSeries, at: number): number {
     if (node === null) return findAllReplicasBack(at);
     if (subject === '') return Number.NEGATIVE_INFINITY;
-    return Math.max(
-      findAllAppsBack(at),
-      findEnd(outagesBySubject.get(subject), at),
-      findEnd(outagesByNode.get(node), at),
-    );
+    return Math.max(findAllAppsBack(at), findEnd(outagesByNode.get(node), at));
   }
 
   function explain(series: SignalSeries, at: number): Pick<RunOccurrence, 'calmFrom' | 'excuse'> {

@@ -41,7 +41,7 @@ export type Occurrence = readonly [at: number, count: number];
 export interface SignalSeries extends Signal {
   /** Pairs of a time and a count, oldest first. A flat array takes a third of the memory. */
   readonly times: readonly number[];
-  /** When the object of an event was last read, and its own status said that it still fails, or has recovered. */
+  /** When its object was last read, and its own status said that it still fails, or has recovered. */
   readonly state?: { readonly at: number; readonly isFailing: boolean } | undefined;
 }
 
@@ -97,7 +97,10 @@ function thinOut(all: readonly Occurrence[]): readonly Occurrence[] {
   return all.toSpliced(best, 2, [getTime(best + 1), Number(all[best]?.[1]) + Number(all[best + 1]?.[1])]);
 }
 
-const getSeriesId = ({ signature, kind, subject, node }: Signal): string => [signature, kind, subject, node].join('\n');
+type SeriesId = Pick<Signal, 'signature' | 'kind' | 'subject' | 'node'>;
+
+const getSeriesId = ({ signature, kind, subject, node }: SeriesId): string =>
+  [signature, kind, subject, node].join('\n');
 
 /** Keeps a run's signals in bounded memory. If it is full, the series that has been quiet for longest goes. */
 export class SignalLog {
@@ -127,7 +130,7 @@ export class SignalLog {
     this.revision += 1;
   }
 
-  setState(signal: Signal, state: SignalSeries['state']): void {
+  setState(signal: SeriesId, state: SignalSeries['state']): void {
     const id = getSeriesId(signal);
     const series = this.#series.get(id);
     if (series) this.#series.set(id, { ...series, state });

@@ -79,6 +79,8 @@ function getRepeatMs(streak: Streak, { steps }: RunContext): number {
   return Math.min(waitsMs.max, Math.max(rhythmMs, pauseMs, waitsMs.single + 1.5 * uptimeMs));
 }
 
+const hasEnded = ({ at, series: { state } }: RunOccurrence): boolean => state?.isFailing === false && state.at >= at;
+
 /** Until when a streak's source would have repeated it, or 0 if its excuse is enough. */
 function getDueAt(streak: Streak, isHeldBack: boolean, context: RunContext): number {
   const { at, excuse, calmFrom, series } = getLast(streak);
@@ -87,11 +89,13 @@ function getDueAt(streak: Streak, isHeldBack: boolean, context: RunContext): num
   // An outage may explain a crash, but does not prove that it was the cause. A pod that stays down is compared.
   const isSuspect = kind === 'crash' && excuse === 'outage' && uptimeMs >= minUptimeMs;
   const isAwaited = excuse === null || isRepeating || isSuspect;
-  const hasEnded = state !== undefined && !state.isFailing && state.at >= at;
+  if (kind !== 'warning' && hasEnded(getLast(streak))) return 0;
   return Math.max(
     isAwaited ? at + getRepeatMs(streak, context) : 0,
     isAwaited && state?.isFailing ? state.at + 2 * readIntervalsMs.max : 0,
-    isHeldBack && !hasEnded && context.now > calmFrom ? at + throttle.ms + getRepeatMs(streak, context) : 0,
+    isHeldBack && !hasEnded(getLast(streak)) && context.now > calmFrom
+      ? at + throttle.ms + getRepeatMs(streak, context)
+      : 0,
   );
 }
 
@@ -152,7 +156,9 @@ export function weighStreaks(
   const count = kind === 'failed' ? sumOccurrences(times) : listIncidents(times).length;
   const meanGapMs = (Number(times.at(-1)?.at) - Number(times[0]?.at)) / Math.max(1, count - 1);
   const isPattern =
-    count >= (minTimes ?? limit.times) && context.now - getLast(times).at <= Math.max(waitsMs.max, 2 * meanGapMs);
+    count >= (minTimes ?? limit.times) &&
+    !times.every(hasEnded) &&
+    context.now - getLast(times).at <= Math.max(waitsMs.max, 2 * meanGapMs);
   return {
     stops: isPattern || open.some(({ streak }) => hasLasted(streak, context)),
     dueAt: Math.max(0, ...open.map(({ dueAt }) => dueAt)),

@@ -91,7 +91,7 @@ export interface WorkloadPod {
   readonly hasStarted: boolean;
   readonly isPulling?: boolean;
   readonly readySince?: number | undefined;
-  /** It keeps crashing, even if it is ready at this moment. */
+  /** It keeps crashing, or is new and has crashed already, even if it is ready at this moment. */
   readonly isUnstable?: boolean;
   readonly probe?: HttpProbe;
 }

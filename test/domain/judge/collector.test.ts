@@ -151,6 +151,16 @@ describe('a pod', () => {
     ]);
   });
 
+  it('has stopped crashing when it is evicted, until another runs on its node', () => {
+    const { put, record } = open();
+    put(1100, { ...web, problem: 'not ready', crash: crashAt(1100) });
+    const states = [{ isLeaving: true }, { id: 'apps/web-2', node: 'ryzen' }, { id: 'apps/web-3' }].map((more) => {
+      put(1200, { ...web, ...more });
+      return record.signals.list()[0]?.state?.isFailing;
+    });
+    expect(states).toEqual([false, false, undefined]);
+  });
+
   it('that fails is one signal, also if it is listed again', () => {
     const { put, list, record } = open([job]);
     put(1010, { ...job, problem: 'not ready', crash: crashAt(1010) });

@@ -8,7 +8,7 @@ function open() {
   const apps = openRecorder(appPod('web-1', 'intel'), appPod('web-2', 'ryzen'));
   apps.own('web', { wanted: 2 });
   const log = new DisruptionLog();
-  const see = (seconds: number) => log.noteApps(apps.at(seconds), seconds);
+  const see = (seconds: number) => log.noteApps(apps.at(seconds), seconds * 1000);
   see(0);
   return { ...apps, log, see };
 }
@@ -23,28 +23,28 @@ it('keeps when a step was confirmed, started and over, and does not begin it aga
 
 it('keeps the outages that a step causes, until they end', () => {
   const { log, see, change, recorder } = open();
-  log.noteStep(step, 5);
+  log.noteStep(step, 5000);
   for (const [index, name] of ['web-1', 'web-2'].entries()) {
     change(10 + index, name, { isLeaving: true });
     see(10 + index);
     see(10 + index);
   }
-  log.noteStep(null, 15);
+  log.noteStep(null, 15_000);
   see(16);
   for (const name of ['web-3', 'web-4']) recorder.putPod(appPod(name, 'm1mac'), 20_000);
   see(20);
   expect(log.current.outages).toEqual([
-    { subject: 'apps/web', isDown: false, from: 10, to: 11 },
-    { subject: 'apps/web', isDown: true, from: 11, to: 20 },
+    { subject: 'apps/web', isDown: false, from: 10_000, to: 11_000 },
+    { subject: 'apps/web', isDown: true, from: 11_000, to: 20_000 },
   ]);
 });
 
 it.each([
-  ['a failure', step, { problem: 'not ready' }],
+  ['a failure on another node', { ...step, node: 'm1mac' }, { problem: 'not ready' }],
   ['an eviction between steps', null, { isLeaving: true }],
 ])('takes %s for no outage of the run', (_, current, more) => {
   const { log, see, change } = open();
-  log.noteStep(current, 5);
+  log.noteStep(current, 5000);
   change(10, 'web-1', more);
   see(10);
   expect(log.current.outages).toEqual([]);
@@ -56,13 +56,13 @@ it.each([
   ['has crashed twice', ['a', 'b'].map((container) => ({ crash: { at: 20_000, reason: '', container } })), 20],
 ])('ends an outage only once the new pod keeps failing: it %s', (_, changes, to) => {
   const { log, see, change, recorder } = open();
-  log.noteStep(step, 5);
+  log.noteStep(step, 5000);
   change(10, 'web-1', { isLeaving: true });
   recorder.putPod(appPod('web-3', 'm1mac', { phase: 'Pending', problem: 'starting' }), 10_000);
   see(10);
   for (const more of changes) change(20, 'web-3', more);
   see(20);
-  expect(log.current.outages).toMatchObject([{ from: 10, to, node: 'm1mac' }]);
+  expect(log.current.outages).toMatchObject([{ from: 10_000, to: to && to * 1000, node: 'm1mac' }]);
 });
 
 it.each<[string, (apps: ReturnType<typeof open>) => void, string[]]>([
@@ -74,4 +74,26 @@ it.each<[string, (apps: ReturnType<typeof open>) => void, string[]]>([
   act(apps);
   apps.see(10);
   expect(new DisruptionLog(apps.log.current).current.changed).toEqual(changed);
+});
+
+it.each([
+  [45, [{ subject: 'apps/web', node: 'intel', isDown: false, from: 45_000, to: null }]],
+  [46, []],
+])(
+  'takes a pod that turns unready on the node that is back since second 15 for one that starts, at %i',
+  (at, outages) => {
+    const { log, see, change } = open();
+    log.noteStep(step, 5000);
+    log.noteStep(null, 15_000);
+    change(at, 'web-1', { problem: 'not ready' });
+    see(at);
+    expect(log.current.outages).toEqual(outages);
+  },
+);
+
+it('does not take an application that had no pod for a while for a new one', () => {
+  const { log, see } = open();
+  log.noteApps(new Map(), 5000);
+  see(10);
+  expect(log.current.changed).toEqual([]);
 });

@@ -317,7 +317,14 @@ describe('an application that lacks a pod and has signals', () => {
       text: 'crashed',
       extent: 1,
     },
-    ...{ failsOn: ['ryzen'], brief: 'shop/web keeps crashing', since: 7, counts: '5 times', ...more },
+    ...{
+      failsOn: ['ryzen'],
+      brief: 'shop/web keeps crashing',
+      since: 7,
+      reason: 'was killed',
+      counts: '5 times',
+      ...more,
+    },
   });
   const list = (change: Change, ...signals: RunFinding[]) => compare(inputWith([change], { signals })).differences;
 
@@ -325,7 +332,8 @@ describe('an application that lacks a pod and has signals', () => {
     expect(list(crashOn('intel'), signal())).toMatchObject([
       {
         ...{ key: web, verdict: 'worse', failsOn: ['ryzen', 'intel'], brief: 'shop/web keeps crashing', since: 7 },
-        text: expect.stringMatching(/CrashLoopBackOff \(5 times\)$/),
+        text: 'shop/web is not ready: was killed (5 times)',
+        cause: 'on ryzen, intel: was killed',
       },
     ]);
   });

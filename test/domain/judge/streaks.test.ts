@@ -51,7 +51,7 @@ describe('a crash', () => {
       'may repeat after a move',
       [loop(1405, 3)],
       '1420 wait, 1500 note',
-      { outages: [outage('apps/web', 1390, 1400, false)] },
+      { outages: [{ ...outage('apps/web', 1390, 1400, false), node: 'intel' }] },
     ],
     [
       'may repeat while a neighbour starts',
@@ -79,6 +79,13 @@ describe('a crash', () => {
     ['while a control plane is only drained counts', [crash([1055, 1065])], '1055 wait, 1065 stop', planeAway],
     ['while a worker is down counts', [crash([1130, 1140])], '1130 wait, 1140 stop', twoNodes],
   ])('%s', check);
+
+  it.each([
+    [1200, 'note'],
+    [1199, 'stop'],
+  ])('of a pod that was evicted at %i, as when the pods are moved back, is a %s', (at, verdict) => {
+    expect(verdictAt(1210, [crash([1100, 1200], { state: { at: at * 1000, isFailing: false } })])).toBe(verdict);
+  });
 
   it.each([
     [[1100, 1200], 1500],
