@@ -96,12 +96,8 @@ export class SignalCollector implements ClusterListener {
   onPod(before: AppPod | undefined, pod: AppPod, now: number): void {
     if (pod.isLeaving) this.#leaving.add(pod.id);
     const about = getPlace(pod);
-    // The crashes of a pod have ended with its eviction, unless another takes its place.
-    for (const kind of ['crash', 'unready'] as const)
-      this.#log.setState(
-        { ...about, kind, signature: kind },
-        pod.isLeaving ? { at: now, isFailing: false } : undefined,
-      );
+    for (const kind of pod.isLeaving ? (['crash', 'unready'] as const) : [])
+      this.#log.setState({ ...about, kind, signature: kind }, { at: now, isFailing: false });
     const isFirstRun = this.#isFirstRun(about.subject, pod);
     if (!pod.isLeaving && !this.hasListed) this.#notePast(about, pod, now);
     if (pod.isLeaving || !this.hasListed) return;

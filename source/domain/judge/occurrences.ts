@@ -68,7 +68,6 @@ export function createOccurrenceLister(context: RunContext): (series: SignalSeri
   const outagesByNode = Map.groupBy(outages, ({ node }): string | null | undefined => node);
   const findAnyNodeBack = createEndLookup(absences);
   const findControlPlaneBack = createEndLookup(absences.filter(({ isControlPlane }) => isControlPlane));
-  const findAllReplicasBack = createEndLookup(outages);
   const findAllAppsBack = createEndLookup(outages.filter(({ isDown }) => isDown));
 
   /** Peers warn of any node that is away. But only an API server's absence makes other things fail. */
@@ -79,8 +78,7 @@ export function createOccurrenceLister(context: RunContext): (series: SignalSeri
 
   /** A pod may need any application, or a pod that still starts on its node, such as the network's agent. A node needs none. */
   function findAppsBack({ subject, node }: SignalSeries, at: number): number {
-    if (node === null) return findAllReplicasBack(at);
-    if (subject === '') return Number.NEGATIVE_INFINITY;
+    if (subject === '' && node !== null) return Number.NEGATIVE_INFINITY;
     return Math.max(findAllAppsBack(at), findEnd(outagesByNode.get(node), at));
   }
 

@@ -88,6 +88,13 @@ const maxOccurrences = 16;
 const exactOccurrences = 4;
 const maxTextLength = 200;
 
+/** An error's cause comes last. A plain slice would keep the whole message in memory. */
+function shorten(text: string): string {
+  const letters = [...text];
+  const extra = letters.length - maxTextLength;
+  return extra > 0 ? letters.toSpliced(maxTextLength / 2, extra, '…').join('') : text;
+}
+
 /** Joins the two occurrences that are closest in time. The first and the latest ones stay as they are. */
 function thinOut(all: readonly Occurrence[]): readonly Occurrence[] {
   const getTime = (index: number): number => Number(all[index]?.[0]);
@@ -119,9 +126,7 @@ export class SignalLog {
     let all: readonly Occurrence[] = [...(before ? listOccurrences(before) : []), ...added].sort(([a], [b]) => a - b);
     while (all.length > maxOccurrences) all = thinOut(all);
     this.#series.delete(id);
-    // A slice would keep the whole message in memory.
-    const text =
-      signal.text.length > maxTextLength ? `${[...signal.text].slice(0, maxTextLength).join('')}…` : signal.text;
+    const text = shorten(signal.text);
     const { signature, kind, source, subject, node, brief, uptimeMs, isKilled } = signal;
     const times = all.flat().slice();
     const state = before?.state;

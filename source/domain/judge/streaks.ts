@@ -79,6 +79,14 @@ function getRepeatMs(streak: Streak, { steps }: RunContext): number {
   return Math.min(waitsMs.max, Math.max(rhythmMs, pauseMs, waitsMs.single + 1.5 * uptimeMs));
 }
 
+/** Its first occurrence without an excuse since the run last took a step. A later outage cannot be its cause. */
+function findOrigin(streak: Streak, { steps }: RunContext): number | undefined {
+  const times = steps.flatMap(({ from, downAt, to }) => [from, downAt ?? 0, to ?? 0]);
+  const stepAt = Math.max(0, ...times.filter((at) => at < getLast(streak).at));
+  return streak.find(({ at, excuse }) => excuse === null && at > stepAt)?.at;
+}
+
+/** Its object has recovered, or its pod was evicted. */
 const hasEnded = ({ at, series: { state } }: RunOccurrence): boolean => state?.isFailing === false && state.at >= at;
 
 /** Until when a streak's source would have repeated it, or 0 if its excuse is enough. */
@@ -88,8 +96,7 @@ function getDueAt(streak: Streak, isHeldBack: boolean, context: RunContext): num
   const isRepeating = getRhythmMs(streak) > 0 && (at > calmFrom || (source === 'log' && context.now > calmFrom));
   // An outage may explain a crash, but does not prove that it was the cause. A pod that stays down is compared.
   const isSuspect = kind === 'crash' && excuse === 'outage' && uptimeMs >= minUptimeMs;
-  const isAwaited = excuse === null || isRepeating || isSuspect;
-  if (kind !== 'warning' && hasEnded(getLast(streak))) return 0;
+  const isAwaited = findOrigin(streak, context) !== undefined || isRepeating || isSuspect;
   return Math.max(
     isAwaited ? at + getRepeatMs(streak, context) : 0,
     isAwaited && state?.isFailing ? state.at + 2 * readIntervalsMs.max : 0,
@@ -103,8 +110,11 @@ function hasLasted(streak: Streak, context: RunContext): boolean {
   const { at, calmFrom, series } = getLast(streak);
   const { times = Number.POSITIVE_INFINITY, lastingMs = context.patienceMs } = limitsByKind[series.kind] ?? {};
   const failingAt = series.state?.isFailing && at > calmFrom ? series.state.at : 0;
-  const spanMs = Math.max(at, failingAt) - Math.max(Number(streak[0]?.at), calmFrom);
-  return spanMs >= lastingMs && (failingAt > 0 || sumOccurrences(streak) >= times);
+  const from = Math.min(
+    Math.max(Number(streak[0]?.at), calmFrom),
+    findOrigin(streak, context) ?? Number.POSITIVE_INFINITY,
+  );
+  return Math.max(at, failingAt) - from >= lastingMs && (failingAt > 0 || sumOccurrences(streak) >= times);
 }
 
 /** Whether a streak may be part of a start. What had worked for a minute before it crashed was past that. */
@@ -160,7 +170,7 @@ export function weighStreaks(
     !times.every(hasEnded) &&
     context.now - getLast(times).at <= Math.max(waitsMs.max, 2 * meanGapMs);
   return {
-    stops: isPattern || open.some(({ streak }) => hasLasted(streak, context)),
+    stops: isPattern || open.some(({ streak }) => !hasEnded(getLast(streak)) && hasLasted(streak, context)),
     dueAt: Math.max(0, ...open.map(({ dueAt }) => dueAt)),
   };
 }

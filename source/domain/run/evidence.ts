@@ -88,9 +88,9 @@ export function listEvidenceRows({ watched, network }: RunEvidence): readonly Ev
   ];
 }
 
-/** E.g. "crashes: 1 on new nodes, 3 on old ones (shop/sync)" */
+/** E.g. "crashes: 1 on new nodes (shop/sync), 3 on old ones" */
 export const formatEvidenceRow = ({ label, onNew, onOld, note }: EvidenceRow): string =>
-  `${label}: ${onNew} on new nodes${onOld === '–' ? '' : `, ${onOld} on old ones`}${note === '' ? '' : ` (${note})`}`;
+  `${label}: ${onNew} on new nodes${note === '' ? '' : ` (${note})`}${onOld === '–' ? '' : `, ${onOld} on old ones`}`;
 
 const maxNames = 3;
 

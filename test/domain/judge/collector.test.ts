@@ -98,6 +98,12 @@ describe('the log', () => {
     expect(Math.max(...all.map(([, count]) => count))).toBeLessThan(250);
   });
 
+  it('keeps both ends of a long message, since its cause comes last', () => {
+    const log = new SignalLog();
+    log.add({ ...signal, text: `cannot clone ${signal.text}: no such host` }, [[1, 1]]);
+    expect(log.list()[0]?.text).toMatch(/^cannot clone x+…x+: no such host$/);
+  });
+
   it('drops the series that has been quiet for longest when it is full', () => {
     const log = new SignalLog();
     for (const subject of ['a', 'b', 'a', ...Array(19_999).keys()])
@@ -151,14 +157,12 @@ describe('a pod', () => {
     ]);
   });
 
-  it('has stopped crashing when it is evicted, until another runs on its node', () => {
+  it('has stopped crashing when it is evicted', () => {
     const { put, record } = open();
     put(1100, { ...web, problem: 'not ready', crash: crashAt(1100) });
-    const states = [{ isLeaving: true }, { id: 'apps/web-2', node: 'ryzen' }, { id: 'apps/web-3' }].map((more) => {
-      put(1200, { ...web, ...more });
-      return record.signals.list()[0]?.state?.isFailing;
-    });
-    expect(states).toEqual([false, false, undefined]);
+    expect(record.signals.list()[0]?.state).toBeUndefined();
+    put(1200, { ...web, isLeaving: true });
+    expect(record.signals.list()[0]?.state).toEqual({ at: 1_200_000, isFailing: false });
   });
 
   it('that fails is one signal, also if it is listed again', () => {

@@ -81,10 +81,11 @@ describe('a crash', () => {
   ])('%s', check);
 
   it.each([
-    [1200, 'note'],
-    [1199, 'stop'],
-  ])('of a pod that was evicted at %i, as when the pods are moved back, is a %s', (at, verdict) => {
-    expect(verdictAt(1210, [crash([1100, 1200], { state: { at: at * 1000, isFailing: false } })])).toBe(verdict);
+    [crash([1100, 1200]), 1200, 'wait'],
+    [crash([1100, 1200]), 1199, 'stop'],
+    [loop(1005, 5), 1200, 'wait'],
+  ])('stops the run no more once its pod is evicted, as when the pods are moved back: %#', (signal, at, verdict) => {
+    expect(verdictAt(1210, [{ ...signal, state: { at: at * 1000, isFailing: false } }])).toBe(verdict);
   });
 
   it.each([
@@ -134,16 +135,22 @@ describe('a warning', () => {
       withStep('m1mac', 1100, 1200),
     ],
     [
-      'without a node is excused while a replica is missing',
-      [warning(going, nodeless)],
-      '',
-      { outages: [outage('apps/db', 1000, null, false)] },
-    ],
-    [
-      'on an upgraded node counts even then',
+      'is not excused by a missing replica',
       [warning(going)],
       '1030 wait, 1310 stop',
       { outages: [outage('apps/db', 1000, null, false)] },
+    ],
+    [
+      'is not excused by outages that begin after it',
+      [warning(every(20, 1100, 1800))],
+      '1100 wait, 1400 stop',
+      { outages: every(60, 1130, 1800).map((at) => outage('apps/db', at, at + 20)) },
+    ],
+    [
+      'that each drain causes anew does not add up',
+      [warning([...every(20, 1040, 1100), ...every(20, 1220, 1400)], nodeless)],
+      '1040 wait, 1145 note',
+      { ...withStep('m1mac', 1200, null), outages: [outage('apps/metrics', 1210, 1400)] },
     ],
   ])('%s', check);
 

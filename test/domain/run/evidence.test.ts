@@ -55,7 +55,7 @@ describe('the rows of evidence', () => {
     const lines = listEvidenceRows({ watched: { ...watched, crashes }, network: networkWith(1, 2) }).map(
       formatEvidenceRow,
     );
-    expect(lines[1]).toMatch(/4.*new.*3.*old.*shop\/sync/);
+    expect(lines[1]).toMatch(/4.*new.*shop\/sync.*3.*old/);
     expect(lines[3]).toMatch(/1 of 2 on new \w+$/);
   });
 });
