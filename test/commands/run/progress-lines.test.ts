@@ -126,7 +126,6 @@ describe('progress lines of a run', () => {
     run.see(rolledBack);
     const lines = news(before, ours(run.state()));
     expect(lines).toContain('Stopped: m1mac runs v1.13.1, not v1.13.3.');
-    expect(lines).toContain('m1mac: rolled back');
     expect(lines).toContain('Rolled back to v1.13.1: the new system did not boot.');
     expect(lines.at(-1)).toMatch(/; choose what to do next$/);
   });

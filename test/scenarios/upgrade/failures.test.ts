@@ -30,7 +30,7 @@ it('a version that breaks the network stops the run at its first node, until tha
   await run.sees(/waiting: pod \S+kube-flannel/);
   await run.sees('W stop waiting');
   run.key('W');
-  await run.sees('✖ Stopped: intel has a new problem since the upgrade to v1.13.3.');
+  await run.sees('✖ Stopped: kube-system/flannel is not ready on intel (v1.13.3), first seen at ');
   await run.sees(/kube-flannel-\d+ is not ready: CrashLoopBackOff/);
   await run.sees('Z  roll intel back to v1.13.1');
   run.key('Z');

@@ -1,4 +1,4 @@
-import { expect, it, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { createActionReader } from '../../../source/simulator/practice-folder.ts';
 import { pass } from '../../helpers/computer.ts';
 import { drive } from '../../helpers/run-driver.ts';
@@ -42,8 +42,6 @@ const countBusiestMinute = (calls: readonly Call[]): number =>
   );
 
 it('the wizard upgrades three overloaded nodes within the budget, with no key but the confirmations', async () => {
-  // The hour decides which health checks time out.
-  vi.setSystemTime(Date.UTC(2026, 11, 21, 14));
   const lab = await openRunPractice({ faults: ['overloaded'], pace: 1 });
   const calls = recordCalls(lab);
   // Drawing would take most of the time.

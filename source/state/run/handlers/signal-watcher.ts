@@ -32,6 +32,8 @@ const evidenceIntervalMs = 3000;
 /** While the run waits for an error in a log, it reads that log this often, and those of a few old nodes. */
 const logIntervalsMs = { new: 15_000, old: minuteMs };
 const maxOldLogs = 2;
+/** How far off our estimate of a node's clock may be. */
+const clockErrorMs = 5000;
 /** What a node reports this soon after its boot is part of the boot. */
 const bootMs = 3 * minuteMs;
 
@@ -133,9 +135,10 @@ export class SignalWatcher {
     const log = diagnosed.getDetail('kernelLog');
     const readAt = record?.logsReadAt[node ?? ''] ?? 0;
     if (!record || node === null || log.status !== 'ok' || log.at <= readAt) return;
-    // An error's time by our clock moves a little with each estimate of the difference.
-    const countedUntil = (this.#logTimes.get(address) ?? readAt + clockDifferenceMs) - clockDifferenceMs;
-    const errors = listLogSignals(diagnosed).filter(([, at]) => at > countedUntil);
+    // An error's time by our clock moves a little with each estimate of the difference, and a lot if the node's is set.
+    const marked = (this.#logTimes.get(address) ?? readAt + clockDifferenceMs) - clockDifferenceMs;
+    const countedUntil = Math.min(marked, readAt + clockErrorMs);
+    const errors = listLogSignals(diagnosed).filter(([, at]) => at > countedUntil && at <= log.at + clockErrorMs);
     record.addLog(node, errors, log.at);
     this.#logTimes.set(address, Math.max(countedUntil, ...errors.map(([, at]) => at)) + clockDifferenceMs);
   }

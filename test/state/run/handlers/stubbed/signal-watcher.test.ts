@@ -260,6 +260,17 @@ describe('an error in the kernel log', () => {
     },
   );
 
+  it('is counted although the reboot has set the clock back by an hour', async () => {
+    const { judge, watcher } = openRun();
+    for (const clockDifferenceMs of [3_600_000, 0]) {
+      vi.advanceTimersByTime(60_000);
+      const log = { ...ok([hang(Date.now() + clockDifferenceMs)]), at: Date.now() };
+      const getDetail = (part: string) => (part === 'kernelLog' ? log : loadingState) as never;
+      watcher.noteLog({ node: { ...intel, clockDifferenceMs }, getDetail });
+    }
+    expect(await judge()).toEqual([expect.stringContaining('repeatedly on intel')]);
+  });
+
   it('passes if the old log had it too, although that did not reach back to the boot', async () => {
     expect(await (await logFor(360, [intel], 10)).judge()).toEqual([]);
   });
