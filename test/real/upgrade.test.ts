@@ -63,7 +63,7 @@ describe.skipIf(lacksKubernetes)('a whole upgrade under the real controllers', (
     const run = open();
     await run.begin();
     await run.confirm('intel');
-    await run.sees('Stopped: intel has a new problem since the upgrade to v1.13.3.');
+    await run.sees(/Stopped: .* can no longer run on intel \(v1.13.3\)/);
     await run.sees('new taint example.com/broken');
     expect(listReboots()).toEqual([homelabNode('intel').address]);
     expect(await listRunningPods(real)).toHaveLength(4);
