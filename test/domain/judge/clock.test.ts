@@ -71,6 +71,7 @@ describe('a first crash, or a pod that fails on an untouched node,', () => {
     ['is awaited after nine minutes of other doubts', repeat(9, signal('a')), 'settling'],
     ['is a note after ten, so that the wait ends in a large cluster', repeat(10, signal('a')), 'note'],
     ['is awaited after a pull of eleven minutes', repeat(11, open('a', { isPulling: true })), 'settling'],
+    ['is awaited if a pull has held the run too', repeat(11, signal('a'), open('d', { isPulling: true })), 'settling'],
     ['is awaited after a calm watch of eleven minutes', repeat(11), 'settling'],
   ])('%s', (_, rounds, verdict) => {
     expect(track([...rounds, late]).at(-1)?.verdicts).toEqual([`b ${verdict}`, `c ${verdict}`]);

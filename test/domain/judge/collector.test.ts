@@ -320,3 +320,33 @@ it.each([
   collector.onCurrent(1_200_000);
   expect([...new Set(record.signals.list().map(({ text }) => text))]).toEqual(texts);
 });
+
+it('holds an event back until its pod is listed', () => {
+  const pods = new Map<string, AppPod>();
+  const { collector, signals } = new SignalRecord((id) => pods.get(id), 900_000);
+  const about = { id: 'one', kind: 'Pod', apiVersion: 'v1', object: web.id, host: '', reason: 'Odd', message: '' };
+  collector.onEvent({ ...about, count: 1, firstAt: 950_000, lastAt: 950_000 });
+  pods.set(web.id, web);
+  collector.onCurrent(1_000_000);
+  expect(signals.list()).toMatchObject([{ kind: 'warning', node: 'intel' }]);
+});
+
+it('counts the first crash of a Deployment that is new, unlike that of a Job', () => {
+  const { put, list } = open([]);
+  put(1100, web);
+  put(1200, { ...web, problem: 'not ready', crash: crashAt(1200) });
+  expect(list()).toEqual(['crash | crash | apps/web | intel | 1200']);
+});
+
+it('takes the crash loop of a pod that was not ready at first for no news', () => {
+  const sick = { ...web, problem: 'not ready' };
+  const { put, list } = open([sick]);
+  put(1100, { ...sick, crash: crashAt(1100) });
+  expect(list()).toEqual(['starting | crash | apps/web | intel | 1100']);
+});
+
+it('does not count a crash from before a resume again', () => {
+  const crashed = { ...web, restarts: 1, crash: crashAt(950) };
+  const saved = open([crashed]).record.current;
+  expect(open([crashed], saved).list()).toEqual(['crash | crash | apps/web | intel | 950']);
+});

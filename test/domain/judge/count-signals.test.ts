@@ -254,3 +254,14 @@ describe('warnings with any reason that go on', () => {
     );
   });
 });
+
+it('shows of an application what the run waits for, rather than a note on something heavier', () => {
+  expect(judgeAt(1400, [crash([1040]), warning([1390])])).toMatchObject([
+    { verdict: 'settling', node: null, failsOn: ['intel'] },
+  ]);
+});
+
+it('does not excuse a warning by the same one of other applications on new nodes', () => {
+  const signals = ['a', 'b'].map((subject) => warning(every(20, 1010, 1800), { subject }));
+  expect(verdictAt(1400, signals)).toBe('stop');
+});

@@ -97,3 +97,34 @@ it('does not take an application that had no pod for a while for a new one', () 
   see(10);
   expect(log.current.changed).toEqual([]);
 });
+
+it.each([
+  ['before the step', 1],
+  ['after it', 16],
+])('takes an eviction %s for no outage of the run', (_, at) => {
+  const { log, see, change } = open();
+  log.noteStep({ ...step, node: 'm1mac' }, 5000);
+  log.noteStep(null, 15_000);
+  change(at, 'web-1', { isLeaving: true });
+  see(at);
+  see(20);
+  expect(log.current.outages).toEqual([]);
+});
+
+it('keeps a second outage of an application apart from its first', () => {
+  const { log, see, change, recorder } = open();
+  log.noteStep(step, 5000);
+  for (const [at, leaving, next] of [
+    [10, 'web-1', 'web-3'],
+    [20, 'web-3', 'web-4'],
+  ] as const) {
+    change(at, leaving, { isLeaving: true });
+    see(at);
+    recorder.putPod(appPod(next, 'm1mac'), (at + 5) * 1000);
+    see(at + 5);
+  }
+  expect(log.current.outages.map(({ from, to }) => [from, to])).toEqual([
+    [10_000, 15_000],
+    [20_000, 25_000],
+  ]);
+});

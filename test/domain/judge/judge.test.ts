@@ -338,6 +338,11 @@ describe('an application that lacks a pod and has signals', () => {
     ]);
   });
 
+  it('does not stop another that lacks a pod too', () => {
+    const found = compare(inputWith([crashOn('intel'), stuck], { signals: [signal()] })).differences;
+    expect(found.map(({ verdict, key }) => `${verdict} ${key}`)).toEqual([`worse ${web}`, `settling ${db}`]);
+  });
+
   it.each<[string, Change, Partial<RunFinding>, string[]]>([
     ['is one wait while its crashes are awaited', crashOn('intel'), { waitUntil: 1 }, [`settling ${web}`]],
     [

@@ -4,6 +4,7 @@ import {
   crash,
   every,
   failure,
+  inputAt,
   judgeAt,
   outage,
   step,
@@ -280,4 +281,56 @@ describe("an error in a node's log", () => {
       '1050 wait, 1300 stop',
     ],
   ])('%s', check);
+});
+
+describe('the edges of a streak', () => {
+  const event = { source: 'event' } as const;
+  const dbDownLater = { outages: [outage('apps/db', 1290, 1400)] };
+
+  it.each<TraceCase>([
+    [
+      'a single unready pod is waited for by its uptime alone',
+      [unready([1200], { uptimeMs: 10_000 })],
+      '1200 wait, 1275 note',
+    ],
+    ['a pod that an outage makes unready costs no wait', [unready([1100], { uptimeMs: 3_600_000 })], '', dbDown],
+    ["the reboot of another node does not shorten a pod's uptime", [crash([1250])], '1250 wait, 1550 note', twoNodes],
+    [
+      'a crash during a later outage does not add to an earlier one',
+      [crash([1100, 1300])],
+      '1100 wait, 1310 note',
+      dbDownLater,
+    ],
+    ['nor one while a control plane is away to a later one', [crash([1100, 1250])], '1250 wait, 1550 note', planeAway],
+    [
+      'an unready pod during an outage does not add to later ones',
+      [unready([1200, 1300, 1440])],
+      '1200 wait, 1740 note',
+      dbDownLater,
+    ],
+    [
+      'a planned boot that is reported within a minute is only waited for',
+      [crash([1050], { kind: 'boot', subject: '' })],
+      '1050 wait, 1185 note',
+    ],
+    [
+      'the node with the most streaks decides',
+      [warning([1330], { node: 'm1mac' }), warning([1340, 1540, 1740])],
+      '1330 wait, 1400 note, 1540 wait, 1600 note, 1740 stop',
+      twoNodes,
+    ],
+  ])('%s', check);
+
+  it('takes an occurrence with a count for all since the one before it', () => {
+    const [series = expect.unreachable()] = inputAt(1400, [warning([1040, 1050])]).signals;
+    const verdictWith = (count: number) =>
+      verdictAt(1400, [], { signals: [{ ...series, times: [...series.times, 1_395_000, count] }] });
+    expect([3, 2].map(verdictWith)).toEqual(['stop', 'wait']);
+  });
+
+  it("lets an object's events recover, at one every five minutes", () => {
+    const verdictAfter = (start: number) =>
+      verdictAt(1300, [warning(every(1, start, start + 24), { ...event, signature: 'other' }), warning([1200], event)]);
+    expect([-600, -900].map(verdictAfter)).toEqual(['wait', 'note']);
+  });
 });
