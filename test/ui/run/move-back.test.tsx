@@ -46,7 +46,24 @@ function move(run: Drive): void {
   run.send({ type: 'moved back', problem: null, uncordoned: [], ticket: run.state().ticket });
 }
 
+function askWithNotes(run: Drive): void {
+  toQuestion(run);
+  run.confirm();
+  run.end(exit(0), 'yes');
+  run.see(upgraded);
+  const differences = [
+    'shop/web: Unhealthy: Readiness probe failed: context deadline exceeded (repeatedly on m1mac)',
+    'shop/report: a pod failed: exit code 1 (repeatedly on m1mac; it failed before the run too)',
+  ].map(
+    (text) =>
+      ({ key: text, subject: { kind: 'signal' }, node: null, verdict: 'fine', isNote: true, text, extent: 1 }) as const,
+  );
+  run.send({ type: 'compared', comparison: { workloads: { back: 9, total: 9 }, differences } });
+  run.toQuestion();
+}
+
 it.each([
+  ['when a question has notes', askWithNotes, ''],
   ['while moved pods are watched', watch, ''],
   ['when they fail on an earlier node', stop, ''],
   ['before they are moved back', stop, 'm'],
