@@ -2,7 +2,13 @@ import { formatNameList, joinFirst } from '../count-text.ts';
 import { hourMs } from '../duration.ts';
 import { getPatternKey } from '../logs/pattern-key.ts';
 import { isFinalStop, type RunFinding, type Subject } from './findings.ts';
-import { createOccurrenceLister, isUsual, type RunContext, type RunOccurrence, sumOccurrences } from './occurrences.ts';
+import {
+  createOccurrenceLister,
+  createUsualCheck,
+  type RunContext,
+  type RunOccurrence,
+  sumOccurrences,
+} from './occurrences.ts';
 import type { SavedSignals } from './record.ts';
 import { listOccurrences, type SignalKind, type SignalSeries, signalKinds } from './signals.ts';
 import { getLast, isThrottled, listIncidents, type StreakSources, sortOccurrences, weighStreaks } from './streaks.ts';
@@ -101,26 +107,32 @@ function judgeFound(found: Occurrences, others: Occurrences, scope: Scope): RunF
   return { ...finding, subject: { kind: 'unread' }, text: `it is unknown whether this has ended: ${finding.text}` };
 }
 
+const patterns = new WeakMap<SignalSeries, string>();
+
+function getPattern({ series }: RunOccurrence): string {
+  if (!patterns.has(series)) patterns.set(series, getPatternKey(series.text));
+  return String(patterns.get(series));
+}
+
 /** A warning on a node is also usual if other applications have the same one, such as all pods of that node. */
-function createPeerLister(all: Occurrences): (one: RunOccurrence) => Occurrences {
+function createSharedCheck(all: Occurrences, scope: Scope): (found: Occurrences) => boolean {
   const isWarning = ({ series }: RunOccurrence) => series.node !== null && ['warning', 'notice'].includes(series.kind);
-  const peers = all.filter((one) => one.group !== 'new' && isWarning(one));
-  let byPattern: Map<string, RunOccurrence[]> | undefined;
-  return (one) => {
-    if (!isWarning(one) || peers.length === 0) return [];
-    byPattern ??= Map.groupBy(peers, ({ series }) => getPatternKey(series.text));
-    return byPattern.get(getPatternKey(one.series.text)) ?? [];
-  };
+  const peers = Map.groupBy(
+    all.filter((one) => one.group !== 'new' && isWarning(one)),
+    getPattern,
+  );
+  const checks = new Map([...peers].map(([pattern, same]) => [pattern, createUsualCheck(same, scope)]));
+  return (found) => isWarning(getLast(found)) && checks.get(getPattern(getLast(found)))?.(found) === true;
 }
 
 /** @param all - the occurrences of one signature, oldest first */
 function judgeSignature(all: Occurrences, scope: Scope): readonly RunFinding[] {
   const isFound = ({ group, series, at }: RunOccurrence): boolean =>
     group === 'new' && series.kind !== 'starting' && scope.now - at < memoryMs;
-  const listPeers = createPeerLister(all);
+  const isShared = createSharedCheck(all, scope);
   const unusual = [...Map.groupBy(all, ({ series }) => series.subject).values()].flatMap((own) =>
     [...Map.groupBy(own.filter(isFound), ({ series }) => series.kind).values()]
-      .filter((found) => !isUsual(found, own, scope) && !isUsual(found, listPeers(getLast(found)), scope))
+      .filter((found) => !createUsualCheck(own, scope)(found) && !isShared(found))
       .map((found) => ({ found, own })),
   );
   const each = unusual.flatMap(({ found, own }) => judgeFound(found, own, scope));
@@ -129,7 +141,7 @@ function judgeSignature(all: Occurrences, scope: Scope): readonly RunFinding[] {
   const together = [...Map.groupBy(suspects, (found) => getLast(found).series.kind).values()]
     .filter((same) => same.length >= minSubjects)
     .map((same) => sortOccurrences(same.flat()))
-    .filter((found) => listIncidents(found).length >= minSubjects && !isUsual(found, all, scope))
+    .filter((found) => listIncidents(found).length >= minSubjects && !createUsualCheck(all, scope)(found))
     .filter((found) => weighStreaks(found, scope, minSubjects).stops);
   return [...together.map((found) => toFinding(found, all, { verdict: 'stop' }, scope)), ...each];
 }

@@ -102,35 +102,34 @@ export function createOccurrenceLister(context: RunContext): (series: SignalSeri
 
 export const sumOccurrences = (all: readonly RunOccurrence[]): number => all.reduce((sum, { count }) => sum + count, 0);
 
-const countNodes = (all: readonly RunOccurrence[]): number => new Set(all.map(({ series }) => series.node)).size;
-
 /** Failing this many times as often as usual is still chance. */
 const chanceFactor = 3;
 /** So are a few more than that, if it usually happens within this time. */
 const slack = { count: 3, ms: 30 * minuteMs };
 
-/** From the first of them until the last, or until `end` if that is later. */
-const getSpanMs = (all: readonly RunOccurrence[], end = 0): number =>
-  Math.max(minuteMs, Math.max(end, all.at(-1)?.at ?? 0) - (all[0]?.at ?? end));
+/** @param all - oldest first */
+const summarize = (all: readonly RunOccurrence[]) => ({
+  count: sumOccurrences(all),
+  nodes: Math.max(1, new Set(all.map(({ series }) => series.node)).size),
+  /** From the first until the last, or until `end` if that is later. */
+  getSpanMs: (end = 0): number => Math.max(minuteMs, Math.max(end, all.at(-1)?.at ?? 0) - (all[0]?.at ?? end)),
+});
 
 /**
- * Whether the time before or the old nodes show these signals about as often. Both lists are oldest first.
- * @param others - occurrences of any group
+ * Returns a function that says whether the time before or the old nodes show such signals about as often.
+ * @param others - occurrences of any group, oldest first
  */
-export function isUsual(
-  found: readonly RunOccurrence[],
-  others: readonly RunOccurrence[],
-  { begunAt }: RunContext,
-): boolean {
-  // From then on, quiet on old nodes proves nothing, because the pod may simply have moved.
-  const movedAt = Number(found[0]?.at);
-  const before = others.filter(({ group }) => group === 'before');
-  const old = others.filter(({ group, excuse }) => group === 'old' && excuse === null);
-  const rate = Math.max(
-    sumOccurrences(before) / getSpanMs(before, found[0]?.series.node === null ? movedAt : begunAt),
-    (sumOccurrences(old) / getSpanMs(old, movedAt)) * Math.max(1, countNodes(found) / Math.max(1, countNodes(old))),
-  );
-  return (
-    sumOccurrences(found) <= Math.ceil(chanceFactor * rate * getSpanMs(found) + Math.min(slack.count, rate * slack.ms))
-  );
+export function createUsualCheck(others: readonly RunOccurrence[], { begunAt }: RunContext) {
+  const before = summarize(others.filter(({ group }) => group === 'before'));
+  const old = summarize(others.filter(({ group, excuse }) => group === 'old' && excuse === null));
+  return (found: readonly RunOccurrence[]): boolean => {
+    const { count, nodes, getSpanMs } = summarize(found);
+    // From then on, quiet on old nodes proves nothing, because the pod may simply have moved.
+    const movedAt = Number(found[0]?.at);
+    const rate = Math.max(
+      before.count / before.getSpanMs(found[0]?.series.node === null ? movedAt : begunAt),
+      (old.count / old.getSpanMs(movedAt)) * Math.max(1, nodes / old.nodes),
+    );
+    return count <= Math.ceil(chanceFactor * rate * getSpanMs() + Math.min(slack.count, rate * slack.ms));
+  };
 }

@@ -81,8 +81,9 @@ function getRepeatMs(streak: Streak, { steps }: RunContext): number {
 
 /** Its first occurrence without an excuse since the run last took a step. A later outage cannot be its cause. */
 function findOrigin(streak: Streak, { steps }: RunContext): number | undefined {
-  const times = steps.flatMap(({ from, downAt, to }) => [from, downAt ?? 0, to ?? 0]);
-  const stepAt = Math.max(0, ...times.filter((at) => at < getLast(streak).at));
+  const lastAt = getLast(streak).at;
+  const { from = 0, downAt, to } = steps.findLast((one) => one.from < lastAt) ?? {};
+  const stepAt = Math.max(from, ...[downAt, to].map((at) => (at && at < lastAt ? at : 0)));
   return streak.find(({ at, excuse }) => excuse === null && at > stepAt)?.at;
 }
 

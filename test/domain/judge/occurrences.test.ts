@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { SignalInput } from '../../../source/domain/judge/count-signals.ts';
-import { createOccurrenceLister, isUsual } from '../../../source/domain/judge/occurrences.ts';
+import { createOccurrenceLister, createUsualCheck } from '../../../source/domain/judge/occurrences.ts';
 import { sortOccurrences } from '../../../source/domain/judge/streaks.ts';
 import { crash, every, inputAt, outage, step, type TimedSignal, warning, withNewNodes } from './signal-lab.ts';
 
@@ -80,11 +80,7 @@ describe('what is usual', () => {
         [...others, ...nodes.map((node) => crash(every(1, 2000, 1999 + count), { node }))],
         more,
       );
-      return isUsual(
-        all.filter(({ group }) => group === 'new'),
-        all,
-        input,
-      );
+      return createUsualCheck(all, input)(all.filter(({ group }) => group === 'new'));
     };
     return every(1, 1, 50).findIndex((count) => !isStillUsual(count));
   }

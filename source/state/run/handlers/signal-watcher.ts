@@ -193,7 +193,7 @@ export class SignalWatcher {
     newNodes: RunContext['newNodes'],
   ): readonly NodeRecord[] {
     const { cluster, now } = this.#options;
-    const names = found.flatMap(({ subject, verdict, node, failsOn = [node] }) =>
+    const names = found.flatMap(({ subject, verdict, node, failsOn = node ? [node] : [] }) =>
       subject.kind === 'log' && verdict === 'stop' ? failsOn : [],
     );
     const nodes = selectNodes(cluster.getState().nodes).filter((node) => !isUnresponsive(node));
