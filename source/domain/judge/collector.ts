@@ -87,10 +87,8 @@ export class SignalCollector implements ClusterListener {
   }
 
   #add(signal: Signal, occurrences: readonly Occurrence[]): void {
-    this.#log.add(
-      signal,
-      occurrences.filter(([at]) => at > this.#knownUntil),
-    );
+    const fresh = occurrences.filter(([at]) => at > this.#knownUntil);
+    this.#log.add(signal, fresh);
   }
 
   onPod(before: AppPod | undefined, pod: AppPod, now: number): void {

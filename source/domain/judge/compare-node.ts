@@ -94,39 +94,30 @@ const findingNamesByKind: Partial<Record<ItemKind, FindingName>> = {
 const asMuted = (one: NodeFinding): NodeFinding => ({ ...one, verdict: 'pass', text: `${one.text} (muted)` });
 
 function listNewFindings({ baseline, now }: ComparedNode): readonly NodeFinding[] {
-  return (
-    now.items
-      .filter(
-        ({ kind, id, source = '' }) =>
-          kind === 'finding' &&
-          baseline.sources.includes(source) &&
-          !baseline.items.some((one) => one.kind === kind && one.id === id),
-      )
-      // Without the last boot's log, nobody knows whether it had the same errors.
-      .filter(({ isBootError }) => !(isBootError && baseline.kernelPatterns === null))
-      .map((one) => {
-        const text = `new since its reboot: ${one.problem}`;
-        const found = { ...describeItem(one), ...getStop(one), text, brief: one.name, extent: 1 };
-        return one.isMuted ? asMuted(found) : found;
-      })
-  );
+  const isNew = ({ kind, id, source = '' }: NodeItem): boolean =>
+    baseline.sources.includes(source) && !baseline.items.some((one) => one.kind === kind && one.id === id);
+  // Without the last boot's log, nobody knows whether it had the same errors.
+  const isKnowable = ({ isBootError }: NodeItem): boolean => !isBootError || baseline.kernelPatterns !== null;
+  return now.items
+    .filter((one) => one.kind === 'finding' && isNew(one) && isKnowable(one))
+    .map((one) => {
+      const text = `new since its reboot: ${one.problem}`;
+      const found = { ...describeItem(one), ...getStop(one), text, brief: one.name, extent: 1 };
+      return one.isMuted ? asMuted(found) : found;
+    });
 }
 
 const maxKernelMessages = 8;
+const kernel: Subject = { kind: 'kernel' };
 
 function listKernelChanges({ baseline, now }: ComparedNode): readonly NodeFinding[] {
-  const pass = (key: string, text: string, kind: Subject['kind'] = 'node'): NodeFinding => ({
-    key,
-    subject: { kind },
-    verdict: 'pass',
-    text,
-    extent: 0,
-  });
+  const about = { subject: { kind: 'node' }, verdict: 'pass', extent: 0 } as const;
+  const pass = (key: string, text: string): NodeFinding => ({ ...about, key, text });
   const [from, to] = [baseline.kernel, now.kernel].map((version) => version?.replace(/-talos$/, ''));
   const added = [...now.kernelMessages].filter(([digest]) => baseline.kernelPatterns?.includes(digest) === false);
   const more = added.length - maxKernelMessages;
   return [
-    ...(from && to && from !== to ? [pass('kernel', `kernel ${from} → ${to}`, 'kernel')] : []),
+    ...(from && to && from !== to ? [{ ...pass('kernel', `kernel ${from} → ${to}`), subject: kernel }] : []),
     ...added
       .slice(0, maxKernelMessages)
       .map(([digest, text]) => pass(`message ${digest}`, `new in the kernel log: ${text.slice(0, 200)}`)),

@@ -22,6 +22,7 @@ export interface SignalInput extends RunContext, SavedSignals {
 }
 
 type Occurrences = readonly RunOccurrence[];
+type Outcome = Pick<RunFinding, 'verdict' | 'waitUntil'>;
 type Scope = SignalInput & StreakSources;
 
 /** One occurrence each of this many subjects is a pattern, too. */
@@ -40,8 +41,6 @@ const briefsByKind: Readonly<Partial<Record<SignalKind, string>>> = {
   unready: 'keeps becoming unready',
 };
 
-type Outcome = Pick<RunFinding, 'verdict' | 'waitUntil'>;
-
 const describePlace = (nodes: readonly string[]): string =>
   nodes.length > 0 ? `on ${formatNameList(nodes)}` : 'since the first node';
 
@@ -56,14 +55,7 @@ const describeRepeats = (found: Occurrences, nodes: readonly string[], scope: Sc
 
 /** @param others - what `found` was compared with */
 function toFinding(found: Occurrences, others: Occurrences, outcome: Outcome, scope: Scope): RunFinding {
-  const {
-    signature,
-    kind,
-    source,
-    subject,
-    text,
-    brief = briefsByKind[kind] ?? 'keeps failing',
-  } = getLast(found).series;
+  const { signature, kind, source, subject, text, brief = briefsByKind[kind] } = getLast(found).series;
   const apps = [...new Set(found.map(({ series }) => series.subject))].filter(Boolean);
   const nodes = [...new Set(found.flatMap(({ series }) => scope.newNodes.get(series.node ?? '')?.name ?? []))];
   const isMany = apps.length > 1;
@@ -75,7 +67,9 @@ function toFinding(found: Occurrences, others: Occurrences, outcome: Outcome, sc
     node,
     ...(node === null && nodes.length > 0 && { failsOn: nodes }),
     text: [joinFirst(apps, 3), text].filter(Boolean).join(': '),
-    brief: isMany ? `${apps.length} applications fail in the same way` : `${subject} ${brief}`.trim(),
+    brief: isMany
+      ? `${apps.length} applications fail in the same way`
+      : `${subject} ${brief ?? 'keeps failing'}`.trim(),
     reason: text,
     extent: 1,
     since: (found.find(({ excuse }) => excuse === null) ?? found[0])?.at,
@@ -158,6 +152,7 @@ function createSources({ signals, knownUntil, logsReadAt, now }: SignalInput): S
   };
 }
 
+const getWeight = ({ kind }: SignalSeries): number => signalKinds.indexOf(kind);
 const getRank = (one: RunFinding): number => Number(one.verdict === 'stop') + Number(isFinalStop(one));
 
 /** Compares the signals of the nodes that have the change with those of the others, and with the time before. */
@@ -169,9 +164,7 @@ export function countSignals(input: SignalInput): readonly RunFinding[] {
     kind !== 'starting' && (node === null || input.newNodes.has(node));
   const heaviestFirst = input.signals
     .filter(({ subject }) => !input.ignored.includes(subject))
-    .sort(
-      (a, b) => signalKinds.indexOf(b.kind) - signalKinds.indexOf(a.kind) || Number(a.times[0]) - Number(b.times[0]),
-    );
+    .sort((a, b) => getWeight(b) - getWeight(a) || Number(a.times[0]) - Number(b.times[0]));
   const found = [...Map.groupBy(heaviestFirst, ({ signature }) => signature).values()]
     .flatMap((all) => (all.some(mayCount) ? judgeSignature(sortOccurrences(all.flatMap(place)), scope) : []))
     .sort((a, b) => getRank(b) - getRank(a));

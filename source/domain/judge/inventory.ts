@@ -62,6 +62,11 @@ function toStaticPodItem({ id, isReady, phase, waiting, lastExit }: StaticPod, n
   };
 }
 
+/** The API server's pod counts as ready whenever its process exists. */
+function toServerItem(server: ApiServerState): NodeItem {
+  return { kind: 'API server', id: 'kube-apiserver', ...(server.kind === 'down' && { problem: server.reason }) };
+}
+
 function toDaemonItem([id, { name, problem, stage, isPulling }]: readonly [string, WorkloadPod]): NodeItem {
   return {
     kind: 'DaemonSet pod',
@@ -87,6 +92,16 @@ export const getKernelDigest = (text: string): string => hashText(getPatternKey(
 
 const maxKernelPatterns = 300;
 
+function toFindingItem(finding: DoctorFinding, bootEnd: number | null | undefined): NodeItem {
+  const { name, text, since, evidence = [], cannotBeMuted } = finding;
+  const isFinal = 'log' in getFindingLink(finding);
+  const quote = isFinal ? evidence[0]?.text : undefined;
+  const problem = quote === undefined || text.includes(quote) ? text : `${text}: ${quote}`;
+  const isInBoot = since != null && bootEnd != null && since <= bootEnd;
+  const isBootError = hasTrait(name, 'logged once') && !cannotBeMuted && isInBoot;
+  return { kind: 'finding', id: getFindingId(finding), name: text, problem, isFinal, isBootError };
+}
+
 function readKernelAndFindings(diagnosed: DiagnosedNode, muted: readonly string[]) {
   const messages = isContainerNode(diagnosed.node)
     ? []
@@ -96,31 +111,7 @@ function readKernelAndFindings(diagnosed: DiagnosedNode, muted: readonly string[
   const findings = checks.flatMap(({ command, findings: all }) =>
     all
       .filter((one) => stopsRun(one) && isProblemFinding(one))
-      .map(
-        (one): NodeItem => ({
-          kind: 'finding',
-          id: getFindingId(one),
-          name: one.text,
-          problem: [
-            one.text,
-            ...('log' in getFindingLink(one)
-              ? (one.evidence ?? [])
-                  .slice(0, 1)
-                  .map(({ text }) => text)
-                  .filter((text) => !one.text.includes(text))
-              : []),
-          ].join(': '),
-          source: command,
-          isFinal: 'log' in getFindingLink(one),
-          isMuted: isFindingMuted(one, muted),
-          isBootError:
-            hasTrait(one.name, 'logged once') &&
-            !one.cannotBeMuted &&
-            one.since != null &&
-            bootEnd != null &&
-            one.since <= bootEnd,
-        }),
-      ),
+      .map((one) => ({ ...toFindingItem(one, bootEnd), source: command, isMuted: isFindingMuted(one, muted) })),
   );
   const warnings = messages.filter(({ level }) => level >= levelNames.indexOf('warning'));
   return {
@@ -171,16 +162,7 @@ export function buildInventory(sources: InventorySources): CurrentInventory {
       ...Object.entries(object?.devices ?? {}).map(([id, amount]) => ({ kind: 'device', id, amount }) as const),
       ...listServices(diagnosed),
       ...getLastList(getDetail('staticPods')).map((pod) => toStaticPodItem(pod, kubernetesName)),
-      // The API server's pod counts as ready whenever its process exists.
-      ...(server
-        ? [
-            {
-              kind: 'API server',
-              id: 'kube-apiserver',
-              ...(server.kind === 'down' && { problem: server.reason }),
-            } as const,
-          ]
-        : []),
+      ...(server ? [toServerItem(server)] : []),
       // During a rollout a node may have two pods of a DaemonSet, and the ready one counts.
       ...[...new Map(daemons.toSorted(([, a], [, b]) => Number(a.problem === null) - Number(b.problem === null)))].map(
         toDaemonItem,

@@ -91,30 +91,24 @@ function findOrigin(streak: Streak, { steps }: RunContext): number | undefined {
 const hasEnded = ({ at, series: { state } }: RunOccurrence): boolean => state?.isFailing === false && state.at >= at;
 
 /** Until when a streak's source would have repeated it, or 0 if its excuse is enough. */
-function getDueAt(streak: Streak, isHeldBack: boolean, context: RunContext): number {
+function getDueAt(streak: Streak, context: RunContext & StreakSources): number {
   const { at, excuse, calmFrom, series } = getLast(streak);
   const { kind, source, state, uptimeMs = 0 } = series;
   const isRepeating = getRhythmMs(streak) > 0 && (at > calmFrom || (source === 'log' && context.now > calmFrom));
   // An outage may explain a crash, but does not prove that it was the cause. A pod that stays down is compared.
   const isSuspect = kind === 'crash' && excuse === 'outage' && uptimeMs >= minUptimeMs;
   const isAwaited = findOrigin(streak, context) !== undefined || isRepeating || isSuspect;
-  return Math.max(
-    isAwaited ? at + getRepeatMs(streak, context) : 0,
-    isAwaited && state?.isFailing ? state.at + 2 * readIntervalsMs.max : 0,
-    isHeldBack && !hasEnded(getLast(streak)) && context.now > calmFrom
-      ? at + throttle.ms + getRepeatMs(streak, context)
-      : 0,
-  );
+  const dueAt = at + getRepeatMs(streak, context);
+  const isHeld = context.now > calmFrom && !hasEnded(getLast(streak)) && context.isHeldBack(getLast(streak));
+  const heldUntil = isHeld ? dueAt + throttle.ms : 0;
+  return isAwaited ? Math.max(dueAt, heldUntil, state?.isFailing ? state.at + 2 * readIntervalsMs.max : 0) : heldUntil;
 }
 
 function hasLasted(streak: Streak, context: RunContext): boolean {
   const { at, calmFrom, series } = getLast(streak);
-  const { times = Number.POSITIVE_INFINITY, lastingMs = context.patienceMs } = limitsByKind[series.kind] ?? {};
+  const { times = Infinity, lastingMs = context.patienceMs } = limitsByKind[series.kind] ?? {};
   const failingAt = series.state?.isFailing && at > calmFrom ? series.state.at : 0;
-  const from = Math.min(
-    Math.max(Number(streak[0]?.at), calmFrom),
-    findOrigin(streak, context) ?? Number.POSITIVE_INFINITY,
-  );
+  const from = Math.min(Math.max(Number(streak[0]?.at), calmFrom), findOrigin(streak, context) ?? Infinity);
   return Math.max(at, failingAt) - from >= lastingMs && (failingAt > 0 || sumOccurrences(streak) >= times);
 }
 
@@ -128,14 +122,15 @@ function mayBeStart([first]: Streak): boolean {
 /** Returns the separate times that it has happened without an excuse, and apart from a start. */
 function listTimes(streaks: readonly Streak[], kind: SignalKind): readonly RunOccurrence[] {
   const later = streaks.filter((streak) => !mayBeStart(streak));
+  if (kind === 'warning') {
+    // Once on each of several nodes is nothing that goes on.
+    const byNode = Map.groupBy(later.map(getLast), ({ series }) => series.node);
+    return [...byNode.values()].sort((a, b) => b.length - a.length)[0] ?? [];
+  }
   const all = sortOccurrences(later.flat());
   // A crash during an outage counts after all if another follows without one.
   const lastAt = kind === 'crash' ? Number(all.findLast(({ excuse }) => excuse === null)?.at) : 0;
-  if (kind !== 'warning')
-    return all.filter(({ excuse, at }) => excuse === null || (excuse === 'outage' && at < lastAt));
-  // Once on each of several nodes is nothing that goes on.
-  const byNode = Map.groupBy(later.map(getLast), ({ series }) => series.node);
-  return [...byNode.values()].sort((a, b) => b.length - a.length)[0] ?? [];
+  return all.filter(({ excuse, at }) => excuse === null || (excuse === 'outage' && at < lastAt));
 }
 
 export interface StreakSources {
@@ -161,7 +156,7 @@ export function weighStreaks(
   if (!limit) return { stops: false, dueAt: 0 };
   const streaks = listStreaks(found, context);
   const open = streaks
-    .map((streak) => ({ streak, dueAt: getDueAt(streak, context.isHeldBack(getLast(streak)), context) }))
+    .map((streak) => ({ streak, dueAt: getDueAt(streak, context) }))
     .filter(({ streak, dueAt }) => context.getReadAt(getLast(streak)) < dueAt);
   const times = listTimes(streaks, kind);
   const count = kind === 'failed' ? sumOccurrences(times) : listIncidents(times).length;
