@@ -175,7 +175,7 @@ describe.skipIf(lacksKubernetes)('the before/after workload comparison, with rea
     await expect.poll(() => podsOn(cluster, 'jobs')).toHaveLength(1);
     const pod = `${podsPath('jobs')}/${(await podsOn(cluster, 'jobs'))[0]?.metadata.name}`;
     await cluster.must('PATCH', `${pod}/status`, { status: { phase: 'Failed' } });
-    const failed = { isReliable: false, failure: expect.objectContaining({ nodes: ['jobs'] }) };
+    const failed = { isReliable: false, isFailing: true, failure: expect.objectContaining({ nodes: ['jobs'] }) };
     await expect.poll(async () => (await read()).cronJobs).toEqual(new Map([['CronJob jobs/backup', failed]]));
   });
 

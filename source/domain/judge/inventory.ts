@@ -95,8 +95,8 @@ const maxKernelPatterns = 300;
 function toFindingItem(finding: DoctorFinding, bootEnd: number | null | undefined): NodeItem {
   const { name, text, since, evidence = [], cannotBeMuted } = finding;
   const isFinal = 'log' in getFindingLink(finding);
-  const quote = isFinal ? evidence[0]?.text : undefined;
-  const problem = quote === undefined || text.includes(quote) ? text : `${text}: ${quote}`;
+  const [quote] = isFinal ? evidence : [];
+  const problem = !quote || text.includes(quote.text) ? text : `${text}: ${quote.text}`;
   const isInBoot = since != null && bootEnd != null && since <= bootEnd;
   const isBootError = hasTrait(name, 'logged once') && !cannotBeMuted && isInBoot;
   return { kind: 'finding', id: getFindingId(finding), name: text, problem, isFinal, isBootError };
