@@ -131,6 +131,7 @@ export const defaultConfigValues: Config = {
     soak: 0,
     steadyTime: 30,
     podWatchTime: 120,
+    startPodsFirst: true,
     testPodNetwork: true,
     jobWaitTime: 900,
     patience: 300,

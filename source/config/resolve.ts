@@ -220,6 +220,7 @@ function settingsFromConfig({ path, config }: LoadedConfig) {
       jobWaitTime: upgrade.jobWaitTime,
       gateAtEnds: upgrade.gateAtEnds,
       podWatchTime: upgrade.podWatchTime,
+      startPodsFirst: upgrade.startPodsFirst,
       testPodNetwork: upgrade.testPodNetwork,
       patience: upgrade.patience,
       order: upgrade.order,

@@ -164,6 +164,10 @@ const upgradeSchema = z.strictObject({
     120,
     'Seconds to watch the first pods that move to an upgraded node, before the next node reboots.',
   ),
+  startPodsFirst: z
+    .boolean()
+    .default(true)
+    .describe("In a drain, start a Deployment's new pod before evicting the old one, and prefer upgraded nodes."),
   testPodNetwork: z
     .boolean()
     .default(true)

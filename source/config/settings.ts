@@ -89,6 +89,7 @@ export interface Settings {
     /** The time that a rebooted node's workloads must stay ready, in seconds. */
     readonly steadyTime: number;
     readonly podWatchTime: number;
+    readonly startPodsFirst: boolean;
     readonly testPodNetwork: boolean;
     readonly jobWaitTime: number;
     readonly gateAtEnds: boolean;

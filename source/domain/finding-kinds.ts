@@ -252,6 +252,7 @@ const rulesByName = {
     causes: [...nodeDownCauses, ...below('pods'), 'pods-unreachable'],
   }),
   cordon: defineKind('notice', 'ignore', 'ignore', 'pause'),
+  'drain-leftover': noticeKind,
   withdrawn: noticeKind,
   unsupported: noticeKind,
   behind: noticeKind,

@@ -1,4 +1,5 @@
 import { toCanonicalHost } from './address.ts';
+import { templateHashLabel, upcomingDrainTaint } from './drain/temporary-changes.ts';
 import { minuteMs } from './duration.ts';
 import { findSchematicId, parseImage } from './image-reference.ts';
 import { getNodeIdentity } from './machine.ts';
@@ -222,11 +223,15 @@ function filterClusterLines(lines: readonly AuditLine[], { clusterKey, names }: 
   return lines.toReversed().filter(isOwn).reverse();
 }
 
+/** A drain's taints and labels are gone when it ends, so they explain nothing later. */
+const isTemporaryChange = ({ what: [method, , change = ''] }: AuditLine): boolean =>
+  method === 'PATCH' && [templateHashLabel, upcomingDrainTaint.key].some((key) => change.startsWith(key));
+
 /** Returns the changes of one cluster with their outcomes, oldest first. */
 export function listPastChanges(lines: readonly AuditLine[], cluster: ClusterSelector): readonly PastChange[] {
   const changes: PastChange[] = [];
   const startIndexes = new Map<string, number>();
-  for (const line of filterClusterLines(lines, cluster)) {
+  for (const line of filterClusterLines(lines, cluster).filter((one) => !isTemporaryChange(one))) {
     const { at, node, machine = null, clusterKey = null } = line;
     // A resumed step ends in another process, so only the command can link an end to its start.
     const command = JSON.stringify([node, line.what]);

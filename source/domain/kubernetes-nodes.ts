@@ -13,6 +13,8 @@ export interface KubernetesMachine {
   readonly changedAt?: number | null;
   /** The keys of the taints that keep pods off it. This is unset if there are none. */
   readonly taints?: readonly string[];
+  /** It has the taint with which a drain makes pods prefer other nodes. */
+  readonly hasDrainTaint?: true;
   /** The devices that it offers to pods, e.g. "nvidia.com/gpu". This is unset if there are none. */
   readonly devices?: readonly string[];
   /** The active conditions such as DiskPressure. This is unset if there are none. */

@@ -46,6 +46,12 @@ export interface KubernetesClient {
    * @throws AppError, including when the signal aborts; the server may still have accepted the change
    */
   readonly patch: (path: string, resource: string, change: object) => Promise<void>;
+  /** The same, but returns the server's refusal (4xx). It is a conflict if the `resourceVersion` is outdated. */
+  readonly tryPatch: (
+    path: string,
+    resource: string,
+    change: object,
+  ) => Promise<{ readonly error: AppError; readonly isConflict: boolean } | null>;
   /**
    * Creates or replaces one object. Returns false if somebody else was faster (409).
    * @throws AppError, including when the signal aborts; the server may still have accepted the change
@@ -109,6 +115,8 @@ function createApiClient(
     serverTime = Date.parse(response.headers.date ?? '') || serverTime;
     return response;
   };
+  const sendPatch = (path: string, value: object) =>
+    send('PATCH', path, { type: 'application/strategic-merge-patch+json', value });
   const toChangeError = (resource: string, { status, text }: ApiResponse): AppError =>
     toChangeRequestError(connection, resource, status, getStatusMessage(text));
   return {
@@ -123,8 +131,16 @@ function createApiClient(
       throw toHttpStatusError(connection, resource, status, getStatusMessage(text));
     },
     async patch(path, resource, value) {
-      const response = await send('PATCH', path, { type: 'application/strategic-merge-patch+json', value });
+      const response = await sendPatch(path, value);
       if (response.status !== 200) throw toChangeError(resource, response);
+    },
+    async tryPatch(path, resource, value) {
+      const response = await sendPatch(path, value);
+      const { status } = response;
+      if (status === 200) return null;
+      const error = toChangeError(resource, response);
+      if (status < 400 || status >= 500 || [401, 408, 429].includes(status)) throw error;
+      return { error, isConflict: status === 409 };
     },
     async write(method, path, resource, value) {
       const response = await send(method, path, { type: 'application/json', value });

@@ -14,6 +14,7 @@ import {
   podObjectSchema,
   toContainerHash,
 } from './pod-object.ts';
+import { findOwner, getReleasedHash } from './pod-owner.ts';
 import { getReadyTransitionTime, listSchema, oneLineSchema, optionalLineSchema } from './schemas.ts';
 
 /** A pod with a negative priority gives way to any other, so a full cluster keeps it waiting by design. */
@@ -139,7 +140,8 @@ export function parseAppPod(item: unknown, aheadMs = 0): AppPod | null {
 export function toAppPod(pod: PodObject, aheadMs: number): AppPod {
   const { metadata, spec, status } = pod;
   const statuses = listContainerStatuses(pod);
-  const owner = metadata.ownerReferences.find(({ controller }) => controller);
+  const owner = findOwner(metadata);
+  const releasedHash = getReleasedHash(metadata);
   const ownerApi = owner?.apiVersion;
   const workload = getWorkloadKey(pod);
   const leavesAt = parseTimestamp(metadata.deletionTimestamp);
@@ -164,6 +166,7 @@ export function toAppPod(pod: PodObject, aheadMs: number): AppPod {
     problem: describeProblem(pod),
     isLeaving: Boolean(metadata.deletionTimestamp),
     ...(leavesAt !== null && { leavesAt: leavesAt - aheadMs }),
+    ...(releasedHash && { releasedHash }),
     isInCrashLoop: statuses.some(isInCrashLoop),
     ...(isFiller(pod) && { isFiller: true }),
     ...(probe && { probe }),

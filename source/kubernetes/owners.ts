@@ -99,7 +99,7 @@ const getApiPath = (version: string): string =>
   `/${version.includes('/') ? 'apis' : 'api'}/${version.split('/').map(encodeURIComponent).join('/')}`;
 
 /** Returns null if the path does not exist. @throws AppError */
-async function readObject<T extends z.ZodType>(api: KubernetesClient, path: string, name: string, schema: T) {
+export async function readObject<T extends z.ZodType>(api: KubernetesClient, path: string, name: string, schema: T) {
   const text = await api.text(path, name);
   if (text === null) return null;
   const { success, data } = schema.safeParse(parseJsonOrUndefined(text));

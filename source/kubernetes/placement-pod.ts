@@ -2,6 +2,7 @@ import { parseTimestamp } from '../domain/age.ts';
 import type { NodeTerms, PlacementPod, PodTerm, SpreadRule } from '../domain/forecast/placement.ts';
 import { type LabelRequirement, matchesLabelSelector } from '../domain/label-selector.ts';
 import type { ListedNamespace, ListedPlacementPod, ListedPodTerm, ListedVolume } from './placement-schemas.ts';
+import { findOwner, getReleasedHash } from './pod-owner.ts';
 
 export interface PodSurroundings {
   /** By claim, "NAMESPACE/NAME". A claim that is unbound or unread has none. */
@@ -18,11 +19,11 @@ const isSidecar = ({ restartPolicy }: Container): boolean => restartPolicy === '
 const listLasting = (spec: Spec) => [...spec.containers, ...spec.initContainers.filter(isSidecar)];
 
 /** As in `resource.PodRequests`: an init container runs beside the sidecars that precede it. */
-function getRequest(spec: Spec, resource: string): number {
+export function getAmount(spec: Spec, resource: string, kind: 'requests' | 'limits' = 'requests'): number {
   const sum = (containers: readonly Container[]): number =>
-    containers.reduce((total, { resources }) => total + (resources?.requests[resource] ?? 0), 0);
+    containers.reduce((total, { resources }) => total + (resources?.[kind][resource] ?? 0), 0);
   const peaks = spec.initContainers.map((one, index, all) => sum([one, ...all.slice(0, index).filter(isSidecar)]));
-  const own = spec.resources?.requests[resource] ?? Math.max(sum(listLasting(spec)), ...peaks);
+  const own = spec.resources?.[kind][resource] ?? Math.max(sum(listLasting(spec)), ...peaks);
   return own + (spec.overhead[resource] ?? 0);
 }
 
@@ -32,7 +33,7 @@ function getRequests({ spec, status }: ListedPlacementPod): PlacementPod['reques
     Object.keys(resources?.requests ?? {}),
   );
   const amounts = [...new Set([...names, ...Object.keys(spec.overhead)])].map(
-    (name) => [name, getRequest(spec, name)] as const,
+    (name) => [name, getAmount(spec, name)] as const,
   );
   return {
     ...Object.fromEntries(
@@ -121,7 +122,7 @@ function findDoubt(pod: ListedPlacementPod, kind: string, around: PodSurrounding
   if (claims.some((claim) => !around.volumes.get(claim))) return 'unknown volume';
   // The scheduler may part the pods, and then only one of them can attach it.
   if (claims.some((claim) => around.sharedClaims.has(claim) && isForOneNode(claim))) return 'shared volume';
-  if (spec.volumes.some(({ ephemeral }) => ephemeral)) return 'needs a new volume';
+  if (spec.volumes.some(({ type }) => type === 'ephemeral')) return 'needs a new volume';
   if (around.namespaces === null) return 'unknown namespaces';
   // An eviction counts against its backoffLimit.
   if (kind === 'Job') return 'its Job may not retry';
@@ -154,7 +155,8 @@ export function toPlacementPod(pod: ListedPlacementPod, owner: string | null, ar
   const { metadata, spec, status } = pod;
   const { namespace, labels } = metadata;
   const name = `${namespace}/${metadata.name}`;
-  const kind = metadata.ownerReferences.find(({ controller }) => controller)?.kind ?? 'Pod';
+  const releasedHash = getReleasedHash(metadata);
+  const kind = releasedHash ? 'ReplicaSet' : (findOwner(metadata)?.kind ?? 'Pod');
   const claims = listClaimNames(pod);
   const toPodTerms = (terms: readonly ListedPodTerm[] = []): readonly PodTerm[] =>
     terms
@@ -173,13 +175,13 @@ export function toPlacementPod(pod: ListedPlacementPod, owner: string | null, ar
     isReady: status?.conditions ?? false,
     isTerminating: Boolean(metadata.deletionTimestamp),
     hasOwner: owner !== null,
-    isDaemon:
-      ['DaemonSet', 'Node'].includes(kind) || metadata.annotations?.['kubernetes.io/config.mirror'] !== undefined,
+    ...(releasedHash && { releasedHash }),
+    isDaemon: ['DaemonSet', 'Node'].includes(kind) || metadata.annotations['kubernetes.io/config.mirror'] !== undefined,
     isPinned: isPinned(pod, kind),
     hasOtherScheduler: (spec.schedulerName ?? 'default-scheduler') !== 'default-scheduler',
     ...(hasPreferences(spec) && { hasPreferences: true }),
-    hasClaims: claims.length > 0 || spec.volumes.some(({ ephemeral }) => ephemeral),
-    ...(spec.volumes.some(({ nfs }) => nfs) && { hasNfsVolume: true }),
+    hasClaims: claims.length > 0 || spec.volumes.some(({ type }) => type === 'ephemeral'),
+    ...(spec.volumes.some(({ type }) => type === 'nfs') && { hasNfsVolume: true }),
     doubt: findDoubt(pod, kind, around),
     ...(!replicatingKinds.includes(kind) && { createdAt: parseTimestamp(metadata.creationTimestamp) }),
     priority: spec.priority ?? 0,

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import type { NodeTerms, PlacementNode } from '../domain/forecast/placement.ts';
+import { isPlainObject } from '../domain/plain-object.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { listSchema, oneLineSchema, optionalLineSchema, quantitySchema, stringRecordSchema } from './schemas.ts';
 
@@ -82,7 +83,7 @@ const podTermsSchema = z
 
 export type ListedPodTerm = z.output<typeof podTermsSchema>['required'][number];
 
-const resourcesSchema = z.object({ requests: amountsSchema }).nullish();
+const resourcesSchema = z.object({ requests: amountsSchema, limits: amountsSchema }).nullish();
 const flagSchema = z.boolean().nullish();
 const securitySchema = z
   .object({
@@ -98,11 +99,33 @@ const containersSchema = listSchema(
     restartPolicy: z.string().nullish(),
     securityContext: securitySchema,
     resources: resourcesSchema,
+    volumeMounts: listSchema(z.object({ name: z.string(), readOnly: flagSchema })),
+    volumeDevices: listSchema(z.object({ name: z.string() })),
     ports: listSchema(
       z.object({ hostPort: z.number().nullish(), hostIP: z.string().nullish(), protocol: z.string().nullish() }),
     ),
   }),
 );
+
+/** Besides its name, a volume has one field, which is named after its type. */
+const volumeSchema = z
+  .looseObject({
+    name: z.string().default(''),
+    persistentVolumeClaim: z.looseObject({ claimName: z.string() }).nullish(),
+    hostPath: z.object({ path: z.string() }).nullish(),
+  })
+  .transform((volume) => {
+    const { name, persistentVolumeClaim, hostPath } = volume;
+    const type = Object.keys(volume).find((key) => key !== 'name' && volume[key]) ?? '';
+    const source = volume[type];
+    return {
+      name,
+      type,
+      isReadOnly: isPlainObject(source) && source.readOnly === true,
+      persistentVolumeClaim,
+      hostPath,
+    };
+  });
 
 const specSchema = z.object({
   nodeName: optionalLineSchema,
@@ -144,14 +167,7 @@ const specSchema = z.object({
       nodeTaintsPolicy: z.string().nullish(),
     }),
   ),
-  volumes: listSchema(
-    z.object({
-      persistentVolumeClaim: z.object({ claimName: z.string() }).nullish(),
-      hostPath: z.object({ path: z.string() }).nullish(),
-      ephemeral: z.object({}).nullish(),
-      nfs: z.object({}).nullish(),
-    }),
-  ),
+  volumes: listSchema(volumeSchema),
 });
 
 export const placementPodSchema = z.object({
@@ -159,7 +175,7 @@ export const placementPodSchema = z.object({
     namespace: oneLineSchema,
     name: oneLineSchema,
     labels: stringRecordSchema,
-    annotations: z.object({ 'kubernetes.io/config.mirror': z.string().optional() }).nullish(),
+    annotations: stringRecordSchema,
     creationTimestamp: z.string().nullish(),
     deletionTimestamp: z.string().nullish(),
     ownerReferences: listSchema(

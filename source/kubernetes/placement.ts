@@ -11,28 +11,9 @@ import {
   placementPodSchema,
   placementVolumeSchema,
 } from './placement-schemas.ts';
+import { getOwnerKey } from './pod-owner.ts';
 import { nodesListRequest, podsListRequest, readResourceList } from './read-kubernetes.ts';
-import { readSuccessorRules } from './successor-rules.ts';
-
-interface OwnedMetadata {
-  readonly namespace: string;
-  readonly labels?: { readonly 'pod-template-hash'?: string | null | undefined } | null | undefined;
-  readonly ownerReferences: readonly {
-    readonly kind: string;
-    readonly name: string;
-    readonly controller?: boolean | null | undefined;
-  }[];
-}
-
-/** "KIND NAMESPACE/NAME" of the pod's controller, or of that one's Deployment. Null if it has none. */
-export function getOwnerKey({ namespace, labels, ownerReferences }: OwnedMetadata): string | null {
-  const owner = ownerReferences.find(({ controller }) => controller);
-  if (!owner) return null;
-  const hash = `-${labels?.['pod-template-hash']}`;
-  if (owner.kind === 'ReplicaSet' && owner.name.endsWith(hash))
-    return `Deployment ${namespace}/${owner.name.slice(0, -hash.length)}`;
-  return `${owner.kind} ${namespace}/${owner.name}`;
-}
+import { type ForecastOptions, readSuccessorRules } from './successor-rules.ts';
 
 const parseWithBoth = <A extends z.ZodType, B extends z.ZodType>(first: A, second: B) =>
   z
@@ -85,14 +66,14 @@ const readSlices = (api: KubernetesClient) =>
 /**
  * Lists pods and nodes once, for both the caller's schemas and the forecast. Volumes and namespaces are read only if a
  * pod depends on them, and if that fails, its forecast is unknown.
- * @param isForForecast - also reads what may keep a pod from being replaced, and which pods serve each Service
+ * @param forecast - if given, it also reads what may keep a pod from being replaced, and which pods serve each Service
  * @throws AppError if the pods or nodes cannot be read
  */
 export async function readPodsAndNodes<P extends z.ZodType, N extends z.ZodType>(
   api: KubernetesClient,
   podSchema: P,
   nodeSchema: N,
-  isForForecast = false,
+  forecast?: ForecastOptions,
 ): Promise<{ pods: readonly z.output<P>[]; nodes: readonly z.output<N>[]; placement: Placement }> {
   const [nodes, pods] = await Promise.all([
     readNodes(api, nodeSchema),
@@ -103,7 +84,9 @@ export async function readPodsAndNodes<P extends z.ZodType, N extends z.ZodType>
     .filter(({ status }) => !['Succeeded', 'Failed'].includes(status?.phase ?? ''));
   const around = await readSurroundings(api, unfinished);
   const placed = new Map(unfinished.map((pod) => [toPlacementPod(pod, getOwnerKey(pod.metadata), around), pod]));
-  const [addRules, slices] = isForForecast ? await Promise.all([readSuccessorRules(api, placed), readSlices(api)]) : [];
+  const [addRules, slices] = forecast
+    ? await Promise.all([readSuccessorRules(api, placed, around, forecast), readSlices(api)])
+    : [];
   return {
     pods: pods.map(([pod]) => pod),
     nodes: nodes.map(([node]) => node),

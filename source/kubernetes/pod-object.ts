@@ -1,7 +1,8 @@
 import * as z from 'zod';
+import { releasedHashAnnotation } from '../domain/drain/temporary-changes.ts';
 import { sanitizeMessage } from '../text/sanitize.ts';
 import { probeFields } from './http-probe.ts';
-import { getOwnerKey } from './placement.ts';
+import { findOwner, getOwnerKey } from './pod-owner.ts';
 import { conditionsSchema, listSchema, oneLineSchema, optionalLineSchema, quantitySchema } from './schemas.ts';
 
 const messageSchema = z
@@ -45,6 +46,7 @@ export const podObjectSchema = z.object({
     name: oneLineSchema,
     uid: z.string().nullish(),
     labels: z.object({ 'pod-template-hash': z.string().nullish() }).nullish(),
+    annotations: z.object({ [releasedHashAnnotation]: optionalLineSchema }).nullish(),
     creationTimestamp: z.string().nullish(),
     deletionTimestamp: z.string().nullish(),
     ownerReferences: listSchema(
@@ -89,7 +91,7 @@ export type PodObject = z.output<typeof podObjectSchema>;
 
 /** Null for a pod that nobody keeps running, and for a static pod, which Talos reports. */
 export function getWorkloadKey({ metadata, spec }: PodObject): string | null {
-  const owner = metadata.ownerReferences.find(({ controller }) => controller);
+  const owner = findOwner(metadata);
   if (!owner || ['Job', 'Node'].includes(owner.kind)) return null;
   // A virtual machine's pod never restarts, but is meant to stay.
   if ((spec?.restartPolicy ?? 'Always') !== 'Always' && owner.kind !== 'VirtualMachineInstance') return null;

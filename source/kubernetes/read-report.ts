@@ -1,3 +1,4 @@
+import { withoutPassableBudgets } from '../domain/drain/moves.ts';
 import { buildDisruptionReport } from '../domain/preflight/disruptions.ts';
 import type { KubernetesReport } from '../domain/preflight/survey.ts';
 import { withVirtualMachines } from '../domain/preflight/virtual-machines.ts';
@@ -9,16 +10,21 @@ import { getFromPods } from './pod-proxy.ts';
 import { budgetsListRequest, readResourceList } from './read-kubernetes.ts';
 import { nodeSchema, podSchema } from './schemas.ts';
 import { discoverApiGroups, readKnownStorageSystems, toDiscoveryFailure } from './storage-systems.ts';
+import type { ForecastOptions } from './successor-rules.ts';
 
 /**
  * Reads the nodes, pods and disruption budgets that a drain depends on, then the storage systems and other add-ons.
  * @param kubeconfig - the output of `talosctl kubeconfig`, which is never stored
  * @throws AppError with a remedy and without secrets
  */
-export function readKubernetesReport(kubeconfig: string, limits: ApiRequestOptions): Promise<KubernetesReport> {
+export function readKubernetesReport(
+  kubeconfig: string,
+  limits: ApiRequestOptions,
+  forecast: ForecastOptions = { startsPodsFirst: true },
+): Promise<KubernetesReport> {
   return withKubernetesClient(kubeconfig, limits, async (api) => {
     const [{ nodes, pods, placement }, budgetItems, discovery] = await Promise.all([
-      readPodsAndNodes(api, podSchema, nodeSchema, true),
+      readPodsAndNodes(api, podSchema, nodeSchema, forecast),
       readResourceList(api, budgetsListRequest),
       // Discovery may fail without failing the report. The state of the storage is then unknown.
       discoverApiGroups(api).catch(toDiscoveryFailure),
@@ -38,7 +44,7 @@ export function readKubernetesReport(kubeconfig: string, limits: ApiRequestOptio
     );
     return {
       ...withVirtualMachines(
-        { ...buildDisruptionReport(core), placement: { ...placement, budgets: budgetItems } },
+        withoutPassableBudgets({ ...buildDisruptionReport(core), placement: { ...placement, budgets: budgetItems } }),
         instances,
         pods,
       ),

@@ -1,10 +1,12 @@
 import * as z from 'zod';
 import { isIpAddress } from '../domain/address.ts';
 import { parseTimestamp } from '../domain/age.ts';
+import { isUpcomingDrainTaint } from '../domain/drain/temporary-changes.ts';
 import type { KubernetesMachine } from '../domain/kubernetes-nodes.ts';
 import type { LabelSelector } from '../domain/label-selector.ts';
 import type { DisruptionBudget, LabelledNode, Pod } from '../domain/preflight/disruptions.ts';
 import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
+import { findOwner } from './pod-owner.ts';
 
 /** Names and other short strings are sanitised because they are displayed. */
 export const oneLineSchema = z.string().transform(sanitizeLine);
@@ -148,6 +150,7 @@ export const machineSchema = z
       ...(changedAt === null ? {} : { changedAt }),
       ...(problems.length > 0 && { problems }),
       ...(taints.length > 0 && { taints: [...new Set(taints)] }),
+      ...(spec?.taints.some(isUpcomingDrainTaint) && { hasDrainTaint: true }),
       ...(devices.length > 0 && { devices }),
     };
   });
@@ -184,7 +187,7 @@ export const podSchema = z
     status: z.object({ phase: oneLineSchema.nullish(), conditions: conditionsSchema }).nullish(),
   })
   .transform(({ metadata, spec, status }): Pod => {
-    const controller = metadata.ownerReferences.find((owner) => owner.controller)?.kind ?? null;
+    const controller = findOwner(metadata)?.kind ?? null;
     const graceSeconds = spec?.terminationGracePeriodSeconds ?? defaultGraceSeconds;
     return {
       namespace: metadata.namespace,

@@ -4,6 +4,7 @@ import type { PlacementPod } from '../domain/forecast/placement.ts';
 import { harmWeights } from '../domain/forecast/types.ts';
 import { matchesLabelSelector } from '../domain/label-selector.ts';
 import type { KubernetesClient } from './api.ts';
+import type { PodSurroundings } from './placement-pod.ts';
 import {
   type ListedPlacementPod,
   placementNamespaceSchema,
@@ -12,6 +13,7 @@ import {
 } from './placement-schemas.ts';
 import { readResourceList } from './read-kubernetes.ts';
 import { listSchema, quantitySchema, stringRecordSchema } from './schemas.ts';
+import { assessSurge, deploymentSchema, getDeploymentKey } from './surge-rules.ts';
 
 const nameSchema = z.object({ namespace: z.string(), name: z.string() });
 const amountsSchema = z.record(z.string(), quantitySchema).default({});
@@ -78,10 +80,20 @@ const isExceeded = ({ status }: z.output<typeof quotaSchema>): boolean =>
     ([name, hard]) => podQuotaPattern.test(name) && Number(status?.used[name]) > Number(hard),
   );
 
-function createHarmScale(
-  placed: ReadonlyMap<PlacementPod, ListedPlacementPod>,
-  services: readonly z.output<typeof serviceSchema>[],
-) {
+type Service = z.output<typeof serviceSchema>;
+
+function createServiceLookup(services: readonly Service[]): (pod: PlacementPod) => readonly Service[] {
+  const byNamespace = Map.groupBy(
+    services.filter(({ spec }) => Object.keys(spec.selector).length > 0),
+    ({ metadata }) => metadata.namespace,
+  );
+  return ({ namespace, labels }) =>
+    (byNamespace.get(namespace) ?? []).filter(({ spec }) =>
+      matchesLabelSelector({ matchLabels: spec.selector, matchExpressions: [] }, labels),
+    );
+}
+
+function createHarmScale(placed: ReadonlyMap<PlacementPod, ListedPlacementPod>) {
   // A CSI driver registers there. Its namespace is the storage system's, unless everything else is in it too.
   const isDriver = ({ spec }: ListedPlacementPod): boolean =>
     spec.volumes.some(({ hostPath }) => hostPath?.path.includes('/plugins_registry'));
@@ -91,14 +103,7 @@ function createHarmScale(
       .map(({ metadata }) => metadata.namespace)
       .filter((one) => !['kube-system', 'default'].includes(one)),
   );
-  const byNamespace = Map.groupBy(
-    services.filter(({ spec }) => Object.keys(spec.selector).length > 0),
-    ({ metadata }) => metadata.namespace,
-  );
-  return ({ namespace, labels, hostPorts, hasClaims }: PlacementPod): number | undefined => {
-    const own = (byNamespace.get(namespace) ?? []).filter(({ spec }) =>
-      matchesLabelSelector({ matchLabels: spec.selector, matchExpressions: [] }, labels),
-    );
+  return ({ namespace, hostPorts, hasClaims }: PlacementPod, own: readonly Service[]): number | undefined => {
     if (own.some(({ spec }) => spec.type === 'LoadBalancer' || spec.type === 'NodePort'))
       return harmWeights.takesOutsideTraffic;
     if (ofStorage.has(namespace)) return harmWeights.storageDaemon;
@@ -108,19 +113,34 @@ function createHarmScale(
   };
 }
 
+export interface ForecastOptions {
+  /** `upgrade.startPodsFirst` */
+  readonly startsPodsFirst: boolean;
+}
+
 /**
  * Reads what decides whether an evicted pod gets a successor at all, and how much that matters. Returns a function that adds it to a pod.
- * A list that cannot be read adds no doubt.
+ * A list that cannot be read adds no doubt, but lets no new pod start first.
  */
-export async function readSuccessorRules(api: KubernetesClient, placed: ReadonlyMap<PlacementPod, ListedPlacementPod>) {
+export async function readSuccessorRules(
+  api: KubernetesClient,
+  placed: ReadonlyMap<PlacementPod, ListedPlacementPod>,
+  { volumes }: PodSurroundings,
+  { startsPodsFirst }: ForecastOptions,
+) {
+  let canSurge = startsPodsFirst;
   const pods = [...placed.keys()];
   const list = <T extends z.ZodType>(group: string, resource: string, item: T): Promise<readonly z.output<T>[]> =>
-    readResourceList(api, { path: `${group}/${resource}`, resource, fieldSelector: null, item }).catch(() => []);
-  const [namespaces, services, quotas, sets, ...configurations] = await Promise.all([
+    readResourceList(api, { path: `${group}/${resource}`, resource, fieldSelector: null, item }).catch(() => {
+      canSurge = false;
+      return [];
+    });
+  const [namespaces, services, quotas, sets, deployments, ...configurations] = await Promise.all([
     list('/api/v1', 'namespaces', placementNamespaceSchema),
     list('/api/v1', 'services', serviceSchema),
     list('/api/v1', 'resourcequotas', quotaSchema),
     list('/apis/apps/v1', 'statefulsets', statefulSetSchema),
+    startsPodsFirst ? list('/apis/apps/v1', 'deployments', deploymentSchema) : [],
     ...['validating', 'mutating'].map((kind) =>
       list(
         '/apis/admissionregistration.k8s.io/v1',
@@ -130,7 +150,10 @@ export async function readSuccessorRules(api: KubernetesClient, placed: Readonly
     ),
   ]);
   const guards = configurations.flat().flatMap(({ webhooks }) => webhooks.filter(canRefusePods));
-  const getWeight = createHarmScale(placed, services);
+  const getWeight = createHarmScale(placed);
+  const listServices = createServiceLookup(services);
+  const deploymentsByKey = new Map(deployments.map((one) => [getDeploymentKey(one), one]));
+  const quotasByNamespace = Map.groupBy(quotas, ({ metadata }) => metadata.namespace);
   function listServers({ clientConfig: { service } }: Webhook): readonly string[] | null {
     const matchLabels = services.find(({ metadata }) => isDeepStrictEqual(metadata, service))?.spec.selector ?? {};
     if (Object.keys(matchLabels).length === 0) return null;
@@ -153,7 +176,16 @@ export async function readSuccessorRules(api: KubernetesClient, placed: Readonly
 
   return (pod: PlacementPod, listed: ListedPlacementPod): PlacementPod => {
     const labels = labelsByNamespace.get(pod.namespace) ?? {};
-    const weight = getWeight(pod);
+    const own = listServices(pod);
+    const weight = getWeight(pod, own);
+    const surge =
+      canSurge &&
+      assessSurge(pod, listed, {
+        volumes,
+        deployment: deploymentsByKey.get(pod.workload),
+        selectors: own.map(({ spec }) => spec.selector),
+        quotas: quotasByNamespace.get(pod.namespace)?.flatMap(({ status }) => status ?? []) ?? [],
+      });
     const isInsecure = breaksPodSecurity(listed, labels['pod-security.kubernetes.io/enforce']);
     const refusal = isInsecure
       ? 'Pod Security may refuse it'
@@ -168,6 +200,7 @@ export async function readSuccessorRules(api: KubernetesClient, placed: Readonly
       ...pod,
       doubt: refusal ?? pod.doubt,
       ...(weight && { weight }),
+      ...(surge && { surge }),
       ...(ordered.has(pod.workload) && { isOrdered: true }),
       ...(webhooks.length > 0 && { webhooks }),
     };

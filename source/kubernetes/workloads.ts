@@ -173,7 +173,8 @@ export function readWorkloads(
     );
     let explained = 0;
     const workloads = keys.map(async (key): Promise<readonly [string, Workload]> => {
-      const own = groups.get(key) ?? [];
+      const own = groups.get(key)?.filter(({ releasedHash }) => !releasedHash) ?? [];
+      const old = groups.get(key)?.find(({ releasedHash, problem }) => releasedHash && problem === null);
       const readyOn = own.filter(({ problem }) => problem === null).map(({ node }) => node);
       const isShort =
         readyOn.length < (baseline[key] ?? 0) || daemonNodes.get(key)?.some((node) => !readyOn.includes(node));
@@ -188,7 +189,12 @@ export function readWorkloads(
       ]);
       return [
         key,
-        { ...owner, ownerApi, pods: own.map((pod, index) => toWorkloadPod(pod, getClockLead(api), events[index])) },
+        {
+          ...owner,
+          ...(old && { oldPodOn: old.node }),
+          ownerApi,
+          pods: own.map((pod, index) => toWorkloadPod(pod, getClockLead(api), events[index])),
+        },
       ];
     });
     return {

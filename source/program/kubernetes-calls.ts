@@ -2,7 +2,7 @@ import type { ActionDependencies } from '../state/actions/options.ts';
 import type { HandlerOptions } from '../state/run/effect-handlers.ts';
 import { type Transport, withDialer } from './transport.ts';
 
-export type KubernetesCalls = Pick<ActionDependencies, 'listNodes' | 'deleteNode' | 'readKubernetes'> &
+export type KubernetesCalls = Pick<ActionDependencies, 'listNodes' | 'deleteNode' | 'readKubernetes' | 'moves'> &
   Pick<
     HandlerOptions,
     | 'setCordon'
@@ -21,11 +21,15 @@ const importChanges = () => import('../kubernetes/change-nodes.ts');
 const importReader = () => import('../kubernetes/read-kubernetes.ts');
 const importVolumes = () => import('../kubernetes/attached-volumes.ts');
 const importWorkloads = () => import('../kubernetes/workloads.ts');
+const importMoves = () => import('../kubernetes/move-pods.ts');
 const importLease = () => import('../kubernetes/lease.ts');
 const importReadyz = () => import('../kubernetes/readyz.ts');
 
-/** Returns the calls to the Kubernetes API, which go through the jump host if there is one. */
-export function createKubernetesCalls(transport: Transport): KubernetesCalls {
+/**
+ * Returns the calls to the Kubernetes API, which go through the jump host if there is one.
+ * @param startsPodsFirst - `upgrade.startPodsFirst`, which a forecast depends on
+ */
+export function createKubernetesCalls(transport: Transport, startsPodsFirst = false): KubernetesCalls {
   const dialed = <L extends object>(limits: L) => withDialer(transport, limits);
   return {
     listNodes: async (kubeconfig, limits) => (await importChanges()).listNodes(kubeconfig, dialed(limits)),
@@ -36,7 +40,18 @@ export function createKubernetesCalls(transport: Transport): KubernetesCalls {
     evictPods: async (kubeconfig, name, limits, ...rest) =>
       (await importChanges()).evictPods(kubeconfig, name, dialed(limits), ...rest),
     readKubernetes: async (kubeconfig, limits) =>
-      (await import('../kubernetes/read-report.ts')).readKubernetesReport(kubeconfig, dialed(limits)),
+      (await import('../kubernetes/read-report.ts')).readKubernetesReport(kubeconfig, dialed(limits), {
+        startsPodsFirst,
+      }),
+    moves: {
+      isEnabled: startsPodsFirst,
+      read: async (kubeconfig, namespaces, limits) =>
+        (await importMoves()).readMoves(kubeconfig, namespaces, dialed(limits)),
+      release: async (kubeconfig, pod, limits) => (await importMoves()).releasePod(kubeconfig, pod, dialed(limits)),
+      restore: async (kubeconfig, pod, limits) => (await importMoves()).restorePod(kubeconfig, pod, dialed(limits)),
+      setTaints: async (kubeconfig, nodes, isWanted, limits) =>
+        (await importMoves()).setUpcomingDrainTaints(kubeconfig, nodes, isWanted, dialed(limits)),
+    },
     readStorage: async (kubeconfig, limits) => (await importReader()).readStorageSystems(kubeconfig, dialed(limits)),
     listDetaching: async (kubeconfig, name, limits) =>
       (await importVolumes()).listDetachingVolumes(kubeconfig, name, dialed(limits)),

@@ -49,6 +49,8 @@ type NodeAction =
   | PowerDownAction
   | EvictAction
   | EvictPodAction
+  | ReleasePodAction
+  | TaintAction
   | ForfeitLeaderAction
   | ServiceAction
   | HealthTimeoutAction
@@ -97,6 +99,22 @@ interface EvictPodAction {
   readonly node: string;
   /** This has the form `NAMESPACE/NAME`. */
   readonly evictedPod: string;
+}
+
+/** Records that an application's pod was taken from its ReplicaSet, or given back. */
+interface ReleasePodAction {
+  readonly at: number;
+  readonly node: string;
+  /** This has the form `NAMESPACE/NAME`. */
+  readonly releasedPod: string;
+  readonly isReleased: boolean;
+}
+
+/** Records that a drain has made pods prefer other nodes, or has ended that. */
+interface TaintAction {
+  readonly at: number;
+  readonly node: string;
+  readonly isTainted: boolean;
 }
 
 /** Records that the machine's etcd member gave up its leadership. */

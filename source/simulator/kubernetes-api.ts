@@ -4,7 +4,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { AddressInfo } from 'node:net';
 import { stringify } from 'yaml';
 import type { RecordedAction } from './actions.ts';
-import { findApplicationOwner } from './applications/objects.ts';
+import { toReleaseAction, toTaintAction } from './applications/moves.ts';
 import { buildNodeObject, listEvictablePods, objectListersByPath } from './kubernetes-objects.ts';
 import { serveWatch } from './kubernetes-watch.ts';
 import { appendAction, createActionReader, getPracticePaths, readScenario } from './practice-folder.ts';
@@ -175,7 +175,7 @@ function routeRequest(
 ): ApiResponse {
   const url = new URL(path ?? '/', 'http://127.0.0.1');
   if (url.pathname.includes('/kube-system/leases')) return handleLease(method, url, world, record);
-  if (method === 'PATCH') return handleNodePatch(url.pathname, body, world, record);
+  if (method === 'PATCH') return handlePatch(url.pathname, body, world, record);
   if (method === 'DELETE') return handleNodeDelete(url.pathname, world, record);
   if (method === 'POST') return handleEviction(url.pathname, world, record);
   const list = Object.hasOwn(objectListersByPath, url.pathname) ? objectListersByPath[url.pathname] : undefined;
@@ -186,7 +186,7 @@ function routeRequest(
     );
   if (!list && url.pathname.startsWith('/api/v1/nodes/')) {
     const state = findNodeByPath(url.pathname, world);
-    return 'code' in state ? state : { code: 200, value: buildNodeObject(state) };
+    return 'code' in state ? state : { code: 200, value: buildNodeObject(state, world) };
   }
   // The metrics show no requests for APIs that a newer Kubernetes removes.
   if (url.pathname === '/metrics') return { code: 200, value: 'apiserver_audit_event_total 0\n' };
@@ -204,8 +204,29 @@ function buildApiGroupList(world: World): object {
   return { kind: 'APIGroupList', apiVersion: 'v1', groups };
 }
 
+/** Returns one namespace's part of a list, or one object of it. */
+function readNamespaced(world: World, path: string, query: URLSearchParams): object | undefined {
+  const [, api, namespace, resource, name] = /^(.+)\/namespaces\/([^/]+)\/([^/]+)(?:\/([^/]+))?$/.exec(path) ?? [];
+  const all = objectListersByPath[`${api}/${resource}`]?.(world) as
+    | readonly { readonly metadata: Record<string, unknown> }[]
+    | undefined;
+  const own = all?.filter(({ metadata }) => metadata.namespace === namespace);
+  return name === undefined ? own && paginateList(own, query) : own?.find(({ metadata }) => metadata.name === name);
+}
+
+const handlePatch: typeof handlePodPatch = (path, ...rest) =>
+  (path.includes('/pods/') ? handlePodPatch : handleNodePatch)(path, ...rest);
+
+function handlePodPatch(path: string, body: string, world: World, record: RequestContext['record']): ApiResponse {
+  const id = path.replace('/api/v1/namespaces/', '').replace('/pods/', '/');
+  const action = toReleaseAction(world, id, parseBody(body));
+  if (!action) return createErrorResponse(400, 'the practice cluster only patches the hash label of an application');
+  record(action);
+  return { code: 200, value: {} };
+}
+
 function readGroupResource({ pathname, searchParams }: URL, world: World): ApiResponse {
-  const value = findApplicationOwner(world, pathname) ?? findInstanceStatus(world, pathname);
+  const value = findInstanceStatus(world, pathname) ?? readNamespaced(world, pathname, searchParams);
   if (value) return { code: 200, value };
   const [, group, version, resource = ''] = /^\/apis\/([^/]+)\/([^/]+)\/([^/]+)$/.exec(pathname) ?? [];
   const api = `${group}/${version}`;
@@ -222,8 +243,14 @@ function readGroupResource({ pathname, searchParams }: URL, world: World): ApiRe
 function handleNodePatch(path: string, body: string, world: World, record: RequestContext['record']): ApiResponse {
   const state = findNodeByPath(path, world);
   if ('code' in state) return state;
+  const taint = toTaintAction(world, state.node.address, parseBody(body));
+  if (taint) {
+    record(taint);
+    return { code: 200, value: buildNodeObject(state) };
+  }
   const requested = parseUnschedulable(body);
-  if (requested === undefined) return createErrorResponse(400, 'the practice cluster patches spec.unschedulable alone');
+  if (requested === undefined)
+    return createErrorResponse(400, 'the practice cluster patches spec.unschedulable and spec.taints alone');
   const { address: node } = state.node;
   record(requested ? { at: world.now, fault: 'cordoned', node } : { at: world.now, clear: 'cordoned', node });
   return { code: 200, value: buildNodeObject({ ...state, cordoned: requested === true }) };
@@ -268,15 +295,18 @@ function handleEviction(path: string, world: World, record: RequestContext['reco
   return createErrorResponse(404, `pods "${name ?? ''}" not found`);
 }
 
-/** Returns undefined if the patch does not set that field to a boolean or null. */
-function parseUnschedulable(body: string): boolean | null | undefined {
+function parseBody(body: string): unknown {
   try {
-    const { spec } = JSON.parse(body) as { spec?: { unschedulable?: unknown } };
-    const requested = spec?.unschedulable;
-    return requested === null || typeof requested === 'boolean' ? requested : undefined;
+    return JSON.parse(body);
   } catch {
     return undefined;
   }
+}
+
+/** Returns undefined if the patch does not set that field to a boolean or null. */
+function parseUnschedulable(body: string): boolean | null | undefined {
+  const requested = (parseBody(body) as { spec?: { unschedulable?: unknown } } | null | undefined)?.spec?.unschedulable;
+  return requested === null || typeof requested === 'boolean' ? requested : undefined;
 }
 
 /** Filters pods by node name. A selector by phase treats them all as running. */

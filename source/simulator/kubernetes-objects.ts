@@ -1,14 +1,17 @@
+import { upcomingDrainTaint } from '../domain/drain/temporary-changes.ts';
 import {
   buildCrashLoopStatus,
   getAllocatableDevices,
   listApplicationOwners,
   listApplicationPodObjects,
+  listApplicationReplicaSets,
   listApplicationSlices,
   listDrainedApplicationPods,
   listLocalClaims,
   listLocalVolumes,
 } from './applications/objects.ts';
 import { doApplicationsCrash, hasNewTalosVersion } from './applications/runtime.ts';
+import { listTaintedNodes } from './applications/schedule.ts';
 import { listSimulatedContainers, type SimulatedContainer } from './containers.ts';
 import { isFaultActive } from './faults.ts';
 import { inventKernelVersion } from './kernel-log-file.ts';
@@ -22,11 +25,17 @@ import {
 } from './storage/objects.ts';
 import type { NodeState, World } from './world-state.ts';
 
+/** A forecast reads these too. */
+const emptyListPaths = [
+  ...['namespaces', 'services', 'resourcequotas'].map((resource) => `/api/v1/${resource}`),
+  ...['validating', 'mutating'].map((kind) => `/apis/admissionregistration.k8s.io/v1/${kind}webhookconfigurations`),
+];
+
 /** The objects have the same form as in the real Kubernetes API, but only the fields that talos-tui reads. */
 export const objectListersByPath: Readonly<Record<string, (world: World) => readonly object[]>> = {
   '/api/v1/events': listWarningEvents,
   '/api/v1/nodes': (world) => [
-    ...listRegisteredNodes(world).map(buildNodeObject),
+    ...listRegisteredNodes(world).map((state) => buildNodeObject(state, world)),
     ...listRegisteredNodes(world).flatMap(listStaleNodeObjects),
   ],
   '/api/v1/pods': (world) => [
@@ -40,6 +49,8 @@ export const objectListersByPath: Readonly<Record<string, (world: World) => read
       (world: World) => listApplicationOwners(world, resource),
     ]),
   ),
+  '/apis/apps/v1/replicasets': listApplicationReplicaSets,
+  ...Object.fromEntries(emptyListPaths.map((path) => [path, () => []])),
   '/api/v1/persistentvolumeclaims': (world) => [...listLocalClaims(world), ...listVolumeClaims(world)],
   '/api/v1/persistentvolumes': (world) => [...listLocalVolumes(world), ...listPersistentVolumes(world)],
   '/apis/discovery.k8s.io/v1/endpointslices': (world) => listApplicationSlices(world, isNodeReady),
@@ -64,7 +75,7 @@ function buildReadyCondition(state: NodeState): object {
   return { type: 'Ready', status: isNodeReady(state) ? 'True' : 'False', lastTransitionTime };
 }
 
-export function buildNodeObject(state: NodeState): object {
+export function buildNodeObject(state: NodeState, world?: World): object {
   const { hostname, cordoned, node } = state;
   const labels = {
     'kubernetes.io/hostname': hostname,
@@ -73,7 +84,10 @@ export function buildNodeObject(state: NodeState): object {
   };
   return {
     metadata: { name: hostname, labels },
-    spec: cordoned ? { unschedulable: true } : {},
+    spec: {
+      ...(cordoned && { unschedulable: true }),
+      ...(world && listTaintedNodes(world, world.now).includes(hostname) && { taints: [upcomingDrainTaint] }),
+    },
     status: {
       conditions: [buildReadyCondition(state)],
       allocatable: {

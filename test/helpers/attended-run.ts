@@ -74,11 +74,13 @@ export async function attendRun(
       await until((run) => listAvailableChoices(run).includes(choice));
       program.runner.choose(choice);
     },
+    /** From this moment, nothing is journaled. */
+    kill: () => void program.close(),
     /** Kills talos-tui, and starts it again ten seconds later. */
-    async restart(): Promise<void> {
+    async restart(next?: AttendOptions['handlers']): Promise<void> {
       await passUntil(program.close());
       await vi.advanceTimersByTimeAsync(10_000);
-      program = lab.open();
+      program = lab.open(next);
       program.runner.open(plan.clusterId);
       await lab.until(() => program.runner.getState().kind === 'ours', 'resumed');
     },

@@ -27,6 +27,7 @@ import { callText } from './fake-runner.ts';
 import { type FeedLab, startLab } from './feed-lab.ts';
 import { finishFileWork } from './finish-file-work.ts';
 import { openGate } from './gate.ts';
+import { noMoves } from './moves.ts';
 import { releases } from './releases.ts';
 import { choices } from './upgrade.ts';
 import { workloadReading } from './workloads.ts';
@@ -105,10 +106,7 @@ export interface OpenHandlers {
 export function openHandlers(
   { store, feed, runner, client: shared }: FeedLab,
   folder: string,
-  options: Partial<HandlerOptions> &
-    Partial<Pick<ConfigPreparerOptions, 'editedText'>> & {
-      readonly readKubernetes?: () => Promise<KubernetesReport>;
-    } = {},
+  options: Partial<HandlerOptions> & Partial<Pick<ConfigPreparerOptions, 'editedText'>> = {},
 ): OpenHandlers {
   const { readKubernetes = async () => report, client = shared } = options;
   const { releases: table = releases } = options;
@@ -157,9 +155,12 @@ export function openHandlers(
     talosconfig: '/home/me/.talos/config',
     setCordon: async () => {},
     evictPods: async () => [],
+    readKubernetes,
+    moves: noMoves,
     listNamespaces: async () => [],
     listDetaching: async () => [],
-    readStorage: async () => (await readKubernetes()).storage ?? [],
+    readStorage: async () =>
+      (await readKubernetes('', { signal: new AbortController().signal, timeoutMs: 0 })).storage ?? [],
     readWorkloads: async () => workloadReading(),
     changeGate: openGate(),
     readCordons: async () => [],

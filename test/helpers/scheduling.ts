@@ -102,12 +102,57 @@ export async function readPlacementOf(
   objects: readonly CoreObject[],
   onList?: (resource: string) => void,
   isForForecast = onList === undefined,
+  startsPodsFirst = false,
 ): Promise<Placement> {
   async function get(path: string) {
     const resource = /\/(\w+)\?/.exec(path)?.[1] ?? path;
     onList?.(resource);
     return { items: objects.filter((one) => getResourceName(one) === resource) };
   }
-  return (await readPodsAndNodes({ get } as unknown as KubernetesClient, z.unknown(), z.unknown(), isForForecast))
-    .placement;
+  return (
+    await readPodsAndNodes(
+      { get } as unknown as KubernetesClient,
+      z.unknown(),
+      z.unknown(),
+      isForForecast ? { startsPodsFirst } : undefined,
+    )
+  ).placement;
 }
+
+export const templateHash = '5d8f';
+
+/** A pod of a Deployment. "web-1" belongs to "web". */
+export function deployedPod(name: string, nodeName: string | null, spec: object = {}, metadata: object = {}) {
+  const app = name.replace(/-\d+$/, '');
+  const labels = { app, 'pod-template-hash': templateHash };
+  return podObject(name, nodeName, spec, {
+    labels,
+    ...controlledBy('ReplicaSet', `${app}-${templateHash}`),
+    ...metadata,
+  });
+}
+
+/** The metadata of a pod that a drain has taken from its ReplicaSet. */
+export const releasedFrom = (app: string) => ({
+  labels: { app },
+  annotations: { 'talos-tui/pod-template-hash': templateHash },
+  ownerReferences: [{ kind: 'Deployment', name: app, uid: app }],
+});
+
+/** With the default strategy, and all its pods ready. */
+export const deploymentObject = (name: string, replicas = 1, { metadata = {}, spec = {}, status = {} } = {}) => ({
+  kind: 'Deployment',
+  metadata: { namespace: 'default', name, uid: name, generation: 2, ...metadata },
+  spec: {
+    replicas,
+    strategy: { type: 'RollingUpdate', rollingUpdate: { maxSurge: '25%' } },
+    template: { metadata: { labels: { app: name } } },
+    ...spec,
+  },
+  status: { observedGeneration: 2, replicas, updatedReplicas: replicas, readyReplicas: replicas, ...status },
+});
+
+export const readWithSurge = (
+  objects: readonly CoreObject[],
+  onList?: (resource: string) => void,
+): Promise<Placement> => readPlacementOf(objects, onList, true, true);

@@ -6,6 +6,7 @@ import { listDetachingVolumes } from '../../source/kubernetes/attached-volumes.t
 import { cordonNode, evictPods } from '../../source/kubernetes/change-nodes.ts';
 import { readStorageSystems } from '../../source/kubernetes/read-kubernetes.ts';
 import { readKubernetesReport } from '../../source/kubernetes/read-report.ts';
+import { createMemoryRecord } from '../../source/state/actions/temporary-changes.ts';
 import { createSurveyStore } from '../../source/state/preflight/survey-store.ts';
 import type { HandlerOptions } from '../../source/state/run/effect-handlers.ts';
 import { drainRunNode } from '../../source/state/run/handlers/drain.ts';
@@ -83,6 +84,7 @@ async function startDrain(command = byTalosctl) {
   });
   const progress = {
     permit,
+    record: createMemoryRecord(),
     notify: (words: string) => said.push(words),
     warn: (words: string) => warnings.push(words),
     blocker: async () => null,

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { RecordedAction } from '../../source/simulator/actions.ts';
 import { homelabApplications } from '../../source/simulator/applications/homelab.ts';
-import { findApplicationOwner, listApplicationPodObjects } from '../../source/simulator/applications/objects.ts';
+import { listApplicationOwners, listApplicationPodObjects } from '../../source/simulator/applications/objects.ts';
 import { isCurrentPod } from '../../source/simulator/applications/schedule.ts';
 import { getAverageBusyCores, getSimulatedMemoryUsage } from '../../source/simulator/kernel.ts';
 import { buildNodeObject, listEvictablePods } from '../../source/simulator/kubernetes-objects.ts';
@@ -58,7 +58,7 @@ it('Kubernetes knows the GPU and the owners', () => {
     true,
     false,
   ]);
-  const owner = findApplicationOwner(getWorld(), '/apis/apps/v1/namespaces/network/deployments/traefik');
+  const owner = listApplicationOwners(getWorld(), 'deployments').find(({ metadata }) => metadata.name === 'traefik');
   expect(owner).toMatchObject({ spec: { replicas: 2 } });
 });
 

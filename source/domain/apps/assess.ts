@@ -134,7 +134,8 @@ export function assessApp(evidence: AppEvidence, before: Application | undefined
   function describeReason(): string {
     if (isFiller) return 'waits for spare room';
     if (state !== 'up') return describeShortage(evidence, ready, cause);
-    return isRolloutStuck(evidence, failing, now) ? `rollout is stuck: ${cause || 'ProgressDeadlineExceeded'}` : '';
+    const what = pods.some(({ releasedHash }) => releasedHash) ? 'its new pod fails' : 'rollout is stuck';
+    return isRolloutStuck(evidence, failing, now) ? `${what}: ${cause || 'ProgressDeadlineExceeded'}` : '';
   }
 
   const app = {

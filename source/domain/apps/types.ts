@@ -31,6 +31,8 @@ export interface AppPod extends PodReport {
   readonly isLeaving: boolean;
   /** When its grace period ends. */
   readonly leavesAt?: number;
+  /** Set while a drain has taken it from its ReplicaSet, so that its successor starts first. */
+  readonly releasedHash?: string;
   readonly isInCrashLoop: boolean;
   /** It has a negative priority and waits for room, which it only gets if no other pod needs it. */
   readonly isFiller?: true;

@@ -15,6 +15,7 @@ import { markBystanders } from './bystanders.ts';
 import { groupByRootCause, includesProblem, markUnseenStarts } from './causes.ts';
 import { checkSettingsAcrossNodes } from './compare-nodes.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
+import { checkDrainLeftovers } from './drain-leftovers.ts';
 import { runEtcdClusterChecks } from './etcd-cluster.ts';
 import { foreignEtcdDataKey } from './etcd-data.ts';
 import { checkEtcdSpeed } from './etcd-log.ts';
@@ -150,6 +151,7 @@ function runKubernetesChecks(cluster: DiagnosedCluster): readonly DoctorCheck[] 
       diagnosedNodes.map((one) => !isStopping.has(one.node.address) && findRebootsInEvents(one, nodeEvents, changes)),
     ]),
     ...stopping,
+    ...checkDrainLeftovers(cluster.apps, objects),
   ];
 }
 

@@ -48,6 +48,7 @@ const harmlessMessageRules: readonly (readonly [place: MessageOrigin, source: st
   ['service', 'any Kubernetes client', /is deprecated|has been deprecated|too old resource version/],
   ['service', 'runc, and usage texts', /a copy of the executable|^(?:See|Run|Try) '.*--help'/],
   ['event', 'the kubelet and the endpoint controller', /InvalidDiskCapacity|DNSConfigForming|FailedToUpdateEndpoint/],
+  ['event', 'a budget, while a new pod starts first', /UnmanagedPods/],
 ];
 
 export const isHarmlessMessage = (origin: MessageOrigin, text: string): boolean =>

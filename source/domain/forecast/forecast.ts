@@ -5,6 +5,7 @@ import type { Placement, PlacementNode, PlacementPod } from './placement.ts';
 import { buildSceneWithVictims, findContenders, listPreemptors } from './preemption.ts';
 import { buildDrainScene, type DrainScene, type SceneChanges } from './scene.ts';
 import { isKeptByBudget, listInterruptedServices } from './services.ts';
+import { createStartFirstRule } from './start-first.ts';
 import { findSuccessorDoubt } from './successors.ts';
 import { compareByHarm, type DrainForecast, type DrainOutcome, type PodFate } from './types.ts';
 
@@ -68,6 +69,9 @@ function getOutcome({ lookup, unsettled, down }: DrainScene, key: string, fates:
 function forecastWorkloads(scene: DrainScene, node: string, areVictimsKnown: boolean): DrainForecast {
   const evicted = scene.lookup.listPodsOn(node).filter(({ isDaemon, isTerminating }) => !isDaemon && !isTerminating);
   const byPod = new Map(evicted.map((pod) => [pod, judgePod(scene, pod, areVictimsKnown)]));
+  // A new pod that starts first is admitted while all webhooks are still up.
+  const fitting = new Set(evicted.filter((pod) => byPod.get(pod)?.fate === 'moves'));
+  const decideStart = createStartFirstRule(scene);
   // The second pass finds the pods whose webhook the first has put in doubt.
   for (const pod of [...evicted, ...evicted]) {
     const doubt = byPod.get(pod)?.fate === 'moves' && findSuccessorDoubt(scene, pod, (one) => byPod.get(one)?.fate);
@@ -85,13 +89,16 @@ function forecastWorkloads(scene: DrainScene, node: string, areVictimsKnown: boo
     const own = pods.map(([pod]) => pod);
     const services = outcome === 'keeps running' && listInterruptedServices(scene, own);
     const isKept = outcome === 'restarts elsewhere' && !telling && isKeptByBudget(scene, own);
+    const wouldGoDown = outcome !== 'keeps running' && !isKept;
+    const start = own.every((pod) => fitting.has(pod)) ? decideStart(own, wouldGoDown) : {};
     return {
       key,
       outcome,
       ...(services && { services }),
       ...(isKept && { isKeptByBudget: true }),
+      ...start,
       ...(weight && { weight }),
-      reason: telling?.reason ?? (outcome === 'unknown' ? 'preemption' : null),
+      reason: telling?.reason ?? (outcome === 'unknown' ? 'preemption' : (start.blocker ?? null)),
       pods: verdicts.map(({ name, fate }) => ({ name, fate })),
     };
   });

@@ -18,12 +18,26 @@ function applyBudget(one: WorkloadForecast, evicted: EvictedPods): WorkloadForec
   return evicted === 'all' ? { ...rest, outcome: 'keeps running' } : rest;
 }
 
-/** Corrects the forecast of a full drain for a step that evicts fewer pods. */
-export function listInterruptions(forecast: DrainForecast, evicted: EvictedPods): readonly Interruption[] {
+function applyStartFirst(one: WorkloadForecast, isOwnDrain: boolean): WorkloadForecast {
+  const { startsFirst, ...rest } = one;
+  if (!startsFirst) return one;
+  const pods = one.pods.map(({ name }) => ({ name, fate: 'moves' as const }));
+  return isOwnDrain ? { ...one, outcome: 'keeps running', reason: null, pods } : rest;
+}
+
+/**
+ * Corrects the forecast of a full drain for a step that evicts fewer pods.
+ * @param isOwnDrain - talos-tui drains the node before anybody else does
+ */
+export function listInterruptions(
+  forecast: DrainForecast,
+  evicted: EvictedPods,
+  isOwnDrain = evicted !== 'none',
+): readonly Interruption[] {
   // Without an eviction, nothing is preempted.
   return forecast
     .filter(({ pods, outcome }) => evicted !== 'none' || outcome !== 'unknown' || pods.length > 0)
-    .map((one) => applyBudget(one, evicted))
+    .map((one) => applyStartFirst(applyBudget(one, evicted), isOwnDrain))
     .map((one): Interruption => {
       const isLost = one.outcome === 'lost';
       if (evicted === 'all' || (evicted === 'owned' && !isLost) || one.outcome === 'down') return one;
@@ -41,6 +55,8 @@ export interface ForecastRequest {
   readonly node: string;
   readonly away: readonly string[];
   readonly evicted: EvictedPods;
+  /** False if the step leaves the drain to Talos. */
+  readonly isOwnDrain?: boolean;
   /** Set for a run, to the time of its plan. A run waits for the backups of that time, so they are no outage. */
   readonly plannedAt?: number;
 }
@@ -50,11 +66,11 @@ const forecastsByPlacement = new WeakMap<Placement, Map<string, DrainForecast>>(
 /** Returns null if the node's pods are unknown. */
 export function forecastInterruptions(request: ForecastRequest | undefined): readonly Interruption[] | null {
   if (!request?.placement.nodes.some(({ name }) => name === request.node)) return null;
-  const { placement, node, away, evicted, plannedAt } = request;
+  const { placement, node, away, evicted, isOwnDrain, plannedAt } = request;
   const known = forecastsByPlacement.get(placement) ?? new Map<string, DrainForecast>();
   const key = [node, ...away].join(' ');
   const forecast = known.get(key) ?? forecastDrain(placement, node, away);
   forecastsByPlacement.set(placement, known.set(key, forecast));
   const awaited = plannedAt === undefined ? [] : listAwaitedWorkloads(placement, node, plannedAt);
-  return listInterruptions(forecast, evicted).filter((one) => !awaited.includes(one.key));
+  return listInterruptions(forecast, evicted, isOwnDrain).filter((one) => !awaited.includes(one.key));
 }

@@ -1,6 +1,6 @@
 import type { ServiceSlice } from '../apps/types.ts';
 import type { LabelRequirement, LabelSelector } from '../label-selector.ts';
-import type { NodeTaint, NodeTraits } from './types.ts';
+import type { NodeTaint, NodeTraits, SurgeBlocker } from './types.ts';
 
 export interface PlacementNode extends NodeTraits {
   readonly name: string;
@@ -27,6 +27,15 @@ export interface SpreadRule extends PodTerm {
   readonly minDomains: number;
   readonly shouldHonorAffinity: boolean;
   readonly shouldHonorTaints: boolean;
+}
+
+/** Whether a second copy of a pod may run, as far as it and its owner say. */
+export interface PodSurge {
+  /** The other fields are set if this is null. */
+  readonly blocker: SurgeBlocker | null;
+  readonly deploymentUid?: string;
+  /** The largest part of a quota's rest that one more pod takes. */
+  readonly quotaShare?: number;
 }
 
 export interface PlacementPod {
@@ -57,6 +66,10 @@ export interface PlacementPod {
   readonly isOrdered?: boolean;
   /** For each webhook that must admit its successor, the workloads that serve it. Null if they are unknown. */
   readonly webhooks?: readonly (readonly string[] | null)[];
+  /** Absent if `upgrade.startPodsFirst` is off, or anything that it depends on is unread. */
+  readonly surge?: PodSurge;
+  /** Set while a drain has taken it from its ReplicaSet. */
+  readonly releasedHash?: string;
   /** One of `harmWeights`. */
   readonly weight?: number;
   readonly createdAt?: number | null;
@@ -80,6 +93,8 @@ export interface PlacementBudget {
   readonly namespace: string;
   readonly selector: LabelSelector | null;
   readonly desiredHealthy: number;
+  readonly currentHealthy: number;
+  readonly disruptionsAllowed: number;
 }
 
 /** What the scheduler decides on. Finished pods are left out. */

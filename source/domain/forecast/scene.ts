@@ -28,9 +28,10 @@ function mapOutages(nodes: readonly PlacementNode[], { drained, away = [], back 
 function findMovingPods(lookup: PlacementLookup, down: ReadonlySet<string | null>, changes: SceneChanges) {
   const evictable = [...down].flatMap(lookup.listPodsOn).filter(({ isDaemon }) => !isDaemon);
   const unsettled = new Set([...evictable, ...lookup.terminating, ...(changes.victims ?? [])]);
-  // A Deployment has already replaced its terminating pod. Other owners wait until it is gone.
+  // A Deployment has already replaced a pod that is terminating or released. Other owners wait until it is gone.
   const replaced = [...unsettled].filter(
-    ({ hasOwner, isTerminating, workload }) => hasOwner && !(isTerminating && workload.startsWith('Deployment ')),
+    ({ hasOwner, isTerminating, releasedHash, workload }) =>
+      hasOwner && !releasedHash && !(isTerminating && workload.startsWith('Deployment ')),
   );
   return {
     /** These pods may leave their nodes. */

@@ -24,9 +24,10 @@ function buildSpreadLimit(scene: DrainScene, pod: PlacementPod, rule: SpreadRule
   const podsByDomain = lookup.groupByDomain(topologyKey)(selected);
   const counts = (node?: PlacementNode): boolean => node !== undefined && isCounted(scene, pod, rule, node);
   const rivals = scene.rivals.filter((rival) => rival !== pod && selected.has(rival));
+  const isBesideOldPod = pod.node === scene.drained && !gone.has(pod);
   const listPods = cacheResults((domain: Domain) =>
     (podsByDomain.get(domain) ?? []).filter(
-      (one) => one !== pod && !one.isTerminating && counts(lookup.nodesByName.get(one.node)),
+      (one) => (one !== pod || isBesideOldPod) && !one.isTerminating && counts(lookup.nodesByName.get(one.node)),
     ),
   );
   const countSettled = (domain: Domain): number => listPods(domain).filter((one) => !unsettled.has(one)).length;

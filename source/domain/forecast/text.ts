@@ -3,10 +3,24 @@ import { joinFirst } from '../count-text.ts';
 import type { Interruption } from './interruptions.ts';
 import { harmWeights } from './types.ts';
 
-type Outcome = Interruption['outcome'];
+const startsFirstLabel = 'starts elsewhere first';
+
+type Outcome = Interruption['outcome'] | typeof startsFirstLabel;
+
+const getShownOutcome = ({ outcome, startsFirst }: Interruption): Outcome =>
+  startsFirst && outcome === 'keeps running' ? startsFirstLabel : outcome;
+
+/** The reason of what keeps running is about a spare replica, and of no interest. */
+export const getShownReason = ({ outcome, reason }: Interruption): string | null =>
+  outcome === 'keeps running' || outcome === 'interrupted briefly' ? null : reason;
 
 const harmfulOutcomes: readonly Outcome[] = ['lost', 'down', 'stops', 'unknown'];
-const mildOutcomes: readonly Outcome[] = ['interrupted briefly', 'restarts elsewhere', 'keeps running'];
+const mildOutcomes: readonly Outcome[] = [
+  'interrupted briefly',
+  'restarts elsewhere',
+  startsFirstLabel,
+  'keeps running',
+];
 
 export interface InterruptionGroup {
   readonly label: string;
@@ -28,7 +42,7 @@ export function groupInterruptions(all: readonly Interruption[] | null, node: st
     label: labels[outcome] ?? outcome,
     isHarmful: harmfulOutcomes.includes(outcome),
     isNoticed: outcome !== 'keeps running',
-    workloads: (all ?? []).filter((one) => one.outcome === outcome && !isDaemon(one)),
+    workloads: (all ?? []).filter((one) => getShownOutcome(one) === outcome && !isDaemon(one)),
   }));
   const daemons = {
     label: 'storage daemons',
@@ -43,17 +57,19 @@ const getBareName = (key: string): string => key.slice(key.indexOf('/') + 1);
 
 /** Returns e.g. "restarts elsewhere: immich and 6 more". A name that occurs twice in `all` gets its namespace. */
 export function formatInterruptionGroup(
-  { label, isHarmful, workloads }: InterruptionGroup,
+  { label, workloads }: InterruptionGroup,
   all: readonly Interruption[],
   maxNames: number,
 ): string {
   if (maxNames === 0 && workloads.length > 1) return `${label}: ${workloads.length} applications`;
   const byName = Map.groupBy(all, ({ key }) => getBareName(key));
-  const names = workloads.flatMap(({ key, reason, services = [] }) => {
+  const names = workloads.flatMap((one) => {
+    const { key, services = [] } = one;
+    const reason = getShownReason(one);
     const isAmbiguous = byName.get(getBareName(key))?.length !== 1;
     if (services.length > 0) return isAmbiguous ? services : services.map(getBareName);
     const name = isAmbiguous ? getAppName(key) : getBareName(key);
-    return isHarmful && reason !== null ? `${name} (${reason})` : name;
+    return reason === null ? name : `${name} (${reason})`;
   });
   return `${label}: ${joinFirst(names, Math.max(1, maxNames))}`;
 }

@@ -8,13 +8,37 @@ export const podFates = ['moves', 'stays', 'lost', 'unknown'] as const;
 
 export type PodFate = (typeof podFates)[number];
 
+/** Why a workload's new pod cannot start before the old one is evicted. Journals store these, and users read them. */
+export const surgeBlockers = [
+  'StatefulSet',
+  'not a Deployment',
+  'Recreate',
+  'maxSurge is 0',
+  'paused rollout',
+  'rollout in progress',
+  'not all its pods are ready',
+  'writable volume',
+  'writable hostPath',
+  'its volume attaches to one node',
+  'host port',
+  'host network',
+  'may have a fixed address',
+  'its Service selects this very pod',
+  'its budget allows no eviction',
+  'its webhook is down',
+  'cannot be scheduled beside the old pod',
+  'no quota for one more',
+] as const;
+
+export type SurgeBlocker = (typeof surgeBlockers)[number];
+
 export interface WorkloadForecast {
   /** "KIND NAMESPACE/NAME", as in the baseline. A pod without an owner has the kind Pod. */
   readonly key: string;
   readonly outcome: DrainOutcome;
   /** One of `harmWeights`, if any applies. */
   readonly weight?: number | undefined;
-  /** A few words, such as "local volume". Null if all its pods move and the outcome is known. */
+  /** A few words, such as "local volume". If all its pods move and the outcome is known, it is the `blocker`, or null. */
   readonly reason: string | null;
   /**
    * Set if it keeps running, but its leader is on the node: the Services ("NAMESPACE/NAME") that lose their last ready
@@ -23,6 +47,10 @@ export interface WorkloadForecast {
   readonly services?: readonly string[] | undefined;
   /** Set if it restarts elsewhere one pod after another, as long as the drain respects its disruption budget. */
   readonly isKeptByBudget?: boolean | undefined;
+  /** Set if a drain of ours starts its new pod first, so that it keeps running. `outcome` is that of any other drain. */
+  readonly startsFirst?: boolean | undefined;
+  /** Set if it restarts elsewhere, and its new pod cannot start first. */
+  readonly blocker?: SurgeBlocker | undefined;
   /** Its pods on the node, named "NAMESPACE/NAME". */
   readonly pods: readonly { readonly name: string; readonly fate: PodFate }[];
 }

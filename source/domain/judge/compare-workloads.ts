@@ -73,12 +73,12 @@ function findShortfall(key: string, before: number, { pods, wanted, isRemoved }:
 
 type Shortfall = ReturnType<typeof findShortfall>;
 
-function describeFailure({ key, expected, ready, failing }: Shortfall, { reading, returned, history }: Scope): string {
+function explainShortfall(key: string, failing: readonly WorkloadPod[], { reading, returned, history }: Scope): string {
   const pod = failing.find(({ node }) => returned.has(node)) ?? failing[0];
   const reason = pod
     ? `${pod.name.split('/')[1]}${pod.node === null ? '' : ` on ${pod.node}`}: ${pod.problem}`
     : (reading.workloads.get(key)?.problem ?? 'a pod is missing');
-  return `${key} has ${ready} of ${expected} ready: ${history?.apps.get(key)?.refusal ?? reason}`;
+  return history?.apps.get(key)?.refusal ?? reason;
 }
 
 const getProblem = (key: string, failing: readonly WorkloadPod[], { history, returned }: Scope) =>
@@ -119,6 +119,26 @@ function judgeElsewhere({ key, failing }: Shortfall, scope: Scope): { readonly c
   };
 }
 
+function awaitPods({ key, expected, ready, failing }: Shortfall, scope: Scope): Omit<RunFinding, 'text'> {
+  const failsOn = [...new Set(failing.flatMap(({ node }) => scope.returned.get(node) ?? []))];
+  const blame = failsOn.length > 0 && {
+    failsOn,
+    cause: `on ${formatNameList(failsOn)}: ${getProblem(key, failing, scope)}`,
+  };
+  const progress = [ready, ...new Set(failing.map(({ stage }) => stage).sort())].join();
+  const isPulling = failing.some((pod) => pod.isPulling);
+  return { ...describeWorkload(key), extent: expected - ready, ...stopAfterPatience, progress, isPulling, ...blame };
+}
+
+/** Nothing excuses a pod that starts first, wherever it is: the old one leaves only when it is ready. */
+function judgeNewPod(shortfall: Shortfall, scope: Scope): RunFinding {
+  const { key } = shortfall;
+  const failing = scope.reading.workloads.get(key)?.pods.filter((pod) => !isPodWell(pod)) ?? [];
+  const brief = `the new pod of ${getAppName(key)} is not ready`;
+  const text = `${brief}: ${explainShortfall(key, failing, scope)}`;
+  return { ...awaitPods({ ...shortfall, failing }, scope), text, brief, isOldPodServing: true };
+}
+
 /** @param down - a workload that is down as forecast, which others may need */
 function judgeShortfall(shortfall: Shortfall, down: string | undefined, scope: Scope): RunFinding {
   const { key, expected, ready, excused, failing } = shortfall;
@@ -127,6 +147,7 @@ function judgeShortfall(shortfall: Shortfall, down: string | undefined, scope: S
   const pass = (text: string): RunFinding => ({ ...about, verdict: 'pass', text });
   if (ready >= expected)
     return pass(`${key} ${reading.workloads.get(key)?.isRemoved ? 'was removed' : `was scaled to ${expected}`}`);
+  if (reading.workloads.get(key)?.oldPodOn) return judgeNewPod(shortfall, scope);
   if (ready + excused >= expected) return pass(`${key} waits for a node to return`);
   const areAll = (test: (pod: WorkloadPod) => boolean | undefined): boolean =>
     ready + excused + failing.length >= expected && failing.every(test);
@@ -134,16 +155,9 @@ function judgeShortfall(shortfall: Shortfall, down: string | undefined, scope: S
   if (down && (isElsewhere || isRetry) && areAll(({ hasStarted }) => hasStarted))
     return pass(`${key} may need ${down}, which is down`);
   const { counts = true, why = '' } = isElsewhere ? judgeElsewhere(shortfall, scope) : {};
-  const text = describeFailure(shortfall, scope) + why;
+  const text = `${key} has ${ready} of ${expected} ready: ${explainShortfall(key, failing, scope)}${why}`;
   if (!counts) return pass(text);
-  const failsOn = [...new Set(failing.flatMap(({ node }) => returned.get(node) ?? []))];
-  const blame = failsOn.length > 0 && {
-    failsOn,
-    cause: `on ${formatNameList(failsOn)}: ${getProblem(key, failing, scope)}`,
-  };
-  const progress = [ready, ...new Set(failing.map(({ stage }) => stage).sort())].join();
-  const wait = { ...stopAfterPatience, progress, isElsewhere, isPulling: failing.some(({ isPulling }) => isPulling) };
-  return { ...about, ...wait, ...blame, text, brief: `${getAppName(key)} is not ready` };
+  return { ...awaitPods(shortfall, scope), isElsewhere, text, brief: `${getAppName(key)} is not ready` };
 }
 
 /** While a node is away, a budget is meant to allow no further eviction. */
@@ -218,7 +232,9 @@ export function compareWorkloads(input: WorkloadComparisonInput, reading: Worklo
       ? findShortfall(key, before, workload, scope)
       : [];
   });
-  const down = shortfalls.find(({ ready, excused }) => ready === 0 && excused > 0)?.key;
+  const down = shortfalls.find(
+    ({ key, ready, excused }) => ready === 0 && excused > 0 && !reading.workloads.get(key)?.oldPodOn,
+  )?.key;
   const listKeys = (kind: Subject['kind']) =>
     entries.flatMap(([key]) => (toWorkloadSubject(key).kind === kind ? key : []));
   return [

@@ -44,10 +44,20 @@ const getAppSubject = ({ key }: Application): string => toSubject(getAppName(key
 /** A kubelet reports its pods a moment after its node. */
 const reportDelayMs = 30_000;
 
+/** A pod that starts first burdens its node like any other. */
+function findStartBesideOldPod(app: Application): Omit<Outage, 'from' | 'to'> | [] {
+  const { pods } = app;
+  const starting =
+    pods.some(({ releasedHash }) => releasedHash) &&
+    pods.find(({ problem, node, restarts }) => problem !== null && node && restarts < 2);
+  return starting ? { subject: getAppSubject(app), isDown: false, node: starting.node } : [];
+}
+
 /** Returns what an application lacks because of a step. One whose new pods keep failing excuses nothing. */
 function findOutage(app: Application, steps: readonly NodeStep[]): Omit<Outage, 'from' | 'to'> | [] {
   const { state, periods, refusal, failures, pods } = app;
-  if (state === 'up' || refusal !== null) return [];
+  if (refusal !== null) return [];
+  if (state === 'up') return findStartBesideOldPod(app);
   const { since = app.since, isDisrupted } = periods.findLast((one) => one.isDisrupted !== undefined) ?? {};
   const node = pods.find((pod) => pod.problem !== null && pod.node)?.node;
   // The pod of a DaemonSet is not evicted. It seems to fail when its node is back.

@@ -45,6 +45,8 @@ interface Description {
   readonly extent: number;
   /** Where and how its pod fails. Workloads that share this are named together. */
   readonly cause?: string | undefined;
+  /** Only a new pod fails, and the one that it was to replace still runs. */
+  readonly isOldPodServing?: boolean | undefined;
   /** When it was first seen, in ms since the epoch. */
   readonly since?: number | undefined;
 }

@@ -104,7 +104,11 @@ function countWorkloads({ baseline, nodes }: JudgeInput, state: readonly RunFind
         .map(getItemKey),
     ),
   ]);
-  const missing = new Set(state.filter(({ key, extent }) => extent > 0 && counted.has(key)).map(({ key }) => key));
+  const missing = new Set(
+    state
+      .filter(({ key, extent, isOldPodServing }) => extent > 0 && counted.has(key) && !isOldPodServing)
+      .map(({ key }) => key),
+  );
   return { back: counted.size - missing.size, total: counted.size };
 }
 

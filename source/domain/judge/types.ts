@@ -98,6 +98,8 @@ export interface WorkloadPod {
 
 export interface Workload {
   readonly pods: readonly WorkloadPod[];
+  /** The node on which a released pod still serves. That pod is not in `pods`. */
+  readonly oldPodOn?: string;
   /** The replicas that its owner wants. Read only if some are missing, and absent if the owner is gone or does not say. */
   readonly wanted?: number | undefined;
   /** The API server says that its owner does not exist. */

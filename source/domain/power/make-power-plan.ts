@@ -132,12 +132,20 @@ function buildPowerNode(input: PlanInput, task: PowerTask, going: NodeGoingDown,
   };
 }
 
-function requestPowerForecast(input: PlanInput, task: PowerTask, going: NodeGoingDown, earlier: readonly NodeRecord[]) {
+function requestPowerForecast(
+  input: PlanInput,
+  task: PowerTask,
+  going: NodeGoingDown,
+  earlier: readonly NodeRecord[],
+  count: number,
+) {
   if (task.kind === 'apply') return undefined;
   const staysAway = task.kind === 'shutdown' || (task.kind === 'reset' && !isRejoiningAfterReset(task));
   const drained = isSelfDraining(task) ? 'owned' : 'all';
   const evicted = decideDrain(input, task, going).isDrained ? drained : 'none';
-  return requestRunForecast(input, going.record, evicted, staysAway ? earlier : []);
+  const request = requestRunForecast(input, going.record, evicted, staysAway ? earlier : []);
+  // If no node stays up, the run leaves the drains to Talos.
+  return request && staysAway && count >= request.placement.nodes.length ? { ...request, isOwnDrain: false } : request;
 }
 
 function getPlanVerdict(
@@ -166,7 +174,7 @@ export function buildPowerPlan(
   const going = listNodesGoingDown(input, task, records, gone);
   const nodes = going.map((one, index) => ({
     ...buildPowerNode(input, withNodeRebootMode(input, task, one.record), one, ordering[index]?.place ?? null),
-    forecastRequest: requestPowerForecast(input, task, one, records.slice(0, index)),
+    forecastRequest: requestPowerForecast(input, task, one, records.slice(0, index), records.length),
   }));
   const checks = listPowerChecks(input, request, going, nodes, gone);
   return {

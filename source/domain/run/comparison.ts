@@ -92,7 +92,7 @@ export function isComparisonDue(run: RunState, moment: ComparisonMoment): boolea
   const earlierStarts = (getCurrentStep(run)?.nodeState.starts ?? 0) - (moment === 'check' ? 0 : 1);
   const isRepair = earlierStarts > 0 && getCurrentStep(run)?.task.kind !== 'apply';
   const hasHistory = isDuringDrain(moment)
-    ? hasNodeToTry(run)
+    ? hasNodeToTry(run) || Boolean(run.temporary?.pods.length)
     : run.nodes.slice(0, run.at).some(({ starts }) => starts > 0) || isPodWatchDue(run, moment);
   const isEndingCluster = run.plan.baseline === undefined && isDownAfterTask(getTaskAt(run.plan, run.at));
   return (

@@ -1,3 +1,4 @@
+import { hasPodsToReplace } from '../drain/moves.ts';
 import { describeDrainWaits } from '../preflight/drain-waits.ts';
 import type { KubernetesReport } from '../preflight/survey.ts';
 import { makeKeyedWarning } from '../preflight/warning-keys.ts';
@@ -89,8 +90,11 @@ export function withDrainFirst(
   }
   if (!report) return pending;
   const storageWaits = describeDrainWaits(report, node);
+  const startWaits = hasPodsToReplace(report.placement, node)
+    ? [`${node} stays up until its new pods run elsewhere.`]
+    : [];
   const waits =
-    [storageWaits, describeBudgetWait(step, report, node), describeMoveWait(run, report, node)].find(
+    [storageWaits, describeBudgetWait(step, report, node), describeMoveWait(run, report, node), startWaits].find(
       (one) => one.length > 0,
     ) ?? [];
   if (waits.length === 0) return pending;

@@ -1,4 +1,5 @@
 import { kubectlLine, talosctlLine } from '../command-line.ts';
+import { describeTemporaryChanges, noTemporaryChanges } from '../drain/temporary-changes.ts';
 import { getOtherBootVersion, hasRebooted, isLeftCordoned } from './health.ts';
 import { isDownAfterTask } from './kinds.ts';
 import { getCurrentStep, getTaskAt } from './transitions.ts';
@@ -31,6 +32,7 @@ export function describeRunLeftovers(state: RunState): readonly string[] {
     ...describeRunningStep(state),
     ...state.plan.nodes.flatMap((_, index) => describeStepLeftovers(state, index)),
     ...describeEmptiedNodes(state),
+    ...describeTemporaryChanges(state.temporary ?? noTemporaryChanges),
   ];
 }
 

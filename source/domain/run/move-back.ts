@@ -136,7 +136,8 @@ export function canAnyPodMove(placement: Placement, from: readonly string[], oth
       ),
     )
     .flatMap((workload) => workload.pods);
-  return pods.length === 0 || pods.some(({ fate }) => fate === 'moves' || fate === 'unknown');
+  const hasOldPod = placement.pods.some(({ releasedHash }) => releasedHash);
+  return hasOldPod || pods.length === 0 || pods.some(({ fate }) => fate === 'moves' || fate === 'unknown');
 }
 
 /** What works on the new version and can run nowhere else would only go down. */

@@ -1,7 +1,8 @@
 import type { Application } from '../apps/types.ts';
 import { formatNameList } from '../count-text.ts';
 import { formatDuration, minuteMs, secondMs } from '../duration.ts';
-import { harmWeights, type WorkloadForecast } from '../forecast/types.ts';
+import { compareByHarm, harmWeights, type WorkloadForecast } from '../forecast/types.ts';
+import { type DowntimeCause, explainDowntime } from './downtime-advice.ts';
 import type { TimedEvent } from './report-history.ts';
 import type { MissedOutage, RunEventOfType } from './types.ts';
 
@@ -18,7 +19,7 @@ export const listForecastKeys = ({ key, services = [] }: WorkloadForecast): read
   ...services.map(toServiceKey),
 ];
 
-export interface Downtime {
+export interface Downtime extends Partial<DowntimeCause> {
   /** "KIND NAMESPACE/NAME" */
   readonly workload: string;
   /** How long it was seen without a ready pod or endpoint, over all its outages. */
@@ -83,7 +84,9 @@ export function listOpenGaps(
   forecast: readonly WorkloadForecast[],
 ): readonly AvailabilityGap[] {
   const interrupted = forecast
-    .filter(({ outcome, isKeptByBudget }) => outcome !== 'keeps running' && !isKeptByBudget)
+    .filter(
+      ({ outcome, isKeptByBudget, startsFirst }) => outcome !== 'keeps running' && !isKeptByBudget && !startsFirst,
+    )
     .map(({ key }) => key);
   const changesByWorkload = Map.groupBy(listAvailabilityChanges(entries), ({ workload }) => workload);
   return [...changesByWorkload].flatMap(([workload, changes]) => {
@@ -116,10 +119,20 @@ export function findMissedOutage(
   return from < to && to - since <= maxGapMs ? { workload, from, to } : null;
 }
 
+/** A check whose question was not confirmed has led to no drain. */
+function listConfirmedForecasts(entries: readonly TimedEvent[]): readonly WorkloadForecast[] {
+  let latest: readonly WorkloadForecast[] = [];
+  return entries.flatMap(({ event }) => {
+    if (event.type === 'checked') latest = event.found?.before.forecast ?? [];
+    return event.type === 'confirmed' ? latest : [];
+  });
+}
+
 /** Lists every workload that was watched, longest outage first, and storage daemons last. */
 export function measureDowntime(entries: readonly TimedEvent[], endedAt: number): readonly Downtime[] {
   const all = listAvailabilityChanges(entries.filter(({ at }) => at <= endedAt));
-  const forecasts = entries.flatMap(({ event }) => (event.type === 'checked' && event.found?.before.forecast) || []);
+  const forecasts = listConfirmedForecasts(entries);
+  const forecastsByKey = Map.groupBy(forecasts.toSorted(compareByHarm), ({ key }) => key);
   const daemons = new Set(forecasts.flatMap(({ key, weight }) => (weight === harmWeights.storageDaemon ? key : [])));
   return [...Map.groupBy(all, ({ workload }) => workload)]
     .map(([workload, changes]): Downtime => {
@@ -127,10 +140,16 @@ export function measureDowntime(entries: readonly TimedEvent[], endedAt: number)
       for (const [index, { status, at }] of changes.entries()) {
         totalMs[status] += Math.max(0, (changes[index + 1]?.at ?? endedAt) - at);
       }
+      // It counts even if talos-tui was closed the moment that it began.
+      const seconds = Math.max(
+        Math.ceil(totalMs.down / secondMs),
+        Number(changes.some(({ status }) => status === 'down')),
+      );
+      const isExplained = seconds > 0 && forecasts.length > 0 && !isServiceKey(workload) && !daemons.has(workload);
       return {
         workload,
-        // It counts even if talos-tui was closed the moment that it began.
-        seconds: Math.max(Math.ceil(totalMs.down / secondMs), Number(changes.some(({ status }) => status === 'down'))),
+        seconds,
+        ...(isExplained && explainDowntime(forecastsByKey.get(workload) ?? [])),
         unknownSeconds: Math.ceil(totalMs.unknown / secondMs),
         last: changes.at(-1)?.status ?? 'unknown',
       };
@@ -147,9 +166,12 @@ function describeOutage({ workload, seconds, unknownSeconds, last }: Downtime): 
   return [`${workload}: ${time}${isServiceKey(workload) ? ' without a ready endpoint' : ''}`, ...doubts].join(', ');
 }
 
+const describeOutageWithAdvice = (one: Downtime): string =>
+  one.cause ? `${describeOutage(one)}; ${one.cause}. To avoid that, ${one.advice}.` : describeOutage(one);
+
 /** Returns a line for each workload that was seen down, and one for all that may have been. */
-export function describeDowntimes(all: readonly Downtime[] = []): readonly string[] {
-  const lines = all.filter(({ seconds }) => seconds > 0).map(describeOutage);
+export function describeDowntimes(all: readonly Downtime[] = [], hasAdvice = false): readonly string[] {
+  const lines = all.filter(({ seconds }) => seconds > 0).map(hasAdvice ? describeOutageWithAdvice : describeOutage);
   const unseen = all.filter(({ seconds, unknownSeconds }) => seconds === 0 && unknownSeconds > 0);
   if (unseen.length > 0) {
     const gap = formatDuration(Math.max(...unseen.map(({ unknownSeconds }) => unknownSeconds)) * secondMs);

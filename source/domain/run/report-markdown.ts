@@ -70,25 +70,30 @@ function sectionLines(title: string, lines: readonly string[]): readonly string[
 }
 
 function summaryLines(report: RunReport): readonly string[] {
-  const { outcome, cluster, task, title, nodes, snapshot } = report;
+  const { outcome, task, title, nodes } = report;
   const done = nodes.filter(({ state }) => state === 'done').length;
   const unit = getRunUnit(nodes);
   const hasSkipped = outcome === 'complete' && done < nodes.length;
   const ending = hasSkipped ? `ended, ${nodes.length - done} skipped` : outcomeLabels[outcome];
-  const taken =
-    snapshot && `${inlineCode(snapshot.path)}, ${snapshot.bytes} bytes, SHA-256 ${inlineCode(snapshot.sha256)}`;
   return [
     `# ${escapeText(title)}, ${ending}`,
     '',
     ...bulletLines([
       ...describeDamage(report, Number.POSITIVE_INFINITY).map(escapeText),
       `Outcome: ${ending}, ${formatCountOfTotal(done, nodes.length, unit)} ${unit === 'step' ? 'done' : infoByAction[task].participle} and verified`,
-      `Cluster: ${escapeText(cluster.name)}, id ${inlineCode(cluster.id)}`,
-      `Started: ${formatUtcTime(report.startedAt)}`,
-      `Ended: ${formatUtcTime(report.endedAt)}, after ${formatDuration(report.seconds * 1000)}`,
-      `etcd snapshot: ${taken ?? 'none'}`,
-      `Journal: ${inlineCode(report.journal)}`,
     ]),
+  ];
+}
+
+function listRunFacts({ cluster, snapshot, startedAt, endedAt, seconds, journal }: RunReport): readonly string[] {
+  const taken =
+    snapshot && `${inlineCode(snapshot.path)}, ${snapshot.bytes} bytes, SHA-256 ${inlineCode(snapshot.sha256)}`;
+  return [
+    `Cluster: ${escapeText(cluster.name)}, id ${inlineCode(cluster.id)}`,
+    `Started: ${formatUtcTime(startedAt)}`,
+    `Ended: ${formatUtcTime(endedAt)}, after ${formatDuration(seconds * 1000)}`,
+    `etcd snapshot: ${taken ?? 'none'}`,
+    `Journal: ${inlineCode(journal)}`,
   ];
 }
 
@@ -231,10 +236,11 @@ export function formatReportMarkdown(
   const left = report.left.filter((sentence) => !undoHints.includes(sentence));
   const lines = [
     ...summaryLines(report),
+    ...sectionLines('Downtime of applications', bulletLines(describeDowntimes(report.downtime, true).map(escapeText))),
     ...sectionLines('Why it ended early', bulletLines(report.reasons.map(escapeText))),
     ...sectionLines('Problems in the cluster', bulletLines(report.problems.map(escapeText))),
     ...sectionLines('Left running, cordoned or unfinished', bulletLines(left.map(escapeText))),
-    ...sectionLines('Downtime of applications', bulletLines(describeDowntimes(report.downtime).map(escapeText))),
+    ...sectionLines('This run', bulletLines(listRunFacts(report))),
     ...sectionLines('Nodes', [...nodeTableLines(report.nodes, overview), ...report.nodes.flatMap(nodeDetailLines)]),
     ...sectionLines('New and old nodes', bulletLines(overview.evidence.map(formatEvidenceRow).map(escapeText))),
     ...sectionLines('Accepted differences', bulletLines(report.accepted.map(escapeText))),

@@ -89,7 +89,8 @@ function handleChoice(state: RunState, { address, choice }: RunEventOfType<'chos
     case 'skip':
       return moveToNextStep(state, { state: isBackAtVerifiedNode(state) ? 'done' : 'skipped' });
     case 'abort':
-      return endRun(state, 'aborted', describeRunLeftovers(state));
+      // The temporary changes are undone before the report.
+      return endRun(state, 'aborted', describeRunLeftovers({ ...state, temporary: undefined }));
     case 'watch':
     case 'uncordon':
     case 'end talosctl':
@@ -159,6 +160,7 @@ export function initRunState(plan: RunPlan): RunTransition {
  * command may be running even if `started` was never written, so a resumed run never starts it again.
  */
 export function advanceRun(state: RunState, event: RunEvent): RunTransition {
+  if (event.type === 'temporary changes') return withoutEffects({ ...state, temporary: event.changes });
   if (state.phase === 'ended') return event.type === 'resumed' ? withReportEffect(state) : withoutEffects(state);
   return withRowReviewed(state.isMovingBack ? advanceMoveBack(state, event) : handleEvent(state, event), event);
 }
@@ -207,6 +209,7 @@ function handleEvent(state: RunState, event: RunEvent): RunTransition {
     case 'pod watch':
       return withoutEffects({ ...state, podWatch: event.status });
     case 'moved back':
+    case 'temporary changes':
     case 'availability':
       return withoutEffects(state);
     case 'cluster checked':

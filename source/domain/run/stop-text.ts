@@ -17,6 +17,7 @@ import {
 } from './move-back.ts';
 import { describeBlame, formatBlamedNodes } from './move-back-text.ts';
 import type { ReportedProgress } from './progress.ts';
+import { describeServingPods } from './start-first.ts';
 import { type Statement, toStatements } from './statement.ts';
 import { getCurrentStep } from './transitions.ts';
 import { adviseOnUntried, isStoppedAsUntried } from './tried.ts';
@@ -250,6 +251,7 @@ export function describeStop(state: RunState, reported: ReportedProgress | null)
     ...text,
     causes,
     notes: [
+      ...describeServingPods(state),
       ...notes,
       ...describeRunningTalosctl(state, turn),
       ...toStatements('advice', [...describeBlame(state), ...adviseOnUntried(state)]),

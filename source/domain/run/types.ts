@@ -1,5 +1,6 @@
 import type { ApplyMethod } from '../apply/change.ts';
 import type { StaticPodGroups } from '../apply/derived.ts';
+import type { TemporaryChanges } from '../drain/temporary-changes.ts';
 import type { DrainForecast } from '../forecast/types.ts';
 import type { AcceptedDifference, Comparison } from '../judge/findings.ts';
 import type { NodeBaseline, RecordedItem, WorkloadBaseline, WorkloadOwners } from '../judge/types.ts';
@@ -432,6 +433,8 @@ export interface RunState {
   readonly comparison?: Comparison | undefined;
   /** Why the run has stopped for a version that no application has run on, if it ever has. */
   readonly untried?: string | undefined;
+  /** What a drain has changed, or is about to change, and has not surely undone. */
+  readonly temporary?: TemporaryChanges | undefined;
   readonly isMovingBack?: boolean | undefined;
   /** The ticket of the last move back that succeeded. */
   readonly movedBackTicket?: number | undefined;
@@ -545,6 +548,8 @@ export type RunEvent =
   | { readonly type: 'lease awaited'; readonly holder: LeaseHolder | null }
   | { readonly type: 'compared'; readonly comparison: Comparison }
   | { readonly type: 'pod watch'; readonly status: 'running' | 'done' | null }
+  /** It lists all of them, and is written before one is made. */
+  | { readonly type: 'temporary changes'; readonly changes: TemporaryChanges }
   | { readonly type: 'jobs awaited'; readonly isWaiting: boolean }
   /** These workloads have lost their last ready pod, have one, or could not be read. Only the report uses it. */
   | {

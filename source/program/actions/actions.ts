@@ -36,7 +36,7 @@ export function openActions(
         builtInReleases,
         Date.now(),
       ),
-    ...createKubernetesCalls(transport),
+    ...createKubernetesCalls(transport, settings.upgrade.startPodsFirst),
     note: (entry) => audit.note({ cluster: settings.context ?? '', ...entry }),
     getBusyReason,
     describeWorkingRun: () =>

@@ -26,7 +26,7 @@ export function openRunDriver(
     snapshotsFolder: path.join(stateFolder, 'snapshots'),
     supportFolder: path.join(stateFolder, 'support'),
     talosconfig: talosconfig.path,
-    ...createKubernetesCalls(transport),
+    ...createKubernetesCalls(transport, upgrade.startPodsFirst),
     ...(!upgrade.testPodNetwork && { reachPods: undefined }),
     changeGate: engine.changeGate,
     patienceMs,

@@ -63,6 +63,7 @@ export const homelabApplications: readonly SimulatedApplication[] = [
   },
   {
     id: 'default/web',
+    strategy: 'no surge',
     image: 'docker.io/library/nginx:1.29.3',
     homes: ['ryzen', 'intel', 'm1mac'],
     millicores: 30,
@@ -84,6 +85,7 @@ export const homelabApplications: readonly SimulatedApplication[] = [
   },
   {
     id: 'data/valkey',
+    strategy: 'Recreate',
     image: 'docker.io/valkey/valkey:9.0.0',
     homes: ['ryzen'],
     millicores: 25,
@@ -123,6 +125,7 @@ export const homelabApplications: readonly SimulatedApplication[] = [
   },
   {
     id: 'home/home-assistant',
+    strategy: 'Recreate',
     image: 'ghcr.io/home-assistant/home-assistant:2025.12.3',
     homes: ['m1mac'],
     millicores: 520,
@@ -135,6 +138,7 @@ export const homelabApplications: readonly SimulatedApplication[] = [
   },
   {
     id: 'home/mosquitto',
+    strategy: 'Recreate',
     image: 'docker.io/library/eclipse-mosquitto:2.0.22',
     homes: ['m1mac'],
     millicores: 6,
@@ -143,6 +147,7 @@ export const homelabApplications: readonly SimulatedApplication[] = [
   },
   {
     id: 'home/zigbee2mqtt',
+    strategy: 'Recreate',
     image: 'ghcr.io/koenkk/zigbee2mqtt:2.7.0',
     homes: ['m1mac'],
     millicores: 35,
@@ -162,6 +167,7 @@ export const homelabApplications: readonly SimulatedApplication[] = [
   },
   {
     id: 'home/vaultwarden',
+    strategy: 'Recreate',
     image: 'docker.io/vaultwarden/server:1.34.3',
     homes: ['ryzen'],
     millicores: 5,

@@ -1,3 +1,4 @@
+import { releasedHashAnnotation, templateHashLabel } from '../../domain/drain/temporary-changes.ts';
 import { getClaimVolumeName, parseNamespacedName, toKubernetesTimestamp } from '../storage/workloads.ts';
 import type { NodeState, World } from '../world-state.ts';
 import { countPodCrashes, getLastCrashTime, isPodCrashing } from './runtime.ts';
@@ -78,21 +79,34 @@ function buildSpec({ id, kind, image, needs, millicores, megabytes }: SimulatedA
   };
 }
 
+const buildLabels = ({ id }: SimulatedApplication) => ({ 'app.kubernetes.io/name': parseNamespacedName(id).name });
+
+function buildOwnership({ application, isReleased }: ApplicationPod): object {
+  const { kind, id } = application;
+  const { name } = parseNamespacedName(id);
+  const hash = getTemplateHash(application);
+  const labels = buildLabels(application);
+  if (isReleased)
+    return {
+      labels,
+      annotations: { [releasedHashAnnotation]: hash },
+      ownerReferences: [{ kind: 'Deployment', name, uid: id }],
+    };
+  return {
+    labels: { ...labels, ...(!kind && { [templateHashLabel]: hash }) },
+    ownerReferences: [
+      { kind: kind ?? 'ReplicaSet', name: kind ? name : `${name}-${hash}`, uid: hash, controller: true },
+    ],
+  };
+}
+
 export function listApplicationPodObjects(world: World, isNodeReady: ReadinessCheck): readonly object[] {
   return world.applicationPods.filter(isCurrentPod).flatMap((pod) => {
     const { application } = pod;
-    const { kind } = application;
     const state = world.nodes.find(({ applicationPods }) => applicationPods.includes(pod));
     if (state?.nodeDeleted) return [];
-    const { name } = parseNamespacedName(application.id);
-    const hash = getTemplateHash(application);
     return {
-      metadata: {
-        ...parseNamespacedName(pod.id),
-        uid: `practice-${pod.serial}`,
-        labels: { 'app.kubernetes.io/name': name, ...(!kind && { 'pod-template-hash': hash }) },
-        ownerReferences: [{ kind: kind ?? 'ReplicaSet', name: kind ? name : `${name}-${hash}`, controller: true }],
-      },
+      metadata: { ...parseNamespacedName(pod.id), uid: `practice-${pod.serial}`, ...buildOwnership(pod) },
       spec: { nodeName: state?.hostname, ...buildSpec(application) },
       status: buildStatus(world, pod, state, isNodeReady),
     };
@@ -132,24 +146,37 @@ export function listApplicationSlices(world: World, isNodeReady: ReadinessCheck)
     });
 }
 
+function buildOwnerState(application: SimulatedApplication): object {
+  const { kind, homes, strategy } = application;
+  const replicas = homes.length;
+  if (kind === 'DaemonSet') return { status: { desiredNumberScheduled: replicas } };
+  if (kind) return { spec: { replicas } };
+  const rollingUpdate = { maxSurge: strategy === 'no surge' ? 0 : '25%' };
+  return {
+    spec: {
+      replicas,
+      strategy: strategy === 'Recreate' ? { type: strategy } : { type: 'RollingUpdate', rollingUpdate },
+      template: { metadata: { labels: buildLabels(application) } },
+    },
+    status: { replicas, updatedReplicas: replicas, readyReplicas: replicas },
+  };
+}
+
+export const listApplicationReplicaSets = ({ scenario }: World): readonly object[] =>
+  (scenario.applications ?? [])
+    .filter(({ kind }) => !kind)
+    .map((one) => ({
+      metadata: { ...parseNamespacedName(`${one.id}-${getTemplateHash(one)}`), uid: getTemplateHash(one) },
+    }));
+
 /** @param resource - e.g. "deployments" */
 export const listApplicationOwners = ({ scenario }: World, resource: string) =>
   (scenario.applications ?? [])
     .filter(({ kind = 'Deployment' }) => `${kind.toLowerCase()}s` === resource)
-    .map(({ id, kind, homes }) => ({
-      metadata: parseNamespacedName(id),
-      ...(kind === 'DaemonSet'
-        ? { status: { desiredNumberScheduled: homes.length } }
-        : { spec: { replicas: homes.length } }),
+    .map((application) => ({
+      metadata: { ...parseNamespacedName(application.id), uid: application.id },
+      ...buildOwnerState(application),
     }));
-
-/** Returns the Deployment, StatefulSet or DaemonSet at this path of the API. */
-export function findApplicationOwner(world: World, path: string): object | undefined {
-  const [, namespace, resource = '', name] = /^\/apis\/apps\/v1\/namespaces\/(.+)\/(.+)\/(.+)$/.exec(path) ?? [];
-  return listApplicationOwners(world, resource).find(
-    ({ metadata }) => metadata.namespace === namespace && metadata.name === name,
-  );
-}
 
 const listVolumeUsers = ({ scenario }: World): readonly SimulatedApplication[] =>
   scenario.applications?.filter(({ needs }) => needs === 'local volume') ?? [];

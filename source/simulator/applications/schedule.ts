@@ -54,6 +54,39 @@ function classifyNodes({ nodes }: World['scenario'], faults: readonly ActiveFaul
   };
 }
 
+/** The host names of the nodes that have a drain's taint at this time. */
+export function listTaintedNodes(
+  { scenario, actions }: Pick<World, 'scenario' | 'actions'>,
+  at: number,
+): readonly string[] {
+  const latest = new Map(
+    actions.flatMap((one) => ('isTainted' in one && one.at <= at ? [[one.node, one.isTainted]] : [])),
+  );
+  return scenario.nodes.filter(({ address }) => latest.get(address)).map(({ hostname }) => hostname);
+}
+
+/** A ReplicaSet replaces a pod that it loses. If it gets it back, it deletes the application's youngest. */
+function applyRelease(pods: ApplicationPod[], id: string, isReleased: boolean, at: number): void {
+  const pod = pods.find((one) => one.id === id && isCurrentPod(one));
+  if (!pod || isReleased === Boolean(pod.isReleased)) return;
+  pods[pod.serial] = { ...pod, isReleased };
+  const youngest = pods.findLast((one) => one.application === pod.application && isCurrentPod(one));
+  if (isReleased) pods.push(createPod(pod.application, pod.home, pods.length));
+  else if (youngest) pods[youngest.serial] = { ...youngest, to: at };
+}
+
+/** Applies the changes of one moment, and adds the successors. */
+function endPods(pods: ApplicationPod[], changes: World['actions'], lost: readonly string[], at: number): void {
+  for (const one of changes) if ('releasedPod' in one) applyRelease(pods, one.releasedPod, one.isReleased, at);
+  const evicted = changes.flatMap((one) => ('evictedPod' in one ? one.evictedPod : []));
+  const isLeaving = ({ id, application, hostname }: ApplicationPod): boolean =>
+    evicted.includes(id) || (!application.needs && lost.includes(hostname ?? ''));
+  for (const pod of pods.filter(isCurrentPod).filter(isLeaving)) {
+    pods[pod.serial] = { ...pod, to: at };
+    if (!pod.isReleased) pods.push(createPod(pod.application, pod.home, pods.length));
+  }
+}
+
 /**
  * Replays the evictions and faults, and returns every pod that has existed. A pod that has moved stays where it is.
  * Kubernetes waits five minutes before it moves pods off a lost node. The simulator moves them at once.
@@ -66,19 +99,25 @@ export function scheduleApplications(
   const pods: ApplicationPod[] = scenario.applications
     .flatMap((application) => application.homes.map((home) => ({ application, home })))
     .map(({ application, home }, serial) => ({ ...createPod(application, home, serial), hostname: home }));
-  const evictions = actions.filter((action) => 'evictedPod' in action).filter(({ at }) => at <= now);
-  for (const at of new Set([...history, ...evictions].map((one) => one.at).toSorted((a, b) => a - b))) {
+  const changes = actions.filter((one) => one.at <= now && ('evictedPod' in one || 'releasedPod' in one));
+  for (const at of new Set([...history, ...changes].map((one) => one.at).toSorted((a, b) => a - b))) {
     const { open, lost } = classifyNodes(scenario, history.findLast((period) => period.at <= at)?.faults ?? []);
-    const evicted = evictions.filter((one) => one.at === at).map(({ evictedPod }) => evictedPod);
-    const isLeaving = ({ id, application, hostname }: ApplicationPod): boolean =>
-      evicted.includes(id) || (!application.needs && lost.includes(hostname ?? ''));
-    for (const pod of pods.filter(isCurrentPod).filter(isLeaving)) {
-      pods[pod.serial] = { ...pod, to: at };
-      pods.push(createPod(pod.application, pod.home, pods.length));
-    }
+    endPods(
+      pods,
+      changes.filter((one) => one.at === at),
+      lost,
+      at,
+    );
     const from = at > scenario.startedAt ? at : 0;
-    for (const pod of pods.filter((one) => isCurrentPod(one) && one.hostname === null))
-      pods[pod.serial] = { ...pod, from, hostname: chooseNode(pod, open, pods) ?? null };
+    const pending = pods.filter((one) => isCurrentPod(one) && one.hostname === null);
+    const tainted = pending.length === 0 ? [] : listTaintedNodes(past, at);
+    const preferred = open.filter((name) => !tainted.includes(name));
+    for (const pod of pending)
+      pods[pod.serial] = {
+        ...pod,
+        from,
+        hostname: chooseNode(pod, preferred, pods) ?? chooseNode(pod, open, pods) ?? null,
+      };
   }
   return pods;
 }

@@ -4,6 +4,8 @@ export interface SimulatedApplication {
   readonly id: string;
   /** The default is a Deployment. */
   readonly kind?: 'StatefulSet' | 'DaemonSet';
+  /** Without this, a Deployment may run one more pod. */
+  readonly strategy?: 'Recreate' | 'no surge';
   readonly image: string;
   /** The host names on which its replicas first run. */
   readonly homes: readonly string[];
@@ -28,6 +30,8 @@ export interface ApplicationPod {
   readonly home: string;
   /** This is 0 if the pod is older than the practice cluster. */
   readonly from: number;
+  /** It is taken from its ReplicaSet, which has replaced it already. */
+  readonly isReleased?: boolean;
   /** This is infinite while the pod exists. */
   readonly to: number;
 }

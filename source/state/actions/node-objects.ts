@@ -7,26 +7,18 @@ import { type PodSelector, selectEachPodOnce } from '../../domain/forecast/drain
 import { buildCordonPatch } from '../../domain/kubernetes-nodes.ts';
 import type { OperatorHeldPod } from '../../domain/preflight/drain-waits.ts';
 import type { KubernetesReport } from '../../domain/preflight/survey.ts';
-import { AppError, asAppErrorOrRethrow } from '../../text/errors.ts';
+import { asAppErrorOrRethrow } from '../../text/errors.ts';
 import type { ApiCallLimits } from '../call-limits.ts';
 import { abortableDelay } from '../pause.ts';
-import { fetchAdminKubeconfig } from '../preflight/survey.ts';
+import { fetchKubeconfigOrThrow, isPermanentFailure } from './call-kubernetes.ts';
 import type { ActionDependencies } from './options.ts';
+import { replacePodsFirst } from './start-first.ts';
+import { createMemoryRecord, TemporaryChangeKeeper } from './temporary-changes.ts';
 
 type KubernetesNodeList = KubernetesReport['nodes'];
 
 /** After these failures, it is unknown whether the change was made. */
 const inconclusiveFailureKinds: readonly FailureKind[] = ['timeout', 'unavailable', 'cancelled'];
-
-/** @throws AppError if no control plane returns a kubeconfig. */
-async function fetchKubeconfigOrThrow(
-  { survey, cluster }: Pick<ActionDependencies, 'survey' | 'cluster'>,
-  signal: AbortSignal,
-): Promise<string> {
-  const kubeconfig = await fetchAdminKubeconfig(survey, cluster, signal);
-  if ('problem' in kubeconfig) throw new AppError('other', `no kubeconfig: ${kubeconfig.problem.message}`);
-  return kubeconfig.value;
-}
 
 export const isNodeObjectAction = ({ kind }: ActionRequest): boolean =>
   ['delete node', 'cordon', 'drain', 'uncordon'].includes(kind);
@@ -101,10 +93,9 @@ export function setNodeObjectCordon(
   );
 }
 
-const maxListedPods = 3;
+const refused = (text: string): ActionCommandOutcome => ({ kind: 'refused', text });
 
-/** Retrying does not help after these failures. */
-const permanentFailureKinds: readonly FailureKind[] = ['permission', 'certificate', 'certificate-expired', 'cancelled'];
+const maxListedPods = 3;
 
 type RemainingPods = Awaited<ReturnType<ActionDependencies['evictPods']>>;
 
@@ -130,7 +121,9 @@ export async function cordonAndDrainNode(
 ): Promise<ActionCommandOutcome> {
   const cordoned = await setNodeObjectCordon(options, node, true, signal);
   if (cordoned.kind !== 'taken') return cordoned;
-  const end = await evictUntilEmpty(options, node, report, signal);
+  const changes = new TemporaryChangeKeeper(options, createMemoryRecord(), node.address);
+  const problem = await replacePodsFirst(options, { ...node, changes, notify: report, warn: report, signal });
+  const end = problem === null ? await evictUntilEmpty(options, node, report, signal) : refused(problem);
   return end.kind === 'taken' ? end : { ...end, text: `${end.text}; ${node.name} stays cordoned` };
 }
 
@@ -158,7 +151,6 @@ export async function evictUntilEmpty(
     if (!evicted.has(path)) note({ node: node.address, what: ['POST', path], outcome: 'begun' });
     evicted.add(path);
   };
-  const refused = (text: string): ActionCommandOutcome => ({ kind: 'refused', text });
   let kubeconfig: string | null = null;
   while (node.permit.findRival() === null) {
     let text: string;
@@ -170,9 +162,9 @@ export async function evictUntilEmpty(
       // After the deadline, the text gives the API server's refusal instead of "waiting for" an operator.
       text = describeRemainingPods(remaining, now() < until ? node.released : []);
     } catch (error) {
-      const { kind, message } = asAppErrorOrRethrow(error);
-      if (permanentFailureKinds.includes(kind)) return refused(`not drained: ${message}`);
-      text = message;
+      const failure = asAppErrorOrRethrow(error);
+      if (isPermanentFailure(failure)) return refused(`not drained: ${failure.message}`);
+      text = failure.message;
     }
     if (now() >= until || signal.aborted) return refused(`not drained after ${formatDuration(limit)}: ${text}`);
     report(text);

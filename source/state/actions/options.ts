@@ -1,4 +1,6 @@
 import type { ActionRequest } from '../../domain/actions/types.ts';
+import type { MoveReading, PodToRelease } from '../../domain/drain/moves.ts';
+import type { ReleasedPod } from '../../domain/drain/temporary-changes.ts';
 import { minuteMs, secondMs } from '../../domain/duration.ts';
 import type { PodSelector } from '../../domain/forecast/drain-order.ts';
 import type { PlanInput } from '../../domain/preflight/plan.ts';
@@ -11,6 +13,22 @@ import type { ClusterFeed } from '../feed/feed.ts';
 import type { SurveyReader } from '../preflight/survey.ts';
 import type { SurveyStore } from '../preflight/survey-store.ts';
 import type { ClusterStore } from '../store.ts';
+
+/** What a drain needs to start new pods first. Each call throws an AppError without secrets on failure. */
+interface MoveCalls {
+  /** `upgrade.startPodsFirst`. What an earlier drain has left is undone even without it. */
+  readonly isEnabled: boolean;
+  readonly read: (kubeconfig: string, namespaces: readonly string[], limits: ApiCallLimits) => Promise<MoveReading>;
+  /** Returns the reason if Kubernetes refuses. */
+  readonly release: (kubeconfig: string, pod: PodToRelease, limits: ApiCallLimits) => Promise<string | null>;
+  readonly restore: (kubeconfig: string, pod: ReleasedPod, limits: ApiCallLimits) => Promise<void>;
+  readonly setTaints: (
+    kubeconfig: string,
+    nodes: readonly string[],
+    isWanted: boolean,
+    limits: ApiCallLimits,
+  ) => Promise<void>;
+}
 
 /** All values are in ms. */
 interface ActionTimings {
@@ -86,6 +104,7 @@ export interface ActionDependencies {
     before: (path: string) => void,
     select?: PodSelector,
   ) => Promise<readonly { readonly pod: string; readonly refusal: string | null }[]>;
+  readonly moves: MoveCalls;
   /** Logs a change made without talosctl to the audit log. @throws AppError if the log cannot be written. */
   readonly note: (entry: Omit<AuditEntry, 'cluster'>) => void;
   readonly getBusyReason: (address: string) => string | null;

@@ -1,4 +1,5 @@
 import type { ChangePermit } from '../../domain/change-permit.ts';
+import type { TemporaryChanges } from '../../domain/drain/temporary-changes.ts';
 import type { Assessment } from '../../domain/judge/findings.ts';
 import type { RecordedPods, WorkloadBaseline, WorkloadOwners, WorkloadReading } from '../../domain/judge/types.ts';
 import type { NetworkBaseline } from '../../domain/pod-network/types.ts';
@@ -29,6 +30,7 @@ import type { StorageReading } from '../../domain/storage/types.ts';
 import type { runGateCommand } from '../../run-step/run-gate.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { ActionDependencies } from '../actions/options.ts';
+import type { ChangeRecord } from '../actions/temporary-changes.ts';
 import type { ConfigPreparer } from '../apply/new-configurations.ts';
 import type { AppWatch } from '../apps/app-watch.ts';
 import type { AuditEntry } from '../audit.ts';
@@ -46,6 +48,7 @@ export type StatusReporter = (text: string, until?: number) => void;
 
 export interface DrainCallbacks {
   readonly permit: ChangePermit;
+  readonly record: ChangeRecord;
   readonly notify: StatusReporter;
   /** Reports a problem that does not stop the step. */
   readonly warn: (problem: string) => void;
@@ -156,6 +159,10 @@ export interface EffectHandlers {
    * Returns the reason the step must not start, or null.
    */
   drain(state: RunState, node: RunPlanNode, progress: DrainCallbacks, signal: AbortSignal): Promise<string | null>;
+  /** Undoes these of a drain's temporary changes. Returns null, or says what is left. */
+  undoChanges(record: ChangeRecord, changes: TemporaryChanges, signal: AbortSignal): Promise<string | null>;
+  /** The same for what any earlier drain has left, except the pods that this step's drain takes over. It needs the lease. */
+  undoLeftovers(state: RunState, record: ChangeRecord, signal: AbortSignal): Promise<string | null>;
   /** Returns the reason the Kubernetes API refused the change, or null on success. */
   setCordon(node: RunNodeRef, cordoned: boolean, signal: AbortSignal): Promise<string | null>;
   /** Reads Kubernetes. Returns why the pods cannot move back now, or null. */
@@ -164,7 +171,7 @@ export interface EffectHandlers {
   evict(
     plan: RunPlan,
     node: RunNodeRef,
-    progress: Pick<DrainCallbacks, 'permit' | 'notify'>,
+    progress: Pick<DrainCallbacks, 'permit' | 'notify' | 'record'>,
     signal: AbortSignal,
   ): Promise<string | null>;
   /** Asks Kubernetes whether each node is cordoned. Null is unknown. */
@@ -233,6 +240,8 @@ export interface HandlerOptions {
   readonly setCordon: CordonSetter;
   readonly requestReadyz: ControlPlaneReaderOptions['requestReadyz'];
   readonly evictPods: ActionDependencies['evictPods'];
+  readonly readKubernetes: ActionDependencies['readKubernetes'];
+  readonly moves: ActionDependencies['moves'];
   /** Names the namespaces that nobody is deleting. @throws AppError (free of secrets) */
   readonly listNamespaces: (kubeconfig: string, limits: ApiCallLimits) => Promise<readonly string[]>;
   /** Lists the volumes attached to a node that no pod there uses. @throws AppError (free of secrets) */

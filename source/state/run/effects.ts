@@ -15,6 +15,7 @@ import { checkEmptiedNodes, movePodsBack } from './move-back.ts';
 import { createRunNodeWatcher } from './node-watcher.ts';
 import { createDrainController, type DrainController, shouldDrainBeforeStep } from './own-drain.ts';
 import { createQuestionExpiry } from './question-expiry.ts';
+import { createJournalRecord, undoAfterResume, undoTemporaryChanges } from './temporary-changes.ts';
 
 /**
  * Watches a trial configuration while the user decides whether to keep it, because somebody else may change the node,
@@ -47,6 +48,8 @@ export interface EffectRunner {
   readonly begin: (effect: RunEffect, before: RunState) => void;
   /** Observes the node at once if it is the current node. */
   readonly nudge: (address: string) => void;
+  /** Undoes what an earlier talos-tui was killed in the middle of. */
+  readonly tidyUp: () => void;
   /** Withdraws the current question if its checks are too old. Returns true if it did. */
   readonly endOldQuestion: () => boolean;
 }
@@ -99,6 +102,7 @@ export function createEffectRunner(context: EffectContext): EffectRunner {
             async (signal) => {
               // A CLI command exits after the report, so the cordon of an aborted drain is removed first.
               await Promise.all([drain.settled(), lease.settled()]);
+              await undoTemporaryChanges(context, signal);
               if (!signal.aborted) await context.report(signal);
             },
           );
@@ -107,6 +111,7 @@ export function createEffectRunner(context: EffectContext): EffectRunner {
     nudge(address) {
       if (getCurrentStep(state())?.node.address === address) watching.nudge();
     },
+    tidyUp: () => undoAfterResume(context),
     endOldQuestion: age.endIfExpired,
   };
 }
@@ -188,6 +193,13 @@ function startCheckEffect(
   });
 }
 
+/** What cannot be undone does no harm to this step, so it is only reported. */
+async function undoLeftovers(context: EffectContext, signal: AbortSignal): Promise<null> {
+  const left = await context.tools.handlers.undoLeftovers(context.state(), createJournalRecord(context), signal);
+  if (left !== null && !signal.aborted) context.showMessage(left);
+  return null;
+}
+
 function runStep(
   context: EffectContext,
   { guard, drain, lease }: { guard: OutageGuard; drain: DrainController; lease: LeaseKeeper },
@@ -204,6 +216,7 @@ function runStep(
     const reason =
       (await guard.takeLease(target, signal)) ??
       (await guard.awaitSettled(target, 'start', signal)) ??
+      (await undoLeftovers(context, signal)) ??
       (await findMismatch());
     const clearance = reason === null ? await guard.clear(target, false, signal) : { problem: reason };
     // If the program stops here, the resumed run will see that this step never started.

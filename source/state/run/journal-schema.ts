@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { drainOutcomes, podFates } from '../../domain/forecast/types.ts';
+import { drainOutcomes, podFates, surgeBlockers } from '../../domain/forecast/types.ts';
 import { differenceVerdicts, subjectKinds } from '../../domain/judge/findings.ts';
 import { itemKinds } from '../../domain/judge/types.ts';
 import { checkIds, powerCheckIds } from '../../domain/preflight/check-list.ts';
@@ -9,11 +9,11 @@ import { kubernetesParts } from '../../domain/upgrade-k8s/pods.ts';
 import { toOldSubject } from './old-subjects.ts';
 
 /** Increase this if an older talos-tui would resume a run wrongly. It will then refuse the unknown version. */
-export const journalVersion = 9;
+export const journalVersion = 10;
 /** Each version only adds to the one before: 3 steps, 4 storage, 5 the final check, 6 the comparison and the lease, 7 the forecast,
  * 8 workers in a row, the wait for Jobs and the rollback of an earlier node, 9 the nodes that were upgraded before
- * and the keys of warnings. */
-export const supportedJournalVersions = [2, 3, 4, 5, 6, 7, 8, journalVersion];
+ * and the keys of warnings, 10 the temporary changes of a drain. */
+export const supportedJournalVersions = [2, 3, 4, 5, 6, 7, 8, 9, journalVersion];
 
 const textsSchema = z.array(z.string());
 const textSchema = z.string();
@@ -183,6 +183,8 @@ const forecastSchema = z.array(
     weight: z.number().optional(),
     services: z.array(textSchema).optional(),
     isKeptByBudget: z.boolean().optional(),
+    startsFirst: z.boolean().optional(),
+    blocker: z.enum(surgeBlockers).optional(),
     reason: nullableSchemas.text,
     pods: z.array(z.object({ name: textSchema, fate: z.enum(podFates) })),
   }),
@@ -207,6 +209,7 @@ const comparisonSchema = z.object({
         subject: z.object({ kind: z.enum(subjectKinds), app: textSchema.optional() }).optional(),
         brief: textSchema.optional(),
         isNote: z.boolean().optional(),
+        isOldPodServing: z.boolean().optional(),
       })
       .transform(({ subject, ...one }) => ({ ...one, subject: subject ?? toOldSubject(one.key) })),
   ),
@@ -364,6 +367,13 @@ const eventSchema: z.ZodType<RunEvent> = z.discriminatedUnion('type', [
   }),
   z.object({ type: z.literal('compared'), comparison: comparisonSchema }),
   z.object({ type: z.literal('jobs awaited'), isWaiting: z.boolean() }),
+  z.object({
+    type: z.literal('temporary changes'),
+    changes: z.object({
+      pods: z.array(z.object({ name: textSchema, workload: textSchema, hash: textSchema })),
+      nodes: textsSchema,
+    }),
+  }),
   z.object({ type: z.literal('pod watch'), status: z.enum(['running', 'done']).nullable() }),
   z.object({
     type: z.literal('availability'),

@@ -1,17 +1,18 @@
 import type { ChangePermit } from '../../domain/change-permit.ts';
+import { hasTemporaryChanges } from '../../domain/drain/temporary-changes.ts';
 import { isEmptied, listNodesToUncordonFirst, planMoveBack } from '../../domain/run/move-back.ts';
 import { describeUncordonFirst } from '../../domain/run/move-back-text.ts';
 import type { RunNodeRef, RunState } from '../../domain/run/types.ts';
 import { explainError } from '../../text/file-text.ts';
 import { passGate } from '../change-gate.ts';
 import type { EffectContext, EffectOfType } from './effect-context.ts';
+import { createJournalRecord } from './temporary-changes.ts';
 
 /** @param stopped - the run as it was when the user confirmed the move */
-export function movePodsBack(
-  { tools: { handlers }, tasks, dispatch, reporter, showMessage }: EffectContext,
-  { ticket }: EffectOfType<'move back'>,
-  stopped: RunState,
-): void {
+export function movePodsBack(context: EffectContext, { ticket }: EffectOfType<'move back'>, stopped: RunState): void {
+  const { tools, tasks, dispatch, reporter, showMessage } = context;
+  const { handlers } = tools;
+  const record = createJournalRecord(context);
   const move = planMoveBack(stopped);
   if (!move) return;
   const { from } = move;
@@ -32,10 +33,13 @@ export function movePodsBack(
     const recheck = async () =>
       (await forEach(move.uncordon, (node) => handlers.setCordon(node, false, signal))) ??
       handlers.findMoveBlocker(move, signal);
+    const takeNewPodsAway = () =>
+      hasTemporaryChanges(record.get()) ? handlers.undoChanges(record, record.get(), signal) : null;
     // All are cordoned first, so that no pod moves from one of them to the next.
     const send = async (permit: ChangePermit) =>
       (await forEach(from, cordon)) ??
-      forEach(from, (node) => handlers.evict(stopped.plan, node, { permit, notify }, signal));
+      (await takeNewPodsAway()) ??
+      forEach(from, (node) => handlers.evict(stopped.plan, node, { permit, notify, record }, signal));
     const subject = from.map(({ name }) => name).join(', ');
     const end = await passGate(handlers.changeGate, { subject, recheck, send, warn: showMessage }, signal);
     const problem = 'problem' in end ? end.problem : end.result;

@@ -5,6 +5,7 @@ import { explainError } from '../../text/file-text.ts';
 import { type EffectContext, isStepActive } from './effect-context.ts';
 import type { OutageGuard } from './guards.ts';
 import type { ClearedStep, StepTarget } from './step-handler.ts';
+import { createJournalRecord, undoTemporaryChanges } from './temporary-changes.ts';
 
 /** Returns true if the run itself drains the node before it starts talosctl for the current step. */
 export const shouldDrainBeforeStep = (state: RunState): boolean =>
@@ -19,7 +20,7 @@ export interface DrainController {
     findBlocker: () => Promise<string | null>,
     signal: AbortSignal,
   ) => Promise<void>;
-  /** Adds an `undo` to the step, which removes our cordon if talosctl never starts. */
+  /** Adds an `undo` to the step, which removes our cordon and our temporary changes if talosctl never starts. */
   readonly withUndo: (target: StepTarget, signal: AbortSignal) => StepTarget;
   /** Cancels the drain because the user stopped the step. Returns false if no drain is running. */
   readonly cancel: () => boolean;
@@ -33,10 +34,10 @@ interface StepRefusal {
   readonly isDrainFailed?: boolean;
 }
 
-export function createDrainController(
-  { tools: { handlers }, tasks, stepHandler, state, reporter, showMessage }: EffectContext,
-  guard: OutageGuard,
-): DrainController {
+export function createDrainController(context: EffectContext, guard: OutageGuard): DrainController {
+  const { tools, tasks, stepHandler, state, reporter, showMessage } = context;
+  const { handlers } = tools;
+  const record = createJournalRecord(context);
   let draining: AbortController | null = null;
   let starting = Promise.resolve();
 
@@ -47,7 +48,10 @@ export function createDrainController(
       : handlers.setCordon(node, false, signal).catch(explainError);
   const withUndo: DrainController['withUndo'] = (target, signal) => ({
     ...target,
-    undo: () => uncordon(target, signal),
+    async undo() {
+      const problems = [await uncordon(target, signal), await undoTemporaryChanges(context, signal)];
+      return problems.filter((one) => one !== null).join('; ') || null;
+    },
   });
 
   /** Returns the reason the step must not start, or null. */
@@ -73,7 +77,7 @@ export function createDrainController(
       const awaitMoved = (isAll: boolean) =>
         guard.awaitSettled(target, isAll ? 'drained' : 'draining', signal).then(object);
       const problem = await handlers
-        .drain(state(), target.node, { permit: target.permit, notify, warn, blocker, awaitMoved }, signal)
+        .drain(state(), target.node, { permit: target.permit, record, notify, warn, blocker, awaitMoved }, signal)
         .catch(explainError);
       over.abort();
       await watching;

@@ -86,7 +86,7 @@ export function startRunSession(options: RunSessionOptions): RunSession {
 
 /** Resumes a run that an earlier talos-tui started. It checks the current state and starts nothing. */
 export function resumeRunSession(options: RunSessionOptions, entries: readonly TimedEvent[]): RunSession {
-  const { session, live, stepHandler, dispatcher } = createSession(options, entries);
+  const { session, live, stepHandler, dispatcher, tidyUp } = createSession(options, entries);
   const { state, stepAt } = live.track;
   live.before = state;
   const node = getCurrentStep(state)?.node;
@@ -95,6 +95,7 @@ export function resumeRunSession(options: RunSessionOptions, entries: readonly T
     stepHandler.show({ step: state.step, node, startedAt: stepAt });
   }
   dispatcher.dispatch({ type: 'resumed' });
+  tidyUp();
   return session;
 }
 
@@ -106,6 +107,7 @@ interface SessionInternals {
   readonly live: LiveRun;
   readonly stepHandler: StepHandler;
   readonly dispatcher: Dispatcher;
+  readonly tidyUp: () => void;
   readonly startEffects: (first: RunTransition) => void;
 }
 
@@ -230,7 +232,7 @@ function createSession(options: RunSessionOptions, entries: readonly TimedEvent[
   const startEffects = ({ state: first, effects: initialEffects }: RunTransition): void => {
     for (const effect of initialEffects) effects.begin(effect, first);
   };
-  return { session, live, stepHandler, dispatcher, startEffects };
+  return { session, live, stepHandler, dispatcher, startEffects, tidyUp: effects.tidyUp };
 }
 
 async function runReportEffect(

@@ -1,5 +1,5 @@
 import type { Interruption } from '../../domain/forecast/interruptions.ts';
-import { formatInterruptionGroup, groupInterruptions } from '../../domain/forecast/text.ts';
+import { formatInterruptionGroup, getShownReason, groupInterruptions } from '../../domain/forecast/text.ts';
 import type { Statement } from '../../domain/run/statement.ts';
 import { bulletLines, type Line, statusGlyphs, wrapHanging } from './lines.ts';
 
@@ -41,8 +41,10 @@ export const forecastListLines = (
 ): readonly Line[] =>
   groupInterruptions(all, node).flatMap(({ label, isHarmful, workloads }) => [
     ...wrapHanging(' ', `${label}:`, columns, isHarmful ? 'warning' : 'bold'),
-    ...workloads.flatMap(({ key, reason, services = [] }) => {
-      const details = isHarmful && reason !== null ? [reason] : services.map((one) => `Service ${one}`);
+    ...workloads.flatMap((workload) => {
+      const { key, services = [] } = workload;
+      const reason = getShownReason(workload);
+      const details = reason === null ? services.map((one) => `Service ${one}`) : [reason];
       return wrapHanging('   ', details.length > 0 ? `${key} (${details.join(', ')})` : key, columns);
     }),
   ]);

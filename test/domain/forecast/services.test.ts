@@ -90,7 +90,13 @@ it.each([
   async (outcome, count, desiredHealthy, evicted) => {
     const placement = await placeOnTwoNodes([podObject('web-0', 'a'), podObject('web-1', 'a')].slice(0, count));
     const budgets = [
-      { namespace: 'default', selector: { matchLabels: { app: 'web' }, matchExpressions: [] }, desiredHealthy },
+      {
+        namespace: 'default',
+        selector: { matchLabels: { app: 'web' }, matchExpressions: [] },
+        desiredHealthy,
+        currentHealthy: count,
+        disruptionsAllowed: count - desiredHealthy,
+      },
     ];
     expect(describeDrain({ ...placement, budgets }, 'a', evicted)).toEqual([`${outcome}: web`]);
   },

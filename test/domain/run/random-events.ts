@@ -64,7 +64,7 @@ const anyType: readonly Draw['type'][] = [
   ...(['prepared', 'checked', 'confirmed', 'started', 'not started', 'step ended', 'observed'] as const),
   ...(['time is up', 'cordon failed', 'chosen', 'gate passed', 'gate failed', 'disturbed'] as const),
   ...(['paused', 'continued', 'resumed', 'again', 'sequence done', 'compared', 'lease awaited'] as const),
-  ...(['moved back', 'pod watch'] as const),
+  ...(['moved back', 'pod watch', 'temporary changes'] as const),
 ];
 
 const choices: readonly RunUserChoice[] = [
@@ -127,6 +127,8 @@ export function eventOf(draw: Draw, state: RunState, past: readonly RunEvent[]):
       };
     case 'confirmed':
       return { type, ticket, address, typed: draw.typed ?? word };
+    case 'temporary changes':
+      return { type, changes: { pods: [], nodes: [address] } };
     case 'pod watch':
       return { type, status: 'running' };
     case 'availability':

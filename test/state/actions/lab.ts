@@ -13,6 +13,7 @@ import type { CallResult, RunnerCall } from '../../../source/talosctl/runner.ts'
 import { callText } from '../../helpers/fake-runner.ts';
 import { type FeedLab, type FeedLabOptions, startLab } from '../../helpers/feed-lab.ts';
 import { type LeaseApi, openGate } from '../../helpers/gate.ts';
+import { noMoves } from '../../helpers/moves.ts';
 import { releases } from '../../helpers/releases.ts';
 
 const choices: UpgradeChoices = {
@@ -105,6 +106,7 @@ export async function startActionsLab(given: FeedLabOptions = {}): Promise<Actio
     setCordon,
     readKubernetes,
     evictPods,
+    moves: noMoves,
     note,
     getBusyReason: (address) => lab.getBusyReason(address),
     limits: defaultActionTimings,

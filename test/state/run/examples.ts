@@ -56,6 +56,10 @@ const of = { ticket: 3, address: '10.0.0.1' };
 export const examples: { readonly [Type in RunEvent['type']]: Extract<RunEvent, { type: Type }> } = {
   'moved back': { type: 'moved back', ticket: 1, problem: 'refused', uncordoned: ['10.0.0.3'] },
   'jobs awaited': { type: 'jobs awaited', isWaiting: true },
+  'temporary changes': {
+    type: 'temporary changes',
+    changes: { pods: [{ name: 'apps/web-5d8-x2k', workload: 'Deployment apps/web', hash: '5d8' }], nodes: ['ryzen'] },
+  },
   'pod watch': { type: 'pod watch', status: 'running' },
   availability: { type: 'availability', down: ['StatefulSet db/postgres'], up: [] },
   'lease awaited': { type: 'lease awaited', holder: { identity: 'admin@laptop_1', node: 'intel', since: 1, until: 2 } },

@@ -92,6 +92,8 @@ export function createHandlers(world: World, watches: Set<(reasons: readonly str
       return world.observe(node);
     },
     drain: async () => null,
+    undoChanges: async () => null,
+    undoLeftovers: async () => null,
     findMoveBlocker: async () => null,
     evict: async () => null,
     readCordons: async () => [],

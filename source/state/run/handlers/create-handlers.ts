@@ -26,6 +26,7 @@ import { drainRunNode, readAwaitedJobs } from './drain.ts';
 import { checkQuorumWithoutNode } from './etcd-members.ts';
 import { waitForGate } from './gate.ts';
 import { createKubernetesReader } from './kubernetes-reader.ts';
+import { createLeftoverHandlers } from './leftovers.ts';
 import { createMoveBackHandlers } from './move-back.ts';
 import { type ObserverMemory, observeRunNode } from './observe.ts';
 import { createOtherRunHandlers } from './other-runs.ts';
@@ -132,6 +133,7 @@ export function createEffectHandlers(
     changeGate: options.changeGate,
     ...createOtherRunHandlers(options),
     ...createMoveBackHandlers(options),
+    ...createLeftoverHandlers(options),
     checkQuorum: (run, node, ...rest) => checkQuorumWithoutNode(options, now(run), currentNode(node), ...rest),
     assessPeers: (node, action) =>
       assessPeers(nodes(), currentNode(node), action, options.cluster.getState().patienceMs),

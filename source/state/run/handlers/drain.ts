@@ -1,10 +1,8 @@
 import { joinFirst } from '../../../domain/count-text.ts';
 import { formatDuration, minuteMs } from '../../../domain/duration.ts';
 import { mayBeBackup } from '../../../domain/forecast/backups.ts';
-import { type PodSelector, planDrainOrder, selectEachPodOnce } from '../../../domain/forecast/drain-order.ts';
 import { getLastValue } from '../../../domain/loaded.ts';
-import { describeDrainWaits, listOperatorHeldPods, volumeWaitMinutes } from '../../../domain/preflight/drain-waits.ts';
-import { isDrainedAfterInstall, isDrainedByTalos } from '../../../domain/run/drain-first.ts';
+import { describeDrainWaits, volumeWaitMinutes } from '../../../domain/preflight/drain-waits.ts';
 import { listAwaitedJobs } from '../../../domain/run/job-wait.ts';
 import {
   hasDatabasePrimaries,
@@ -17,24 +15,17 @@ import { getCurrentStep, shouldDrainForKubelet } from '../../../domain/run/trans
 import type { RunPlanNode, RunState } from '../../../domain/run/types.ts';
 import type { StorageReading } from '../../../domain/storage/types.ts';
 import { explainError } from '../../../text/file-text.ts';
-import { evictUntilEmpty } from '../../actions/node-objects.ts';
 import { defaultActionTimings } from '../../actions/options.ts';
 import type { ApiCallLimits } from '../../call-limits.ts';
 import { abortableDelay } from '../../pause.ts';
 import type { DrainCallbacks, HandlerOptions } from '../effect-handlers.ts';
 import { getNodeObjectName, setCordon } from './cordon.ts';
+import { type DrainJob, evictInOrder } from './evict-in-order.ts';
 import { createKubernetesReader, readCurrentPods } from './kubernetes-reader.ts';
 import { abortedMessage } from './read.ts';
 
 const volumeWaitTimeoutMs = volumeWaitMinutes * minuteMs;
 const maxListedNames = 3;
-
-interface DrainJob extends DrainCallbacks {
-  readonly options: HandlerOptions;
-  readonly node: RunPlanNode;
-  readonly name: string;
-  readonly signal: AbortSignal;
-}
 
 /** Reports a problem on the screen and in the audit log, without stopping the step. */
 function warnAndContinue({ options, node, name, warn }: DrainJob, problem: string): void {
@@ -108,35 +99,6 @@ async function evictAfterSwitchovers(job: DrainJob, state: RunState, leaving: re
       listMissingPrimaries(leaving, await readStorage(kubeconfig, limits)),
     )
   );
-}
-
-/** Evicts the pods in the order of least harm, and checks them in between. Returns the reason to stop, or null. */
-async function evictInOrder(job: DrainJob, state: RunState): Promise<string | null> {
-  const { options, node, name, notify, signal, awaitMoved } = job;
-  const { step, plan } = state;
-  const report = getLastValue(options.surveyStore.getState().cluster.kubernetes);
-  const released = report ? listOperatorHeldPods(report, name) : [];
-  const { spare, last, deferrable } = planDrainOrder(getCurrentStep(state)?.nodeState.before?.forecast ?? [], {
-    held: released.map(({ pod }) => pod),
-    withClaims: (report?.placement?.pods ?? []).flatMap((pod) => (pod.node === name && pod.hasClaims ? pod.name : [])),
-  });
-  const command = { ...defaultActionTimings.command, drain: plan.choices.drainTimeout * 1000 };
-  const selectOnce = selectEachPodOnce(step !== null && isDrainedByTalos(step));
-  async function evict(isDue: (pod: string) => boolean): Promise<string | null> {
-    const select: PodSelector = (pods) => selectOnce(pods).filter((pod) => isDue(`${pod.namespace}/${pod.name}`));
-    const target = { name, address: node.address, select, released, permit: job.permit };
-    const end = await evictUntilEmpty(
-      { ...options, limits: { ...defaultActionTimings, command } },
-      target,
-      notify,
-      signal,
-    );
-    return end.kind === 'taken' ? null : `${node.name}: ${end.text}`;
-  }
-  const own = step && isDrainedAfterInstall(step) ? last.filter((pod) => !deferrable.includes(pod)) : last;
-  const first = spare.length > 0 ? ((await evict((pod) => spare.includes(pod))) ?? (await awaitMoved(false))) : null;
-  const stop = first ?? (await evict((pod) => !last.includes(pod))) ?? (await awaitMoved(true));
-  return stop ?? (own.length > 0 ? evict((pod) => own.includes(pod)) : null);
 }
 
 export async function drainRunNode(

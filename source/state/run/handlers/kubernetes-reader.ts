@@ -1,4 +1,6 @@
+import type { RunPlan } from '../../../domain/run/types.ts';
 import { AppError } from '../../../text/errors.ts';
+import { defaultActionTimings } from '../../actions/options.ts';
 import type { KubernetesReader } from '../../pod-network/pod-caller.ts';
 import { fetchAdminKubeconfig } from '../../preflight/survey.ts';
 import type { HandlerOptions } from '../effect-handlers.ts';
@@ -25,3 +27,10 @@ export const readCurrentPods = (options: HandlerOptions, signal: AbortSignal) =>
     (kubeconfig, limits) => options.readWorkloads(kubeconfig, {}, new Map(), limits),
     signal,
   );
+
+/** What the code that drains for a short command needs. */
+export function withDrainLimits(options: HandlerOptions, { choices }: RunPlan) {
+  const command = { ...defaultActionTimings.command, drain: choices.drainTimeout * 1000 };
+  const kubernetes = Math.max(apiTimeoutMs, options.client.pace.patienceMs());
+  return { ...options, limits: { ...defaultActionTimings, command, kubernetes } };
+}

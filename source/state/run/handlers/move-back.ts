@@ -2,10 +2,11 @@ import { type PodSelector, selectEachPodOnce } from '../../../domain/forecast/dr
 import { canAnyPodMove, listPodsToKeep } from '../../../domain/run/move-back.ts';
 import type { RunNodeRef } from '../../../domain/run/types.ts';
 import { evictUntilEmpty } from '../../actions/node-objects.ts';
-import { defaultActionTimings } from '../../actions/options.ts';
+import { replacePodsFirst } from '../../actions/start-first.ts';
+import { TemporaryChangeKeeper } from '../../actions/temporary-changes.ts';
 import type { EffectHandlers, HandlerOptions } from '../effect-handlers.ts';
 import { getNodeObjectName } from './cordon.ts';
-import { createKubernetesReader, readCurrentPods } from './kubernetes-reader.ts';
+import { createKubernetesReader, readCurrentPods, withDrainLimits } from './kubernetes-reader.ts';
 
 export function createMoveBackHandlers(
   options: HandlerOptions,
@@ -21,20 +22,20 @@ export function createMoveBackHandlers(
         ? null
         : 'no node with the old version can take them, so none was evicted';
     },
-    async evict({ choices }, node, { permit, notify }, signal) {
-      const command = { ...defaultActionTimings.command, drain: choices.drainTimeout * 1000 };
+    async evict(plan, node, { permit, notify, record }, signal) {
+      const limited = withDrainLimits(options, plan);
+      const target = { name: getName(node), address: node.address, permit };
+      const report = (text: string): void => notify(`draining ${node.name}: ${text}`);
+      const changes = new TemporaryChangeKeeper(limited, record, node.address);
+      const problem = await replacePodsFirst(limited, { ...target, changes, notify: report, warn: report, signal });
+      if (problem !== null) return `${node.name}: ${problem}`;
       const found = await readCurrentPods(options, signal);
       if ('problem' in found) return `${node.name}: ${found.problem}`;
       const kept = found.placement ? listPodsToKeep(found.placement, getName(node)) : [];
       const selectOnce = selectEachPodOnce(true);
       const select: PodSelector = (pods) =>
         selectOnce(pods).filter((pod) => !kept.includes(`${pod.namespace}/${pod.name}`));
-      const end = await evictUntilEmpty(
-        { ...options, limits: { ...defaultActionTimings, command } },
-        { name: getName(node), address: node.address, select, permit },
-        (text) => notify(`draining ${node.name}: ${text}`),
-        signal,
-      );
+      const end = await evictUntilEmpty(limited, { ...target, select }, report, signal);
       return end.kind === 'taken' ? null : `${node.name}: ${end.text}`;
     },
     async readCordons(nodes, signal) {

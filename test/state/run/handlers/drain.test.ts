@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { RunPlanNode, StepAttempt } from '../../../../source/domain/run/types.ts';
+import { createMemoryRecord } from '../../../../source/state/actions/temporary-changes.ts';
 import type { HandlerOptions } from '../../../../source/state/run/effect-handlers.ts';
 import { before } from '../../../domain/run/run-lab.ts';
 import { permit } from '../../../helpers/gate.ts';
@@ -31,7 +32,14 @@ async function drain(evictPods: HandlerOptions['evictPods'], cordoned = false) {
     lab.handlers.drain(
       state,
       node,
-      { permit, notify: lab.notify, warn: () => {}, blocker: async () => null, awaitMoved: async () => null },
+      {
+        permit,
+        record: createMemoryRecord(),
+        notify: lab.notify,
+        warn: () => {},
+        blocker: async () => null,
+        awaitMoved: async () => null,
+      },
       new AbortController().signal,
     ),
     1000,
@@ -92,7 +100,14 @@ describe('a drain with a forecast', () => {
       steps.push(isAll ? 'wait for all' : 'wait');
       return objection;
     }
-    const callbacks = { permit, notify: lab.notify, warn: () => {}, blocker: async () => null, awaitMoved };
+    const callbacks = {
+      permit,
+      record: createMemoryRecord(),
+      notify: lab.notify,
+      warn: () => {},
+      blocker: async () => null,
+      awaitMoved,
+    };
     const reason = await passUntil(lab.handlers.drain(state, node, callbacks, new AbortController().signal), 1000);
     return [...steps, reason];
   }

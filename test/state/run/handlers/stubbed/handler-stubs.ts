@@ -19,6 +19,7 @@ import type { PartRequest } from '../../../../../source/talosctl/readings/table.
 import { runNode, runPlan } from '../../../../domain/run/run-lab.ts';
 import { runWith } from '../../../../domain/run/state-lab.ts';
 import { clusterOf, homelabNodes } from '../../../../helpers/cluster.ts';
+import { noMoves } from '../../../../helpers/moves.ts';
 import { homelabMembers, readAt } from '../../../../helpers/nodes.ts';
 import { type InputOptions, makeInput, workers } from '../../../../helpers/plans.ts';
 import { releases } from '../../../../helpers/releases.ts';
@@ -130,6 +131,7 @@ function createCollaborators() {
       takeActive: vi.fn().mockResolvedValue(null),
     },
     note: vi.fn(),
+    moves: noMoves,
     setCordon: mock('setCordon', undefined),
     evictPods: mock('evictPods', []),
     listNamespaces: mock('listNamespaces', []),

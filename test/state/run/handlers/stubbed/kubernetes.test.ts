@@ -4,6 +4,7 @@ import { volumeWaitMinutes } from '../../../../../source/domain/preflight/drain-
 import type { KubernetesReport } from '../../../../../source/domain/preflight/survey.ts';
 import type { StateBeforeStep } from '../../../../../source/domain/run/types.ts';
 import type { StorageReading } from '../../../../../source/domain/storage/types.ts';
+import { createMemoryRecord } from '../../../../../source/state/actions/temporary-changes.ts';
 import { findKubernetesNodeName } from '../../../../../source/state/run/handlers/cordon.ts';
 import { abortedMessage } from '../../../../../source/state/run/handlers/read.ts';
 import { AppError } from '../../../../../source/text/errors.ts';
@@ -73,6 +74,7 @@ describe('a drain', () => {
     const lab = stubHandlers(input);
     const callbacks = {
       permit,
+      record: createMemoryRecord(),
       notify: vi.fn(),
       warn: vi.fn(),
       blocker: vi.fn().mockResolvedValue(null),
@@ -216,7 +218,8 @@ describe('moving pods back', () => {
 
   it('evicts until the drain timeout', async () => {
     const { handlers, evictPods, report } = stubHandlers();
-    const evict = () => finish(handlers.evict(runPlan(), m1mac, { permit, notify: report }, signal));
+    const evict = () =>
+      finish(handlers.evict(runPlan(), m1mac, { permit, record: createMemoryRecord(), notify: report }, signal));
     expect(await evict()).toBeNull();
     evictPods.mockResolvedValue([{ pod: 'shop/db-0', refusal: 'its budget' }]);
     expect(await evict()).toMatch(/^m1mac: not drained after 5 min/);

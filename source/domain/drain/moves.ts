@@ -1,0 +1,102 @@
+import type { ServiceSlice } from '../apps/types.ts';
+import { forecastDrain } from '../forecast/forecast.ts';
+import { getPlacementLookup } from '../forecast/lookup.ts';
+import type { Placement, PlacementPod } from '../forecast/placement.ts';
+import type { KubernetesReport } from '../preflight/survey.ts';
+import { type ReleasedPod, templateHashLabel } from './temporary-changes.ts';
+
+export interface PodToRelease extends ReleasedPod {
+  readonly deploymentUid: string;
+}
+
+/** Lists one pod of each Deployment that starts first, as any strategy with a surge allows one more. */
+export function listPodsToRelease(placement: Placement, node: string): readonly PodToRelease[] {
+  const pods = getPlacementLookup(placement).listPodsOn(node);
+  return forecastDrain(placement, node).flatMap(({ key, startsFirst }) => {
+    const pod = startsFirst && pods.find(({ workload, isTerminating }) => workload === key && !isTerminating);
+    const hash = pod ? pod.labels[templateHashLabel] : undefined;
+    const deploymentUid = pod ? pod.surge?.deploymentUid : undefined;
+    return pod && hash && deploymentUid ? { name: pod.name, workload: key, hash, deploymentUid } : [];
+  });
+}
+
+/** Whether a drain of this node has to be ours, because another would evict these pods at once. */
+export const hasPodsToReplace = (placement: Placement | undefined, node: string | null): boolean =>
+  placement !== undefined &&
+  node !== null &&
+  (placement.pods.some((pod) => pod.node === node && pod.releasedHash && !pod.isTerminating) ||
+    listPodsToRelease(placement, node).length > 0);
+
+/** A budget blocks nothing if the new pod starts first. */
+export function withoutPassableBudgets(report: KubernetesReport): KubernetesReport {
+  const { placement, blocked } = report;
+  if (!placement) return report;
+  const passing = new Set(
+    [...new Set(blocked.map(({ node }) => node))]
+      .flatMap((node) => forecastDrain(placement, node))
+      .flatMap(({ startsFirst, pods }) => (startsFirst ? pods.map(({ name }) => name) : [])),
+  );
+  for (const { name, releasedHash } of placement.pods) if (releasedHash) passing.add(name);
+  return { ...report, blocked: blocked.filter(({ pod }) => !passing.has(pod)) };
+}
+
+/**
+ * Names the pods on a node that may be sent to the preferred nodes. A taint outweighs the scheduler's wish to spread
+ * replicas, so each needs a preferred node of its own, with room and without a replica.
+ */
+export function listPodsToSteer(placement: Placement, node: string, preferred: readonly string[]): readonly string[] {
+  const lookup = getPlacementLookup(placement);
+  const leaving = lookup.listPodsOn(node).filter(({ isDaemon, isTerminating }) => !isDaemon && !isTerminating);
+  const isPreferred = new Set(preferred);
+  function hasFreeNodes(pod: PlacementPod): boolean {
+    const replicas = (lookup.podsByWorkload.get(pod.workload) ?? []).filter(({ isTerminating }) => !isTerminating);
+    const taken = new Set(replicas.map((one) => one.node));
+    const free = lookup
+      .listRoomy(pod)
+      .filter(({ name, isReady, isCordoned }) => isPreferred.has(name) && isReady && !isCordoned && !taken.has(name));
+    return free.length >= replicas.filter((one) => one.node === node).length;
+  }
+  return leaving.filter(hasFreeNodes).map(({ name }) => name);
+}
+
+/** The namespaces in which pods are moving. */
+export interface MoveReading {
+  readonly pods: readonly PlacementPod[];
+  readonly slices: readonly ServiceSlice[];
+  /** By "Deployment NAMESPACE/NAME". */
+  readonly deployments: ReadonlyMap<string, { readonly replicas: number; readonly minReadySeconds: number }>;
+}
+
+const countPlaced = (pods: readonly PlacementPod[], key: string, from: string): number =>
+  pods.filter(({ workload, node, isTerminating }) => workload === key && node && node !== from && !isTerminating)
+    .length;
+
+/** Whether the scheduler has found a node for the successor of each of these pods. */
+export function areSuccessorsScheduled(before: Placement, now: MoveReading, moved: readonly string[]): boolean {
+  const pods = before.pods.filter(({ name }) => moved.includes(name));
+  return [...Map.groupBy(pods, ({ workload }) => workload)].every(([key, own]) => {
+    const from = own[0]?.node ?? '';
+    return countPlaced(now.pods, key, from) >= countPlaced(before.pods, key, from) + own.length;
+  });
+}
+
+export const isStillRunning = ({ pods }: MoveReading, { name }: ReleasedPod): boolean =>
+  pods.some((pod) => pod.name === name && !pod.isTerminating);
+
+/** Says why the old pod must stay, or returns null if its Deployment is complete without it. */
+export function findReasonToStay({ pods, slices, deployments }: MoveReading, old: ReleasedPod): string | null {
+  const { replicas = 0 } = deployments.get(old.workload) ?? {};
+  const own = pods.filter(
+    ({ name, workload, isTerminating, releasedHash }) =>
+      workload === old.workload && name !== old.name && !isTerminating && !releasedHash,
+  );
+  const ready = own.filter(({ isReady }) => isReady).map(({ name }) => name);
+  if (own.length < replicas) return 'not created yet';
+  if (ready.length < replicas) return own.some(({ node }) => node === null) ? 'not scheduled' : 'not ready';
+  for (const [service, some] of Map.groupBy(slices, (slice) => slice.service)) {
+    const serving = new Set(some.flatMap(({ endpoints }) => endpoints.flatMap((one) => (one.isReady ? one.pod : []))));
+    const isMissing = serving.has(old.name) && ready.filter((name) => serving.has(name)).length < replicas;
+    if (service !== null && isMissing) return `not in the Service ${service} yet`;
+  }
+  return null;
+}

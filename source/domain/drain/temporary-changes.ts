@@ -1,0 +1,70 @@
+import { kubectlLine } from '../command-line.ts';
+import { formatNameList } from '../count-text.ts';
+import type { Placement } from '../forecast/placement.ts';
+import type { NodeTaint } from '../forecast/types.ts';
+
+// A drain makes two changes that must not outlast it. Both can be recognised in the cluster alone, so that any
+// talos-tui can undo them.
+
+export const templateHashLabel = 'pod-template-hash';
+
+/** A pod that has lost its hash label stays in its Services, but its ReplicaSet replaces it. This keeps the hash. */
+export const releasedHashAnnotation = 'talos-tui/pod-template-hash';
+
+/** Makes the scheduler prefer the nodes that a run has finished. */
+export const upcomingDrainTaint: NodeTaint = { key: 'talos-tui/upcoming-drain', value: '', effect: 'PreferNoSchedule' };
+
+export const isUpcomingDrainTaint = ({ key }: Pick<NodeTaint, 'key'>): boolean => key === upcomingDrainTaint.key;
+
+export interface ReleasedPod {
+  /** "NAMESPACE/NAME" */
+  readonly name: string;
+  /** "Deployment NAMESPACE/NAME" */
+  readonly workload: string;
+  readonly hash: string;
+}
+
+export interface TemporaryChanges {
+  readonly pods: readonly ReleasedPod[];
+  /** The Kubernetes names of the nodes with the taint. */
+  readonly nodes: readonly string[];
+}
+
+export const noTemporaryChanges: TemporaryChanges = { pods: [], nodes: [] };
+
+export const hasTemporaryChanges = (changes: TemporaryChanges | undefined): changes is TemporaryChanges =>
+  changes !== undefined && changes.pods.length + changes.nodes.length > 0;
+
+export const withoutChanges = (all: TemporaryChanges, some: Partial<TemporaryChanges>): TemporaryChanges => ({
+  pods: all.pods.filter(({ name }) => !some.pods?.some((one) => one.name === name)),
+  nodes: all.nodes.filter((name) => !some.nodes?.includes(name)),
+});
+
+export function withChanges(all: TemporaryChanges, some: Partial<TemporaryChanges>): TemporaryChanges {
+  const { pods, nodes } = withoutChanges(all, some);
+  return { pods: [...pods, ...(some.pods ?? [])], nodes: [...nodes, ...(some.nodes ?? [])] };
+}
+
+/** What the cluster shows, whoever has left it. */
+export const findTemporaryChanges = (placement: Placement | undefined): TemporaryChanges => ({
+  pods: (placement?.pods ?? []).flatMap(({ name, workload, releasedHash, isTerminating }) =>
+    releasedHash && !isTerminating ? { name, workload, hash: releasedHash } : [],
+  ),
+  nodes: (placement?.nodes ?? []).flatMap(({ name, taints }) => (taints.some(isUpcomingDrainTaint) ? name : [])),
+});
+
+export function formatRestoreCommand({ name, hash }: Pick<ReleasedPod, 'name' | 'hash'>): string {
+  const [namespace = '', pod = ''] = name.split('/');
+  return kubectlLine('label', 'pod', '-n', namespace, pod, `${templateHashLabel}=${hash}`);
+}
+
+export const formatUntaintCommand = (nodes: readonly string[]): string =>
+  kubectlLine('taint', 'nodes', ...nodes, `${upcomingDrainTaint.key}-`);
+
+/** One sentence for each pod and one for the nodes, with the command that undoes it. */
+export const describeTemporaryChanges = ({ pods, nodes }: TemporaryChanges): readonly string[] => [
+  ...pods.map((pod) => `pod ${pod.name} runs beside its replacement; to keep only one: ${formatRestoreCommand(pod)}`),
+  ...(nodes.length > 0
+    ? [`new pods avoid ${formatNameList(nodes)} because of a taint; to remove it: ${formatUntaintCommand(nodes)}`]
+    : []),
+];

@@ -1,0 +1,126 @@
+import type { PodToRelease } from '../../domain/drain/moves.ts';
+import {
+  describeTemporaryChanges,
+  hasTemporaryChanges,
+  noTemporaryChanges,
+  type TemporaryChanges,
+  templateHashLabel,
+  upcomingDrainTaint,
+  withChanges,
+  withoutChanges,
+} from '../../domain/drain/temporary-changes.ts';
+import { asAppErrorOrRethrow } from '../../text/errors.ts';
+import type { ApiCallLimits } from '../call-limits.ts';
+import { callKubernetes } from './call-kubernetes.ts';
+import type { ActionDependencies } from './options.ts';
+
+/** Where the changes that may exist are written down. */
+export interface ChangeRecord {
+  readonly get: () => TemporaryChanges;
+  /** @throws AppError if it cannot be saved */
+  readonly set: (changes: TemporaryChanges) => void;
+}
+
+/** For a drain without a journal, which has only the audit log. */
+export function createMemoryRecord(): ChangeRecord {
+  let current = noTemporaryChanges;
+  return {
+    get: () => current,
+    set(changes) {
+      current = changes;
+    },
+  };
+}
+
+type KeeperOptions = Pick<ActionDependencies, 'survey' | 'cluster' | 'note' | 'limits' | 'moves'>;
+
+const toPodPath = (id: string): string => `/api/v1/namespaces/${id.replace('/', '/pods/')}`;
+
+/** Makes and undoes a drain's temporary changes. Each is recorded before it is made, and until it is surely undone. */
+export class TemporaryChangeKeeper {
+  readonly #options: KeeperOptions;
+  readonly #record: ChangeRecord;
+  readonly #address: string | null;
+
+  /** @param address - of the node that is drained, for the audit log */
+  constructor(options: KeeperOptions, record: ChangeRecord, address: string | null) {
+    this.#options = options;
+    this.#record = record;
+    this.#address = address;
+  }
+
+  add(some: Partial<TemporaryChanges>): void {
+    if (hasTemporaryChanges({ ...noTemporaryChanges, ...some }))
+      this.#record.set(withChanges(this.#record.get(), some));
+  }
+
+  forget(some: Partial<TemporaryChanges>): void {
+    if (hasTemporaryChanges({ ...noTemporaryChanges, ...some }))
+      this.#record.set(withoutChanges(this.#record.get(), some));
+  }
+
+  async #patch<T>(
+    entries: readonly (readonly string[])[],
+    change: (kubeconfig: string, limits: ApiCallLimits) => Promise<T>,
+    signal: AbortSignal,
+  ): Promise<T> {
+    for (const what of entries) this.#options.note({ node: this.#address, what: ['PATCH', ...what], outcome: 'begun' });
+    return callKubernetes(this.#options, change, signal);
+  }
+
+  /** Returns the reason if Kubernetes refuses. @throws AppError if it is unknown whether the change was made */
+  async release(pod: PodToRelease, signal: AbortSignal): Promise<string | null> {
+    const { name, workload, hash } = pod;
+    this.add({ pods: [{ name, workload, hash }] });
+    const entry = [toPodPath(name), `${templateHashLabel}-`];
+    const refusal = await this.#patch(
+      [entry],
+      (kubeconfig, limits) => this.#options.moves.release(kubeconfig, pod, limits),
+      signal,
+    );
+    if (refusal !== null) this.forget({ pods: [pod] });
+    return refusal;
+  }
+
+  #setTaints(nodes: readonly string[], isWanted: boolean, signal: AbortSignal): Promise<void> {
+    const { key, effect } = upcomingDrainTaint;
+    return this.#patch(
+      nodes.map((name) => [`/api/v1/nodes/${name}`, isWanted ? `${key}:${effect}` : `${key}-`]),
+      (kubeconfig, limits) => this.#options.moves.setTaints(kubeconfig, nodes, isWanted, limits),
+      signal,
+    );
+  }
+
+  /** @throws AppError */
+  async taint(nodes: readonly string[], signal: AbortSignal): Promise<void> {
+    this.add({ nodes });
+    await this.#setTaints(nodes, true, signal);
+  }
+
+  /** Returns null, or says what is left and how to undo it by hand. */
+  async undo(signal: AbortSignal, wanted: TemporaryChanges = this.#record.get()): Promise<string | null> {
+    const { moves } = this.#options;
+    const problems: string[] = [];
+    const attempt = (some: Partial<TemporaryChanges>, change: () => Promise<void>): Promise<void> =>
+      change()
+        .then(() => this.forget(some))
+        .catch((error: unknown) => {
+          const left = describeTemporaryChanges({ ...noTemporaryChanges, ...some });
+          problems.push(`${asAppErrorOrRethrow(error).message}, so ${left.join('; ')}`);
+        });
+    const { nodes, pods } = wanted;
+    await Promise.all([
+      nodes.length > 0 && attempt({ nodes }, () => this.#setTaints(nodes, false, signal)),
+      ...pods.map((pod) =>
+        attempt({ pods: [pod] }, () =>
+          this.#patch(
+            [[toPodPath(pod.name), `${templateHashLabel}=${pod.hash}`]],
+            (kubeconfig, limits) => moves.restore(kubeconfig, pod, limits),
+            signal,
+          ),
+        ),
+      ),
+    ]);
+    return problems.join('; ') || null;
+  }
+}
