@@ -46,7 +46,10 @@ export function withoutPassableBudgets(report: KubernetesReport): KubernetesRepo
  */
 export function listPodsToSteer(placement: Placement, node: string, preferred: readonly string[]): readonly string[] {
   const lookup = getPlacementLookup(placement);
-  const leaving = lookup.listPodsOn(node).filter(({ isDaemon, isTerminating }) => !isDaemon && !isTerminating);
+  // A drain waits for each one's successor, which a Job may not start.
+  const leaving = lookup
+    .listPodsOn(node)
+    .filter((pod) => pod.hasOwner && !pod.isDaemon && !pod.isTerminating && !pod.workload.startsWith('Job '));
   const isPreferred = new Set(preferred);
   function hasFreeNodes(pod: PlacementPod): boolean {
     const replicas = (lookup.podsByWorkload.get(pod.workload) ?? []).filter(({ isTerminating }) => !isTerminating);

@@ -84,6 +84,12 @@ describe('a pod is sent to the finished nodes', () => {
       ['b', 'c'],
       [podObject('web-1', 'a', big), podObject('web-2', 'b'), podObject('db-0', 'c', big)],
     ],
+    [
+      0,
+      'it may get no successor',
+      ['b'],
+      [podObject('job-1', 'a', {}, controlledBy('Job')), podObject('debug', 'a', {}, { ownerReferences: [] })],
+    ],
     [0, 'there is none', [], [podObject('web-1', 'a')]],
     [
       0,
