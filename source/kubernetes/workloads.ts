@@ -1,6 +1,6 @@
 import * as z from 'zod';
+import { stableRunMs } from '../domain/apps/assess.ts';
 import type { AppPod } from '../domain/apps/types.ts';
-import { minuteMs } from '../domain/duration.ts';
 import { hasReplicas } from '../domain/judge/compare-workloads.ts';
 import type {
   RecordedPods,
@@ -27,8 +27,6 @@ const getReadySince = (conditions: Readonly<z.output<typeof conditionsSchema>> =
   Date.parse(conditions.find(({ type, status }) => type === 'Ready' && status === 'True')?.lastTransitionTime ?? '') ||
   undefined;
 
-/** The kubelet forgets a crash loop after a container has run for this long. */
-const stableRunMs = 10 * minuteMs;
 const minCrashLoopRestarts = 5;
 
 const isRecent = (at: number | null | undefined): boolean => Date.now() - Number(at) < stableRunMs;

@@ -1,4 +1,5 @@
 import { formatBytes } from '../domain/bytes.ts';
+import { formatClockTime } from '../domain/clock-time.ts';
 import { dayMs, formatDuration } from '../domain/duration.ts';
 import { type Failure, withoutDialPrefix } from '../domain/failure.ts';
 import { isClientSideFailure } from '../domain/health.ts';
@@ -8,12 +9,6 @@ import { isLinkUp, type NetworkLink } from '../domain/tabs/network.ts';
 import type { ReadingPair } from '../domain/tabs/processes.ts';
 import type { PartReading } from '../state/tabs/tab-store.ts';
 import type { DetailLine, SheetColumn, SheetRow, SheetTone } from './sheet.ts';
-
-/** Returns the local time, e.g. "14:03". Unlike an age, a time does not keep changing on the screen. */
-export function formatClockTime(at: number): string {
-  // Slicing is eighty times faster than passing hour and minute options, and this runs per unresponsive node and frame.
-  return new Date(at).toLocaleTimeString('en-GB').slice(0, 5);
-}
 
 /** Builds the line under an unresponsive node: the cause, the start time, a note that its values are old, and a hint. */
 export function contactProblemText({ address, contact, facts }: NodeRecord): string | null {

@@ -167,7 +167,7 @@ function stopLines(run: RunProgress, isUnattended: boolean): readonly string[] {
     stop.headline.text,
     ...stop.causes.map((cause) => (isPaused ? `paused: ${cause}` : cause)),
     ...nodes
-      .filter(({ node, mark }) => mark === 'faulty' && !stop.headline.text.includes(node.name))
+      .filter(({ node, mark }) => mark === 'faulty' && !stop.nodes.includes(node.name))
       .map(({ node, status }) => `${node.name}: ${status}`),
     ...failedNodeLines(run, stop),
     ...stop.notes.map(({ text }) => text),

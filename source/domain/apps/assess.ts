@@ -20,6 +20,8 @@ const maxKeptPerApp = 50;
 const graceMs = minuteMs;
 /** A Deployment's default `progressDeadlineSeconds`. */
 const rolloutGraceMs = 10 * minuteMs;
+/** The kubelet forgets a crash loop after a container has run for this long. */
+export const stableRunMs = 10 * minuteMs;
 /** An exit's time moves a little with our estimate of the cluster's clock. */
 const sameExitMs = 5000;
 const minFailuresOfTrouble = 3;

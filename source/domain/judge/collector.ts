@@ -1,12 +1,10 @@
-import { noteFailure } from '../apps/assess.ts';
+import { noteFailure, stableRunMs } from '../apps/assess.ts';
 import type { AppPod, ClusterListener, NodeConditions, RecordedFailure, WarningEvent } from '../apps/types.ts';
 import { isHarmlessMessage } from '../doctor/harmless-messages.ts';
 import { minuteMs, secondMs } from '../duration.ts';
 import { minUptimeMs, type Occurrence, type Signal, type SignalLog, spreadOccurrences, toSubject } from './signals.ts';
 import type { WarningObjects } from './warning-objects.ts';
 
-/** The kubelet forgets a crash loop after a container has run for this long. */
-const stableRunMs = 10 * minuteMs;
 /** What a pod reports this soon after its creation, before it is ready, is part of its start. */
 const startMs = 3 * minuteMs;
 /** A kubelet kills what is left at the deadline, and needs a moment to report that. */

@@ -75,7 +75,7 @@ export class DisruptionLog {
   #outages: readonly Outage[];
   readonly changed: Set<string>;
   /** An application leaves the record while it has no pod. */
-  #known: ReadonlySet<string> | null = null;
+  #known: Set<string> | null = null;
   failingJobs: readonly string[];
 
   constructor(saved: Disruptions = { steps: [], outages: [], changed: [], failingJobs: [] }) {
@@ -122,7 +122,8 @@ export class DisruptionLog {
     this.#outages = [...this.#outages, ...added].slice(-maxOutages);
     for (const app of apps.values())
       if (app.isRollingOut || this.#known?.has(app.key) === false) this.changed.add(getAppSubject(app));
-    this.#known = new Set([...(this.#known ?? []), ...apps.keys()]);
+    this.#known ??= new Set();
+    for (const key of apps.keys()) this.#known.add(key);
   }
 }
 

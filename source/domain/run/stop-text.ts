@@ -1,7 +1,7 @@
+import { formatClockTime } from '../clock-time.ts';
 import { formatNameList } from '../count-text.ts';
 import type { Difference, Subject } from '../judge/findings.ts';
 import { formatDifferences } from '../judge/findings.ts';
-import { formatLogDateTime } from '../logs/times.ts';
 import { isRolledBackByUser } from './choice-rules.ts';
 import { listFailureReasons } from './comparison.ts';
 import { describeStepCondition, isBackOnOldVersion } from './condition-text.ts';
@@ -27,6 +27,8 @@ import type { NodeCondition, RunNodeRef, RunState } from './types.ts';
 export interface RunStop {
   /** One sentence. It is no `problem` if the user asked for what has happened. */
   readonly headline: Statement;
+  /** The names of the nodes that the headline is about. */
+  readonly nodes: readonly string[];
   /** The same in a few words, for the header. */
   readonly brief: string;
   /** The first is the cause. The others are further faults, or follow from it. */
@@ -39,10 +41,11 @@ export interface RunStop {
 export const listTalosctlErrors = (problems: ReportedProgress['problems'] = []): readonly string[] =>
   problems.map(({ message, hint }) => `talosctl: ${message}${hint === null ? '' : ` (${hint})`}`);
 
-type StopText = Pick<RunStop, 'headline' | 'brief'> & Partial<Pick<RunStop, 'causes' | 'notes'>>;
+type StopText = Pick<RunStop, 'headline' | 'nodes' | 'brief'> & Partial<Pick<RunStop, 'causes' | 'notes'>>;
 
-const stopBecause = (clause: string): StopText => ({
+const stopBecause = (clause: string, nodes: readonly RunNodeRef[] = []): StopText => ({
   headline: { role: 'problem', text: `Stopped: ${clause}.` },
+  nodes: nodes.map(({ name }) => name),
   brief: `stopped: ${clause}`,
 });
 
@@ -54,6 +57,7 @@ function describeRollback({ node, nodeState }: CurrentStep): StopText {
   const state = isCordoned ? 'healthy, but still cordoned' : `healthy${back}`;
   return {
     headline: { role: 'success', text: `Rolled back to ${old}: ${node.name} is ${state}.` },
+    nodes: [node.name],
     brief: `${node.name} is rolled back`,
   };
 }
@@ -64,13 +68,14 @@ function describeChosenStop(state: RunState, turn: CurrentStep): StopText | null
   if (state.movedBackTicket === state.ticket && listStoppingDifferences(state).length === 0) {
     const left = `pods have left ${formatBlamedNodes(state)}`;
     const notes = toStatements('advice', ['Check that they start on the old nodes. The run stays stopped.']);
-    return { headline: { role: 'success', text: `The ${left}.` }, brief: `the ${left}`, notes };
+    const nodes = listBlamedNodes(state).map(({ name }) => name);
+    return { headline: { role: 'success', text: `The ${left}.` }, nodes, brief: `the ${left}`, notes };
   }
   if (state.phase === 'paused') {
     const text = 'Paused. No node goes down until you continue.';
     const isByUser = state.disturbances.length === 0;
     return isByUser && listStoppingDifferences(state).length === 0
-      ? { headline: { role: 'fact', text }, brief: 'paused' }
+      ? { headline: { role: 'fact', text }, nodes: [], brief: 'paused' }
       : null;
   }
   // A later check has blocked, or something else has happened meanwhile.
@@ -78,7 +83,7 @@ function describeChosenStop(state: RunState, turn: CurrentStep): StopText | null
   if (isRolledBackByUser(state, turn)) return describeRollback(turn);
   if (!state.step?.isRevertChosen || nodeState.condition !== 'reverted' || nodeState.needsReboot) return null;
   const text = `${node.name} has its previous configuration again`;
-  return { headline: { role: 'success', text: `${text}.` }, brief: text };
+  return { headline: { role: 'success', text: `${text}.` }, nodes: [node.name], brief: text };
 }
 
 /** Says what fails, where, and since when. */
@@ -89,8 +94,8 @@ function describeFault(
 ): StopText {
   const clause = failsOn.length > 0 ? `${brief} on ${formatNameList(failsOn)}` : brief;
   const runs = version && failsOn.length > 0 ? ` (${version})` : '';
-  const text = `Stopped: ${clause}${runs}, first seen at ${formatLogDateTime(since, 'local').slice(11, 16)}.`;
-  return { headline: { role: 'problem', text }, brief: `stopped: ${clause}` };
+  const text = `Stopped: ${clause}${runs}, first seen at ${formatClockTime(since)}.`;
+  return { headline: { role: 'problem', text }, nodes: failsOn, brief: `stopped: ${clause}` };
 }
 
 function describeWorseCluster(state: RunState, { task }: CurrentStep): StopText {
@@ -106,6 +111,7 @@ function describeWorseCluster(state: RunState, { task }: CurrentStep): StopText 
     blamed.length === 0 ? 'the cluster has' : `${formatBlamedNodes(state)} ${blamed.length === 1 ? 'has' : 'have'}`;
   return stopBecause(
     `${who} a new problem since the ${getActionNoun(task.kind, state.plan)}${version ? ` to ${version}` : ''}`,
+    blamed,
   );
 }
 
@@ -161,19 +167,25 @@ function describeNodeStop(state: RunState, turn: CurrentStep, reported: Reported
   const notes = toStatements('fact', explanation === '' ? [] : [explanation]);
   if (state.step?.isEndChosen && (isAbandoned || condition === 'left cordoned' || condition === 'on its way')) {
     const headline = { role: 'fact', text: `You stopped talosctl: ${clause}.` } as const;
-    return { headline, brief: `talosctl was stopped on ${turn.node.name}`, causes: halts, notes };
+    return {
+      headline,
+      nodes: [turn.node.name],
+      brief: `talosctl was stopped on ${turn.node.name}`,
+      causes: halts,
+      notes,
+    };
   }
   const isCause = halts.length === 0 && (isAbandoned || seen.length === 0);
   const { errors, advice } = describeTalosctlErrors(reported, isCause);
   const causes = isAbandoned ? [...errors, ...seen] : [...seen, ...errors];
   if (halts.length === 0) {
     const open = condition === 'on its way' ? ['The wait for it has ended, but it may still finish.'] : [];
-    return { ...stopBecause(clause), causes, notes: [...advice, ...notes, ...toStatements('fact', open)] };
+    return { ...stopBecause(clause, [turn.node]), causes, notes: [...advice, ...notes, ...toStatements('fact', open)] };
   }
   // Something outside the node has interrupted its step, or blocks its repair.
   const step = `the ${getActionNoun(state.action, state.plan)} of ${turn.node.name} cannot go on`;
   return {
-    ...stopBecause(step),
+    ...stopBecause(step, [turn.node]),
     causes: [...halts, ...causes],
     notes: [...toStatements('fact', [`${clause}.`]), ...notes],
   };
@@ -219,13 +231,15 @@ function describeUnwantedStop(state: RunState, turn: CurrentStep, reported: Repo
   }
   if (isUntouched) {
     const before = `before ${node.name} ${infoByAction[state.action].takesDown ? 'goes down' : 'is changed'}`;
-    return { headline: { role: 'problem', text: `Stopped ${before}.` }, brief: `stopped ${before}`, causes: halts };
+    const headline = { role: 'problem', text: `Stopped ${before}.` } as const;
+    return { headline, nodes: [node.name], brief: `stopped ${before}`, causes: halts };
   }
   if (isBackAtVerifiedNode(state))
-    return { ...stopBecause(`the rollback of ${node.name} cannot start`), causes: halts };
+    return { ...stopBecause(`the rollback of ${node.name} cannot start`, [node]), causes: halts };
   if (nodeState.condition !== stepDefinitionByKind[task.kind].wanted) return describeNodeStop(state, turn, reported);
   const late = `${node.name} is ${getActionParticiple(task.kind, state.plan)} now`;
-  return { headline: { role: 'success', text: `${late}. Check it again to go on.` }, brief: late, causes: halts };
+  const headline = { role: 'success', text: `${late}. Check it again to go on.` } as const;
+  return { headline, nodes: [node.name], brief: late, causes: halts };
 }
 
 function describeRunningTalosctl(

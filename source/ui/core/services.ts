@@ -1,9 +1,9 @@
+import { formatClockTime } from '../../domain/clock-time.ts';
 import { countServices, formatLastEvent, formatServiceState } from '../../domain/health.ts';
 import { getLoadError, isNotAllowed } from '../../domain/loaded.ts';
 import { isUnresponsive, type NodeRecord, nodeName, type TalosService } from '../../domain/node.ts';
 import { memoize } from '../../state/selectors.ts';
 import { fitToWidth } from '../../text/width.ts';
-import { formatClockTime } from '../../views/format.ts';
 import { type Line, span, toLine } from '../text/lines.ts';
 import type { Screen } from './screen.ts';
 

@@ -1,3 +1,4 @@
+import { formatClockTime } from '../../domain/clock-time.ts';
 import { pluralize } from '../../domain/count-text.ts';
 import { keyLabel } from '../../domain/custom-keys.ts';
 import type { NodeInventory } from '../../domain/inventory.ts';
@@ -8,7 +9,6 @@ import { failureThreshold, isUnresponsive, type NodeRecord, nodeName } from '../
 import type { LogState } from '../../state/logs/log-tail.ts';
 import type { FollowedLog } from '../../state/logs/track.ts';
 import { displayWidth, truncate } from '../../text/width.ts';
-import { formatClockTime } from '../../views/format.ts';
 import type { LogReader, LogView, ScanProgress, VisibleLogPage } from '../core/log-view.ts';
 import { iterateExportPositions, listKeptMarks } from './range.ts';
 import { buildSourceLabels, describeSources } from './source-names.ts';

@@ -1,3 +1,4 @@
+import { formatClockTime } from '../../domain/clock-time.ts';
 import { joinFirst } from '../../domain/count-text.ts';
 import { listDecisiveDifferences } from '../../domain/judge/findings.ts';
 import { getLastValue } from '../../domain/loaded.ts';
@@ -10,7 +11,6 @@ import { getCurrentStep, isInFinalCheck } from '../../domain/run/transitions.ts'
 import type { RunPhase } from '../../domain/run/types.ts';
 import { summarizeBlockers } from '../../domain/storage/blockers.ts';
 import { getOwnStep } from '../../state/run/run-summary.ts';
-import { formatClockTime } from '../../views/format.ts';
 import { blankLine, bulletLines, type Line, statusGlyphs, toLine, wrapHanging } from '../text/lines.ts';
 import { comparisonLines, describeOtherNodes, evidenceLines } from './comparison-lines.ts';
 import { endedRunLines } from './end-lines.ts';

@@ -1,3 +1,4 @@
+import { formatClockTime } from '../../domain/clock-time.ts';
 import { keyLabel } from '../../domain/custom-keys.ts';
 import { describeRunChoice, isRunChoice } from '../../domain/run/choices.ts';
 import { describeChoiceEffects } from '../../domain/run/dialogue.ts';
@@ -12,7 +13,6 @@ import type { RunAction, RunPhase, RunState } from '../../domain/run/types.ts';
 import { getOwnStep } from '../../state/run/run-summary.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { joinToFit } from '../../text/width.ts';
-import { formatClockTime } from '../../views/format.ts';
 import type { RunLogName } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
 import { getPageViewState } from '../pages/commands.ts';

@@ -1,3 +1,4 @@
+import { formatClockTime } from '../../domain/clock-time.ts';
 import { formatNameList, pluralize } from '../../domain/count-text.ts';
 import { keyLabel } from '../../domain/custom-keys.ts';
 import type { Failure } from '../../domain/failure.ts';
@@ -6,7 +7,7 @@ import type { NodeRecord } from '../../domain/node.ts';
 import { quoteForShell } from '../../domain/shell-quote.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
 import { displayWidth, joinToFit } from '../../text/width.ts';
-import { formatClockTime, getFailureAdvice } from '../../views/format.ts';
+import { getFailureAdvice } from '../../views/format.ts';
 import type { DetailLine, Sheet, SheetRow, SheetSection, TabName } from '../../views/sheet.ts';
 import { partCommandText } from '../../views/tabs/part-requests.ts';
 import { tabNames, tabsByName } from '../../views/tabs/tabs.ts';

@@ -1,3 +1,4 @@
+import { formatClockTime } from '../../domain/clock-time.ts';
 import { talosTuiLine } from '../../domain/command-line.ts';
 import { joinFirst, pluralize } from '../../domain/count-text.ts';
 import { keyLabel } from '../../domain/custom-keys.ts';
@@ -21,7 +22,6 @@ import { selectNodeNameLookup } from '../../state/selectors.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { displayWidth } from '../../text/width.ts';
-import { formatClockTime } from '../format.ts';
 import type { DetailLine, SheetColumn, SheetRow, SheetTone } from '../sheet.ts';
 import { configValueLines, shortenValuePair } from '../value-lines.ts';
 import type { CommandReport, ViewDefinition, ViewInput } from '../view.ts';

@@ -1,4 +1,5 @@
 import { formatBytes } from '../../domain/bytes.ts';
+import { formatClockTime } from '../../domain/clock-time.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import {
   extractFolderUsage,
@@ -11,7 +12,7 @@ import {
   type SizedEntry,
   sortFileEntries,
 } from '../../domain/tabs/files.ts';
-import { formatClockTime, formatLocalDate, unknownText } from '../format.ts';
+import { formatLocalDate, unknownText } from '../format.ts';
 import type { DetailLine } from '../sheet.ts';
 import type { TabInput } from './tab.ts';
 

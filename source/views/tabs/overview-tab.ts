@@ -1,6 +1,7 @@
 import type { LinkAddress } from '../../domain/address.ts';
 import { formatTimeSince, formatUptime, parseBootTime } from '../../domain/age.ts';
 import { formatBytes } from '../../domain/bytes.ts';
+import { formatClockTime } from '../../domain/clock-time.ts';
 import { isServiceDown } from '../../domain/health.ts';
 import { getLastValue, isNotAllowed } from '../../domain/loaded.ts';
 import {
@@ -20,7 +21,6 @@ import {
   byteRateText,
   contactProblemText,
   explainMissingValue,
-  formatClockTime,
   formatLocalTimestamp,
   getUnresponsiveAdvice,
   labelValueColumns,

@@ -1,17 +1,12 @@
 import { formatTimeSince } from '../../domain/age.ts';
+import { formatClockTime } from '../../domain/clock-time.ts';
 import { pluralize } from '../../domain/count-text.ts';
 import type { Failure } from '../../domain/failure.ts';
 import { countServices, isServiceDown } from '../../domain/health.ts';
 import { getLastList, getLastValue, getLoadError, isNotAllowed } from '../../domain/loaded.ts';
 import { isUnresponsive, type NodeRecord, nodeName, type TalosService } from '../../domain/node.ts';
 import { exitCodes } from '../../text/errors.ts';
-import {
-  contactProblemText,
-  explainMissingValue,
-  formatClockTime,
-  formatLocalTimestamp,
-  getUnresponsiveAdvice,
-} from '../format.ts';
+import { contactProblemText, explainMissingValue, formatLocalTimestamp, getUnresponsiveAdvice } from '../format.ts';
 import type { DetailLine, SheetColumn, SheetRow, SheetTone } from '../sheet.ts';
 import type { CommandReport, ViewInput } from '../view.ts';
 import { partRequest } from './part-requests.ts';

@@ -1,6 +1,6 @@
 import type { HealthObservation, NoticedChange } from '../../../domain/changes/health-observations.ts';
+import { formatClockTime } from '../../../domain/clock-time.ts';
 import { joinFirst } from '../../../domain/count-text.ts';
-import { formatClockTime } from '../../../views/format.ts';
 
 interface SubjectMessage {
   readonly name: string;
