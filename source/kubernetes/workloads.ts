@@ -201,6 +201,7 @@ export function readWorkloads(
       budgets: new Map(budgets),
       placement,
       cronJobs,
+      clockLeadMs: getClockLead(api),
     };
   });
 }

@@ -1,5 +1,14 @@
 import { minuteMs } from '../duration.ts';
-import { type Assessment, type Comparison, type Difference, differenceVerdicts, type RunFinding } from './findings.ts';
+import {
+  type Assessment,
+  type Comparison,
+  type Difference,
+  differenceVerdicts,
+  type RunFinding,
+  type Subject,
+} from './findings.ts';
+import { findSteadySince } from './ready-times.ts';
+import type { WorkloadReading } from './types.ts';
 
 /** What one wait remembers between assessments. Its times count from the start of the wait, unless they are dates. */
 export interface Clock {
@@ -14,6 +23,7 @@ export interface Clock {
   readonly doubtMs: number | null;
   /** For how long nothing has been missing, or null if something is. */
   readonly steadyMs: number | null;
+  readonly missing: readonly Subject[];
 }
 
 /** A longer gap between assessments is a suspended computer. */
@@ -79,9 +89,24 @@ export function decide(
     .sort((a, b) => getRank(b) - getRank(a))
     .slice(0, maxDifferences);
   const doubtMs = open.length > 0 && open.every(isDoubt) ? addGap(last?.doubtMs) : null;
-  const steadyMs = open.some(({ waitUntil }) => typeof waitUntil !== 'number') ? null : addGap(last?.steadyMs);
+  const missing = open.flatMap(({ waitUntil, subject }) => (typeof waitUntil === 'number' ? [] : subject));
+  const steadyMs = missing.length > 0 ? null : addGap(last?.steadyMs);
   return {
     comparison: { workloads, differences, ...(network && { network }) },
-    clock: { lastDate: date, waitedMs, progressAtMs, seen, marks, doubtMs, steadyMs },
+    clock: { lastDate: date, waitedMs, progressAtMs, seen, marks, doubtMs, steadyMs, missing },
   };
 }
+
+/** Lets a steady time that has just begun count from when the pods became ready. */
+export function backdateSteadyTime(clock: Clock, last: Clock | null, reading: WorkloadReading): Clock {
+  const { lastDate: now, steadyMs } = clock;
+  if (steadyMs === null || last?.steadyMs !== null || now - last.lastDate > maxGapMs) return clock;
+  return { ...clock, steadyMs: now - findSteadySince({ at: last.lastDate, missing: last.missing }, reading, now) };
+}
+
+/** Nothing is steady until the node is back, and no pod can tell when that was. */
+export const withNodeMissing = (clock: Clock): Clock => ({ ...clock, steadyMs: null, missing: [{ kind: 'node' }] });
+
+/** When the steady time is over. Null while something is missing or in doubt. */
+export const getSteadyEnd = (clock: Clock | null, steadyMs: number): number | null =>
+  clock?.steadyMs == null || clock.doubtMs !== null ? null : clock.lastDate - clock.steadyMs + steadyMs;

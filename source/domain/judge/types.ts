@@ -129,6 +129,8 @@ export interface RecordedPods {
 }
 
 export interface WorkloadReading {
+  /** How far the cluster's times are ahead of ours. */
+  readonly clockLeadMs?: number;
   readonly placement?: Placement;
   readonly cronJobs?: ReadonlyMap<string, CronJobState> | { readonly problem: string };
   readonly workloads: ReadonlyMap<string, Workload>;

@@ -47,7 +47,8 @@ interface WaitOptions {
 class MovedPodWatch {
   readonly #context: EffectContext;
   #until: number | null = null;
-  hasPods = false;
+  /** See `ComparisonReading.watchedSince`. */
+  since: number | undefined;
 
   constructor(context: EffectContext) {
     this.#context = context;
@@ -56,8 +57,8 @@ class MovedPodWatch {
   /** Call it while everything is fine. Returns when the watch ends, or null if it has, or there is nothing to watch. */
   advance(): number | null {
     const { tools, state, dispatch } = this.#context;
-    if (!this.hasPods || state().podWatch === 'done') return null;
-    this.#until ??= tools.now() + tools.limits.podWatch;
+    if (this.since === undefined || state().podWatch === 'done') return null;
+    this.#until ??= this.since + tools.limits.podWatch;
     const status = tools.now() < this.#until ? 'running' : 'done';
     if (state().podWatch !== status) dispatch({ type: 'pod watch', status });
     return status === 'running' ? this.#until : null;
@@ -73,7 +74,7 @@ async function compareOnce(
 ) {
   const found = await read(last === null).catch(toFailedComparison);
   if (signal.aborted) return null;
-  if (watch && found.hasPodsToWatch) watch.hasPods = true;
+  if (watch) watch.since = found.watchedSince ?? watch.since;
   const { comparison, clock } = decide(found, { date: tools.now(), patienceMs: tools.limits.patience }, last);
   if (!isDeepStrictEqual(comparison, state().comparison ?? { workloads: null, differences: [] }))
     dispatch({ type: 'compared', comparison });
@@ -92,6 +93,7 @@ async function compareUntilDecided(
   const { notify, done } = context.reporter(signal);
   let last = signal.aborted ? null : await compareOnce(context, options, null, signal);
   while (last && last.verdict !== 'worse') {
+    let delayMs = intervalMs();
     if (last.verdict === 'settling') {
       onWait?.(last.comparison);
       notify(`waiting: ${summarizeProblems(describeDecisiveDifferences(last.comparison))}`);
@@ -99,8 +101,9 @@ async function compareUntilDecided(
       const until = watch?.advance();
       if (!until) break;
       notify('watching the pods that run on the new version', until);
+      delayMs = Math.min(delayMs, until - context.tools.now());
     }
-    await abortableDelay(intervalMs(), signal);
+    await abortableDelay(delayMs, signal);
     last = signal.aborted ? null : await compareOnce(context, options, last.clock, signal);
   }
   done();

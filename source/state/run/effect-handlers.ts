@@ -68,7 +68,8 @@ export interface StepCheckResult extends RecheckResult {
 }
 
 export interface ComparisonReading extends Assessment {
-  readonly hasPodsToWatch?: boolean;
+  /** Since when the pods on new nodes count as watched. Undefined if no application runs there. */
+  readonly watchedSince?: number | undefined;
 }
 
 export interface WatchedRun {
@@ -110,7 +111,7 @@ export interface EffectHandlers {
     report: StatusReporter,
     signal: AbortSignal,
   ): Promise<{ readonly problems: readonly string[]; readonly snapshot: RunSnapshot | null }>;
-  /** Runs the preflight checks for one node and action, using only values read after the call started. */
+  /** Runs the preflight checks for one node and action, on fresh values; see `EarlyCheck` for the exceptions. */
   check(
     state: RunState,
     node: RunPlanNode,
@@ -154,6 +155,8 @@ export interface EffectHandlers {
   changedPaths(node: RunPlanNode): readonly string[];
   /** Observes the node once. It is contacted directly only if no other endpoint is available. */
   observe(state: RunState, node: RunPlanNode, signal: AbortSignal): Promise<NodeObservation>;
+  /** When the observation that can end the node's steady time should begin, or null if none runs. */
+  getLastObservationTime(): number | null;
   /**
    * Cordons the node, evicts its pods and waits for its volumes, if the step requires it. It never removes the cordon.
    * Returns the reason the step must not start, or null.

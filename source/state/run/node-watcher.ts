@@ -52,7 +52,9 @@ export function createRunNodeWatcher(context: EffectContext): RunNodeWatcher {
     if (before?.configuration || !observation) return limits.observe;
     // The live view is also trying a silent node.
     const maxMs = observation.answers ? limits.observeCalm : limits.observeCalm / 2;
-    return handlers.stretchInterval(Math.max(limits.observe, Math.min(maxMs, 4 * (now() - changedAt))));
+    const intervalMs = handlers.stretchInterval(Math.max(limits.observe, Math.min(maxMs, 4 * (now() - changedAt))));
+    const lastAt = handlers.getLastObservationTime();
+    return lastAt === null ? intervalMs : Math.max(0, Math.min(intervalMs, lastAt - now()));
   }
 
   function waitForNextPoll(signal: AbortSignal): Promise<void> {

@@ -20,7 +20,7 @@ import type { EffectHandlers, HandlerOptions } from '../effect-handlers.ts';
 import { findMachineMismatch, pinCommandToMachine, runStepCheck } from './check.ts';
 import { type ConfigurationCheck, createConfigurationChecks } from './check-configuration.ts';
 import { createClusterChecker } from './cluster-checker.ts';
-import { Comparer } from './comparer.ts';
+import { Comparer, maxSteadyWaitMs } from './comparer.ts';
 import { getNodeObjectName, listCordons, setCordon } from './cordon.ts';
 import { drainRunNode, readAwaitedJobs } from './drain.ts';
 import { checkQuorumWithoutNode } from './etcd-members.ts';
@@ -102,6 +102,8 @@ export function createEffectHandlers(
   const comparer = new Comparer(options, planes);
   const { completeCheck, ...checker } = createClusterChecker(options, planes, comparer);
   const memory: ObserverMemory = {};
+  /** How long the node itself took to read. The last observation begins that much before the steady time ends. */
+  let leadMs = 0;
   // These helpers follow a machine that has come back with a new address.
   const nodes = () => selectNodes(options.cluster.getState().nodes);
   const now = (run: RunState): RunState => withCurrentAddresses(run, nodes());
@@ -151,15 +153,21 @@ export function createEffectHandlers(
     async observe(run, planned, signal) {
       const state = now(run);
       const node = currentNode(planned);
+      const begunAt = options.now();
       const observation = await watch.complete(
         state,
         node,
         await observeRunNode(options, state, node, memory, signal),
         signal,
       );
+      leadMs = Math.min(maxSteadyWaitMs, options.now() - begunAt);
       return comparer.verify(state, observation, signal);
     },
-    drain: (run, node, ...rest) => drainRunNode(options, run, currentNode(node), ...rest),
+    getLastObservationTime: () => comparer.steadyEndsAt && comparer.steadyEndsAt - leadMs,
+    drain(run, node, ...rest) {
+      comparer.noteDrain(run);
+      return drainRunNode(options, run, currentNode(node), ...rest);
+    },
     setCordon: (node, ...rest) => setCordon(options, currentNode(node), ...rest),
     gate: (...rest) => waitForGate(options, ...rest),
     hasStorage: () => getFreshStorageReadings(options.surveyStore.getState()).length > 0,

@@ -18,6 +18,7 @@ import { placementWithPending, podOn, workloadReading } from '../../../../helper
 import {
   aborted,
   failing,
+  finish,
   m1mac,
   runOf,
   shutdownTask,
@@ -151,6 +152,18 @@ describe('a comparison', () => {
     ]);
   });
 
+  it('counts the pods on new nodes as watched since the drain of this step at most', async () => {
+    const { comparer, readWorkloads } = open();
+    const pods = [podOn('m1mac', null, { readySince: 1 })];
+    readWorkloads.mockResolvedValue(workloadReading({ 'Deployment shop/web': { pods } }));
+    const inStep = (ticket: number) => ({ ...afterFirst(), step: stepOf({ ticket }) });
+    const getAgeMs = async (ticket: number) =>
+      Date.now() - Number((await comparer.compare(inStep(ticket), 'drained', true, signal)).watchedSince);
+    comparer.noteDrain(inStep(1));
+    vi.advanceTimersByTime(40_000);
+    expect([await getAgeMs(1), await getAgeMs(2)]).toEqual([40_000, 0]);
+  });
+
   it('passes a difference that the user has accepted', async () => {
     const { comparer } = open();
     const run = afterFirst([lostVolume]);
@@ -276,6 +289,34 @@ describe('the verification of a node', () => {
     ],
   ])('%s', async (_, observations, states) => {
     expect(await verify(observations)).toBe(states);
+  });
+
+  it('says when the steady time ends, and waits for that if it comes just before', async () => {
+    const { comparer } = open();
+    const endsAt = Date.now() + 30_000;
+    await comparer.verify(working(), upgraded, signal);
+    expect(comparer.steadyEndsAt).toBe(endsAt);
+    vi.advanceTimersByTime(28_000);
+    const { workloads } = await finish(comparer.verify(working(), upgraded, signal));
+    expect([workloads?.state, Date.now(), comparer.steadyEndsAt]).toEqual(['steady', endsAt, null]);
+  });
+
+  it.each([silent, booting, cordoned])('has no end once the node is no longer back', async (observation) => {
+    const { comparer } = open();
+    for (const one of [upgraded, observation]) await comparer.verify(working(), one, signal);
+    expect(comparer.steadyEndsAt).toBeNull();
+  });
+
+  it('counts from when a missing pod became ready', async () => {
+    const { comparer, readWorkloads } = open();
+    const run = { ...working(), workloadBaseline: { 'Deployment shop/web': 1 } };
+    const readySince = Date.now() + 3000;
+    for (const pod of [podOn('m1mac', 'starting'), podOn('m1mac', null, { readySince })]) {
+      readWorkloads.mockResolvedValue(workloadReading({ 'Deployment shop/web': { pods: [pod] } }));
+      await comparer.verify(run, upgraded, signal);
+      vi.advanceTimersByTime(10_000);
+    }
+    expect(comparer.steadyEndsAt).toBe(readySince + 31_000);
   });
 
   it('ends with a cordon that was there before', async () => {
