@@ -211,7 +211,8 @@ export interface ClusterSurvey {
 /** Each node pulls its image before the first node goes down. */
 export type ImagePullState =
   | { readonly state: 'pulling' }
-  | { readonly state: 'pulled' }
+  /** `at` is when the pull ended, in ms since the epoch. */
+  | { readonly state: 'pulled'; readonly at?: number }
   | { readonly state: 'failed'; readonly message: string };
 
 /** An upgrade from this computer, as its report has it. */

@@ -67,7 +67,7 @@ interface ClusterSurveyReader {
   /** Starts the reads that were waiting for a responding control plane. */
   scan(): void;
   /** Reads everything again, after the current read. */
-  again(): void;
+  again(isHealthKept: boolean): void;
   /** Reads only these facts again, and resolves when that has finished. */
   readAgain(facts: readonly ClusterFactName[]): Promise<void>;
   isComplete(): boolean;
@@ -207,9 +207,9 @@ export function createClusterSurveyReader(options: ClusterReaderOptions): Cluste
         void jobs[fact].begin();
       }
     },
-    again() {
+    again(isHealthKept) {
       void jobs.clusterId.begin();
-      void jobs.health.begin();
+      if (!isHealthKept) void jobs.health.begin();
       // This reads talosctl's version first, because the kubeconfig command depends on it.
       void programs.begin();
     },

@@ -73,7 +73,7 @@ function createImagePuller(options: ImagePullerOptions): ImagePuller {
     );
     if (!isRequested(address, image)) return;
     if (values.has(address)) {
-      updateStore(survey, (state) => withImagePull(state, address, image, { state: 'pulled' }));
+      updateStore(survey, (state) => withImagePull(state, address, image, { state: 'pulled', at: Date.now() }));
     } else fail(address, image, errors.get(address)?.message ?? 'talosctl reported nothing');
   }
 
@@ -100,8 +100,11 @@ export interface SurveyReader {
   start(): void;
   /** Reads everything again. The known values stay until the new ones arrive. */
   refresh(): void;
-  /** Starts or refreshes the survey, and resolves when all data is fresh. It never resolves if it is stopped first. */
-  readFresh(): Promise<void>;
+  /**
+   * Starts or refreshes the survey, and resolves when all data is fresh. It never resolves if it is stopped first.
+   * @param isHealthKept - starts no `talosctl health`, but still waits for one that runs
+   */
+  readFresh(isHealthKept?: boolean): Promise<void>;
   /** Reads only these facts again, and resolves when that has finished. */
   readAgain(facts: readonly ClusterFactName[]): Promise<void>;
   /** Pulls the images on their nodes. This is refused if the cluster is read-only. */
@@ -139,7 +142,7 @@ const maxDiagnosisAgeMs = 5 * minuteMs;
 /** A session lasts from one `start` to the next `stop`. */
 interface SurveySession {
   /** Unless `isForced`, it keeps what lasts for a boot, and a diagnosis that is recent or would burden the cluster. */
-  readonly again: (isForced?: boolean) => void;
+  readonly again: (isForced?: boolean, isHealthKept?: boolean) => void;
   readonly readAgain: SurveyReader['readAgain'];
   readonly pull: SurveyReader['pull'];
   readonly stop: () => void;
@@ -178,9 +181,9 @@ function startSurveySession(
     timer ??= setTimeout(scan, scanDebounceMs);
   });
   return {
-    again(isForced = false) {
+    again(isForced = false, isHealthKept = false) {
       nodes.again(!isForced);
-      clusterReader.again();
+      clusterReader.again(isHealthKept);
       const isDue = survey.getState().diagnosed?.length || Date.now() - diagnosedAt > maxDiagnosisAgeMs;
       if (isForced || (isDue && cluster.getState().allowance.background)) void doctor.begin();
     },
@@ -231,8 +234,8 @@ export function createSurveyReader(options: SurveyReaderOptions): SurveyReader {
   return {
     start,
     refresh: () => session?.again(true),
-    readFresh() {
-      if (session) session.again();
+    readFresh(isHealthKept) {
+      if (session) session.again(false, isHealthKept);
       else start();
       return whenComplete();
     },

@@ -37,6 +37,12 @@ describe('readFresh', () => {
     expect(callsOf(lab, 'health')).toBe(1);
   });
 
+  it('can keep the result of talosctl health', async () => {
+    const lab = open();
+    for (const isHealthKept of [false, true]) await Promise.all([lab.reader.readFresh(isHealthKept), second()]);
+    expect([callsOf(lab, 'health'), callsOf(lab, 'image list')]).toEqual([1, 2]);
+  });
+
   it('resolves only after reads that started after the call have finished', async () => {
     const answers: (() => void)[] = [];
     const lab = open({

@@ -1,8 +1,8 @@
 import { canInstallWithoutReboot } from '../../../domain/installations.ts';
-import { getLastValue } from '../../../domain/loaded.ts';
 import type { PlannedCommand } from '../../../domain/preflight/plan.ts';
 import { getNodeSurvey, type PlanSurvey, surveyReadings } from '../../../domain/preflight/survey.ts';
 import { makeKeyedWarning } from '../../../domain/preflight/warning-keys.ts';
+import { isImagePullNeeded } from '../../../domain/run/early-check.ts';
 import { isMemberListRequired } from '../../../domain/run/etcd.ts';
 import { infoByAction } from '../../../domain/run/kinds.ts';
 import { withCurrentAddress, withCurrentAddresses } from '../../../domain/run/plan-run.ts';
@@ -27,19 +27,11 @@ import {
   readWithRetries,
   refreshClusterFacts,
   rereadSurvey,
+  rereadSurveyAfterHealth,
   waitForKubernetesFacts,
 } from './read.ts';
 
 export const toBlockedResult = (reason: string): StepCheckResult => ({ blocked: [reason], found: null, checks: [] });
-
-/** The image is missing if its pull did not succeed, or if Talos has since removed it as unused. */
-function isImagePullNeeded({ surveyStore }: HandlerOptions, { address, image }: RunPlanNode): boolean {
-  const survey = surveyStore.getState();
-  const entry = survey.pulls[address];
-  if (entry?.image === image && entry.pull.state !== 'pulled') return true;
-  const images = getLastValue(getNodeSurvey(survey, address).systemImages);
-  return images !== null && image !== null && !images.includes(image);
-}
 
 async function readBootId(
   { feed, client }: HandlerOptions,
@@ -88,6 +80,7 @@ async function readCheckData(
   action: RunAction,
   report: StatusReporter,
   signal: AbortSignal,
+  hasHealthBegun: boolean,
 ): Promise<string | null> {
   report('reading all nodes again');
   const readError = await readWithRetries(refreshLiveData, options, report, signal);
@@ -105,9 +98,10 @@ async function readCheckData(
     return waitForKubernetesFacts(options, signal, (survey) => hasClusterFacts(survey) && isRead(survey));
   }
   report('refreshing the data for the plan');
-  const surveyError = await readWithRetries(rereadSurvey, options, report, signal);
+  const isRead = hasHealthBegun && (await rereadSurveyAfterHealth(options, signal));
+  const surveyError = isRead ? null : await readWithRetries(rereadSurvey, options, report, signal);
   if (surveyError !== null) return surveyError;
-  if (isImagePullNeeded(options, node) && !options.cluster.getState().readOnly) {
+  if (isImagePullNeeded(options.surveyStore.getState(), node, options.now()) && !options.cluster.getState().readOnly) {
     report(`pulling the image on ${node.name}`);
     // Pull errors are ignored here, because the image check reports them.
     await pullNodeImages(options, [node], { isAgain: true, notify: () => {}, signal });
@@ -122,8 +116,9 @@ export async function runStepCheck(
   action: RunAction,
   report: StatusReporter,
   signal: AbortSignal,
+  hasHealthBegun = false,
 ): Promise<StepCheckResult> {
-  const readError = await readCheckData(options, planned, action, report, signal);
+  const readError = await readCheckData(options, planned, action, report, signal, hasHealthBegun);
   if (readError !== null) return toBlockedResult(readError);
   // The fresh data may show that the node's address was a virtual IP, or that it has a new address.
   const known = selectNodes(options.cluster.getState().nodes);

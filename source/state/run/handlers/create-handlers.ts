@@ -23,6 +23,7 @@ import { createClusterChecker } from './cluster-checker.ts';
 import { Comparer, maxSteadyWaitMs } from './comparer.ts';
 import { getNodeObjectName, listCordons, setCordon } from './cordon.ts';
 import { drainRunNode, readAwaitedJobs } from './drain.ts';
+import { EarlyCheck } from './early-check.ts';
 import { checkQuorumWithoutNode } from './etcd-members.ts';
 import { waitForGate } from './gate.ts';
 import { createKubernetesReader } from './kubernetes-reader.ts';
@@ -101,6 +102,7 @@ export function createEffectHandlers(
   const readKubernetes = createKubernetesReader(options);
   const comparer = new Comparer(options, planes);
   const { completeCheck, ...checker } = createClusterChecker(options, planes, comparer);
+  const early = new EarlyCheck(options);
   const memory: ObserverMemory = {};
   /** How long the node itself took to read. The last observation begins that much before the steady time ends. */
   let leadMs = 0;
@@ -117,12 +119,13 @@ export function createEffectHandlers(
     return { replacement, found: await options.configurations.digests(target, replacement, signal) };
   }
   return {
-    prepare: (run, ...rest) => prepareRun(options, now(run), ...rest),
+    prepare: (run, report, signal) => prepareRun(options, now(run), report, signal, () => early.notePreparation(run)),
     async check(run, planned, action, report, signal) {
       const state = now(run);
       const node = currentNode(planned);
       const checks = ownChecks[action]?.(state, node, report, signal);
-      const result = await (checks ?? runStepCheck(options, state, node, action, report, signal));
+      const result = await (checks ??
+        runStepCheck(options, state, node, action, report, signal, early.takeHealth(run)));
       return pinCommandToMachine(
         options,
         node,
@@ -161,7 +164,9 @@ export function createEffectHandlers(
         signal,
       );
       leadMs = Math.min(maxSteadyWaitMs, options.now() - begunAt);
-      return comparer.verify(state, observation, signal);
+      const verified = await comparer.verify(state, observation, signal);
+      if (!signal.aborted) early.noteObservation(state, verified, comparer.steadyEndsAt);
+      return verified;
     },
     getLastObservationTime: () => comparer.steadyEndsAt && comparer.steadyEndsAt - leadMs,
     drain(run, node, ...rest) {

@@ -94,12 +94,13 @@ function listNodesToUpgrade({ plan, nodes }: RunState): readonly RunPlanNode[] {
   return remaining.filter((one, index) => remaining.findIndex(({ address }) => address === one.address) === index);
 }
 
-/** Prepares the run before its first node. This takes nothing down. */
+/** Prepares the run before its first node. This takes nothing down. `onPull` is called before the images are pulled. */
 export async function prepareRun(
   options: HandlerOptions,
   state: RunState,
   report: StatusReporter,
   signal: AbortSignal,
+  onPull = (): void => {},
 ): Promise<PrepareResult> {
   const { snapshot: before } = state;
   if (options.cluster.getState().readOnly) {
@@ -121,6 +122,7 @@ export async function prepareRun(
     ended.flatMap((run) => run.state.snapshot ?? []),
   );
   if (removed > 0) report(`deleted ${pluralize(removed, 'etcd snapshot')} of earlier runs`);
+  if (!signal.aborted) onPull();
   const problems = signal.aborted
     ? [abortedMessage]
     : remaining.length === 0

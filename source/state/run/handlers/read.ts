@@ -1,5 +1,6 @@
 import type { PlanInput, UpgradeChoices } from '../../../domain/preflight/plan.ts';
 import type { PlanSurvey } from '../../../domain/preflight/survey.ts';
+import { hasHealthPassed } from '../../../domain/run/early-check.ts';
 import { stretchDeadline } from '../../fully-read.ts';
 import { runWithTimeout, waitForState } from '../../pause.ts';
 import { buildPlanInput } from '../../preflight/plan-input.ts';
@@ -49,6 +50,12 @@ async function awaitSurveyRead(
 /** Reads all survey data for a plan again. Returns an error message, or null on success. */
 export const rereadSurvey = (options: HandlerOptions, signal: AbortSignal): Promise<string | null> =>
   awaitSurveyRead(options, () => options.survey.readFresh(), signal);
+
+/** Reads all but `talosctl health`, which has begun early. Returns whether that is enough, because it has passed. */
+export async function rereadSurveyAfterHealth(options: HandlerOptions, signal: AbortSignal): Promise<boolean> {
+  const error = await awaitSurveyRead(options, () => options.survey.readFresh(true), signal);
+  return error === null && hasHealthPassed(options.surveyStore.getState());
+}
 
 /** Waits until everything has been read once, however long ago. Returns an error message, or null. */
 export function waitForSurvey(options: HandlerOptions, signal: AbortSignal): Promise<string | null> {
