@@ -57,6 +57,7 @@ export function createHandlers(world: World, watches: Set<(reasons: readonly str
   return {
     calls,
     stretchInterval: (ms) => ms,
+    getLastObservationTime: () => null,
     async prepare(_state, tell, signal) {
       calls.push('prepare');
       tell('taking an etcd snapshot');

@@ -20,7 +20,7 @@ import type { EffectHandlers, HandlerOptions } from '../effect-handlers.ts';
 import { findMachineMismatch, pinCommandToMachine, runStepCheck } from './check.ts';
 import { type ConfigurationCheck, createConfigurationChecks } from './check-configuration.ts';
 import { createClusterChecker } from './cluster-checker.ts';
-import { Comparer, maxSteadyWaitMs } from './comparer.ts';
+import { Comparer } from './comparer.ts';
 import { getNodeObjectName, listCordons, setCordon } from './cordon.ts';
 import { drainRunNode, readAwaitedJobs } from './drain.ts';
 import { EarlyCheck } from './early-check.ts';
@@ -29,7 +29,7 @@ import { waitForGate } from './gate.ts';
 import { createKubernetesReader } from './kubernetes-reader.ts';
 import { createLeftoverHandlers } from './leftovers.ts';
 import { createMoveBackHandlers } from './move-back.ts';
-import { type ObserverMemory, observeRunNode } from './observe.ts';
+import { createObserveHandlers } from './observe-handlers.ts';
 import { createOtherRunHandlers } from './other-runs.ts';
 import { createPodWatch } from './pod-watch.ts';
 import { prepareRun } from './prepare.ts';
@@ -103,9 +103,6 @@ export function createEffectHandlers(
   const comparer = new Comparer(options, planes);
   const { completeCheck, ...checker } = createClusterChecker(options, planes, comparer);
   const early = new EarlyCheck(options);
-  const memory: ObserverMemory = {};
-  /** How long the node itself took to read. The last observation begins that much before the steady time ends. */
-  let leadMs = 0;
   // These helpers follow a machine that has come back with a new address.
   const nodes = () => selectNodes(options.cluster.getState().nodes);
   const now = (run: RunState): RunState => withCurrentAddresses(run, nodes());
@@ -153,22 +150,7 @@ export function createEffectHandlers(
     },
     changedPaths: (node) => changedPaths(currentNode(node)),
     configurationFor: (node) => options.configurations.textFor(currentNode(node).address),
-    async observe(run, planned, signal) {
-      const state = now(run);
-      const node = currentNode(planned);
-      const begunAt = options.now();
-      const observation = await watch.complete(
-        state,
-        node,
-        await observeRunNode(options, state, node, memory, signal),
-        signal,
-      );
-      leadMs = Math.min(maxSteadyWaitMs, options.now() - begunAt);
-      const verified = await comparer.verify(state, observation, signal);
-      if (!signal.aborted) early.noteObservation(state, verified, comparer.steadyEndsAt);
-      return verified;
-    },
-    getLastObservationTime: () => comparer.steadyEndsAt && comparer.steadyEndsAt - leadMs,
+    ...createObserveHandlers(options, { watch, comparer, early }),
     drain(run, node, ...rest) {
       comparer.noteDrain(run);
       return drainRunNode(options, run, currentNode(node), ...rest);

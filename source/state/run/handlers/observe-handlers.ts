@@ -1,0 +1,31 @@
+import { withCurrentAddress, withCurrentAddresses } from '../../../domain/run/plan-run.ts';
+import { selectNodes } from '../../selectors.ts';
+import type { EffectHandlers, HandlerOptions } from '../effect-handlers.ts';
+import { type Comparer, maxSteadyWaitMs } from './comparer.ts';
+import type { EarlyCheck } from './early-check.ts';
+import { type ObserverMemory, observeRunNode } from './observe.ts';
+import type { PodWatch } from './pod-watch.ts';
+
+export function createObserveHandlers(
+  options: HandlerOptions,
+  { watch, comparer, early }: { readonly watch: PodWatch; readonly comparer: Comparer; readonly early: EarlyCheck },
+): Pick<EffectHandlers, 'observe' | 'getLastObservationTime'> {
+  const memory: ObserverMemory = {};
+  /** How long the node itself took to read. The last observation begins that much before the steady time ends. */
+  let leadMs = 0;
+  return {
+    async observe(run, planned, signal) {
+      const known = selectNodes(options.cluster.getState().nodes);
+      const state = withCurrentAddresses(run, known);
+      const node = withCurrentAddress(planned, known);
+      const begunAt = options.now();
+      const own = await observeRunNode(options, state, node, memory, signal);
+      const observation = await watch.complete(state, node, own, signal);
+      leadMs = Math.min(maxSteadyWaitMs, options.now() - begunAt);
+      const verified = await comparer.verify(state, observation, signal);
+      if (!signal.aborted) early.noteObservation(state, verified, comparer.steadyEndsAt);
+      return verified;
+    },
+    getLastObservationTime: () => (comparer.steadyEndsAt === null ? null : comparer.steadyEndsAt - leadMs),
+  };
+}
