@@ -11,6 +11,7 @@ import type {
   UpgradePlan,
 } from '../../source/domain/preflight/plan.ts';
 import { createEmptySurvey, type Finding, type PlanSurvey } from '../../source/domain/preflight/survey.ts';
+import { describeRunDuration } from '../../source/domain/run/estimate.ts';
 import type { RunSource, UpgradeSource } from '../../source/ui/core/screen.ts';
 import { image, keptImage, makeChoices } from './plans.ts';
 import { releases } from './releases.ts';
@@ -190,6 +191,8 @@ export function fakeUpgrade(
       }));
     },
     plan: (chosen) => plan(chosen, survey.getState()),
+    describeDuration: (one) =>
+      describeRunDuration(one, survey.getState(), { steadyTime: 30, podWatchTime: 120, soak: 0 }),
     shown: ({ program, command, endpoint, node }) => [program, '-e', endpoint, '-n', node, ...command].join(' '),
   };
 }

@@ -49,7 +49,12 @@ export const mutationGroups = [
       'domain/run/{state-machine,apply-machine,power-machine,kubernetes-upgrade,final-check,move-back,steps}',
     ],
   ),
-  group('overview', ['domain/run/{overview,stop-text,offers}'], ['domain/run/{overview,stop-text,offers}'], 85),
+  group(
+    'overview',
+    ['domain/run/{overview,estimate,stop-text,offers}'],
+    ['domain/run/{overview,estimate,stop-text,offers}'],
+    85,
+  ),
   group(
     'row of workers',
     ['domain/run/worker-row', 'domain/preflight/fold-warnings'],

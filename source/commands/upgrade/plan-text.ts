@@ -23,6 +23,8 @@ export interface DryRunOutcome {
   readonly plan: UpgradePlan;
   /** False if no node responds, in which case nothing in the plan is reliable. */
   readonly isAnswered: boolean;
+  /** Says how long the run should take. */
+  readonly duration?: string | null;
 }
 
 /** A check that timed out also blocks the upgrade. */
@@ -159,6 +161,7 @@ export function buildUpgradePlanText(outcome: DryRunOutcome, clusterInfo: PlanCl
     '',
     ...checksSectionLines(plan),
     ...commandsSectionLines(plan, clusterInfo),
+    ...(outcome.duration ? [outcome.duration] : []),
     verdictText(outcome),
   ];
   return { text: `${lines.map(toSingleLine).join('\n')}\n`, exitCode: getDryRunExitCode(outcome) };

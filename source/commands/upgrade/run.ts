@@ -3,6 +3,7 @@ import { getLastValue } from '../../domain/loaded.ts';
 import { isTargetSet, type UpgradeChoices } from '../../domain/preflight/plan.ts';
 import type { PlanSurvey } from '../../domain/preflight/survey.ts';
 import { builtInReleases, parseVersionInput, type ReleaseTable } from '../../domain/releases.ts';
+import { describeRunDuration } from '../../domain/run/estimate.ts';
 import { buildUpgradePlan } from '../../domain/upgrade/make-plan.ts';
 import { chooseDefaultTarget } from '../../domain/upgrade/targets.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
@@ -115,7 +116,9 @@ async function readUpgradePlan(
   const choices = adjusted?.choices ?? resolveChoices(withDefaultTarget({ ...context, target }, state), state);
   const known = withOwnCordons(surveyStore.getState(), context.setup.stateFolder);
   const input = buildPlanInput(state, known, choices, context.releases, Date.now());
-  return { ...adjusted, plan: buildUpgradePlan(input), isAnswered: isAnyNodeResponding(state) };
+  const plan = buildUpgradePlan(input);
+  const duration = describeRunDuration(plan, known, context.setup.settings.upgrade);
+  return { ...adjusted, plan, duration, isAnswered: isAnyNodeResponding(state) };
 }
 
 function getClusterInfo({ transport, faults }: ClusterSetup, state: ClusterState): PlanClusterInfo {

@@ -221,6 +221,8 @@ export interface PastUpgrade {
   readonly to: string;
   readonly day: string;
   readonly broke: readonly string[];
+  /** How long each node took. Only a complete run has that. */
+  readonly nodeSeconds?: readonly number[];
 }
 
 /** Returns the last attempt at this version if that broke something. */

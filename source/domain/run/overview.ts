@@ -1,8 +1,8 @@
 import { formatNameList, pluralize } from '../count-text.ts';
-import { formatCoarseDuration, minuteMs } from '../duration.ts';
 import { listDecisiveDifferences } from '../judge/findings.ts';
 import { isRolledBackByUser } from './choice-rules.ts';
 import { countUnaskedSteps } from './confirmation.ts';
+import { estimateTimeLeft, formatEstimate, type RunTimes } from './estimate.ts';
 import { describeOutages, type EvidenceRow, listEvidenceRows, type RunEvidence } from './evidence.ts';
 import { getActionParticiple, getRunUnit } from './kinds.ts';
 import { describeRunLeftovers } from './leftovers.ts';
@@ -18,10 +18,7 @@ import type { RunNodeRef, RunState } from './types.ts';
 // Answers the user's questions about a run: how far is it, is it going well, what broke, and what should I do?
 // The screen, `--plain`, the summary and the report all print this.
 
-export interface RunFacts {
-  readonly state: RunState;
-  /** When each step was confirmed and when it ended, in ms since the epoch. */
-  readonly turns: readonly { readonly startedAt: number | null; readonly endedAt: number | null }[];
+export interface RunFacts extends RunTimes {
   /** What talosctl has reported in the current step. */
   readonly reported: ReportedProgress | null;
   readonly evidence?: RunEvidence | undefined;
@@ -57,25 +54,6 @@ export interface RunOverview {
   readonly offers: readonly Offer[];
 }
 
-/** The estimate follows this many of the latest nodes. */
-const estimateWindow = 5;
-
-/** Leaves out the time that questions wait for their answers. Null until a step is done, and once the run has stopped. */
-function estimateTimeLeft({ state, turns }: RunFacts, now: number): number | null {
-  const took = turns.flatMap(({ startedAt, endedAt }, at) =>
-    state.nodes[at]?.state === 'done' && startedAt !== null && endedAt !== null ? endedAt - startedAt : [],
-  );
-  const latest = took.slice(-estimateWindow).sort((a, b) => a - b);
-  // The median ignores the one node whose moved pods were watched.
-  const usualMs = latest[Math.floor((latest.length - 1) / 2)];
-  const open = state.nodes.filter((one) => one.state === 'waiting' || one.state === 'working').length;
-  if (usualMs === undefined || open === 0 || ['failed', 'paused', 'ended'].includes(state.phase) || state.isMovingBack)
-    return null;
-  if (state.action === 'rollback') return null;
-  const spentMs = state.phase === 'working' ? now - (turns[state.at]?.startedAt ?? now) : 0;
-  return open * usualMs + (open - 1) * state.plan.soak * 1000 - Math.min(usualMs, spentMs);
-}
-
 function describeProgress(facts: RunFacts, nodes: readonly NodeOverview[], now: number): readonly string[] {
   const { phase, plan } = facts.state;
   if (phase === 'ended' || plan.nodes.length === 1) return [];
@@ -85,9 +63,7 @@ function describeProgress(facts: RunFacts, nodes: readonly NodeOverview[], now: 
     : estimateTimeLeft(facts, now);
   return [
     `${done} of ${plan.nodes.length} ${getRunUnit(plan.nodes) === 'step' ? 'steps done' : getActionParticiple(plan.task.kind, plan)}`,
-    ...(leftMs === null
-      ? []
-      : [`about ${formatCoarseDuration(Math.max(1, Math.round(leftMs / minuteMs)) * minuteMs)} left`]),
+    ...(leftMs === null ? [] : [`about ${formatEstimate(leftMs)} left`]),
   ];
 }
 

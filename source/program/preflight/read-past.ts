@@ -37,6 +37,7 @@ const reportSchema = z.object({
   to: z.string(),
   endedAt: z.iso.datetime(),
   broke: z.array(z.string().transform(sanitizeLine)).default([]),
+  nodes: z.array(z.object({ state: z.string(), seconds: z.number().nullable() })).catch([]),
 });
 
 export function readPastUpgrades(stateFolder: string): readonly PastUpgrade[] {
@@ -44,11 +45,13 @@ export function readPastUpgrades(stateFolder: string): readonly PastUpgrade[] {
     .slice(0, maxReports)
     .flatMap((journal) => {
       try {
-        const { cluster, outcome, to, endedAt, broke } = reportSchema.parse(
+        const { cluster, outcome, to, endedAt, broke, nodes } = reportSchema.parse(
           JSON.parse(readFileSync(journal.replace(/jsonl$/, 'json'), 'utf8')),
         );
+        const nodeSeconds = nodes.flatMap(({ state, seconds }) => (state === 'done' && seconds) || []);
+        const times = outcome === 'complete' && nodeSeconds.length > 0 && { nodeSeconds };
         return outcome === 'complete' || broke.length > 0
-          ? { clusterId: cluster.id, to, day: endedAt.slice(0, 10), broke }
+          ? { clusterId: cluster.id, to, day: endedAt.slice(0, 10), broke, ...times }
           : [];
       } catch {
         // The run has not ended, or was no upgrade.

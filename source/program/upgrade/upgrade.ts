@@ -1,3 +1,4 @@
+import { describeRunDuration } from '../../domain/run/estimate.ts';
 import { buildUpgradePlan } from '../../domain/upgrade/make-plan.ts';
 import { buildPlanInput } from '../../state/preflight/plan-input.ts';
 import type { PowerSource } from '../../ui/core/data-sources.ts';
@@ -68,6 +69,7 @@ export function openUpgradeServices(
     pull: survey.pull,
     plan: (choices) =>
       buildUpgradePlan(buildPlanInput(store.getState(), surveyStore.getState(), choices, releases, Date.now())),
+    describeDuration: (plan) => describeRunDuration(plan, surveyStore.getState(), configured),
     shown: (command) => formatPlannedCommand(command, transport.identity),
   };
   return { upgrade, power, loadRunner, folder, warnings: note === null ? [] : [note] };

@@ -1,3 +1,4 @@
+import { addTurnTime, type TurnTimes } from '../../domain/run/estimate.ts';
 import type { RunEvidence } from '../../domain/run/evidence.ts';
 import { hasRebooted } from '../../domain/run/health.ts';
 import type { RunCheck } from '../../domain/run/recheck-repair.ts';
@@ -10,12 +11,14 @@ import type { NodeObservation, RunNodeState, RunPlan, RunState } from '../../dom
 import { describeChangesWhileAway } from '../../domain/run/while-away.ts';
 import type { StatusReporter } from './effect-handlers.ts';
 import type { RunRecord } from './journal.ts';
-import type { FollowedStep, NodeTurnTimes, RunActivity, RunProgress, StepMilestones } from './run-view.ts';
+import type { FollowedStep, RunActivity, RunProgress, StepMilestones } from './run-view.ts';
 
 /** Holds a run's state and its timestamps, both derived from the journal. */
 export interface RunTracker {
   readonly state: RunState;
-  readonly turns: readonly NodeTurnTimes[];
+  readonly turns: readonly TurnTimes[];
+  /** When the last event happened. */
+  readonly changedAt: number | null;
   readonly milestones: StepMilestones | null;
   /** When the last step started, or null before the first step. */
   readonly stepAt: number | null;
@@ -28,6 +31,7 @@ function createTracker(plan: RunPlan): RunTracker {
   return {
     state: initRunState(plan).state,
     turns: plan.nodes.map(() => ({ startedAt: null, endedAt: null })),
+    changedAt: null,
     milestones: null,
     stepAt: null,
     appliedAt: null,
@@ -39,11 +43,16 @@ function createTracker(plan: RunPlan): RunTracker {
 export function advanceTracker(track: RunTracker, { at, event }: TimedEvent, state: RunState): RunTracker {
   const before = track.state;
   const isStep = state.step !== null && state.step.ticket > (before.step?.ticket ?? 0) && event.type === 'confirmed';
+  // The time in which no talos-tui was running belongs to no part of a turn.
+  const passedMs = event.type === 'resumed' ? 0 : at - (track.changedAt ?? at);
   return {
     state,
-    turns: track.turns.map((turn, index) =>
-      updateTurnTimes(turn, [before.nodes[index], state.nodes[index]], at, state.phase === 'ended'),
-    ),
+    turns: track.turns
+      .map((turn, index) => (index === before.at ? addTurnTime(turn, before, passedMs) : turn))
+      .map((turn, index) =>
+        updateTurnTimes(turn, [before.nodes[index], state.nodes[index]], at, state.phase === 'ended'),
+      ),
+    changedAt: at,
     milestones: withVerifiedAt(
       withObservedEvent(isStep ? createStepMilestones(state) : track.milestones, before, { at, event }),
       before,
@@ -93,17 +102,17 @@ const isNodeFinished = (own: RunNodeState | undefined): boolean => own?.state ==
 
 /** A failed node's turn stays open until the run ends, because the node can still be retried. */
 function updateTurnTimes(
-  turn: NodeTurnTimes,
+  turn: TurnTimes,
   [before, after]: readonly [RunNodeState | undefined, RunNodeState | undefined],
   at: number,
   hasEnded: boolean,
-): NodeTurnTimes {
+): TurnTimes {
   const isStarted = turn.startedAt === null && (after?.confirmations ?? 0) > (before?.confirmations ?? 0);
   const startedAt = isStarted ? at : turn.startedAt;
   const isOverNow = isNodeFinished(after) || (hasEnded && startedAt !== null);
   const endedAt = turn.endedAt ?? (isOverNow ? at : null);
   const isSame = startedAt === turn.startedAt && endedAt === turn.endedAt;
-  return isSame ? turn : { startedAt, endedAt };
+  return isSame ? turn : { ...turn, startedAt, endedAt };
 }
 
 function createStepMilestones(state: RunState): StepMilestones | null {
@@ -178,13 +187,20 @@ export function createLiveRun(
   };
 }
 
-export function toRunProgress(live: LiveRun, step: FollowedStep | null, recordProblem: string | null): RunProgress {
+export function toRunProgress(
+  live: LiveRun,
+  step: FollowedStep | null,
+  recordProblem: string | null,
+  podWatchMs: number,
+): RunProgress {
   const { journal, begunAt, track, activity, checks, meanwhile, report, ended, alsoLeft } = live;
   return {
     state: track.state,
     journal,
     startedAt: begunAt,
     turns: track.turns,
+    changedAt: track.changedAt,
+    podWatchMs,
     step,
     milestones: track.milestones,
     trialEndsAt: getTrialDeadline(track.state, track.appliedAt),

@@ -1,18 +1,10 @@
+import type { RunTimes } from '../../domain/run/estimate.ts';
 import type { RunEvidence } from '../../domain/run/evidence.ts';
 import type { NodeMilestoneTimes } from '../../domain/run/node-steps.ts';
 import type { ReportedProgress } from '../../domain/run/progress.ts';
 import type { RunCheck } from '../../domain/run/recheck-repair.ts';
 import type { RunReport } from '../../domain/run/report.ts';
-import type { RunState } from '../../domain/run/types.ts';
 import type { DataSource } from '../data-source.ts';
-
-/** These times mark when the run worked on a node, in ms since the epoch. */
-export interface NodeTurnTimes {
-  /** The time of the node's first confirmation, or null before it. */
-  readonly startedAt: number | null;
-  /** When the node finished, failed for good or was skipped, or null before that. */
-  readonly endedAt: number | null;
-}
 
 /** A one-line description of current work that is not shown in any node's row, such as "pulling the image on intel". */
 export interface RunActivity {
@@ -39,12 +31,9 @@ export interface StepMilestones extends NodeMilestoneTimes {
   readonly answeredAt: number | null;
 }
 
-export interface RunProgress {
-  readonly state: RunState;
+export interface RunProgress extends RunTimes {
   readonly journal: string;
   readonly startedAt: number;
-  /** The index is the node's position in the plan. */
-  readonly turns: readonly NodeTurnTimes[];
   readonly step: FollowedStep | null;
   readonly milestones: StepMilestones | null;
   /** When the trial configuration reverts, in ms, or null if there is no trial. */

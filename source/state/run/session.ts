@@ -213,7 +213,7 @@ function createSession(options: RunSessionOptions, entries: readonly TimedEvent[
 
   const session: RunSession = {
     state,
-    progress: () => toRunProgress(live, stepHandler.followed(), dispatcher.getProblem()),
+    progress: () => toRunProgress(live, stepHandler.followed(), dispatcher.getProblem(), tools.limits.podWatch),
     submitChoice(event) {
       if (isConsent(event) && effects.endOldQuestion()) return false;
       live.isUserPresent ||= isConsent(event);

@@ -106,7 +106,7 @@ export function createRunViewer({ tools, journal, onChange, takeOver }: RunViewe
   const timer = setInterval(poll, limits.view);
   readAgain();
   return {
-    progress: () => live && toRunProgress(live, following?.output.step() ?? null, null),
+    progress: () => live && toRunProgress(live, following?.output.step() ?? null, null, limits.podWatch),
     close,
   };
 }

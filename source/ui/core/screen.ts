@@ -93,6 +93,8 @@ export interface UpgradeSource {
   /** Pulls the given images, which are keyed by node address. */
   pull(images: Readonly<Record<string, string>>): void;
   plan(choices: UpgradeChoices): UpgradePlan;
+  /** Says how long the run of this plan should take. Null if it upgrades no node. */
+  describeDuration(plan: UpgradePlan): string | null;
   /** Returns the exact command line as a user would type it. */
   shown(command: PlannedCommand): string;
   readonly run: RunSource;

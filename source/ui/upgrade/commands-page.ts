@@ -52,8 +52,11 @@ export function commandsPageContent(screen: Screen, columns: number): PageConten
   const steps = kubernetes
     ? describeKubernetesSteps(screen, kubernetes)
     : describePlannedSteps(screen.plan(), screen.upgrade.shown);
+  const canStart = !kubernetes && findRunStartBlocker(screen) === null;
+  const duration = canStart ? screen.upgrade.describeDuration(screen.plan()) : null;
+  const estimate = duration === null ? [] : [{ text: duration, tone: 'plain' } as const];
   return {
-    head: [longVerdictLabel(getWizardPlan(screen)), startKeyHint(screen)].flatMap(({ text, tone }) =>
+    head: [longVerdictLabel(getWizardPlan(screen)), startKeyHint(screen), ...estimate].flatMap(({ text, tone }) =>
       wrapHanging(' ', text, columns, tone),
     ),
     rows: [],

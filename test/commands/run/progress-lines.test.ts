@@ -7,6 +7,7 @@ import { advanceRun, initRunState } from '../../../source/domain/run/state-machi
 import type { RunEvent, RunState } from '../../../source/domain/run/types.ts';
 import { pickBySeed } from '../../../source/simulator/seeded-random.ts';
 import type { RunView } from '../../../source/state/run/run-view.ts';
+import { afterFirstNode, failingOn, overviewOf, stopAtGate } from '../../domain/run/overview-lab.ts';
 import {
   drive,
   exit,
@@ -138,6 +139,15 @@ describe('progress lines of a run', () => {
     const lines = news(before, ours(run.state()));
     expect(lines).toContain('m1mac: Left cordoned.');
     expect(lines.filter((line) => line.includes('No new pod starts on it.'))).toHaveLength(1);
+  });
+
+  it('report a faulty node unless the headline is about it, even if its name occurs there', () => {
+    const run = afterFirstNode(runPlan({ nodes: [runNode('w-1', '10.0.0.1'), runNode('w-10', '10.0.0.2')] }));
+    const before = ours(run.state());
+    stopAtGate(run, failingOn('w-10', { brief: 'web fails', since: at }), failingOn('w-1', { key: 'other' }));
+    const { stop, nodes } = overviewOf(run.state());
+    expect(stop?.nodes).toEqual(['w-10']);
+    expect(news(before, ours(run.state()))).toContain(`w-1: ${nodes[0]?.status}`);
   });
 
   it('report a pending pause and then the pause, each with the reason', () => {

@@ -145,7 +145,7 @@ describe('the progress', () => {
 
   it('estimates from the median of the last five nodes, and adds the soak times', () => {
     expect(getMinutesLeft(afterDone(3), minutes(10, 2, 3))).toBe(9);
-    expect(getMinutesLeft(afterDone(2), minutes(10, 2))).toBe(6);
+    expect(getMinutesLeft(afterDone(2), minutes(10, 2))).toBe(18);
     expect(getMinutesLeft(afterDone(8), minutes(9, 9, 9, 9, 9, 2, 2, 2))).toBe(6);
     expect(getMinutesLeft(afterDone(1, {}, 120), minutes(3))).toBe(13);
   });

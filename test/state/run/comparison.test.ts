@@ -3,6 +3,7 @@ import { getOverallVerdict } from '../../../source/domain/judge/findings.ts';
 import type { WorkloadPod } from '../../../source/domain/judge/types.ts';
 import { describeAccepted } from '../../../source/domain/run/comparison.ts';
 import { hasRunSucceeded } from '../../../source/domain/run/transitions.ts';
+import { readPastUpgrades } from '../../../source/program/preflight/read-past.ts';
 import { listChangeRows } from '../../../source/ui/run/comparison-lines.ts';
 import { passUntil } from '../../helpers/handler-lab.ts';
 import { openWholeLab, runToEnd, stateIn, talosRun } from '../../helpers/whole-lab.ts';
@@ -17,7 +18,7 @@ interface Progress {
 }
 
 /** Upgrades two nodes of a cluster with one workload, until the run needs more than a confirmation. */
-async function upgrade(key: string, listPods: (progress: Progress) => WorkloadPod[]) {
+async function upgrade(key: string, listPods: (progress: Progress) => WorkloadPod[], observeMs = 15_000) {
   const lab = await openWholeLab({}, { intel: 1, m1mac: 1 });
   const began = Date.now();
   function sinceUpgrade(name: string) {
@@ -30,19 +31,22 @@ async function upgrade(key: string, listPods: (progress: Progress) => WorkloadPo
       { placement: placementWithPending(key, [first, second], second) },
     );
   const open = () =>
-    lab.open({ readWorkloads, patienceMs: 120_000 }, { observe: 15_000, members: 30_000, patience: 120_000 });
+    lab.open({ readWorkloads, patienceMs: 120_000 }, { observe: observeMs, members: 30_000, patience: 120_000 });
   const program = open();
   const plan = await talosRun(lab, program, 'v1.13.3', ['192.168.1.101']);
   const [first = '', second = ''] = plan.nodes.map(({ name }) => name);
   const progress: Progress = { first, second, sinceUpgrade, drained: lab.drained };
   expect(program.runner.begin(plan)).toBeNull();
   const verdicts = new Set<string>();
+  /** When the first node's workloads were first in each state. */
+  const times: Record<string, number> = {};
   program.runner.subscribe(() => {
     const view = program.runner.getState();
     const report = view.kind === 'ours' ? view.run.state.nodes[0]?.observation?.workloads : undefined;
+    if (report) times[report.state] ??= Date.now();
     if (report?.comparison) verdicts.add(`${report.state} ${getOverallVerdict(report.comparison)}`);
   });
-  return { ...progress, verdicts, lab, program, open, state: await runToEnd(lab, program) };
+  return { ...progress, verdicts, times, lab, program, open, state: await runToEnd(lab, program) };
 }
 
 const crashFor =
@@ -98,6 +102,18 @@ describe('the pods that have moved to the first node', () => {
     }));
     expect([hasRunSucceeded(state), state.podWatch]).toEqual([true, 'done']);
   });
+});
+
+it('ends the steady time when it is over, and not at the next poll', async () => {
+  const { times } = await upgrade('DaemonSet shop/agent', crashFor(100), 20_000);
+  expect(Number(times.steady) - Number(times.settling)).toBeGreaterThanOrEqual(29_500);
+  expect(Number(times.steady) - Number(times.settling)).toBeLessThan(32_000);
+});
+
+it('remembers how long the nodes of a complete run took', async () => {
+  const { lab } = await upgrade('DaemonSet shop/agent', crashFor(0));
+  await lab.until(() => readPastUpgrades(lab.folder).length > 0, 'reported');
+  expect(readPastUpgrades(lab.folder)).toMatchObject([{ nodeSeconds: [expect.any(Number), expect.any(Number)] }]);
 });
 
 it('no comparison passes before the hardware is read', async () => {

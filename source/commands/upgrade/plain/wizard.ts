@@ -35,7 +35,9 @@ async function confirmAndStartRun(
   choices: UpgradeChoices,
 ): Promise<'begun' | 'preflight' | 'quit'> {
   const { dialogue, upgrade } = context;
-  await dialogue.print(plannedCommandLines(upgrade.plan(choices), upgrade.shown));
+  const shown = upgrade.plan(choices);
+  const duration = upgrade.describeDuration(shown);
+  await dialogue.print([...plannedCommandLines(shown, upgrade.shown), ...(duration === null ? [] : [duration])]);
   for (;;) {
     const chosen = await askForOption(context, 'commands', startNoticeLines, startMenuOptions);
     if (chosen === 1) return 'preflight';
