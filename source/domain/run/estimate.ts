@@ -47,10 +47,17 @@ function getMedian(values: readonly number[]): number | undefined {
   return lower === undefined || upper === undefined ? undefined : (lower + upper) / 2;
 }
 
+const toMinutes = (ms: number): number => Math.max(1, Math.round(ms / minuteMs));
+
 /** In whole minutes, and from an hour on in tens of them. */
 export function formatEstimate(ms: number): string {
-  const minutes = Math.max(1, Math.round(ms / minuteMs));
+  const minutes = toMinutes(ms);
   return formatDuration((minutes < 60 ? minutes : Math.round(minutes / 10) * 10) * minuteMs);
+}
+
+function formatRange(minMs: number, maxMs: number): string {
+  const min = toMinutes(maxMs) < 60 ? toMinutes(minMs) : formatEstimate(minMs);
+  return `${min} to ${formatEstimate(maxMs)}`;
 }
 
 /** How long a node took in this cluster's last upgrade. The slowest of several is left out: its pods were watched. */
@@ -69,13 +76,15 @@ export function describeRunDuration({ step, nodes }: UpgradePlan, survey: PlanSu
   if (step === null || count === 0) return null;
   const isWatched = count > 1 || nodes.some(({ part, from }) => part !== 'upgrade' && from === step.to);
   const waitSeconds = (count - 1) * waits.soak + (isWatched ? waits.podWatchTime : 0);
-  const format = (nodeMs: number): string =>
-    formatEstimate(usualPreparationMs + count * (usualCheckMs + nodeMs) + waitSeconds * secondMs);
+  const getTotalMs = (nodeMs: number): number =>
+    usualPreparationMs + count * (usualCheckMs + nodeMs) + waitSeconds * secondMs;
   const pastMs = findPastNodeMs(survey);
-  if (pastMs !== undefined)
-    return `Like the last upgrade, the run should take about ${format(pastMs)}, plus your answers.`;
-  const [min, max] = [usualNodeMs.min, usualNodeMs.max].map((ms) => format(ms + waits.steadyTime * secondMs));
-  return `The run should take ${min} to ${max}, plus the time for your answers.`;
+  const steadyMs = waits.steadyTime * secondMs;
+  const time =
+    pastMs === undefined
+      ? formatRange(getTotalMs(usualNodeMs.min + steadyMs), getTotalMs(usualNodeMs.max + steadyMs))
+      : `about ${formatEstimate(getTotalMs(pastMs))}`;
+  return `The run should take ${time}, plus the time for your answers.`;
 }
 
 /** Adds the time since the last event to the part of its turn that the run is in. */

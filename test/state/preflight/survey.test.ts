@@ -406,7 +406,7 @@ describe('pulling an image', () => {
     answers[1]?.(answer({ exitCode: 1, stderr: 'rpc error: code = NotFound desc = no such image\n' }));
     await vi.advanceTimersByTimeAsync(0);
     expect(callsOf(lab, 'image pull')).toHaveLength(10);
-    expect(pullOf(lab, '10.0.0.0')?.pull).toEqual({ state: 'pulled' });
+    expect(pullOf(lab, '10.0.0.0')?.pull).toEqual({ state: 'pulled', at: Date.now() });
     expect(pullOf(lab, '10.0.0.1')?.pull).toEqual({ state: 'failed', message: 'no such image' });
 
     // What is pulled or being pulled is not pulled again; what has failed, or is another image, is.

@@ -110,6 +110,12 @@ it('ends the steady time when it is over, and not at the next poll', async () =>
   expect(Number(times.steady) - Number(times.settling)).toBeLessThan(32_000);
 });
 
+it("runs talosctl health for the second node during the first one's steady time, and not again", async () => {
+  const { times, lab } = await upgrade('DaemonSet shop/agent', crashFor(0));
+  const calls = lab.runner.calls.filter(({ text, at }) => text.startsWith('health') && at >= Number(times.settling));
+  expect(calls.map(({ at }) => at < Number(times.steady))).toEqual([true]);
+});
+
 it('remembers how long the nodes of a complete run took', async () => {
   const { lab } = await upgrade('DaemonSet shop/agent', crashFor(0));
   await lab.until(() => readPastUpgrades(lab.folder).length > 0, 'reported');

@@ -126,6 +126,7 @@ describe('the preflight of one node', () => {
 
   it('pulls the image again if Talos has removed it', async () => {
     const { lab, state } = await prepared();
+    await vi.advanceTimersByTimeAsync(120_000);
     lab.intercept = ({ command, nodes }) =>
       command[0] === 'image' && command[1] === 'list' && nodes.length > 0
         ? Promise.resolve(answer({ stdout: tableWithout(nodes) }))
