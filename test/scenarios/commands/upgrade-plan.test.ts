@@ -84,6 +84,7 @@ describe('a dry run on recordings', () => {
       # while ryzen is down: etcd keeps quorum (2 of 3), with none to spare
       talosctl upgrade --image factory.talos.dev/metal-installer-secureboot/b8e8fbbe…:v1.13.14 --progress plain --drain=false -e OTHER -n 192.168.1.101 --talosconfig FILE --context homelab
 
+      The run should take 11 to 20 min, plus the time for your answers.
       ✔ ready: 17 passed, 5 warnings, 1 left to the run
       "
     `);
@@ -124,6 +125,7 @@ describe('a dry run on recordings', () => {
       # while ryzen is down: etcd keeps quorum (2 of 3), with none to spare
       talosctl upgrade --image factory.talos.dev/installer-secureboot/b8e8fbbe…:v1.9.6 --wait --timeout 30m -e OTHER -n 192.168.1.101 --talosconfig FILE --context homelab
 
+      The run should take 11 to 20 min, plus the time for your answers.
       ✔ ready for step 1 of 5: 17 passed, 5 warnings, 1 left to the run; then plan the next 4 steps
       "
     `);
@@ -169,6 +171,7 @@ describe('a dry run on recordings', () => {
       # while ryzen is down: etcd keeps quorum (2 of 3), with none to spare
       talosctl upgrade --image factory.talos.dev/installer-secureboot/b8e8fbbe…:v1.6.8 --preserve --wait --timeout 30m -e OTHER -n 192.168.1.101 --talosconfig FILE --context homelab
 
+      The run should take 11 to 20 min, plus the time for your answers.
       ✔ ready for step 1 of 10: 15 passed, 7 warnings, 1 left to the run; then plan the next 9 steps
       "
     `);
@@ -215,6 +218,7 @@ describe('a dry run on the practice clusters', () => {
       # while ryzen is down: etcd keeps quorum (2 of 3), with none to spare
       talosctl upgrade --image factory.talos.dev/metal-installer/b8e8fbbe…:v1.13.14 --progress plain --drain=false -e OTHER -n 192.168.1.101 --talosconfig FILE --context homelab
 
+      The run should take 11 to 20 min, plus the time for your answers.
       ✔ ready: 17 passed, 5 warnings, 1 left to the run
       "
     `);
