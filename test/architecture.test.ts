@@ -100,12 +100,12 @@ it.each([
   [
     'evict a pod or delete a Node',
     /(?<!function )\b(?:evictPods|deleteNode)\(/,
-    ['program/kubernetes-calls.ts', 'state/actions/node-objects.ts'],
+    ['program/kubernetes-calls.ts', 'state/actions/node-objects.ts', 'state/actions/start-first.ts'],
   ],
   [
     'write to Kubernetes',
-    /\bapi\.(?:write|patch|remove|evict)\(/,
-    ['kubernetes/change-nodes.ts', 'kubernetes/lease.ts'],
+    /\bapi\.(?:write|patch|tryPatch|remove|evict)\(/,
+    ['kubernetes/change-nodes.ts', 'kubernetes/lease.ts', 'kubernetes/move-pods.ts'],
   ],
   [
     'open a talosctl runner',

@@ -1,5 +1,5 @@
 import { toCanonicalHost } from './address.ts';
-import { templateHashLabel, upcomingDrainTaint } from './drain/temporary-changes.ts';
+import { templateHashLabel, upcomingDrainTaint } from './drain-marks.ts';
 import { minuteMs } from './duration.ts';
 import { findSchematicId, parseImage } from './image-reference.ts';
 import { getNodeIdentity } from './machine.ts';

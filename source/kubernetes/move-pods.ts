@@ -1,12 +1,12 @@
 import * as z from 'zod';
 import type { MoveReading, PodToRelease } from '../domain/drain/moves.ts';
+import type { ReleasedPod } from '../domain/drain/temporary-changes.ts';
 import {
   isUpcomingDrainTaint,
-  type ReleasedPod,
   releasedHashAnnotation,
   templateHashLabel,
   upcomingDrainTaint,
-} from '../domain/drain/temporary-changes.ts';
+} from '../domain/drain-marks.ts';
 import { AppError } from '../text/errors.ts';
 import { type ApiRequestOptions, type KubernetesClient, withKubernetesClient } from './api.ts';
 import { parseEndpointSlice } from './endpoint-slices.ts';

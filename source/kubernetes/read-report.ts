@@ -1,5 +1,4 @@
-import { withoutPassableBudgets } from '../domain/drain/moves.ts';
-import { buildDisruptionReport } from '../domain/preflight/disruptions.ts';
+import { buildDisruptionReport, withoutPassableBudgets } from '../domain/preflight/disruptions.ts';
 import type { KubernetesReport } from '../domain/preflight/survey.ts';
 import { withVirtualMachines } from '../domain/preflight/virtual-machines.ts';
 import { findUncheckedStorage } from '../domain/storage/drivers.ts';

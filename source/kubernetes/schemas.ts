@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { isIpAddress } from '../domain/address.ts';
 import { parseTimestamp } from '../domain/age.ts';
-import { isUpcomingDrainTaint } from '../domain/drain/temporary-changes.ts';
+import { isUpcomingDrainTaint } from '../domain/drain-marks.ts';
 import type { KubernetesMachine } from '../domain/kubernetes-nodes.ts';
 import type { LabelSelector } from '../domain/label-selector.ts';
 import type { DisruptionBudget, LabelledNode, Pod } from '../domain/preflight/disruptions.ts';

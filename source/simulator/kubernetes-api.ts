@@ -4,7 +4,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { AddressInfo } from 'node:net';
 import { stringify } from 'yaml';
 import type { RecordedAction } from './actions.ts';
-import { toReleaseAction, toTaintAction } from './applications/moves.ts';
+import { type ObjectPatch, toReleaseAction, toTaintAction } from './applications/moves.ts';
 import { buildNodeObject, listEvictablePods, objectListersByPath } from './kubernetes-objects.ts';
 import { serveWatch } from './kubernetes-watch.ts';
 import { appendAction, createActionReader, getPracticePaths, readScenario } from './practice-folder.ts';
@@ -295,7 +295,7 @@ function handleEviction(path: string, world: World, record: RequestContext['reco
   return createErrorResponse(404, `pods "${name ?? ''}" not found`);
 }
 
-function parseBody(body: string): unknown {
+function parseBody(body: string): ObjectPatch {
   try {
     return JSON.parse(body);
   } catch {
@@ -305,7 +305,7 @@ function parseBody(body: string): unknown {
 
 /** Returns undefined if the patch does not set that field to a boolean or null. */
 function parseUnschedulable(body: string): boolean | null | undefined {
-  const requested = (parseBody(body) as { spec?: { unschedulable?: unknown } } | null | undefined)?.spec?.unschedulable;
+  const requested = parseBody(body)?.spec?.unschedulable;
   return requested === null || typeof requested === 'boolean' ? requested : undefined;
 }
 

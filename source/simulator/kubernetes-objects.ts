@@ -1,4 +1,3 @@
-import { upcomingDrainTaint } from '../domain/drain/temporary-changes.ts';
 import {
   buildCrashLoopStatus,
   getAllocatableDevices,
@@ -86,7 +85,10 @@ export function buildNodeObject(state: NodeState, world?: World): object {
     metadata: { name: hostname, labels },
     spec: {
       ...(cordoned && { unschedulable: true }),
-      ...(world && listTaintedNodes(world, world.now).includes(hostname) && { taints: [upcomingDrainTaint] }),
+      ...(world &&
+        listTaintedNodes(world, world.now).includes(hostname) && {
+          taints: [{ key: 'talos-tui/upcoming-drain', effect: 'PreferNoSchedule' }],
+        }),
     },
     status: {
       conditions: [buildReadyCondition(state)],

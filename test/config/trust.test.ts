@@ -50,6 +50,7 @@ describe('a config.json in the working directory', () => {
       order: 'workers-first',
       drainTimeout: 300,
       steadyTime: 30,
+      startPodsFirst: true,
       podWatchTime: 120,
       testPodNetwork: true,
       patience: 300,

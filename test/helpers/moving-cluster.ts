@@ -1,4 +1,4 @@
-import { upcomingDrainTaint } from '../../source/domain/drain/temporary-changes.ts';
+import { upcomingDrainTaint } from '../../source/domain/drain-marks.ts';
 import type { Placement } from '../../source/domain/forecast/placement.ts';
 import type { HandlerOptions } from '../../source/state/run/effect-handlers.ts';
 import { deployedPod, deploymentObject, nodeObject, readWithSurge, releasedFrom } from './scheduling.ts';

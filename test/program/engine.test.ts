@@ -36,6 +36,7 @@ async function readOnce(scenario: Scenario, showsHealth = false) {
   const settings = {
     talosconfig: { path: '/nowhere/talosconfig' },
     context: 'homelab',
+    upgrade: {},
     endpoints: nodes.slice(0, 3),
     nodes,
     nodesFrom: 'talosconfig',

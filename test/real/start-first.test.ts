@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { listPodsToRelease } from '../../source/domain/drain/moves.ts';
-import { findTemporaryChanges, upcomingDrainTaint } from '../../source/domain/drain/temporary-changes.ts';
+import { findTemporaryChanges } from '../../source/domain/drain/temporary-changes.ts';
+import { upcomingDrainTaint } from '../../source/domain/drain-marks.ts';
 import { forecastDrain } from '../../source/domain/forecast/forecast.ts';
 import { releasePod, restorePod, setUpcomingDrainTaints } from '../../source/kubernetes/move-pods.ts';
 import { readKubernetesReport } from '../../source/kubernetes/read-report.ts';

@@ -1,3 +1,4 @@
+import { describeStartFirst } from '../../domain/drain/moves.ts';
 import { forecastInterruptions } from '../../domain/forecast/interruptions.ts';
 import { describeInterruptions } from '../../domain/forecast/text.ts';
 import type { ImageChoice, NodePlan, UpgradePlan } from '../../domain/preflight/plan.ts';
@@ -161,6 +162,7 @@ export function buildUpgradePlanText(outcome: DryRunOutcome, clusterInfo: PlanCl
     '',
     ...checksSectionLines(plan),
     ...commandsSectionLines(plan, clusterInfo),
+    ...describeStartFirst(plan.nodes),
     ...(outcome.duration ? [outcome.duration] : []),
     verdictText(outcome),
   ];

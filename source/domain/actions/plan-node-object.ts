@@ -1,6 +1,7 @@
 import { toCanonicalHost } from '../address.ts';
 import { kubectlLine } from '../command-line.ts';
 import { pluralize } from '../count-text.ts';
+import { hasPodsToReplace } from '../drain/moves.ts';
 import { getLastValue } from '../loaded.ts';
 import { failureThreshold, getHostname, type NodeRecord, nodeName } from '../node.ts';
 import { requestForecast } from '../preflight/availability.ts';
@@ -102,6 +103,9 @@ function describeDrainEffects(name: string, report: KubernetesReport | null): re
   return [
     `Kubernetes starts no new pods on ${name}.`,
     ...evicted,
+    ...(hasPodsToReplace(report?.placement, name)
+      ? ['Where two may run, the old pod is relabeled, so that its new one starts first.']
+      : []),
     'Static pods and DaemonSet pods keep running.',
     `${name} stays cordoned until you uncordon it.`,
   ];

@@ -1,9 +1,10 @@
 import type { ServiceSlice } from '../apps/types.ts';
+import { templateHashLabel } from '../drain-marks.ts';
 import { forecastDrain } from '../forecast/forecast.ts';
+import type { ForecastRequest } from '../forecast/interruptions.ts';
 import { getPlacementLookup } from '../forecast/lookup.ts';
 import type { Placement, PlacementPod } from '../forecast/placement.ts';
-import type { KubernetesReport } from '../preflight/survey.ts';
-import { type ReleasedPod, templateHashLabel } from './temporary-changes.ts';
+import type { ReleasedPod } from './temporary-changes.ts';
 
 export interface PodToRelease extends ReleasedPod {
   readonly deploymentUid: string;
@@ -27,17 +28,17 @@ export const hasPodsToReplace = (placement: Placement | undefined, node: string 
   (placement.pods.some((pod) => pod.node === node && pod.releasedHash && !pod.isTerminating) ||
     listPodsToRelease(placement, node).length > 0);
 
-/** A budget blocks nothing if the new pod starts first. */
-export function withoutPassableBudgets(report: KubernetesReport): KubernetesReport {
-  const { placement, blocked } = report;
-  if (!placement) return report;
-  const passing = new Set(
-    [...new Set(blocked.map(({ node }) => node))]
-      .flatMap((node) => forecastDrain(placement, node))
-      .flatMap(({ startsFirst, pods }) => (startsFirst ? pods.map(({ name }) => name) : [])),
-  );
-  for (const { name, releasedHash } of placement.pods) if (releasedHash) passing.add(name);
-  return { ...report, blocked: blocked.filter(({ pod }) => !passing.has(pod)) };
+/** What a plan says of its drains, if any pod may start first. */
+export function describeStartFirst(
+  nodes: readonly { readonly forecastRequest?: ForecastRequest | undefined }[],
+): readonly string[] {
+  const placement = nodes.find(({ forecastRequest }) => forecastRequest && forecastRequest.evicted !== 'none')
+    ?.forecastRequest?.placement;
+  return placement?.pods.some(({ surge }) => surge?.blocker === null)
+    ? [
+        'Where two may run, new pods start before old ones leave. For that, drains briefly relabel pods and taint nodes (upgrade.startPodsFirst).',
+      ]
+    : [];
 }
 
 /**

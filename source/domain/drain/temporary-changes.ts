@@ -1,20 +1,7 @@
 import { kubectlLine } from '../command-line.ts';
 import { formatNameList } from '../count-text.ts';
+import { isUpcomingDrainTaint, templateHashLabel, upcomingDrainTaint } from '../drain-marks.ts';
 import type { Placement } from '../forecast/placement.ts';
-import type { NodeTaint } from '../forecast/types.ts';
-
-// A drain makes two changes that must not outlast it. Both can be recognised in the cluster alone, so that any
-// talos-tui can undo them.
-
-export const templateHashLabel = 'pod-template-hash';
-
-/** A pod that has lost its hash label stays in its Services, but its ReplicaSet replaces it. This keeps the hash. */
-export const releasedHashAnnotation = 'talos-tui/pod-template-hash';
-
-/** Makes the scheduler prefer the nodes that a run has finished. */
-export const upcomingDrainTaint: NodeTaint = { key: 'talos-tui/upcoming-drain', value: '', effect: 'PreferNoSchedule' };
-
-export const isUpcomingDrainTaint = ({ key }: Pick<NodeTaint, 'key'>): boolean => key === upcomingDrainTaint.key;
 
 export interface ReleasedPod {
   /** "NAMESPACE/NAME" */

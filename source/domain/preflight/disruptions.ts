@@ -1,3 +1,4 @@
+import { forecastDrain } from '../forecast/forecast.ts';
 import { type LabelSelector, matchesLabelSelector } from '../label-selector.ts';
 import type { BlockedEviction, KubernetesReport } from './survey.ts';
 
@@ -121,6 +122,19 @@ export function buildDisruptionReport({ nodes, pods, budgets }: KubernetesState)
     ...(unmanaged.length > 0 && { unmanaged }),
     ...(slow.length > 0 && { slow }),
   };
+}
+
+/** A budget blocks nothing if the new pod starts first. */
+export function withoutPassableBudgets(report: KubernetesReport): KubernetesReport {
+  const { placement, blocked } = report;
+  if (!placement) return report;
+  const passing = new Set(
+    [...new Set(blocked.map(({ node }) => node))]
+      .flatMap((node) => forecastDrain(placement, node))
+      .flatMap(({ startsFirst, pods }) => (startsFirst ? pods.map(({ name }) => name) : [])),
+  );
+  for (const { name, releasedHash } of placement.pods) if (releasedHash) passing.add(name);
+  return { ...report, blocked: blocked.filter(({ pod }) => !passing.has(pod)) };
 }
 
 export type LabelledNode = KubernetesReport['nodes'][number] & {

@@ -1,24 +1,30 @@
-import { isUpcomingDrainTaint, templateHashLabel } from '../../domain/drain/temporary-changes.ts';
-import { isPlainObject } from '../../domain/plain-object.ts';
 import type { RecordedAction } from '../actions.ts';
 import type { World } from '../world-state.ts';
 import { isCurrentPod } from './schedule.ts';
+
+/** The parts of a patch that the practice cluster understands. Any of them may be missing or malformed. */
+export type ObjectPatch =
+  | {
+      readonly metadata?: { readonly labels?: Readonly<Record<string, unknown>> };
+      readonly spec?: { readonly taints?: unknown; readonly unschedulable?: unknown };
+    }
+  | null
+  | undefined;
 
 /** Returns what a patch of a pod's hash label does, or null if there is no such pod or it changes something else. */
 export function toReleaseAction(
   { applicationPods, nodes, now }: World,
   id: string,
-  patch: unknown,
+  patch: ObjectPatch,
 ): RecordedAction | null {
   const pod = applicationPods.find((one) => one.id === id && isCurrentPod(one));
   const node = nodes.find(({ hostname }) => hostname === pod?.hostname)?.node.address;
-  const labels = isPlainObject(patch) && isPlainObject(patch.metadata) ? patch.metadata.labels : undefined;
-  if (!node || !isPlainObject(labels) || !(templateHashLabel in labels)) return null;
-  return { at: now, node, releasedPod: id, isReleased: labels[templateHashLabel] === null };
+  const hash = patch?.metadata?.labels?.['pod-template-hash'];
+  return node && hash !== undefined ? { at: now, node, releasedPod: id, isReleased: hash === null } : null;
 }
 
-/** Returns null unless the patch sets a node's taints. Only that of a drain is kept. */
-export function toTaintAction({ now }: World, node: string, patch: unknown): RecordedAction | null {
-  const taints = isPlainObject(patch) && isPlainObject(patch.spec) ? patch.spec.taints : undefined;
-  return Array.isArray(taints) ? { at: now, node, isTainted: taints.some(isUpcomingDrainTaint) } : null;
+/** Returns null unless the patch sets a node's taints. Any taint stands for that of a drain. */
+export function toTaintAction({ now }: World, node: string, patch: ObjectPatch): RecordedAction | null {
+  const taints = patch?.spec?.taints;
+  return Array.isArray(taints) ? { at: now, node, isTainted: taints.length > 0 } : null;
 }

@@ -1,4 +1,3 @@
-import { releasedHashAnnotation, templateHashLabel } from '../../domain/drain/temporary-changes.ts';
 import { getClaimVolumeName, parseNamespacedName, toKubernetesTimestamp } from '../storage/workloads.ts';
 import type { NodeState, World } from '../world-state.ts';
 import { countPodCrashes, getLastCrashTime, isPodCrashing } from './runtime.ts';
@@ -89,11 +88,11 @@ function buildOwnership({ application, isReleased }: ApplicationPod): object {
   if (isReleased)
     return {
       labels,
-      annotations: { [releasedHashAnnotation]: hash },
+      annotations: { 'talos-tui/pod-template-hash': hash },
       ownerReferences: [{ kind: 'Deployment', name, uid: id }],
     };
   return {
-    labels: { ...labels, ...(!kind && { [templateHashLabel]: hash }) },
+    labels: { ...labels, ...(!kind && { 'pod-template-hash': hash }) },
     ownerReferences: [
       { kind: kind ?? 'ReplicaSet', name: kind ? name : `${name}-${hash}`, uid: hash, controller: true },
     ],

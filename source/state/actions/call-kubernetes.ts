@@ -23,5 +23,4 @@ export const callKubernetes = async <T>(
 
 const permanentFailureKinds: readonly FailureKind[] = ['permission', 'certificate', 'certificate-expired', 'cancelled'];
 
-/** Retrying does not help after such a failure. */
-export const isPermanentFailure = ({ kind }: AppError): boolean => permanentFailureKinds.includes(kind);
+export const isRetryUseless = ({ kind }: AppError): boolean => permanentFailureKinds.includes(kind);

@@ -10,7 +10,7 @@ import type { KubernetesReport } from '../../domain/preflight/survey.ts';
 import { asAppErrorOrRethrow } from '../../text/errors.ts';
 import type { ApiCallLimits } from '../call-limits.ts';
 import { abortableDelay } from '../pause.ts';
-import { fetchKubeconfigOrThrow, isPermanentFailure } from './call-kubernetes.ts';
+import { fetchKubeconfigOrThrow, isRetryUseless } from './call-kubernetes.ts';
 import type { ActionDependencies } from './options.ts';
 import { replacePodsFirst } from './start-first.ts';
 import { createMemoryRecord, TemporaryChangeKeeper } from './temporary-changes.ts';
@@ -163,7 +163,7 @@ export async function evictUntilEmpty(
       text = describeRemainingPods(remaining, now() < until ? node.released : []);
     } catch (error) {
       const failure = asAppErrorOrRethrow(error);
-      if (isPermanentFailure(failure)) return refused(`not drained: ${failure.message}`);
+      if (isRetryUseless(failure)) return refused(`not drained: ${failure.message}`);
       text = failure.message;
     }
     if (now() >= until || signal.aborted) return refused(`not drained after ${formatDuration(limit)}: ${text}`);

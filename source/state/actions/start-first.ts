@@ -14,7 +14,7 @@ import { formatDuration, secondMs } from '../../domain/duration.ts';
 import type { Placement } from '../../domain/forecast/placement.ts';
 import { AppError, asAppErrorOrRethrow } from '../../text/errors.ts';
 import { abortableDelay } from '../pause.ts';
-import { callKubernetes, isPermanentFailure } from './call-kubernetes.ts';
+import { callKubernetes, isRetryUseless } from './call-kubernetes.ts';
 import type { ActionDependencies } from './options.ts';
 import type { TemporaryChangeKeeper } from './temporary-changes.ts';
 
@@ -199,7 +199,7 @@ export class PodReplacer {
       this.#assertTurn();
       const waits = await this.#retireOnce(servingSince).catch((error: unknown) => {
         const failure = asAppErrorOrRethrow(error);
-        if (isPermanentFailure(failure)) throw failure;
+        if (isRetryUseless(failure)) throw failure;
         servingSince.clear();
         return [failure.message];
       });

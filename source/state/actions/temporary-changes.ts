@@ -4,11 +4,10 @@ import {
   hasTemporaryChanges,
   noTemporaryChanges,
   type TemporaryChanges,
-  templateHashLabel,
-  upcomingDrainTaint,
   withChanges,
   withoutChanges,
 } from '../../domain/drain/temporary-changes.ts';
+import { templateHashLabel, upcomingDrainTaint } from '../../domain/drain-marks.ts';
 import { asAppErrorOrRethrow } from '../../text/errors.ts';
 import type { ApiCallLimits } from '../call-limits.ts';
 import { callKubernetes } from './call-kubernetes.ts';

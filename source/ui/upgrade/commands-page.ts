@@ -1,4 +1,5 @@
 import { keyLabel } from '../../domain/custom-keys.ts';
+import { describeStartFirst } from '../../domain/drain/moves.ts';
 import type { UpgradePlan } from '../../domain/preflight/plan.ts';
 import { talosTuiProgramName } from '../../domain/preflight/planned-commands.ts';
 import { describePlannedSteps, formatStepsAsScript } from '../../domain/run/dialogue.ts';
@@ -55,9 +56,12 @@ export function commandsPageContent(screen: Screen, columns: number): PageConten
   const canStart = !kubernetes && findRunStartBlocker(screen) === null;
   const duration = canStart ? screen.upgrade.describeDuration(screen.plan()) : null;
   const estimate = duration === null ? [] : [{ text: duration, tone: 'plain' } as const];
+  const drains = canStart
+    ? describeStartFirst(screen.plan().nodes).map((text) => ({ text, tone: 'dim' }) as const)
+    : [];
   return {
-    head: [longVerdictLabel(getWizardPlan(screen)), startKeyHint(screen), ...estimate].flatMap(({ text, tone }) =>
-      wrapHanging(' ', text, columns, tone),
+    head: [longVerdictLabel(getWizardPlan(screen)), startKeyHint(screen), ...estimate, ...drains].flatMap(
+      ({ text, tone }) => wrapHanging(' ', text, columns, tone),
     ),
     rows: [],
     keys: [],

@@ -7,15 +7,15 @@ import {
   listPodsToRelease,
   listPodsToSteer,
   type MoveReading,
-  withoutPassableBudgets,
 } from '../../../source/domain/drain/moves.ts';
 import {
   describeTemporaryChanges,
   findTemporaryChanges,
-  upcomingDrainTaint,
   withChanges,
   withoutChanges,
 } from '../../../source/domain/drain/temporary-changes.ts';
+import { upcomingDrainTaint } from '../../../source/domain/drain-marks.ts';
+import { withoutPassableBudgets } from '../../../source/domain/preflight/disruptions.ts';
 import {
   type CoreObject,
   controlledBy,

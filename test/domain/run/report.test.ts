@@ -270,7 +270,7 @@ describe('hostile names in the report', () => {
 
   it('cannot inject headings, links, table rows or markup', () => {
     const headings = prose.split('\n').filter((line) => /^#/.test(line));
-    expect(headings.map((line) => line.split(' ')[0])).toEqual(['#', '##', '###', '##', '##']);
+    expect(headings.map((line) => line.split(' ')[0])).toEqual(['#', '##', '##', '###', '##', '##']);
     const outsideCode = prose.replace(/(?<![\\`])(`+)(?!`).*?(?<!`)\1(?!`)/g, '');
     expect(outsideCode).toContain('evil');
     expect(outsideCode).not.toMatch(/(?<!\\)[<[`*_]|https?:\/\/|www\.|\u202e/);

@@ -155,9 +155,9 @@ describe('a journal is refused', () => {
   };
 
   it('if it has another version, with both versions in the error', () => {
-    withFirstLine((header) => ({ ...header, version: 10, plan: { of: 'the future' } }));
+    withFirstLine((header) => ({ ...header, version: 11, plan: { of: 'the future' } }));
     expect(() => readJournal(journal.path)).toThrow(
-      `${journal.path} has journal version 10, but this talos-tui reads version 9`,
+      `${journal.path} has journal version 11, but this talos-tui reads version 10`,
     );
     expect(() => reopenJournal(journal.path)).toThrow('version 9');
   });

@@ -1,4 +1,5 @@
 import { limitLines } from '../../../domain/count-text.ts';
+import { describeStartFirst } from '../../../domain/drain/moves.ts';
 import { forecastInterruptions } from '../../../domain/forecast/interruptions.ts';
 import { describeInterruptions } from '../../../domain/forecast/text.ts';
 import { getLastValue } from '../../../domain/loaded.ts';
@@ -37,7 +38,11 @@ async function confirmAndStartRun(
   const { dialogue, upgrade } = context;
   const shown = upgrade.plan(choices);
   const duration = upgrade.describeDuration(shown);
-  await dialogue.print([...plannedCommandLines(shown, upgrade.shown), ...(duration === null ? [] : [duration])]);
+  await dialogue.print([
+    ...plannedCommandLines(shown, upgrade.shown),
+    ...describeStartFirst(shown.nodes),
+    ...(duration === null ? [] : [duration]),
+  ]);
   for (;;) {
     const chosen = await askForOption(context, 'commands', startNoticeLines, startMenuOptions);
     if (chosen === 1) return 'preflight';

@@ -1,0 +1,12 @@
+// A drain makes two changes that must not outlast it. Both can be recognised in the cluster alone, so that any
+// talos-tui can undo them.
+
+export const templateHashLabel = 'pod-template-hash';
+
+/** A pod that has lost its hash label stays in its Services, but its ReplicaSet replaces it. This keeps the hash. */
+export const releasedHashAnnotation = 'talos-tui/pod-template-hash';
+
+/** Makes the scheduler prefer the nodes that a run has finished. */
+export const upcomingDrainTaint = { key: 'talos-tui/upcoming-drain', value: '', effect: 'PreferNoSchedule' };
+
+export const isUpcomingDrainTaint = ({ key }: { readonly key: string }): boolean => key === upcomingDrainTaint.key;
