@@ -62,6 +62,11 @@ export const mutationGroups = [
   ),
   group('forecast', ['domain/forecast/*'], ['domain/forecast/*']),
   group(
+    'new pods first',
+    ['domain/drain/*', 'domain/run/start-first', 'kubernetes/{surge-rules,pod-owner}'],
+    ['domain/drain/*', 'domain/{forecast,run}/start-first'],
+  ),
+  group(
     'judge',
     ['domain/judge/*', 'domain/run/{comparison,canary}'],
     ['domain/judge/!(corpus)', 'domain/run/{comparison,canary}'],

@@ -4,6 +4,8 @@ import type { DrainForecast } from './types.ts';
 export interface DrainOrder {
   /** These may move, and other replicas serve meanwhile. */
   readonly spare: readonly string[];
+  /** Those that move, and whose successors do not wait for them: a Deployment's pods without a volume. */
+  readonly stateless: readonly string[];
   /** These may have nowhere to go, so they run until the others have shown that the returned nodes work. */
   readonly last: readonly string[];
   /** Those of `last` that can be left to a drain by talosctl, which waits for no volume to detach. */
@@ -62,6 +64,7 @@ export function planDrainOrder(forecast: DrainForecast, { held, withClaims }: St
   const toNames = (some: typeof pods) => some.map(({ name }) => name);
   return {
     spare: toNames(pods.filter((pod) => pod.isSpare && !last.includes(pod))),
+    stateless: toNames(pods.filter((pod) => pod.isStateless && !last.includes(pod))),
     last: toNames(last),
     deferrable: toNames([...staying, ...needed]),
   };

@@ -17,6 +17,7 @@ it('a spare replica goes first unless it cannot move, and a single one last unle
   const rest = ['b', 'd', 'single'];
   expect(order({ a: 'moves', b: 'stays', c: 'unknown', d: 'lost', single: 'unknown' })).toEqual({
     spare: ['a', 'c'],
+    stateless: [],
     last: rest,
     deferrable: rest,
   });
@@ -30,6 +31,7 @@ it('a pod that serves volumes goes last, and stays as long as a pod with a volum
   const fates = { manager: 'moves', db: 'stays', web: 'stays' } as const;
   expect(order(fates, [], ['manager'])).toEqual({
     spare: [],
+    stateless: [],
     last: ['manager', 'db', 'web'],
     deferrable: ['db', 'web'],
   });
@@ -63,4 +65,14 @@ it.each([
     workload('Deployment', 'other', fate),
   ];
   expect(planDrainOrder(forecast, { held: [], withClaims: ['files'] }).last).toEqual(last);
+});
+
+it("only a Deployment's pod that moves and has no volume counts as stateless", () => {
+  const fates = {
+    'Deployment web': 'moves',
+    'Deployment files': 'moves',
+    'Deployment gpu': 'stays',
+    db: 'moves',
+  } as const;
+  expect(order(fates, ['Deployment files']).stateless).toEqual(['Deployment web']);
 });

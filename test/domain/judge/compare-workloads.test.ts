@@ -177,3 +177,38 @@ it('records only the owners that are new', () => {
     {},
   ]);
 });
+
+describe('a pod that starts before its old one leaves', () => {
+  const starting = (...pods: WorkloadPod[]) => ({
+    baseline: { web: 1 },
+    kubernetes: workloadReading({ web: { pods, oldPodOn: 'away' } }),
+    isDrained: true,
+  });
+
+  it.each([
+    ['on a returned node', [failing], ['intel']],
+    ['on an untouched node', [elsewhere], undefined],
+    ['on the drained node', [stranded], undefined],
+    ['that was not created', [], undefined],
+  ])('holds the drain if it is %s, although the application counts as up', (_, pods, failsOn) => {
+    const { workloads, differences } = compare(starting(...pods));
+    expect(workloads).toEqual({ back: 1, total: 1 });
+    expect(differences.map((one) => [one.verdict, one.isOldPodServing, one.failsOn])).toEqual([
+      ['settling', true, failsOn],
+    ]);
+  });
+
+  it('passes once it is ready, or the user has accepted its failure', () => {
+    expect(compare(starting(well)).differences).toEqual([]);
+    expect(compare({ ...starting(failing), ...acceptWeb }).differences).toMatchObject([{ verdict: 'fine' }]);
+  });
+
+  it('excuses no other application, because its own is not down', () => {
+    const kubernetes = workloadReading({
+      web: { pods: [stranded], oldPodOn: 'away' },
+      client: { pods: [podOn('other', 'slow', { hasStarted: true })] },
+    });
+    const { differences } = compare({ baseline: { web: 1, client: 1 }, kubernetes });
+    expect(differences.map(({ verdict }) => verdict)).toEqual(['settling', 'settling']);
+  });
+});

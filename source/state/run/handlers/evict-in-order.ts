@@ -41,6 +41,8 @@ class OrderedDrain {
   readonly #options: ReturnType<typeof withDrainLimits>;
   readonly #held: ReturnType<typeof listOperatorHeldPods>;
   readonly #order: DrainOrder;
+  /** These may outlast a drain, which must fail before anything is installed. */
+  readonly #slow: readonly string[];
   readonly #selectOnce: PodSelector;
   readonly #changes: TemporaryChangeKeeper;
   readonly #replacer: PodReplacer;
@@ -60,6 +62,7 @@ class OrderedDrain {
         pod.node === name && pod.hasClaims ? pod.name : [],
       ),
     });
+    this.#slow = report?.slow?.map(({ pod }) => pod) ?? [];
     this.#selectOnce = selectEachPodOnce(state.step !== null && isDrainedByTalos(state.step));
     this.#changes = new TemporaryChangeKeeper(this.#options, job.record, node.address);
     const accepted = state.acceptedDifferences?.map(({ key }) => key) ?? [];
@@ -71,9 +74,18 @@ class OrderedDrain {
     });
   }
 
-  async #evict(isDue: PodFilter): Promise<string | null> {
+  /** Nothing needs these gone before the node goes down, so they stop while the drain goes on. */
+  #mayLinger(pod: string): boolean {
+    return (this.#replacer.isOldPod(pod) || this.#order.stateless.includes(pod)) && !this.#slow.includes(pod);
+  }
+
+  async #evict(isDue: PodFilter, isLast = false): Promise<string | null> {
     const { node, name, permit, notify, signal } = this.#job;
-    const select: PodSelector = (pods) => this.#selectOnce(pods).filter((pod) => isDue(`${pod.namespace}/${pod.name}`));
+    const select: PodSelector = (pods) =>
+      this.#selectOnce(pods).filter((pod) => {
+        const id = `${pod.namespace}/${pod.name}`;
+        return isDue(id) && (isLast || !(pod.isTerminating && this.#mayLinger(id)));
+      });
     const target = { name, address: node.address, select, released: this.#held, permit };
     const end = await evictUntilEmpty(this.#options, target, notify, signal);
     return end.kind === 'taken' ? null : `${node.name}: ${end.text}`;
@@ -125,11 +137,11 @@ class OrderedDrain {
   async run(): Promise<string | null> {
     const { awaitMoved } = this.#job;
     const { step } = this.#state;
-    const { spare, last, deferrable } = this.#order;
+    const { spare, stateless, last, deferrable } = this.#order;
     const replacer = this.#replacer;
     const due = await this.#plan();
     const isSpare: PodFilter = (pod) => spare.includes(pod) && !replacer.isReplaced(pod);
-    const isOther: PodFilter = (pod) => !last.includes(pod) && !replacer.isOldPod(pod);
+    const isOther: PodFilter = (pod) => !last.includes(pod);
     const isQuiet = spare.length + due.length + replacer.released.length === 0;
     const stop =
       (isQuiet ? null : ((await this.#move(due, isSpare)) ?? (await awaitMoved(false)))) ??
@@ -137,13 +149,12 @@ class OrderedDrain {
       (await this.#move([], isOther)) ??
       (await awaitMoved(true));
     if (stop !== null) return stop;
-    // talosctl installs first, and its drain then waits for the old pods to stop.
+    // talosctl installs first, and its drain then waits for the pods that are still stopping.
     const isLeftToTalosctl = step !== null && isDrainedAfterInstall(step);
-    const isLast: PodFilter = (pod) =>
-      replacer.isOldPod(pod)
-        ? !isLeftToTalosctl
-        : last.includes(pod) && !(isLeftToTalosctl && deferrable.includes(pod));
-    return [...last, ...replacer.oldPods].some(isLast) ? this.#evict(isLast) : null;
+    const own = isLeftToTalosctl
+      ? last.filter((pod) => !deferrable.includes(pod))
+      : [...last, ...stateless, ...replacer.oldPods];
+    return own.length > 0 ? this.#evict((pod) => own.includes(pod), true) : null;
   }
 }
 
