@@ -12,9 +12,13 @@ interface MarkedMetadata {
   readonly annotations?: Optional<typeof releasedHashAnnotation>;
 }
 
+const hashPattern = /^[a-z0-9]{1,63}$/;
+
 /** Set while a drain has taken the pod from its ReplicaSet. Giving it the label back ends that. */
-export const getReleasedHash = ({ labels, annotations }: MarkedMetadata): string | undefined =>
-  (!labels?.[templateHashLabel] && annotations?.[releasedHashAnnotation]) || undefined;
+export function getReleasedHash({ labels, annotations }: MarkedMetadata): string | undefined {
+  const hash = annotations?.[releasedHashAnnotation] ?? '';
+  return !labels?.[templateHashLabel] && hashPattern.test(hash) ? hash : undefined;
+}
 
 /** Its controller, or the Deployment of a pod that a drain has released. */
 export function findOwner<Owner extends OwnerReference>(

@@ -59,6 +59,8 @@ export class PodReplacer {
   #released: readonly ReleasedPod[] = [];
   /** Whether a released pod had a sibling on the node, which may need the same. */
   #hasSiblings = false;
+  /** When a pod was last released. */
+  releasedAt = 0;
 
   constructor(options: StartFirstOptions, job: StartFirstJob) {
     this.#options = options;
@@ -119,6 +121,7 @@ export class PodReplacer {
   #noteReleased(pod: ReleasedPod): void {
     this.#released = [...this.#released, pod];
     this.#oldPods.add(pod.name);
+    this.releasedAt = this.#options.now();
   }
 
   #assertTurn(): void {
@@ -239,21 +242,31 @@ export class PodReplacer {
 /** Undoing must not end with the drain that the user has stopped, but must not hold up a quit for long either. */
 export const createUndoSignal = (): AbortSignal => AbortSignal.timeout(10 * secondMs);
 
-/** The whole job, for a drain that does nothing else meanwhile. Returns the reason to stop, after undoing its changes. */
-export async function replacePodsFirst(options: StartFirstOptions, job: StartFirstJob): Promise<string | null> {
+/**
+ * The whole job, for a drain without a judge. Returns the reason to stop, after undoing its changes.
+ * @param meanwhile - runs while the new pods start, and returns a reason to stop
+ */
+export async function replacePodsFirst(
+  options: StartFirstOptions,
+  job: StartFirstJob,
+  meanwhile?: (isReplaced: (pod: string) => boolean) => Promise<string | null>,
+): Promise<string | null> {
   if (!options.moves.isEnabled) return null;
+  const { changes, warn, signal } = job;
   const replacer = new PodReplacer(options, job);
-  try {
+
+  async function replace(): Promise<string | null> {
     const { placement, due } = await replacer.plan();
-    await replacer.release(due);
-    const left = await job.changes.undo(
-      job.signal,
+    const left = await changes.undo(
+      signal,
       withoutChanges(findTemporaryChanges(placement), { pods: replacer.released }),
     );
-    if (left !== null) job.warn(left);
-    return await replacer.finish();
-  } catch (error) {
-    const left = await job.changes.undo(createUndoSignal());
-    return `not drained: ${asAppErrorOrRethrow(error).message}${left === null ? '' : `; ${left}`}`;
+    if (left !== null) warn(left);
+    await replacer.release(due);
+    return (await meanwhile?.((pod) => replacer.isReplaced(pod))) ?? replacer.finish();
   }
+
+  const problem = await replace().catch((error: unknown) => `not drained: ${asAppErrorOrRethrow(error).message}`);
+  const left = problem === null ? null : await changes.undo(createUndoSignal());
+  return left === null ? problem : `${problem}; ${left}`;
 }

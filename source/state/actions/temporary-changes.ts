@@ -54,8 +54,13 @@ export class TemporaryChangeKeeper {
   }
 
   forget(some: Partial<TemporaryChanges>): void {
-    if (hasTemporaryChanges({ ...noTemporaryChanges, ...some }))
+    if (!hasTemporaryChanges({ ...noTemporaryChanges, ...some })) return;
+    try {
       this.#record.set(withoutChanges(this.#record.get(), some));
+    } catch (error) {
+      // A change that stays recorded is merely undone once more.
+      asAppErrorOrRethrow(error);
+    }
   }
 
   async #patch<T>(

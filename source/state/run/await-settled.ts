@@ -13,7 +13,6 @@ import {
   type ComparisonMoment,
   describeDecisiveDifferences,
   isComparisonDue,
-  isDuringDrain,
   isPodWatchDue,
 } from '../../domain/run/comparison.ts';
 import { findFinalStorageBlockers } from '../../domain/run/storage-wait.ts';
@@ -119,8 +118,6 @@ export async function awaitSettled(
   const { tools, state } = context;
   if (moment === 'start') await awaitJobs(context, signal);
   if (!isComparisonDue(state(), moment) && !(moment === 'check' && areOnlySignalsDue(state()))) return [];
-  // The controllers need a moment to create and schedule the new pods.
-  if (isDuringDrain(moment)) await abortableDelay(pollIntervalMs, signal);
   const read = (isFirst: boolean) => tools.handlers.compare(state(), moment, isFirst && moment === 'start', signal);
   const watch = isPodWatchDue(state(), moment) && { watch: new MovedPodWatch(context) };
   const comparison = await compareUntilDecided(context, { read, ...watch }, signal);

@@ -177,7 +177,7 @@ it.each([
 });
 
 describe('temporary changes', () => {
-  it('are found in the cluster, except a pod that is leaving or has its label again', async () => {
+  it('are found in the cluster, except a pod that is leaving, has its label again or has no valid hash', async () => {
     const { annotations } = releasedFrom('web');
     const placement = await place(
       nodeObject('d', { spec: { taints: [{ key: 'other', effect: 'PreferNoSchedule' }, upcomingDrainTaint] } }),
@@ -185,6 +185,12 @@ describe('temporary changes', () => {
       released,
       deployedPod('web-2', 'a', {}, { ...releasedFrom('web'), ...leaving }),
       deployedPod('web-3', 'a', {}, { annotations }),
+      deployedPod(
+        'web-4',
+        'a',
+        {},
+        { ...releasedFrom('web'), annotations: { 'talos-tui/pod-template-hash': 'a\u001b[2Jb' } },
+      ),
     );
     expect(findTemporaryChanges(placement)).toEqual({ pods: [old], nodes: ['d'] });
   });

@@ -16,6 +16,7 @@ import { asAppErrorOrRethrow } from '../../../text/errors.ts';
 import { evictUntilEmpty } from '../../actions/node-objects.ts';
 import { createUndoSignal, PodReplacer } from '../../actions/start-first.ts';
 import { TemporaryChangeKeeper } from '../../actions/temporary-changes.ts';
+import { abortableDelay } from '../../pause.ts';
 import type { DrainCallbacks, HandlerOptions } from '../effect-handlers.ts';
 import { getNodeObjectName } from './cordon.ts';
 import { withDrainLimits } from './kubernetes-reader.ts';
@@ -26,6 +27,9 @@ export interface DrainJob extends DrainCallbacks {
   readonly name: string;
   readonly signal: AbortSignal;
 }
+
+/** The controllers need this long to create and schedule new pods. */
+const controllerLagMs = 4000;
 
 type PodFilter = (pod: string) => boolean;
 
@@ -48,6 +52,8 @@ class OrderedDrain {
   readonly #replacer: PodReplacer;
   #placement: Placement = { nodes: [], pods: [] };
   #steered: readonly string[] = [];
+  /** When a pod was last evicted. */
+  #movedAt = 0;
 
   constructor(job: DrainJob, state: RunState) {
     const { options, name, node } = job;
@@ -84,11 +90,19 @@ class OrderedDrain {
     const select: PodSelector = (pods) =>
       this.#selectOnce(pods).filter((pod) => {
         const id = `${pod.namespace}/${pod.name}`;
+        if (isDue(id) && !pod.isTerminating) this.#movedAt = this.#options.now();
         return isDue(id) && (isLast || !(pod.isTerminating && this.#mayLinger(id)));
       });
     const target = { name, address: node.address, select, released: this.#held, permit };
     const end = await evictUntilEmpty(this.#options, target, notify, signal);
     return end.kind === 'taken' ? null : `${node.name}: ${end.text}`;
+  }
+
+  async #awaitMoved(isAll: boolean): Promise<string | null> {
+    const movedAt = Math.max(this.#movedAt, this.#replacer.releasedAt);
+    const restMs = movedAt + controllerLagMs - this.#options.now();
+    if (restMs > 0) await abortableDelay(restMs, this.#job.signal);
+    return this.#job.awaitMoved(isAll);
   }
 
   /** Returns the pods whose successors start first. */
@@ -135,7 +149,6 @@ class OrderedDrain {
 
   /** Returns the reason to stop, or null. @throws AppError */
   async run(): Promise<string | null> {
-    const { awaitMoved } = this.#job;
     const { step } = this.#state;
     const { spare, stateless, last, deferrable } = this.#order;
     const replacer = this.#replacer;
@@ -144,10 +157,10 @@ class OrderedDrain {
     const isOther: PodFilter = (pod) => !last.includes(pod);
     const isQuiet = spare.length + due.length + replacer.released.length === 0;
     const stop =
-      (isQuiet ? null : ((await this.#move(due, isSpare)) ?? (await awaitMoved(false)))) ??
-      (await replacer.finish(() => awaitMoved(false))) ??
+      (isQuiet ? null : ((await this.#move(due, isSpare)) ?? (await this.#awaitMoved(false)))) ??
+      (await replacer.finish(() => this.#awaitMoved(false))) ??
       (await this.#move([], isOther)) ??
-      (await awaitMoved(true));
+      (await this.#awaitMoved(true));
     if (stop !== null) return stop;
     // talosctl installs first, and its drain then waits for the pods that are still stopping.
     const isLeftToTalosctl = step !== null && isDrainedAfterInstall(step);

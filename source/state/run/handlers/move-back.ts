@@ -26,17 +26,24 @@ export function createMoveBackHandlers(
       const limited = withDrainLimits(options, plan);
       const target = { name: getName(node), address: node.address, permit };
       const report = (text: string): void => notify(`draining ${node.name}: ${text}`);
-      const changes = new TemporaryChangeKeeper(limited, record, node.address);
-      const problem = await replacePodsFirst(limited, { ...target, changes, notify: report, warn: report, signal });
-      if (problem !== null) return `${node.name}: ${problem}`;
       const found = await readCurrentPods(options, signal);
       if ('problem' in found) return `${node.name}: ${found.problem}`;
-      const kept = found.placement ? listPodsToKeep(found.placement, getName(node)) : [];
+      const kept = found.placement ? listPodsToKeep(found.placement, target.name) : [];
       const selectOnce = selectEachPodOnce(true);
-      const select: PodSelector = (pods) =>
-        selectOnce(pods).filter((pod) => !kept.includes(`${pod.namespace}/${pod.name}`));
-      const end = await evictUntilEmpty(limited, { ...target, select }, report, signal);
-      return end.kind === 'taken' ? null : `${node.name}: ${end.text}`;
+      async function evictExcept(isLeft: (pod: string) => boolean): Promise<string | null> {
+        const select: PodSelector = (pods) =>
+          selectOnce(pods).filter(
+            ({ namespace, name }) => !kept.includes(`${namespace}/${name}`) && !isLeft(`${namespace}/${name}`),
+          );
+        const end = await evictUntilEmpty(limited, { ...target, select }, report, signal);
+        return end.kind === 'taken' ? null : end.text;
+      }
+      const changes = new TemporaryChangeKeeper(limited, record, node.address);
+      // The pods that fail must not wait for those that start first.
+      const problem =
+        (await replacePodsFirst(limited, { ...target, changes, notify: report, warn: report, signal }, evictExcept)) ??
+        (await evictExcept(() => false));
+      return problem === null ? null : `${node.name}: ${problem}`;
     },
     async readCordons(nodes, signal) {
       const found = await readKubernetes(
