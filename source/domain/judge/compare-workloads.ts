@@ -232,14 +232,14 @@ export function compareWorkloads(input: WorkloadComparisonInput, reading: Worklo
       ? findShortfall(key, before, workload, scope)
       : [];
   });
-  const down = shortfalls.find(
-    ({ key, ready, excused }) => ready === 0 && excused > 0 && !reading.workloads.get(key)?.oldPodOn,
-  )?.key;
+  const isDown = ({ key, ready, expected }: Shortfall): boolean =>
+    ready === 0 && expected > 0 && !reading.workloads.get(key)?.oldPodOn;
+  const down = shortfalls.find((one) => isDown(one) && one.excused > 0)?.key;
   const listKeys = (kind: Subject['kind']) =>
     entries.flatMap(([key]) => (toWorkloadSubject(key).kind === kind ? key : []));
   return [
     ...input.nodes.flatMap((node) => compareAbilities(node, scope)),
-    ...shortfalls.map((one) => judgeShortfall(one, down, scope)),
+    ...shortfalls.map((one) => ({ ...judgeShortfall(one, down, scope), ...(isDown(one) && { isDown: true }) })),
     ...listKeys('budget').flatMap((key) => compareBudget(key, scope)),
     ...(down ? [] : listKeys('CronJob').flatMap((key) => compareCronJob(key, scope))),
   ];

@@ -4,6 +4,7 @@ import { noTemporaryChanges, type TemporaryChanges, withoutChanges } from '../dr
 import { getOverallVerdict, listDecisiveDifferences } from '../judge/findings.ts';
 import { getReturnedName, listNewNodes } from './comparison.ts';
 import { infoByAction } from './kinds.ts';
+import { isAboutPods } from './move-back.ts';
 import { type Statement, toStatements } from './statement.ts';
 import { getTaskAt } from './transitions.ts';
 import type { RunPlanNode, RunState } from './types.ts';
@@ -43,14 +44,13 @@ export const listChangesToUndo = (run: RunState): TemporaryChanges =>
 
 /** For a stop that has found new pods failing while their old ones serve. */
 export function describeServingPods({ comparison }: RunState): readonly Statement[] {
-  const { differences = [], workloads } = comparison ?? {};
+  const { differences = [] } = comparison ?? {};
   const apps = differences.flatMap(
     ({ subject, isOldPodServing, verdict }) => (isOldPodServing && verdict !== 'fine' && subject.app) || [],
   );
   if (apps.length === 0) return [];
   const serving = `${formatNameList(apps)} ${apps.length === 1 ? 'still runs its old pod' : 'still run their old pods'}`;
-  const isAllUp =
-    workloads?.back === workloads?.total &&
-    listDecisiveDifferences(comparison).every(({ isOldPodServing }) => isOldPodServing);
+  // Any other fault, such as a broken pod network, may harm pods that are ready.
+  const isAllUp = differences.every((one) => !one.isDown && (one.verdict === 'fine' || isAboutPods(one)));
   return toStatements('success', [isAllUp ? `Nothing is down: ${serving}.` : `${serving}.`]);
 }

@@ -210,6 +210,7 @@ const comparisonSchema = z.object({
         brief: textSchema.optional(),
         isNote: z.boolean().optional(),
         isOldPodServing: z.boolean().optional(),
+        isDown: z.boolean().optional(),
       })
       .transform(({ subject, ...one }) => ({ ...one, subject: subject ?? toOldSubject(one.key) })),
   ),

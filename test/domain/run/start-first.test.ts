@@ -63,12 +63,12 @@ const [web, wiki] = ['web', 'wiki'].map((name) => ({
   workload: `Deployment apps/${name}`,
   hash: '5d8f',
 }));
-const stopped = (differences: readonly Difference[], more: Partial<RunState> = {}, back = 2) =>
+const stopped = (differences: readonly Difference[], more: Partial<RunState> = {}) =>
   runWith(runPlan(), [{}], {
     ...{
       phase: 'failed',
       temporary: { pods: [web, wiki], nodes: ['ryzen'] },
-      comparison: { workloads: { back, total: 2 }, differences },
+      comparison: { workloads: null, differences },
     },
     ...more,
   } as Partial<RunState>);
@@ -89,16 +89,23 @@ it.each([
 it.each([
   [
     ['Nothing is down: apps/web still runs its old pod.'],
-    stopped([about('apps/web'), about('apps/wiki', { verdict: 'fine' })]),
+    stopped([
+      about('apps/web'),
+      about('apps/wiki', { verdict: 'fine' }),
+      about('apps/dns', { isOldPodServing: undefined }),
+    ]),
   ],
   [
     ['Nothing is down: apps/web, apps/wiki still run their old pods.'],
     stopped([about('apps/web'), about('apps/wiki', { verdict: 'settling' })]),
   ],
-  [['apps/web still runs its old pod.'], stopped([about('apps/web')], {}, 1)],
   [
     ['apps/web still runs its old pod.'],
-    stopped([about('apps/web'), about('apps/wiki', { isOldPodServing: undefined })]),
+    stopped([about('apps/web'), about('apps/db', { verdict: 'fine', isDown: true })]),
+  ],
+  [
+    ['apps/web still runs its old pod.'],
+    stopped([about('apps/web'), about('apps/wiki', { isOldPodServing: undefined, subject: { kind: 'pod network' } })]),
   ],
   [[], stopped([about('apps/web', { isOldPodServing: undefined })])],
   [[], stopped([], { comparison: undefined })],
