@@ -132,11 +132,12 @@ export function assessApp(evidence: AppEvidence, before: Application | undefined
   const worst = failing.find(({ isInCrashLoop }) => isInCrashLoop) ?? failing[0];
   const cause = refusal || worst?.problem || owner?.problem || '';
   const isFiller = state !== 'up' && pods.length >= wanted && areFillers(failing);
+  const isReplacing = pods.some(({ releasedHash }) => releasedHash);
 
   function describeReason(): string {
     if (isFiller) return 'waits for spare room';
     if (state !== 'up') return describeShortage(evidence, ready, cause);
-    const what = pods.some(({ releasedHash }) => releasedHash) ? 'its new pod fails' : 'rollout is stuck';
+    const what = isReplacing ? 'its new pod fails' : 'rollout is stuck';
     return isRolloutStuck(evidence, failing, now) ? `${what}: ${cause || 'ProgressDeadlineExceeded'}` : '';
   }
 
@@ -152,7 +153,7 @@ export function assessApp(evidence: AppEvidence, before: Application | undefined
     isFiller,
     services: evidence.services,
     emptyServices,
-    refusal: state === 'up' ? null : refusal,
+    refusal: state === 'up' && !isReplacing ? null : refusal,
     pods,
     periods,
     failures,

@@ -81,6 +81,17 @@ it("gives the kubelet's reason for a pod that it refused", () => {
   expect(app('web', 2)?.reason).toBe('intel refuses its pods: AppArmor');
 });
 
+it.each([
+  ['keeps', '5d8f', 'intel refuses its pods: AppArmor'],
+  ['drops', undefined, null],
+])("%s the kubelet's reason if a ready pod has the released hash %s", (_, releasedHash, refusal) => {
+  const starting = { ...web, phase: 'Pending', problem: 'starting' };
+  const { own, change, app } = openRecorder(starting, appPod('web-0', 'ryzen', { releasedHash }));
+  own('web');
+  change(1, 'web-1', { phase: 'Failed', problem: 'AppArmor' });
+  expect(app('web', 2)).toMatchObject({ state: 'up', refusal });
+});
+
 it('returns the same record while nothing changes', () => {
   const { at } = openRecorder(web);
   expect(at(600)).toBe(at(1));
