@@ -30,7 +30,7 @@ const exempt: Readonly<Record<string, string>> = {
 
 /** Phrases that only name a command, or are for a machine that has no cluster yet. */
 const mentions =
-  /(?:not|[Nn]ever) run talosctl|'kubectl get (?:nodes|events -A)'|so kubectl |talos-tui docs |talosctl apply-config --insecure/;
+  /(?:not|[Nn]ever) run talosctl|'kubectl get (?:nodes|events -A|pods,nodes -A)'|so kubectl |talos-tui docs |talosctl apply-config --insecure/;
 
 it('no message hard-codes a command without its cluster options', () => {
   const found = sources

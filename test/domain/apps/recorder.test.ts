@@ -82,11 +82,11 @@ it("gives the kubelet's reason for a pod that it refused", () => {
 });
 
 it.each([
-  ['keeps', '5d8f', 'intel refuses its pods: AppArmor'],
-  ['drops', undefined, null],
-])("%s the kubelet's reason if a ready pod has the released hash %s", (_, releasedHash, refusal) => {
+  ['keeps', { releasedHash: '5d8f' }, 'intel refuses its pods: AppArmor'],
+  ['drops', {}, null],
+])("%s the kubelet's reason beside a ready pod with %j", (_, pod, refusal) => {
   const starting = { ...web, phase: 'Pending', problem: 'starting' };
-  const { own, change, app } = openRecorder(starting, appPod('web-0', 'ryzen', { releasedHash }));
+  const { own, change, app } = openRecorder(starting, appPod('web-0', 'ryzen', pod));
   own('web');
   change(1, 'web-1', { phase: 'Failed', problem: 'AppArmor' });
   expect(app('web', 2)).toMatchObject({ state: 'up', refusal });

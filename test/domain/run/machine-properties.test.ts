@@ -147,7 +147,9 @@ function holdStill({ previous, event, now }: Move): void {
     );
   }
   if (previous.phase === 'ended') {
-    hold(now.state === previous && types.every((type) => type === 'report'), 'ended is over');
+    // A drain's temporary changes are undone between the end and the report.
+    const isSame = now.state === previous || (event.type === 'temporary changes' && now.state.phase === 'ended');
+    hold(isSame && types.every((type) => type === 'report'), 'ended is over');
   }
 }
 
