@@ -15,6 +15,7 @@ import { createReadPace } from '../../source/talosctl/read-pace.ts';
 import { foundAt, runNode, runPlan } from '../domain/run/run-lab.ts';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
 import { permit } from '../helpers/gate.ts';
+import { noMoves } from '../helpers/moves.ts';
 import { homelabNode } from '../helpers/nodes.ts';
 import { addNode, addPod, podsOn, podsPath, stopTerminatingPods } from './helpers/kubelet.ts';
 import { type RealKubernetes, startKubernetes } from './helpers/kubernetes.ts';
@@ -69,6 +70,7 @@ async function startDrain(command = byTalosctl) {
       listDetaching: listDetachingVolumes,
       readStorage: readStorageSystems,
       setCordon: cordonNode,
+      moves: noMoves,
     },
     client: { pace: createReadPace(5000) } as HandlerOptions['client'],
     survey: survey as unknown as HandlerOptions['survey'],

@@ -31,12 +31,6 @@ it('stops with nothing down if a new pod crashes on the new version, and moving 
   await answerPlainly(terminal, /Type intel to upgrade/, 'intel', /Type m1mac to upgrade/);
   await answerPlainly(terminal, /Type m1mac to upgrade/, 'm1mac', /What you can do:/);
   expect(terminal.text()).toMatch(/Nothing is down: .*monitoring\/grafana.* still runs? (its|their) old pod/);
-  console.log(
-    terminal.text(),
-    JSON.stringify(stateOf(lab)?.temporary),
-    (await lab.run('apps')).stdout,
-    (await lab.run('doctor', '--json')).stdout.slice(0, 3000),
-  );
   expect((await lab.run('doctor')).stdout).toMatch(/a drain by talos-tui has left .*grafana/);
 
   await answerPlainly(terminal, /What you can do:/, 'move back', /Type move to/);
