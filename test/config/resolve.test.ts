@@ -122,6 +122,7 @@ describe('resolveSettings', () => {
           "podWatchTime": 120,
           "releases": [],
           "soak": 0,
+          "startPodsFirst": true,
           "steadyTime": 30,
           "testPodNetwork": true,
           "to": null,

@@ -159,7 +159,7 @@ describe('a journal is refused', () => {
     expect(() => readJournal(journal.path)).toThrow(
       `${journal.path} has journal version 11, but this talos-tui reads version 10`,
     );
-    expect(() => reopenJournal(journal.path)).toThrow('version 9');
+    expect(() => reopenJournal(journal.path)).toThrow('version 10');
   });
 
   it('if it has an unknown event, with the line number in the error', () => {
