@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { listHostNames } from '../domain/forecast/host-names.ts';
 import type { NodeTerms, PlacementNode } from '../domain/forecast/placement.ts';
 import { isPlainObject } from '../domain/plain-object.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
@@ -94,17 +95,23 @@ const securitySchema = z
     seccompProfile: z.object({ type: z.string() }).nullish(),
   })
   .nullish();
+/** Arguments and variables may hold secrets, so only the host names in them leave this schema. */
 const containersSchema = listSchema(
-  z.object({
-    restartPolicy: z.string().nullish(),
-    securityContext: securitySchema,
-    resources: resourcesSchema,
-    volumeMounts: listSchema(z.object({ name: z.string(), readOnly: flagSchema })),
-    volumeDevices: listSchema(z.object({ name: z.string() })),
-    ports: listSchema(
-      z.object({ hostPort: z.number().nullish(), hostIP: z.string().nullish(), protocol: z.string().nullish() }),
-    ),
-  }),
+  z
+    .object({
+      restartPolicy: z.string().nullish(),
+      securityContext: securitySchema,
+      resources: resourcesSchema,
+      volumeMounts: listSchema(z.object({ name: z.string(), readOnly: flagSchema })),
+      volumeDevices: listSchema(z.object({ name: z.string() })),
+      ports: listSchema(
+        z.object({ hostPort: z.number().nullish(), hostIP: z.string().nullish(), protocol: z.string().nullish() }),
+      ),
+      command: stringsSchema.catch([]),
+      args: stringsSchema.catch([]),
+      env: listSchema(z.object({ name: z.string(), value: z.string().nullish() })).catch([]),
+    })
+    .transform(({ command, args, env, ...rest }) => ({ ...rest, hosts: listHostNames([...command, ...args], env) })),
 );
 
 /** Besides its name, a volume has one field, which is named after its type. */

@@ -1,5 +1,6 @@
 import * as z from 'zod';
-import type { Placement } from '../domain/forecast/placement.ts';
+import { createServiceResolver } from '../domain/forecast/host-names.ts';
+import type { Placement, PlacementPod } from '../domain/forecast/placement.ts';
 import type { KubernetesClient } from './api.ts';
 import { endpointSlicesPath, parseEndpointSlice } from './endpoint-slices.ts';
 import { listClaimNames, needsNamespaceLabels, type PodSurroundings, toPlacementPod } from './placement-pod.ts';
@@ -87,12 +88,18 @@ export async function readPodsAndNodes<P extends z.ZodType, N extends z.ZodType>
   const [addRules, slices] = forecast
     ? await Promise.all([readSuccessorRules(api, placed, around, forecast), readSlices(api)])
     : [];
+  const resolve = createServiceResolver(slices ?? []);
+  function withCalledServices(pod: PlacementPod, { spec }: ListedPlacementPod): PlacementPod {
+    const hosts = [...spec.containers, ...spec.initContainers].flatMap((one) => one.hosts);
+    const calledServices = [...new Set(hosts.flatMap((host) => resolve(host, pod.namespace) ?? []))];
+    return calledServices.length > 0 ? { ...pod, calledServices } : pod;
+  }
   return {
     pods: pods.map(([pod]) => pod),
     nodes: nodes.map(([node]) => node),
     placement: {
       nodes: nodes.map(([, node]) => node),
-      pods: [...placed].map(([pod, listed]) => addRules?.(pod, listed) ?? pod),
+      pods: [...placed].map(([pod, listed]) => withCalledServices(addRules?.(pod, listed) ?? pod, listed)),
       ...(slices && { slices }),
     },
   };

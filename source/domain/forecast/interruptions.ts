@@ -1,4 +1,5 @@
 import { listAwaitedWorkloads } from './backups.ts';
+import { type PastClient, withClients } from './clients.ts';
 import { forecastDrain } from './forecast.ts';
 import type { Placement } from './placement.ts';
 import type { DrainForecast, DrainOutcome, WorkloadForecast } from './types.ts';
@@ -25,6 +26,17 @@ function applyStartFirst(one: WorkloadForecast, isOwnDrain: boolean): WorkloadFo
   return isOwnDrain ? { ...one, outcome: 'keeps running', reason: null, pods } : rest;
 }
 
+/** What keeps running takes no client down, and a client that is down anyway needs no second mention. */
+function trimClients(all: readonly Interruption[]): readonly Interruption[] {
+  const down = new Set(all.flatMap(({ key, outcome }) => (['down', 'lost', 'stops'].includes(outcome) ? key : [])));
+  return all.map((original) => {
+    const { clients, ...one } = original;
+    if (!clients) return original;
+    const others = one.outcome === 'keeps running' ? [] : clients.filter((key) => !down.has(key));
+    return others.length > 0 ? { ...one, clients: others } : one;
+  });
+}
+
 /**
  * Corrects the forecast of a full drain for a step that evicts fewer pods.
  * @param isOwnDrain - talos-tui drains the node before anybody else does
@@ -35,7 +47,7 @@ export function listInterruptions(
   isOwnDrain = evicted !== 'none',
 ): readonly Interruption[] {
   // Without an eviction, nothing is preempted.
-  return forecast
+  const all = forecast
     .filter(({ pods, outcome }) => evicted !== 'none' || outcome !== 'unknown' || pods.length > 0)
     .map((one) => applyStartFirst(applyBudget(one, evicted), isOwnDrain))
     .map((one): Interruption => {
@@ -46,7 +58,8 @@ export function listInterruptions(
       if (one.outcome === 'keeps running') return { ...one, pods };
       return { ...one, outcome: 'stops', reason: isLost ? 'may be lost' : null, pods };
     })
-    .map((one) => (one.services ? { ...one, outcome: 'interrupted briefly' } : one));
+    .map((one): Interruption => (one.services ? { ...one, outcome: 'interrupted briefly' } : one));
+  return trimClients(all);
 }
 
 /** Plans are rebuilt often, so they hold only what a forecast needs. The names are those in Kubernetes. */
@@ -59,6 +72,7 @@ export interface ForecastRequest {
   readonly isOwnDrain?: boolean;
   /** Set for a run, to the time of its plan. A run waits for the backups of that time, so they are no outage. */
   readonly plannedAt?: number;
+  readonly pastClients?: readonly PastClient[];
 }
 
 const forecastsByPlacement = new WeakMap<Placement, Map<string, DrainForecast>>();
@@ -66,11 +80,12 @@ const forecastsByPlacement = new WeakMap<Placement, Map<string, DrainForecast>>(
 /** Returns null if the node's pods are unknown. */
 export function forecastInterruptions(request: ForecastRequest | undefined): readonly Interruption[] | null {
   if (!request?.placement.nodes.some(({ name }) => name === request.node)) return null;
-  const { placement, node, away, evicted, isOwnDrain, plannedAt } = request;
+  const { placement, node, away, evicted, isOwnDrain, plannedAt, pastClients } = request;
   const known = forecastsByPlacement.get(placement) ?? new Map<string, DrainForecast>();
   const key = [node, ...away].join(' ');
   const forecast = known.get(key) ?? forecastDrain(placement, node, away);
   forecastsByPlacement.set(placement, known.set(key, forecast));
   const awaited = plannedAt === undefined ? [] : listAwaitedWorkloads(placement, node, plannedAt);
-  return listInterruptions(forecast, evicted, isOwnDrain).filter((one) => !awaited.includes(one.key));
+  const complete = withClients(forecast, placement, [node, ...away], pastClients);
+  return listInterruptions(complete, evicted, isOwnDrain).filter((one) => !awaited.includes(one.key));
 }

@@ -66,6 +66,8 @@ export interface PlacementPod {
   readonly isOrdered?: boolean;
   /** For each webhook that must admit its successor, the workloads that serve it. Null if they are unknown. */
   readonly webhooks?: readonly (readonly string[] | null)[];
+  /** The Services ("NAMESPACE/NAME") that its commands, arguments and plain variables name. */
+  readonly calledServices?: readonly string[];
   /** Absent if `upgrade.startPodsFirst` is off, or anything that it depends on is unread. */
   readonly surge?: PodSurge;
   /** Set while a drain has taken it from its ReplicaSet. */

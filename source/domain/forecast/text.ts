@@ -15,12 +15,8 @@ export const getShownReason = ({ outcome, reason }: Interruption): string | null
   outcome === 'keeps running' || outcome === 'interrupted briefly' ? null : reason;
 
 const harmfulOutcomes: readonly Outcome[] = ['lost', 'down', 'stops', 'unknown'];
-const mildOutcomes: readonly Outcome[] = [
-  'interrupted briefly',
-  'restarts elsewhere',
-  startsFirstLabel,
-  'keeps running',
-];
+const briefOutcomes: readonly Outcome[] = ['interrupted briefly', 'restarts elsewhere'];
+const harmlessOutcomes: readonly Outcome[] = [startsFirstLabel, 'keeps running'];
 
 export interface InterruptionGroup {
   readonly label: string;
@@ -29,8 +25,44 @@ export interface InterruptionGroup {
   readonly workloads: readonly Interruption[];
 }
 
-/** The worst come first. */
-export function groupInterruptions(all: readonly Interruption[] | null, node: string): readonly InterruptionGroup[] {
+const getBareName = (key: string): string => key.slice(key.indexOf('/') + 1);
+
+/** Returns the names that users see for a workload. A name that occurs twice in `all` gets its namespace. */
+function createNamer(all: readonly Interruption[]): (one: Interruption) => readonly string[] {
+  const byName = Map.groupBy(new Set(all.flatMap(({ key, clients = [] }) => [key, ...clients])), getBareName);
+  return ({ key, services = [] }) => {
+    const isAmbiguous = byName.get(getBareName(key))?.length !== 1;
+    if (services.length > 0) return isAmbiguous ? services : services.map(getBareName);
+    return [isAmbiguous ? getAppName(key) : getBareName(key)];
+  };
+}
+
+const maxServerNames = 2;
+
+/** Each server gets a group. The last group takes all that are left. */
+function groupClients(all: readonly Interruption[], maxGroups: number): readonly InterruptionGroup[] {
+  const servers = all.filter(({ clients }) => clients);
+  if (servers.length === 0) return [];
+  const listNames = createNamer(all);
+  return [...Map.groupBy(servers, (_, index) => Math.min(index, maxGroups - 1)).values()].map((some) => ({
+    label: `may go down with ${joinFirst(some.flatMap(listNames), maxServerNames)}`,
+    isHarmful: some.some(({ outcome }) => harmfulOutcomes.includes(outcome)),
+    isNoticed: true,
+    workloads: [...new Set(some.flatMap(({ clients = [] }) => clients))].map((key) => ({
+      key,
+      outcome: 'unknown',
+      reason: null,
+      pods: [],
+    })),
+  }));
+}
+
+/** The worst come first. Clients follow the last outcome that can take them down. */
+export function groupInterruptions(
+  all: readonly Interruption[] | null,
+  node: string,
+  maxClientGroups = Infinity,
+): readonly InterruptionGroup[] {
   const labels: Partial<Record<Outcome, string>> = {
     down: `down until ${node} is back`,
     stops: `not evicted, stops with ${node}`,
@@ -38,43 +70,43 @@ export function groupInterruptions(all: readonly Interruption[] | null, node: st
   };
   const isDaemon = ({ weight, outcome }: Interruption): boolean =>
     weight === harmWeights.storageDaemon && outcome !== 'lost';
-  const groups = [...harmfulOutcomes, ...mildOutcomes].map((outcome) => ({
+  const toGroup = (outcome: Outcome): InterruptionGroup => ({
     label: labels[outcome] ?? outcome,
     isHarmful: harmfulOutcomes.includes(outcome),
     isNoticed: outcome !== 'keeps running',
     workloads: (all ?? []).filter((one) => getShownOutcome(one) === outcome && !isDaemon(one)),
-  }));
+  });
   const daemons = {
     label: 'storage daemons',
     isHarmful: false,
     isNoticed: false,
     workloads: (all ?? []).filter(isDaemon),
   };
-  return [...groups, daemons].filter(({ workloads }) => workloads.length > 0);
+  return [
+    ...[...harmfulOutcomes, ...briefOutcomes].map(toGroup),
+    ...groupClients(all ?? [], maxClientGroups),
+    ...harmlessOutcomes.map(toGroup),
+    daemons,
+  ].filter(({ workloads }) => workloads.length > 0);
 }
 
-const getBareName = (key: string): string => key.slice(key.indexOf('/') + 1);
-
-/** Returns e.g. "restarts elsewhere: immich and 6 more". A name that occurs twice in `all` gets its namespace. */
+/** Returns e.g. "restarts elsewhere: immich and 6 more". */
 export function formatInterruptionGroup(
   { label, workloads }: InterruptionGroup,
   all: readonly Interruption[],
   maxNames: number,
 ): string {
   if (maxNames === 0 && workloads.length > 1) return `${label}: ${workloads.length} applications`;
-  const byName = Map.groupBy(all, ({ key }) => getBareName(key));
+  const listNames = createNamer(all);
   const names = workloads.flatMap((one) => {
-    const { key, services = [] } = one;
     const reason = getShownReason(one);
-    const isAmbiguous = byName.get(getBareName(key))?.length !== 1;
-    if (services.length > 0) return isAmbiguous ? services : services.map(getBareName);
-    const name = isAmbiguous ? getAppName(key) : getBareName(key);
-    return reason === null ? name : `${name} (${reason})`;
+    return listNames(one).map((name) => (reason === null ? name : `${name} (${reason})`));
   });
   return `${label}: ${joinFirst(names, Math.max(1, maxNames))}`;
 }
 
 const maxMildNames = 3;
+const maxClientLines = 3;
 
 /** Returns a line for each outcome, and by default names every workload that is interrupted. */
 export const describeInterruptions = (
@@ -82,6 +114,6 @@ export const describeInterruptions = (
   node: string,
   maxNames = Infinity,
 ): readonly string[] =>
-  groupInterruptions(all, node).map((group) =>
+  groupInterruptions(all, node, maxClientLines).map((group) =>
     formatInterruptionGroup(group, all ?? [], group.isNoticed ? maxNames : maxMildNames),
   );

@@ -51,9 +51,14 @@ export interface WorkloadForecast {
   readonly startsFirst?: boolean | undefined;
   /** Set if it restarts elsewhere, and its new pod cannot start first. */
   readonly blocker?: SurgeBlocker | undefined;
+  /** The workloads that may go down with it. This is a guess for the user, and no rule depends on it. */
+  readonly clients?: readonly string[] | undefined;
   /** Its pods on the node, named "NAMESPACE/NAME". */
   readonly pods: readonly { readonly name: string; readonly fate: PodFate }[];
 }
+
+/** A Service is watched and reported like a workload of that kind. @param name - "NAMESPACE/NAME" */
+export const toServiceKey = (name: string): string => `Service ${name}`;
 
 /** Every workload with a pod that a drain evicts, or that an evicted pod may preempt, worst first. */
 export type DrainForecast = readonly WorkloadForecast[];

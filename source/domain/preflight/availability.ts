@@ -5,6 +5,7 @@ import { failureThreshold, getNodeRole, type NodeRecord, type NodeRole, nodeName
 import { computeQuorum } from '../quorum.ts';
 import { explainStuckBoot } from '../transitions.ts';
 import type { PlanInput } from './plan.ts';
+import { listPastClients } from './survey.ts';
 
 export interface EtcdNodeIdentity {
   /** Null if the role is unknown. The node then counts as a control plane. */
@@ -68,7 +69,10 @@ export function requestForecast(
 ): ForecastRequest | undefined {
   const { kubernetes } = survey.cluster;
   const placement = kubernetes.status === 'ok' ? kubernetes.value.placement : undefined;
-  return placement && { placement, node: getNameInKubernetes(node), away: away.map(getNameInKubernetes), evicted };
+  if (!placement) return undefined;
+  const pastClients = listPastClients(survey);
+  const names = { node: getNameInKubernetes(node), away: away.map(getNameInKubernetes) };
+  return { placement, ...names, evicted, ...(pastClients.length > 0 && { pastClients }) };
 }
 
 export function requestRunForecast(...args: Parameters<typeof requestForecast>): ForecastRequest | undefined {

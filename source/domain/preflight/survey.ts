@@ -1,5 +1,6 @@
 import type { ConfigChangeStatus } from '../apply/change.ts';
 import type { PendingConfigKind } from '../drift/node-drift.ts';
+import type { PastClient } from '../forecast/clients.ts';
 import type { Placement } from '../forecast/placement.ts';
 import type { NodeTaint } from '../forecast/types.ts';
 import type { ReadingValues } from '../freshness.ts';
@@ -223,7 +224,19 @@ export interface PastUpgrade {
   readonly broke: readonly string[];
   /** How long each node took. Only a complete run has that. */
   readonly nodeSeconds?: readonly number[];
+  /** Only a complete run has them, because in any other the new version may have taken them down. */
+  readonly clients?: readonly PastClient[];
 }
+
+/** A coincidence is forgotten after this many upgrades. */
+const maxUpgradesForClients = 3;
+
+/** Lists the applications that went down with another in this cluster's last upgrades. */
+export const listPastClients = ({ past, cluster }: PlanSurvey): readonly PastClient[] =>
+  (past?.upgrades ?? [])
+    .filter(({ clusterId }) => clusterId === getLastValue(cluster.clusterId))
+    .slice(0, maxUpgradesForClients)
+    .flatMap(({ clients = [] }) => clients);
 
 /** Returns the last attempt at this version if that broke something. */
 export function findFailedUpgrade(

@@ -1,16 +1,14 @@
 import type { Application } from '../apps/types.ts';
 import { formatNameList } from '../count-text.ts';
 import { formatDuration, minuteMs, secondMs } from '../duration.ts';
-import { compareByHarm, harmWeights, type WorkloadForecast } from '../forecast/types.ts';
+import { compareByHarm, harmWeights, toServiceKey, type WorkloadForecast } from '../forecast/types.ts';
 import { type DowntimeCause, explainDowntime } from './downtime-advice.ts';
+import { type ConfirmedStep, mapServersByClient } from './downtime-servers.ts';
 import type { TimedEvent } from './report-history.ts';
 import type { MissedOutage, RunEventOfType } from './types.ts';
 
 /** A workload is up while it has a ready pod, and a Service while it has a ready endpoint. */
 export type Availability = 'up' | 'down' | 'unknown';
-
-/** A Service is watched and reported like a workload of that kind. @param name - "NAMESPACE/NAME" */
-export const toServiceKey = (name: string): string => `Service ${name}`;
 
 export const isServiceKey = (key: string): boolean => key.startsWith(toServiceKey(''));
 
@@ -27,6 +25,8 @@ export interface Downtime extends Partial<DowntimeCause> {
   /** How long nobody could tell, e.g. because Kubernetes did not respond or talos-tui was closed. */
   readonly unknownSeconds: number;
   readonly last: Availability;
+  /** The workloads and Services that it seems to have gone down with. */
+  readonly downWith?: readonly string[];
 }
 
 interface AvailabilityChange {
@@ -120,21 +120,37 @@ export function findMissedOutage(
 }
 
 /** A check whose question was not confirmed has led to no drain. */
-function listConfirmedForecasts(entries: readonly TimedEvent[]): readonly WorkloadForecast[] {
+function listConfirmedSteps(entries: readonly TimedEvent[]): readonly ConfirmedStep[] {
   let latest: readonly WorkloadForecast[] = [];
-  return entries.flatMap(({ event }) => {
+  return entries.flatMap(({ at, event }) => {
     if (event.type === 'checked') latest = event.found?.before.forecast ?? [];
-    return event.type === 'confirmed' ? latest : [];
+    return event.type === 'confirmed' ? { at, forecast: latest } : [];
   });
+}
+
+/** Lists the outages of one workload that were seen to end. A gap, as while the API server reboots, ends none. */
+function listOutages(changes: readonly AvailabilityChange[]): readonly MissedOutage[] {
+  const outages: MissedOutage[] = [];
+  let from: number | null = null;
+  for (const { workload, status, at } of changes) {
+    if (status === 'down') from ??= at;
+    if (status !== 'up' || from === null) continue;
+    outages.push({ workload, from, to: at });
+    from = null;
+  }
+  return outages;
 }
 
 /** Lists every workload that was watched, longest outage first, and storage daemons last. */
 export function measureDowntime(entries: readonly TimedEvent[], endedAt: number): readonly Downtime[] {
   const all = listAvailabilityChanges(entries.filter(({ at }) => at <= endedAt));
-  const forecasts = listConfirmedForecasts(entries);
+  const changesByWorkload = Map.groupBy(all, ({ workload }) => workload);
+  const steps = listConfirmedSteps(entries);
+  const serversByClient = mapServersByClient([...changesByWorkload.values()].flatMap(listOutages), steps);
+  const forecasts = steps.flatMap(({ forecast }) => forecast);
   const forecastsByKey = Map.groupBy(forecasts.toSorted(compareByHarm), ({ key }) => key);
   const daemons = new Set(forecasts.flatMap(({ key, weight }) => (weight === harmWeights.storageDaemon ? key : [])));
-  return [...Map.groupBy(all, ({ workload }) => workload)]
+  return [...changesByWorkload]
     .map(([workload, changes]): Downtime => {
       const totalMs = { up: 0, down: 0, unknown: 0 };
       for (const [index, { status, at }] of changes.entries()) {
@@ -146,12 +162,14 @@ export function measureDowntime(entries: readonly TimedEvent[], endedAt: number)
         Number(changes.some(({ status }) => status === 'down')),
       );
       const isExplained = seconds > 0 && forecasts.length > 0 && !isServiceKey(workload) && !daemons.has(workload);
+      const downWith = serversByClient.get(workload);
       return {
         workload,
         seconds,
         ...(isExplained && explainDowntime(forecastsByKey.get(workload) ?? [])),
         unknownSeconds: Math.ceil(totalMs.unknown / secondMs),
         last: changes.at(-1)?.status ?? 'unknown',
+        ...(downWith && { downWith }),
       };
     })
     .toSorted((a, b) => Number(daemons.has(a.workload)) - Number(daemons.has(b.workload)) || b.seconds - a.seconds);

@@ -38,6 +38,7 @@ const reportSchema = z.object({
   endedAt: z.iso.datetime(),
   broke: z.array(z.string().transform(sanitizeLine)).default([]),
   nodes: z.array(z.object({ state: z.string(), seconds: z.number().nullable() })).catch([]),
+  downtime: z.array(z.object({ workload: z.string(), downWith: z.array(z.string()).default([]) })).catch([]),
 });
 
 export function readPastUpgrades(stateFolder: string): readonly PastUpgrade[] {
@@ -45,13 +46,17 @@ export function readPastUpgrades(stateFolder: string): readonly PastUpgrade[] {
     .slice(0, maxReports)
     .flatMap((journal) => {
       try {
-        const { cluster, outcome, to, endedAt, broke, nodes } = reportSchema.parse(
+        const { cluster, outcome, to, endedAt, broke, nodes, downtime } = reportSchema.parse(
           JSON.parse(readFileSync(journal.replace(/jsonl$/, 'json'), 'utf8')),
         );
         const nodeSeconds = nodes.flatMap(({ state, seconds }) => (state === 'done' && seconds) || []);
         const times = outcome === 'complete' && nodeSeconds.length > 0 && { nodeSeconds };
+        const clients = downtime.flatMap(({ workload: client, downWith }) =>
+          downWith.map((server) => ({ client, server })),
+        );
+        const learned = outcome === 'complete' && clients.length > 0 && { clients };
         return outcome === 'complete' || broke.length > 0
-          ? { clusterId: cluster.id, to, day: endedAt.slice(0, 10), broke, ...times }
+          ? { clusterId: cluster.id, to, day: endedAt.slice(0, 10), broke, ...times, ...learned }
           : [];
       } catch {
         // The run has not ended, or was no upgrade.

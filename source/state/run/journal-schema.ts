@@ -182,6 +182,7 @@ const forecastSchema = z.array(
     outcome: z.enum(drainOutcomes),
     weight: z.number().optional(),
     services: z.array(textSchema).optional(),
+    clients: z.array(textSchema).optional(),
     isKeptByBudget: z.boolean().optional(),
     startsFirst: z.boolean().optional(),
     blocker: z.enum(surgeBlockers).optional(),

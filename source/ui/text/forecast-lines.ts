@@ -15,7 +15,7 @@ export function forecastSummaryLines(
   node: string,
   columns: number,
 ): readonly Line[] {
-  const groups = groupInterruptions(all, node);
+  const groups = groupInterruptions(all, node, 1);
   function fitLines(isHarmful: boolean, maxLines: number): readonly Line[] {
     const own = groups.filter((group) => group.isHarmful === isHarmful);
     if (own.length === 0 || maxLines <= 0) return [];
@@ -51,7 +51,7 @@ export const forecastListLines = (
 
 /** The list for the end of a pane that has the summary. It is empty if there is only one workload to name. */
 export const forecastRestLines: typeof forecastListLines = (all, node, columns) =>
-  all?.length === 1 ? [] : forecastListLines(all, node, columns);
+  all?.length === 1 && !all[0]?.clients ? [] : forecastListLines(all, node, columns);
 
 const stylesByRole = {
   problem: ['✖', 'blocked'],

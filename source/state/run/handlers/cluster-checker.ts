@@ -1,8 +1,10 @@
 import { listAwaitedWorkloads } from '../../../domain/forecast/backups.ts';
+import { withClients } from '../../../domain/forecast/clients.ts';
 import { forecastDrain } from '../../../domain/forecast/forecast.ts';
 import type { Placement } from '../../../domain/forecast/placement.ts';
 import type { DrainForecast } from '../../../domain/forecast/types.ts';
 import { toUnreadFinding } from '../../../domain/judge/findings.ts';
+import { listPastClients } from '../../../domain/preflight/survey.ts';
 import { getAbsences } from '../../../domain/run/comparison.ts';
 import { withDrainFirst } from '../../../domain/run/drain-first.ts';
 import { findApiServerBlocker, isStepStoppingApiServer } from '../../../domain/run/etcd.ts';
@@ -67,7 +69,8 @@ export function createClusterChecker(
   function forecastNode(run: RunState, placement: Placement, node: RunPlanNode, isWaiting: boolean): DrainForecast {
     const away = getAbsences(currentRun(run), 'end').away.map(getName);
     const awaited = isWaiting && options.jobWaitMs ? listAwaitedWorkloads(placement, getName(node), options.now()) : [];
-    return forecastDrain(placement, getName(node), away).filter(({ key }) => !awaited.includes(key));
+    const forecast = forecastDrain(placement, getName(node), away).filter(({ key }) => !awaited.includes(key));
+    return withClients(forecast, placement, [getName(node), ...away], listPastClients(surveyStore.getState()));
   }
 
   /** Adds what the user must see to confirm a row. That takes time, so a row that goes on does without. */

@@ -1,12 +1,12 @@
 import { getAppName, getCurrentApps } from '../../../domain/apps/summary.ts';
 import type { Application } from '../../../domain/apps/types.ts';
 import { secondMs } from '../../../domain/duration.ts';
+import { toServiceKey } from '../../../domain/forecast/types.ts';
 import {
   type Availability,
   type AvailabilityGap,
   findMissedOutage,
   isServiceKey,
-  toServiceKey,
 } from '../../../domain/run/report-downtime.ts';
 import { getCurrentStep } from '../../../domain/run/transitions.ts';
 import type { MissedOutage } from '../../../domain/run/types.ts';
