@@ -4,6 +4,8 @@ import { listSchema, oneLineSchema, optionalLineSchema } from './schemas.ts';
 
 export const endpointSlicesPath = '/apis/discovery.k8s.io/v1/endpointslices';
 
+const flagSchema = z.boolean().nullish();
+
 const sliceSchema = z.object({
   metadata: z.object({
     namespace: oneLineSchema,
@@ -12,7 +14,7 @@ const sliceSchema = z.object({
   }),
   endpoints: listSchema(
     z.object({
-      conditions: z.object({ ready: z.boolean().nullish(), serving: z.boolean().nullish() }).nullish(),
+      conditions: z.object({ ready: flagSchema, serving: flagSchema, terminating: flagSchema }).nullish(),
       nodeName: optionalLineSchema,
       targetRef: z
         .object({ kind: optionalLineSchema, namespace: optionalLineSchema, name: optionalLineSchema })
@@ -38,6 +40,7 @@ export function parseEndpointSlice(item: unknown): ServiceSlice | null {
             node: nodeName,
             // With `publishNotReadyAddresses`, `ready` is always true, and only `serving` follows the pod.
             isReady: (conditions?.ready ?? true) && (conditions?.serving ?? true),
+            ...(conditions?.terminating && conditions.serving && { isStillServing: true }),
           }
         : [],
     ),

@@ -1,5 +1,6 @@
 import { formatNameList } from '../count-text.ts';
 import { minuteMs } from '../duration.ts';
+import { listStillServingPods } from './services.ts';
 import type { Application, AppOwner, AppPeriod, AppPod, AppService, PodCrash, RecordedFailure } from './types.ts';
 
 /** Everything that is known of one workload at this moment. */
@@ -133,6 +134,7 @@ export function assessApp(evidence: AppEvidence, before: Application | undefined
   const cause = refusal || worst?.problem || owner?.problem || '';
   const isFiller = state !== 'up' && pods.length >= wanted && areFillers(failing);
   const isReplacing = pods.some(({ releasedHash }) => releasedHash);
+  const stillServingOn = listStillServingPods(evidence.pods, evidence.services).map(({ node }) => node);
 
   function describeReason(): string {
     if (isFiller) return 'waits for spare room';
@@ -153,6 +155,7 @@ export function assessApp(evidence: AppEvidence, before: Application | undefined
     isFiller,
     services: evidence.services,
     emptyServices,
+    ...(stillServingOn.length > 0 && { stillServingOn }),
     refusal: state === 'up' && !isReplacing ? null : refusal,
     pods,
     periods,

@@ -16,7 +16,11 @@ export class ServiceIndex {
     }
     const changed = [...workloads].filter((key) => {
       const before = this.#servicesByWorkload.get(key)?.get(name);
-      return before?.ready !== service.ready || before.endpoints !== service.endpoints;
+      return (
+        before?.ready !== service.ready ||
+        before.endpoints !== service.endpoints ||
+        before.stillServing?.join() !== service.stillServing?.join()
+      );
     });
     for (const key of changed)
       this.#servicesByWorkload.set(key, (this.#servicesByWorkload.get(key) ?? new Map()).set(name, service));

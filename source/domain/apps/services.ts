@@ -45,6 +45,19 @@ function isRedirected(service: Service, selected: readonly string[], pods: Reado
   );
 }
 
+/**
+ * Lists the terminating pods that still get requests. A pod's deletion is seen a moment before its EndpointSlice
+ * changes, and until then all endpoints look ready.
+ */
+export const listStillServingPods = (pods: readonly AppPod[], services: readonly AppService[]): readonly AppPod[] =>
+  pods.filter(
+    ({ id, isLeaving }) =>
+      isLeaving &&
+      services.some(
+        ({ ready, endpoints, stillServing }) => stillServing?.includes(id) || (ready > 0 && ready === endpoints),
+      ),
+  );
+
 /** Follows EndpointSlices, and remembers which workloads served each Service. */
 export class ServiceRecorder {
   readonly #services = new Map<string, Service>();
@@ -128,7 +141,9 @@ export class ServiceRecorder {
       ...(service?.workloads ?? []),
       ...[...all].flatMap((id) => pods.get(id)?.workload ?? []),
     ]);
-    return this.#index.put({ name, ready: ready.size, endpoints: all.size }, workloads);
+    const stillServing = endpoints.flatMap((one) => (one.isStillServing && !downNodes.has(one.node) ? one.pod : []));
+    const counts = { ready: ready.size, endpoints: all.size };
+    return this.#index.put({ name, ...counts, ...(stillServing.length > 0 && { stillServing }) }, workloads);
   }
 
   listServices(workload: string): readonly AppService[] {

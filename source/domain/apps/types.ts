@@ -89,7 +89,13 @@ export interface ServiceSlice {
   readonly id: string;
   /** "NAMESPACE/NAME", or null if it belongs to no Service. */
   readonly service: string | null;
-  readonly endpoints: readonly { readonly pod: string; readonly node: string; readonly isReady: boolean }[];
+  readonly endpoints: readonly {
+    readonly pod: string;
+    readonly node: string;
+    readonly isReady: boolean;
+    /** Its pod is terminating, but passes its probe. kube-proxy uses such endpoints if none is ready. */
+    readonly isStillServing?: boolean;
+  }[];
 }
 
 /** A Service that selects an application's pods, with the number of all its endpoints and of the ready ones. */
@@ -98,6 +104,8 @@ export interface AppService {
   readonly name: string;
   readonly ready: number;
   readonly endpoints: number;
+  /** Its terminating pods that still serve, if there are any. */
+  readonly stillServing?: readonly string[];
 }
 
 /** A pod that was ready has crashed or failed its probe. */
@@ -140,6 +148,8 @@ export interface Application {
   readonly services: readonly AppService[];
   /** "NAMESPACE/NAME" of its Services that had a ready endpoint and have none. Any of them makes it `down`. */
   readonly emptyServices: readonly string[];
+  /** The nodes on which its terminating pods still serve, if there are any. */
+  readonly stillServingOn?: readonly string[];
   /** Why a kubelet has refused one of its pods since it was last up. */
   readonly refusal: string | null;
   /** A pod on a node that is down has that as its problem. */

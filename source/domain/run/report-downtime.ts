@@ -7,7 +7,10 @@ import { type ConfirmedStep, mapServersByClient } from './downtime-servers.ts';
 import type { TimedEvent } from './report-history.ts';
 import type { MissedOutage, RunEventOfType } from './types.ts';
 
-/** A workload is up while it has a ready pod, and a Service while it has a ready endpoint. */
+/**
+ * A workload is up while it has a ready pod, and a Service while it has a ready endpoint.
+ * A terminating pod counts while it serves.
+ */
 export type Availability = 'up' | 'down' | 'unknown';
 
 export const isServiceKey = (key: string): boolean => key.startsWith(toServiceKey(''));

@@ -1,5 +1,5 @@
 import { getAppName, getCurrentApps } from '../../../domain/apps/summary.ts';
-import type { Application } from '../../../domain/apps/types.ts';
+import type { Application, AppPod } from '../../../domain/apps/types.ts';
 import { secondMs } from '../../../domain/duration.ts';
 import { toServiceKey } from '../../../domain/forecast/types.ts';
 import {
@@ -22,6 +22,9 @@ const endpointLagMs = 5 * secondMs;
 const hasSettledPod = ({ pods }: Application, now: number): boolean =>
   pods.some(({ problem, changedAt }) => problem === null && now - (changedAt ?? 0) >= endpointLagMs);
 
+const listUnservedKeys = ({ emptyServices, services }: Application): readonly string[] =>
+  emptyServices.filter((name) => !services.some((one) => one.name === name && one.stillServing)).map(toServiceKey);
+
 export function createAvailabilitySampler(options: HandlerOptions): EffectHandlers['sampleAvailability'] {
   return (run, workloads) => {
     const apps = getCurrentApps(options.cluster.getState());
@@ -30,20 +33,20 @@ export function createAvailabilitySampler(options: HandlerOptions): EffectHandle
     // The run notices before the live view that its node is away.
     const silent = step?.nodeState.observation?.answers === false && findKubernetesNodeName(options, step.node);
     const unserved = [...apps.values()].filter(({ emptyServices }) => emptyServices.length > 0);
-    const emptyKeys = new Set(unserved.flatMap(({ emptyServices }) => emptyServices.map(toServiceKey)));
+    const emptyKeys = new Set(unserved.flatMap(listUnservedKeys));
     function getStatus(key: string): Availability {
       const app = apps?.get(key);
       // What was removed or scaled to 0 is no outage. An operator may also have deleted its only pod.
       if (!app) return run.workloadOwners?.[key] ? 'unknown' : 'up';
-      return app.wanted === 0 || app.pods.some(({ problem, node }) => problem === null && node !== silent)
-        ? 'up'
-        : 'down';
+      const isServing = ({ problem, node }: AppPod): boolean => problem === null && node !== silent;
+      if (app.wanted === 0 || app.pods.some(isServing)) return 'up';
+      return app.stillServingOn?.some((node) => node !== silent) ? 'up' : 'down';
     }
     const others = [...apps.keys()].filter((key) => run.workloadBaseline?.[key] && getStatus(key) === 'down');
     const services = unserved
       .filter((app) => run.workloadBaseline?.[app.key] && hasSettledPod(app, options.now()))
       .filter(({ key }) => getStatus(key) === 'up')
-      .flatMap(({ emptyServices }) => emptyServices.map(toServiceKey));
+      .flatMap(listUnservedKeys);
     const getServiceStatus = (key: string): Availability => (emptyKeys.has(key) ? 'down' : 'up');
     const keys = [...workloads, ...others, ...services];
     return new Map(keys.map((key) => [key, isServiceKey(key) ? getServiceStatus(key) : getStatus(key)]));

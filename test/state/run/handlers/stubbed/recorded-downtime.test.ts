@@ -10,7 +10,7 @@ import {
   type RecordedMoment,
   replayPostgresRecording,
 } from '../../../../helpers/postgres-recordings.ts';
-import { listPostgresSlices } from '../../../../helpers/slices.ts';
+import { listPostgresSlices, sliceObject } from '../../../../helpers/slices.ts';
 import { runOf, stubHandlers } from './handler-stubs.ts';
 
 /** Passes each moment through the record of applications and the sampler, and returns the report's lines. */
@@ -57,4 +57,27 @@ it('counts an only instance as down from its eviction on, and does not repeat it
     { seconds: 250, objects: running },
   ];
   expect(reportDowntime('solo', moments)).toEqual(['Cluster apps/solo: about 4 min']);
+});
+
+it.each([
+  ['still serves', { ready: false, serving: true, terminating: true }, 'up'],
+  ['is still listed as ready', { ready: true, serving: true, terminating: false }, 'up'],
+  ['no longer serves', { ready: false, serving: false, terminating: true }, 'down'],
+])('samples an application and its Service if its terminating pod %s', (_, conditions, status) => {
+  const recorder = new AppRecorder();
+  function record(objects: RecordedMoment['objects'], endpoint: object) {
+    const pods = objects.flatMap((one) => (one.kind === 'Pod' && parseAppPod(one)) || []);
+    for (const pod of pods) recorder.putPod(pod, Date.now());
+    const slice = sliceObject('solo-rw', ['solo-1'], 'apps');
+    const endpoints = slice.endpoints.map((one) => ({ ...one, conditions: endpoint }));
+    recorder.putSlice(parseEndpointSlice({ ...slice, endpoints }) ?? expect.unreachable());
+    return recorder.settle(Date.now());
+  }
+  record(loadPostgresRecording('one-instance'), { ready: true });
+  const { handlers } = stubHandlers(
+    {},
+    { apps: ok(record(loadPostgresRecording('one-instance-stopping'), conditions)) },
+  );
+  const sample = handlers.sampleAvailability(runOf([{}]), ['Cluster apps/solo', 'Service apps/solo-rw']);
+  expect([...sample.values()]).toEqual([status, status]);
 });
