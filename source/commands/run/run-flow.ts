@@ -103,7 +103,7 @@ export function followRun({
           break;
         case 'want':
           if (view.kind === 'ours')
-            setPendingChoice({ choice: intent.choice, stateKey: getRunStateKey(view.run.state) });
+            setPendingChoice({ choice: intent.choice, stateKey: getRunStateKey(view.run.state, intent.choice) });
           break;
         case 'choose':
           pendingChoice = null;

@@ -9,6 +9,7 @@ import {
 } from '../../domain/run/choices.ts';
 import { describeChoiceEffects, describeRowExtras, describeStepQuestion } from '../../domain/run/dialogue.ts';
 import { infoByAction } from '../../domain/run/kinds.ts';
+import { planMoveBack } from '../../domain/run/move-back.ts';
 import { listPendingInterruptions } from '../../domain/run/pending-forecast.ts';
 import { getRunConfirmationText } from '../../domain/run/run-text.ts';
 import type { Statement } from '../../domain/run/statement.ts';
@@ -42,17 +43,22 @@ export interface PendingRunChoice {
   readonly stateKey: string;
 }
 
-/** The key changes with the node, the phase, the question, or the blockers that an override would cover. */
-export const getRunStateKey = (state: RunState): string =>
+/** What a choice acts on. If that changes, the user must see it again. */
+function listChoiceTargets(state: RunState, choice?: RunUserChoice): readonly string[] {
+  if (choice === 'move back') return planMoveBack(state)?.from.map(({ address }) => address) ?? [];
+  if (choice !== 'accept' && choice !== 'accept all' && choice !== 'override') return [];
+  const covered = [...getAwaitedBlockers(state), ...listDecisiveDifferences(state.comparison)];
+  return covered.map(({ key, extent }) => `${key} ${extent}`);
+}
+
+/** The key changes with the node, the phase, the question, or what the choice acts on. */
+export const getRunStateKey = (state: RunState, choice?: RunUserChoice): string =>
   [
     state.phase,
     state.at,
     state.ticket,
     ...(state.awaitedLease ? [state.awaitedLease.since] : []),
-    ...[...getAwaitedBlockers(state), ...listDecisiveDifferences(state.comparison)].flatMap(({ key, extent }) => [
-      key,
-      extent,
-    ]),
+    ...listChoiceTargets(state, choice),
   ].join(' ');
 
 type OptionWithIntent = readonly [QuestionOption, AnswerIntent];
@@ -138,7 +144,8 @@ function stopQuestion(run: RunProgress): RunQuestion {
         choice === 'continue' ? { kind: 'resume' } : toIntent(choice),
       ],
     );
-  const key = `${state.phase} ${getRunStateKey(state)} ${choices.join()}`;
+  const recommended = offers.find(({ isRecommended }) => isRecommended)?.choice;
+  const key = `${state.phase} ${getRunStateKey(state)} ${choices.join()} ${recommended}`;
   if (isPaused) return buildQuestion(key, ['It does not continue on its own.', 'What you can do:'], options);
   const support: OptionWithIntent = [{ ...createOption('support bundle'), isMinor: true }, { kind: 'support' }];
   return buildQuestion(key, ['What you can do:'], [...options, support]);
@@ -165,7 +172,9 @@ function buildChoiceConfirmation({ state, step }: RunProgress, choice: RunUserCh
   const { word, purpose } = prompt;
   const { does } = describeRunChoice(choice, state, step?.reported ?? null);
   const text = [does, ...describeChoiceEffects(choice, state).map(formatStatement)];
-  const asked = buildQuestion(`${word} ${getRunStateKey(state)}`, text, [[createOption('back'), { kind: 'back' }]]);
+  const asked = buildQuestion(`${word} ${getRunStateKey(state, choice)}`, text, [
+    [createOption('back'), { kind: 'back' }],
+  ]);
   return withTypedWord(asked, { word, prompt: `Type ${word} to ${purpose}` }, { kind: 'choose', choice });
 }
 
@@ -178,7 +187,7 @@ function ownRunQuestion(
   if (problem !== null) return buildQuestion('trouble', [], [[createOption('quit'), { kind: 'quit' }]]);
   const isChoicePending =
     pendingChoice !== null &&
-    pendingChoice.stateKey === getRunStateKey(state) &&
+    pendingChoice.stateKey === getRunStateKey(state, pendingChoice.choice) &&
     listAvailableChoices(state).includes(pendingChoice.choice);
   if (isChoicePending) return buildChoiceConfirmation(run, pendingChoice.choice);
   switch (state.phase) {

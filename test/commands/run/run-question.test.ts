@@ -3,6 +3,7 @@ import { getRunQuestion, getRunStateKey } from '../../../source/commands/run/run
 import { questionLines } from '../../../source/commands/shared/question.ts';
 import type { RunState, RunUserChoice } from '../../../source/domain/run/types.ts';
 import type { RunView } from '../../../source/state/run/run-view.ts';
+import { afterFirstNode, comparing, failingOn, stopAtGate } from '../../domain/run/overview-lab.ts';
 import { drive, exit, foundAt, rolledBack, unchanged, upgraded, working } from '../../domain/run/run-lab.ts';
 import { workloadWith } from '../../helpers/interruptions.ts';
 import { ours } from '../upgrade/plain/plain-lab.ts';
@@ -14,7 +15,7 @@ const lines = (view: RunView): readonly string[] => {
   return asked ? questionLines(asked.question) : [];
 };
 const wanted = (state: RunState, choice: RunUserChoice) =>
-  getRunQuestion(ours(state), { choice, stateKey: getRunStateKey(state) }, shown);
+  getRunQuestion(ours(state), { choice, stateKey: getRunStateKey(state, choice) }, shown);
 
 describe('the prompt of a run', () => {
   it("shows all findings before a node goes down, and is confirmed only by the node's name", () => {
@@ -117,5 +118,26 @@ describe('the prompt of a run', () => {
     const theirs = ask({ kind: 'theirs', text: 'another', run: null });
     expect(theirs?.options).toEqual([{ kind: 'quit' }]);
     expect(ask(ours(run.state(), { problem: 'the disk is full' }))?.options).toEqual([{ kind: 'quit' }]);
+  });
+});
+
+describe('a difference that changes at a stop', () => {
+  const stopped = stopAtGate(afterFirstNode(), failingOn('m1mac')).state();
+  const changed = { ...stopped, ...comparing(failingOn('m1mac', { extent: 2 })) };
+
+  it.each([
+    ['move back', true],
+    ['abort', true],
+    ['accept', false],
+    ['accept all', false],
+  ] as const)('leaves the confirmation of "%s" open: %s', (choice, isOpen) => {
+    const pending = { choice, stateKey: getRunStateKey(stopped, choice) };
+    const [before, after] = [stopped, changed].map((state) => getRunQuestion(ours(state), pending, shown));
+    expect(before?.typed).toEqual({ kind: 'choose', choice });
+    expect(after?.question.key === before?.question.key).toBe(isOpen);
+  });
+
+  it('does not replace the list of choices', () => {
+    expect(ask(ours(changed))?.question.key).toBe(ask(ours(stopped))?.question.key);
   });
 });

@@ -93,7 +93,7 @@ describe('the wait for storage between two nodes', () => {
 describe('an override', () => {
   it('asks for the name of the node, and asks again if it would cover more', async () => {
     const runner = await afterFirst(vault({ damages: [degraded('a')] }));
-    const wanted = { choice: 'override', stateKey: getRunStateKey(stateOf(runner)) } as const;
+    const wanted = { choice: 'override', stateKey: getRunStateKey(stateOf(runner), 'override') } as const;
     const typed = () => getRunQuestion(runner.getState(), wanted, () => '')?.question.typed;
     expect(typed()).toEqual({ word: 'intel', prompt: 'Type intel to override the wait' });
     reported = vault({ damages: [degraded('a'), degraded('b')] });

@@ -36,7 +36,7 @@ async function stopRun() {
 
 it('moves the pods back, and takes no node down until the blamed one is uncordoned', async () => {
   const { lab, world, plan, program, isCordoned } = await stopRun();
-  const pending = { choice: 'move back', stateKey: getRunStateKey(stateIn(program)) } as const;
+  const pending = { choice: 'move back', stateKey: getRunStateKey(stateIn(program), 'move back') } as const;
   expect(getRunQuestion(program.runner.getState(), pending, String)?.question).toMatchObject({
     typed: { word: 'move' },
     text: expect.arrayContaining([expect.stringContaining('Leaves intel cordoned')]),
