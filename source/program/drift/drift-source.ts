@@ -1,4 +1,5 @@
 import path from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { talosTuiLine } from '../../domain/command-line.ts';
 import { type ConfigDifference, formatConfigLocation } from '../../domain/drift/difference.ts';
 import {
@@ -10,6 +11,7 @@ import {
   type PendingVersionEdits,
 } from '../../domain/drift/drift-state.ts';
 import { getFolderVersionUpdate } from '../../domain/drift/meaning.ts';
+import type { VersionsByNode } from '../../domain/drift/running-versions.ts';
 import { quoteForShell } from '../../domain/shell-quote.ts';
 import { canChangeKubernetesVersion } from '../../domain/upgrade-k8s/images.ts';
 import type { SourceLocator } from '../../folder/cluster-values.ts';
@@ -92,6 +94,45 @@ export async function planVersionEdits(
   return 'no line can be changed safely: open the file and change it by hand';
 }
 
+const changedVersionsText = 'the versions of the nodes may have changed since the comparison; try again';
+
+/** Proposes and writes only versions that the nodes still run. */
+function createVersionWriter(reader: DriftReader, open: () => Promise<ConfigFolder>) {
+  const { store } = reader;
+  /** The versions that the pending edits were made for. */
+  let editedFor: VersionsByNode | null = null;
+
+  async function findVersions(): Promise<string | null> {
+    if (reader.getComparedVersions() === null) await reader.read();
+    const locator = (await open()).written();
+    const versions = reader.getComparedVersions();
+    if (versions === null) return changedVersionsText;
+    const result = await planVersionEdits(store.getState(), locator);
+    if (typeof result === 'string') return result;
+    editedFor = versions;
+    store.setState({ edits: result });
+    return null;
+  }
+
+  async function writeVersions(): ReturnType<DriftSource['writeVersions']> {
+    const { edits } = store.getState();
+    if (!edits) return { isWritten: false, message: 'nothing to write' };
+    store.setState({ edits: null });
+    if (!isDeepStrictEqual(editedFor, reader.getComparedVersions()))
+      return { isWritten: false, message: `not written: ${changedVersionsText}` };
+    const { writeVersionEdits } = await import('../../folder/version-edits.ts');
+    try {
+      const files = await writeVersionEdits(edits);
+      void reader.read();
+      return { isWritten: true, message: sanitizeLine(`written: ${files.join(', ')}`) };
+    } catch (error) {
+      return { isWritten: false, message: `not written: ${explainError(error)}` };
+    }
+  }
+
+  return { findVersions, writeVersions };
+}
+
 /** Provides the actions of the page that compares the nodes with the folder. */
 export function createDriftSource(reader: DriftReader, open: () => Promise<ConfigFolder>): DriftSource {
   const { store } = reader;
@@ -111,20 +152,6 @@ export function createDriftSource(reader: DriftReader, open: () => Promise<Confi
     if (!home) return { problem: 'only the tool that generates the folder knows where it belongs' };
     const others = isForAll ? 0 : addresses.length - 1;
     return { text: home.write(patch.text), file: home.file, where: home.where, others };
-  }
-
-  async function writeVersions(): ReturnType<DriftSource['writeVersions']> {
-    const { edits } = store.getState();
-    if (!edits) return { isWritten: false, message: 'nothing to write' };
-    store.setState({ edits: null });
-    const { writeVersionEdits } = await import('../../folder/version-edits.ts');
-    try {
-      const files = await writeVersionEdits(edits);
-      void reader.read();
-      return { isWritten: true, message: sanitizeLine(`written: ${files.join(', ')}`) };
-    } catch (error) {
-      return { isWritten: false, message: `not written: ${explainError(error)}` };
-    }
   }
 
   async function saveClusterSettings(): Promise<string> {
@@ -178,13 +205,7 @@ export function createDriftSource(reader: DriftReader, open: () => Promise<Confi
       const location = findDifferenceLocation(comparison, difference);
       return location && { file: `${view.path}/${location.file}`, line: location.line };
     },
-    async findVersions() {
-      const result = await planVersionEdits(store.getState(), (await open()).written());
-      if (typeof result === 'string') return result;
-      store.setState({ edits: result });
-      return null;
-    },
-    writeVersions,
+    ...createVersionWriter(reader, open),
     saveClusterSettings,
     patches: createPatchAssigner(reader, open),
     trust,

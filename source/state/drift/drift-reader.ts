@@ -1,10 +1,11 @@
 import { createStore, type StoreApi } from 'zustand/vanilla';
 import type { DriftState, FolderReading } from '../../domain/drift/drift-state.ts';
-import { getLastValue } from '../../domain/loaded.ts';
+import type { VersionsByNode } from '../../domain/drift/running-versions.ts';
 import type { ClusterState } from '../cluster.ts';
 import { waitUntilFullyRead } from '../fully-read.ts';
 import { compareNodesWithFolder, type DriftCompareOptions } from './compare-nodes.ts';
 import { keepNodeConfigs, type NodeConfigReader } from './kept-configs.ts';
+import { createVersionTracker } from './version-tracker.ts';
 
 // Nodes are read every 10 minutes and on `r`, because Talos does not report that a configuration was applied. A
 // changed file causes a read only if it changes a configuration and the last read is over 30 seconds old.
@@ -26,20 +27,6 @@ const serializeConfigs = (reading: FolderReading): string =>
     ? JSON.stringify(reading.entries.map(({ file, documents, layers }) => [file, documents, layers]))
     : '';
 
-function hasAnyVersionChanged({ nodes }: ClusterState, { nodes: before }: ClusterState): boolean {
-  if (nodes === before) return false;
-  return nodes.ids.some((id) => {
-    const facts = nodes.byId[id]?.facts;
-    const old = before.byId[id]?.facts;
-    if (!facts || !old || facts === old) return false;
-    const pairs = [
-      [getLastValue(old.version)?.talosVersion, getLastValue(facts.version)?.talosVersion],
-      [getLastValue(old.kubernetesVersion), getLastValue(facts.kubernetesVersion)],
-    ];
-    return pairs.some(([from, to]) => from && to && from !== to);
-  });
-}
-
 export type DriftStore = StoreApi<DriftState>;
 
 /** Gives access to this cluster's configuration folder, wherever it is. */
@@ -58,11 +45,26 @@ export interface DriftReaderOptions extends DriftCompareOptions {
 export interface DriftReader {
   readonly store: DriftStore;
   read(): Promise<void>;
+  /** Returns the versions that the stored comparison was made with, or null if the nodes no longer report exactly those. */
+  getComparedVersions(): VersionsByNode | null;
   /** Reads periodically, and also when the folder or a version changes or the user refreshes. */
   keepUpdated(): void;
   /** Reads again, after any read that is in progress. */
   again(): void;
   stop(): void;
+}
+
+/** Watches one folder at a time. */
+function createFolderWatch(folder: ConfigFolderSource, changed: () => void) {
+  let watched: { readonly path: string; readonly end: () => void } | null = null;
+  return {
+    follow(path: string): void {
+      if (watched?.path === path) return;
+      watched?.end();
+      watched = { path, end: folder.watch(path, changed) };
+    },
+    end: (): void => watched?.end(),
+  };
 }
 
 export function createDriftReader(options: DriftReaderOptions): DriftReader {
@@ -72,7 +74,7 @@ export function createDriftReader(options: DriftReaderOptions): DriftReader {
   const { signal } = stopped;
   const cleanups: (() => void)[] = [];
   let timer: NodeJS.Timeout | undefined;
-  let watched: { readonly path: string; readonly end: () => void } | null = null;
+  const folderWatch = createFolderWatch(folder, scheduleFileRead);
   let currentRead: Promise<void> | null = null;
   let isWatching = false;
   let fileTimer: NodeJS.Timeout | undefined;
@@ -81,14 +83,10 @@ export function createDriftReader(options: DriftReaderOptions): DriftReader {
   let lastConfigs = '';
   const startKeeping = () => ({ readConfigs: keepNodeConfigs(options.readConfigs), at: cluster.getState().clock });
   let kept = startKeeping();
+  const versions = createVersionTracker(cluster, store);
 
-  function watch(path: string): void {
-    if (watched?.path === path) return;
-    watched?.end();
-    watched = {
-      path,
-      end: folder.watch(path, scheduleFileRead),
-    };
+  function readIfOutdated(): void {
+    if (isWatching && versions.dropOutdated()) scheduleRead(upgradeDebounceMs);
   }
 
   async function readOnce(isFileChange: boolean): Promise<void> {
@@ -98,12 +96,16 @@ export function createDriftReader(options: DriftReaderOptions): DriftReader {
     const { readConfigs, at } = kept;
     const reading = await folder.read(cluster.getState(), readConfigs, signal);
     if (signal.aborted) return;
-    if (isWatching && reading.kind !== 'none') watch(reading.path);
+    if (isWatching && reading.kind !== 'none') folderWatch.follow(reading.path);
     const configs = serializeConfigs(reading);
     if (isFileChange && configs !== lastConfigs && cluster.getState().clock - at > maxKeptAgeMs) return readOnce(false);
     lastConfigs = configs;
-    if (reading.kind === 'read') await compareNodesWithFolder(reading, { ...options, readConfigs }, store, signal, at);
-    else store.setState({ folder: reading, nodes: {} });
+    await versions.track(async () => {
+      if (reading.kind === 'read')
+        await compareNodesWithFolder(reading, { ...options, readConfigs }, store, signal, at);
+      else store.setState({ folder: reading, nodes: {} });
+    });
+    readIfOutdated();
   }
 
   function enqueue(task: () => Promise<void>): Promise<void> {
@@ -145,6 +147,7 @@ export function createDriftReader(options: DriftReaderOptions): DriftReader {
   return {
     store,
     read,
+    getComparedVersions: versions.getCompared,
     keepUpdated() {
       if (isWatching) return;
       isWatching = true;
@@ -153,7 +156,7 @@ export function createDriftReader(options: DriftReaderOptions): DriftReader {
         cluster.subscribe((now, before) => {
           if (now.refreshed !== before.refreshed) scheduleRead(0);
           // An upgrade leaves the folder out of date, and a prompt read lets the user update it straight away.
-          else if (hasAnyVersionChanged(now, before)) scheduleRead(upgradeDebounceMs);
+          else if (now.nodes !== before.nodes) readIfOutdated();
         }),
       );
     },
@@ -162,7 +165,7 @@ export function createDriftReader(options: DriftReaderOptions): DriftReader {
       stopped.abort();
       clearTimeout(timer);
       clearTimeout(fileTimer);
-      watched?.end();
+      folderWatch.end();
       for (const end of cleanups) end();
     },
   };

@@ -24,7 +24,7 @@ async function offer(top: string, onNode: (node: string) => string, answer = 0, 
   const { compare, folder } = openCompared(top, onNode, untrusted);
   const store = createStore<DriftState>(() => ({ folder: { kind: 'reading' }, nodes: {} }));
   const read = async () => store.setState((await compare()).state);
-  const source = createDriftSource({ store, read } as never, async () => folder);
+  const source = createDriftSource({ store, read, getComparedVersions: () => ({}) } as never, async () => folder);
   const said: string[] = [];
   const dialogue = {
     print: async (lines: readonly string[]) => void said.push(...lines),
@@ -134,5 +134,44 @@ describe('updating the folder after a Kubernetes upgrade', () => {
       expect.stringMatching(/still has older versions: not all nodes run 1\.36\.2 yet/),
       'talenv.yaml:4: 1.36.1 → 1.36.2',
     ]);
+  });
+});
+
+describe('after the versions of the nodes have changed', () => {
+  async function compareUpgraded() {
+    const { top } = open('talhelper');
+    let opened = openCompared(top, (node) => upgraded(expectedOf('talhelper', node)), untrusted);
+    const store = createStore<DriftState>(() => ({ folder: { kind: 'reading' }, nodes: {} }));
+    let versions: object | null = null;
+    async function read(): Promise<void> {
+      store.setState((await opened.compare()).state);
+      versions = {};
+    }
+    await read();
+    const source = createDriftSource(
+      { store, read, getComparedVersions: () => versions } as never,
+      async () => opened.folder,
+    );
+    function goBack(): void {
+      opened = openCompared(top, (node) => expectedOf('talhelper', node), untrusted);
+      versions = null;
+    }
+    return { source, goBack, readFile: () => readFileSync(`${top}/talenv.yaml`, 'utf8') };
+  }
+
+  it('compares again before it proposes an edit', async () => {
+    const { source, goBack } = await compareUpgraded();
+    goBack();
+    expect(await source.findVersions()).not.toBeNull();
+    expect(source.getState().edits).toBeUndefined();
+  });
+
+  it('does not write an edit that was proposed before', async () => {
+    const { source, goBack, readFile } = await compareUpgraded();
+    const before = readFile();
+    expect(await source.findVersions()).toBeNull();
+    goBack();
+    expect(await source.writeVersions()).toMatchObject({ isWritten: false });
+    expect(readFile()).toBe(before);
   });
 });

@@ -2,6 +2,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { createStore } from 'zustand/vanilla';
 import { getConfigFacts } from '../../../source/domain/drift/configuration-facts.ts';
 import { getDriftStatus } from '../../../source/domain/drift/drift-state.ts';
+import { loadingState } from '../../../source/domain/loaded.ts';
 import { createDriftReader } from '../../../source/state/drift/drift-reader.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { documentsOf } from '../../helpers/configurations.ts';
@@ -74,6 +75,15 @@ async function watchHomelab(isAnswering = true) {
   await vi.advanceTimersByTimeAsync(1000);
   return {
     reader,
+    /** A boot makes the version unknown before the node reports the new one. */
+    boot(talosVersion?: string) {
+      const [first, ...others] = homelabNodes;
+      const booted = talosVersion
+        ? homelabNode('ryzen', { version: { talosVersion, architecture: 'amd64', platform: 'metal' } })
+        : first;
+      for (const node of [{ ...first, facts: { ...first.facts, version: loadingState } }, booted])
+        cluster.setState({ nodes: clusterOf([node, ...others]).nodes });
+    },
     countReadsPerNode: () => asked.length / homelabNodes.length,
     async saveAfter(seconds: number, config?: string) {
       cluster.setState(({ clock }) => ({ clock: clock + seconds * 1000 }));
@@ -111,5 +121,25 @@ describe('a changed file', () => {
     reader.again();
     await saveAfter(0);
     expect(countReadsPerNode()).toBe(3);
+  });
+});
+
+describe('a node that has booted', () => {
+  it('loses its comparison at once if it runs another version, and is compared again', async () => {
+    const { reader, boot, countReadsPerNode } = await watchHomelab();
+    const getKind = () => reader.store.getState().nodes[homelabNodes[0].address]?.kind;
+    boot('v1.12.0');
+    expect([getKind(), reader.getComparedVersions()]).toEqual(['reading', null]);
+    await vi.advanceTimersByTimeAsync(3000);
+    expect([getKind(), countReadsPerNode()]).toEqual(['compared', 2]);
+    expect(reader.getComparedVersions()?.[homelabNodes[0].address]?.talos).toBe('v1.12.0');
+  });
+
+  it('causes no read if it runs the same version', async () => {
+    const { reader, boot, countReadsPerNode } = await watchHomelab();
+    boot();
+    await vi.advanceTimersByTimeAsync(3000);
+    expect(countReadsPerNode()).toBe(1);
+    expect(reader.getComparedVersions()).not.toBeNull();
   });
 });
