@@ -78,6 +78,16 @@ function markNodeTakenDown({ store }: Engine, runner: RunDriver): () => void {
   });
 }
 
+/** The next plan learns from a run's report, which is written after the last read of any node. */
+function refreshPastAfterReport({ survey }: Engine, runner: RunDriver): () => void {
+  let hadReport = false;
+  return runner.subscribe(() => {
+    const hasReport = Boolean(getRunProgress(runner.getState())?.report);
+    if (hasReport && !hadReport) survey.refreshPast();
+    hadReport = hasReport;
+  });
+}
+
 function isRunInProgress(runner: RunDriver): boolean {
   const view = runner.getState();
   return view.kind === 'ours' && view.run.state.phase !== 'ended';
@@ -126,6 +136,7 @@ export function openRun(options: OpenRunOptions): RunServices {
     runner.subscribe(() => feed.setRunActive(isRunInProgress(runner))),
     nudgeRunOnNodeChange(engine, runner),
     markNodeTakenDown(engine, runner),
+    refreshPastAfterReport(engine, runner),
     configurations.follow(runner),
     watchCordons(engine, runner, stateFolder),
   ];

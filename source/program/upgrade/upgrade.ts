@@ -60,7 +60,11 @@ export function openUpgradeServices(
     releaseList,
     defaults: buildUpgradeChoices(target, everyNode, configured, []),
     commandLine: typed && (() => readCommandLineChoices(engine, target, typed, configured)),
-    start: survey.start,
+    start() {
+      // The first page needs it, even if the survey is already running or no node responds.
+      survey.refreshPast();
+      survey.start();
+    },
     stop() {
       // The checks of an active run still need the survey.
       if (!isInProgress()) survey.stop();

@@ -107,6 +107,8 @@ export interface SurveyReader {
   readFresh(isHealthKept?: boolean): Promise<void>;
   /** Reads only these facts again, and resolves when that has finished. */
   readAgain(facts: readonly ClusterFactName[]): Promise<void>;
+  /** Reads what talos-tui has recorded about the cluster again. It asks no node, and also works while stopped. */
+  refreshPast(): void;
   /** Pulls the images on their nodes. This is refused if the cluster is read-only. */
   readonly pull: ImagePuller;
   /** Returns the admin kubeconfig, which must never be shown, logged or saved. `isFresh` fetches a new one. */
@@ -242,6 +244,10 @@ export function createSurveyReader(options: SurveyReaderOptions): SurveyReader {
     async readAgain(facts) {
       start();
       await session?.readAgain(facts);
+    },
+    refreshPast() {
+      const past = options.readPast?.();
+      if (past) updateStore(options.survey, (state) => ({ ...state, past }));
     },
     pull: (images, pullOptions) => session?.pull(images, pullOptions),
     readKubeconfig(controlPlanes, signal, isFresh) {

@@ -39,3 +39,20 @@ it('a version that breaks the network stops the run at its first node, until tha
   expect(run.lab.upgradeCalls()).toEqual({ [intel]: 1 });
   expect(await run.quit()).toEqual({ exitCode: 0, signal: 0 });
 });
+
+it('the first page marks a version that has just broken the cluster', async () => {
+  const run = await driveRun({ args: ['upgrade', '--nodes', 'intel'], faults: ['upgrade-breaks-network:intel'] });
+  await run.sees(/▸ {3}Talos v1\.13\.\d+ .* latest patch of 1\.13/);
+  run.key('\r');
+  await run.begin();
+  await run.confirm('intel');
+  await run.sees('Z  roll intel back to v1.13.1');
+  run.key('Z');
+  await run.confirm('intel');
+  await run.sees('✔ Rolled back to v1.13.1: intel is healthy');
+  await run.choose('x', 'abort');
+  await run.sees('ended early');
+  await run.sees((shown) => !shown.text().includes('writing the report'));
+  run.key('n');
+  await run.sees('latest patch of 1.13, failed here before');
+});
