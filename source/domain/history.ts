@@ -12,6 +12,7 @@ export type AuditedOperation =
       readonly kind: 'upgrade';
       readonly version: string | null;
       readonly schematic?: string;
+      readonly fromVersion?: string;
       readonly isNotInstalled?: true;
     }
   /** With `keepsConfiguration`, the machine rejoins without needing a new configuration. */
@@ -63,6 +64,8 @@ export interface AuditLine {
   readonly what: readonly string[];
   /** Describes for display what a new machine config changes, e.g. "API server to v1.34.5". */
   readonly summary?: string | undefined;
+  /** The Talos version that an upgrade replaces. Old lines lack it. */
+  readonly fromVersion?: string | undefined;
   readonly member?: string | undefined;
   readonly hosts?: readonly string[] | undefined;
   readonly outcome: string;
@@ -132,11 +135,11 @@ function parseConfigure(args: readonly string[], { summary }: AuditLine): Audite
 
 const readOnlyCommands = ['support', 'kubeconfig', 'config', 'image pull'];
 
-function toUpgradeOperation([image = '']: readonly string[]): AuditedOperation {
+function toUpgradeOperation([image = '']: readonly string[], { fromVersion }: AuditLine): AuditedOperation {
   const version = /:(v\d+\.\d+\.\d+[\w.-]*)/.exec(image)?.[1] ?? null;
   const reference = parseImage(image);
   const schematic = reference && findSchematicId(reference);
-  return { kind: 'upgrade', version, ...(schematic && { schematic }) };
+  return { kind: 'upgrade', version, ...(schematic && { schematic }), ...(fromVersion && { fromVersion }) };
 }
 
 function parseOperation(args: readonly string[], line: AuditLine): AuditedOperation {
@@ -147,7 +150,7 @@ function parseOperation(args: readonly string[], line: AuditLine): AuditedOperat
   if (isRead || isFlagSet(args, '--dry-run')) return { kind: 'read' };
   switch (command) {
     case 'upgrade':
-      return toUpgradeOperation(getFlagValues(args, '--image'));
+      return toUpgradeOperation(getFlagValues(args, '--image'), line);
     case 'reboot':
     case 'shutdown':
     case 'rollback':

@@ -10,6 +10,7 @@ import {
 } from '../domain/history.ts';
 import { getLastValue } from '../domain/loaded.ts';
 import { getNodeIdentity } from '../domain/machine.ts';
+import { isFullVersion } from '../domain/minor-versions.ts';
 import { makePrivateFolderSync, writeAll } from '../run-step/durable-files.ts';
 import { AppError } from '../text/errors.ts';
 import { explainError } from '../text/file-text.ts';
@@ -78,6 +79,7 @@ const auditLineSchema = z.object({
     .string()
     .transform((text) => sanitizeLine(text))
     .optional(),
+  fromVersion: z.string().refine(isFullVersion).optional().catch(undefined),
   member: z
     .string()
     .transform((name) => sanitizeLine(name))

@@ -43,6 +43,15 @@ describe('the audit log', () => {
     expect(changes('other')).toEqual([]);
   });
 
+  it.each([
+    ['v1.13.1', 'v1.13.1'],
+    ['v1.13.1; reboot', undefined],
+  ])('reads %j, the version before an upgrade, as %j', (fromVersion, wanted) => {
+    const { note } = openAuditLog(path.join(folder, 'state'), now);
+    note({ ...entry, what: ['talosctl', 'upgrade', '--image', 'a/installer:v1.13.4'], fromVersion });
+    expect(changes().map((one) => one.kind === 'upgrade' && one.fromVersion)).toEqual([wanted]);
+  });
+
   it('reads as empty if its path is a directory', () => {
     mkdirSync(path.join(file(), 'inner'), { recursive: true });
     expect(changes()).toEqual([]);

@@ -1,4 +1,4 @@
-import { talosctlLine } from '../command-line.ts';
+import { talosctlLine, talosTuiLine } from '../command-line.ts';
 import { formatNameList } from '../count-text.ts';
 import { hourMs, minuteMs } from '../duration.ts';
 import type { FindingName } from '../finding-kinds.ts';
@@ -102,8 +102,13 @@ function toRecentChange(change: PastChange, next: PastChange | undefined): Recen
   const what = `${describeChange(change)}${isTrialApply(change) && !isTrialConfirmation(next, change) ? ' (a trial, not kept)' : ''}`;
   const { kind, end, node } = change;
   if (kind !== 'upgrade' || end !== 'succeeded' || node === null || next) return { ...change, what };
-  const undo = `If the new Talos version is the cause: ${talosctlLine('-n', node, 'rollback')}`;
-  return { ...change, what, undo };
+  const { version, fromVersion } = change;
+  // A version alone cannot name an earlier image of the same version.
+  const command =
+    fromVersion === undefined || fromVersion === version
+      ? talosctlLine('-n', node, 'rollback')
+      : talosTuiLine('upgrade', '--to', fromVersion);
+  return { ...change, what, undo: `If the new Talos version is the cause: ${command}` };
 }
 
 /** These kinds are not listed as changes, because they are only steps of a drain that belongs to a larger change. */

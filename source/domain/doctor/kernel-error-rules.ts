@@ -20,7 +20,8 @@ export interface KernelErrorRule {
   readonly next: string;
 }
 
-const kernelRegressionRemedy = 'If it began after a Talos upgrade, roll back or try the latest patch release.';
+const kernelRegressionRemedy =
+  'If it began after a Talos upgrade, go back (talos-tui upgrade --to PREVIOUS_VERSION) or try the latest patch release.';
 
 /** The first matching rule applies. */
 export const kernelErrorRules: readonly KernelErrorRule[] = [

@@ -35,7 +35,8 @@ function createStepAuditLog({ audit, handlers }: RunDependencies, plan: RunPlan)
     const { program, endpoint, node, command } = target.step.command;
     const what = [program, '-e', endpoint, '-n', node, ...command];
     const summary = summarizeConfigChange(target.node.task ?? plan.task, handlers.changedPaths(target.node));
-    audit.note({ cluster: plan.clusterName, node, what, ...(summary !== undefined && { summary }), outcome });
+    const from = target.step.action === 'upgrade' && { fromVersion: target.node.fromVersion };
+    audit.note({ cluster: plan.clusterName, node, what, ...(summary !== undefined && { summary }), ...from, outcome });
   };
   return {
     before,

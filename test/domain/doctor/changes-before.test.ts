@@ -40,11 +40,14 @@ it('detects an external change a minute after one made by talos-tui', () => {
   expect(before(step(9), ago(7)).map(({ kind }) => kind)).toEqual(['configured elsewhere', 'configure']);
 });
 
-it('offers a rollback after an upgrade of Talos', () => {
-  const upgrade = pastChange(ago(5), addresses.ryzen, 'upgrade --image a/installer:v1.13.4', succeeded);
-  expect(before([upgrade])).toMatchObject([
-    { what: 'Talos to v1.13.4', undo: expect.stringContaining('-n 192.168.1.101 rollback') },
-  ]);
+it.each([
+  ['going back to the previous version', 'v1.13.1', 'talos-tui upgrade --to v1.13.1'],
+  ['a rollback if the previous version is unknown', undefined, '-n 192.168.1.101 rollback'],
+  ['a rollback if only the image has changed', 'v1.13.4', '-n 192.168.1.101 rollback'],
+])('after an upgrade of Talos, advises %s', (_, fromVersion, command) => {
+  const more = { ...succeeded, fromVersion };
+  const upgrade = pastChange(ago(5), addresses.ryzen, 'upgrade --image a/installer:v1.13.4', more);
+  expect(before([upgrade])).toMatchObject([{ what: 'Talos to v1.13.4', undo: expect.stringContaining(command) }]);
 });
 
 it('summarizes a new machine config', () => {

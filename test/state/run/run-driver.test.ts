@@ -299,6 +299,7 @@ describe('a run', () => {
         node: '10.0.0.3',
         outcome: 'begun',
         what: ['talosctl', '-e', '10.0.0.9', '-n', '10.0.0.3', 'upgrade'],
+        fromVersion: 'v1.13.1',
       },
       { node: '10.0.0.3', outcome: 'exit code 0' },
     ]);
