@@ -3,6 +3,7 @@ import type { BlockedEviction } from '../../domain/preflight/survey.ts';
 import { describeDrainDelay, filterSlowEvictions } from '../../domain/run/choice-text.ts';
 import { formatEvidenceRow } from '../../domain/run/evidence.ts';
 import { isDownAfterTask } from '../../domain/run/kinds.ts';
+import { describeMissingNode } from '../../domain/run/missing-node.ts';
 import { buildNodeStepRows, getStepDurationKind } from '../../domain/run/node-steps.ts';
 import { buildRunOverview } from '../../domain/run/overview.ts';
 import { describeRunPhase } from '../../domain/run/run-text.ts';
@@ -60,6 +61,7 @@ function currentStepLines(run: RunProgress, at: number): readonly string[] {
   const since = row.startedAt === null ? '' : ` since ${formatDuration(at - row.startedAt)}`;
   const lastPrinted = row.text === null || row.text === '' ? '' : `: ${row.text}`;
   const isAway = row.name === 'down' || row.name === 'boot' || row.name === 'reboot';
+  const advice = describeMissingNode(run.state, run.milestones, at);
   return [
     `${name}: ${row.name}${since}${lastPrinted}`,
     ...(isAway
@@ -67,6 +69,7 @@ function currentStepLines(run: RunProgress, at: number): readonly string[] {
           `${name}: ${describeLastSeen(run.milestones?.answeredAt ?? null, at, !isDownAfterTask(getTaskAt(run.state.plan, run.state.at)))}`,
         ]
       : []),
+    ...(advice === null ? [] : [`${name}: ${advice}`]),
   ];
 }
 

@@ -1,5 +1,6 @@
 import { minuteMs, secondMs } from '../../domain/duration.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
+import { maxNodeSilenceMs } from '../../domain/run/missing-node.ts';
 import { terminateStep } from '../../run-step/end-step.ts';
 import { followStep } from '../../run-step/follow-step.ts';
 import { startStep } from '../../run-step/start-step.ts';
@@ -45,7 +46,7 @@ export const defaultRunTimings: RunTimings = {
   observeFailed: 15 * secondMs,
   observeCalm: 10 * secondMs,
   members: 5 * secondMs,
-  silence: 15 * minuteMs,
+  silence: maxNodeSilenceMs,
   quiet: 10 * minuteMs,
   maxWait: 60 * minuteMs,
   grace: 30 * secondMs,

@@ -2,6 +2,7 @@ import { describeLastSeen, describeTypicalDuration } from '../../domain/duration
 import { listDecisiveDifferences } from '../../domain/judge/findings.ts';
 import { infoByAction, isDownAfterTask } from '../../domain/run/kinds.ts';
 import { isRunDrainingNode } from '../../domain/run/leftovers.ts';
+import { describeMissingNode } from '../../domain/run/missing-node.ts';
 import { buildNodeStepRows, getStepDurationKind, type StepRow } from '../../domain/run/node-steps.ts';
 import { getTaskAt, isAwaitingStorage } from '../../domain/run/transitions.ts';
 import type { RunState } from '../../domain/run/types.ts';
@@ -94,9 +95,11 @@ export function nodeProgressLines({ screen, run, now, columns }: RunBodyInput, s
     reasons.length <= (observation?.workloads?.problems.length ?? 0);
   const missing = rows.find(({ name, state: how }) => name === 'verify' && how !== 'done')?.text ?? null;
   const away = describeWaitTime(run, now);
+  const advice = describeMissingNode(state, milestones, now);
   const notes = [
     ...(missing === null || isInComparison ? [] : wrapHanging('   ', `not yet: ${missing}`, columns, 'warning')),
     ...(away === '' ? [] : wrapHanging('   ', away, columns, 'dim')),
+    ...(advice === null ? [] : wrapHanging('   ', advice, columns, 'warning')),
   ];
   const hasBars = hasSpaceForGaps(screen) && phases.length <= space - notes.length;
   return [

@@ -56,3 +56,10 @@ it('the first page marks a version that has just broken the cluster', async () =
   run.key('n');
   await run.sees('latest patch of 1.13, failed here before');
 });
+
+it('a node that stays away gets advice before the run gives up', async () => {
+  const run = await driveRun({ args: only('intel'), faults: ['upgrade-never-comes-back:intel'] });
+  await run.begin();
+  await run.confirm('intel');
+  await run.sees('check its console; the run gives up after');
+});
