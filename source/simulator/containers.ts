@@ -1,4 +1,4 @@
-import { createApplicationLog, getApplicationPid, isPodCrashing } from './applications/runtime.ts';
+import { createApplicationLog, getApplicationPid, isPodCrashing, isSystemPodCrashing } from './applications/runtime.ts';
 import { listPodsAt } from './applications/schedule.ts';
 import type { ApplicationPod } from './applications/types.ts';
 import { formatKlogLine, type LogGenerator } from './log-texts.ts';
@@ -20,6 +20,8 @@ export interface SimulatedContainer {
   readonly stream: 'stdout' | 'stderr';
   readonly prompter: LogGenerator;
   readonly hasExited?: boolean;
+  /** A newer container of the same pod is listed too. */
+  readonly isReplaced?: boolean;
   readonly applicationPod?: ApplicationPod;
 }
 
@@ -91,6 +93,12 @@ const apiServerCrashLogGenerator: LogGenerator = {
   text: (_, at) => formatKlogLine('E', at, 1, 'run.go:72', '"command failed" err="context deadline exceeded"'),
 };
 
+const systemPodCrashLogGenerator: LogGenerator = {
+  every: 3 * secondMs,
+  spread: 3 * secondMs,
+  text: (_, at) => formatKlogLine('E', at, 1, 'main.go:359', 'cannot open a socket: operation not supported'),
+};
+
 /** The recordings have placeholders instead. */
 const getRealisticImage = ({ node }: NodeState, container: string): string =>
   container === 'flannel'
@@ -141,12 +149,13 @@ export function listSimulatedContainers(world: World, state: NodeState): readonl
       pid: firstPodPid + index * pidStep,
       stream,
       prompter,
+      ...(isSystemPodCrashing(world, state, container) && { prompter: systemPodCrashLogGenerator, hasExited: true }),
     };
   });
   const exits = countApiServerExits(state, world);
   const server = all.find(({ pod }) => pod.startsWith('kube-system/kube-apiserver-'));
   const exited = exits && server && { ...server, id: `${server.id.slice(0, -12)}${String(exits).padStart(12, 'c')}` };
-  const dead = exited ? [{ ...exited, prompter: apiServerCrashLogGenerator, hasExited: true }] : [];
+  const dead = exited ? [{ ...exited, prompter: apiServerCrashLogGenerator, hasExited: true, isReplaced: true }] : [];
   return [...all, ...dead, ...listApplicationContainers(world, state)].toSorted(
     (a, b) => Number(a.pod > b.pod) - Number(a.pod < b.pod),
   );

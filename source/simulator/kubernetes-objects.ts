@@ -9,7 +9,7 @@ import {
   listLocalClaims,
   listLocalVolumes,
 } from './applications/objects.ts';
-import { doApplicationsCrash, hasNewTalosVersion } from './applications/runtime.ts';
+import { isSystemPodCrashing } from './applications/runtime.ts';
 import { listTaintedNodes } from './applications/schedule.ts';
 import { listSimulatedContainers, type SimulatedContainer } from './containers.ts';
 import { isFaultActive } from './faults.ts';
@@ -149,7 +149,8 @@ function listPodObjects(world: World, state: NodeState): readonly object[] {
   const running = containers.map(({ pod: name, id }: SimulatedContainer) => {
     const app = id.split(':')[1] ?? '';
     const one = buildPodObject(state, name, app, ownerKindByApp[app] ?? 'ReplicaSet');
-    return isCrashing(world, state, app) ? { ...one, status: buildCrashLoopStatus(app) } : one;
+    const isCrashing = isSystemPodCrashing(world, state, app);
+    return isCrashing ? { ...one, status: buildCrashLoopStatus(app, 6, state.bootedAt) } : one;
   });
   return hasBudgetFault(world, state)
     ? [
@@ -157,12 +158,6 @@ function listPodObjects(world: World, state: NodeState): readonly object[] {
         buildPodObject(state, `default/${getProtectedAppName(state)}-0`, getProtectedAppName(state), 'StatefulSet'),
       ]
     : running;
-}
-
-function isCrashing(world: World, state: NodeState, app: string): boolean {
-  // In a cluster without applications, web stands in for them.
-  if (app === 'web') return doApplicationsCrash(world, state);
-  return app === 'flannel' && state.has('upgrade-breaks-network') && hasNewTalosVersion(world, state);
 }
 
 function buildPodObject(state: NodeState, fullName: string, app: string, kind: OwnerKind): object {

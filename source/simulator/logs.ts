@@ -120,7 +120,11 @@ export function getSimulatedContainerLog(world: World, state: NodeState, id: str
     routineSeries(world, state, container.id, container.prompter),
     ...listFaultSeries(world, state, container.id),
   ];
-  const { between, tail } = mergeLogSources([], allSeries);
+  // A container that crashes right after the boot has already logged why.
+  const { bootedAt } = state;
+  const hasCrashedAtBoot = container.hasExited && !container.applicationPod && !container.isReplaced;
+  const first = hasCrashedAtBoot ? [{ at: bootedAt, text: container.prompter.text(state, bootedAt, 0) }] : [];
+  const { between, tail } = mergeLogSources(first, allSeries);
   const toCriLine = ({ at, text }: SimulatedLogLine) => ({ at, text: formatCriLogLine(at, container.stream, text) });
   return {
     between: (from, to) => between(from, to).map(toCriLine),

@@ -25,11 +25,18 @@ export function getPodCpuSeconds(
 export const getPodMemoryBytes = ({ application, serial }: ApplicationPod, now: number): number =>
   Math.round(application.megabytes * 2 ** 20 * (1 + 0.1 * Math.sin(now / (11 * minuteMs) + serial)));
 
-export const hasNewTalosVersion = ({ scenario }: World, { node }: NodeState): boolean =>
+const hasNewTalosVersion = ({ scenario }: World, { node }: NodeState): boolean =>
   node.talosVersion !== scenario.nodes.find(({ address }) => address === node.address)?.talosVersion;
 
-export const doApplicationsCrash = (world: World, state: NodeState): boolean =>
+const doApplicationsCrash = (world: World, state: NodeState): boolean =>
   state.has('upgrade-crashes-apps') && hasNewTalosVersion(world, state);
+
+/** `container` belongs to a pod that every practice cluster has. */
+export function isSystemPodCrashing(world: World, state: NodeState, container: string): boolean {
+  // In a cluster without applications, web stands in for them.
+  if (container === 'web') return doApplicationsCrash(world, state);
+  return container === 'flannel' && state.has('upgrade-breaks-network') && hasNewTalosVersion(world, state);
+}
 
 /** Pods that cannot move are spared, so the node looks healthy until the next drain sends others to it. */
 export const isPodCrashing = (world: World, state: NodeState, { application }: ApplicationPod): boolean =>

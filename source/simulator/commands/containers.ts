@@ -29,9 +29,9 @@ export async function simulateContainers(call: TalosctlCall): Promise<number> {
 }
 
 function buildKubeContainerRows(world: World, state: NodeState): readonly (readonly string[])[] {
-  return listSimulatedContainers(world, state).flatMap(({ pod, id, image, pid, hasExited, applicationPod }) => [
+  return listSimulatedContainers(world, state).flatMap(({ pod, id, image, pid, hasExited, isReplaced }) => [
     // An API server that has exited shares the sandbox of its successor.
-    ...(hasExited && !applicationPod ? [] : [['k8s.io', pod, pauseImage, String(pid), 'SANDBOX_READY']]),
+    ...(isReplaced ? [] : [['k8s.io', pod, pauseImage, String(pid), 'SANDBOX_READY']]),
     ['k8s.io', `└─ ${id}`, image, ...(hasExited ? ['0', 'CONTAINER_EXITED'] : [String(pid + 1), 'CONTAINER_RUNNING'])],
   ]);
 }
@@ -76,8 +76,8 @@ function buildKubeStatsRows(world: World, state: NodeState): readonly (readonly 
   const containers = listSimulatedContainers(world, state);
   // As in the recordings, usage grows with the order in which the pods started.
   const rankByPod = new Map(containers.toSorted((a, b) => a.pid - b.pid).map(({ pod }, at) => [pod, at]));
-  return containers.flatMap(({ pod, id, applicationPod, hasExited }) => {
-    if (applicationPod && hasExited) return [];
+  return containers.flatMap(({ pod, id, applicationPod, hasExited, isReplaced }) => {
+    if (hasExited && !isReplaced) return [];
     const at = 2 * (rankByPod.get(pod) ?? 0);
     return [
       // Talos reports zero for the pod's own row.

@@ -32,6 +32,10 @@ it('a version that breaks the network stops the run at its first node, until tha
   run.key('W');
   await run.sees('✖ Stopped: kube-system/flannel is not ready on intel (v1.13.3), first seen at ');
   await run.sees(/kube-flannel-\d+ is not ready: CrashLoopBackOff/);
+  await run.sees(/P {2}show the crash log of kube-system\/kube-flannel/);
+  run.key('P');
+  await run.sees('cannot open a socket');
+  run.key('\x1b');
   await run.sees('Z  roll intel back to v1.13.1');
   run.key('Z');
   await run.confirm('intel');
