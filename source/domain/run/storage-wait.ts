@@ -22,6 +22,7 @@ import type { HealedStorageBlocker, RunPlan, RunState } from './types.ts';
 // - Storage only warns if a shutdown ends the cluster or its quorum, and for `talos-tui drain`. After the first node
 //   of a shutdown, only last replicas hold up the next. Accepted degraded data delays the run only if it gets worse.
 //   After 30 minutes without progress (or `upgrade.patience`, if longer), the run pauses.
+// - Before a node that the run has already drained, it does not wait for what that drain has degraded.
 // - A reset and `replace` name the replicas on a machine, but do not know which disk holds them.
 
 /** `node` is the Kubernetes name of the next node. `problem` is set if the Kubernetes API cannot be reached. */
@@ -87,6 +88,31 @@ const getStorageStates = (result: StorageReadResult): readonly StorageState[] =>
 const isDegradedOnPurpose = ({ plan, at, nodes }: RunState): boolean =>
   getTaskAt(plan, at).kind === 'shutdown' && nodes.slice(0, at).some(({ starts }) => starts > 0);
 
+/** Whether the run has drained the current node before this attempt, and whether that cordon is still in place. */
+function getEarlierDrain(run: RunState): 'none' | 'uncordoned' | 'cordoned' {
+  const turn = getCurrentStep(run);
+  if (turn && run.emptied?.includes(turn.node.address)) return 'cordoned';
+  const earlier = run.phase === 'working' ? run.step?.prior.node : turn?.nodeState;
+  if (earlier?.before?.isDrainedFirst && earlier.observation?.cordoned === true) return 'cordoned';
+  return earlier?.wasDrained || earlier?.before?.isDrainedFirst ? 'uncordoned' : 'none';
+}
+
+/**
+ * Removes the damage that the run's earlier drain of this node explains. It cannot heal while the node is cordoned.
+ * Afterwards Longhorn may take ten minutes to replace a lost copy, which the next drain would stop again.
+ */
+function withoutOwnDrainDamage(run: RunState, result: StorageReadResult): StorageReadResult {
+  const drain = getEarlierDrain(run);
+  if (drain === 'none' || 'problem' in result) return result;
+  const { node } = result;
+  const reduce = (damage: DataDamage): readonly DataDamage[] =>
+    drain === 'cordoned' || damage.lostCopyNodes?.includes(node) ? getDamageBeyondDrain(damage, node, []) : [damage];
+  const readings = result.readings.map((one) =>
+    'state' in one ? { ...one, state: { ...one.state, damages: one.state.damages.flatMap(reduce) } } : one,
+  );
+  return { node, readings };
+}
+
 /**
  * Lists the reasons why the current node must not go down yet. The repair of a failed node does not wait for degraded
  * data or an unreachable API, because that node may be the cause.
@@ -94,7 +120,7 @@ const isDegradedOnPurpose = ({ plan, at, nodes }: RunState): boolean =>
 export function findNodeBlockers(run: RunState, result: StorageReadResult): readonly StorageBlocker[] {
   const isRepair = run.storage?.isRepair === true;
   if ('problem' in result && isRepair) return [];
-  return findBlockersInScope(run, result, {
+  return findBlockersInScope(run, withoutOwnDrainDamage(run, result), {
     hazards: ({ node, when }) => 'node' in result && node === result.node && (when === 'down' || isDrainPlanned(run)),
     damages: !isRepair && !isDegradedOnPurpose(run),
     absentNodes: !isRepair && !isDownAfterTask(getTaskAt(run.plan, run.at)),

@@ -24,7 +24,7 @@ import { makeInput, quietKubernetes } from '../../helpers/plans.ts';
 import { acceptedWith, degraded, lastCopy, vault } from '../../state/run/storage-world.ts';
 import { apply } from './apply-lab.ts';
 import { powerPlan, reset, rollback, shutdown } from './power-lab.ts';
-import { before, runPlan } from './run-lab.ts';
+import { before, runPlan, unchanged } from './run-lab.ts';
 import { runWith } from './state-lab.ts';
 
 const read = (state: Partial<StorageState> = {}) => ({ readings: [vault(state)], node: 'here' });
@@ -241,5 +241,49 @@ describe('the check before a node', () => {
   it('hides nothing if the run has no wait', () => {
     const input = inputOf(vault(troubled));
     expect(withoutStorageBlockers(runWith(runPlan(acceptedWith())), input)).toBe(input);
+  });
+});
+
+describe('before a node that the run has already drained goes down', () => {
+  const lostOn = (...lostCopyNodes: string[]): DataDamage => ({
+    ...degraded('a', lostCopyNodes.length),
+    lostCopyNodes,
+  });
+  const findKeys = (run: RunState, state: Partial<StorageState>) => keysOf(findNodeBlockers(run, read(state)));
+  const drainedFirst = { ...before, isDrainedFirst: true };
+  const uncordoned = runOf(runPlan(), [{ wasDrained: true }]);
+  const cordoned = runOf(runPlan(), [
+    { starts: 1, before: drainedFirst, observation: { ...unchanged, cordoned: true } },
+  ]);
+  const emptied = { ...upgrade, emptied: upgrade.plan.nodes.slice(0, 1).map(({ address }) => address) };
+
+  function confirm(run: RunState): RunState {
+    const step = { prior: { step: null, node: run.nodes[0] } } as RunState['step'];
+    return { ...runOf(runPlan(), [{ starts: 1, before: drainedFirst }]), phase: 'working', step };
+  }
+
+  it.each([
+    ['a stop before the reboot', uncordoned],
+    ['a step that left its cordon', cordoned],
+    ['its pods were moved back', emptied],
+    ['the next confirmation', confirm(uncordoned)],
+  ])('after %s, waits for copies on other nodes and for the last copy, but not for its own', (_, run) => {
+    expect(findKeys(run, { damages: [lostOn('here')] })).toEqual([]);
+    expect(findKeys(run, { damages: [lostOn('here', 'other')] })).toEqual([damageKey]);
+    expect(findKeys(run, { damages: [lostOn('other')] })).toEqual([damageKey]);
+    expect(findKeys(run, { damages: [lostOn('here'), lost], hazards: [last] })).toEqual([
+      'vault/degraded/b unavailable',
+      lastKey,
+    ]);
+  });
+
+  it('waits for damage that names no node only if the cordon is gone', () => {
+    const found = [uncordoned, cordoned, emptied].map((run) => findKeys(run, { damages: [degraded('a')] }));
+    expect(found).toEqual([[damageKey], [], []]);
+  });
+
+  it('still waits for the copy on a node before its first drain', () => {
+    for (const run of [upgrade, confirm(upgrade)])
+      expect(findKeys(run, { damages: [lostOn('here')] })).toEqual([damageKey]);
   });
 });
