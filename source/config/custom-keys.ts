@@ -20,7 +20,7 @@ export const rebindableActionNames = [...new Set(defaultBindings.flatMap(({ name
 /** Escape goes back, Ctrl+C quits and Ctrl+Z suspends on every screen. */
 const reservedExitKeys: readonly string[] = ['escape', 'ctrl+c', 'ctrl+z'];
 
-/** Either of these starts the rollback that the run offers. */
+/** Both start the rollback. */
 const rollbackActions: readonly (string | null)[] = ['run-rollback', 'run-rollback-earlier'];
 
 const isSameAction = (a: string | null, b: string | null): boolean =>

@@ -58,7 +58,6 @@ filter-patterns | / | patterns | yields
 confirm | c enter | run
 pause | p | run
 run-move-back | m | run
-run-rollback-earlier | Z | run | yields
 run-retry | r | run
 run-watch | w | run
 run-end-talosctl | E | run
@@ -77,6 +76,7 @@ run-skip | s | run
 run-abort | x | run
 run-skip-watch | n | run
 run-skip-jobs | J | run | yields
+run-rollback-earlier | Z | run | yields
 - | enter | report | yields
 compare | c | report | yields
 uncordon | U | report

@@ -56,7 +56,11 @@ function replayChange(state: ReplayState, change: PastChange): ReplayState {
     if (change.isNotInstalled) return { ...state, other };
     // If the previous upgrade was never observed to boot, the running version is unknown.
     const running = state.upgrade && state.upgrade.end !== 'failed' ? null : state.running;
-    return { running, other, upgrade: version === null ? null : { version, at, end, boots: [] } };
+    return {
+      running: running ?? change.fromVersion ?? null,
+      other,
+      upgrade: version === null ? null : { version, at, end, boots: [] },
+    };
   }
   if (change.end === 'failed') return state;
   if (change.kind === 'rollback') return { ...state, upgrade: null };

@@ -192,3 +192,11 @@ describe('the doctor', () => {
     expect(found(newer, upgrade(5, newer))).toEqual([]);
   });
 });
+
+it('knows the other installation from the audit log alone, if that names the version before the upgrade', () => {
+  const command = `upgrade --image factory.talos.dev/metal-installer/b8e8:${running}`;
+  const changes = [{ fromVersion: older }, {}].map((more) =>
+    pastChange(at(-5), address, command, { ...succeeded, ...more }),
+  );
+  expect(changes.map((change) => known([change]).other)).toEqual([older, null]);
+});

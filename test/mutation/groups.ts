@@ -50,6 +50,11 @@ export const mutationGroups = [
     ],
   ),
   group(
+    'way back',
+    ['domain/run/{way-back,downgrade}', 'domain/upgrade/going-back', 'domain/upgrade/checks/going-back'],
+    ['domain/run/{way-back,offers,choices}', 'domain/upgrade/going-back'],
+  ),
+  group(
     'overview',
     ['domain/run/{overview,estimate,stop-text,offers}'],
     ['domain/run/{overview,estimate,stop-text,offers}'],

@@ -146,9 +146,13 @@ function stopQuestion(run: RunProgress): RunQuestion {
     );
   const recommended = offers.find(({ isRecommended }) => isRecommended)?.choice;
   const key = `${state.phase} ${getRunStateKey(state)} ${choices.join()} ${recommended}`;
-  if (isPaused) return buildQuestion(key, ['It does not continue on its own.', 'What you can do:'], options);
   const support: OptionWithIntent = [{ ...createOption('support bundle'), isMinor: true }, { kind: 'support' }];
-  return buildQuestion(key, ['What you can do:'], [...options, support]);
+  const asked = isPaused
+    ? buildQuestion(key, ['It does not continue on its own.', 'What you can do:'], options)
+    : buildQuestion(key, ['What you can do:'], [...options, support]);
+  const words = choices.includes('rollback') ? ['go back', 'rollback earlier'] : [];
+  const synonyms = new Map(words.map((word) => [word, toIntent('rollback')]));
+  return { ...asked, question: { ...asked.question, synonyms: words }, synonyms };
 }
 
 function inProgressMenu({ state }: RunProgress): RunQuestion {

@@ -87,7 +87,7 @@ export function conversionWarningLines(report: ConversionReport): readonly strin
     ...(minor === null
       ? []
       : [
-          `! A machine with its new configuration cannot go back to Talos ${minor}: it would never respond again, not even in maintenance mode.`,
+          `! Before a machine goes back to Talos ${minor}, apply its old configuration: after a rollback it would never respond again.`,
         ]),
     ...report.others.map(
       ({ file, line, minor: own }) =>

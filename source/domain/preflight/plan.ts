@@ -26,6 +26,8 @@ export interface UpgradeChoices {
   readonly overrides: readonly UpgradeOverride[];
   /** The timeout is in seconds. */
   readonly drainTimeout: number;
+  /** A node that goes back gets a new installation, even if it could boot its previous one. */
+  readonly isInstalling?: boolean;
   /** The nodes that reboot through their firmware instead of with kexec, by name or address. */
   readonly powercycle?: 'all' | readonly string[] | undefined;
 }
@@ -82,12 +84,12 @@ export interface PlanInput {
 
 export interface TalosUpgradeStep {
   readonly kind: 'talos';
-  /** The oldest version that runs before the step. */
+  /** The oldest version that runs before the step, or the newest if the step goes back. */
   readonly from: string;
   readonly to: string;
   /** This says why the step is needed. The latest patch of a minor is installed before the next minor. */
   readonly why: 'latest patch' | 'next minor' | 'target';
-  /** Set if the etcd minor changes. No rollback is possible once the last control plane is upgraded. */
+  /** Set if the etcd minor changes. Once the last control plane is upgraded, going back needs an etcd downgrade. */
   readonly etcd: { readonly from: string; readonly to: string } | null;
 }
 
@@ -158,6 +160,8 @@ export interface NodePlan {
   readonly image: ImageChoice | null;
   /** Null if there is no image or the node is not upgraded. */
   readonly command: PlannedCommand | null;
+  /** It goes back by booting its other installation, so it has no image. */
+  readonly isRollback?: boolean;
   /** This explains the node's position in the order or why it is skipped, e.g. "etcd leader, goes last…". */
   readonly place: string | null;
   /** Each sentence says what stays available while the node is upgraded, e.g. "etcd 2/3, can lose 0". */

@@ -42,6 +42,8 @@ export function getVersionSkew({ version }: TalosctlProgram, nodeVersion: string
 export interface UpgradeCommandInput {
   /** The node's Talos version, e.g. "v1.13.3", decides what the flags do. */
   readonly nodeVersion: string;
+  /** The version of the image, if it is known. */
+  readonly imageVersion?: string | undefined;
   /** If the version is unknown (null), only flags that every talosctl supports are used. */
   readonly talosctlVersion: string | null;
   readonly image: string;
@@ -57,17 +59,18 @@ const waitFlags = ['--wait', '--timeout', '30m'];
 /**
  * Returns null if the node's version is unknown, because the wrong flags could wipe the node.
  * Without `--preserve`, Talos ≤1.7 wipes EPHEMERAL and leaves etcd (see the docs of 1.6 and 1.7). Newer versions never
- * wipe and read the flag as "skip the etcd check" (siderolabs/talos 89e307e58), so they never get it.
+ * wipe and read the flag as "skip the etcd check" (siderolabs/talos 89e307e58), so they get it only for an older installer.
  * Since 1.13, talosctl itself pulls, installs, drains, reboots and uncordons (its upgrade.go). With `--legacy`, and on
  * older nodes, it leaves all that to the node and ignores the drain flags.
  */
 export function buildUpgradeArgs(input: UpgradeCommandInput): readonly string[] | null {
-  const { nodeVersion, talosctlVersion, image, drain, isLegacyForced } = input;
+  const { nodeVersion, imageVersion = nodeVersion, talosctlVersion, image, drain, isLegacyForced } = input;
   if (getMinorVersion(nodeVersion) === null) return null;
   const upgrade = ['upgrade', '--image', image];
   const isNewProgram = hasFeature('clientDrivenUpgrade', talosctlVersion) === true;
   const progress = isNewProgram ? ['--progress', 'plain'] : [];
-  if (!hasFeature('preservingUpgrade', nodeVersion)) return [...upgrade, '--preserve', ...waitFlags, ...progress];
+  const isWiping = [nodeVersion, imageVersion].some((version) => hasFeature('preservingUpgrade', version) === false);
+  if (isWiping) return [...upgrade, '--preserve', ...waitFlags, ...progress];
   if (!isNewProgram || !hasFeature('clientDrivenUpgrade', nodeVersion)) return [...upgrade, ...waitFlags, ...progress];
   if (isLegacyForced) return [...upgrade, '--legacy', ...waitFlags, ...progress];
   const drained = drain === null ? ['--drain=false'] : ['--drain-timeout', `${drain.timeoutSeconds}s`];
@@ -138,12 +141,18 @@ function isLegacyForced(input: PlanInput, node: NodeRecord): boolean {
 export const shouldPowercycle = ({ choices: { powercycle = [] } }: PlanInput, node: NodeRecord): boolean =>
   powercycle === 'all' || powercycle.some((name) => hasNameOrAddress(node, name));
 
-export function planUpgradeCommand(input: PlanInput, node: NodeRecord, image: string): PlannedCommand | null {
+export function planUpgradeCommand(
+  input: PlanInput,
+  node: NodeRecord,
+  image: string,
+  imageVersion?: string,
+): PlannedCommand | null {
   const nodeVersion = getTalosVersion(node);
   if (nodeVersion === null) return null;
   const program = chooseTalosctl(nodeVersion, input.survey.cluster.programs);
   const command = buildUpgradeArgs({
     nodeVersion,
+    imageVersion,
     talosctlVersion: getLastValue(program.version),
     image,
     drain: chooseDrainOptions(input, node),
@@ -221,7 +230,7 @@ export function planUpgradeSteps(
   const gate = buildHealthGateArgs(input);
   const before = [planSnapshotCommand(input, step.from), ...upgrading.map(planPullCommand)].filter(isCommand);
   return [
-    { title: 'Before the first node', commands: before },
+    ...(upgrading.every(({ isRollback }) => isRollback) ? [] : [{ title: 'Before the first node', commands: before }]),
     ...upgrading.flatMap((node, index): readonly PlannedStep[] => {
       const last = upgrading[index - 1];
       const title = `${index + 1} of ${upgrading.length}: ${node.name}`;

@@ -59,6 +59,8 @@ export interface MachineConfigSummary {
   readonly documents?: readonly string[];
   /** Set if the next boot uses a different configuration. Talos before 1.10 does not report that. */
   readonly pending?: PendingConfigKind;
+  /** A hash of the active configuration. */
+  readonly digest?: string;
 }
 
 /** Talos boots from this partition, which is identified by its label. */
@@ -216,12 +218,35 @@ export type ImagePullState =
   | { readonly state: 'pulled'; readonly at?: number }
   | { readonly state: 'failed'; readonly message: string };
 
+/** A node that an upgrade has changed. */
+export interface PastNodeUpgrade {
+  readonly address: string;
+  readonly name: string;
+  readonly from: string;
+  readonly to: string;
+  /** Its schematic after the upgrade, if known. */
+  readonly schematic: string | null;
+  /** Reports of earlier versions lack it. */
+  readonly before?: { readonly schematic: string | null; readonly configDigest?: string | undefined } | undefined;
+}
+
+/** An upgrade or a downgrade from this computer that has changed a node. */
+export interface PastVersionChange {
+  readonly clusterId: string;
+  readonly day: string;
+  readonly nodes: readonly PastNodeUpgrade[];
+  /** The workloads that were ready before it. */
+  readonly working: readonly string[];
+}
+
 /** An upgrade from this computer, as its report has it. */
 export interface PastUpgrade {
   readonly clusterId: string;
   readonly to: string;
   readonly day: string;
   readonly broke: readonly string[];
+  /** What going back from it has shown. */
+  readonly result?: string;
   /** How long each node took. Only a complete run has that. */
   readonly nodeSeconds?: readonly number[];
   /** Only a complete run has them, because in any other the new version may have taken them down. */
@@ -238,21 +263,27 @@ export const listPastClients = ({ past, cluster }: PlanSurvey): readonly PastCli
     .slice(0, maxUpgradesForClients)
     .flatMap(({ clients = [] }) => clients);
 
+const findLastAttempt = ({ past, cluster }: PlanSurvey, version: string | null | undefined): PastUpgrade | undefined =>
+  past?.upgrades?.find(({ clusterId, to }) => to === version && clusterId === getLastValue(cluster.clusterId));
+
 /** Returns the last attempt at this version if that broke something. */
-export function findFailedUpgrade(
-  { past, cluster }: PlanSurvey,
-  version: string | null | undefined,
-): PastUpgrade | null {
-  const last = past?.upgrades?.find(
-    ({ clusterId, to }) => to === version && clusterId === getLastValue(cluster.clusterId),
-  );
+export function findFailedUpgrade(survey: PlanSurvey, version: string | null | undefined): PastUpgrade | null {
+  const last = findLastAttempt(survey, version);
   return last?.broke.length ? last : null;
+}
+
+/** Returns the last attempt at this version if going back from it has shown something. */
+export function findWayBackResult(survey: PlanSurvey, version: string | null): PastUpgrade | null {
+  const last = findLastAttempt(survey, version);
+  return last?.result ? last : null;
 }
 
 /** What talos-tui has recorded about the cluster. */
 export interface RecordedHistory {
   /** Those that succeeded or broke something, newest first. */
   readonly upgrades?: readonly PastUpgrade[];
+  /** Newest first. */
+  readonly versionChanges?: readonly PastVersionChange[];
   readonly changes: readonly PastChange[];
   /** The boots come from the timeline and are keyed by address. */
   readonly boots: Readonly<Record<string, readonly BootRecord[]>>;

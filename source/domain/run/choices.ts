@@ -10,7 +10,6 @@ import {
   isCordonLeft,
   isWorthCheckingAgain,
   isWorthRebooting,
-  isWorthRollingBack,
   type RunSituation,
 } from './choice-rules.ts';
 import {
@@ -20,18 +19,19 @@ import {
   describeSkip,
   describeStoppingTalosctl,
   formatRetryLabel,
-  formatRollbackLabel,
 } from './choice-text.ts';
 import { canAcceptDifferences } from './comparison.ts';
 import type { CurrentStep } from './kinds/kind.ts';
 import { getRunUnit } from './kinds.ts';
 import { formatLeaseOwner } from './lease.ts';
-import { findEarlierRollback, planMoveBack } from './move-back.ts';
+import { planMoveBack } from './move-back.ts';
 import { describeMoveBack } from './move-back-text.ts';
 import type { ReportedProgress } from './progress.ts';
 import { getCurrentStep, isInFinalCheck } from './transitions.ts';
 import { isStoppedAsUntried } from './tried.ts';
-import { type RunState, type RunUserChoice, runUserChoices } from './types.ts';
+import { type RunEventOfType, type RunState, type RunUserChoice, runUserChoices } from './types.ts';
+import { planWayBack } from './way-back.ts';
+import { describeWayBack, formatWayBackLabel } from './way-back-text.ts';
 import { canConfirmRow, listRowWorkers } from './worker-row.ts';
 
 // A new choice needs its word in `runUserChoices`, a record here, and a case in the state machine. Then run `npm run docs`.
@@ -63,7 +63,7 @@ export interface RunChoice {
 }
 
 const canMoveBack = (state: RunState): boolean => planMoveBack(state) !== null;
-const canRollBackEarlier = (state: RunState): boolean => findEarlierRollback(state) !== undefined;
+const canGoBack = (state: RunState): boolean => planWayBack(state) !== null;
 /** Otherwise the user overrides the wait for the storage. */
 const overridesDrain = ({ phase }: RunState): boolean => phase === 'failed';
 
@@ -77,16 +77,6 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
     label: () => 'move the pods back to the old nodes',
     does: describeMoveBack,
     prompt: () => ({ word: 'move', purpose: 'move the pods back' }),
-  },
-  'rollback earlier': {
-    keys: ['Z'],
-    yields: true,
-    footer: 'roll back',
-    help: 'roll an earlier node back; checks and asks first',
-    offered: { waiting: canRollBackEarlier, stopped: canRollBackEarlier },
-    unavailable: 'no node can be rolled back now',
-    label: (state, turn) => formatRollbackLabel(findEarlierRollback(state) ?? turn),
-    does: (state, turn) => describeRepair('rollback', findEarlierRollback(state) ?? turn),
   },
   retry: {
     keys: ['r'],
@@ -234,11 +224,11 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
     keys: ['Z'],
     yields: true,
     footer: 'roll back',
-    help: 'roll this node back; checks and asks first',
-    offered: { stopped: isWorthRollingBack, 'stopped before a rollback': true },
+    help: 'go back to the previous version; checks and asks before each node',
+    offered: { waiting: canGoBack, stopped: canGoBack, 'stopped before a rollback': true },
     unavailable: 'no node can be rolled back now',
-    label: (_state, turn) => formatRollbackLabel(turn),
-    does: (_state, turn) => describeRepair('rollback', turn),
+    label: formatWayBackLabel,
+    does: describeWayBack,
   },
   skip: {
     keys: ['s'],
@@ -301,6 +291,13 @@ export function listAvailableChoices(state: RunState): readonly RunUserChoice[] 
     const rule = runChoices[choice].offered[situation];
     return rule === true || rule?.(state, turn);
   });
+}
+
+/** The event names the nodes that the choice covers, so that a journal replays the same under later rules. */
+export function toChosenEvent(state: RunState, address: string, choice: RunUserChoice): RunEventOfType<'chosen'> {
+  const wayBack = choice === 'rollback' && planWayBack(state);
+  const avoided = (choice === 'move back' && planMoveBack(state)?.others.map((node) => node.address)) || [];
+  return { type: 'chosen', address, choice, ...(wayBack && { wayBack }), ...(avoided.length > 0 && { avoided }) };
 }
 
 export const isRunChoice = (word: string): word is RunUserChoice => Object.hasOwn(runChoices, word);

@@ -64,7 +64,9 @@ export function listReturnedNodes({ plan, nodes, at }: RunState, withCurrent: bo
     if (baseline && (state === 'done' || (withCurrent && index === at)))
       latest.set(node.address, { node, baseline, isReconfigured });
   }
-  return [...latest.values()];
+  // On the way back, the current node may have had its turn before others.
+  const isCurrent = ({ node }: ReturnedNode): number => Number(withCurrent && node === plan.nodes[at]);
+  return [...latest.values()].sort((a, b) => isCurrent(a) - isCurrent(b));
 }
 
 /** The nodes that were upgraded before the run, and then those that it has brought back. */

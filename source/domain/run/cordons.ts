@@ -3,7 +3,7 @@ import { failureThreshold, getBootMarker, type KubernetesNode, type NodeRecord, 
 import { findNodeMemberId, getTalosVersion } from '../node-facts.ts';
 import { getDefaultBootVersion } from '../preflight/next-boot.ts';
 import type { PlanInput } from '../preflight/plan.ts';
-import type { PlanSurvey } from '../preflight/survey.ts';
+import { getNodeSurvey, type PlanSurvey } from '../preflight/survey.ts';
 import type { StateBeforeStep } from './types.ts';
 
 /** Returns null if the node's version is unknown. `bootId` has just been read, and is null if that failed. */
@@ -11,8 +11,10 @@ export function captureStateBefore(input: PlanInput, node: NodeRecord, bootId: s
   const version = getTalosVersion(node);
   if (version === null) return null;
   const defaultVersion = getDefaultBootVersion(input.survey, node.address) ?? version;
+  const configDigest = getLastValue(getNodeSurvey(input.survey, node.address).configuration)?.digest;
   return {
     version,
+    ...(configDigest && { configDigest }),
     ...(defaultVersion !== version && { defaultVersion }),
     bootId,
     bootMarker: getBootMarker(node),

@@ -87,10 +87,14 @@ export function describeRunTask(task: RunTitleInput): string {
   return `${noun === 'upgrade' ? 'an' : 'a'} ${noun} of ${target}${task.step ? ` to ${task.step.to}` : ''}`;
 }
 
-/** A run is counted in steps if a node has several or the tasks differ. Otherwise it is counted in nodes. */
+/** A run is counted in steps if a node has several or the tasks differ. A downgrade is counted in nodes, however each goes back. */
 export const getRunUnit = (
-  nodes: readonly { readonly address: string; readonly task?: unknown }[],
+  nodes: readonly { readonly address: string; readonly task?: RunTask | RunAction | undefined }[],
 ): 'node' | 'step' => {
   const isEachOnce = new Set(nodes.map(({ address }) => address)).size === nodes.length;
-  return isEachOnce && nodes.every(({ task }) => task === nodes[0]?.task) ? 'node' : 'step';
+  const isDowngradeStep = (task: RunTask | RunAction = 'upgrade'): boolean =>
+    ['upgrade', 'rollback'].includes(typeof task === 'string' ? task : task.kind);
+  const isAlike =
+    nodes.every(({ task }) => task === nodes[0]?.task) || nodes.every(({ task }) => isDowngradeStep(task));
+  return isEachOnce && isAlike ? 'node' : 'step';
 };

@@ -1,18 +1,9 @@
 import { getAppName } from '../apps/summary.ts';
-import { kubectlLine, talosctlLine } from '../command-line.ts';
+import { kubectlLine } from '../command-line.ts';
 import { formatNameList, joinFirst } from '../count-text.ts';
-import { keyLabel } from '../custom-keys.ts';
-import { stepDefinitionByKind } from './kinds.ts';
-import {
-  findEarlierRollback,
-  isEmptied,
-  listBlamedNodes,
-  listBlamedSteps,
-  listBlamedUpgradedBefore,
-  type PlacedStep,
-  planMoveBack,
-} from './move-back.ts';
+import { isEmptied, listBlamedNodes, listBlamedSteps, planMoveBack } from './move-back.ts';
 import type { RunNodeRef, RunState } from './types.ts';
+import { forecastMoveBack } from './way-back.ts';
 
 const maxNames = 3;
 
@@ -23,42 +14,22 @@ export const formatBlamedNodes = (state: RunState): string => formatNodes(listBl
 export const describeUncordonFirst = ({ name }: RunNodeRef): string =>
   `no further node goes down while ${name} is cordoned`;
 
-/** Whether the node can be rolled back, but not with a choice of this run. */
-const needsRollbackAdvice = (state: RunState, step: PlacedStep): boolean =>
-  step.at !== state.at &&
-  findEarlierRollback(state)?.at !== step.at &&
-  stepDefinitionByKind[step.task.kind].canRollBack?.({ ...state, at: step.at }, step) === true;
-
-function describeBlamedNode(state: RunState, node: RunNodeRef, canRollBack: boolean): readonly string[] {
-  const rollback = canRollBack
-    ? [
-        `To roll ${node.name} back, abort; then choose it and press ${keyLabel('rollback', 'Z')}, or run without checks: ${talosctlLine('-n', node.address, 'rollback')}`,
-      ]
-    : [];
-  // The run's own choices are enough for the current node.
-  if (node.address === state.plan.nodes[state.at]?.address && state.step?.action === 'rollback') return [];
-  if (isEmptied(state, node))
-    return [
-      `${node.name} stays cordoned, and no other node goes down meanwhile. If you fix it without a rollback, run: ${kubectlLine('uncordon', node.name)}`,
-      ...rollback,
-    ];
-  return node.address === state.plan.nodes[state.at]?.address ? [] : rollback;
-}
-
-/** Says what the run's own choices cannot do about the nodes that have stopped it. */
+/** Says how to lift the cordon of a move without a rollback. After a rollback, the run lifts it. */
 export const describeBlame = (state: RunState): readonly string[] =>
-  [
-    ...listBlamedUpgradedBefore(state).map((node) =>
-      describeBlamedNode(state, node, node.role === 'worker' || state.plan.etcdMinor === 'same'),
-    ),
-    ...listBlamedSteps(state).map((step) => describeBlamedNode(state, step.node, needsRollbackAdvice(state, step))),
-  ]
+  listBlamedNodes(state)
+    .filter((node) => isEmptied(state, node))
+    .filter(({ address }) => address !== state.plan.nodes[state.at]?.address || state.step?.action !== 'rollback')
     .slice(0, maxNames)
-    .flat();
+    .map(
+      ({ name }) =>
+        `${name} stays cordoned, and no other node goes down meanwhile. If you fix it without a rollback, run: ${kubectlLine('uncordon', name)}`,
+    );
 
 export function describeMoveBack(state: RunState): string {
   const from = planMoveBack(state)?.from;
-  return `Drains ${from ? formatNodes(from) : 'the upgraded node'}, so that old nodes take the pods.`;
+  const { leaves } = forecastMoveBack(state);
+  const limit = leaves.length > 0 ? ` That does not help ${joinFirst(leaves, maxNames)}, which cannot move.` : '';
+  return `Drains ${from ? formatNodes(from) : 'the upgraded node'}, so that old nodes take the pods.${limit}`;
 }
 
 /** What the confirmation shows. */
@@ -81,12 +52,7 @@ export function listMoveBackEffects(state: RunState): readonly string[] {
         )}. If it works there, it keeps running.`
       : 'A pod that cannot move keeps running if it works.',
     ...(others.length > 0
-      ? [
-          `Pods may also land on other upgraded nodes: ${joinFirst(
-            others.map(({ name }) => name),
-            maxNames,
-          )}.`,
-        ]
+      ? [`Cordons ${formatNodes(others)} meanwhile, so that no pod moves to an upgraded node.`]
       : []),
   ];
 }

@@ -4,9 +4,8 @@ import type { Placement } from '../forecast/placement.ts';
 import { type Difference, getOverallVerdict, listDecisiveDifferences } from '../judge/findings.ts';
 import { listHealthProblems } from './health.ts';
 import type { CurrentStep } from './kinds/kind.ts';
-import { stepDefinitionByKind } from './kinds.ts';
 import { getLeftoverCordons } from './leftovers.ts';
-import { getCurrentStep, goToNextPhase, haltForUser, withNodeState } from './transitions.ts';
+import { getCurrentStep, haltForUser } from './transitions.ts';
 import type { RunNodeRef, RunPlanNode, RunState, RunTransition } from './types.ts';
 
 export interface PlacedStep extends CurrentStep {
@@ -14,7 +13,7 @@ export interface PlacedStep extends CurrentStep {
 }
 
 /** One step for each node: its upgrade, or else its first. */
-function listNodeSteps(state: RunState): readonly PlacedStep[] {
+export function listNodeSteps(state: RunState): readonly PlacedStep[] {
   const steps = new Map<string, PlacedStep>();
   for (const at of state.plan.nodes.keys()) {
     const step = getCurrentStep({ plan: state.plan, nodes: state.nodes, at });
@@ -96,7 +95,7 @@ export interface PodMove {
   readonly from: readonly RunNodeRef[];
   /** The old nodes that the run has cordoned. */
   readonly uncordon: readonly RunPlanNode[];
-  /** The other upgraded nodes, on which the pods might fail as well. */
+  /** The other upgraded nodes. The pods might fail there as well, so they are cordoned during the move. */
   readonly others: readonly RunNodeRef[];
 }
 
@@ -149,10 +148,10 @@ export function listPodsToKeep(placement: Placement, node: string): readonly str
 }
 
 /** The cordons count as set from here on, because the program may be killed at any moment. */
-export function beginMoveBack(state: RunState): RunTransition {
+export function beginMoveBack(state: RunState, avoided: readonly string[] = []): RunTransition {
   const ticket = state.ticket + 1;
   const from = planMoveBack(state)?.from.map(({ address }) => address) ?? [];
-  const emptied = [...new Set([...(state.emptied ?? []), ...from])];
+  const emptied = [...new Set([...(state.emptied ?? []), ...from, ...avoided])];
   return {
     state: { ...state, phase: 'between', ticket, reasons: [], isMovingBack: true, emptied },
     effects: [{ type: 'move back', ticket }],
@@ -193,30 +192,6 @@ export function listNodesToUncordonFirst(state: RunState): readonly RunNodeRef[]
   return [...(state.plan.upgradedBefore ?? []), ...listNodeSteps(state).map(({ node }) => node)].filter(
     (node) => isEmptied(state, node) && node.address !== turn?.node.address,
   );
-}
-
-/** The finished node that has stopped the run, if it can be rolled back and the current one is untouched. */
-export function findEarlierRollback(state: RunState): PlacedStep | undefined {
-  if (!['failed', 'paused'].includes(state.phase) || getCurrentStep(state)?.nodeState.starts !== 0) return undefined;
-  return listBlamedSteps(state).findLast(
-    (step) =>
-      step.nodeState.state === 'done' &&
-      stepDefinitionByKind[step.task.kind].canRollBack?.({ ...state, at: step.at }, step),
-  );
-}
-
-/** Makes that node the current one again, so that its rollback has the usual check, question and guards. */
-export function returnForRollback(state: RunState): RunTransition {
-  const { at } = findEarlierRollback(state) ?? state;
-  const back = withNodeState({ ...withNodeState(state, { state: 'waiting' }), at }, { state: 'failed' });
-  return goToNextPhase({
-    ...back,
-    step: null,
-    action: 'rollback',
-    isGatePassed: true,
-    comparison: undefined,
-    failedDrain: undefined,
-  });
 }
 
 /** The run has returned to a node for its rollback, which has not been started. */

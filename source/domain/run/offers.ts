@@ -1,9 +1,11 @@
 import { isRolledBackByUser } from './choice-rules.ts';
 import { describeRunChoice, listAvailableChoices } from './choices.ts';
-import { listBlamedSteps, listStoppingDifferences } from './move-back.ts';
+import { listBlamedNodes, listStoppingDifferences } from './move-back.ts';
 import type { ReportedProgress } from './progress.ts';
 import { getCurrentStep } from './transitions.ts';
 import type { NodeCondition, RunState, RunUserChoice } from './types.ts';
+import { forecastMoveBack, isWayBackUnfinished, listFaults } from './way-back.ts';
+import { getGoBackCommand } from './way-back-text.ts';
 
 /** `continue` ends a pause. */
 export type OfferedChoice = RunUserChoice | 'continue';
@@ -19,18 +21,6 @@ export interface Offer {
 
 const maxOffersInSight = 3;
 
-/** Whether the blamed nodes have failing workloads, and none of them can run on another node. */
-function areFailingPodsTied(state: RunState): boolean {
-  const forecast = listBlamedSteps(state).flatMap(({ nodeState }) => nodeState.before?.forecast ?? []);
-  const listPods = (key: string) => forecast.flatMap((one) => (one.key === key ? one.pods : []));
-  const failing = (state.comparison?.differences ?? [])
-    .filter(({ verdict, failsOn }) => verdict !== 'fine' && failsOn)
-    // A difference may also be about something else than a workload.
-    .filter(({ key }) => state.workloadBaseline?.[key] !== undefined || listPods(key).length > 0)
-    .map(({ key }) => listPods(key));
-  return failing.length > 0 && failing.every((pods) => pods.length > 0 && pods.every(({ fate }) => fate === 'stays'));
-}
-
 const remediesByCondition: Partial<Readonly<Record<NodeCondition, RunUserChoice>>> = {
   'left cordoned': 'uncordon',
   'not as planned': 'rollback',
@@ -40,13 +30,25 @@ const remediesByCondition: Partial<Readonly<Record<NodeCondition, RunUserChoice>
   upgraded: 'rollback',
 };
 
+/** Something that worked fails since nodes run the new version, so going on is never the advice. */
+const isVersionSuspect = (state: RunState): boolean => listFaults(state).length > 0 && getGoBackCommand(state) !== null;
+
+/** Moving pods is quicker than a rollback, so it comes first if it restores everything that fails. */
+function listWaysBack(state: RunState): readonly OfferedChoice[] {
+  if (listFaults(state).length === 0 && listBlamedNodes(state).length === 0) return [];
+  const { restores, leaves } = forecastMoveBack(state);
+  const isKnownBroken = listFaults(state).length > 0 || Boolean(state.emptied?.length);
+  if (leaves.length === 0 && !state.emptied?.length) return isKnownBroken ? ['move back', 'rollback'] : ['move back'];
+  return restores ? ['rollback', 'move back'] : ['rollback'];
+}
+
 /** What may help, best first. Accepting, overriding and skipping are never among them. */
 function listRemedies(state: RunState): readonly OfferedChoice[] {
   const turn = getCurrentStep(state);
   if (!turn) return [];
   // A retry would bring back what the user has just rejected.
   if (isRolledBackByUser(state, turn) || (state.step?.isRevertChosen && turn.nodeState.condition === 'reverted'))
-    return ['uncordon', 'reboot', 'abort'];
+    return ['uncordon', ...(isWayBackUnfinished(state) ? (['rollback'] as const) : []), 'reboot', 'abort'];
   const { condition } = turn.nodeState;
   // Waiting has not helped a node that is worse, so checking it again is unlikely to.
   const isWorse = condition === 'not well' && listStoppingDifferences(state).some(({ verdict }) => verdict === 'worse');
@@ -56,17 +58,13 @@ function listRemedies(state: RunState): readonly OfferedChoice[] {
     ...(own ? [own] : []),
     ...(condition === 'rolled back' ? (['abort'] as const) : []),
   ];
-  // A node that is emptied, or whose pods cannot move, is only mended by a rollback.
-  const needsRollback = areFailingPodsTied(state) || Boolean(state.emptied?.length);
-  const waysBack: readonly OfferedChoice[] = needsRollback
-    ? ['rollback earlier', 'rollback', ...(areFailingPodsTied(state) ? [] : (['move back'] as const)), ...ownRemedies]
-    : ['move back', 'rollback earlier', ...ownRemedies];
-  return [...waysBack, 'reboot', 'watch', 'retry', 'continue'];
+  const waysBack = listWaysBack(state);
+  if (!isVersionSuspect(state)) return [...waysBack, ...ownRemedies, 'reboot', 'watch', 'retry', 'continue'];
+  return [...waysBack, ...ownRemedies.filter((one) => one !== 'retry'), 'reboot', 'watch', 'abort'];
 }
 
 /** After the recommendation, a way back comes before a way forward, and both before the end of the run. */
 const orderOfOthers: readonly OfferedChoice[] = [
-  'rollback earlier',
   'rollback',
   'continue',
   'uncordon',

@@ -7,13 +7,14 @@ import { describeOutages, type EvidenceRow, listEvidenceRows, type RunEvidence }
 import { getActionParticiple, getRunUnit } from './kinds.ts';
 import { describeRunLeftovers } from './leftovers.ts';
 import { describeNodeFault, isAboutPods, isBackAtVerifiedNode, isBlameElsewhere } from './move-back.ts';
+import type { NodeMilestoneTimes } from './node-steps.ts';
 import { listOffers, type Offer } from './offers.ts';
 import type { ReportedProgress } from './progress.ts';
 import { describeRunNode, describeRunPhase } from './run-text.ts';
 import type { Statement } from './statement.ts';
 import { describeStop, hasOwnFault, type RunStop } from './stop-text.ts';
 import { getCurrentStep, hasRunSucceeded } from './transitions.ts';
-import type { RunNodeRef, RunState } from './types.ts';
+import type { RunNodeRef, RunNodeState, RunState } from './types.ts';
 
 // Answers the user's questions about a run: how far is it, is it going well, what broke, and what should I do?
 // The screen, `--plain`, the summary and the report all print this.
@@ -21,6 +22,8 @@ import type { RunNodeRef, RunState } from './types.ts';
 export interface RunFacts extends RunTimes {
   /** What talosctl has reported in the current step. */
   readonly reported: ReportedProgress | null;
+  /** When the last attempt had its verdict. */
+  readonly milestones?: Pick<NodeMilestoneTimes, 'verifiedAt'> | null;
   readonly evidence?: RunEvidence | undefined;
   /** False until the user has confirmed something in this program. A resumed run asks again first. */
   readonly isUserPresent?: boolean | undefined;
@@ -72,12 +75,18 @@ function describeRow(state: RunState, ahead: number): string | null {
   return `${pluralize(ahead, state.row ? 'more worker' : 'more node')} ${ahead === 1 ? 'follows' : 'follow'} without a question`;
 }
 
+/** Only the way back leaves a step that has failed. */
+function getOtherStepMark({ state, condition }: RunNodeState): NodeMark {
+  if (state !== 'failed') return 'waiting';
+  return condition === 'rolled back' ? 'rolled back' : 'doubtful';
+}
+
 function getStepMark(state: RunState, at: number, isStopChosen: boolean): NodeMark {
   const turn = getCurrentStep({ plan: state.plan, nodes: state.nodes, at });
   if (!turn) return 'waiting';
   const own = turn.nodeState;
   if (own.state === 'done' || own.state === 'skipped') return own.state;
-  if (at !== state.at) return 'waiting';
+  if (at !== state.at) return getOtherStepMark(own);
   const isOver = state.phase === 'ended';
   if (own.starts === 0) return isOver || isBlameElsewhere(state) ? 'waiting' : 'current';
   if (own.state !== 'failed') return 'current';
@@ -154,7 +163,7 @@ function describeEnd(state: RunState): Statement {
 /** @param now - in ms since the epoch */
 export function buildRunOverview(facts: RunFacts, now: number): RunOverview {
   const { state, reported, evidence } = facts;
-  const stop = describeStop(state, reported);
+  const stop = describeStop(state, reported, facts.milestones?.verifiedAt);
   const ahead = countUnaskedSteps(state, facts.isUserPresent !== false);
   const nodes = listNodeOverviews(facts, stop, ahead);
   return {

@@ -8,6 +8,8 @@ import type { NodePlan, PlanInput, TalosUpgradeStep, UpgradePlan } from '../pref
 import type { PlanSurvey } from '../preflight/survey.ts';
 import { findRelease, type ReleaseTable } from '../releases.ts';
 import { applyExtensionEdits } from '../schematic-change.ts';
+import { listFailingSinceUpgrade } from '../upgrade/going-back.ts';
+import { isDowngrade } from '../upgrade/path.ts';
 import { findChangedParts, isKubernetesDowngrade, withoutTagVariant } from '../upgrade-k8s/images.ts';
 import { type KubernetesPart, kubernetesParts } from '../upgrade-k8s/pods.ts';
 import { compareVersions } from '../versions.ts';
@@ -48,20 +50,22 @@ export function buildUpgradeRunPlan(plan: UpgradePlan, input: PlanInput, options
     controlPlanesStaying: plan.nodes.filter((node) => isStayingOnOldEtcd(node, step)).length,
     afterwards: [],
     baseline: buildProblemBaseline(input),
+    ...(isDowngrade(step) && { failing: listFailingSinceUpgrade(input) }),
     ...buildStoragePlan(input),
   };
 }
 
 function toRunNode({ image, command, from, to, ...node }: NodePlan, input: PlanInput): RunPlanNode | null {
-  if (!image?.image || !command || from === null || to === null) return null;
-  const { address, name, role, confirmation } = node;
+  if (!command || from === null || to === null) return null;
+  const { address, name, role, confirmation, isRollback } = node;
+  const about = { address, name, identity: findNodeIdentity(address, input), role, fromVersion: from, toVersion: to };
+  if (isRollback) {
+    const task = { kind: 'rollback', overrides: [] } as const;
+    return { ...about, image: null, schematic: null, extensions: [], command, confirmation, task };
+  }
+  if (!image?.image) return null;
   return {
-    address,
-    name,
-    identity: findNodeIdentity(address, input),
-    role,
-    fromVersion: from,
-    toVersion: to,
+    ...about,
     image: image.image,
     schematic: image.schematicAfter,
     extensions: ['kept', 'changed'].includes(image.extensionsAfter)

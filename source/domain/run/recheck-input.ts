@@ -3,6 +3,7 @@ import type { CheckId } from '../preflight/check-list.ts';
 import type { PlanInput, UpgradeOverride } from '../preflight/plan.ts';
 import type { PlanSurvey } from '../preflight/survey.ts';
 import { getBootTime, maxBootDurationMs } from '../transitions.ts';
+import { isDowngrade } from '../upgrade/path.ts';
 import { mapLoaded, uncordonInReport, withoutCordon } from './cordons.ts';
 import type { CurrentStep } from './kinds/kind.ts';
 import { getLeftoverCordons } from './leftovers.ts';
@@ -52,6 +53,7 @@ export function narrowInputToNode(run: RunState, turn: CurrentStep, input: PlanI
       sequence: [node.address],
       leftOut: others.map(({ address }) => address),
       canary: null,
+      ...(isDowngrade(step) && turn.task.kind === 'upgrade' && { isInstalling: true }),
       overrides: [
         ...choices.overrides.map((one) => (isMovingOverride(one) ? { ...one, address: node.address } : one)),
         ...repairs,

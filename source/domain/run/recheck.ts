@@ -9,6 +9,7 @@ import { type KeyedWarning, makeKeyedWarning } from '../preflight/warning-keys.t
 import { buildUpgradePlan } from '../upgrade/make-plan.ts';
 import { compareVersions } from '../versions.ts';
 import { captureStateBefore, getCordonState } from './cordons.ts';
+import { isRollbackOfDowngrade } from './downgrade.ts';
 import { listNodesTakenDown } from './etcd.ts';
 import { listServiceBlockers } from './final-check.ts';
 import { isDownAfterTask, isPowerTask } from './kinds.ts';
@@ -35,10 +36,12 @@ export function recheckStep(
   const input = withoutStorageBlockers(run, cluster);
   const turn = getCurrentStep(run);
   if (!turn) throw new RangeError('every step is over');
-  if (isPowerTask(turn.task)) return recheckPower({ ...turn, run, input, bootId }, turn.task, action);
+  // A rollback that is part of a downgrade has the checks of its plan.
+  if (isPowerTask(turn.task) && !isRollbackOfDowngrade(turn.node))
+    return recheckPower({ ...turn, run, input, bootId }, turn.task, action);
   const plan = buildUpgradePlan(narrowInputToNode(run, turn, input));
   const context: RecheckContext = { ...turn, run, input, plan, bootId };
-  if (action === 'upgrade') return recheckUpgrade(context);
+  if (action === turn.task.kind) return recheckUpgrade(context);
   // An upgrade can only be repaired by a reboot or a rollback.
   if (action === 'reboot' || action === 'rollback') return recheckRestart(context, action);
   throw new RangeError(`${action} is not part of an upgrade`);
@@ -224,7 +227,7 @@ function withRetryWaivers({ run, node, plan }: RecheckContext): readonly Check[]
 const replanRemedy = 'abort the run and make a new plan';
 
 /** Lists what differs from the plan that the run started with. */
-function findPlanMismatches({ node, nodeState }: RecheckContext, planned: NodePlan): readonly string[] {
+function findPlanMismatches({ node, nodeState, task }: RecheckContext, planned: NodePlan): readonly string[] {
   const { name, fromVersion, toVersion } = node;
   const { part, from, to, image } = planned;
   if (part === 'at target') return [`${name} is already at the target`];
@@ -235,6 +238,8 @@ function findPlanMismatches({ node, nodeState }: RecheckContext, planned: NodePl
   if (part !== 'upgrade') return [`unknown what ${name} runs`];
   const isChanged = nodeState.starts === 0 && from !== fromVersion;
   const isOtherPath = to !== null && to !== toVersion;
+  if (task.kind === 'rollback' && !planned.isRollback)
+    return [`it is no longer certain that ${name} can boot ${toVersion} from its disk; ${replanRemedy}`];
   const isOtherImage = !isOtherPath && image?.image && image.image !== node.image;
   return [
     ...(isChanged ? [`${name} runs ${from}, not ${fromVersion} as at the start of the run; ${replanRemedy}`] : []),

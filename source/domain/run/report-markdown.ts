@@ -79,6 +79,7 @@ function summaryLines(report: RunReport): readonly string[] {
     `# ${escapeText(title)}, ${ending}`,
     '',
     ...bulletLines([
+      ...(report.wayBack ? [`After going back, ${escapeText(report.wayBack.text)}`] : []),
       ...describeDamage(report, Number.POSITIVE_INFINITY).map(escapeText),
       `Outcome: ${ending}, ${formatCountOfTotal(done, nodes.length, unit)} ${unit === 'step' ? 'done' : infoByAction[task].participle} and verified`,
     ]),

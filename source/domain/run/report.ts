@@ -1,4 +1,5 @@
 import { talosTuiLine } from '../command-line.ts';
+import { toWorkloadSubject } from '../judge/findings.ts';
 import { listStageCommands } from '../upgrade-k8s/path.ts';
 import type { KubernetesPart } from '../upgrade-k8s/pods.ts';
 import { listBreakages } from './breakage.ts';
@@ -17,6 +18,7 @@ import type {
   RunSnapshot,
   RunState,
 } from './types.ts';
+import { assessDowngrade, assessRollback, getGoBackCommand, type WayBackResult } from './way-back-text.ts';
 
 /** The installer image in a node's configuration, with the document that sets it. */
 export interface InstallImage {
@@ -157,6 +159,8 @@ export interface ReportNode {
   /** Null unless the step is an upgrade. */
   readonly image: string | null;
   readonly schematic: string | null;
+  /** What going back needs to know of a node that was upgraded. */
+  readonly before?: { readonly schematic: string | null; readonly configDigest?: string | undefined };
   readonly state: RunNodeState['state'];
   readonly condition: NodeCondition;
   readonly reasons: readonly string[];
@@ -197,6 +201,10 @@ export interface RunReport {
   readonly accepted: readonly string[];
   /** What stopped a run that ended early, even if it has healed since. */
   readonly broke?: readonly string[];
+  /** What going back has shown, if something had broken. */
+  readonly wayBack?: WayBackResult;
+  /** The workloads that were ready before a Talos upgrade. */
+  readonly working?: readonly string[];
   /** The workloads that went down, or had a pod on a node that did. Missing if none was watched. */
   readonly downtime?: readonly Downtime[];
   /** The decisions and disturbances, oldest first. */
@@ -261,6 +269,10 @@ function toReportNode(
     versionAfter: getVersionAfterStep(node, own),
     image: node.image,
     schematic: node.schematic,
+    ...(node.image !== null &&
+      own.before?.version === node.fromVersion && {
+        before: { schematic: own.before.schematic, configDigest: own.before.configDigest },
+      }),
     state: own.state,
     condition: own.condition,
     reasons: own.reasons,
@@ -287,8 +299,10 @@ export function describeNextUpgradeStep(state: RunState): string | null {
     : `This was one step on the path to ${version}. For the next one, run: ${talosTuiLine('upgrade', '--to', version)}`;
 }
 
-/** Says how to return to the previous Kubernetes patch version, if known, in case the new one turns out bad later. */
+/** Says how to return to the previous Talos version or Kubernetes patch, if known, in case the new one turns out bad later. */
 export function describeDowngradeOption({ plan, nodes }: Pick<RunState, 'plan' | 'nodes'>): readonly string[] {
+  const talos = getGoBackCommand({ plan, nodes });
+  if (talos) return [`To go back to ${talos.version}, run: ${talos.line}`];
   const { from, to } = getKubeUpgrade(plan.task) ?? {};
   const isUsed = nodes.some(({ state }) => state === 'done');
   return from && isUsed
@@ -309,6 +323,11 @@ function listFollowUpSteps(state: RunState): readonly string[] {
   return plan.afterwards.flatMap(({ address, words }) => (isLeft(address) ? [words] : []));
 }
 
+const listWorkingWorkloads = (baseline: RunState['workloadBaseline'] = {}): readonly string[] =>
+  Object.entries(baseline).flatMap(([key, ready]) =>
+    ready > 0 && toWorkloadSubject(key).kind === 'workload' ? key : [],
+  );
+
 export function buildRunReport(input: ReportInput): RunReport {
   const { state, journal, startedAt, endedAt, entries, installImages, alsoLeft } = input;
   const { plan, finalProblems: problems = [] } = state;
@@ -318,6 +337,9 @@ export function buildRunReport(input: ReportInput): RunReport {
     (one, index) => (one.state === 'done' && one.condition !== 'rolled back' && turns[index]?.endedAt) || 0,
   );
   const broke = listBreakages(state, entries, Math.max(0, ...verified));
+  const wayBack =
+    assessRollback(state, turns[state.at]?.endedAt ?? null) ?? assessDowngrade(state, endedAt - startedAt);
+  const working = plan.step ? listWorkingWorkloads(state.workloadBaseline) : [];
   return {
     version: 1,
     outcome:
@@ -345,9 +367,16 @@ export function buildRunReport(input: ReportInput): RunReport {
     ...toReportComparison(state.comparison),
     accepted: describeAccepted(state),
     ...(broke.length > 0 && { broke }),
+    ...(wayBack && { wayBack }),
+    ...(working.length > 0 && { working }),
     ...(downtime.length > 0 && { downtime }),
     incidents: incidents.map(({ at, words }) => ({ at: toIso(at), words })),
-    left: [...describeRunLeftovers(state), ...alsoLeft, ...listFollowUpSteps(state), ...describeDowngradeOption(state)],
+    left: [
+      ...describeRunLeftovers(state),
+      ...alsoLeft,
+      ...listFollowUpSteps(state),
+      ...(plan.step ? [] : describeDowngradeOption(state)),
+    ],
     installImages: findStaleInstallImages(state, installImages),
     next: describeNextUpgradeStep(state),
   };

@@ -6,7 +6,7 @@ import type { CurrentStep } from './kinds/kind.ts';
 import { stepDefinitionByKind } from './kinds.ts';
 import { isAwaitingLease } from './lease.ts';
 import { describeRunLeftovers } from './leftovers.ts';
-import { beginMoveBack, endMoveBack, isBackAtVerifiedNode, returnForRollback, withoutEmptied } from './move-back.ts';
+import { beginMoveBack, endMoveBack, isBackAtVerifiedNode, withoutEmptied } from './move-back.ts';
 import { withHealedBlockers, withoutOverrides } from './overrides.ts';
 import { advanceStep, stopWaitingForNode } from './step.ts';
 import {
@@ -37,10 +37,16 @@ import type {
   RunUserChoice,
   StorageWaitState,
 } from './types.ts';
+import { beginWayBack } from './way-back.ts';
 import { withRowReviewed } from './worker-row.ts';
 
 const retryStep = (state: RunState, turn: CurrentStep): RunTransition =>
-  goToNextPhase({ ...state, action: turn.task.kind, ...(state.failedDrain && { failedDrain: undefined }) });
+  goToNextPhase({
+    ...state,
+    action: turn.task.kind,
+    ...(state.failedDrain && { failedDrain: undefined }),
+    ...(state.wayBack && { wayBack: undefined }),
+  });
 
 /** Applies an event from a journal. Older ones may hold a retry after an installation, which is no longer offered. */
 export function replayRunEvent(state: RunState, event: RunEvent): RunTransition {
@@ -50,15 +56,16 @@ export function replayRunEvent(state: RunState, event: RunEvent): RunTransition 
 }
 
 /** A choice that is not currently offered is ignored. */
-function handleChoice(state: RunState, { address, choice }: RunEventOfType<'chosen'>): RunTransition {
+function handleChoice(state: RunState, { address, choice, wayBack, avoided }: RunEventOfType<'chosen'>): RunTransition {
   const turn = getCurrentStep(state);
   if (!turn || turn.node.address !== address || !listAvailableChoices(state).includes(choice))
     return withoutEffects(state);
   switch (choice) {
     case 'retry':
       return retryStep(state, turn);
-    case 'reboot':
     case 'rollback':
+      return beginWayBack(state, wayBack);
+    case 'reboot':
     case 'keep':
       return goToNextPhase({ ...state, action: choice });
     case 'revert':
@@ -77,15 +84,13 @@ function handleChoice(state: RunState, { address, choice }: RunEventOfType<'chos
     case 'accept all':
       return acceptDifferences(state, choice === 'accept all');
     case 'move back':
-      return beginMoveBack(state);
+      return beginMoveBack(state, avoided);
     case 'skip watch':
       return withoutEffects({ ...state, podWatch: 'done' });
     case 'skip jobs':
       return withoutEffects({ ...state, isAwaitingJobs: false });
     case 'all workers':
       return withoutEffects({ ...state, row: state.pendingConfirmation ?? undefined });
-    case 'rollback earlier':
-      return returnForRollback(state);
     case 'skip':
       return moveToNextStep(state, { state: isBackAtVerifiedNode(state) ? 'done' : 'skipped' });
     case 'abort':

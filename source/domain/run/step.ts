@@ -2,7 +2,7 @@ import { shouldDrainForStep } from '../upgrade-k8s/images.ts';
 import { createPendingVerdict, hasRebooted, isLeftCordoned, isSuccessfulExit } from './health.ts';
 import type { CurrentStep } from './kinds/kind.ts';
 import { stepDefinitionByKind } from './kinds.ts';
-import { withoutEmptied } from './move-back.ts';
+import { isEmptied, withoutEmptied } from './move-back.ts';
 import {
   failCurrentNode,
   getCurrentStep,
@@ -23,6 +23,7 @@ import type {
   StepAttempt,
   StepVerdict,
 } from './types.ts';
+import { continueWayBack } from './way-back.ts';
 
 /** The current node with its latest attempt. Events of earlier attempts are ignored. */
 interface ActiveStep extends CurrentStep {
@@ -125,10 +126,9 @@ const withObservedComparison = (state: RunState, { workloads }: NodeObservation)
   workloads?.comparison ? { ...state, comparison: workloads.comparison } : state;
 
 function handleObservation(state: RunState, observation: NodeObservation, current: ActiveStep): RunTransition {
-  const { task, nodeState, step } = current;
+  const { nodeState, step } = current;
   const verdict = getCurrentVerdict(current, observation);
   const { condition, reasons, needsReboot } = verdict;
-  const isDone = condition === stepDefinitionByKind[task.kind].wanted;
   // If somebody else applies a configuration, the trial's timer stops, so the trial never reverts.
   const isEndless = nodeState.before?.configuration && condition === 'not as planned' && step.end !== null;
   const noted = withTrialFailureReasons(current, observation);
@@ -142,7 +142,23 @@ function handleObservation(state: RunState, observation: NodeObservation, curren
     needsReboot,
     ...(condition === 'installed, not rebooted' && { installed: 'yes' }),
   });
-  if (state.phase === 'failed') return withoutEffects(next);
+  if (state.phase === 'failed') return withoutEffects(withLateRecovery(next, nodeState.condition));
+  return (
+    (isRolledBack(current, observation) && continueWayBack(next)) ||
+    concludeObservation(next, current, verdict, observation)
+  );
+}
+
+/** @param current - the step as it was before the observation */
+function concludeObservation(
+  next: RunState,
+  current: ActiveStep,
+  verdict: StepVerdict,
+  observation: NodeObservation,
+): RunTransition {
+  const { task, step } = current;
+  const { condition } = verdict;
+  const isDone = condition === stepDefinitionByKind[task.kind].wanted;
   if (isDone && step.end !== null) return moveToNextStep(next, buildDoneNodeState(step));
   const follows = stepDefinitionByKind[task.kind].follows?.(condition, step) ?? null;
   if (follows !== null) return goToNextPhase({ ...next, action: follows });
@@ -150,14 +166,35 @@ function handleObservation(state: RunState, observation: NodeObservation, curren
   // After a drain without a reboot, the step fails only once uncordoned, because a CLI command exits on failure.
   const isDrainWasted = isDrainedWithoutReboot(current, verdict, observation);
   if (!isDone && verdict.isFinal && !isDrainWasted) return withoutEffects(failCurrentNode(next));
-  return { state: next, effects: getObservationEffects(current, verdict, observation) };
+  return { state: next, effects: getObservationEffects(next, current, verdict, observation) };
 }
 
-function getObservationEffects(current: ActiveStep, verdict: StepVerdict, now: NodeObservation): readonly RunEffect[] {
+/** Whether the node itself is well after its rollback, whatever its pods do. */
+function isRolledBack(current: ActiveStep, now: NodeObservation): boolean {
+  const { step } = current;
+  return step.action === 'rollback' && step.end !== null && assessStep(current, now).condition === 'rolled back';
+}
+
+/** The step has ended before things recovered, so its times do not say how long they were broken. */
+function withLateRecovery(state: RunState, before: NodeCondition): RunState {
+  const { wayBack } = state;
+  const hasRecovered = before !== 'rolled back' && getCurrentStep(state)?.nodeState.condition === 'rolled back';
+  return wayBack && hasRecovered ? { ...state, wayBack: { ...wayBack, since: undefined } } : state;
+}
+
+function getObservationEffects(
+  state: RunState,
+  current: ActiveStep,
+  verdict: StepVerdict,
+  now: NodeObservation,
+): readonly RunEffect[] {
   const { node, nodeState, step } = current;
   const hasChanged = nodeState.observation === null || nodeState.condition !== verdict.condition;
   if (!hasChanged) return getRestoreCordonEffects(current, now);
-  const isOurCordon = isDrainedWithoutReboot(current, verdict, now) || isCordonFromOwnDrain(current, verdict.condition);
+  const isOurCordon =
+    isDrainedWithoutReboot(current, verdict, now) ||
+    isCordonFromOwnDrain(current, verdict.condition) ||
+    (verdict.condition === 'left cordoned' && isCordonFromFailedUpgrade(state, current));
   return [
     ...getGracePeriodEffects(current, verdict, now),
     ...(isOurCordon ? [{ type: 'uncordon' as const, address: node.address, ticket: step.ticket }] : []),
@@ -168,6 +205,12 @@ function getObservationEffects(current: ActiveStep, verdict: StepVerdict, now: N
 const isCordonFromOwnDrain = ({ task, nodeState }: ActiveStep, condition: NodeCondition): boolean =>
   condition === 'left cordoned' &&
   (shouldDrainForStep(getKubeUpgrade(task)) || nodeState.before?.isDrainedFirst === true);
+
+/** A node that was verified had no cordon then, so a later one is an administrator's, unless its pods were moved back. */
+function isCordonFromFailedUpgrade(state: RunState, { node, step }: ActiveStep): boolean {
+  if (state.plan.step === null || step.action !== 'rollback') return false;
+  return isEmptied(state, node) || step.prior.node.condition !== 'upgraded';
+}
 
 /** Whether the run cordoned the node but talosctl failed before the reboot, e.g. during the installation. */
 function isDrainedWithoutReboot(current: ActiveStep, verdict: StepVerdict, now: NodeObservation): boolean {

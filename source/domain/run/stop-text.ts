@@ -22,6 +22,7 @@ import { type Statement, toStatements } from './statement.ts';
 import { getCurrentStep } from './transitions.ts';
 import { adviseOnUntried, isStoppedAsUntried } from './tried.ts';
 import type { NodeCondition, RunNodeRef, RunState } from './types.ts';
+import { adviseOnGoingBack, assessRollback } from './way-back-text.ts';
 
 /** Why a run waits for the user. */
 export interface RunStop {
@@ -252,15 +253,37 @@ function describeRunningTalosctl(
     : toStatements('warning', [`talosctl is still running, and may still take ${node.name} down.`]);
 }
 
-/** Returns null unless the run has stopped or is paused. */
-export function describeStop(state: RunState, reported: ReportedProgress | null): RunStop | null {
+/** Says whether a rollback has cured what stopped the run. Null if it was not meant to, or has no verdict. */
+function describeWayBackEnd(state: RunState, { node }: CurrentStep, endedAt: number | null): StopText | null {
+  const result = state.reasons.length === 0 && assessRollback(state, endedAt);
+  if (!result) return null;
+  const old = node.fromVersion === node.toVersion ? 'the old image' : node.fromVersion;
+  return {
+    headline: { role: result.isLikelyCause ? 'success' : 'problem', text: `Rolled back to ${old}: ${result.text}.` },
+    nodes: [node.name],
+    brief: `${node.name} is rolled back${result.isLikelyCause ? '' : ', but a problem remains'}`,
+    causes: formatDifferences(listCausesFirst(state)),
+  };
+}
+
+/**
+ * Returns null unless the run has stopped or is paused.
+ * @param endedAt - when the current step had its verdict, in ms since the epoch
+ */
+export function describeStop(
+  state: RunState,
+  reported: ReportedProgress | null,
+  endedAt: number | null = null,
+): RunStop | null {
   const turn = getCurrentStep(state);
   if (!turn || (state.phase !== 'failed' && state.phase !== 'paused')) return null;
   const {
     causes = [],
     notes = [],
     ...text
-  } = describeChosenStop(state, turn) ?? describeUnwantedStop(state, turn, reported);
+  } = describeWayBackEnd(state, turn, endedAt) ??
+  describeChosenStop(state, turn) ??
+  describeUnwantedStop(state, turn, reported);
   return {
     ...text,
     causes,
@@ -268,7 +291,7 @@ export function describeStop(state: RunState, reported: ReportedProgress | null)
       ...describeServingPods(state),
       ...notes,
       ...describeRunningTalosctl(state, turn),
-      ...toStatements('advice', [...describeBlame(state), ...adviseOnUntried(state)]),
+      ...toStatements('advice', [...describeBlame(state), ...adviseOnGoingBack(state), ...adviseOnUntried(state)]),
     ],
   };
 }

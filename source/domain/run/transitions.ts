@@ -165,6 +165,7 @@ export function moveToNextStep(state: RunState, patch: Partial<RunNodeState>): R
     isGatePassed: state.isGatePassed && !wasTouched,
     pauseWanted: null,
     ...(state.failedDrain && { failedDrain: undefined }),
+    ...(state.wayBack && { wayBack: undefined }),
   };
   if (!getCurrentStep(next)) {
     const isCheckDue = next.plan.baseline !== undefined && next.nodes.some(({ starts }) => starts > 0);

@@ -8,6 +8,7 @@ import { buildDrainScene } from '../forecast/scene.ts';
 import { isPodWell } from '../judge/compare-workloads.ts';
 import { type Assessment, type Comparison, type RunFinding, toWorkloadSubject } from '../judge/findings.ts';
 import type { WorkloadReading } from '../judge/types.ts';
+import { isDowngrade } from '../upgrade/path.ts';
 import { type ComparisonMoment, getLastMoment, getReturnedName, listNewNodes } from './comparison.ts';
 import { getCurrentStep } from './transitions.ts';
 import type {
@@ -91,7 +92,7 @@ function listFittingWorkloads(placement: Placement, drained: string, targets: re
  */
 export function findTriable(run: RunState, reading: WorkloadReading, drained: string): TriableApplications | undefined {
   const { placement } = reading;
-  if (run.action !== 'upgrade' || !placement) return undefined;
+  if (run.action !== 'upgrade' || !placement || isDowngrade(run.plan.step)) return undefined;
   const names = new Set(listNewNames(run));
   const targets = placement.nodes.filter((node) => names.has(node.name) && isMeantForPods(node));
   const isTried = listApplicationsOn(reading, new Set(targets.map(({ name }) => name))).length > 0;

@@ -27,7 +27,7 @@ export interface RunPlanNode {
   readonly identity: string | null;
   readonly role: NodeRole | null;
   readonly fromVersion: string;
-  /** This equals `fromVersion` unless the step is an upgrade. */
+  /** This equals `fromVersion` unless the run is an upgrade or a downgrade. */
   readonly toVersion: string;
   /** Null unless the step is an upgrade. */
   readonly image: string | null;
@@ -92,6 +92,8 @@ export interface RunPlan {
    * and so no final check, if the run takes the cluster down on purpose or its journal is older than version 5.
    */
   readonly baseline?: readonly string[] | undefined;
+  /** Only in a downgrade: the workloads that worked before the upgrade, and fail now. The final check waits for them. */
+  readonly failing?: readonly string[] | undefined;
 }
 
 interface PlannedStorage {
@@ -169,6 +171,8 @@ export interface StateBeforeStep {
   readonly cordoned: boolean | null;
   /** Null for workers. */
   readonly memberId: string | null;
+  /** The digest of its machine configuration, if that was read. */
+  readonly configDigest?: string | undefined;
   /** Set only if the step applies a configuration. */
   readonly configuration?: ConfigReplacement | undefined;
   /** If true, the run drains the node and waits for its volumes before talosctl starts. */
@@ -334,7 +338,6 @@ export interface StepAttempt {
 /** What only the user can decide, by the words of `--plain` and the journal. `--plain` also numbers them in this order. */
 export const runUserChoices = [
   'move back',
-  'rollback earlier',
   'retry',
   'watch',
   'end talosctl',
@@ -356,6 +359,18 @@ export const runUserChoices = [
 ] as const;
 
 export type RunUserChoice = (typeof runUserChoices)[number];
+
+/** The nodes that a rollback takes back, as indexes of the plan's steps. */
+export interface WayBack {
+  /** The suspects, in order. In the run's state, those after the current node. */
+  readonly steps: readonly number[];
+  /** The other upgraded nodes, which follow only while something still fails. */
+  readonly reserve: readonly number[];
+  /** Whether something had broken, so that the result says something about the version. */
+  readonly hasFault: boolean;
+  /** When that was first seen, in ms since the epoch. */
+  readonly since?: number | undefined;
+}
 
 export type RunPhase =
   /** The run takes the etcd snapshot and pulls images before the first node. */
@@ -435,6 +450,8 @@ export interface RunState {
   readonly untried?: string | undefined;
   /** What a drain has changed, or is about to change, and has not surely undone. */
   readonly temporary?: TemporaryChanges | undefined;
+  /** Set from the choice of a rollback until the user goes on with the upgrade. */
+  readonly wayBack?: WayBack | undefined;
   readonly isMovingBack?: boolean | undefined;
   /** The ticket of the last move back that succeeded. */
   readonly movedBackTicket?: number | undefined;
@@ -533,7 +550,15 @@ export type RunEvent =
   | ({ readonly type: 'trial changed' } & NodeEffectResponse)
   /** The Kubernetes API refused to set or remove a cordon. */
   | ({ readonly type: 'cordon failed'; readonly reason: string } & NodeEffectResponse)
-  | { readonly type: 'chosen'; readonly address: string; readonly choice: RunUserChoice }
+  | {
+      readonly type: 'chosen';
+      readonly address: string;
+      readonly choice: RunUserChoice;
+      /** What a rollback covers. */
+      readonly wayBack?: WayBack | undefined;
+      /** The addresses of the other upgraded nodes, which are cordoned while pods move back. */
+      readonly avoided?: readonly string[] | undefined;
+    }
   /** `uncordoned` has the addresses of the nodes that the move did not get to. */
   | ({
       readonly type: 'moved back';

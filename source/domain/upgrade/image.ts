@@ -158,6 +158,12 @@ function chooseEditedImage(
   };
 }
 
+function choosePreviousImage(running: RunningImage, version: string | null, schematic: string): ImageChoice {
+  const choice = chooseDerivedImage({ ...running, schematic }, version);
+  const notes = ['it gets the schematic that it had before its upgrade', ...choice.notes];
+  return { ...choice, schematicBefore: running.schematic, extensionsAfter: 'unknown', notes };
+}
+
 const setImageRemedy = 'set the image with --image';
 
 function createRefusal(reason: string, remedy: string): ImageRefusal {
@@ -250,12 +256,16 @@ export function chooseImage(input: {
   readonly given: string | null;
   readonly targetVersion: string | null;
   readonly schematics?: UpgradeTarget['schematics'];
+  /** Set if the node goes back to the image that it had before an upgrade. */
+  readonly previousSchematic?: string | null;
 }): ImageChoice {
-  const { node, survey, version, given, targetVersion, schematics } = input;
+  const { node, survey, version, given, targetVersion, schematics, previousSchematic } = input;
   const running = getRunningImage(node, survey);
   const pending = findPendingImageFact(node, survey);
   if (pending !== null) return emptyImageChoice(running, [`reading ${pending}`]);
   if (schematics) return chooseEditedImage(running, version, schematics);
+  if (previousSchematic && previousSchematic !== running.schematic)
+    return choosePreviousImage(running, version, previousSchematic);
   // A container cannot be upgraded with any image, so it always gets the same refusal.
   const isContainer = running.platform === 'container';
   return given === null || isContainer

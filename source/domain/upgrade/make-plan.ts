@@ -13,12 +13,13 @@ import type {
   UpgradePath,
   UpgradePlan,
 } from '../preflight/plan.ts';
-import { planUpgradeCommand, planUpgradeSteps } from '../preflight/planned-commands.ts';
+import { planCommandOnNode, planUpgradeCommand, planUpgradeSteps } from '../preflight/planned-commands.ts';
 import { runChecks } from '../preflight/run-checks.ts';
 import { getNodeSurvey } from '../preflight/survey.ts';
 import { compareVersions } from '../versions.ts';
 import { getDrainMode } from './checks/check.ts';
 import { upgradeCheckRules } from './checks/rules.ts';
+import { canBootPreviousImage, findPreviousSchematic } from './going-back.ts';
 import { chooseImage, isAtTarget } from './image.ts';
 import { isDowngrade } from './path.ts';
 import { computePlanPath, findNextTalosStep, getCurrentTalosStep, getTargetVersion } from './targets.ts';
@@ -30,7 +31,7 @@ interface StepTarget {
   readonly version: string | null;
 }
 
-/** Whether the node runs a newer version than the step installs. In a patch downgrade, no node counts as newer. */
+/** Whether the node runs a newer version than the step installs. In a downgrade, no node counts as newer. */
 function isNewerThanStep(running: string, stepVersion: string, step: TalosUpgradeStep | null): boolean {
   return !isDowngrade(step) && compareVersions(running, stepVersion) > 0;
 }
@@ -84,8 +85,14 @@ function buildBaseNodePlan({ production }: PlanInput, node: NodeRecord, part: No
 
 const evictedByDrainMode = { talosctl: 'all', node: 'owned', nobody: 'none' } as const;
 
-function planNodeUpgrade(input: PlanInput, step: TalosUpgradeStep, node: NodeRecord, place: string | null): NodePlan {
-  const { etcd, nodes, choices } = input;
+function planVersionChange(
+  input: PlanInput,
+  step: TalosUpgradeStep,
+  node: NodeRecord,
+): Pick<NodePlan, 'image' | 'command' | 'isRollback'> {
+  if (!input.choices.isInstalling && canBootPreviousImage(input, node, step.to))
+    return { image: null, command: planCommandOnNode(input, node, ['rollback']), isRollback: true };
+  const { choices } = input;
   const survey = getNodeSurvey(input.survey, node.address);
   const image = chooseImage({
     node,
@@ -94,15 +101,20 @@ function planNodeUpgrade(input: PlanInput, step: TalosUpgradeStep, node: NodeRec
     given: choices.target.image,
     targetVersion: getTargetVersion(choices.target),
     schematics: choices.target.schematics,
+    previousSchematic: findPreviousSchematic(input, node, step.to),
   });
-  const command = image.image === null ? null : planUpgradeCommand(input, node, image.image);
+  return { image, command: image.image === null ? null : planUpgradeCommand(input, node, image.image, step.to) };
+}
+
+function planNodeUpgrade(input: PlanInput, step: TalosUpgradeStep, node: NodeRecord, place: string | null): NodePlan {
+  const { etcd, nodes } = input;
+  const change = planVersionChange(input, step, node);
   const member = { role: getNodeRole(node), memberId: findNodeMemberId(node, etcd) };
   const plan = {
     ...buildBaseNodePlan(input, node, 'upgrade'),
     to: step.to,
-    image,
-    command,
-    place,
+    ...change,
+    place: change.isRollback ? ['boots its previous installation', ...(place ? [place] : [])].join(', ') : place,
     meanwhile: describeAvailability(etcd, { ...member, address: node.address }, nodes),
   };
   return { ...plan, forecastRequest: requestRunForecast(input, node, evictedByDrainMode[getDrainMode(plan)]) };

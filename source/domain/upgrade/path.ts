@@ -81,7 +81,7 @@ function checkSourceVersion({ from, to }: TalosUpgradeStep, table: ReleaseTable)
   return [makeClusterBlocker(`${to} cannot be installed from ${from}: it needs Talos ${oldest} or newer`, null)];
 }
 
-/** Returns true for a step to an older patch. Talos cannot go back to an older minor. */
+/** Returns true for a step to an older patch or minor. */
 export function isDowngrade(step: Pick<TalosUpgradeStep, 'from' | 'to'> | null): boolean {
   return step !== null && compareVersions(step.to, step.from) < 0;
 }
@@ -109,6 +109,15 @@ export function computeTalosPath(
   return { steps, problems: [...problems, ...steps.flatMap((step) => checkSourceVersion(step, table))] };
 }
 
+/** Going back takes one step, on every node that runs a newer version. */
+function computePathBack(from: string, to: string, table: ReleaseTable): TalosPath {
+  const kept = `going back to ${to} does not undo what ${from} has changed in /var, in the firmware or in Kubernetes`;
+  return {
+    steps: [{ kind: 'talos', from, to, why: 'target', etcd: getEtcdVersionChange(from, to, table) }],
+    problems: [makeWarning('going-back', kept, null)],
+  };
+}
+
 /** Each version list has one entry per node, which is null if that node's version is unknown. */
 interface PathInput {
   readonly talosVersions: readonly (string | null)[];
@@ -122,22 +131,26 @@ interface PathInput {
 
 const isKnownVersion = (version: string | null): version is string => version !== null && isFullVersion(version);
 
-function findPathBlocker(target: string | null, oldest: string | undefined): Finding | null {
+/** @param running - the known versions, oldest first */
+function findPathBlocker(target: string | null, running: readonly string[]): Finding | null {
   if (target === null) {
     return makeClusterBlocker('the target version is unknown', 'set it with --to, e.g. --to v1.13.9');
   }
   const goal = getMinorVersion(target);
   if (goal === null) return makeClusterBlocker(`${target} is not a version`, 'give a full version, e.g. v1.13.9');
-  const running = oldest === undefined ? null : getMinorVersion(oldest);
-  if (running === null) return makeClusterBlocker('no node has reported its Talos version', null);
-  if (compareMinors(goal, running) >= 0) return null;
+  const [oldest] = running;
+  const minor = getMinorVersion(running.at(-1) ?? '');
+  if (oldest === undefined || minor === null) return makeClusterBlocker('no node has reported its Talos version', null);
+  const previous = getNextMinor(minor, -1);
+  const isTooFar = compareMinors(goal, previous ?? minor) < 0;
+  if (compareVersions(target, oldest) > 0 || !isTooFar) return null;
   return makeClusterBlocker(
-    `${target} is older than the running Talos ${running}; Talos cannot go back to an older minor`,
-    `choose a version of Talos ${running} or a newer one`,
+    `${target} is too far back from the running Talos ${minor}: an installer accepts only one newer minor`,
+    `go back to Talos ${previous ?? minor} first`,
   );
 }
 
-function listTargetVersionWarnings(target: string, oldest: string, table: ReleaseTable): readonly Finding[] {
+function listTargetVersionWarnings(target: string, table: ReleaseTable): readonly Finding[] {
   const latest = findRelease(table, target)?.latest;
   const isListed = latest !== undefined && compareVersions(target, latest) <= 0;
   const withdrawn = describeWithdrawal(table, target);
@@ -153,9 +166,6 @@ function listTargetVersionWarnings(target: string, oldest: string, table: Releas
     isStableVersion(target)
       ? null
       : makeWarning('pre-release', `${target} is a pre-release`, 'choose a stable release'),
-    compareVersions(target, oldest) < 0
-      ? makeWarning('older-patch', `${target} is an older patch than the running ${oldest}`, 'choose a newer patch')
-      : null,
   ];
   return warnings.filter((one) => one !== null);
 }
@@ -165,7 +175,7 @@ function listRunningVersionWarnings(versions: readonly (string | null)[], target
   const known = versions.filter(isKnownVersion);
   const unknown = versions.length - known.length;
   const newer = known.filter((version) => compareVersions(version, target) > 0);
-  const isDowngrade = newer.length === known.length;
+  const isDowngrade = known.every((version) => compareVersions(version, target) >= 0);
   const unknownText = `the Talos version of ${unknown} of ${pluralize(versions.length, 'node')} is unknown; the path may start at an older version`;
   const newerText = `${newer.length} of ${pluralize(versions.length, 'node')} run a newer version than ${target} and stay as they are`;
   return [
@@ -178,21 +188,27 @@ function listRunningVersionWarnings(versions: readonly (string | null)[], target
 
 /**
  * Computes the path from the oldest running version to the target: the latest patch of its minor, then that of each
- * minor in between, along with the Kubernetes upgrades that they require.
+ * minor in between, along with the Kubernetes upgrades that they require. If no node is older than the target, the
+ * newer ones go back to it.
  */
 export function computeUpgradePath(input: PathInput): UpgradePath {
   const { talosVersions, controlPlaneVersions = talosVersions, kubernetesVersions, target, releases } = input;
-  const [oldest] = talosVersions.filter(isKnownVersion).sort(compareVersions);
-  const blocker = findPathBlocker(target, oldest);
-  if (blocker || target === null || oldest === undefined) {
+  const running = talosVersions.filter(isKnownVersion).sort(compareVersions);
+  const [oldest] = running;
+  const newest = running.at(-1);
+  const blocker = findPathBlocker(target, running);
+  if (blocker || target === null || oldest === undefined || newest === undefined) {
     return { steps: [], problems: blocker ? [blocker] : [] };
   }
   const problems = listRunningVersionWarnings(talosVersions, target);
-  if (compareVersions(oldest, target) === 0) return { steps: [], problems };
+  if (compareVersions(oldest, target) === 0 && oldest === newest) return { steps: [], problems };
   const hasUnknown = controlPlaneVersions.some((version) => version === null || !isFullVersion(version));
   const [controlPlane = null] = controlPlaneVersions.filter(isKnownVersion).sort(compareVersions);
-  const talosPath = computeTalosPath(oldest, target, releases, hasUnknown ? oldest : controlPlane);
+  const talosPath =
+    compareVersions(target, oldest) <= 0
+      ? computePathBack(newest, target, releases)
+      : computeTalosPath(oldest, target, releases, hasUnknown ? oldest : controlPlane);
   const { steps, problems: kubernetesProblems } = withKubernetesSteps(talosPath.steps, kubernetesVersions, releases);
-  const targetProblems = listTargetVersionWarnings(target, oldest, releases);
+  const targetProblems = listTargetVersionWarnings(target, releases);
   return { steps, problems: [...talosPath.problems, ...targetProblems, ...problems, ...kubernetesProblems] };
 }

@@ -124,7 +124,7 @@ interface DefaultTarget {
   readonly isNewer: boolean;
 }
 
-/** Returns the newest reachable release, or else the newest running version that was not withdrawn, if any is known. */
+/** Returns the newest reachable release, or else the newest running version that was not withdrawn. */
 export function chooseDefaultTarget(
   talosVersions: readonly (string | null)[],
   releases: ReleaseTable,
@@ -133,7 +133,7 @@ export function chooseDefaultTarget(
   if (reached) return { version: reached.version, isNewer: true };
   const running = talosVersions.filter((version) => version !== null && isFullVersion(version)) as string[];
   running.sort(compareVersions);
-  // If all running versions were withdrawn, the oldest one is used, because that target changes no node.
+  // If all running versions were withdrawn, the oldest one is used, because no node is upgraded to it.
   const newest = running.findLast((version) => !isWithdrawn(releases, version)) ?? running[0];
   return newest === undefined ? null : { version: newest, isNewer: false };
 }

@@ -17,6 +17,7 @@ import {
 } from '../../domain/run/comparison.ts';
 import { findFinalStorageBlockers } from '../../domain/run/storage-wait.ts';
 import type { RunState } from '../../domain/run/types.ts';
+import { getPatienceMs } from '../../domain/run/way-back.ts';
 import { type StatusTimesAfterReturn, summarizeProblems } from '../../domain/storage/blockers.ts';
 import { explainError } from '../../text/file-text.ts';
 import { abortableDelay } from '../pause.ts';
@@ -74,7 +75,8 @@ async function compareOnce(
   const found = await read(last === null).catch(toFailedComparison);
   if (signal.aborted) return null;
   if (watch) watch.since = found.watchedSince ?? watch.since;
-  const { comparison, clock } = decide(found, { date: tools.now(), patienceMs: tools.limits.patience }, last);
+  const patienceMs = getPatienceMs(state(), tools.limits.patience);
+  const { comparison, clock } = decide(found, { date: tools.now(), patienceMs }, last);
   if (!isDeepStrictEqual(comparison, state().comparison ?? { workloads: null, differences: [] }))
     dispatch({ type: 'compared', comparison });
   const verdict = getOverallVerdict(comparison);

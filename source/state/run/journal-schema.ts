@@ -12,7 +12,7 @@ import { toOldSubject } from './old-subjects.ts';
 export const journalVersion = 10;
 /** Each version only adds to the one before: 3 steps, 4 storage, 5 the final check, 6 the comparison and the lease, 7 the forecast,
  * 8 workers in a row, the wait for Jobs and the rollback of an earlier node, 9 the nodes that were upgraded before
- * and the keys of warnings, 10 the temporary changes of a drain. */
+ * and the keys of warnings, 10 the temporary changes of a drain and the way back. */
 export const supportedJournalVersions = [2, 3, 4, 5, 6, 7, 8, 9, journalVersion];
 
 const textsSchema = z.array(z.string());
@@ -144,6 +144,7 @@ const planSchema: z.ZodType<RunPlan> = z.object({
     })
     .optional(),
   baseline: textsSchema.optional(),
+  failing: textsSchema.optional(),
 });
 
 const itemIdSchema = z.object({ kind: z.enum(itemKinds), id: textSchema });
@@ -224,6 +225,7 @@ const nodeBeforeStepSchema = z.object({
   schematic: nullableSchemas.text,
   cordoned: nullableSchemas.yes,
   memberId: nullableSchemas.text,
+  configDigest: textSchema.optional(),
   isDrainedFirst: z.boolean().optional(),
   // Version 5 has more fields here.
   workloads: z.looseObject({ broken: z.array(itemIdSchema), baseline: nodeBaselineSchema.optional() }).optional(),
@@ -298,7 +300,17 @@ const stepEndSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('unknown') }),
 ]);
 
-const choiceSchema = z.enum(runUserChoices);
+/** Before version 10, the rollback of an earlier node was a choice of its own. */
+const choiceSchema = z.union([
+  z.enum(runUserChoices),
+  z.literal('rollback earlier').transform(() => 'rollback' as const),
+]);
+const wayBackSchema = z.object({
+  steps: z.array(z.int()),
+  reserve: z.array(z.int()),
+  hasFault: z.boolean(),
+  since: z.number().optional(),
+});
 const ticketFields = { ticket: z.int() };
 const nodeEventFields = { ...ticketFields, address: textSchema };
 
@@ -353,7 +365,13 @@ const eventSchema: z.ZodType<RunEvent> = z.discriminatedUnion('type', [
   z.object({ type: z.literal('trial over'), ...nodeEventFields }),
   z.object({ type: z.literal('trial changed'), ...nodeEventFields }),
   z.object({ type: z.literal('cordon failed'), reason: textSchema, ...nodeEventFields }),
-  z.object({ type: z.literal('chosen'), address: textSchema, choice: choiceSchema }),
+  z.object({
+    type: z.literal('chosen'),
+    address: textSchema,
+    choice: choiceSchema,
+    wayBack: wayBackSchema.optional(),
+    avoided: textsSchema.optional(),
+  }),
   z.object({ type: z.literal('moved back'), problem: nullableSchemas.text, uncordoned: textsSchema, ...ticketFields }),
   z.object({ type: z.literal('gate passed'), ...ticketFields }),
   z.object({ type: z.literal('gate failed'), reason: textSchema, ...ticketFields }),

@@ -5,8 +5,12 @@ import { describeUncordonFirst } from '../../domain/run/move-back-text.ts';
 import type { RunNodeRef, RunState } from '../../domain/run/types.ts';
 import { explainError } from '../../text/file-text.ts';
 import { passGate } from '../change-gate.ts';
+import { abortableDelay } from '../pause.ts';
 import type { EffectContext, EffectOfType } from './effect-context.ts';
 import { createJournalRecord } from './temporary-changes.ts';
+
+/** A StatefulSet creates its new pod only when the old one is gone. */
+const schedulingTimeMs = 5000;
 
 /** @param stopped - the run as it was when the user confirmed the move */
 export function movePodsBack(context: EffectContext, { ticket }: EffectOfType<'move back'>, stopped: RunState): void {
@@ -15,11 +19,13 @@ export function movePodsBack(context: EffectContext, { ticket }: EffectOfType<'m
   const record = createJournalRecord(context);
   const move = planMoveBack(stopped);
   if (!move) return;
-  const { from } = move;
+  const { from, others } = move;
   const isNeeded = (now: RunState): boolean => now.phase === 'between' && now.ticket === ticket;
   tasks.begin('question', isNeeded, async (signal) => {
     const { notify, done } = reporter(signal);
-    const untouched = new Set(from.filter((node) => !isEmptied(stopped, node)).map(({ address }) => address));
+    const untouched = new Set(
+      [...from, ...others].filter((node) => !isEmptied(stopped, node)).map(({ address }) => address),
+    );
     // A request that fails may still have set the cordon.
     function cordon(node: RunNodeRef): Promise<string | null> {
       untouched.delete(node.address);
@@ -35,11 +41,23 @@ export function movePodsBack(context: EffectContext, { ticket }: EffectOfType<'m
       handlers.findMoveBlocker(move, signal);
     const takeNewPodsAway = () =>
       hasTemporaryChanges(record.get()) ? handlers.undoChanges(record, record.get(), signal) : null;
-    // All are cordoned first, so that no pod moves from one of them to the next.
-    const send = async (permit: ChangePermit) =>
-      (await forEach(from, cordon)) ??
-      (await takeNewPodsAway()) ??
-      forEach(from, (node) => handlers.evict(stopped.plan, node, { permit, notify, record }, signal));
+    async function uncordon(node: RunNodeRef): Promise<string | null> {
+      const problem = await handlers.setCordon(node, false, signal);
+      if (problem === null) untouched.add(node.address);
+      return problem;
+    }
+    // All are cordoned first, so that no pod moves from one upgraded node to the next.
+    async function send(permit: ChangePermit): Promise<string | null> {
+      const cordons = others.length === 0 ? [] : await handlers.readCordons(others, signal);
+      const avoided = others.filter((_, index) => cordons[index] === false);
+      const problem =
+        (await forEach([...from, ...avoided], cordon)) ??
+        (await takeNewPodsAway()) ??
+        (await forEach(from, (node) => handlers.evict(stopped.plan, node, { permit, notify, record }, signal)));
+      if (avoided.length > 0) await abortableDelay(schedulingTimeMs, signal);
+      const left = await forEach(avoided, uncordon);
+      return problem ?? left;
+    }
     const subject = from.map(({ name }) => name).join(', ');
     const end = await passGate(handlers.changeGate, { subject, recheck, send, warn: showMessage }, signal);
     const problem = 'problem' in end ? end.problem : end.result;

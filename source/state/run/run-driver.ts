@@ -1,4 +1,5 @@
 import { talosTuiLine } from '../../domain/command-line.ts';
+import { toChosenEvent } from '../../domain/run/choices.ts';
 import { describeRunLeftovers } from '../../domain/run/leftovers.ts';
 import { getCurrentStep } from '../../domain/run/transitions.ts';
 import type { RunEvent, RunPlan, RunUserChoice } from '../../domain/run/types.ts';
@@ -134,7 +135,10 @@ export function createRunDriver(options: RunDriverOptions): RunDriver {
       if (state?.phase !== 'confirming' || state.ticket !== ticket) return false;
       return dispatchForNode((address) => ({ type: 'confirmed', ticket, address, typed }));
     },
-    choose: (choice) => void dispatchForNode((address) => ({ type: 'chosen', address, choice })),
+    choose(choice) {
+      const state = ownSession()?.state();
+      if (state) dispatchForNode((address) => toChosenEvent(state, address, choice));
+    },
     pause: () => void ownSession()?.submitChoice({ type: 'paused' }),
     resume: () => void ownSession()?.submitChoice({ type: 'continued' }),
     async collectSupport() {

@@ -40,6 +40,7 @@ export function summarizeRun(run: RunProgress, maxLines: number) {
       ...label('left', left),
     ],
     reported: [
+      ...label('result', ended?.wayBack ? [ended.wayBack.text] : []),
       ...label('downtime', limitLines(describeDowntimes(ended?.downtime), maxLines)),
       ...label('left', alsoLeft),
       ...label('report', report === null || problem !== null ? [] : [journal.replace(/jsonl$/, 'md')]),

@@ -4,7 +4,12 @@ import { getRunOverview } from '../../state/run/run-summary.ts';
 import { showPodLogs } from '../apps/apps-page.ts';
 import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
 import { getPageViewState, openPage, toggleFullDetails } from '../pages/commands.ts';
-import { getActiveRunNode, getChoiceBindingName, getRunProgress, listChoicesOfKey } from '../pages/run-view.ts';
+import {
+  formerRollbackBindingName,
+  getActiveRunNode,
+  getChoiceBindingName,
+  getRunProgress,
+} from '../pages/run-view.ts';
 import {
   collectRunSupportBundle,
   copyReport,
@@ -39,20 +44,18 @@ function isOutOfSight({ upgrade }: Screen, choice: RunUserChoice): boolean {
 /** A choice that takes effect at once must be confirmed by typing, after an explanation. Others need only the key. */
 function createChoiceBinding(own: RunUserChoice): KeyBinding {
   const { keys, yields, footer, help, prompt } = runChoices[own];
-  const resolve = (screen: Screen): RunUserChoice =>
-    listChoicesOfKey(own).find((one) => findRunChoiceBlocker(screen, one) === null) ?? own;
-  const unavailable = (screen: Screen): string | null => findRunChoiceBlocker(screen, resolve(screen));
+  const unavailable = (screen: Screen): string | null => findRunChoiceBlocker(screen, own);
   return {
     name: getChoiceBindingName(own),
     keys,
     ...(yields && { yields }),
     focus: ['run'],
     footer,
-    footerNow: (screen) => (isOutOfSight(screen, resolve(screen)) ? null : footer),
+    footerNow: (screen) => (isOutOfSight(screen, own) ? null : footer),
     description: prompt ? `${help}; explains the result and asks first` : help,
     urgent: (screen) => own !== 'abort' && own !== 'skip' && own !== 'end talosctl' && unavailable(screen) === null,
     unavailable,
-    run: (screen) => (prompt ? openChoiceConfirmField : submitRunChoice)(screen, resolve(screen)),
+    run: (screen) => (prompt ? openChoiceConfirmField : submitRunChoice)(screen, own),
   };
 }
 
@@ -79,6 +82,7 @@ const runPageBindings: readonly KeyBinding[] = [
     run: toggleRunPause,
   },
   ...runUserChoices.map(createChoiceBinding),
+  { ...createChoiceBinding('rollback'), name: formerRollbackBindingName, description: 'another name of run-rollback' },
 ];
 
 const runDetailBindings: readonly KeyBinding[] = [

@@ -42,8 +42,5 @@ export function isOwnRunInProgress(view: RunView): boolean {
 export const findManifestsRunBlocker = ({ sources }: Screen): string | null =>
   sources.manifests.getState().work === null ? null : 'the update of the manifests is in progress';
 
-const rollbacks: readonly RunUserChoice[] = ['rollback', 'rollback earlier'];
-
-/** A run never offers both rollbacks at once, so the key of either starts the one that it offers. */
-export const listChoicesOfKey = (own: RunUserChoice): readonly RunUserChoice[] =>
-  rollbacks.includes(own) ? [...new Set([own, ...rollbacks])] : [own];
+/** Custom keys from earlier versions may use this second name of the rollback. */
+export const formerRollbackBindingName = 'run-rollback-earlier';

@@ -26,7 +26,7 @@ export function isFolderOutdated(screen: Screen): boolean {
   return state.plan.step !== null || getKubeUpgrade(state.plan.task) !== null;
 }
 
-function listNextSteps(screen: Screen, { state, report }: RunProgress): ResultSummary['next'] {
+function listNextSteps(screen: Screen, { state, report, ended }: RunProgress): ResultSummary['next'] {
   const isOnPath = isRunComplete(state) && describeNextUpgradeStep(state) !== null;
   const isKubernetes = getKubeUpgrade(state.plan.task) !== null;
   const isUnfinished = !isRunComplete(state) && (state.plan.task.kind === 'upgrade' || isKubernetes);
@@ -39,7 +39,11 @@ function listNextSteps(screen: Screen, { state, report }: RunProgress): ResultSu
       'update the manifests of kube-proxy, CoreDNS and the network',
     ],
     [canPlan && isOnPath, keyLabel('new-plan', 'n'), 'plan the next step of the upgrade path'],
-    [canPlan && isUnfinished, keyLabel('new-plan', 'n'), 'plan the rest of the upgrade'],
+    [
+      canPlan && isUnfinished && !ended?.wayBack?.isLikelyCause,
+      keyLabel('new-plan', 'n'),
+      'plan the rest of the upgrade',
+    ],
     [
       isFolderOutdated(screen),
       keyLabel('compare', 'c'),
@@ -54,6 +58,7 @@ function listReportFacts(ended: RunReport, reported: readonly SummaryItem[]): Re
   const { seconds, snapshot, overrides, installImages } = ended;
   const stale = installImages.stale.map(({ name }) => name);
   const facts = [
+    ...reported.filter(([label]) => label === 'result'),
     ['took', formatDuration(seconds * 1000)],
     ...reported
       .filter(([label]) => label === 'downtime')
@@ -131,8 +136,11 @@ export function endedRunLines({ screen, run, columns, isBrief }: RunBodyInput): 
         .slice(0, 1)
         .map((text) => ['at the end', text] as const),
       ...known.filter(([label]) => label === 'accepted'),
-      ...(ended ? listReportFacts(ended, reported) : []),
       ...undoHints.map((text) => ['to undo', text] as const),
+      // The report names the snapshot too.
+      ...(ended ? listReportFacts(ended, reported) : []).filter(
+        ([label]) => label !== 'snapshot' || !isBrief || damage.length === 0,
+      ),
     ],
     next: listNextSteps(screen, run),
   };

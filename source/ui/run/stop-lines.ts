@@ -4,7 +4,7 @@ import type { Offer } from '../../domain/run/offers.ts';
 import { toStatements } from '../../domain/run/statement.ts';
 import { displayWidth } from '../../text/width.ts';
 import type { Screen } from '../core/screen.ts';
-import { getChoiceBindingName, listChoicesOfKey } from '../pages/run-view.ts';
+import { formerRollbackBindingName, getChoiceBindingName } from '../pages/run-view.ts';
 import { statementLines } from '../text/forecast-lines.ts';
 import { joinParagraphs, type Line, span, toLine, wrapHanging } from '../text/lines.ts';
 import { findRunControlBlocker } from './commands.ts';
@@ -37,7 +37,8 @@ export function offerLines(
     const { choice, label, does, isRecommended } = offer;
     const key = getActionKey(
       screen,
-      ...(choice === 'continue' ? ['pause'] : listChoicesOfKey(choice).map(getChoiceBindingName)),
+      choice === 'continue' ? 'pause' : getChoiceBindingName(choice),
+      ...(choice === 'rollback' ? [formerRollbackBindingName] : []),
     );
     const indent = ' '.repeat(key.length + 3);
     const note = isRecommended ? '  (recommended)' : '';

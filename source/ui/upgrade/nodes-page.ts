@@ -90,8 +90,8 @@ function nodeDetailLines(screen: Screen, node: NodePlan, columns: number): reado
 }
 
 /** Abbreviates the image to the start of its schematic id and the installer's name. */
-function imageCells({ image }: NodePlan): { readonly image: string; readonly installer: string } {
-  if (!image) return { image: '', installer: '' };
+function imageCells({ image, isRollback }: NodePlan): { readonly image: string; readonly installer: string } {
+  if (!image) return { image: isRollback ? 'on its disk' : '', installer: '' };
   if (image.image === null) return { image: isImageLoading(image) ? 'loading' : 'no image', installer: '' };
   const reference = parseImage(image.image);
   const installer = reference && parseInstallerName(reference);

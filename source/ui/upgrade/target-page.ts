@@ -4,9 +4,10 @@ import { failureThreshold, type NodeRecord, nodeName } from '../../domain/node.t
 import { getKubernetesVersion, getTalosVersion } from '../../domain/node-facts.ts';
 import { isBeingRead } from '../../domain/preflight/answers.ts';
 import { isTargetSet, type UpgradePath } from '../../domain/preflight/plan.ts';
-import { findFailedUpgrade } from '../../domain/preflight/survey.ts';
+import { findFailedUpgrade, findWayBackResult } from '../../domain/preflight/survey.ts';
 import { describeReleaseTableAge, findRelease } from '../../domain/releases.ts';
 import { getKubeUpgrade } from '../../domain/run/transitions.ts';
+import { findPreviousVersion } from '../../domain/upgrade/going-back.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
 import { computePathForNodes, suggestTargets, type TargetSuggestion } from '../../domain/upgrade/targets.ts';
 import { suggestKubernetesVersions } from '../../domain/upgrade-k8s/offers.ts';
@@ -29,6 +30,8 @@ export interface TargetRow {
   readonly suggestion: TargetSuggestion | null;
   /** Only Kubernetes rows have this. It is the version, or null in the row for typing one. */
   readonly kubernetes?: string | null;
+  /** Only the row that goes back has this. It is the day of the upgrade. */
+  readonly upgradedOn?: string;
 }
 
 function isSameTarget(a: UpgradeTarget, b: UpgradeTarget | null): boolean {
@@ -47,7 +50,7 @@ export function isReadingVersions(screen: Screen): boolean {
 const listSuggestions = (screen: Screen): readonly TargetSuggestion[] =>
   suggestTargets(getNodeVersions(screen).talos, screen.upgrade.releases, screen.cluster().wantedVersions?.Talos);
 
-/** Lists Talos suggestions, the chosen target if not among them, Kubernetes versions, and the input rows. */
+/** Lists Talos suggestions, the previous version, the chosen target if not among them, Kubernetes versions, and the input rows. */
 export function listTargetRows(screen: Screen): readonly TargetRow[] {
   const { target } = screen.view.getState().upgrade.choices;
   const kubernetesVersions = new Set([
@@ -58,9 +61,17 @@ export function listTargetRows(screen: Screen): readonly TargetRow[] {
     target: { version: suggestion.version, image: null },
     suggestion,
   }));
-  const isGiven = isTargetSet(target) && !suggested.some((row) => isSameTarget(target, row.target));
-  return [
+  const previous = findPreviousVersion(screen.upgrade.survey.getState(), selectNodes(screen.cluster().nodes));
+  const back = previous
+    ? [{ target: { version: previous.version, image: null }, suggestion: null, upgradedOn: previous.day }]
+    : [];
+  const offered = [
     ...suggested,
+    ...back.filter((one) => !suggested.some((row) => isSameTarget(one.target, row.target))),
+  ];
+  const isGiven = isTargetSet(target) && !offered.some((row) => isSameTarget(target, row.target));
+  return [
+    ...offered,
     ...(isGiven ? [{ target, suggestion: null }] : []),
     ...[...kubernetesVersions, null].map((kubernetes) => ({
       target: null,
@@ -90,12 +101,9 @@ export function getTargetCursorIndex(screen: Screen): number {
   const moved = rows.findIndex((row) =>
     cursor === firstKubernetesRowKey ? row.kubernetes !== undefined : getRowKey(row) === cursor,
   );
-  return moved >= 0
-    ? moved
-    : Math.max(
-        rows.findIndex((row) => row.kubernetes === undefined),
-        rows.findIndex((row) => isSameTarget(target, row.target)),
-      );
+  const chosen = rows.findIndex((row) => isSameTarget(target, row.target));
+  const first = rows.findIndex((row) => row.kubernetes === undefined && row.upgradedOn === undefined);
+  return [moved, chosen].find((at) => at >= 0) ?? first;
 }
 
 export function upgradeTargetText({ version, image }: UpgradeTarget): string {
@@ -121,7 +129,7 @@ function suggestionNoteText({ version, note }: TargetSuggestion, screen: Screen)
   return version === all[0]?.version ? `${note}, ${all.length > 1 ? 'start here' : 'recommended'}` : note;
 }
 
-function targetRowCells({ target, suggestion, kubernetes }: TargetRow, screen: Screen): readonly string[] {
+function targetRowCells({ target, suggestion, kubernetes, upgradedOn }: TargetRow, screen: Screen): readonly string[] {
   if (kubernetes === null) return ['another Kubernetes version…'];
   if (kubernetes) return kubernetesTargetCells(screen, kubernetes);
   if (!target) return ['another Talos version or image…'];
@@ -129,8 +137,8 @@ function targetRowCells({ target, suggestion, kubernetes }: TargetRow, screen: S
   const range = release?.kubernetesRange;
   return [
     target.image ?? `Talos ${target.version}`,
-    pathSummaryText(getUpgradePathTo(screen, target), target),
-    suggestion ? suggestionNoteText(suggestion, screen) : 'given',
+    upgradedOn ? 'go back' : pathSummaryText(getUpgradePathTo(screen, target), target),
+    suggestion ? suggestionNoteText(suggestion, screen) : upgradedOn ? `ran until ${upgradedOn}` : 'given',
     release?.etcd ? `etcd ${release.etcd}` : '',
     range ? `for Kubernetes ${range.oldest} to ${range.newest}` : '',
   ];
@@ -218,7 +226,9 @@ function targetDetailLines(screen: Screen, row: TargetRow | undefined, columns: 
   );
   const problems = path.problems.filter(({ status }) => status === 'blocked' || !isReading);
   const image = row.target.image === null ? [] : labelledLines('image', row.target.image, columns);
+  const result = findWayBackResult(screen.upgrade.survey.getState(), row.target.version);
   return [
+    ...(result ? wrapHanging(' ', `After going back on ${result.day}, ${result.result}.`, columns) : []),
     ...image,
     ...problems.flatMap((one) => findingLines(one, null, columns)),
     ...(row.target.schematics && path.steps.length === 0

@@ -66,7 +66,10 @@ describe('a run in plain mode', () => {
     run.set(ours(run.state(), { report: '# Report' }));
     await vi.advanceTimersByTimeAsync(aMoment);
     expect(ended).toHaveBeenCalledWith('complete');
-    expect(news()).toEqual(['report: /state/runs/2026-11-23T0420-homelab.md']);
+    expect(news()).toEqual([
+      'report: /state/runs/2026-11-23T0420-homelab.md',
+      'To go back to v1.13.1, run: talos-tui upgrade --to v1.13.1',
+    ]);
     expect(run.asked).toEqual(['confirm m1mac', 'confirm intel', 'confirm y']);
     for (const line of lines()) expect(line).toMatch(/^[\x20-\x7e]*$/);
   });

@@ -6,7 +6,6 @@ import { drive } from './run-lab.ts';
 // Users know these keys by heart, and scripts type these words.
 it.each([
   ['move back', ['m'], 'move'],
-  ['rollback earlier', ['Z'], null],
   ['retry', ['r'], null],
   ['watch', ['w'], null],
   ['end talosctl', ['E'], 'end'],
@@ -38,5 +37,5 @@ it('a word that is no choice needs no confirmation', () => {
 
 it('the newer keys give way to the user’s own', () => {
   const yielding = runUserChoices.filter((choice) => runChoices[choice].yields);
-  expect(yielding).toEqual(['rollback earlier', 'all workers', 'reboot', 'rollback', 'skip jobs']);
+  expect(yielding).toEqual(['all workers', 'reboot', 'rollback', 'skip jobs']);
 });

@@ -10,6 +10,7 @@ import type {
   RunTransition,
   StateBeforeStep,
 } from '../../../source/domain/run/types.ts';
+import { planWayBack } from '../../../source/domain/run/way-back.ts';
 import { cases, randomFor } from '../../helpers/property-seed.ts';
 import { replayRun } from '../../helpers/replay-run.ts';
 import { type Draw, draws, eventOf } from './random-events.ts';
@@ -106,7 +107,9 @@ function holdNodes({ previous, event, now, observation }: Move): void {
     hold(node.starts <= count(observation.started, index), 'no start that nobody made');
     hold(node.confirmations === count(observation.confirmed, index), 'no confirmation that nobody gave');
     const old = previous.nodes[index];
-    if (old?.state === 'done') hold(node.state === 'done' && node.starts === old.starts, 'done is done');
+    const isTakenBack = event.type === 'chosen' && event.choice === 'rollback' && index === state.at;
+    if (old?.state === 'done' && !isTakenBack)
+      hold(node.state === 'done' && node.starts === old.starts, 'done is done');
     if (old?.state !== 'done' && node.state === 'done') {
       hold(index === previous.at && previous.phase === 'working', 'only at work');
       hold(event.type === 'observed' || event.type === 'time is up', 'only by what was seen');
@@ -172,7 +175,9 @@ function holdFailure({ previous, now, observation }: Move): void {
       'reboot',
     );
   if (choices.includes('uncordon')) hold(own.before?.cordoned === false, 'uncordon only ours');
-  if (choices.includes('rollback')) holdRollback(state);
+  if (!choices.includes('rollback')) return;
+  const { steps = [state.at], reserve = [] } = planWayBack(state) ?? {};
+  for (const at of [...steps, ...reserve]) holdRollback({ ...state, at });
 }
 
 function holdRollback({ plan, nodes, at }: RunState): void {

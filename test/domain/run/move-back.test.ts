@@ -6,6 +6,7 @@ import { canAnyPodMove, planMoveBack } from '../../../source/domain/run/move-bac
 import { describeBlame } from '../../../source/domain/run/move-back-text.ts';
 import { listOffers } from '../../../source/domain/run/offers.ts';
 import { describeRunPhase } from '../../../source/domain/run/run-text.ts';
+import { planWayBack } from '../../../source/domain/run/way-back.ts';
 import { placementWithPending } from '../../helpers/workloads.ts';
 import { type Drive, exit, nodesOfLab, runPlan, upgraded, working } from './run-lab.ts';
 
@@ -42,11 +43,10 @@ describe('a stop while the second node is verified', () => {
     return run;
   }
 
-  it('blames the first if the pods fail there, and gives the command that rolls it back', () => {
+  it('blames the first if the pods fail there, and offers to roll it back', () => {
     const run = stop('m1mac');
     expect(describeRunPhase(run.state())).toContain('m1mac has a new problem');
-    expect(describeBlame(run.state()).join()).toContain('talosctl -n 10.0.0.3 rollback');
-    expect(choicesOf(run)).not.toContain('rollback');
+    expect(planWayBack(run.state())).toMatchObject({ steps: [0], reserve: [1] });
   });
 
   it('offers its own rollback if the pods fail on it, or if it is unwell too', () => {

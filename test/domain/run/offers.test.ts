@@ -1,11 +1,12 @@
 import { expect, it } from 'vitest';
 import type { PodFate } from '../../../source/domain/forecast/types.ts';
+import { toWorkloadSubject } from '../../../source/domain/judge/findings.ts';
 import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
 import { listOffers } from '../../../source/domain/run/offers.ts';
 import type { RunState } from '../../../source/domain/run/types.ts';
 import { applyPlan } from './apply-lab.ts';
 import { afterFirstNode, comparing, failedIn, failingOn, stopAtGate, webKey } from './overview-lab.ts';
-import { before, rolledBack, unchanged, working } from './run-lab.ts';
+import { before, rolledBack, runPlan, unchanged, working } from './run-lab.ts';
 
 const findRecommended = (state: RunState) => listOffers(state, null).find(({ isRecommended }) => isRecommended)?.choice;
 const listInSight = (state: RunState) =>
@@ -43,21 +44,16 @@ it.each([
 });
 
 const dbKey = 'StatefulSet apps/db';
-const [web, db] = [webKey, dbKey].map((key) => failingOn('m1mac', { key }));
+const [web, db] = [webKey, dbKey].map((key) => failingOn('m1mac', { key, subject: toWorkloadSubject(key) }));
 const tiedWeb = workload(webKey, 'stays');
 
 it.each([
   ['can move', [workload(webKey, 'moves')], [web], 'move back'],
-  ['are tied to it', [tiedWeb, workload(dbKey, 'moves')], [web], 'rollback earlier'],
+  ['are tied to it', [tiedWeb, workload(dbKey, 'moves')], [web], 'rollback'],
   ['are partly tied to it', [workload(webKey, 'stays', 'moves')], [web], 'move back'],
-  ['belong to a tied and a free workload', [tiedWeb, workload(dbKey, 'moves')], [web, db], 'move back'],
-  [
-    'are tied, and another is fine',
-    [tiedWeb, workload(dbKey, 'moves')],
-    [web, { ...db, verdict: 'fine' }],
-    'rollback earlier',
-  ],
-  ['are tied, and a signal names no workload', [tiedWeb], [web, { ...db, key: 'crashes' }], 'rollback earlier'],
+  ['belong to a tied and a free workload', [tiedWeb, workload(dbKey, 'moves')], [web, db], 'rollback'],
+  ['are tied, and another is fine', [tiedWeb, workload(dbKey, 'moves')], [web, { ...db, verdict: 'fine' }], 'rollback'],
+  ['are tied, and a signal names no workload', [tiedWeb], [web, { ...db, key: 'crashes' }], 'rollback'],
   ['have no forecast', [], [web], 'move back'],
 ] as const)('if the pods that fail on an earlier node %s, recommends what can help', (_, forecast, found, choice) => {
   const run = afterFirstNode(undefined, { forecast });
@@ -65,13 +61,45 @@ it.each([
   expect(findRecommended(run.state())).toBe(choice);
 });
 
-it('recommends the move for a workload that has come from another node, although a second one is tied', () => {
+it.each([
+  [
+    'a DaemonSet fails',
+    [],
+    { subject: { kind: 'DaemonSet pod', app: 'kube-system/kube-proxy' } },
+    'kube-system/kube-proxy',
+  ],
+  [
+    'its network fails and a pod is tied to it',
+    [tiedWeb],
+    { subject: { kind: 'pod network' }, node: 'm1mac' },
+    'apps/web',
+  ],
+] as const)('recommends the rollback if %s, and says what a move leaves down', (_, forecast, fault, app) => {
+  const run = stopAtGate(afterFirstNode(undefined, { forecast }), failingOn('m1mac', fault));
+  expect(
+    listOffers(run.state(), null).filter(({ choice }) => ['rollback', 'move back'].includes(choice)),
+  ).toMatchObject([
+    { choice: 'rollback', isRecommended: true },
+    { does: expect.stringContaining(`That does not help ${app}, which cannot move.`) },
+  ]);
+});
+
+it('recommends the move if the network of a node fails and all its pods can move', () => {
+  const fault = failingOn('m1mac', { subject: { kind: 'pod network' }, node: 'm1mac', failsOn: undefined });
+  const run = stopAtGate(afterFirstNode(undefined, { forecast: [workload(webKey, 'moves')] }), fault);
+  expect(findRecommended(run.state())).toBe('move back');
+});
+
+it.each([
+  ['something fails and no node is to blame', 'same', 'workload', 'rollback'],
+  ['something fails and no rollback is possible', 'not known', 'workload', 'abort'],
+  ['the cluster cannot be read', 'same', 'unread', 'continue'],
+] as const)('if %s, with the etcd minor %s and the subject %s, recommends "%s"', (_, etcdMinor, kind, choice) => {
   const run = stopAtGate(
-    afterFirstNode(undefined, { forecast: [tiedWeb] }),
-    failingOn('m1mac'),
-    failingOn('m1mac', db),
+    afterFirstNode(runPlan({ etcdMinor })),
+    failingOn('', { failsOn: undefined, subject: { kind } }),
   );
-  expect(findRecommended({ ...run.state(), workloadBaseline: { [dbKey]: 1 } })).toBe('move back');
+  expect(findRecommended(run.state())).toBe(choice);
 });
 
 it('never recommends moving tied pods, even if no rollback is possible', () => {
@@ -86,12 +114,12 @@ it('recommends the rollback once the pods have moved back', () => {
   const run = stopAtGate(afterFirstNode(), failingOn('m1mac'));
   run.choose('move back');
   run.send({ type: 'moved back', problem: null, uncordoned: [], ticket: run.state().ticket });
-  expect(findRecommended(run.state())).toBe('rollback earlier');
+  expect(findRecommended(run.state())).toBe('rollback');
 });
 
 it('recommends the rollback again if its check has blocked it', () => {
   const run = stopAtGate(afterFirstNode(), failingOn('m1mac'));
-  run.choose('rollback earlier');
+  run.choose('rollback');
   run.send({ type: 'checked', blocked: ['quorum'], found: null, address: '10.0.0.3', ticket: run.state().ticket });
   expect(findRecommended(run.state())).toBe('rollback');
 });

@@ -1,5 +1,6 @@
 import type { NodeRole } from '../../../source/domain/node.ts';
 import type { TalosUpgradeStep } from '../../../source/domain/preflight/plan.ts';
+import { toChosenEvent } from '../../../source/domain/run/choices.ts';
 import { getConfirmationWord } from '../../../source/domain/run/confirmation.ts';
 import { advanceRun, initRunState } from '../../../source/domain/run/state-machine.ts';
 import type {
@@ -163,7 +164,7 @@ export function drive(plan: RunPlan = runPlan()): Drive {
     end: (end, installed) => send({ type: 'step ended', end, installed, ...ofStep() }),
     see: (observation) => send({ type: 'observed', observation, ...ofStep() }),
     timeIsUp: () => send({ type: 'time is up', ...ofStep() }),
-    choose: (choice) => send({ type: 'chosen', choice, address: node().address }),
+    choose: (choice) => send(toChosenEvent(state(), node().address, choice)),
   };
 }
 

@@ -64,7 +64,6 @@ const choices: Readonly<Record<RunUserChoice, true>> = {
   'skip watch': true,
   'skip jobs': true,
   'all workers': true,
-  'rollback earlier': true,
   accept: true,
   'accept all': true,
   retry: true,

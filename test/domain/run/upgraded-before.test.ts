@@ -3,10 +3,10 @@ import type { UpgradeChoices } from '../../../source/domain/preflight/plan.ts';
 import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
 import { isComparisonDue, isPodWatchDue, listNewNodes } from '../../../source/domain/run/comparison.ts';
 import { beginMoveBack, listNodesToUncordonFirst, planMoveBack } from '../../../source/domain/run/move-back.ts';
-import { describeBlame } from '../../../source/domain/run/move-back-text.ts';
 import { describeRunPhase } from '../../../source/domain/run/run-text.ts';
 import type { UpgradedNode } from '../../../source/domain/run/types.ts';
 import { listUpgradedBefore } from '../../../source/domain/run/upgraded-before.ts';
+import { adviseOnGoingBack } from '../../../source/domain/run/way-back-text.ts';
 import { buildUpgradePlan } from '../../../source/domain/upgrade/make-plan.ts';
 import { addExtension } from '../../helpers/extensions.ts';
 import { type FactOverrides, homelabNode, schematic } from '../../helpers/nodes.ts';
@@ -83,9 +83,9 @@ describe('if pods fail on a node that was upgraded before', () => {
     return run.state();
   }
 
-  it('the stop blames it, and says how to roll it back', () => {
+  it('the stop blames it, and says how to go back', () => {
     expect(describeRunPhase(stop())).toContain('canary has a new problem');
-    expect(describeBlame(stop()).join()).toMatch(/To roll canary back.*talosctl -n 10.0.0.9 rollback/);
+    expect(adviseOnGoingBack(stop())).toEqual([expect.stringContaining('talos-tui upgrade --to v1.13.1')]);
   });
 
   it('its pods can move back, and no node goes down until it is uncordoned', () => {

@@ -556,8 +556,8 @@ it('uses --legacy with extraKernelArgs if the boot loader is unknown', () => {
   expect(wordsWith(null, true)).not.toContain('--legacy');
 });
 
-it('blocks a target of an older minor instead of reporting nothing to do', () => {
-  const plan = planOf({ choices: { target: { version: 'v1.12.11', image: null } } });
+it('blocks a target two minors back instead of reporting nothing to do', () => {
+  const plan = planOf({ choices: { target: { version: 'v1.11.6', image: null } } });
   expect(namesIn(plan, 'newer')).toHaveLength(3);
   expect(plan.verdict).toBe('blocked');
 });

@@ -41,7 +41,9 @@ const journeys: fc.Arbitrary<Case> = fc
 /** Walks the steps as a run would, and holds every one of them against the rules. */
 function walk({ talosVersions, kubernetesVersions, target }: Case): void {
   const path = computeUpgradePath({ talosVersions, kubernetesVersions, target, releases });
-  let [talos = ''] = [...talosVersions].sort(compareVersions);
+  const running = talosVersions.toSorted(compareVersions);
+  const isBack = running.every((version) => compareVersions(version, target) >= 0);
+  let talos = running.at(isBack ? -1 : 0) ?? '';
   let [kubernetes = ''] = [...kubernetesVersions].sort(compareVersions);
   for (const step of path.steps) {
     if (step.kind === 'talos') {

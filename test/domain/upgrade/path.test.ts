@@ -186,7 +186,7 @@ describe('the target', () => {
     [null, 'the target version is unknown'],
     ['latest', 'latest is not a version'],
     ['1.13', '1.13 is not a version'],
-    ['v1.11.6', 'v1.11.6 is older than the running Talos 1.12; Talos cannot go back to an older minor'],
+    ['v1.10.6', 'v1.10.6 is too far back from the running Talos 1.12: an installer accepts only one newer minor'],
   ])('%s is rejected', (target, reason) => {
     const path = pathOf({ talos: ['v1.12.3'], target });
     expect(path.steps).toEqual([]);
@@ -199,10 +199,12 @@ describe('the target', () => {
     expect(problemsOf(path)).toEqual(['blocked: no node has reported its Talos version']);
   });
 
-  it('may be an older patch of the minor, with a warning', () => {
+  it('may be an older version, with a warning of what going back does not undo', () => {
     const path = pathOf({ talos: ['v1.12.5', 'v1.12.6'], target: 'v1.12.3' });
-    expect(path.steps).toEqual([{ kind: 'talos', from: 'v1.12.5', to: 'v1.12.3', why: 'target', etcd: null }]);
-    expect(problemsOf(path)).toEqual(['warning: v1.12.3 is an older patch than the running v1.12.5']);
+    expect(path.steps).toEqual([{ kind: 'talos', from: 'v1.12.6', to: 'v1.12.3', why: 'target', etcd: null }]);
+    expect(problemsOf(path)).toEqual([
+      'warning: going back to v1.12.3 does not undo what v1.12.6 has changed in /var, in the firmware or in Kubernetes',
+    ]);
   });
 
   it('needs no steps if all nodes already run it', () => {
@@ -307,10 +309,9 @@ describe('with mixed Talos versions, the path', () => {
     expect(problemsOf(path)).toEqual(['warning: 1 of 3 nodes run a newer version than v1.12.11 and stay as they are']);
   });
 
-  it('reports newer nodes even if there is nothing to upgrade', () => {
+  it('takes newer nodes back if no node is older than the target', () => {
     const path = pathOf({ talos: ['v1.13.1', 'v1.12.11'], target: 'v1.12.11' });
-    expect(path.steps).toEqual([]);
-    expect(path.problems).toHaveLength(1);
+    expect(stepsOf(path)).toEqual(['Talos v1.12.11']);
   });
 
   it('warns that nodes with an unknown version may be older', () => {

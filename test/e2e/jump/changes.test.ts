@@ -77,6 +77,19 @@ describe.skipIf(whyNoJumpServer !== null).concurrent('a change through a jump ho
     await eventually(() => expect(jump.left()).toEqual([]));
   });
 
+  it('goes back to the version from before an upgrade', async () => {
+    const { lab, open } = await openJumpLab();
+    for (const [to, end] of [['v1.13.3', 'upgraded'], ['v1.13.1', 'downgraded']] as const) {
+      const run = drive(lab, open('upgrade', '--to', to, '--nodes', 'intel'));
+      await run.begin();
+      await run.confirm('intel');
+      await run.sees(`✔ complete: 1 node ${end}`);
+      await run.sees('read the full report');
+      await run.quit();
+    }
+    expect(lab.installs()).toEqual({ [intel]: 1 });
+  });
+
   it('applies a configuration, and leaves no copy there', async () => {
     const { jump, lab, open } = await openJumpLab();
     const folder = join(lab.practice.directory, 'configuration');

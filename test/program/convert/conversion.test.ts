@@ -81,7 +81,7 @@ it('finds files in the old form, previews their conversion, and writes them', as
   await expect.poll(() => store.getState().oldForm, { timeout: 20_000 }).toEqual({ files: 1, byHand: 0 });
   expect(await conversion.find()).toBeNull();
   const [first, ...lines] = store.getState().conversion ?? [];
-  expect(first).toEqual({ kind: 'warning', text: expect.stringContaining('cannot go back to Talos 1.13') });
+  expect(first).toEqual({ kind: 'warning', text: expect.stringContaining('goes back to Talos 1.13') });
   expect(lines).toContainEqual({ kind: 'detail', text: '  moves  sysctls → SysctlConfig' });
   expect(lines).toContainEqual({ kind: 'heading', text: 'talosctl accepts the new configuration of ryzen' });
   expect(await conversion.write()).toMatch(/^1 file written; apply to one node first/);

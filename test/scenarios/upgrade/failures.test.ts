@@ -39,7 +39,7 @@ it('a version that breaks the network stops the run at its first node, until tha
   await run.sees('Z  roll intel back to v1.13.1');
   run.key('Z');
   await run.confirm('intel');
-  await run.sees('✔ Rolled back to v1.13.1: intel is healthy');
+  await run.sees(/✔ Rolled back to v1.13.1: all \d+ applications work again/);
   expect(run.lab.upgradeCalls()).toEqual({ [intel]: 1 });
   expect(await run.quit()).toEqual({ exitCode: 0, signal: 0 });
 });
@@ -53,7 +53,7 @@ it('the first page marks a version that has just broken the cluster', async () =
   await run.sees('Z  roll intel back to v1.13.1');
   run.key('Z');
   await run.confirm('intel');
-  await run.sees('✔ Rolled back to v1.13.1: intel is healthy');
+  await run.sees(/✔ Rolled back to v1.13.1: all \d+ applications work again/);
   await run.choose('x', 'abort');
   await run.sees('ended early');
   await run.sees((shown) => !shown.text().includes('writing the report'));

@@ -83,12 +83,12 @@ it('moves nothing while another computer has the lease', async () => {
   expect([lab.drained.at(-1), isCordoned('intel')]).toEqual(['m1mac', false]);
 });
 
-it('rolls the blamed node back from the stop, after a question of its own', async () => {
-  const { lab, program } = await stopRun();
+it('rolls the blamed node back after a question of its own, and then uncordons it', async () => {
+  const { lab, program, isCordoned } = await stopRun();
   program.runner.choose('move back');
   await runToEnd(lab, program);
   expect(listOffers(stateIn(program), null).find((one) => one.isRecommended)?.label).toBe('roll intel back to v1.13.1');
-  program.runner.choose('rollback earlier');
+  program.runner.choose('rollback');
   await lab.until(() => ['confirming', 'paused'].includes(stateIn(program).phase), 'asked');
   expect([stateIn(program).reasons, lab.steps.started.length]).toEqual([[], 1]);
   const end = await runToEnd(lab, program);
@@ -98,10 +98,7 @@ it('rolls the blamed node back from the stop, after a question of its own', asyn
   ]);
   expect([end.phase, hasRunSucceeded(end)]).toEqual(['failed', false]);
   const recommend = () => listOffers(stateIn(program), null).find((one) => one.isRecommended)?.choice;
-  expect(recommend()).toBe('uncordon');
-  program.runner.choose('uncordon');
-  await runToEnd(lab, program);
-  expect(recommend()).toBe('abort');
+  expect([recommend(), isCordoned('intel')]).toEqual(['abort', false]);
 });
 
 it('remembers what broke, even after the pods have moved back', async () => {

@@ -76,7 +76,7 @@ it.each<[OfferedChoice, CustomKeysByAction, string, RunState | undefined]>([
   ['reboot', { 'run-retry': 'R' }, 'b', notBooted],
   ['rollback', { 'run-rollback': 'B' }, 'B', notAsPlanned],
   ['rollback', { 'run-rollback-earlier': 'Z' }, 'Z', notAsPlanned],
-  ['rollback earlier', { 'run-rollback': 'Z' }, 'Z', podsFail],
+  ['rollback', { 'run-rollback': 'Z' }, 'Z', podsFail],
 ])('for "%s" with the keys %j, names %s, which starts it', async (choice, keys, key, state = podsFail) => {
   const { app, listAsked } = await openRunPage(state, { keys });
   const label = listOffers(state, null).find((one) => one.choice === choice)?.label ?? expect.unreachable();
@@ -93,7 +93,7 @@ it('names the palette if other actions have taken Z and P, and the palette start
   expect(['roll', 'apps/web-1'].map((text) => findKey(app.lastFrame(), text))).toEqual([':', ':']);
   for (const keys of [':', 'crash log', '\r', '\u001b', ':', 'roll back', '\r']) await app.press(keys);
   expect(findLogs).toHaveBeenCalledOnce();
-  expect(listAsked().at(-1)).toBe('choose rollback earlier');
+  expect(listAsked().at(-1)).toBe('choose rollback');
 });
 
 it.each([

@@ -79,8 +79,8 @@ it('has nothing to do when all nodes already run the target version', async () =
   expect(app.lastFrame()).toMatch(/^ – Space: no node to upgrade$/m);
 });
 
-it('blocks a downgrade to an older minor version', async () => {
-  const app = await openWizard(homelabNodes, 'v1.12.11');
-  expect(app.lastFrame()).toMatch(/● Talos v1\.12\.11 +no path/);
-  expect(app.lastFrame()).toContain('✖ blocked: v1.12.11 is older than the running Talos 1.13');
+it('blocks a downgrade by two minor versions', async () => {
+  const app = await openWizard(homelabNodes, 'v1.11.6');
+  expect(app.lastFrame()).toMatch(/● Talos v1\.11\.6 +no path/);
+  expect(app.lastFrame()).toContain('✖ blocked: v1.11.6 is too far back from the running Talos 1.13');
 });

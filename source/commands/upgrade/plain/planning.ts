@@ -8,6 +8,7 @@ import {
   withNodeToggled,
 } from '../../../domain/preflight/plan.ts';
 import { getUpgradeTargets } from '../../../domain/upgrade/checks/check.ts';
+import { findPreviousVersion } from '../../../domain/upgrade/going-back.ts';
 import { parseTypedTarget, suggestTargets } from '../../../domain/upgrade/targets.ts';
 import type { ClusterState } from '../../../state/cluster.ts';
 import type { DataSource } from '../../../state/data-source.ts';
@@ -47,17 +48,19 @@ export async function askForTarget(context: PlanningContext, choices: UpgradeCho
   const nodes = selectNodes(cluster.getState().nodes);
   const versions = nodes.map(({ facts }) => getLastValue(facts.version)?.talosVersion ?? null);
   const suggested = suggestTargets(versions, upgrade.releases, await context.readFolderVersion?.());
-  const options = suggested.map(({ version, note, steps }) =>
-    createOption(version, `${note}, ${pluralize(steps, 'step')}`),
-  );
+  const previous = findPreviousVersion(upgrade.survey.getState(), nodes);
+  const options = [
+    ...suggested.map(({ version, note, steps }) => createOption(version, `${note}, ${pluralize(steps, 'step')}`)),
+    ...(previous ? [createOption(previous.version, `go back to what ran until ${previous.day}`)] : []),
+  ];
   for (;;) {
     const answer = await dialogue.ask({
       ...createQuestion('target', ['Upgrade to which version?'], [...options, createOption('quit', 'change nothing')]),
       other: 'a version, e.g. v1.13.9, or an installer image',
     });
     if (answer.kind === 'option') {
-      const chosen = suggested[answer.index];
-      return chosen ? { ...choices, target: { version: chosen.version, image: null } } : null;
+      const chosen = options[answer.index];
+      return chosen ? { ...choices, target: { version: chosen.label, image: null } } : null;
     }
     const target = answer.kind === 'other' ? parseTypedTarget(answer.text, upgrade.releases) : choices.target;
     if (!('problem' in target)) return { ...choices, target };

@@ -80,6 +80,14 @@ export const rollbackStepDefinition: StepKindDefinition<PowerTaskOfKind<'rollbac
   gerund: 'rolling back nodes of',
   purpose: 'boot its other installation',
   wanted: 'rolled back',
+  judge(input) {
+    const verdict = powerStepDefaults.judge(input);
+    const { fromVersion, toVersion } = input.node;
+    // Only a downgrade knows which version the other installation has.
+    return verdict.condition === 'rolled back' && fromVersion !== toVersion && input.now.version !== toVersion
+      ? { condition: 'not as planned', reasons: [`runs ${input.now.version}, not ${toVersion}`], isFinal: true }
+      : verdict;
+  },
   wording: {
     'rolled back': (node, { observation }) => [
       `Rolled back: it ${describeRollbackResult(node.fromVersion, observation) ?? 'runs its other installation'}, verified.`,

@@ -19,7 +19,8 @@ export type UpgradeRule = (input: PlanInput, draft: PlanDraft) => CheckResult;
 type DrainMode = 'talosctl' | 'node' | 'nobody';
 
 /** The mode follows from the command or, if there is none, from the node's version. */
-export function getDrainMode({ command, from }: NodePlan): DrainMode {
+export function getDrainMode({ command, from, isRollback }: NodePlan): DrainMode {
+  if (isRollback) return 'nobody';
   if (command === null) return hasFeature('clientDrivenUpgrade', from) ? 'talosctl' : 'node';
   if (command.command.includes('--drain=false')) return 'nobody';
   return command.command.some((word) => word.startsWith('--drain')) ? 'talosctl' : 'node';

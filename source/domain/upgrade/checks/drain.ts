@@ -154,7 +154,8 @@ function checkNodeDrain(node: NodePlan, input: PlanInput, report: KubernetesRepo
     ];
   }
   const pods = report.evictable[kubernetes] ?? 0;
-  if (pods === 0) return [];
+  // The forecast names what stops in a rollback.
+  if (pods === 0 || node.isRollback) return [];
   return warnAbout(
     node.address,
     'undrained-pods',
@@ -166,6 +167,8 @@ function checkNodeDrain(node: NodePlan, input: PlanInput, report: KubernetesRepo
 export function drainCheck(input: PlanInput, draft: PlanDraft): CheckResult {
   const targets = getUpgradeTargets(draft);
   if (targets.length === 0) return { passed: '', findings: [], isNeeded: false };
+  if (targets.every(({ isRollback }) => isRollback))
+    return { passed: 'none: pods restart with their node, and so never move to the newer version', findings: [] };
   if (input.nodes.length === 1) {
     const isByItself = targets.some((node) => getDrainMode(node) === 'node');
     return { passed: isByItself ? singleNodeDrainText : 'only one node, so pods have nowhere to move', findings: [] };

@@ -6,7 +6,9 @@ import type { NodePlan, PlanInput, TalosUpgradeStep } from '../../preflight/plan
 import { upgradePolicy } from '../../preflight/policy.ts';
 import { type Finding, getNodeSurvey } from '../../preflight/survey.ts';
 import { findRelease } from '../../releases.ts';
+import { isDowngrade } from '../path.ts';
 import { getUpgradeTargets, listTargetsGoingDown, type PlanDraft, type UpgradeRule } from './check.ts';
+import { checkEtcdDowngrade } from './going-back.ts';
 
 export const etcdCheck: UpgradeRule = (input, draft) => {
   const total = input.etcd.members?.length ?? 0;
@@ -37,10 +39,10 @@ function warnEtcdRollbackLimit(
   const staying = listNodesKeepingOldEtcd(to, input, draft);
   const about = { address: last.address };
   if (staying.length > 0) {
-    const reason = `${change}: you can go back only while ${formatNodePlanNames(staying)} runs the old version`;
+    const reason = `${change}: going back needs an etcd downgrade unless ${formatNodePlanNames(staying)} still runs the old version`;
     return [makeWarning('old-etcd-stays', reason, 'keep the etcd snapshot', about)];
   }
-  const reason = `${change}: you cannot go back after the last control plane, ${last.name}`;
+  const reason = `${change}: going back needs an etcd downgrade after the last control plane, ${last.name}`;
   return [makeWarning('last-old-etcd', reason, 'check the others before it, and keep the etcd snapshot', about)];
 }
 
@@ -48,6 +50,7 @@ function checkEtcdVersionChange(input: PlanInput, draft: PlanDraft): readonly Fi
   const { step } = draft;
   const { releases } = input;
   if (!step || !getUpgradeTargets(draft).some(isEtcdNode)) return [];
+  if (step.etcd && isDowngrade(step)) return [];
   if (step.etcd) return warnEtcdRollbackLimit(step.etcd, input, draft);
   if (getBundledEtcdVersion(releases, step.from) && getBundledEtcdVersion(releases, step.to)) return [];
   const reason = `could not check: unknown which etcd comes with ${step.from} and ${step.to}`;
@@ -64,10 +67,14 @@ export const etcdVersionCheck: UpgradeRule = (input, draft) => {
     .filter(isEtcdNode)
     .map(({ address }) => getLastValue(getNodeSurvey(input.survey, address).configuration)?.etcdImage);
   const pinned = images.find(Boolean);
-  const bundled = etcd ? `etcd ${etcd} before and after` : 'etcd is not upgraded';
+  const unchanged = etcd ? `etcd ${etcd} before and after` : 'etcd is not upgraded';
+  const bundled = step?.etcd && isDowngrade(step) ? `etcd ${etcd} can read the storage` : unchanged;
   return {
     passed: pinned ? `the machine config pins etcd to ${pinned}` : bundled,
     isNeeded: step !== null,
-    findings: pinned && images.every(Boolean) ? [] : checkEtcdVersionChange(input, draft),
+    findings: [
+      ...(pinned && images.every(Boolean) ? [] : checkEtcdVersionChange(input, draft)),
+      ...(isDowngrade(step) ? checkEtcdDowngrade(input, draft) : []),
+    ],
   };
 };

@@ -17,6 +17,7 @@ import { cordonsCheck, drainCheck } from './drain.ts';
 import { clusterEndpointCheck, endpointCheck } from './endpoint.ts';
 import { etcdCheck, etcdVersionCheck } from './etcd.ts';
 import { extensionsCheck } from './extensions.ts';
+import { checkOlderMinor, tolerateDamage } from './going-back.ts';
 import { healthCheck } from './health.ts';
 import { imagePulledCheck, imagesCheck } from './images.ts';
 import { kubernetesCheck, kubernetesRangeCheck } from './kubernetes.ts';
@@ -66,7 +67,14 @@ const pathCheck: UpgradeRule = (input, draft) => {
   const problems = draft.path.problems.filter(({ status }) => status === 'blocked' || kubernetes.reading.length === 0);
   // While some versions are still being read, the path may still change.
   const findings =
-    reading.length > 0 ? [] : [...problems, ...warnOfEarlierFailure(input, draft), ...warnLaggingExcludedNodes(draft)];
+    reading.length > 0
+      ? []
+      : [
+          ...problems,
+          ...warnOfEarlierFailure(input, draft),
+          ...warnLaggingExcludedNodes(draft),
+          ...checkOlderMinor(input, draft),
+        ];
   const passed = pathPassedText(draft);
   const pending =
     describePendingRead('the version', reading) ?? describePendingRead('the Kubernetes version', kubernetes.reading);
@@ -84,6 +92,17 @@ const storageCheck: UpgradeRule = (input, draft) => {
   return { passed: formatStoragePassed(input), findings, isNeeded: outages.length > 0 };
 };
 
+/** A node that boots its other installation needs no image, and writes nothing. */
+const forInstallations =
+  (rule: UpgradeRule): UpgradeRule =>
+  (input, draft) => {
+    const nodes = draft.nodes.filter(({ isRollback }) => !isRollback);
+    return {
+      ...(nodes.length < draft.nodes.length && { skipped: 'nothing is installed' }),
+      ...rule(input, { ...draft, nodes }),
+    };
+  };
+
 export const upgradeCheckRules: Readonly<Record<CheckId, UpgradeRule>> = {
   nodes: nodesCheck,
   path: pathCheck,
@@ -93,20 +112,20 @@ export const upgradeCheckRules: Readonly<Record<CheckId, UpgradeRule>> = {
   certificate: certificateCheck,
   endpoint: endpointCheck,
   'cluster-endpoint': clusterEndpointCheck,
-  stages: stagesCheck,
+  stages: tolerateDamage(stagesCheck),
   'other-upgrade': otherUpgradeCheck,
   etcd: etcdCheck,
   quorum: quorumCheck,
   'api-servers': lastApiServerCheck,
   'etcd-version': etcdVersionCheck,
   health: healthCheck,
-  kubernetes: kubernetesCheck,
+  kubernetes: tolerateDamage(kubernetesCheck),
   cordons: cordonsCheck,
   drain: drainCheck,
   storage: storageCheck,
-  images: imagesCheck,
-  extensions: extensionsCheck,
-  'image-pulled': imagePulledCheck,
-  'boot-loader': bootLoaderCheck,
-  space: spaceCheck,
+  images: forInstallations(imagesCheck),
+  extensions: forInstallations(extensionsCheck),
+  'image-pulled': forInstallations(imagePulledCheck),
+  'boot-loader': forInstallations(bootLoaderCheck),
+  space: forInstallations(spaceCheck),
 };

@@ -2,6 +2,7 @@ import { canInstallWithoutReboot } from '../../../domain/installations.ts';
 import type { PlannedCommand } from '../../../domain/preflight/plan.ts';
 import { getNodeSurvey, type PlanSurvey, surveyReadings } from '../../../domain/preflight/survey.ts';
 import { makeKeyedWarning } from '../../../domain/preflight/warning-keys.ts';
+import { isRollbackOfDowngrade } from '../../../domain/run/downgrade.ts';
 import { isImagePullNeeded } from '../../../domain/run/early-check.ts';
 import { isMemberListRequired } from '../../../domain/run/etcd.ts';
 import { infoByAction } from '../../../domain/run/kinds.ts';
@@ -73,6 +74,10 @@ async function isInstallerRunning(
   return result?.values.get(address) === true;
 }
 
+/** Whether the action is the upgrade or downgrade that was planned for the node. */
+const changesVersion = (node: RunPlanNode, action: RunAction): boolean =>
+  action === 'upgrade' || isRollbackOfDowngrade(node);
+
 /** Reads the data needed to check a step. Returns an error message, or null on success. */
 async function readCheckData(
   options: HandlerOptions,
@@ -86,7 +91,7 @@ async function readCheckData(
   const readError = await readWithRetries(refreshLiveData, options, report, signal);
   if (readError !== null) return readError;
   // Actions other than an upgrade may be repairs, so they skip the upgrade preflight, which can take a minute.
-  if (action !== 'upgrade') {
+  if (!changesVersion(node, action)) {
     const { takesDown } = infoByAction[action];
     // Pods are listed only if the node goes down, because listing them is slow in a large cluster.
     const podFacts = takesDown ? (['kubernetes'] as const) : [];
@@ -133,7 +138,9 @@ export async function runStepCheck(
   ]);
   // Any step but an upgrade may be a repair, and relies on the last known values.
   const blocker =
-    unread !== null && action === 'upgrade' ? await readWithRetries(readGuarded, options, report, signal) : null;
+    unread !== null && changesVersion(node, action)
+      ? await readWithRetries(readGuarded, options, report, signal)
+      : null;
   function judge(input: SettlingInput): StepCheckResult {
     const memberListError = input.etcdMembers.status === 'stale' ? findStaleEtcdListBlocker(options) : null;
     const rechecked = recheckStep(state, action, input, 'id' in boot ? boot.id : null);

@@ -21,8 +21,16 @@ describe('etcd-version', () => {
   });
 
   it.each([
-    ['v1.10.9', 'v1.11.6', 'etcd goes from 3.5 to 3.6: you cannot go back after the last control plane, cp-1'],
-    ['v1.13.9', 'v1.14.0', 'etcd goes from 3.6 to 3.7: you cannot go back after the last control plane, cp-1'],
+    [
+      'v1.10.9',
+      'v1.11.6',
+      'etcd goes from 3.5 to 3.6: going back needs an etcd downgrade after the last control plane, cp-1',
+    ],
+    [
+      'v1.13.9',
+      'v1.14.0',
+      'etcd goes from 3.6 to 3.7: going back needs an etcd downgrade after the last control plane, cp-1',
+    ],
   ])('warns on the last control plane from %s to %s', (from, to, summary) => {
     expect(versionCheck(from, to)).toMatchObject({
       status: 'warning',
@@ -37,7 +45,9 @@ describe('etcd-version', () => {
 
   it('names the excluded control plane that keeps a rollback possible', () => {
     const check = versionCheck('v1.10.9', 'v1.11.6', { choices: { leftOut: ['10.0.0.2'] } });
-    expect(check.summary).toBe('etcd goes from 3.5 to 3.6: you can go back only while cp-2 runs the old version');
+    expect(check.summary).toBe(
+      'etcd goes from 3.5 to 3.6: going back needs an etcd downgrade unless cp-2 still runs the old version',
+    );
   });
 
   it('does not rely for a rollback on an excluded node that already runs the new etcd', () => {
@@ -50,7 +60,7 @@ describe('etcd-version', () => {
     const nodes = [first, second, third].filter((node) => node !== undefined);
     const choices = { target: { version: 'v1.11.6', image: null }, leftOut: ['10.0.0.2'] };
     expect(checkOf(buildUpgradePlan(makeInput({ nodes, choices })), 'etcd-version').summary).toBe(
-      'etcd goes from 3.5 to 3.6: you cannot go back after the last control plane, cp-1',
+      'etcd goes from 3.5 to 3.6: going back needs an etcd downgrade after the last control plane, cp-1',
     );
   });
 

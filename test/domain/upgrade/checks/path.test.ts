@@ -31,7 +31,8 @@ describe('path', () => {
 
   it.each([
     [null, 'blocked'],
-    ['v1.12.11', 'blocked'],
+    ['v1.11.6', 'blocked'],
+    ['v1.12.11', 'warning'],
     ['v2.0.0', 'blocked'],
     ['v1.13.0', 'warning'],
     ['v1.13.99', 'warning'],

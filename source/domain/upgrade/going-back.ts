@@ -1,0 +1,85 @@
+import { getLastValue } from '../loaded.ts';
+import { type NodeRecord, nodeName } from '../node.ts';
+import { getTalosVersion } from '../node-facts.ts';
+import { findNextBootChange, findRollbackTarget } from '../preflight/next-boot.ts';
+import type { PlanInput } from '../preflight/plan.ts';
+import { shouldPowercycle } from '../preflight/planned-commands.ts';
+import { getNodeSurvey, type PastNodeUpgrade, type PastVersionChange, type PlanSurvey } from '../preflight/survey.ts';
+import { compareVersions } from '../versions.ts';
+
+// No API of Talos names a node's other installation, so the reports of earlier runs say what going back means for it.
+
+interface LastUpgrade {
+  readonly run: PastVersionChange;
+  readonly own: PastNodeUpgrade;
+}
+
+/** Returns the upgrade that gave the node the version that it runs, unless a later run has changed it again. */
+function findLastUpgrade({ past, cluster }: PlanSurvey, record: NodeRecord): LastUpgrade | null {
+  const isIt = ({ name, address }: PastNodeUpgrade): boolean =>
+    name === nodeName(record) || (name === address && address === record.address);
+  const run = past?.versionChanges?.find(
+    ({ clusterId, nodes }) => clusterId === getLastValue(cluster.clusterId) && nodes.some(isIt),
+  );
+  const own = run?.nodes.find(isIt);
+  const isCurrent = own && own.to === getTalosVersion(record) && compareVersions(own.from, own.to) < 0;
+  return run && isCurrent ? { run, own } : null;
+}
+
+/** The version that the nodes ran before their last upgrade, and the day of that upgrade. */
+export function findPreviousVersion(
+  survey: PlanSurvey,
+  nodes: readonly NodeRecord[],
+): { readonly version: string; readonly day: string } | null {
+  const found = nodes.flatMap((node) => findLastUpgrade(survey, node) ?? []);
+  const [last] = found.toSorted(
+    (a, b) => b.run.day.localeCompare(a.run.day) || compareVersions(b.own.from, a.own.from),
+  );
+  return last ? { version: last.own.from, day: last.run.day } : null;
+}
+
+/** The same upgrade, if it started from this version, and the node still runs the schematic that it installed. */
+function findUpgradeToUndo(
+  { survey, choices }: PlanInput,
+  record: NodeRecord,
+  version: string,
+): PastNodeUpgrade | null {
+  const own = findLastUpgrade(survey, record)?.own;
+  const extensions = getLastValue(record.facts.extensions);
+  const isImageChosen = choices.target.image !== null || choices.target.schematics !== undefined;
+  return own?.from === version && extensions?.schematic === own.schematic && !isImageChosen ? own : null;
+}
+
+/** An extension of today's schematic may not exist for the older version, so a node gets the one that it had. */
+export const findPreviousSchematic = (input: PlanInput, record: NodeRecord, version: string): string | null =>
+  findUpgradeToUndo(input, record, version)?.before?.schematic ?? null;
+
+/**
+ * Whether the other installation is the image from before the upgrade, and has run with today's configuration. Talos
+ * checks nothing in a rollback, and stays unreachable if it cannot read the configuration; an installer refuses instead.
+ */
+export function canBootPreviousImage(input: PlanInput, record: NodeRecord, version: string): boolean {
+  const own = findUpgradeToUndo(input, record, version);
+  const { configuration } = getNodeSurvey(input.survey, record.address);
+  if (!own?.before?.configDigest || configuration.status !== 'ok') return false;
+  const other = findRollbackTarget(input, record);
+  return (
+    other?.version === version &&
+    findNextBootChange(input, record) === null &&
+    configuration.value.digest === own.before.configDigest &&
+    configuration.value.pending === undefined &&
+    // A rollback has no mode that avoids kexec.
+    !shouldPowercycle(input, record)
+  );
+}
+
+/** The workloads that were ready before the nodes' last upgrade, and have a pod that is not ready now. */
+export function listFailingSinceUpgrade({ survey, nodes }: PlanInput): readonly string[] {
+  const runs = new Set(nodes.flatMap((node) => findLastUpgrade(survey, node)?.run ?? []));
+  const working = new Set([...runs].flatMap((run) => run.working));
+  const pods = getLastValue(survey.cluster.kubernetes)?.placement?.pods ?? [];
+  const failing = pods.filter(
+    ({ workload, isReady, isTerminating }) => working.has(workload) && !isReady && !isTerminating,
+  );
+  return [...new Set(failing.map(({ workload }) => workload))];
+}

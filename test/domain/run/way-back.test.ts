@@ -1,0 +1,214 @@
+import { expect, it } from 'vitest';
+import type { Difference } from '../../../source/domain/judge/findings.ts';
+import { listAvailableChoices, toChosenEvent } from '../../../source/domain/run/choices.ts';
+import { withFailingWorkloads, withoutOldDamage } from '../../../source/domain/run/downgrade.ts';
+import { describeDowngradeOption } from '../../../source/domain/run/report.ts';
+import type { NodeObservation, RunState, WorkloadReport } from '../../../source/domain/run/types.ts';
+import { getPatienceMs, planWayBack } from '../../../source/domain/run/way-back.ts';
+import { assessDowngrade } from '../../../source/domain/run/way-back-text.ts';
+import { journalEntrySchema } from '../../../source/state/run/journal-schema.ts';
+import { afterFirstNode, failingOn, finishNode, overviewOf, stopAtGate, webKey, workersPlan } from './overview-lab.ts';
+import { type Drive, exit, newVersion, oldVersion, rolledBack } from './run-lab.ts';
+
+const client = failingOn('', { failsOn: undefined, since: 60_000 });
+const onNewVersion = { version: newVersion, bootId: 'boot-2', workloads: { broken: [] } };
+
+/** w0 and w1 are upgraded, and the run stops before w2. */
+function stopAfterTwo(...differences: readonly Difference[]): Drive {
+  const run = afterFirstNode(workersPlan(3));
+  run.toQuestion();
+  run.confirm();
+  finishNode(run);
+  return stopAtGate(run, ...differences);
+}
+
+const toObservation = (state: WorkloadReport['state'], differences: readonly Difference[] = []): NodeObservation => ({
+  ...rolledBack,
+  bootId: 'boot-3',
+  workloads: {
+    state,
+    problems: [],
+    comparison: { workloads: { back: 16 - differences.length, total: 16 }, differences },
+  },
+});
+
+function rollBack(run: Drive, observation: NodeObservation): void {
+  run.toQuestion(onNewVersion);
+  run.confirm();
+  run.end(exit(0), 'not known');
+  run.see(observation);
+}
+
+const getPosition = (run: Drive) => [run.state().phase, run.state().at, run.state().action];
+const describeStop = (state: RunState) => {
+  const { headline, offers, nodes } = overviewOf(state, { milestones: { verifiedAt: 300_000 } });
+  return { ...headline, advice: offers.find((one) => one.isRecommended)?.choice, marks: nodes.map(({ mark }) => mark) };
+};
+
+it.each([
+  ['one node is to blame', [failingOn('w0')], { steps: [0], reserve: [1], hasFault: true }],
+  ['both are', [failingOn('w0'), failingOn('w1')], { steps: [1, 0], reserve: [], hasFault: true }],
+  ['none is', [client], { steps: [1, 0], reserve: [], hasFault: true, since: 60_000 }],
+  ['nothing could be read', [{ ...client, subject: { kind: 'unread' } }], null],
+  ['the version is only untried', [{ ...client, subject: { kind: 'untried' } }], null],
+] as const)('plans the way back if %s', (_, differences, plan) => {
+  expect(planWayBack(stopAfterTwo(...differences).state())).toEqual(plan);
+});
+
+it('takes all suspects back with one choice, without waiting for pods in between, and names the likely cause', () => {
+  const run = stopAfterTwo(client);
+  expect(overviewOf(run.state()).offers[0]).toMatchObject({
+    label: `roll w1, w0 back to ${oldVersion}`,
+    does: `Asks first, then reboots w1, w0 into ${oldVersion}, one at a time.`,
+  });
+  run.choose('rollback');
+  rollBack(run, toObservation('starting', [client]));
+  expect(getPosition(run)).toEqual(['checking', 0, 'rollback']);
+  rollBack(run, toObservation('steady'));
+  expect(describeStop(run.state())).toEqual({
+    role: 'success',
+    text: `Rolled back to ${oldVersion}: all 16 applications work again after 4 min, so ${newVersion} is the likely cause.`,
+    advice: 'abort',
+    marks: ['rolled back', 'rolled back', 'waiting'],
+  });
+  expect(describeDowngradeOption(run.state())).toEqual([]);
+});
+
+it('leaves the other upgraded nodes alone if everything works again, but still offers them', () => {
+  const run = stopAfterTwo(failingOn('w1'));
+  run.choose('rollback');
+  rollBack(run, toObservation('starting', [client]));
+  expect(getPosition(run)).toEqual(['working', 1, 'rollback']);
+  run.see(toObservation('steady'));
+  expect([describeStop(run.state()).advice, planWayBack(run.state())?.steps]).toEqual(['abort', [0]]);
+  expect(describeDowngradeOption(run.state())).toEqual([
+    `To go back to ${oldVersion}, run: talos-tui upgrade --to ${oldVersion}`,
+  ]);
+});
+
+it('goes on with the other upgraded nodes while something fails, and then doubts the version', () => {
+  const run = stopAfterTwo(failingOn('w1'));
+  run.choose('rollback');
+  rollBack(run, toObservation('broken', [client]));
+  expect(getPosition(run)).toEqual(['checking', 0, 'rollback']);
+  rollBack(run, toObservation('broken', [client]));
+  expect(describeStop(run.state())).toMatchObject({
+    role: 'problem',
+    text: `Rolled back to ${oldVersion}: apps/web still fails, so ${newVersion} may not be the cause.`,
+  });
+});
+
+it('gives no duration if things recover only after the verdict', () => {
+  const run = stopAtGate(afterFirstNode(workersPlan(2)), client);
+  run.choose('rollback');
+  rollBack(run, toObservation('broken', [client]));
+  run.see(toObservation('steady'));
+  expect(describeStop(run.state()).text).toContain('work again, so');
+});
+
+it('proves nothing while the applications cannot be read', () => {
+  const run = stopAtGate(afterFirstNode(workersPlan(2)), client);
+  run.choose('rollback');
+  rollBack(run, toObservation('broken', [{ ...client, subject: { kind: 'unread' } }]));
+  expect(describeStop(run.state()).text).not.toContain('cause');
+});
+
+it('stops between two nodes for a pause, and recommends the rest', () => {
+  const run = stopAfterTwo(client);
+  run.choose('rollback');
+  run.toQuestion(onNewVersion);
+  run.confirm();
+  run.send({ type: 'paused' });
+  run.end(exit(0), 'not known');
+  run.see(toObservation('broken', [client]));
+  expect(describeStop(run.state())).toMatchObject({
+    text: `Rolled back to ${oldVersion}: apps/web still fails, and w0 still runs ${newVersion}.`,
+    advice: 'rollback',
+  });
+});
+
+it('never takes a second node down while the first is not healthy', () => {
+  const run = stopAfterTwo(client);
+  run.choose('rollback');
+  rollBack(run, { ...toObservation('starting'), kubernetesReady: false });
+  expect(getPosition(run)).toEqual(['working', 1, 'rollback']);
+});
+
+it.each([
+  ['its pods were moved back', true, ['grace', 'uncordon']],
+  ['an administrator has cordoned it', false, ['grace']],
+])('uncordons a verified node after its rollback only if %s is the reason', (_, isMoved, effects) => {
+  const run = stopAtGate(afterFirstNode(workersPlan(2)), failingOn('w0'));
+  if (isMoved) {
+    run.choose('move back');
+    run.send({ type: 'moved back', problem: null, uncordoned: [], ticket: run.state().ticket });
+  }
+  run.choose('rollback');
+  rollBack(run, { ...toObservation('starting'), cordoned: true });
+  expect(run.effects().map(({ type }) => type)).toEqual(effects);
+});
+
+it('counts the other upgraded nodes as cordoned during a move', () => {
+  const run = stopAfterTwo(failingOn('w1'));
+  expect(toChosenEvent(run.state(), '', 'move back').avoided).toEqual(['10.0.1.0']);
+  run.choose('move back');
+  expect(run.state().emptied).toEqual(['10.0.1.1', '10.0.1.0']);
+});
+
+it('replays "rollback earlier" from an older journal as the rollback of one node', () => {
+  const run = stopAfterTwo(failingOn('w0'), failingOn('w1'));
+  const event = { type: 'chosen', address: '10.0.1.2', choice: 'rollback earlier' };
+  run.send(journalEntrySchema.parse({ at: '2026-12-01T00:00:00.000Z', event }).event);
+  rollBack(run, toObservation('steady'));
+  expect([...getPosition(run), listAvailableChoices(run.state()).includes('abort')]).toEqual([
+    'failed',
+    1,
+    'rollback',
+    true,
+  ]);
+});
+
+it('outlasts the back-off of a crash loop only before the last word on a version', () => {
+  const [last, notLast] = [client, failingOn('w1')].map((fault) => stopAfterTwo(fault));
+  const before = last?.state();
+  for (const run of [last, notLast]) run?.choose('rollback');
+  const states = [before, last?.state(), notLast?.state(), toDowngrade(), toDowngrade({ finalProblems: [] })];
+  expect(states.map((state) => state && getPatienceMs(state, 60_000) / 60_000)).toEqual([1, 6, 1, 1, 6]);
+});
+
+function toDowngrade(more: Partial<RunState> = {}): RunState {
+  const state = afterFirstNode(workersPlan(1)).state();
+  const step = { kind: 'talos', from: newVersion, to: oldVersion, why: 'target', etcd: null } as const;
+  return { ...state, plan: { ...state.plan, step, failing: [webKey] }, ...more };
+}
+
+it.each([
+  ['is on other nodes', { key: 'other' }, undefined, 'note'],
+  ['was there before', { failsOn: ['w0'] }, undefined, 'note'],
+  ['is new on a node that has gone back', { key: 'other', failsOn: ['w0'] }, undefined, 'stop'],
+  ['is that nothing can be read', { key: 'other', subject: { kind: 'unread' } }, undefined, 'stop'],
+  ['is left at the final check', {}, [], 'stop'],
+] as const)('in a downgrade, judges a fault that %s', (_, about, finalProblems, verdict) => {
+  const findings = [{ ...client, verdict: 'stop', ...about }] as const;
+  expect(withoutOldDamage({ workloads: null, findings }, toDowngrade({ finalProblems })).findings).toMatchObject([
+    { verdict },
+  ]);
+  expect(withoutOldDamage({ workloads: null, findings }, afterFirstNode().state()).findings).toEqual(findings);
+});
+
+it('lets only the final check of a downgrade wait for what has failed since the upgrade', () => {
+  const baselines = [undefined, []].map(
+    (finalProblems) => withFailingWorkloads(toDowngrade({ finalProblems })).workloadBaseline,
+  );
+  expect(baselines).toEqual([undefined, { [webKey]: 1 }]);
+});
+
+it('names the likely cause after a downgrade only if something had failed', () => {
+  const state = toDowngrade({ comparison: { workloads: { back: 16, total: 16 }, differences: [] } });
+  expect(assessDowngrade(state, 360_000)).toEqual({
+    version: newVersion,
+    isLikelyCause: true,
+    text: `all 16 applications work again after 6 min, so ${newVersion} is the likely cause`,
+  });
+  expect(assessDowngrade({ ...state, plan: { ...state.plan, failing: [] } }, 0)).toBeNull();
+});

@@ -1,0 +1,155 @@
+import { expect, it } from 'vitest';
+import { getLastValue } from '../../../source/domain/loaded.ts';
+import type { NodeRecord } from '../../../source/domain/node.ts';
+import type { PlanInput, UpgradePlan } from '../../../source/domain/preflight/plan.ts';
+import { buildUpgradeArgs } from '../../../source/domain/preflight/planned-commands.ts';
+import type { MachineConfigSummary, PastNodeUpgrade } from '../../../source/domain/preflight/survey.ts';
+import { findPreviousVersion } from '../../../source/domain/upgrade/going-back.ts';
+import { buildUpgradePlan } from '../../../source/domain/upgrade/make-plan.ts';
+import { ok } from '../../helpers/nodes.ts';
+import { checkOf, makeInput, readSurvey } from '../../helpers/plans.ts';
+
+interface Options {
+  /** One for each node of the homelab. */
+  readonly versions?: readonly string[];
+  readonly configuration?: Partial<MachineConfigSummary>;
+  readonly record?: Partial<PastNodeUpgrade> | null;
+  readonly storage?: string | null;
+  readonly isUki?: boolean;
+}
+
+/** The homelab, which a run has upgraded from `to`. */
+function inputFor(
+  to: string,
+  { versions = [], configuration, record, storage = null, isUki = false }: Options = {},
+): PlanInput {
+  const base = makeInput({ choices: { target: { version: to, image: null } } });
+  const getVersion = (at: number): string => versions[at] ?? versions[0] ?? 'v1.13.9';
+  const nodes = base.nodes.map((node, at): NodeRecord => {
+    const status = getLastValue(node.facts.etcdStatus);
+    const version = ok({ talosVersion: getVersion(at), architecture: 'amd64', platform: 'metal' });
+    const etcdStatus = status ? ok({ ...status, storageVersion: storage }) : node.facts.etcdStatus;
+    return { ...node, facts: { ...node.facts, version, etcdStatus } };
+  });
+  const summary = getLastValue(readSurvey().configuration) ?? expect.unreachable();
+  const read = readSurvey({
+    configuration: ok({ ...summary, digest: 'same', ...configuration }),
+    security: ok({ secureBoot: false, bootedWithUki: isUki }),
+  });
+  const upgraded = nodes.map(({ address, facts }, at) => {
+    const schematic = getLastValue(facts.extensions)?.schematic ?? null;
+    const before = { schematic, configDigest: 'same' };
+    return { address, name: address, from: to, to: getVersion(at), schematic, before, ...record };
+  });
+  const clusterId = getLastValue(base.survey.cluster.clusterId) ?? '';
+  const past = {
+    changes: [],
+    boots: Object.fromEntries(nodes.map(({ address }) => [address, [{ at: 0, version: to }]])),
+    versionChanges: record === null ? [] : [{ clusterId, day: '2026-12-24', nodes: upgraded, working: [] }],
+  };
+  const surveys = Object.fromEntries(nodes.map(({ address }) => [address, read]));
+  return { ...base, nodes, survey: { ...base.survey, nodes: surveys, past } };
+}
+
+const planFor = (...args: Parameters<typeof inputFor>): UpgradePlan => buildUpgradePlan(inputFor(...args));
+const listVerbs = ({ nodes }: UpgradePlan) => nodes.flatMap(({ command }) => command?.command[0] ?? []);
+const listBlockers = (plan: UpgradePlan, id: Parameters<typeof checkOf>[1]): string =>
+  checkOf(plan, id)
+    .findings.flatMap(({ status, reason, remedy }) => (status === 'blocked' ? `${reason}; ${remedy}` : []))
+    .join('\n');
+
+it('boots the other installation if the records prove it, and needs no image then', () => {
+  const plan = planFor('v1.13.3');
+  expect([plan.verdict, listVerbs(plan), checkOf(plan, 'image-pulled').summary]).toEqual([
+    'ready',
+    ['rollback', 'rollback', 'rollback'],
+    'nothing is installed',
+  ]);
+});
+
+it.each<[string, Options]>([
+  ['there is no record', { record: null }],
+  ['the record is from an earlier version of talos-tui', { record: { before: undefined } }],
+  ['the node ran another version before', { record: { from: 'v1.13.2' } }],
+  ['the node has got another image since', { record: { schematic: 'other' } }],
+  ['the configuration has changed', { configuration: { digest: 'other' } }],
+  ['a configuration is staged', { configuration: { pending: 'staged' } }],
+])('installs if %s', (_, options) => {
+  expect(listVerbs(planFor('v1.13.3', options))).toEqual(['upgrade', 'upgrade', 'upgrade']);
+});
+
+it('installs if the boots on record do not show the other installation, or kexec must be avoided', () => {
+  const input = inputFor('v1.13.3');
+  const past = input.survey.past && { ...input.survey.past, boots: {} };
+  const others = [
+    { ...input, survey: { ...input.survey, ...(past && { past }) } },
+    { ...input, choices: { ...input.choices, powercycle: 'all' as const } },
+  ];
+  expect(others.map((one) => listVerbs(buildUpgradePlan(one))[0])).toEqual(['upgrade', 'upgrade']);
+});
+
+it('installs the schematic from before the upgrade', () => {
+  const schematic = 'c'.repeat(64);
+  const [node] = planFor('v1.13.3', { record: { before: { schematic } } }).nodes;
+  expect(node?.image?.image).toContain(`/${schematic}:v1.13.3`);
+});
+
+it('takes only the newer nodes back in a cluster that is half upgraded', () => {
+  const input = inputFor('v1.13.3', { versions: ['v1.13.9', 'v1.13.3', 'v1.13.3'] });
+  expect(buildUpgradePlan(input).nodes.map(({ part }) => part)).toEqual(['upgrade', 'at target', 'at target']);
+  expect(findPreviousVersion(input.survey, input.nodes)).toEqual({ version: 'v1.13.3', day: '2026-12-24' });
+});
+
+it('offers no previous version after going back', () => {
+  const { survey, nodes } = inputFor('v1.13.3', { versions: ['v1.13.3'], record: { from: 'v1.13.9' } });
+  expect(findPreviousVersion(survey, nodes)).toBeNull();
+});
+
+it('goes back one minor, but not two', () => {
+  expect(listVerbs(planFor('v1.12.6', { record: null }))).toHaveLength(3);
+  expect(listBlockers(planFor('v1.11.5'), 'path')).toContain('go back to Talos 1.12 first');
+});
+
+it.each([
+  [['VRFConfig'], 'it does not know VRFConfig'],
+  [['HostnameConfig'], /^$/],
+])('checks that the older minor knows the documents %j', (documents, text) => {
+  expect(listBlockers(planFor('v1.12.6', { configuration: { documents } }), 'path')).toMatch(text);
+});
+
+it.each([true, false])('blocks the way to 1.9 only for a node that boots a UKI: %s', (isUki) => {
+  expect(listBlockers(planFor('v1.9.6', { versions: ['v1.10.7'], isUki }), 'path').includes('Secure Boot')).toBe(isUki);
+});
+
+const pinned = (tag: string) => ({ configuration: { etcdImage: `registry.k8s.io/etcd:${tag}` } });
+
+it.each<[string, Options, string | RegExp]>([
+  ['has moved on', { storage: '3.7.0' }, 'etcd downgrade enable 3.6'],
+  ['is unknown, and every member is new', {}, 'etcd downgrade enable 3.6'],
+  ['has been downgraded', { storage: '3.6.0' }, /^$/],
+  ['is unknown, and a member is old', { versions: ['v1.14.0', 'v1.13.9', 'v1.14.0'] }, /^$/],
+  ['belongs to a pinned older etcd', pinned('v3.6.5'), /^$/],
+  ['belongs to a pinned newer etcd', pinned('v3.7.0'), 'remove the pin'],
+])("checks the control planes if etcd's storage %s", (_, options, text) => {
+  expect(listBlockers(planFor('v1.13.9', { versions: ['v1.14.0'], ...options }), 'etcd-version')).toMatch(text);
+});
+
+it.each([
+  ['v1.7.7', true],
+  ['v1.8.1', false],
+])('passes --preserve from 1.8 to %s: %s', (imageVersion, isPassed) => {
+  const input = { nodeVersion: 'v1.8.4', talosctlVersion: 'v1.8.4', image: 'x', drain: null, isLegacyForced: false };
+  expect(buildUpgradeArgs({ ...input, imageVersion })?.includes('--preserve')).toBe(isPassed);
+});
+
+it.each([
+  ['v1.13.3', 'warning'],
+  ['v1.13.14', 'blocked'],
+])('for the target %s, gives a node that is not Ready the status "%s"', (to, status) => {
+  const input = inputFor(to);
+  const nodes = input.nodes.map((node) => {
+    const own = getLastValue(node.facts.kubernetes);
+    return { ...node, facts: { ...node.facts, kubernetes: ok(own && { ...own, ready: false }) } };
+  });
+  expect(checkOf(buildUpgradePlan({ ...input, nodes }), 'kubernetes').status).toBe(status);
+});
