@@ -48,20 +48,18 @@ const initialReplayState: ReplayState = { running: null, other: null, upgrade: n
 
 const sameBootToleranceMs = 60_000;
 
+function replayUpgrade(state: ReplayState, change: Extract<PastChange, { readonly kind: 'upgrade' }>): ReplayState {
+  const { version, at, end, fromVersion = null } = change;
+  // An upgrade that did not succeed may or may not have replaced the other installation.
+  const other = end === 'succeeded' ? version : null;
+  if (change.isNotInstalled) return { ...state, other };
+  // If the previous upgrade was never observed to boot, only the audit log may know the running version.
+  const running = state.upgrade && state.upgrade.end !== 'failed' ? null : state.running;
+  return { running: running ?? fromVersion, other, upgrade: version === null ? null : { version, at, end, boots: [] } };
+}
+
 function replayChange(state: ReplayState, change: PastChange): ReplayState {
-  if (change.kind === 'upgrade') {
-    const { version, at, end } = change;
-    // An upgrade that did not succeed may or may not have replaced the other installation.
-    const other = end === 'succeeded' ? version : null;
-    if (change.isNotInstalled) return { ...state, other };
-    // If the previous upgrade was never observed to boot, the running version is unknown.
-    const running = state.upgrade && state.upgrade.end !== 'failed' ? null : state.running;
-    return {
-      running: running ?? change.fromVersion ?? null,
-      other,
-      upgrade: version === null ? null : { version, at, end, boots: [] },
-    };
-  }
+  if (change.kind === 'upgrade') return replayUpgrade(state, change);
   if (change.end === 'failed') return state;
   if (change.kind === 'rollback') return { ...state, upgrade: null };
   const isWiped = change.kind === 'install' || (change.kind === 'reset' && !change.keepsConfiguration);
