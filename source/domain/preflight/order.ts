@@ -8,6 +8,8 @@ interface NodeOrderInput {
   readonly leaderAddress: string | null;
   /** Set if only one API server is serving and the others are down. */
   readonly lastServerAddress?: string | null;
+  /** In a downgrade, the nodes on which pods fail. */
+  readonly broken?: readonly string[];
   readonly choices: Pick<UpgradeChoices, 'order' | 'sequence' | 'canary'>;
 }
 
@@ -44,19 +46,22 @@ function moveToFront(addresses: readonly string[], first: readonly string[]): re
  * plane, because each leader change costs an election. A node with the only serving API server comes even later.
  */
 export function orderNodes(question: NodeOrderInput): readonly NodePosition[] {
-  const { nodes, leaderAddress, lastServerAddress, choices } = question;
+  const { nodes, leaderAddress, lastServerAddress, broken = [], choices } = question;
   const canary = choices.canary === null ? [] : [choices.canary];
-  const computed = moveToFront(orderByRole(question), canary);
+  const byRole = orderByRole(question);
+  const isBroken = (address: string): boolean => broken.includes(address) && address !== lastServerAddress;
+  const computed = moveToFront(byRole, [...canary, ...byRole.filter(isBroken)]);
   const addresses = moveToFront(moveToFront(computed, choices.sequence), canary);
   const several = orderControlPlanes(nodes, leaderAddress).length > 1;
   const ordinal = new Map(computed.map((address, index) => [address, index]));
+  const leaderPlace = lastServerAddress ? 'etcd leader' : 'etcd leader, last of the control planes';
   return addresses.map((address, index): NodePosition => {
     const isLeader = address === leaderAddress && several;
     const leader = isLeader ? ['etcd leader'] : [];
     if (address === choices.canary) return { address, place: ['canary', ...leader].join(', ') };
     if (ordinal.get(address) !== index) return { address, place: [...leader, 'moved by hand'].join(', ') };
     if (address === lastServerAddress) return { address, place: 'has the last serving API server' };
-    if (isLeader && lastServerAddress) return { address, place: 'etcd leader' };
-    return { address, place: isLeader ? 'etcd leader, last of the control planes' : null };
+    if (isBroken(address)) return { address, place: [...leader, 'pods fail here'].join(', ') };
+    return { address, place: isLeader ? leaderPlace : null };
   });
 }

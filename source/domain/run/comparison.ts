@@ -118,7 +118,14 @@ export function isPodWatchDue(run: RunState, moment: ComparisonMoment): boolean 
   const returned = listReturnedNodes(run, false);
   const alike = returned.filter(({ node }) => node.role === getCurrentStep(run)?.node.role);
   const isSecond = returned.length === 0 ? canTryFromStart(run.plan) : returned.length === 1 || alike.length === 1;
-  return isSecond && run.action === 'upgrade' && run.podWatch !== 'done' && moment === getLastMoment(run);
+  // A downgrade that is to cure something has no time for that.
+  return (
+    isSecond &&
+    !run.plan.failing?.length &&
+    run.action === 'upgrade' &&
+    run.podWatch !== 'done' &&
+    moment === getLastMoment(run)
+  );
 }
 
 /** The nodes whose pods may have nowhere to go at this moment, and what was forecast for them. */

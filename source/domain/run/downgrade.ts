@@ -22,10 +22,10 @@ export function withoutOldDamage(assessment: Assessment, { plan, finalProblems }
   return { ...assessment, findings };
 }
 
-/** Adds the workloads that going back should restore to the baseline of the final check. */
+/** Adds the workloads that going back should restore to the baseline. */
 export function withFailingWorkloads(run: RunState): RunState {
-  const { plan, workloadBaseline, finalProblems } = run;
-  if (!plan.failing?.length || finalProblems === undefined) return run;
+  const { plan, workloadBaseline } = run;
+  if (!plan.failing?.length) return run;
   const wanted = plan.failing.map((key) => [key, Math.max(1, workloadBaseline?.[key] ?? 0)]);
   return { ...run, workloadBaseline: { ...workloadBaseline, ...Object.fromEntries(wanted) } };
 }

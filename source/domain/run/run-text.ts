@@ -1,5 +1,6 @@
 import { formatCountOfTotal, formatNameList } from '../count-text.ts';
 import { describeWipeTargets } from '../power/wipe-text.ts';
+import { isDowngrade } from '../upgrade/path.ts';
 import { describeStepCondition, getNodeConditionLabel } from './condition-text.ts';
 import { getConfirmationWord, listAutoConfirmedNodes } from './confirmation.ts';
 import type { CurrentStep } from './kinds/kind.ts';
@@ -123,11 +124,18 @@ export interface RunConfirmationText {
   readonly scope: string;
 }
 
+function describePurpose({ plan, action }: RunState, { node, task }: CurrentStep): string {
+  if (action !== task.kind)
+    return stepDefinitionByKind[task.kind].repairs?.[action]?.purpose?.(node) ?? infoByAction[action].purpose;
+  if (task.kind === 'reset') return `wipe ${describeWipeTargets(task)}`;
+  return isDowngrade(plan.step) ? `roll it back to ${node.toVersion}` : infoByAction[action].purpose;
+}
+
 /** Returns null if nothing needs to be confirmed. */
 export function getRunConfirmationText(state: RunState): RunConfirmationText | null {
   const turn = getCurrentStep(state);
   if (state.phase !== 'confirming' || !turn) return null;
-  const { node, task } = turn;
+  const { node } = turn;
   const word = getConfirmationWord(node, state.plan);
   const row = state.action === 'apply' ? listAutoConfirmedNodes(state) : [];
   const alone = state.plan.nodes.every(({ address }) => address === node.address)
@@ -135,11 +143,7 @@ export function getRunConfirmationText(state: RunState): RunConfirmationText | n
     : `You confirm only ${node.name} now.`;
   const scope =
     row.length === 0 ? alone : `${formatNameList(row)} will follow without a question, unless something fails.`;
-  const purpose =
-    task.kind === 'reset' && state.action === 'reset'
-      ? `wipe ${describeWipeTargets(task)}`
-      : (stepDefinitionByKind[task.kind].repairs?.[state.action]?.purpose?.(node) ??
-        infoByAction[state.action].purpose);
+  const purpose = describePurpose(state, turn);
   return { word, prompt: `Type ${word} to ${purpose}`, purpose, scope };
 }
 

@@ -1,3 +1,4 @@
+import type { PlacementPod } from '../forecast/placement.ts';
 import { getLastValue } from '../loaded.ts';
 import { type NodeRecord, nodeName } from '../node.ts';
 import { getTalosVersion } from '../node-facts.ts';
@@ -73,13 +74,22 @@ export function canBootPreviousImage(input: PlanInput, record: NodeRecord, versi
   );
 }
 
-/** The workloads that were ready before the nodes' last upgrade, and have a pod that is not ready now. */
-export function listFailingSinceUpgrade({ survey, nodes }: PlanInput): readonly string[] {
+/** The pods that are not ready, of workloads that were before the nodes' last upgrade. */
+function listPodsFailingSinceUpgrade({ survey, nodes }: PlanInput): readonly PlacementPod[] {
   const runs = new Set(nodes.flatMap((node) => findLastUpgrade(survey, node)?.run ?? []));
   const working = new Set([...runs].flatMap((run) => run.working));
   const pods = getLastValue(survey.cluster.kubernetes)?.placement?.pods ?? [];
-  const failing = pods.filter(
-    ({ workload, isReady, isTerminating }) => working.has(workload) && !isReady && !isTerminating,
+  return pods.filter(({ workload, isReady, isTerminating }) => working.has(workload) && !isReady && !isTerminating);
+}
+
+export const listFailingSinceUpgrade = (input: PlanInput): readonly string[] => [
+  ...new Set(listPodsFailingSinceUpgrade(input).map(({ workload }) => workload)),
+];
+
+/** The addresses of the nodes on which those pods run. They go back first. */
+export function listBrokenNodes(input: PlanInput): readonly string[] {
+  const names = new Set(listPodsFailingSinceUpgrade(input).map(({ node }) => node));
+  return input.nodes.flatMap((record) =>
+    names.has(getLastValue(record.facts.kubernetes)?.name ?? nodeName(record)) ? record.address : [],
   );
-  return [...new Set(failing.map(({ workload }) => workload))];
 }

@@ -19,7 +19,7 @@ import { getNodeSurvey } from '../preflight/survey.ts';
 import { compareVersions } from '../versions.ts';
 import { getDrainMode } from './checks/check.ts';
 import { upgradeCheckRules } from './checks/rules.ts';
-import { canBootPreviousImage, findPreviousSchematic } from './going-back.ts';
+import { canBootPreviousImage, findPreviousSchematic, listBrokenNodes } from './going-back.ts';
 import { chooseImage, isAtTarget } from './image.ts';
 import { isDowngrade } from './path.ts';
 import { computePlanPath, findNextTalosStep, getCurrentTalosStep, getTargetVersion } from './targets.ts';
@@ -133,6 +133,7 @@ function planNodes(input: PlanInput, step: TalosUpgradeStep | null, goal: StepTa
     nodes: toUpgrade,
     leaderAddress,
     lastServerAddress: findSoleServingAddress(input),
+    ...(isDowngrade(step) && { broken: listBrokenNodes(input) }),
     choices: input.choices,
   }).flatMap(({ address, place }): readonly NodePlan[] => {
     const node = byAddress.get(address);

@@ -1,14 +1,24 @@
 import { expect, it } from 'vitest';
 import type { Difference } from '../../../source/domain/judge/findings.ts';
 import { listAvailableChoices, toChosenEvent } from '../../../source/domain/run/choices.ts';
-import { withFailingWorkloads, withoutOldDamage } from '../../../source/domain/run/downgrade.ts';
+import { isRollbackOfDowngrade, withFailingWorkloads, withoutOldDamage } from '../../../source/domain/run/downgrade.ts';
 import { describeDowngradeOption } from '../../../source/domain/run/report.ts';
+import { withNodeState } from '../../../source/domain/run/transitions.ts';
 import type { NodeObservation, RunState, WorkloadReport } from '../../../source/domain/run/types.ts';
-import { getPatienceMs, planWayBack } from '../../../source/domain/run/way-back.ts';
+import { forecastMoveBack, getPatienceMs, planWayBack } from '../../../source/domain/run/way-back.ts';
 import { assessDowngrade } from '../../../source/domain/run/way-back-text.ts';
 import { journalEntrySchema } from '../../../source/state/run/journal-schema.ts';
-import { afterFirstNode, failingOn, finishNode, overviewOf, stopAtGate, webKey, workersPlan } from './overview-lab.ts';
-import { type Drive, exit, newVersion, oldVersion, rolledBack } from './run-lab.ts';
+import {
+  afterFirstNode,
+  failedIn,
+  failingOn,
+  finishNode,
+  overviewOf,
+  stopAtGate,
+  webKey,
+  workersPlan,
+} from './overview-lab.ts';
+import { type Drive, exit, newVersion, oldVersion, rolledBack, runNode } from './run-lab.ts';
 
 const client = failingOn('', { failsOn: undefined, since: 60_000 });
 const onNewVersion = { version: newVersion, bootId: 'boot-2', workloads: { broken: [] } };
@@ -196,11 +206,86 @@ it.each([
   expect(withoutOldDamage({ workloads: null, findings }, afterFirstNode().state()).findings).toEqual(findings);
 });
 
-it('lets only the final check of a downgrade wait for what has failed since the upgrade', () => {
-  const baselines = [undefined, []].map(
-    (finalProblems) => withFailingWorkloads(toDowngrade({ finalProblems })).workloadBaseline,
-  );
-  expect(baselines).toEqual([undefined, { [webKey]: 1 }]);
+it('adds what has failed since the upgrade to the baseline of a downgrade', () => {
+  const states = [toDowngrade(), toDowngrade({ workloadBaseline: { [webKey]: 3 } }), afterFirstNode().state()];
+  expect(states.map((state) => withFailingWorkloads(state).workloadBaseline)).toEqual([
+    { [webKey]: 1 },
+    { [webKey]: 3 },
+    undefined,
+  ]);
+});
+
+it.each([
+  [{ kind: 'rollback', overrides: [] }, oldVersion, true],
+  [{ kind: 'rollback', overrides: [] }, newVersion, false],
+  [undefined, oldVersion, false],
+] as const)('tells whether the task %j to %s is part of a downgrade', (task, toVersion, isIt) => {
+  expect(isRollbackOfDowngrade({ ...runNode('w0', ''), fromVersion: newVersion, toVersion, task })).toBe(isIt);
+});
+
+it('remembers the fault and the other suspects if the first check blocks', () => {
+  const run = stopAfterTwo(client, { ...client, since: 90_000 });
+  run.choose('rollback');
+  run.send({ type: 'checked', blocked: ['quorum'], found: null, address: '10.0.1.1', ticket: run.state().ticket });
+  expect(planWayBack(run.state())).toEqual({ steps: [1, 0], reserve: [], hasFault: true, since: 60_000 });
+});
+
+it('draws no conclusion from the rollback of a node that merely lacks its image', () => {
+  expect(planWayBack(failedIn('not as planned'))).toEqual({ steps: [0], reserve: [], hasFault: false });
+});
+
+it('offers no way back while the run goes on, or while the current node is half done', () => {
+  const stopped = stopAfterTwo(client).state();
+  const halfDone = withNodeState(stopped, { starts: 1, state: 'failed', condition: 'installed, not rebooted' });
+  expect([planWayBack({ ...stopped, phase: 'confirming' }), planWayBack({ ...halfDone, phase: 'failed' })]).toEqual([
+    null,
+    null,
+  ]);
+});
+
+it('takes three suspects back in turn', () => {
+  const run = afterFirstNode(workersPlan(4));
+  for (const _ of [1, 2]) {
+    run.toQuestion();
+    run.confirm();
+    finishNode(run);
+  }
+  stopAtGate(run, client).choose('rollback');
+  const visited = [2, 1, 0].map(() => {
+    const { at } = run.state();
+    rollBack(run, toObservation('steady'));
+    return at;
+  });
+  expect([visited, run.state().phase]).toEqual([[2, 1, 0], 'failed']);
+});
+
+const tied = [
+  { key: 'StatefulSet apps/db', outcome: 'down', reason: null, pods: [{ name: 'db-0', fate: 'stays' }] },
+] as const;
+const crash = (app: string) => failingOn('w0', { key: app, subject: { kind: 'pods', app } });
+
+it.each([
+  ['a free workload', [crash('apps/web')], { restores: true, leaves: [] }],
+  ['a tied one', [crash('apps/db')], { restores: false, leaves: ['apps/db'] }],
+  ['both', [crash('apps/web'), crash('apps/db')], { restores: true, leaves: ['apps/db'] }],
+  ['a DaemonSet', [crash('ops/agent')], { restores: true, leaves: ['apps/db', 'ops/agent'] }],
+  [
+    'a free workload, beside a note',
+    [crash('apps/web'), { ...client, verdict: 'fine' }],
+    { restores: true, leaves: [] },
+  ],
+] as const)('forecasts a move back for crashes of %s', (_, differences, forecast) => {
+  const items = [
+    { kind: 'DaemonSet pod', id: 'ops/agent' },
+    { kind: 'service', id: 'apps/web' },
+  ] as const;
+  const baseline = { kubernetesName: 'w0', kernel: null, extensions: null, items, sources: [], kernelPatterns: null };
+  const state = stopAtGate(afterFirstNode(workersPlan(2), { forecast: tied }), ...differences).state();
+  const nodes = state.nodes.map((own) => ({
+    ...own,
+    before: own.before && { ...own.before, workloads: { broken: [], baseline } },
+  }));
+  expect(forecastMoveBack({ ...state, nodes })).toEqual(forecast);
 });
 
 it('names the likely cause after a downgrade only if something had failed', () => {

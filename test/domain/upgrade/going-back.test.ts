@@ -1,10 +1,16 @@
 import { expect, it } from 'vitest';
 import { getLastValue } from '../../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
+import { orderNodes } from '../../../source/domain/preflight/order.ts';
 import type { PlanInput, UpgradePlan } from '../../../source/domain/preflight/plan.ts';
 import { buildUpgradeArgs } from '../../../source/domain/preflight/planned-commands.ts';
 import type { MachineConfigSummary, PastNodeUpgrade } from '../../../source/domain/preflight/survey.ts';
-import { findPreviousVersion } from '../../../source/domain/upgrade/going-back.ts';
+import { checkEtcdDowngrade } from '../../../source/domain/upgrade/checks/going-back.ts';
+import {
+  findPreviousVersion,
+  listBrokenNodes,
+  listFailingSinceUpgrade,
+} from '../../../source/domain/upgrade/going-back.ts';
 import { buildUpgradePlan } from '../../../source/domain/upgrade/make-plan.ts';
 import { ok } from '../../helpers/nodes.ts';
 import { checkOf, makeInput, readSurvey } from '../../helpers/plans.ts';
@@ -45,7 +51,8 @@ function inputFor(
   const past = {
     changes: [],
     boots: Object.fromEntries(nodes.map(({ address }) => [address, [{ at: 0, version: to }]])),
-    versionChanges: record === null ? [] : [{ clusterId, day: '2026-12-24', nodes: upgraded, working: [] }],
+    versionChanges:
+      record === null ? [] : [{ clusterId, day: '2026-12-24', nodes: upgraded, working: ['Deployment shop/web'] }],
   };
   const surveys = Object.fromEntries(nodes.map(({ address }) => [address, read]));
   return { ...base, nodes, survey: { ...base.survey, nodes: surveys, past } };
@@ -100,6 +107,32 @@ it('takes only the newer nodes back in a cluster that is half upgraded', () => {
   expect(findPreviousVersion(input.survey, input.nodes)).toEqual({ version: 'v1.13.3', day: '2026-12-24' });
 });
 
+it('names what has failed since the upgrade, and takes its node back first', () => {
+  const input = inputFor('v1.13.3');
+  const report = getLastValue(input.survey.cluster.kubernetes) ?? expect.unreachable();
+  const pods = [
+    { workload: 'Deployment shop/web', node: 'ryzen', isReady: false, isTerminating: false },
+    { workload: 'Deployment shop/web', node: 'intel', isReady: true, isTerminating: false },
+    { workload: 'Deployment shop/web', node: 'intel', isReady: false, isTerminating: true },
+    { workload: 'Deployment shop/never', node: 'm1mac', isReady: false, isTerminating: false },
+  ];
+  const kubernetes = ok({ ...report, placement: { pods } as never });
+  const broken = { ...input, survey: { ...input.survey, cluster: { ...input.survey.cluster, kubernetes } } };
+  const order = orderNodes({ ...input, leaderAddress: null, broken: listBrokenNodes(broken) });
+  expect([listFailingSinceUpgrade(broken), order[0]]).toEqual([
+    ['Deployment shop/web'],
+    { address: '192.168.1.101', place: 'pods fail here' },
+  ]);
+  expect(listBrokenNodes(broken)).toHaveLength(1);
+});
+
+it('lets workers go back although etcd could not', () => {
+  const input = inputFor('v1.13.9', { versions: ['v1.14.0'], storage: '3.7.0' });
+  const plan = buildUpgradePlan(input);
+  const nodes = plan.nodes.map((node) => ({ ...node, role: 'worker' as const }));
+  expect([plan, { ...plan, nodes }].map((draft) => checkEtcdDowngrade(input, draft).length)).toEqual([1, 0]);
+});
+
 it('offers no previous version after going back', () => {
   const { survey, nodes } = inputFor('v1.13.3', { versions: ['v1.13.3'], record: { from: 'v1.13.9' } });
   expect(findPreviousVersion(survey, nodes)).toBeNull();
@@ -132,6 +165,10 @@ it.each<[string, Options, string | RegExp]>([
   ['belongs to a pinned newer etcd', pinned('v3.7.0'), 'remove the pin'],
 ])("checks the control planes if etcd's storage %s", (_, options, text) => {
   expect(listBlockers(planFor('v1.13.9', { versions: ['v1.14.0'], ...options }), 'etcd-version')).toMatch(text);
+});
+
+it('does not mind a UKI on the way to 1.12', () => {
+  expect(listBlockers(planFor('v1.12.6', { isUki: true }), 'path')).toBe('');
 });
 
 it.each([

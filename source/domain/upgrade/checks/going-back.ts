@@ -1,16 +1,19 @@
+import { getAppName } from '../../apps/summary.ts';
 import { isBootedWithUki } from '../../boot-entries.ts';
 import { talosctlLine, talosTuiLine } from '../../command-line.ts';
+import { formatNameList } from '../../count-text.ts';
 import { parseImage } from '../../image-reference.ts';
 import { getLastValue } from '../../loaded.ts';
 import { compareMinors, getMinorVersion } from '../../minor-versions.ts';
 import { getNodeRole, type NodeRecord } from '../../node.ts';
 import { getTalosVersion } from '../../node-facts.ts';
 import { findDowngradeConfigBlocker } from '../../preflight/documents.ts';
-import { type CheckResult, makeFinding } from '../../preflight/finding.ts';
+import { type CheckResult, makeFinding, makeWarning } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { type Finding, getNodeSurvey } from '../../preflight/survey.ts';
 import { findRelease } from '../../releases.ts';
 import { hasFeature } from '../../talos-features.ts';
+import { listFailingSinceUpgrade } from '../going-back.ts';
 import { isDowngrade } from '../path.ts';
 import { getUpgradeTargets, type PlanDraft, type UpgradeRule } from './check.ts';
 
@@ -36,11 +39,22 @@ function checkBootLoader({ name, address, from, to }: NodePlan, { survey }: Plan
   return [makeFinding('blocked', reason, 'exclude it, or reinstall it with that version', { address })];
 }
 
-/** The guards of a step to an older minor, apart from etcd and the Kubernetes version. */
-export const checkOlderMinor = (input: PlanInput, draft: PlanDraft): readonly Finding[] =>
-  getUpgradeTargets(draft)
-    .filter((node) => isDowngrade(draft.step) && isGoingToOlderMinor(node))
-    .flatMap((node) => [...checkDocuments(node, input), ...checkBootLoader(node, input)]);
+function nameFailingApps(input: PlanInput): readonly Finding[] {
+  const failing = listFailingSinceUpgrade(input);
+  if (failing.length === 0) return [];
+  const reason = `not ready now, but ready before the upgrade: ${formatNameList(failing.map(getAppName))}`;
+  return [makeWarning('failing-since-upgrade', reason, 'the run says at its end whether going back has helped')];
+}
+
+/** What a downgrade should cure, and the guards of a step to an older minor, apart from etcd and Kubernetes. */
+export function checkGoingBack(input: PlanInput, draft: PlanDraft): readonly Finding[] {
+  if (!isDowngrade(draft.step)) return [];
+  const guarded = getUpgradeTargets(draft).filter(isGoingToOlderMinor);
+  return [
+    ...guarded.flatMap((node) => [...checkDocuments(node, input), ...checkBootLoader(node, input)]),
+    ...nameFailingApps(input),
+  ];
+}
 
 function findPinnedEtcd({ survey }: PlanInput, { address }: { readonly address: string }): string | null {
   const image = getLastValue(getNodeSurvey(survey, address).configuration)?.etcdImage;

@@ -17,7 +17,7 @@ import { cordonsCheck, drainCheck } from './drain.ts';
 import { clusterEndpointCheck, endpointCheck } from './endpoint.ts';
 import { etcdCheck, etcdVersionCheck } from './etcd.ts';
 import { extensionsCheck } from './extensions.ts';
-import { checkOlderMinor, tolerateDamage } from './going-back.ts';
+import { checkGoingBack, tolerateDamage } from './going-back.ts';
 import { healthCheck } from './health.ts';
 import { imagePulledCheck, imagesCheck } from './images.ts';
 import { kubernetesCheck, kubernetesRangeCheck } from './kubernetes.ts';
@@ -73,7 +73,7 @@ const pathCheck: UpgradeRule = (input, draft) => {
           ...problems,
           ...warnOfEarlierFailure(input, draft),
           ...warnLaggingExcludedNodes(draft),
-          ...checkOlderMinor(input, draft),
+          ...checkGoingBack(input, draft),
         ];
   const passed = pathPassedText(draft);
   const pending =
