@@ -79,7 +79,10 @@ describe.skipIf(whyNoJumpServer !== null).concurrent('a change through a jump ho
 
   it('goes back to the version from before an upgrade', async () => {
     const { lab, open } = await openJumpLab();
-    for (const [to, end] of [['v1.13.3', 'upgraded'], ['v1.13.1', 'downgraded']] as const) {
+    for (const [to, end] of [
+      ['v1.13.3', 'upgraded'],
+      ['v1.13.1', 'downgraded'],
+    ] as const) {
       const run = drive(lab, open('upgrade', '--to', to, '--nodes', 'intel'));
       await run.begin();
       await run.confirm('intel');
