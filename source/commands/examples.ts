@@ -73,7 +73,7 @@ export const examplesByHelpPage: Readonly<Record<string, readonly HelpExample[]>
   upgrade: [
     ['Choose a version in the wizard', 'talos-tui upgrade'],
     ['Print the plan for the latest 1.13 patch', 'talos-tui upgrade --to 1.13 --dry-run'],
-    ['Upgrade to v1.13.9, starting with one node', 'talos-tui upgrade --to v1.13.9 --canary intel'],
+    ['Upgrade or go back to v1.13.9, starting with one node', 'talos-tui upgrade --to v1.13.9 --canary intel'],
   ],
   extensions: [
     ['Search the Image Factory', 'talos-tui extensions search iscsi'],
