@@ -76,6 +76,7 @@ run-skip | s | run
 run-abort | x | run
 run-skip-watch | n | run
 run-skip-jobs | J | run | yields
+run-go-back | D | run | yields
 run-rollback-earlier | Z | run | yields
 - | enter | report | yields
 compare | c | report | yields
@@ -83,6 +84,7 @@ uncordon | U | report
 write | w | report
 copy | y | report
 new-plan | n | report
+go-back | D | report | yields
 run-log | l | run
 details | d | run report
 run-crash-log | P | run | yields

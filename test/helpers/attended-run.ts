@@ -8,11 +8,13 @@ import { parseFault } from '../../source/simulator/practice.ts';
 import type { Scenario } from '../../source/simulator/scenario.ts';
 import { getRunProgress } from '../../source/ui/pages/run-view.ts';
 import { passUntil } from './handler-lab.ts';
-import { applyRun, openWholeLab, stateIn, talosRun, type WholeLab } from './whole-lab.ts';
+import { applyRun, isReported, openWholeLab, stateIn, talosRun, type WholeLab } from './whole-lab.ts';
 
 export interface AttendOptions {
   readonly faults?: readonly string[];
   readonly scenario?: Partial<Scenario>;
+  /** The pods on each node that a drain would evict. */
+  readonly evictable?: Record<string, number>;
   readonly handlers?: Parameters<WholeLab['open']>[0];
 }
 
@@ -20,9 +22,9 @@ export interface AttendOptions {
 export async function attendRun(
   task: PowerTask | 'upgrade',
   names: readonly string[],
-  { faults = [], scenario, handlers }: AttendOptions = {},
+  { faults = [], scenario, handlers, evictable }: AttendOptions = {},
 ) {
-  const lab = await openWholeLab(scenario);
+  const lab = await openWholeLab(scenario, evictable);
   const getNode = (name: string) => lab.runner.world().byName.get(name) ?? expect.unreachable(name);
   function fault(text: string): void {
     const { name, node } = parseFault(text);
@@ -73,6 +75,12 @@ export async function attendRun(
     async choose(choice: RunUserChoice): Promise<void> {
       await until((run) => listAvailableChoices(run).includes(choice));
       program.runner.choose(choice);
+    },
+    /** Begins the next run, once this one has its report. */
+    async beginNext(version: string): Promise<void> {
+      await lab.until(() => isReported(program), 'reported');
+      program.survey.refreshPast();
+      expect(program.runner.begin(await talosRun(lab, program, version))).toBeNull();
     },
     /** From this moment, nothing is journaled. */
     kill: () => void program.close(),

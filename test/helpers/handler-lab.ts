@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { onTestFinished, vi } from 'vitest';
-import type { KubernetesReport } from '../../source/domain/preflight/survey.ts';
+import type { KubernetesReport, RecordedHistory } from '../../source/domain/preflight/survey.ts';
 import { buildUpgradeRunPlan } from '../../source/domain/run/plan-run.ts';
 import { initRunState } from '../../source/domain/run/state-machine.ts';
 import type { RunPlanNode, RunState } from '../../source/domain/run/types.ts';
@@ -106,7 +106,8 @@ export interface OpenHandlers {
 export function openHandlers(
   { store, feed, runner, client: shared }: FeedLab,
   folder: string,
-  options: Partial<HandlerOptions> & Partial<Pick<ConfigPreparerOptions, 'editedText'>> = {},
+  options: Partial<HandlerOptions> &
+    Partial<Pick<ConfigPreparerOptions, 'editedText'>> & { readPast?: () => RecordedHistory } = {},
 ): OpenHandlers {
   const { readKubernetes = async () => report, client = shared } = options;
   const { releases: table = releases } = options;
@@ -122,6 +123,7 @@ export function openHandlers(
   const { requestReadyz = askPractice } = options;
   const survey: SurveyReader = createSurveyReader({
     readApiServers: (signal) => planes.readServers(signal),
+    ...(options.readPast && { readPast: options.readPast }),
     survey: surveyStore,
     cluster: store,
     client,

@@ -52,7 +52,7 @@ export const mutationGroups = [
   group(
     'way back',
     ['domain/run/{way-back,downgrade}', 'domain/upgrade/going-back', 'domain/upgrade/checks/going-back'],
-    ['domain/run/{way-back,offers,choices}', 'domain/upgrade/going-back'],
+    ['domain/run/{way-back,offers,choices,upgraded-before}', 'domain/upgrade/going-back'],
   ),
   group(
     'overview',

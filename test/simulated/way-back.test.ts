@@ -1,7 +1,8 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { listOffers } from '../../source/domain/run/offers.ts';
 import type { RunState } from '../../source/domain/run/types.ts';
 import { assessRollback } from '../../source/domain/run/way-back-text.ts';
+import { createReportReader } from '../../source/program/preflight/read-reports.ts';
 import { attendRun } from '../helpers/attended-run.ts';
 import { podOn, workloadReading } from '../helpers/workloads.ts';
 
@@ -55,3 +56,38 @@ it.each([...Array(momentCount + 1).keys()])(
     ]);
   },
 );
+
+/** Upgrades intel, and begins its downgrade. Without a record of its boots, that is an installation. */
+async function beginDowngrade(hasRecords: boolean) {
+  const records = { read: createReportReader('') };
+  const boots = hasRecords ? { '192.168.1.102': [{ at: 0, version: 'v1.13.1' }] } : {};
+  const handlers = { readPast: () => ({ changes: [], boots, ...records.read() }) };
+  const run = await attendRun('upgrade', ['intel'], { handlers, evictable: { intel: 1 } });
+  records.read = createReportReader(run.lab.folder);
+  await run.stop();
+  run.lab.drained.length = 0;
+  await run.beginNext('v1.13.1');
+  return { run, handlers };
+}
+
+describe.each([
+  ['rollback', true],
+  ['upgrade', false],
+])('a downgrade by %s', (command, hasRecords) => {
+  it.each([...Array(9).keys()])(
+    'runs its command once after a kill at step %i, and leaves no cordon',
+    async (lastStep) => {
+      const { run, handlers } = await beginDowngrade(hasRecords);
+      const moments = new Set<string>();
+      await run.until((state) => moments.add(getMoment(state)).size > lastStep || state.phase === 'ended');
+      if (run.state().phase !== 'ended') await run.restart(handlers);
+      if ((await run.stop())[0] === 'failed') {
+        await run.choose('retry');
+        await run.stop();
+      }
+      const { node, cordoned } = run.getNode('intel');
+      expect([run.started(), node.talosVersion, cordoned]).toEqual([['upgrade', command], 'v1.13.1', false]);
+      if (hasRecords) expect(run.lab.drained).toContain('intel');
+    },
+  );
+});

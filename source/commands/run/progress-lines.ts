@@ -2,7 +2,7 @@ import { joinFirst, pluralize } from '../../domain/count-text.ts';
 import { formatDuration } from '../../domain/duration.ts';
 import { describeComparison } from '../../domain/run/comparison.ts';
 import { describeStepCondition } from '../../domain/run/condition-text.ts';
-import { formatEvidenceRow } from '../../domain/run/evidence.ts';
+import { formatEvidence } from '../../domain/run/evidence.ts';
 import { formatRunTitle, getRunUnit } from '../../domain/run/kinds.ts';
 import { buildNodeStepRows, type StepRow } from '../../domain/run/node-steps.ts';
 import { describeDowngradeOption, describeNextUpgradeStep } from '../../domain/run/report.ts';
@@ -182,7 +182,10 @@ function overviewLines(before: RunProgress | null, run: RunProgress): readonly s
   const hasAdvanced = before !== null && countDone(run) > countDone(before);
   const hasRowBegun = row !== null && before !== null && getRunOverview(before).row === null;
   if (progress.length === 0 || !(hasAdvanced || hasRowBegun)) return [];
-  return [...(hasAdvanced ? evidence.map(formatEvidenceRow) : []), [...progress, ...(row ? [row] : [])].join('; ')];
+  return [
+    ...(hasAdvanced ? formatEvidence(evidence, run.state.plan.step) : []),
+    [...progress, ...(row ? [row] : [])].join('; '),
+  ];
 }
 
 function phaseChangeLines(last: RunProgress | null, run: RunProgress, isUnattended: boolean): readonly string[] {

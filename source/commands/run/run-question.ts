@@ -150,7 +150,7 @@ function stopQuestion(run: RunProgress): RunQuestion {
   const asked = isPaused
     ? buildQuestion(key, ['It does not continue on its own.', 'What you can do:'], options)
     : buildQuestion(key, ['What you can do:'], [...options, support]);
-  const words = choices.includes('rollback') ? ['go back', 'rollback earlier'] : [];
+  const words = choices.includes('rollback') ? ['rollback earlier'] : [];
   const synonyms = new Map(words.map((word) => [word, toIntent('rollback')]));
   return { ...asked, question: { ...asked.question, synonyms: words }, synonyms };
 }

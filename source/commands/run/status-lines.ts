@@ -1,7 +1,7 @@
 import { describeLastSeen, describeTypicalDuration, formatDuration } from '../../domain/duration.ts';
 import type { BlockedEviction } from '../../domain/preflight/survey.ts';
 import { describeDrainDelay, filterSlowEvictions } from '../../domain/run/choice-text.ts';
-import { formatEvidenceRow } from '../../domain/run/evidence.ts';
+import { formatEvidence } from '../../domain/run/evidence.ts';
 import { isDownAfterTask } from '../../domain/run/kinds.ts';
 import { describeMissingNode } from '../../domain/run/missing-node.ts';
 import { buildNodeStepRows, getStepDurationKind } from '../../domain/run/node-steps.ts';
@@ -106,7 +106,7 @@ export function fullRunStatusLines(view: RunView, context: RunStatusContext): re
     ...(progress.length > 0 ? [[...progress, ...(row ? [row] : [])].join('; ')] : []),
     ...(stop ? [stop.headline.text, ...stop.causes] : []),
     ...nodes.map(({ node, status }) => prefixWithNodeName(node.name, status)),
-    ...evidence.map(formatEvidenceRow),
+    ...formatEvidence(evidence, state.plan.step),
     ...outages,
     ...(isWorking
       ? [`per node: ${describeTypicalDuration(listDoneNodeDurations(run), getStepDurationKind(state))}`]

@@ -162,6 +162,8 @@ export interface NodePlan {
   readonly command: PlannedCommand | null;
   /** It goes back by booting its other installation, so it has no image. */
   readonly isRollback?: boolean;
+  /** Only for a rollback. */
+  readonly isDrainedByRun?: boolean;
   /** This explains the node's position in the order or why it is skipped, e.g. "etcd leader, goes last…". */
   readonly place: string | null;
   /** Each sentence says what stays available while the node is upgraded, e.g. "etcd 2/3, can lose 0". */

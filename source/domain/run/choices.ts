@@ -30,8 +30,8 @@ import type { ReportedProgress } from './progress.ts';
 import { getCurrentStep, isInFinalCheck } from './transitions.ts';
 import { isStoppedAsUntried } from './tried.ts';
 import { type RunEventOfType, type RunState, type RunUserChoice, runUserChoices } from './types.ts';
-import { planWayBack } from './way-back.ts';
-import { describeWayBack, formatWayBackLabel } from './way-back-text.ts';
+import { isAtRest, needsDowngrade, planWayBack } from './way-back.ts';
+import { describeWayBack, formatWayBackLabel, getGoBackCommand } from './way-back-text.ts';
 import { canConfirmRow, listRowWorkers } from './worker-row.ts';
 
 // A new choice needs its word in `runUserChoices`, a record here, and a case in the state machine. Then run `npm run docs`.
@@ -63,7 +63,11 @@ export interface RunChoice {
 }
 
 const canMoveBack = (state: RunState): boolean => planMoveBack(state) !== null;
-const canGoBack = (state: RunState): boolean => planWayBack(state) !== null;
+const canRollBack = (state: RunState): boolean => planWayBack(state) !== null;
+const canGoBack: FromStep<boolean> = (state, turn) =>
+  ['failed', 'paused'].includes(state.phase) &&
+  (isAtRest(turn) || needsDowngrade(state)) &&
+  getGoBackCommand(state) !== null;
 /** Otherwise the user overrides the wait for the storage. */
 const overridesDrain = ({ phase }: RunState): boolean => phase === 'failed';
 
@@ -224,8 +228,8 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
     keys: ['Z'],
     yields: true,
     footer: 'roll back',
-    help: 'go back to the previous version; checks and asks before each node',
-    offered: { waiting: canGoBack, stopped: canGoBack, 'stopped before a rollback': true },
+    help: 'boot the previous installation; checks and asks before each node',
+    offered: { waiting: canRollBack, stopped: canRollBack, 'stopped before a rollback': true },
     unavailable: 'no node can be rolled back now',
     label: formatWayBackLabel,
     does: describeWayBack,
@@ -279,6 +283,18 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
     unavailable: 'the run is not waiting for a Job',
     label: () => 'stop waiting for the Jobs',
     does: (_state, { node }) => `Stops waiting. The Jobs on ${node.name} will be interrupted.`,
+  },
+  'go back': {
+    keys: ['D'],
+    yields: true,
+    footer: 'go back',
+    help: 'end the run, and plan a downgrade to the previous version',
+    offered: { waiting: canGoBack, stopped: canGoBack, 'stopped before a rollback': canGoBack },
+    unavailable: 'possible at a stop, once a node runs the new version',
+    label: ({ plan }) => `go back to ${plan.step?.from} in a new run`,
+    does: ({ plan }) =>
+      `Ends this run, and plans one that takes every node on ${plan.step?.to} back to ${plan.step?.from}. You can exclude nodes, and confirm each.`,
+    prompt: () => ({ word: 'go back', purpose: 'end this run and plan the downgrade' }),
   },
 };
 

@@ -1,5 +1,6 @@
 import { canInstallWithoutReboot } from '../installations.ts';
 import { getOtherBootVersion, hasRebooted } from './health.ts';
+import { formatNewSystem, formatOldSystem } from './installation.ts';
 import type { ConditionHistory, HeadingWithDetails } from './kinds/kind.ts';
 import { infoByAction, stepDefinitionByKind } from './kinds.ts';
 import { isBlameElsewhere } from './move-back.ts';
@@ -40,7 +41,8 @@ function describeRolledBack(
 ): HeadingWithDetails {
   if (action === 'rollback') return [`Rolled back to ${fromVersion}, as chosen.`];
   if (getOtherBootVersion(observation) !== null) {
-    const [old, failed] = fromVersion === toVersion ? ['the old image', 'the new image'] : [fromVersion, toVersion];
+    const old = formatOldSystem({ fromVersion, toVersion });
+    const failed = formatNewSystem({ fromVersion, toVersion });
     return [
       `Back on ${old} for this boot only: ${failed} did not boot, but is still the default.`,
       `The next reboot or power cut starts ${failed} again. Roll back to make ${old} the default.`,

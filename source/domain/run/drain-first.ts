@@ -2,6 +2,7 @@ import { hasPodsToReplace } from '../drain/moves.ts';
 import { describeDrainWaits } from '../preflight/drain-waits.ts';
 import type { KubernetesReport } from '../preflight/survey.ts';
 import { makeKeyedWarning } from '../preflight/warning-keys.ts';
+import { isDowngrade } from '../upgrade/path.ts';
 import { shouldDrainForStep } from '../upgrade-k8s/images.ts';
 import { hasNodeToTry } from './comparison.ts';
 import { isDownAfterTask } from './kinds.ts';
@@ -16,6 +17,7 @@ import type { PendingConfirmation, RunAction, RunState, StepAttempt } from './ty
 //   new confirmation then names the pods and the data.
 // - If the step is aborted or fails before the reboot, the node is uncordoned. Before a shutdown or reset it is
 //   uncordoned too, so that Talos sets its own cordon, which ends with the next boot.
+// - A downgrade's rollback is drained, unless pods have failed since the upgrade: they would only fail again.
 // - A node that the user has cordoned is drained only if Talos would drain it, and keeps its cordon.
 
 type StepCommand = Pick<StepAttempt, 'action' | 'command'>;
@@ -28,6 +30,9 @@ export function isDrainedByTalos({ action, command }: StepCommand): boolean {
   const { generation, isDrained } = getCommandTraits(action, command.command);
   return generation === 'legacy' && (isDrained || action === 'upgrade');
 }
+
+/** Whether the command takes the node down whatever becomes of its pods, so that only our own drain protects them. */
+export const ignoresFailedDrain = (step: StepCommand): boolean => step.action === 'rollback' || isDrainedByTalos(step);
 
 /** Whether talosctl installs the new version before its own drain, so that what cannot move may run until then. */
 export function isDrainedAfterInstall({ action, command }: StepCommand): boolean {
@@ -42,6 +47,7 @@ export const shouldLeaveCordonToTalos = ({ action }: StepCommand): boolean =>
 function isWorthDraining({ plan, at }: RunState, step: StepCommand, { nodes }: KubernetesReport): boolean {
   const task = getTaskAt(plan, at);
   if (step.action === 'apply') return shouldDrainForStep(getKubeUpgrade(task));
+  if (step.action === 'rollback') return isDowngrade(plan.step) && !plan.failing?.length && nodes.length > 1;
   if (!isDrainedByTalos(step)) return getCommandTraits(step.action, step.command.command).isDrained;
   // If no node stays up, volumes have nowhere to move, and disruption budgets would only cause a delay.
   return nodes.length > (isDownAfterTask(task) ? plan.nodes.length : 1);
@@ -50,7 +56,7 @@ function isWorthDraining({ plan, at }: RunState, step: StepCommand, { nodes }: K
 /** Only a drain by talos-tui honours disruption budgets. It needs a ready kubelet, or no pod could be evicted. */
 function describeBudgetWait(step: StepCommand, report: KubernetesReport, node: string | null): readonly string[] {
   const own = report.nodes.find(({ name }) => name === node);
-  const isGuarded = own?.ready === true && (report.evictable[own.name] ?? 0) > 0 && isDrainedByTalos(step);
+  const isGuarded = own?.ready === true && (report.evictable[own.name] ?? 0) > 0 && ignoresFailedDrain(step);
   return isGuarded ? ['If a pod cannot be evicted, the run stops before the node goes down.'] : [];
 }
 
@@ -83,7 +89,7 @@ export function withDrainFirst(
   node: string | null,
 ): PendingConfirmation {
   const step = { action, command: pending.command };
-  if (run.failedDrain?.isOverridden && isDrainedByTalos(step)) {
+  if (run.failedDrain?.isOverridden && ignoresFailedDrain(step)) {
     const text = formatFailedDrainWarning(step, run.failedDrain.reason);
     const warning = makeKeyedWarning('drain-overridden', pending.command.node, text);
     return { ...pending, ...toQuestionWarnings([warning, ...listKeyedWarnings(pending)]) };

@@ -4,6 +4,8 @@ import { joinFirst } from '../count-text.ts';
 import { toWorkloadSubject } from '../judge/findings.ts';
 import type { SignalCount, SignalTally } from '../judge/tally.ts';
 import type { NetworkCounts } from '../judge/types.ts';
+import type { TalosUpgradeStep } from '../preflight/plan.ts';
+import { isDowngrade } from '../upgrade/path.ts';
 import { getCurrentStep } from './transitions.ts';
 import type { RunState } from './types.ts';
 
@@ -88,9 +90,19 @@ export function listEvidenceRows({ watched, network }: RunEvidence): readonly Ev
   ];
 }
 
+type VersionStep = Pick<TalosUpgradeStep, 'from' | 'to'>;
+
+/** Only an upgrade makes nodes new. */
+export const hasNewNodes = (step: VersionStep | null): boolean => step !== null && !isDowngrade(step);
+
 /** E.g. "crashes: 1 on new nodes (shop/sync), 3 on old ones" */
-export const formatEvidenceRow = ({ label, onNew, onOld, note }: EvidenceRow): string =>
-  `${label}: ${onNew} on new nodes${note === '' ? '' : ` (${note})`}${onOld === '–' ? '' : `, ${onOld} on old ones`}`;
+export function formatEvidence(rows: readonly EvidenceRow[], step: VersionStep | null): readonly string[] {
+  const [done, others] = hasNewNodes(step) ? ['new nodes', 'old ones'] : ['finished nodes', 'the others'];
+  return rows.map(
+    ({ label, onNew, onOld, note }) =>
+      `${label}: ${onNew} on ${done}${note === '' ? '' : ` (${note})`}${onOld === '–' ? '' : `, ${onOld} on ${others}`}`,
+  );
+}
 
 const maxNames = 3;
 

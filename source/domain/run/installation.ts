@@ -2,7 +2,7 @@ import { getBootEntryVersion } from '../boot-entries.ts';
 import { canInstallWithoutReboot } from '../installations.ts';
 import { getOtherBootVersion } from './health.ts';
 import type { CurrentStep } from './kinds/kind.ts';
-import type { InstallStatus, NodeObservation, StateBeforeStep } from './types.ts';
+import type { InstallStatus, NodeObservation, RunPlanNode, StateBeforeStep } from './types.ts';
 
 /*
  * Talos finishes an installation without talosctl. A second one before the reboot replaces the running image, which is
@@ -38,3 +38,12 @@ export function listRepairDrainFlags({ node, nodeState }: CurrentStep): readonly
   const at = command.indexOf('--drain-timeout');
   return at !== -1 && nodeState.observation?.cordoned === false ? ['--drain', ...command.slice(at, at + 2)] : [];
 }
+
+type VersionChange = Pick<RunPlanNode, 'fromVersion' | 'toVersion'>;
+
+/** An upgrade may change only the image. */
+export const formatOldSystem = ({ fromVersion, toVersion }: VersionChange): string =>
+  fromVersion === toVersion ? 'the old image' : fromVersion;
+
+export const formatNewSystem = ({ fromVersion, toVersion }: VersionChange): string =>
+  fromVersion === toVersion ? 'the new image' : toVersion;

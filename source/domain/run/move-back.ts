@@ -6,7 +6,7 @@ import { listHealthProblems } from './health.ts';
 import type { CurrentStep } from './kinds/kind.ts';
 import { getLeftoverCordons } from './leftovers.ts';
 import { getCurrentStep, haltForUser } from './transitions.ts';
-import type { RunNodeRef, RunPlanNode, RunState, RunTransition } from './types.ts';
+import type { Recovery, RunNodeRef, RunPlanNode, RunState, RunTransition } from './types.ts';
 
 export interface PlacedStep extends CurrentStep {
   readonly at: number;
@@ -162,17 +162,17 @@ export const withoutEmptied = (state: RunState, uncordoned: readonly string[] = 
   state.emptied ? { ...state, emptied: state.emptied.filter((address) => !uncordoned.includes(address)) } : state;
 
 /** Returns to the stop. After a problem the differences stay, so the move is offered again. */
-export function endMoveBack(state: RunState, problem: string | null): RunTransition {
+export function endMoveBack(state: RunState, problem: string | null, recovery?: Recovery): RunTransition {
   const turn = getCurrentStep(state);
   const { step } = state;
   const next = {
     ...state,
     isMovingBack: false,
-    ...(problem === null && { comparison: undefined, movedBackTicket: state.ticket }),
+    ...(problem === null && { comparison: undefined, movedBackTicket: state.ticket, recovery }),
   };
   const reason =
     problem === null
-      ? `the run stays stopped; the pods have left ${formatNameList(listBlamedNodes(state).map(({ name }) => name))}, so check that they start on the old nodes`
+      ? `the run stays stopped; the pods have left ${formatNameList(listBlamedNodes(state).map(({ name }) => name))}`
       : `moving the pods back did not finish: ${problem}`;
   const halted = haltForUser(next, [reason], problem === null ? [] : [reason]).state;
   const isWatched = turn && step && halted.phase === 'failed';
@@ -181,6 +181,10 @@ export function endMoveBack(state: RunState, problem: string | null): RunTransit
     effects: isWatched ? [{ type: 'watch', address: turn.node.address, ticket: step.ticket }] : [],
   };
 }
+
+/** Whether nothing has happened since the pods were moved back. */
+export const hasJustMovedBack = (state: RunState): boolean =>
+  state.movedBackTicket === state.ticket && listStoppingDifferences(state).length === 0;
 
 /**
  * No further node goes down while one of these is cordoned. Its pods would crowd onto the last old nodes, and nothing

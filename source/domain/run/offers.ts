@@ -4,7 +4,7 @@ import { listBlamedNodes, listStoppingDifferences } from './move-back.ts';
 import type { ReportedProgress } from './progress.ts';
 import { getCurrentStep } from './transitions.ts';
 import type { NodeCondition, RunState, RunUserChoice } from './types.ts';
-import { forecastMoveBack, isWayBackUnfinished, listFaults } from './way-back.ts';
+import { forecastMoveBack, isWayBackUnfinished, listFaults, needsDowngrade } from './way-back.ts';
 import { getGoBackCommand } from './way-back-text.ts';
 
 /** `continue` ends a pause. */
@@ -38,17 +38,26 @@ function listWaysBack(state: RunState): readonly OfferedChoice[] {
   if (listFaults(state).length === 0 && listBlamedNodes(state).length === 0) return [];
   const { restores, leaves } = forecastMoveBack(state);
   const isKnownBroken = listFaults(state).length > 0 || Boolean(state.emptied?.length);
-  if (leaves.length === 0 && !state.emptied?.length) return isKnownBroken ? ['move back', 'rollback'] : ['move back'];
-  return restores ? ['rollback', 'move back'] : ['rollback'];
+  const undo = needsDowngrade(state) ? 'go back' : 'rollback';
+  if (leaves.length === 0 && !state.emptied?.length) return isKnownBroken ? ['move back', undo] : ['move back'];
+  return restores ? [undo, 'move back'] : [undo];
 }
 
 /** What may help, best first. Accepting, overriding and skipping are never among them. */
 function listRemedies(state: RunState): readonly OfferedChoice[] {
   const turn = getCurrentStep(state);
   if (!turn) return [];
+  const downgrade = needsDowngrade(state) ? (['go back'] as const) : [];
+  if (state.needsInstall && downgrade.length > 0) return downgrade;
   // A retry would bring back what the user has just rejected.
   if (isRolledBackByUser(state, turn) || (state.step?.isRevertChosen && turn.nodeState.condition === 'reverted'))
-    return ['uncordon', ...(isWayBackUnfinished(state) ? (['rollback'] as const) : []), 'reboot', 'abort'];
+    return [
+      'uncordon',
+      ...(isWayBackUnfinished(state) ? (['rollback'] as const) : []),
+      ...downgrade,
+      'reboot',
+      'abort',
+    ];
   const { condition } = turn.nodeState;
   // Waiting has not helped a node that is worse, so checking it again is unlikely to.
   const isWorse = condition === 'not well' && listStoppingDifferences(state).some(({ verdict }) => verdict === 'worse');
@@ -94,7 +103,8 @@ export function listOffers(state: RunState, reported: ReportedProgress | null): 
     getCurrentStep(state)?.nodeState.condition ?? '',
   );
   const others = orderOfOthers.filter((one) => one !== 'accept' || canAcceptHelp);
-  const order = new Set([...(recommended ? [recommended] : []), ...others, ...open]);
+  const undo = needsDowngrade(state) ? (['go back'] as const) : [];
+  const order = new Set([...(recommended ? [recommended] : []), ...undo, ...others, ...open]);
   return [...order]
     .filter((choice) => open.includes(choice))
     .map((choice, index) => ({

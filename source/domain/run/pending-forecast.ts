@@ -8,7 +8,8 @@ export function listPendingInterruptions({ action, pendingConfirmation }: RunSta
   if (!pendingConfirmation?.before.forecast) return null;
   const { command } = pendingConfirmation;
   const { forecast, isDrainedFirst } = pendingConfirmation.before;
-  if (isDrainedByTalos({ action, command })) return listInterruptions(forecast, 'owned', isDrainedFirst === true);
+  if (isDrainedByTalos({ action, command }) || (action === 'rollback' && isDrainedFirst))
+    return listInterruptions(forecast, 'owned', isDrainedFirst === true);
   const isDrained = isDrainedFirst || getCommandTraits(action, command.command).isDrained;
   return listInterruptions(forecast, isDrained ? 'all' : 'none', isDrainedFirst === true);
 }

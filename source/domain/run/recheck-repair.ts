@@ -46,6 +46,8 @@ export interface RecheckResult {
   readonly found: PendingConfirmation | null;
   /** Empty for a reboot or rollback that repairs an upgrade, because those have no plan. */
   readonly checks: readonly RunCheck[];
+  /** Set if a rollback is blocked for a reason that an installation of the old version avoids. */
+  readonly needsInstall?: true;
 }
 
 type RestartAction = Extract<RunAction, 'reboot' | 'rollback'>;
@@ -65,18 +67,25 @@ export function recheckRestart(context: RecheckContext, action: RestartAction): 
   const restart: RebootOrRollbackContext = { ...context, record, role: getNodeRole(record) ?? node.role };
   const etcd = checkEtcdForRestart(restart);
 
+  const unbootable = action === 'rollback' ? findUnbootableReason(restart) : null;
   const blocked = [
     ...withoutNulls(input.readOnly ? 'this session is read-only' : null, input.accessFailure?.message ?? null),
     ...findNodeBlockers(restart, action),
     ...withoutNulls(etcd.unknown, etcd.breaks),
     ...findApiServerBlockers(restart),
+    ...withoutNulls(unbootable),
     ...(action === 'rollback' ? [...findRollbackBlockers(restart), ...findKubeDowngradeBlockers(restart)] : []),
   ];
   const etcdWarnings = [
     ...etcd.warnings.map((text) => makeKeyedWarning('quorum/no-spare-member', node.address, text)),
     ...etcd.unhealthy.map(({ id, sentence }) => makeKeyedWarning(`etcd/etcd-member/${id}`, null, sentence)),
   ];
-  return { blocked, found: buildRestartConfirmation(restart, action, etcdWarnings), checks: [] };
+  return {
+    blocked,
+    found: buildRestartConfirmation(restart, action, etcdWarnings),
+    checks: [],
+    ...(unbootable !== null && { needsInstall: true }),
+  };
 }
 
 function findApiServerBlockers({ run, node, input, role }: RebootOrRollbackContext): readonly string[] {
@@ -112,14 +121,24 @@ function checkEtcdForRestart({ input, record, node, role }: RebootOrRollbackCont
   return findEtcdBlockers(input.etcd, { name: node.name, role, memberId, leaves: false, down: [], left: [] });
 }
 
+/** Talos checks nothing in a rollback, and stays unreachable if it cannot read the configuration. An installer refuses. */
+function findUnbootableReason({ node, nodeState, record, input }: RebootOrRollbackContext): string | null {
+  const { name, address, fromVersion, toVersion } = node;
+  const { configuration, security } = getNodeSurvey(input.survey, address);
+  if (isImageOverwritten(getLastValue(security), fromVersion, toVersion))
+    return `${name} has no image to roll back to, because Talos ${toVersion} overwrote it`;
+  const before = nodeState.before?.configDigest;
+  const now = getLastValue(configuration)?.digest;
+  return before && now && before !== now && getTalosVersion(record) !== fromVersion
+    ? `the configuration of ${name} has changed since its upgrade, and ${fromVersion} may be unable to read it`
+    : null;
+}
+
 /** On a control plane, a rollback also brings back the old etcd, which newer members may not accept. */
 function findRollbackBlockers({ run, node, record, role, input }: RebootOrRollbackContext): readonly string[] {
   const { name, address, fromVersion, toVersion } = node;
   const version = getTalosVersion(record);
-  const { configuration, security } = getNodeSurvey(input.survey, address);
-  if (isImageOverwritten(getLastValue(security), fromVersion, toVersion)) {
-    return [`${name} has no image to roll back to, because Talos ${toVersion} overwrote it`];
-  }
+  const { configuration } = getNodeSurvey(input.survey, address);
   const defaultEntry = getDefaultBootVersion(input.survey, address);
   // The node boots the version that it already runs, so its configuration and etcd are unaffected.
   if (version === fromVersion && defaultEntry !== null && getBootEntryVersion(defaultEntry) === toVersion) return [];

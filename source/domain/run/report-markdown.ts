@@ -5,7 +5,7 @@ import { kubernetesPartLabels } from '../upgrade-k8s/images.ts';
 import { describeDamage } from './breakage.ts';
 import { describeComparison } from './comparison.ts';
 import { getConditionLabel } from './condition-text.ts';
-import { formatEvidenceRow } from './evidence.ts';
+import { formatEvidence } from './evidence.ts';
 import { getRunUnit, infoByAction } from './kinds.ts';
 import type { RunOverview } from './overview.ts';
 import type { ReportCommand, ReportNode, RunReport } from './report.ts';
@@ -234,6 +234,7 @@ export function formatReportMarkdown(
   undoHints: readonly string[] = [],
   overview: ReportOverview = { nodes: [], evidence: [] },
 ): string {
+  const { from, to } = report;
   const left = report.left.filter((sentence) => !undoHints.includes(sentence));
   const lines = [
     ...summaryLines(report),
@@ -243,7 +244,10 @@ export function formatReportMarkdown(
     ...sectionLines('Left running, cordoned or unfinished', bulletLines(left.map(escapeText))),
     ...sectionLines('This run', bulletLines(listRunFacts(report))),
     ...sectionLines('Nodes', [...nodeTableLines(report.nodes, overview), ...report.nodes.flatMap(nodeDetailLines)]),
-    ...sectionLines('New and old nodes', bulletLines(overview.evidence.map(formatEvidenceRow).map(escapeText))),
+    ...sectionLines(
+      'New and old nodes',
+      bulletLines(formatEvidence(overview.evidence, from && to ? { from, to } : null).map(escapeText)),
+    ),
     ...sectionLines('Accepted differences', bulletLines(report.accepted.map(escapeText))),
     ...sectionLines('Overridden', bulletLines(report.overrides.map(escapeText))),
     ...sectionLines(

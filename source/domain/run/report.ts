@@ -18,7 +18,13 @@ import type {
   RunSnapshot,
   RunState,
 } from './types.ts';
-import { assessDowngrade, assessRollback, getGoBackCommand, type WayBackResult } from './way-back-text.ts';
+import {
+  assessDowngrade,
+  assessMoveBack,
+  assessRollback,
+  getGoBackCommand,
+  type WayBackResult,
+} from './way-back-text.ts';
 
 /** The installer image in a node's configuration, with the document that sets it. */
 export interface InstallImage {
@@ -338,7 +344,9 @@ export function buildRunReport(input: ReportInput): RunReport {
   );
   const broke = listBreakages(state, entries, Math.max(0, ...verified));
   const wayBack =
-    assessRollback(state, turns[state.at]?.endedAt ?? null) ?? assessDowngrade(state, endedAt - startedAt);
+    assessRollback(state, turns[state.at]?.endedAt ?? null) ??
+    assessMoveBack(state) ??
+    assessDowngrade(state, endedAt - startedAt);
   const working = plan.step ? listWorkingWorkloads(state.workloadBaseline) : [];
   return {
     version: 1,

@@ -55,6 +55,10 @@ export function replayRunEvent(state: RunState, event: RunEvent): RunTransition 
   return isRetry && turn && mayAwaitFirstBoot(turn) ? retryStep(state, turn) : advanceRun(state, event);
 }
 
+/** The temporary changes are undone before the report. */
+const abortRun = (state: RunState): RunTransition =>
+  endRun(state, 'aborted', describeRunLeftovers({ ...state, temporary: undefined }));
+
 /** A choice that is not currently offered is ignored. */
 function handleChoice(state: RunState, { address, choice, wayBack, avoided }: RunEventOfType<'chosen'>): RunTransition {
   const turn = getCurrentStep(state);
@@ -94,8 +98,9 @@ function handleChoice(state: RunState, { address, choice, wayBack, avoided }: Ru
     case 'skip':
       return moveToNextStep(state, { state: isBackAtVerifiedNode(state) ? 'done' : 'skipped' });
     case 'abort':
-      // The temporary changes are undone before the report.
-      return endRun(state, 'aborted', describeRunLeftovers({ ...state, temporary: undefined }));
+      return abortRun(state);
+    case 'go back':
+      return abortRun({ ...state, isGoingBack: true });
     case 'watch':
     case 'uncordon':
     case 'end talosctl':
@@ -175,7 +180,7 @@ function advanceMoveBack(state: RunState, event: RunEvent): RunTransition {
   switch (event.type) {
     case 'moved back':
       return event.ticket === state.ticket
-        ? endMoveBack(withoutEmptied(state, event.uncordoned), event.problem)
+        ? endMoveBack(withoutEmptied(state, event.uncordoned), event.problem, event.recovery)
         : withoutEffects(state);
     case 'resumed':
       return endMoveBack(state, 'talos-tui ended');
@@ -290,6 +295,7 @@ function handleCheckResult(before: RunState, event: RunEventOfType<'checked'>): 
   const state = {
     ...withoutEmptied(before, event.uncordoned),
     plan: withoutOverrides(before.plan, event.endedOverrides ?? []),
+    ...((event.needsInstall || before.needsInstall) && { needsInstall: event.needsInstall }),
     ...(event.baseline && { workloadBaseline: { ...before.workloadBaseline, ...event.baseline } }),
     ...(event.owners && { workloadOwners: { ...before.workloadOwners, ...event.owners } }),
     ...(event.network && { networkBaseline: { ...before.networkBaseline, ...event.network } }),

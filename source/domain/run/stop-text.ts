@@ -6,9 +6,11 @@ import { isRolledBackByUser } from './choice-rules.ts';
 import { listFailureReasons } from './comparison.ts';
 import { describeStepCondition, isBackOnOldVersion } from './condition-text.ts';
 import { hasRebooted, listServiceProblems } from './health.ts';
+import { formatOldSystem } from './installation.ts';
 import type { CurrentStep } from './kinds/kind.ts';
 import { getActionNoun, getActionParticiple, infoByAction, stepDefinitionByKind } from './kinds.ts';
 import {
+  hasJustMovedBack,
   isBackAtVerifiedNode,
   isBlameElsewhere,
   isUnread,
@@ -22,7 +24,7 @@ import { type Statement, toStatements } from './statement.ts';
 import { getCurrentStep } from './transitions.ts';
 import { adviseOnUntried, isStoppedAsUntried } from './tried.ts';
 import type { NodeCondition, RunNodeRef, RunState } from './types.ts';
-import { adviseOnGoingBack, assessRollback } from './way-back-text.ts';
+import { assessMoveBack, assessRollback } from './way-back-text.ts';
 
 /** Why a run waits for the user. */
 export interface RunStop {
@@ -51,27 +53,35 @@ const stopBecause = (clause: string, nodes: readonly RunNodeRef[] = []): StopTex
 });
 
 function describeRollback({ node, nodeState }: CurrentStep): StopText {
-  const old = node.fromVersion === node.toVersion ? 'the old image' : node.fromVersion;
   const workloads = nodeState.observation?.workloads?.comparison?.workloads;
   const isCordoned = nodeState.condition === 'left cordoned';
   const back = workloads ? `, and ${workloads.back} of ${workloads.total} applications are up` : '';
   const state = isCordoned ? 'healthy, but still cordoned' : `healthy${back}`;
   return {
-    headline: { role: 'success', text: `Rolled back to ${old}: ${node.name} is ${state}.` },
+    headline: { role: 'success', text: `Rolled back to ${formatOldSystem(node)}: ${node.name} is ${state}.` },
     nodes: [node.name],
     brief: `${node.name} is rolled back`,
+  };
+}
+
+function describeMovedPods(state: RunState): StopText {
+  const left = `pods have left ${formatBlamedNodes(state)}`;
+  const result = assessMoveBack(state);
+  return {
+    headline: {
+      role: result?.isLikelyCause === false ? 'problem' : 'success',
+      text: `The ${left}${result ? `: ${result.text}` : ''}.`,
+    },
+    nodes: listBlamedNodes(state).map(({ name }) => name),
+    brief: `the ${left}`,
+    notes: result ? [] : toStatements('advice', ['Check that they start on the old nodes. The run stays stopped.']),
   };
 }
 
 /** Returns null unless the run waits because of something that the user chose, and that has worked. */
 function describeChosenStop(state: RunState, turn: CurrentStep): StopText | null {
   const { node, nodeState } = turn;
-  if (state.movedBackTicket === state.ticket && listStoppingDifferences(state).length === 0) {
-    const left = `pods have left ${formatBlamedNodes(state)}`;
-    const notes = toStatements('advice', ['Check that they start on the old nodes. The run stays stopped.']);
-    const nodes = listBlamedNodes(state).map(({ name }) => name);
-    return { headline: { role: 'success', text: `The ${left}.` }, nodes, brief: `the ${left}`, notes };
-  }
+  if (hasJustMovedBack(state)) return describeMovedPods(state);
   if (state.phase === 'paused') {
     const text = 'Paused. No node goes down until you continue.';
     const isByUser = state.disturbances.length === 0;
@@ -257,9 +267,11 @@ function describeRunningTalosctl(
 function describeWayBackEnd(state: RunState, { node }: CurrentStep, endedAt: number | null): StopText | null {
   const result = state.reasons.length === 0 && assessRollback(state, endedAt);
   if (!result) return null;
-  const old = node.fromVersion === node.toVersion ? 'the old image' : node.fromVersion;
   return {
-    headline: { role: result.isLikelyCause ? 'success' : 'problem', text: `Rolled back to ${old}: ${result.text}.` },
+    headline: {
+      role: result.isLikelyCause ? 'success' : 'problem',
+      text: `Rolled back to ${formatOldSystem(node)}: ${result.text}.`,
+    },
     nodes: [node.name],
     brief: `${node.name} is rolled back${result.isLikelyCause ? '' : ', but a problem remains'}`,
     causes: formatDifferences(listCausesFirst(state)),
@@ -291,7 +303,7 @@ export function describeStop(
       ...describeServingPods(state),
       ...notes,
       ...describeRunningTalosctl(state, turn),
-      ...toStatements('advice', [...describeBlame(state), ...adviseOnGoingBack(state), ...adviseOnUntried(state)]),
+      ...toStatements('advice', [...describeBlame(state), ...adviseOnUntried(state)]),
     ],
   };
 }

@@ -356,6 +356,7 @@ export const runUserChoices = [
   'abort',
   'skip watch',
   'skip jobs',
+  'go back',
 ] as const;
 
 export type RunUserChoice = (typeof runUserChoices)[number];
@@ -370,6 +371,15 @@ export interface WayBack {
   readonly hasFault: boolean;
   /** When that was first seen, in ms since the epoch. */
   readonly since?: number | undefined;
+}
+
+/** The applications after their pods have moved back. */
+export interface Recovery {
+  readonly total: number;
+  /** Their names, as NAMESPACE/NAME. */
+  readonly failing: readonly string[];
+  /** Since the fault was first seen. */
+  readonly tookMs?: number | undefined;
 }
 
 export type RunPhase =
@@ -452,9 +462,14 @@ export interface RunState {
   readonly temporary?: TemporaryChanges | undefined;
   /** Set from the choice of a rollback until the user goes on with the upgrade. */
   readonly wayBack?: WayBack | undefined;
+  /** The last check has found that only an installation can take the node back. */
+  readonly needsInstall?: boolean | undefined;
+  /** The user has ended the run for a downgrade. */
+  readonly isGoingBack?: boolean | undefined;
   readonly isMovingBack?: boolean | undefined;
   /** The ticket of the last move back that succeeded. */
   readonly movedBackTicket?: number | undefined;
+  readonly recovery?: Recovery | undefined;
   /** The addresses of the nodes that were cordoned to move their pods back, until they are seen uncordoned. */
   readonly emptied?: readonly string[] | undefined;
   /** Set while another run holds the cluster's lease. */
@@ -505,6 +520,7 @@ export type RunEvent =
       readonly found: PendingConfirmation | null;
       /** If true, the check found a storage system that the run did not know about. */
       readonly isStorageFound?: boolean | undefined;
+      readonly needsInstall?: boolean | undefined;
       /** Only the entries that have changed. */
       readonly baseline?: WorkloadBaseline | undefined;
       readonly owners?: WorkloadOwners | undefined;
@@ -564,6 +580,7 @@ export type RunEvent =
       readonly type: 'moved back';
       readonly problem: string | null;
       readonly uncordoned: readonly string[];
+      readonly recovery?: Recovery | undefined;
     } & EffectResponse)
   | ({ readonly type: 'gate passed' } & EffectResponse)
   | ({ readonly type: 'gate failed'; readonly reason: string } & EffectResponse)

@@ -2,13 +2,15 @@ import { talosTuiLine } from '../command-line.ts';
 import { formatAllCount, formatNameList } from '../count-text.ts';
 import { formatCoarseDuration } from '../duration.ts';
 import type { Comparison } from '../judge/findings.ts';
+import type { UpgradeChoices } from '../preflight/plan.ts';
 import { isDowngrade } from '../upgrade/path.ts';
 import { describeRepair, formatRollbackLabel } from './choice-text.ts';
+import { formatNewSystem, formatOldSystem } from './installation.ts';
 import type { CurrentStep } from './kinds/kind.ts';
-import { listBlamedUpgradedBefore } from './move-back.ts';
+import { hasJustMovedBack, listBlamedNodes } from './move-back.ts';
 import { getCurrentStep, isRunComplete } from './transitions.ts';
 import type { RunState } from './types.ts';
-import { listFaults, planWayBack } from './way-back.ts';
+import { planWayBack } from './way-back.ts';
 
 /** What going back has shown about the version that the nodes have left. */
 export interface WayBackResult {
@@ -22,28 +24,24 @@ export interface WayBackResult {
 const formatSteps = ({ plan }: RunState, steps: readonly number[]): string =>
   formatNameList(steps.flatMap((at) => plan.nodes[at]?.name ?? []));
 
-function getFirstStep(state: RunState, turn: CurrentStep): CurrentStep {
-  const [at = state.at] = planWayBack(state)?.steps ?? [];
-  return getCurrentStep({ plan: state.plan, nodes: state.nodes, at }) ?? turn;
+/** The first step of the way back, and the names of all its nodes. */
+function summarizeWayBack(state: RunState, turn: CurrentStep) {
+  const { steps = [state.at], reserve = [] } = planWayBack(state) ?? {};
+  const first = getCurrentStep({ plan: state.plan, nodes: state.nodes, at: steps[0] ?? state.at }) ?? turn;
+  return { first, names: formatSteps(state, steps), isOne: steps.length === 1, reserve };
 }
 
 export function formatWayBackLabel(state: RunState, turn: CurrentStep): string {
-  const { steps = [] } = planWayBack(state) ?? {};
-  const first = getFirstStep(state, turn);
-  return formatRollbackLabel(
-    steps.length > 1 ? { ...first, node: { ...first.node, name: formatSteps(state, steps) } } : first,
-  );
+  const { first, names, isOne } = summarizeWayBack(state, turn);
+  return isOne ? formatRollbackLabel(first) : `roll ${names} back to ${formatOldSystem(first.node)}`;
 }
 
 export function describeWayBack(state: RunState, turn: CurrentStep): string {
-  const { steps = [], reserve = [] } = planWayBack(state) ?? {};
-  const first = getFirstStep(state, turn);
-  const { fromVersion, toVersion } = first.node;
-  const old = fromVersion === toVersion ? 'the old image' : fromVersion;
-  const isCurrentOnly = steps.length < 2 && first.node === turn.node;
-  const does = isCurrentOnly
-    ? describeRepair('rollback', first)
-    : `Asks first, then reboots ${formatSteps(state, steps)} into ${old}${steps.length > 1 ? ', one at a time' : ''}.`;
+  const { first, names, isOne, reserve } = summarizeWayBack(state, turn);
+  const does =
+    isOne && first.node === turn.node
+      ? describeRepair('rollback', first)
+      : `Asks first, then reboots ${names} into ${formatOldSystem(first.node)}${isOne ? '' : ', one at a time'}.`;
   return reserve.length === 0
     ? does
     : `${does} If something still fails then, it asks about ${formatSteps(state, reserve)}.`;
@@ -64,35 +62,43 @@ export function getGoBackCommand(state: Pick<RunState, 'plan' | 'nodes'>): { ver
   return { version: step.from, line: talosTuiLine('upgrade', '--to', step.from) };
 }
 
-/** Says how to go back if the run's own choice cannot do it. */
-export function adviseOnGoingBack(state: RunState): readonly string[] {
-  const command = getGoBackCommand(state);
-  const isOutOfReach =
-    listBlamedUpgradedBefore(state).length > 0 || (listFaults(state).length > 0 && !planWayBack(state));
-  return command && isOutOfReach ? [`To go back to ${command.version}, end this run. Then run: ${command.line}`] : [];
+/** The same as choices for the wizard. Which nodes go back, and in which order, is decided afresh. */
+export function getGoBackChoices(state: RunState): UpgradeChoices | null {
+  const version = getGoBackCommand(state)?.version;
+  const afresh = { sequence: [], leftOut: [], canary: null, overrides: [] };
+  return version ? { ...state.plan.choices, ...afresh, target: { version, image: null } } : null;
 }
 
-function describeWhatFails({ differences }: Comparison): string | null {
-  const open = differences.filter(
+const describeFailingApps = (apps: readonly string[]): string | null =>
+  apps.length === 0 ? null : `${formatNameList(apps)} still ${apps.length === 1 ? 'fails' : 'fail'}`;
+
+interface Outcome {
+  readonly total: number;
+  /** Null if all is well. */
+  readonly failing: string | null;
+}
+
+/** What could not be read proves nothing either way. */
+function toOutcome(comparison: Comparison | undefined): Outcome | null {
+  if (!comparison?.workloads || comparison.differences.some(({ subject }) => subject.kind === 'unread')) return null;
+  const open = comparison.differences.filter(
     ({ verdict, subject, extent }) => verdict !== 'fine' || (subject.kind === 'workload' && extent > 0),
   );
-  const apps = [...new Set(open.flatMap(({ subject }) => subject.app ?? []))];
-  if (apps.length > 0) return `${formatNameList(apps)} still ${apps.length === 1 ? 'fails' : 'fail'}`;
-  return open.length > 0 ? 'a problem remains' : null;
+  const apps = describeFailingApps([...new Set(open.flatMap(({ subject }) => subject.app ?? []))]);
+  return { total: comparison.workloads.total, failing: apps ?? (open.length > 0 ? 'a problem remains' : null) };
 }
 
 interface Evidence {
-  readonly comparison: Comparison | undefined;
+  readonly outcome: Outcome | null;
   readonly version: string;
   /** The nodes that still run that version. */
   readonly left: readonly string[];
   readonly tookMs: number | null;
 }
 
-function conclude({ comparison, version, left, tookMs }: Evidence): WayBackResult | null {
-  // What could not be read proves nothing either way.
-  if (!comparison?.workloads || comparison.differences.some(({ subject }) => subject.kind === 'unread')) return null;
-  const failing = describeWhatFails(comparison);
+function conclude({ outcome, version, left, tookMs }: Evidence): WayBackResult | null {
+  if (!outcome) return null;
+  const { total, failing } = outcome;
   if (failing !== null) {
     const why =
       left.length > 0
@@ -100,7 +106,6 @@ function conclude({ comparison, version, left, tookMs }: Evidence): WayBackResul
         : `so ${version} may not be the cause`;
     return { version, isLikelyCause: false, text: `${failing}, ${why}` };
   }
-  const { total } = comparison.workloads;
   const works = total === 1 ? 'the only application works' : `${formatAllCount(total, 'application')} work`;
   const after = tookMs === null ? '' : ` after ${formatCoarseDuration(tookMs)}`;
   return { version, isLikelyCause: true, text: `${works} again${after}, so ${version} is the likely cause` };
@@ -114,15 +119,28 @@ export function assessRollback(state: RunState, endedAt: number | null): WayBack
   const { wayBack, step } = state;
   const turn = getCurrentStep(state);
   if (!wayBack?.hasFault || step?.action !== 'rollback' || turn?.nodeState.state !== 'failed') return null;
-  const { fromVersion, toVersion } = turn.node;
+  const { fromVersion } = turn.node;
   const { condition, observation } = turn.nodeState;
   const isStillBroken = observation?.version === fromVersion && observation.workloads?.state === 'broken';
   if (condition !== 'rolled back' && !isStillBroken) return null;
   return conclude({
-    comparison: observation?.workloads?.comparison,
-    version: fromVersion === toVersion ? 'the new image' : toVersion,
+    outcome: toOutcome(observation?.workloads?.comparison),
+    version: formatNewSystem(turn.node),
     left: listNodesOnTarget(state),
     tookMs: endedAt === null || wayBack.since === undefined ? null : endedAt - wayBack.since,
+  });
+}
+
+/** The same after the pods have moved back. */
+export function assessMoveBack(state: RunState): WayBackResult | null {
+  const { recovery } = state;
+  const turn = getCurrentStep(state);
+  if (!recovery || !turn || !hasJustMovedBack(state)) return null;
+  return conclude({
+    outcome: { total: recovery.total, failing: describeFailingApps(recovery.failing) },
+    version: formatNewSystem(turn.node),
+    left: [...new Set([...listNodesOnTarget(state), ...listBlamedNodes(state).map(({ name }) => name)])],
+    tookMs: recovery.tookMs ?? null,
   });
 }
 
@@ -133,5 +151,5 @@ export function assessDowngrade(state: RunState, tookMs: number): WayBackResult 
   const left = isRunComplete(state)
     ? []
     : plan.nodes.flatMap(({ name }, at) => (nodes[at]?.state === 'done' ? [] : name));
-  return conclude({ comparison, version: plan.step.from, left, tookMs });
+  return conclude({ outcome: toOutcome(comparison), version: plan.step.from, left, tookMs });
 }

@@ -1,5 +1,5 @@
 import { minuteMs } from '../duration.ts';
-import { type Difference, toWorkloadSubject } from '../judge/findings.ts';
+import { type Assessment, type Difference, toWorkloadSubject } from '../judge/findings.ts';
 import { isWorthRollingBack } from './choice-rules.ts';
 import type { CurrentStep } from './kinds/kind.ts';
 import { stepDefinitionByKind } from './kinds.ts';
@@ -12,7 +12,7 @@ import {
   type PlacedStep,
 } from './move-back.ts';
 import { getCurrentStep, goToNextPhase, withNodeState } from './transitions.ts';
-import type { NodeCondition, RunState, RunTransition, WayBack } from './types.ts';
+import type { NodeCondition, Recovery, RunState, RunTransition, WayBack } from './types.ts';
 
 // One choice takes the nodes of a stopped upgrade back, each with its own check and question. The nodes that are to
 // blame go first. If none is, all upgraded nodes are suspects: a client on an old node may have lost its server on a
@@ -29,6 +29,9 @@ export const listFaults = (state: RunState): readonly Difference[] =>
 /** The run may turn to another node, because nothing is left half done on this one. */
 const restingConditions: readonly NodeCondition[] = ['untouched', 'not well', 'upgraded', 'rolled back'];
 
+export const isAtRest = ({ nodeState }: CurrentStep): boolean =>
+  nodeState.starts === 0 || restingConditions.includes(nodeState.condition);
+
 const canRollBack = (state: RunState, step: PlacedStep): boolean =>
   stepDefinitionByKind[step.task.kind].canRollBack?.({ ...state, at: step.at }, step) === true;
 
@@ -44,8 +47,7 @@ function listUpgradedSteps(state: RunState): readonly PlacedStep[] {
 /** The steps of the nodes that are to blame. Null if the current node must be dealt with in another way first. */
 function listSuspects(state: RunState, turn: CurrentStep, upgraded: readonly number[]): readonly number[] | null {
   const isOwnFault = state.phase === 'failed' && (isBackAtVerifiedNode(state) || isWorthRollingBack(state, turn));
-  const mayLeave = turn.nodeState.starts === 0 || restingConditions.includes(turn.nodeState.condition);
-  if (!isOwnFault && !mayLeave) return null;
+  if (!isOwnFault && !isAtRest(turn)) return null;
   const blamed = [...listBlamedSteps(state).map(({ at }) => at), ...(state.wayBack?.steps ?? [])];
   return [...new Set([...(isOwnFault ? [state.at] : []), ...upgraded.filter((at) => blamed.includes(at))])];
 }
@@ -71,6 +73,14 @@ export function planWayBack(state: RunState): WayBack | null {
   const steps = suspects?.length === 0 && (isUnexplained || state.wayBack) ? upgraded : suspects;
   if (!steps?.length) return null;
   return { steps, reserve: upgraded.filter((at) => !steps.includes(at)), ...describeFault(state) };
+}
+
+/** Whether it takes a downgrade to reach the suspects: an earlier run has upgraded them, or they need an installation. */
+export function needsDowngrade(state: RunState): boolean {
+  const turn = getCurrentStep(state);
+  if (state.needsInstall && state.action === 'rollback') return true;
+  if (!turn || !isAtRest(turn)) return false;
+  return listBlamedUpgradedBefore(state).length > 0 || (listFaults(state).length > 0 && !planWayBack(state));
 }
 
 /** Makes that node the current one again, so that its rollback has the usual check, question and guards. */
@@ -152,5 +162,28 @@ export function forecastMoveBack(state: RunState): { readonly restores: boolean;
   return {
     restores: ofApps.length === 0 || ofApps.some(({ subject }) => !tied.includes(subject.app ?? '')),
     leaves: [...new Set([...affected, ...ofNodePods.flatMap(({ subject }) => subject.app ?? [])])],
+  };
+}
+
+/**
+ * Says which applications fail after a move, and which of them are worth waiting for. If one had to stay on a faulty
+ * node, its readiness proves nothing.
+ * @param stopped - the run as it was before the move
+ */
+export function assessRecovery(
+  stopped: RunState,
+  found: Assessment | null,
+  now: number,
+): { readonly recovery: Recovery | null; readonly awaited: readonly string[] } {
+  if (!found?.workloads) return { recovery: null, awaited: [] };
+  const { leaves } = forecastMoveBack(stopped);
+  const { since } = describeFault(stopped);
+  const failing = found.findings.flatMap(
+    ({ key, subject, extent }) => (stopped.workloadBaseline?.[key] && extent > 0 && subject.app) || [],
+  );
+  const recovery = { total: found.workloads.total, failing, ...(since !== undefined && { tookMs: now - since }) };
+  return {
+    recovery: failing.length === 0 && leaves.length > 0 ? null : recovery,
+    awaited: failing.filter((app) => !leaves.includes(app)),
   };
 }

@@ -2,6 +2,7 @@ import type { PlacementPod } from '../forecast/placement.ts';
 import { getLastValue } from '../loaded.ts';
 import { type NodeRecord, nodeName } from '../node.ts';
 import { getTalosVersion } from '../node-facts.ts';
+import { getKubernetesNodeName } from '../preflight/kubernetes-state.ts';
 import { findNextBootChange, findRollbackTarget } from '../preflight/next-boot.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { shouldPowercycle } from '../preflight/planned-commands.ts';
@@ -89,7 +90,7 @@ export const listFailingSinceUpgrade = (input: PlanInput): readonly string[] => 
 /** The addresses of the nodes on which those pods run. They go back first. */
 export function listBrokenNodes(input: PlanInput): readonly string[] {
   const names = new Set(listPodsFailingSinceUpgrade(input).map(({ node }) => node));
-  return input.nodes.flatMap((record) =>
-    names.has(getLastValue(record.facts.kubernetes)?.name ?? nodeName(record)) ? record.address : [],
-  );
+  return input.nodes
+    .map((record) => ({ address: record.address, name: nodeName(record) }))
+    .flatMap((node) => (names.has(getKubernetesNodeName(input, node)) ? node.address : []));
 }

@@ -19,7 +19,7 @@ import { getNodeSurvey } from '../preflight/survey.ts';
 import { compareVersions } from '../versions.ts';
 import { getDrainMode } from './checks/check.ts';
 import { upgradeCheckRules } from './checks/rules.ts';
-import { canBootPreviousImage, findPreviousSchematic, listBrokenNodes } from './going-back.ts';
+import { canBootPreviousImage, findPreviousSchematic, listBrokenNodes, listFailingSinceUpgrade } from './going-back.ts';
 import { chooseImage, isAtTarget } from './image.ts';
 import { isDowngrade } from './path.ts';
 import { computePlanPath, findNextTalosStep, getCurrentTalosStep, getTargetVersion } from './targets.ts';
@@ -83,15 +83,17 @@ function buildBaseNodePlan({ production }: PlanInput, node: NodeRecord, part: No
   };
 }
 
-const evictedByDrainMode = { talosctl: 'all', node: 'owned', nobody: 'none' } as const;
+const evictedByDrainMode = { talosctl: 'all', node: 'owned', run: 'owned', nobody: 'none' } as const;
 
 function planVersionChange(
   input: PlanInput,
   step: TalosUpgradeStep,
   node: NodeRecord,
-): Pick<NodePlan, 'image' | 'command' | 'isRollback'> {
-  if (!input.choices.isInstalling && canBootPreviousImage(input, node, step.to))
-    return { image: null, command: planCommandOnNode(input, node, ['rollback']), isRollback: true };
+): Pick<NodePlan, 'image' | 'command' | 'isRollback' | 'isDrainedByRun'> {
+  if (!input.choices.isInstalling && canBootPreviousImage(input, node, step.to)) {
+    const isDrainedByRun = input.nodes.length > 1 && listFailingSinceUpgrade(input).length === 0;
+    return { image: null, command: planCommandOnNode(input, node, ['rollback']), isRollback: true, isDrainedByRun };
+  }
   const { choices } = input;
   const survey = getNodeSurvey(input.survey, node.address);
   const image = chooseImage({

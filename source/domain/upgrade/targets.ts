@@ -124,7 +124,7 @@ interface DefaultTarget {
   readonly isNewer: boolean;
 }
 
-/** Returns the newest reachable release, or else the newest running version that was not withdrawn. */
+/** Returns the newest reachable release, or else the newest running version that was not withdrawn. Nodes with a newer one then go back. */
 export function chooseDefaultTarget(
   talosVersions: readonly (string | null)[],
   releases: ReleaseTable,

@@ -161,7 +161,7 @@ async function runCheckEffect(
       ? { blocked: worse, found: null, checks: [] }
       : await handlers.check(run, getCurrentRunNode(run, address), action, report, signal).catch(toFailedCheck);
   if (!signal.aborted) onChecks(result.checks);
-  const { blocked, found, endedOverrides, baseline, owners, network } = result;
+  const { blocked, found, endedOverrides, baseline, owners, network, needsInstall } = result;
   const isStorageFound = run.storage === undefined && handlers.hasStorage();
   return {
     type: 'checked',
@@ -171,6 +171,7 @@ async function runCheckEffect(
     found: found && withWarnings(found, warnings),
     ...(uncordoned.length > 0 && { uncordoned }),
     ...(isStorageFound && { isStorageFound }),
+    ...(needsInstall && { needsInstall }),
     ...(baseline && { baseline }),
     ...(owners && { owners }),
     ...(network && { network }),

@@ -330,6 +330,7 @@ const eventSchema: z.ZodType<RunEvent> = z.discriminatedUnion('type', [
     network: z.record(textSchema, z.object({ isReached: z.boolean(), onlyOn: textSchema.optional() })).optional(),
     uncordoned: textsSchema.optional(),
     isStorageFound: z.boolean().optional(),
+    needsInstall: z.boolean().optional(),
     endedOverrides: z
       .array(
         z.object({
@@ -372,7 +373,13 @@ const eventSchema: z.ZodType<RunEvent> = z.discriminatedUnion('type', [
     wayBack: wayBackSchema.optional(),
     avoided: textsSchema.optional(),
   }),
-  z.object({ type: z.literal('moved back'), problem: nullableSchemas.text, uncordoned: textsSchema, ...ticketFields }),
+  z.object({
+    type: z.literal('moved back'),
+    problem: nullableSchemas.text,
+    uncordoned: textsSchema,
+    recovery: z.object({ total: z.int(), failing: textsSchema, tookMs: z.number().optional() }).optional(),
+    ...ticketFields,
+  }),
   z.object({ type: z.literal('gate passed'), ...ticketFields }),
   z.object({ type: z.literal('gate failed'), reason: textSchema, ...ticketFields }),
   z.object({ type: z.literal('storage awaited'), awaited: z.array(blockerSchema), ...ticketFields }),

@@ -1,8 +1,11 @@
 import type { ChangePermit } from '../../domain/change-permit.ts';
+import { formatNameList } from '../../domain/count-text.ts';
 import { hasTemporaryChanges } from '../../domain/drain/temporary-changes.ts';
+import { minuteMs } from '../../domain/duration.ts';
 import { isEmptied, listNodesToUncordonFirst, planMoveBack } from '../../domain/run/move-back.ts';
 import { describeUncordonFirst } from '../../domain/run/move-back-text.ts';
-import type { RunNodeRef, RunState } from '../../domain/run/types.ts';
+import type { Recovery, RunNodeRef, RunState } from '../../domain/run/types.ts';
+import { assessRecovery } from '../../domain/run/way-back.ts';
 import { explainError } from '../../text/file-text.ts';
 import { passGate } from '../change-gate.ts';
 import { abortableDelay } from '../pause.ts';
@@ -11,6 +14,28 @@ import { createJournalRecord } from './temporary-changes.ts';
 
 /** A StatefulSet creates its new pod only when the old one is gone. */
 const schedulingTimeMs = 5000;
+
+/** Pods that have not started by then need more than a move. */
+const maxRecoveryMs = 3 * minuteMs;
+const recoveryIntervalMs = 5000;
+
+/** Waits for the applications that the move can help. Returns null if that proves nothing. */
+async function awaitRecovery(
+  { tools, state }: EffectContext,
+  stopped: RunState,
+  notify: (text: string, until: number) => void,
+  signal: AbortSignal,
+): Promise<Recovery | null> {
+  const until = tools.now() + Math.min(maxRecoveryMs, tools.limits.patience);
+  while (!signal.aborted) {
+    const found = await tools.handlers.compare(state(), 'start', false, signal).catch(() => null);
+    const { recovery, awaited } = assessRecovery(stopped, found, tools.now());
+    if (awaited.length === 0 || tools.now() >= until) return recovery;
+    notify(`waiting for ${formatNameList(awaited)} on the old nodes`, until);
+    await abortableDelay(recoveryIntervalMs, signal);
+  }
+  return null;
+}
 
 /** @param stopped - the run as it was when the user confirmed the move */
 export function movePodsBack(context: EffectContext, { ticket }: EffectOfType<'move back'>, stopped: RunState): void {
@@ -61,8 +86,10 @@ export function movePodsBack(context: EffectContext, { ticket }: EffectOfType<'m
     const subject = from.map(({ name }) => name).join(', ');
     const end = await passGate(handlers.changeGate, { subject, recheck, send, warn: showMessage }, signal);
     const problem = 'problem' in end ? end.problem : end.result;
+    const recovery = problem === null ? await awaitRecovery(context, stopped, notify, signal) : null;
     done();
-    if (!signal.aborted) dispatch({ type: 'moved back', ticket, problem, uncordoned: [...untouched] });
+    if (signal.aborted) return;
+    dispatch({ type: 'moved back', ticket, problem, uncordoned: [...untouched], ...(recovery && { recovery }) });
   });
 }
 

@@ -1,4 +1,4 @@
-import { isDrainedByTalos, shouldLeaveCordonToTalos } from '../../domain/run/drain-first.ts';
+import { ignoresFailedDrain, shouldLeaveCordonToTalos } from '../../domain/run/drain-first.ts';
 import { getCurrentStep, shouldDrainForKubelet } from '../../domain/run/transitions.ts';
 import type { RunState } from '../../domain/run/types.ts';
 import { explainError } from '../../text/file-text.ts';
@@ -89,7 +89,7 @@ export function createDrainController(context: EffectContext, guard: OutageGuard
     if (stop.signal.aborted) return { reason: 'you stopped it before talosctl was started' };
     if (!isNeeded(state())) return { reason: 'the run has ended' };
     if (found.objection !== null) return { reason: found.objection };
-    return problem === null ? null : { reason: problem, isDrainFailed: isDrainedByTalos(target.step) };
+    return problem === null ? null : { reason: problem, isDrainFailed: ignoresFailedDrain(target.step) };
   }
 
   /** Removes our cordon, because Talos sets its own within seconds. Returns a reason not to start, or null. */

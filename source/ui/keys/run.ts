@@ -16,6 +16,7 @@ import {
   cycleRunLog,
   dismissRun,
   findDismissBlocker,
+  findGoBackBlocker,
   findPauseBlocker,
   findReportBlocker,
   findRunBundleBlocker,
@@ -26,6 +27,7 @@ import {
   openChoiceConfirmField,
   openNodeConfirmField,
   openSaveReportField,
+  planGoingBack,
   startUncordonAction,
   submitRunChoice,
   toggleRunPause,
@@ -189,6 +191,16 @@ const reportPageBindings: readonly KeyBinding[] = [
     description: 'close the run and plan the next step, or the remaining nodes',
     unavailable: findDismissBlocker,
     run: dismissRun,
+  },
+  {
+    name: 'go-back',
+    keys: ['D'],
+    yields: true,
+    focus: ['report'],
+    footer: null,
+    description: 'close the run and plan a downgrade to the previous version',
+    unavailable: findGoBackBlocker,
+    run: planGoingBack,
   },
 ];
 

@@ -5,6 +5,8 @@ import { listAvailableChoices, runChoices } from '../../domain/run/choices.ts';
 import { getRunConfirmationText } from '../../domain/run/run-text.ts';
 import { isInFinalCheck } from '../../domain/run/transitions.ts';
 import type { RunPhase, RunUserChoice } from '../../domain/run/types.ts';
+import { getGoBackChoices } from '../../domain/run/way-back-text.ts';
+import { waitForState } from '../../state/pause.ts';
 import { stillLookingText } from '../../state/run/run-view.ts';
 import { findRunningActionBlocker, startAction } from '../actions/commands.ts';
 import type { RunPageState } from '../core/page-states.ts';
@@ -91,6 +93,29 @@ export function findRunChoiceBlocker(screen: Screen, choice: RunUserChoice): str
 export function submitRunChoice(screen: Screen, choice: RunUserChoice): void {
   updateRunPageView(screen, { isNewsRead: true });
   screen.upgrade.run.choose(choice);
+  if (choice === 'go back') void goBackAfterReport(screen);
+}
+
+/** The plan needs the report, which says what each node ran before. */
+async function goBackAfterReport(screen: Screen): Promise<void> {
+  await waitForState(screen.upgrade.run, (view) => getRunProgress(view)?.report !== null);
+  if (getRunState(screen)?.isGoingBack) planGoingBack(screen);
+}
+
+export function findGoBackBlocker(screen: Screen): string | null {
+  const state = getRunState(screen);
+  const hasUpgraded = state !== null && getGoBackChoices(state) !== null;
+  return findDismissBlocker(screen) ?? (hasUpgraded ? findReportBlocker(screen) : 'the run has upgraded no node');
+}
+
+/** Closes a finished run, and shows the plan that undoes it. */
+export function planGoingBack(screen: Screen): void {
+  const state = getRunState(screen);
+  const choices = state && getGoBackChoices(state);
+  if (!choices) return;
+  screen.upgrade.run.dismiss();
+  updateUpgradeView(screen, { choices });
+  goToWizardPage(screen, 'nodes');
 }
 
 export function openChoiceConfirmField(screen: Screen, choice: RunUserChoice): void {

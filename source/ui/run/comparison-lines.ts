@@ -7,6 +7,7 @@ import {
   summarizeComparison,
 } from '../../domain/judge/findings.ts';
 import { nodeName } from '../../domain/node.ts';
+import { hasNewNodes } from '../../domain/run/evidence.ts';
 import { getCurrentStep } from '../../domain/run/transitions.ts';
 import type { RunState } from '../../domain/run/types.ts';
 import type { ClusterState } from '../../state/cluster.ts';
@@ -87,7 +88,7 @@ export function evidenceLines({
   const formatRow = (label: string, ...counts: readonly string[]): string =>
     padEnd(label, evidenceWidths.label + 3) + counts.map((count) => padStart(count, evidenceWidths.count)).join('');
   const { step } = run.state.plan;
-  const titles = step ? ['new nodes', 'old nodes'] : ['nodes done', 'the others'];
+  const titles = hasNewNodes(step) ? ['new nodes', 'old nodes'] : ['nodes done', 'the others'];
   return [
     ...(hasSpaceForGaps(screen) ? [blankLine] : []),
     toLine(formatRow(step && step.from !== step.to ? ` on ${step.to} so far` : ' so far', ...titles), 'dim'),

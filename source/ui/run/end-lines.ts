@@ -15,7 +15,7 @@ import { columnGap, formatCell, layoutColumns } from '../text/columns.ts';
 import { dimFlagsAndHashes } from '../text/command-lines.ts';
 import { blankLine, type Line, toLine, wrapHanging } from '../text/lines.ts';
 import { type ResultSummary, resultSummaryLines } from '../text/summary.ts';
-import { findDismissBlocker, findRunUncordonBlocker } from './commands.ts';
+import { findDismissBlocker, findGoBackBlocker, findRunUncordonBlocker } from './commands.ts';
 import type { RunBodyInput } from './run-body.ts';
 
 /** Whether the files of the config folder may still name the versions from before the run. */
@@ -49,6 +49,7 @@ function listNextSteps(screen: Screen, { state, report, ended }: RunProgress): R
       keyLabel('compare', 'c'),
       'show drift: your config files may still name the old versions',
     ],
+    [findGoBackBlocker(screen) === null, keyLabel('go-back', 'D'), `go back to ${state.plan.step?.from}`],
     [report !== null, formatKey('enter'), 'read the full report'],
   ] as const;
   return steps.flatMap(([isOffered, key, does]) => (isOffered ? { key, does } : []));
@@ -136,7 +137,8 @@ export function endedRunLines({ screen, run, columns, isBrief }: RunBodyInput): 
         .slice(0, 1)
         .map((text) => ['at the end', text] as const),
       ...known.filter(([label]) => label === 'accepted'),
-      ...undoHints.map((text) => ['to undo', text] as const),
+      // A Talos upgrade has a key for that.
+      ...(state.plan.step ? [] : undoHints).map((text) => ['to undo', text] as const),
       // The report names the snapshot too.
       ...(ended ? listReportFacts(ended, reported) : []).filter(
         ([label]) => label !== 'snapshot' || !isBrief || damage.length === 0,

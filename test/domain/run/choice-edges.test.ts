@@ -68,13 +68,13 @@ describe('the choices after a failure', () => {
 
   it('include a rollback of a node whose pods were moved back', () => {
     expect(listAfterFailure(upgrade, { condition: 'upgraded', ...runsNew }, { emptied: ['10.0.0.3'] })).toBe(
-      'watch, rollback, abort',
+      'watch, rollback, abort, go back',
     );
   });
 
   it('include no rollback if another node is to blame', () => {
     const run = { emptied: ['10.0.0.2'], nodes: ended.nodes.map((node) => ({ ...node, starts: 1 })) };
-    expect(listAfterFailure(upgrade, { condition: 'not well', ...runsNew }, run)).toBe('watch, skip, abort');
+    expect(listAfterFailure(upgrade, { condition: 'not well', ...runsNew }, run)).toBe('watch, skip, abort, go back');
   });
 });
 

@@ -37,5 +37,5 @@ it('a word that is no choice needs no confirmation', () => {
 
 it('the newer keys give way to the user’s own', () => {
   const yielding = runUserChoices.filter((choice) => runChoices[choice].yields);
-  expect(yielding).toEqual(['all workers', 'reboot', 'rollback', 'skip jobs']);
+  expect(yielding).toEqual(['all workers', 'reboot', 'rollback', 'skip jobs', 'go back']);
 });

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
 import { describeRunLeftovers } from '../../../source/domain/run/leftovers.ts';
 import type { NodeCondition, RunPlan, RunUserChoice } from '../../../source/domain/run/types.ts';
+import { getGoBackCommand } from '../../../source/domain/run/way-back-text.ts';
 import {
   type Drive,
   drive,
@@ -190,7 +191,8 @@ describe('listAvailableChoices after a failure', () => {
     const run = working(steps, runPlan(plan));
     expect(run.state().phase).toBe('failed');
     expect(run.state().nodes[0]?.condition).toBe(condition);
-    expect(listAvailableChoices(run.state())).toEqual(choices);
+    const canGoBack = condition === 'not well' && getGoBackCommand(run.state()) !== null;
+    expect(listAvailableChoices(run.state())).toEqual([...choices, ...(canGoBack ? ['go back'] : [])]);
   });
 
   it('offers a rollback after a failed schematic change, and verifies it by schematic', () => {
@@ -218,7 +220,7 @@ describe('listAvailableChoices after a failure', () => {
       late.see(upgraded);
     });
     expect(run.state().phase).toBe('failed');
-    expect(listAvailableChoices(run.state())).toEqual(['watch', 'abort']);
+    expect(listAvailableChoices(run.state())).toEqual(['watch', 'abort', 'go back']);
   });
 });
 

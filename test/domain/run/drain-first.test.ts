@@ -79,3 +79,13 @@ it('explains that the drain waits for backups, volumes and storage operators', (
     'The drain waits until CloudNativePG allows the eviction of db/pg-1.',
   ]);
 });
+
+it.each([
+  ['nothing has failed since the upgrade', [], 3, true],
+  ['pods have failed', ['Deployment shop/web'], 3, false],
+  ['there is no other node', [], 1, false],
+])('decides whether to drain before the rollback of a downgrade if %s', (_, failing, count, isDrained) => {
+  const step = { kind: 'talos', from: 'v1.13.3', to: 'v1.13.1', why: 'target', etcd: null } as const;
+  const report = { ...bare, nodes: bare.nodes.slice(0, count), evictable: { m1mac: 1 } };
+  expect(asked('rollback', report, {}, runPlan({ step, failing })).before.isDrainedFirst ?? false).toBe(isDrained);
+});

@@ -3,7 +3,7 @@ import {
   countApps,
   describeOutages,
   findLatestNetworkTest,
-  formatEvidenceRow,
+  formatEvidence,
   listEvidenceRows,
   type RunEvidence,
 } from '../../../source/domain/run/evidence.ts';
@@ -52,9 +52,9 @@ describe('the rows of evidence', () => {
 
   it('name the subject, and leave out old nodes that were not tested', () => {
     const crashes = { onNew: 4, onOld: 3, mostly: 'shop/sync' };
-    const lines = listEvidenceRows({ watched: { ...watched, crashes }, network: networkWith(1, 2) }).map(
-      formatEvidenceRow,
-    );
+    const rows = listEvidenceRows({ watched: { ...watched, crashes }, network: networkWith(1, 2) });
+    const lines = formatEvidence(rows, { from: 'v1.13.1', to: 'v1.13.3' });
+    expect(formatEvidence(rows, { from: 'v1.13.3', to: 'v1.13.1' })[1]).toMatch(/4 on finished nodes.*3 on the others/);
     expect(lines[1]).toMatch(/4.*new.*shop\/sync.*3.*old/);
     expect(lines[3]).toMatch(/1 of 2 on new \w+$/);
   });

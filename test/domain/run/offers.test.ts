@@ -92,7 +92,7 @@ it('recommends the move if the network of a node fails and all its pods can move
 
 it.each([
   ['something fails and no node is to blame', 'same', 'workload', 'rollback'],
-  ['something fails and no rollback is possible', 'not known', 'workload', 'abort'],
+  ['something fails and no rollback is possible', 'not known', 'workload', 'go back'],
   ['the cluster cannot be read', 'same', 'unread', 'continue'],
 ] as const)('if %s, with the etcd minor %s and the subject %s, recommends "%s"', (_, etcdMinor, kind, choice) => {
   const run = stopAtGate(
@@ -107,7 +107,7 @@ it('never recommends moving tied pods, even if no rollback is possible', () => {
   expect(findRecommended(state)).toBe('rollback');
   const plan = { ...state.plan, etcdMinor: 'not known' as const };
   expect(listAvailableChoices({ ...state, plan })).toContain('move back');
-  expect(findRecommended({ ...state, plan })).toBe('watch');
+  expect(findRecommended({ ...state, plan })).toBe('go back');
 });
 
 it('recommends the rollback once the pods have moved back', () => {
@@ -150,7 +150,7 @@ it('describes each choice with its own label and text', () => {
   const run = afterFirstNode();
   run.send({ type: 'paused' });
   const texts = listOffers(run.state(), null).flatMap(({ label, does }) => [label, does]);
-  expect(new Set(texts.filter(Boolean)).size).toBe(6);
+  expect(new Set(texts.filter(Boolean)).size).toBe(8);
 });
 
 it('lists every open choice once, with only the first three in sight', () => {

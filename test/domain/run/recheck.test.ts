@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { summarizeEtcd } from '../../../source/domain/etcd.ts';
-import { loadingState } from '../../../source/domain/loaded.ts';
+import { getLastValue, loadingState } from '../../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
 import type { NodeSurvey } from '../../../source/domain/preflight/survey.ts';
 import type { NodeObservation } from '../../../source/domain/run/types.ts';
 import { denied, failingContact, makeNode, ok, readAt } from '../../helpers/nodes.ts';
 import { controlPlanes, type InputOptions, readSurvey, workers } from '../../helpers/plans.ts';
-import { beforeTry, recheckOf, type Scene, version } from './recheck-lab.ts';
+import { beforeTry, nodeNamed, planFrom, recheckOf, type Scene, version } from './recheck-lab.ts';
 
 const target = 'v1.13.9';
 const nodesWith = (index: number, change: (node: NodeRecord) => NodeRecord): readonly NodeRecord[] =>
@@ -372,6 +372,21 @@ describe('recheck of a reboot', () => {
 });
 
 describe('recheck of a rollback', () => {
+  it.each([
+    ['has changed', 'other', true],
+    ['is the same', 'now', undefined],
+    ['is unknown', undefined, undefined],
+  ])('asks for an installation if the configuration from before the upgrade %s', (_, configDigest, needsInstall) => {
+    const began = { nodes: controlPlanes(3) };
+    const { toVersion } = nodeNamed(planFrom(began), 'cp-2');
+    const nodes = began.nodes.map((node) => ({ ...node, facts: { ...node.facts, version: ok(version(toVersion)) } }));
+    const states = { 'cp-2': { starts: 1, before: { ...beforeTry, configDigest } } };
+    const summary = getLastValue(readSurvey().configuration) ?? expect.unreachable();
+    const survey = { configuration: ok({ ...summary, digest: 'now' }) };
+    const result = recheckOf({ began, now: { nodes, survey }, action: 'rollback', states });
+    expect([result.needsInstall, result.blocked.length]).toEqual([needsInstall, Number(needsInstall ?? 0)]);
+  });
+
   const back = (talos: string, stage = 'running') => {
     const machineStatus = { stage, ready: false, unmetConditions: [], bootMarker: null };
     const nodes = withFacts(1, { version: version(talos), machineStatus });

@@ -63,6 +63,7 @@ const choices: Readonly<Record<RunUserChoice, true>> = {
   'move back': true,
   'skip watch': true,
   'skip jobs': true,
+  'go back': true,
   'all workers': true,
   accept: true,
   'accept all': true,

@@ -3,10 +3,10 @@ import type { UpgradeChoices } from '../../../source/domain/preflight/plan.ts';
 import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
 import { isComparisonDue, isPodWatchDue, listNewNodes } from '../../../source/domain/run/comparison.ts';
 import { beginMoveBack, listNodesToUncordonFirst, planMoveBack } from '../../../source/domain/run/move-back.ts';
+import { listOffers } from '../../../source/domain/run/offers.ts';
 import { describeRunPhase } from '../../../source/domain/run/run-text.ts';
 import type { UpgradedNode } from '../../../source/domain/run/types.ts';
 import { listUpgradedBefore } from '../../../source/domain/run/upgraded-before.ts';
-import { adviseOnGoingBack } from '../../../source/domain/run/way-back-text.ts';
 import { buildUpgradePlan } from '../../../source/domain/upgrade/make-plan.ts';
 import { addExtension } from '../../helpers/extensions.ts';
 import { type FactOverrides, homelabNode, schematic } from '../../helpers/nodes.ts';
@@ -83,9 +83,12 @@ describe('if pods fail on a node that was upgraded before', () => {
     return run.state();
   }
 
-  it('the stop blames it, and says how to go back', () => {
+  it('the stop blames it, and offers the downgrade', () => {
     expect(describeRunPhase(stop())).toContain('canary has a new problem');
-    expect(adviseOnGoingBack(stop())).toEqual([expect.stringContaining('talos-tui upgrade --to v1.13.1')]);
+    expect(listOffers(stop(), null).slice(0, 2)).toMatchObject([
+      { choice: 'move back' },
+      { choice: 'go back', label: 'go back to v1.13.1 in a new run' },
+    ]);
   });
 
   it('its pods can move back, and no node goes down until it is uncordoned', () => {

@@ -5,8 +5,15 @@ import { isRollbackOfDowngrade, withFailingWorkloads, withoutOldDamage } from '.
 import { describeDowngradeOption } from '../../../source/domain/run/report.ts';
 import { withNodeState } from '../../../source/domain/run/transitions.ts';
 import type { NodeObservation, RunState, WorkloadReport } from '../../../source/domain/run/types.ts';
-import { forecastMoveBack, getPatienceMs, planWayBack } from '../../../source/domain/run/way-back.ts';
-import { assessDowngrade } from '../../../source/domain/run/way-back-text.ts';
+import {
+  assessRecovery,
+  forecastMoveBack,
+  getPatienceMs,
+  isWayBackUnfinished,
+  needsDowngrade,
+  planWayBack,
+} from '../../../source/domain/run/way-back.ts';
+import { assessDowngrade, getGoBackChoices } from '../../../source/domain/run/way-back-text.ts';
 import { journalEntrySchema } from '../../../source/state/run/journal-schema.ts';
 import {
   afterFirstNode,
@@ -296,4 +303,88 @@ it('names the likely cause after a downgrade only if something had failed', () =
     text: `all 16 applications work again after 6 min, so ${newVersion} is the likely cause`,
   });
   expect(assessDowngrade({ ...state, plan: { ...state.plan, failing: [] } }, 0)).toBeNull();
+});
+
+it('recommends a downgrade if the check finds that only an installation takes the node back', () => {
+  const run = stopAfterTwo(client);
+  const check = (needsInstall?: true) => {
+    run.choose('rollback');
+    const { ticket } = run.state();
+    run.send({ type: 'checked', blocked: ['why'], found: null, address: '10.0.1.1', ticket, needsInstall });
+    return describeStop(run.state()).advice;
+  };
+  expect([check(true), check(), check(true)]).toEqual(['go back', 'rollback', 'go back']);
+  expect(needsDowngrade({ ...run.state(), action: 'upgrade' })).toBe(false);
+  run.choose('go back');
+  expect(run.state()).toMatchObject({ phase: 'ended', outcome: 'aborted', isGoingBack: true });
+});
+
+it('needs a downgrade if no rollback can reach the suspects, unless the current node is half done', () => {
+  const stopped = stopAfterTwo(client).state();
+  const nodes = stopped.plan.nodes.map((node) => ({ ...node, role: 'controlplane' as const }));
+  const stuck = { ...stopped, plan: { ...stopped.plan, nodes, etcdMinor: 'not known' as const } };
+  const halfDone = withNodeState(stuck, { starts: 1, state: 'failed', condition: 'installed, not rebooted' });
+  const calm = { ...stuck, comparison: undefined };
+  expect([stopped, stuck, halfDone, calm, { ...stuck, at: 9 }].map(needsDowngrade)).toEqual([
+    false,
+    true,
+    false,
+    false,
+    false,
+  ]);
+  expect(describeStop(stuck).advice).toBe('go back');
+});
+
+it('plans the downgrade without the order, the exclusions and the overrides of the upgrade', () => {
+  const stopped = stopAfterTwo(client).state();
+  const overrides = [{ check: 'drain', address: '10.0.1.0' }] as const;
+  const choices = { ...stopped.plan.choices, leftOut: ['a'], sequence: ['b'], canary: 'b', overrides, drainTimeout: 7 };
+  expect(getGoBackChoices({ ...stopped, plan: { ...stopped.plan, choices } })).toMatchObject({
+    ...{ target: { version: oldVersion, image: null }, drainTimeout: 7 },
+    ...{ leftOut: [], sequence: [], canary: null, overrides: [] },
+  });
+  expect(listAvailableChoices({ ...stopped, phase: 'confirming' })).not.toContain('go back');
+});
+
+it.each([
+  [[], 'success', `all 16 applications work again after 2 min, so ${newVersion} is the likely cause`],
+  [['apps/web'], 'problem', `apps/web still fails, and w0 still runs ${newVersion}`],
+])('says after a move that %j fail', (failing, role, text) => {
+  const run = stopAtGate(afterFirstNode(workersPlan(2)), failingOn('w0'));
+  run.choose('move back');
+  const recovery = { total: 16, failing, tookMs: 120_000 };
+  run.send({ type: 'moved back', problem: null, uncordoned: [], recovery, ticket: run.state().ticket });
+  expect(describeStop(run.state())).toMatchObject({ role, text: `The pods have left w0: ${text}.` });
+});
+
+it.each([
+  ['all are ready', 'apps/web', [], { failing: [] }, []],
+  ['a moved one is not', 'apps/web', ['apps/web'], { failing: ['apps/web'] }, ['apps/web']],
+  ['one that had to stay is not', 'apps/db', ['apps/db'], { failing: ['apps/db'] }, []],
+  ['one that had to stay is ready', 'apps/db', [], null, []],
+])('after a move, assesses the applications if %s', (_, crashed, down, recovery, awaited) => {
+  const state = stopAtGate(afterFirstNode(workersPlan(2), { forecast: tied }), {
+    ...crash(crashed),
+    since: 1000,
+  }).state();
+  const toFinding = (app: string, extent = 1) => ({ ...crash(app), verdict: 'note' as const, extent });
+  const findings = [...down.map((app) => toFinding(app)), toFinding('apps/new'), toFinding('apps/fine', 0)];
+  const stopped = { ...state, workloadBaseline: { 'apps/web': 1, 'apps/db': 1, 'apps/fine': 1 } };
+  expect(assessRecovery(stopped, { workloads: { back: 1, total: 3 }, findings }, 5000)).toEqual({
+    recovery: recovery && { ...recovery, total: 3, tookMs: 4000 },
+    awaited,
+  });
+  expect(assessRecovery(stopped, { workloads: null, findings }, 0)).toEqual({ recovery: null, awaited: [] });
+  expect(assessRecovery(stopped, null, 0).recovery).toBeNull();
+});
+
+it('calls the way back unfinished while a fault, a suspect or an emptied node is left', () => {
+  const calm = stopAfterTwo().state();
+  const wayBack = { steps: [0], reserve: [], hasFault: true };
+  const emptied = { ...calm, emptied: ['10.0.1.0'] };
+  const states = [
+    ...[stopAfterTwo(client).state(), { ...calm, wayBack }, emptied],
+    ...[calm, { ...emptied, at: 0 }, { ...withNodeState({ ...emptied, at: 0 }, { condition: 'rolled back' }), at: 2 }],
+  ];
+  expect(states.map(isWayBackUnfinished)).toEqual([true, true, true, false, false, false]);
 });

@@ -1,11 +1,13 @@
 import { expect, it } from 'vitest';
+import { answerPlainly } from '../../helpers/answer-plainly.ts';
 import { drive, driveRun } from '../../helpers/run-driver.ts';
+import { openRunPractice } from '../../helpers/run-practice.ts';
 
 it('the first page goes back after a finished upgrade, and names the version as the cause', async () => {
   const run = await driveRun({ args: ['upgrade', '--to', 'v1.13.3', '--nodes', 'intel'] });
   await run.begin();
   await run.confirm('intel');
-  await run.sees('To go back to v1.13.1, run: talos-tui upgrade');
+  await run.sees(/D +go back to v1\.13\.1/);
   await run.sees('read the full report');
   run.lab.fault('upgrade-crashes-apps:intel');
   run.key('n');
@@ -20,4 +22,33 @@ it('the first page goes back after a finished upgrade, and names the version as 
   await back.sees(/result +all \d+ applications work again/);
   expect(run.lab.installs()).toEqual({ '192.168.1.102': 1 });
   await back.quit();
+});
+
+it('a stop leads to the downgrade of all upgraded nodes', async () => {
+  const args = ['upgrade', '--to', 'v1.13.3', '--nodes', 'intel,m1mac'];
+  const run = await driveRun({ args, faults: ['upgrade-breaks-network:intel'] });
+  await run.begin();
+  await run.confirm('intel');
+  await run.sees('Z  roll intel back to v1.13.1');
+  await run.choose('D', 'go back');
+  await run.begin();
+  await run.confirm('intel');
+  await run.sees('✔ complete: 1 node downgraded');
+  await run.quit();
+});
+
+it('--plain goes on with the downgrade, and still reports the failed upgrade', async () => {
+  const lab = await openRunPractice({ faults: ['upgrade-breaks-network:intel'] });
+  const terminal = lab.open(['upgrade', '--to', 'v1.13.3', '--nodes', 'intel', '--plain']);
+  async function planAndConfirm(next: RegExp): Promise<void> {
+    await answerPlainly(terminal, /Type "continue", "exclude"/, 'continue', /Type "continue", "refresh"/);
+    await answerPlainly(terminal, /Type "continue", "refresh"/, 'continue', /Type "start"/);
+    await answerPlainly(terminal, /Type "start"/, 'start', /Type intel to/);
+    await answerPlainly(terminal, /Type intel to/, 'intel', next);
+  }
+  await planAndConfirm(/What you can do:/);
+  await answerPlainly(terminal, /What you can do:/, 'go back', /Type go back to/);
+  await answerPlainly(terminal, /Type go back to/, 'go back', /Type "continue", "exclude"/);
+  await planAndConfirm(/1 node downgraded/);
+  expect((await terminal.waitForExit()).exitCode).toBe(1);
 });

@@ -3,7 +3,7 @@ import { getOverallVerdict } from '../../../source/domain/judge/findings.ts';
 import type { WorkloadPod } from '../../../source/domain/judge/types.ts';
 import { describeAccepted } from '../../../source/domain/run/comparison.ts';
 import { hasRunSucceeded } from '../../../source/domain/run/transitions.ts';
-import { readPastUpgrades } from '../../../source/program/preflight/read-past.ts';
+import { createReportReader } from '../../../source/program/preflight/read-reports.ts';
 import { listChangeRows } from '../../../source/ui/run/comparison-lines.ts';
 import { passUntil } from '../../helpers/handler-lab.ts';
 import { openWholeLab, runToEnd, stateIn, talosRun } from '../../helpers/whole-lab.ts';
@@ -118,8 +118,10 @@ it("runs talosctl health for the second node during the first one's steady time,
 
 it('remembers how long the nodes of a complete run took', async () => {
   const { lab } = await upgrade('DaemonSet shop/agent', crashFor(0));
-  await lab.until(() => readPastUpgrades(lab.folder).length > 0, 'reported');
-  expect(readPastUpgrades(lab.folder)).toMatchObject([{ nodeSeconds: [expect.any(Number), expect.any(Number)] }]);
+  await lab.until(() => createReportReader(lab.folder)().upgrades.length > 0, 'reported');
+  expect(createReportReader(lab.folder)().upgrades).toMatchObject([
+    { nodeSeconds: [expect.any(Number), expect.any(Number)] },
+  ]);
 });
 
 it('no comparison passes before the hardware is read', async () => {

@@ -3,7 +3,7 @@ import { getRunQuestion, getRunStateKey } from '../../../source/commands/run/run
 import { describeRunLeftovers } from '../../../source/domain/run/leftovers.ts';
 import { listOffers } from '../../../source/domain/run/offers.ts';
 import { hasRunSucceeded } from '../../../source/domain/run/transitions.ts';
-import { readPastUpgrades } from '../../../source/program/preflight/read-past.ts';
+import { createReportReader } from '../../../source/program/preflight/read-reports.ts';
 import { heldByOther, type LeaseApi, openGate, otherRun } from '../../helpers/gate.ts';
 import { passUntil } from '../../helpers/handler-lab.ts';
 import { openWholeLab, runToEnd, stateIn, talosRun } from '../../helpers/whole-lab.ts';
@@ -106,6 +106,8 @@ it('remembers what broke, even after the pods have moved back', async () => {
   program.runner.choose('move back');
   await runToEnd(lab, program);
   program.runner.choose('abort');
-  await lab.until(() => readPastUpgrades(lab.folder).length > 0, 'reported');
-  expect(readPastUpgrades(lab.folder)).toMatchObject([{ to: 'v1.13.3', broke: [expect.stringContaining('shop/db')] }]);
+  await lab.until(() => createReportReader(lab.folder)().upgrades.length > 0, 'reported');
+  expect(createReportReader(lab.folder)().upgrades).toMatchObject([
+    { to: 'v1.13.3', broke: [expect.stringContaining('shop/db')] },
+  ]);
 });

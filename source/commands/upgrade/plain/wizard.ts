@@ -6,6 +6,7 @@ import { getLastValue } from '../../../domain/loaded.ts';
 import { isUnresponsive, type NodeRecord, nodeName } from '../../../domain/node.ts';
 import type { UpgradeChoices, UpgradePlan } from '../../../domain/preflight/plan.ts';
 import { describePlannedSteps } from '../../../domain/run/dialogue.ts';
+import { getGoBackChoices } from '../../../domain/run/way-back-text.ts';
 import type { ClusterState } from '../../../state/cluster.ts';
 import { waitForState } from '../../../state/pause.ts';
 import { selectNodes } from '../../../state/selectors.ts';
@@ -148,10 +149,10 @@ async function connectToCluster(options: PlainWizardOptions): Promise<UpgradeCho
  * @throws AppError if no upgrade can be planned
  */
 export async function runPlainWizard(options: PlainWizardOptions): Promise<number> {
-  const { dialogue, upgrade, now } = options;
+  const { dialogue, upgrade } = options;
   const choices = await connectToCluster(options);
   if (choices) return planAndRun(options, choices);
-  const exitCode = await followRunToExitCode(upgrade, dialogue, now);
+  const exitCode = await followAndGoBack(options);
   const others = exitCode === exitCodes.healthy ? await getChoicesForRemainingNodes(options) : null;
   if (others === null) return exitCode;
   await dialogue.print(['that run is over; now the nodes that you named']);
@@ -160,13 +161,23 @@ export async function runPlainWizard(options: PlainWizardOptions): Promise<numbe
 }
 
 async function planAndRun(options: PlainWizardOptions, given: UpgradeChoices): Promise<number> {
-  const { dialogue, upgrade, now, prepare } = options;
+  const { upgrade, prepare } = options;
   const choices = prepare ? await prepare(given) : given;
   if (typeof choices === 'number') return choices;
   upgrade.start();
-  return (await runPlanningPages(options, choices))
-    ? followRunToExitCode(upgrade, dialogue, now)
-    : exitCodes.notHealthy;
+  return (await runPlanningPages(options, choices)) ? followAndGoBack(options) : exitCodes.notHealthy;
+}
+
+/** Follows a run, and then the downgrade if the user has ended the run for one. The exit code is that of the first. */
+async function followAndGoBack(options: PlainWizardOptions): Promise<number> {
+  const { dialogue, upgrade, now } = options;
+  const exitCode = await followRunToExitCode(upgrade, dialogue, now);
+  const view = upgrade.run.getState();
+  const choices = view.kind === 'ours' && view.run.state.isGoingBack && getGoBackChoices(view.run.state);
+  if (!choices) return exitCode;
+  upgrade.run.dismiss();
+  await planAndRun({ ...options, prepare: undefined }, choices);
+  return exitCode;
 }
 
 /** Returns the command line's choices if it names nodes that the finished run did not cover, or else null. */

@@ -12,7 +12,7 @@ import {
   listHealthProblems,
   listStageProblems,
 } from '../health.ts';
-import { listRepairDrainFlags, mayAwaitFirstBoot, resolveInstallStatus } from '../installation.ts';
+import { formatOldSystem, listRepairDrainFlags, mayAwaitFirstBoot, resolveInstallStatus } from '../installation.ts';
 import type {
   InstallStatus,
   NodeObservation,
@@ -57,7 +57,7 @@ export const upgradeStepDefinition: StepKindDefinition = {
       purpose: ({ fromVersion }) => `roll it back to ${fromVersion}`,
       does: (turn) =>
         isNewStillDefault(turn)
-          ? `makes ${turn.node.fromVersion === turn.node.toVersion ? 'the old image' : turn.node.fromVersion} the default, and reboots into it.`
+          ? `makes ${formatOldSystem(turn.node)} the default, and reboots into it.`
           : `reboots it into ${turn.node.fromVersion}, which is still on its disk.`,
     },
   },

@@ -15,12 +15,12 @@ export interface PlanDraft {
 /** A check must be a pure function. */
 export type UpgradeRule = (input: PlanInput, draft: PlanDraft) => CheckResult;
 
-/** talosctl drains a node from Talos 1.13 on. With an older Talos or talosctl, the node drains itself. */
-type DrainMode = 'talosctl' | 'node' | 'nobody';
+/** talosctl drains a node from Talos 1.13 on. With an older Talos or talosctl, the node drains itself. A rollback has no drain but the run's. */
+type DrainMode = 'talosctl' | 'node' | 'run' | 'nobody';
 
 /** The mode follows from the command or, if there is none, from the node's version. */
-export function getDrainMode({ command, from, isRollback }: NodePlan): DrainMode {
-  if (isRollback) return 'nobody';
+export function getDrainMode({ command, from, isRollback, isDrainedByRun }: NodePlan): DrainMode {
+  if (isRollback) return isDrainedByRun ? 'run' : 'nobody';
   if (command === null) return hasFeature('clientDrivenUpgrade', from) ? 'talosctl' : 'node';
   if (command.command.includes('--drain=false')) return 'nobody';
   return command.command.some((word) => word.startsWith('--drain')) ? 'talosctl' : 'node';

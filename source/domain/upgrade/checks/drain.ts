@@ -40,7 +40,7 @@ function buildCordonedTargetWarning(node: NodePlan, input: PlanInput): Finding {
   const why =
     mode === 'node'
       ? 'Talos removes only its own cordons, so this one'
-      : 'it is upgraded with --drain=false, so its cordon';
+      : `it is ${node.isRollback ? 'not drained' : 'upgraded with --drain=false'}, so its cordon`;
   const reason = `${name} is cordoned; ${why} stays`;
   return makeWarning('cordon-stays', reason, `check afterwards; if it is gone: ${cordonCommand}`, { address });
 }
@@ -167,7 +167,7 @@ function checkNodeDrain(node: NodePlan, input: PlanInput, report: KubernetesRepo
 export function drainCheck(input: PlanInput, draft: PlanDraft): CheckResult {
   const targets = getUpgradeTargets(draft);
   if (targets.length === 0) return { passed: '', findings: [], isNeeded: false };
-  if (targets.every(({ isRollback }) => isRollback))
+  if (targets.every(({ isRollback, isDrainedByRun }) => isRollback && !isDrainedByRun))
     return { passed: 'none: pods restart with their node, and so never move to the newer version', findings: [] };
   if (input.nodes.length === 1) {
     const isByItself = targets.some((node) => getDrainMode(node) === 'node');

@@ -8,7 +8,7 @@ import {
 import type { Placement } from '../../../domain/forecast/placement.ts';
 import { getLastValue } from '../../../domain/loaded.ts';
 import { listOperatorHeldPods } from '../../../domain/preflight/drain-waits.ts';
-import { isDrainedAfterInstall, isDrainedByTalos } from '../../../domain/run/drain-first.ts';
+import { ignoresFailedDrain, isDrainedAfterInstall } from '../../../domain/run/drain-first.ts';
 import { listSteeringNodes } from '../../../domain/run/start-first.ts';
 import { getCurrentStep } from '../../../domain/run/transitions.ts';
 import type { RunPlanNode, RunState } from '../../../domain/run/types.ts';
@@ -69,7 +69,7 @@ class OrderedDrain {
       ),
     });
     this.#slow = report?.slow?.map(({ pod }) => pod) ?? [];
-    this.#selectOnce = selectEachPodOnce(state.step !== null && isDrainedByTalos(state.step));
+    this.#selectOnce = selectEachPodOnce(state.step !== null && ignoresFailedDrain(state.step));
     this.#changes = new TemporaryChangeKeeper(this.#options, job.record, node.address);
     const accepted = state.acceptedDifferences?.map(({ key }) => key) ?? [];
     this.#replacer = new PodReplacer(this.#options, {
