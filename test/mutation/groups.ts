@@ -69,7 +69,7 @@ export const mutationGroups = [
   group(
     'new pods first',
     ['domain/drain/*', 'domain/run/start-first', 'kubernetes/{surge-rules,pod-owner}'],
-    ['domain/drain/*', 'domain/{forecast,run}/start-first'],
+    ['domain/drain/*', 'domain/{forecast,run}/start-first', 'kubernetes/pod-owner'],
   ),
   group(
     'judge',

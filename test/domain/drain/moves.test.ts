@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import {
   areSuccessorsScheduled,
+  describeStartFirst,
   findReasonToStay,
   hasPodsToReplace,
   isStillRunning,
@@ -209,4 +210,28 @@ describe('temporary changes', () => {
     ]);
     expect(describeTemporaryChanges({ pods: [], nodes: [] })).toEqual([]);
   });
+});
+
+it('leaves a drain to others if the pods or the name of the node are unknown', async () => {
+  const placement = await place(released, deployedPod('web-2', null, {}, releasedFrom('web')));
+  expect([hasPodsToReplace(undefined, 'a'), hasPodsToReplace(placement, null)]).toEqual([false, false]);
+});
+
+it('announces new pods first only if a node is drained and some pod may run twice', async () => {
+  const may = await place(deploymentObject('web'), deployedPod('web-1', 'a'), podObject('other-1', 'a'));
+  const mayNot = await place(podObject('other-1', 'a'));
+  const count = (...requests: readonly (object | undefined)[]) =>
+    describeStartFirst(requests.map((forecastRequest) => ({ forecastRequest })) as never).length;
+  expect([
+    count(undefined, { evicted: 'none', placement: mayNot }, { evicted: 'all', placement: may }),
+    count({ evicted: 'none', placement: may }),
+    count({ evicted: 'all', placement: mayNot }),
+    count(undefined),
+  ]).toEqual([1, 0, 0, 0]);
+});
+
+it('does not count the pod of another workload as a successor', async () => {
+  const before = await place(deployedPod('web-1', 'a'));
+  const now = await readMoves([released, deployedPod('wiki-1', 'b')]);
+  expect(areSuccessorsScheduled(before, now, ['default/web-1'])).toBe(false);
 });

@@ -1,5 +1,10 @@
 import { expect, it } from 'vitest';
-import { hasTemporaryChanges, noTemporaryChanges } from '../../../source/domain/drain/temporary-changes.ts';
+import {
+  findTemporaryChanges,
+  hasTemporaryChanges,
+  noTemporaryChanges,
+  withChanges,
+} from '../../../source/domain/drain/temporary-changes.ts';
 
 const pod = { name: 'apps/web-1', workload: 'Deployment apps/web', hash: '5d8f' };
 
@@ -10,4 +15,11 @@ it.each([
   [{ pods: [pod], nodes: ['intel'] }, true],
 ])('tells whether %j leaves something to undo', (changes, isSo) => {
   expect(hasTemporaryChanges(changes)).toBe(isSo);
+});
+
+it('adds nothing for an empty change, and finds nothing in an unread cluster', () => {
+  expect([withChanges(noTemporaryChanges, {}), findTemporaryChanges(undefined)]).toEqual([
+    noTemporaryChanges,
+    noTemporaryChanges,
+  ]);
 });

@@ -41,6 +41,11 @@ describe('during the second drain, pods', () => {
     expect(steer(workers(3).map((node, at) => (at === 2 ? { ...node, task } : node))).avoided).toEqual([]);
   });
 
+  it('avoid neither a later node that has had its turn, nor an earlier one that has not', () => {
+    const state = runWith(runPlan({ nodes: workers(4) }), [{}, {}, { state: 'skipped' }, {}], { at: 1 });
+    expect(listSteeringNodes(state).avoided.map(({ name }) => name)).toEqual(['w-3']);
+  });
+
   it('prefer no node in a rollback', () => {
     expect(steer(workers(3), { action: 'rollback' }).preferred).toEqual([]);
   });

@@ -388,3 +388,23 @@ it('calls the way back unfinished while a fault, a suspect or an emptied node is
   ];
   expect(states.map(isWayBackUnfinished)).toEqual([true, true, true, false, false, false]);
 });
+
+it('takes a verified node back before one that has failed, and remembers a fault whose pods have moved', () => {
+  const stopped = stopAfterTwo(client).state();
+  const failed = { ...withNodeState({ ...stopped, at: 1 }, { state: 'failed' }), at: 2 };
+  expect(planWayBack(failed)?.steps).toEqual([0, 1]);
+  expect(planWayBack({ ...stopAfterTwo().state(), emptied: ['10.0.1.0'] })).toEqual({
+    steps: [0],
+    reserve: [1],
+    hasFault: true,
+  });
+  expect(planWayBack({ ...stopped, phase: 'confirming', emptied: ['10.0.1.0'] })).toBeNull();
+});
+
+it('needs a downgrade, and no rollback, if a node from an earlier run is to blame', () => {
+  const stopped = stopAfterTwo(failingOn('old')).state();
+  const old = { ...runNode('old', '10.0.9.9'), kubernetesName: 'old', bootedAt: null, takesPods: true };
+  const state = { ...stopped, plan: { ...stopped.plan, upgradedBefore: [old] } };
+  const emptied = { ...state, comparison: undefined, emptied: [old.address] };
+  expect([planWayBack(state), needsDowngrade(emptied), describeStop(emptied).advice]).toEqual([null, true, 'go back']);
+});

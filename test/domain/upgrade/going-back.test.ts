@@ -1,11 +1,16 @@
 import { expect, it } from 'vitest';
 import { getLastValue } from '../../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
+import { makeFinding } from '../../../source/domain/preflight/finding.ts';
 import { orderNodes } from '../../../source/domain/preflight/order.ts';
 import type { PlanInput, UpgradePlan } from '../../../source/domain/preflight/plan.ts';
 import { buildUpgradeArgs } from '../../../source/domain/preflight/planned-commands.ts';
 import type { MachineConfigSummary, PastNodeUpgrade } from '../../../source/domain/preflight/survey.ts';
-import { checkEtcdDowngrade } from '../../../source/domain/upgrade/checks/going-back.ts';
+import {
+  checkEtcdDowngrade,
+  checkGoingBack,
+  tolerateDamage,
+} from '../../../source/domain/upgrade/checks/going-back.ts';
 import {
   findPreviousVersion,
   listBrokenNodes,
@@ -124,6 +129,13 @@ it('names what has failed since the upgrade, and takes its node back first', () 
     { address: '192.168.1.101', place: 'pods fail here' },
   ]);
   expect(listBrokenNodes(broken)).toHaveLength(1);
+  const plan = buildUpgradePlan(input);
+  const upgrade = { ...plan, step: plan.step && { ...plan.step, to: 'v1.13.14' } };
+  expect([checkGoingBack(broken, plan), checkGoingBack(input, plan), checkGoingBack(broken, upgrade)]).toMatchObject([
+    [{ status: 'warning', reason: expect.stringContaining('shop/web') }],
+    [],
+    [],
+  ]);
 });
 
 it('lets workers go back although etcd could not', () => {
@@ -190,3 +202,91 @@ it.each([
   });
   expect(checkOf(buildUpgradePlan({ ...input, nodes }), 'kubernetes').status).toBe(status);
 });
+
+it('drains before a rollback while nothing has failed', () => {
+  expect(
+    planFor('v1.13.3').nodes.map(
+      ({ forecastRequest, isDrainedByRun }) => isDrainedByRun && forecastRequest?.evicted !== 'none',
+    ),
+  ).toEqual([true, true, true]);
+});
+
+it.each([
+  ['v1.12.6', { configuration: { documents: ['VRFConfig'] } }, 3],
+  ['v1.9.6', { versions: ['v1.10.7'], isUki: true }, 3],
+  ['v1.13.3', { configuration: { documents: ['UnknownConfig'] } }, 0],
+  ['v1.9.3', { versions: ['v1.9.6'], isUki: true }, 0],
+  ['v1.12.6', {}, 0],
+])('blocks each node on its own, and only on the way to an older minor (%s, %#)', (to, options, count) => {
+  const input = inputFor(to, options);
+  const plan = buildUpgradePlan(input);
+  expect(checkGoingBack(input, plan).map(({ address }) => address)).toEqual(
+    plan.nodes.slice(0, count).map(({ address }) => address),
+  );
+});
+
+it('does not block on a configuration that is still being read', () => {
+  const input = inputFor('v1.12.6');
+  const read = readSurvey({ configuration: { status: 'loading' } });
+  const nodes = Object.fromEntries(input.nodes.map(({ address }) => [address, read]));
+  expect(checkGoingBack({ ...input, survey: { ...input.survey, nodes } }, buildUpgradePlan(input))).toEqual([]);
+});
+
+it("blocks the first control plane if one member's storage has moved on, and ignores the versions of workers", () => {
+  const moved = inputFor('v1.13.9', { versions: ['v1.14.0'], storage: '3.7.0' });
+  const kept = inputFor('v1.13.9', { versions: ['v1.14.0'], storage: '3.6.0' });
+  const plan = buildUpgradePlan(moved);
+  const mixed = { ...moved, nodes: [...moved.nodes.slice(0, 1), ...kept.nodes.slice(1)] };
+  expect(checkEtcdDowngrade(mixed, plan)).toMatchObject([{ address: plan.nodes[0]?.address }]);
+  expect(checkEtcdDowngrade(kept, plan)).toEqual([]);
+});
+
+it('turns a blocker that could be overridden into a plain warning', () => {
+  const input = inputFor('v1.13.3');
+  const finding = { ...makeFinding('blocked', 'why', 'mend it, or override'), canOverride: true, fix: 'mend it' };
+  const rule = tolerateDamage(() => ({ passed: '', findings: [finding] }));
+  expect(rule(input, buildUpgradePlan(input)).findings).toEqual([
+    { ...finding, status: 'warning', canOverride: false, remedy: 'mend it' },
+  ]);
+});
+
+it.each<[string, Partial<PastNodeUpgrade>, boolean]>([
+  ['its name, at another address', { name: 'ryzen', address: '10.9.9.9' }, true],
+  ['another name, at its address', { name: 'other' }, false],
+  ['another address, without a name', { name: '10.9.9.9', address: '10.9.9.9' }, false],
+  ['a version that it no longer runs', { to: 'v1.13.8' }, false],
+])('decides whether a record with %s is about a node', (_, record, isIt) => {
+  const { survey, nodes } = inputFor('v1.13.3', { record });
+  expect(findPreviousVersion(survey, nodes) !== null).toBe(isIt);
+});
+
+it('offers the version before the latest upgrade of this cluster, and the newer of two', () => {
+  const { survey, nodes } = inputFor('v1.13.3');
+  const run = survey.past?.versionChanges?.[0] ?? expect.unreachable();
+  const only = (at: number, day: string, from: string) => ({
+    ...run,
+    day,
+    nodes: run.nodes.slice(at, at + 1).map((one) => ({ ...one, from })),
+  });
+  const foreign = { ...run, day: '2026-12-31', clusterId: 'other' };
+  const versionChanges = [
+    foreign,
+    only(2, '2026-12-20', 'v1.13.4'),
+    only(1, '2026-12-20', 'v1.13.2'),
+    only(0, '2026-12-01', 'v1.13.5'),
+  ];
+  const past = { changes: [], boots: {}, versionChanges };
+  expect([nodes, nodes.toReversed()].map((all) => findPreviousVersion({ ...survey, past }, all)?.version)).toEqual([
+    'v1.13.4',
+    'v1.13.4',
+  ]);
+});
+
+it.each([{ image: 'ghcr.io/siderolabs/installer:v1.13.3' }, { schematics: [] }])(
+  'installs if the user has chosen %j',
+  (chosen) => {
+    const input = inputFor('v1.13.3');
+    const choices = { ...input.choices, target: { ...input.choices.target, ...chosen } };
+    expect(buildUpgradePlan({ ...input, choices }).nodes.some(({ isRollback }) => isRollback)).toBe(false);
+  },
+);
