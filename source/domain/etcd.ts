@@ -1,7 +1,7 @@
 import { toCanonicalHost } from './address.ts';
 import { awaitingBootstrapMessage, formatBootstrapHint, isAwaitingBootstrap, isEtcdNotRunning } from './bootstrap.ts';
 import type { VolumeStatus } from './disks.ts';
-import type { Failure } from './failure.ts';
+import { type Failure, isClientSideFailure } from './failure.ts';
 import { getLastValue, getLoadError, isNotAllowed, type Loaded } from './loaded.ts';
 import {
   type EtcdAlarm,
@@ -147,6 +147,10 @@ function isStatusForbidden(node: NodeRecord): boolean {
 
 const hasStatusTimedOut = ({ facts }: NodeRecord): boolean => getLoadError(facts.etcdStatus)?.kind === 'timeout';
 
+/** E.g. our certificate has expired, which says nothing about the member. */
+const hasFailedOnOurSide = ({ facts, contact }: NodeRecord): boolean =>
+  [getLoadError(facts.etcdStatus), contact.error].some((error) => error !== null && isClientSideFailure(error));
+
 const isMemberSlow = (node: NodeRecord): boolean =>
   hasStatusTimedOut(node) &&
   !node.isTakenDown &&
@@ -274,7 +278,7 @@ export function summarizeEtcd(nodes: readonly NodeRecord[], listed: Loaded<reado
     // A status that is older than the others only seems to lag.
     .filter(({ id, problem }) => problem !== 'lagging' || getReadTime(nodesByMember.get(id)) === latestRead)
     .flatMap(({ id }) => nodesByMember.get(id) ?? [])
-    .filter((node) => !isUnresponsive(node) && !hasStatusTimedOut(node)).length;
+    .filter((node) => !isUnresponsive(node) && !hasStatusTimedOut(node) && !hasFailedOnOurSide(node)).length;
   // A leader implies a quorum, so the other members are up and merely unreachable from here.
   const hasLeader = hasCurrentLeader(nodes) && readVoters < quorum.needed;
   return {
@@ -289,11 +293,11 @@ export function summarizeEtcd(nodes: readonly NodeRecord[], listed: Loaded<reado
   };
 }
 
-/** Whether a member has reported a leader since the others were found to be down. A timeout is no such finding. */
+/** Whether a member has reported a leader since the others were found to be down. A timeout or a failure on our side is no such finding. */
 function hasCurrentLeader(nodes: readonly NodeRecord[]): boolean {
   const silentSince = nodes
     .filter(({ contact, facts }) => contact.failures > 0 && getLastValue(facts.machineStatus) !== null)
-    .filter(({ contact }) => contact.error?.kind !== 'timeout')
+    .filter((node) => node.contact.error?.kind !== 'timeout' && !hasFailedOnOurSide(node))
     .map(({ contact }) => contact.since ?? 0);
   const from = Math.max(0, ...silentSince);
   return nodes.some((node) => {

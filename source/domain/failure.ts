@@ -68,3 +68,17 @@ export const busyComputerFailure: Failure = {
 };
 
 export const isComputerBusy = (failure: Failure | null): boolean => failure?.isLocal === true;
+
+/** These failures are on the client's side, so the nodes may be fine. */
+const clientSideFailureKinds: readonly FailureKind[] = [
+  'talosctl-missing',
+  'jump-host',
+  'endpoint',
+  'certificate-expired',
+  'configuration',
+];
+
+/** Returns true if the failure prevents reading any node, whatever its state. */
+export function isClientSideFailure({ kind }: Failure): boolean {
+  return clientSideFailureKinds.includes(kind);
+}

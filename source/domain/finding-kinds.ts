@@ -159,10 +159,9 @@ const rulesByName = {
     normalWhile: 'booting',
   }),
   mtu: noticeKind,
-  // No check produces these three any more. They stay because config.json may still name them.
+  // No check produces these two any more. They stay because config.json may still name them.
   dhcp: noticeKind,
   flannel: noticeKind,
-  'load-balancer': noticeKind,
   'static-pods': defineKind('degraded', 'warn', 'wait', 'ignore', {
     causes: [...below('control plane'), 'etcd-slow'],
     normalWhile: 'reconfigured',
@@ -228,7 +227,9 @@ const rulesByName = {
   diagnostic: defineKind('degraded', 'warn', 'ignore', 'ignore', { causes: ['clock', 'dns'] }),
   driver: defineKind('degraded', 'warn', 'stop', 'ignore', { traits: ['logged once'] }),
   'log-errors': defineKind('degraded', 'ignore', 'ignore', 'ignore', { traits: ['lasting'] }),
+  cpu: defineKind('degraded', 'ignore', 'ignore', 'ignore', { traits: ['lasting'] }),
   storage: defineKind('degraded', 'guard', 'ignore', 'ignore'),
+  'load-balancer': defineKind('degraded', 'ignore', 'ignore', 'ignore'),
   events: defineKind('degraded', 'ignore', 'ignore', 'ignore'),
   pods: defineKind('degraded', 'warn', 'ignore', 'ignore', { causes: [...nodeDownCauses, ...below('pods')] }),
   'two-nodes': defineKind('degraded', 'guard', 'ignore', 'ignore', { traits: ['lasting'] }),

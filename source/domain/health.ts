@@ -1,6 +1,6 @@
 import { describeApiServerProblem, getApiServerProblem } from './api-server.ts';
 import { describeClockSkew } from './clocks.ts';
-import type { Failure, FailureKind } from './failure.ts';
+import { isClientSideFailure } from './failure.ts';
 import { getLastList, getLastValue, getLoadError, isNotAllowed } from './loaded.ts';
 import { isUnresponsive, type NodeRecord, type TalosService } from './node.ts';
 
@@ -147,20 +147,6 @@ function toSymptomReason(symptom: NodeSymptom): HealthReason {
     case 'not ready':
       return createHealthReason(symptom.kind, 'not ready');
   }
-}
-
-/** These failures are on the client's side, so the nodes may be fine. */
-const clientSideFailureKinds: readonly FailureKind[] = [
-  'talosctl-missing',
-  'jump-host',
-  'endpoint',
-  'certificate-expired',
-  'configuration',
-];
-
-/** Returns true if the failure prevents reading any node, whatever its state. */
-export function isClientSideFailure({ kind }: Failure): boolean {
-  return clientSideFailureKinds.includes(kind);
 }
 
 /** Reports data that a responding node no longer returns. The old value is kept, but is not reliable. */

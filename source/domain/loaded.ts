@@ -44,3 +44,7 @@ export function withError<T>(previous: Loaded<T>, error: Failure, at: number): L
 
 /** Returns an empty list if none has been read. */
 export const getLastList = <T>(loaded: Loaded<readonly T[]>): readonly T[] => getLastValue(loaded) ?? [];
+
+export function mapLoaded<T, U>(loaded: Loaded<T>, change: (value: T) => U): Loaded<U> {
+  return loaded.status === 'ok' || loaded.status === 'stale' ? { ...loaded, value: change(loaded.value) } : loaded;
+}

@@ -1,6 +1,7 @@
 import { minuteMs } from './duration.ts';
 import type { EtcdSummary } from './etcd.ts';
-import { assessNodeInDetail, isClientSideFailure, listSymptoms } from './health.ts';
+import { isClientSideFailure } from './failure.ts';
+import { assessNodeInDetail, listSymptoms } from './health.ts';
 import { getLastValue } from './loaded.ts';
 import { getNodeRole, isUnresponsive, type NodeRecord } from './node.ts';
 import { getBootTime } from './transitions.ts';

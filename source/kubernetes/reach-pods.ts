@@ -1,9 +1,7 @@
-import type { IncomingMessage } from 'node:http';
-import * as z from 'zod';
 import type { CallOutcome, ProbedPod } from '../domain/pod-network/types.ts';
 import { type ApiRequestOptions, type KubernetesClient, withKubernetesClient } from './api.ts';
 import { toProxyPath } from './pod-proxy.ts';
-import { parseJsonOrUndefined } from './status.ts';
+import { type ProxyResponse, readProxyResponse } from './proxy-response.ts';
 
 export interface ReachOptions extends ApiRequestOptions {
   /** A pod that is silent for this long is lost. The API server itself would wait for 30 s. */
@@ -12,39 +10,23 @@ export interface ReachOptions extends ApiRequestOptions {
   readonly afterReachedMs?: number | undefined;
 }
 
-const statusSchema = z.object({ kind: z.literal('Status'), message: z.string().default('') });
-const maxStatusBytes = 4096;
 /** Knative and others know a probe by this prefix, and pass any other request on to the application. */
 const userAgent = 'kube-probe/talos-tui';
 
-/** The API server's proxy puts this before the error of its connection. */
-const proxyErrorPrefix = 'error trying to reach service: ';
 const lostPattern = /i\/o timeout|timed out|no route to host|network is unreachable/;
 /** Only the pod's side of the connection causes these. */
 const reachedPattern = /connection refused|connection reset|tls: |malformed HTTP|HTTP response to HTTPS client|EOF/;
 
-/** Reads only as much of a failure as it takes to tell the API server's own from the pod's. */
-async function toOutcome(response: IncomingMessage): Promise<CallOutcome> {
-  const { statusCode = 0, headers } = response;
-  if (statusCode < 400) return 'reached';
-  // A load balancer sets no audit ID, and a busy API server refuses in plain text.
-  if (!headers['audit-id'] || statusCode === 429) return 'unknown';
-  let text = '';
-  for await (const chunk of response) {
-    text += chunk;
-    if (text.length > maxStatusBytes) break;
-  }
-  const { data: status } = statusSchema.safeParse(parseJsonOrUndefined(text));
-  if (!status) return 'reached';
-  if (!status.message.startsWith(proxyErrorPrefix)) return 'unknown';
-  if (lostPattern.test(status.message)) return 'lost';
-  return reachedPattern.test(status.message) ? 'reached' : 'unknown';
+function toOutcome(response: ProxyResponse): CallOutcome {
+  if (response.from === 'target') return 'reached';
+  if (response.from !== 'proxy') return 'unknown';
+  if (lostPattern.test(response.text)) return 'lost';
+  return reachedPattern.test(response.text) ? 'reached' : 'unknown';
 }
 
 async function callPod(api: KubernetesClient, { name: id, probe }: ProbedPod): Promise<CallOutcome> {
   const [namespace = '', name = ''] = id.split('/');
-  const response = await api.stream(toProxyPath({ namespace, name, ...probe }));
-  return toOutcome(response).finally(() => response.destroy());
+  return toOutcome(await readProxyResponse(api, toProxyPath({ namespace, name, ...probe })));
 }
 
 /**

@@ -1,6 +1,7 @@
 import { fullAllowance, type ReadAllowance } from '../domain/allowance.ts';
 import type { AppRecord } from '../domain/apps/types.ts';
 import type { DoctorFinding } from '../domain/doctor/finding.ts';
+import type { LastRun } from '../domain/doctor/last-run.ts';
 import type { WantedVersions } from '../domain/drift/drift-state.ts';
 import type { Route } from '../domain/endpoint-failure.ts';
 import type { EtcdMember } from '../domain/etcd.ts';
@@ -74,6 +75,8 @@ export interface ClusterState {
   readonly diagnosed?: readonly DoctorFinding[];
   /** The changes that were made with this program, oldest first. Only the live view has them. */
   readonly pastChanges?: readonly PastChange[];
+  /** Undefined until a run is opened, or the doctor has read its journal. */
+  readonly lastRun?: LastRun;
   /** In the live view, this is true until the API servers have been read once. */
   readonly isCheckingApi?: boolean;
   /** The kubeconfig, or an API server that this computer reaches, did not respond in time. */

@@ -1,10 +1,13 @@
 import { isDeepStrictEqual } from 'node:util';
 import { toCanonicalHost } from '../domain/address.ts';
+import { listTroubledApps } from '../domain/apps/summary.ts';
 import type { CauseWithEffects } from '../domain/doctor/causes.ts';
 import { type DiagnosedCluster, findProblems } from '../domain/doctor/diagnose.ts';
 import type { DiagnosedNode } from '../domain/doctor/diagnosed-node.ts';
 import { listEtcdMemberProblems } from '../domain/doctor/etcd.ts';
 import type { DoctorFinding } from '../domain/doctor/finding.ts';
+import { isGivenUp } from '../domain/doctor/last-run.ts';
+import { isCorePod } from '../domain/doctor/system-pods.ts';
 import { isAwaitingResponse } from '../domain/doctor/unexplained.ts';
 import { type FindingName, getImpliedHealth } from '../domain/finding-kinds.ts';
 import type { ReadingName } from '../domain/freshness.ts';
@@ -15,6 +18,7 @@ import type { NodeRecord } from '../domain/node.ts';
 import { listUnreadStorage } from '../domain/storage/blockers.ts';
 import type { DataDamage } from '../domain/storage/types.ts';
 import { isMemoryFull } from '../domain/tabs/diagnostics.ts';
+import type { PodWarning } from '../domain/tabs/pods.ts';
 import type { ClusterState } from './cluster.ts';
 import {
   memoize,
@@ -37,6 +41,9 @@ function selectGaugeReadings(state: ClusterState, address: string): Partial<Reco
   return { mounts: disk && [disk], nameServers: selectSilentNameServers(state, address) };
 }
 
+const listCorePodWarnings = (state: ClusterState): readonly PodWarning[] =>
+  listTroubledApps(state).flatMap(({ pods }) => pods.flatMap(({ id, warnings }) => (isCorePod(id) ? warnings : [])));
+
 /** Converts the live view's data into the input of the doctor's rules. The doctor adds its own readings later. */
 export function toDoctorInput(cluster: ClusterState): DiagnosedCluster {
   const members = new Map(selectMembers(cluster).map((member) => [member.address, member]));
@@ -53,7 +60,15 @@ export function toDoctorInput(cluster: ClusterState): DiagnosedCluster {
     const gauges = selectGaugeReadings(cluster, node.address);
     const getDetail = (part: ReadingName) =>
       (gauges[part] ? { status: 'ok', value: gauges[part], at: cluster.clock } : loadingState) as Loaded<never>;
-    return { node, now: cluster.clock, getDetail, member, etcd, ...(object && { object }) };
+    return {
+      node,
+      now: cluster.clock,
+      getDetail,
+      member,
+      etcd,
+      ...(object && { object }),
+      ...(isGivenUp(node, cluster.lastRun) && { isGivenUp: true }),
+    };
   });
   return {
     now: cluster.clock,
@@ -64,6 +79,8 @@ export function toDoctorInput(cluster: ClusterState): DiagnosedCluster {
     etcdMembers: getLastList(cluster.etcdMembers),
     machines: cluster.kubernetesNodes,
     warnings: loadingState,
+    corePodWarnings: listCorePodWarnings(cluster),
+    lastRun: cluster.lastRun,
     storage: cluster.storage ?? loadingState,
     changes: [],
     kubernetesRollback: null,
@@ -85,7 +102,19 @@ const selectLiveDiagnosis = memoize((state: ClusterState): LiveDiagnosis => {
   const { etcdMembers, kubernetesNodes, storage, accessFailure, certificateNotAfter, clock, muted } = state;
   const nodes = selectNodes(state.nodes).map(toProblemCacheKey);
   const gauges = state.nodes.ids.map((address) => selectGaugeReadings(state, address));
-  const from = [nodes, gauges, etcdMembers, kubernetesNodes, storage, accessFailure, certificateNotAfter, clock, muted];
+  const from = [
+    nodes,
+    gauges,
+    etcdMembers,
+    kubernetesNodes,
+    storage,
+    accessFailure,
+    certificateNotAfter,
+    clock,
+    muted,
+    state.lastRun,
+    listCorePodWarnings(state),
+  ];
   const diagnosis =
     cached && isDeepStrictEqual(cached.from, from) ? cached.diagnosis : findProblems(toDoctorInput(state), muted ?? []);
   cached = { from, diagnosis };

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { withClockSkew } from '../domain/clocks.ts';
 import { getCpuPercent } from '../domain/cpu.ts';
+import type { LastRun } from '../domain/doctor/last-run.ts';
 import type { Failure } from '../domain/failure.ts';
 import { forgetAtBoot, type ReadResult, withResult } from '../domain/freshness.ts';
 import { mergeInventory } from '../domain/inventory.ts';
@@ -188,3 +189,6 @@ export function applyAddressChange(state: ClusterState, from: string, to: string
 }
 
 export const respondingContact: ContactStatus = { state: 'answering', failures: 0, error: null, since: null };
+
+export const applyLastRun = (state: ClusterState, lastRun: LastRun): ClusterState =>
+  isDeepStrictEqual(state.lastRun, lastRun) ? state : { ...state, lastRun };

@@ -1,5 +1,5 @@
 import { type CustomKeysByAction, setCustomKeys, withCustomKeys, withFallbackKeys } from '../domain/custom-keys.ts';
-import { isClientSideFailure } from '../domain/health.ts';
+import { isClientSideFailure } from '../domain/failure.ts';
 import { getLastValue } from '../domain/loaded.ts';
 import type { LogArchive } from '../domain/logs/archive.ts';
 import type { LogSource } from '../domain/logs/source.ts';

@@ -4,6 +4,7 @@ import { formatNameList, pluralize } from '../domain/count-text.ts';
 import { keyLabel } from '../domain/custom-keys.ts';
 import type { RecentChange } from '../domain/doctor/changes-before.ts';
 import type { Diagnosis } from '../domain/doctor/diagnose.ts';
+import { isSettingQuote } from '../domain/doctor/error-settings.ts';
 import {
   type DoctorCheck,
   type DoctorFinding,
@@ -14,6 +15,7 @@ import {
   listEvidence,
 } from '../domain/doctor/finding.ts';
 import type { FindingGroup } from '../domain/doctor/finding-groups.ts';
+import { jobTestsCheckName } from '../domain/doctor/job-tests.ts';
 import { podNetworkCheckName } from '../domain/doctor/pod-network.ts';
 import { listUnchecked } from '../domain/doctor/ruled-out.ts';
 import { isAwaitingResponse } from '../domain/doctor/unexplained.ts';
@@ -107,7 +109,7 @@ const quoteMatchLength = 30;
 
 /** A finding about a service usually quotes its last event, which need not be repeated as evidence. */
 const listUnquotedEvidence = ({ evidence = [], text }: DoctorFinding) =>
-  evidence.filter((one) => !text.includes(one.text.slice(-quoteMatchLength)));
+  evidence.filter((one) => isSettingQuote(one) || !text.includes(one.text.slice(-quoteMatchLength)));
 
 function ruledOutDetails({ ruledOut, before }: FindingGroup): readonly DetailLine[] {
   if (!ruledOut) return [];
@@ -199,7 +201,7 @@ function summarizeChecks({ checks }: Diagnosis) {
  * down.
  */
 const etcdCheckNames = ['etcd', 'etcd quorum', 'speed of etcd'];
-const kubernetesCheckNames = ['Node objects', 'pods that cannot start', 'storage'];
+const kubernetesCheckNames = ['Node objects', 'pods that cannot start', 'storage', jobTestsCheckName];
 
 /** Returns a line per read error, e.g. "links, volumes: timed out". An error that a listed problem explains is omitted. */
 function unreadCheckDetails(unread: ReturnType<typeof summarizeChecks>, input: DoctorInput): readonly DetailLine[] {

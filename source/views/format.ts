@@ -1,8 +1,7 @@
 import { formatBytes } from '../domain/bytes.ts';
 import { formatClockTime } from '../domain/clock-time.ts';
 import { dayMs, formatDuration } from '../domain/duration.ts';
-import { type Failure, withoutDialPrefix } from '../domain/failure.ts';
-import { isClientSideFailure } from '../domain/health.ts';
+import { type Failure, isClientSideFailure, withoutDialPrefix } from '../domain/failure.ts';
 import { getLastValue, getLoadError, type Loaded } from '../domain/loaded.ts';
 import type { NodeRecord } from '../domain/node.ts';
 import { isLinkUp, type NetworkLink } from '../domain/tabs/network.ts';

@@ -98,6 +98,14 @@ describe('the etcd summary', () => {
     });
   });
 
+  it('keeps the quorum when some members begin to refuse our expired certificate', () => {
+    const error = { kind: 'certificate-expired', message: 'expired', hint: null } as const;
+    const refusing = (name: Name) =>
+      homelabNode(name, { etcdStatus: { status: 'stale', value: etcdStatusOf(name), at: readAt, error } });
+    const { quorum } = summarizeEtcd([homelabNode('ryzen'), refusing('intel'), refusing('m1mac')], ok(homelabMembers));
+    expect(quorum?.held).not.toBe(false);
+  });
+
   it('reports an unknown quorum when some members are not among the queried nodes', () => {
     const etcd = summarizeEtcd([homelabNode('intel')], ok(homelabMembers));
     expect(etcd).toMatchObject({ memberCount: 3, members: null, quorum: null, error: null });

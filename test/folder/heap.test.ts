@@ -139,6 +139,14 @@ describe('patches with arbitrary file names', () => {
     expect(reading.entries.every(({ missing }) => missing)).toBe(true);
   });
 
+  it('are not assigned by an address that the node had in another role, or that two of them claim', async () => {
+    const card = 'machine: {network: {interfaces: [{interface: eth0, addresses: [127.0.0.2/8]}]}}';
+    const former = await read({ 'talos/controlplane.yaml': card });
+    expect(former.lines).toEqual(['controlplane.yaml no node (a guess)']);
+    const rivals = await read({ 'talos/new.yaml': card, 'talos/old.yaml': card });
+    expect(rivals.lines.slice(1)).toEqual(['new.yaml elm (a guess)', 'old.yaml elm (a guess)']);
+  });
+
   it('apply only to their own node when layered on a shared configuration', async () => {
     const { reading } = await read({
       'talos/worker.yaml': 'machine: {type: worker, token: a.b}',

@@ -102,6 +102,14 @@ export const mutationGroups = [
     ['domain/apps/{assess,recorder,services,wanted}'],
     ['domain/apps/*', 'kubernetes/app-objects', 'views/app-details'],
   ),
+  glue(
+    'tests and leads',
+    [
+      'domain/doctor/{job-tests,load-balancers,busy-processes,setting-names,error-settings,just-before,last-run}',
+      'domain/run/last-run',
+    ],
+    ['domain/doctor/{job-tests,load-balancers,busy-processes,error-settings,just-before,last-run}'],
+  ),
   group('filter of lists', ['text/row-filter'], ['text/row-filter']),
   group('spellings', ['domain/drift/{spellings,renamed-fields}'], ['domain/drift/compare']),
   glue('remedies', ['domain/doctor/error-cures'], ['domain/doctor/error-cures']),

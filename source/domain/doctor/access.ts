@@ -1,7 +1,6 @@
 import { describeCertificateExpiry } from '../age.ts';
 import { dayMs } from '../duration.ts';
-import { busyComputerFailure, type Failure, isComputerBusy } from '../failure.ts';
-import { isClientSideFailure } from '../health.ts';
+import { busyComputerFailure, type Failure, isClientSideFailure, isComputerBusy } from '../failure.ts';
 import { getNodeRole, isUnresponsive, type NodeRecord } from '../node.ts';
 import { formatConfigNewCommand, formatTalosconfigCommand } from '../talosconfig.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';

@@ -158,6 +158,7 @@ const kindsBeyondChanges: readonly FindingName[] = [
   'pod-security',
   'events',
   'lost-node',
+  'load-balancer',
 ];
 
 /** A new kernel can cause these, but the machine config cannot. */

@@ -3,7 +3,7 @@ import type { EtcdMember, EtcdSummary } from '../etcd.ts';
 import { type FindingName, isApplicationFinding, isProblemFinding } from '../finding-kinds.ts';
 import type { PastChange } from '../history.ts';
 import type { KubernetesMachine } from '../kubernetes-nodes.ts';
-import { getLastList, type Loaded } from '../loaded.ts';
+import { getLastList, getLastValue, type Loaded, mapLoaded } from '../loaded.ts';
 import { isUnresponsive, type NodeRecord, nodeName } from '../node.ts';
 import { listUnreadStorage } from '../storage/blockers.ts';
 import type { StorageReading } from '../storage/types.ts';
@@ -11,11 +11,13 @@ import type { PodWarning } from '../tabs/pods.ts';
 import type { KnownBoot } from '../timeline/known-boots.ts';
 import { type ClusterAccessState, checkClientCertificate, checkClusterAccess, findIssuerAddress } from './access.ts';
 import { withApplications, withKilledPods } from './applications.ts';
+import { checkBusyProcesses } from './busy-processes.ts';
 import { markBystanders } from './bystanders.ts';
 import { groupByRootCause, includesProblem, markUnseenStarts } from './causes.ts';
 import { checkSettingsAcrossNodes } from './compare-nodes.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { checkDrainLeftovers } from './drain-leftovers.ts';
+import { findConfiguredNode, listNodesToLocate, type SettingSources } from './error-settings.ts';
 import { runEtcdClusterChecks } from './etcd-cluster.ts';
 import { foreignEtcdDataKey } from './etcd-data.ts';
 import { checkEtcdSpeed } from './etcd-log.ts';
@@ -34,7 +36,9 @@ import {
 } from './finding.ts';
 import { buildFindingGroups, type FindingGroup } from './finding-groups.ts';
 import { checkBootDefault, checkRemovedNode, checkUpgradeApplied, explainChosenStop } from './history.ts';
+import { checkJobTests, type JobTests, linkJobTests, withoutTestedWarnings } from './job-tests.ts';
 import { withFailingJobs } from './jobs.ts';
+import type { EventSources } from './just-before.ts';
 import { checkKernelLog } from './kernel.ts';
 import {
   checkKubernetesNode,
@@ -44,6 +48,7 @@ import {
   type KubernetesRollback,
   withRollbackRemedy,
 } from './kubernetes.ts';
+import { type LastRun, withAnnouncedOutages } from './last-run.ts';
 import { findLogStorms } from './log-storm.ts';
 import { checkClock, checkMachineStage, checkMemoryUsage, checkOutOfMemory, checkTalosApiContact } from './machine.ts';
 import { checkMissingComponents } from './missing-components.ts';
@@ -79,10 +84,14 @@ export const runBasicNodeChecks = (diagnosed: DiagnosedNode): readonly DoctorChe
   ...checkClock(diagnosed),
 ];
 
-export interface DiagnosedCluster extends ClusterAccessState, SilentMachineSources {
+export interface DiagnosedCluster extends ClusterAccessState, SilentMachineSources, SettingSources, EventSources {
   readonly etcd: EtcdSummary;
   readonly apps?: AppRecord | null;
   readonly podNetwork?: PodNetworkTest | undefined;
+  readonly jobTests?: JobTests | undefined;
+  readonly lastRun?: LastRun | undefined;
+  /** The live view has no `warnings`, but knows which pods of the pod network and of DNS fail. */
+  readonly corePodWarnings?: readonly PodWarning[];
   readonly troubledApps?: readonly Application[];
   readonly etcdMembers: readonly EtcdMember[];
   readonly machines: Loaded<readonly KubernetesMachine[]>;
@@ -128,7 +137,8 @@ function getIndirectEvidence({ object, member, etcd }: DiagnosedNode): NonNullab
 }
 
 function runKubernetesChecks(cluster: DiagnosedCluster): readonly DoctorCheck[] {
-  const { diagnosedNodes, machines, warnings, changes, now, stops } = cluster;
+  const { diagnosedNodes, machines, changes, now, stops } = cluster;
+  const warnings = mapLoaded(cluster.warnings, (all) => withoutTestedWarnings(all, cluster));
   const objects = getLastList(machines);
   const events = getLastList(warnings);
   const notReady = new Set(objects.filter(({ ready }) => !ready).map(({ name }) => name));
@@ -151,6 +161,7 @@ function runKubernetesChecks(cluster: DiagnosedCluster): readonly DoctorCheck[] 
       diagnosedNodes.map((one) => !isStopping.has(one.node.address) && findRebootsInEvents(one, nodeEvents, changes)),
     ]),
     ...stopping,
+    ...checkJobTests(cluster, events),
     ...checkDrainLeftovers(cluster.apps, objects),
   ];
 }
@@ -185,7 +196,8 @@ export function runClusterChecks(cluster: DiagnosedCluster): readonly DoctorChec
     ...checkMissingComponents(diagnosedNodes),
     ...runKubernetesChecks(cluster),
     ...checkPodNetwork(cluster),
-    ...checkSystemPods(warnings, diagnosedNodes),
+    ...checkBusyProcesses(diagnosedNodes),
+    ...checkSystemPods(getLastValue(warnings) ?? cluster.corePodWarnings ?? [], diagnosedNodes),
     ...checkStorageData(cluster.storage, diagnosedNodes, changes),
   ];
 }
@@ -207,6 +219,8 @@ export interface Diagnosis {
   readonly podReach: ReadonlyMap<string, PodReach>;
   /** The addresses of the nodes whose configurations may give a lead. */
   readonly toCompare: readonly string[];
+  /** The addresses of the nodes whose settings should be looked up in the user's folder. */
+  readonly toLocate: readonly string[];
   readonly checks: readonly DoctorCheck[];
 }
 
@@ -225,22 +239,13 @@ function collectCurrentFindings(cluster: DiagnosedCluster, found: readonly Docto
   const problems = candidates.filter((one) => isProblemFinding(one) && !isApplicationFinding(one));
   const rest = findUnexplainedProblems({ ...cluster, nodes: cluster.diagnosedNodes.map(({ node }) => node) }, problems);
   const storms = completeFindings(findLogStorms(cluster.diagnosedNodes, [...problems, ...rest]));
+  const { diagnosedNodes: nodes, troubledApps = [], warnings, changes, now } = cluster;
+  const withApps = withApplications([...withoutUntimelyBootstrap(candidates), ...rest, ...storms], troubledApps, nodes);
+  const linked = linkJobTests(withAnnouncedOutages(withPodObstacles(withApps, cluster), cluster), cluster);
   const { starting, left } = withoutTransientFindings(
-    withFailingJobs(
-      withPodObstacles(
-        withApplications(
-          [...withoutUntimelyBootstrap(candidates), ...rest, ...storms],
-          cluster.troubledApps ?? [],
-          cluster.diagnosedNodes,
-        ),
-        cluster,
-      ),
-      cluster.diagnosedNodes,
-      getLastList(cluster.warnings),
-      cluster.now,
-    ),
-    cluster.diagnosedNodes,
-    cluster.changes,
+    withFailingJobs(linked, nodes, getLastList(warnings), now),
+    nodes,
+    changes,
   );
   return {
     starting,
@@ -268,6 +273,9 @@ export function findProblems(cluster: DiagnosedCluster, muted: readonly string[]
   return { problems: open.filter(includesProblem), starting, muted: hidden.filter(isProblemFinding) };
 }
 
+/** Each needs the configuration of a node. */
+const maxCausesToFollow = 5;
+
 /** Returns the cluster's problems, causes first. See `isFindingMuted` for the format of `muted`. */
 export function diagnoseCluster(cluster: DiagnosedCluster, muted: readonly string[]): Diagnosis {
   const checks = withLogEvidence(runClusterChecks(cluster), cluster.diagnosedNodes);
@@ -281,9 +289,15 @@ export function diagnoseCluster(cluster: DiagnosedCluster, muted: readonly strin
   const notices = open.flatMap((one) => (includesProblem(one) ? [] : [one.cause, ...one.follows]));
   const chains = open.filter(includesProblem);
   const suspects = findSuspects([...chains.map(({ cause }) => cause), ...notices], left, cluster.diagnosedNodes);
+  const causes = [...new Map(chains.map(({ cause }) => [cause.key, cause])).values()].slice(0, maxCausesToFollow);
   const context = { ...cluster, suspects, checks, podReach: mapPodReach(cluster) };
   return {
-    toCompare: [...listNodesToCompare(suspects), ...left.flatMap((one) => (one.advises && getMainNode(one)) || [])],
+    toCompare: [
+      ...listNodesToCompare(suspects),
+      ...left.flatMap((one) => (one.advises && getMainNode(one)) || []),
+      ...causes.flatMap((one) => findConfiguredNode(one, cluster.diagnosedNodes)?.node.address ?? []),
+    ],
+    toLocate: listNodesToLocate(causes, cluster.diagnosedNodes),
     groups: buildFindingGroups(chains, notices, context),
     notices: buildFindingGroups(
       notices.map((cause) => ({ cause, follows: [] })),

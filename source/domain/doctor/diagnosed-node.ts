@@ -78,6 +78,8 @@ export interface DiagnosedNode {
   readonly object?: KubernetesMachine;
   /** The changes that talos-tui made to the node, oldest first, if they have been read. */
   readonly changes?: readonly PastChange[];
+  /** A run has stopped on it, so it no longer counts as starting. */
+  readonly isGivenUp?: boolean;
   /** How an unresponsive machine reacts to a request without credentials, if that has been tried. */
   readonly withoutCredentials?: InsecureProbeResult;
 }

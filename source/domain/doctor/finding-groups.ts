@@ -1,10 +1,11 @@
 import { isProblemFinding } from '../finding-kinds.ts';
-import type { PastChange } from '../history.ts';
 import { nodeName } from '../node.ts';
 import { type CauseWithEffects, mayExplain, withoutRefutedStart } from './causes.ts';
 import { listChangesBeforeProblem, type RecentChange } from './changes-before.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
+import { followErrorToSettings, type SettingSources } from './error-settings.ts';
 import { type DoctorFinding, getEarliestTime } from './finding.ts';
+import { type EventSources, withWhatCameBefore } from './just-before.ts';
 import { findPeerLeads, type Suspect } from './peer-leads.ts';
 import { type CheckResults, listRuledOut, type RuledOut } from './ruled-out.ts';
 
@@ -92,9 +93,7 @@ function getDisplayName({ node, object }: DiagnosedNode): string {
   return own === node.address ? (object?.name ?? own) : own;
 }
 
-interface GroupingContext extends CheckResults {
-  readonly diagnosedNodes: readonly DiagnosedNode[];
-  readonly changes: readonly PastChange[];
+interface GroupingContext extends CheckResults, SettingSources, EventSources {
   readonly suspects: readonly Suspect[];
   readonly now: number;
 }
@@ -135,6 +134,7 @@ export function buildFindingGroups(
           .join(': '),
       );
     const quoted = [
+      ...(same.some(isProblemFinding) || follows.length > 0 ? followErrorToSettings(same[0], cluster) : []),
       ...[...new Set(quotes)].slice(0, maxNoticesQuoted).map((text) => ({ label: 'notice', text })),
       ...cluster.suspects
         .filter(({ finding }) => finding === same[0])
@@ -145,7 +145,11 @@ export function buildFindingGroups(
     const shown: DoctorFinding = explains ? { ...cause, severity: 'warning' } : cause;
     return {
       key: toGroupKey(same[0], same[0].text),
-      cause: quoted.length === 0 ? shown : { ...shown, evidence: [...(shown.evidence ?? []), ...quoted] },
+      cause: withWhatCameBefore(
+        quoted.length === 0 ? shown : { ...shown, evidence: [...(shown.evidence ?? []), ...quoted] },
+        hosts,
+        cluster,
+      ),
       each: same,
       nodes,
       addresses,

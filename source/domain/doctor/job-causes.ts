@@ -61,6 +61,35 @@ export const apiClientCauses: JobCauses = [
   ],
 ];
 
+/** Each reason follows "its kubelet,". */
+export const kubeletCauses: JobCauses = [
+  [
+    /tls: internal error/,
+    'which has no serving certificate',
+    'With rotate-server-certificates, something must approve the requests of the kubelets. Install an approver, or remove that flag from machine.kubelet.extraArgs.',
+  ],
+  [
+    /x509: /,
+    'whose certificate it does not accept',
+    'Give the kubelets signed certificates (rotate-server-certificates, and an approver), or remove kubelet-certificate-authority from cluster.apiServer.extraArgs.',
+  ],
+  [
+    /Unauthorized|Forbidden/,
+    'which refuses it',
+    'Check the authentication and authorization settings in machine.kubelet, and that all nodes have the same cluster.ca.',
+  ],
+  [
+    lookupPattern,
+    'whose name does not resolve',
+    'Put InternalIP first in kubelet-preferred-address-types in cluster.apiServer.extraArgs.',
+  ],
+  [
+    /i\/o timeout|no route to host|network is unreachable|connection refused/,
+    'which does not respond at its address',
+    'Check that the firewall allows TCP port 10250 from the control planes, and that machine.kubelet.nodeIP selects an address that they reach.',
+  ],
+];
+
 export const upstreamCauses: JobCauses = [
   [
     /169\.254\.116\.108|10\.96\.0\.9:|fd54:616c:6f73/,

@@ -265,22 +265,13 @@ export const jobs: readonly Job[] = [
     text: (kind) => `the API server cannot read the stored objects of the kind ${kind}`,
     next: 'Give all API servers the encryption settings and the Kubernetes version that wrote them. If the data itself is damaged, restore an etcd snapshot.',
   },
+  // job-tests.ts tries the webhooks, but cannot see whether the API server accepts their certificates.
   {
-    id: 'kubelets',
+    id: 'webhook-certificates',
     name: 'api-access',
     from: apiServerPattern,
-    error: /error dialing backend/,
-    explainedBy: ['kubelet-certificate', 'service', 'kubernetes', 'kubespan', 'lost-node'],
-    text: () => 'the API server cannot connect to a kubelet, so kubectl logs and exec fail',
-    next: 'Check the serving certificate of the kubelet, machine.kubelet.nodeIP, and that the firewall allows TCP port 10250.',
-  },
-  {
-    id: 'webhooks',
-    name: 'api-access',
-    from: apiServerPattern,
-    error: /Failed calling webhook, failing closed ([\w.-]+)/,
-    explainedBy: ['pods', 'system-pod', 'application', 'image-pull', ...podNetworkKinds],
-    text: (name) => `the Kubernetes API refuses changes: the webhook ${name} fails`,
-    next: 'Check the pods behind it, and that the control planes reach them. If it is left from an uninstalled add-on, delete its webhook configuration.',
+    error: /Failed calling webhook, failing closed ([\w.-]+).*x509: /,
+    text: (name) => `the webhook ${name} blocks changes: the API server does not accept its certificate`,
+    next: 'Renew its certificate, and check the caBundle of its webhook configuration. If cert-manager injects that, check its cainjector.',
   },
 ];

@@ -139,6 +139,12 @@ function describeExtent(failing: readonly JobLog[], all: readonly JobLog[], node
 const isStartUnseen = ({ errors, lines }: FailingLog, job: Job): boolean =>
   (errors[0]?.at ?? 0) - (lines[0]?.at ?? 0) <= getMaxGapMs(job);
 
+/** The name that does not resolve may be that of a mirror or a proxy on the way to the target. */
+function nameFailedLookup(reason: string, target: string, error: string): string {
+  const name = /\blookup (\S+?)(?: on \S+)?: /.exec(error)?.[1];
+  return name === undefined || target.split(':')[0] === name ? reason : `the name ${name} does not resolve`;
+}
+
 function buildJobFinding(job: Job, target: string, failing: readonly FailingLog[], extent: string): FindingDraft {
   const getCause = (log: FailingLog) => findJobCause(job.causes ?? [], getLastError(log));
   const ranked = failing.toSorted((a, b) => Number(!getCause(a)) - Number(!getCause(b)));
@@ -154,7 +160,7 @@ function buildJobFinding(job: Job, target: string, failing: readonly FailingLog[
     key: `job:${job.id}:${target}`,
     node,
     concerns,
-    text: `${job.text(target)}${cause ? `: ${cause.reason}` : ''}`,
+    text: `${job.text(target)}${cause && first ? `: ${nameFailedLookup(cause.reason, target, getLastError(first))}` : ''}`,
     next: cause?.next ?? job.next,
     advises: cause?.advises,
     // Its effects are known by their errors, not by their kinds.

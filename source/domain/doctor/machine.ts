@@ -116,7 +116,7 @@ const noRouteAdvice = [
 ] as const;
 
 const staleNodeStatusAdvice = [
-  'Kubernetes reports the node as Ready, but Talos does not see that. Check that its host name has not changed since the boot, and that it reaches the API server.',
+  'Kubernetes reports the node as Ready, but Talos does not see that. Check that its host name has not changed since the boot, and that it reaches the API server. Otherwise try the latest Talos patch release.',
   { tab: 'events' },
 ] as const;
 

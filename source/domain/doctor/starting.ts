@@ -158,7 +158,7 @@ export function withoutTransientFindings(
   const transitioning = new Map(
     diagnosedNodes.flatMap((diagnosed) => {
       const { address } = diagnosed.node;
-      const transition = detectTransition(diagnosed, byNode.get(address) ?? [], changes);
+      const transition = diagnosed.isGivenUp ? null : detectTransition(diagnosed, byNode.get(address) ?? [], changes);
       return transition === null ? [] : [[address, { diagnosedNode: diagnosed, transition }] as const];
     }),
   );

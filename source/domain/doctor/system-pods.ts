@@ -1,6 +1,6 @@
 import { minuteMs } from '../duration.ts';
 import { getKubernetesName } from '../kubernetes-nodes.ts';
-import { getLastList, getLastValue, type Loaded } from '../loaded.ts';
+import { getLastList, getLastValue } from '../loaded.ts';
 import type { PodFailure, PodWarning } from '../tabs/pods.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { cleanMessage } from './evidence-line.ts';
@@ -98,12 +98,15 @@ function findSystemPodProblems(diagnosed: DiagnosedNode, reported: readonly Fail
   );
 }
 
+/** Without these, the other pods have no network or no DNS. */
+export const isCorePod = (id: string): boolean =>
+  isSystemPod(id) && (isNetworkWorkload(getWorkloadName(id)) || getWorkloadName(id) === 'coredns');
+
 /** Checks CoreDNS, the CNI, kube-proxy and the other system pods on the nodes that respond. */
 export function checkSystemPods(
-  warnings: Loaded<readonly PodWarning[]>,
+  all: readonly PodWarning[],
   diagnosedNodes: readonly DiagnosedNode[],
 ): readonly DoctorCheck[] {
-  const all = getLastList(warnings);
   const byNode = Map.groupBy(all.filter(isNodeLevelPod), ({ pod }) => pod?.node);
   return diagnosedNodes.flatMap((diagnosed) => {
     const { node, now } = diagnosed;

@@ -90,10 +90,10 @@ function explainUnreadValue(
 export function groupReadResults<T, N extends NodeLabel = NodePlan>(
   nodes: readonly N[],
   input: PlanInput,
-  pick: (address: string) => Loaded<T>,
+  pick: (address: string, node: N) => Loaded<T>,
 ): NodeReadResults<T, N> {
   const asked = nodes.map((node) => {
-    const loaded = pick(node.address);
+    const loaded = pick(node.address, node);
     return { node, loaded, reason: explainUnreadValue(loaded, node.address, input) };
   });
   return {

@@ -1,7 +1,7 @@
 import { pluralize } from '../count-text.ts';
 import { toBasicDiagnosedNode } from '../doctor/diagnosed-node.ts';
 import { checkKubernetesNode } from '../doctor/kubernetes.ts';
-import { getLastValue, type Loaded, loadingState } from '../loaded.ts';
+import { getLastValue, type Loaded, loadingState, mapLoaded } from '../loaded.ts';
 import type { KubernetesNode } from '../node.ts';
 import { markStaleIfSilent, type NodeLabel } from './answers.ts';
 import { hasOtherOpenNode } from './disruptions.ts';
@@ -12,6 +12,16 @@ import type { Finding, KubernetesReport } from './survey.ts';
 export function getKubernetesNodeFact({ nodes }: PlanInput, address: string): Loaded<KubernetesNode | null> {
   const node = nodes.find((candidate) => candidate.address === address);
   return node ? markStaleIfSilent(node, node.facts.kubernetes) : loadingState;
+}
+
+/** Talos may fail to see a Node that Kubernetes has. So if it reports none, only Kubernetes can say that there is none. */
+export function getRegistration(input: PlanInput, node: NodeLabel): Loaded<object | null> {
+  const own = getKubernetesNodeFact(input, node.address);
+  if (own.status !== 'ok' || own.value !== null) return own;
+  return mapLoaded(
+    input.survey.cluster.kubernetes,
+    ({ nodes }) => nodes.find(({ name }) => name === node.name) ?? null,
+  );
 }
 
 /** Falls back to the node's display name if its Kubernetes name is unknown. */

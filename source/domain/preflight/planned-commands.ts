@@ -51,6 +51,8 @@ export interface UpgradeCommandInput {
   readonly drain: { readonly timeoutSeconds: number } | null;
   /** If true, the old upgrade API is used, because it keeps GRUB's extraKernelArgs (siderolabs/talos#13967). */
   readonly isLegacyForced: boolean;
+  /** If true, a node that upgrades itself skips its own drain, and installs during its next boot. */
+  readonly isStaged?: boolean;
 }
 
 /** 30 minutes is also talosctl's default. It is passed explicitly so that users can see it. */
@@ -66,8 +68,9 @@ const waitFlags = ['--wait', '--timeout', '30m'];
 export function buildUpgradeArgs(input: UpgradeCommandInput): readonly string[] | null {
   const { nodeVersion, imageVersion = nodeVersion, talosctlVersion, image, drain, isLegacyForced } = input;
   if (getMinorVersion(nodeVersion) === null) return null;
-  const upgrade = ['upgrade', '--image', image];
   const isNewProgram = hasFeature('clientDrivenUpgrade', talosctlVersion) === true;
+  const isByNode = !isNewProgram || !hasFeature('clientDrivenUpgrade', nodeVersion) || isLegacyForced;
+  const upgrade = ['upgrade', '--image', image, ...(input.isStaged && isByNode ? ['--stage'] : [])];
   const progress = isNewProgram ? ['--progress', 'plain'] : [];
   const isWiping = [nodeVersion, imageVersion].some((version) => hasFeature('preservingUpgrade', version) === false);
   if (isWiping) return [...upgrade, '--preserve', ...waitFlags, ...progress];
@@ -138,6 +141,16 @@ function isLegacyForced(input: PlanInput, node: NodeRecord): boolean {
   return !isUki && mayHaveArguments;
 }
 
+/**
+ * Before its own drain, Talos waits until it sees its Node cordoned (`waitForNodeCordoned`). If it sees no Node although
+ * it expects one, the upgrade fails there.
+ */
+function isBlindToItsNode({ facts: { kubernetes, machineStatus } }: NodeRecord): boolean {
+  const status = getLastValue(machineStatus);
+  const isAwaited = status?.stage === 'running' && status.unmetConditions.some(({ name }) => name === 'nodeReady');
+  return isAwaited && kubernetes.status === 'ok' && kubernetes.value === null;
+}
+
 export const shouldPowercycle = ({ choices: { powercycle = [] } }: PlanInput, node: NodeRecord): boolean =>
   powercycle === 'all' || powercycle.some((name) => hasNameOrAddress(node, name));
 
@@ -157,6 +170,7 @@ export function planUpgradeCommand(
     image,
     drain: chooseDrainOptions(input, node),
     isLegacyForced: isLegacyForced(input, node),
+    isStaged: isBlindToItsNode(node),
   });
   const mode = shouldPowercycle(input, node) ? ['--reboot-mode', 'powercycle'] : [];
   return command && planCommandOnNode(input, node, [...command, ...mode]);

@@ -4,8 +4,9 @@ import { toBasicDiagnosedNode } from '../doctor/diagnosed-node.ts';
 import { collectFindings, type DoctorFinding } from '../doctor/finding.ts';
 import { findingRulesByName, isProblemFinding } from '../finding-kinds.ts';
 import { isConditionFlapping, listConditionSubjects } from '../flaps.ts';
+import { getKubernetesName } from '../kubernetes-nodes.ts';
 import { getLastValue } from '../loaded.ts';
-import { isUnresponsive, type NodeRecord, nodeName } from '../node.ts';
+import { getNodeRole, isUnresponsive, type NodeRecord, nodeName } from '../node.ts';
 import { makeOverridableBlocker, makeWarning } from './finding.ts';
 import type { PlanInput } from './plan.ts';
 import type { Finding } from './survey.ts';
@@ -15,9 +16,16 @@ const isNodeRunning = (node: NodeRecord): boolean =>
   !isUnresponsive(node) && (getLastValue(node.facts.machineStatus)?.stage ?? 'running') === 'running';
 
 /** Unlike the doctor, a plan also counts problems that are muted or are normal just after a boot. */
-function listNodeProblems(node: NodeRecord, { now, etcd, problems = [] }: PlanInput): readonly DoctorFinding[] {
+function listNodeProblems(node: NodeRecord, { now, etcd, survey, problems = [] }: PlanInput): readonly DoctorFinding[] {
+  const listed = getLastValue(survey.cluster.kubernetes)?.nodes.find(({ name }) => name === getKubernetesName(node));
+  const object = listed && {
+    name: listed.name,
+    ready: listed.ready,
+    role: getNodeRole(node) ?? 'worker',
+    addresses: [],
+  };
   const own = collectFindings(
-    runBasicNodeChecks({ ...toBasicDiagnosedNode(node, now), member: undefined, etcd }),
+    runBasicNodeChecks({ ...toBasicDiagnosedNode(node, now), member: undefined, etcd, ...(object && { object }) }),
   ).filter(isProblemFinding);
   const isNew = (one: DoctorFinding): boolean => one.node === node.address && !own.some(({ key }) => key === one.key);
   // The doctor's reading of a condition is never newer than the node's own status.

@@ -1,4 +1,4 @@
-import { getLastValue, type Loaded } from '../loaded.ts';
+import { getLastValue, mapLoaded } from '../loaded.ts';
 import { failureThreshold, getBootMarker, type KubernetesNode, type NodeRecord, nodeName } from '../node.ts';
 import { findNodeMemberId, getTalosVersion } from '../node-facts.ts';
 import { getDefaultBootVersion } from '../preflight/next-boot.ts';
@@ -34,7 +34,8 @@ export function getCordonState({ survey }: PlanInput, node: NodeRecord): boolean
   const isFresh = facts.kubernetes.status === 'ok' && contact.failures < failureThreshold;
   if (!isFresh) return listed;
   const own = facts.kubernetes.value;
-  return own === null ? null : own.cordoned || listed === true;
+  // Talos may fail to see a Node that Kubernetes has.
+  return own === null ? (listed ?? null) : own.cordoned || listed === true;
 }
 
 /**
@@ -71,8 +72,4 @@ export function uncordonInReport(
 export function withoutCordon(record: NodeRecord): NodeRecord {
   const strip = (node: KubernetesNode | null) => node && { ...node, cordoned: false };
   return { ...record, facts: { ...record.facts, kubernetes: mapLoaded(record.facts.kubernetes, strip) } };
-}
-
-export function mapLoaded<T>(loaded: Loaded<T>, change: (value: T) => T): Loaded<T> {
-  return loaded.status === 'ok' || loaded.status === 'stale' ? { ...loaded, value: change(loaded.value) } : loaded;
 }

@@ -1,10 +1,11 @@
+import { mapLoaded } from '../loaded.ts';
 import type { MachineStatus, NodeRecord } from '../node.ts';
 import type { CheckId } from '../preflight/check-list.ts';
 import type { PlanInput, UpgradeOverride } from '../preflight/plan.ts';
 import type { PlanSurvey } from '../preflight/survey.ts';
 import { getBootTime, maxBootDurationMs } from '../transitions.ts';
 import { isDowngrade } from '../upgrade/path.ts';
-import { mapLoaded, uncordonInReport, withoutCordon } from './cordons.ts';
+import { uncordonInReport, withoutCordon } from './cordons.ts';
 import type { CurrentStep } from './kinds/kind.ts';
 import { getLeftoverCordons } from './leftovers.ts';
 import type { RunOverride, RunPlanNode, RunState } from './types.ts';

@@ -8,11 +8,10 @@ import {
   isEtcdStalling,
   isServiceFlapping,
 } from '../flaps.ts';
-import { getLastList, getLastValue, type Loaded } from '../loaded.ts';
+import { getLastList, getLastValue, type Loaded, mapLoaded } from '../loaded.ts';
 import { getNodeRole, isUnresponsive, type NodeRecord, nodeName } from '../node.ts';
 import { usualPatienceMs } from '../node-facts.ts';
 import type { PlanInput } from '../preflight/plan.ts';
-import { mapLoaded } from './cordons.ts';
 import type { RunAction, RunPlanNode } from './types.ts';
 
 /** Something that may clear by itself (see flaps.ts). */

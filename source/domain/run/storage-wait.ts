@@ -1,3 +1,4 @@
+import { mapLoaded } from '../loaded.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import {
   type AcceptedStorageBlocker,
@@ -14,7 +15,6 @@ import {
 } from '../storage/blockers.ts';
 import { emptyStorageState } from '../storage/systems/system.ts';
 import type { DataDamage, StorageReading, StorageState } from '../storage/types.ts';
-import { mapLoaded } from './cordons.ts';
 import { isDownAfterTask } from './kinds.ts';
 import { getCurrentStep, getTaskAt, isAwaitingStorage, isStorageWatched } from './transitions.ts';
 import type { HealedStorageBlocker, RunPlan, RunState } from './types.ts';

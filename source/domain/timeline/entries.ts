@@ -126,7 +126,10 @@ function draftPeriodEntries(
       (machine !== null || period.machine === null),
   );
   const boots = filterByKind(notes, 'boot').map(({ at }) => at);
-  return [...Map.groupBy(periods, ({ subject }) => subject).values()]
+  // A member is down during every reboot, and each reboot's entry takes its own period as a detail.
+  const findNearestBoot = (at: number) => boots.toSorted((a, b) => Math.abs(a - at) - Math.abs(b - at))[0];
+  const groups = Map.groupBy(periods, ({ subject, until }) => (what === 'member' ? findNearestBoot(until) : subject));
+  return [...groups.values()]
     .flatMap((same) => mergePeriods(same, recoveryGraceMs, context.spans, boots))
     .filter(
       ({ at, until, pausedMs, sawStart }) =>

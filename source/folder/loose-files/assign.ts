@@ -47,14 +47,16 @@ const filterByAddress = (nodes: readonly RunningNode[], wanted: readonly string[
 
 /** Matches a patch to one node if it sets that node's host name or address, or is named after it. */
 function matchSingleNode({ file, documents }: LoosePatch, nodes: readonly RunningNode[]): PatchMatch | null {
-  const { hostname, addresses } = getConfigFacts(documents);
+  const { hostname, addresses, role } = getConfigFacts(documents);
   const name = hostname !== null && /^[\w.-]+$/.test(hostname) ? getShortHostname(hostname) : null;
   if (name !== null && nodes.some((node) => matchesNodeNameOrAddress(node, name)))
     return createMatch([name], 'hostname');
   const steps = splitPatchPath(file).filter((step) => parseGroupName(step) === null);
   const matching = nodes.filter((node) => steps.some((step) => matchesNodeNameOrAddress(node, step)));
   if (matching.length === 1) return createMatch(matching.map(getShortNodeName), 'name');
-  const owners = filterByAddress(nodes, addresses);
+  // A machine may keep its address when it gets another role, and its old patch stays in the folder.
+  const wanted = role ?? findRoleInPath(file);
+  const owners = filterByAddress(nodes, addresses).filter((node) => !wanted || !node.role || node.role === wanted);
   if (owners.length === 1) return createMatch(owners.map(getShortNodeName), 'address');
   return name === null ? null : createMatch([name], 'hostname');
 }
@@ -194,6 +196,26 @@ function assignPatch(patch: LoosePatch, uses: readonly PatchUse[], evidence: Ass
   );
 }
 
+/** If another patch gives the node the same address, one of them is probably outdated, and the node shows which. */
+function doubtSharedAddress(
+  patch: LoosePatch,
+  match: PatchMatch,
+  patches: readonly LoosePatch[],
+  evidence: AssignmentEvidence,
+): PatchMatch {
+  if (match.by.kind !== 'address') return match;
+  const { addresses } = getConfigFacts(patch.documents);
+  const rivals = patches.filter(
+    (one) =>
+      one !== patch &&
+      getConfigFacts(one.documents).addresses.some((address) => addresses.includes(address)) &&
+      matchSingleNode(one, evidence.nodes),
+  );
+  if (rivals.length === 0) return match;
+  if (matchByRunningConfig(patch, evidence)) return createMatch(match.nodes, 'nodes');
+  return createMatch(rivals.some((one) => matchByRunningConfig(one, evidence)) ? [] : match.nodes, 'nothing');
+}
+
 /** Decides which nodes get each patch, and returns the assignments in the order in which they are applied. */
 export function assignPatches(
   patches: readonly LoosePatch[],
@@ -204,7 +226,7 @@ export function assignPatches(
   const ordered = patches.map((patch) => {
     const { file } = patch;
     const own = uses.filter((use) => use.file === file);
-    const one = { file, ...assignPatch(patch, own, evidence) };
+    const one = { file, ...doubtSharedAddress(patch, assignPatch(patch, own, evidence), patches, evidence) };
     if (one.by.kind === 'config') return { one, stage: -1, at: answered.indexOf(file) };
     const [use] = own;
     if (use) return { one, stage: use.stage, at: uses.indexOf(use) };

@@ -1,22 +1,25 @@
 import type { KubernetesRollback } from '../../domain/doctor/kubernetes.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import type { InsecureProbeResult } from '../../domain/machine.ts';
+import { summarizeLastRun } from '../../domain/run/last-run.ts';
 import { describeDowngradeOption } from '../../domain/run/report.ts';
 import { getKubeUpgrade } from '../../domain/run/transitions.ts';
 import type { PodWarning } from '../../domain/tabs/pods.ts';
 import { createDoctor, type DoctorController } from '../../state/doctor/doctor.ts';
+import { type JobTestOptions, testJobs } from '../../state/doctor/test-jobs.ts';
 import { testPodNetwork } from '../../state/doctor/test-pod-network.ts';
 import { waitUntilFullyRead } from '../../state/fully-read.ts';
 import type { KubernetesReader } from '../../state/pod-network/pod-caller.ts';
 import { selectControlPlanesToTry } from '../../state/preflight/cluster-sources.ts';
-import { listEndedRuns } from '../../state/run/find-run.ts';
+import { findLatestRun, listEndedRuns } from '../../state/run/find-run.ts';
 import { updateStore } from '../../state/store.ts';
+import { applyLastRun } from '../../state/updates.ts';
 import { runLocalProgram } from '../../talosctl/child-process.ts';
 import { createMaintenanceClient } from '../../talosctl/maintenance.ts';
 import { AppError, asAppErrorOrRethrow } from '../../text/errors.ts';
 import { listPodWarnings } from '../apps/app-watch.ts';
 import type { ClusterSetup } from '../cluster-setup.ts';
-import { readPlannedMachines } from '../drift/drift.ts';
+import { readFolderSettings, readPlannedMachines } from '../drift/drift.ts';
 import type { Engine } from '../engine.ts';
 import { readChangeHistory } from '../history.ts';
 import { createKubernetesCalls } from '../kubernetes-calls.ts';
@@ -28,7 +31,7 @@ import { withDialer } from '../transport.ts';
 /** This timeout covers the kubeconfig and the events together. */
 const kubernetesTimeoutMs = 10_000;
 
-const folderTimeoutMs = 10_000;
+const withFolderTimeout = (signal: AbortSignal): AbortSignal => AbortSignal.any([signal, AbortSignal.timeout(10_000)]);
 
 /** A machine that is running responds much sooner than this. */
 const directProbeTimeoutMs = 5000;
@@ -43,6 +46,20 @@ const createQuietReader =
       problem: asAppErrorOrRethrow(error).message,
     }));
   };
+
+const createJobCalls = ({ transport }: ClusterSetup): Pick<JobTestOptions, 'readJobTargets' | 'callTargets'> => ({
+  readJobTargets: async (kubeconfig, limits) =>
+    (await import('../../kubernetes/job-targets.ts')).readJobTargets(kubeconfig, withDialer(transport, limits)),
+  callTargets: async (kubeconfig, targets, limits) =>
+    (await import('../../kubernetes/call-targets.ts')).callTargets(kubeconfig, targets, withDialer(transport, limits)),
+});
+
+/** The run may belong to another talos-tui on this computer. */
+function loadLastRun({ store }: Engine, { stateFolder }: ClusterSetup): void {
+  const { clusterName, context } = store.getState();
+  const run = findLatestRun(stateFolder, getLastValue(clusterName) ?? context);
+  if (run) updateStore(store, (state) => applyLastRun(state, summarizeLastRun(run)));
+}
 
 /** Creates the doctor, with its reads of data that the live view lacks. It stops when the engine does, if not before. */
 export function openDoctor(
@@ -111,14 +128,19 @@ export function openDoctor(
     readFromNodes: feed.readFromNodes,
     probe: transport.link === null ? maintenance.probe : probeDirectly,
     readBareMachine: maintenance.read,
-    readPlannedMachines: (signal) =>
-      readPlannedMachines(engine, setup, AbortSignal.any([signal, AbortSignal.timeout(folderTimeoutMs)])),
+    readPlannedMachines: (signal) => readPlannedMachines(engine, setup, withFolderTimeout(signal)),
+    readFolderSettings: (addresses, signal) => readFolderSettings(engine, setup, addresses, withFolderTimeout(signal)),
+    readRecords() {
+      loadLastRun(engine, setup);
+      return { machineEvents: timeline.listMachineEvents() };
+    },
     readWarnings,
     readChanges: () => readChangeHistory(setup, cluster.getState()),
     readRollback,
     readUnexpectedBoots: timeline.readUnexpectedBoots,
     checkApiServers: engine.apiServers.read,
     testPodNetwork: (read, signal) => testPodNetwork(podNetworkOptions, read, signal),
+    testJobs: (read, signal) => testJobs({ ...podNetworkOptions, ...createJobCalls(setup) }, read, signal),
     muted: readAllMuted(setup, cluster.getState()),
     now: Date.now,
   });

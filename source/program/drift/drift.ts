@@ -3,10 +3,14 @@ import { createPatchAssignmentStore } from '../../config/patch-answers.ts';
 import { getHostEnv } from '../../config/paths.ts';
 import { isCommandTrusted, trustCommand } from '../../config/trust.ts';
 import type { PlannedMachine } from '../../domain/doctor/planned-machines.ts';
+import { listNamedSettings, type NamedSetting } from '../../domain/doctor/setting-names.ts';
 import type { NodesByPatch } from '../../domain/drift/assignment.ts';
+import type { FolderConfig } from '../../domain/drift/drift-state.ts';
+import { matchConfigsToNodes } from '../../domain/drift/match-nodes.ts';
 import { getPersistedDocuments } from '../../domain/drift/node-drift.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { getNodeRole, type NodeRecord } from '../../domain/node.ts';
+import { withoutSecrets } from '../../domain/tabs/secrets.ts';
 import { watchFolder } from '../../folder/list-files.ts';
 import type { ConfigFolder, FolderOptions } from '../../folder/open-folder.ts';
 import { toPlannedMachine } from '../../folder/planned-machine.ts';
@@ -132,6 +136,37 @@ export async function readPlannedMachines(
     hostname: entry.hostname,
     role: entry.role,
   }));
+}
+
+function listLocatedSettings({ layers, documents, locate }: FolderConfig): readonly NamedSetting[] {
+  const shown = (layers?.flat() ?? documents).map((one) => ({
+    ...one,
+    value: withoutSecrets(one.value) as typeof one.value,
+  }));
+  return listNamedSettings(shown).map((one) => ({
+    ...one,
+    place: locate?.({ ...one, folder: one.value, node: undefined, isSecret: false }) ?? undefined,
+  }));
+}
+
+/** The settings that the folder has for these nodes, without secrets. It is empty if the folder cannot be read. */
+export async function readFolderSettings(
+  engine: Engine,
+  setup: ClusterSetup,
+  addresses: readonly string[],
+  signal: AbortSignal,
+): Promise<ReadonlyMap<string, readonly NamedSetting[]>> {
+  const found = await readFolderFiles(engine, setup, signal).catch(() => null);
+  if (found?.reading.kind !== 'read') return new Map();
+  const { entries } = matchConfigsToNodes(
+    found.reading.entries,
+    selectNodes(engine.store.getState().nodes).map(toMatchedNode),
+  );
+  return new Map(
+    Object.entries(entries).flatMap(([address, entry]) =>
+      addresses.includes(address) ? [[address, listLocatedSettings(entry)]] : [],
+    ),
+  );
 }
 
 /** Returns the patches whose nodes the user has yet to confirm, or null. */

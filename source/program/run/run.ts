@@ -5,14 +5,16 @@ import { buildPowerPlan } from '../../domain/power/make-power-plan.ts';
 import type { PowerRequest } from '../../domain/power/types.ts';
 import { defaultUpgradeChoices, type PlanInput, type UpgradeChoices } from '../../domain/preflight/plan.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
+import { summarizeLastRun } from '../../domain/run/last-run.ts';
 import { buildPowerRunPlan, buildUpgradeRunPlan } from '../../domain/run/plan-run.ts';
 import { reportsGoingDown } from '../../domain/run/progress.ts';
+import type { RunState } from '../../domain/run/types.ts';
 import { buildUpgradePlan } from '../../domain/upgrade/make-plan.ts';
 import { buildPlanInput } from '../../state/preflight/plan-input.ts';
 import { createLateRunDriver, type LateRunDriver } from '../../state/run/late-driver.ts';
 import type { RunDriver } from '../../state/run/run-driver.ts';
 import { updateStore } from '../../state/store.ts';
-import { applyTakenDown } from '../../state/updates.ts';
+import { applyLastRun, applyTakenDown } from '../../state/updates.ts';
 import type { TalosctlExecutable } from '../../talosctl/commands.ts';
 import type { PowerSource } from '../../ui/core/data-sources.ts';
 import type { RunSource } from '../../ui/core/screen.ts';
@@ -88,6 +90,17 @@ function refreshPastAfterReport({ survey }: Engine, runner: RunDriver): () => vo
   });
 }
 
+/** The header and the doctor must agree with the run about its nodes. */
+function shareLastRun({ store }: Engine, runner: RunDriver): () => void {
+  let shared: RunState | undefined;
+  return runner.subscribe(() => {
+    const state = getRunProgress(runner.getState())?.state;
+    if (!state || state === shared) return;
+    shared = state;
+    updateStore(store, (cluster) => applyLastRun(cluster, summarizeLastRun(state)));
+  });
+}
+
 function isRunInProgress(runner: RunDriver): boolean {
   const view = runner.getState();
   return view.kind === 'ours' && view.run.state.phase !== 'ended';
@@ -137,6 +150,7 @@ export function openRun(options: OpenRunOptions): RunServices {
     nudgeRunOnNodeChange(engine, runner),
     markNodeTakenDown(engine, runner),
     refreshPastAfterReport(engine, runner),
+    shareLastRun(engine, runner),
     configurations.follow(runner),
     watchCordons(engine, runner, stateFolder),
   ];

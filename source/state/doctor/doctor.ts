@@ -1,5 +1,6 @@
 import { createStore } from 'zustand/vanilla';
 import { collectFindings } from '../../domain/doctor/finding.ts';
+import type { JobTests } from '../../domain/doctor/job-tests.ts';
 import { isComponentFinding, type KubernetesRollback } from '../../domain/doctor/kubernetes.ts';
 import { listNetworksToCompare, type PodNetworkTest } from '../../domain/doctor/pod-network.ts';
 import { maxStopAgeMs } from '../../domain/doctor/unexpected-stops.ts';
@@ -56,6 +57,14 @@ export interface DoctorOptions extends Pick<ReadTabsOptions, 'client' | 'readFro
   /** Updates the API servers' status from the first pass. Only `read` needs this, as a live view refreshes it itself. */
   readonly checkApiServers?: (firstPass: Promise<DoctorState['nodes']>) => Promise<void>;
   readonly testPodNetwork?: (read: DoctorState, signal: AbortSignal) => Promise<PodNetworkTest>;
+  readonly testJobs?: (read: DoctorState, signal: AbortSignal) => Promise<JobTests>;
+  /** Reads what this computer has recorded: the timeline's events, and the latest run into the cluster's state. */
+  readonly readRecords?: () => Required<Pick<DoctorState, 'machineEvents'>>;
+  /** Reads the user's folder, without running any of its programs. It does not throw. */
+  readonly readFolderSettings?: (
+    addresses: readonly string[],
+    signal: AbortSignal,
+  ) => Promise<NonNullable<DoctorState['folderSettings']>>;
   /** Also reads the configurations that give leads. A plan needs none. */
   readonly comparesPeers?: boolean;
   readonly muted: readonly string[];
@@ -113,11 +122,47 @@ async function loadPodNetwork(
   return planNetworkComparison(listNetworksToCompare({ diagnosedNodes, podNetwork }));
 }
 
+async function loadJobTests({ testJobs }: DoctorOptions, store: DoctorStore, signal: AbortSignal): Promise<void> {
+  const jobTests = await testJobs?.(store.getState(), signal);
+  if (jobTests && !signal.aborted) store.setState({ jobTests });
+}
+
+function loadRecords({ cluster, readRecords }: DoctorOptions, store: DoctorStore): void {
+  const { groups, starting } = selectDiagnosis(cluster.getState(), store.getState());
+  if (readRecords && groups.length + starting.length > 0) store.setState(readRecords());
+}
+
+async function loadFolderSettings(
+  { cluster, readFolderSettings }: DoctorOptions,
+  store: DoctorStore,
+  signal: AbortSignal,
+): Promise<void> {
+  const { toLocate } = selectDiagnosis(cluster.getState(), store.getState());
+  const folderSettings = toLocate.length > 0 && !signal.aborted && (await readFolderSettings?.(toLocate, signal));
+  if (folderSettings && !signal.aborted) store.setState({ folderSettings });
+}
+
+async function loadPodWarnings(
+  { readWarnings, now }: DoctorOptions,
+  store: DoctorStore,
+  signal: AbortSignal,
+): Promise<void> {
+  const warnings = await readWarnings(signal).then(
+    (value) => ({ status: 'ok', value, at: now() }) as const,
+    (error) =>
+      signal.aborted
+        ? loadingState
+        : withError(store.getState().warnings, asAppErrorOrRethrow(error).toFailure(), now()),
+  );
+  if (!signal.aborted) store.setState({ warnings });
+}
+
 export function createDoctor(options: DoctorOptions): DoctorController {
-  const { cluster, client, readFromNodes, readWarnings, muted, now } = options;
+  const { cluster, client, readFromNodes, muted, now } = options;
   const store = createStore<DoctorState>()(() => ({
     ...initialDoctorState,
     muted,
+    ...(options.testJobs && { jobTests: { kind: 'pending' } }),
     ...(options.testPodNetwork && { podNetwork: { kind: 'pending' } }),
   }));
 
@@ -166,17 +211,6 @@ export function createDoctor(options: DoctorOptions): DoctorController {
     if (!signal.aborted) store.setState({ nodes: withoutStaleContainerLogs(store.getState().nodes, keys) });
   }
 
-  async function loadPodWarnings(signal: AbortSignal): Promise<void> {
-    const warnings = await readWarnings(signal).then(
-      (value) => ({ status: 'ok', value, at: now() }) as const,
-      (error) =>
-        signal.aborted
-          ? loadingState
-          : withError(store.getState().warnings, asAppErrorOrRethrow(error).toFailure(), now()),
-    );
-    if (!signal.aborted) store.setState({ warnings });
-  }
-
   async function read(signal: AbortSignal, check?: DoctorOptions['checkApiServers']): Promise<void> {
     store.setState({ changes: options.readChanges() });
     // The page may open before every machine has responded.
@@ -190,17 +224,21 @@ export function createDoctor(options: DoctorOptions): DoctorController {
       first,
       check?.(first),
       readSilentMachines(options, store, signal),
-      loadPodWarnings(signal),
+      loadPodWarnings(options, store, signal),
     ]);
     // Finding unexpected stops needs the boot times, which the live view may still be loading.
     const booted = isClusterFullyRead(cluster.getState()) ? Promise.resolve() : known;
     await Promise.all([
       known.then(() => Promise.all([readSecondPass(signal), readLogs(signal)])),
       known.then(async () => readParts(await loadPodNetwork(options, store, signal), signal)),
+      known.then(() => loadJobTests(options, store, signal)),
       booted.then(() => loadUnexpectedStops(options, store, signal)),
     ]);
-    if (options.comparesPeers && cluster.getState().allowance.background)
+    if (!signal.aborted) loadRecords(options, store);
+    if (options.comparesPeers && cluster.getState().allowance.background) {
       await readParts(planPeerComparison(selectDiagnosis(cluster.getState(), store.getState()).toCompare), signal);
+      await loadFolderSettings(options, store, signal);
+    }
     if (signal.aborted) return;
     // The read is incomplete while any machine has neither responded nor failed, as it could have any problem.
     const isComplete = isClusterFullyRead(cluster.getState());

@@ -1,3 +1,4 @@
+import { isMachinedBusy } from '../../domain/doctor/busy-processes.ts';
 import { findEndpointOutliers } from '../../domain/doctor/compare-nodes.ts';
 import type { DiagnosedNode } from '../../domain/doctor/diagnosed-node.ts';
 import { type LogToRead, maxEvidenceLogs } from '../../domain/doctor/evidence-logs.ts';
@@ -86,6 +87,7 @@ const firstPassRequests: readonly DoctorPartRequest[] = [
   ['bootedEntry'],
   ['serviceLog', isSmallCluster, 'kubelet'],
   ['serviceLog', isSmallCluster, 'cri'],
+  ['processes', isKeyNode],
 ];
 
 /** talosctl reads a file from one node at a time, so in a large cluster only unhealthy nodes are read. */
@@ -137,6 +139,7 @@ export const planSecondPass = (
   ),
   // The log of a node whose cluster endpoint differs from the others' shows whether that endpoint works.
   ['serviceLog', only(findEndpointOutliers(diagnosedNodes)), 'controller-runtime'],
+  ['serviceLog', only(diagnosedNodes.filter(isMachinedBusy).map(({ node }) => node.address)), 'controller-runtime'],
   // This makes a machine query its time server, so it only runs on nodes that report an unsynchronised clock.
   ['timeCheck', (_, { read }) => getLastValue(getPartReading(read, 'timeStatus').loaded)?.synced === false],
   ...listDefaultEntryRequests(diagnosedNodes, unhealthy),

@@ -6,11 +6,13 @@ import { type Diagnosis, diagnoseCluster } from '../../domain/doctor/diagnose.ts
 import type { DiagnosedNode } from '../../domain/doctor/diagnosed-node.ts';
 import { type LogToRead, planLogReads } from '../../domain/doctor/evidence-logs.ts';
 import { collectFindings, type DoctorFinding } from '../../domain/doctor/finding.ts';
+import type { JobTests } from '../../domain/doctor/job-tests.ts';
 import { listReplicaLogsToRead } from '../../domain/doctor/jobs.ts';
 import type { KubernetesRollback } from '../../domain/doctor/kubernetes.ts';
 import { listStormLogsToRead } from '../../domain/doctor/log-storm.ts';
 import type { PlannedMachine } from '../../domain/doctor/planned-machines.ts';
 import type { PodNetworkTest } from '../../domain/doctor/pod-network.ts';
+import type { NamedSetting } from '../../domain/doctor/setting-names.ts';
 import { listUnofferedDevices } from '../../domain/doctor/unoffered-devices.ts';
 import { isApplicationFinding } from '../../domain/finding-kinds.ts';
 import { mapChangesToNodes, type PastChange } from '../../domain/history.ts';
@@ -18,6 +20,7 @@ import { getLastList, type Loaded } from '../../domain/loaded.ts';
 import type { InsecureProbeResult } from '../../domain/machine.ts';
 import type { PodWarning } from '../../domain/tabs/pods.ts';
 import type { KnownBoot } from '../../domain/timeline/known-boots.ts';
+import type { NotedEvent } from '../../domain/timeline/machine-events.ts';
 import type { ClusterState } from '../cluster.ts';
 import { filterDoctorOnlyProblems, toDoctorInput } from '../findings.ts';
 import { memoize, selectMachinesVerdict, selectNodes } from '../selectors.ts';
@@ -47,8 +50,12 @@ export interface DoctorState {
   readonly kubernetesRollback: KubernetesRollback | null;
   /** This maps each address to the boots that followed an unexpected stop. */
   readonly stops: ReadonlyMap<string, readonly KnownBoot[]>;
-  /** Undefined if this doctor does not test the pod network, as in a plan. */
+  /** These two are undefined if this doctor runs no tests, as in a plan. */
   readonly podNetwork?: PodNetworkTest;
+  readonly jobTests?: JobTests;
+  /** These two are by address, and are read only for a problem. */
+  readonly machineEvents?: ReadonlyMap<string, readonly NotedEvent[]>;
+  readonly folderSettings?: ReadonlyMap<string, readonly NamedSetting[]>;
   /** The findings that the user has accepted. See `isFindingMuted`. */
   readonly muted: readonly string[];
   /** When a command began its burst of reads. */
@@ -93,6 +100,9 @@ function computeDiagnosis(cluster: ClusterState, read: DoctorState): Diagnosis {
       plannedMachines: read.plannedMachines,
       apps: getCurrentApps(cluster),
       podNetwork: read.podNetwork,
+      jobTests: read.jobTests,
+      machineEvents: read.machineEvents,
+      folderSettings: read.folderSettings,
       troubledApps: listTroubledApps(cluster),
     },
     muted,

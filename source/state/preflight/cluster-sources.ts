@@ -1,7 +1,6 @@
 import { joinFirst } from '../../domain/count-text.ts';
-import type { Failure } from '../../domain/failure.ts';
+import { type Failure, isClientSideFailure } from '../../domain/failure.ts';
 import { type ReadResult, wholeBootMs } from '../../domain/freshness.ts';
-import { isClientSideFailure } from '../../domain/health.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { compareMinors, getMinorVersion } from '../../domain/minor-versions.ts';
 import { failureThreshold, getNodeRole, type NodeRecord, nodeName } from '../../domain/node.ts';

@@ -102,6 +102,18 @@ export function listEndedRuns(
     });
 }
 
+/** Other clusters' runs may lie in between, but an old run no longer matters. */
+const maxJournalsForLatest = 5;
+
+/** Another cluster may have the same name, so use it only with the addresses of its nodes. */
+export function findLatestRun(stateFolder: string, clusterName: string): RunState | null {
+  for (const file of listJournalFiles(stateFolder).slice(0, maxJournalsForLatest)) {
+    const result = readRun(file);
+    if ('run' in result && result.run?.state.plan.clusterName === clusterName) return result.run.state;
+  }
+  return null;
+}
+
 function isKnownToBeLocked(stateFolder: string, clusterId: string): boolean {
   try {
     return isLockedByOtherProcess(stateFolder, clusterId);

@@ -8,6 +8,7 @@ import { getLastValue } from '../../domain/loaded.ts';
 import { hasNewBootMarker } from '../../domain/node.ts';
 import { buildTimelineEntries, findUnexpectedBoots, type TimelineInput } from '../../domain/timeline/entries.ts';
 import type { KnownBoot } from '../../domain/timeline/known-boots.ts';
+import { mapMachineEvents, type NotedEvent } from '../../domain/timeline/machine-events.ts';
 import { filterByKind, withoutPartialWatchNotes } from '../../domain/timeline/notes.ts';
 import {
   buildBaselineNotes,
@@ -45,6 +46,8 @@ export interface TimelineRecorder {
   read(signal: AbortSignal): Promise<Timeline>;
   /** Reads any pending logs of machines booted after `since`, then returns their unexpected boots for the doctor. */
   readUnexpectedBoots(since: number, signal: AbortSignal): Promise<ReadonlyMap<string, readonly KnownBoot[]>>;
+  /** What has been noted about each machine, by address. It reads nothing from the machines. */
+  listMachineEvents(): ReadonlyMap<string, readonly NotedEvent[]>;
   stop(): void;
 }
 
@@ -251,6 +254,10 @@ export function createTimelineRecorder(options: TimelineRecorderOptions): Timeli
       await readLogs(signal);
       await record().readRecent(null, signal);
       return record().publish(false, false);
+    },
+    listMachineEvents() {
+      const { notes, nodes } = record().input();
+      return mapMachineEvents(notes, nodes);
     },
     async readUnexpectedBoots(since, signal) {
       await readLogs(signal, since);

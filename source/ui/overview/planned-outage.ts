@@ -2,7 +2,7 @@ import { useSyncExternalStore } from 'react';
 import { getUnresponsiveSince } from '../../domain/doctor/diagnosed-node.ts';
 import { findChosenStop } from '../../domain/doctor/history.ts';
 import { isGoingDown } from '../../domain/doctor/machine.ts';
-import { isClientSideFailure } from '../../domain/health.ts';
+import { isClientSideFailure } from '../../domain/failure.ts';
 import { mapChangesToNodes } from '../../domain/history.ts';
 import { isUnresponsive, type NodeRecord, nodeName } from '../../domain/node.ts';
 import { findAbsentSoleControlPlane, isOnlyPlannedDown, isRebootOverdue } from '../../domain/planned-outage.ts';

@@ -49,8 +49,7 @@ describe.each([
   ['cannot decrypt', { 'kube-apiserver': klog('failed to decrypt data', 'no matching prefix found') }],
   ['decrypt stored', cannotList('*core.Secret: unable to transform key "a"')],
   ['of the kind Secret', cannotList('*core.Secret: illegal base64 data at input byte 3')],
-  ['to a kubelet', { 'kube-apiserver': klog('Unhandled Error', 'error dialing backend: tls: internal error') }],
-  ['webhook a.io', { 'kube-apiserver': 'Failed calling webhook, failing closed a.io: service "a" not found' }],
+  ['webhook a.io', { 'kube-apiserver': 'Failed calling webhook, failing closed a.io: x509: certificate has expired' }],
 ])('a failing job: %s', (text, lines) => {
   it('is one problem while every pod is Ready', () => expect(textsOf(everywhere(lines))).toEqual(only(text)));
 

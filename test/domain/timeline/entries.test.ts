@@ -64,6 +64,20 @@ const lines = (...given: Parameters<typeof input>) =>
 
 const kubelet = { subject: 'kubelet', reason: 'exit code 1' };
 
+it('raises no alarm for an etcd member that is down during an upgrade and its rollback', () => {
+  const restart = (at: number, version: string) => [
+    spell('intel', 'silent', at, at - 1),
+    spell('intel', 'member', at, at - 1.5),
+    boot('intel', at - 0.8, version),
+  ];
+  const notes = [watch(600), old('intel'), ...restart(300, 'v1.13.3'), ...restart(294, 'v1.13.1')];
+  const changes = [
+    pastChange(ago(300.2), addresses.intel, 'upgrade --image installer:v1.13.3', succeeded),
+    pastChange(ago(294.2), addresses.intel, 'rollback', succeeded),
+  ];
+  expect(entries(notes, changes).map(({ gravity }) => gravity)).toEqual(['calm', 'calm']);
+});
+
 describe('a node outage', () => {
   const crash = [
     watch(600),

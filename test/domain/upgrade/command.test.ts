@@ -23,6 +23,11 @@ function line(nodeVersion: string, talosctlVersion: string | null, rest: Partial
   );
 }
 
+it('stages an upgrade only if the node would drain itself', () => {
+  expect(line('v1.9.2', 'v1.13.3', { isStaged: true })).toMatch(/^--stage /);
+  expect(line('v1.13.2', 'v1.13.3', { isStaged: true })).not.toContain('--stage');
+});
+
 describe('the talosctl upgrade command', () => {
   const preserved = '--preserve --wait --timeout 30m';
   const waiting = '--wait --timeout 30m';

@@ -13,8 +13,8 @@ import { type CheckResult, makeFinding, makeWarning, warnAbout } from '../../pre
 import {
   checkUnmovablePods,
   filterNodesWithFinding,
-  getKubernetesNodeFact,
   getKubernetesNodeName,
+  getRegistration,
 } from '../../preflight/kubernetes-state.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import type { Finding, KubernetesReport } from '../../preflight/survey.ts';
@@ -56,7 +56,7 @@ function buildLeftoverCordonWarning(node: NodePlan, input: PlanInput): Finding {
 
 /** Checks which nodes are cordoned, and whether they will stay cordoned. */
 export const cordonsCheck: UpgradeRule = (input, { nodes }) => {
-  const { reading, unread } = groupReadResults(nodes, input, (address) => getKubernetesNodeFact(input, address));
+  const { reading, unread } = groupReadResults(nodes, input, (_, node) => getRegistration(input, node));
   const cordoned = filterNodesWithFinding(nodes, 'cordon', input);
   const targets = cordoned.filter(({ part }) => part === 'upgrade');
   const others = cordoned.filter(({ part }) => part !== 'upgrade');
@@ -133,8 +133,8 @@ function checkBlockedEvictions(
 }
 
 /** A node that reports no registration in Kubernetes (skipNodeRegistration) gets no pods. */
-function isUnregistered(input: PlanInput, { address }: NodePlan): boolean {
-  const loaded = getKubernetesNodeFact(input, address);
+function isUnregistered(input: PlanInput, node: NodePlan): boolean {
+  const loaded = getRegistration(input, node);
   return loaded.status === 'ok' && loaded.value === null;
 }
 

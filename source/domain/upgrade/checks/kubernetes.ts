@@ -15,11 +15,7 @@ import {
 } from '../../preflight/answers.ts';
 import { findStuckBootReason } from '../../preflight/availability.ts';
 import { makeFinding, makeOverridableBlocker, makeWarning } from '../../preflight/finding.ts';
-import {
-  filterNodesWithFinding,
-  getKubernetesNodeFact,
-  getKubernetesNodeName,
-} from '../../preflight/kubernetes-state.ts';
+import { filterNodesWithFinding, getKubernetesNodeName, getRegistration } from '../../preflight/kubernetes-state.ts';
 import type { KubernetesUpgradeStep, NodePlan, PlanInput, TalosUpgradeStep } from '../../preflight/plan.ts';
 import type { Finding } from '../../preflight/survey.ts';
 import { findRelease, type MinorRange } from '../../releases.ts';
@@ -83,7 +79,7 @@ export const kubernetesCheck: UpgradeRule = (input, { nodes }) => {
     responses: reported,
     reading,
     unread,
-  } = groupReadResults(nodes, input, (address) => getKubernetesNodeFact(input, address));
+  } = groupReadResults(nodes, input, (_, node) => getRegistration(input, node));
   const absent = reported.filter(({ value }) => value === null).map(({ node }) => node);
   return {
     title: 'Kubernetes nodes',

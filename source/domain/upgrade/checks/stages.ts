@@ -5,6 +5,7 @@ import { getLastValue } from '../../loaded.ts';
 import { isFullVersion } from '../../minor-versions.ts';
 import type { NodeRecord } from '../../node.ts';
 import {
+  createGroupFinding,
   createUnreadWarnings,
   describePendingRead,
   groupFact,
@@ -23,6 +24,17 @@ import { explainStuckBoot, getBootTime, isTransitionalStage, maxBootDurationMs }
 import { compareVersions } from '../../versions.ts';
 import { getUpgradeTargets, type UpgradeRule } from './check.ts';
 
+const warnOfStagedUpgrades = (targets: readonly NodePlan[]): readonly Finding[] =>
+  createGroupFinding(
+    targets.filter(({ command }) => command?.command.includes('--stage')),
+    (names) =>
+      makeWarning(
+        'staged-upgrade',
+        `Talos does not see the Node of ${names}, so its own drain would fail. The upgrade is staged instead, and boots twice`,
+        'if the new version should cure that, override the blocker',
+      ),
+  );
+
 export const stagesCheck: UpgradeRule = (input, draft) => {
   const stages = groupFact(draft.nodes, input, 'machineStatus');
   const services = groupFact(draft.nodes, input, 'services');
@@ -38,6 +50,7 @@ export const stagesCheck: UpgradeRule = (input, draft) => {
     }),
     ...createUnreadWarnings('the stage', stages.unread),
     ...createUnreadWarnings('the services', services.unread),
+    ...warnOfStagedUpgrades(targets),
     ...targets.flatMap((node) => checkSurveyKnownPending(input.survey, node)),
     ...createUnreadWarnings('the staged and trial configurations', configurations.unread),
   ];

@@ -17,6 +17,12 @@ function check(rest: Partial<NodePlan>) {
   );
 }
 
+it('does not pass a node whose Node neither Talos nor Kubernetes has reported', () => {
+  const nodes = [ryzen, homelabNode('intel', { kubernetes: null })];
+  const input = makeInput({ nodes, survey: surveyWith({}, { kubernetes: failedWith('timed out') }) });
+  expect(runUpgradeCheck('cordons', input, makeDraft(input)).status).toBe('warning');
+});
+
 it('passes where no node is cordoned', () => {
   const input = makeInput();
   expect(runUpgradeCheck('cordons', input, makeDraft(input))).toMatchObject({

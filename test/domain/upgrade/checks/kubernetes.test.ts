@@ -17,9 +17,10 @@ const report = (...nodes: readonly (readonly [name: string, ready: boolean])[]) 
     },
   );
 
-/** Kubernetes lists the same nodes, all Ready. */
+/** Kubernetes lists the registered nodes, all Ready. */
 const check = (...nodes: readonly NodeRecord[]) => {
-  const names = nodes.map((node) => [getLastValue(node.facts.hostname) ?? '', true] as const);
+  const registered = nodes.filter(({ facts }) => facts.kubernetes.status !== 'ok' || facts.kubernetes.value);
+  const names = registered.map((node) => [getLastValue(node.facts.hostname) ?? '', true] as const);
   const input = makeInput({ nodes, survey: report(...names) });
   return runUpgradeCheck('kubernetes', input, makeDraft(input));
 };
