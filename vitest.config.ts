@@ -75,7 +75,7 @@ const slowScreens = [
 /** These let a cluster live for long in simulated time. */
 const simulated = [
   'test/commands/recovery/guided-restore.test.ts',
-  'test/domain/command-line.test.ts',
+  'test/domain/base/command-line.test.ts',
   'test/domain/recovery/*-properties.test.ts',
   'test/domain/run/machine-properties.test.ts',
   'test/simulator/kubernetes-api.test.ts',

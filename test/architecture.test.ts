@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import { dirname, join, normalize, sep } from 'node:path';
+import { basename, dirname, join, normalize, sep } from 'node:path';
 import { describe, expect, it } from 'vitest';
 
 const page = readFileSync('docs/dev/architecture.md', 'utf8');
@@ -63,6 +63,21 @@ describe('the folders listed on the architecture page', () => {
     );
     expect([...starting].sort()).toEqual(['export', 'jump', 'run-step', 'talosctl']);
   });
+});
+
+const filesByFolder = Map.groupBy(files, dirname);
+
+it('the subfolders that the page lists are those in source/', () => {
+  const listed = [...page.matchAll(/^\| `([\w/]+)` \| ([^|]+) \|$/gm)];
+  expect(listed.length).toBeGreaterThan(3);
+  for (const [, folder = '', text = ''] of listed) {
+    const inner = [...filesByFolder.keys()].filter((one) => dirname(one) === folder).map((one) => basename(one));
+    expect(inner.length + (filesByFolder.get(folder)?.length ?? 0), folder).toBeGreaterThan(0);
+    expect(
+      inner.filter((name) => !text.includes(`\`${name}\``)),
+      folder,
+    ).toEqual([]);
+  }
 });
 
 /** Types count as well, but a lazy `import()` does not. */

@@ -7,7 +7,7 @@ import { readArguments } from '../source/commands/arguments.ts';
 import { manualPages } from '../source/commands/docs/pages.ts';
 import { listLeafKeys } from '../source/config/problems.ts';
 import { configSchema } from '../source/config/schema.ts';
-import { findingNames } from '../source/domain/finding-kinds.ts';
+import { findingNames } from '../source/domain/cluster/status/finding-kinds.ts';
 import { checkIds } from '../source/domain/preflight/check-list.ts';
 import { tabTitles } from '../source/views/tabs/tabs.ts';
 import { fences, manualCommands, manualFiles } from './helpers/manual.ts';
@@ -110,7 +110,7 @@ describe('the pages for contributors', () => {
 
   it('have a test for every health rule', () => {
     const numbers = found(read('docs/dev/health.md'), /^\| (\d+) \|/gm);
-    const tests = read('test/domain/health.test.ts');
+    const tests = read('test/domain/cluster/status/health.test.ts');
     expect(numbers).toHaveLength(18);
     for (const number of numbers) expect(tests, `rule ${number}`).toContain(`it('${number}: `);
   });

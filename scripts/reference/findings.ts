@@ -1,4 +1,4 @@
-import { findingRulesByName } from '../../source/domain/finding-kinds.ts';
+import { findingRulesByName } from '../../source/domain/cluster/status/finding-kinds.ts';
 
 export function findingTable(): string {
   const rows = Object.entries(findingRulesByName).map(([name, { health, beforeDown, afterStep, duringRun }]) => [

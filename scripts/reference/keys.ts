@@ -1,4 +1,4 @@
-import { formatKey } from '../../source/domain/custom-keys.ts';
+import { formatKey } from '../../source/domain/base/custom-keys.ts';
 import type { KeyBinding } from '../../source/ui/core/screen.ts';
 import { getKeyGroups, keyGroups } from '../../source/ui/help/key-groups.ts';
 import { defaultBindings } from '../../source/ui/keys/keymap.ts';

@@ -1,5 +1,5 @@
 import { createPrivateKey, generateKeyPairSync, type KeyObject, randomBytes, sign, X509Certificate } from 'node:crypto';
-import { dayMs, minuteMs } from '../domain/duration.ts';
+import { dayMs, minuteMs } from '../domain/base/duration.ts';
 import { AppError } from '../text/errors.ts';
 
 /*

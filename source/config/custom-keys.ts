@@ -1,4 +1,4 @@
-import { type CustomKeysByAction, withCustomKeys } from '../domain/custom-keys.ts';
+import { type CustomKeysByAction, withCustomKeys } from '../domain/base/custom-keys.ts';
 import { keyTable } from './key-table.ts';
 
 const parseSpaceSeparated = (text = ''): readonly string[] =>

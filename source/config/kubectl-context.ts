@@ -1,6 +1,6 @@
 import { readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { toCanonicalHost } from '../domain/address.ts';
+import { toCanonicalHost } from '../domain/base/address.ts';
 import { parseYamlDocument } from '../text/yaml.ts';
 import { expandPath, getEnvVariable, type HostEnv } from './paths.ts';
 

@@ -1,6 +1,6 @@
 import { mkdir, realpath, stat } from 'node:fs/promises';
 import path from 'node:path';
-import { talosTuiLine } from '../domain/command-line.ts';
+import { talosTuiLine } from '../domain/base/command-line.ts';
 import type { NodesByPatch } from '../domain/drift/assignment.ts';
 import { AppError } from '../text/errors.ts';
 import { withJsonKey } from './json.ts';

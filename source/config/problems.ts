@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { limitLines } from '../domain/count-text.ts';
+import { limitLines } from '../domain/base/count-text.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { findSimilarName, formatValueForMessage, normalizeSpelling } from './names.ts';
 import { configSchema } from './schema.ts';

@@ -1,4 +1,4 @@
-import { quoteForShell } from '../domain/shell-quote.ts';
+import { quoteForShell } from '../domain/base/shell-quote.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { findNamedTalosconfig, findTalosconfig, type TalosconfigSearch } from './find-talosconfig.ts';

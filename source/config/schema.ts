@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { findingNames } from '../domain/finding-kinds.ts';
+import { findingNames } from '../domain/cluster/status/finding-kinds.ts';
 import { listCustomKeyErrors, parseKeyName, rebindableActionNames } from './custom-keys.ts';
 import {
   addressPattern,

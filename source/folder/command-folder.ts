@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
+import { quoteForShell } from '../domain/base/shell-quote.ts';
 import { getConfigFacts } from '../domain/drift/configuration-facts.ts';
 import type { FolderConfig } from '../domain/drift/drift-state.ts';
-import { quoteForShell } from '../domain/shell-quote.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { createEmptyEntry, type FolderEntries } from './complete-configs.ts';
 import { listFiles } from './list-files.ts';

@@ -1,6 +1,6 @@
 import path from 'node:path';
-import { talosTuiLine } from '../domain/command-line.ts';
-import { keyLabel } from '../domain/custom-keys.ts';
+import { talosTuiLine } from '../domain/base/command-line.ts';
+import { keyLabel } from '../domain/base/custom-keys.ts';
 import { assignFileRemedy } from '../domain/drift/assignment.ts';
 import { compareConfigurations } from '../domain/drift/compare.ts';
 import { type ConfigFacts, getConfigFacts, getDocumentValue } from '../domain/drift/configuration-facts.ts';

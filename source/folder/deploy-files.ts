@@ -19,7 +19,7 @@ import {
   readmeText,
   supportsAllDocumentKinds,
 } from '../domain/deploy/patches.ts';
-import { hasFeature } from '../domain/talos-features.ts';
+import { hasFeature } from '../domain/talos/talos-features.ts';
 import { stringifyDocuments } from '../talosctl/parse/configuration-documents.ts';
 import { AppError } from '../text/errors.ts';
 import { clusterValuesFileName, formatClusterValues } from './cluster-values.ts';

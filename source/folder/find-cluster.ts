@@ -1,14 +1,14 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { parse } from 'yaml';
-import { toCanonicalHost } from '../domain/address.ts';
+import { toCanonicalHost } from '../domain/base/address.ts';
+import type { EtcdMember } from '../domain/cluster/etcd/etcd.ts';
+import type { DiscoveryMember } from '../domain/cluster/inventory/kubernetes-nodes.ts';
 import type { ClusterToJoin } from '../domain/deploy/choices.ts';
 import { extractSharedSettings } from '../domain/deploy/shared-settings.ts';
 import { getDocumentValue } from '../domain/drift/configuration-facts.ts';
 import type { ConfigDocument } from '../domain/drift/difference.ts';
 import { getPersistedDocuments } from '../domain/drift/node-drift.ts';
-import type { EtcdMember } from '../domain/etcd.ts';
-import type { DiscoveryMember } from '../domain/kubernetes-nodes.ts';
 import type { TalosClient } from '../talosctl/client.ts';
 import { stringifyDocuments } from '../talosctl/parse/configuration-documents.ts';
 import type { RequestOptions } from '../talosctl/reading.ts';

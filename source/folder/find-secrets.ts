@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { getConfigFacts, getDocumentValue } from '../domain/drift/configuration-facts.ts';
-import type { SecretsFile } from '../domain/talosconfig.ts';
+import type { SecretsFile } from '../domain/talos/talosconfig.ts';
 import { clusterValuesFileName, type PatchFolder } from './cluster-values.ts';
 import { findConfigFolder } from './find-folder.ts';
 import { type ListedFile, listFiles, type ParsedFile } from './list-files.ts';

@@ -2,8 +2,8 @@ import { getConfigFacts, getDocumentValue } from '../domain/drift/configuration-
 import type { ConfigDocuments } from '../domain/drift/difference.ts';
 import type { FolderNote } from '../domain/drift/drift-state.ts';
 import type { ValuesLeftToNode } from '../domain/drift/left-to-node.ts';
-import { parseImage } from '../domain/image-reference.ts';
-import { getMinorVersion } from '../domain/minor-versions.ts';
+import { parseImage } from '../domain/talos/image-reference.ts';
+import { getMinorVersion } from '../domain/talos/minor-versions.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import type { PatchFolder } from './cluster-values.ts';
 import type { ClusterValues, GenConfigInputs, NodeConfigReport } from './running-cluster.ts';

@@ -1,6 +1,6 @@
 import type { PatchAssignmentStore } from '../config/patch-answers.ts';
 import { readTextFile } from '../config/read-file.ts';
-import { pluralize } from '../domain/count-text.ts';
+import { pluralize } from '../domain/base/count-text.ts';
 import type { NodesByPatch } from '../domain/drift/assignment.ts';
 import type { FolderNote, FolderReading } from '../domain/drift/drift-state.ts';
 import type { ProgramRunner } from '../talosctl/child-process.ts';

@@ -1,9 +1,9 @@
 import { parse, stringify } from 'yaml';
-import { keyLabel } from '../domain/custom-keys.ts';
+import { keyLabel } from '../domain/base/custom-keys.ts';
+import { isPlainObject, type PlainObject } from '../domain/base/plain-object.ts';
 import { getDocumentValue } from '../domain/drift/configuration-facts.ts';
 import { buildFixPatch, type ConfigDifference } from '../domain/drift/difference.ts';
 import type { FolderFileError, PartialReadReason } from '../domain/drift/drift-state.ts';
-import { isPlainObject, type PlainObject } from '../domain/plain-object.ts';
 import { isUnknownKindError } from '../talosctl/validate-configuration.ts';
 import type { ParsedFile } from './list-files.ts';
 import { matchesNodeNameOrAddress, type RunningNode } from './running-cluster.ts';

@@ -1,4 +1,4 @@
-import { talosTuiLine } from '../domain/command-line.ts';
+import { talosTuiLine } from '../domain/base/command-line.ts';
 import type { PreparedMachine } from '../domain/deploy/choices.ts';
 import { getDocumentValue } from '../domain/drift/configuration-facts.ts';
 import type { FolderConfig } from '../domain/drift/drift-state.ts';

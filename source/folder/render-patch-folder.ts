@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import { talosTuiLine } from '../domain/command-line.ts';
-import { keyLabel } from '../domain/custom-keys.ts';
+import { talosTuiLine } from '../domain/base/command-line.ts';
+import { keyLabel } from '../domain/base/custom-keys.ts';
 import { isGuessedAssignment } from '../domain/drift/assignment.ts';
 import { getConfigFacts } from '../domain/drift/configuration-facts.ts';
 import type { ConfigDifference, ConfigDocument } from '../domain/drift/difference.ts';

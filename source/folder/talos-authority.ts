@@ -1,7 +1,7 @@
 import type { TalosKeyPair } from '../config/client-certificate.ts';
 import { readConfigurationFile } from '../config/read-file.ts';
 import { getDocumentValue } from '../domain/drift/configuration-facts.ts';
-import type { SecretsFile } from '../domain/talosconfig.ts';
+import type { SecretsFile } from '../domain/talos/talosconfig.ts';
 import { parseConfigDocuments } from '../talosctl/parse/configuration-documents.ts';
 import { AppError } from '../text/errors.ts';
 import { decryptOrThrow } from './sops.ts';

@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { type AddressInfo, BlockList, createServer, isIPv6, type Server } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { toCanonicalHost } from '../domain/address.ts';
-import type { Failure } from '../domain/failure.ts';
+import { toCanonicalHost } from '../domain/base/address.ts';
+import type { Failure } from '../domain/base/failure.ts';
 import type { RunnerCall, StreamCall, StreamResult, TalosctlRunner } from '../talosctl/runner.ts';
 import { AppError } from '../text/errors.ts';
 import { joinStreams, openConnectProxy } from './dial.ts';

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { createWriteStream } from 'node:fs';
 import pLimit from 'p-limit';
-import type { Failure } from '../domain/failure.ts';
+import type { Failure } from '../domain/base/failure.ts';
 import { isDisruptiveCommand, isMutatingCommand } from '../talosctl/commands.ts';
 import { privateFileChildPath } from '../talosctl/private-file.ts';
 import {

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { createStore, type StoreApi } from 'zustand/vanilla';
-import type { Failure } from '../domain/failure.ts';
+import type { Failure } from '../domain/base/failure.ts';
 import type { JumpHostConnection } from '../state/cluster.ts';
 import { waitForState } from '../state/pause.ts';
 import { classifySshFailure, type SshFailureCause } from './failures.ts';

@@ -1,4 +1,4 @@
-import { quoteRemoteCommand } from '../domain/shell-quote.ts';
+import { quoteRemoteCommand } from '../domain/base/shell-quote.ts';
 import { rawOutputEnvironment } from '../talosctl/early-child.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { setMaxListeners } from 'node:events';
-import { kubectlLine } from '../domain/command-line.ts';
+import { kubectlLine } from '../domain/base/command-line.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeMessage } from '../text/sanitize.ts';
 import {

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { parseTimestamp } from '../domain/age.ts';
 import type { AppOwner, AppPod, PodCrash } from '../domain/apps/types.ts';
+import { parseTimestamp } from '../domain/base/age.ts';
 import { summarizeContainerStates } from '../domain/tabs/container-status.ts';
 import type { ContainerReport, PodWarning } from '../domain/tabs/pods.ts';
 import { findHttpProbe } from './http-probe.ts';

@@ -1,6 +1,6 @@
 import * as z from 'zod';
+import { buildCordonPatch } from '../domain/cluster/inventory/kubernetes-nodes.ts';
 import type { PodSelector } from '../domain/forecast/drain-order.ts';
-import { buildCordonPatch } from '../domain/kubernetes-nodes.ts';
 import { isEvictedByDrain } from '../domain/preflight/disruptions.ts';
 import type { KubernetesReport } from '../domain/preflight/survey.ts';
 import { AppError } from '../text/errors.ts';

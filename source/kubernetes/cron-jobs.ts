@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { dayMs } from '../domain/duration.ts';
+import { dayMs } from '../domain/base/duration.ts';
 import type { CronJobState, WorkloadReading } from '../domain/judge/types.ts';
 import { asAppErrorOrRethrow } from '../text/errors.ts';
 import type { KubernetesClient } from './api.ts';

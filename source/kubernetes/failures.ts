@@ -1,5 +1,5 @@
-import { kubectlLine } from '../domain/command-line.ts';
-import type { FailureKind } from '../domain/failure.ts';
+import { kubectlLine } from '../domain/base/command-line.ts';
+import type { FailureKind } from '../domain/base/failure.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
 import type { ApiConnection } from './kubeconfig.ts';

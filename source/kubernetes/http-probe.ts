@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { HttpProbe } from '../domain/pod-request.ts';
+import type { HttpProbe } from '../domain/kubernetes/pod-request.ts';
 
 const probeSchema = z
   .object({

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { parseTimestamp } from '../domain/age.ts';
+import { parseTimestamp } from '../domain/base/age.ts';
 import type { Backend, JobTarget } from '../domain/doctor/job-tests.ts';
 import {
   type BalancedService,
@@ -7,7 +7,7 @@ import {
   type LoadBalancers,
   type MetalLb,
 } from '../domain/doctor/load-balancers.ts';
-import { compareVersions } from '../domain/versions.ts';
+import { compareVersions } from '../domain/talos/versions.ts';
 import { type ApiRequestOptions, type KubernetesClient, withKubernetesClient } from './api.ts';
 import { readResourceList } from './read-kubernetes.ts';
 import { getClockLead } from './reflector.ts';

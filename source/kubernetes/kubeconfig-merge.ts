@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type Document, isAlias, isMap, isSeq, Pair, type ToStringOptions, type YAMLMap, type YAMLSeq } from 'yaml';
+import type { PlainObject } from '../domain/base/plain-object.ts';
 import type { AdminKubeconfig, EntryPlan, KubeconfigPlan } from '../domain/kubeconfig/types.ts';
-import type { PlainObject } from '../domain/plain-object.ts';
 import {
   type ClusterKubeconfig,
   parseKubeconfigYaml,

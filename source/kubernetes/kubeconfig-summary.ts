@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Document } from 'yaml';
 import * as z from 'zod';
+import type { PlainObject } from '../domain/base/plain-object.ts';
 import type { AdminKubeconfigInfo, KubeconfigSummary } from '../domain/kubeconfig/types.ts';
-import type { PlainObject } from '../domain/plain-object.ts';
 import { describeYamlError } from '../text/decode.ts';
 import { AppError } from '../text/errors.ts';
 import { parseYamlDocument } from '../text/yaml.ts';

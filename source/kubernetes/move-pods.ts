@@ -6,7 +6,7 @@ import {
   releasedHashAnnotation,
   templateHashLabel,
   upcomingDrainTaint,
-} from '../domain/drain-marks.ts';
+} from '../domain/kubernetes/drain-marks.ts';
 import { AppError } from '../text/errors.ts';
 import { type ApiRequestOptions, type KubernetesClient, withKubernetesClient } from './api.ts';
 import { parseEndpointSlice } from './endpoint-slices.ts';

@@ -1,6 +1,6 @@
-import { parseTimestamp } from '../domain/age.ts';
+import { parseTimestamp } from '../domain/base/age.ts';
 import type { NodeTerms, PlacementPod, PodTerm, SpreadRule } from '../domain/forecast/placement.ts';
-import { type LabelRequirement, matchesLabelSelector } from '../domain/label-selector.ts';
+import { type LabelRequirement, matchesLabelSelector } from '../domain/kubernetes/label-selector.ts';
 import type { ListedNamespace, ListedPlacementPod, ListedPodTerm, ListedVolume } from './placement-schemas.ts';
 import { findOwner, getReleasedHash } from './pod-owner.ts';
 

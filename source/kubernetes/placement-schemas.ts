@@ -1,7 +1,7 @@
 import * as z from 'zod';
+import { isPlainObject } from '../domain/base/plain-object.ts';
 import { listHostNames } from '../domain/forecast/host-names.ts';
 import type { NodeTerms, PlacementNode } from '../domain/forecast/placement.ts';
-import { isPlainObject } from '../domain/plain-object.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { listSchema, oneLineSchema, optionalLineSchema, quantitySchema, stringRecordSchema } from './schemas.ts';
 

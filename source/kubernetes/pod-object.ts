@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { releasedHashAnnotation } from '../domain/drain-marks.ts';
+import { releasedHashAnnotation } from '../domain/kubernetes/drain-marks.ts';
 import { sanitizeMessage } from '../text/sanitize.ts';
 import { probeFields } from './http-probe.ts';
 import { findOwner, getOwnerKey } from './pod-owner.ts';

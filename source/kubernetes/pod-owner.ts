@@ -1,4 +1,4 @@
-import { releasedHashAnnotation, templateHashLabel } from '../domain/drain-marks.ts';
+import { releasedHashAnnotation, templateHashLabel } from '../domain/kubernetes/drain-marks.ts';
 
 type Optional<Key extends string> = { readonly [Name in Key]?: string | null | undefined } | null | undefined;
 

@@ -1,4 +1,4 @@
-import type { PodRequest, PodResponse } from '../domain/pod-request.ts';
+import type { PodRequest, PodResponse } from '../domain/kubernetes/pod-request.ts';
 import { AppError } from '../text/errors.ts';
 import { type ApiRequestOptions, type KubernetesClient, withKubernetesClient } from './api.ts';
 

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { KubernetesMachine } from '../domain/kubernetes-nodes.ts';
+import type { KubernetesMachine } from '../domain/cluster/inventory/kubernetes-nodes.ts';
 import type { CoreObjects } from '../domain/storage/systems/system.ts';
 import type { StorageReading } from '../domain/storage/types.ts';
 import { type ApiRequestOptions, type KubernetesClient, withKubernetesClient } from './api.ts';

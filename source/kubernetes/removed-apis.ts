@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { pluralize } from '../domain/count-text.ts';
-import { compareMinors } from '../domain/minor-versions.ts';
+import { pluralize } from '../domain/base/count-text.ts';
+import { compareMinors } from '../domain/talos/minor-versions.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { type ApiRequestOptions, type KubernetesClient, withKubernetesClient } from './api.ts';
 import { unreadableResponseError } from './failures.ts';

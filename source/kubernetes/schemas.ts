@@ -1,9 +1,9 @@
 import * as z from 'zod';
-import { isIpAddress } from '../domain/address.ts';
-import { parseTimestamp } from '../domain/age.ts';
-import { isUpcomingDrainTaint } from '../domain/drain-marks.ts';
-import type { KubernetesMachine } from '../domain/kubernetes-nodes.ts';
-import type { LabelSelector } from '../domain/label-selector.ts';
+import { isIpAddress } from '../domain/base/address.ts';
+import { parseTimestamp } from '../domain/base/age.ts';
+import type { KubernetesMachine } from '../domain/cluster/inventory/kubernetes-nodes.ts';
+import { isUpcomingDrainTaint } from '../domain/kubernetes/drain-marks.ts';
+import type { LabelSelector } from '../domain/kubernetes/label-selector.ts';
 import type { DisruptionBudget, LabelledNode, Pod } from '../domain/preflight/disruptions.ts';
 import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
 import { findOwner } from './pod-owner.ts';

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { parseTimestamp } from '../domain/age.ts';
 import type { NodeConditions, WarningEvent } from '../domain/apps/types.ts';
+import { parseTimestamp } from '../domain/base/age.ts';
 import { sanitizeMessage } from '../text/sanitize.ts';
 import { conditionsSchema, oneLineSchema, optionalLineSchema } from './schemas.ts';
 

@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import type { FailureKind } from '../domain/failure.ts';
-import { isPlainObject } from '../domain/plain-object.ts';
-import type { PodRequest, PodResponse } from '../domain/pod-request.ts';
+import type { FailureKind } from '../domain/base/failure.ts';
+import { isPlainObject } from '../domain/base/plain-object.ts';
+import type { PodRequest, PodResponse } from '../domain/kubernetes/pod-request.ts';
 import { evaluateStorageSystem, supportedStorageSystems } from '../domain/storage/systems/all.ts';
 import { ObjectField, ObjectShapeError } from '../domain/storage/systems/field.ts';
 import type { CoreObjects, ObjectListSpec, StorageSystem } from '../domain/storage/systems/system.ts';

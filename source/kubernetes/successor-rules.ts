@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod';
 import type { PlacementPod } from '../domain/forecast/placement.ts';
 import { harmWeights } from '../domain/forecast/types.ts';
-import { matchesLabelSelector } from '../domain/label-selector.ts';
+import { matchesLabelSelector } from '../domain/kubernetes/label-selector.ts';
 import type { KubernetesClient } from './api.ts';
 import type { PodSurroundings } from './placement-pod.ts';
 import {

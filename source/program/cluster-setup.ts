@@ -9,9 +9,9 @@ import {
 import { getHostEnv, getStateFolder, type HostEnv } from '../config/paths.ts';
 import { resolveSettings } from '../config/resolve.ts';
 import type { Settings } from '../config/settings.ts';
-import { isIpAddress, toCanonicalHost } from '../domain/address.ts';
-import { setCustomKeys } from '../domain/custom-keys.ts';
-import type { Failure } from '../domain/failure.ts';
+import { isIpAddress, toCanonicalHost } from '../domain/base/address.ts';
+import { setCustomKeys } from '../domain/base/custom-keys.ts';
+import type { Failure } from '../domain/base/failure.ts';
 import type { ClusterMeters } from '../domain/meters/meters.ts';
 import type { Downloader } from '../state/releases/read-lists.ts';
 import type { TalosctlExecutable } from '../talosctl/commands.ts';

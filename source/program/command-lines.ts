@@ -2,10 +2,10 @@ import { getDefaultTalosconfigPath } from '../config/find-talosconfig.ts';
 import { chooseKubectlContext } from '../config/kubectl-context.ts';
 import { expandPath, getEnvVariable, type HostEnv } from '../config/paths.ts';
 import type { Settings, SettingsFlags } from '../config/settings.ts';
-import { setCommandFormatters } from '../domain/command-line.ts';
+import { setCommandFormatters } from '../domain/base/command-line.ts';
+import { quoteForShell } from '../domain/base/shell-quote.ts';
 import type { PlannedCommand } from '../domain/preflight/plan.ts';
 import { talosTuiProgramName } from '../domain/preflight/planned-commands.ts';
-import { quoteForShell } from '../domain/shell-quote.ts';
 import { buildTalosctlArguments, type TalosctlIdentity } from '../talosctl/commands.ts';
 
 type ShellWords = readonly string[];

@@ -1,7 +1,7 @@
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { setTimeout } from 'node:timers/promises';
-import { toCanonicalHost } from '../domain/address.ts';
+import { toCanonicalHost } from '../domain/base/address.ts';
 import { joinHostPort, toDialAddress } from '../jump/forwarder.ts';
 
 type AddressLookup = (name: string) => Promise<readonly { readonly address: string }[]>;

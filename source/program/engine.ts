@@ -1,8 +1,8 @@
 import { type Stats, unwatchFile, watchFile } from 'node:fs';
 import type { Settings } from '../config/settings.ts';
-import type { ReadResult } from '../domain/freshness.ts';
+import type { ReadResult } from '../domain/base/freshness.ts';
+import { getBootMarker } from '../domain/cluster/nodes/node.ts';
 import { createLogArchive, type LogArchive } from '../domain/logs/archive.ts';
-import { getBootMarker } from '../domain/node.ts';
 import type { LinkState, SshLink } from '../jump/link.ts';
 import type { AppWatch } from '../state/apps/app-watch.ts';
 import { type AuditLog, openAuditLog, withAuditIds } from '../state/audit.ts';

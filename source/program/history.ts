@@ -1,5 +1,5 @@
-import type { PastChange } from '../domain/history.ts';
-import { getLastValue } from '../domain/loaded.ts';
+import { getLastValue } from '../domain/base/loaded.ts';
+import type { PastChange } from '../domain/cluster/history/history.ts';
 import { readAuditedChanges } from '../state/audit.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import type { ClusterSetup } from './cluster-setup.ts';

@@ -2,7 +2,7 @@ import { readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { getEnvVariable, getStateFolder, type HostEnv } from '../config/paths.ts';
 import type { SettingsFlags } from '../config/settings.ts';
-import { hashText } from '../domain/hash.ts';
+import { hashText } from '../domain/base/hash.ts';
 import { parseRememberedNodes, type RememberedNodes, type SavedNodeNames } from './remembered-nodes.ts';
 
 /** Records the first request and the nodes of the last start with the same flags and working directory. */

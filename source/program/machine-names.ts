@@ -1,12 +1,12 @@
 import { lookup } from 'node:dns/promises';
 import type { Settings } from '../config/settings.ts';
-import { isIpAddress, toCanonicalHost } from '../domain/address.ts';
-import { mergeInventory, type NodeInventory } from '../domain/inventory.ts';
-import type { KubernetesMachine, MembershipLists } from '../domain/kubernetes-nodes.ts';
+import { isIpAddress, toCanonicalHost } from '../domain/base/address.ts';
+import { mergeInventory, type NodeInventory } from '../domain/cluster/inventory/inventory.ts';
+import type { KubernetesMachine, MembershipLists } from '../domain/cluster/inventory/kubernetes-nodes.ts';
+import { withSharedNames } from '../domain/cluster/inventory/shared-hostnames.ts';
+import { createNodeRecord, type NodeRecord, nodeName } from '../domain/cluster/nodes/node.ts';
+import { hasNameOrAddress } from '../domain/cluster/nodes/node-facts.ts';
 import type { ContainerHistory } from '../domain/logs/exited.ts';
-import { createNodeRecord, type NodeRecord, nodeName } from '../domain/node.ts';
-import { hasNameOrAddress } from '../domain/node-facts.ts';
-import { withSharedNames } from '../domain/shared-hostnames.ts';
 import { abortableDelay } from '../state/pause.ts';
 import { createTalosClient, type TalosClient } from '../talosctl/client.ts';
 import type { Reading, RequestOptions } from '../talosctl/reading.ts';

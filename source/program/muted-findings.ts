@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { makePrivateFolder, replaceFileAtomically } from '../config/private-file.ts';
-import { hashText } from '../domain/hash.ts';
+import { hashText } from '../domain/base/hash.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import type { ClusterSetup } from './cluster-setup.ts';
 

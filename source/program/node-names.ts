@@ -1,8 +1,8 @@
 import { findSimilarName } from '../config/names.ts';
-import { toCanonicalHost } from '../domain/address.ts';
-import { joinFirst } from '../domain/count-text.ts';
-import { type NodeRecord, nameWithAddress } from '../domain/node.ts';
-import { listNamesAndAddresses } from '../domain/node-facts.ts';
+import { toCanonicalHost } from '../domain/base/address.ts';
+import { joinFirst } from '../domain/base/count-text.ts';
+import { type NodeRecord, nameWithAddress } from '../domain/cluster/nodes/node.ts';
+import { listNamesAndAddresses } from '../domain/cluster/nodes/node-facts.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 

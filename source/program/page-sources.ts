@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { keyLabel } from '../domain/custom-keys.ts';
+import { keyLabel } from '../domain/base/custom-keys.ts';
 import { findWantedVersions } from '../domain/drift/drift-state.ts';
 import { infoByAction } from '../domain/run/kinds.ts';
 import { getTaskAt } from '../domain/run/transitions.ts';

@@ -1,5 +1,5 @@
 import { connect } from 'node:net';
-import type { Route } from '../domain/endpoint-failure.ts';
+import type { Route } from '../domain/cluster/inventory/endpoint-failure.ts';
 import { toDialAddress } from '../jump/forwarder.ts';
 import { getBareHostname, getProxyFromEnvironment, getUrlPort, parseProxy } from '../kubernetes/proxy.ts';
 import type { Dialer } from '../kubernetes/requests.ts';

@@ -1,4 +1,4 @@
-import { type CachedNodeInfo, getHostname, getNodeRole, type NodeRole } from '../domain/node.ts';
+import { type CachedNodeInfo, getHostname, getNodeRole, type NodeRole } from '../domain/cluster/nodes/node.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 

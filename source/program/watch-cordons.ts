@@ -1,4 +1,4 @@
-import { getLastValue } from '../domain/loaded.ts';
+import { getLastValue } from '../domain/base/loaded.ts';
 import { uncordonInReport } from '../domain/run/cordons.ts';
 import { listOwnCordons, saveOwnCordons } from '../state/run/own-cordons.ts';
 import type { RunDriver } from '../state/run/run-driver.ts';

@@ -1,16 +1,16 @@
 import { closeSync, constants, fchmodSync, fstatSync, fsyncSync, openSync, readSync } from 'node:fs';
 import path from 'node:path';
 import * as z from 'zod';
+import { getLastValue } from '../domain/base/loaded.ts';
 import {
   type AuditLine,
   type ClusterSelector,
   createMachineFinder,
   listPastChanges,
   type PastChange,
-} from '../domain/history.ts';
-import { getLastValue } from '../domain/loaded.ts';
-import { getNodeIdentity } from '../domain/machine.ts';
-import { isFullVersion } from '../domain/minor-versions.ts';
+} from '../domain/cluster/history/history.ts';
+import { getNodeIdentity } from '../domain/cluster/nodes/machine.ts';
+import { isFullVersion } from '../domain/talos/minor-versions.ts';
 import { makePrivateFolderSync, writeAll } from '../run-step/durable-files.ts';
 import { AppError } from '../text/errors.ts';
 import { explainError } from '../text/file-text.ts';

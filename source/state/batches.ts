@@ -1,7 +1,7 @@
-import type { ReadResult } from '../domain/freshness.ts';
-import { getLastValue } from '../domain/loaded.ts';
-import { getMinorVersion } from '../domain/minor-versions.ts';
-import type { NodeRecord } from '../domain/node.ts';
+import type { ReadResult } from '../domain/base/freshness.ts';
+import { getLastValue } from '../domain/base/loaded.ts';
+import type { NodeRecord } from '../domain/cluster/nodes/node.ts';
+import { getMinorVersion } from '../domain/talos/minor-versions.ts';
 import { isSingleNodeCommand } from '../talosctl/commands.ts';
 import type { NodeFailure, Reading } from '../talosctl/reading.ts';
 import { getPartCommand, getReadingTerms, type PartRequest } from '../talosctl/readings/table.ts';

@@ -1,4 +1,4 @@
-import type { ChangePermit, Clearance } from '../domain/change-permit.ts';
+import type { ChangePermit, Clearance } from '../domain/cluster/history/change-permit.ts';
 import {
   describeLeaseHolder,
   describeLeaseRefusal,

@@ -1,20 +1,25 @@
-import { fullAllowance, type ReadAllowance } from '../domain/allowance.ts';
 import type { AppRecord } from '../domain/apps/types.ts';
+import { fullAllowance, type ReadAllowance } from '../domain/base/allowance.ts';
+import type { Failure } from '../domain/base/failure.ts';
+import { type Loaded, loadingState } from '../domain/base/loaded.ts';
+import type { EtcdMember } from '../domain/cluster/etcd/etcd.ts';
+import type { PastChange } from '../domain/cluster/history/history.ts';
+import type { Route } from '../domain/cluster/inventory/endpoint-failure.ts';
+import type { NodeInventory } from '../domain/cluster/inventory/inventory.ts';
+import type { DiscoveryMember, KubernetesMachine } from '../domain/cluster/inventory/kubernetes-nodes.ts';
+import {
+  type CachedNodeInfo,
+  createNodeRecord,
+  type NodeRecord,
+  type NodeSource,
+} from '../domain/cluster/nodes/node.ts';
 import type { DoctorFinding } from '../domain/doctor/finding.ts';
 import type { LastRun } from '../domain/doctor/last-run.ts';
 import type { WantedVersions } from '../domain/drift/drift-state.ts';
-import type { Route } from '../domain/endpoint-failure.ts';
-import type { EtcdMember } from '../domain/etcd.ts';
-import type { Failure } from '../domain/failure.ts';
-import type { PastChange } from '../domain/history.ts';
-import type { NodeInventory } from '../domain/inventory.ts';
-import type { DiscoveryMember, KubernetesMachine } from '../domain/kubernetes-nodes.ts';
-import { type Loaded, loadingState } from '../domain/loaded.ts';
 import type { ClusterMeters } from '../domain/meters/meters.ts';
-import { type CachedNodeInfo, createNodeRecord, type NodeRecord, type NodeSource } from '../domain/node.ts';
-import type { ReleaseTable } from '../domain/releases.ts';
 import type { StorageReading } from '../domain/storage/types.ts';
 import type { PodReport } from '../domain/tabs/pods.ts';
+import type { ReleaseTable } from '../domain/talos/releases.ts';
 
 export interface JumpHostConnection {
   /** The destination as it is configured, such as "user@host". */

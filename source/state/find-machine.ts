@@ -1,11 +1,11 @@
 import * as z from 'zod';
-import { toCanonicalHost } from '../domain/address.ts';
-import type { ReadingName, ReadingValues } from '../domain/freshness.ts';
-import { getLastValue } from '../domain/loaded.ts';
-import { explainMachineMismatch, getNodeIdentity, type TargetMachine } from '../domain/machine.ts';
-import type { NodeRecord } from '../domain/node.ts';
-import { createAddressLookup, findStableAddresses } from '../domain/other-addresses.ts';
-import { findFallbackEndpoints } from '../domain/own-endpoint.ts';
+import { toCanonicalHost } from '../domain/base/address.ts';
+import type { ReadingName, ReadingValues } from '../domain/base/freshness.ts';
+import { getLastValue } from '../domain/base/loaded.ts';
+import { createAddressLookup, findStableAddresses } from '../domain/cluster/inventory/other-addresses.ts';
+import { findFallbackEndpoints } from '../domain/cluster/inventory/own-endpoint.ts';
+import { explainMachineMismatch, getNodeIdentity, type TargetMachine } from '../domain/cluster/nodes/machine.ts';
+import type { NodeRecord } from '../domain/cluster/nodes/node.ts';
 import type { PlannedCommand } from '../domain/preflight/plan.ts';
 import type { TalosClient } from '../talosctl/client.ts';
 import { selectMemberLists, selectNodes } from './selectors.ts';
@@ -13,7 +13,7 @@ import type { ClusterStore } from './store.ts';
 
 // A machine is its node id (`get identity`), not its address. Before every change the id is read where the command
 // will go, at the check and again after the confirmation (`state/find-machine.ts`); if another machine answers,
-// nothing is run. The command itself is aimed at an address that only this machine has (`domain/other-addresses.ts`),
+// nothing is run. The command itself is aimed at an address that only this machine has (`domain/cluster/inventory/other-addresses.ts`),
 // and not sent through a virtual IP. A machine that does not respond, or is listed by a virtual IP, is looked for at
 // its other addresses (`state/feed/address-finder.ts`). A run keeps the addresses of its plan; its handlers use those
 // that the machines have now (`domain/run/plan-run.ts`).

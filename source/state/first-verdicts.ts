@@ -1,6 +1,6 @@
-import { countServices } from '../domain/health.ts';
-import { getLastList } from '../domain/loaded.ts';
-import type { NodeRecord } from '../domain/node.ts';
+import { getLastList } from '../domain/base/loaded.ts';
+import type { NodeRecord } from '../domain/cluster/nodes/node.ts';
+import { countServices } from '../domain/cluster/status/health.ts';
 import { waitForState } from './pause.ts';
 import { selectNodes, selectNodeVerdict } from './selectors.ts';
 import type { ClusterStore } from './store.ts';

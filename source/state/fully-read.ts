@@ -1,6 +1,6 @@
-import { getLastValue } from '../domain/loaded.ts';
-import { factNames, failureThreshold, getNodeRole, type NodeRecord } from '../domain/node.ts';
-import { usualPatienceMs } from '../domain/node-facts.ts';
+import { getLastValue } from '../domain/base/loaded.ts';
+import { factNames, failureThreshold, getNodeRole, type NodeRecord } from '../domain/cluster/nodes/node.ts';
+import { usualPatienceMs } from '../domain/cluster/nodes/node-facts.ts';
 import type { ClusterState } from './cluster.ts';
 import { runWithTimeout, waitForState } from './pause.ts';
 import type { ClusterStore } from './store.ts';

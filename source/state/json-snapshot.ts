@@ -1,9 +1,8 @@
 import { appToJson, compareByTrouble, getCurrentApps } from '../domain/apps/summary.ts';
-import { getCpuPercentSinceBoot } from '../domain/cpu.ts';
-import { findEtcdMemberId } from '../domain/etcd.ts';
-import type { Failure } from '../domain/failure.ts';
-import { countServices, type Health } from '../domain/health.ts';
-import { getLastValue, getLoadError } from '../domain/loaded.ts';
+import type { Failure } from '../domain/base/failure.ts';
+import { getLastValue, getLoadError } from '../domain/base/loaded.ts';
+import { findEtcdMemberId } from '../domain/cluster/etcd/etcd.ts';
+import { getCpuPercentSinceBoot } from '../domain/cluster/nodes/cpu.ts';
 import {
   type EtcdAlarm,
   factNames,
@@ -11,7 +10,8 @@ import {
   type NodeRecord,
   type NodeRole,
   type NodeSource,
-} from '../domain/node.ts';
+} from '../domain/cluster/nodes/node.ts';
+import { countServices, type Health } from '../domain/cluster/status/health.ts';
 import type { ReleaseNotice } from '../domain/releases/notices.ts';
 import { getStorageReadProblem } from '../domain/storage/blockers.ts';
 import type { DataDamage } from '../domain/storage/types.ts';

@@ -1,5 +1,5 @@
-import { formatOutageAge } from '../domain/age.ts';
-import type { Failure } from '../domain/failure.ts';
+import { formatOutageAge } from '../domain/base/age.ts';
+import type { Failure } from '../domain/base/failure.ts';
 import type { ClusterState } from './cluster.ts';
 
 /** Nothing gets through, so every value is old, and nothing is known to be healthy. */

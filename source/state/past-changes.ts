@@ -1,5 +1,5 @@
-import type { PastChange } from '../domain/history.ts';
-import { getBootMarker, isUnresponsive } from '../domain/node.ts';
+import type { PastChange } from '../domain/cluster/history/history.ts';
+import { getBootMarker, isUnresponsive } from '../domain/cluster/nodes/node.ts';
 import type { ClusterStore } from './store.ts';
 
 /**

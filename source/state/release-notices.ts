@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { NodeRecord } from '../domain/node.ts';
-import { getKubernetesVersion, getTalosVersion } from '../domain/node-facts.ts';
+import type { NodeRecord } from '../domain/cluster/nodes/node.ts';
+import { getKubernetesVersion, getTalosVersion } from '../domain/cluster/nodes/node-facts.ts';
 import { buildReleaseNotice, type ReleaseNotice } from '../domain/releases/notices.ts';
 import { listClusterVersionLags } from '../domain/releases/version-lag.ts';
 import type { ClusterState } from './cluster.ts';

@@ -1,23 +1,30 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ActionPlan } from '../domain/actions/types.ts';
-import { formatOutageAge, formatStaleAge } from '../domain/age.ts';
-import { isKubernetesApiDown } from '../domain/api-server.ts';
 import { listTroubledApps } from '../domain/apps/summary.ts';
 import type { Application } from '../domain/apps/types.ts';
-import { type EtcdSummary, summarizeEtcd } from '../domain/etcd.ts';
-import { type EtcdDoubt, findEtcdDoubt } from '../domain/etcd-doubt.ts';
-import { buildMemberViews, type EtcdMemberView } from '../domain/etcd-members.ts';
+import { formatOutageAge, formatStaleAge } from '../domain/base/age.ts';
+import {
+  getLastList,
+  getLastValue,
+  getLoadError,
+  type Loaded,
+  loadingState,
+  withError,
+} from '../domain/base/loaded.ts';
+import { type EtcdSummary, summarizeEtcd } from '../domain/cluster/etcd/etcd.ts';
+import { type EtcdDoubt, findEtcdDoubt } from '../domain/cluster/etcd/etcd-doubt.ts';
+import { buildMemberViews, type EtcdMemberView } from '../domain/cluster/etcd/etcd-members.ts';
+import { explainIncompleteList, explainUncertainList } from '../domain/cluster/inventory/incomplete-list.ts';
+import type { MembershipLists } from '../domain/cluster/inventory/kubernetes-nodes.ts';
+import { isNonNodeEndpoint } from '../domain/cluster/inventory/own-endpoint.ts';
+import { isKubernetesApiDown } from '../domain/cluster/nodes/api-server.ts';
+import { type NodeRecord, nodeName } from '../domain/cluster/nodes/node.ts';
+import { assessNode, type HealthVerdict } from '../domain/cluster/status/health.ts';
 import { assessCluster } from '../domain/health/cluster.ts';
-import { assessNode, type HealthVerdict } from '../domain/health.ts';
-import { explainIncompleteList, explainUncertainList } from '../domain/incomplete-list.ts';
-import type { MembershipLists } from '../domain/kubernetes-nodes.ts';
-import { getLastList, getLastValue, getLoadError, type Loaded, loadingState, withError } from '../domain/loaded.ts';
 import { type DiskMeter, emptyMeters, getNodeMeters } from '../domain/meters/meters.ts';
-import { type NodeRecord, nodeName } from '../domain/node.ts';
-import { isNonNodeEndpoint } from '../domain/own-endpoint.ts';
 import type { RemovalRequest, ReplacementObservation } from '../domain/recovery/replacement.ts';
 import type { StorageReading } from '../domain/storage/types.ts';
-import { compareVersions } from '../domain/versions.ts';
+import { compareVersions } from '../domain/talos/versions.ts';
 import type { ClusterState } from './cluster.ts';
 import { describeLinkLoss, selectLinkLoss } from './link-loss.ts';
 

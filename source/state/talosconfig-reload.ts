@@ -1,4 +1,4 @@
-import { createNodeRecord, getBootMarker, type NodeSource } from '../domain/node.ts';
+import { createNodeRecord, getBootMarker, type NodeSource } from '../domain/cluster/nodes/node.ts';
 import type { ClusterState, InitialClusterOptions } from './cluster.ts';
 import type { ClusterStore } from './store.ts';
 

@@ -1,11 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
-import { withClockSkew } from '../domain/clocks.ts';
-import { getCpuPercent } from '../domain/cpu.ts';
-import type { LastRun } from '../domain/doctor/last-run.ts';
-import type { Failure } from '../domain/failure.ts';
-import { forgetAtBoot, type ReadResult, withResult } from '../domain/freshness.ts';
-import { mergeInventory } from '../domain/inventory.ts';
-import { getLastValue, type Loaded, withError, withValue } from '../domain/loaded.ts';
+import type { Failure } from '../domain/base/failure.ts';
+import { forgetAtBoot, type ReadResult, withResult } from '../domain/base/freshness.ts';
+import { getLastValue, type Loaded, withError, withValue } from '../domain/base/loaded.ts';
+import { mergeInventory } from '../domain/cluster/inventory/inventory.ts';
+import { withSharedNames } from '../domain/cluster/inventory/shared-hostnames.ts';
+import { getCpuPercent } from '../domain/cluster/nodes/cpu.ts';
 import {
   type ContactStatus,
   type FactName,
@@ -13,9 +12,10 @@ import {
   hasNewBootMarker,
   type NodeRecord,
   type TalosService,
-} from '../domain/node.ts';
-import { withSharedNames } from '../domain/shared-hostnames.ts';
-import { stabilizeMemory, stabilizePercent } from '../domain/smoothing.ts';
+} from '../domain/cluster/nodes/node.ts';
+import { stabilizeMemory, stabilizePercent } from '../domain/cluster/nodes/smoothing.ts';
+import { withClockSkew } from '../domain/cluster/status/clocks.ts';
+import type { LastRun } from '../domain/doctor/last-run.ts';
 import { getReadingTerms } from '../talosctl/readings/table.ts';
 import type { ClusterState } from './cluster.ts';
 

@@ -1,5 +1,5 @@
-import type { ChangePermit } from '../domain/change-permit.ts';
-import type { Failure, FailureKind } from '../domain/failure.ts';
+import type { Failure, FailureKind } from '../domain/base/failure.ts';
+import type { ChangePermit } from '../domain/cluster/history/change-permit.ts';
 import { parseErrorReport } from './failures.ts';
 import type { ClientOptions, RequestOptions } from './reading.ts';
 import type { CallResult } from './runner.ts';

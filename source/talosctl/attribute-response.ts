@@ -1,5 +1,5 @@
-import { isIpAddress, toCanonicalHost } from '../domain/address.ts';
-import type { Failure } from '../domain/failure.ts';
+import { isIpAddress, toCanonicalHost } from '../domain/base/address.ts';
+import type { Failure } from '../domain/base/failure.ts';
 import { type ClassifiedFailure, type ErrorReport, parseErrorReport } from './failures.ts';
 import { quoteOutput } from './parse/quote-output.ts';
 import type { ParsedOutput } from './parsers.ts';

@@ -1,4 +1,4 @@
-import { auditOutcomes } from '../domain/history.ts';
+import { auditOutcomes } from '../domain/cluster/history/history.ts';
 import { isDisruptiveCommand, isMutatingCommand } from './commands.ts';
 import type { CallResult, RunnerCall, TalosctlRunner } from './runner.ts';
 

@@ -1,4 +1,4 @@
-import type { Failure } from '../domain/failure.ts';
+import type { Failure } from '../domain/base/failure.ts';
 import { createExpiredCertFailure, parseErrorReport } from './failures.ts';
 import type { StreamResult, TalosctlRunner } from './runner.ts';
 

@@ -1,4 +1,4 @@
-import { isIpAddress, toCanonicalHost } from '../domain/address.ts';
+import { isIpAddress, toCanonicalHost } from '../domain/base/address.ts';
 import { AppError } from '../text/errors.ts';
 import type { CallTarget, RunningChild } from './runner.ts';
 

@@ -1,8 +1,8 @@
 import * as YAML from 'yaml';
 import * as z from 'zod';
+import { isPlainObject } from '../domain/base/plain-object.ts';
 import type { ConfigDocuments } from '../domain/drift/difference.ts';
 import type { ActiveAndDiskConfigs, NodeConfiguration } from '../domain/drift/node-drift.ts';
-import { isPlainObject } from '../domain/plain-object.ts';
 import { withoutSecrets } from '../domain/tabs/secrets.ts';
 import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
 import { toActionOutcome } from './action-client.ts';

@@ -1,7 +1,7 @@
-import { toCanonicalHost } from '../domain/address.ts';
-import { talosctlLine } from '../domain/command-line.ts';
-import type { Failure, FailureKind } from '../domain/failure.ts';
-import { formatExpiredCertRemedy } from '../domain/talosconfig.ts';
+import { toCanonicalHost } from '../domain/base/address.ts';
+import { talosctlLine } from '../domain/base/command-line.ts';
+import type { Failure, FailureKind } from '../domain/base/failure.ts';
+import { formatExpiredCertRemedy } from '../domain/talos/talosconfig.ts';
 import { sanitizeMessage } from '../text/sanitize.ts';
 
 /** Describes a failure that was parsed from talosctl's standard error. */

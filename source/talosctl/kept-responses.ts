@@ -1,4 +1,4 @@
-import { isEndedBy, isReadWithin, type Validity, wholeBootMs } from '../domain/freshness.ts';
+import { isEndedBy, isReadWithin, type Validity, wholeBootMs } from '../domain/base/freshness.ts';
 import { splitResponseByNode } from './attribute-response.ts';
 import { mergeReadings, type Reader, type Reading, type RequestOptions } from './reading.ts';
 import { readingsByName } from './readings/table.ts';

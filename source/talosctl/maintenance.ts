@@ -2,6 +2,8 @@ import { createHash } from 'node:crypto';
 import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import * as z from 'zod';
+import { buildDiskViews } from '../domain/cluster/nodes/disks.ts';
+import type { InsecureProbeResult } from '../domain/cluster/nodes/machine.ts';
 import { formatSchematicYaml, parseSchematicExtensions } from '../domain/deploy/extensions.ts';
 import {
   type BareMachine,
@@ -9,8 +11,6 @@ import {
   guessArchitecture,
   type MachineReadFailure,
 } from '../domain/deploy/machine.ts';
-import { buildDiskViews } from '../domain/disks.ts';
-import type { InsecureProbeResult } from '../domain/machine.ts';
 import { type ActionOutcome, toActionOutcome } from './action-client.ts';
 import type { ProgramRunner } from './child-process.ts';
 import { type TalosctlExecutable, toTalosctlProcess } from './commands.ts';

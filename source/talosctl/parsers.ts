@@ -1,10 +1,10 @@
 import * as z from 'zod';
-import type { EtcdMember } from '../domain/etcd.ts';
-import type { Mount } from '../domain/file-systems.ts';
-import type { MemoryUsage, TalosService, VersionInfo } from '../domain/node.ts';
+import type { EtcdMember } from '../domain/cluster/etcd/etcd.ts';
+import type { MemoryUsage, TalosService, VersionInfo } from '../domain/cluster/nodes/node.ts';
 import type { Connection } from '../domain/tabs/connections.ts';
 import type { Container, ContainerUsage, ImageListRow } from '../domain/tabs/containers.ts';
 import type { Process } from '../domain/tabs/processes.ts';
+import type { Mount } from '../domain/talos/file-systems.ts';
 import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
 import {
   type ContainerLogSource,

@@ -1,4 +1,4 @@
-import type { Failure } from '../domain/failure.ts';
+import type { Failure } from '../domain/base/failure.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { type ChildOptions, type ChildWatchdog, collectText, startChild, startWatchdog } from './child-process.ts';
 import { killGroupOnExit } from './cleanup-guard.ts';

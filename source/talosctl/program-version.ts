@@ -1,5 +1,5 @@
-import type { Failure } from '../domain/failure.ts';
-import { compareVersions } from '../domain/versions.ts';
+import type { Failure } from '../domain/base/failure.ts';
+import { compareVersions } from '../domain/talos/versions.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { hasKubernetesFlag, withCriNamespaceFlag } from './commands.ts';
 import { stripErrorPrefixes } from './failures.ts';

@@ -1,4 +1,4 @@
-import { minuteMs } from '../domain/duration.ts';
+import { minuteMs } from '../domain/base/duration.ts';
 import type { CallResult, RunnerCall } from './runner.ts';
 
 type PacedCall = Pick<RunnerCall, 'command' | 'nodes'>;

@@ -1,6 +1,6 @@
 import type { Readable } from 'node:stream';
-import type { ChangePermit } from '../domain/change-permit.ts';
-import { busyComputerFailure, type Failure } from '../domain/failure.ts';
+import { busyComputerFailure, type Failure } from '../domain/base/failure.ts';
+import type { ChangePermit } from '../domain/cluster/history/change-permit.ts';
 
 export interface CallTarget {
   /** Null only for commands that contact no node. */

@@ -1,4 +1,4 @@
-import { isPlainObject } from '../domain/plain-object.ts';
+import { isPlainObject } from '../domain/base/plain-object.ts';
 import { getFieldsForKind } from '../domain/tabs/known-fields.ts';
 import { isLikelySecret } from '../domain/tabs/secrets.ts';
 import { sanitizeLine, sanitizeText } from '../text/sanitize.ts';

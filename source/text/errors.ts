@@ -1,4 +1,4 @@
-import type { Failure, FailureKind } from '../domain/failure.ts';
+import type { Failure, FailureKind } from '../domain/base/failure.ts';
 
 /**
  * An error for the user: `message` says what failed and why, and `hint` says what to do. Stack traces are shown only

@@ -1,6 +1,11 @@
-import { type CustomKeysByAction, setCustomKeys, withCustomKeys, withFallbackKeys } from '../domain/custom-keys.ts';
-import { isClientSideFailure } from '../domain/failure.ts';
-import { getLastValue } from '../domain/loaded.ts';
+import {
+  type CustomKeysByAction,
+  setCustomKeys,
+  withCustomKeys,
+  withFallbackKeys,
+} from '../domain/base/custom-keys.ts';
+import { isClientSideFailure } from '../domain/base/failure.ts';
+import { getLastValue } from '../domain/base/loaded.ts';
 import type { LogArchive } from '../domain/logs/archive.ts';
 import type { LogSource } from '../domain/logs/source.ts';
 import { hasGraphHistory } from '../domain/meters/meters.ts';

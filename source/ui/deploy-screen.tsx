@@ -1,4 +1,4 @@
-import { talosTuiLine } from '../domain/command-line.ts';
+import { talosTuiLine } from '../domain/base/command-line.ts';
 import { createLogArchive } from '../domain/logs/archive.ts';
 import { defaultUpgradeChoices } from '../domain/preflight/plan.ts';
 import { createAppListStore } from '../state/apps/app-list.ts';

@@ -1,4 +1,4 @@
-import type { CachedNodeInfo, InitialMachineStatus } from '../domain/node.ts';
+import type { CachedNodeInfo, InitialMachineStatus } from '../domain/cluster/nodes/node.ts';
 import { displayWidth, fitToWidth, maxWidth, truncate } from '../text/width.ts';
 import {
   type ColumnName,

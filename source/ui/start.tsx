@@ -1,6 +1,6 @@
 import chalk from 'chalk';
 import { render } from 'ink';
-import type { CustomKeysByAction } from '../domain/custom-keys.ts';
+import type { CustomKeysByAction } from '../domain/base/custom-keys.ts';
 import type { LogArchive } from '../domain/logs/archive.ts';
 import type { LogSource } from '../domain/logs/source.ts';
 import type { DataSource } from '../state/data-source.ts';

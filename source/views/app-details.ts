@@ -1,7 +1,7 @@
 import { describeAppTrouble, listAppNodes } from '../domain/apps/summary.ts';
 import type { Application, AppPod, AppService } from '../domain/apps/types.ts';
 import { listAppWarnings } from '../domain/apps/warnings.ts';
-import { joinFirst } from '../domain/count-text.ts';
+import { joinFirst } from '../domain/base/count-text.ts';
 import type { AppListState } from '../state/apps/app-list.ts';
 import type { DetailLine } from './sheet.ts';
 import { formatDayAndTime } from './timeline/format.ts';

@@ -12,9 +12,9 @@ import {
   summarizeApps,
 } from '../domain/apps/summary.ts';
 import type { Application, AppPod, AppRecord } from '../domain/apps/types.ts';
-import { formatMemory } from '../domain/bytes.ts';
-import { formatWholeUnit, minuteMs } from '../domain/duration.ts';
-import { getLastValue, getLoadError, loadingState } from '../domain/loaded.ts';
+import { formatMemory } from '../domain/base/bytes.ts';
+import { formatWholeUnit, minuteMs } from '../domain/base/duration.ts';
+import { getLastValue, getLoadError, loadingState } from '../domain/base/loaded.ts';
 import type { AppListState } from '../state/apps/app-list.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import { memoize } from '../state/selectors.ts';

@@ -1,9 +1,9 @@
-import { describeCertificateExpiry, formatRemainingValidity } from '../domain/age.ts';
+import { describeCertificateExpiry, formatRemainingValidity } from '../domain/base/age.ts';
+import { formatNameList, limitLines } from '../domain/base/count-text.ts';
+import { nodeName } from '../domain/cluster/nodes/node.ts';
+import { assessNodeInDetail } from '../domain/cluster/status/health.ts';
 import type { ContextCheck, ContextEntry } from '../domain/contexts/types.ts';
-import { formatNameList, limitLines } from '../domain/count-text.ts';
 import { assessEtcd } from '../domain/health/cluster.ts';
-import { assessNodeInDetail } from '../domain/health.ts';
-import { nodeName } from '../domain/node.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import type { ContextListState } from '../state/contexts/context-list.ts';
 import { selectClusterVerdict, selectOtherHealthReasons } from '../state/findings.ts';

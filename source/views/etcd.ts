@@ -1,12 +1,13 @@
 import type { ActionRequest } from '../domain/actions/types.ts';
-import { formatTimeSince } from '../domain/age.ts';
-import { formatBytes } from '../domain/bytes.ts';
+import { formatTimeSince } from '../domain/base/age.ts';
+import { formatBytes } from '../domain/base/bytes.ts';
+import { getLastValue } from '../domain/base/loaded.ts';
 import {
   type EtcdMemberHealth,
   type EtcdMemberView,
   getFragmentationRatio,
   pickMemberToQuery,
-} from '../domain/etcd-members.ts';
+} from '../domain/cluster/etcd/etcd-members.ts';
 import {
   allCorruptRemedy,
   describeEtcd,
@@ -14,9 +15,8 @@ import {
   formatAlarmTarget,
   getAlarmRemedy,
   getClusterAlarmRemedy,
-} from '../domain/etcd-text.ts';
-import { getLastValue } from '../domain/loaded.ts';
-import { type EtcdStatus, getNodeRole } from '../domain/node.ts';
+} from '../domain/cluster/etcd/etcd-text.ts';
+import { type EtcdStatus, getNodeRole } from '../domain/cluster/nodes/node.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import { selectEtcd, selectEtcdDoubt, selectMembers } from '../state/selectors.ts';
 import { exitCodes } from '../text/errors.ts';

@@ -1,10 +1,10 @@
-import { formatNameList, pluralize } from '../domain/count-text.ts';
-import { keyLabel } from '../domain/custom-keys.ts';
+import { formatNameList, pluralize } from '../domain/base/count-text.ts';
+import { keyLabel } from '../domain/base/custom-keys.ts';
+import { getLastValue } from '../domain/base/loaded.ts';
+import { type NodeRecord, nodeName } from '../domain/cluster/nodes/node.ts';
 import { listKernelArgs } from '../domain/extensions/edit-schematic.ts';
-import { vanillaSchematicId } from '../domain/image-reference.ts';
-import { getLastValue } from '../domain/loaded.ts';
-import { type NodeRecord, nodeName } from '../domain/node.ts';
-import { describeSchematicEdits, normalizeExtension, type SchematicEdit } from '../domain/schematic-change.ts';
+import { vanillaSchematicId } from '../domain/talos/image-reference.ts';
+import { describeSchematicEdits, normalizeExtension, type SchematicEdit } from '../domain/talos/schematic-change.ts';
 import type { ExtensionsDraft } from '../state/extensions/draft.ts';
 import { selectNodes } from '../state/selectors.ts';
 import { exitCodes } from '../text/errors.ts';

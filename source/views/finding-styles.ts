@@ -1,5 +1,5 @@
+import { findingRulesByName } from '../domain/cluster/status/finding-kinds.ts';
 import type { DoctorFinding } from '../domain/doctor/finding.ts';
-import { findingRulesByName } from '../domain/finding-kinds.ts';
 
 const styleBySeverity = {
   bad: { glyph: '✖', tone: 'bad' },

@@ -1,9 +1,9 @@
-import { formatBytes } from '../domain/bytes.ts';
-import { formatClockTime } from '../domain/clock-time.ts';
-import { dayMs, formatDuration } from '../domain/duration.ts';
-import { type Failure, isClientSideFailure, withoutDialPrefix } from '../domain/failure.ts';
-import { getLastValue, getLoadError, type Loaded } from '../domain/loaded.ts';
-import type { NodeRecord } from '../domain/node.ts';
+import { formatBytes } from '../domain/base/bytes.ts';
+import { formatClockTime } from '../domain/base/clock-time.ts';
+import { dayMs, formatDuration } from '../domain/base/duration.ts';
+import { type Failure, isClientSideFailure, withoutDialPrefix } from '../domain/base/failure.ts';
+import { getLastValue, getLoadError, type Loaded } from '../domain/base/loaded.ts';
+import type { NodeRecord } from '../domain/cluster/nodes/node.ts';
 import { isLinkUp, type NetworkLink } from '../domain/tabs/network.ts';
 import type { ReadingPair } from '../domain/tabs/processes.ts';
 import type { PartReading } from '../state/tabs/tab-store.ts';

@@ -1,5 +1,5 @@
-import { talosTuiLine } from '../domain/command-line.ts';
-import { keyLabel } from '../domain/custom-keys.ts';
+import { talosTuiLine } from '../domain/base/command-line.ts';
+import { keyLabel } from '../domain/base/custom-keys.ts';
 import { type ReleaseNotice, shouldShowNotice } from '../domain/releases/notices.ts';
 import { formatPatchesBehind } from '../domain/releases/version-lag.ts';
 

@@ -1,5 +1,5 @@
-import { formatNameList } from '../domain/count-text.ts';
-import { getLastList, type Loaded } from '../domain/loaded.ts';
+import { formatNameList } from '../domain/base/count-text.ts';
+import { getLastList, type Loaded } from '../domain/base/loaded.ts';
 import { getStorageReadProblem } from '../domain/storage/blockers.ts';
 import type { StorageReading } from '../domain/storage/types.ts';
 import type { DetailLine } from './sheet.ts';

@@ -1,5 +1,5 @@
 import type { ActionRequest } from '../domain/actions/types.ts';
-import type { GuardedCommand } from '../domain/roles.ts';
+import type { GuardedCommand } from '../domain/talos/roles.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import type { DetailLine, SheetSection, TabName } from './sheet.ts';
 

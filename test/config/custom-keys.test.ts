@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { listCustomKeyErrors, parseKeyName, rebindableActionNames } from '../../source/config/custom-keys.ts';
 import { loadConfig, loadPracticeKeyBindings } from '../../source/config/load.ts';
-import { withCustomKeys } from '../../source/domain/custom-keys.ts';
+import { withCustomKeys } from '../../source/domain/base/custom-keys.ts';
 import { defaultBindings } from '../../source/ui/keys/keymap.ts';
 import { errorOf, put, temporaryPlaces } from './temporary-places.ts';
 

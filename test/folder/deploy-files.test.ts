@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
 import { buildDefaultChoices } from '../../source/domain/deploy/choices.ts';
-import { builtInReleases } from '../../source/domain/releases.ts';
+import { builtInReleases } from '../../source/domain/talos/releases.ts';
 import { planDeployFiles, readFolderTalosVersion, writePlannedFiles } from '../../source/folder/deploy-files.ts';
 import { generateSecrets, withRenderedConfig } from '../../source/folder/render-machine.ts';
 import { runOfflineCommand } from '../../source/simulator/generate/commands.ts';

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
 import { serviceLogKeyHint } from '../../source/domain/actions/evaluate-step.ts';
-import { setCustomKeys } from '../../source/domain/custom-keys.ts';
+import { setCustomKeys } from '../../source/domain/base/custom-keys.ts';
 import { formatRefreshHint, formatTrustRemedy, toPartialReadReason } from '../../source/folder/complete-configs.ts';
 import { buildPatchForFolder } from '../../source/folder/patches.ts';
 

@@ -1,5 +1,5 @@
 import { createStore } from 'zustand/vanilla';
-import type { CustomKeysByAction } from '../../source/domain/custom-keys.ts';
+import type { CustomKeysByAction } from '../../source/domain/base/custom-keys.ts';
 import { createLogArchive, type LogArchive } from '../../source/domain/logs/archive.ts';
 import { getLogSourceKey, type LogSource } from '../../source/domain/logs/source.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';

@@ -1,7 +1,7 @@
-import { fullAllowance } from '../../source/domain/allowance.ts';
-import { loadingState } from '../../source/domain/loaded.ts';
-import type { NodeRecord } from '../../source/domain/node.ts';
-import { withSharedNames } from '../../source/domain/shared-hostnames.ts';
+import { fullAllowance } from '../../source/domain/base/allowance.ts';
+import { loadingState } from '../../source/domain/base/loaded.ts';
+import { withSharedNames } from '../../source/domain/cluster/inventory/shared-hostnames.ts';
+import type { NodeRecord } from '../../source/domain/cluster/nodes/node.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
 import { homelabMembers, homelabNode, ok, readAt } from './nodes.ts';
 

@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
+import { isPlainObject, type PlainObject } from '../../source/domain/base/plain-object.ts';
 import { type FileConversionPlan, planConversion } from '../../source/domain/convert/plan.ts';
 import { applyConversionPlan } from '../../source/domain/convert/result.ts';
 import type { ConfigDocument } from '../../source/domain/drift/difference.ts';
-import { isPlainObject, type PlainObject } from '../../source/domain/plain-object.ts';
 
 type Path = readonly (string | number)[];
 type Documents = readonly ConfigDocument[];

@@ -1,5 +1,5 @@
-import type { ReadingValues } from '../../source/domain/freshness.ts';
-import type { InsecureProbeResult } from '../../source/domain/machine.ts';
+import type { ReadingValues } from '../../source/domain/base/freshness.ts';
+import type { InsecureProbeResult } from '../../source/domain/cluster/nodes/machine.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
 import { initialDoctorState } from '../../source/state/doctor/doctor.ts';
 import type { DoctorState } from '../../source/state/doctor/select-diagnosis.ts';

@@ -1,4 +1,4 @@
-import type { SchematicEdit } from '../../source/domain/schematic-change.ts';
+import type { SchematicEdit } from '../../source/domain/talos/schematic-change.ts';
 
 export const addExtension = (name: string): SchematicEdit => ({
   kind: 'extension',

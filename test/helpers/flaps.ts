@@ -1,4 +1,4 @@
-import type { MachineStatus, TalosService } from '../../source/domain/node.ts';
+import type { MachineStatus, TalosService } from '../../source/domain/cluster/nodes/node.ts';
 import { readAt } from './nodes.ts';
 
 /** The message is that of a real, overloaded machine. */

@@ -1,4 +1,4 @@
-import { type AuditLine, listPastChanges, type PastChange } from '../../source/domain/history.ts';
+import { type AuditLine, listPastChanges, type PastChange } from '../../source/domain/cluster/history/history.ts';
 
 /** What the audit log yields for a talosctl command; a request to Kubernetes starts with its method. */
 export function pastChange(

@@ -1,5 +1,5 @@
+import type { DiskView } from '../../source/domain/cluster/nodes/disks.ts';
 import type { BareMachine, BootedImage } from '../../source/domain/deploy/machine.ts';
-import type { DiskView } from '../../source/domain/disks.ts';
 import { createBareScenario, type Scenario } from '../../source/simulator/practice.ts';
 
 /** An empty NVMe disk. */

@@ -1,5 +1,5 @@
-import { upcomingDrainTaint } from '../../source/domain/drain-marks.ts';
 import type { Placement } from '../../source/domain/forecast/placement.ts';
+import { upcomingDrainTaint } from '../../source/domain/kubernetes/drain-marks.ts';
 import type { HandlerOptions } from '../../source/state/run/effect-handlers.ts';
 import { deployedPod, deploymentObject, nodeObject, readWithSurge, releasedFrom } from './scheduling.ts';
 

@@ -1,11 +1,11 @@
-import { getLastValue, type Loaded } from '../../source/domain/loaded.ts';
+import { getLastValue, type Loaded } from '../../source/domain/base/loaded.ts';
 import {
   type ContactStatus,
   createNodeRecord,
   type EtcdStatus,
   type FactValues,
   type NodeRecord,
-} from '../../source/domain/node.ts';
+} from '../../source/domain/cluster/nodes/node.ts';
 
 /** The schematic of the nodes, with amd-ucode. */
 export const schematic = 'b8e8fbbe1b520989e6c52c8dc8303070cb42095997e76e812fa8892393e1d176';

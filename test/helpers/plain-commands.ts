@@ -1,6 +1,6 @@
 import { vi } from 'vitest';
-import { setCommandFormatters } from '../../source/domain/command-line.ts';
-import { setCustomKeys } from '../../source/domain/custom-keys.ts';
+import { setCommandFormatters } from '../../source/domain/base/command-line.ts';
+import { setCustomKeys } from '../../source/domain/base/custom-keys.ts';
 
 // Test files share their modules: a cluster that one has opened must not show in the commands of the next.
 setCommandFormatters(null);

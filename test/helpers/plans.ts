@@ -1,6 +1,6 @@
-import { summarizeEtcd } from '../../source/domain/etcd.ts';
-import { getLastValue, type Loaded } from '../../source/domain/loaded.ts';
-import type { NodeRecord } from '../../source/domain/node.ts';
+import { getLastValue, type Loaded } from '../../source/domain/base/loaded.ts';
+import { summarizeEtcd } from '../../source/domain/cluster/etcd/etcd.ts';
+import type { NodeRecord } from '../../source/domain/cluster/nodes/node.ts';
 import type { CheckId } from '../../source/domain/preflight/check-list.ts';
 import type { Check, ImageChoice, PlanInput, UpgradeChoices, UpgradePlan } from '../../source/domain/preflight/plan.ts';
 import type {

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { isPlainObject } from '../../source/domain/plain-object.ts';
+import { isPlainObject } from '../../source/domain/base/plain-object.ts';
 
 export interface RecordedObject {
   readonly kind: string;

@@ -1,4 +1,4 @@
-import { builtInReleases, type ReleaseTable, type TalosRelease } from '../../source/domain/releases.ts';
+import { builtInReleases, type ReleaseTable, type TalosRelease } from '../../source/domain/talos/releases.ts';
 
 const inAugust: Readonly<Record<string, Partial<TalosRelease>>> = {
   '1.12': { latest: 'v1.12.11', tagged: '2026-08-05', kubernetes: 'v1.35.4' },

@@ -1,5 +1,5 @@
-import { loadingState } from '../../source/domain/loaded.ts';
-import { createNodeRecord, type NodeRecord } from '../../source/domain/node.ts';
+import { loadingState } from '../../source/domain/base/loaded.ts';
+import { createNodeRecord, type NodeRecord } from '../../source/domain/cluster/nodes/node.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
 import { clusterOf, homelabNodes } from './cluster.ts';
 import { denied, failingContact, homelabNode, makeNode, ok, readAt } from './nodes.ts';

@@ -1,4 +1,4 @@
-import type { PodResponse } from '../../source/domain/pod-request.ts';
+import type { PodResponse } from '../../source/domain/kubernetes/pod-request.ts';
 import { evaluateStorageSystem, supportedStorageSystems } from '../../source/domain/storage/systems/all.ts';
 import { ObjectField } from '../../source/domain/storage/systems/field.ts';
 import type { StorageReading } from '../../source/domain/storage/types.ts';

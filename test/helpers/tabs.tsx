@@ -1,6 +1,6 @@
 import { createStore } from 'zustand/vanilla';
-import type { Failure } from '../../source/domain/failure.ts';
-import { getLastValue } from '../../source/domain/loaded.ts';
+import type { Failure } from '../../source/domain/base/failure.ts';
+import { getLastValue } from '../../source/domain/base/loaded.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
 import { getPartReading, type PartReading, type TabsState } from '../../source/state/tabs/tab-store.ts';
 import { getPart, type PartRequest } from '../../source/talosctl/readings/table.ts';

@@ -1,6 +1,6 @@
 import { createStore, type StoreApi } from 'zustand/vanilla';
-import { getLastValue } from '../../source/domain/loaded.ts';
-import { getNodeRole, type NodeRecord } from '../../source/domain/node.ts';
+import { getLastValue } from '../../source/domain/base/loaded.ts';
+import { getNodeRole, type NodeRecord } from '../../source/domain/cluster/nodes/node.ts';
 import { type CheckId, checkIds } from '../../source/domain/preflight/check-list.ts';
 import type {
   Check,

@@ -1,7 +1,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { quoteRemoteCommand, quoteRemoteWord } from '../../source/domain/shell-quote.ts';
+import { quoteRemoteCommand, quoteRemoteWord } from '../../source/domain/base/shell-quote.ts';
 
 const shells = ['sh', 'bash', 'zsh', 'fish', 'csh'];
 const isThere = (shell: string): boolean => spawnSync(shell, ['-c', 'exit 0']).status === 0;

@@ -17,9 +17,9 @@ const handlers = (files: string, tests: string) =>
 export const mutationGroups = [
   group(
     'quorum',
-    ['domain/quorum', 'domain/preflight/{etcd,check-etcd}', 'domain/run/etcd'],
+    ['domain/cluster/etcd/quorum', 'domain/preflight/{etcd,check-etcd}', 'domain/run/etcd'],
     [
-      'domain/quorum',
+      'domain/cluster/etcd/quorum',
       'domain/preflight/etcd',
       'domain/upgrade/checks/{quorum,etcd}',
       'domain/power/make-power-plan',
@@ -129,7 +129,7 @@ export const mutationGroups = [
     ['domain/run/{recheck*,final-check,plan-run,storage-wait}', 'domain/preflight/storage'],
   ),
   glue("Lease's client", ['kubernetes/lease'], ['kubernetes/lease']),
-  glue('etcd', ['domain/etcd'], ['domain/{etcd*,health}', 'state/etcd-doubt']),
+  glue('etcd', ['domain/cluster/etcd/etcd'], ['domain/cluster/{etcd/etcd*,status/health}', 'state/etcd-doubt']),
   glue('transport', ['program/{transport,proxy-route}'], ['program/{transport,proxy-route}']),
   glue('kept responses', ['talosctl/kept-responses'], ['talosctl/kept-responses']),
 ];

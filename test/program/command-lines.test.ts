@@ -5,7 +5,7 @@ import path from 'node:path';
 import { afterAll, afterEach, describe, expect, it } from 'vitest';
 import { getHostEnv } from '../../source/config/paths.ts';
 import type { SettingsFlags } from '../../source/config/settings.ts';
-import { kubectlLine, talosctlLine, talosTuiLine } from '../../source/domain/command-line.ts';
+import { kubectlLine, talosctlLine, talosTuiLine } from '../../source/domain/base/command-line.ts';
 import { configureCommandLines, formatPlannedCommand } from '../../source/program/command-lines.ts';
 import type { TalosctlIdentity } from '../../source/talosctl/commands.ts';
 

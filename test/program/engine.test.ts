@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { Settings } from '../../source/config/settings.ts';
-import { getLastValue } from '../../source/domain/loaded.ts';
+import { getLastValue } from '../../source/domain/base/loaded.ts';
 import { getSearchedPathsIfMissing } from '../../source/program/cluster-setup.ts';
 import { startEngine, waitForAllNodesRead } from '../../source/program/engine.ts';
 import type { Transport } from '../../source/program/transport.ts';

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { parse } from 'yaml';
 import { resolveSettings } from '../../source/config/resolve.ts';
-import { explainEndpointFailure, type Route } from '../../source/domain/endpoint-failure.ts';
+import { explainEndpointFailure, type Route } from '../../source/domain/cluster/inventory/endpoint-failure.ts';
 import { withoutProxyUrl } from '../../source/jump/session.ts';
 import { listDialledAddresses } from '../../source/program/dialled-addresses.ts';
 import { findProxyRoute } from '../../source/program/proxy-route.ts';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Settings } from '../../source/config/settings.ts';
-import { createNodeRecord, type NodeRecord } from '../../source/domain/node.ts';
+import { createNodeRecord, type NodeRecord } from '../../source/domain/cluster/nodes/node.ts';
 import { readRememberedCluster, saveRememberedCluster } from '../../source/program/remembered-file.ts';
 import { toSavedNodeNames } from '../../source/program/remembered-nodes.ts';
 import { createInitialClusterState } from '../../source/state/cluster.ts';

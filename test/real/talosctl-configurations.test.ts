@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { buildDefaultChoices } from '../../source/domain/deploy/choices.ts';
 import { getConfigFacts } from '../../source/domain/drift/configuration-facts.ts';
-import { builtInReleases } from '../../source/domain/releases.ts';
+import { builtInReleases } from '../../source/domain/talos/releases.ts';
 import { planDeployFiles, writePlannedFiles } from '../../source/folder/deploy-files.ts';
 import { generateSecrets, withRenderedConfig } from '../../source/folder/render-machine.ts';
 import {

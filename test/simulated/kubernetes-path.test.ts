@@ -1,9 +1,9 @@
 import { expect, it, vi } from 'vitest';
-import { getKubernetesVersion, getTalosVersion } from '../../source/domain/node-facts.ts';
-import { builtInReleases } from '../../source/domain/releases.ts';
+import { getKubernetesVersion, getTalosVersion } from '../../source/domain/cluster/nodes/node-facts.ts';
 import { listAvailableChoices } from '../../source/domain/run/choices.ts';
 import { getConfirmationWord } from '../../source/domain/run/confirmation.ts';
 import type { RunState } from '../../source/domain/run/types.ts';
+import { builtInReleases } from '../../source/domain/talos/releases.ts';
 import { planUpgradeStages, type UpgradeStage } from '../../source/domain/upgrade-k8s/path.ts';
 import { createFleetScenario } from '../../source/simulator/clusters.ts';
 import { getNodeConfigurationText } from '../../source/simulator/machine-configuration.ts';

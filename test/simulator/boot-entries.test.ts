@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { getBootEntryVersion } from '../../source/domain/boot-entries.ts';
+import { getBootEntryVersion } from '../../source/domain/talos/boot-entries.ts';
 import type { RecordedAction } from '../../source/simulator/actions.ts';
 import { createHomelabScenario } from '../../source/simulator/scenario.ts';
 import { createTalosClient } from '../../source/talosctl/client.ts';

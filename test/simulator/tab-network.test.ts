@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { LinkAddress } from '../../source/domain/address.ts';
-import type { ReadingName } from '../../source/domain/freshness.ts';
+import type { LinkAddress } from '../../source/domain/base/address.ts';
+import type { ReadingName } from '../../source/domain/base/freshness.ts';
 import { type Connection, isListening } from '../../source/domain/tabs/connections.ts';
 import type { DeviceCounters, NetworkLink, NetworkRoute } from '../../source/domain/tabs/network.ts';
 import { createAgedScenario, createFleetWithFaults } from '../../source/simulator/clusters.ts';

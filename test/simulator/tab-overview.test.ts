@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { ReadingName } from '../../source/domain/freshness.ts';
+import type { ReadingName } from '../../source/domain/base/freshness.ts';
 import type { ClockOffset } from '../../source/domain/tabs/overview.ts';
 import { createAgedScenario, createFleetWithFaults } from '../../source/simulator/clusters.ts';
 import { createHomelabScenario, type Scenario } from '../../source/simulator/scenario.ts';

@@ -1,9 +1,9 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { getCurrentApps } from '../../source/domain/apps/summary.ts';
-import type { Failure } from '../../source/domain/failure.ts';
-import { getKubernetesName } from '../../source/domain/kubernetes-nodes.ts';
-import { getLoadError, loadingState } from '../../source/domain/loaded.ts';
-import type { NodeRecord } from '../../source/domain/node.ts';
+import type { Failure } from '../../source/domain/base/failure.ts';
+import { getLoadError, loadingState } from '../../source/domain/base/loaded.ts';
+import { getKubernetesName } from '../../source/domain/cluster/inventory/kubernetes-nodes.ts';
+import type { NodeRecord } from '../../source/domain/cluster/nodes/node.ts';
 import { AppWatch, type AppWatchOptions } from '../../source/state/apps/app-watch.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
 import { createClusterStore } from '../../source/state/store.ts';

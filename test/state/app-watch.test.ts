@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { getCurrentApps } from '../../source/domain/apps/summary.ts';
-import { getKubernetesName } from '../../source/domain/kubernetes-nodes.ts';
+import { getKubernetesName } from '../../source/domain/cluster/inventory/kubernetes-nodes.ts';
 import { AppWatch } from '../../source/state/apps/app-watch.ts';
 import { createClusterStore } from '../../source/state/store.ts';
 import { AppError } from '../../source/text/errors.ts';

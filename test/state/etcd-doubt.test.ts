@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { describeEtcd } from '../../source/domain/etcd-text.ts';
+import { describeEtcd } from '../../source/domain/cluster/etcd/etcd-text.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
 import { selectTalosChecks } from '../../source/state/health/select-checks.ts';
 import { selectEtcd, selectEtcdDoubt } from '../../source/state/selectors.ts';

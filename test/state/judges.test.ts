@@ -1,22 +1,22 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createStore } from 'zustand/vanilla';
-import type { DiagnosedNode } from '../../source/domain/doctor/diagnosed-node.ts';
-import type { DoctorFinding } from '../../source/domain/doctor/finding.ts';
+import type { ReadingValues } from '../../source/domain/base/freshness.ts';
+import { getLastList, getLastValue, withError } from '../../source/domain/base/loaded.ts';
+import type { InsecureProbeResult } from '../../source/domain/cluster/nodes/machine.ts';
+import { getBootMarker, type NodeRecord, nodeName } from '../../source/domain/cluster/nodes/node.ts';
 import {
   type FindingName,
   findingNames,
   findingRulesByName,
   getImpliedHealth,
-} from '../../source/domain/finding-kinds.ts';
-import type { ReadingValues } from '../../source/domain/freshness.ts';
-import { getHealthSeverity } from '../../source/domain/health.ts';
-import { getLastList, getLastValue, withError } from '../../source/domain/loaded.ts';
-import type { InsecureProbeResult } from '../../source/domain/machine.ts';
+} from '../../source/domain/cluster/status/finding-kinds.ts';
+import { getHealthSeverity } from '../../source/domain/cluster/status/health.ts';
+import type { DiagnosedNode } from '../../source/domain/doctor/diagnosed-node.ts';
+import type { DoctorFinding } from '../../source/domain/doctor/finding.ts';
 import { toDiskMeter } from '../../source/domain/meters/gauges.ts';
 import { emptyMeters } from '../../source/domain/meters/meters.ts';
 import { withGauges } from '../../source/domain/meters/record.ts';
-import { getBootMarker, type NodeRecord, nodeName } from '../../source/domain/node.ts';
 import { buildPowerPlan } from '../../source/domain/power/make-power-plan.ts';
 import type { Finding } from '../../source/domain/preflight/survey.ts';
 import { listDisturbances, observeCluster } from '../../source/domain/run/disturbances.ts';

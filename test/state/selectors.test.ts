@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { loadingState } from '../../source/domain/loaded.ts';
+import { loadingState } from '../../source/domain/base/loaded.ts';
 import {
   selectClusterDataAge,
   selectEtcd,

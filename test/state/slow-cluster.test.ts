@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { describeTooFewRead } from '../../source/domain/etcd.ts';
+import { describeTooFewRead } from '../../source/domain/cluster/etcd/etcd.ts';
+import { isUnresponsive } from '../../source/domain/cluster/nodes/node.ts';
 import { getServerWarning } from '../../source/domain/kubeconfig/messages.ts';
-import { isUnresponsive } from '../../source/domain/node.ts';
 import { createHomelabScenario } from '../../source/simulator/practice.ts';
 import { selectClusterVerdict } from '../../source/state/findings.ts';
 import { selectEtcd, selectMemberLists, selectNodes } from '../../source/state/selectors.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type CpuSample, type MemoryUsage, type NodeRecord, nodeName } from '../../source/domain/node.ts';
+import { type CpuSample, type MemoryUsage, type NodeRecord, nodeName } from '../../source/domain/cluster/nodes/node.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
 import { applyReading } from '../../source/state/updates.ts';
 import { clusterOf } from '../helpers/cluster.ts';

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { loadingState } from '../../source/domain/loaded.ts';
-import { isNonNodeEndpoint } from '../../source/domain/own-endpoint.ts';
+import { loadingState } from '../../source/domain/base/loaded.ts';
+import { isNonNodeEndpoint } from '../../source/domain/cluster/inventory/own-endpoint.ts';
 import { createEndpointSelector } from '../../source/state/feed/endpoints.ts';
 import { startCoarseClock } from '../../source/state/feed/polls.ts';
 import { pollTransitioningNodes } from '../../source/state/feed/probes.ts';

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { factNames } from '../../source/domain/node.ts';
+import { factNames } from '../../source/domain/cluster/nodes/node.ts';
 import { createTalosClient } from '../../source/talosctl/client.ts';
 import type { RequestOptions } from '../../source/talosctl/reading.ts';
 import { AppError } from '../../source/text/errors.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { parseGoDuration } from '../../source/domain/duration.ts';
+import { parseGoDuration } from '../../source/domain/base/duration.ts';
 import { createLineSplitter } from '../../source/talosctl/line-splitter.ts';
 
 describe('the line splitter', () => {

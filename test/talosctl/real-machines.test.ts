@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { assessNode } from '../../source/domain/health.ts';
-import type { FactName } from '../../source/domain/node.ts';
+import type { FactName } from '../../source/domain/cluster/nodes/node.ts';
+import { assessNode } from '../../source/domain/cluster/status/health.ts';
 import { createTalosClient } from '../../source/talosctl/client.ts';
 import { createEventLineParser } from '../../source/talosctl/parse/events.ts';
 import { createHealthProgressParser } from '../../source/talosctl/parse/health.ts';

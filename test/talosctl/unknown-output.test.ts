@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { ReadingName } from '../../source/domain/freshness.ts';
+import type { ReadingName } from '../../source/domain/base/freshness.ts';
 import { createTalosClient, type TalosClient } from '../../source/talosctl/client.ts';
 import { initialWatchParserState, parseWatchChunk } from '../../source/talosctl/parse/any-resource.ts';
 import { initialEventsParserState, parseEventsChunk } from '../../source/talosctl/parse/events.ts';

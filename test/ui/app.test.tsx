@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { loadingState } from '../../source/domain/loaded.ts';
-import { createNodeRecord, initialContact } from '../../source/domain/node.ts';
+import { loadingState } from '../../source/domain/base/loaded.ts';
+import { createNodeRecord, initialContact } from '../../source/domain/cluster/nodes/node.ts';
 import { displayWidth } from '../../source/text/width.ts';
 import { renderApp } from '../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { formatTimeSince } from '../../source/domain/age.ts';
-import { getLastValue } from '../../source/domain/loaded.ts';
+import { formatTimeSince } from '../../source/domain/base/age.ts';
+import { getLastValue } from '../../source/domain/base/loaded.ts';
 import { pickClusterNotice } from '../../source/ui/components/notice.tsx';
 import { serviceStateLine } from '../../source/ui/core/services.ts';
 import { headerTexts } from '../../source/ui/format/header.ts';

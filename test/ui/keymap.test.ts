@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { formatKey } from '../../source/domain/custom-keys.ts';
+import { formatKey } from '../../source/domain/base/custom-keys.ts';
 import { displayWidth } from '../../source/text/width.ts';
 import { deployPageNames, tabPages } from '../../source/ui/core/page-names.ts';
 import type { KeyboardFocus } from '../../source/ui/core/view-state.ts';

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
+import type { TalosService } from '../../source/domain/cluster/nodes/node.ts';
 import { createServiceLogSource } from '../../source/domain/logs/source.ts';
-import type { TalosService } from '../../source/domain/node.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
 import type { MouseEvent } from '../../source/terminal/mouse.ts';
 import { createMouseHandler } from '../../source/ui/keys/handle-mouse.ts';

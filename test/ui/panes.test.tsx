@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { getLastValue, loadingState } from '../../source/domain/loaded.ts';
+import { getLastValue, loadingState } from '../../source/domain/base/loaded.ts';
+import type { TalosService } from '../../source/domain/cluster/nodes/node.ts';
 import { createServiceLogSource } from '../../source/domain/logs/source.ts';
-import type { TalosService } from '../../source/domain/node.ts';
 import { applyAddressChange } from '../../source/state/updates.ts';
 import { displayWidth } from '../../source/text/width.ts';
 import type { FaultListItem } from '../../source/ui/core/page-states.ts';

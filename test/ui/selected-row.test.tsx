@@ -1,7 +1,7 @@
 import chalk from 'chalk';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import type { TalosService } from '../../source/domain/cluster/nodes/node.ts';
 import { createServiceLogSource } from '../../source/domain/logs/source.ts';
-import type { TalosService } from '../../source/domain/node.ts';
 import { displayWidth } from '../../source/text/width.ts';
 import { renderApp } from '../helpers/app.tsx';
 import { clusterOf } from '../helpers/cluster.ts';

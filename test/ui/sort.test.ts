@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { NodeRecord } from '../../source/domain/node.ts';
+import type { NodeRecord } from '../../source/domain/cluster/nodes/node.ts';
 import {
   cycleSortColumn,
   describeSort,

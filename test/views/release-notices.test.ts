@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { buildNodesJsonOutput, buildNodesTableOutput } from '../../source/commands/nodes/run.ts';
 import { buildReportText } from '../../source/commands/views/run.ts';
-import { builtInReleases } from '../../source/domain/releases.ts';
+import { builtInReleases } from '../../source/domain/talos/releases.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
 import { fitHeaderParts, practiceHeaderPart, selectHeader } from '../../source/ui/format/header.ts';
 import { doctorReport, doctorView } from '../../source/views/doctor.ts';

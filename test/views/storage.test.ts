@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { withResult } from '../../source/domain/freshness.ts';
-import { loadingState } from '../../source/domain/loaded.ts';
+import { withResult } from '../../source/domain/base/freshness.ts';
+import { loadingState } from '../../source/domain/base/loaded.ts';
 import { emptyStorageState } from '../../source/domain/storage/systems/system.ts';
 import type { DataDamage, StorageReading } from '../../source/domain/storage/types.ts';
 import { describeStorage, listStorageDetails } from '../../source/views/storage.ts';

@@ -1,6 +1,6 @@
 import type { ActionRequest } from '../../domain/actions/types.ts';
-import { talosTuiLine } from '../../domain/command-line.ts';
-import { getLastValue } from '../../domain/loaded.ts';
+import { talosTuiLine } from '../../domain/base/command-line.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
 import { openActions } from '../../program/actions/actions.ts';
 import { getActionPhase, waitForActionPhase } from '../../program/actions/wait-for-phase.ts';
 import { formatPlannedCommand } from '../../program/command-lines.ts';

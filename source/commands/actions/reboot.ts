@@ -1,5 +1,5 @@
-import { talosTuiLine } from '../../domain/command-line.ts';
-import { getLastValue } from '../../domain/loaded.ts';
+import { talosTuiLine } from '../../domain/base/command-line.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
 import type { PowerRequest } from '../../domain/power/types.ts';
 import { assessLease, describeLeaseHolder, isAwaitingLease, leaseDurationMs } from '../../domain/run/lease.ts';
 import { isInFinalCheck } from '../../domain/run/transitions.ts';

@@ -1,6 +1,6 @@
-import { type NodeRecord, nodeName } from '../../domain/node.ts';
+import { type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
 import type { NodeLabel } from '../../domain/preflight/answers.ts';
-import { findPermissionBlocker, type GuardedCommand } from '../../domain/roles.ts';
+import { findPermissionBlocker, type GuardedCommand } from '../../domain/talos/roles.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { startEngine, waitForAllNodesRead } from '../../program/engine.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';

@@ -1,6 +1,6 @@
 import type { ConfigChangeStatus } from '../../domain/apply/change.ts';
-import { pluralize } from '../../domain/count-text.ts';
-import { getKubernetesVersion, getTalosVersion } from '../../domain/node-facts.ts';
+import { pluralize } from '../../domain/base/count-text.ts';
+import { getKubernetesVersion, getTalosVersion } from '../../domain/cluster/nodes/node-facts.ts';
 import type { PowerCheck, PowerPlan, PowerRequest } from '../../domain/power/types.ts';
 import { isWarning } from '../../domain/preflight/finding.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';

@@ -1,4 +1,4 @@
-import { getLastValue } from '../../domain/loaded.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
 import { kubernetesOverviewLines } from '../../domain/upgrade-k8s/outlook.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { findUnconfirmedPatches } from '../../program/drift/drift.ts';

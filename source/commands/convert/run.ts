@@ -1,5 +1,6 @@
 import path from 'node:path';
-import { talosTuiLine } from '../../domain/command-line.ts';
+import { talosTuiLine } from '../../domain/base/command-line.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
 import {
   type ConversionReport,
   hasAnythingToConvert,
@@ -7,7 +8,6 @@ import {
   listChangedFiles,
 } from '../../domain/convert/conversion.ts';
 import { backupNoticeLines, conversionPreviewLines, conversionWarningLines } from '../../domain/convert/lines.ts';
-import { keyLabel } from '../../domain/custom-keys.ts';
 import { isGuessedAssignment } from '../../domain/drift/assignment.ts';
 import { type ClusterSetup, resolveClusterSetup } from '../../program/cluster-setup.ts';
 import { type PreparedConversion, prepareConversion } from '../../program/convert/convert.ts';

@@ -1,4 +1,6 @@
-import { talosTuiLine } from '../../domain/command-line.ts';
+import { talosTuiLine } from '../../domain/base/command-line.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
+import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { formatRedactedSchematic } from '../../domain/extensions/edit-schematic.ts';
 import {
   formatExtraUpgradeNotice,
@@ -9,10 +11,8 @@ import {
   toUpgradeChoices,
   uploadFailedMessage,
 } from '../../domain/extensions/proposal.ts';
-import { getLastValue } from '../../domain/loaded.ts';
-import type { NodeRecord } from '../../domain/node.ts';
 import type { UpgradeChoices } from '../../domain/preflight/plan.ts';
-import type { SchematicEdit } from '../../domain/schematic-change.ts';
+import type { SchematicEdit } from '../../domain/talos/schematic-change.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { type Engine, waitForAllNodesRead } from '../../program/engine.ts';
 import { getImageFactory, resolveSchematicEditInput } from '../../program/extensions/extensions.ts';

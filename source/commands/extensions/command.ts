@@ -1,5 +1,5 @@
 import type { UpgradeRebootMode } from '../../domain/preflight/plan.ts';
-import type { SchematicEdit } from '../../domain/schematic-change.ts';
+import type { SchematicEdit } from '../../domain/talos/schematic-change.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { defineCommand, type OptionValues, type SharedValues } from '../command.ts';
 import { parseRebootModeOption, rebootModeOption } from '../upgrade/reboot-mode.ts';

@@ -1,5 +1,5 @@
-import type { NodeRecord } from '../../domain/node.ts';
-import { normalizeExtension } from '../../domain/schematic-change.ts';
+import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
+import { normalizeExtension } from '../../domain/talos/schematic-change.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { getImageFactory } from '../../program/extensions/extensions.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';

@@ -1,5 +1,5 @@
-import { talosTuiLine } from '../../domain/command-line.ts';
-import type { Failure } from '../../domain/failure.ts';
+import { talosTuiLine } from '../../domain/base/command-line.ts';
+import type { Failure } from '../../domain/base/failure.ts';
 import {
   getWorstState,
   type HealthCheck,

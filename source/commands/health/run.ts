@@ -1,7 +1,7 @@
+import { getLastValue } from '../../domain/base/loaded.ts';
 import { checkStorageHealth } from '../../domain/health/storage-checks.ts';
 import { evaluateHealthSteps } from '../../domain/health/talosctl-steps.ts';
 import type { HealthCheck } from '../../domain/health/types.ts';
-import { getLastValue } from '../../domain/loaded.ts';
 import type { Engine } from '../../program/engine.ts';
 import { openHealthCheck } from '../../program/health/health.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';

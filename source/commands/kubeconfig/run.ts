@@ -1,5 +1,5 @@
 import { expandPath, getHostEnv } from '../../config/paths.ts';
-import { talosTuiLine } from '../../domain/command-line.ts';
+import { talosTuiLine } from '../../domain/base/command-line.ts';
 import {
   describeCertExpiry,
   describeKubeconfigPlan,
@@ -9,7 +9,7 @@ import {
 } from '../../domain/kubeconfig/messages.ts';
 import { isKubeconfigUpToDate, validateContextName } from '../../domain/kubeconfig/plan-kubeconfig.ts';
 import type { AdminKubeconfigInfo, KubeconfigPlan } from '../../domain/kubeconfig/types.ts';
-import { findPermissionBlocker } from '../../domain/roles.ts';
+import { findPermissionBlocker } from '../../domain/talos/roles.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { type Engine, startEngine } from '../../program/engine.ts';
 import { findUserKubeconfig, openKubeconfigExporter } from '../../program/kubeconfig/kubeconfig.ts';

@@ -1,7 +1,7 @@
 import type { Settings } from '../../config/settings.ts';
-import { explainEndpointFailure, type Route } from '../../domain/endpoint-failure.ts';
+import { explainEndpointFailure, type Route } from '../../domain/cluster/inventory/endpoint-failure.ts';
+import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import type { ContainerHistory } from '../../domain/logs/exited.ts';
-import type { NodeRecord } from '../../domain/node.ts';
 import { openTalosClient } from '../../program/client.ts';
 import { readKubernetesContainers } from '../../program/machine-names.ts';
 import type { Transport } from '../../program/transport.ts';

@@ -1,12 +1,12 @@
 import { isIP } from 'node:net';
 import type { Settings } from '../../config/settings.ts';
-import { toCanonicalHost } from '../../domain/address.ts';
-import { mergeInventory } from '../../domain/inventory.ts';
-import type { DiscoveryMember } from '../../domain/kubernetes-nodes.ts';
+import { toCanonicalHost } from '../../domain/base/address.ts';
+import { mergeInventory } from '../../domain/cluster/inventory/inventory.ts';
+import type { DiscoveryMember } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
+import { withSharedNames } from '../../domain/cluster/inventory/shared-hostnames.ts';
+import { type NodeRecord, type NodeRole, nodeName } from '../../domain/cluster/nodes/node.ts';
+import { hasNameOrAddress } from '../../domain/cluster/nodes/node-facts.ts';
 import { logsWithoutService } from '../../domain/logs/source.ts';
-import { type NodeRecord, type NodeRole, nodeName } from '../../domain/node.ts';
-import { hasNameOrAddress } from '../../domain/node-facts.ts';
-import { withSharedNames } from '../../domain/shared-hostnames.ts';
 import { clusterStateFromSettings } from '../../program/engine.ts';
 import { findClosestName, formatNodeList, pickNodeByName } from '../../program/node-names.ts';
 import type { NodeFailure, Reading } from '../../talosctl/reading.ts';

@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
-import { pluralize } from '../../domain/count-text.ts';
+import { pluralize } from '../../domain/base/count-text.ts';
 import { levelNames } from '../../domain/logs/level.ts';
 import { getPatternText } from '../../domain/logs/pattern-line.ts';
 import { createPatternMarks } from '../../domain/logs/pattern-marks.ts';

@@ -1,5 +1,5 @@
 import pLimit from 'p-limit';
-import { toCanonicalHost } from '../../domain/address.ts';
+import { toCanonicalHost } from '../../domain/base/address.ts';
 import { getLogSourceKey, type LogSource } from '../../domain/logs/source.ts';
 import { isNoLogMessage } from '../../state/logs/log-interruptions.ts';
 import { splitResponseByNode } from '../../talosctl/attribute-response.ts';

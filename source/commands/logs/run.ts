@@ -1,5 +1,5 @@
 import type { Settings } from '../../config/settings.ts';
-import { pluralize } from '../../domain/count-text.ts';
+import { pluralize } from '../../domain/base/count-text.ts';
 import { createLogArchive } from '../../domain/logs/archive.ts';
 import { loadRegexEngine } from '../../domain/logs/regex.ts';
 import type { LogRing } from '../../domain/logs/ring.ts';

@@ -1,4 +1,4 @@
-import { joinFirst } from '../../domain/count-text.ts';
+import { joinFirst } from '../../domain/base/count-text.ts';
 import {
   type ContainerHistory,
   classifyExit,

@@ -5,12 +5,12 @@ import {
   getCurrentApps,
   listTroubledApps,
 } from '../../domain/apps/summary.ts';
-import { talosTuiLine } from '../../domain/command-line.ts';
-import { limitLines } from '../../domain/count-text.ts';
-import { getCpuPercentSinceBoot } from '../../domain/cpu.ts';
-import type { Failure } from '../../domain/failure.ts';
+import { talosTuiLine } from '../../domain/base/command-line.ts';
+import { limitLines } from '../../domain/base/count-text.ts';
+import type { Failure } from '../../domain/base/failure.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
+import { getCpuPercentSinceBoot } from '../../domain/cluster/nodes/cpu.ts';
 import { describeUnknownStorage } from '../../domain/health/storage-checks.ts';
-import { getLastValue } from '../../domain/loaded.ts';
 import { clusterStateFromSettings } from '../../program/engine.ts';
 import { markMaintenanceModeOnce } from '../../program/maintenance-mode.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';

@@ -1,4 +1,4 @@
-import { formatDuration } from '../../domain/duration.ts';
+import { formatDuration } from '../../domain/base/duration.ts';
 import type { RecoveryPrompter } from './job.ts';
 
 /** A progress line is printed after this much silence. */

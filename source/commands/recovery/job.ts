@@ -1,6 +1,6 @@
-import type { MessageLine } from '../../domain/lines.ts';
+import type { MessageLine } from '../../domain/base/lines.ts';
 import { guardedCommandByTask } from '../../domain/recovery/guide.ts';
-import { findPermissionBlocker } from '../../domain/roles.ts';
+import { findPermissionBlocker } from '../../domain/talos/roles.ts';
 import { openActions } from '../../program/actions/actions.ts';
 import { startEngine } from '../../program/engine.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';

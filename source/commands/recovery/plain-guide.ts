@@ -1,4 +1,4 @@
-import { formatDuration } from '../../domain/duration.ts';
+import { formatDuration } from '../../domain/base/duration.ts';
 import type { RecoveryNoteKind, RecoveryResult, RecoveryUi } from '../../domain/recovery/guide.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { printWarning } from '../shared/print.ts';

@@ -1,6 +1,6 @@
 import { stillReadyMessage } from '../../domain/actions/dead-machine.ts';
 import type { ActionStep } from '../../domain/actions/types.ts';
-import { type NodeRecord, nodeName } from '../../domain/node.ts';
+import { type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
 import type { NodeLabel } from '../../domain/preflight/answers.ts';
 import {
   emptyReplacementHistory,

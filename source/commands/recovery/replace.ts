@@ -1,5 +1,5 @@
+import { getNodeRole, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { parseTypedAddresses } from '../../domain/deploy/addresses.ts';
-import { getNodeRole, type NodeRecord } from '../../domain/node.ts';
 import { type Engine, startEngine, waitForAllNodesRead } from '../../program/engine.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import { replaceMachine } from '../../program/recovery/replace.ts';

@@ -1,4 +1,4 @@
-import { groupControlPlanes } from '../../domain/etcd-members.ts';
+import { groupControlPlanes } from '../../domain/cluster/etcd/etcd-members.ts';
 import { updateRestoreProgress } from '../../domain/recovery/next-restore.ts';
 import {
   formatRestorePreview,

@@ -1,4 +1,4 @@
-import { talosTuiLine } from '../../domain/command-line.ts';
+import { talosTuiLine } from '../../domain/base/command-line.ts';
 import { getKubeUpgrade } from '../../domain/run/transitions.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { createFolderOpener } from '../../program/drift/drift.ts';

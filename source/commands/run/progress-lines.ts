@@ -1,5 +1,5 @@
-import { joinFirst, pluralize } from '../../domain/count-text.ts';
-import { formatDuration } from '../../domain/duration.ts';
+import { joinFirst, pluralize } from '../../domain/base/count-text.ts';
+import { formatDuration } from '../../domain/base/duration.ts';
 import { describeComparison } from '../../domain/run/comparison.ts';
 import { describeStepCondition } from '../../domain/run/condition-text.ts';
 import { formatEvidence } from '../../domain/run/evidence.ts';

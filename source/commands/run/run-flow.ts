@@ -1,4 +1,4 @@
-import { getLastValue } from '../../domain/loaded.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
 import type { BlockedEviction } from '../../domain/preflight/survey.ts';
 import { hasRunSucceeded } from '../../domain/run/transitions.ts';
 import { waitForState } from '../../state/pause.ts';

@@ -1,4 +1,4 @@
-import { describeLastSeen, describeTypicalDuration, formatDuration } from '../../domain/duration.ts';
+import { describeLastSeen, describeTypicalDuration, formatDuration } from '../../domain/base/duration.ts';
 import type { BlockedEviction } from '../../domain/preflight/survey.ts';
 import { describeDrainDelay, filterSlowEvictions } from '../../domain/run/choice-text.ts';
 import { formatEvidence } from '../../domain/run/evidence.ts';

@@ -1,6 +1,6 @@
 import type { NotifySettings } from '../../config/settings.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
 import { describeHealthChanges, isHealthChange } from '../../domain/changes/health-observations.ts';
-import { getLastValue } from '../../domain/loaded.ts';
 import { reportHealthChanges } from '../../state/changes/report-changes.ts';
 import { remindOfUnansweredQuestions } from '../../state/changes/report-questions.ts';
 import { trackUserChanges, type UserChangeTrackerOptions } from '../../state/changes/user-changes.ts';

@@ -1,6 +1,6 @@
-import { toCanonicalHost } from '../../domain/address.ts';
-import type { NodeRecord } from '../../domain/node.ts';
-import { usualPatienceMs } from '../../domain/node-facts.ts';
+import { toCanonicalHost } from '../../domain/base/address.ts';
+import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
+import { usualPatienceMs } from '../../domain/cluster/nodes/node-facts.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { type Engine, startEngine, waitForAllNodesRead } from '../../program/engine.ts';
 import { resolveMachineNames } from '../../program/machine-names.ts';

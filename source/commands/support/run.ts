@@ -1,10 +1,10 @@
 import { statSync } from 'node:fs';
 import path from 'node:path';
 import { expandPath, getHostEnv } from '../../config/paths.ts';
-import { findPermissionBlocker } from '../../domain/roles.ts';
 import { describeBundle } from '../../domain/support/bundle-summary.ts';
 import { encryptedBundleText, sharingWarningText } from '../../domain/support/bundle-texts.ts';
 import { withUniqueNames } from '../../domain/support/distinct-names.ts';
+import { findPermissionBlocker } from '../../domain/talos/roles.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { startEngine } from '../../program/engine.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';

@@ -1,7 +1,7 @@
-import { formatNameList } from '../../domain/count-text.ts';
-import type { Failure } from '../../domain/failure.ts';
-import { getLastValue, getLoadError, loadingState } from '../../domain/loaded.ts';
-import { type NodeRecord, nodeName } from '../../domain/node.ts';
+import { formatNameList } from '../../domain/base/count-text.ts';
+import type { Failure } from '../../domain/base/failure.ts';
+import { getLastValue, getLoadError, loadingState } from '../../domain/base/loaded.ts';
+import { type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { getPartReading, type TabsState } from '../../state/tabs/tab-store.ts';
 import { formatPlainTable } from '../../text/width.ts';

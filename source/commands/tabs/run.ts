@@ -1,4 +1,4 @@
-import type { NodeRecord } from '../../domain/node.ts';
+import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import type { Engine } from '../../program/engine.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import { openPodReports } from '../../program/tabs/pod-reports.ts';

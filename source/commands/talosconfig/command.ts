@@ -1,4 +1,4 @@
-import { talosRoles } from '../../domain/roles.ts';
+import { talosRoles } from '../../domain/talos/roles.ts';
 import { defineCommand } from '../command.ts';
 import { parseOptionChoice, rejectExtraArguments, usageError } from '../usage.ts';
 

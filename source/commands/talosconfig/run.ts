@@ -1,4 +1,4 @@
-import { quoteForShell } from '../../domain/shell-quote.ts';
+import { quoteForShell } from '../../domain/base/shell-quote.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import { recreateTalosconfig, type TalosconfigRequest } from '../../program/recovery/lost-talosconfig.ts';
 import { selectNodes } from '../../state/selectors.ts';

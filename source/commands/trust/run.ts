@@ -1,7 +1,7 @@
 import { getHostEnv } from '../../config/paths.ts';
 import { trustWorkingDirectory } from '../../config/resolve-config-file.ts';
 import type { SettingsFlags } from '../../config/settings.ts';
-import { quoteForShell } from '../../domain/shell-quote.ts';
+import { quoteForShell } from '../../domain/base/shell-quote.ts';
 import { findFolderCommand } from '../../program/folder-command.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { sanitizeLine, sanitizeText } from '../../text/sanitize.ts';

@@ -1,7 +1,7 @@
 import { forecastInterruptions } from '../../domain/forecast/interruptions.ts';
 import type { ImageChoice, NodePlan, PlannedCommand, UpgradePlan } from '../../domain/preflight/plan.ts';
 import type { Finding } from '../../domain/preflight/survey.ts';
-import type { ReleaseTable } from '../../domain/releases.ts';
+import type { ReleaseTable } from '../../domain/talos/releases.ts';
 import { formatPlannedCommand, getPlannedCommandWords } from '../../program/command-lines.ts';
 import type { TalosctlIdentity } from '../../talosctl/commands.ts';
 import type { CommandOutput } from '../shared/print.ts';

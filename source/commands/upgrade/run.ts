@@ -1,9 +1,9 @@
-import type { UpgradeTarget } from '../../domain/image-reference.ts';
-import { getLastValue } from '../../domain/loaded.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
 import { isTargetSet, type UpgradeChoices } from '../../domain/preflight/plan.ts';
 import type { PlanSurvey } from '../../domain/preflight/survey.ts';
-import { builtInReleases, parseVersionInput, type ReleaseTable } from '../../domain/releases.ts';
 import { describeRunDuration } from '../../domain/run/estimate.ts';
+import type { UpgradeTarget } from '../../domain/talos/image-reference.ts';
+import { builtInReleases, parseVersionInput, type ReleaseTable } from '../../domain/talos/releases.ts';
 import { buildUpgradePlan } from '../../domain/upgrade/make-plan.ts';
 import { chooseDefaultTarget } from '../../domain/upgrade/targets.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';

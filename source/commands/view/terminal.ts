@@ -1,5 +1,5 @@
 import type { ReadStream, WriteStream } from 'node:tty';
-import { spellOutKeySymbols } from '../../domain/custom-keys.ts';
+import { spellOutKeySymbols } from '../../domain/base/custom-keys.ts';
 import { canShowUtf8 } from '../../terminal/charset.ts';
 import { type InkTerminal, openInkTerminal } from '../../terminal/ink-terminal.ts';
 import { openTerminalOutput, type TerminalOutput } from '../../terminal/output.ts';

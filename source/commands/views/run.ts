@@ -1,4 +1,4 @@
-import { pluralize } from '../../domain/count-text.ts';
+import { pluralize } from '../../domain/base/count-text.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
 import { readAppUsages } from '../../program/apps/apps-source.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';

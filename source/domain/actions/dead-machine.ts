@@ -1,7 +1,7 @@
-import { toCanonicalHost } from '../address.ts';
-import type { EtcdMemberView } from '../etcd-members.ts';
-import { getKubernetesName } from '../kubernetes-nodes.ts';
-import { type NodeRecord, nodeName } from '../node.ts';
+import { toCanonicalHost } from '../base/address.ts';
+import type { EtcdMemberView } from '../cluster/etcd/etcd-members.ts';
+import { getKubernetesName } from '../cluster/inventory/kubernetes-nodes.ts';
+import { type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
 
 /*
  * An unresponsive Talos API does not prove that a machine is dead, as a firewall or a hung apid looks the same. The

@@ -1,9 +1,9 @@
-import { formatBytes } from '../bytes.ts';
-import { keyLabel } from '../custom-keys.ts';
-import { formatDuration, minuteMs } from '../duration.ts';
-import { formatLastEvent, hasServiceFailed } from '../health.ts';
-import type { TalosService } from '../node.ts';
-import type { ServiceVerb } from '../service-verbs.ts';
+import { formatBytes } from '../base/bytes.ts';
+import { keyLabel } from '../base/custom-keys.ts';
+import { formatDuration, minuteMs } from '../base/duration.ts';
+import type { TalosService } from '../cluster/nodes/node.ts';
+import { formatLastEvent, hasServiceFailed } from '../cluster/status/health.ts';
+import type { ServiceVerb } from '../talos/service-verbs.ts';
 import { type EvaluationContext, goalFailed, goalPending, goalReached, type StepEvaluation } from './observation.ts';
 import type { ActionRequest, ActionStep, ServiceTarget } from './types.ts';
 

@@ -1,5 +1,5 @@
-import type { EtcdMemberCondition } from '../etcd.ts';
-import type { EtcdAlarm, EtcdStatus, TalosService } from '../node.ts';
+import type { EtcdMemberCondition } from '../cluster/etcd/etcd.ts';
+import type { EtcdAlarm, EtcdStatus, TalosService } from '../cluster/nodes/node.ts';
 
 /** The observed state of a step's target at one moment. Anything that was not reported is null. */
 export interface StepObservation {

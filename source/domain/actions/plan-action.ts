@@ -1,5 +1,5 @@
-import { getNodeIdentity, type TargetMachine } from '../machine.ts';
-import { nodeName } from '../node.ts';
+import { getNodeIdentity, type TargetMachine } from '../cluster/nodes/machine.ts';
+import { nodeName } from '../cluster/nodes/node.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { planForfeitLeadership, planRemoveMember } from './plan-etcd-members.ts';
 import { planDefragment, planDisarmAlarms } from './plan-etcd-space.ts';

@@ -1,12 +1,12 @@
-import { formatTimeSince } from '../age.ts';
-import { minuteMs } from '../duration.ts';
-import { type EtcdMemberCondition, findEtcdMemberId } from '../etcd.ts';
-import { getLastValue } from '../loaded.ts';
-import { failureThreshold, type NodeRecord, nodeName } from '../node.ts';
+import { formatTimeSince } from '../base/age.ts';
+import { minuteMs } from '../base/duration.ts';
+import { getLastValue } from '../base/loaded.ts';
+import { type EtcdMemberCondition, findEtcdMemberId } from '../cluster/etcd/etcd.ts';
+import { computeQuorum } from '../cluster/etcd/quorum.ts';
+import { failureThreshold, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
 import { getKubernetesNodeName } from '../preflight/kubernetes-state.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { describeLostReplicas } from '../preflight/replicas.ts';
-import { computeQuorum } from '../quorum.ts';
 import { stillCheckingMessage } from './dead-machine.ts';
 import {
   buildNodeCommand,

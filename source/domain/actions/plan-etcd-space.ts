@@ -1,10 +1,10 @@
-import { formatBytes } from '../bytes.ts';
-import type { EtcdSummary } from '../etcd.ts';
-import { isClusterWideAlarm } from '../etcd-members.ts';
-import { formatAlarmTarget, unnamedCorruptionRemedy } from '../etcd-text.ts';
-import { getLastValue } from '../loaded.ts';
-import { type EtcdAlarm, type EtcdStatus, type NodeRecord, nodeName } from '../node.ts';
-import { findLeaderAddress, findNodeMemberId } from '../node-facts.ts';
+import { formatBytes } from '../base/bytes.ts';
+import { getLastValue } from '../base/loaded.ts';
+import type { EtcdSummary } from '../cluster/etcd/etcd.ts';
+import { isClusterWideAlarm } from '../cluster/etcd/etcd-members.ts';
+import { formatAlarmTarget, unnamedCorruptionRemedy } from '../cluster/etcd/etcd-text.ts';
+import { type EtcdAlarm, type EtcdStatus, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
+import { findLeaderAddress, findNodeMemberId } from '../cluster/nodes/node-facts.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import {
   buildNodeCommand,

@@ -1,14 +1,14 @@
-import { talosctlLine } from '../command-line.ts';
-import type { EtcdMemberCondition } from '../etcd.ts';
-import { describeUnknownEtcd, noMemberListMessage } from '../etcd-text.ts';
-import { getLastValue } from '../loaded.ts';
-import { type EtcdStatus, failureThreshold, getNodeRole, type NodeRecord, nodeName } from '../node.ts';
-import { findNodeMemberId } from '../node-facts.ts';
+import { talosctlLine } from '../base/command-line.ts';
+import { getLastValue } from '../base/loaded.ts';
+import type { EtcdMemberCondition } from '../cluster/etcd/etcd.ts';
+import { describeUnknownEtcd, noMemberListMessage } from '../cluster/etcd/etcd-text.ts';
+import { computeQuorum } from '../cluster/etcd/quorum.ts';
+import { type EtcdStatus, failureThreshold, getNodeRole, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
+import { findNodeMemberId } from '../cluster/nodes/node-facts.ts';
 import { chooseEndpointForNode } from '../preflight/endpoint.ts';
 import type { PlanInput, PlannedCommand } from '../preflight/plan.ts';
 import { chooseTalosctl } from '../preflight/planned-commands.ts';
-import { computeQuorum } from '../quorum.ts';
-import { findPermissionBlocker, type GuardedCommand } from '../roles.ts';
+import { findPermissionBlocker, type GuardedCommand } from '../talos/roles.ts';
 import type { ActionStep } from './types.ts';
 
 export function createActionStep(step: Pick<ActionStep, 'key' | 'name' | 'word'> & Partial<ActionStep>): ActionStep {

@@ -1,9 +1,9 @@
-import { toCanonicalHost } from '../address.ts';
-import { kubectlLine } from '../command-line.ts';
-import { pluralize } from '../count-text.ts';
+import { toCanonicalHost } from '../base/address.ts';
+import { kubectlLine } from '../base/command-line.ts';
+import { pluralize } from '../base/count-text.ts';
+import { getLastValue } from '../base/loaded.ts';
+import { failureThreshold, getHostname, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
 import { hasPodsToReplace } from '../drain/moves.ts';
-import { getLastValue } from '../loaded.ts';
-import { failureThreshold, getHostname, type NodeRecord, nodeName } from '../node.ts';
 import { requestForecast } from '../preflight/availability.ts';
 import { checkSlowPods, listRefusedEvictions } from '../preflight/evictions.ts';
 import { checkUnmovablePods, getKubernetesNodeName } from '../preflight/kubernetes-state.ts';

@@ -1,4 +1,4 @@
-import { buildEtcdRestoreArgs, buildEtcdWipeArgs } from '../etcd.ts';
+import { buildEtcdRestoreArgs, buildEtcdWipeArgs } from '../cluster/etcd/etcd.ts';
 import {
   getCorruptionScope,
   groupControlPlanes,
@@ -6,8 +6,8 @@ import {
   isEtcdAlive,
   isEtcdEmpty,
   isHealthyWithoutStatus,
-} from '../etcd-members.ts';
-import { isContainerNode, joinNodeNames, nodeName } from '../node.ts';
+} from '../cluster/etcd/etcd-members.ts';
+import { isContainerNode, joinNodeNames, nodeName } from '../cluster/nodes/node.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import {
   buildNodeCommand,

@@ -1,8 +1,8 @@
-import { hasServiceFailed } from '../health.ts';
-import { getLastList, getLastValue } from '../loaded.ts';
-import { getNodeRole, type NodeRecord, nodeName, type TalosService } from '../node.ts';
+import { getLastList, getLastValue } from '../base/loaded.ts';
+import { getNodeRole, type NodeRecord, nodeName, type TalosService } from '../cluster/nodes/node.ts';
+import { hasServiceFailed } from '../cluster/status/health.ts';
 import type { PlanInput } from '../preflight/plan.ts';
-import { explainUnsupportedVerb, type ServiceVerb } from '../service-verbs.ts';
+import { explainUnsupportedVerb, type ServiceVerb } from '../talos/service-verbs.ts';
 import {
   buildNodeCommand,
   createActionStep,

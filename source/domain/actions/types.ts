@@ -1,8 +1,8 @@
-import type { FailureKind } from '../failure.ts';
+import type { FailureKind } from '../base/failure.ts';
+import type { TargetMachine } from '../cluster/nodes/machine.ts';
 import type { ForecastRequest } from '../forecast/interruptions.ts';
-import type { TargetMachine } from '../machine.ts';
 import type { PlannedCommand } from '../preflight/plan.ts';
-import type { ServiceVerb } from '../service-verbs.ts';
+import type { ServiceVerb } from '../talos/service-verbs.ts';
 
 export interface ServiceTarget {
   readonly address: string;

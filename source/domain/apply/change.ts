@@ -1,5 +1,5 @@
 import type { ConfigDifference } from '../drift/difference.ts';
-import type { UpgradeTarget } from '../image-reference.ts';
+import type { UpgradeTarget } from '../talos/image-reference.ts';
 
 // - The modes are `try`, `staged` and `no-reboot`. `--mode=auto` is never used, because up to Talos 1.13 it may
 //   reboot without a drain. Talos 1.14 accepts some values that only take effect after a reboot; a table for each

@@ -1,5 +1,5 @@
-import { hashText } from '../hash.ts';
-import { isPlainObject, type PlainObject } from '../plain-object.ts';
+import { hashText } from '../base/hash.ts';
+import { isPlainObject, type PlainObject } from '../base/plain-object.ts';
 import type { KnownConfigField } from '../tabs/known-fields.ts';
 import { isVirtualLink } from '../tabs/network.ts';
 import { hiddenSecretText, redactField } from '../tabs/secrets.ts';

@@ -1,6 +1,6 @@
+import type { NodeRole } from '../cluster/nodes/node.ts';
 import type { ConfigDifference } from '../drift/difference.ts';
 import { listChangedFields, parseTalosMinor } from '../drift/meaning.ts';
-import type { NodeRole } from '../node.ts';
 import type { NodeConfigChange } from './change.ts';
 
 const networkResourceTypes = 'linkstatuses nodeaddresses routestatuses';

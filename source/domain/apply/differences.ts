@@ -1,11 +1,11 @@
-import { talosTuiLine } from '../command-line.ts';
-import { formatNameList } from '../count-text.ts';
-import { keyLabel } from '../custom-keys.ts';
+import { talosTuiLine } from '../base/command-line.ts';
+import { formatNameList } from '../base/count-text.ts';
+import { keyLabel } from '../base/custom-keys.ts';
 import { getDocumentValue } from '../drift/configuration-facts.ts';
 import { type ConfigDifference, type ConfigDocument, formatConfigLocation } from '../drift/difference.ts';
 import { extractVersion, findOlderSide, getEffectTiming } from '../drift/meaning.ts';
-import { formatImage, parseImage, type UpgradeTarget } from '../image-reference.ts';
-import { isFullVersion } from '../minor-versions.ts';
+import { formatImage, parseImage, type UpgradeTarget } from '../talos/image-reference.ts';
+import { isFullVersion } from '../talos/minor-versions.ts';
 import type { ApplyMethod } from './change.ts';
 
 /** A new value in a document. It may contain a secret, so use it only in the text that is sent to the node. */

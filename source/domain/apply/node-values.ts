@@ -1,9 +1,9 @@
+import { isPlainObject, type PlainObject } from '../base/plain-object.ts';
 import { getDocumentValue } from '../drift/configuration-facts.ts';
 import type { ConfigDeletion, ConfigDocument, ConfigDocuments } from '../drift/difference.ts';
 import type { DocumentPath } from '../drift/left-to-node.ts';
 import { getListEntryName, isReplacedWhole, pairListEntries } from '../drift/merge-patches.ts';
 import { isSameTalosValue, type PublicKeyGetter } from '../drift/placeholder-values.ts';
-import { isPlainObject, type PlainObject } from '../plain-object.ts';
 
 /** These lists have no order, and their entries are independent of each other. */
 const unorderedListFields: readonly unknown[] = ['certSANs', 'acceptedCAs', 'extraManifests', 'manifests'];

@@ -1,5 +1,5 @@
-import { formatNameList } from '../count-text.ts';
-import { minuteMs } from '../duration.ts';
+import { formatNameList } from '../base/count-text.ts';
+import { minuteMs } from '../base/duration.ts';
 import { listStillServingPods } from './services.ts';
 import type { Application, AppOwner, AppPeriod, AppPod, AppService, PodCrash, RecordedFailure } from './types.ts';
 

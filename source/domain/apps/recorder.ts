@@ -1,4 +1,4 @@
-import { minuteMs } from '../duration.ts';
+import { minuteMs } from '../base/duration.ts';
 import { assessApp, noteFailure } from './assess.ts';
 import { ServiceRecorder } from './services.ts';
 import type {

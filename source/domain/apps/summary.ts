@@ -1,6 +1,6 @@
-import { pluralize } from '../count-text.ts';
-import { formatWholeUnit, minuteMs } from '../duration.ts';
-import type { Loaded } from '../loaded.ts';
+import { pluralize } from '../base/count-text.ts';
+import { formatWholeUnit, minuteMs } from '../base/duration.ts';
+import type { Loaded } from '../base/loaded.ts';
 import { type Application, type AppRecord, appStates } from './types.ts';
 
 /** "NAMESPACE/NAME" */

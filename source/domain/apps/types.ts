@@ -1,4 +1,4 @@
-import type { HttpProbe } from '../pod-request.ts';
+import type { HttpProbe } from '../kubernetes/pod-request.ts';
 import type { PodReport, PodWarning } from '../tabs/pods.ts';
 
 /** Times in the record are by this computer's clock, in ms since the epoch. */

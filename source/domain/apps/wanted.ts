@@ -1,4 +1,4 @@
-import { minuteMs } from '../duration.ts';
+import { minuteMs } from '../base/duration.ts';
 import type { AppOwner, AppPod, CustomOwner } from './types.ts';
 
 /** What is remembered of a workload whose owner is not watched, because its pods alone would forget it. */

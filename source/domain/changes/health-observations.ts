@@ -1,11 +1,11 @@
 import { appTroubleLabels, getAppName } from '../apps/summary.ts';
 import type { Application } from '../apps/types.ts';
-import { formatNameList, joinFirst, limitLines } from '../count-text.ts';
-import type { EtcdSummary } from '../etcd.ts';
+import { formatNameList, joinFirst, limitLines } from '../base/count-text.ts';
+import { getLastValue, isNotAllowed, type Loaded } from '../base/loaded.ts';
+import type { EtcdSummary } from '../cluster/etcd/etcd.ts';
+import { failureThreshold, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
+import { assessNodeInDetail, getHealthSeverity, type Health, type HealthAssessment } from '../cluster/status/health.ts';
 import { assessEtcdInDetail } from '../health/cluster.ts';
-import { assessNodeInDetail, getHealthSeverity, type Health, type HealthAssessment } from '../health.ts';
-import { getLastValue, isNotAllowed, type Loaded } from '../loaded.ts';
-import { failureThreshold, type NodeRecord, nodeName } from '../node.ts';
 import type { KeyedObservation } from './track-changes.ts';
 
 export interface HealthObservation extends KeyedObservation {

@@ -1,5 +1,5 @@
-import { formatNameList, pluralize } from '../count-text.ts';
-import { compareVersions } from '../versions.ts';
+import { formatNameList, pluralize } from '../base/count-text.ts';
+import { compareVersions } from '../talos/versions.ts';
 import type { ContextCheck } from './types.ts';
 
 /** The data that a quick health check has read from a cluster. */

@@ -1,4 +1,4 @@
-import type { Health } from '../health.ts';
+import type { Health } from '../cluster/status/health.ts';
 
 /** The result of a quick health check of another cluster. */
 export type ContextCheck =

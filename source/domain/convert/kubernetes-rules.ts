@@ -1,4 +1,4 @@
-import { isPlainObject } from '../plain-object.ts';
+import { isPlainObject } from '../base/plain-object.ts';
 import { convertCniManifests } from './manifest-rules.ts';
 import { formatFieldPath, type OldFormReader, type OldFormSection } from './old-form.ts';
 import {

@@ -1,4 +1,4 @@
-import { formatNameList, pluralize } from '../count-text.ts';
+import { formatNameList, pluralize } from '../base/count-text.ts';
 import type { ConversionPreviewLine } from '../drift/drift-state.ts';
 import { findUnsupportedKinds } from '../preflight/documents.ts';
 import {

@@ -1,5 +1,5 @@
-import { isPlainObject } from '../plain-object.ts';
-import { firstMinorWith } from '../talos-features.ts';
+import { isPlainObject } from '../base/plain-object.ts';
+import { firstMinorWith } from '../talos/talos-features.ts';
 import { installSubsystem } from './install-rules.ts';
 import {
   type DocumentContent,

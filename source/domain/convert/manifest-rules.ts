@@ -1,4 +1,4 @@
-import { isPlainObject } from '../plain-object.ts';
+import { isPlainObject } from '../base/plain-object.ts';
 import { formatFieldPath, type OldFormReader } from './old-form.ts';
 import {
   buildDocument,

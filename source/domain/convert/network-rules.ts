@@ -1,4 +1,4 @@
-import { firstMinorWith } from '../talos-features.ts';
+import { firstMinorWith } from '../talos/talos-features.ts';
 import { interfacesSubsystem } from './interface-rules.ts';
 import { formatFieldPath } from './old-form.ts';
 import {

@@ -1,4 +1,4 @@
-import { isPlainObject, type PlainObject } from '../plain-object.ts';
+import { isPlainObject, type PlainObject } from '../base/plain-object.ts';
 
 /** The location of a value in the main (v1alpha1) document. */
 export type FieldPath = readonly (string | number)[];

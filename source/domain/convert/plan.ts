@@ -1,6 +1,6 @@
-import { getMinorVersion, isAtLeastMinor } from '../minor-versions.ts';
-import type { NodeRole } from '../node.ts';
+import type { NodeRole } from '../cluster/nodes/node.ts';
 import { findUnsupportedKinds } from '../preflight/documents.ts';
+import { getMinorVersion, isAtLeastMinor } from '../talos/minor-versions.ts';
 import { type ConversionAttempt, type ConvertibleFile, tryConvertFile } from './convert-file.ts';
 import { type DocumentContent, MovedValue } from './old-form.ts';
 import { conflictingPathsByKind, requiredFieldsByKind, requiredKindsByKind } from './rules.ts';

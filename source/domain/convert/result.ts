@@ -1,3 +1,4 @@
+import { isPlainObject, type PlainObject } from '../base/plain-object.ts';
 import { compareConfigurations } from '../drift/compare.ts';
 import {
   type ConfigDifference,
@@ -7,7 +8,6 @@ import {
 } from '../drift/difference.ts';
 import { withPatchLayers } from '../drift/merge-patches.ts';
 import type { PublicKeyGetter } from '../drift/placeholder-values.ts';
-import { isPlainObject, type PlainObject } from '../plain-object.ts';
 import { type DocumentContent, getValueAtPath, MovedValue, parseFieldPath } from './old-form.ts';
 import { type FileConversionPlan, type MachineToConvert, type MovedSubsystem, planConversion } from './plan.ts';
 import { conflictingPathsByKind, convertibleSubsystems } from './rules.ts';

@@ -1,5 +1,5 @@
-import type { NodeRole } from '../node.ts';
-import { isPlainObject } from '../plain-object.ts';
+import { isPlainObject } from '../base/plain-object.ts';
+import type { NodeRole } from '../cluster/nodes/node.ts';
 import {
   type DocumentContent,
   formatFieldPath,

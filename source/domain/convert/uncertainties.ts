@@ -1,4 +1,4 @@
-import { isPlainObject } from '../plain-object.ts';
+import { isPlainObject } from '../base/plain-object.ts';
 import type { ConversionAttempt } from './convert-file.ts';
 import { conflictingPathsByKind, convertibleSubsystems } from './rules.ts';
 

@@ -1,4 +1,4 @@
-import { isIpAddress } from '../address.ts';
+import { isIpAddress } from '../base/address.ts';
 
 /** A range is meant for a few consecutive machines, not for scanning a network. */
 const maxTypedAddresses = 64;

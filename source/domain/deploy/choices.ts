@@ -1,7 +1,7 @@
-import { getMinorVersion } from '../minor-versions.ts';
-import type { NodeRole } from '../node.ts';
-import { findLatestStablePatch, findRelease, isWithdrawn, type ReleaseTable } from '../releases.ts';
-import { compareVersions } from '../versions.ts';
+import type { NodeRole } from '../cluster/nodes/node.ts';
+import { getMinorVersion } from '../talos/minor-versions.ts';
+import { findLatestStablePatch, findRelease, isWithdrawn, type ReleaseTable } from '../talos/releases.ts';
+import { compareVersions } from '../talos/versions.ts';
 import { getDefaultExtensions } from './extensions.ts';
 import {
   type BareMachine,

@@ -1,6 +1,6 @@
-import type { LinkAddress } from '../address.ts';
-import { formatBytes } from '../bytes.ts';
-import type { DiskView } from '../disks.ts';
+import type { LinkAddress } from '../base/address.ts';
+import { formatBytes } from '../base/bytes.ts';
+import type { DiskView } from '../cluster/nodes/disks.ts';
 import type { NetworkLink } from '../tabs/network.ts';
 import type { Processor, SystemInformation } from '../tabs/overview.ts';
 

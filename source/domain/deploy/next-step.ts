@@ -1,7 +1,7 @@
-import { minuteMs } from '../duration.ts';
-import { describeRoute, type Route } from '../endpoint-failure.ts';
-import type { InsecureProbeResult } from '../machine.ts';
-import type { NodeRole } from '../node.ts';
+import { minuteMs } from '../base/duration.ts';
+import { describeRoute, type Route } from '../cluster/inventory/endpoint-failure.ts';
+import type { InsecureProbeResult } from '../cluster/nodes/machine.ts';
+import type { NodeRole } from '../cluster/nodes/node.ts';
 
 // - Talos 1.9 and older do not report their version in maintenance mode, and Talos 1.12 and older do not respond to
 //   talosctl 1.14 there. A machine gets no configuration while its disks or extensions cannot be read.

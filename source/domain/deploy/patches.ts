@@ -1,6 +1,6 @@
-import type { LinkAddress } from '../address.ts';
-import { compareMinors } from '../minor-versions.ts';
-import { firstMinorWith } from '../talos-features.ts';
+import type { LinkAddress } from '../base/address.ts';
+import { compareMinors } from '../talos/minor-versions.ts';
+import { firstMinorWith } from '../talos/talos-features.ts';
 import {
   type DeployChoices,
   getChosenEndpointHost,

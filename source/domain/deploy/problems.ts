@@ -1,6 +1,6 @@
-import { keyLabel } from '../custom-keys.ts';
-import { getMinorDistance, getMinorVersion } from '../minor-versions.ts';
-import { builtInReleases, describeWithdrawal, findRelease, type ReleaseTable } from '../releases.ts';
+import { keyLabel } from '../base/custom-keys.ts';
+import { getMinorDistance, getMinorVersion } from '../talos/minor-versions.ts';
+import { builtInReleases, describeWithdrawal, findRelease, type ReleaseTable } from '../talos/releases.ts';
 import { isSingleIpAddress } from './addresses.ts';
 import {
   type ClusterChoices,

@@ -1,6 +1,6 @@
+import { isPlainObject, type PlainObject } from '../base/plain-object.ts';
 import { getDocumentValue } from '../drift/configuration-facts.ts';
 import type { ConfigDocument } from '../drift/difference.ts';
-import { isPlainObject, type PlainObject } from '../plain-object.ts';
 import type { PatchDocument, SharedSettings } from './choices.ts';
 import { buildPatchDocument, supportsAllDocumentKinds } from './patches.ts';
 

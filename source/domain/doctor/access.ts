@@ -1,8 +1,8 @@
-import { describeCertificateExpiry } from '../age.ts';
-import { dayMs } from '../duration.ts';
-import { busyComputerFailure, type Failure, isClientSideFailure, isComputerBusy } from '../failure.ts';
-import { getNodeRole, isUnresponsive, type NodeRecord } from '../node.ts';
-import { formatConfigNewCommand, formatTalosconfigCommand } from '../talosconfig.ts';
+import { describeCertificateExpiry } from '../base/age.ts';
+import { dayMs } from '../base/duration.ts';
+import { busyComputerFailure, type Failure, isClientSideFailure, isComputerBusy } from '../base/failure.ts';
+import { getNodeRole, isUnresponsive, type NodeRecord } from '../cluster/nodes/node.ts';
+import { formatConfigNewCommand, formatTalosconfigCommand } from '../talos/talosconfig.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { createCheck, type DoctorCheck, type FindingDraft } from './finding.ts';
 

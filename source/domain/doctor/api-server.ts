@@ -1,4 +1,4 @@
-import { describeApiServerProblem, getApiServerProblem } from '../api-server.ts';
+import { describeApiServerProblem, getApiServerProblem } from '../cluster/nodes/api-server.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { createCheck, type DoctorCheck } from './finding.ts';
 

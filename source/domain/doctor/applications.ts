@@ -1,8 +1,8 @@
 import { getAppName } from '../apps/summary.ts';
 import type { Application, AppPod, AppRecord } from '../apps/types.ts';
-import { joinFirst } from '../count-text.ts';
-import { minuteMs } from '../duration.ts';
-import { isProblemFinding } from '../finding-kinds.ts';
+import { joinFirst } from '../base/count-text.ts';
+import { minuteMs } from '../base/duration.ts';
+import { isProblemFinding } from '../cluster/status/finding-kinds.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { getPodCure } from './error-cures.ts';
 import type { DoctorFinding } from './finding.ts';

@@ -1,8 +1,8 @@
-import { minuteMs } from '../duration.ts';
-import { getLastValue } from '../loaded.ts';
-import { getNodeRole } from '../node.ts';
+import { minuteMs } from '../base/duration.ts';
+import { getLastValue } from '../base/loaded.ts';
+import { getNodeRole } from '../cluster/nodes/node.ts';
+import { getBootTime } from '../cluster/status/transitions.ts';
 import type { Process } from '../tabs/processes.ts';
-import { getBootTime } from '../transitions.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { admitNoCure } from './error-cures.ts';
 import { createCheck, type DoctorCheck, type Findings } from './finding.ts';

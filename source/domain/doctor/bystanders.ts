@@ -1,5 +1,5 @@
-import { minuteMs } from '../duration.ts';
-import { getLastList } from '../loaded.ts';
+import { minuteMs } from '../base/duration.ts';
+import { getLastList } from '../base/loaded.ts';
 import type { NetworkLink } from '../tabs/network.ts';
 import { findMainLink } from './compare-nodes.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';

@@ -1,3 +1,4 @@
+import { getLastList } from '../base/loaded.ts';
 import {
   type FindingName,
   findingNames,
@@ -5,8 +6,7 @@ import {
   hasTrait,
   isApplicationFinding,
   isProblemFinding,
-} from '../finding-kinds.ts';
-import { getLastList } from '../loaded.ts';
+} from '../cluster/status/finding-kinds.ts';
 import { parseTimeAndLevel } from '../logs/line.ts';
 import { beganBefore, dependsOn, fitsInTime, maxReportDelayMs } from './dependence.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';

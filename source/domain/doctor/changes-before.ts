@@ -1,10 +1,10 @@
-import { talosctlLine, talosTuiLine } from '../command-line.ts';
-import { formatNameList } from '../count-text.ts';
-import { hourMs, minuteMs } from '../duration.ts';
-import type { FindingName } from '../finding-kinds.ts';
-import { isCauseOfConfigUpdate, maxStepDurationMs, type PastChange } from '../history.ts';
-import { getLastList, getLastValue } from '../loaded.ts';
-import { getBootTime } from '../transitions.ts';
+import { talosctlLine, talosTuiLine } from '../base/command-line.ts';
+import { formatNameList } from '../base/count-text.ts';
+import { hourMs, minuteMs } from '../base/duration.ts';
+import { getLastList, getLastValue } from '../base/loaded.ts';
+import { isCauseOfConfigUpdate, maxStepDurationMs, type PastChange } from '../cluster/history/history.ts';
+import type { FindingName } from '../cluster/status/finding-kinds.ts';
+import { getBootTime } from '../cluster/status/transitions.ts';
 import { hasRegistryResponded } from './dependence.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { type DoctorFinding, toLocalClock } from './finding.ts';

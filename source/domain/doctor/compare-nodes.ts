@@ -1,9 +1,9 @@
-import { toCanonicalHost } from '../address.ts';
-import { formatNameList } from '../count-text.ts';
-import { minuteMs } from '../duration.ts';
-import { getLastList, getLastValue } from '../loaded.ts';
+import { toCanonicalHost } from '../base/address.ts';
+import { formatNameList } from '../base/count-text.ts';
+import { minuteMs } from '../base/duration.ts';
+import { getLastList, getLastValue } from '../base/loaded.ts';
+import { isUnresponsive, nodeName } from '../cluster/nodes/node.ts';
 import { parseLogLine } from '../logs/line.ts';
-import { isUnresponsive, nodeName } from '../node.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { cleanLogLine } from './evidence-line.ts';
 import { buildCheckIfFound, type DoctorCheck, type Findings, toLocalClock } from './finding.ts';

@@ -1,9 +1,9 @@
-import { kubectlLine } from '../command-line.ts';
-import { minuteMs, secondMs } from '../duration.ts';
-import { hasServiceFailed, listSymptoms } from '../health.ts';
-import { getLastList, getLastValue } from '../loaded.ts';
+import { kubectlLine } from '../base/command-line.ts';
+import { minuteMs, secondMs } from '../base/duration.ts';
+import { getLastList, getLastValue } from '../base/loaded.ts';
+import { isContainerNode, type NodeRecord } from '../cluster/nodes/node.ts';
+import { hasServiceFailed, listSymptoms } from '../cluster/status/health.ts';
 import { getMessageSignature } from '../logs/pattern-key.ts';
-import { isContainerNode, type NodeRecord } from '../node.ts';
 import { type DiagnosedNode, hasJustBooted } from './diagnosed-node.ts';
 import { admitNoCure } from './error-cures.ts';
 import type { FindingDraft, Findings, Remedy } from './finding.ts';

@@ -1,6 +1,6 @@
-import { isProblemFinding } from '../finding-kinds.ts';
-import { getKubernetesName } from '../kubernetes-nodes.ts';
-import { getLastList, getLastValue } from '../loaded.ts';
+import { getLastList, getLastValue } from '../base/loaded.ts';
+import { getKubernetesName } from '../cluster/inventory/kubernetes-nodes.ts';
+import { isProblemFinding } from '../cluster/status/finding-kinds.ts';
 import { parseContainerId } from '../logs/source.ts';
 import { type Container, isContainerRunning } from '../tabs/containers.ts';
 import { apiServerFindingKey } from './api-server.ts';

@@ -1,5 +1,5 @@
-import { hourMs, minuteMs } from '../duration.ts';
-import { type FindingName, hasTrait } from '../finding-kinds.ts';
+import { hourMs, minuteMs } from '../base/duration.ts';
+import { type FindingName, hasTrait } from '../cluster/status/finding-kinds.ts';
 import { type DoctorFinding, isPermanentFailure } from './finding.ts';
 
 // Whether one finding depends on another that lies lower on the ladder. What only waits may wait for anything that it

@@ -1,10 +1,10 @@
 import type { Application, AppRecord } from '../apps/types.ts';
-import type { EtcdMember, EtcdSummary } from '../etcd.ts';
-import { type FindingName, isApplicationFinding, isProblemFinding } from '../finding-kinds.ts';
-import type { PastChange } from '../history.ts';
-import type { KubernetesMachine } from '../kubernetes-nodes.ts';
-import { getLastList, getLastValue, type Loaded, mapLoaded } from '../loaded.ts';
-import { isUnresponsive, type NodeRecord, nodeName } from '../node.ts';
+import { getLastList, getLastValue, type Loaded, mapLoaded } from '../base/loaded.ts';
+import type { EtcdMember, EtcdSummary } from '../cluster/etcd/etcd.ts';
+import type { PastChange } from '../cluster/history/history.ts';
+import type { KubernetesMachine } from '../cluster/inventory/kubernetes-nodes.ts';
+import { isUnresponsive, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
+import { type FindingName, isApplicationFinding, isProblemFinding } from '../cluster/status/finding-kinds.ts';
 import { listUnreadStorage } from '../storage/blockers.ts';
 import type { StorageReading } from '../storage/types.ts';
 import type { PodWarning } from '../tabs/pods.ts';

@@ -1,12 +1,12 @@
-import { type EtcdSummary, getFreshEtcdStatus } from '../etcd.ts';
-import type { EtcdMemberView } from '../etcd-members.ts';
-import type { ReadingName, ReadingValues } from '../freshness.ts';
-import type { PastChange } from '../history.ts';
-import type { KubernetesMachine } from '../kubernetes-nodes.ts';
-import { getLastValue, type Loaded, loadingState } from '../loaded.ts';
-import type { InsecureProbeResult } from '../machine.ts';
-import type { NodeRecord } from '../node.ts';
-import { getBootTime, maxBootDurationMs } from '../transitions.ts';
+import type { ReadingName, ReadingValues } from '../base/freshness.ts';
+import { getLastValue, type Loaded, loadingState } from '../base/loaded.ts';
+import { type EtcdSummary, getFreshEtcdStatus } from '../cluster/etcd/etcd.ts';
+import type { EtcdMemberView } from '../cluster/etcd/etcd-members.ts';
+import type { PastChange } from '../cluster/history/history.ts';
+import type { KubernetesMachine } from '../cluster/inventory/kubernetes-nodes.ts';
+import type { InsecureProbeResult } from '../cluster/nodes/machine.ts';
+import type { NodeRecord } from '../cluster/nodes/node.ts';
+import { getBootTime, maxBootDurationMs } from '../cluster/status/transitions.ts';
 
 /** From `get probestatuses`. */
 export interface NetworkProbe {

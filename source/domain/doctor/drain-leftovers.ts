@@ -1,7 +1,7 @@
 import type { AppRecord } from '../apps/types.ts';
-import { formatNameList } from '../count-text.ts';
+import { formatNameList } from '../base/count-text.ts';
+import type { KubernetesMachine } from '../cluster/inventory/kubernetes-nodes.ts';
 import { formatRestoreCommand, formatUntaintCommand } from '../drain/temporary-changes.ts';
-import type { KubernetesMachine } from '../kubernetes-nodes.ts';
 import { buildCheckIfFound, type DoctorCheck, type FindingDraft } from './finding.ts';
 
 const next =

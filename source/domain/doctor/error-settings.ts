@@ -1,7 +1,7 @@
+import { getLastValue } from '../base/loaded.ts';
+import { isControlPlane } from '../cluster/nodes/node-facts.ts';
+import type { FindingName } from '../cluster/status/finding-kinds.ts';
 import { formatConfigLocation } from '../drift/difference.ts';
-import type { FindingName } from '../finding-kinds.ts';
-import { getLastValue } from '../loaded.ts';
-import { isControlPlane } from '../node-facts.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { shortenQuote } from './evidence-line.ts';
 import { type DoctorFinding, getMainNode } from './finding.ts';

@@ -1,9 +1,9 @@
-import { getEtcdService, isEtcdWaitingToJoin } from '../bootstrap.ts';
-import { talosctlLine, talosTuiLine } from '../command-line.ts';
-import { buildEtcdWipeArgs, getFreshEtcdStatus, hasEtcdPartition } from '../etcd.ts';
-import { getLastList, getLastValue } from '../loaded.ts';
-import { isUnresponsive } from '../node.ts';
-import { computeQuorum } from '../quorum.ts';
+import { talosctlLine, talosTuiLine } from '../base/command-line.ts';
+import { getLastList, getLastValue } from '../base/loaded.ts';
+import { getEtcdService, isEtcdWaitingToJoin } from '../cluster/etcd/bootstrap.ts';
+import { buildEtcdWipeArgs, getFreshEtcdStatus, hasEtcdPartition } from '../cluster/etcd/etcd.ts';
+import { computeQuorum } from '../cluster/etcd/quorum.ts';
+import { isUnresponsive } from '../cluster/nodes/node.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { type EtcdLogEntry, getEtcdLogEntries } from './etcd-log.ts';
 import { cleanLogLine } from './evidence-line.ts';

@@ -1,6 +1,6 @@
-import { toCanonicalHost } from '../address.ts';
-import { minuteMs } from '../duration.ts';
-import { getLastValue } from '../loaded.ts';
+import { toCanonicalHost } from '../base/address.ts';
+import { minuteMs } from '../base/duration.ts';
+import { getLastValue } from '../base/loaded.ts';
 import { type DiagnosedNode, seesLeader } from './diagnosed-node.ts';
 import { buildNodeCheck, type DoctorCheck, type Findings, toLocalClock } from './finding.ts';
 import { memoizeByLog } from './kernel-log.ts';

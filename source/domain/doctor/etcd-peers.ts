@@ -1,7 +1,7 @@
-import { isIpAddress } from '../address.ts';
-import { getEtcdService } from '../bootstrap.ts';
-import { formatNameList } from '../count-text.ts';
-import { isUnresponsive, nodeName } from '../node.ts';
+import { isIpAddress } from '../base/address.ts';
+import { formatNameList } from '../base/count-text.ts';
+import { getEtcdService } from '../cluster/etcd/bootstrap.ts';
+import { isUnresponsive, nodeName } from '../cluster/nodes/node.ts';
 import { listKnownHosts } from './compare-nodes.ts';
 import { type DiagnosedNode, seesLeader } from './diagnosed-node.ts';
 import { type EtcdPeerError, listCurrentPeerErrors } from './etcd-log.ts';

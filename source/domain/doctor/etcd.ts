@@ -1,6 +1,7 @@
-import { talosctlLine, talosTuiLine } from '../command-line.ts';
-import { formatNameList } from '../count-text.ts';
-import { describeTooFewRead, type EtcdMemberCondition, type EtcdSummary } from '../etcd.ts';
+import { talosctlLine, talosTuiLine } from '../base/command-line.ts';
+import { formatNameList } from '../base/count-text.ts';
+import type { Failure } from '../base/failure.ts';
+import { describeTooFewRead, type EtcdMemberCondition, type EtcdSummary } from '../cluster/etcd/etcd.ts';
 import {
   allCorruptRemedy,
   describeEtcd,
@@ -10,9 +11,8 @@ import {
   getClusterAlarmRemedy,
   isCorruptEverywhere,
   noMemberListMessage,
-} from '../etcd-text.ts';
-import type { Failure } from '../failure.ts';
-import { createHealthReason, type HealthReason } from '../health.ts';
+} from '../cluster/etcd/etcd-text.ts';
+import { createHealthReason, type HealthReason } from '../cluster/status/health.ts';
 import { buildCheckIfFound, createCheck, type DoctorCheck, type DoctorFinding, type FindingDraft } from './finding.ts';
 
 /** Returns the reason why etcd cannot be assessed yet, or null if it can. */

@@ -1,5 +1,5 @@
-import { formatWholeUnit, minuteMs } from '../duration.ts';
-import { getLastList, getLastValue } from '../loaded.ts';
+import { formatWholeUnit, minuteMs } from '../base/duration.ts';
+import { getLastList, getLastValue } from '../base/loaded.ts';
 import type { NodeContext } from './diagnosed-node.ts';
 import { type DoctorCheck, type DoctorFinding, type EvidenceLog, mapFindings } from './finding.ts';
 import { findKeyErrorLines } from './log-errors.ts';

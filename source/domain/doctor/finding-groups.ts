@@ -1,5 +1,5 @@
-import { isProblemFinding } from '../finding-kinds.ts';
-import { nodeName } from '../node.ts';
+import { nodeName } from '../cluster/nodes/node.ts';
+import { isProblemFinding } from '../cluster/status/finding-kinds.ts';
 import { type CauseWithEffects, mayExplain, withoutRefutedStart } from './causes.ts';
 import { listChangesBeforeProblem, type RecentChange } from './changes-before.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';

@@ -1,8 +1,8 @@
-import { kubectlLine, talosctlLine } from '../command-line.ts';
-import type { Failure } from '../failure.ts';
-import type { FindingName } from '../finding-kinds.ts';
-import { getLoadError, type Loaded } from '../loaded.ts';
-import { isUnresponsive, type NodeRecord } from '../node.ts';
+import { kubectlLine, talosctlLine } from '../base/command-line.ts';
+import type { Failure } from '../base/failure.ts';
+import { getLoadError, type Loaded } from '../base/loaded.ts';
+import { isUnresponsive, type NodeRecord } from '../cluster/nodes/node.ts';
+import type { FindingName } from '../cluster/status/finding-kinds.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 
 /** The view that shows more about a finding: a node tab, a service log or a resource. */

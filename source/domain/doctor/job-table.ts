@@ -1,8 +1,8 @@
-import { minuteMs, secondMs } from '../duration.ts';
-import type { FindingName } from '../finding-kinds.ts';
-import { getKubernetesName } from '../kubernetes-nodes.ts';
-import { getLastValue } from '../loaded.ts';
-import { isContainerNode } from '../node.ts';
+import { minuteMs, secondMs } from '../base/duration.ts';
+import { getLastValue } from '../base/loaded.ts';
+import { getKubernetesName } from '../cluster/inventory/kubernetes-nodes.ts';
+import { isContainerNode } from '../cluster/nodes/node.ts';
+import type { FindingName } from '../cluster/status/finding-kinds.ts';
 import type { PodWarning } from '../tabs/pods.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { cleanMessage, formatWholeLogLine, parseEvidenceLine } from './evidence-line.ts';

@@ -1,8 +1,8 @@
-import { kubectlLine } from '../command-line.ts';
-import { formatNameList, pluralize } from '../count-text.ts';
-import { minuteMs } from '../duration.ts';
-import type { Failure } from '../failure.ts';
-import { isProblemFinding } from '../finding-kinds.ts';
+import { kubectlLine } from '../base/command-line.ts';
+import { formatNameList, pluralize } from '../base/count-text.ts';
+import { minuteMs } from '../base/duration.ts';
+import type { Failure } from '../base/failure.ts';
+import { isProblemFinding } from '../cluster/status/finding-kinds.ts';
 import type { PodWarning } from '../tabs/pods.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { cleanMessage } from './evidence-line.ts';

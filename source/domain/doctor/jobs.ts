@@ -1,9 +1,9 @@
-import { toCanonicalHost } from '../address.ts';
-import { formatNameList } from '../count-text.ts';
-import { minuteMs } from '../duration.ts';
-import { isProblemFinding } from '../finding-kinds.ts';
-import { getLastList, getLastValue } from '../loaded.ts';
-import { getNodeRole, nodeName } from '../node.ts';
+import { toCanonicalHost } from '../base/address.ts';
+import { formatNameList } from '../base/count-text.ts';
+import { minuteMs } from '../base/duration.ts';
+import { getLastList, getLastValue } from '../base/loaded.ts';
+import { getNodeRole, nodeName } from '../cluster/nodes/node.ts';
+import { isProblemFinding } from '../cluster/status/finding-kinds.ts';
 import type { PodWarning } from '../tabs/pods.ts';
 import { listKnownHosts } from './compare-nodes.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';

@@ -1,9 +1,9 @@
-import { formatCoarseDuration, minuteMs } from '../duration.ts';
-import { maxStepDurationMs, type PastChange } from '../history.ts';
-import { getLastList, getLastValue } from '../loaded.ts';
-import { nodeName } from '../node.ts';
+import { formatCoarseDuration, minuteMs } from '../base/duration.ts';
+import { getLastList, getLastValue } from '../base/loaded.ts';
+import { maxStepDurationMs, type PastChange } from '../cluster/history/history.ts';
+import { nodeName } from '../cluster/nodes/node.ts';
+import { getBootTime, maxBootDurationMs } from '../cluster/status/transitions.ts';
 import { type NotedEvent, toLeavingEvent } from '../timeline/machine-events.ts';
-import { getBootTime, maxBootDurationMs } from '../transitions.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { shortenQuote } from './evidence-line.ts';
 import type { DoctorFinding } from './finding.ts';

@@ -1,5 +1,5 @@
-import type { Disk } from '../disks.ts';
-import { getLastList, getLastValue } from '../loaded.ts';
+import { getLastList, getLastValue } from '../base/loaded.ts';
+import type { Disk } from '../cluster/nodes/disks.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { type KernelMessage, memoizeByLog } from './kernel-log.ts';
 

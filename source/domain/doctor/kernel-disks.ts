@@ -1,7 +1,7 @@
-import { talosctlLine } from '../command-line.ts';
-import { minuteMs } from '../duration.ts';
-import { getLastValue } from '../loaded.ts';
-import { hasFeature } from '../talos-features.ts';
+import { talosctlLine } from '../base/command-line.ts';
+import { minuteMs } from '../base/duration.ts';
+import { getLastValue } from '../base/loaded.ts';
+import { hasFeature } from '../talos/talos-features.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import type { FindingDraft, Remedy } from './finding.ts';
 import {

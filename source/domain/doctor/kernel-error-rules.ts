@@ -1,4 +1,4 @@
-import type { FindingName } from '../finding-kinds.ts';
+import type { FindingName } from '../cluster/status/finding-kinds.ts';
 
 export interface KernelErrorRule {
   readonly name: FindingName;

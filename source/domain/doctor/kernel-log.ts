@@ -1,9 +1,9 @@
-import { hourMs, minuteMs } from '../duration.ts';
-import { getLastValue } from '../loaded.ts';
+import { hourMs, minuteMs } from '../base/duration.ts';
+import { getLastValue } from '../base/loaded.ts';
+import { isContainerNode } from '../cluster/nodes/node.ts';
 import type { LogLevel } from '../logs/level.ts';
 import { parseLogLine } from '../logs/line.ts';
 import { getPatternKey } from '../logs/pattern-key.ts';
-import { isContainerNode } from '../node.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { type FindingDraft, toLocalClock } from './finding.ts';
 

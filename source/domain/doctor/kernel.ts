@@ -1,6 +1,6 @@
-import { formatNameList } from '../count-text.ts';
-import { listSymptoms } from '../health.ts';
-import { isContainerNode } from '../node.ts';
+import { formatNameList } from '../base/count-text.ts';
+import { isContainerNode } from '../cluster/nodes/node.ts';
+import { listSymptoms } from '../cluster/status/health.ts';
 import { hasStopped } from './bystanders.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { buildNodeCheck, type DoctorCheck, type FindingDraft, type Findings } from './finding.ts';

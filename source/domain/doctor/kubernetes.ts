@@ -1,15 +1,15 @@
-import { toCanonicalHost } from '../address.ts';
-import { kubectlLine, talosTuiLine } from '../command-line.ts';
-import { pluralize } from '../count-text.ts';
-import { minuteMs } from '../duration.ts';
-import type { FindingName } from '../finding-kinds.ts';
-import type { KubernetesMachine } from '../kubernetes-nodes.ts';
-import { getLastList, getLastValue, getLoadError, type Loaded } from '../loaded.ts';
-import { type KubernetesNode, type NodeRecord, nodeName } from '../node.ts';
-import { getKubernetesVersion } from '../node-facts.ts';
+import { toCanonicalHost } from '../base/address.ts';
+import { kubectlLine, talosTuiLine } from '../base/command-line.ts';
+import { pluralize } from '../base/count-text.ts';
+import { minuteMs } from '../base/duration.ts';
+import { getLastList, getLastValue, getLoadError, type Loaded } from '../base/loaded.ts';
+import type { KubernetesMachine } from '../cluster/inventory/kubernetes-nodes.ts';
+import { type KubernetesNode, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
+import { getKubernetesVersion } from '../cluster/nodes/node-facts.ts';
+import type { FindingName } from '../cluster/status/finding-kinds.ts';
+import { getBootTime } from '../cluster/status/transitions.ts';
 import { type Diagnostic, getDiagnosticDocsUrl } from '../tabs/diagnostics.ts';
 import type { PodWarning } from '../tabs/pods.ts';
-import { getBootTime } from '../transitions.ts';
 import { type DiagnosedNode, getNotReadySince, type NodeContext } from './diagnosed-node.ts';
 import { cleanLogLine, cleanMessage } from './evidence-line.ts';
 import {

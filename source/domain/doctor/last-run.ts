@@ -1,6 +1,6 @@
 import type { Application } from '../apps/types.ts';
-import { getLastValue } from '../loaded.ts';
-import { getBootMarker, isUnresponsive, type NodeRecord, nodeName } from '../node.ts';
+import { getLastValue } from '../base/loaded.ts';
+import { getBootMarker, isUnresponsive, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
 import { type DiagnosedNode, hasJustBooted } from './diagnosed-node.ts';
 import { type DoctorFinding, withRemedy } from './finding.ts';
 

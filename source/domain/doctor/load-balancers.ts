@@ -1,5 +1,5 @@
-import { formatNameList } from '../count-text.ts';
-import { minuteMs } from '../duration.ts';
+import { formatNameList } from '../base/count-text.ts';
+import { minuteMs } from '../base/duration.ts';
 import type { PodWarning } from '../tabs/pods.ts';
 import { cleanMessage } from './evidence-line.ts';
 import { type FindingDraft, type Findings, getEarliestTime } from './finding.ts';

@@ -1,4 +1,4 @@
-import { minuteMs } from '../duration.ts';
+import { minuteMs } from '../base/duration.ts';
 import { getPatternPrefix } from '../logs/pattern-key.ts';
 import { formatLogQuote, goPanicPattern, parseEvidenceLine, stripCriPrefix } from './evidence-line.ts';
 import { isHarmlessMessage } from './harmless-messages.ts';

@@ -1,11 +1,11 @@
-import { minuteMs } from '../duration.ts';
-import { hasTrait } from '../finding-kinds.ts';
-import { getLastList } from '../loaded.ts';
+import { minuteMs } from '../base/duration.ts';
+import { getLastList } from '../base/loaded.ts';
+import { getNodeRole } from '../cluster/nodes/node.ts';
+import { hasTrait } from '../cluster/status/finding-kinds.ts';
+import { getBootTime, maxBootDurationMs } from '../cluster/status/transitions.ts';
 import { getMessageSignature, getPatternPrefix } from '../logs/pattern-key.ts';
 import { isSafeLogName, parseContainerId } from '../logs/source.ts';
-import { getNodeRole } from '../node.ts';
 import { isContainerRunning } from '../tabs/containers.ts';
-import { getBootTime, maxBootDurationMs } from '../transitions.ts';
 import { type DiagnosedNode, hasJustBooted } from './diagnosed-node.ts';
 import { parseEvidenceLine } from './evidence-line.ts';
 import type { LogToRead } from './evidence-logs.ts';

@@ -1,10 +1,10 @@
-import { formatGibibytes } from '../bytes.ts';
-import { describeClockSkew } from '../clocks.ts';
-import { formatNameList, pluralize } from '../count-text.ts';
-import { minuteMs } from '../duration.ts';
-import { listSymptoms } from '../health.ts';
-import { getLastValue, type Loaded } from '../loaded.ts';
-import { isUnresponsive, type NodeRecord } from '../node.ts';
+import { formatGibibytes } from '../base/bytes.ts';
+import { formatNameList, pluralize } from '../base/count-text.ts';
+import { minuteMs } from '../base/duration.ts';
+import { getLastValue, type Loaded } from '../base/loaded.ts';
+import { isUnresponsive, type NodeRecord } from '../cluster/nodes/node.ts';
+import { describeClockSkew } from '../cluster/status/clocks.ts';
+import { listSymptoms } from '../cluster/status/health.ts';
 import { isMemoryFull } from '../tabs/diagnostics.ts';
 import { type ClockOffset, describeClockOffset, isClockSkewed } from '../tabs/overview.ts';
 import { hasStopped } from './bystanders.ts';

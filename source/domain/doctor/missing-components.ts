@@ -1,8 +1,8 @@
-import { getApiServerProblem } from '../api-server.ts';
-import { componentNames, controlPlaneComponents } from '../control-plane-components.ts';
-import { getLastValue } from '../loaded.ts';
-import { type IdleComponent, isUnresponsive, type NodeRecord } from '../node.ts';
-import { isControlPlane } from '../node-facts.ts';
+import { getLastValue } from '../base/loaded.ts';
+import { getApiServerProblem } from '../cluster/nodes/api-server.ts';
+import { componentNames, controlPlaneComponents } from '../cluster/nodes/control-plane-components.ts';
+import { type IdleComponent, isUnresponsive, type NodeRecord } from '../cluster/nodes/node.ts';
+import { isControlPlane } from '../cluster/nodes/node-facts.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { buildCheckIfFound, type DoctorCheck, type FindingDraft, type Findings } from './finding.ts';
 

@@ -1,5 +1,5 @@
-import { joinFirst } from '../count-text.ts';
-import { getLastList, getLastValue } from '../loaded.ts';
+import { joinFirst } from '../base/count-text.ts';
+import { getLastList, getLastValue } from '../base/loaded.ts';
 import { isLinkUp, isVirtualLink, type NetworkLink } from '../tabs/network.ts';
 import { findMainLink } from './compare-nodes.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';

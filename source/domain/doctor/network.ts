@@ -1,9 +1,9 @@
-import { toCanonicalHost } from '../address.ts';
-import { formatNameList, pluralize } from '../count-text.ts';
-import { getLastList, getLastValue, getLoadError } from '../loaded.ts';
-import { getHostname, getNodeRole, isUnresponsive, type NodeRecord } from '../node.ts';
+import { toCanonicalHost } from '../base/address.ts';
+import { formatNameList, pluralize } from '../base/count-text.ts';
+import { getLastList, getLastValue, getLoadError } from '../base/loaded.ts';
+import { getHostname, getNodeRole, isUnresponsive, type NodeRecord } from '../cluster/nodes/node.ts';
+import { getBootTime, maxBootDurationMs } from '../cluster/status/transitions.ts';
 import { isLinkUp, isVirtualLink, type NetworkLink, type NetworkRoute } from '../tabs/network.ts';
-import { getBootTime, maxBootDurationMs } from '../transitions.ts';
 import { findMainLink } from './compare-nodes.ts';
 import type { DiagnosedNode, KubeSpanPeer, LinkSpec, NameServer, NetworkProbe } from './diagnosed-node.ts';
 import {

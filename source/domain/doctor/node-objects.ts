@@ -1,7 +1,7 @@
-import { minuteMs } from '../duration.ts';
-import type { FindingName } from '../finding-kinds.ts';
-import { isSameKubernetesNode, type KubernetesMachine } from '../kubernetes-nodes.ts';
-import { isUnresponsive } from '../node.ts';
+import { minuteMs } from '../base/duration.ts';
+import { isSameKubernetesNode, type KubernetesMachine } from '../cluster/inventory/kubernetes-nodes.ts';
+import { isUnresponsive } from '../cluster/nodes/node.ts';
+import type { FindingName } from '../cluster/status/finding-kinds.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { admitNoCure } from './error-cures.ts';
 import type { Findings } from './finding.ts';

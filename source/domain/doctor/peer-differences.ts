@@ -1,9 +1,9 @@
+import { getLastValue } from '../base/loaded.ts';
+import { getNodeRole, type NodeRecord } from '../cluster/nodes/node.ts';
+import { getKubernetesVersion, getTalosVersion } from '../cluster/nodes/node-facts.ts';
+import type { FindingName } from '../cluster/status/finding-kinds.ts';
 import { compareConfigurations } from '../drift/compare.ts';
 import { type ConfigDifference, type ConfigDocuments, formatConfigLocation } from '../drift/difference.ts';
-import type { FindingName } from '../finding-kinds.ts';
-import { getLastValue } from '../loaded.ts';
-import { getNodeRole, type NodeRecord } from '../node.ts';
-import { getKubernetesVersion, getTalosVersion } from '../node-facts.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { memoizeByLog } from './kernel-log.ts';
 

@@ -1,9 +1,9 @@
-import { formatCoarseDuration, hourMs, minuteMs } from '../duration.ts';
-import type { FindingName } from '../finding-kinds.ts';
-import type { PastChange } from '../history.ts';
-import { getLastValue } from '../loaded.ts';
+import { formatCoarseDuration, hourMs, minuteMs } from '../base/duration.ts';
+import { getLastValue } from '../base/loaded.ts';
+import type { PastChange } from '../cluster/history/history.ts';
+import { getNodeRole } from '../cluster/nodes/node.ts';
+import type { FindingName } from '../cluster/status/finding-kinds.ts';
 import { getPatternKey } from '../logs/pattern-key.ts';
-import { getNodeRole } from '../node.ts';
 import { listSettingChanges } from './changes-before.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { formatLogQuote, parseEvidenceLine } from './evidence-line.ts';

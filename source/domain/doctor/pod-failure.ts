@@ -1,6 +1,6 @@
-import { pluralize } from '../count-text.ts';
-import { minuteMs } from '../duration.ts';
-import { getLastValue } from '../loaded.ts';
+import { pluralize } from '../base/count-text.ts';
+import { minuteMs } from '../base/duration.ts';
+import { getLastValue } from '../base/loaded.ts';
 import { parseLogLine } from '../logs/line.ts';
 import { isSafeLogName, parseContainerId } from '../logs/source.ts';
 import { type Container, isContainerRunning } from '../tabs/containers.ts';

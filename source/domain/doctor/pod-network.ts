@@ -1,8 +1,8 @@
 import type { AppPod } from '../apps/types.ts';
-import { joinFirst, pluralize } from '../count-text.ts';
-import { minuteMs } from '../duration.ts';
-import { getLastValue } from '../loaded.ts';
-import { getNodeRole } from '../node.ts';
+import { joinFirst, pluralize } from '../base/count-text.ts';
+import { minuteMs } from '../base/duration.ts';
+import { getLastValue } from '../base/loaded.ts';
+import { getNodeRole } from '../cluster/nodes/node.ts';
 import { hasLoss, type NodeReach, type ProvenLoss } from '../pod-network/survey.ts';
 import type { ProbedPod } from '../pod-network/types.ts';
 import { type DiagnosedNode, hasJustBooted } from './diagnosed-node.ts';

@@ -1,4 +1,4 @@
-import { minuteMs } from '../duration.ts';
+import { minuteMs } from '../base/duration.ts';
 
 /** An event that keeps repeating and is expected again. */
 export interface Recurrence {

@@ -1,5 +1,5 @@
-import { getLastList, getLastValue } from '../loaded.ts';
-import { compareVersions } from '../versions.ts';
+import { getLastList, getLastValue } from '../base/loaded.ts';
+import { compareVersions } from '../talos/versions.ts';
 import { withDamagedImages } from './damaged-images.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { findErrorCure } from './error-cures.ts';

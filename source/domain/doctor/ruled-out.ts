@@ -1,5 +1,5 @@
-import { formatNameList } from '../count-text.ts';
-import { isProblemFinding } from '../finding-kinds.ts';
+import { formatNameList } from '../base/count-text.ts';
+import { isProblemFinding } from '../cluster/status/finding-kinds.ts';
 import type { DoctorCheck, DoctorFinding } from './finding.ts';
 import { type PodReach, podNetworkCheckName } from './pod-network.ts';
 

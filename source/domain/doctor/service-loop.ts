@@ -1,10 +1,10 @@
-import { minuteMs } from '../duration.ts';
-import { isHealthTimeout } from '../flaps.ts';
-import { isServiceDown } from '../health.ts';
-import { getLastList, getLastValue } from '../loaded.ts';
+import { minuteMs } from '../base/duration.ts';
+import { getLastList, getLastValue } from '../base/loaded.ts';
+import type { NodeRecord, TalosService } from '../cluster/nodes/node.ts';
+import { isHealthTimeout } from '../cluster/status/flaps.ts';
+import { isServiceDown } from '../cluster/status/health.ts';
+import { getBootTime } from '../cluster/status/transitions.ts';
 import { parseLogLine } from '../logs/line.ts';
-import type { NodeRecord, TalosService } from '../node.ts';
-import { getBootTime } from '../transitions.ts';
 import type { NodeContext, ServiceHistory } from './diagnosed-node.ts';
 import { memoizeByLog } from './kernel-log.ts';
 import { findRecurrence, getMedianGapMs, type Recurrence } from './recurring.ts';

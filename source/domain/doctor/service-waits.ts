@@ -1,4 +1,4 @@
-import type { TalosService } from '../node.ts';
+import type { TalosService } from '../cluster/nodes/node.ts';
 import type { DoctorFinding } from './finding.ts';
 
 type WaitRemedy = Pick<DoctorFinding, 'next' | 'fix'>;

@@ -1,10 +1,16 @@
-import { minuteMs } from '../duration.ts';
-import type { FindingName } from '../finding-kinds.ts';
-import { isHealthTimeout } from '../flaps.ts';
-import { countServices, describeServiceProblem, formatLastEvent, hasServiceFailed, isServiceDown } from '../health.ts';
-import { getLastList, getLastValue } from '../loaded.ts';
-import type { TalosService } from '../node.ts';
-import { explainUnsupportedVerb } from '../service-verbs.ts';
+import { minuteMs } from '../base/duration.ts';
+import { getLastList, getLastValue } from '../base/loaded.ts';
+import type { TalosService } from '../cluster/nodes/node.ts';
+import type { FindingName } from '../cluster/status/finding-kinds.ts';
+import { isHealthTimeout } from '../cluster/status/flaps.ts';
+import {
+  countServices,
+  describeServiceProblem,
+  formatLastEvent,
+  hasServiceFailed,
+  isServiceDown,
+} from '../cluster/status/health.ts';
+import { explainUnsupportedVerb } from '../talos/service-verbs.ts';
 import type { NodeContext } from './diagnosed-node.ts';
 import { admitNoCure } from './error-cures.ts';
 import {

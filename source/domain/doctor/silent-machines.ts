@@ -1,7 +1,7 @@
-import { formatNameList } from '../count-text.ts';
+import { formatNameList } from '../base/count-text.ts';
+import { getHostname, getNodeRole } from '../cluster/nodes/node.ts';
 import { type BareMachine, findReadFailureText, listInstallDisks, summarizeDisk } from '../deploy/machine.ts';
 import { matchConfigsToNodes } from '../drift/match-nodes.ts';
-import { getHostname, getNodeRole } from '../node.ts';
 import { isVirtualLink } from '../tabs/network.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import type { DoctorFinding } from './finding.ts';

@@ -1,12 +1,16 @@
-import { getApiServerProblem } from '../api-server.ts';
-import { minuteMs } from '../duration.ts';
-import { type FindingName, findingRulesByName, hasTrait, isProblemFinding } from '../finding-kinds.ts';
-import { hasHealthCheckTimedOut, isConditionFlapping, listConditionSubjects } from '../flaps.ts';
-import { maxStepDurationMs, type PastChange } from '../history.ts';
-import { getLastList, getLastValue } from '../loaded.ts';
-import { getNodeRole, isUnresponsive, type NodeRecord } from '../node.ts';
-import { findAbsentSoleControlPlane, isOnlyMissingControlPlane, notReadyFindingKeys } from '../planned-outage.ts';
-import { getBootTime, maxBootDurationMs } from '../transitions.ts';
+import { minuteMs } from '../base/duration.ts';
+import { getLastList, getLastValue } from '../base/loaded.ts';
+import { maxStepDurationMs, type PastChange } from '../cluster/history/history.ts';
+import { getApiServerProblem } from '../cluster/nodes/api-server.ts';
+import { getNodeRole, isUnresponsive, type NodeRecord } from '../cluster/nodes/node.ts';
+import { type FindingName, findingRulesByName, hasTrait, isProblemFinding } from '../cluster/status/finding-kinds.ts';
+import { hasHealthCheckTimedOut, isConditionFlapping, listConditionSubjects } from '../cluster/status/flaps.ts';
+import {
+  findAbsentSoleControlPlane,
+  isOnlyMissingControlPlane,
+  notReadyFindingKeys,
+} from '../cluster/status/planned-outage.ts';
+import { getBootTime, maxBootDurationMs } from '../cluster/status/transitions.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { isWithinJoinTimeout } from './etcd-member.ts';
 import { type DoctorFinding, type FindingPass, isPermanentFailure, toLocalClock } from './finding.ts';

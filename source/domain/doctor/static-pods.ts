@@ -1,10 +1,10 @@
-import { pluralize } from '../count-text.ts';
-import { getLastList, getLastValue } from '../loaded.ts';
+import { pluralize } from '../base/count-text.ts';
+import { getLastList, getLastValue } from '../base/loaded.ts';
+import { getNodeRole, nodeName } from '../cluster/nodes/node.ts';
+import { getBootTime } from '../cluster/status/transitions.ts';
 import { parseContainerId, staticPodNames } from '../logs/source.ts';
-import { getNodeRole, nodeName } from '../node.ts';
 import { type Container, isContainerRunning, type StaticPod } from '../tabs/containers.ts';
 import type { PodFailure } from '../tabs/pods.ts';
-import { getBootTime } from '../transitions.ts';
 import { apiServerFindingKey, checkApiServer } from './api-server.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import {

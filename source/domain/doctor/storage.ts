@@ -1,15 +1,15 @@
-import { formatBytes } from '../bytes.ts';
-import { andMore, pluralize } from '../count-text.ts';
+import { formatBytes } from '../base/bytes.ts';
+import { andMore, pluralize } from '../base/count-text.ts';
+import { minuteMs } from '../base/duration.ts';
+import type { Failure } from '../base/failure.ts';
+import { getLastList, getLastValue, getLoadError, type Loaded } from '../base/loaded.ts';
+import type { PastChange } from '../cluster/history/history.ts';
+import { type DiskHealth, hasVolumeProblem, isContainerMetaVolume, type VolumeStatus } from '../cluster/nodes/disks.ts';
+import { isUnresponsive, type NodeRecord } from '../cluster/nodes/node.ts';
 import { minInstallDiskBytes } from '../deploy/machine.ts';
-import { type DiskHealth, hasVolumeProblem, isContainerMetaVolume, type VolumeStatus } from '../disks.ts';
-import { minuteMs } from '../duration.ts';
-import type { Failure } from '../failure.ts';
-import { type FileSystem, listFileSystems } from '../file-systems.ts';
-import type { PastChange } from '../history.ts';
-import { getLastList, getLastValue, getLoadError, type Loaded } from '../loaded.ts';
-import { isUnresponsive, type NodeRecord } from '../node.ts';
 import { getStorageReadProblem } from '../storage/blockers.ts';
 import type { DataDamage, StorageReading } from '../storage/types.ts';
+import { type FileSystem, listFileSystems } from '../talos/file-systems.ts';
 import { type DiagnosedNode, hasJustBooted } from './diagnosed-node.ts';
 import {
   buildNodeCheck,

@@ -1,4 +1,4 @@
-import { kubectlLine } from '../command-line.ts';
+import { kubectlLine } from '../base/command-line.ts';
 import type { PodWarning } from '../tabs/pods.ts';
 import { admitNoCure, getPodCure } from './error-cures.ts';
 import { cleanMessage } from './evidence-line.ts';

@@ -1,9 +1,9 @@
-import { talosctlLine } from '../command-line.ts';
-import { minuteMs } from '../duration.ts';
-import { getLastList, getLastValue } from '../loaded.ts';
+import { talosctlLine } from '../base/command-line.ts';
+import { minuteMs } from '../base/duration.ts';
+import { getLastList, getLastValue } from '../base/loaded.ts';
+import { maxBootDurationMs } from '../cluster/status/transitions.ts';
 import { parseLogLine } from '../logs/line.ts';
-import { hasFeature } from '../talos-features.ts';
-import { maxBootDurationMs } from '../transitions.ts';
+import { hasFeature } from '../talos/talos-features.ts';
 import type { NodeContext } from './diagnosed-node.ts';
 import { cleanLogLine } from './evidence-line.ts';
 import { type FindingDraft, toLocalClock } from './finding.ts';

@@ -1,6 +1,6 @@
-import { minuteMs } from '../duration.ts';
-import { getKubernetesName } from '../kubernetes-nodes.ts';
-import { getLastList, getLastValue } from '../loaded.ts';
+import { minuteMs } from '../base/duration.ts';
+import { getLastList, getLastValue } from '../base/loaded.ts';
+import { getKubernetesName } from '../cluster/inventory/kubernetes-nodes.ts';
 import type { PodFailure, PodWarning } from '../tabs/pods.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { cleanMessage } from './evidence-line.ts';

@@ -1,7 +1,7 @@
-import { kubectlLine } from '../command-line.ts';
-import { minuteMs } from '../duration.ts';
-import type { KubernetesMachine } from '../kubernetes-nodes.ts';
-import { isUnresponsive } from '../node.ts';
+import { kubectlLine } from '../base/command-line.ts';
+import { minuteMs } from '../base/duration.ts';
+import type { KubernetesMachine } from '../cluster/inventory/kubernetes-nodes.ts';
+import { isUnresponsive } from '../cluster/nodes/node.ts';
 import { type DiagnosedNode, hasJustBooted } from './diagnosed-node.ts';
 import { type DoctorFinding, type FindingDraft, withRemedy } from './finding.ts';
 import { listLackingDevices } from './unoffered-devices.ts';

@@ -1,9 +1,9 @@
-import { getEtcdService } from '../bootstrap.ts';
-import { hourMs, minuteMs } from '../duration.ts';
-import { getLastList, getLastValue } from '../loaded.ts';
+import { hourMs, minuteMs } from '../base/duration.ts';
+import { getLastList, getLastValue } from '../base/loaded.ts';
+import { getEtcdService } from '../cluster/etcd/bootstrap.ts';
+import { isContainerNode } from '../cluster/nodes/node.ts';
 import { decodeEscapes } from '../logs/format-fields.ts';
 import { getMessageSignature } from '../logs/pattern-key.ts';
-import { isContainerNode } from '../node.ts';
 import { errorKeywordPattern, findControllerProblems } from './controller-errors.ts';
 import { type DiagnosedNode, hasJustBooted } from './diagnosed-node.ts';
 import { admitNoCure } from './error-cures.ts';

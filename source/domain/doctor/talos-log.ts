@@ -1,8 +1,8 @@
-import { getLastValue } from '../loaded.ts';
+import { getLastValue } from '../base/loaded.ts';
+import { isContainerNode } from '../cluster/nodes/node.ts';
 import { decodeEscapes } from '../logs/format-fields.ts';
 import { type LogLevel, parseLogLevel } from '../logs/level.ts';
 import { parseTimeAndLevel } from '../logs/line.ts';
-import { isContainerNode } from '../node.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { formatLogQuote } from './evidence-line.ts';
 import { memoizeByLog } from './kernel-log.ts';

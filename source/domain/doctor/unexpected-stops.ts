@@ -1,10 +1,10 @@
-import { formatTimeSince } from '../age.ts';
-import { talosTuiLine } from '../command-line.ts';
-import { pluralize } from '../count-text.ts';
-import { hourMs, minuteMs } from '../duration.ts';
-import type { PastChange } from '../history.ts';
-import { getKubernetesName } from '../kubernetes-nodes.ts';
-import { getLastValue } from '../loaded.ts';
+import { formatTimeSince } from '../base/age.ts';
+import { talosTuiLine } from '../base/command-line.ts';
+import { pluralize } from '../base/count-text.ts';
+import { hourMs, minuteMs } from '../base/duration.ts';
+import { getLastValue } from '../base/loaded.ts';
+import type { PastChange } from '../cluster/history/history.ts';
+import { getKubernetesName } from '../cluster/inventory/kubernetes-nodes.ts';
 import type { PodWarning } from '../tabs/pods.ts';
 import { captureKernelLogHint, failedBootHint } from '../timeline/absence-entries.ts';
 import type { KnownBoot } from '../timeline/known-boots.ts';

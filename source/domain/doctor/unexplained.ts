@@ -1,12 +1,12 @@
-import { hasApiEndpointFailed, isKubernetesApiDown, noApiServerMessage } from '../api-server.ts';
-import { getEtcdService } from '../bootstrap.ts';
-import { pluralize } from '../count-text.ts';
-import type { EtcdSummary } from '../etcd.ts';
-import { describeUnknownEtcd } from '../etcd-text.ts';
-import { assessNodeInDetail, hasServiceFailed, isServiceDown } from '../health.ts';
-import { getLoadError, type Loaded } from '../loaded.ts';
-import { getNodeRole, isUnresponsive, type NodeRecord } from '../node.ts';
-import { computeQuorum } from '../quorum.ts';
+import { pluralize } from '../base/count-text.ts';
+import { getLoadError, type Loaded } from '../base/loaded.ts';
+import { getEtcdService } from '../cluster/etcd/bootstrap.ts';
+import type { EtcdSummary } from '../cluster/etcd/etcd.ts';
+import { describeUnknownEtcd } from '../cluster/etcd/etcd-text.ts';
+import { computeQuorum } from '../cluster/etcd/quorum.ts';
+import { hasApiEndpointFailed, isKubernetesApiDown, noApiServerMessage } from '../cluster/nodes/api-server.ts';
+import { getNodeRole, isUnresponsive, type NodeRecord } from '../cluster/nodes/node.ts';
+import { assessNodeInDetail, hasServiceFailed, isServiceDown } from '../cluster/status/health.ts';
 import { listEtcdMemberProblems, lostQuorumFields } from './etcd.ts';
 import { completeFindings, type DoctorFinding, type Findings } from './finding.ts';
 

@@ -1,7 +1,7 @@
-import { devicesByExtension } from '../extension-devices.ts';
-import type { KubernetesMachine } from '../kubernetes-nodes.ts';
-import { getLastList, getLastValue } from '../loaded.ts';
-import { normalizeExtension } from '../schematic-change.ts';
+import { getLastList, getLastValue } from '../base/loaded.ts';
+import type { KubernetesMachine } from '../cluster/inventory/kubernetes-nodes.ts';
+import { devicesByExtension } from '../cluster/nodes/extension-devices.ts';
+import { normalizeExtension } from '../talos/schematic-change.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import type { FindingDraft } from './finding.ts';
 

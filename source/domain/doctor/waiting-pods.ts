@@ -1,7 +1,7 @@
 import type { Application, AppRecord } from '../apps/types.ts';
-import { isProblemFinding } from '../finding-kinds.ts';
-import type { KubernetesMachine } from '../kubernetes-nodes.ts';
-import { getLastList, type Loaded } from '../loaded.ts';
+import { getLastList, type Loaded } from '../base/loaded.ts';
+import type { KubernetesMachine } from '../cluster/inventory/kubernetes-nodes.ts';
+import { isProblemFinding } from '../cluster/status/finding-kinds.ts';
 import type { PodWarning } from '../tabs/pods.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { completeFindings, type DoctorFinding } from './finding.ts';

@@ -1,8 +1,8 @@
-import { talosTuiLine } from '../command-line.ts';
-import { keyLabel } from '../custom-keys.ts';
-import { hasEtcdPartition } from '../etcd.ts';
-import { getLastList, getLastValue } from '../loaded.ts';
-import { getNodeRole } from '../node.ts';
+import { talosTuiLine } from '../base/command-line.ts';
+import { keyLabel } from '../base/custom-keys.ts';
+import { getLastList, getLastValue } from '../base/loaded.ts';
+import { hasEtcdPartition } from '../cluster/etcd/etcd.ts';
+import { getNodeRole } from '../cluster/nodes/node.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import type { DoctorFinding, Remedy } from './finding.ts';
 import { createDiskResolver } from './kernel-devices.ts';

@@ -1,9 +1,9 @@
 import type { ServiceSlice } from '../apps/types.ts';
-import { templateHashLabel } from '../drain-marks.ts';
 import { forecastDrain } from '../forecast/forecast.ts';
 import type { ForecastRequest } from '../forecast/interruptions.ts';
 import { getPlacementLookup } from '../forecast/lookup.ts';
 import type { Placement, PlacementPod } from '../forecast/placement.ts';
+import { templateHashLabel } from '../kubernetes/drain-marks.ts';
 import type { ReleasedPod } from './temporary-changes.ts';
 
 export interface PodToRelease extends ReleasedPod {

@@ -1,7 +1,7 @@
-import { kubectlLine } from '../command-line.ts';
-import { formatNameList } from '../count-text.ts';
-import { isUpcomingDrainTaint, templateHashLabel, upcomingDrainTaint } from '../drain-marks.ts';
+import { kubectlLine } from '../base/command-line.ts';
+import { formatNameList } from '../base/count-text.ts';
 import type { Placement } from '../forecast/placement.ts';
+import { isUpcomingDrainTaint, templateHashLabel, upcomingDrainTaint } from '../kubernetes/drain-marks.ts';
 
 export interface ReleasedPod {
   /** "NAMESPACE/NAME" */

@@ -1,4 +1,4 @@
-import { isPlainObject } from '../plain-object.ts';
+import { isPlainObject } from '../base/plain-object.ts';
 import { getFieldsForKind, type KnownConfigField } from '../tabs/known-fields.ts';
 import { hiddenSecretText, redactField } from '../tabs/secrets.ts';
 import type { ConfigDifference, ConfigDocument, KeyPathSegment } from './difference.ts';

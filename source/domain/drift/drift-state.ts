@@ -1,8 +1,8 @@
-import { pluralize } from '../count-text.ts';
-import type { Failure } from '../failure.ts';
-import { isFullVersion } from '../minor-versions.ts';
-import { isPlainObject } from '../plain-object.ts';
-import { compareVersions } from '../versions.ts';
+import { pluralize } from '../base/count-text.ts';
+import type { Failure } from '../base/failure.ts';
+import { isPlainObject } from '../base/plain-object.ts';
+import { isFullVersion } from '../talos/minor-versions.ts';
+import { compareVersions } from '../talos/versions.ts';
 import type { PatchAssignment, PatchAssignments } from './assignment.ts';
 import { type ConfigDeletion, type ConfigDifference, type ConfigDocument, formatConfigLocation } from './difference.ts';
 import type { ValuesLeftToNode } from './left-to-node.ts';

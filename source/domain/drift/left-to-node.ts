@@ -1,4 +1,4 @@
-import { isPlainObject, type PlainObject } from '../plain-object.ts';
+import { isPlainObject, type PlainObject } from '../base/plain-object.ts';
 import { getDocumentValue } from './configuration-facts.ts';
 import type { ConfigDocument } from './difference.ts';
 

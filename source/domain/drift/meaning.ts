@@ -1,6 +1,6 @@
-import { parseImage } from '../image-reference.ts';
-import { isPlainObject } from '../plain-object.ts';
-import { compareVersions } from '../versions.ts';
+import { isPlainObject } from '../base/plain-object.ts';
+import { parseImage } from '../talos/image-reference.ts';
+import { compareVersions } from '../talos/versions.ts';
 import type { ConfigDifference } from './difference.ts';
 
 /** A changed value takes effect immediately, after a reboot, or when Talos is installed or upgraded. */

@@ -1,4 +1,4 @@
-import { isPlainObject, type PlainObject } from '../plain-object.ts';
+import { isPlainObject, type PlainObject } from '../base/plain-object.ts';
 import type { ConfigDeletion, ConfigDocument, ConfigDocuments, KeyPathSegment } from './difference.ts';
 import { hasPlaceholder, isLooselyEqual, isValuePlaceholder, placeholderMarker } from './placeholder-values.ts';
 

@@ -1,4 +1,4 @@
-import { findSchematicId, parseImage } from '../image-reference.ts';
+import { findSchematicId, parseImage } from '../talos/image-reference.ts';
 import { compareConfigurations } from './compare.ts';
 import { getConfigFacts, getDocumentValue } from './configuration-facts.ts';
 import type { ConfigDifference, ConfigDocument } from './difference.ts';

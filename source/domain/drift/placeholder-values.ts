@@ -1,4 +1,4 @@
-import { isPlainObject, type PlainObject } from '../plain-object.ts';
+import { isPlainObject, type PlainObject } from '../base/plain-object.ts';
 import type { ConfigDocument, KeyPathSegment } from './difference.ts';
 
 /** Returns an identity that survives reissuing, e.g. a public key hash, or null if `pem` is no certificate. */

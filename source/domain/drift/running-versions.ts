@@ -1,5 +1,5 @@
-import { getLastValue } from '../loaded.ts';
-import type { NodeRecord } from '../node.ts';
+import { getLastValue } from '../base/loaded.ts';
+import type { NodeRecord } from '../cluster/nodes/node.ts';
 import type { RunningVersions } from './node-drift.ts';
 
 /** The keys are node addresses. */

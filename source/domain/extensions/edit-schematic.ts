@@ -1,6 +1,6 @@
 import { formatSchematicYaml, parseSchematicExtensions } from '../deploy/extensions.ts';
 import { hideSecrets } from '../logs/secrets.ts';
-import { normalizeExtension, type SchematicEdit } from '../schematic-change.ts';
+import { normalizeExtension, type SchematicEdit } from '../talos/schematic-change.ts';
 
 // - The running text comes from the node (`extraInfo`, Talos 1.7 and newer), else from its list of extensions, else
 //   from `GET /schematics/ID`. It counts only if its SHA-256 is the id.

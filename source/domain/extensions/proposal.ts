@@ -1,8 +1,8 @@
-import { formatNameList } from '../count-text.ts';
+import { formatNameList } from '../base/count-text.ts';
 import { listOtherCustomizations } from '../deploy/extensions.ts';
-import { publicFactoryHost } from '../image-reference.ts';
 import type { UpgradeChoices } from '../preflight/plan.ts';
-import { describeSchematicEdits, type SchematicChange } from '../schematic-change.ts';
+import { publicFactoryHost } from '../talos/image-reference.ts';
+import { describeSchematicEdits, type SchematicChange } from '../talos/schematic-change.ts';
 import { formatRedactedSchematic } from './edit-schematic.ts';
 
 /** An entry in the Image Factory's list of extensions. */

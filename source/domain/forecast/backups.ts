@@ -1,4 +1,4 @@
-import { hourMs } from '../duration.ts';
+import { hourMs } from '../base/duration.ts';
 import type { Placement, PlacementPod } from './placement.ts';
 
 // Which pods a run waits for before it drains their node.

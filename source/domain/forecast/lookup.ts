@@ -1,5 +1,5 @@
 import type { ServiceSlice } from '../apps/types.ts';
-import { matchesLabelSelector } from '../label-selector.ts';
+import { matchesLabelSelector } from '../kubernetes/label-selector.ts';
 import { listNodeFilters, passesFilters } from './node-rules.ts';
 import type { Placement, PlacementBudget, PlacementNode, PlacementPod, PodTerm } from './placement.ts';
 

@@ -1,4 +1,4 @@
-import { type LabelRequirement, matchesLabelSelector } from '../label-selector.ts';
+import { type LabelRequirement, matchesLabelSelector } from '../kubernetes/label-selector.ts';
 import type { NodeTerms, PlacementNode, PlacementPod } from './placement.ts';
 import type { NodeTaint, NodeTraits } from './types.ts';
 

@@ -1,5 +1,5 @@
 import type { ServiceSlice } from '../apps/types.ts';
-import type { LabelRequirement, LabelSelector } from '../label-selector.ts';
+import type { LabelRequirement, LabelSelector } from '../kubernetes/label-selector.ts';
 import type { NodeTaint, NodeTraits, SurgeBlocker } from './types.ts';
 
 export interface PlacementNode extends NodeTraits {

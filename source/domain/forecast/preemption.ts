@@ -1,4 +1,4 @@
-import { matchesLabelSelector } from '../label-selector.ts';
+import { matchesLabelSelector } from '../kubernetes/label-selector.ts';
 import { isSureToFit, listPlacementLimits } from './fit.ts';
 import { type PlacementLookup, sumRequests } from './lookup.ts';
 import { passesFilters } from './node-rules.ts';

@@ -1,4 +1,4 @@
-import { matchesLabelSelector } from '../label-selector.ts';
+import { matchesLabelSelector } from '../kubernetes/label-selector.ts';
 import { isSureToFit } from './fit.ts';
 import { cacheResults } from './lookup.ts';
 import type { PlacementPod } from './placement.ts';

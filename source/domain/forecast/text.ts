@@ -1,5 +1,5 @@
 import { getAppName } from '../apps/summary.ts';
-import { joinFirst } from '../count-text.ts';
+import { joinFirst } from '../base/count-text.ts';
 import type { Interruption } from './interruptions.ts';
 import { harmWeights } from './types.ts';
 

@@ -1,6 +1,6 @@
-import { minuteMs } from '../duration.ts';
-import { getLastValue } from '../loaded.ts';
-import type { ApiServerProblem, NodeRecord } from '../node.ts';
+import { minuteMs } from '../base/duration.ts';
+import { getLastValue } from '../base/loaded.ts';
+import type { ApiServerProblem, NodeRecord } from '../cluster/nodes/node.ts';
 import { type Container, isContainerRunning, type StaticPod } from '../tabs/containers.ts';
 
 /** The readings for a control plane's API server. A field is null if it could not be read. */

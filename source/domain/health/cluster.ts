@@ -1,13 +1,13 @@
-import { noApiServerMessage } from '../api-server.ts';
-import { listEtcdMemberProblems } from '../doctor/etcd.ts';
-import { describeTooFewRead, type EtcdSummary } from '../etcd.ts';
+import { describeTooFewRead, type EtcdSummary } from '../cluster/etcd/etcd.ts';
+import { noApiServerMessage } from '../cluster/nodes/api-server.ts';
 import {
   createHealthReason,
   getWorstHealth,
   type HealthAssessment,
   type HealthReason,
   type HealthVerdict,
-} from '../health.ts';
+} from '../cluster/status/health.ts';
+import { listEtcdMemberProblems } from '../doctor/etcd.ts';
 
 /** `text` is worded to follow the name "etcd", whereas `sentence` stands alone. */
 interface EtcdHealthReason extends HealthReason {

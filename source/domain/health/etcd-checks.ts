@@ -1,9 +1,9 @@
-import { pluralize } from '../count-text.ts';
+import { pluralize } from '../base/count-text.ts';
+import type { EtcdSummary } from '../cluster/etcd/etcd.ts';
+import { describeEtcdDoubt, type EtcdDoubt } from '../cluster/etcd/etcd-doubt.ts';
+import { isUnresponsive, type NodeRecord } from '../cluster/nodes/node.ts';
 import { checkEtcdQuorum, explainUnknownEtcdState, listEtcdMemberProblems } from '../doctor/etcd.ts';
 import { type DoctorFinding, formatRemedyClause } from '../doctor/finding.ts';
-import type { EtcdSummary } from '../etcd.ts';
-import { describeEtcdDoubt, type EtcdDoubt } from '../etcd-doubt.ts';
-import { isUnresponsive, type NodeRecord } from '../node.ts';
 import { createHealthCheck, type HealthCheck, type HealthFinding, healthFinding, type InspectTarget } from './types.ts';
 
 const etcdPageTarget: InspectTarget = { kind: 'etcd' };

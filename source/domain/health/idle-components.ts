@@ -1,7 +1,7 @@
-import { componentNames, controlPlaneComponents } from '../control-plane-components.ts';
+import { isPlainObject } from '../base/plain-object.ts';
+import { componentNames, controlPlaneComponents } from '../cluster/nodes/control-plane-components.ts';
+import type { IdleComponent, NodeRecord } from '../cluster/nodes/node.ts';
 import type { ConfigDocuments } from '../drift/difference.ts';
-import type { IdleComponent, NodeRecord } from '../node.ts';
-import { isPlainObject } from '../plain-object.ts';
 import { isContainerRunning } from '../tabs/containers.ts';
 import { type ApiServerReadings, isKubeletSteady } from './assess-api-server.ts';
 

@@ -1,5 +1,5 @@
-import { formatNameList } from '../count-text.ts';
-import { getLastList, getLoadError, type Loaded } from '../loaded.ts';
+import { formatNameList } from '../base/count-text.ts';
+import { getLastList, getLoadError, type Loaded } from '../base/loaded.ts';
 import { getStorageReadProblem, makeUnreadableBlocker } from '../storage/blockers.ts';
 import type { DataDamage, StorageReading } from '../storage/types.ts';
 import { createHealthCheck, type HealthCheck, healthFinding } from './types.ts';

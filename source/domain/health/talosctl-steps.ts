@@ -1,7 +1,7 @@
-import { kubectlLine } from '../command-line.ts';
-import { andMore } from '../count-text.ts';
-import { getLastValue } from '../loaded.ts';
-import { type NodeRecord, nodeName } from '../node.ts';
+import { kubectlLine } from '../base/command-line.ts';
+import { andMore } from '../base/count-text.ts';
+import { getLastValue } from '../base/loaded.ts';
+import { type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
 import { findInspectTarget, splitStepMessage, withNodeName } from './inspect-target.ts';
 import {
   getWorstState,

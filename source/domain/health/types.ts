@@ -1,4 +1,4 @@
-import { andMore } from '../count-text.ts';
+import { andMore } from '../base/count-text.ts';
 
 /** The page to open if a check has not passed. Addresses are as passed to `-n`. */
 export type InspectTarget =

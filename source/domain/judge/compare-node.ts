@@ -1,4 +1,4 @@
-import type { FindingName } from '../finding-kinds.ts';
+import type { FindingName } from '../cluster/status/finding-kinds.ts';
 import { type RunFinding, type Subject, stopAfterPatience, toUnreadFinding } from './findings.ts';
 import { isRemovedOnPurpose } from './removals.ts';
 import type { CurrentInventory, ItemKind, NodeBaseline, NodeItem, RecordedItem, WorkloadReading } from './types.ts';

@@ -1,7 +1,7 @@
 import { getAppName } from '../apps/summary.ts';
 import type { AppRecord, RecordedFailure } from '../apps/types.ts';
-import { formatNameList } from '../count-text.ts';
-import { minuteMs, secondMs } from '../duration.ts';
+import { formatNameList } from '../base/count-text.ts';
+import { minuteMs, secondMs } from '../base/duration.ts';
 import { listLostAbilities } from '../forecast/abilities.ts';
 import { isWaitingForNode } from '../forecast/forecast.ts';
 import type { DrainForecast, NodeTraits } from '../forecast/types.ts';

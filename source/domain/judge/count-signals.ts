@@ -1,5 +1,5 @@
-import { formatNameList, joinFirst } from '../count-text.ts';
-import { hourMs } from '../duration.ts';
+import { formatNameList, joinFirst } from '../base/count-text.ts';
+import { hourMs } from '../base/duration.ts';
 import { getPatternKey } from '../logs/pattern-key.ts';
 import { isFinalStop, type RunFinding, type Subject } from './findings.ts';
 import {

@@ -1,5 +1,5 @@
 import { getAppName } from '../apps/summary.ts';
-import { joinFirst } from '../count-text.ts';
+import { joinFirst } from '../base/count-text.ts';
 import { itemKinds, type NetworkCounts } from './types.ts';
 
 /**

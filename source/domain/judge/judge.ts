@@ -1,4 +1,4 @@
-import { formatNameList } from '../count-text.ts';
+import { formatNameList } from '../base/count-text.ts';
 import { compareNode, getItemKey } from './compare-node.ts';
 import { compareWorkloads, hasReplicas, isPodWell, type WorkloadComparisonInput } from './compare-workloads.ts';
 import {

@@ -1,14 +1,14 @@
+import { isComputerBusy } from '../base/failure.ts';
+import { getLastList } from '../base/loaded.ts';
+import { isContainerNode, isUnresponsive, type NodeRecord, type TalosService } from '../cluster/nodes/node.ts';
+import { hasHealthCheckTimedOut } from '../cluster/status/flaps.ts';
+import { formatLastEvent, isServiceDown } from '../cluster/status/health.ts';
 import type { DiagnosedNode } from '../doctor/diagnosed-node.ts';
 import { isHarmlessMessage } from '../doctor/harmless-messages.ts';
 import { parseKernelMessages } from '../doctor/kernel-log.ts';
 import { isUnexpectedExit } from '../doctor/service-loop.ts';
 import { formatTalosMessage, listTalosMessages, type TalosMessage } from '../doctor/talos-log.ts';
-import { isComputerBusy } from '../failure.ts';
-import { hasHealthCheckTimedOut } from '../flaps.ts';
-import { formatLastEvent, isServiceDown } from '../health.ts';
-import { getLastList } from '../loaded.ts';
 import { levelNames } from '../logs/level.ts';
-import { isContainerNode, isUnresponsive, type NodeRecord, type TalosService } from '../node.ts';
 import { getKernelDigest } from './inventory.ts';
 import type { Signal } from './signals.ts';
 

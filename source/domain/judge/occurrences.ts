@@ -1,4 +1,4 @@
-import { minuteMs, secondMs } from '../duration.ts';
+import { minuteMs, secondMs } from '../base/duration.ts';
 import type { Disruptions, NodeStep, Outage } from './disruptions.ts';
 import { listOccurrences, type SignalSeries } from './signals.ts';
 

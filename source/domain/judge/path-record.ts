@@ -1,5 +1,5 @@
-import { joinFirst } from '../count-text.ts';
-import { minuteMs } from '../duration.ts';
+import { joinFirst } from '../base/count-text.ts';
+import { minuteMs } from '../base/duration.ts';
 import { choosePathCalls, listNodePaths } from '../pod-network/choose-calls.ts';
 import { getPathKey } from '../pod-network/judge-paths.ts';
 import type { NetworkPath, PathVerdict, PodNetwork, ProbedPod } from '../pod-network/types.ts';

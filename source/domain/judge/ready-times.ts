@@ -1,4 +1,4 @@
-import { secondMs } from '../duration.ts';
+import { secondMs } from '../base/duration.ts';
 import { isPodWell } from './compare-workloads.ts';
 import { type Subject, toWorkloadSubject } from './findings.ts';
 import type { WorkloadPod, WorkloadReading } from './types.ts';

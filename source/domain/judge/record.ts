@@ -1,5 +1,5 @@
 import type { AppPod } from '../apps/types.ts';
-import { secondMs } from '../duration.ts';
+import { secondMs } from '../base/duration.ts';
 import { SignalCollector } from './collector.ts';
 import { DisruptionLog, type Disruptions } from './disruptions.ts';
 import type { NodeSignal } from './machine-signals.ts';

@@ -1,5 +1,5 @@
 import { systemVolumeNames } from '../doctor/kernel-devices.ts';
-import { normalizeExtension } from '../schematic-change.ts';
+import { normalizeExtension } from '../talos/schematic-change.ts';
 import { needsByExtension } from '../upgrade/extension-needs.ts';
 import type { CurrentInventory, NodeBaseline, RecordedItem, WorkloadReading } from './types.ts';
 

@@ -1,4 +1,4 @@
-import { hourMs, secondMs } from '../duration.ts';
+import { hourMs, secondMs } from '../base/duration.ts';
 
 /**
  * From light to heavy (see streaks.ts). `starting` comes from a pod that is not ready: the comparison waits for such

@@ -1,4 +1,4 @@
-import { minuteMs, secondMs } from '../duration.ts';
+import { minuteMs, secondMs } from '../base/duration.ts';
 import { type RunContext, type RunOccurrence, sumOccurrences } from './occurrences.ts';
 import { minUptimeMs, type SignalKind } from './signals.ts';
 import { readIntervalsMs } from './warning-objects.ts';

@@ -1,7 +1,7 @@
 import type { AppPod } from '../apps/types.ts';
 import type { Placement } from '../forecast/placement.ts';
 import type { NodeTraits } from '../forecast/types.ts';
-import type { HttpProbe } from '../pod-request.ts';
+import type { HttpProbe } from '../kubernetes/pod-request.ts';
 
 export const itemKinds = [
   'disk',

@@ -1,5 +1,5 @@
 import type { CustomOwner, ObjectReader, ObjectReference, WarningEvent } from '../apps/types.ts';
-import { minuteMs, secondMs } from '../duration.ts';
+import { minuteMs, secondMs } from '../base/duration.ts';
 import type { Signal, SignalLog } from './signals.ts';
 
 const maxObjects = 50;

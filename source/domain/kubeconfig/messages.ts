@@ -1,9 +1,9 @@
-import { isIpAddress, toCanonicalHost } from '../address.ts';
-import { joinFirst } from '../count-text.ts';
-import { dayMs } from '../duration.ts';
-import type { MembershipLists } from '../kubernetes-nodes.ts';
-import { type NodeRecord, nodeName } from '../node.ts';
-import { createAddressLookup } from '../other-addresses.ts';
+import { isIpAddress, toCanonicalHost } from '../base/address.ts';
+import { joinFirst } from '../base/count-text.ts';
+import { dayMs } from '../base/duration.ts';
+import type { MembershipLists } from '../cluster/inventory/kubernetes-nodes.ts';
+import { createAddressLookup } from '../cluster/inventory/other-addresses.ts';
+import { type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
 import type { AdminKubeconfigInfo, KubeconfigChange, KubeconfigEntryKind, KubeconfigPlan } from './types.ts';
 
 const changeLabels: Readonly<Record<KubeconfigChange, string>> = {

@@ -1,4 +1,4 @@
-import { hourMs, minuteMs, secondMs } from '../duration.ts';
+import { hourMs, minuteMs, secondMs } from '../base/duration.ts';
 
 /**
  * Times are parsed by character code, because this runs for every arriving line. A time without a zone is UTC, because

@@ -1,4 +1,4 @@
-import { minuteMs } from '../duration.ts';
+import { minuteMs } from '../base/duration.ts';
 import type { LogPattern, PatternTable } from './pattern-table.ts';
 import { findLastMark, type LogRing } from './ring.ts';
 import { parseContainerId } from './source.ts';

@@ -1,4 +1,4 @@
-import { dayMs } from '../duration.ts';
+import { dayMs } from '../base/duration.ts';
 import {
   apiRequestLevel,
   canFitLine,

@@ -1,4 +1,4 @@
-import { dayMs, formatWholeUnit, hourMs, minuteMs, secondMs } from '../duration.ts';
+import { dayMs, formatWholeUnit, hourMs, minuteMs, secondMs } from '../base/duration.ts';
 import { toUtcTime } from './format-time.ts';
 
 export type LogTimeMode = 'local' | 'utc' | 'relative';

@@ -1,6 +1,6 @@
-import { getFullness, type Mount } from '../file-systems.ts';
 import type { FileEntry } from '../tabs/files.ts';
 import { computeDeviceRates, type DeviceCounters } from '../tabs/network.ts';
+import { getFullness, type Mount } from '../talos/file-systems.ts';
 import type { DiskMeter, TemperatureMeter, TrafficMeter } from './meters.ts';
 
 /** Returns the usage of /var, or null if it is not mounted. If it is mounted several times, the last mount counts. */

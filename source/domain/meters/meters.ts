@@ -1,9 +1,9 @@
-import { getCpuPercentSinceBoot } from '../cpu.ts';
+import { getLastValue } from '../base/loaded.ts';
+import { getCpuPercentSinceBoot } from '../cluster/nodes/cpu.ts';
+import type { NodeRecord } from '../cluster/nodes/node.ts';
 import type { NameServer } from '../doctor/diagnosed-node.ts';
-import type { FullnessLevel, Mount } from '../file-systems.ts';
-import { getLastValue } from '../loaded.ts';
-import type { NodeRecord } from '../node.ts';
 import type { PodUsage } from '../tabs/pods.ts';
+import type { FullnessLevel, Mount } from '../talos/file-systems.ts';
 import { buildRecentGraph, type RecentLoad } from './recent.ts';
 import { emptySeries, maxSeriesMinutes, type PercentSeries, toGraphColumns, unmeasuredMark } from './series.ts';
 

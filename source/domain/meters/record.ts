@@ -1,6 +1,6 @@
-import type { NodeInventory } from '../inventory.ts';
-import { isUnresponsive, type NodeRecord } from '../node.ts';
-import { getMemoryPercent } from '../smoothing.ts';
+import type { NodeInventory } from '../cluster/inventory/inventory.ts';
+import { isUnresponsive, type NodeRecord } from '../cluster/nodes/node.ts';
+import { getMemoryPercent } from '../cluster/nodes/smoothing.ts';
 import { type ClusterMeters, emptyGauges, getNodeMeters, type NodeGauges, type NodeMeters } from './meters.ts';
 import {
   fillGapsFrom,

@@ -1,4 +1,4 @@
-import type { HttpProbe } from '../pod-request.ts';
+import type { HttpProbe } from '../kubernetes/pod-request.ts';
 
 /** A ready pod in the pod network that has such a probe. */
 export interface ProbedPod {

@@ -6,11 +6,11 @@ import {
   type NodeConfigChange,
 } from '../apply/change.ts';
 import { listAffectedStaticPods } from '../apply/derived.ts';
-import { talosTuiLine } from '../command-line.ts';
-import { formatNameList, joinFirst, pluralize } from '../count-text.ts';
+import { talosTuiLine } from '../base/command-line.ts';
+import { formatNameList, joinFirst, pluralize } from '../base/count-text.ts';
+import { formatTrialDuration } from '../base/duration.ts';
+import { getNodeRole, nodeName } from '../cluster/nodes/node.ts';
 import type { ConfigDifference } from '../drift/difference.ts';
-import { formatTrialDuration } from '../duration.ts';
-import { getNodeRole, nodeName } from '../node.ts';
 import { makeFinding, makeWarning } from '../preflight/finding.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import type { Finding } from '../preflight/survey.ts';

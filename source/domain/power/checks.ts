@@ -1,5 +1,5 @@
-import { isUnresponsive } from '../node.ts';
-import { isControlPlane } from '../node-facts.ts';
+import { isUnresponsive } from '../cluster/nodes/node.ts';
+import { isControlPlane } from '../cluster/nodes/node-facts.ts';
 import { apiServersPassedText, checkApiServers } from '../preflight/api-servers.ts';
 import { checkEndpoints } from '../preflight/check-endpoints.ts';
 import { checkEtcdMembers, checkQuorum } from '../preflight/check-etcd.ts';

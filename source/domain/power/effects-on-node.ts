@@ -1,9 +1,9 @@
-import { getKubernetesName } from '../kubernetes-nodes.ts';
-import { getLastValue } from '../loaded.ts';
+import { getLastValue } from '../base/loaded.ts';
+import { getKubernetesName } from '../cluster/inventory/kubernetes-nodes.ts';
 import { describeDrainWaits } from '../preflight/drain-waits.ts';
 import { findEtcdBlockers } from '../preflight/etcd.ts';
 import type { PlanInput } from '../preflight/plan.ts';
-import { hasFeature } from '../talos-features.ts';
+import { hasFeature } from '../talos/talos-features.ts';
 import { describeApplySteps } from './apply.ts';
 import { decideDrain, type NodeGoingDown } from './going-down.ts';
 import { describeRollback } from './rollback.ts';

@@ -1,12 +1,12 @@
-import { getLastValue, getLoadError } from '../loaded.ts';
-import { getNodeRole, type NodeRecord, nodeName } from '../node.ts';
-import { findNodeMemberId, getTalosVersion, isControlPlane, isKubeletStopped } from '../node-facts.ts';
+import { getLastValue, getLoadError } from '../base/loaded.ts';
+import { computeQuorum } from '../cluster/etcd/quorum.ts';
+import { getNodeRole, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
+import { findNodeMemberId, getTalosVersion, isControlPlane, isKubeletStopped } from '../cluster/nodes/node-facts.ts';
 import type { EtcdNodeOutage } from '../preflight/etcd.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { chooseTalosctl } from '../preflight/planned-commands.ts';
-import { computeQuorum } from '../quorum.ts';
-import { findPermissionBlocker } from '../roles.ts';
-import { hasFeature } from '../talos-features.ts';
+import { findPermissionBlocker } from '../talos/roles.ts';
+import { hasFeature } from '../talos/talos-features.ts';
 import { isEphemeralWiped, isRejoiningAfterReset, type PowerTask } from './types.ts';
 
 export interface NodeGoingDown {

@@ -1,4 +1,4 @@
-import { type NodeRecord, nodeName } from '../node.ts';
+import { type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
 import { warnAbout } from '../preflight/finding.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { shouldPowercycle } from '../preflight/planned-commands.ts';

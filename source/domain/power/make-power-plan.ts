@@ -1,8 +1,8 @@
-import { kubectlLine, talosctlLine } from '../command-line.ts';
-import { keyLabel } from '../custom-keys.ts';
-import { getLastValue } from '../loaded.ts';
-import { getNodeRole, type NodeRecord } from '../node.ts';
-import { findLeaderAddress, getTalosVersion } from '../node-facts.ts';
+import { kubectlLine, talosctlLine } from '../base/command-line.ts';
+import { keyLabel } from '../base/custom-keys.ts';
+import { getLastValue } from '../base/loaded.ts';
+import { getNodeRole, type NodeRecord } from '../cluster/nodes/node.ts';
+import { findLeaderAddress, getTalosVersion } from '../cluster/nodes/node-facts.ts';
 import { findSoleServingAddress } from '../preflight/api-servers.ts';
 import { describeAvailability, requestRunForecast } from '../preflight/availability.ts';
 import { orderNodes } from '../preflight/order.ts';

@@ -1,4 +1,4 @@
-import { getLastValue } from '../loaded.ts';
+import { getLastValue } from '../base/loaded.ts';
 import { checkForwardedDrain } from '../preflight/check-endpoints.ts';
 import { checkSlowPods } from '../preflight/evictions.ts';
 import { makeWarning } from '../preflight/finding.ts';

@@ -1,12 +1,12 @@
-import { getMinorVersion } from '../minor-versions.ts';
-import { getNodeRole, type NodeRecord } from '../node.ts';
-import { getTalosVersion } from '../node-facts.ts';
+import { getNodeRole, type NodeRecord } from '../cluster/nodes/node.ts';
+import { getTalosVersion } from '../cluster/nodes/node-facts.ts';
 import { isBeingRead } from '../preflight/answers.ts';
 import { warnAbout } from '../preflight/finding.ts';
 import { findRollbackTarget, getDefaultBootVersion } from '../preflight/next-boot.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { type Finding, getNodeSurvey } from '../preflight/survey.ts';
-import { compareVersions } from '../versions.ts';
+import { getMinorVersion } from '../talos/minor-versions.ts';
+import { compareVersions } from '../talos/versions.ts';
 
 export function describeRollback(input: PlanInput, record: NodeRecord): string {
   const target = findRollbackTarget(input, record);

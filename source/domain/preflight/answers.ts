@@ -1,7 +1,13 @@
-import { formatNameList } from '../count-text.ts';
-import type { ReadingValues } from '../freshness.ts';
-import { getLastValue, getLoadError, type Loaded } from '../loaded.ts';
-import { createNodeRecord, type FactName, isUnresponsive, type NodeFacts, type NodeRecord } from '../node.ts';
+import { formatNameList } from '../base/count-text.ts';
+import type { ReadingValues } from '../base/freshness.ts';
+import { getLastValue, getLoadError, type Loaded } from '../base/loaded.ts';
+import {
+  createNodeRecord,
+  type FactName,
+  isUnresponsive,
+  type NodeFacts,
+  type NodeRecord,
+} from '../cluster/nodes/node.ts';
 import { makeWarning } from './finding.ts';
 import type { NodePlan, PlanInput } from './plan.ts';
 import type { Finding } from './survey.ts';

@@ -1,6 +1,6 @@
-import { talosTuiLine } from '../command-line.ts';
-import { formatNameList } from '../count-text.ts';
-import { getLastList, getLoadError } from '../loaded.ts';
+import { talosTuiLine } from '../base/command-line.ts';
+import { formatNameList } from '../base/count-text.ts';
+import { getLastList, getLoadError } from '../base/loaded.ts';
 import { makeFinding, makeWarning } from './finding.ts';
 import type { PlanInput } from './plan.ts';
 import type { RuleResult } from './policy.ts';

@@ -1,9 +1,9 @@
-import type { EtcdMemberCondition, EtcdSummary } from '../etcd.ts';
+import { getLastValue } from '../base/loaded.ts';
+import type { EtcdMemberCondition, EtcdSummary } from '../cluster/etcd/etcd.ts';
+import { computeQuorum } from '../cluster/etcd/quorum.ts';
+import { failureThreshold, getNodeRole, type NodeRecord, type NodeRole, nodeName } from '../cluster/nodes/node.ts';
+import { explainStuckBoot } from '../cluster/status/transitions.ts';
 import type { EvictedPods, ForecastRequest } from '../forecast/interruptions.ts';
-import { getLastValue } from '../loaded.ts';
-import { failureThreshold, getNodeRole, type NodeRecord, type NodeRole, nodeName } from '../node.ts';
-import { computeQuorum } from '../quorum.ts';
-import { explainStuckBoot } from '../transitions.ts';
 import type { PlanInput } from './plan.ts';
 import { listPastClients } from './survey.ts';
 

@@ -1,7 +1,7 @@
-import { toCanonicalHost } from '../address.ts';
-import { talosctlLine } from '../command-line.ts';
-import { getLastValue } from '../loaded.ts';
-import { getNodeRole, nodeName } from '../node.ts';
+import { toCanonicalHost } from '../base/address.ts';
+import { talosctlLine } from '../base/command-line.ts';
+import { getLastValue } from '../base/loaded.ts';
+import { getNodeRole, nodeName } from '../cluster/nodes/node.ts';
 import {
   createGroupFinding,
   createUnreadWarnings,

@@ -1,7 +1,7 @@
-import { talosctlLine } from '../command-line.ts';
+import { talosctlLine } from '../base/command-line.ts';
+import type { EtcdSummary } from '../cluster/etcd/etcd.ts';
 import { checkEtcdQuorum, explainUnknownEtcdState, listEtcdMemberProblems } from '../doctor/etcd.ts';
 import { formatRemedyClause } from '../doctor/finding.ts';
-import type { EtcdSummary } from '../etcd.ts';
 import { createGroupFinding } from './answers.ts';
 import { etcdUnknownFindingKey, findEtcdBlockers } from './etcd.ts';
 import { makeFinding, makeWarning } from './finding.ts';

@@ -1,9 +1,9 @@
+import { minuteMs } from '../base/duration.ts';
+import { isReadWithin } from '../base/freshness.ts';
+import { getLastList } from '../base/loaded.ts';
+import { getBootMarker, type NodeRecord } from '../cluster/nodes/node.ts';
+import { isServiceDown } from '../cluster/status/health.ts';
 import type { DoctorFinding } from '../doctor/finding.ts';
-import { minuteMs } from '../duration.ts';
-import { isReadWithin } from '../freshness.ts';
-import { isServiceDown } from '../health.ts';
-import { getLastList } from '../loaded.ts';
-import { getBootMarker, type NodeRecord } from '../node.ts';
 
 /** A finding of the doctor, which a run may keep for an hour because a diagnosis is costly. */
 export interface DatedFinding {

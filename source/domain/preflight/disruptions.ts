@@ -1,5 +1,5 @@
 import { forecastDrain } from '../forecast/forecast.ts';
-import { type LabelSelector, matchesLabelSelector } from '../label-selector.ts';
+import { type LabelSelector, matchesLabelSelector } from '../kubernetes/label-selector.ts';
 import type { BlockedEviction, KubernetesReport } from './survey.ts';
 
 /** This holds only the fields of a pod that matter for eviction. */

@@ -1,7 +1,7 @@
-import { formatNameList } from '../count-text.ts';
-import { getLastValue, getLoadError, type Loaded } from '../loaded.ts';
-import { getMinorVersion, isAtLeastMinor } from '../minor-versions.ts';
-import { hasFeature } from '../talos-features.ts';
+import { formatNameList } from '../base/count-text.ts';
+import { getLastValue, getLoadError, type Loaded } from '../base/loaded.ts';
+import { getMinorVersion, isAtLeastMinor } from '../talos/minor-versions.ts';
+import { hasFeature } from '../talos/talos-features.ts';
 import type { MachineConfigSummary } from './survey.ts';
 
 /**

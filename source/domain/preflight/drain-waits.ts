@@ -1,4 +1,4 @@
-import { formatNameList } from '../count-text.ts';
+import { formatNameList } from '../base/count-text.ts';
 import type { KubernetesReport } from './survey.ts';
 
 /** A run waits up to this long for running backups, and then up to this long for volumes to detach. */

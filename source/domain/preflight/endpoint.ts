@@ -1,7 +1,7 @@
-import { isIpAddress, toCanonicalHost } from '../address.ts';
-import { getLastValue } from '../loaded.ts';
-import { failureThreshold, getNodeRole, type NodeRecord } from '../node.ts';
-import { isNonNodeEndpoint } from '../own-endpoint.ts';
+import { isIpAddress, toCanonicalHost } from '../base/address.ts';
+import { getLastValue } from '../base/loaded.ts';
+import { isNonNodeEndpoint } from '../cluster/inventory/own-endpoint.ts';
+import { failureThreshold, getNodeRole, type NodeRecord } from '../cluster/nodes/node.ts';
 import type { PlanInput } from './plan.ts';
 import type { PlanSurvey } from './survey.ts';
 

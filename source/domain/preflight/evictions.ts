@@ -1,5 +1,5 @@
-import { formatNameList } from '../count-text.ts';
-import { formatDuration } from '../duration.ts';
+import { formatNameList } from '../base/count-text.ts';
+import { formatDuration } from '../base/duration.ts';
 import { getEvictionRemedy } from './disruptions.ts';
 import { makeWarning } from './finding.ts';
 import type { BlockedEviction, Finding, KubernetesReport } from './survey.ts';

@@ -1,5 +1,5 @@
-import { formatNameList, joinFirst } from '../count-text.ts';
-import { type NodeRecord, nodeName } from '../node.ts';
+import { formatNameList, joinFirst } from '../base/count-text.ts';
+import { type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
 import { isWarning } from './finding.ts';
 import type { Finding } from './survey.ts';
 import { type KeyedWarning, listFindingKeys, type WarningKey } from './warning-keys.ts';

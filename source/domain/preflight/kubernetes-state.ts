@@ -1,8 +1,8 @@
-import { pluralize } from '../count-text.ts';
+import { pluralize } from '../base/count-text.ts';
+import { getLastValue, type Loaded, loadingState, mapLoaded } from '../base/loaded.ts';
+import type { KubernetesNode } from '../cluster/nodes/node.ts';
 import { toBasicDiagnosedNode } from '../doctor/diagnosed-node.ts';
 import { checkKubernetesNode } from '../doctor/kubernetes.ts';
-import { getLastValue, type Loaded, loadingState, mapLoaded } from '../loaded.ts';
-import type { KubernetesNode } from '../node.ts';
 import { markStaleIfSilent, type NodeLabel } from './answers.ts';
 import { hasOtherOpenNode } from './disruptions.ts';
 import { warnAbout } from './finding.ts';

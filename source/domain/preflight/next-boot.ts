@@ -1,11 +1,16 @@
-import { describeRunningEntry, isChosenEntryKept, isLikelyFlashed } from '../boot-entries.ts';
-import { talosctlLine, talosTuiLine } from '../command-line.ts';
-import { mapChangesToNodes } from '../history.ts';
-import { type DiskInstallations, inferInstallations, type NextBootVersion, predictNextBoot } from '../installations.ts';
-import { getLastValue } from '../loaded.ts';
-import type { NodeRecord } from '../node.ts';
-import { getTalosVersion } from '../node-facts.ts';
-import { getBootTime } from '../transitions.ts';
+import { talosctlLine, talosTuiLine } from '../base/command-line.ts';
+import { getLastValue } from '../base/loaded.ts';
+import { mapChangesToNodes } from '../cluster/history/history.ts';
+import {
+  type DiskInstallations,
+  inferInstallations,
+  type NextBootVersion,
+  predictNextBoot,
+} from '../cluster/history/installations.ts';
+import type { NodeRecord } from '../cluster/nodes/node.ts';
+import { getTalosVersion } from '../cluster/nodes/node-facts.ts';
+import { getBootTime } from '../cluster/status/transitions.ts';
+import { describeRunningEntry, isChosenEntryKept, isLikelyFlashed } from '../talos/boot-entries.ts';
 import { isBeingRead } from './answers.ts';
 import { makeFinding } from './finding.ts';
 import type { PlanInput } from './plan.ts';

@@ -1,4 +1,4 @@
-import { getNodeRole, type NodeRecord, type NodeRole } from '../node.ts';
+import { getNodeRole, type NodeRecord, type NodeRole } from '../cluster/nodes/node.ts';
 import type { UpgradeChoices } from './plan.ts';
 
 interface NodeOrderInput {

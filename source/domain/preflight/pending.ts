@@ -1,6 +1,6 @@
-import { talosctlLine } from '../command-line.ts';
+import { talosctlLine } from '../base/command-line.ts';
+import { getLastValue, getLoadError, type Loaded } from '../base/loaded.ts';
 import type { PendingConfigKind } from '../drift/node-drift.ts';
-import { getLastValue, getLoadError, type Loaded } from '../loaded.ts';
 import type { NodeLabel } from './answers.ts';
 import { warnAbout } from './finding.ts';
 import { type Finding, getNodeSurvey, type MachineConfigSummary, type PlanSurvey } from './survey.ts';

@@ -1,11 +1,11 @@
+import type { Failure } from '../base/failure.ts';
+import type { EtcdSummary } from '../cluster/etcd/etcd.ts';
+import type { NodeRecord, NodeRole } from '../cluster/nodes/node.ts';
 import type { DoctorFinding } from '../doctor/finding.ts';
-import type { EtcdSummary } from '../etcd.ts';
-import type { Failure } from '../failure.ts';
 import type { ForecastRequest } from '../forecast/interruptions.ts';
-import type { UpgradeTarget } from '../image-reference.ts';
-import type { NodeRecord, NodeRole } from '../node.ts';
-import type { ReleaseTable } from '../releases.ts';
-import type { SchematicEdit } from '../schematic-change.ts';
+import type { UpgradeTarget } from '../talos/image-reference.ts';
+import type { ReleaseTable } from '../talos/releases.ts';
+import type { SchematicEdit } from '../talos/schematic-change.ts';
 import type { CheckId } from './check-list.ts';
 import type { Finding, PlanSurvey } from './survey.ts';
 

@@ -1,8 +1,8 @@
-import { getLastValue, getLoadError } from '../loaded.ts';
-import { getMinorDistance, getMinorVersion } from '../minor-versions.ts';
-import type { NodeRecord } from '../node.ts';
-import { getTalosVersion, hasNameOrAddress, isControlPlane, isKubeletStopped } from '../node-facts.ts';
-import { hasFeature } from '../talos-features.ts';
+import { getLastValue, getLoadError } from '../base/loaded.ts';
+import type { NodeRecord } from '../cluster/nodes/node.ts';
+import { getTalosVersion, hasNameOrAddress, isControlPlane, isKubeletStopped } from '../cluster/nodes/node-facts.ts';
+import { getMinorDistance, getMinorVersion } from '../talos/minor-versions.ts';
+import { hasFeature } from '../talos/talos-features.ts';
 import { chooseEndpointForNode } from './endpoint.ts';
 import type {
   KubernetesUpgradeStep,

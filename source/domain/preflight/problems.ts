@@ -1,12 +1,12 @@
+import { getLastValue } from '../base/loaded.ts';
+import { getKubernetesName } from '../cluster/inventory/kubernetes-nodes.ts';
+import { getNodeRole, isUnresponsive, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
+import { findingRulesByName, isProblemFinding } from '../cluster/status/finding-kinds.ts';
+import { isConditionFlapping, listConditionSubjects } from '../cluster/status/flaps.ts';
 import { apiServerFindingKey } from '../doctor/api-server.ts';
 import { runBasicNodeChecks } from '../doctor/diagnose.ts';
 import { toBasicDiagnosedNode } from '../doctor/diagnosed-node.ts';
 import { collectFindings, type DoctorFinding } from '../doctor/finding.ts';
-import { findingRulesByName, isProblemFinding } from '../finding-kinds.ts';
-import { isConditionFlapping, listConditionSubjects } from '../flaps.ts';
-import { getKubernetesName } from '../kubernetes-nodes.ts';
-import { getLastValue } from '../loaded.ts';
-import { getNodeRole, isUnresponsive, type NodeRecord, nodeName } from '../node.ts';
 import { makeOverridableBlocker, makeWarning } from './finding.ts';
 import type { PlanInput } from './plan.ts';
 import type { Finding } from './survey.ts';

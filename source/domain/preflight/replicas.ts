@@ -1,5 +1,5 @@
-import { formatNameList } from '../count-text.ts';
-import { getLastValue, getLoadError, type Loaded } from '../loaded.ts';
+import { formatNameList } from '../base/count-text.ts';
+import { getLastValue, getLoadError, type Loaded } from '../base/loaded.ts';
 import type { DataCopy, StorageState } from '../storage/types.ts';
 import type { KubernetesReport } from './survey.ts';
 

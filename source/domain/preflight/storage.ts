@@ -1,7 +1,7 @@
-import { formatNameList } from '../count-text.ts';
-import type { Failure } from '../failure.ts';
-import { hashText } from '../hash.ts';
-import { getLastValue, getLoadError } from '../loaded.ts';
+import { formatNameList } from '../base/count-text.ts';
+import type { Failure } from '../base/failure.ts';
+import { hashText } from '../base/hash.ts';
+import { getLastValue, getLoadError } from '../base/loaded.ts';
 import type { DataDamage, NodeHazard, StorageReading, StorageState } from '../storage/types.ts';
 import { makeFinding, makeWarning } from './finding.ts';
 import type { PlanInput } from './plan.ts';

@@ -1,13 +1,13 @@
 import type { ConfigChangeStatus } from '../apply/change.ts';
+import type { ReadingValues } from '../base/freshness.ts';
+import { getLastValue, type Loaded, loadingState } from '../base/loaded.ts';
+import type { PastChange } from '../cluster/history/history.ts';
+import type { BootRecord } from '../cluster/history/installations.ts';
 import type { PendingConfigKind } from '../drift/node-drift.ts';
 import type { PastClient } from '../forecast/clients.ts';
 import type { Placement } from '../forecast/placement.ts';
 import type { NodeTaint } from '../forecast/types.ts';
-import type { ReadingValues } from '../freshness.ts';
 import type { HealthReport } from '../health/types.ts';
-import type { PastChange } from '../history.ts';
-import type { BootRecord } from '../installations.ts';
-import { getLastValue, type Loaded, loadingState } from '../loaded.ts';
 import type { UncheckedStorage } from '../storage/drivers.ts';
 import type { StorageReading } from '../storage/types.ts';
 import type { DatedFinding } from './dated-findings.ts';

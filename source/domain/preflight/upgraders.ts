@@ -1,5 +1,5 @@
-import { kubectlLine } from '../command-line.ts';
-import { getLastValue } from '../loaded.ts';
+import { kubectlLine } from '../base/command-line.ts';
+import { getLastValue } from '../base/loaded.ts';
 import { makeWarning } from './finding.ts';
 import type { PlanInput } from './plan.ts';
 import type { Finding, UpgradeControllerObject } from './survey.ts';

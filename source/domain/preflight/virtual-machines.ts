@@ -1,5 +1,5 @@
-import { kubectlLine } from '../command-line.ts';
-import { formatNameList } from '../count-text.ts';
+import { kubectlLine } from '../base/command-line.ts';
+import { formatNameList } from '../base/count-text.ts';
 import { forecastDrain } from '../forecast/forecast.ts';
 import { hasOtherOpenNode, type Pod } from './disruptions.ts';
 import { makeFinding, makeWarning, warnAbout } from './finding.ts';

@@ -1,9 +1,9 @@
-import { getEtcdService, hasGivenUpJoining } from '../bootstrap.ts';
-import { getFreshEtcdStatus } from '../etcd.ts';
-import { groupControlPlanes } from '../etcd-members.ts';
-import { hasServiceFailed } from '../health.ts';
-import { getLastValue } from '../loaded.ts';
-import { getNodeRole, type NodeRecord } from '../node.ts';
+import { getLastValue } from '../base/loaded.ts';
+import { getEtcdService, hasGivenUpJoining } from '../cluster/etcd/bootstrap.ts';
+import { getFreshEtcdStatus } from '../cluster/etcd/etcd.ts';
+import { groupControlPlanes } from '../cluster/etcd/etcd-members.ts';
+import { getNodeRole, type NodeRecord } from '../cluster/nodes/node.ts';
+import { hasServiceFailed } from '../cluster/status/health.ts';
 import {
   getMsSinceProgress,
   type JoinProblem,

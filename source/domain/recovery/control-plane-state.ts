@@ -1,10 +1,10 @@
-import { getEtcdService, hasGivenUpJoining } from '../bootstrap.ts';
-import { getFreshEtcdStatus, hasEtcdPartition } from '../etcd.ts';
-import { hasServiceFailed } from '../health.ts';
-import { getLastValue, loadingState } from '../loaded.ts';
-import { compareMinors, getMinorVersion } from '../minor-versions.ts';
-import type { NodeRecord, TalosService } from '../node.ts';
-import { firstMinorWith } from '../talos-features.ts';
+import { getLastValue, loadingState } from '../base/loaded.ts';
+import { getEtcdService, hasGivenUpJoining } from '../cluster/etcd/bootstrap.ts';
+import { getFreshEtcdStatus, hasEtcdPartition } from '../cluster/etcd/etcd.ts';
+import type { NodeRecord, TalosService } from '../cluster/nodes/node.ts';
+import { hasServiceFailed } from '../cluster/status/health.ts';
+import { compareMinors, getMinorVersion } from '../talos/minor-versions.ts';
+import { firstMinorWith } from '../talos/talos-features.ts';
 import { type ControlPlaneDetails, type RestoreObservation, restoreTimeoutsMs } from './restore-state.ts';
 
 /** The state of etcd on a control plane that responds. */

@@ -1,5 +1,5 @@
-import type { MessageLine } from '../lines.ts';
-import type { GuardedCommand } from '../roles.ts';
+import type { MessageLine } from '../base/lines.ts';
+import type { GuardedCommand } from '../talos/roles.ts';
 
 /** The phases are in their normal order. A resumed task skips some, and a restore may go back. */
 export const recoveryPhasesByTask = {

@@ -1,5 +1,10 @@
-import { getCorruptionScope, groupControlPlanes, isEtcdAlive, isHealthyWithoutStatus } from '../etcd-members.ts';
-import { isContainerNode, type NodeRecord } from '../node.ts';
+import {
+  getCorruptionScope,
+  groupControlPlanes,
+  isEtcdAlive,
+  isHealthyWithoutStatus,
+} from '../cluster/etcd/etcd-members.ts';
+import { isContainerNode, type NodeRecord } from '../cluster/nodes/node.ts';
 import { listUnjoinedControlPlanes, nextStepAfterRestore, nextStepWithoutRestore } from './after-restore.ts';
 import {
   type ControlPlaneEtcdState,

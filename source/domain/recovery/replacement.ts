@@ -5,13 +5,13 @@ import {
   stillCheckingMessage,
 } from '../actions/dead-machine.ts';
 import type { ActionRequest } from '../actions/types.ts';
-import { talosTuiLine } from '../command-line.ts';
-import { formatDuration } from '../duration.ts';
-import type { EtcdMemberView } from '../etcd-members.ts';
-import type { KubernetesMachine } from '../kubernetes-nodes.ts';
-import type { Loaded } from '../loaded.ts';
-import { getNodeRole, type NodeRecord, nodeName } from '../node.ts';
-import { hasContactTimedOut } from '../node-facts.ts';
+import { talosTuiLine } from '../base/command-line.ts';
+import { formatDuration } from '../base/duration.ts';
+import type { Loaded } from '../base/loaded.ts';
+import type { EtcdMemberView } from '../cluster/etcd/etcd-members.ts';
+import type { KubernetesMachine } from '../cluster/inventory/kubernetes-nodes.ts';
+import { getNodeRole, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
+import { hasContactTimedOut } from '../cluster/nodes/node-facts.ts';
 
 export type RemovalRequest = Extract<ActionRequest, { readonly kind: 'remove member' | 'delete node' }>;
 

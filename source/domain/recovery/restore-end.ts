@@ -1,9 +1,9 @@
-import { formatTimeSince } from '../age.ts';
-import { kubectlLine, talosTuiLine } from '../command-line.ts';
-import { keyLabel } from '../custom-keys.ts';
-import { hasSingleControlPlane } from '../etcd-members.ts';
-import type { MessageLine } from '../lines.ts';
-import { joinNodeNames, nodeName } from '../node.ts';
+import { formatTimeSince } from '../base/age.ts';
+import { kubectlLine, talosTuiLine } from '../base/command-line.ts';
+import { keyLabel } from '../base/custom-keys.ts';
+import type { MessageLine } from '../base/lines.ts';
+import { hasSingleControlPlane } from '../cluster/etcd/etcd-members.ts';
+import { joinNodeNames, nodeName } from '../cluster/nodes/node.ts';
 import type { RecoveryUiMode } from './guide.ts';
 import type { RestoreObservation, RestoreOutcome } from './restore-state.ts';
 import { directTalosctlLine, listEtcdServiceMessages, talosTuiCommandLine } from './restore-text.ts';

@@ -1,6 +1,6 @@
-import { toCanonicalHost } from '../address.ts';
-import { mapChangesToNodes, type PastChange } from '../history.ts';
-import { type NodeRecord, nodeName } from '../node.ts';
+import { toCanonicalHost } from '../base/address.ts';
+import { mapChangesToNodes, type PastChange } from '../cluster/history/history.ts';
+import { type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
 
 /** These earlier commands are taken from the change log of talos-tui. */
 export interface RestoreCommandHistory {

@@ -1,9 +1,9 @@
-import { toCanonicalHost } from '../address.ts';
-import { talosTuiLine } from '../command-line.ts';
-import { buildEtcdRestoreArgs, buildEtcdWipeArgs, type SnapshotToRestore } from '../etcd.ts';
-import { hasSingleControlPlane } from '../etcd-members.ts';
-import type { MessageLine } from '../lines.ts';
-import { type NodeRecord, nodeName } from '../node.ts';
+import { toCanonicalHost } from '../base/address.ts';
+import { talosTuiLine } from '../base/command-line.ts';
+import type { MessageLine } from '../base/lines.ts';
+import { buildEtcdRestoreArgs, buildEtcdWipeArgs, type SnapshotToRestore } from '../cluster/etcd/etcd.ts';
+import { hasSingleControlPlane } from '../cluster/etcd/etcd-members.ts';
+import { type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
 import { hasOwnEtcdVolume } from './control-plane-state.ts';
 import { isEtcdUsable, nextRestoreStep } from './next-restore.ts';
 import { describeRestoreOutcome } from './restore-end.ts';

@@ -1,9 +1,9 @@
-import type { VolumeStatus } from '../disks.ts';
-import { minuteMs } from '../duration.ts';
-import type { EtcdSummary } from '../etcd.ts';
-import type { NodeRecord } from '../node.ts';
+import { minuteMs } from '../base/duration.ts';
+import type { EtcdSummary } from '../cluster/etcd/etcd.ts';
+import type { DatedSnapshot } from '../cluster/etcd/snapshot-order.ts';
+import type { VolumeStatus } from '../cluster/nodes/disks.ts';
+import type { NodeRecord } from '../cluster/nodes/node.ts';
 import type { PendingConfiguration } from '../preflight/pending.ts';
-import type { DatedSnapshot } from '../snapshot-order.ts';
 import type { RestoreCommandHistory } from './restore-history.ts';
 
 /** A restore reads these from each control plane. A field is null if it could not be read. */

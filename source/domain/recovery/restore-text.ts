@@ -1,13 +1,13 @@
-import { toCanonicalHost } from '../address.ts';
-import { formatTimeSince } from '../age.ts';
-import { getEtcdService } from '../bootstrap.ts';
-import { talosctlLine, talosTuiLine } from '../command-line.ts';
-import { pluralize } from '../count-text.ts';
-import { buildEtcdWipeArgs } from '../etcd.ts';
-import { getCorruptionScope, groupControlPlanes } from '../etcd-members.ts';
-import { unnamedCorruptionRemedy } from '../etcd-text.ts';
-import type { MessageLine } from '../lines.ts';
-import { joinNodeNames, type NodeRecord, nameWithAddress, nodeName } from '../node.ts';
+import { toCanonicalHost } from '../base/address.ts';
+import { formatTimeSince } from '../base/age.ts';
+import { talosctlLine, talosTuiLine } from '../base/command-line.ts';
+import { pluralize } from '../base/count-text.ts';
+import type { MessageLine } from '../base/lines.ts';
+import { getEtcdService } from '../cluster/etcd/bootstrap.ts';
+import { buildEtcdWipeArgs } from '../cluster/etcd/etcd.ts';
+import { getCorruptionScope, groupControlPlanes } from '../cluster/etcd/etcd-members.ts';
+import { unnamedCorruptionRemedy } from '../cluster/etcd/etcd-text.ts';
+import { joinNodeNames, type NodeRecord, nameWithAddress, nodeName } from '../cluster/nodes/node.ts';
 import {
   getControlPlaneDetails,
   getNodeEtcdState,

@@ -1,6 +1,6 @@
-import { talosTuiLine } from '../command-line.ts';
-import { keyLabel } from '../custom-keys.ts';
-import type { MessageLine } from '../lines.ts';
+import { talosTuiLine } from '../base/command-line.ts';
+import { keyLabel } from '../base/custom-keys.ts';
+import type { MessageLine } from '../base/lines.ts';
 import {
   type RecoveryChange,
   type RecoveryNoteKind,

@@ -1,17 +1,17 @@
-import { joinFirst } from '../count-text.ts';
-import { getShortHostname } from '../drift/match-nodes.ts';
-import { dayMs, minuteMs } from '../duration.ts';
-import { maxRaftLagEntries } from '../etcd.ts';
-import { type EtcdMemberView, pickMemberToQuery } from '../etcd-members.ts';
-import { getKubernetesName } from '../kubernetes-nodes.ts';
-import type { NodeRecord } from '../node.ts';
+import { joinFirst } from '../base/count-text.ts';
+import { dayMs, minuteMs } from '../base/duration.ts';
+import { maxRaftLagEntries } from '../cluster/etcd/etcd.ts';
+import { type EtcdMemberView, pickMemberToQuery } from '../cluster/etcd/etcd-members.ts';
 import {
   getSnapshotOwnership,
   type ParsedSnapshotName,
   parseSnapshotName,
   type SnapshotOwner,
-} from '../snapshot-names.ts';
-import { type DatedSnapshot, isDatedInFuture, sortSnapshotsByAge } from '../snapshot-order.ts';
+} from '../cluster/etcd/snapshot-names.ts';
+import { type DatedSnapshot, isDatedInFuture, sortSnapshotsByAge } from '../cluster/etcd/snapshot-order.ts';
+import { getKubernetesName } from '../cluster/inventory/kubernetes-nodes.ts';
+import type { NodeRecord } from '../cluster/nodes/node.ts';
+import { getShortHostname } from '../drift/match-nodes.ts';
 
 // - A snapshot is named `etcd-CLUSTER-2026-12-21T02-30-00Z-r1199-3fa91c07.db`: the time in UTC, the etcd revision,
 //   and a fingerprint of the cluster's CA. `--keep` deletes only files with that fingerprint. If the revision went

@@ -1,6 +1,6 @@
-import { formatBytes } from '../bytes.ts';
-import type { VolumeStatus } from '../disks.ts';
-import { joinNodeNames, type NodeRecord, nodeName } from '../node.ts';
+import { formatBytes } from '../base/bytes.ts';
+import type { VolumeStatus } from '../cluster/nodes/disks.ts';
+import { joinNodeNames, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
 import { checkPendingConfig } from '../preflight/pending.ts';
 import type { DiskUsageTree } from '../tabs/files.ts';
 import { getControlPlaneDetails, hasOwnEtcdVolume } from './control-plane-state.ts';

@@ -1,7 +1,7 @@
-import type { KubernetesReleaseList } from '../kubernetes-releases.ts';
-import { compareMinors, getMinorDistance, getMinorVersion, getNextMinor } from '../minor-versions.ts';
-import { extendReleases, type ReleaseTable } from '../releases.ts';
-import { compareVersions } from '../versions.ts';
+import type { KubernetesReleaseList } from '../talos/kubernetes-releases.ts';
+import { compareMinors, getMinorDistance, getMinorVersion, getNextMinor } from '../talos/minor-versions.ts';
+import { extendReleases, type ReleaseTable } from '../talos/releases.ts';
+import { compareVersions } from '../talos/versions.ts';
 
 export interface FetchedReleases {
   /** The host that returned the list, e.g. "factory.talos.dev". */

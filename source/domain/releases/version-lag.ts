@@ -1,8 +1,8 @@
 import parse from 'semver/functions/parse.js';
-import { dayMs } from '../duration.ts';
-import { getMinorDistance, getMinorVersion, isFullVersion } from '../minor-versions.ts';
-import { findLatestKubernetesPatch, findLatestStablePatch, isWithdrawn, type ReleaseTable } from '../releases.ts';
-import { compareVersions } from '../versions.ts';
+import { dayMs } from '../base/duration.ts';
+import { getMinorDistance, getMinorVersion, isFullVersion } from '../talos/minor-versions.ts';
+import { findLatestKubernetesPatch, findLatestStablePatch, isWithdrawn, type ReleaseTable } from '../talos/releases.ts';
+import { compareVersions } from '../talos/versions.ts';
 
 /** This compares a running version with the known releases. It says nothing about security. */
 export interface VersionLag {

@@ -1,5 +1,5 @@
 import { getAppName } from '../apps/summary.ts';
-import { joinFirst, limitLines } from '../count-text.ts';
+import { joinFirst, limitLines } from '../base/count-text.ts';
 import { type Comparison, type Difference, formatDifferences } from '../judge/findings.ts';
 import type { Downtime } from './report-downtime.ts';
 import type { TimedEvent } from './report-history.ts';

@@ -1,4 +1,4 @@
-import { joinFirst } from '../count-text.ts';
+import { joinFirst } from '../base/count-text.ts';
 import { kubernetesPartLabels } from '../upgrade-k8s/images.ts';
 import { getKubeUpgrade } from './transitions.ts';
 import type { RunTask } from './types.ts';

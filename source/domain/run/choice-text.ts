@@ -1,5 +1,5 @@
-import { formatCountOfTotal } from '../count-text.ts';
-import { formatCoarseDuration } from '../duration.ts';
+import { formatCountOfTotal } from '../base/count-text.ts';
+import { formatCoarseDuration } from '../base/duration.ts';
 import { getEvictionRemedy } from '../preflight/disruptions.ts';
 import type { BlockedEviction } from '../preflight/survey.ts';
 import { getConditionLabel } from './condition-text.ts';

@@ -1,4 +1,4 @@
-import { formatNameList, pluralize } from '../count-text.ts';
+import { formatNameList, pluralize } from '../base/count-text.ts';
 import { listDecisiveDifferences } from '../judge/findings.ts';
 import { summarizeBlockers } from '../storage/blockers.ts';
 import {

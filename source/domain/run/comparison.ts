@@ -1,4 +1,4 @@
-import { limitLines } from '../count-text.ts';
+import { limitLines } from '../base/count-text.ts';
 import { getItemKey } from '../judge/compare-node.ts';
 import {
   type Comparison,

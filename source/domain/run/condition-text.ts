@@ -1,4 +1,4 @@
-import { canInstallWithoutReboot } from '../installations.ts';
+import { canInstallWithoutReboot } from '../cluster/history/installations.ts';
 import { getOtherBootVersion, hasRebooted } from './health.ts';
 import { formatNewSystem, formatOldSystem } from './installation.ts';
 import type { ConditionHistory, HeadingWithDetails } from './kinds/kind.ts';

@@ -1,6 +1,12 @@
-import { getLastValue, mapLoaded } from '../loaded.ts';
-import { failureThreshold, getBootMarker, type KubernetesNode, type NodeRecord, nodeName } from '../node.ts';
-import { findNodeMemberId, getTalosVersion } from '../node-facts.ts';
+import { getLastValue, mapLoaded } from '../base/loaded.ts';
+import {
+  failureThreshold,
+  getBootMarker,
+  type KubernetesNode,
+  type NodeRecord,
+  nodeName,
+} from '../cluster/nodes/node.ts';
+import { findNodeMemberId, getTalosVersion } from '../cluster/nodes/node-facts.ts';
 import { getDefaultBootVersion } from '../preflight/next-boot.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { getNodeSurvey, type PlanSurvey } from '../preflight/survey.ts';

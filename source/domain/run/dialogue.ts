@@ -1,4 +1,4 @@
-import { limitLines } from '../count-text.ts';
+import { limitLines } from '../base/count-text.ts';
 import { listInterruptions } from '../forecast/interruptions.ts';
 import { describeInterruptions } from '../forecast/text.ts';
 import { formatDifference, listDecisiveDifferences } from '../judge/findings.ts';

@@ -1,8 +1,8 @@
-import { describeTooFewRead, type EtcdMemberCondition, type EtcdSummary } from '../etcd.ts';
-import { isEtcdStalling } from '../flaps.ts';
-import { failureThreshold, getBootMarker, type NodeRecord, nodeName } from '../node.ts';
-import { computeQuorum } from '../quorum.ts';
-import { isTransitionalStage } from '../transitions.ts';
+import { describeTooFewRead, type EtcdMemberCondition, type EtcdSummary } from '../cluster/etcd/etcd.ts';
+import { computeQuorum } from '../cluster/etcd/quorum.ts';
+import { failureThreshold, getBootMarker, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
+import { isEtcdStalling } from '../cluster/status/flaps.ts';
+import { isTransitionalStage } from '../cluster/status/transitions.ts';
 
 /** A field is null if the node did not report it. */
 interface NodeObservation {

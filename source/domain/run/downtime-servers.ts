@@ -1,4 +1,4 @@
-import { secondMs } from '../duration.ts';
+import { secondMs } from '../base/duration.ts';
 import { type DrainForecast, toServiceKey } from '../forecast/types.ts';
 import type { MissedOutage as Outage } from './types.ts';
 

@@ -1,6 +1,6 @@
-import { minuteMs, secondMs } from '../duration.ts';
-import { isReadWithin } from '../freshness.ts';
-import { getLastValue } from '../loaded.ts';
+import { minuteMs, secondMs } from '../base/duration.ts';
+import { isReadWithin } from '../base/freshness.ts';
+import { getLastValue } from '../base/loaded.ts';
 import { getNodeSurvey, type PlanSurvey } from '../preflight/survey.ts';
 import { isNodeBack } from './canary.ts';
 import { listHealthProblems } from './health.ts';

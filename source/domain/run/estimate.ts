@@ -1,5 +1,5 @@
-import { formatDuration, minuteMs, secondMs } from '../duration.ts';
-import { getLastValue } from '../loaded.ts';
+import { formatDuration, minuteMs, secondMs } from '../base/duration.ts';
+import { getLastValue } from '../base/loaded.ts';
 import type { UpgradePlan } from '../preflight/plan.ts';
 import type { PlanSurvey } from '../preflight/survey.ts';
 import type { RunState } from './types.ts';

@@ -1,4 +1,4 @@
-import type { EtcdSummary } from '../etcd.ts';
+import type { EtcdSummary } from '../cluster/etcd/etcd.ts';
 import { isEtcdMemberLost, listNodesGoingDown, type NodeTakenDown } from '../power/going-down.ts';
 import type { PowerOverride, PowerTask } from '../power/types.ts';
 import { findLastApiServerBlocker } from '../preflight/api-servers.ts';

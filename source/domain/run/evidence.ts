@@ -1,6 +1,6 @@
 import { getAppName } from '../apps/summary.ts';
 import type { Application } from '../apps/types.ts';
-import { joinFirst } from '../count-text.ts';
+import { joinFirst } from '../base/count-text.ts';
 import { toWorkloadSubject } from '../judge/findings.ts';
 import type { SignalCount, SignalTally } from '../judge/tally.ts';
 import type { NetworkCounts } from '../judge/types.ts';

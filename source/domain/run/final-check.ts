@@ -1,9 +1,9 @@
+import { getLastList, getLastValue } from '../base/loaded.ts';
+import { isUnresponsive, nodeName } from '../cluster/nodes/node.ts';
+import { hasHealthCheckTimedOut } from '../cluster/status/flaps.ts';
+import { describeServiceProblem, hasServiceFailed } from '../cluster/status/health.ts';
 import { explainUnknownEtcdState, listEtcdMemberProblems } from '../doctor/etcd.ts';
-import { hasHealthCheckTimedOut } from '../flaps.ts';
-import { describeServiceProblem, hasServiceFailed } from '../health.ts';
 import { type RunFinding, stopAfterPatience } from '../judge/findings.ts';
-import { getLastList, getLastValue } from '../loaded.ts';
-import { isUnresponsive, nodeName } from '../node.ts';
 import { formatApiServerProblem } from '../preflight/api-servers.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { isDownAfterTask } from './kinds.ts';

@@ -1,6 +1,12 @@
-import { isServiceDown } from '../health.ts';
+import type {
+  KubernetesNode,
+  MachineStatus,
+  NodeExtensions,
+  TalosService,
+  VersionInfo,
+} from '../cluster/nodes/node.ts';
+import { isServiceDown } from '../cluster/status/health.ts';
 import type { ItemKind } from '../judge/types.ts';
-import type { KubernetesNode, MachineStatus, NodeExtensions, TalosService, VersionInfo } from '../node.ts';
 import type { NodeObservation, StateBeforeStep, StepVerdict, TalosctlExit } from './types.ts';
 
 /** These values are read from a node in one pass. A value that it did not report is undefined. */

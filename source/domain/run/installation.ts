@@ -1,5 +1,5 @@
-import { getBootEntryVersion } from '../boot-entries.ts';
-import { canInstallWithoutReboot } from '../installations.ts';
+import { canInstallWithoutReboot } from '../cluster/history/installations.ts';
+import { getBootEntryVersion } from '../talos/boot-entries.ts';
 import { getOtherBootVersion } from './health.ts';
 import type { CurrentStep } from './kinds/kind.ts';
 import type { InstallStatus, NodeObservation, RunPlanNode, StateBeforeStep } from './types.ts';

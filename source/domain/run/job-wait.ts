@@ -1,6 +1,6 @@
 import { getAppName } from '../apps/summary.ts';
-import { joinFirst } from '../count-text.ts';
-import { formatDuration } from '../duration.ts';
+import { joinFirst } from '../base/count-text.ts';
+import { formatDuration } from '../base/duration.ts';
 import { listAwaitedWorkloads } from '../forecast/backups.ts';
 import type { Placement } from '../forecast/placement.ts';
 import { infoByAction } from './kinds.ts';

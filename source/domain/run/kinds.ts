@@ -1,4 +1,4 @@
-import { pluralize } from '../count-text.ts';
+import { pluralize } from '../base/count-text.ts';
 import { isDowngrade } from '../upgrade/path.ts';
 import { kubernetesPartLabels } from '../upgrade-k8s/images.ts';
 import { applyStepDefinition, keepActionInfo } from './kinds/apply.ts';

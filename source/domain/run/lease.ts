@@ -1,6 +1,6 @@
-import { kubectlLine } from '../command-line.ts';
-import { formatCoarseDuration, minuteMs } from '../duration.ts';
-import { isTransitionalStage } from '../transitions.ts';
+import { kubectlLine } from '../base/command-line.ts';
+import { formatCoarseDuration, minuteMs } from '../base/duration.ts';
+import { isTransitionalStage } from '../cluster/status/transitions.ts';
 import type { ClusterObservation } from './disturbances.ts';
 import { infoByAction } from './kinds.ts';
 import { getCurrentStep } from './transitions.ts';

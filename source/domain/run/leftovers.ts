@@ -1,4 +1,4 @@
-import { kubectlLine, talosctlLine } from '../command-line.ts';
+import { kubectlLine, talosctlLine } from '../base/command-line.ts';
 import { describeTemporaryChanges, noTemporaryChanges } from '../drain/temporary-changes.ts';
 import { getOtherBootVersion, hasRebooted, isLeftCordoned } from './health.ts';
 import { isDownAfterTask } from './kinds.ts';

@@ -1,4 +1,4 @@
-import { formatDuration, minuteMs } from '../duration.ts';
+import { formatDuration, minuteMs } from '../base/duration.ts';
 import { isDownAfterTask } from './kinds.ts';
 import { getCurrentStep } from './transitions.ts';
 import type { RunState } from './types.ts';

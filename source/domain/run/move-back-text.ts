@@ -1,6 +1,6 @@
 import { getAppName } from '../apps/summary.ts';
-import { kubectlLine } from '../command-line.ts';
-import { formatNameList, joinFirst } from '../count-text.ts';
+import { kubectlLine } from '../base/command-line.ts';
+import { formatNameList, joinFirst } from '../base/count-text.ts';
 import { isEmptied, listBlamedNodes, listBlamedSteps, planMoveBack } from './move-back.ts';
 import type { RunNodeRef, RunState } from './types.ts';
 import { forecastMoveBack } from './way-back.ts';

@@ -1,4 +1,4 @@
-import { formatNameList } from '../count-text.ts';
+import { formatNameList } from '../base/count-text.ts';
 import { forecastDrain } from '../forecast/forecast.ts';
 import type { Placement } from '../forecast/placement.ts';
 import { type Difference, getOverallVerdict, listDecisiveDifferences } from '../judge/findings.ts';

@@ -1,4 +1,4 @@
-import { secondMs } from '../duration.ts';
+import { secondMs } from '../base/duration.ts';
 import { hasRebooted, isSuccessfulExit } from './health.ts';
 import type { CurrentStep } from './kinds/kind.ts';
 import { infoByAction, stepDefinitionByKind } from './kinds.ts';

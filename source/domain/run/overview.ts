@@ -1,4 +1,4 @@
-import { formatNameList, pluralize } from '../count-text.ts';
+import { formatNameList, pluralize } from '../base/count-text.ts';
 import { listDecisiveDifferences } from '../judge/findings.ts';
 import { isRolledBackByUser } from './choice-rules.ts';
 import { countUnaskedSteps } from './confirmation.ts';

@@ -1,9 +1,9 @@
-import { mapLoaded } from '../loaded.ts';
-import type { MachineStatus, NodeRecord } from '../node.ts';
+import { mapLoaded } from '../base/loaded.ts';
+import type { MachineStatus, NodeRecord } from '../cluster/nodes/node.ts';
+import { getBootTime, maxBootDurationMs } from '../cluster/status/transitions.ts';
 import type { CheckId } from '../preflight/check-list.ts';
 import type { PlanInput, UpgradeOverride } from '../preflight/plan.ts';
 import type { PlanSurvey } from '../preflight/survey.ts';
-import { getBootTime, maxBootDurationMs } from '../transitions.ts';
 import { isDowngrade } from '../upgrade/path.ts';
 import { uncordonInReport, withoutCordon } from './cordons.ts';
 import type { CurrentStep } from './kinds/kind.ts';

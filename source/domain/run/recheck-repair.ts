@@ -1,8 +1,6 @@
-import { getBootEntryVersion, isImageOverwritten } from '../boot-entries.ts';
-import { getLastList, getLastValue } from '../loaded.ts';
-import { getMinorVersion } from '../minor-versions.ts';
-import { getNodeRole, type NodeRecord, type NodeRole } from '../node.ts';
-import { findNodeMemberId, getTalosVersion } from '../node-facts.ts';
+import { getLastList, getLastValue } from '../base/loaded.ts';
+import { getNodeRole, type NodeRecord, type NodeRole } from '../cluster/nodes/node.ts';
+import { findNodeMemberId, getTalosVersion } from '../cluster/nodes/node-facts.ts';
 import { findDrainBlocker } from '../power/going-down.ts';
 import { checkKexec } from '../power/kexec.ts';
 import type { PowerCheck } from '../power/types.ts';
@@ -19,7 +17,9 @@ import { chooseTalosctl, planCommandOnNode, shouldPowercycle } from '../prefligh
 import { repairPolicy } from '../preflight/policy.ts';
 import { type Finding, getNodeSurvey } from '../preflight/survey.ts';
 import { type KeyedWarning, listFindingKeys, makeKeyedWarning } from '../preflight/warning-keys.ts';
-import { hasFeature } from '../talos-features.ts';
+import { getBootEntryVersion, isImageOverwritten } from '../talos/boot-entries.ts';
+import { getMinorVersion } from '../talos/minor-versions.ts';
+import { hasFeature } from '../talos/talos-features.ts';
 import { findKubeDefaultChanges, formatPinImagesRemedy } from '../upgrade-k8s/talos-default.ts';
 import { captureStateBefore } from './cordons.ts';
 import { findApiServerBlocker } from './etcd.ts';

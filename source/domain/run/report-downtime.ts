@@ -1,6 +1,6 @@
 import type { Application } from '../apps/types.ts';
-import { formatNameList } from '../count-text.ts';
-import { formatDuration, minuteMs, secondMs } from '../duration.ts';
+import { formatNameList } from '../base/count-text.ts';
+import { formatDuration, minuteMs, secondMs } from '../base/duration.ts';
 import { compareByHarm, harmWeights, toServiceKey, type WorkloadForecast } from '../forecast/types.ts';
 import { type DowntimeCause, explainDowntime } from './downtime-advice.ts';
 import { type ConfirmedStep, mapServersByClient } from './downtime-servers.ts';

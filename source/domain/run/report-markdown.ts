@@ -1,6 +1,6 @@
-import { formatCountOfTotal, formatNameList, pluralize } from '../count-text.ts';
-import { formatDuration } from '../duration.ts';
-import { quoteForShell } from '../shell-quote.ts';
+import { formatCountOfTotal, formatNameList, pluralize } from '../base/count-text.ts';
+import { formatDuration } from '../base/duration.ts';
+import { quoteForShell } from '../base/shell-quote.ts';
 import { kubernetesPartLabels } from '../upgrade-k8s/images.ts';
 import { describeDamage } from './breakage.ts';
 import { describeComparison } from './comparison.ts';

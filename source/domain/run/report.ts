@@ -1,4 +1,4 @@
-import { talosTuiLine } from '../command-line.ts';
+import { talosTuiLine } from '../base/command-line.ts';
 import { toWorkloadSubject } from '../judge/findings.ts';
 import { listStageCommands } from '../upgrade-k8s/path.ts';
 import type { KubernetesPart } from '../upgrade-k8s/pods.ts';

@@ -1,4 +1,4 @@
-import { formatCountOfTotal, formatNameList } from '../count-text.ts';
+import { formatCountOfTotal, formatNameList } from '../base/count-text.ts';
 import { describeWipeTargets } from '../power/wipe-text.ts';
 import { isDowngrade } from '../upgrade/path.ts';
 import { describeStepCondition, getNodeConditionLabel } from './condition-text.ts';

@@ -1,16 +1,16 @@
-import { isEtcdNotRunning } from '../bootstrap.ts';
-import { joinFirst } from '../count-text.ts';
-import { type EtcdMember, findEtcdMemberId, summarizeEtcd } from '../etcd.ts';
+import { joinFirst } from '../base/count-text.ts';
+import { getLastList, getLastValue, type Loaded, mapLoaded } from '../base/loaded.ts';
+import { isEtcdNotRunning } from '../cluster/etcd/bootstrap.ts';
+import { type EtcdMember, findEtcdMemberId, summarizeEtcd } from '../cluster/etcd/etcd.ts';
+import { getNodeRole, isUnresponsive, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
+import { usualPatienceMs } from '../cluster/nodes/node-facts.ts';
 import {
   hasAnythingCrashed,
   hasHealthCheckTimedOut,
   isConditionFlapping,
   isEtcdStalling,
   isServiceFlapping,
-} from '../flaps.ts';
-import { getLastList, getLastValue, type Loaded, mapLoaded } from '../loaded.ts';
-import { getNodeRole, isUnresponsive, type NodeRecord, nodeName } from '../node.ts';
-import { usualPatienceMs } from '../node-facts.ts';
+} from '../cluster/status/flaps.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import type { RunAction, RunPlanNode } from './types.ts';
 

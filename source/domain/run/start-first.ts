@@ -1,5 +1,5 @@
 import { getAppName } from '../apps/summary.ts';
-import { formatNameList } from '../count-text.ts';
+import { formatNameList } from '../base/count-text.ts';
 import { noTemporaryChanges, type TemporaryChanges, withoutChanges } from '../drain/temporary-changes.ts';
 import { getOverallVerdict, listDecisiveDifferences } from '../judge/findings.ts';
 import { getReturnedName, listNewNodes } from './comparison.ts';

@@ -1,5 +1,5 @@
-import { formatClockTime } from '../clock-time.ts';
-import { formatNameList } from '../count-text.ts';
+import { formatClockTime } from '../base/clock-time.ts';
+import { formatNameList } from '../base/count-text.ts';
 import type { Difference, Subject } from '../judge/findings.ts';
 import { formatDifferences } from '../judge/findings.ts';
 import { isRolledBackByUser } from './choice-rules.ts';

@@ -1,4 +1,4 @@
-import { mapLoaded } from '../loaded.ts';
+import { mapLoaded } from '../base/loaded.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import {
   type AcceptedStorageBlocker,

@@ -1,6 +1,6 @@
 import { getAppName } from '../apps/summary.ts';
-import { formatNameList, pluralize } from '../count-text.ts';
-import { formatCoarseDuration } from '../duration.ts';
+import { formatNameList, pluralize } from '../base/count-text.ts';
+import { formatCoarseDuration } from '../base/duration.ts';
 import { listPlacementLimits } from '../forecast/fit.ts';
 import { getPlacementLookup } from '../forecast/lookup.ts';
 import type { Placement, PlacementNode, PlacementPod } from '../forecast/placement.ts';

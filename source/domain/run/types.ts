@@ -1,10 +1,10 @@
 import type { ApplyMethod } from '../apply/change.ts';
 import type { StaticPodGroups } from '../apply/derived.ts';
+import type { NodeRole } from '../cluster/nodes/node.ts';
 import type { TemporaryChanges } from '../drain/temporary-changes.ts';
 import type { DrainForecast } from '../forecast/types.ts';
 import type { AcceptedDifference, Comparison } from '../judge/findings.ts';
 import type { NodeBaseline, RecordedItem, WorkloadBaseline, WorkloadOwners } from '../judge/types.ts';
-import type { NodeRole } from '../node.ts';
 import type { NetworkBaseline } from '../pod-network/types.ts';
 import type { FollowUpStep, PowerOverride, PowerTask } from '../power/types.ts';
 import type { CheckId, PowerCheckId } from '../preflight/check-list.ts';

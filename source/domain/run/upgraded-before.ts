@@ -1,9 +1,9 @@
+import { getLastValue } from '../base/loaded.ts';
+import { getNodeIdentity } from '../cluster/nodes/machine.ts';
+import type { NodeRecord } from '../cluster/nodes/node.ts';
+import { getBootTime } from '../cluster/status/transitions.ts';
 import type { NodeTaint } from '../forecast/types.ts';
-import { getLastValue } from '../loaded.ts';
-import { getNodeIdentity } from '../machine.ts';
-import type { NodeRecord } from '../node.ts';
 import type { NodePlan, PlanInput, UpgradePlan } from '../preflight/plan.ts';
-import { getBootTime } from '../transitions.ts';
 import type { RunPlan, UpgradedNode } from './types.ts';
 
 // A new node is one that runs the target, whichever run put it there.

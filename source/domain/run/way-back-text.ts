@@ -1,6 +1,6 @@
-import { talosTuiLine } from '../command-line.ts';
-import { formatAllCount, formatNameList } from '../count-text.ts';
-import { formatCoarseDuration } from '../duration.ts';
+import { talosTuiLine } from '../base/command-line.ts';
+import { formatAllCount, formatNameList } from '../base/count-text.ts';
+import { formatCoarseDuration } from '../base/duration.ts';
 import type { Comparison } from '../judge/findings.ts';
 import type { UpgradeChoices } from '../preflight/plan.ts';
 import { isDowngrade } from '../upgrade/path.ts';

@@ -1,4 +1,4 @@
-import { minuteMs } from '../duration.ts';
+import { minuteMs } from '../base/duration.ts';
 import { type Assessment, type Difference, toWorkloadSubject } from '../judge/findings.ts';
 import { isWorthRollingBack } from './choice-rules.ts';
 import type { CurrentStep } from './kinds/kind.ts';

@@ -1,5 +1,5 @@
-import { limitLines } from '../count-text.ts';
-import { getLastList, getLoadError, type Loaded } from '../loaded.ts';
+import { limitLines } from '../base/count-text.ts';
+import { getLastList, getLoadError, type Loaded } from '../base/loaded.ts';
 import type { DataDamage, NodeHazard, StorageReading } from './types.ts';
 
 /** A storage-related reason not to take a node down yet. */

@@ -1,4 +1,4 @@
-import { formatBytes } from '../bytes.ts';
+import { formatBytes } from '../base/bytes.ts';
 
 /** `entries` is null if the content of the bundle is unknown. */
 interface BundleContents {

@@ -1,4 +1,4 @@
-import { compareStrings } from '../order.ts';
+import { compareStrings } from '../base/order.ts';
 
 export interface SocketEndpoint {
   readonly address: string;

@@ -1,4 +1,4 @@
-import { parseTimestamp } from '../age.ts';
+import { parseTimestamp } from '../base/age.ts';
 import type { StaticPod } from './containers.ts';
 
 type Maybe<T> = T | null | undefined;

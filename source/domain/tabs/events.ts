@@ -1,4 +1,4 @@
-import { hasServiceFailed } from '../health.ts';
+import { hasServiceFailed } from '../cluster/status/health.ts';
 
 export interface MachineEvent {
   readonly id: string;

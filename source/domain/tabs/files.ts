@@ -1,5 +1,5 @@
-import type { Mount } from '../file-systems.ts';
-import { compareStrings } from '../order.ts';
+import { compareStrings } from '../base/order.ts';
+import type { Mount } from '../talos/file-systems.ts';
 
 export type FileKind = 'folder' | 'file' | 'link' | 'device' | 'pipe' | 'socket' | 'other';
 

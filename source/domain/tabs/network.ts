@@ -1,5 +1,5 @@
-import type { LinkAddress } from '../address.ts';
-import { compareNames } from '../order.ts';
+import type { LinkAddress } from '../base/address.ts';
+import { compareNames } from '../base/order.ts';
 
 /** Describes a link from `talosctl get links`. */
 export interface NetworkLink {

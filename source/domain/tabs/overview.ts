@@ -1,4 +1,4 @@
-import { dayMs, formatClockOffset, formatDuration, minuteMs } from '../duration.ts';
+import { dayMs, formatClockOffset, formatDuration, minuteMs } from '../base/duration.ts';
 
 /** Holds the firmware's description of the machine, from `get systeminformation`. Missing values are null. */
 export interface SystemInformation {

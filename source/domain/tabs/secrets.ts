@@ -1,4 +1,4 @@
-import type { PlainObject } from '../plain-object.ts';
+import type { PlainObject } from '../base/plain-object.ts';
 import { getFieldsForKind, type KnownConfigField } from './known-fields.ts';
 import { containsSecret, isSecretFieldName, isSecretFlag } from './resources.ts';
 

@@ -1,5 +1,5 @@
-import { isAtLeastMinor } from '../minor-versions.ts';
-import { firstMinorWith } from '../talos-features.ts';
+import { isAtLeastMinor } from '../talos/minor-versions.ts';
+import { firstMinorWith } from '../talos/talos-features.ts';
 
 /** The data comes from `get securitystate`. A value is null if this Talos version does not report it. */
 export interface SecurityState {

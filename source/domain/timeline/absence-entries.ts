@@ -1,5 +1,5 @@
-import { minuteMs } from '../duration.ts';
-import { maxPlannedRebootMs } from '../planned-outage.ts';
+import { minuteMs } from '../base/duration.ts';
+import { maxPlannedRebootMs } from '../cluster/status/planned-outage.ts';
 import { getShutdownStage, isPlannedAbsence, type MachineAbsence } from './absences.ts';
 import { type EntryDraft, mergeDraftSeries, type TimelineContext, toEntryNodes } from './drafts.ts';
 import type { KnownBoot } from './known-boots.ts';

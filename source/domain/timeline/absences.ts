@@ -1,5 +1,5 @@
-import { minuteMs } from '../duration.ts';
-import type { PastChange } from '../history.ts';
+import { minuteMs } from '../base/duration.ts';
+import type { PastChange } from '../cluster/history/history.ts';
 import type { TimelineContext } from './drafts.ts';
 import { type KnownBoot, listKnownBoots } from './known-boots.ts';
 import { filterByKind, type MachineNotes, type MachineSnapshot } from './notes.ts';

@@ -1,4 +1,4 @@
-import { minuteMs, parseGoDuration } from '../duration.ts';
+import { minuteMs, parseGoDuration } from '../base/duration.ts';
 import { parseKernelHead } from '../logs/format-system.ts';
 import type { LogMoment } from '../logs/source.ts';
 

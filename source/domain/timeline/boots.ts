@@ -1,4 +1,4 @@
-import { minuteMs } from '../duration.ts';
+import { minuteMs } from '../base/duration.ts';
 import { type BootLog, type KernelLogLine, splitKernelLogByBoot } from './boot-log.ts';
 import type { MemoryKill, PastBoot } from './types.ts';
 

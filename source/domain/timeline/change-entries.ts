@@ -1,5 +1,5 @@
-import { minuteMs } from '../duration.ts';
-import { isCauseOfConfigUpdate, type PastChange } from '../history.ts';
+import { minuteMs } from '../base/duration.ts';
+import { isCauseOfConfigUpdate, type PastChange } from '../cluster/history/history.ts';
 import { describeCompletedOperation } from './absence-entries.ts';
 import { isDisruptiveChange } from './absences.ts';
 import { createInstantEntry, type EntryDraft, type TimelineContext, toEntryNodes } from './drafts.ts';

@@ -1,5 +1,5 @@
-import { limitLines } from '../count-text.ts';
-import type { PastChange } from '../history.ts';
+import { limitLines } from '../base/count-text.ts';
+import type { PastChange } from '../cluster/history/history.ts';
 import type { MachineSnapshot } from './notes.ts';
 import type { WatchedSpan } from './periods.ts';
 import type { TimelineEntry } from './types.ts';

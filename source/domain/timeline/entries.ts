@@ -1,8 +1,8 @@
-import { minuteMs } from '../duration.ts';
-import { isHealthTimeout } from '../flaps.ts';
-import type { PastChange } from '../history.ts';
-import type { NodeRecord } from '../node.ts';
-import { notReadyFindingKeys } from '../planned-outage.ts';
+import { minuteMs } from '../base/duration.ts';
+import type { PastChange } from '../cluster/history/history.ts';
+import type { NodeRecord } from '../cluster/nodes/node.ts';
+import { isHealthTimeout } from '../cluster/status/flaps.ts';
+import { notReadyFindingKeys } from '../cluster/status/planned-outage.ts';
 import { draftAbsenceEntry, mergeBootLoopEntries } from './absence-entries.ts';
 import { findAbsences, isPlannedAbsence } from './absences.ts';
 import { draftCommandEntries, draftMachineEntries, draftMemberEntries, findLeaderChanges } from './change-entries.ts';

@@ -1,6 +1,6 @@
-import { minuteMs } from '../duration.ts';
-import type { NodeRecord } from '../node.ts';
-import { findSoleControlPlane } from '../planned-outage.ts';
+import { minuteMs } from '../base/duration.ts';
+import type { NodeRecord } from '../cluster/nodes/node.ts';
+import { findSoleControlPlane } from '../cluster/status/planned-outage.ts';
 import type { EntryDraft } from './drafts.ts';
 import type { TimelineEntry } from './types.ts';
 

@@ -1,4 +1,4 @@
-import type { NodeRecord } from '../node.ts';
+import type { NodeRecord } from '../cluster/nodes/node.ts';
 import { listKnownBoots } from './known-boots.ts';
 import { filterByKind, groupByMachine, type TimelineNote } from './notes.ts';
 import type { BootCause } from './types.ts';

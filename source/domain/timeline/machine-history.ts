@@ -1,6 +1,6 @@
-import { formatLastEvent, hasServiceFailed } from '../health.ts';
-import { getLastList } from '../loaded.ts';
-import type { NodeRecord } from '../node.ts';
+import { getLastList } from '../base/loaded.ts';
+import type { NodeRecord } from '../cluster/nodes/node.ts';
+import { formatLastEvent, hasServiceFailed } from '../cluster/status/health.ts';
 import { duplicateKillWindowMs } from './change-entries.ts';
 import { filterByKind, maxTimelineAgeMs, type NoteOfKind, type TimelineNote } from './notes.ts';
 import type { MemoryKill, PastBoot } from './types.ts';

@@ -1,6 +1,6 @@
-import { dayMs } from '../duration.ts';
-import { getNodeIdentity } from '../machine.ts';
-import { type NodeRecord, nodeName } from '../node.ts';
+import { dayMs } from '../base/duration.ts';
+import { getNodeIdentity } from '../cluster/nodes/machine.ts';
+import { type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
 import type { MemoryKill, PastBoot } from './types.ts';
 
 // The timeline stores observations, never conclusions (`domain/timeline/notes.ts`). Each program atomically replaces

@@ -1,15 +1,15 @@
-import { parseBootTime } from '../age.ts';
 import { getAppName } from '../apps/summary.ts';
 import type { Application } from '../apps/types.ts';
-import type { EtcdMember, EtcdSummary } from '../etcd.ts';
-import { type Failure, isClientSideFailure } from '../failure.ts';
-import type { FindingName } from '../finding-kinds.ts';
-import { assessNodeInDetail, formatLastEvent, hasServiceFailed } from '../health.ts';
-import { getKubernetesName } from '../kubernetes-nodes.ts';
-import { getLastList, getLastValue } from '../loaded.ts';
-import { getBootMarker, isUnresponsive, type NodeRecord } from '../node.ts';
-import { findLeaderAddress, getKubernetesVersion, getTalosVersion } from '../node-facts.ts';
-import { getBootTime, maxBootDurationMs } from '../transitions.ts';
+import { parseBootTime } from '../base/age.ts';
+import { type Failure, isClientSideFailure } from '../base/failure.ts';
+import { getLastList, getLastValue } from '../base/loaded.ts';
+import type { EtcdMember, EtcdSummary } from '../cluster/etcd/etcd.ts';
+import { getKubernetesName } from '../cluster/inventory/kubernetes-nodes.ts';
+import { getBootMarker, isUnresponsive, type NodeRecord } from '../cluster/nodes/node.ts';
+import { findLeaderAddress, getKubernetesVersion, getTalosVersion } from '../cluster/nodes/node-facts.ts';
+import type { FindingName } from '../cluster/status/finding-kinds.ts';
+import { assessNodeInDetail, formatLastEvent, hasServiceFailed } from '../cluster/status/health.ts';
+import { getBootTime, maxBootDurationMs } from '../cluster/status/transitions.ts';
 import { filterByKind, groupByMachine, type NoteOfKind, type TimelineNote, toMachineSnapshot } from './notes.ts';
 
 export interface TimelineObservation {

@@ -1,4 +1,4 @@
-import { formatDuration, minuteMs } from '../duration.ts';
+import { formatDuration, minuteMs } from '../base/duration.ts';
 import type { NoteOfKind } from './notes.ts';
 import { maxWatchGapMs } from './observe.ts';
 

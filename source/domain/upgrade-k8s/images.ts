@@ -1,15 +1,15 @@
 import type { ManifestsCommandResult } from '../apply/change.ts';
 import type { ValueChange } from '../apply/differences.ts';
-import { formatNameList } from '../count-text.ts';
+import { formatNameList } from '../base/count-text.ts';
+import type { NodeRole } from '../cluster/nodes/node.ts';
 import { getDocumentValue } from '../drift/configuration-facts.ts';
 import type { ConfigDifference, ConfigDocuments } from '../drift/difference.ts';
 import { extractVersion, listChangedFields } from '../drift/meaning.ts';
-import { formatImage, parseImage } from '../image-reference.ts';
-import { getMinorDistance, getMinorVersion, getNextMinor, isFullVersion } from '../minor-versions.ts';
-import type { NodeRole } from '../node.ts';
-import { findLatestKubernetesPatch, type ReleaseTable } from '../releases.ts';
 import type { StaticPod } from '../tabs/containers.ts';
-import { compareVersions } from '../versions.ts';
+import { formatImage, parseImage } from '../talos/image-reference.ts';
+import { getMinorDistance, getMinorVersion, getNextMinor, isFullVersion } from '../talos/minor-versions.ts';
+import { findLatestKubernetesPatch, type ReleaseTable } from '../talos/releases.ts';
+import { compareVersions } from '../talos/versions.ts';
 import { isPodOfPart, type KubernetesPart, kubernetesParts, listUnreadyPodNames } from './pods.ts';
 
 export const kubernetesPartLabels: Readonly<Record<KubernetesPart, string>> = {

@@ -1,14 +1,14 @@
-import { talosTuiLine } from '../command-line.ts';
-import { formatNameList } from '../count-text.ts';
+import { talosTuiLine } from '../base/command-line.ts';
+import { formatNameList } from '../base/count-text.ts';
+import type { Failure } from '../base/failure.ts';
 import { getDocumentValue } from '../drift/configuration-facts.ts';
 import type { ConfigDocument } from '../drift/difference.ts';
 import type { PendingConfigKind } from '../drift/node-drift.ts';
-import type { Failure } from '../failure.ts';
-import { parseImage } from '../image-reference.ts';
-import { compareMinors, getMinorVersion, isFullVersion } from '../minor-versions.ts';
-import { findRelease, type ReleaseTable } from '../releases.ts';
-import { hasFeature } from '../talos-features.ts';
-import { compareVersions } from '../versions.ts';
+import { parseImage } from '../talos/image-reference.ts';
+import { compareMinors, getMinorVersion, isFullVersion } from '../talos/minor-versions.ts';
+import { findRelease, type ReleaseTable } from '../talos/releases.ts';
+import { hasFeature } from '../talos/talos-features.ts';
+import { compareVersions } from '../talos/versions.ts';
 import {
   buildManifestsCommand,
   getConfiguredImage,

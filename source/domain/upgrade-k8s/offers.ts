@@ -1,5 +1,5 @@
-import { getMinorVersion } from '../minor-versions.ts';
-import type { ReleaseTable } from '../releases.ts';
+import { getMinorVersion } from '../talos/minor-versions.ts';
+import type { ReleaseTable } from '../talos/releases.ts';
 import { type KubernetesUpgrade, resolveKubernetesTarget } from './images.ts';
 import { buildKubernetesOverview } from './outlook.ts';
 import { listStageCommands, planUpgradeStages } from './path.ts';

@@ -1,12 +1,12 @@
-import { compareMinors, getMinorVersion, isFullVersion } from '../minor-versions.ts';
 import {
   describeReleaseListDate,
   describeVersionLag,
   listClusterVersionLags,
   type VersionLag,
 } from '../releases/version-lag.ts';
-import { findLatestKubernetesPatch, findRelease, type ReleaseTable } from '../releases.ts';
-import { compareVersions } from '../versions.ts';
+import { compareMinors, getMinorVersion, isFullVersion } from '../talos/minor-versions.ts';
+import { findLatestKubernetesPatch, findRelease, type ReleaseTable } from '../talos/releases.ts';
+import { compareVersions } from '../talos/versions.ts';
 
 /** Describes a Kubernetes minor that is newer than the oldest running one. */
 interface NewerKubernetesMinor {

@@ -1,17 +1,17 @@
-import { talosTuiLine } from '../command-line.ts';
-import { pluralize } from '../count-text.ts';
-import { compareMinors, getMinorDistance, getMinorVersion, getNextMinor } from '../minor-versions.ts';
+import { talosTuiLine } from '../base/command-line.ts';
+import { pluralize } from '../base/count-text.ts';
 import { makeClusterBlocker, makeWarning } from '../preflight/finding.ts';
 import type { KubernetesUpgradeStep, PathStep, TalosUpgradeStep, UpgradePath } from '../preflight/plan.ts';
 import type { Finding } from '../preflight/survey.ts';
+import { compareMinors, getMinorDistance, getMinorVersion, getNextMinor } from '../talos/minor-versions.ts';
 import {
   findLatestKubernetesPatch,
   findLatestStablePatch,
   findRelease,
   type MinorRange,
   type ReleaseTable,
-} from '../releases.ts';
-import { compareVersions } from '../versions.ts';
+} from '../talos/releases.ts';
+import { compareVersions } from '../talos/versions.ts';
 
 interface RunningVersionRange {
   readonly oldest: string;

@@ -1,7 +1,7 @@
-import { parseImage } from '../image-reference.ts';
-import { isFullVersion } from '../minor-versions.ts';
 import type { StaticPod } from '../tabs/containers.ts';
-import { compareVersions } from '../versions.ts';
+import { parseImage } from '../talos/image-reference.ts';
+import { isFullVersion } from '../talos/minor-versions.ts';
+import { compareVersions } from '../talos/versions.ts';
 
 /** The parts are in upgrade order. The API server comes first, because no other part may be newer than it. */
 export const kubernetesParts = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kubelet'] as const;

@@ -1,7 +1,7 @@
+import { isPlainObject } from '../base/plain-object.ts';
 import { getDocumentValue } from '../drift/configuration-facts.ts';
 import { type ConfigDifference, type ConfigDocuments, formatConfigLocation } from '../drift/difference.ts';
-import { compareMinors } from '../minor-versions.ts';
-import { isPlainObject } from '../plain-object.ts';
+import { compareMinors } from '../talos/minor-versions.ts';
 import { type KubernetesComponent as Component, removedFeaturesByMinor } from './removed-by-minor.ts';
 
 export const lastMinorWithRemovalData = Object.keys(removedFeaturesByMinor).sort(compareMinors).at(-1) ?? '';

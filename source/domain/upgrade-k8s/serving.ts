@@ -1,4 +1,4 @@
-import { formatNameList } from '../count-text.ts';
+import { formatNameList } from '../base/count-text.ts';
 import type { ApiServerStatus } from '../preflight/survey.ts';
 import type { StaticPod } from '../tabs/containers.ts';
 import { isPodOfPart, type KubernetesPart, kubernetesParts } from './pods.ts';

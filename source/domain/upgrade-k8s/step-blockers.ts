@@ -1,8 +1,8 @@
-import { formatNameList } from '../count-text.ts';
-import { parseImage } from '../image-reference.ts';
-import { isFullVersion } from '../minor-versions.ts';
-import type { NodeRole } from '../node.ts';
+import { formatNameList } from '../base/count-text.ts';
+import type { NodeRole } from '../cluster/nodes/node.ts';
 import type { StaticPod } from '../tabs/containers.ts';
+import { parseImage } from '../talos/image-reference.ts';
+import { isFullVersion } from '../talos/minor-versions.ts';
 import { findVersionJumpBlocker, hasImageVersion, type KubernetesUpgrade } from './images.ts';
 import { hasNewerImage, isPodOfPart, listUnreadyPodNames } from './pods.ts';
 import type { ApiServerState } from './serving.ts';

@@ -1,11 +1,11 @@
-import { formatNameList } from '../count-text.ts';
-import { keyLabel } from '../custom-keys.ts';
-import { getLastValue } from '../loaded.ts';
-import { getMinorDistance, getMinorVersion } from '../minor-versions.ts';
-import { getKubernetesVersion, getTalosVersion } from '../node-facts.ts';
+import { formatNameList } from '../base/count-text.ts';
+import { keyLabel } from '../base/custom-keys.ts';
+import { getLastValue } from '../base/loaded.ts';
+import { getKubernetesVersion, getTalosVersion } from '../cluster/nodes/node-facts.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { getNodeSurvey } from '../preflight/survey.ts';
-import { findRelease } from '../releases.ts';
+import { getMinorDistance, getMinorVersion } from '../talos/minor-versions.ts';
+import { findRelease } from '../talos/releases.ts';
 import type { KubernetesPart } from './pods.ts';
 
 interface TalosVersionChange {

@@ -1,9 +1,9 @@
-import { talosTuiLine } from '../command-line.ts';
-import { formatNameList } from '../count-text.ts';
+import { talosTuiLine } from '../base/command-line.ts';
+import { formatNameList } from '../base/count-text.ts';
+import type { NodeRole } from '../cluster/nodes/node.ts';
 import type { ConfigDocuments } from '../drift/difference.ts';
-import { parseImage } from '../image-reference.ts';
-import { compareMinors, getMinorVersion, isFullVersion } from '../minor-versions.ts';
-import type { NodeRole } from '../node.ts';
+import { parseImage } from '../talos/image-reference.ts';
+import { compareMinors, getMinorVersion, isFullVersion } from '../talos/minor-versions.ts';
 import { getConfiguredImage, listImageLocations, withoutTagVariant } from './images.ts';
 import { type KubernetesPart, kubernetesParts } from './pods.ts';
 import { describeRemovedUse, listRemovedUses } from './removals.ts';

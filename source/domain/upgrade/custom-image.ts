@@ -1,14 +1,14 @@
+import type { ImageChoice, ImageRefusal } from '../preflight/plan.ts';
 import {
   type ImageReference,
   type InstallerImageInfo,
   parseImage,
   parseInstallerName,
   vanillaSchematicId,
-} from '../image-reference.ts';
-import { isFullVersion } from '../minor-versions.ts';
-import type { ImageChoice, ImageRefusal } from '../preflight/plan.ts';
-import { hasFeature } from '../talos-features.ts';
-import { compareVersions } from '../versions.ts';
+} from '../talos/image-reference.ts';
+import { isFullVersion } from '../talos/minor-versions.ts';
+import { hasFeature } from '../talos/talos-features.ts';
+import { compareVersions } from '../talos/versions.ts';
 import { type RunningImage, unknownBoard } from './running-image.ts';
 
 /** Holds an image that the user gave, together with what the node runs. */

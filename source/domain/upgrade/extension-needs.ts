@@ -1,5 +1,5 @@
-import { isAtLeastMinor } from '../minor-versions.ts';
-import { firstMinorWith } from '../talos-features.ts';
+import { isAtLeastMinor } from '../talos/minor-versions.ts';
+import { firstMinorWith } from '../talos/talos-features.ts';
 
 /** Lists what an extension needs besides being in the image. Source: the services and READMEs of siderolabs/extensions. */
 export interface ExtensionNeeds {

@@ -1,13 +1,13 @@
+import { getLastValue } from '../base/loaded.ts';
+import { type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
+import { getTalosVersion } from '../cluster/nodes/node-facts.ts';
 import type { PlacementPod } from '../forecast/placement.ts';
-import { getLastValue } from '../loaded.ts';
-import { type NodeRecord, nodeName } from '../node.ts';
-import { getTalosVersion } from '../node-facts.ts';
 import { getKubernetesNodeName } from '../preflight/kubernetes-state.ts';
 import { findNextBootChange, findRollbackTarget } from '../preflight/next-boot.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { shouldPowercycle } from '../preflight/planned-commands.ts';
 import { getNodeSurvey, type PastNodeUpgrade, type PastVersionChange, type PlanSurvey } from '../preflight/survey.ts';
-import { compareVersions } from '../versions.ts';
+import { compareVersions } from '../talos/versions.ts';
 
 // No API of Talos names a node's other installation, so the reports of earlier runs say what going back means for it.
 

@@ -1,3 +1,4 @@
+import type { ImageRefusal } from '../preflight/plan.ts';
 import {
   findSchematicId,
   formatImage,
@@ -6,8 +7,7 @@ import {
   parseImage,
   parseInstallerName,
   publicFactoryHost,
-} from '../image-reference.ts';
-import type { ImageRefusal } from '../preflight/plan.ts';
+} from '../talos/image-reference.ts';
 import { formatFactoryImage, type RunningImage } from './running-image.ts';
 
 const isPublicImage = (reference: ImageReference): boolean =>

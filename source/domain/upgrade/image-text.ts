@@ -1,5 +1,5 @@
 import type { ImageChoice } from '../preflight/plan.ts';
-import { applyExtensionEdits, describeSchematicEdits } from '../schematic-change.ts';
+import { applyExtensionEdits, describeSchematicEdits } from '../talos/schematic-change.ts';
 
 const imageOriginLabels: Readonly<Record<ImageChoice['how'], string>> = {
   given: 'set by hand',

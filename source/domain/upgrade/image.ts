@@ -1,3 +1,7 @@
+import { getLastValue } from '../base/loaded.ts';
+import type { NodeRecord } from '../cluster/nodes/node.ts';
+import type { ImageChoice, ImageRefusal } from '../preflight/plan.ts';
+import type { NodeSurvey } from '../preflight/survey.ts';
 import {
   findSchematicId,
   formatImage,
@@ -7,15 +11,11 @@ import {
   parseInstallerName,
   type UpgradeTarget,
   vanillaSchematicId,
-} from '../image-reference.ts';
-import { getLastValue } from '../loaded.ts';
-import { isFullVersion } from '../minor-versions.ts';
-import type { NodeRecord } from '../node.ts';
-import type { ImageChoice, ImageRefusal } from '../preflight/plan.ts';
-import type { NodeSurvey } from '../preflight/survey.ts';
-import { findSchematicChange, type SchematicChange } from '../schematic-change.ts';
-import { hasFeature } from '../talos-features.ts';
-import { compareVersions } from '../versions.ts';
+} from '../talos/image-reference.ts';
+import { isFullVersion } from '../talos/minor-versions.ts';
+import { findSchematicChange, type SchematicChange } from '../talos/schematic-change.ts';
+import { hasFeature } from '../talos/talos-features.ts';
+import { compareVersions } from '../talos/versions.ts';
 import { assessUserImage } from './custom-image.ts';
 import { checkImageSource, listImageSourceNotes, resolveSchematicImage } from './image-source.ts';
 import { findPendingImageFact, getRunningImage, type RunningImage, unknownBoard } from './running-image.ts';

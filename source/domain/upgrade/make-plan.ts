@@ -1,6 +1,5 @@
-import { isFullVersion } from '../minor-versions.ts';
-import { getNodeRole, type NodeRecord, nodeName } from '../node.ts';
-import { findLeaderAddress, findNodeMemberId, getTalosVersion } from '../node-facts.ts';
+import { getNodeRole, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
+import { findLeaderAddress, findNodeMemberId, getTalosVersion } from '../cluster/nodes/node-facts.ts';
 import { findSoleServingAddress } from '../preflight/api-servers.ts';
 import { describeAvailability, requestRunForecast } from '../preflight/availability.ts';
 import { orderNodes } from '../preflight/order.ts';
@@ -16,7 +15,8 @@ import type {
 import { planCommandOnNode, planUpgradeCommand, planUpgradeSteps } from '../preflight/planned-commands.ts';
 import { runChecks } from '../preflight/run-checks.ts';
 import { getNodeSurvey } from '../preflight/survey.ts';
-import { compareVersions } from '../versions.ts';
+import { isFullVersion } from '../talos/minor-versions.ts';
+import { compareVersions } from '../talos/versions.ts';
 import { getDrainMode } from './checks/check.ts';
 import { upgradeCheckRules } from './checks/rules.ts';
 import { canBootPreviousImage, findPreviousSchematic, listBrokenNodes, listFailingSinceUpgrade } from './going-back.ts';

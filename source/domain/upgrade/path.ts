@@ -1,4 +1,7 @@
-import { pluralize } from '../count-text.ts';
+import { pluralize } from '../base/count-text.ts';
+import { makeClusterBlocker, makeWarning } from '../preflight/finding.ts';
+import type { TalosUpgradeStep, UpgradePath } from '../preflight/plan.ts';
+import type { Finding } from '../preflight/survey.ts';
 import {
   compareMinors,
   getMinorDistance,
@@ -6,13 +9,10 @@ import {
   getNextMinor,
   isFullVersion,
   isStableVersion,
-} from '../minor-versions.ts';
-import { makeClusterBlocker, makeWarning } from '../preflight/finding.ts';
-import type { TalosUpgradeStep, UpgradePath } from '../preflight/plan.ts';
-import type { Finding } from '../preflight/survey.ts';
-import { describeWithdrawal, findLatestStablePatch, findRelease, type ReleaseTable } from '../releases.ts';
+} from '../talos/minor-versions.ts';
+import { describeWithdrawal, findLatestStablePatch, findRelease, type ReleaseTable } from '../talos/releases.ts';
+import { compareVersions } from '../talos/versions.ts';
 import { withKubernetesSteps } from '../upgrade-k8s/path.ts';
-import { compareVersions } from '../versions.ts';
 
 /** The steps stop short of the target if the rest of the path is unknown. */
 interface TalosPath {

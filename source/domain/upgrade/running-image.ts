@@ -1,9 +1,9 @@
-import { isBootedWithUki } from '../boot-entries.ts';
-import { type ImageReference, parseImage, parseInstallerName, vanillaSchematicId } from '../image-reference.ts';
-import { getLastValue, type Loaded } from '../loaded.ts';
-import type { NodeRecord } from '../node.ts';
+import { getLastValue, type Loaded } from '../base/loaded.ts';
+import type { NodeRecord } from '../cluster/nodes/node.ts';
 import type { NodeSurvey } from '../preflight/survey.ts';
-import { hasFeature } from '../talos-features.ts';
+import { isBootedWithUki } from '../talos/boot-entries.ts';
+import { type ImageReference, parseImage, parseInstallerName, vanillaSchematicId } from '../talos/image-reference.ts';
+import { hasFeature } from '../talos/talos-features.ts';
 
 /** Holds the properties of a node's running installation that determine its next image. */
 export interface RunningImage {

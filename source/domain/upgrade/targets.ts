@@ -1,11 +1,11 @@
-import { parseImage, type UpgradeTarget } from '../image-reference.ts';
-import { getMinorVersion, getNextMinor, isFullVersion } from '../minor-versions.ts';
-import { getNodeRole, type NodeRecord } from '../node.ts';
-import { getKubernetesVersion, getTalosVersion } from '../node-facts.ts';
+import { getNodeRole, type NodeRecord } from '../cluster/nodes/node.ts';
+import { getKubernetesVersion, getTalosVersion } from '../cluster/nodes/node-facts.ts';
 import type { PathStep, PlanInput, TalosUpgradeStep, UpgradePath } from '../preflight/plan.ts';
 import { getNodeSurvey } from '../preflight/survey.ts';
-import { findLatestStablePatch, isWithdrawn, parseVersionInput, type ReleaseTable } from '../releases.ts';
-import { compareVersions } from '../versions.ts';
+import { parseImage, type UpgradeTarget } from '../talos/image-reference.ts';
+import { getMinorVersion, getNextMinor, isFullVersion } from '../talos/minor-versions.ts';
+import { findLatestStablePatch, isWithdrawn, parseVersionInput, type ReleaseTable } from '../talos/releases.ts';
+import { compareVersions } from '../talos/versions.ts';
 import { isAtTarget } from './image.ts';
 import { computeTalosPath, computeUpgradePath } from './path.ts';
 

@@ -1,5 +1,5 @@
+import type { NodeRole } from '../../domain/cluster/nodes/node.ts';
 import type { ConfigDocument } from '../../domain/drift/difference.ts';
-import type { NodeRole } from '../../domain/node.ts';
 import { parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { withPrivateFile } from '../../talosctl/private-file.ts';
 import type { ValidationTools } from '../../talosctl/validate-configuration.ts';

@@ -1,6 +1,6 @@
+import { isPlainObject } from '../../domain/base/plain-object.ts';
 import type { MachineToConvert } from '../../domain/convert/plan.ts';
 import { getConfigFacts, getDocumentValue } from '../../domain/drift/configuration-facts.ts';
-import { isPlainObject } from '../../domain/plain-object.ts';
 import { findRoleInPath } from '../loose-files/assign.ts';
 import { listPatchesForNode, type PatchFile } from '../patches.ts';
 import type { RunningNode } from '../running-cluster.ts';

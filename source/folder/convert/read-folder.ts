@@ -5,7 +5,7 @@ import { formatAssignments, isGuessedAssignment, type NodesByPatch } from '../..
 import { getConfigFacts, getDocumentValue } from '../../domain/drift/configuration-facts.ts';
 import type { FolderConfig, FolderFileError } from '../../domain/drift/drift-state.ts';
 import { matchConfigsToNodes, type NodeToMatch } from '../../domain/drift/match-nodes.ts';
-import { compareVersions } from '../../domain/versions.ts';
+import { compareVersions } from '../../domain/talos/versions.ts';
 import { findRewriteBlocker } from '../../talosctl/parse/converted-text.ts';
 import { normalizeLineEndings } from '../../talosctl/parse/editable-configuration.ts';
 import type { ValidationTools } from '../../talosctl/validate-configuration.ts';

@@ -2,7 +2,7 @@ import { readdir } from 'node:fs/promises';
 import path from 'node:path';
 import { readTextFile } from '../../config/read-file.ts';
 import type { OldTalosctlReference } from '../../domain/convert/conversion.ts';
-import { compareMinors } from '../../domain/minor-versions.ts';
+import { compareMinors } from '../../domain/talos/minor-versions.ts';
 import { listFoldersUpToRepoRoot } from '../find-folder.ts';
 
 /** Repositories usually pin their tool versions in these files and folders. */

@@ -1,10 +1,10 @@
+import { isPlainObject, type PlainObject } from '../../domain/base/plain-object.ts';
 import type { MachineToConvert } from '../../domain/convert/plan.ts';
 import { convertWholeConfiguration } from '../../domain/convert/result.ts';
 import { isPathWithin } from '../../domain/convert/uncertainties.ts';
 import type { ConfigDocuments } from '../../domain/drift/difference.ts';
 import { isValuePlaceholder } from '../../domain/drift/placeholder-values.ts';
-import { isPlainObject, type PlainObject } from '../../domain/plain-object.ts';
-import { hasFeature } from '../../domain/talos-features.ts';
+import { hasFeature } from '../../domain/talos/talos-features.ts';
 import { stringifyDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { type ValidationTools, validateConfiguration } from '../../talosctl/validate-configuration.ts';
 import { type BaseConfigsByRole, generateBaseConfigs, lastLegacyContract } from './generated-base.ts';

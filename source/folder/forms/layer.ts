@@ -3,7 +3,7 @@ import type { ConfigDifference, ConfigDocument } from '../../domain/drift/differ
 import type { FolderFileError } from '../../domain/drift/drift-state.ts';
 import { getDesiredVersions, type RunningVersions } from '../../domain/drift/node-drift.ts';
 import { isValuePlaceholder } from '../../domain/drift/placeholder-values.ts';
-import { parseImage } from '../../domain/image-reference.ts';
+import { parseImage } from '../../domain/talos/image-reference.ts';
 import { type LineFinder, lazyLineFinder, parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { hasSopsMetadata, withoutSopsMetadata } from '../sops.ts';
 import type { FilledTemplate } from './fill-template.ts';

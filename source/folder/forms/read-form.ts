@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { keyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { getConfigFacts } from '../../domain/drift/configuration-facts.ts';
 import type { ConfigDifference } from '../../domain/drift/difference.ts';
 import type {

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { stringify } from 'yaml';
-import { isPlainObject, type PlainObject } from '../../domain/plain-object.ts';
+import { isPlainObject, type PlainObject } from '../../domain/base/plain-object.ts';
 
 /** The Image Factory writes a schematic's fields in this order. */
 const schematicFieldOrder = [

@@ -1,8 +1,8 @@
 import { stringify } from 'yaml';
 import type { FolderNote } from '../../domain/drift/drift-state.ts';
 import { isValuePlaceholder } from '../../domain/drift/placeholder-values.ts';
-import { parseImage, parseInstallerName, vanillaSchematicId } from '../../domain/image-reference.ts';
-import { compareVersions } from '../../domain/versions.ts';
+import { parseImage, parseInstallerName, vanillaSchematicId } from '../../domain/talos/image-reference.ts';
+import { compareVersions } from '../../domain/talos/versions.ts';
 import { fillTemplate } from './fill-template.ts';
 import {
   type FolderFormatDefinition,

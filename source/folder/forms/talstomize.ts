@@ -1,4 +1,4 @@
-import { parseImage, parseInstallerName } from '../../domain/image-reference.ts';
+import { parseImage, parseInstallerName } from '../../domain/talos/image-reference.ts';
 import {
   type FolderFormatDefinition,
   outputPlaceholder,

@@ -1,5 +1,5 @@
 import type { FolderNote } from '../../domain/drift/drift-state.ts';
-import { vanillaSchematicId } from '../../domain/image-reference.ts';
+import { vanillaSchematicId } from '../../domain/talos/image-reference.ts';
 import { parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import type { TemplateValue } from './conditions.ts';
 import { fillTemplate, type TemplateVariables } from './fill-template.ts';

@@ -1,11 +1,11 @@
 import path from 'node:path';
+import type { NodeRole } from '../../domain/cluster/nodes/node.ts';
 import type { AssignmentSource, NodesByPatch, PatchAssignment, PatchNodes } from '../../domain/drift/assignment.ts';
 import { compareConfigurations } from '../../domain/drift/compare.ts';
 import { getConfigFacts } from '../../domain/drift/configuration-facts.ts';
 import type { ConfigDocument } from '../../domain/drift/difference.ts';
 import { getShortHostname } from '../../domain/drift/match-nodes.ts';
 import { withPatchLayers } from '../../domain/drift/merge-patches.ts';
-import type { NodeRole } from '../../domain/node.ts';
 import type { ParsedFile } from '../list-files.ts';
 import { parsePatchTarget } from '../patches.ts';
 import { getShortNodeName, matchesNodeNameOrAddress, type RunningNode } from '../running-cluster.ts';

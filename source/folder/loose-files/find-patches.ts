@@ -1,9 +1,9 @@
 import path from 'node:path';
 import { findSimilarName } from '../../config/names.ts';
+import { isPlainObject } from '../../domain/base/plain-object.ts';
 import type { NodesByPatch } from '../../domain/drift/assignment.ts';
 import type { ConfigDocument } from '../../domain/drift/difference.ts';
 import type { FolderNote } from '../../domain/drift/drift-state.ts';
-import { isPlainObject } from '../../domain/plain-object.ts';
 import { getFieldsForKind } from '../../domain/tabs/known-fields.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { clusterValuesFileName, parseClusterValues } from '../cluster-values.ts';

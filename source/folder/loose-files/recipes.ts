@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { readTextFile } from '../../config/read-file.ts';
-import type { NodeRole } from '../../domain/node.ts';
+import type { NodeRole } from '../../domain/cluster/nodes/node.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { listFoldersUpToRepoRoot } from '../find-folder.ts';
 import { type ListedFile, listFiles } from '../list-files.ts';

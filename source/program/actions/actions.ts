@@ -1,5 +1,5 @@
 import { defaultUpgradeChoices } from '../../domain/preflight/plan.ts';
-import { builtInReleases } from '../../domain/releases.ts';
+import { builtInReleases } from '../../domain/talos/releases.ts';
 import { createActionRunner } from '../../state/actions/actions.ts';
 import { type ActionDependencies, defaultActionTimings } from '../../state/actions/options.ts';
 import { buildPlanInput } from '../../state/preflight/plan-input.ts';

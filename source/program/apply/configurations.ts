@@ -1,10 +1,10 @@
-import { keyLabel } from '../../domain/custom-keys.ts';
-import { getLastValue } from '../../domain/loaded.ts';
-import { nodeName } from '../../domain/node.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
+import { nodeName } from '../../domain/cluster/nodes/node.ts';
 import type { ApplyTask, PowerRequest } from '../../domain/power/types.ts';
 import { chooseTalosctl } from '../../domain/preflight/planned-commands.ts';
 import type { KubernetesUpgradeSurvey } from '../../domain/preflight/survey.ts';
-import type { ReleaseTable } from '../../domain/releases.ts';
+import type { ReleaseTable } from '../../domain/talos/releases.ts';
 import type { KubernetesUpgrade } from '../../domain/upgrade-k8s/images.ts';
 import { createConfigValidator } from '../../state/apply/make-change.ts';
 import { type ConfigPreparer, createConfigPreparer } from '../../state/apply/new-configurations.ts';

@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { getHostEnv } from '../../config/paths.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
 import type { ActiveAndDiskConfigs } from '../../domain/drift/node-drift.ts';
-import { getLastValue } from '../../domain/loaded.ts';
 import { findPendingConfig } from '../../state/apply/current-config.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { findConfigReadBlocker } from '../../state/drift/compare-nodes.ts';

@@ -1,6 +1,6 @@
 import type { AppPod } from '../../domain/apps/types.ts';
-import { withoutDialPrefix } from '../../domain/failure.ts';
-import { getKubernetesName } from '../../domain/kubernetes-nodes.ts';
+import { withoutDialPrefix } from '../../domain/base/failure.ts';
+import { getKubernetesName } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
 import { listLastExits } from '../../domain/logs/exited.ts';
 import { createContainerLogSource, type LogSource, parseContainerId } from '../../domain/logs/source.ts';
 import { type AppListState, createAppListStore, createUsageReader } from '../../state/apps/app-list.ts';

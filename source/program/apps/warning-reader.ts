@@ -1,4 +1,4 @@
-import type { ReadResult } from '../../domain/freshness.ts';
+import type { ReadResult } from '../../domain/base/freshness.ts';
 import type { PodWarning } from '../../domain/tabs/pods.ts';
 import { asAppErrorOrRethrow } from '../../text/errors.ts';
 import type { Engine } from '../engine.ts';

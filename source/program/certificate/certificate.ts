@@ -1,7 +1,7 @@
 import { getHostEnv } from '../../config/paths.ts';
 import { createFileAtomically, replaceFileAtomically } from '../../config/private-file.ts';
-import { quoteForShell } from '../../domain/shell-quote.ts';
-import { buildConfigNewArgs, talosconfigPlaceholder } from '../../domain/talosconfig.ts';
+import { quoteForShell } from '../../domain/base/shell-quote.ts';
+import { buildConfigNewArgs, talosconfigPlaceholder } from '../../domain/talos/talosconfig.ts';
 import { createCertificateRenewer } from '../../state/certificate/renewal.ts';
 import { describeFileError, formatDisplayPath, formatFileTimestamp } from '../../text/file-text.ts';
 import type { CertificateSource } from '../../ui/core/data-sources.ts';

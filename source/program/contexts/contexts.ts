@@ -1,5 +1,5 @@
 import type { Settings } from '../../config/settings.ts';
-import { toCanonicalHost } from '../../domain/address.ts';
+import { toCanonicalHost } from '../../domain/base/address.ts';
 import type { ContextCheck, ContextEntry } from '../../domain/contexts/types.ts';
 import { checkContext, createContextList, type ResolvedContext } from '../../state/contexts/context-list.ts';
 import { createTalosClient } from '../../talosctl/client.ts';

@@ -1,11 +1,11 @@
-import { talosTuiLine } from '../../domain/command-line.ts';
+import { talosTuiLine } from '../../domain/base/command-line.ts';
+import { pluralize } from '../../domain/base/count-text.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
+import { getBootMarker, type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
 import { listChangedFiles } from '../../domain/convert/conversion.ts';
-import { pluralize } from '../../domain/count-text.ts';
-import { keyLabel } from '../../domain/custom-keys.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
-import { getLastValue } from '../../domain/loaded.ts';
-import { getBootMarker, type NodeRecord, nodeName } from '../../domain/node.ts';
-import { hasFeature } from '../../domain/talos-features.ts';
+import { hasFeature } from '../../domain/talos/talos-features.ts';
 import type { DriftReader } from '../../state/drift/drift-reader.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { AppError } from '../../text/errors.ts';

@@ -1,9 +1,9 @@
 import { statSync } from 'node:fs';
+import { getLastValue } from '../../domain/base/loaded.ts';
+import { type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
 import { type Conversion, type ConversionReport, listChangedFiles } from '../../domain/convert/conversion.ts';
-import { getLastValue } from '../../domain/loaded.ts';
-import { type NodeRecord, nodeName } from '../../domain/node.ts';
 import { chooseTalosctl } from '../../domain/preflight/planned-commands.ts';
-import { firstMinorWith } from '../../domain/talos-features.ts';
+import { firstMinorWith } from '../../domain/talos/talos-features.ts';
 import { type ConvertTools, planFolderConversion } from '../../folder/convert/convert-folder.ts';
 import { readSourceFolder, type SourceFolderOptions } from '../../folder/convert/read-folder.ts';
 import { findOldTalosctlPins } from '../../folder/convert/talosctl-pins.ts';

@@ -1,7 +1,7 @@
-import { talosTuiLine } from '../../domain/command-line.ts';
+import { talosTuiLine } from '../../domain/base/command-line.ts';
+import { pluralize } from '../../domain/base/count-text.ts';
+import { getBootMarker, type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
 import { diffDerivedValues } from '../../domain/convert/derived.ts';
-import { pluralize } from '../../domain/count-text.ts';
-import { getBootMarker, type NodeRecord, nodeName } from '../../domain/node.ts';
 import { AppError, exitCodes } from '../../text/errors.ts';
 import { describeFileError } from '../../text/file-text.ts';
 import type { Engine } from '../engine.ts';

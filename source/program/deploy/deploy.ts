@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { getHostEnv } from '../../config/paths.ts';
-import type { Route } from '../../domain/endpoint-failure.ts';
+import type { Route } from '../../domain/cluster/inventory/endpoint-failure.ts';
 import { listMachineImages, planDeployFiles, readNodePatches } from '../../folder/deploy-files.ts';
 import { type DiscoveredCluster, findCluster } from '../../folder/find-cluster.ts';
 import { findDefaultFolder } from '../../folder/find-folder.ts';

@@ -1,6 +1,7 @@
 import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { talosTuiLine } from '../../domain/command-line.ts';
+import { talosTuiLine } from '../../domain/base/command-line.ts';
+import { quoteForShell } from '../../domain/base/shell-quote.ts';
 import { type ConfigDifference, formatConfigLocation } from '../../domain/drift/difference.ts';
 import {
   type DriftState,
@@ -12,7 +13,6 @@ import {
 } from '../../domain/drift/drift-state.ts';
 import { getFolderVersionUpdate } from '../../domain/drift/meaning.ts';
 import type { VersionsByNode } from '../../domain/drift/running-versions.ts';
-import { quoteForShell } from '../../domain/shell-quote.ts';
 import { canChangeKubernetesVersion } from '../../domain/upgrade-k8s/images.ts';
 import type { SourceLocator } from '../../folder/cluster-values.ts';
 import type { ConfigFolder } from '../../folder/open-folder.ts';

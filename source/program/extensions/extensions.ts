@@ -1,6 +1,6 @@
 import { findSimilarName } from '../../config/names.ts';
 import { isSupportedKernelArg } from '../../domain/extensions/edit-schematic.ts';
-import { normalizeExtension, type SchematicEdit } from '../../domain/schematic-change.ts';
+import { normalizeExtension, type SchematicEdit } from '../../domain/talos/schematic-change.ts';
 import { createExtensionsDraftStore, emptyExtensionsDraft } from '../../state/extensions/draft.ts';
 import {
   fetchOfficialExtensions,

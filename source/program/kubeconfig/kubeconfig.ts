@@ -3,7 +3,7 @@ import path from 'node:path';
 import { listKubeconfigPaths } from '../../config/kubectl-context.ts';
 import { expandPath, getHostEnv, type HostEnv } from '../../config/paths.ts';
 import { createFileAtomically, replaceFileAtomically } from '../../config/private-file.ts';
-import { getLastValue } from '../../domain/loaded.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
 import { createKubeconfigExporter, type KubeconfigExporter } from '../../state/kubeconfig/kubeconfig.ts';
 import { describeFileError, formatDisplayPath, toFileNamePart } from '../../text/file-text.ts';
 import type { KubeconfigFormValues, KubeconfigSource } from '../../ui/core/data-sources.ts';

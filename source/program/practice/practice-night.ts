@@ -1,4 +1,4 @@
-import { hourMs, minuteMs } from '../../domain/duration.ts';
+import { hourMs, minuteMs } from '../../domain/base/duration.ts';
 import { type ClusterMeters, emptyGauges } from '../../domain/meters/meters.ts';
 import { emptySeries, maxSeriesMinutes, type PercentSeries, toEpochMinute } from '../../domain/meters/series.ts';
 import type { TimelineNote } from '../../domain/timeline/notes.ts';

@@ -8,7 +8,7 @@ import {
   formatValueForMessage,
 } from '../../config/names.ts';
 import { readConfigurationFile } from '../../config/read-file.ts';
-import { limitLines } from '../../domain/count-text.ts';
+import { limitLines } from '../../domain/base/count-text.ts';
 import type { MirroredCluster, MirroredNode } from '../../simulator/practice.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';

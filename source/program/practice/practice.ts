@@ -2,7 +2,7 @@ import { getCompileCacheDir } from 'node:module';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { findSimilarName } from '../../config/names.ts';
-import { joinFirst } from '../../domain/count-text.ts';
+import { joinFirst } from '../../domain/base/count-text.ts';
 import { homelabApplications } from '../../simulator/applications/homelab.ts';
 import { withOvernightIncidents } from '../../simulator/clusters.ts';
 import type { SimulatedKubernetesApi } from '../../simulator/kubernetes-api.ts';

@@ -1,6 +1,6 @@
 import type { Settings } from '../../config/settings.ts';
+import { getImpliedHealth } from '../../domain/cluster/status/finding-kinds.ts';
 import type { DoctorFinding } from '../../domain/doctor/finding.ts';
-import { getImpliedHealth } from '../../domain/finding-kinds.ts';
 import type { AppWatch } from '../../state/apps/app-watch.ts';
 import { createDoctor, type DoctorController } from '../../state/doctor/doctor.ts';
 import { selectDoctorOnlyProblems } from '../../state/doctor/select-diagnosis.ts';

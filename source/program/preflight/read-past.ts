@@ -1,4 +1,4 @@
-import type { PastChange } from '../../domain/history.ts';
+import type { PastChange } from '../../domain/cluster/history/history.ts';
 import type { RecordedHistory } from '../../domain/preflight/survey.ts';
 import { listKnownBoots } from '../../domain/timeline/known-boots.ts';
 import { groupByMachine } from '../../domain/timeline/notes.ts';

@@ -1,10 +1,10 @@
-import { toCanonicalHost } from '../../domain/address.ts';
-import { describeCertificateExpiry } from '../../domain/age.ts';
-import { formatBytes } from '../../domain/bytes.ts';
-import { pluralize } from '../../domain/count-text.ts';
+import { toCanonicalHost } from '../../domain/base/address.ts';
+import { describeCertificateExpiry } from '../../domain/base/age.ts';
+import { formatBytes } from '../../domain/base/bytes.ts';
+import { pluralize } from '../../domain/base/count-text.ts';
 import type { RecoveryResult } from '../../domain/recovery/guide.ts';
 import { hasUpToDateMember, rankSnapshotSources } from '../../domain/recovery/snapshots.ts';
-import { formatConfigNewCommand } from '../../domain/talosconfig.ts';
+import { formatConfigNewCommand } from '../../domain/talos/talosconfig.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import type { CompletedBackup } from '../../state/recovery/backup.ts';
 import type { SnapshotFailure } from '../../state/recovery/etcd-snapshot-file.ts';

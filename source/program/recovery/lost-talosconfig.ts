@@ -7,7 +7,7 @@ import { expandPath, expandProgramPath, getEnvVariable, getHostEnv, type HostEnv
 import { createFileAtomically, replaceFileAtomically } from '../../config/private-file.ts';
 import type { Config } from '../../config/schema.ts';
 import type { SettingsFlags } from '../../config/settings.ts';
-import type { SecretsFile } from '../../domain/talosconfig.ts';
+import type { SecretsFile } from '../../domain/talos/talosconfig.ts';
 import { findSecrets, findSecretsUpwards, readSecretsFile } from '../../folder/find-secrets.ts';
 import { readTalosAuthority } from '../../folder/talos-authority.ts';
 import { readTargetFile, writeTargetFile } from '../../state/kubeconfig/kubeconfig-target.ts';

@@ -1,5 +1,5 @@
 import { guardedCommandByTask } from '../../domain/recovery/guide.ts';
-import { findPermissionBlocker } from '../../domain/roles.ts';
+import { findPermissionBlocker } from '../../domain/talos/roles.ts';
 import { createRecoveryManager, type RecoveryManager } from '../../state/recovery/recoveries.ts';
 import type { ClusterSetup } from '../cluster-setup.ts';
 import type { Engine } from '../engine.ts';

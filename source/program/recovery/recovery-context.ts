@@ -1,4 +1,4 @@
-import { getLastValue } from '../../domain/loaded.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
 import type { RecoveryResult, RecoveryTask, RecoveryUi } from '../../domain/recovery/guide.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { isClusterFullyRead, waitUntilFullyRead } from '../../state/fully-read.ts';

@@ -1,6 +1,6 @@
-import { talosTuiLine } from '../../domain/command-line.ts';
-import type { MessageLine } from '../../domain/lines.ts';
-import { getNodeRole, type NodeRecord, nodeName } from '../../domain/node.ts';
+import { talosTuiLine } from '../../domain/base/command-line.ts';
+import type { MessageLine } from '../../domain/base/lines.ts';
+import { getNodeRole, type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
 import type { RecoveryResult } from '../../domain/recovery/guide.ts';
 import {
   emptyReplacementHistory,

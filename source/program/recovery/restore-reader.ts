@@ -1,11 +1,17 @@
 import { readdir } from 'node:fs/promises';
 import path from 'node:path';
 import * as z from 'zod';
-import { getEtcdService } from '../../domain/bootstrap.ts';
-import { getCorruptionScope, groupControlPlanes, isEtcdAlive, isEtcdEmpty } from '../../domain/etcd-members.ts';
-import type { ReadingName, ReadingValues } from '../../domain/freshness.ts';
-import { loadingState } from '../../domain/loaded.ts';
-import { getBootMarker, type NodeRecord } from '../../domain/node.ts';
+import type { ReadingName, ReadingValues } from '../../domain/base/freshness.ts';
+import { loadingState } from '../../domain/base/loaded.ts';
+import { getEtcdService } from '../../domain/cluster/etcd/bootstrap.ts';
+import {
+  getCorruptionScope,
+  groupControlPlanes,
+  isEtcdAlive,
+  isEtcdEmpty,
+} from '../../domain/cluster/etcd/etcd-members.ts';
+import type { DatedSnapshot } from '../../domain/cluster/etcd/snapshot-order.ts';
+import { getBootMarker, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import type { PendingConfiguration } from '../../domain/preflight/pending.ts';
 import {
   getControlPlaneDetails,
@@ -17,7 +23,6 @@ import { buildRestoreHistory, type RestoreCommandHistory } from '../../domain/re
 import type { ControlPlaneDetails, RestoreObservation, RestoreProgress } from '../../domain/recovery/restore-state.ts';
 import { findNewerBackup, listClusterBackups } from '../../domain/recovery/snapshots.ts';
 import { listFoldersLostInWipe } from '../../domain/recovery/wipe-loss.ts';
-import type { DatedSnapshot } from '../../domain/snapshot-order.ts';
 import { openRestoreAnswerStore, type RestoreAnswerStore } from '../../state/recovery/restore-answers.ts';
 import { selectEtcd, selectIncompleteListReason, selectNodes } from '../../state/selectors.ts';
 import { toFileNamePart } from '../../text/file-text.ts';

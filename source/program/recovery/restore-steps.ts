@@ -1,6 +1,6 @@
-import { getFreshEtcdStatus } from '../../domain/etcd.ts';
-import type { MessageLine } from '../../domain/lines.ts';
-import { joinNodeNames, nodeName } from '../../domain/node.ts';
+import type { MessageLine } from '../../domain/base/lines.ts';
+import { getFreshEtcdStatus } from '../../domain/cluster/etcd/etcd.ts';
+import { joinNodeNames, nodeName } from '../../domain/cluster/nodes/node.ts';
 import { hasOwnEtcdVolume } from '../../domain/recovery/control-plane-state.ts';
 import {
   type RestoreObservation,

@@ -1,6 +1,6 @@
-import { pluralize } from '../../domain/count-text.ts';
-import { groupControlPlanes, hasSingleControlPlane } from '../../domain/etcd-members.ts';
-import { joinNodeNames } from '../../domain/node.ts';
+import { pluralize } from '../../domain/base/count-text.ts';
+import { groupControlPlanes, hasSingleControlPlane } from '../../domain/cluster/etcd/etcd-members.ts';
+import { joinNodeNames } from '../../domain/cluster/nodes/node.ts';
 import type { RecoveryPhase, RecoveryResult, RecoveryUi } from '../../domain/recovery/guide.ts';
 import { isEtcdUsable, nextRestoreStep, updateRestoreProgress } from '../../domain/recovery/next-restore.ts';
 import { describeRestoreOutcome } from '../../domain/recovery/restore-end.ts';

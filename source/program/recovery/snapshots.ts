@@ -3,17 +3,17 @@ import { statSync } from 'node:fs';
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { expandPath, getHostEnv } from '../../config/paths.ts';
-import { pluralize } from '../../domain/count-text.ts';
-import type { SnapshotToRestore } from '../../domain/etcd.ts';
-import { getLastValue } from '../../domain/loaded.ts';
-import { listClusterBackups, listSupersededSaves } from '../../domain/recovery/snapshots.ts';
-import { quoteForShell } from '../../domain/shell-quote.ts';
+import { pluralize } from '../../domain/base/count-text.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
+import { quoteForShell } from '../../domain/base/shell-quote.ts';
+import type { SnapshotToRestore } from '../../domain/cluster/etcd/etcd.ts';
 import {
   buildOneOffFileName,
   type PreChangeSnapshotReason,
   type SnapshotOwner,
   withoutRolePrefix,
-} from '../../domain/snapshot-names.ts';
+} from '../../domain/cluster/etcd/snapshot-names.ts';
+import { listClusterBackups, listSupersededSaves } from '../../domain/recovery/snapshots.ts';
 import { getProcessIdentity } from '../../run-step/process-identity.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { detectAgeFormat } from '../../state/recovery/age-format.ts';

@@ -1,6 +1,6 @@
-import { pluralize } from '../../domain/count-text.ts';
-import { keyLabel } from '../../domain/custom-keys.ts';
-import { nodeName } from '../../domain/node.ts';
+import { pluralize } from '../../domain/base/count-text.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
+import { nodeName } from '../../domain/cluster/nodes/node.ts';
 import type { RecoveryResult } from '../../domain/recovery/guide.ts';
 import type { RecoveryRequest } from '../../domain/recovery/session.ts';
 import { isClusterFullyRead, waitUntilFullyRead } from '../../state/fully-read.ts';

@@ -1,7 +1,7 @@
 import path from 'node:path';
-import { minuteMs } from '../../domain/duration.ts';
-import { publicFactoryHost } from '../../domain/image-reference.ts';
-import { builtInReleases, extendReleases, type ReleaseTable } from '../../domain/releases.ts';
+import { minuteMs } from '../../domain/base/duration.ts';
+import { publicFactoryHost } from '../../domain/talos/image-reference.ts';
+import { builtInReleases, extendReleases, type ReleaseTable } from '../../domain/talos/releases.ts';
 import { createReleaseSource, type ReleaseSource } from '../../state/releases/release-source.ts';
 import type { ReleaseListUpdater } from '../../ui/core/screen.ts';
 import type { ClusterSetup } from '../cluster-setup.ts';

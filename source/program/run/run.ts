@@ -1,14 +1,14 @@
 import type { Settings } from '../../config/settings.ts';
-import { getLastValue } from '../../domain/loaded.ts';
-import type { NodeRecord } from '../../domain/node.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
+import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { buildPowerPlan } from '../../domain/power/make-power-plan.ts';
 import type { PowerRequest } from '../../domain/power/types.ts';
 import { defaultUpgradeChoices, type PlanInput, type UpgradeChoices } from '../../domain/preflight/plan.ts';
-import type { ReleaseTable } from '../../domain/releases.ts';
 import { summarizeLastRun } from '../../domain/run/last-run.ts';
 import { buildPowerRunPlan, buildUpgradeRunPlan } from '../../domain/run/plan-run.ts';
 import { reportsGoingDown } from '../../domain/run/progress.ts';
 import type { RunState } from '../../domain/run/types.ts';
+import type { ReleaseTable } from '../../domain/talos/releases.ts';
 import { buildUpgradePlan } from '../../domain/upgrade/make-plan.ts';
 import { buildPlanInput } from '../../state/preflight/plan-input.ts';
 import { createLateRunDriver, type LateRunDriver } from '../../state/run/late-driver.ts';

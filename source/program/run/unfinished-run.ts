@@ -1,4 +1,4 @@
-import { getLastValue } from '../../domain/loaded.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
 import { describeUnfinishedRun } from '../../state/run/find-run.ts';
 import type { LateRunDriver } from '../../state/run/late-driver.ts';
 import { selectNodes } from '../../state/selectors.ts';

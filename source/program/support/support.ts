@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { expandPath, getHostEnv } from '../../config/paths.ts';
-import { nodeName } from '../../domain/node.ts';
+import { nodeName } from '../../domain/cluster/nodes/node.ts';
 import { withUniqueNames } from '../../domain/support/distinct-names.ts';
 import {
   type BundleCollector,

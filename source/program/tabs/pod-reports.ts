@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
-import { withResult } from '../../domain/freshness.ts';
-import { getKubernetesName } from '../../domain/kubernetes-nodes.ts';
-import { loadingState } from '../../domain/loaded.ts';
+import { withResult } from '../../domain/base/freshness.ts';
+import { loadingState } from '../../domain/base/loaded.ts';
+import { getKubernetesName } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
 import { updateStore } from '../../state/store.ts';
 import type { Engine } from '../engine.ts';
 

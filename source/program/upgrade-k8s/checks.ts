@@ -1,10 +1,10 @@
-import { talosTuiLine } from '../../domain/command-line.ts';
-import { formatNameList } from '../../domain/count-text.ts';
+import { talosTuiLine } from '../../domain/base/command-line.ts';
+import { formatNameList } from '../../domain/base/count-text.ts';
+import { getKubernetesVersion } from '../../domain/cluster/nodes/node-facts.ts';
 import type { FolderReading } from '../../domain/drift/drift-state.ts';
-import { compareMinors, getMinorVersion } from '../../domain/minor-versions.ts';
-import { getKubernetesVersion } from '../../domain/node-facts.ts';
 import { makeFinding, makeWarning } from '../../domain/preflight/finding.ts';
 import type { Finding, KubernetesUpgradeSurvey } from '../../domain/preflight/survey.ts';
+import { compareMinors, getMinorVersion } from '../../domain/talos/minor-versions.ts';
 import type { KubernetesUpgrade } from '../../domain/upgrade-k8s/images.ts';
 import { describeRemovedUse, listRemovedApis, listRemovedUses } from '../../domain/upgrade-k8s/removals.ts';
 import { uncheckedApiServerText } from '../../domain/upgrade-k8s/serving.ts';

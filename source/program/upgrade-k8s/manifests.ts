@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { ChangePermit } from '../../domain/change-permit.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
+import type { ChangePermit } from '../../domain/cluster/history/change-permit.ts';
+import { mapChangesToNodes } from '../../domain/cluster/history/history.ts';
+import { getNodeIdentity } from '../../domain/cluster/nodes/machine.ts';
+import { getNodeRole, nodeName } from '../../domain/cluster/nodes/node.ts';
+import { getKubernetesVersion, getTalosVersion } from '../../domain/cluster/nodes/node-facts.ts';
 import { getPersistedDocuments } from '../../domain/drift/node-drift.ts';
-import { mapChangesToNodes } from '../../domain/history.ts';
-import { getLastValue } from '../../domain/loaded.ts';
-import { getNodeIdentity } from '../../domain/machine.ts';
-import { getNodeRole, nodeName } from '../../domain/node.ts';
-import { getKubernetesVersion, getTalosVersion } from '../../domain/node-facts.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
 import { chooseTalosctl, planCommandOnNode } from '../../domain/preflight/planned-commands.ts';
 import { getControlPlaneVersion } from '../../domain/upgrade-k8s/images.ts';

@@ -1,5 +1,5 @@
-import { pluralize } from '../../domain/count-text.ts';
-import { minuteMs } from '../../domain/duration.ts';
+import { pluralize } from '../../domain/base/count-text.ts';
+import { minuteMs } from '../../domain/base/duration.ts';
 import { withoutNoPruneFlag } from '../../domain/upgrade-k8s/manifests.ts';
 import type { ManifestsPrompter } from '../../domain/upgrade-k8s/manifests-prompter.ts';
 import { type ManifestChanges, parseManifestChanges } from '../../talosctl/parse/manifest-changes.ts';

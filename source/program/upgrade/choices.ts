@@ -1,8 +1,8 @@
 import type { Settings } from '../../config/settings.ts';
-import type { UpgradeTarget } from '../../domain/image-reference.ts';
-import { type NodeRecord, nodeName } from '../../domain/node.ts';
-import { hasNameOrAddress } from '../../domain/node-facts.ts';
+import { type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
+import { hasNameOrAddress } from '../../domain/cluster/nodes/node-facts.ts';
 import type { UpgradeChoices } from '../../domain/preflight/plan.ts';
+import type { UpgradeTarget } from '../../domain/talos/image-reference.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';

@@ -1,7 +1,7 @@
 import type { Settings } from '../../config/settings.ts';
-import { parseImage, type UpgradeTarget } from '../../domain/image-reference.ts';
-import { isFullVersion } from '../../domain/minor-versions.ts';
-import { parseVersionInput, type ReleaseTable } from '../../domain/releases.ts';
+import { parseImage, type UpgradeTarget } from '../../domain/talos/image-reference.ts';
+import { isFullVersion } from '../../domain/talos/minor-versions.ts';
+import { parseVersionInput, type ReleaseTable } from '../../domain/talos/releases.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 

@@ -8,7 +8,7 @@ import type {
   ActionStep,
   ActionTransition,
 } from '../../domain/actions/types.ts';
-import { findPermissionBlocker, type GuardedCommand } from '../../domain/roles.ts';
+import { findPermissionBlocker, type GuardedCommand } from '../../domain/talos/roles.ts';
 import type { DataSource } from '../data-source.ts';
 import { type ActionEffects, createActionEffects } from './effects.ts';
 import type { ActionDependencies } from './options.ts';

@@ -1,4 +1,4 @@
-import type { FailureKind } from '../../domain/failure.ts';
+import type { FailureKind } from '../../domain/base/failure.ts';
 import { AppError } from '../../text/errors.ts';
 import type { ApiCallLimits } from '../call-limits.ts';
 import { fetchAdminKubeconfig } from '../preflight/survey.ts';

@@ -11,8 +11,8 @@ import {
   findUncordonBlockers,
 } from '../../domain/actions/plan-node-object.ts';
 import type { ActionPlan, ActionRequest, ActionStep } from '../../domain/actions/types.ts';
-import { toCanonicalHost } from '../../domain/address.ts';
-import { getLastValue } from '../../domain/loaded.ts';
+import { toCanonicalHost } from '../../domain/base/address.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
 import type { KubernetesReport } from '../../domain/preflight/survey.ts';
 import { assessLease } from '../../domain/run/lease.ts';
 import type { RequestOptions } from '../../talosctl/reading.ts';

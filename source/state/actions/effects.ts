@@ -7,7 +7,7 @@ import type {
   ActionRequest,
   ActionStep,
 } from '../../domain/actions/types.ts';
-import type { ChangePermit } from '../../domain/change-permit.ts';
+import type { ChangePermit } from '../../domain/cluster/history/change-permit.ts';
 import type { GateTurn } from '../change-gate.ts';
 import { verifyMachineIdentity } from '../find-machine.ts';
 import type { StepCheckInput } from './check-step.ts';

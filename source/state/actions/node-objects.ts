@@ -1,10 +1,10 @@
 import type { ActionCommandOutcome, ActionRequest } from '../../domain/actions/types.ts';
-import type { ChangePermit } from '../../domain/change-permit.ts';
-import { joinFirst, pluralize } from '../../domain/count-text.ts';
-import { formatDuration } from '../../domain/duration.ts';
-import type { FailureKind } from '../../domain/failure.ts';
+import { joinFirst, pluralize } from '../../domain/base/count-text.ts';
+import { formatDuration } from '../../domain/base/duration.ts';
+import type { FailureKind } from '../../domain/base/failure.ts';
+import type { ChangePermit } from '../../domain/cluster/history/change-permit.ts';
+import { buildCordonPatch } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
 import { type PodSelector, selectEachPodOnce } from '../../domain/forecast/drain-order.ts';
-import { buildCordonPatch } from '../../domain/kubernetes-nodes.ts';
 import type { OperatorHeldPod } from '../../domain/preflight/drain-waits.ts';
 import type { KubernetesReport } from '../../domain/preflight/survey.ts';
 import { asAppErrorOrRethrow } from '../../text/errors.ts';

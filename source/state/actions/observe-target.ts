@@ -1,9 +1,9 @@
 import { describeStepTimeout, evaluateActionStep, findServiceTarget } from '../../domain/actions/evaluate-step.ts';
 import { createEmptyObservation, type StepObservation } from '../../domain/actions/observation.ts';
 import type { ActionEffect, ActionRequest, ActionStep } from '../../domain/actions/types.ts';
-import { summarizeEtcd } from '../../domain/etcd.ts';
-import type { Failure } from '../../domain/failure.ts';
-import { type EtcdStatus, getNodeRole } from '../../domain/node.ts';
+import type { Failure } from '../../domain/base/failure.ts';
+import { summarizeEtcd } from '../../domain/cluster/etcd/etcd.ts';
+import { type EtcdStatus, getNodeRole } from '../../domain/cluster/nodes/node.ts';
 import type { Reading } from '../../talosctl/reading.ts';
 import type { ClusterState } from '../cluster.ts';
 import { abortableDelay } from '../pause.ts';

@@ -1,7 +1,7 @@
 import type { ActionRequest } from '../../domain/actions/types.ts';
+import { minuteMs, secondMs } from '../../domain/base/duration.ts';
 import type { MoveReading, PodToRelease } from '../../domain/drain/moves.ts';
 import type { ReleasedPod } from '../../domain/drain/temporary-changes.ts';
-import { minuteMs, secondMs } from '../../domain/duration.ts';
 import type { PodSelector } from '../../domain/forecast/drain-order.ts';
 import type { PlanInput } from '../../domain/preflight/plan.ts';
 import type { KubernetesReport } from '../../domain/preflight/survey.ts';

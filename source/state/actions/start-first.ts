@@ -1,6 +1,7 @@
 import { getAppName } from '../../domain/apps/summary.ts';
-import type { ChangePermit } from '../../domain/change-permit.ts';
-import { formatNameList, joinFirst } from '../../domain/count-text.ts';
+import { formatNameList, joinFirst } from '../../domain/base/count-text.ts';
+import { formatDuration, secondMs } from '../../domain/base/duration.ts';
+import type { ChangePermit } from '../../domain/cluster/history/change-permit.ts';
 import {
   areSuccessorsScheduled,
   findReasonToStay,
@@ -10,7 +11,6 @@ import {
   type PodToRelease,
 } from '../../domain/drain/moves.ts';
 import { findTemporaryChanges, type ReleasedPod, withoutChanges } from '../../domain/drain/temporary-changes.ts';
-import { formatDuration, secondMs } from '../../domain/duration.ts';
 import type { Placement } from '../../domain/forecast/placement.ts';
 import { AppError, asAppErrorOrRethrow } from '../../text/errors.ts';
 import { abortableDelay } from '../pause.ts';

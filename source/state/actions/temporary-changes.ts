@@ -7,7 +7,7 @@ import {
   withChanges,
   withoutChanges,
 } from '../../domain/drain/temporary-changes.ts';
-import { templateHashLabel, upcomingDrainTaint } from '../../domain/drain-marks.ts';
+import { templateHashLabel, upcomingDrainTaint } from '../../domain/kubernetes/drain-marks.ts';
 import { asAppErrorOrRethrow } from '../../text/errors.ts';
 import type { ApiCallLimits } from '../call-limits.ts';
 import { callKubernetes } from './call-kubernetes.ts';

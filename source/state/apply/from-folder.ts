@@ -1,10 +1,12 @@
 import type { ConfigChangeStatus } from '../../domain/apply/change.ts';
 import { findNeededUpgrade, selectDifferencesToApply, toValueChanges } from '../../domain/apply/differences.ts';
 import { withNodeSecrets, withNodeValues, withNodeValuesAt } from '../../domain/apply/node-values.ts';
-import { talosTuiLine } from '../../domain/command-line.ts';
+import { talosTuiLine } from '../../domain/base/command-line.ts';
+import { formatNameList } from '../../domain/base/count-text.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
+import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { planToMatchFolder } from '../../domain/convert/result.ts';
-import { formatNameList } from '../../domain/count-text.ts';
-import { keyLabel } from '../../domain/custom-keys.ts';
 import { compareConfigurations } from '../../domain/drift/compare.ts';
 import { getConfigFacts } from '../../domain/drift/configuration-facts.ts';
 import { type ConfigDifference, type ConfigDocument, formatConfigLocation } from '../../domain/drift/difference.ts';
@@ -12,10 +14,8 @@ import type { FolderConfig, FolderReading, PartialReadReason } from '../../domai
 import { matchConfigsToNodes, type NodeMatchResult } from '../../domain/drift/match-nodes.ts';
 import { type ActiveAndDiskConfigs, getPersistedDocuments } from '../../domain/drift/node-drift.ts';
 import type { PublicKeyGetter } from '../../domain/drift/placeholder-values.ts';
-import type { UpgradeTarget } from '../../domain/image-reference.ts';
-import { getLastValue } from '../../domain/loaded.ts';
-import type { NodeRecord } from '../../domain/node.ts';
 import type { ApplyTask } from '../../domain/power/types.ts';
+import type { UpgradeTarget } from '../../domain/talos/image-reference.ts';
 import { listPreservedImagePaths } from '../../domain/upgrade-k8s/version-changes.ts';
 import { applyConfigurationChanges } from '../../talosctl/parse/changed-configuration.ts';
 import { parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';

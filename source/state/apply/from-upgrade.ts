@@ -1,10 +1,10 @@
+import { getLastValue } from '../../domain/base/loaded.ts';
+import { getNodeRole, type NodeRecord, type NodeRole } from '../../domain/cluster/nodes/node.ts';
 import type { ConfigDocument } from '../../domain/drift/difference.ts';
 import { getPersistedDocuments } from '../../domain/drift/node-drift.ts';
-import { parseImage } from '../../domain/image-reference.ts';
-import { getLastValue } from '../../domain/loaded.ts';
-import { compareMinors, getMinorVersion } from '../../domain/minor-versions.ts';
-import { getNodeRole, type NodeRecord, type NodeRole } from '../../domain/node.ts';
-import { findRelease, type ReleaseTable } from '../../domain/releases.ts';
+import { parseImage } from '../../domain/talos/image-reference.ts';
+import { compareMinors, getMinorVersion } from '../../domain/talos/minor-versions.ts';
+import { findRelease, type ReleaseTable } from '../../domain/talos/releases.ts';
 import { getConfiguredImage, type KubernetesUpgrade, planImageChanges } from '../../domain/upgrade-k8s/images.ts';
 import { listStageCommands, planUpgradeStages } from '../../domain/upgrade-k8s/path.ts';
 import {

@@ -3,7 +3,9 @@ import pLimit from 'p-limit';
 import type { ConfigChangeStatus } from '../../domain/apply/change.ts';
 import { listClusterNetworkWarnings } from '../../domain/apply/cluster-network.ts';
 import { chooseApplyMethod } from '../../domain/apply/differences.ts';
-import { pluralize } from '../../domain/count-text.ts';
+import { pluralize } from '../../domain/base/count-text.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
+import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { compareConfigurations } from '../../domain/drift/compare.ts';
 import { getDocumentValue } from '../../domain/drift/configuration-facts.ts';
 import {
@@ -13,12 +15,10 @@ import {
   formatConfigLocation,
 } from '../../domain/drift/difference.ts';
 import { isValuePlaceholder, type PublicKeyGetter } from '../../domain/drift/placeholder-values.ts';
-import { getLastValue } from '../../domain/loaded.ts';
-import { getMinorDistance, getMinorVersion } from '../../domain/minor-versions.ts';
-import type { NodeRecord } from '../../domain/node.ts';
 import { findUnsupportedKinds } from '../../domain/preflight/documents.ts';
 import type { ConfigReplacement } from '../../domain/run/types.ts';
 import { hiddenSecretText } from '../../domain/tabs/secrets.ts';
+import { getMinorDistance, getMinorVersion } from '../../domain/talos/minor-versions.ts';
 import type { ProgramRunner } from '../../talosctl/child-process.ts';
 import type { TalosctlExecutable } from '../../talosctl/commands.ts';
 import { computeConfigDigest } from '../../talosctl/parse/configuration-digest.ts';

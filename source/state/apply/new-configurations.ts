@@ -1,12 +1,12 @@
+import { getLastValue } from '../../domain/base/loaded.ts';
+import { getNodeRole, isUnresponsive, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
+import { getKubernetesVersion, isControlPlane } from '../../domain/cluster/nodes/node-facts.ts';
 import type { FolderReading } from '../../domain/drift/drift-state.ts';
 import { getPersistedDocuments } from '../../domain/drift/node-drift.ts';
 import type { PublicKeyGetter } from '../../domain/drift/placeholder-values.ts';
-import { getLastValue } from '../../domain/loaded.ts';
-import { getNodeRole, isUnresponsive, type NodeRecord } from '../../domain/node.ts';
-import { getKubernetesVersion, isControlPlane } from '../../domain/node-facts.ts';
 import type { ApplyTask } from '../../domain/power/types.ts';
-import type { ReleaseTable } from '../../domain/releases.ts';
 import type { ConfigReplacement, NodeObservation } from '../../domain/run/types.ts';
+import type { ReleaseTable } from '../../domain/talos/releases.ts';
 import { parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { splitIntoChunks } from '../batches.ts';

@@ -1,6 +1,6 @@
 import { createStore } from 'zustand/vanilla';
 import type { appSortKeys } from '../../domain/apps/types.ts';
-import type { ReadResult } from '../../domain/freshness.ts';
+import type { ReadResult } from '../../domain/base/freshness.ts';
 import { getContainerCpuPercents } from '../../domain/tabs/containers.ts';
 import { getPodUsages, type PodUsage, type PodWarning } from '../../domain/tabs/pods.ts';
 import { selectNodes } from '../selectors.ts';

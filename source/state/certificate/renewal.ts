@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { createStore } from 'zustand/vanilla';
-import { getNodeRole } from '../../domain/node.ts';
+import { getNodeRole } from '../../domain/cluster/nodes/node.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { withPrivateFolder } from '../../talosctl/private-file.ts';
 import { AppError } from '../../text/errors.ts';

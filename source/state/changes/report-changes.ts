@@ -13,7 +13,7 @@ import {
   type TrackedChange,
   trackObservation,
 } from '../../domain/changes/track-changes.ts';
-import type { EtcdSummary } from '../../domain/etcd.ts';
+import type { EtcdSummary } from '../../domain/cluster/etcd/etcd.ts';
 import type { ClusterState } from '../cluster.ts';
 import { memoize, selectEtcd, selectNodes, selectTroubledApps } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';

@@ -1,3 +1,5 @@
+import type { Failure } from '../../domain/base/failure.ts';
+import type { UnmetCondition } from '../../domain/cluster/nodes/node.ts';
 import type { BareMachine } from '../../domain/deploy/machine.ts';
 import {
   type DeployedMachine,
@@ -8,8 +10,6 @@ import {
   type TalosconfigProbeResult,
 } from '../../domain/deploy/next-step.ts';
 import type { DeployFile } from '../../domain/deploy/patches.ts';
-import type { Failure } from '../../domain/failure.ts';
-import type { UnmetCondition } from '../../domain/node.ts';
 import type { DeployRecord } from './record.ts';
 
 /** How a machine responds to requests made with the talosconfig, and how far it has booted. */

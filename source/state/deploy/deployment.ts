@@ -1,11 +1,11 @@
 import { setTimeout } from 'node:timers/promises';
 import { createStore, type StoreApi } from 'zustand/vanilla';
+import type { Failure } from '../../domain/base/failure.ts';
+import type { InsecureProbeResult } from '../../domain/cluster/nodes/machine.ts';
 import type { DeployChoices } from '../../domain/deploy/choices.ts';
 import type { BareMachine } from '../../domain/deploy/machine.ts';
 import type { DeployStep } from '../../domain/deploy/next-step.ts';
 import type { DeployFile } from '../../domain/deploy/patches.ts';
-import type { Failure } from '../../domain/failure.ts';
-import type { InsecureProbeResult } from '../../domain/machine.ts';
 import { AppError } from '../../text/errors.ts';
 import { createInitialDeployState, type DeployState, getNextDeployStep, withoutMachine } from './deploy-state.ts';
 import { type MachineWatchOptions, type MemberClient, watchMachines } from './members.ts';

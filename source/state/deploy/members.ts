@@ -1,6 +1,9 @@
 import type { StoreApi } from 'zustand/vanilla';
-import { isSameHostName } from '../../domain/address.ts';
-import { hasGivenUpJoining } from '../../domain/bootstrap.ts';
+import { isSameHostName } from '../../domain/base/address.ts';
+import type { FailureKind } from '../../domain/base/failure.ts';
+import { hasGivenUpJoining } from '../../domain/cluster/etcd/bootstrap.ts';
+import type { MachineStatus, TalosService, UnmetCondition } from '../../domain/cluster/nodes/node.ts';
+import { hasServiceFailed } from '../../domain/cluster/status/health.ts';
 import {
   debounceDeployState,
   type EtcdJoinState,
@@ -8,9 +11,6 @@ import {
   type MachineDeployState,
   type TalosconfigProbeResult,
 } from '../../domain/deploy/next-step.ts';
-import type { FailureKind } from '../../domain/failure.ts';
-import { hasServiceFailed } from '../../domain/health.ts';
-import type { MachineStatus, TalosService, UnmetCondition } from '../../domain/node.ts';
 import type { ActionOutcome } from '../../talosctl/action-client.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { MaintenanceClient } from '../../talosctl/maintenance.ts';

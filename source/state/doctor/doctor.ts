@@ -1,12 +1,12 @@
 import { createStore } from 'zustand/vanilla';
+import { loadingState, withError } from '../../domain/base/loaded.ts';
+import type { PastChange } from '../../domain/cluster/history/history.ts';
+import { isUnresponsive } from '../../domain/cluster/nodes/node.ts';
 import { collectFindings } from '../../domain/doctor/finding.ts';
 import type { JobTests } from '../../domain/doctor/job-tests.ts';
 import { isComponentFinding, type KubernetesRollback } from '../../domain/doctor/kubernetes.ts';
 import { listNetworksToCompare, type PodNetworkTest } from '../../domain/doctor/pod-network.ts';
 import { maxStopAgeMs } from '../../domain/doctor/unexpected-stops.ts';
-import type { PastChange } from '../../domain/history.ts';
-import { loadingState, withError } from '../../domain/loaded.ts';
-import { isUnresponsive } from '../../domain/node.ts';
 import type { PodWarning } from '../../domain/tabs/pods.ts';
 import { getReadingTerms } from '../../talosctl/readings/table.ts';
 import { asAppErrorOrRethrow } from '../../text/errors.ts';

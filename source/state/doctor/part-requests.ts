@@ -1,3 +1,8 @@
+import type { ReadingName } from '../../domain/base/freshness.ts';
+import { getLastList, getLastValue } from '../../domain/base/loaded.ts';
+import { isContainerNode, isUnresponsive, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
+import { isControlPlane } from '../../domain/cluster/nodes/node-facts.ts';
+import { listSymptoms } from '../../domain/cluster/status/health.ts';
 import { isMachinedBusy } from '../../domain/doctor/busy-processes.ts';
 import { findEndpointOutliers } from '../../domain/doctor/compare-nodes.ts';
 import type { DiagnosedNode } from '../../domain/doctor/diagnosed-node.ts';
@@ -6,11 +11,6 @@ import { hasKernelDiskErrors } from '../../domain/doctor/kernel-disks.ts';
 import { isAwaitingConnectivity } from '../../domain/doctor/network.ts';
 import { listServicesToInspect } from '../../domain/doctor/service-loop.ts';
 import { lacksRoomForTalos } from '../../domain/doctor/storage.ts';
-import type { ReadingName } from '../../domain/freshness.ts';
-import { listSymptoms } from '../../domain/health.ts';
-import { getLastList, getLastValue } from '../../domain/loaded.ts';
-import { isContainerNode, isUnresponsive, type NodeRecord } from '../../domain/node.ts';
-import { isControlPlane } from '../../domain/node-facts.ts';
 import { memoize } from '../selectors.ts';
 import { getPartKey, getPartReading, type TabsState, withoutParts } from '../tabs/tab-store.ts';
 

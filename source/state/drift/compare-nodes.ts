@@ -1,5 +1,7 @@
 import type { StoreApi } from 'zustand/vanilla';
 import { withNodeHostname, withNodeSecrets } from '../../domain/apply/node-values.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
+import { getNodeRole, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { formatConfigLocation } from '../../domain/drift/difference.ts';
 import type {
   DriftState,
@@ -20,8 +22,6 @@ import {
   type NodeDrift,
 } from '../../domain/drift/node-drift.ts';
 import { type PublicKeyGetter, resolvePlaceholders } from '../../domain/drift/placeholder-values.ts';
-import { getLastValue } from '../../domain/loaded.ts';
-import { getNodeRole, type NodeRecord } from '../../domain/node.ts';
 import { splitIntoChunks } from '../batches.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectNodes } from '../selectors.ts';

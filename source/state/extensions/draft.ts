@@ -1,6 +1,6 @@
 import { createStore } from 'zustand/vanilla';
 import type { OfficialExtension, SchematicProposal } from '../../domain/extensions/proposal.ts';
-import type { SchematicEdit } from '../../domain/schematic-change.ts';
+import type { SchematicEdit } from '../../domain/talos/schematic-change.ts';
 
 /** Holds the user's edits on the extensions page and the factory's responses. */
 export interface ExtensionsDraft {

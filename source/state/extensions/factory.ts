@@ -1,6 +1,9 @@
 import { createHash } from 'node:crypto';
 import * as z from 'zod';
-import { formatNameList } from '../../domain/count-text.ts';
+import { formatNameList } from '../../domain/base/count-text.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
+import { type NodeExtensions, type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
+import { getTalosVersion } from '../../domain/cluster/nodes/node-facts.ts';
 import { formatSchematicYaml } from '../../domain/deploy/extensions.ts';
 import { editSchematic } from '../../domain/extensions/edit-schematic.ts';
 import {
@@ -9,13 +12,10 @@ import {
   type ProposedSchematic,
   type SchematicProposal,
 } from '../../domain/extensions/proposal.ts';
-import { publicFactoryHost, vanillaSchematicId } from '../../domain/image-reference.ts';
-import { getLastValue } from '../../domain/loaded.ts';
-import { isFullVersion } from '../../domain/minor-versions.ts';
-import { type NodeExtensions, type NodeRecord, nodeName } from '../../domain/node.ts';
-import { getTalosVersion } from '../../domain/node-facts.ts';
-import type { SchematicEdit } from '../../domain/schematic-change.ts';
-import { compareVersions } from '../../domain/versions.ts';
+import { publicFactoryHost, vanillaSchematicId } from '../../domain/talos/image-reference.ts';
+import { isFullVersion } from '../../domain/talos/minor-versions.ts';
+import type { SchematicEdit } from '../../domain/talos/schematic-change.ts';
+import { compareVersions } from '../../domain/talos/versions.ts';
 import { isVerifiedSchematicText } from '../../talosctl/parse/resources.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { fetchFactoryJson, fetchFactoryText, type ImageFactoryClient } from '../releases/read-lists.ts';

@@ -1,9 +1,9 @@
-import { findEtcdMemberId } from '../../domain/etcd.ts';
-import { isNamedByUser } from '../../domain/inventory.ts';
-import { getLastValue } from '../../domain/loaded.ts';
-import { getNodeIdentity } from '../../domain/machine.ts';
-import { isUnresponsive, type NodeRecord } from '../../domain/node.ts';
-import { type AlternateAddresses, createAddressLookup } from '../../domain/other-addresses.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
+import { findEtcdMemberId } from '../../domain/cluster/etcd/etcd.ts';
+import { isNamedByUser } from '../../domain/cluster/inventory/inventory.ts';
+import { type AlternateAddresses, createAddressLookup } from '../../domain/cluster/inventory/other-addresses.ts';
+import { getNodeIdentity } from '../../domain/cluster/nodes/machine.ts';
+import { isUnresponsive, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import type { ClusterState } from '../cluster.ts';
 import { stretchInterval } from '../fully-read.ts';
 import { selectMemberLists, selectNodes } from '../selectors.ts';

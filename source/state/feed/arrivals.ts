@@ -1,6 +1,12 @@
-import type { DiscoveryMember } from '../../domain/kubernetes-nodes.ts';
-import { getLastValue } from '../../domain/loaded.ts';
-import { type FactName, type FactValues, getHostname, getNodeRole, type NodeRecord } from '../../domain/node.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
+import type { DiscoveryMember } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
+import {
+  type FactName,
+  type FactValues,
+  getHostname,
+  getNodeRole,
+  type NodeRecord,
+} from '../../domain/cluster/nodes/node.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { ReadPriority } from '../../talosctl/runner.ts';
 import { abortableDelay, delayExcludingStalls } from '../pause.ts';

@@ -1,7 +1,7 @@
-import { toCanonicalHost } from '../../domain/address.ts';
-import { getLastValue } from '../../domain/loaded.ts';
-import { isUpAndRunning, type NodeRecord } from '../../domain/node.ts';
-import { isNonNodeEndpoint } from '../../domain/own-endpoint.ts';
+import { toCanonicalHost } from '../../domain/base/address.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
+import { isNonNodeEndpoint } from '../../domain/cluster/inventory/own-endpoint.ts';
+import { isUpAndRunning, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import type { ReadPace } from '../../talosctl/read-pace.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectNodes } from '../selectors.ts';

@@ -1,5 +1,5 @@
-import { fullAllowance, tightAllowances } from '../../domain/allowance.ts';
-import { minuteMs } from '../../domain/duration.ts';
+import { fullAllowance, tightAllowances } from '../../domain/base/allowance.ts';
+import { minuteMs } from '../../domain/base/duration.ts';
 import type { ReadPace } from '../../talosctl/read-pace.ts';
 import type { ReadPriority } from '../../talosctl/runner.ts';
 import { type ClusterStore, updateStore } from '../store.ts';

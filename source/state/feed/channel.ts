@@ -1,5 +1,5 @@
-import type { Failure, FailureKind } from '../../domain/failure.ts';
-import type { FactName, FactValues } from '../../domain/node.ts';
+import type { Failure, FailureKind } from '../../domain/base/failure.ts';
+import type { FactName, FactValues } from '../../domain/cluster/nodes/node.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { printsOnlyNodeOutput } from '../../talosctl/commands.ts';
 import type { Reading, RequestOptions } from '../../talosctl/reading.ts';

@@ -1,5 +1,5 @@
-import { toCanonicalHost } from '../../domain/address.ts';
-import { hourMs } from '../../domain/duration.ts';
+import { toCanonicalHost } from '../../domain/base/address.ts';
+import { hourMs } from '../../domain/base/duration.ts';
 
 /**
  * Chooses the endpoint for the next call, and moves on to the next one when it fails. Until an endpoint has responded,

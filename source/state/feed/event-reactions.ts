@@ -1,7 +1,7 @@
-import { type EventNews, inferFactFromNews } from '../../domain/event-news.ts';
-import type { Invalidation } from '../../domain/freshness.ts';
-import { getLastList, getLastValue } from '../../domain/loaded.ts';
-import { type FactName, factNames, type NodeRecord } from '../../domain/node.ts';
+import type { Invalidation } from '../../domain/base/freshness.ts';
+import { getLastList, getLastValue } from '../../domain/base/loaded.ts';
+import { type EventNews, inferFactFromNews } from '../../domain/cluster/nodes/event-news.ts';
+import { type FactName, factNames, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { type NodeEvent, parseEventNews } from '../../talosctl/parse/events.ts';
 import { getReadingTerms } from '../../talosctl/readings/table.ts';
 import type { ClusterState } from '../cluster.ts';

@@ -1,4 +1,4 @@
-import { getBootMarker } from '../../domain/node.ts';
+import { getBootMarker } from '../../domain/cluster/nodes/node.ts';
 import { createLineSplitter } from '../../talosctl/line-splitter.ts';
 import { createEventLineParser, type NodeEvent } from '../../talosctl/parse/events.ts';
 import type { StreamResult } from '../../talosctl/runner.ts';

@@ -1,5 +1,5 @@
-import { getEtcdService, isEtcdNotRunning } from '../../domain/bootstrap.ts';
-import { getLoadError } from '../../domain/loaded.ts';
+import { getLoadError } from '../../domain/base/loaded.ts';
+import { getEtcdService, isEtcdNotRunning } from '../../domain/cluster/etcd/bootstrap.ts';
 import {
   type FactName,
   type FactValues,
@@ -7,7 +7,7 @@ import {
   hasNewBootMarker,
   isUpAndRunning,
   type NodeRecord,
-} from '../../domain/node.ts';
+} from '../../domain/cluster/nodes/node.ts';
 import { isConnectionTimeout, isNoResponseError, isUnreachableError, type Reading } from '../../talosctl/reading.ts';
 import { getPartCommand } from '../../talosctl/readings/table.ts';
 import type { ReadPriority } from '../../talosctl/runner.ts';

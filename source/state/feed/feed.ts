@@ -1,8 +1,8 @@
-import { explainEndpointFailure } from '../../domain/endpoint-failure.ts';
-import type { Failure } from '../../domain/failure.ts';
-import type { DiscoveryMember, KubernetesMachine } from '../../domain/kubernetes-nodes.ts';
-import { getBootMarker, isUpAndRunning } from '../../domain/node.ts';
-import { usualPatienceMs } from '../../domain/node-facts.ts';
+import type { Failure } from '../../domain/base/failure.ts';
+import { explainEndpointFailure } from '../../domain/cluster/inventory/endpoint-failure.ts';
+import type { DiscoveryMember, KubernetesMachine } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
+import { getBootMarker, isUpAndRunning } from '../../domain/cluster/nodes/node.ts';
+import { usualPatienceMs } from '../../domain/cluster/nodes/node-facts.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectNodes } from '../selectors.ts';

@@ -1,7 +1,7 @@
-import { toCanonicalHost } from '../../domain/address.ts';
-import type { FailureKind } from '../../domain/failure.ts';
-import { getLastValue } from '../../domain/loaded.ts';
-import { findSoleControlPlane } from '../../domain/planned-outage.ts';
+import { toCanonicalHost } from '../../domain/base/address.ts';
+import type { FailureKind } from '../../domain/base/failure.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
+import { findSoleControlPlane } from '../../domain/cluster/status/planned-outage.ts';
 import type { ReadPace } from '../../talosctl/read-pace.ts';
 import type { Reading } from '../../talosctl/reading.ts';
 import type { ClusterState, LinkOutage } from '../cluster.ts';

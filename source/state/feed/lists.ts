@@ -1,5 +1,5 @@
-import { isEtcdNotRunning } from '../../domain/bootstrap.ts';
-import { getNodeRole, type NodeRecord } from '../../domain/node.ts';
+import { isEtcdNotRunning } from '../../domain/cluster/etcd/bootstrap.ts';
+import { getNodeRole, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { NodeFailure, Reading, RequestOptions } from '../../talosctl/reading.ts';
 import { getPollPriority } from '../../talosctl/readings/table.ts';

@@ -1,6 +1,6 @@
-import { minuteMs } from '../../domain/duration.ts';
-import { getLastValue } from '../../domain/loaded.ts';
-import type { FactName, NodeRecord } from '../../domain/node.ts';
+import { minuteMs } from '../../domain/base/duration.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
+import type { FactName, NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { getPollPriority, getReadingTerms } from '../../talosctl/readings/table.ts';
 import { stretchInterval } from '../fully-read.ts';
 import { selectNodes } from '../selectors.ts';

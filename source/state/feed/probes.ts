@@ -1,7 +1,12 @@
-import { minuteMs } from '../../domain/duration.ts';
-import type { Failure } from '../../domain/failure.ts';
-import { getLastValue } from '../../domain/loaded.ts';
-import { type ContactStatus, failureThreshold, type MachineStatus, type NodeRecord } from '../../domain/node.ts';
+import { minuteMs } from '../../domain/base/duration.ts';
+import type { Failure } from '../../domain/base/failure.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
+import {
+  type ContactStatus,
+  failureThreshold,
+  type MachineStatus,
+  type NodeRecord,
+} from '../../domain/cluster/nodes/node.ts';
 import type { Reading } from '../../talosctl/reading.ts';
 import { abortableDelay } from '../pause.ts';
 import type { ClusterStore } from '../store.ts';

@@ -1,8 +1,14 @@
-import { isEtcdNotRunning } from '../../domain/bootstrap.ts';
-import { getFreshEtcdStatus } from '../../domain/etcd.ts';
-import { groupControlPlanes } from '../../domain/etcd-members.ts';
-import type { Failure } from '../../domain/failure.ts';
-import { type FactName, getNodeRole, hasNewBootMarker, isUnresponsive, type NodeRecord } from '../../domain/node.ts';
+import type { Failure } from '../../domain/base/failure.ts';
+import { isEtcdNotRunning } from '../../domain/cluster/etcd/bootstrap.ts';
+import { getFreshEtcdStatus } from '../../domain/cluster/etcd/etcd.ts';
+import { groupControlPlanes } from '../../domain/cluster/etcd/etcd-members.ts';
+import {
+  type FactName,
+  getNodeRole,
+  hasNewBootMarker,
+  isUnresponsive,
+  type NodeRecord,
+} from '../../domain/cluster/nodes/node.ts';
 import { abortableDelay, raceWithAbort } from '../pause.ts';
 import { selectNodes } from '../selectors.ts';
 import { type ClusterStore, updateStore } from '../store.ts';

@@ -1,4 +1,4 @@
-import type { Failure } from '../../domain/failure.ts';
+import type { Failure } from '../../domain/base/failure.ts';
 import { splitIntoChunks } from '../batches.ts';
 import { createStartTimer, delayExcludingStalls } from '../pause.ts';
 import type { ClusterStore } from '../store.ts';

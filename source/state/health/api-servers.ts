@@ -1,9 +1,14 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Failure, FailureKind } from '../../domain/failure.ts';
+import type { Failure, FailureKind } from '../../domain/base/failure.ts';
+import { getLastValue, getLoadError } from '../../domain/base/loaded.ts';
+import {
+  type ApiServerProblem,
+  getNodeRole,
+  hasNewBootMarker,
+  type NodeRecord,
+} from '../../domain/cluster/nodes/node.ts';
 import { detectApiServerProblem } from '../../domain/health/assess-api-server.ts';
 import { listIdleComponents } from '../../domain/health/idle-components.ts';
-import { getLastValue, getLoadError } from '../../domain/loaded.ts';
-import { type ApiServerProblem, getNodeRole, hasNewBootMarker, type NodeRecord } from '../../domain/node.ts';
 import type { ReadyzResult } from '../../domain/upgrade-k8s/serving.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { QueueOptions } from '../../talosctl/runner.ts';

@@ -1,5 +1,5 @@
 import { createStore, type StoreApi } from 'zustand/vanilla';
-import type { Failure } from '../../domain/failure.ts';
+import type { Failure } from '../../domain/base/failure.ts';
 import type { HealthReport } from '../../domain/health/types.ts';
 
 export interface HealthRunState {

@@ -1,6 +1,6 @@
-import { minuteMs } from '../../domain/duration.ts';
-import type { InsecureProbeResult } from '../../domain/machine.ts';
-import { isUnresponsive } from '../../domain/node.ts';
+import { minuteMs } from '../../domain/base/duration.ts';
+import type { InsecureProbeResult } from '../../domain/cluster/nodes/machine.ts';
+import { isUnresponsive } from '../../domain/cluster/nodes/node.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectNodes } from '../selectors.ts';
 import { type ClusterStore, updateStore } from '../store.ts';

@@ -1,7 +1,11 @@
-import { hasHealthCheckTimedOut, isConditionFlapping, listConditionSubjects } from '../../domain/flaps.ts';
-import { isServiceDown } from '../../domain/health.ts';
-import { getLastList, getLastValue } from '../../domain/loaded.ts';
-import { isUpAndRunning, type NodeRecord } from '../../domain/node.ts';
+import { getLastList, getLastValue } from '../../domain/base/loaded.ts';
+import { isUpAndRunning, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
+import {
+  hasHealthCheckTimedOut,
+  isConditionFlapping,
+  listConditionSubjects,
+} from '../../domain/cluster/status/flaps.ts';
+import { isServiceDown } from '../../domain/cluster/status/health.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { ClusterFeed } from '../feed/feed.ts';
 import { abortableDelay } from '../pause.ts';

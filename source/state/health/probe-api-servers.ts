@@ -1,5 +1,5 @@
-import { toCanonicalHost } from '../../domain/address.ts';
-import type { ReadResult } from '../../domain/freshness.ts';
+import { toCanonicalHost } from '../../domain/base/address.ts';
+import type { ReadResult } from '../../domain/base/freshness.ts';
 import type { ReadyzResult } from '../../domain/upgrade-k8s/serving.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { defaultApiServerPort } from '../../talosctl/run-client.ts';

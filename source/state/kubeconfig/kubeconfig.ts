@@ -1,6 +1,6 @@
 import { createStore } from 'zustand/vanilla';
-import type { Failure } from '../../domain/failure.ts';
-import type { ReadResult } from '../../domain/freshness.ts';
+import type { Failure } from '../../domain/base/failure.ts';
+import type { ReadResult } from '../../domain/base/freshness.ts';
 import { planKubeconfig } from '../../domain/kubeconfig/plan-kubeconfig.ts';
 import type {
   AdminKubeconfig,

@@ -1,5 +1,5 @@
-import { toCanonicalHost } from '../../domain/address.ts';
-import type { Failure } from '../../domain/failure.ts';
+import { toCanonicalHost } from '../../domain/base/address.ts';
+import type { Failure } from '../../domain/base/failure.ts';
 import type { LogSource } from '../../domain/logs/source.ts';
 import { type ClassifiedFailure, parseErrorReport } from '../../talosctl/failures.ts';
 import type { StreamResult } from '../../talosctl/runner.ts';

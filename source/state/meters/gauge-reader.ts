@@ -1,13 +1,13 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { ReadingName } from '../../domain/base/freshness.ts';
+import { getBootMarker, isUnresponsive, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { areAllNameServersSilent } from '../../domain/doctor/network.ts';
-import type { ReadingName } from '../../domain/freshness.ts';
 import { type TrafficSample, toDiskMeter, toTrafficMeter } from '../../domain/meters/gauges.ts';
 import { emptyGauges, getNodeMeters, type NodeGauges, type VisibleMeters } from '../../domain/meters/meters.ts';
 import { withGauges } from '../../domain/meters/record.ts';
-import { getBootMarker, isUnresponsive, type NodeRecord } from '../../domain/node.ts';
-import { findPermissionBlocker } from '../../domain/roles.ts';
 import { type ContainerUsage, getContainerCpuPercents } from '../../domain/tabs/containers.ts';
 import { compareByLoad, getPodUsages } from '../../domain/tabs/pods.ts';
+import { findPermissionBlocker } from '../../domain/talos/roles.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { getPollPriority } from '../../talosctl/readings/table.ts';
 import type { ClusterState } from '../cluster.ts';

@@ -1,11 +1,11 @@
-import { getCpuPercent } from '../../domain/cpu.ts';
-import { getLastValue } from '../../domain/loaded.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
+import { getCpuPercent } from '../../domain/cluster/nodes/cpu.ts';
+import type { CpuSample, NodeRecord } from '../../domain/cluster/nodes/node.ts';
+import { getMemoryPercent } from '../../domain/cluster/nodes/smoothing.ts';
 import { getNodeMeters } from '../../domain/meters/meters.ts';
 import { withLoadSample } from '../../domain/meters/recent.ts';
 import { withGauges } from '../../domain/meters/record.ts';
-import type { CpuSample, NodeRecord } from '../../domain/node.ts';
-import { findPermissionBlocker } from '../../domain/roles.ts';
-import { getMemoryPercent } from '../../domain/smoothing.ts';
+import { findPermissionBlocker } from '../../domain/talos/roles.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { ClusterState } from '../cluster.ts';
 import type { FailoverChannel } from '../feed/feed.ts';

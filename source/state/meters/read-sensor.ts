@@ -1,4 +1,4 @@
-import type { ReadingName, ReadingValues } from '../../domain/freshness.ts';
+import type { ReadingName, ReadingValues } from '../../domain/base/freshness.ts';
 import {
   isCpuSensorChip,
   listLikelyCpuChips,

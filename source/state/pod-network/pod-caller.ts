@@ -1,7 +1,7 @@
-import { toCanonicalHost } from '../../domain/address.ts';
-import { getLastValue } from '../../domain/loaded.ts';
-import { isUnresponsive, nodeName } from '../../domain/node.ts';
-import { isControlPlane } from '../../domain/node-facts.ts';
+import { toCanonicalHost } from '../../domain/base/address.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
+import { isUnresponsive, nodeName } from '../../domain/cluster/nodes/node.ts';
+import { isControlPlane } from '../../domain/cluster/nodes/node-facts.ts';
 import { withoutRepeats } from '../../domain/pod-network/choose-calls.ts';
 import type { CallOutcome, PodCall, PodCallResult, ProbedPod } from '../../domain/pod-network/types.ts';
 import type { TalosClient } from '../../talosctl/client.ts';

@@ -1,7 +1,11 @@
-import { awaitingBootstrapMessage, formatBootstrapHint, isAwaitingBootstrap } from '../../domain/bootstrap.ts';
-import type { Failure } from '../../domain/failure.ts';
-import type { ReadResult } from '../../domain/freshness.ts';
-import { getNodeRole } from '../../domain/node.ts';
+import type { Failure } from '../../domain/base/failure.ts';
+import type { ReadResult } from '../../domain/base/freshness.ts';
+import {
+  awaitingBootstrapMessage,
+  formatBootstrapHint,
+  isAwaitingBootstrap,
+} from '../../domain/cluster/etcd/bootstrap.ts';
+import { getNodeRole } from '../../domain/cluster/nodes/node.ts';
 import type { ApiServerStatus, ClusterSurvey } from '../../domain/preflight/survey.ts';
 import type { ClusterState } from '../cluster.ts';
 import type { FailoverChannel } from '../feed/feed.ts';

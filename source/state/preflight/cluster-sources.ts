@@ -1,11 +1,11 @@
-import { joinFirst } from '../../domain/count-text.ts';
-import { type Failure, isClientSideFailure } from '../../domain/failure.ts';
-import { type ReadResult, wholeBootMs } from '../../domain/freshness.ts';
-import { getLastValue } from '../../domain/loaded.ts';
-import { compareMinors, getMinorVersion } from '../../domain/minor-versions.ts';
-import { failureThreshold, getNodeRole, type NodeRecord, nodeName } from '../../domain/node.ts';
+import { joinFirst } from '../../domain/base/count-text.ts';
+import { type Failure, isClientSideFailure } from '../../domain/base/failure.ts';
+import { type ReadResult, wholeBootMs } from '../../domain/base/freshness.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
+import { failureThreshold, getNodeRole, type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
 import type { KubernetesReport } from '../../domain/preflight/survey.ts';
-import { firstMinorWith } from '../../domain/talos-features.ts';
+import { compareMinors, getMinorVersion } from '../../domain/talos/minor-versions.ts';
+import { firstMinorWith } from '../../domain/talos/talos-features.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { Reading, RequestOptions } from '../../talosctl/reading.ts';
 import type { KubeconfigOutput } from '../../talosctl/run-client.ts';

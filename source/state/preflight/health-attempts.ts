@@ -1,4 +1,4 @@
-import type { ReadResult } from '../../domain/freshness.ts';
+import type { ReadResult } from '../../domain/base/freshness.ts';
 import type { HealthReport } from '../../domain/health/types.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
 import { runTalosctlHealth } from './health-run.ts';

@@ -1,11 +1,11 @@
-import { isIpAddress, toCanonicalHost } from '../../domain/address.ts';
-import { rankAddresses } from '../../domain/choose-address.ts';
-import type { Failure } from '../../domain/failure.ts';
-import type { ReadResult } from '../../domain/freshness.ts';
+import { isIpAddress, toCanonicalHost } from '../../domain/base/address.ts';
+import type { Failure } from '../../domain/base/failure.ts';
+import type { ReadResult } from '../../domain/base/freshness.ts';
+import { getLastList, getLastValue } from '../../domain/base/loaded.ts';
+import { rankAddresses } from '../../domain/cluster/inventory/choose-address.ts';
+import { buildAddressHints } from '../../domain/cluster/inventory/inventory.ts';
+import { getNodeRole, type NodeRole } from '../../domain/cluster/nodes/node.ts';
 import type { HealthReport, HealthStep } from '../../domain/health/types.ts';
-import { buildAddressHints } from '../../domain/inventory.ts';
-import { getLastList, getLastValue } from '../../domain/loaded.ts';
-import { getNodeRole, type NodeRole } from '../../domain/node.ts';
 import { healthArgs } from '../../domain/preflight/planned-commands.ts';
 import { classifyFailure, stripErrorPrefixes } from '../../talosctl/failures.ts';
 import { createHealthProgressParser } from '../../talosctl/parse/health.ts';

@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
-import { minuteMs } from '../../domain/duration.ts';
-import type { ReadResult } from '../../domain/freshness.ts';
+import { minuteMs } from '../../domain/base/duration.ts';
+import type { ReadResult } from '../../domain/base/freshness.ts';
 import { cancelledFailure } from '../../talosctl/runner.ts';
 import { raceWithAbort } from '../pause.ts';
 

@@ -1,9 +1,9 @@
-import { hasApiEndpointFailed } from '../../domain/api-server.ts';
-import type { Failure } from '../../domain/failure.ts';
-import type { ReadResult } from '../../domain/freshness.ts';
-import type { KubernetesMachine } from '../../domain/kubernetes-nodes.ts';
-import { getLastValue } from '../../domain/loaded.ts';
-import { failureThreshold } from '../../domain/node.ts';
+import type { Failure } from '../../domain/base/failure.ts';
+import type { ReadResult } from '../../domain/base/freshness.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
+import type { KubernetesMachine } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
+import { hasApiEndpointFailed } from '../../domain/cluster/nodes/api-server.ts';
+import { failureThreshold } from '../../domain/cluster/nodes/node.ts';
 import { AppError } from '../../text/errors.ts';
 import { type ApiCallLimits, defaultCallTimeoutMs } from '../call-limits.ts';
 import type { ClusterState } from '../cluster.ts';

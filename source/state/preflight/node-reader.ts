@@ -1,8 +1,8 @@
-import { deviceFacts, listNeededDeviceFacts } from '../../domain/extension-devices.ts';
-import { wholeBootMs } from '../../domain/freshness.ts';
-import { getLastValue, getLoadError } from '../../domain/loaded.ts';
-import { getBootMarker, type NodeRecord, nodeName } from '../../domain/node.ts';
-import { hasContactTimedOut } from '../../domain/node-facts.ts';
+import { wholeBootMs } from '../../domain/base/freshness.ts';
+import { getLastValue, getLoadError } from '../../domain/base/loaded.ts';
+import { deviceFacts, listNeededDeviceFacts } from '../../domain/cluster/nodes/extension-devices.ts';
+import { getBootMarker, type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
+import { hasContactTimedOut } from '../../domain/cluster/nodes/node-facts.ts';
 import {
   getNodeSurvey,
   type NodeSurveyKey,

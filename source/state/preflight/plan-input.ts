@@ -1,11 +1,11 @@
-import { getLastList, getLastValue } from '../../domain/loaded.ts';
-import { failureThreshold } from '../../domain/node.ts';
-import { hasContactTimedOut } from '../../domain/node-facts.ts';
+import { getLastList, getLastValue } from '../../domain/base/loaded.ts';
+import { failureThreshold } from '../../domain/cluster/nodes/node.ts';
+import { hasContactTimedOut } from '../../domain/cluster/nodes/node-facts.ts';
 import { listLastingFindings } from '../../domain/preflight/dated-findings.ts';
 import type { PlanInput, UpgradeChoices } from '../../domain/preflight/plan.ts';
 import type { PlanSurvey } from '../../domain/preflight/survey.ts';
-import type { ReleaseTable } from '../../domain/releases.ts';
 import { withoutOwnCordons } from '../../domain/run/cordons.ts';
+import type { ReleaseTable } from '../../domain/talos/releases.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectProblems } from '../findings.ts';
 import { selectEtcd, selectNodes } from '../selectors.ts';

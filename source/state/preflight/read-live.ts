@@ -1,5 +1,5 @@
-import { joinFirst } from '../../domain/count-text.ts';
-import { nodeName } from '../../domain/node.ts';
+import { joinFirst } from '../../domain/base/count-text.ts';
+import { nodeName } from '../../domain/cluster/nodes/node.ts';
 import type { ClusterFeed } from '../feed/feed.ts';
 import { stretchDeadline } from '../fully-read.ts';
 import { runWithTimeout } from '../pause.ts';

@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { createStore, type StoreApi } from 'zustand/vanilla';
-import { forgetAtBoot, type ReadingValues, type ReadResult, withResult } from '../../domain/freshness.ts';
-import type { Loaded } from '../../domain/loaded.ts';
-import { getBootMarker, type NodeRecord } from '../../domain/node.ts';
+import { forgetAtBoot, type ReadingValues, type ReadResult, withResult } from '../../domain/base/freshness.ts';
+import type { Loaded } from '../../domain/base/loaded.ts';
+import { getBootMarker, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import {
   type ClusterSurvey,
   createEmptySurvey,

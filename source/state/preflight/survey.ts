@@ -1,8 +1,8 @@
 import pLimit from 'p-limit';
+import { minuteMs } from '../../domain/base/duration.ts';
+import type { ReadResult } from '../../domain/base/freshness.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
 import type { DoctorFinding } from '../../domain/doctor/finding.ts';
-import { minuteMs } from '../../domain/duration.ts';
-import type { ReadResult } from '../../domain/freshness.ts';
-import { getLastValue } from '../../domain/loaded.ts';
 import { dateFinding } from '../../domain/preflight/dated-findings.ts';
 import type { RecordedHistory } from '../../domain/preflight/survey.ts';
 import type { TalosClient } from '../../talosctl/client.ts';

@@ -1,8 +1,6 @@
 import { readdir, rm, stat, statfs } from 'node:fs/promises';
 import path from 'node:path';
-import { formatBytes } from '../../domain/bytes.ts';
-import { listAbandonedSnapshots, listClusterBackups } from '../../domain/recovery/snapshots.ts';
-import type { RunSnapshot } from '../../domain/run/types.ts';
+import { formatBytes } from '../../domain/base/bytes.ts';
 import {
   buildBackupFileName,
   buildPreChangeFileName,
@@ -10,8 +8,14 @@ import {
   getClusterFingerprint,
   type PreChangeSnapshotReason,
   type SnapshotOwner,
-} from '../../domain/snapshot-names.ts';
-import { type DatedSnapshot, findOutdatedSnapshots, isDatedInFuture } from '../../domain/snapshot-order.ts';
+} from '../../domain/cluster/etcd/snapshot-names.ts';
+import {
+  type DatedSnapshot,
+  findOutdatedSnapshots,
+  isDatedInFuture,
+} from '../../domain/cluster/etcd/snapshot-order.ts';
+import { listAbandonedSnapshots, listClusterBackups } from '../../domain/recovery/snapshots.ts';
+import type { RunSnapshot } from '../../domain/run/types.ts';
 import {
   makePrivateFolderSync,
   pathExistsSync,

@@ -1,12 +1,12 @@
 import { readdir, stat } from 'node:fs/promises';
 import path from 'node:path';
+import { parseSnapshotName, type SnapshotOwner } from '../../domain/cluster/etcd/snapshot-names.ts';
 import {
   type ChosenBackup,
   chooseBackup,
   isUnattributedSnapshot,
   listClusterBackups,
 } from '../../domain/recovery/snapshots.ts';
-import { parseSnapshotName, type SnapshotOwner } from '../../domain/snapshot-names.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { readSnapshotRevision } from './etcd-database.ts';
 

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { createReadStream, mkdirSync } from 'node:fs';
 import { type FileHandle, link, open, rename, rm, stat } from 'node:fs/promises';
 import path from 'node:path';
-import { minuteMs } from '../../domain/duration.ts';
+import { minuteMs } from '../../domain/base/duration.ts';
 import type { RunSnapshot } from '../../domain/run/types.ts';
 import { pathExistsSync, syncFolder } from '../../run-step/durable-files.ts';
 import type { Reading, RequestOptions } from '../../talosctl/reading.ts';

@@ -1,4 +1,4 @@
-import type { MessageLine } from '../../domain/lines.ts';
+import type { MessageLine } from '../../domain/base/lines.ts';
 import type { RecoveryUi } from '../../domain/recovery/guide.ts';
 import {
   enterRecoveryPhase,

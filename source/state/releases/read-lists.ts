@@ -1,11 +1,11 @@
-import type { KubernetesReleaseList } from '../../domain/kubernetes-releases.ts';
-import { getMinorVersion } from '../../domain/minor-versions.ts';
 import {
   listLatestPatches,
   listMinorsToFetch,
   listStableVersions,
   parseWithdrawnVersions,
 } from '../../domain/releases/fetched.ts';
+import type { KubernetesReleaseList } from '../../domain/talos/kubernetes-releases.ts';
+import { getMinorVersion } from '../../domain/talos/minor-versions.ts';
 
 interface RequestFailure {
   readonly problem: string;

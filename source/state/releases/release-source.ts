@@ -1,9 +1,9 @@
 import path from 'node:path';
 import * as z from 'zod';
 import { createStore } from 'zustand/vanilla';
-import { hourMs } from '../../domain/duration.ts';
+import { hourMs } from '../../domain/base/duration.ts';
 import { listStableVersions, withKubeReleases, withTalosReleases } from '../../domain/releases/fetched.ts';
-import type { ReleaseTable } from '../../domain/releases.ts';
+import type { ReleaseTable } from '../../domain/talos/releases.ts';
 import { makePrivateFolderSync, tryReadJson, writeTextAtomically } from '../../run-step/durable-files.ts';
 import { explainError } from '../../text/file-text.ts';
 import type { DataSource } from '../data-source.ts';

@@ -1,4 +1,4 @@
-import { minuteMs, secondMs } from '../../domain/duration.ts';
+import { minuteMs, secondMs } from '../../domain/base/duration.ts';
 import { evaluateStorageWait, listHealedBlockers, type StorageReadResult } from '../../domain/run/storage-wait.ts';
 import { getCurrentStep } from '../../domain/run/transitions.ts';
 import type { RunEvent, RunState } from '../../domain/run/types.ts';

@@ -1,10 +1,9 @@
-import type { ChangePermit } from '../../domain/change-permit.ts';
+import type { ChangePermit } from '../../domain/cluster/history/change-permit.ts';
 import type { TemporaryChanges } from '../../domain/drain/temporary-changes.ts';
 import type { Assessment } from '../../domain/judge/findings.ts';
 import type { RecordedPods, WorkloadBaseline, WorkloadOwners, WorkloadReading } from '../../domain/judge/types.ts';
 import type { NetworkBaseline } from '../../domain/pod-network/types.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
-import type { ReleaseTable } from '../../domain/releases.ts';
 import type { ComparisonMoment } from '../../domain/run/comparison.ts';
 import type { QuorumRound } from '../../domain/run/etcd.ts';
 import type { RunEvidence } from '../../domain/run/evidence.ts';
@@ -27,6 +26,7 @@ import type {
   RunState,
 } from '../../domain/run/types.ts';
 import type { StorageReading } from '../../domain/storage/types.ts';
+import type { ReleaseTable } from '../../domain/talos/releases.ts';
 import type { runGateCommand } from '../../run-step/run-gate.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { ActionDependencies } from '../actions/options.ts';

@@ -1,4 +1,4 @@
-import type { Clearance } from '../../domain/change-permit.ts';
+import type { Clearance } from '../../domain/cluster/history/change-permit.ts';
 import { getNextQuorumRound, getStopOpportunity, type QuorumRound } from '../../domain/run/etcd.ts';
 import { describeSettling } from '../../domain/run/settling.ts';
 import { findBlockersAfterDrain, findLastCopyBlockers, findNodeBlockers } from '../../domain/run/storage-wait.ts';

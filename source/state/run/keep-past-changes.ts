@@ -1,4 +1,4 @@
-import type { PastChange } from '../../domain/history.ts';
+import type { PastChange } from '../../domain/cluster/history/history.ts';
 import type { DataSource } from '../data-source.ts';
 import { followPastChanges } from '../past-changes.ts';
 import type { ClusterStore } from '../store.ts';

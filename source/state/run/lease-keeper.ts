@@ -1,4 +1,4 @@
-import type { Clearance } from '../../domain/change-permit.ts';
+import type { Clearance } from '../../domain/cluster/history/change-permit.ts';
 import { infoByAction } from '../../domain/run/kinds.ts';
 import {
   assessLease,

@@ -1,7 +1,7 @@
-import type { ChangePermit } from '../../domain/change-permit.ts';
-import { formatNameList } from '../../domain/count-text.ts';
+import { formatNameList } from '../../domain/base/count-text.ts';
+import { minuteMs } from '../../domain/base/duration.ts';
+import type { ChangePermit } from '../../domain/cluster/history/change-permit.ts';
 import { hasTemporaryChanges } from '../../domain/drain/temporary-changes.ts';
-import { minuteMs } from '../../domain/duration.ts';
 import { isEmptied, listNodesToUncordonFirst, planMoveBack } from '../../domain/run/move-back.ts';
 import { describeUncordonFirst } from '../../domain/run/move-back-text.ts';
 import type { Recovery, RunNodeRef, RunState } from '../../domain/run/types.ts';

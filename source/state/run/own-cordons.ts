@@ -1,6 +1,6 @@
 import path from 'node:path';
 import * as z from 'zod';
-import { getLastValue } from '../../domain/loaded.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
 import type { PlanSurvey } from '../../domain/preflight/survey.ts';
 import { makePrivateFolderSync, tryReadJson, writeTextAtomically } from '../../run-step/durable-files.ts';
 

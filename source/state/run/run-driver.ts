@@ -1,4 +1,4 @@
-import { talosTuiLine } from '../../domain/command-line.ts';
+import { talosTuiLine } from '../../domain/base/command-line.ts';
 import { toChosenEvent } from '../../domain/run/choices.ts';
 import { describeRunLeftovers } from '../../domain/run/leftovers.ts';
 import { getCurrentStep } from '../../domain/run/transitions.ts';

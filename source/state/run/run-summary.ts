@@ -1,5 +1,5 @@
-import { talosTuiLine } from '../../domain/command-line.ts';
-import { limitLines } from '../../domain/count-text.ts';
+import { talosTuiLine } from '../../domain/base/command-line.ts';
+import { limitLines } from '../../domain/base/count-text.ts';
 import { describeDamage } from '../../domain/run/breakage.ts';
 import { describeAccepted } from '../../domain/run/comparison.ts';
 import { describeRunLeftovers } from '../../domain/run/leftovers.ts';

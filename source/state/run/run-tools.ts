@@ -1,4 +1,4 @@
-import { minuteMs, secondMs } from '../../domain/duration.ts';
+import { minuteMs, secondMs } from '../../domain/base/duration.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
 import { maxNodeSilenceMs } from '../../domain/run/missing-node.ts';
 import { terminateStep } from '../../run-step/end-step.ts';

@@ -1,6 +1,6 @@
 import path from 'node:path';
-import type { ChangePermit } from '../../domain/change-permit.ts';
-import { auditOutcomes } from '../../domain/history.ts';
+import type { ChangePermit } from '../../domain/cluster/history/change-permit.ts';
+import { auditOutcomes } from '../../domain/cluster/history/history.ts';
 import { summarizeConfigChange } from '../../domain/run/change-summary.ts';
 import {
   inferInstallStatus,

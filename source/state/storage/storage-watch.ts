@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Failure } from '../../domain/failure.ts';
-import { withResult } from '../../domain/freshness.ts';
+import type { Failure } from '../../domain/base/failure.ts';
+import { withResult } from '../../domain/base/freshness.ts';
+import { getLastList, loadingState } from '../../domain/base/loaded.ts';
 import { listUnavailableData } from '../../domain/health/storage-checks.ts';
-import { getLastList, loadingState } from '../../domain/loaded.ts';
 import type { StorageReading } from '../../domain/storage/types.ts';
 import { AppError } from '../../text/errors.ts';
 import type { ApiCallLimits } from '../call-limits.ts';

@@ -1,8 +1,8 @@
 import { chmod, open, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { createStore } from 'zustand/vanilla';
-import { minuteMs } from '../../domain/duration.ts';
-import { hasFeature } from '../../domain/talos-features.ts';
+import { minuteMs } from '../../domain/base/duration.ts';
+import { hasFeature } from '../../domain/talos/talos-features.ts';
 import { makePrivateFolderSync, pathExistsSync, syncFolder } from '../../run-step/durable-files.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { stripErrorPrefixes } from '../../talosctl/failures.ts';

@@ -1,6 +1,6 @@
-import type { Failure } from '../../domain/failure.ts';
-import type { ReadResult } from '../../domain/freshness.ts';
-import type { NodeRecord } from '../../domain/node.ts';
+import type { Failure } from '../../domain/base/failure.ts';
+import type { ReadResult } from '../../domain/base/freshness.ts';
+import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { getPart, getReadingTerms, type PartRequest } from '../../talosctl/readings/table.ts';
 import type { QueueOptions } from '../../talosctl/runner.ts';

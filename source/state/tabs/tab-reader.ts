@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Failure } from '../../domain/failure.ts';
-import type { ReadingName, ReadResult } from '../../domain/freshness.ts';
-import { getLastValue } from '../../domain/loaded.ts';
+import type { Failure } from '../../domain/base/failure.ts';
+import type { ReadingName, ReadResult } from '../../domain/base/freshness.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
 import { classifyFailure } from '../../talosctl/failures.ts';
 import type { NodeFailure } from '../../talosctl/reading.ts';
 import type { PerItemPart, StreamPart } from '../../talosctl/readings/definition.ts';

@@ -1,16 +1,16 @@
 import { isDeepStrictEqual } from 'node:util';
 import { createStore, type StoreApi } from 'zustand/vanilla';
-import type { Failure } from '../../domain/failure.ts';
+import type { Failure } from '../../domain/base/failure.ts';
 import {
   isReadWithin,
   type ReadingName,
   type ReadingValues,
   type ReadResult,
   withResult,
-} from '../../domain/freshness.ts';
-import { getLastValue, type Loaded, loadingState } from '../../domain/loaded.ts';
-import { isAtLeastMinor } from '../../domain/minor-versions.ts';
-import { getBootMarker, type NodeRecord } from '../../domain/node.ts';
+} from '../../domain/base/freshness.ts';
+import { getLastValue, type Loaded, loadingState } from '../../domain/base/loaded.ts';
+import { getBootMarker, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
+import { isAtLeastMinor } from '../../domain/talos/minor-versions.ts';
 import type { TalosVersionRange } from '../../talosctl/readings/definition.ts';
 import { getReadingTerms, type PartRequest } from '../../talosctl/readings/table.ts';
 

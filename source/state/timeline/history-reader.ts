@@ -1,9 +1,9 @@
 import pLimit from 'p-limit';
-import { formatNameList } from '../../domain/count-text.ts';
-import type { ReadingName } from '../../domain/freshness.ts';
-import { getLastValue, getLoadError } from '../../domain/loaded.ts';
-import { isContainerNode, type NodeRecord, nodeName } from '../../domain/node.ts';
-import { findPermissionBlocker, type SessionPermissions } from '../../domain/roles.ts';
+import { formatNameList } from '../../domain/base/count-text.ts';
+import type { ReadingName } from '../../domain/base/freshness.ts';
+import { getLastValue, getLoadError } from '../../domain/base/loaded.ts';
+import { isContainerNode, type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
+import { findPermissionBlocker, type SessionPermissions } from '../../domain/talos/roles.ts';
 import { parseDmesg } from '../../domain/timeline/boots.ts';
 import {
   createLogNote,

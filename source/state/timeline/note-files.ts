@@ -1,7 +1,7 @@
 import { lstatSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import * as z from 'zod';
-import { hashText } from '../../domain/hash.ts';
+import { hashText } from '../../domain/base/hash.ts';
 import { getNoteEndTime, maxTimelineAgeMs, periodKinds, type TimelineNote } from '../../domain/timeline/notes.ts';
 import { makePrivateFolderSync, writeTextAtomically } from '../../run-step/durable-files.ts';
 import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';

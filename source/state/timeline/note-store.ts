@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
-import { dayMs } from '../../domain/duration.ts';
+import { dayMs } from '../../domain/base/duration.ts';
 import { getNoteEndTime, getNoteKey, maxTimelineAgeMs, type TimelineNote } from '../../domain/timeline/notes.ts';
 import { explainError } from '../../text/file-text.ts';
 import { type NoteFile, readNoteFiles, writeNotes } from './note-files.ts';

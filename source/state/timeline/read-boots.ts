@@ -1,4 +1,4 @@
-import { hasFeature } from '../../domain/talos-features.ts';
+import { hasFeature } from '../../domain/talos/talos-features.ts';
 import { parseBoots } from '../../domain/timeline/boots.ts';
 import type { PastBoot } from '../../domain/timeline/types.ts';
 import type { FailoverChannel } from '../feed/feed.ts';

@@ -1,5 +1,5 @@
-import { toCanonicalHost } from '../../domain/address.ts';
-import { minuteMs } from '../../domain/duration.ts';
+import { toCanonicalHost } from '../../domain/base/address.ts';
+import { minuteMs } from '../../domain/base/duration.ts';
 import type { ApiServerStatus } from '../../domain/preflight/survey.ts';
 import type { StaticPod } from '../../domain/tabs/containers.ts';
 import {

@@ -1,5 +1,5 @@
-import { getLastValue } from '../../domain/loaded.ts';
-import { getNodeRole } from '../../domain/node.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
+import { getNodeRole } from '../../domain/cluster/nodes/node.ts';
 import { getBootstrapImages, listOutdatedImages } from '../../domain/upgrade-k8s/manifests.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { isBootEntryName } from '../../domain/boot-entries.ts';
+import { isBootEntryName } from '../../domain/talos/boot-entries.ts';
 import { type ResourceReader, textSchema } from './resources.ts';
 
 export const defaultBootEfiVarPath =

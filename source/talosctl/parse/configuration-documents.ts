@@ -1,6 +1,6 @@
 import * as YAML from 'yaml';
+import { isPlainObject } from '../../domain/base/plain-object.ts';
 import type { ConfigDocument } from '../../domain/drift/difference.ts';
-import { isPlainObject } from '../../domain/plain-object.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { parseYamlDocuments } from '../../text/yaml.ts';
 

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { parseTimestamp } from '../../domain/age.ts';
+import { parseTimestamp } from '../../domain/base/age.ts';
 import { isSafeLogName } from '../../domain/logs/source.ts';
 import { summarizeContainerStates } from '../../domain/tabs/container-status.ts';
 import type { Container, ContainerUsage, ImageListRow, StaticPod } from '../../domain/tabs/containers.ts';

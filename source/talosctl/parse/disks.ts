@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { parseTimestamp } from '../../domain/age.ts';
-import type { Disk, DiskHealth, Partition, VolumeStatus } from '../../domain/disks.ts';
-import type { Mount } from '../../domain/file-systems.ts';
+import { parseTimestamp } from '../../domain/base/age.ts';
+import type { Disk, DiskHealth, Partition, VolumeStatus } from '../../domain/cluster/nodes/disks.ts';
 import type { DedicatedVolumeName, EphemeralSpace, FileSystemSpace } from '../../domain/preflight/survey.ts';
+import type { Mount } from '../../domain/talos/file-systems.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { parseHumanSize } from './etcd.ts';
 import { messageSchema, optionalTextSchema, type ResourceReader, textSchema } from './resources.ts';

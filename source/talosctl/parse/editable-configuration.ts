@@ -1,5 +1,5 @@
 import * as YAML from 'yaml';
-import { isPlainObject } from '../../domain/plain-object.ts';
+import { isPlainObject } from '../../domain/base/plain-object.ts';
 import { hiddenSecretText, withoutSecrets } from '../../domain/tabs/secrets.ts';
 import { parseYamlDocuments } from '../../text/yaml.ts';
 import { type ConfigParseError, configYamlOptions, parseConfigDocuments } from './configuration-documents.ts';

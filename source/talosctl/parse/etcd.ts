@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
-import type { EtcdMember } from '../../domain/etcd.ts';
-import type { EtcdStatus } from '../../domain/node.ts';
+import type { EtcdMember } from '../../domain/cluster/etcd/etcd.ts';
+import type { EtcdStatus } from '../../domain/cluster/nodes/node.ts';
 import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
 import type { TalosctlRow } from './table.ts';
 

@@ -1,4 +1,4 @@
-import type { EventNews } from '../../domain/event-news.ts';
+import type { EventNews } from '../../domain/cluster/nodes/event-news.ts';
 import { type MachineEvent, mergeEvents } from '../../domain/tabs/events.ts';
 import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
 import { quoteOutput } from './quote-output.ts';

@@ -1,6 +1,6 @@
 import * as z from 'zod';
+import type { MemoryUsage } from '../../domain/cluster/nodes/node.ts';
 import type { PciCard } from '../../domain/deploy/machine.ts';
-import type { MemoryUsage } from '../../domain/node.ts';
 import type {
   ClockOffset,
   LoadAverage,

@@ -1,4 +1,4 @@
-import type { InitialMachineStatus } from '../../domain/node.ts';
+import type { InitialMachineStatus } from '../../domain/cluster/nodes/node.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 
 /** This is far more than any real talosctl response has. */

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { LinkAddress } from '../../domain/address.ts';
+import type { LinkAddress } from '../../domain/base/address.ts';
 import type { Connection, SocketEndpoint } from '../../domain/tabs/connections.ts';
 import type {
   DeviceCounters,

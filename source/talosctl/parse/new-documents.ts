@@ -1,7 +1,7 @@
 import * as YAML from 'yaml';
+import { isPlainObject } from '../../domain/base/plain-object.ts';
 import { type DocumentContent, type FieldPath, MovedValue } from '../../domain/convert/old-form.ts';
 import type { NewDocument } from '../../domain/convert/subsystem.ts';
-import { isPlainObject } from '../../domain/plain-object.ts';
 
 /** Every value is read as the string that was written, so that nothing is reformatted. */
 export const verbatimYamlOptions = { schema: 'failsafe', logLevel: 'silent', prettyErrors: false } as const;

@@ -2,9 +2,15 @@ import { createHash } from 'node:crypto';
 import { isIP } from 'node:net';
 import parse from 'semver/functions/parse.js';
 import * as z from 'zod';
-import { parseTimestamp } from '../../domain/age.ts';
-import type { DiscoveryMember } from '../../domain/kubernetes-nodes.ts';
-import type { CpuSample, KubernetesNode, MachineStatus, NodeExtensions, NodeRole } from '../../domain/node.ts';
+import { parseTimestamp } from '../../domain/base/age.ts';
+import type { DiscoveryMember } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
+import type {
+  CpuSample,
+  KubernetesNode,
+  MachineStatus,
+  NodeExtensions,
+  NodeRole,
+} from '../../domain/cluster/nodes/node.ts';
 import type { Diagnostic } from '../../domain/tabs/diagnostics.ts';
 import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
 import { normalizeMemberId } from './etcd.ts';

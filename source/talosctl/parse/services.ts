@@ -1,5 +1,5 @@
-import { parseGoDuration } from '../../domain/duration.ts';
-import type { TalosService } from '../../domain/node.ts';
+import { parseGoDuration } from '../../domain/base/duration.ts';
+import type { TalosService } from '../../domain/cluster/nodes/node.ts';
 import type { PastServiceEvent } from '../../domain/timeline/machine-history.ts';
 import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
 import { getFirstCellLine, type TalosctlRow } from './table.ts';

@@ -1,5 +1,5 @@
-import { kubectlLine, talosctlLine } from '../../domain/command-line.ts';
-import { joinFirst } from '../../domain/count-text.ts';
+import { kubectlLine, talosctlLine } from '../../domain/base/command-line.ts';
+import { joinFirst } from '../../domain/base/count-text.ts';
 import type { PendingEviction, ReportedProblem, ReportedProblemKind } from '../../domain/run/progress.ts';
 import { classifyFailure, stripErrorPrefixes } from '../failures.ts';
 

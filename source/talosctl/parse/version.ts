@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { VersionInfo } from '../../domain/node.ts';
+import type { VersionInfo } from '../../domain/cluster/nodes/node.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 
 const textSchema = z.string().transform(sanitizeLine);

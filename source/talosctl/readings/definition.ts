@@ -1,4 +1,4 @@
-import { type Validity, wholeBootMs } from '../../domain/freshness.ts';
+import { type Validity, wholeBootMs } from '../../domain/base/freshness.ts';
 import type { ResourceReader } from '../parse/resources.ts';
 import { type ClientOptions, type Reader, type Reading, type RequestOptions, resourceReader } from '../reading.ts';
 

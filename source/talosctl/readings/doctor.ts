@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { parseTimestamp } from '../../domain/age.ts';
+import { parseTimestamp } from '../../domain/base/age.ts';
 import type {
   KubeSpanPeer,
   LinkSpec,
@@ -9,7 +9,7 @@ import type {
   ServiceHistory,
   VirtualIpSpec,
 } from '../../domain/doctor/diagnosed-node.ts';
-import { firstMinorWith } from '../../domain/talos-features.ts';
+import { firstMinorWith } from '../../domain/talos/talos-features.ts';
 import { sanitizeMessage } from '../../text/sanitize.ts';
 import { settingsReader } from '../configuration-client.ts';
 import { readFirewallRules, readLinkFeatures } from '../parse/packet-path.ts';

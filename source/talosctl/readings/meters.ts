@@ -1,4 +1,4 @@
-import type { CpuSample } from '../../domain/node.ts';
+import type { CpuSample } from '../../domain/cluster/nodes/node.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { fileReader } from '../reading.ts';
 import { defineReading } from './definition.ts';

@@ -1,4 +1,4 @@
-import type { ReadingName, ReadingValues } from '../../domain/freshness.ts';
+import type { ReadingName, ReadingValues } from '../../domain/base/freshness.ts';
 import { mergeReadings, type Reading, type RequestOptions } from '../reading.ts';
 import { listUnsupportedNodes, type PolledReading, type ReadFunction, type ReadingDefinition } from './definition.ts';
 import { doctorReadings } from './doctor.ts';
@@ -22,7 +22,7 @@ type ParsedValues = {
     : never;
 };
 
-declare module '../../domain/freshness.ts' {
+declare module '../../domain/base/freshness.ts' {
   interface ReadingValues extends ParsedValues {}
 }
 

@@ -1,7 +1,7 @@
-import { hourMs, minuteMs } from '../../domain/duration.ts';
+import { hourMs, minuteMs } from '../../domain/base/duration.ts';
 import { diskUsageDepth } from '../../domain/tabs/files.ts';
 import type { Process, ProcessParents } from '../../domain/tabs/processes.ts';
-import { firstMinorWith } from '../../domain/talos-features.ts';
+import { firstMinorWith } from '../../domain/talos/talos-features.ts';
 import type { PastServiceEvent } from '../../domain/timeline/machine-history.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import {

@@ -1,8 +1,8 @@
 import { describeStepPurpose } from '../../domain/actions/purpose.ts';
 import { isActionInProgress } from '../../domain/actions/state-machine.ts';
 import type { ActionState, ActionStep } from '../../domain/actions/types.ts';
-import { keyLabel } from '../../domain/custom-keys.ts';
-import { formatDuration } from '../../domain/duration.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
+import { formatDuration } from '../../domain/base/duration.ts';
 import { forecastInterruptions } from '../../domain/forecast/interruptions.ts';
 import { fitToWidth, maxWidth, padEnd, truncateMiddle } from '../../text/width.ts';
 import { clusterTitle, type Screen } from '../core/screen.ts';

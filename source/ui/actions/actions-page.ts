@@ -1,6 +1,6 @@
-import { kubectlLine, talosctlLine } from '../../domain/command-line.ts';
-import { formatKey } from '../../domain/custom-keys.ts';
-import type { ServiceVerb } from '../../domain/service-verbs.ts';
+import { kubectlLine, talosctlLine } from '../../domain/base/command-line.ts';
+import { formatKey } from '../../domain/base/custom-keys.ts';
+import type { ServiceVerb } from '../../domain/talos/service-verbs.ts';
 import { fitToWidth, maxWidth } from '../../text/width.ts';
 import { clusterTitle, type KeyBinding, type Screen } from '../core/screen.ts';
 import type { KeyboardFocus } from '../core/view-state.ts';

@@ -1,10 +1,10 @@
 import { isActionInProgress } from '../../domain/actions/state-machine.ts';
 import type { ActionRequest, ActionState, ServiceTarget } from '../../domain/actions/types.ts';
-import { keyLabel } from '../../domain/custom-keys.ts';
-import { getLastValue } from '../../domain/loaded.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
 import { createServiceLogSource } from '../../domain/logs/source.ts';
-import { findPermissionBlocker } from '../../domain/roles.ts';
-import { explainUnsupportedVerb, type ServiceVerb } from '../../domain/service-verbs.ts';
+import { findPermissionBlocker } from '../../domain/talos/roles.ts';
+import { explainUnsupportedVerb, type ServiceVerb } from '../../domain/talos/service-verbs.ts';
 import { defineKeyAction, type Screen } from '../core/screen.ts';
 import { explainNoServices } from '../core/services.ts';
 import { openPage, openPageField, updatePageView } from '../pages/commands.ts';

@@ -1,4 +1,4 @@
-import type { NodeRecord } from '../../domain/node.ts';
+import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { getTabForPage } from '../core/page-names.ts';
 import type { Screen } from '../core/screen.ts';
 import { getServiceCursorIndex } from '../core/services.ts';

@@ -1,7 +1,7 @@
-import { describeCertificateExpiry, formatRemainingValidity } from '../../domain/age.ts';
-import { keyLabel } from '../../domain/custom-keys.ts';
-import { findPermissionBlocker } from '../../domain/roles.ts';
-import { talosconfigPlaceholder } from '../../domain/talosconfig.ts';
+import { describeCertificateExpiry, formatRemainingValidity } from '../../domain/base/age.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
+import { findPermissionBlocker } from '../../domain/talos/roles.ts';
+import { talosconfigPlaceholder } from '../../domain/talos/talosconfig.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { clusterTitle, getClusterDisplayName, type KeyBinding, type Screen } from '../core/screen.ts';

@@ -1,6 +1,6 @@
 import { Box } from 'ink';
 import { type ReactElement, useRef } from 'react';
-import { keyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { getRowsAroundCursor, type ListPageContent, layoutListPage, listFollowingSections } from '../format/layout.ts';
 import { blankLine, type Line } from '../text/lines.ts';
 import { LineList, LineText, TitleRule } from './lines.tsx';

@@ -1,10 +1,10 @@
 import { Text } from 'ink';
 import type { ReactElement } from 'react';
-import { andMore } from '../../domain/count-text.ts';
-import { keyLabel } from '../../domain/custom-keys.ts';
-import type { EtcdSummary } from '../../domain/etcd.ts';
+import { andMore } from '../../domain/base/count-text.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
+import type { EtcdSummary } from '../../domain/cluster/etcd/etcd.ts';
+import { nodeName } from '../../domain/cluster/nodes/node.ts';
 import { assessEtcd } from '../../domain/health/cluster.ts';
-import { nodeName } from '../../domain/node.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectOtherHealthReasons, selectUnavailableData } from '../../state/findings.ts';
 import { describeLinkLoss, selectLinkLoss } from '../../state/link-loss.ts';

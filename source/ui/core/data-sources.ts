@@ -1,15 +1,15 @@
 import type { ActionPlan, ActionRequest, ActionState } from '../../domain/actions/types.ts';
 import type { AppPod } from '../../domain/apps/types.ts';
+import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import type { ConfigDifference } from '../../domain/drift/difference.ts';
 import type { DriftState, FolderLocation } from '../../domain/drift/drift-state.ts';
 import type { SchematicProposal } from '../../domain/extensions/proposal.ts';
 import type { KubeconfigWriteOptions } from '../../domain/kubeconfig/types.ts';
 import type { LogSource } from '../../domain/logs/source.ts';
 import type { VisibleMeters } from '../../domain/meters/meters.ts';
-import type { NodeRecord } from '../../domain/node.ts';
 import type { PowerPlan, PowerRequest } from '../../domain/power/types.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
-import type { SchematicEdit } from '../../domain/schematic-change.ts';
+import type { SchematicEdit } from '../../domain/talos/schematic-change.ts';
 import type { Timeline } from '../../domain/timeline/types.ts';
 import type { AppListState } from '../../state/apps/app-list.ts';
 import type { RenewalState } from '../../state/certificate/renewal.ts';

@@ -1,12 +1,12 @@
+import { getLastValue } from '../../domain/base/loaded.ts';
+import type { Route } from '../../domain/cluster/inventory/endpoint-failure.ts';
+import type { TalosService } from '../../domain/cluster/nodes/node.ts';
 import type { ClusterToJoin, PreparedMachine } from '../../domain/deploy/choices.ts';
 import type { MachinePatchFile } from '../../domain/deploy/machine.ts';
-import type { Route } from '../../domain/endpoint-failure.ts';
-import { getLastValue } from '../../domain/loaded.ts';
 import type { ListedContainer } from '../../domain/logs/successor.ts';
-import type { TalosService } from '../../domain/node.ts';
 import type { PlannedCommand, UpgradeChoices, UpgradePlan } from '../../domain/preflight/plan.ts';
 import type { PlanSurvey } from '../../domain/preflight/survey.ts';
-import type { ReleaseTable } from '../../domain/releases.ts';
+import type { ReleaseTable } from '../../domain/talos/releases.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import type { DataSource } from '../../state/data-source.ts';
 import type { DeploymentController } from '../../state/deploy/deployment.ts';

@@ -1,7 +1,7 @@
-import { formatClockTime } from '../../domain/clock-time.ts';
-import { countServices, formatLastEvent, formatServiceState } from '../../domain/health.ts';
-import { getLoadError, isNotAllowed } from '../../domain/loaded.ts';
-import { isUnresponsive, type NodeRecord, nodeName, type TalosService } from '../../domain/node.ts';
+import { formatClockTime } from '../../domain/base/clock-time.ts';
+import { getLoadError, isNotAllowed } from '../../domain/base/loaded.ts';
+import { isUnresponsive, type NodeRecord, nodeName, type TalosService } from '../../domain/cluster/nodes/node.ts';
+import { countServices, formatLastEvent, formatServiceState } from '../../domain/cluster/status/health.ts';
 import { memoize } from '../../state/selectors.ts';
 import { fitToWidth } from '../../text/width.ts';
 import { type Line, span, toLine } from '../text/lines.ts';

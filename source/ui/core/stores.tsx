@@ -1,5 +1,5 @@
 import { createContext, type ReactElement, type ReactNode, useContext, useSyncExternalStore } from 'react';
-import type { NodeRecord } from '../../domain/node.ts';
+import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import type { PlanSurvey } from '../../domain/preflight/survey.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import type { DataSource } from '../../state/data-source.ts';

@@ -1,5 +1,5 @@
 import type { ForegroundColorName } from 'chalk';
-import type { Health } from '../../domain/health.ts';
+import type { Health } from '../../domain/cluster/status/health.ts';
 import type { LogLevel } from '../../domain/logs/level.ts';
 import type { Tone } from '../text/lines.ts';
 

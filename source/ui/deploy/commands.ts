@@ -1,4 +1,4 @@
-import { keyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { parseTypedAddresses } from '../../domain/deploy/addresses.ts';
 import { buildDefaultChoices, buildPreparedChoices, type DeployChoices } from '../../domain/deploy/choices.ts';
 import type { BareMachine } from '../../domain/deploy/machine.ts';

@@ -1,4 +1,4 @@
-import { keyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
 import type { DeployChoices } from '../../domain/deploy/choices.ts';
 import { type DeployFile, isChangedDeployFile, isNewDeployFile } from '../../domain/deploy/patches.ts';
 import { displayWidth, padEnd } from '../../text/width.ts';

@@ -23,8 +23,8 @@ import {
   summarizeDisk,
 } from '../../domain/deploy/machine.ts';
 import type { ChoiceProblem } from '../../domain/deploy/problems.ts';
-import type { ReleaseTable } from '../../domain/releases.ts';
-import { normalizeExtension } from '../../domain/schematic-change.ts';
+import type { ReleaseTable } from '../../domain/talos/releases.ts';
+import { normalizeExtension } from '../../domain/talos/schematic-change.ts';
 import { listBootRequirements } from '../../domain/upgrade/extension-needs.ts';
 import type { ChoiceRow } from '../pages/choice-rows.ts';
 

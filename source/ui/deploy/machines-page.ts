@@ -1,5 +1,5 @@
-import { pluralize } from '../../domain/count-text.ts';
-import { keyLabel } from '../../domain/custom-keys.ts';
+import { pluralize } from '../../domain/base/count-text.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { listOtherCustomizations } from '../../domain/deploy/extensions.ts';
 import {
   type BareMachine,

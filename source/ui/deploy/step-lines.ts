@@ -1,8 +1,8 @@
-import { formatKey, keyLabel } from '../../domain/custom-keys.ts';
+import { formatKey, keyLabel } from '../../domain/base/custom-keys.ts';
+import { quoteForShell } from '../../domain/base/shell-quote.ts';
+import type { Route } from '../../domain/cluster/inventory/endpoint-failure.ts';
 import { hasDisk, hasTalosPartitions } from '../../domain/deploy/machine.ts';
 import { type DeployStep, explainDeployState } from '../../domain/deploy/next-step.ts';
-import type { Route } from '../../domain/endpoint-failure.ts';
-import { quoteForShell } from '../../domain/shell-quote.ts';
 import type { DeployState } from '../../state/deploy/deploy-state.ts';
 import type { DeployedMachineRecord, DeployRecord } from '../../state/deploy/record.ts';
 import { fullCommandLines } from '../text/command-lines.ts';

@@ -1,6 +1,8 @@
 import type { ActionRequest } from '../../domain/actions/types.ts';
 import { getCurrentApps } from '../../domain/apps/summary.ts';
-import { keyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
+import { findingNames } from '../../domain/cluster/status/finding-kinds.ts';
 import type { DiagnosedNode } from '../../domain/doctor/diagnosed-node.ts';
 import { cleanLogLine, formatLogQuote, parseEvidenceLine } from '../../domain/doctor/evidence-line.ts';
 import {
@@ -11,14 +13,12 @@ import {
   listRemedyCommands,
 } from '../../domain/doctor/finding.ts';
 import { memoizeByLog } from '../../domain/doctor/kernel-log.ts';
-import { findingNames } from '../../domain/finding-kinds.ts';
-import { getLastValue } from '../../domain/loaded.ts';
 import { levelLetters } from '../../domain/logs/level.ts';
 import { createKernelLogSource, createServiceLogSource } from '../../domain/logs/source.ts';
 import { formatLogTime } from '../../domain/logs/times.ts';
 import type { PowerTask } from '../../domain/power/types.ts';
 import { shouldShowNotice } from '../../domain/releases/notices.ts';
-import { findPermissionBlocker, type GuardedCommand } from '../../domain/roles.ts';
+import { findPermissionBlocker, type GuardedCommand } from '../../domain/talos/roles.ts';
 import { createDetailsLookup } from '../../state/doctor/select-diagnosis.ts';
 import { selectReleaseNotices } from '../../state/release-notices.ts';
 import { selectNodeNameLookup } from '../../state/selectors.ts';

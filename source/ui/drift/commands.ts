@@ -1,8 +1,8 @@
-import { pluralize } from '../../domain/count-text.ts';
-import { keyLabel } from '../../domain/custom-keys.ts';
+import { pluralize } from '../../domain/base/count-text.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
+import { quoteForShell } from '../../domain/base/shell-quote.ts';
 import type { ConfigDifference } from '../../domain/drift/difference.ts';
 import type { FolderLocation, NodeComparison } from '../../domain/drift/drift-state.ts';
-import { quoteForShell } from '../../domain/shell-quote.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { DriftRow } from '../../views/drift/drift-rows.ts';
 import { defineKeyAction, type Screen } from '../core/screen.ts';

@@ -1,5 +1,5 @@
 import { isTalosUpgradeDifference } from '../../domain/apply/differences.ts';
-import { keyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { formatAssignments, reassignHint } from '../../domain/drift/assignment.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
 import { getShortHostname } from '../../domain/drift/match-nodes.ts';

@@ -7,7 +7,7 @@ import {
   toUpgradeChoices,
   uploadFailedMessage,
 } from '../../domain/extensions/proposal.ts';
-import type { SchematicEdit } from '../../domain/schematic-change.ts';
+import type { SchematicEdit } from '../../domain/talos/schematic-change.ts';
 import { type ExtensionRow, getExtensionKey, listNodesInView } from '../../views/extensions.ts';
 import type { DetailLine } from '../../views/sheet.ts';
 import type { PageField } from '../core/page-states.ts';

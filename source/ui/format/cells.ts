@@ -1,9 +1,7 @@
-import { formatTimeSince, formatUptime, parseBootTime } from '../../domain/age.ts';
-import { keyLabel } from '../../domain/custom-keys.ts';
-import { type DriftState, formatComparison, type NodeComparison } from '../../domain/drift/drift-state.ts';
-import { type EtcdMember, type EtcdSummary, findEtcdMemberId } from '../../domain/etcd.ts';
-import { countServices, type Health } from '../../domain/health.ts';
-import { getLastValue, isNotAllowed, type Loaded } from '../../domain/loaded.ts';
+import { formatTimeSince, formatUptime, parseBootTime } from '../../domain/base/age.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
+import { getLastValue, isNotAllowed, type Loaded } from '../../domain/base/loaded.ts';
+import { type EtcdMember, type EtcdSummary, findEtcdMemberId } from '../../domain/cluster/etcd/etcd.ts';
 import {
   failureThreshold,
   getBootMarker,
@@ -13,9 +11,11 @@ import {
   type NodeExtensions,
   type NodeRecord,
   type NodeRole,
-} from '../../domain/node.ts';
+} from '../../domain/cluster/nodes/node.ts';
+import { getMemoryPercent } from '../../domain/cluster/nodes/smoothing.ts';
+import { countServices, type Health } from '../../domain/cluster/status/health.ts';
+import { type DriftState, formatComparison, type NodeComparison } from '../../domain/drift/drift-state.ts';
 import type { NodeLabel } from '../../domain/preflight/answers.ts';
-import { getMemoryPercent } from '../../domain/smoothing.ts';
 import { memoize, selectNodeVerdict } from '../../state/selectors.ts';
 import { truncateMiddle } from '../../text/width.ts';
 

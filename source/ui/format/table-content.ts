@@ -1,6 +1,6 @@
+import { getLastValue } from '../../domain/base/loaded.ts';
+import { getHostname, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
-import { getLastValue } from '../../domain/loaded.ts';
-import { getHostname, type NodeRecord } from '../../domain/node.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { memoizeStable, selectEtcd, selectNodes, selectStaleNodeAges } from '../../state/selectors.ts';
 import { maxWidth } from '../../text/width.ts';

@@ -1,4 +1,4 @@
-import { formatKey } from '../../domain/custom-keys.ts';
+import { formatKey } from '../../domain/base/custom-keys.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
 import type { KeyBinding, Screen } from '../core/screen.ts';
 import { getFocus, type KeyboardFocus } from '../core/view-state.ts';

@@ -1,8 +1,8 @@
 import type { ActionRequest } from '../../domain/actions/types.ts';
-import { getLastValue } from '../../domain/loaded.ts';
-import { type NodeRecord, nodeName } from '../../domain/node.ts';
-import { findPermissionBlocker } from '../../domain/roles.ts';
-import type { ServiceVerb } from '../../domain/service-verbs.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
+import { type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
+import { findPermissionBlocker } from '../../domain/talos/roles.ts';
+import type { ServiceVerb } from '../../domain/talos/service-verbs.ts';
 import { getUnfinishedAction } from '../actions/action-view.ts';
 import { findSelectedActionBlocker, runSelectedAction } from '../actions/actions-page.ts';
 import {

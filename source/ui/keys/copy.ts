@@ -1,4 +1,4 @@
-import { keyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
 import type { Check } from '../../domain/preflight/plan.ts';
 import { containsSecret } from '../../domain/tabs/resources.ts';
 import { truncate } from '../../text/width.ts';

@@ -1,4 +1,4 @@
-import { formatKey, keyLabel } from '../../domain/custom-keys.ts';
+import { formatKey, keyLabel } from '../../domain/base/custom-keys.ts';
 import { isLoginNeeded } from '../../state/cluster.ts';
 import { runActionByKey } from '../actions/actions-page.ts';
 import type { FieldState } from '../core/page-states.ts';

@@ -1,6 +1,6 @@
-import { talosTuiLine } from '../../domain/command-line.ts';
-import type { EtcdMemberView } from '../../domain/etcd-members.ts';
-import { type NodeRecord, nodeName } from '../../domain/node.ts';
+import { talosTuiLine } from '../../domain/base/command-line.ts';
+import type { EtcdMemberView } from '../../domain/cluster/etcd/etcd-members.ts';
+import { type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
 import type { RecoveryTask } from '../../domain/recovery/guide.ts';
 import { emptyReplacementHistory, nextReplacementStep } from '../../domain/recovery/replacement.ts';
 import { recoveryNounByTask } from '../../domain/recovery/session.ts';

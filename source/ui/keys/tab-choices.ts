@@ -1,4 +1,4 @@
-import { keyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
 import type { ProcessSortKey } from '../../domain/tabs/processes.ts';
 import type { SheetRow } from '../../views/sheet.ts';
 import {

@@ -1,5 +1,5 @@
 import { createContainerLogSource, createServiceLogSource } from '../../domain/logs/source.ts';
-import type { ServiceVerb } from '../../domain/service-verbs.ts';
+import type { ServiceVerb } from '../../domain/talos/service-verbs.ts';
 import type { LinkTarget, SheetRow } from '../../views/sheet.ts';
 import { findServiceActionBlocker, startServiceAction } from '../actions/commands.ts';
 import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';

@@ -1,4 +1,4 @@
-import { keyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
 import type { KubernetesUpgradeStep } from '../../domain/preflight/plan.ts';
 import type { PaletteEntryNames } from '../../views/view.ts';
 import { type WizardPage, wizardPages, wizardStepPageNames } from '../core/page-names.ts';

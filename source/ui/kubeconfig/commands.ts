@@ -1,7 +1,7 @@
 import { describeWrittenFile } from '../../domain/kubeconfig/messages.ts';
 import { validateContextName } from '../../domain/kubeconfig/plan-kubeconfig.ts';
 import type { KubeconfigWriteOptions } from '../../domain/kubeconfig/types.ts';
-import { findPermissionBlocker } from '../../domain/roles.ts';
+import { findPermissionBlocker } from '../../domain/talos/roles.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { KubeconfigFormValues } from '../core/data-sources.ts';
 import { initialKubeconfigView, type KubeconfigView, type PageField } from '../core/page-states.ts';

@@ -1,3 +1,4 @@
+import { getBootTime } from '../../domain/cluster/status/transitions.ts';
 import {
   createEarlierBootLogSource,
   createEventLogSource,
@@ -6,7 +7,6 @@ import {
   type LogMoment,
   type LogSource,
 } from '../../domain/logs/source.ts';
-import { getBootTime } from '../../domain/transitions.ts';
 import type { Screen } from '../core/screen.ts';
 import { closeAllPages } from '../pages/commands.ts';
 import { resumeFollowing, updateLogView } from './commands.ts';

@@ -1,4 +1,4 @@
-import { keyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { listNamedNodes, mapNodeNames } from '../../domain/logs/node-filter.ts';
 import { getPatternText } from '../../domain/logs/pattern-line.ts';
 import { listPatternNodes, type PatternMoment } from '../../domain/logs/pattern-marks.ts';

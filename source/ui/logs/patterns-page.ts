@@ -1,5 +1,5 @@
-import { joinFirst, pluralize } from '../../domain/count-text.ts';
-import { keyLabel } from '../../domain/custom-keys.ts';
+import { joinFirst, pluralize } from '../../domain/base/count-text.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { createPatternMarks, type PatternMarks } from '../../domain/logs/pattern-marks.ts';
 import type { LogPattern, PatternTable } from '../../domain/logs/pattern-table.ts';
 import { formatShortLogTime } from '../../domain/logs/times.ts';

@@ -1,5 +1,6 @@
-import { withoutDialPrefix } from '../../domain/failure.ts';
-import { getLastList } from '../../domain/loaded.ts';
+import { withoutDialPrefix } from '../../domain/base/failure.ts';
+import { getLastList } from '../../domain/base/loaded.ts';
+import { getNodeRole, type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
 import {
   createContainerLogSource,
   createEventLogSource,
@@ -10,7 +11,6 @@ import {
   logsWithoutService,
   parseContainerId,
 } from '../../domain/logs/source.ts';
-import { getNodeRole, type NodeRecord, nodeName } from '../../domain/node.ts';
 import { memoize } from '../../state/selectors.ts';
 import { parseRowFilter } from '../../text/row-filter.ts';
 import type { ContainerListState, LogPickerEntry, LogPickerState } from '../core/log-view.ts';

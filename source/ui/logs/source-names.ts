@@ -1,4 +1,4 @@
-import { hashText } from '../../domain/hash.ts';
+import { hashText } from '../../domain/base/hash.ts';
 import { getLogSourceKey, type LogSource, parseContainerId } from '../../domain/logs/source.ts';
 
 export interface SourceLabel {

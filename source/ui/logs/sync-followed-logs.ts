@@ -1,10 +1,10 @@
+import type { NodeRecord, TalosService } from '../../domain/cluster/nodes/node.ts';
 import {
   createKernelLogSource,
   createServiceLogSource,
   getLogSourceKey,
   type LogSource,
 } from '../../domain/logs/source.ts';
-import type { NodeRecord, TalosService } from '../../domain/node.ts';
 import { resetForNewLogs } from '../core/log-view.ts';
 import { getServiceCursorIndex } from '../core/services.ts';
 import { getSelectedService, type ViewStore } from '../core/view-state.ts';

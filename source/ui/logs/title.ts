@@ -1,11 +1,11 @@
-import { formatClockTime } from '../../domain/clock-time.ts';
-import { pluralize } from '../../domain/count-text.ts';
-import { keyLabel } from '../../domain/custom-keys.ts';
-import type { NodeInventory } from '../../domain/inventory.ts';
-import { getLoadError } from '../../domain/loaded.ts';
+import { formatClockTime } from '../../domain/base/clock-time.ts';
+import { pluralize } from '../../domain/base/count-text.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
+import { getLoadError } from '../../domain/base/loaded.ts';
+import type { NodeInventory } from '../../domain/cluster/inventory/inventory.ts';
+import { failureThreshold, isUnresponsive, type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
 import { type LogLevel, levelNames } from '../../domain/logs/level.ts';
 import { getLogSourceKey } from '../../domain/logs/source.ts';
-import { failureThreshold, isUnresponsive, type NodeRecord, nodeName } from '../../domain/node.ts';
 import type { LogState } from '../../state/logs/log-tail.ts';
 import type { FollowedLog } from '../../state/logs/track.ts';
 import { displayWidth, truncate } from '../../text/width.ts';

@@ -1,9 +1,9 @@
-import { formatClockTime } from '../../domain/clock-time.ts';
-import { keyLabel } from '../../domain/custom-keys.ts';
-import { hasServiceFailed } from '../../domain/health.ts';
-import { getLastValue } from '../../domain/loaded.ts';
+import { formatClockTime } from '../../domain/base/clock-time.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
+import type { NodeRecord, TalosService } from '../../domain/cluster/nodes/node.ts';
+import { hasServiceFailed } from '../../domain/cluster/status/health.ts';
 import type { LogLevel } from '../../domain/logs/level.ts';
-import type { NodeRecord, TalosService } from '../../domain/node.ts';
 import type { LogReader } from '../core/log-view.ts';
 import type { ViewState } from '../core/view-state.ts';
 import { hasLogFilter } from './scanner.ts';

@@ -1,10 +1,10 @@
-import { formatBytes, formatMemory } from '../../domain/bytes.ts';
-import { andMore } from '../../domain/count-text.ts';
-import { assessNodeInDetail, type HealthReason } from '../../domain/health.ts';
-import { getLastValue } from '../../domain/loaded.ts';
+import { formatBytes, formatMemory } from '../../domain/base/bytes.ts';
+import { andMore } from '../../domain/base/count-text.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
+import { isUnresponsive, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
+import { assessNodeInDetail, type HealthReason } from '../../domain/cluster/status/health.ts';
 import { staticPodNames } from '../../domain/logs/source.ts';
 import { type ClusterMeters, getNodeMeters, hasGraphHistory } from '../../domain/meters/meters.ts';
-import { isUnresponsive, type NodeRecord } from '../../domain/node.ts';
 import { selectNodeVerdict } from '../../state/selectors.ts';
 import { displayWidth, fitToWidth, joinToFit, truncate, truncateMiddle, wrapWords } from '../../text/width.ts';
 import { contactProblemText } from '../../views/format.ts';

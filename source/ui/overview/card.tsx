@@ -1,7 +1,7 @@
 import { Box } from 'ink';
 import { memo, type ReactElement } from 'react';
-import { getLastValue } from '../../domain/loaded.ts';
-import { nodeName } from '../../domain/node.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
+import { nodeName } from '../../domain/cluster/nodes/node.ts';
 import { selectMeters } from '../../state/meters/select-meters.ts';
 import { selectEtcd, selectStaleNodeAges } from '../../state/selectors.ts';
 import { PaneLines, TitleRule } from '../components/lines.tsx';

@@ -1,7 +1,7 @@
-import { getHealthSeverity } from '../../domain/health.ts';
-import { getLastList } from '../../domain/loaded.ts';
+import { getLastList } from '../../domain/base/loaded.ts';
+import { getNodeRole, isUnresponsive, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
+import { getHealthSeverity } from '../../domain/cluster/status/health.ts';
 import { createServiceLogSource, type LogSource } from '../../domain/logs/source.ts';
-import { getNodeRole, isUnresponsive, type NodeRecord } from '../../domain/node.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectNodeVerdict } from '../../state/selectors.ts';
 import { getCursorIndex, getFocus, type ViewState, type ViewStore } from '../core/view-state.ts';

@@ -1,14 +1,14 @@
-import { formatGibibytes } from '../../domain/bytes.ts';
-import { formatTimeSpan } from '../../domain/duration.ts';
-import { getLastValue } from '../../domain/loaded.ts';
+import { formatGibibytes } from '../../domain/base/bytes.ts';
+import { formatTimeSpan } from '../../domain/base/duration.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
+import { isUnresponsive, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
+import { getMemoryPercent } from '../../domain/cluster/nodes/smoothing.ts';
 import {
   buildLargeLoadGraph,
   type ClusterMeters,
   getDisplayedCpu,
   minGraphColumns,
 } from '../../domain/meters/meters.ts';
-import { isUnresponsive, type NodeRecord } from '../../domain/node.ts';
-import { getMemoryPercent } from '../../domain/smoothing.ts';
 import { displayWidth, fitToWidth, truncate } from '../../text/width.ts';
 import { formatPercentCell, unknownCellText } from '../format/cells.ts';
 import { chooseGraphMaximum, isFlatSeries, renderGraphRows, renderMeterBar } from '../format/graph.ts';

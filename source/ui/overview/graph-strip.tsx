@@ -1,6 +1,6 @@
 import { Box } from 'ink';
 import { memo, type ReactElement } from 'react';
-import { nodeName } from '../../domain/node.ts';
+import { nodeName } from '../../domain/cluster/nodes/node.ts';
 import { selectMeters } from '../../state/meters/select-meters.ts';
 import { PaneLines, TitleRule } from '../components/lines.tsx';
 import { useCluster } from '../core/stores.tsx';

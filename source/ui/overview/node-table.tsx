@@ -1,7 +1,7 @@
 import { Box, Text } from 'ink';
 import { memo, type ReactElement, useEffect, useMemo, useRef, useSyncExternalStore } from 'react';
+import { getCachedNodeInfo } from '../../domain/cluster/nodes/node.ts';
 import type { VisibleMeters } from '../../domain/meters/meters.ts';
-import { getCachedNodeInfo } from '../../domain/node.ts';
 import { selectMeters } from '../../state/meters/select-meters.ts';
 import { displayWidth, fitToWidth, truncate } from '../../text/width.ts';
 import { Spans } from '../components/lines.tsx';

@@ -1,15 +1,19 @@
 import { useSyncExternalStore } from 'react';
+import { isClientSideFailure } from '../../domain/base/failure.ts';
+import { mapChangesToNodes } from '../../domain/cluster/history/history.ts';
+import { isUnresponsive, type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
+import {
+  findAbsentSoleControlPlane,
+  isOnlyPlannedDown,
+  isRebootOverdue,
+} from '../../domain/cluster/status/planned-outage.ts';
 import { getUnresponsiveSince } from '../../domain/doctor/diagnosed-node.ts';
 import { findChosenStop } from '../../domain/doctor/history.ts';
 import { isGoingDown } from '../../domain/doctor/machine.ts';
-import { isClientSideFailure } from '../../domain/failure.ts';
-import { mapChangesToNodes } from '../../domain/history.ts';
-import { isUnresponsive, type NodeRecord, nodeName } from '../../domain/node.ts';
-import { findAbsentSoleControlPlane, isOnlyPlannedDown, isRebootOverdue } from '../../domain/planned-outage.ts';
 import { infoByAction } from '../../domain/run/kinds.ts';
 import type { RunAction, RunState } from '../../domain/run/types.ts';
+import { compareVersions } from '../../domain/talos/versions.ts';
 import { maxDetectionDelayMs } from '../../domain/timeline/absences.ts';
-import { compareVersions } from '../../domain/versions.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectOtherHealthReasons, toDoctorInput } from '../../state/findings.ts';
 import { selectLinkLoss } from '../../state/link-loss.ts';

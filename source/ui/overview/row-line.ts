@@ -1,8 +1,8 @@
-import { assessNodeInDetail } from '../../domain/health.ts';
-import { getLastValue } from '../../domain/loaded.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
+import { getCachedNodeInfo, isUnresponsive, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
+import { getMemoryPercent } from '../../domain/cluster/nodes/smoothing.ts';
+import { assessNodeInDetail } from '../../domain/cluster/status/health.ts';
 import { buildLoadGraph, type ClusterMeters, getDisplayedCpu, getNodeMeters } from '../../domain/meters/meters.ts';
-import { getCachedNodeInfo, isUnresponsive, type NodeRecord } from '../../domain/node.ts';
-import { getMemoryPercent } from '../../domain/smoothing.ts';
 import { selectNodeVerdict } from '../../state/selectors.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
 import { healthTones } from '../core/theme.ts';

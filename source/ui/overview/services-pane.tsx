@@ -1,8 +1,8 @@
 import { Box, Text } from 'ink';
 import { memo, type ReactElement, useRef } from 'react';
-import { formatTimeSince } from '../../domain/age.ts';
-import { getLastList } from '../../domain/loaded.ts';
-import { nodeName, type TalosService } from '../../domain/node.ts';
+import { formatTimeSince } from '../../domain/base/age.ts';
+import { getLastList } from '../../domain/base/loaded.ts';
+import { nodeName, type TalosService } from '../../domain/cluster/nodes/node.ts';
 import { displayWidth, fitToWidth, truncate } from '../../text/width.ts';
 import { LineText, type PaneProps, TitleRule } from '../components/lines.tsx';
 import { ClickableRows } from '../components/mouse-areas.tsx';

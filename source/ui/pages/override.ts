@@ -1,4 +1,4 @@
-import { keyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
 import type { PowerOverride } from '../../domain/power/types.ts';
 import { listOverrideOffers } from '../../domain/preflight/finding.ts';
 import type { UpgradeOverride } from '../../domain/preflight/plan.ts';

@@ -1,5 +1,5 @@
-import { talosTuiLine } from '../../domain/command-line.ts';
-import { formatKey, keyLabel } from '../../domain/custom-keys.ts';
+import { talosTuiLine } from '../../domain/base/command-line.ts';
+import { formatKey, keyLabel } from '../../domain/base/custom-keys.ts';
 import { tabNames, tabTitles } from '../../views/tabs/tabs.ts';
 import type { PaletteEntryNames } from '../../views/view.ts';
 import { actionCatalogue } from '../actions/actions-page.ts';

@@ -1,7 +1,7 @@
-import { keyLabel } from '../../domain/custom-keys.ts';
-import type { UpgradeTarget } from '../../domain/image-reference.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
 import type { PowerTask } from '../../domain/power/types.ts';
-import { findPermissionBlocker } from '../../domain/roles.ts';
+import type { UpgradeTarget } from '../../domain/talos/image-reference.ts';
+import { findPermissionBlocker } from '../../domain/talos/roles.ts';
 import { stillLookingText } from '../../state/run/run-view.ts';
 import { getTargetAddresses } from '../actions/marks.ts';
 import type { PageField } from '../core/page-states.ts';

@@ -1,5 +1,5 @@
-import { keyLabel } from '../../domain/custom-keys.ts';
-import { formatTrialDuration } from '../../domain/duration.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
+import { formatTrialDuration } from '../../domain/base/duration.ts';
 import { type ApplyTask, isEphemeralWiped, type PowerTask, type ResetTask } from '../../domain/power/types.ts';
 import type { KubernetesUpgrade } from '../../domain/upgrade-k8s/images.ts';
 import { buildChoiceRow, type ChoiceRow } from '../pages/choice-rows.ts';

@@ -1,11 +1,11 @@
-import { getLastValue } from '../../domain/loaded.ts';
-import { compareMinors, getMinorVersion } from '../../domain/minor-versions.ts';
-import { getNodeRole, type NodeRecord } from '../../domain/node.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
+import { getNodeRole, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { cannotUncordonMessage, isOnlyControlPlane } from '../../domain/power/going-down.ts';
 import type { PowerPlan, PowerRequest } from '../../domain/power/types.ts';
 import { chooseTalosctl } from '../../domain/preflight/planned-commands.ts';
 import type { PlanSurvey } from '../../domain/preflight/survey.ts';
-import { firstMinorWith } from '../../domain/talos-features.ts';
+import { compareMinors, getMinorVersion } from '../../domain/talos/minor-versions.ts';
+import { firstMinorWith } from '../../domain/talos/talos-features.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import type { RunView } from '../../state/run/run-view.ts';
 import { selectEtcd, selectNodes } from '../../state/selectors.ts';

@@ -1,5 +1,5 @@
-import { pluralize } from '../../domain/count-text.ts';
-import { keyLabel } from '../../domain/custom-keys.ts';
+import { pluralize } from '../../domain/base/count-text.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { forecastInterruptions } from '../../domain/forecast/interruptions.ts';
 import type { PowerNodePlan, PowerPlan } from '../../domain/power/types.ts';
 import { listOverriddenFindings } from '../../views/check-text.ts';

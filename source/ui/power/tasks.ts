@@ -1,4 +1,4 @@
-import { formatTrialDuration } from '../../domain/duration.ts';
+import { formatTrialDuration } from '../../domain/base/duration.ts';
 import {
   type ApplyTask,
   isEphemeralWiped,

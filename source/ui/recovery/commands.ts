@@ -1,3 +1,4 @@
+import { parseSnapshotName } from '../../domain/cluster/etcd/snapshot-names.ts';
 import { guardedCommandByTask, type RecoveryTask } from '../../domain/recovery/guide.ts';
 import {
   getRecoveryKeyLabel,
@@ -5,8 +6,7 @@ import {
   type RecoverySession,
   recoveryNounByTask,
 } from '../../domain/recovery/session.ts';
-import { findPermissionBlocker } from '../../domain/roles.ts';
-import { parseSnapshotName } from '../../domain/snapshot-names.ts';
+import { findPermissionBlocker } from '../../domain/talos/roles.ts';
 import type { RecoveryManagerState } from '../../state/recovery/recoveries.ts';
 import { noPromptState } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';

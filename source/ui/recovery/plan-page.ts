@@ -1,4 +1,4 @@
-import { keyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { hasSecretKey } from '../../domain/recovery/secret-key.ts';
 import { formatRecoveryCommand } from '../../domain/recovery/session.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';

@@ -1,5 +1,5 @@
-import { keyLabel } from '../../domain/custom-keys.ts';
-import type { MessageLine } from '../../domain/lines.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
+import type { MessageLine } from '../../domain/base/lines.ts';
 import type { RecoveryChange, RecoveryNoteKind, RecoveryResult } from '../../domain/recovery/guide.ts';
 import { type RecoveryNote, type RecoverySession, recoveryNounByTask } from '../../domain/recovery/session.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';

@@ -1,4 +1,4 @@
-import { keyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
 import type { RecoveryPhase } from '../../domain/recovery/guide.ts';
 import type { RecoveryRequest, RecoverySession } from '../../domain/recovery/session.ts';
 import type { PageField } from '../core/page-states.ts';

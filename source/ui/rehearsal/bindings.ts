@@ -1,4 +1,4 @@
-import { pluralize } from '../../domain/count-text.ts';
+import { pluralize } from '../../domain/base/count-text.ts';
 import { type FaultPickerState, initialFaultPicker } from '../core/page-states.ts';
 import type { KeyBinding, Screen } from '../core/screen.ts';
 import {

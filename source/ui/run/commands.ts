@@ -1,11 +1,11 @@
-import { keyLabel } from '../../domain/custom-keys.ts';
-import { getLastValue } from '../../domain/loaded.ts';
-import { findPermissionBlocker } from '../../domain/roles.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
 import { listAvailableChoices, runChoices } from '../../domain/run/choices.ts';
 import { getRunConfirmationText } from '../../domain/run/run-text.ts';
 import { isInFinalCheck } from '../../domain/run/transitions.ts';
 import type { RunPhase, RunUserChoice } from '../../domain/run/types.ts';
 import { getGoBackChoices } from '../../domain/run/way-back-text.ts';
+import { findPermissionBlocker } from '../../domain/talos/roles.ts';
 import { waitForState } from '../../state/pause.ts';
 import { stillLookingText } from '../../state/run/run-view.ts';
 import { findRunningActionBlocker, startAction } from '../actions/commands.ts';

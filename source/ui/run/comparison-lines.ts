@@ -1,12 +1,12 @@
-import { joinFirst } from '../../domain/count-text.ts';
-import { formatDuration } from '../../domain/duration.ts';
+import { joinFirst } from '../../domain/base/count-text.ts';
+import { formatDuration } from '../../domain/base/duration.ts';
+import { nodeName } from '../../domain/cluster/nodes/node.ts';
 import {
   type Difference,
   formatDifference,
   listDecisiveDifferences,
   summarizeComparison,
 } from '../../domain/judge/findings.ts';
-import { nodeName } from '../../domain/node.ts';
 import { hasNewNodes } from '../../domain/run/evidence.ts';
 import { getCurrentStep } from '../../domain/run/transitions.ts';
 import type { RunState } from '../../domain/run/types.ts';

@@ -1,6 +1,6 @@
-import { joinFirst, pluralize } from '../../domain/count-text.ts';
-import { formatKey, keyLabel } from '../../domain/custom-keys.ts';
-import { formatDuration } from '../../domain/duration.ts';
+import { joinFirst, pluralize } from '../../domain/base/count-text.ts';
+import { formatKey, keyLabel } from '../../domain/base/custom-keys.ts';
+import { formatDuration } from '../../domain/base/duration.ts';
 import { describeComparison } from '../../domain/run/comparison.ts';
 import { describeRunLeftovers } from '../../domain/run/leftovers.ts';
 import { describeDowngradeOption, describeNextUpgradeStep, type RunReport } from '../../domain/run/report.ts';

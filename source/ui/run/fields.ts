@@ -1,4 +1,4 @@
-import { keyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { getChoicePrompt, isRunChoice, listAvailableChoices, runChoices } from '../../domain/run/choices.ts';
 import type { PageField } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';

@@ -1,5 +1,5 @@
-import { pluralize } from '../../domain/count-text.ts';
-import { formatCoarseDuration, formatDuration } from '../../domain/duration.ts';
+import { pluralize } from '../../domain/base/count-text.ts';
+import { formatCoarseDuration, formatDuration } from '../../domain/base/duration.ts';
 import { isBackOnOldVersion } from '../../domain/run/condition-text.ts';
 import { getRunUnit } from '../../domain/run/kinds.ts';
 import type { NodeMark, NodeOverview } from '../../domain/run/overview.ts';

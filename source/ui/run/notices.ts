@@ -1,6 +1,6 @@
-import { talosTuiLine } from '../../domain/command-line.ts';
-import { keyLabel } from '../../domain/custom-keys.ts';
-import { getLastValue } from '../../domain/loaded.ts';
+import { talosTuiLine } from '../../domain/base/command-line.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
 import { formatRunTitle, getActionNoun, getRunUnit, getStepLabel, infoByAction } from '../../domain/run/kinds.ts';
 import { describeRunLeftovers } from '../../domain/run/leftovers.ts';
 import { describeRunNode } from '../../domain/run/run-text.ts';

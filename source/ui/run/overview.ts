@@ -1,4 +1,4 @@
-import { isUnresponsive } from '../../domain/node.ts';
+import { isUnresponsive } from '../../domain/cluster/nodes/node.ts';
 import { isDownAfterTask } from '../../domain/run/kinds.ts';
 import { buildRunOverview, type RunOverview } from '../../domain/run/overview.ts';
 import { getTaskAt } from '../../domain/run/transitions.ts';

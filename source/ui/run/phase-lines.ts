@@ -1,7 +1,7 @@
-import { formatClockTime } from '../../domain/clock-time.ts';
-import { joinFirst } from '../../domain/count-text.ts';
+import { formatClockTime } from '../../domain/base/clock-time.ts';
+import { joinFirst } from '../../domain/base/count-text.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
 import { listDecisiveDifferences } from '../../domain/judge/findings.ts';
-import { getLastValue } from '../../domain/loaded.ts';
 import { describeDrainDelay, filterSlowEvictions } from '../../domain/run/choice-text.ts';
 import type { OfferedChoice } from '../../domain/run/offers.ts';
 import { describeRunPhase } from '../../domain/run/run-text.ts';

@@ -1,4 +1,4 @@
-import { formatBytes } from '../../domain/bytes.ts';
+import { formatBytes } from '../../domain/base/bytes.ts';
 import { getChoicePrompt } from '../../domain/run/choices.ts';
 import { describeRowExtras, describeStepQuestion, shortenRepeatedCommand } from '../../domain/run/dialogue.ts';
 import { infoByAction } from '../../domain/run/kinds.ts';

@@ -1,6 +1,6 @@
 import { isActionInProgress } from '../../domain/actions/state-machine.ts';
-import { talosTuiLine } from '../../domain/command-line.ts';
-import { keyLabel } from '../../domain/custom-keys.ts';
+import { talosTuiLine } from '../../domain/base/command-line.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { describeUnfinishedWork, recoveryNounByTask } from '../../domain/recovery/session.ts';
 import type { RecoveryManager } from '../../state/recovery/recoveries.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';

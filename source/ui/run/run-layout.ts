@@ -1,5 +1,5 @@
-import { formatClockTime } from '../../domain/clock-time.ts';
-import { keyLabel } from '../../domain/custom-keys.ts';
+import { formatClockTime } from '../../domain/base/clock-time.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { describeRunChoice, isRunChoice } from '../../domain/run/choices.ts';
 import { describeChoiceEffects } from '../../domain/run/dialogue.ts';
 import { formatRunHeading } from '../../domain/run/kinds.ts';

@@ -1,4 +1,4 @@
-import { describeLastSeen, describeTypicalDuration } from '../../domain/duration.ts';
+import { describeLastSeen, describeTypicalDuration } from '../../domain/base/duration.ts';
 import { listDecisiveDifferences } from '../../domain/judge/findings.ts';
 import { infoByAction, isDownAfterTask } from '../../domain/run/kinds.ts';
 import { isRunDrainingNode } from '../../domain/run/leftovers.ts';

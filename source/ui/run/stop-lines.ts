@@ -1,5 +1,5 @@
-import { pluralize } from '../../domain/count-text.ts';
-import { formatKey, keyLabel } from '../../domain/custom-keys.ts';
+import { pluralize } from '../../domain/base/count-text.ts';
+import { formatKey, keyLabel } from '../../domain/base/custom-keys.ts';
 import type { Offer } from '../../domain/run/offers.ts';
 import { toStatements } from '../../domain/run/statement.ts';
 import { displayWidth } from '../../text/width.ts';

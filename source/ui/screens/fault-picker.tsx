@@ -1,6 +1,6 @@
 import { Text } from 'ink';
 import type { ReactElement } from 'react';
-import { nodeName } from '../../domain/node.ts';
+import { nodeName } from '../../domain/cluster/nodes/node.ts';
 import { displayWidth, fitToWidth, truncate } from '../../text/width.ts';
 import { Dialog } from '../components/dialog.tsx';
 import { ListRow } from '../components/lines.tsx';

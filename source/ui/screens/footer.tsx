@@ -1,6 +1,6 @@
 import { Box, Text } from 'ink';
 import type { ReactElement } from 'react';
-import { formatKey } from '../../domain/custom-keys.ts';
+import { formatKey } from '../../domain/base/custom-keys.ts';
 import { selectClusterVerdict } from '../../state/findings.ts';
 import { displayWidth, truncate } from '../../text/width.ts';
 import { Spans } from '../components/lines.tsx';

@@ -1,8 +1,8 @@
-import { pluralize } from '../../domain/count-text.ts';
-import { keyLabel } from '../../domain/custom-keys.ts';
-import { findPermissionBlocker } from '../../domain/roles.ts';
+import { pluralize } from '../../domain/base/count-text.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { describeBundle } from '../../domain/support/bundle-summary.ts';
 import { bundleContentLines, encryptionHelpText, sharingWarningText } from '../../domain/support/bundle-texts.ts';
+import { findPermissionBlocker } from '../../domain/talos/roles.ts';
 import type { BundleStatus } from '../../state/support/support-bundle.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';

@@ -1,7 +1,7 @@
-import { formatTimeSince } from '../../domain/age.ts';
-import { dayMs } from '../../domain/duration.ts';
-import { type EtcdMemberView, pickMemberToQuery } from '../../domain/etcd-members.ts';
-import { findPermissionBlocker } from '../../domain/roles.ts';
+import { formatTimeSince } from '../../domain/base/age.ts';
+import { dayMs } from '../../domain/base/duration.ts';
+import { type EtcdMemberView, pickMemberToQuery } from '../../domain/cluster/etcd/etcd-members.ts';
+import { findPermissionBlocker } from '../../domain/talos/roles.ts';
 import { selectMembers } from '../../state/selectors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { PageField, SnapshotProgress } from '../core/page-states.ts';

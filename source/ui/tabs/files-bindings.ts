@@ -1,4 +1,4 @@
-import { getLastValue } from '../../domain/loaded.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
 import {
   type FileEntry,
   type FileSortKey,

@@ -1,4 +1,4 @@
-import { keyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
 import {
   type DetailLine,

@@ -1,10 +1,10 @@
-import { formatClockTime } from '../../domain/clock-time.ts';
-import { formatNameList, pluralize } from '../../domain/count-text.ts';
-import { keyLabel } from '../../domain/custom-keys.ts';
-import type { Failure } from '../../domain/failure.ts';
-import { getLastValue, loadingState } from '../../domain/loaded.ts';
-import type { NodeRecord } from '../../domain/node.ts';
-import { quoteForShell } from '../../domain/shell-quote.ts';
+import { formatClockTime } from '../../domain/base/clock-time.ts';
+import { formatNameList, pluralize } from '../../domain/base/count-text.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
+import type { Failure } from '../../domain/base/failure.ts';
+import { getLastValue, loadingState } from '../../domain/base/loaded.ts';
+import { quoteForShell } from '../../domain/base/shell-quote.ts';
+import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
 import { displayWidth, joinToFit } from '../../text/width.ts';
 import { getFailureAdvice } from '../../views/format.ts';

@@ -1,6 +1,6 @@
+import { getLoadError, isNotAllowed } from '../../domain/base/loaded.ts';
+import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import type { NodeComparison } from '../../domain/drift/drift-state.ts';
-import { getLoadError, isNotAllowed } from '../../domain/loaded.ts';
-import type { NodeRecord } from '../../domain/node.ts';
 import type { TabReadRequest } from '../../state/tabs/tab-reader.ts';
 import { getPartReading } from '../../state/tabs/tab-store.ts';
 import { filterSheet, type Sheet, type SheetRow, type TabName } from '../../views/sheet.ts';

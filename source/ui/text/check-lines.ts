@@ -1,4 +1,4 @@
-import { pluralize } from '../../domain/count-text.ts';
+import { pluralize } from '../../domain/base/count-text.ts';
 import type { Check, CheckStatus } from '../../domain/preflight/plan.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
 import { hasOwnSummary, isCheckDeferred } from '../../views/check-text.ts';

@@ -1,4 +1,4 @@
-import { formatNameList } from '../../domain/count-text.ts';
+import { formatNameList } from '../../domain/base/count-text.ts';
 import { displayWidth } from '../../text/width.ts';
 import { blankLine, type Line, span, toLine, wrapHanging } from './lines.ts';
 

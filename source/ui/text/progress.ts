@@ -1,4 +1,4 @@
-import { formatDuration } from '../../domain/duration.ts';
+import { formatDuration } from '../../domain/base/duration.ts';
 import type { ProgressState } from '../../domain/run/progress.ts';
 import { displayWidth, padEnd, padStart } from '../../text/width.ts';
 import { type Line, type Span, span, type Tone } from './lines.ts';

@@ -1,4 +1,4 @@
-import { pluralize } from '../../domain/count-text.ts';
+import { pluralize } from '../../domain/base/count-text.ts';
 import type { Timeline, TimelineEntry } from '../../domain/timeline/types.ts';
 import { displayWidth, fitToWidth, truncate, wrapWords } from '../../text/width.ts';
 import {

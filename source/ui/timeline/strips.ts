@@ -1,5 +1,5 @@
-import { hourMs } from '../../domain/duration.ts';
-import { nodeName } from '../../domain/node.ts';
+import { hourMs } from '../../domain/base/duration.ts';
+import { nodeName } from '../../domain/cluster/nodes/node.ts';
 import type { TimelineEntry } from '../../domain/timeline/types.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';

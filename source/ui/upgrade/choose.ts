@@ -1,4 +1,4 @@
-import { keyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { withNodeToggled } from '../../domain/preflight/plan.ts';
 import { getUpgradeTargets } from '../../domain/upgrade/checks/check.ts';
 import type { Screen } from '../core/screen.ts';

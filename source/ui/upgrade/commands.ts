@@ -1,6 +1,6 @@
-import { keyLabel } from '../../domain/custom-keys.ts';
-import type { UpgradeTarget } from '../../domain/image-reference.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { isTargetSet, type UpgradeChoices } from '../../domain/preflight/plan.ts';
+import type { UpgradeTarget } from '../../domain/talos/image-reference.ts';
 import { wizardPages } from '../core/page-names.ts';
 import type { Screen } from '../core/screen.ts';
 import { buildTimestampedFileName } from '../format/file-name.ts';

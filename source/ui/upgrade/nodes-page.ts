@@ -1,8 +1,8 @@
-import { formatAllCount, pluralize } from '../../domain/count-text.ts';
+import { formatAllCount, pluralize } from '../../domain/base/count-text.ts';
 import { forecastInterruptions } from '../../domain/forecast/interruptions.ts';
-import { parseImage, parseInstallerName } from '../../domain/image-reference.ts';
 import type { ImageChoice, NodePlan, UpgradePlan } from '../../domain/preflight/plan.ts';
-import { describeSchematicEdits } from '../../domain/schematic-change.ts';
+import { parseImage, parseInstallerName } from '../../domain/talos/image-reference.ts';
+import { describeSchematicEdits } from '../../domain/talos/schematic-change.ts';
 import {
   describeExtensionOutcome,
   describeImageOrigin,

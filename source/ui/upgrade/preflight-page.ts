@@ -1,5 +1,5 @@
-import { pluralize } from '../../domain/count-text.ts';
-import { keyLabel } from '../../domain/custom-keys.ts';
+import { pluralize } from '../../domain/base/count-text.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
 import type { Check, CheckStatus, NodePlan, PlannedCommand, UpgradePlan } from '../../domain/preflight/plan.ts';
 import type { ImagePullState, PlanSurvey } from '../../domain/preflight/survey.ts';
 import type { RunCheck } from '../../domain/run/recheck-repair.ts';

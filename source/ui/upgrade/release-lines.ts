@@ -1,6 +1,6 @@
-import { getMinorVersion } from '../../domain/minor-versions.ts';
 import type { UpgradePath } from '../../domain/preflight/plan.ts';
-import { findRelease, type ReleaseTable, type TalosRelease } from '../../domain/releases.ts';
+import { getMinorVersion } from '../../domain/talos/minor-versions.ts';
+import { findRelease, type ReleaseTable, type TalosRelease } from '../../domain/talos/releases.ts';
 import { blankLine, type Line, labelledLines } from '../text/lines.ts';
 
 const formatRange = ({ kubernetesRange: range }: TalosRelease): string =>

@@ -1,12 +1,12 @@
-import { formatAllCount, pluralize } from '../../domain/count-text.ts';
-import type { UpgradeTarget } from '../../domain/image-reference.ts';
-import { failureThreshold, type NodeRecord, nodeName } from '../../domain/node.ts';
-import { getKubernetesVersion, getTalosVersion } from '../../domain/node-facts.ts';
+import { formatAllCount, pluralize } from '../../domain/base/count-text.ts';
+import { failureThreshold, type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
+import { getKubernetesVersion, getTalosVersion } from '../../domain/cluster/nodes/node-facts.ts';
 import { isBeingRead } from '../../domain/preflight/answers.ts';
 import { isTargetSet, type UpgradePath } from '../../domain/preflight/plan.ts';
 import { findFailedUpgrade, findWayBackResult } from '../../domain/preflight/survey.ts';
-import { describeReleaseTableAge, findRelease } from '../../domain/releases.ts';
 import { getKubeUpgrade } from '../../domain/run/transitions.ts';
+import type { UpgradeTarget } from '../../domain/talos/image-reference.ts';
+import { describeReleaseTableAge, findRelease } from '../../domain/talos/releases.ts';
 import { findPreviousVersion } from '../../domain/upgrade/going-back.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
 import { computePathForNodes, suggestTargets, type TargetSuggestion } from '../../domain/upgrade/targets.ts';

@@ -1,6 +1,6 @@
 import type { ActionPlan, ActionRequest } from '../../domain/actions/types.ts';
 import { createServiceLogSource } from '../../domain/logs/source.ts';
-import { findPermissionBlocker } from '../../domain/roles.ts';
+import { findPermissionBlocker } from '../../domain/talos/roles.ts';
 import type { ViewAction } from '../../views/view.ts';
 import { getViewDefinition, type ViewName } from '../../views/views.ts';
 import type { Screen } from '../core/screen.ts';

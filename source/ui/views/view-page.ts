@@ -1,4 +1,4 @@
-import { keyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { displayWidth } from '../../text/width.ts';
 import type { DetailLine } from '../../views/sheet.ts';
 import type { ViewVerdict } from '../../views/view.ts';

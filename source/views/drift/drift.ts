@@ -1,7 +1,10 @@
-import { formatClockTime } from '../../domain/clock-time.ts';
-import { talosTuiLine } from '../../domain/command-line.ts';
-import { joinFirst, pluralize } from '../../domain/count-text.ts';
-import { keyLabel } from '../../domain/custom-keys.ts';
+import { formatClockTime } from '../../domain/base/clock-time.ts';
+import { talosTuiLine } from '../../domain/base/command-line.ts';
+import { joinFirst, pluralize } from '../../domain/base/count-text.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
+import { quoteForShell } from '../../domain/base/shell-quote.ts';
+import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { formatAssignments, formatConfigSnippet, type PatchAssignments } from '../../domain/drift/assignment.ts';
 import { type ConfigDifference, formatConfigLocation, type KeyPathSegment } from '../../domain/drift/difference.ts';
 import {
@@ -14,9 +17,6 @@ import {
   groupDifferences,
 } from '../../domain/drift/drift-state.ts';
 import { explainDifference, findOlderSide, getEffectTiming } from '../../domain/drift/meaning.ts';
-import { getLastValue } from '../../domain/loaded.ts';
-import type { NodeRecord } from '../../domain/node.ts';
-import { quoteForShell } from '../../domain/shell-quote.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectNodeNameLookup } from '../../state/selectors.ts';
 import { exitCodes } from '../../text/errors.ts';

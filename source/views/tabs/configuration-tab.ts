@@ -1,9 +1,9 @@
-import { pluralize } from '../../domain/count-text.ts';
-import { keyLabel } from '../../domain/custom-keys.ts';
+import { pluralize } from '../../domain/base/count-text.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
 import { type ConfigDifference, formatKeyPath, type KeyPathSegment } from '../../domain/drift/difference.ts';
 import type { NodeComparison } from '../../domain/drift/drift-state.ts';
 import { explainDifference } from '../../domain/drift/meaning.ts';
-import { getLastValue } from '../../domain/loaded.ts';
 import type { FullAndRedactedConfig } from '../../domain/tabs/secrets.ts';
 import { memoize } from '../../state/selectors.ts';
 import { createLineFinder } from '../../talosctl/parse/configuration-documents.ts';

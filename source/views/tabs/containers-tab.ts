@@ -1,9 +1,9 @@
-import { formatMemory } from '../../domain/bytes.ts';
-import { pluralize } from '../../domain/count-text.ts';
-import { getKubernetesName } from '../../domain/kubernetes-nodes.ts';
-import { getLastList, getLastValue, getLoadError, loadingState } from '../../domain/loaded.ts';
+import { formatMemory } from '../../domain/base/bytes.ts';
+import { pluralize } from '../../domain/base/count-text.ts';
+import { getLastList, getLastValue, getLoadError, loadingState } from '../../domain/base/loaded.ts';
+import { getKubernetesName } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
+import { getNodeRole } from '../../domain/cluster/nodes/node.ts';
 import { parseContainerId } from '../../domain/logs/source.ts';
-import { getNodeRole } from '../../domain/node.ts';
 import {
   type Container,
   type ContainerUsage,

@@ -1,5 +1,6 @@
-import { formatTimeSince } from '../../domain/age.ts';
-import { pluralize } from '../../domain/count-text.ts';
+import { formatTimeSince } from '../../domain/base/age.ts';
+import { pluralize } from '../../domain/base/count-text.ts';
+import { isUnresponsive } from '../../domain/cluster/nodes/node.ts';
 import { checkApiServer } from '../../domain/doctor/api-server.ts';
 import { runBasicNodeChecks } from '../../domain/doctor/diagnose.ts';
 import {
@@ -13,7 +14,6 @@ import {
   listEvidence,
   listRemedyCommands,
 } from '../../domain/doctor/finding.ts';
-import { isUnresponsive } from '../../domain/node.ts';
 import { selectProblems } from '../../state/findings.ts';
 import { selectEtcd, selectMembers } from '../../state/selectors.ts';
 import { statusGlyphs } from '../check-text.ts';

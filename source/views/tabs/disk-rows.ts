@@ -1,5 +1,5 @@
-import { formatBytes } from '../../domain/bytes.ts';
-import { joinFirst } from '../../domain/count-text.ts';
+import { formatBytes } from '../../domain/base/bytes.ts';
+import { joinFirst } from '../../domain/base/count-text.ts';
 import {
   type DiskHealth,
   type DiskView,
@@ -7,8 +7,8 @@ import {
   getUnpartitionedBytes,
   hasVolumeProblem,
   type VolumeStatus,
-} from '../../domain/disks.ts';
-import type { FileSystem, FullnessLevel } from '../../domain/file-systems.ts';
+} from '../../domain/cluster/nodes/disks.ts';
+import type { FileSystem, FullnessLevel } from '../../domain/talos/file-systems.ts';
 import { shortenHashes, unknownText } from '../format.ts';
 import type { DetailLine, SheetColumn, SheetRow, SheetTone } from '../sheet.ts';
 

@@ -1,15 +1,15 @@
-import { pluralize } from '../../domain/count-text.ts';
+import { pluralize } from '../../domain/base/count-text.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
 import {
   buildDiskViews,
   type DiskView,
   hasVolumeProblem,
   isContainerMetaVolume,
   type VolumeStatus,
-} from '../../domain/disks.ts';
-import { type FileSystem, getFullnessExemption, listFileSystems } from '../../domain/file-systems.ts';
-import { getLastValue } from '../../domain/loaded.ts';
-import type { NodeRecord } from '../../domain/node.ts';
-import { hasFeature } from '../../domain/talos-features.ts';
+} from '../../domain/cluster/nodes/disks.ts';
+import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
+import { type FileSystem, getFullnessExemption, listFileSystems } from '../../domain/talos/file-systems.ts';
+import { hasFeature } from '../../domain/talos/talos-features.ts';
 import { explainMissingValue } from '../format.ts';
 import type { DetailLine, SheetColumn, SheetRow, SheetSection } from '../sheet.ts';
 import {

@@ -1,4 +1,4 @@
-import { getLastValue, getLoadError, isNotAllowed } from '../../domain/loaded.ts';
+import { getLastValue, getLoadError, isNotAllowed } from '../../domain/base/loaded.ts';
 import { formatEventKind, getEventSeverity, type MachineEvent } from '../../domain/tabs/events.ts';
 import { formatLocalTimestamp } from '../format.ts';
 import type { SheetColumn, SheetRow } from '../sheet.ts';

@@ -1,6 +1,6 @@
-import { formatBytes } from '../../domain/bytes.ts';
-import { formatClockTime } from '../../domain/clock-time.ts';
-import { getLastValue } from '../../domain/loaded.ts';
+import { formatBytes } from '../../domain/base/bytes.ts';
+import { formatClockTime } from '../../domain/base/clock-time.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
 import {
   extractFolderUsage,
   type FileEntry,

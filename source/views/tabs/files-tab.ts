@@ -1,6 +1,5 @@
-import { formatBytes } from '../../domain/bytes.ts';
-import { listFileSystems, type Mount } from '../../domain/file-systems.ts';
-import { getLastValue } from '../../domain/loaded.ts';
+import { formatBytes } from '../../domain/base/bytes.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
 import {
   type FileEntry,
   type FileSortKey,
@@ -9,6 +8,7 @@ import {
   joinFolderPath,
   type SizedEntry,
 } from '../../domain/tabs/files.ts';
+import { listFileSystems, type Mount } from '../../domain/talos/file-systems.ts';
 import { unknownText } from '../format.ts';
 import type { DetailLine, Sheet, SheetColumn, SheetRow } from '../sheet.ts';
 import { styleByFullness } from './disk-rows.ts';

@@ -1,6 +1,6 @@
-import { formatBytes } from '../../domain/bytes.ts';
-import { pluralize } from '../../domain/count-text.ts';
-import { getLastValue } from '../../domain/loaded.ts';
+import { formatBytes } from '../../domain/base/bytes.ts';
+import { pluralize } from '../../domain/base/count-text.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
 import {
   type ContainerImage,
   getImageName,

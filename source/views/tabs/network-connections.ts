@@ -1,5 +1,5 @@
-import { formatNameList, joinFirst } from '../../domain/count-text.ts';
-import { getLastValue } from '../../domain/loaded.ts';
+import { formatNameList, joinFirst } from '../../domain/base/count-text.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
 import {
   type Connection,
   type ConnectionGroup,

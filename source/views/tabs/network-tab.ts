@@ -1,8 +1,8 @@
-import type { LinkAddress } from '../../domain/address.ts';
-import { formatBytes } from '../../domain/bytes.ts';
-import { pluralize } from '../../domain/count-text.ts';
-import { keyLabel } from '../../domain/custom-keys.ts';
-import { getLastList, getLastValue, getLoadError } from '../../domain/loaded.ts';
+import type { LinkAddress } from '../../domain/base/address.ts';
+import { formatBytes } from '../../domain/base/bytes.ts';
+import { pluralize } from '../../domain/base/count-text.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
+import { getLastList, getLastValue, getLoadError } from '../../domain/base/loaded.ts';
 import {
   buildLinkTree,
   computeDeviceRates,
@@ -19,7 +19,7 @@ import {
   sortAddresses,
   sortRoutes,
 } from '../../domain/tabs/network.ts';
-import { hasFeature } from '../../domain/talos-features.ts';
+import { hasFeature } from '../../domain/talos/talos-features.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
 import { byteRateText, explainMissingValue, linkSpeedText, linkStateText, unknownText } from '../format.ts';
 import type { DetailLine, SheetColumn, SheetRow, SheetSection } from '../sheet.ts';

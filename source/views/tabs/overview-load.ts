@@ -1,8 +1,8 @@
-import { formatGibibytes } from '../../domain/bytes.ts';
-import { pluralize } from '../../domain/count-text.ts';
-import { getLastValue, type Loaded } from '../../domain/loaded.ts';
+import { formatGibibytes } from '../../domain/base/bytes.ts';
+import { pluralize } from '../../domain/base/count-text.ts';
+import { getLastValue, type Loaded } from '../../domain/base/loaded.ts';
+import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { buildLoadGraph, getDisplayedCpu, type LoadGraph } from '../../domain/meters/meters.ts';
-import type { NodeRecord } from '../../domain/node.ts';
 import {
   type ClockOffset,
   describeClockOffset,

@@ -1,9 +1,8 @@
-import type { LinkAddress } from '../../domain/address.ts';
-import { formatTimeSince, formatUptime, parseBootTime } from '../../domain/age.ts';
-import { formatBytes } from '../../domain/bytes.ts';
-import { formatClockTime } from '../../domain/clock-time.ts';
-import { isServiceDown } from '../../domain/health.ts';
-import { getLastValue, isNotAllowed } from '../../domain/loaded.ts';
+import type { LinkAddress } from '../../domain/base/address.ts';
+import { formatTimeSince, formatUptime, parseBootTime } from '../../domain/base/age.ts';
+import { formatBytes } from '../../domain/base/bytes.ts';
+import { formatClockTime } from '../../domain/base/clock-time.ts';
+import { getLastValue, isNotAllowed } from '../../domain/base/loaded.ts';
 import {
   type FactName,
   type FactValues,
@@ -12,7 +11,8 @@ import {
   type NodeRecord,
   type NodeSource,
   type TalosService,
-} from '../../domain/node.ts';
+} from '../../domain/cluster/nodes/node.ts';
+import { isServiceDown } from '../../domain/cluster/status/health.ts';
 import type { DeviceRate, NetworkLink } from '../../domain/tabs/network.ts';
 import { computeDeviceRates, isLinkUp, isVirtualLink, sortAddresses, sortLinks } from '../../domain/tabs/network.ts';
 import type { ClusterState } from '../../state/cluster.ts';

@@ -1,4 +1,4 @@
-import type { ReadingName } from '../../domain/freshness.ts';
+import type { ReadingName } from '../../domain/base/freshness.ts';
 import { getPartKey } from '../../state/tabs/tab-store.ts';
 import { getPartCommand, type PartRequest } from '../../talosctl/readings/table.ts';
 

@@ -1,7 +1,7 @@
-import { formatMemory } from '../../domain/bytes.ts';
-import { pluralize } from '../../domain/count-text.ts';
-import { formatDuration } from '../../domain/duration.ts';
-import { getLastValue, getLoadError } from '../../domain/loaded.ts';
+import { formatMemory } from '../../domain/base/bytes.ts';
+import { pluralize } from '../../domain/base/count-text.ts';
+import { formatDuration } from '../../domain/base/duration.ts';
+import { getLastValue, getLoadError } from '../../domain/base/loaded.ts';
 import {
   buildProcessTree,
   getProcessCpuPercents,

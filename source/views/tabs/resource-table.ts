@@ -1,5 +1,5 @@
-import { keyLabel } from '../../domain/custom-keys.ts';
-import { getLastValue } from '../../domain/loaded.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
 import {
   containsSecret,
   isSafeGetArgument,

@@ -1,5 +1,5 @@
-import { getLastValue } from '../../domain/loaded.ts';
-import { compareNames } from '../../domain/order.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
+import { compareNames } from '../../domain/base/order.ts';
 import {
   emptyResourceWatch,
   type FieldChange,

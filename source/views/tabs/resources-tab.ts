@@ -1,8 +1,8 @@
 import { isPair, isScalar, isSeq, parseDocument, type Scalar, visit } from 'yaml';
-import { pluralize } from '../../domain/count-text.ts';
-import { keyLabel } from '../../domain/custom-keys.ts';
-import { getLastValue } from '../../domain/loaded.ts';
-import { compareNames } from '../../domain/order.ts';
+import { pluralize } from '../../domain/base/count-text.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
+import { compareNames } from '../../domain/base/order.ts';
 import {
   containsSecret,
   isSafeGetArgument,

@@ -1,5 +1,5 @@
-import { describeExpiry, formatUtcDateTime } from '../../domain/age.ts';
-import { getNodeRole, type NodeRecord } from '../../domain/node.ts';
+import { describeExpiry, formatUtcDateTime } from '../../domain/base/age.ts';
+import { getNodeRole, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import {
   findPermissionBlocker,
   formatRoleList,
@@ -7,8 +7,8 @@ import {
   roleRuleByCommand,
   type SessionPermissions,
   talosRoles,
-} from '../../domain/roles.ts';
-import { formatConfigNewCommand, formatExpiredCertRemedy } from '../../domain/talosconfig.ts';
+} from '../../domain/talos/roles.ts';
+import { formatConfigNewCommand, formatExpiredCertRemedy } from '../../domain/talos/talosconfig.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import type { TonedText } from '../format.ts';

@@ -1,7 +1,6 @@
-import { talosctlLine } from '../../domain/command-line.ts';
-import { getLastValue, type Loaded } from '../../domain/loaded.ts';
-import { isAtLeastMinor } from '../../domain/minor-versions.ts';
-import type { NodeRecord } from '../../domain/node.ts';
+import { talosctlLine } from '../../domain/base/command-line.ts';
+import { getLastValue, type Loaded } from '../../domain/base/loaded.ts';
+import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import {
   fillOmittedSecurityFields,
   insecureKernelArgEffects,
@@ -10,6 +9,7 @@ import {
   type SecurityState,
   type VolumeEncryption,
 } from '../../domain/tabs/security.ts';
+import { isAtLeastMinor } from '../../domain/talos/minor-versions.ts';
 import { describeLoadedValue, explainMissingValue, type TonedText } from '../format.ts';
 import type { DetailLine, SheetColumn, SheetRow, SheetSection } from '../sheet.ts';
 import { getPartRequestKey, type PartRequest, partRequest } from './part-requests.ts';

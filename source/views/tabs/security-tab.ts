@@ -1,8 +1,8 @@
-import { pluralize } from '../../domain/count-text.ts';
-import { getLastValue } from '../../domain/loaded.ts';
-import type { NodeRecord } from '../../domain/node.ts';
+import { pluralize } from '../../domain/base/count-text.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
+import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { type ReleaseNotice, shouldShowNotice } from '../../domain/releases/notices.ts';
-import { hasFeature } from '../../domain/talos-features.ts';
+import { hasFeature } from '../../domain/talos/talos-features.ts';
 import { getNodeReleaseNotices } from '../../state/release-notices.ts';
 import { upgradeCommandText, upgradeKeyHint } from '../releases.ts';
 import type { DetailLine, SheetSection } from '../sheet.ts';

@@ -1,10 +1,10 @@
-import { formatTimeSince } from '../../domain/age.ts';
-import { formatClockTime } from '../../domain/clock-time.ts';
-import { pluralize } from '../../domain/count-text.ts';
-import type { Failure } from '../../domain/failure.ts';
-import { countServices, isServiceDown } from '../../domain/health.ts';
-import { getLastList, getLastValue, getLoadError, isNotAllowed } from '../../domain/loaded.ts';
-import { isUnresponsive, type NodeRecord, nodeName, type TalosService } from '../../domain/node.ts';
+import { formatTimeSince } from '../../domain/base/age.ts';
+import { formatClockTime } from '../../domain/base/clock-time.ts';
+import { pluralize } from '../../domain/base/count-text.ts';
+import type { Failure } from '../../domain/base/failure.ts';
+import { getLastList, getLastValue, getLoadError, isNotAllowed } from '../../domain/base/loaded.ts';
+import { isUnresponsive, type NodeRecord, nodeName, type TalosService } from '../../domain/cluster/nodes/node.ts';
+import { countServices, isServiceDown } from '../../domain/cluster/status/health.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { contactProblemText, explainMissingValue, formatLocalTimestamp, getUnresponsiveAdvice } from '../format.ts';
 import type { DetailLine, SheetColumn, SheetRow, SheetTone } from '../sheet.ts';

@@ -1,6 +1,6 @@
+import type { ReadingName, ReadingValues } from '../../domain/base/freshness.ts';
+import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import type { NodeComparison } from '../../domain/drift/drift-state.ts';
-import type { ReadingName, ReadingValues } from '../../domain/freshness.ts';
-import type { NodeRecord } from '../../domain/node.ts';
 import type { ImageSortKey } from '../../domain/tabs/containers.ts';
 import type { FileSortKey } from '../../domain/tabs/files.ts';
 import type { PodSortKey } from '../../domain/tabs/pods.ts';

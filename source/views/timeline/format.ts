@@ -1,5 +1,5 @@
-import { formatNameList } from '../../domain/count-text.ts';
-import { dayMs, minuteMs } from '../../domain/duration.ts';
+import { formatNameList } from '../../domain/base/count-text.ts';
+import { dayMs, minuteMs } from '../../domain/base/duration.ts';
 import { formatLogDateTime } from '../../domain/logs/times.ts';
 import type { TimelineEntry } from '../../domain/timeline/types.ts';
 

@@ -1,5 +1,5 @@
-import { talosTuiLine } from '../../domain/command-line.ts';
-import { pluralize } from '../../domain/count-text.ts';
+import { talosTuiLine } from '../../domain/base/command-line.ts';
+import { pluralize } from '../../domain/base/count-text.ts';
 import type { Timeline, TimelineEntry } from '../../domain/timeline/types.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { exitCodes } from '../../text/errors.ts';

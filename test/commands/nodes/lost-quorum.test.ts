@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { buildNodesJsonOutput, buildNodesTableOutput } from '../../../source/commands/nodes/run.ts';
-import type { Loaded } from '../../../source/domain/loaded.ts';
+import type { Loaded } from '../../../source/domain/base/loaded.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { failingContact, homelabNode, ok, readAt } from '../../helpers/nodes.ts';
 import { readSnapshot } from '../../helpers/snapshot.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { buildNodesJsonOutput, buildNodesTableOutput } from '../../../source/commands/nodes/run.ts';
-import { loadingState } from '../../../source/domain/loaded.ts';
-import { createNodeRecord } from '../../../source/domain/node.ts';
+import { loadingState } from '../../../source/domain/base/loaded.ts';
+import { createNodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { denied, failingContact, homelabNode, readAt } from '../../helpers/nodes.ts';
 import { readSnapshot, unknownEtcd, unknownFacts } from '../../helpers/snapshot.ts';

@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it, vi } from 'vitest';
-import { buildPreChangeFileName } from '../../../source/domain/snapshot-names.ts';
+import { buildPreChangeFileName } from '../../../source/domain/cluster/etcd/snapshot-names.ts';
 import { buildSnapshotFile } from '../../../source/simulator/etcd-data.ts';
 import type { Fault } from '../../../source/simulator/practice.ts';
 import { createHomelabScenario } from '../../../source/simulator/practice.ts';

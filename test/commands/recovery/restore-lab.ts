@@ -5,7 +5,7 @@ import { onTestFinished, vi } from 'vitest';
 import { formatLogCommandHint } from '../../../source/commands/actions/action.ts';
 import { restoreWithPlainOutput } from '../../../source/commands/recovery/guided-restore.ts';
 import { runRestoreDryRun } from '../../../source/commands/recovery/restore.ts';
-import type { MessageLine } from '../../../source/domain/lines.ts';
+import type { MessageLine } from '../../../source/domain/base/lines.ts';
 import { openActions } from '../../../source/program/actions/actions.ts';
 import type { ClusterSetup } from '../../../source/program/cluster-setup.ts';
 import type { Engine } from '../../../source/program/engine.ts';

@@ -8,8 +8,8 @@ import {
 } from '../../../source/commands/health/output.ts';
 import { findNodesByName } from '../../../source/commands/shared/read-cluster.ts';
 import { buildReportJson, buildReportText } from '../../../source/commands/views/run.ts';
-import { loadingState } from '../../../source/domain/loaded.ts';
-import type { NodeRecord } from '../../../source/domain/node.ts';
+import { loadingState } from '../../../source/domain/base/loaded.ts';
+import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import { selectTalosChecks } from '../../../source/state/health/select-checks.ts';
 import { selectNodeNameLookup } from '../../../source/state/selectors.ts';
 import { AppError } from '../../../source/text/errors.ts';

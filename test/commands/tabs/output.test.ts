@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { TabRequest } from '../../../source/commands/tabs/command.ts';
 import { buildTabJsonOutput, buildTabTextOutput, type NodeTabReadings } from '../../../source/commands/tabs/output.ts';
-import type { Mount } from '../../../source/domain/file-systems.ts';
+import type { Mount } from '../../../source/domain/talos/file-systems.ts';
 import { getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';
 import { initialTabChoices } from '../../../source/views/tabs/tab.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';

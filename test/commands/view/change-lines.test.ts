@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { healthChangeLines, unhealthyLines } from '../../../source/commands/view/plain/change-lines.ts';
 import { type HealthObservation, observeNodeHealth } from '../../../source/domain/changes/health-observations.ts';
-import type { NodeRecord } from '../../../source/domain/node.ts';
+import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import { type FactOverrides, failingContact, makeNode } from '../../helpers/nodes.ts';
 
 const since = Date.parse('2026-11-23T18:41:30Z');

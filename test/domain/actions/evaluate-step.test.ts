@@ -7,8 +7,8 @@ import {
 } from '../../../source/domain/actions/observation.ts';
 import { planAction } from '../../../source/domain/actions/plan-action.ts';
 import type { ActionRequest } from '../../../source/domain/actions/types.ts';
-import type { TalosService } from '../../../source/domain/node.ts';
-import type { ServiceVerb } from '../../../source/domain/service-verbs.ts';
+import type { TalosService } from '../../../source/domain/cluster/nodes/node.ts';
+import type { ServiceVerb } from '../../../source/domain/talos/service-verbs.ts';
 import { memberId } from '../../helpers/nodes.ts';
 import { inputOf, intel, ryzen, serviceOf, serviceRequest, status } from './lab.ts';
 

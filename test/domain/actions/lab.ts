@@ -1,8 +1,8 @@
 import { planAction } from '../../../source/domain/actions/plan-action.ts';
 import type { ActionRequest, ActionStep } from '../../../source/domain/actions/types.ts';
-import type { EtcdStatus, NodeRecord, TalosService } from '../../../source/domain/node.ts';
+import type { EtcdStatus, NodeRecord, TalosService } from '../../../source/domain/cluster/nodes/node.ts';
 import type { PlanInput } from '../../../source/domain/preflight/plan.ts';
-import type { ServiceVerb } from '../../../source/domain/service-verbs.ts';
+import type { ServiceVerb } from '../../../source/domain/talos/service-verbs.ts';
 import { etcdStatusOf, failingContact, homelabNode, memberId, readAt } from '../../helpers/nodes.ts';
 import { makeInput } from '../../helpers/plans.ts';
 

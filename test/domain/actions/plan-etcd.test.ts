@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { planAction } from '../../../source/domain/actions/plan-action.ts';
-import { formatBytes } from '../../../source/domain/bytes.ts';
+import { formatBytes } from '../../../source/domain/base/bytes.ts';
 import { homelabNode, memberId } from '../../helpers/nodes.ts';
 import { controlPlanes, makeInput, workers } from '../../helpers/plans.ts';
 import { inputOf, intel, m1mac, ryzen, silent, status, stepOf } from './lab.ts';

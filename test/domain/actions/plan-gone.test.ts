@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { findNodeDeletionBlockers } from '../../../source/domain/actions/plan-node-object.ts';
-import { summarizeEtcd } from '../../../source/domain/etcd.ts';
-import { createNodeRecord, type NodeRecord } from '../../../source/domain/node.ts';
+import { summarizeEtcd } from '../../../source/domain/cluster/etcd/etcd.ts';
+import { createNodeRecord, type NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import { failingContact, homelabMembers, homelabNode, memberId, ok } from '../../helpers/nodes.ts';
 import { controlPlanes, makeInput } from '../../helpers/plans.ts';
 import { inputOf, intel, m1mac, ryzen, serviceOf, silent, status, stepOf } from './lab.ts';

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { evaluateActionStep } from '../../../source/domain/actions/evaluate-step.ts';
 import { createEmptyObservation } from '../../../source/domain/actions/observation.ts';
-import { loadingState } from '../../../source/domain/loaded.ts';
-import type { NodeRecord } from '../../../source/domain/node.ts';
+import { loadingState } from '../../../source/domain/base/loaded.ts';
+import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import { homelabNode, ok, readAt } from '../../helpers/nodes.ts';
 import { inputOf, type Name, ryzen, serviceOf, silent, status, stepOf } from './lab.ts';
 

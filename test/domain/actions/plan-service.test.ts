@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { planAction } from '../../../source/domain/actions/plan-action.ts';
-import { nodeName } from '../../../source/domain/node.ts';
-import type { ServiceVerb } from '../../../source/domain/service-verbs.ts';
+import { nodeName } from '../../../source/domain/cluster/nodes/node.ts';
+import type { ServiceVerb } from '../../../source/domain/talos/service-verbs.ts';
 import { homelabNode, makeNode } from '../../helpers/nodes.ts';
 import { workers } from '../../helpers/plans.ts';
 import { inputOf, intel, m1mac, ryzen, serviceOf, serviceRequest, silent, stepOf } from './lab.ts';

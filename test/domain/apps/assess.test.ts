@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { type AppEvidence, assessApp, noteFailure } from '../../../source/domain/apps/assess.ts';
 import type { Application, AppPod, RecordedFailure } from '../../../source/domain/apps/types.ts';
-import { minuteMs } from '../../../source/domain/duration.ts';
+import { minuteMs } from '../../../source/domain/base/duration.ts';
 import { appKey, appPod, crashLoop } from '../../helpers/apps.ts';
 
 const now = 60 * minuteMs;

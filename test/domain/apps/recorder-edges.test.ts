@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { isNamedAfterPod } from '../../../source/domain/apps/services.ts';
 import type { AppPod } from '../../../source/domain/apps/types.ts';
 import { countWantedOfBuiltIn, countWantedOfCustom, keepCount } from '../../../source/domain/apps/wanted.ts';
-import { minuteMs } from '../../../source/domain/duration.ts';
+import { minuteMs } from '../../../source/domain/base/duration.ts';
 import { appKey, appPod, openRecorder, serviceSlice } from '../../helpers/apps.ts';
 
 const first = appPod('web-1', 'intel');

@@ -6,7 +6,7 @@ import {
   type NoticedChange,
   observeNodeHealth,
 } from '../../../source/domain/changes/health-observations.ts';
-import type { NodeRecord, TalosService } from '../../../source/domain/node.ts';
+import type { NodeRecord, TalosService } from '../../../source/domain/cluster/nodes/node.ts';
 import { failingContact, makeNode } from '../../helpers/nodes.ts';
 
 function lookOf(node: NodeRecord): HealthObservation {

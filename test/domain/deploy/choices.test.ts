@@ -10,7 +10,7 @@ import {
 import { buildControlPlanePatch, buildMachinePatch } from '../../../source/domain/deploy/patches.ts';
 import { validateDeployChoices } from '../../../source/domain/deploy/problems.ts';
 import { extractSharedSettings } from '../../../source/domain/deploy/shared-settings.ts';
-import { builtInReleases } from '../../../source/domain/releases.ts';
+import { builtInReleases } from '../../../source/domain/talos/releases.ts';
 import { diskOf, machineOf, partitionOf } from '../../helpers/machines.ts';
 
 const machines = (count: number) =>

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
+import { loadingState } from '../../../source/domain/base/loaded.ts';
 import { checkBusyProcesses, isMachinedBusy } from '../../../source/domain/doctor/busy-processes.ts';
 import type { DiagnosedNode } from '../../../source/domain/doctor/diagnosed-node.ts';
 import { collectFindings } from '../../../source/domain/doctor/finding.ts';
-import { loadingState } from '../../../source/domain/loaded.ts';
 import { every, iso, talos } from '../../helpers/doctor-findings.ts';
 import { failingContact, homelabNode, ok, readAt } from '../../helpers/nodes.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import type { ReadingValues } from '../../../source/domain/base/freshness.ts';
 import { getMuteId } from '../../../source/domain/doctor/finding.ts';
-import type { ReadingValues } from '../../../source/domain/freshness.ts';
 import { parseBoots } from '../../../source/domain/timeline/boots.ts';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { doctorReport } from '../../../source/views/doctor.ts';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
+import type { PastChange } from '../../../source/domain/cluster/history/history.ts';
 import { listChangesBeforeProblem } from '../../../source/domain/doctor/changes-before.ts';
 import { completeFinding } from '../../../source/domain/doctor/finding.ts';
-import type { PastChange } from '../../../source/domain/history.ts';
 import { summarizeConfigChange } from '../../../source/domain/run/change-summary.ts';
 import { selectDiagnosedNodes } from '../../../source/state/doctor/select-diagnosis.ts';
 import { addresses, doctorInput } from '../../helpers/doctor.ts';

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import type { ReadingValues } from '../../../source/domain/freshness.ts';
-import type { EtcdStatus, TalosService } from '../../../source/domain/node.ts';
+import type { ReadingValues } from '../../../source/domain/base/freshness.ts';
+import type { EtcdStatus, TalosService } from '../../../source/domain/cluster/nodes/node.ts';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { parseLogLines } from '../../../source/talosctl/readings/doctor.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { ReadingValues } from '../../../source/domain/freshness.ts';
+import type { ReadingValues } from '../../../source/domain/base/freshness.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import type { Case } from '../../helpers/doctor.ts';
 import { ago, causesOf, iso } from '../../helpers/doctor-findings.ts';

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import { minuteMs } from '../../../source/domain/base/duration.ts';
+import type { FindingName } from '../../../source/domain/cluster/status/finding-kinds.ts';
 import { markBystanders } from '../../../source/domain/doctor/bystanders.ts';
 import { beganBefore, dependsOn, fitsInTime } from '../../../source/domain/doctor/dependence.ts';
 import { completeFinding, type DoctorFinding } from '../../../source/domain/doctor/finding.ts';
-import { minuteMs } from '../../../source/domain/duration.ts';
-import type { FindingName } from '../../../source/domain/finding-kinds.ts';
 
 const finding = (name: FindingName, more: Partial<DoctorFinding> = {}): DoctorFinding =>
   completeFinding({ name, text: '', next: '', ...more }, 'a');

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
+import { minuteMs } from '../../../source/domain/base/duration.ts';
+import type { ReadingValues } from '../../../source/domain/base/freshness.ts';
+import type { FindingName } from '../../../source/domain/cluster/status/finding-kinds.ts';
 import { hasStopped } from '../../../source/domain/doctor/bystanders.ts';
 import { dependsOn } from '../../../source/domain/doctor/dependence.ts';
 import { completeFinding, type DoctorFinding } from '../../../source/domain/doctor/finding.ts';
 import { findRestartLoop } from '../../../source/domain/doctor/service-loop.ts';
-import { minuteMs } from '../../../source/domain/duration.ts';
-import type { FindingName } from '../../../source/domain/finding-kinds.ts';
-import type { ReadingValues } from '../../../source/domain/freshness.ts';
 import type { NetworkLink } from '../../../source/domain/tabs/network.ts';
 import { selectDiagnosedNodes, selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { addresses, type Case, doctorInput } from '../../helpers/doctor.ts';

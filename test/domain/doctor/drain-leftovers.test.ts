@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { AppRecord } from '../../../source/domain/apps/types.ts';
 import { checkDrainLeftovers } from '../../../source/domain/doctor/drain-leftovers.ts';
 import { collectFindings } from '../../../source/domain/doctor/finding.ts';
-import { upcomingDrainTaint } from '../../../source/domain/drain-marks.ts';
+import { upcomingDrainTaint } from '../../../source/domain/kubernetes/drain-marks.ts';
 import { machineSchema } from '../../../source/kubernetes/schemas.ts';
 import { nodeObject } from '../../helpers/scheduling.ts';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Disk, VolumeStatus } from '../../../source/domain/disks.ts';
+import type { Disk, VolumeStatus } from '../../../source/domain/cluster/nodes/disks.ts';
 import { findErrorCure } from '../../../source/domain/doctor/error-cures.ts';
 import { completeFinding, type FindingDraft } from '../../../source/domain/doctor/finding.ts';
 import { ago, causesOf } from '../../helpers/doctor-findings.ts';

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import type { Loaded } from '../../../source/domain/base/loaded.ts';
 import type { DiagnosedNode } from '../../../source/domain/doctor/diagnosed-node.ts';
 import { followErrorToSettings, listNodesToLocate } from '../../../source/domain/doctor/error-settings.ts';
 import type { DoctorFinding } from '../../../source/domain/doctor/finding.ts';
 import { listNamedSettings, mentions } from '../../../source/domain/doctor/setting-names.ts';
-import type { Loaded } from '../../../source/domain/loaded.ts';
 import { settingsReader } from '../../../source/talosctl/configuration-client.ts';
 import { addresses } from '../../helpers/doctor.ts';
 import { denied, failingContact, homelabNode, ok, readAt } from '../../helpers/nodes.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { loadingState, withError } from '../../../source/domain/base/loaded.ts';
 import { getMuteId } from '../../../source/domain/doctor/finding.ts';
-import { loadingState, withError } from '../../../source/domain/loaded.ts';
 import { selectLogsToRead } from '../../../source/state/doctor/select-diagnosis.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { type Case, doctorInput } from '../../helpers/doctor.ts';

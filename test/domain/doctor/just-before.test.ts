@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import type { PastChange } from '../../../source/domain/cluster/history/history.ts';
 import type { DoctorFinding } from '../../../source/domain/doctor/finding.ts';
 import { withWhatCameBefore } from '../../../source/domain/doctor/just-before.ts';
-import type { PastChange } from '../../../source/domain/history.ts';
 import { mapMachineEvents, type NotedEvent, toLeavingEvent } from '../../../source/domain/timeline/machine-events.ts';
 import { type TimelineNote, toMachineSnapshot } from '../../../source/domain/timeline/notes.ts';
 import { selectDiagnosedNodes } from '../../../source/state/doctor/select-diagnosis.ts';

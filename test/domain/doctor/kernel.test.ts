@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import type { Disk } from '../../../source/domain/disks.ts';
-import type { ReadingValues } from '../../../source/domain/freshness.ts';
+import type { ReadingValues } from '../../../source/domain/base/freshness.ts';
+import type { Disk } from '../../../source/domain/cluster/nodes/disks.ts';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { parseLogLines } from '../../../source/talosctl/readings/doctor.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';

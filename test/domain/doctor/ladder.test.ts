@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { getAppMuteId } from '../../../source/domain/apps/summary.ts';
 import type { Application, AppPod } from '../../../source/domain/apps/types.ts';
+import { getLastValue } from '../../../source/domain/base/loaded.ts';
 import { groupByRootCause } from '../../../source/domain/doctor/causes.ts';
-import { getLastValue } from '../../../source/domain/loaded.ts';
 import type { NetworkRoute } from '../../../source/domain/tabs/network.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';

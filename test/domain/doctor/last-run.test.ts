@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Application } from '../../../source/domain/apps/types.ts';
+import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import type { DoctorFinding } from '../../../source/domain/doctor/finding.ts';
 import { isGivenUp, withAnnouncedOutages } from '../../../source/domain/doctor/last-run.ts';
-import type { NodeRecord } from '../../../source/domain/node.ts';
 import { summarizeLastRun } from '../../../source/domain/run/last-run.ts';
 import { selectDiagnosedNodes, selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { appKey, appPod } from '../../helpers/apps.ts';

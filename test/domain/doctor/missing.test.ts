@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import type { Application } from '../../../source/domain/apps/types.ts';
+import type { KubernetesMachine } from '../../../source/domain/cluster/inventory/kubernetes-nodes.ts';
+import type { IdleComponent } from '../../../source/domain/cluster/nodes/node.ts';
 import type { DiagnosedNode } from '../../../source/domain/doctor/diagnosed-node.ts';
 import { completeFinding } from '../../../source/domain/doctor/finding.ts';
 import { checkMissingComponents } from '../../../source/domain/doctor/missing-components.ts';
 import { isKeptOff, waitsForUnreadyNode, withEarlierNameRemedy } from '../../../source/domain/doctor/taints.ts';
 import { findUnofferedDevice, listUnofferedDevices } from '../../../source/domain/doctor/unoffered-devices.ts';
 import { listIdleComponents } from '../../../source/domain/health/idle-components.ts';
-import type { KubernetesMachine } from '../../../source/domain/kubernetes-nodes.ts';
-import type { IdleComponent } from '../../../source/domain/node.ts';
 import type { Container } from '../../../source/domain/tabs/containers.ts';
 import type { PodWarning } from '../../../source/domain/tabs/pods.ts';
 import { machineSchema } from '../../../source/kubernetes/schemas.ts';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { MachineStatus, NodeRecord, TalosService } from '../../../source/domain/node.ts';
+import type { MachineStatus, NodeRecord, TalosService } from '../../../source/domain/cluster/nodes/node.ts';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { selectClusterVerdict } from '../../../source/state/findings.ts';
 import { selectEtcd } from '../../../source/state/selectors.ts';

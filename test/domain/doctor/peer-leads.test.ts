@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
+import { loadingState } from '../../../source/domain/base/loaded.ts';
+import type { PastChange } from '../../../source/domain/cluster/history/history.ts';
 import type { DiagnosedNode } from '../../../source/domain/doctor/diagnosed-node.ts';
 import type { DoctorFinding } from '../../../source/domain/doctor/finding.ts';
 import { findPeerLeads, findSuspects, withTellingNotices } from '../../../source/domain/doctor/peer-leads.ts';
 import { withFittingRemedies } from '../../../source/domain/doctor/remedies.ts';
-import type { PastChange } from '../../../source/domain/history.ts';
-import { loadingState } from '../../../source/domain/loaded.ts';
 import { settingsReader } from '../../../source/talosctl/configuration-client.ts';
 import { addresses } from '../../helpers/doctor.ts';
 import { ago } from '../../helpers/doctor-findings.ts';

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import type { ReadingValues } from '../../../source/domain/base/freshness.ts';
 import type { DiagnosedNode } from '../../../source/domain/doctor/diagnosed-node.ts';
 import {
   checkPodNetwork,
@@ -7,7 +8,6 @@ import {
   listSteadyPods,
   type PodNetworkTest,
 } from '../../../source/domain/doctor/pod-network.ts';
-import type { ReadingValues } from '../../../source/domain/freshness.ts';
 import type { NetworkLink } from '../../../source/domain/tabs/network.ts';
 import { selectDiagnosedNodes, selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { appPod, crashLoop } from '../../helpers/apps.ts';

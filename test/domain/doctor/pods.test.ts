@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { KubernetesMachine } from '../../../source/domain/kubernetes-nodes.ts';
+import type { KubernetesMachine } from '../../../source/domain/cluster/inventory/kubernetes-nodes.ts';
 import { summarizeContainerStates } from '../../../source/domain/tabs/container-status.ts';
 import type { PodWarning } from '../../../source/domain/tabs/pods.ts';
 import { machineSchema } from '../../../source/kubernetes/schemas.ts';

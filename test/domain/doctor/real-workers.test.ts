@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { Application } from '../../../source/domain/apps/types.ts';
-import { minuteMs } from '../../../source/domain/duration.ts';
-import type { ReadingValues } from '../../../source/domain/freshness.ts';
+import { minuteMs } from '../../../source/domain/base/duration.ts';
+import type { ReadingValues } from '../../../source/domain/base/freshness.ts';
 import type { NetworkRoute } from '../../../source/domain/tabs/network.ts';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { getPart } from '../../../source/talosctl/readings/table.ts';

@@ -1,6 +1,6 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import type { ReadingName } from '../../../source/domain/freshness.ts';
-import type { FactName } from '../../../source/domain/node.ts';
+import type { ReadingName } from '../../../source/domain/base/freshness.ts';
+import type { FactName } from '../../../source/domain/cluster/nodes/node.ts';
 import { initialDoctorState } from '../../../source/state/doctor/doctor.ts';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { getPartKey } from '../../../source/state/tabs/tab-store.ts';

@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { buildReportText } from '../../../source/commands/views/run.ts';
-import { setCommandFormatters } from '../../../source/domain/command-line.ts';
+import { setCommandFormatters } from '../../../source/domain/base/command-line.ts';
 import { checkPodStartFailures } from '../../../source/domain/doctor/kubernetes.ts';
 import { doctorReport } from '../../../source/views/doctor.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';

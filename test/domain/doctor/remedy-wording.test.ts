@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 
-const lines = [...readdirSync('source/domain/doctor').map((file) => `doctor/${file}`), 'etcd-text.ts']
+const lines = [...readdirSync('source/domain/doctor').map((file) => `doctor/${file}`), 'cluster/etcd/etcd-text.ts']
   .flatMap((file) => readFileSync(`source/domain/${file}`, 'utf8').split('\n'))
   .filter((line) => !/^\s*(?:\/[/*]|\*)/.test(line));
 const texts = lines

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
+import type { ReadingValues } from '../../../source/domain/base/freshness.ts';
+import { getLastValue, loadingState } from '../../../source/domain/base/loaded.ts';
+import type { NodeRecord, TalosService } from '../../../source/domain/cluster/nodes/node.ts';
 import type { DiagnosedNode, ServiceHistory } from '../../../source/domain/doctor/diagnosed-node.ts';
 import { checkMachineStage } from '../../../source/domain/doctor/machine.ts';
 import { listServicesToInspect } from '../../../source/domain/doctor/service-loop.ts';
 import { checkServices } from '../../../source/domain/doctor/services.ts';
-import type { ReadingValues } from '../../../source/domain/freshness.ts';
-import { getLastValue, loadingState } from '../../../source/domain/loaded.ts';
-import type { NodeRecord, TalosService } from '../../../source/domain/node.ts';
 import { doctorReadings } from '../../../source/talosctl/readings/doctor.ts';
 import { homelabNode, readAt } from '../../helpers/nodes.ts';
 import { readRecordings } from '../../helpers/recordings.ts';

@@ -1,10 +1,10 @@
 import { describe, expect, it, vi } from 'vitest';
+import { assessNodeInDetail } from '../../../source/domain/cluster/status/health.ts';
 import type { BareMachine } from '../../../source/domain/deploy/machine.ts';
 import type { DiagnosedNode } from '../../../source/domain/doctor/diagnosed-node.ts';
 import { completeFinding } from '../../../source/domain/doctor/finding.ts';
 import { findUnreachableGateway } from '../../../source/domain/doctor/planned-machines.ts';
 import { withSilentMachinesExplained } from '../../../source/domain/doctor/silent-machines.ts';
-import { assessNodeInDetail } from '../../../source/domain/health.ts';
 import { toPlannedMachine } from '../../../source/folder/planned-machine.ts';
 import { watchMaintenanceMode } from '../../../source/state/health/maintenance-mode.ts';
 import { createClusterStore, updateStore } from '../../../source/state/store.ts';

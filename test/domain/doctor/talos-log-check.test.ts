@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { loadingState } from '../../../source/domain/base/loaded.ts';
+import type { TalosService } from '../../../source/domain/cluster/nodes/node.ts';
 import type { DiagnosedNode } from '../../../source/domain/doctor/diagnosed-node.ts';
 import { listTalosMessages } from '../../../source/domain/doctor/talos-log.ts';
 import { checkTalosLog } from '../../../source/domain/doctor/talos-log-check.ts';
-import { loadingState } from '../../../source/domain/loaded.ts';
-import type { TalosService } from '../../../source/domain/node.ts';
 import { selectDiagnosedNodes, selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { parseLogLines } from '../../../source/talosctl/readings/doctor.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { findingNames } from '../../../source/domain/finding-kinds.ts';
-import type { ReadingValues } from '../../../source/domain/freshness.ts';
+import type { ReadingValues } from '../../../source/domain/base/freshness.ts';
+import { findingNames } from '../../../source/domain/cluster/status/finding-kinds.ts';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { addresses, type Case, doctorInput } from '../../helpers/doctor.ts';

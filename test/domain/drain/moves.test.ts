@@ -15,7 +15,7 @@ import {
   withChanges,
   withoutChanges,
 } from '../../../source/domain/drain/temporary-changes.ts';
-import { upcomingDrainTaint } from '../../../source/domain/drain-marks.ts';
+import { upcomingDrainTaint } from '../../../source/domain/kubernetes/drain-marks.ts';
 import { withoutPassableBudgets } from '../../../source/domain/preflight/disruptions.ts';
 import {
   type CoreObject,

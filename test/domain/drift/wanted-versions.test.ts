@@ -1,7 +1,7 @@
 import { assert, expect, it } from 'vitest';
 import { findWantedVersions } from '../../../source/domain/drift/drift-state.ts';
 import { computeNodeDrift } from '../../../source/domain/drift/node-drift.ts';
-import { builtInReleases } from '../../../source/domain/releases.ts';
+import { builtInReleases } from '../../../source/domain/talos/releases.ts';
 import { suggestTargets } from '../../../source/domain/upgrade/targets.ts';
 import { documentsOf, publicKeyOf } from '../../helpers/configurations.ts';
 

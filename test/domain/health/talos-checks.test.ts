@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { loadingState } from '../../../source/domain/base/loaded.ts';
 import { checkTalosHealth } from '../../../source/domain/health/talos-checks.ts';
 import type { HealthCheck } from '../../../source/domain/health/types.ts';
-import { loadingState } from '../../../source/domain/loaded.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import { selectEtcd, selectNodes } from '../../../source/state/selectors.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { ApplyMethod } from '../../../source/domain/apply/change.ts';
-import type { NodeRecord } from '../../../source/domain/node.ts';
+import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import { buildPowerPlan } from '../../../source/domain/power/make-power-plan.ts';
 import { ok, readAt } from '../../helpers/nodes.ts';
 import { controlPlanes, makeInput, workers } from '../../helpers/plans.ts';

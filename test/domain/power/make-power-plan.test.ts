@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { Failure } from '../../../source/domain/failure.ts';
-import type { Loaded } from '../../../source/domain/loaded.ts';
+import type { Failure } from '../../../source/domain/base/failure.ts';
+import type { Loaded } from '../../../source/domain/base/loaded.ts';
 import { buildPowerPlan } from '../../../source/domain/power/make-power-plan.ts';
 import type { PowerOverride, PowerPlan, PowerTask } from '../../../source/domain/power/types.ts';
 import type { PowerCheckId } from '../../../source/domain/preflight/check-list.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type Loaded, loadingState } from '../../../source/domain/loaded.ts';
+import { type Loaded, loadingState } from '../../../source/domain/base/loaded.ts';
 import { buildPowerPlan } from '../../../source/domain/power/make-power-plan.ts';
 import type { PowerTask } from '../../../source/domain/power/types.ts';
 import type { Finding, MachineConfigSummary } from '../../../source/domain/preflight/survey.ts';

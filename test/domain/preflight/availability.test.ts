@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { EtcdMemberCondition, EtcdSummary } from '../../../source/domain/etcd.ts';
-import type { NodeRecord, NodeRole } from '../../../source/domain/node.ts';
+import type { EtcdMemberCondition, EtcdSummary } from '../../../source/domain/cluster/etcd/etcd.ts';
+import { computeQuorum } from '../../../source/domain/cluster/etcd/quorum.ts';
+import type { NodeRecord, NodeRole } from '../../../source/domain/cluster/nodes/node.ts';
 import { describeAvailability } from '../../../source/domain/preflight/availability.ts';
-import { computeQuorum } from '../../../source/domain/quorum.ts';
 import { failingContact, makeNode } from '../../helpers/nodes.ts';
 
 type Fault = 'lost' | 'learner' | 'lost learner';

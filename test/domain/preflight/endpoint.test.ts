@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { NodeRecord } from '../../../source/domain/node.ts';
+import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import { chooseEndpointForNode } from '../../../source/domain/preflight/endpoint.ts';
 import type { PlanInput } from '../../../source/domain/preflight/plan.ts';
 import { createEmptySurvey, emptyNodeSurvey } from '../../../source/domain/preflight/survey.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { summarizeEtcd } from '../../../source/domain/etcd.ts';
-import { factNames } from '../../../source/domain/node.ts';
+import { summarizeEtcd } from '../../../source/domain/cluster/etcd/etcd.ts';
+import { factNames } from '../../../source/domain/cluster/nodes/node.ts';
 import { buildPowerPlan } from '../../../source/domain/power/make-power-plan.ts';
 import type { PlanInput } from '../../../source/domain/preflight/plan.ts';
 import { buildUpgradePlan } from '../../../source/domain/upgrade/make-plan.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { planDeleteNode, planDrain } from '../../../source/domain/actions/plan-node-object.ts';
-import { loadingState, withError } from '../../../source/domain/loaded.ts';
+import { loadingState, withError } from '../../../source/domain/base/loaded.ts';
 import { buildPowerPlan } from '../../../source/domain/power/make-power-plan.ts';
 import type { PowerOverride, PowerTask } from '../../../source/domain/power/types.ts';
 import type { Check, PlanInput } from '../../../source/domain/preflight/plan.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { nodeName } from '../../../source/domain/node.ts';
+import { nodeName } from '../../../source/domain/cluster/nodes/node.ts';
 import { hasEtcdImage, isEtcdEmptyInLog } from '../../../source/domain/recovery/control-plane-state.ts';
 import { nextRestoreStep, updateRestoreProgress } from '../../../source/domain/recovery/next-restore.ts';
 import {

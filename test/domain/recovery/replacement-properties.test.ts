@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { planAction } from '../../../source/domain/actions/plan-action.ts';
-import type { KubernetesMachine } from '../../../source/domain/kubernetes-nodes.ts';
-import type { Loaded } from '../../../source/domain/loaded.ts';
+import type { Loaded } from '../../../source/domain/base/loaded.ts';
+import type { KubernetesMachine } from '../../../source/domain/cluster/inventory/kubernetes-nodes.ts';
 import { defaultUpgradeChoices } from '../../../source/domain/preflight/plan.ts';
 import {
   emptyReplacementHistory,

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { findEtcdMemberId } from '../../../source/domain/etcd.ts';
-import type { EtcdMemberView } from '../../../source/domain/etcd-members.ts';
-import { loadingState } from '../../../source/domain/loaded.ts';
+import { loadingState } from '../../../source/domain/base/loaded.ts';
+import { findEtcdMemberId } from '../../../source/domain/cluster/etcd/etcd.ts';
+import type { EtcdMemberView } from '../../../source/domain/cluster/etcd/etcd-members.ts';
 import {
   emptyReplacementHistory,
   nextReplacementStep,

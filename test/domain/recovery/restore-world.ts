@@ -1,6 +1,6 @@
-import type { VolumeStatus } from '../../../source/domain/disks.ts';
-import { loadingState } from '../../../source/domain/loaded.ts';
-import type { NodeRecord, TalosService } from '../../../source/domain/node.ts';
+import { loadingState } from '../../../source/domain/base/loaded.ts';
+import type { VolumeStatus } from '../../../source/domain/cluster/nodes/disks.ts';
+import type { NodeRecord, TalosService } from '../../../source/domain/cluster/nodes/node.ts';
 import type { ControlPlaneDetails, RestoreObservation } from '../../../source/domain/recovery/restore-state.ts';
 import { etcdStatusOf, failingContact, makeNode, readAt } from '../../helpers/nodes.ts';
 

@@ -1,5 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import type { EtcdMemberView } from '../../../source/domain/etcd-members.ts';
+import type { EtcdMemberView } from '../../../source/domain/cluster/etcd/etcd-members.ts';
+import {
+  buildBackupFileName,
+  buildOneOffFileName,
+  buildPreChangeFileName,
+  buildUnfinishedFileName,
+} from '../../../source/domain/cluster/etcd/snapshot-names.ts';
 import {
   chooseBackup,
   explainForeignSnapshot,
@@ -11,12 +17,6 @@ import {
   listSupersededSaves,
   rankSnapshotSources,
 } from '../../../source/domain/recovery/snapshots.ts';
-import {
-  buildBackupFileName,
-  buildOneOffFileName,
-  buildPreChangeFileName,
-  buildUnfinishedFileName,
-} from '../../../source/domain/snapshot-names.ts';
 import { homelabNode } from '../../helpers/nodes.ts';
 
 const day = 24 * 60 * 60_000;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { VolumeStatus } from '../../../source/domain/disks.ts';
+import type { VolumeStatus } from '../../../source/domain/cluster/nodes/disks.ts';
 import { describeWipeLosses, listFoldersLostInWipe } from '../../../source/domain/recovery/wipe-loss.ts';
 import { type Plane, sightOf } from './restore-world.ts';
 

@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest';
-import { builtInKubernetesReleases } from '../../../source/domain/kubernetes-releases.ts';
 import { buildReleaseNotice, shouldShowNotice } from '../../../source/domain/releases/notices.ts';
 import {
   describeReleaseListDate,
@@ -8,7 +7,8 @@ import {
   getTalosVersionLag,
   listClusterVersionLags,
 } from '../../../source/domain/releases/version-lag.ts';
-import { extendReleases, type ReleaseTable } from '../../../source/domain/releases.ts';
+import { builtInKubernetesReleases } from '../../../source/domain/talos/kubernetes-releases.ts';
+import { extendReleases, type ReleaseTable } from '../../../source/domain/talos/releases.ts';
 import { releases } from '../../helpers/releases.ts';
 
 const now = Date.parse('2026-09-01T12:00:00Z');

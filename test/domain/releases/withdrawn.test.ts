@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { parseVersionInput, type ReleaseTable } from '../../../source/domain/releases.ts';
+import { parseVersionInput, type ReleaseTable } from '../../../source/domain/talos/releases.ts';
 import { computeUpgradePath } from '../../../source/domain/upgrade/path.ts';
 import { chooseDefaultTarget, suggestTargets } from '../../../source/domain/upgrade/targets.ts';
 import { planUpgradeStages } from '../../../source/domain/upgrade-k8s/path.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { summarizeEtcd } from '../../../source/domain/etcd.ts';
-import { loadingState } from '../../../source/domain/loaded.ts';
-import type { NodeRecord } from '../../../source/domain/node.ts';
+import { loadingState } from '../../../source/domain/base/loaded.ts';
+import { summarizeEtcd } from '../../../source/domain/cluster/etcd/etcd.ts';
+import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import { type ClusterObservation, listDisturbances, observeCluster } from '../../../source/domain/run/disturbances.ts';
 import { denied, type FactOverrides, failingContact, makeNode, ok, readAt } from '../../helpers/nodes.ts';
 import { controlPlanes, makeInput, workers } from '../../helpers/plans.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { getLastValue } from '../../../source/domain/loaded.ts';
+import { getLastValue } from '../../../source/domain/base/loaded.ts';
 import type { PastUpgrade } from '../../../source/domain/preflight/survey.ts';
 import {
   addTurnTime,

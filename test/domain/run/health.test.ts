@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { TalosService } from '../../../source/domain/node.ts';
+import type { TalosService } from '../../../source/domain/cluster/nodes/node.ts';
 import { buildObservation } from '../../../source/domain/run/health.ts';
 
 const service = (id: string, state: string, health: TalosService['health'] = '?'): TalosService => ({

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { hourMs } from '../../../source/domain/duration.ts';
+import { hourMs } from '../../../source/domain/base/duration.ts';
 import { forecastInterruptions } from '../../../source/domain/forecast/interruptions.ts';
 import { describeJobWait, listAwaitedJobs, mayAwaitJobs } from '../../../source/domain/run/job-wait.ts';
 import { nodeObject, podObject, readPlacementOf } from '../../helpers/scheduling.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { minuteMs } from '../../../source/domain/duration.ts';
+import { minuteMs } from '../../../source/domain/base/duration.ts';
 import {
   assessLease,
   describePeerGoingDown,

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { minuteMs } from '../../../source/domain/duration.ts';
+import { minuteMs } from '../../../source/domain/base/duration.ts';
 import { describeMissingNode } from '../../../source/domain/run/missing-node.ts';
 import type { NodeObservation, RunPlan } from '../../../source/domain/run/types.ts';
 import { powerPlan, shutdown } from './power-lab.ts';

@@ -1,12 +1,12 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { type AuditLine, listPastChanges } from '../../../source/domain/history.ts';
-import { vanillaSchematicId } from '../../../source/domain/image-reference.ts';
+import { type AuditLine, listPastChanges } from '../../../source/domain/cluster/history/history.ts';
 import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
 import { describeStepCondition } from '../../../source/domain/run/condition-text.ts';
 import { describeRunLeftovers } from '../../../source/domain/run/leftovers.ts';
 import { describeRunNode, describeRunPhase } from '../../../source/domain/run/run-text.ts';
 import type { RunEvent, RunPlan, RunPlanNode } from '../../../source/domain/run/types.ts';
+import { vanillaSchematicId } from '../../../source/domain/talos/image-reference.ts';
 import { buildTimelineEntries } from '../../../source/domain/timeline/entries.ts';
 import type { TimelineNote } from '../../../source/domain/timeline/notes.ts';
 import { renderNodeList } from '../../helpers/node-list.ts';

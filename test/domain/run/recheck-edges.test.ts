@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { loadingState } from '../../../source/domain/loaded.ts';
-import { type NodeRecord, nodeName } from '../../../source/domain/node.ts';
+import { loadingState } from '../../../source/domain/base/loaded.ts';
+import { type NodeRecord, nodeName } from '../../../source/domain/cluster/nodes/node.ts';
 import { buildPowerPlan } from '../../../source/domain/power/make-power-plan.ts';
 import { formatFindingWithRemedy, makeFinding } from '../../../source/domain/preflight/finding.ts';
 import type { UpgradeOverride } from '../../../source/domain/preflight/plan.ts';

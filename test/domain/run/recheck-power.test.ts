@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { summarizeEtcd } from '../../../source/domain/etcd.ts';
-import type { NodeRecord } from '../../../source/domain/node.ts';
+import { summarizeEtcd } from '../../../source/domain/cluster/etcd/etcd.ts';
+import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import { buildPowerPlan } from '../../../source/domain/power/make-power-plan.ts';
 import type { PowerOverride, PowerTask } from '../../../source/domain/power/types.ts';
 import { buildPowerRunPlan } from '../../../source/domain/run/plan-run.ts';

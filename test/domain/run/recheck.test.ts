@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { summarizeEtcd } from '../../../source/domain/etcd.ts';
-import { getLastValue, loadingState } from '../../../source/domain/loaded.ts';
-import type { NodeRecord } from '../../../source/domain/node.ts';
+import { getLastValue, loadingState } from '../../../source/domain/base/loaded.ts';
+import { summarizeEtcd } from '../../../source/domain/cluster/etcd/etcd.ts';
+import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import type { NodeSurvey } from '../../../source/domain/preflight/survey.ts';
 import type { NodeObservation } from '../../../source/domain/run/types.ts';
 import { denied, failingContact, makeNode, ok, readAt } from '../../helpers/nodes.ts';

@@ -1,4 +1,4 @@
-import type { NodeRole } from '../../../source/domain/node.ts';
+import type { NodeRole } from '../../../source/domain/cluster/nodes/node.ts';
 import type { TalosUpgradeStep } from '../../../source/domain/preflight/plan.ts';
 import { toChosenEvent } from '../../../source/domain/run/choices.ts';
 import { getConfirmationWord } from '../../../source/domain/run/confirmation.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { describeLastSeen, describeTypicalDuration, formatDuration } from '../../../source/domain/duration.ts';
+import { describeLastSeen, describeTypicalDuration, formatDuration } from '../../../source/domain/base/duration.ts';
 import {
   describeDrainDelay,
   describeStoppingTalosctl,

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { NodeRole } from '../../../source/domain/node.ts';
+import type { NodeRole } from '../../../source/domain/cluster/nodes/node.ts';
 import { type KeyedWarning, makeKeyedWarning } from '../../../source/domain/preflight/warning-keys.ts';
 import { toQuestionWarnings, withWarnings } from '../../../source/domain/run/question-warnings.ts';
 import type { PendingConfirmation, RunEvent, RunState } from '../../../source/domain/run/types.ts';

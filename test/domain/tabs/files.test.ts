@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import type { Mount } from '../../../source/domain/file-systems.ts';
 import {
   extractFolderUsage,
   type FileEntry,
@@ -11,6 +10,7 @@ import {
   sortFileEntries,
   splitParentPath,
 } from '../../../source/domain/tabs/files.ts';
+import type { Mount } from '../../../source/domain/talos/file-systems.ts';
 
 describe('a path', () => {
   it.each([

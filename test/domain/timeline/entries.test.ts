@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { PastChange } from '../../../source/domain/history.ts';
+import type { PastChange } from '../../../source/domain/cluster/history/history.ts';
 import { buildTimelineEntries, findUnexpectedBoots } from '../../../source/domain/timeline/entries.ts';
 import { listKnownBoots } from '../../../source/domain/timeline/known-boots.ts';
 import { findPastServiceFailures, findPodNameByUid } from '../../../source/domain/timeline/machine-history.ts';

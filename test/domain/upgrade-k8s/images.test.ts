@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { builtInReleases } from '../../../source/domain/releases.ts';
 import type { StaticPod } from '../../../source/domain/tabs/containers.ts';
+import { builtInReleases } from '../../../source/domain/talos/releases.ts';
 import {
   buildManifestsCommand,
   isKubernetesDowngrade,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { PendingConfigKind } from '../../../source/domain/drift/node-drift.ts';
-import { builtInReleases } from '../../../source/domain/releases.ts';
+import { builtInReleases } from '../../../source/domain/talos/releases.ts';
 import {
   describeManifestsFailure,
   getBootstrapImages,

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { builtInKubernetesReleases } from '../../../source/domain/kubernetes-releases.ts';
+import { builtInKubernetesReleases } from '../../../source/domain/talos/kubernetes-releases.ts';
 import { buildKubernetesOverview, kubernetesOverviewLines } from '../../../source/domain/upgrade-k8s/outlook.ts';
 import { releases } from '../../helpers/releases.ts';
 

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { builtInReleases } from '../../../source/domain/releases.ts';
+import { builtInReleases } from '../../../source/domain/talos/releases.ts';
 import {
   describeRemovedUse,
   lastMinorWithRemovalData,

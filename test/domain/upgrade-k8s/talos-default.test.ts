@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { type Loaded, loadingState } from '../../../source/domain/loaded.ts';
-import { isControlPlane } from '../../../source/domain/node-facts.ts';
+import { type Loaded, loadingState } from '../../../source/domain/base/loaded.ts';
+import { isControlPlane } from '../../../source/domain/cluster/nodes/node-facts.ts';
 import { buildPowerPlan } from '../../../source/domain/power/make-power-plan.ts';
 import type { PlanInput } from '../../../source/domain/preflight/plan.ts';
 import type { MachineConfigSummary } from '../../../source/domain/preflight/survey.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { getLastValue } from '../../../source/domain/loaded.ts';
-import type { NodeRecord } from '../../../source/domain/node.ts';
+import { getLastValue } from '../../../source/domain/base/loaded.ts';
+import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import { makeFinding } from '../../../source/domain/preflight/finding.ts';
 import { orderNodes } from '../../../source/domain/preflight/order.ts';
 import type { PlanInput, UpgradePlan } from '../../../source/domain/preflight/plan.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { vanillaSchematicId } from '../../../source/domain/image-reference.ts';
-import { loadingState } from '../../../source/domain/loaded.ts';
+import { loadingState } from '../../../source/domain/base/loaded.ts';
+import { vanillaSchematicId } from '../../../source/domain/talos/image-reference.ts';
 import { denied } from '../../helpers/nodes.ts';
 import { atTarget, choose, other, own, type Runs } from './image-lab.ts';
 

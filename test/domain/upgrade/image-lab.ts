@@ -1,5 +1,5 @@
-import type { Loaded } from '../../../source/domain/loaded.ts';
-import type { NodeRecord } from '../../../source/domain/node.ts';
+import type { Loaded } from '../../../source/domain/base/loaded.ts';
+import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import type { ImageChoice } from '../../../source/domain/preflight/plan.ts';
 import type { NodeSurvey } from '../../../source/domain/preflight/survey.ts';
 import { chooseImage, isAtTarget } from '../../../source/domain/upgrade/image.ts';

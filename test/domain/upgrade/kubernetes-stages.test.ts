@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { builtInReleases } from '../../../source/domain/releases.ts';
+import { builtInReleases } from '../../../source/domain/talos/releases.ts';
 import { listStageCommands, planUpgradeStages } from '../../../source/domain/upgrade-k8s/path.ts';
 
 const way = (target: string, talos: string, ...kubernetes: readonly (string | null)[]): readonly string[] =>

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { summarizeEtcd } from '../../../source/domain/etcd.ts';
-import { loadingState } from '../../../source/domain/loaded.ts';
-import { createNodeRecord } from '../../../source/domain/node.ts';
+import { loadingState } from '../../../source/domain/base/loaded.ts';
+import { summarizeEtcd } from '../../../source/domain/cluster/etcd/etcd.ts';
+import { createNodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import { checkIds } from '../../../source/domain/preflight/check-list.ts';
 import type { UpgradePlan } from '../../../source/domain/preflight/plan.ts';
 import { createEmptySurvey } from '../../../source/domain/preflight/survey.ts';

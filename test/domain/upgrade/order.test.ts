@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { NodeRole } from '../../../source/domain/node.ts';
+import type { NodeRole } from '../../../source/domain/cluster/nodes/node.ts';
 import { orderNodes } from '../../../source/domain/preflight/order.ts';
 import type { UpgradeChoices } from '../../../source/domain/preflight/plan.ts';
 import { denied, makeNode } from '../../helpers/nodes.ts';

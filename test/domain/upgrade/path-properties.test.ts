@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { getMinorDistance, getMinorVersion, getNextMinor } from '../../../source/domain/minor-versions.ts';
-import { findRelease } from '../../../source/domain/releases.ts';
+import { getMinorDistance, getMinorVersion, getNextMinor } from '../../../source/domain/talos/minor-versions.ts';
+import { findRelease } from '../../../source/domain/talos/releases.ts';
+import { compareVersions } from '../../../source/domain/talos/versions.ts';
 import { computeUpgradePath } from '../../../source/domain/upgrade/path.ts';
-import { compareVersions } from '../../../source/domain/versions.ts';
 import { cases } from '../../helpers/property-seed.ts';
 import { releases } from '../../helpers/releases.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { UpgradePath } from '../../../source/domain/preflight/plan.ts';
-import { builtInReleases, extendReleases } from '../../../source/domain/releases.ts';
+import { builtInReleases, extendReleases } from '../../../source/domain/talos/releases.ts';
 import { computeUpgradePath } from '../../../source/domain/upgrade/path.ts';
 import { releases } from '../../helpers/releases.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { loadingState } from '../../../source/domain/loaded.ts';
+import { loadingState } from '../../../source/domain/base/loaded.ts';
 import { chooseTalosctl, getVersionSkew } from '../../../source/domain/preflight/planned-commands.ts';
 import type { TalosctlProgram } from '../../../source/domain/preflight/survey.ts';
 import { ok } from '../../helpers/nodes.ts';

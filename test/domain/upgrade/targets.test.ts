@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { extendReleases } from '../../../source/domain/releases.ts';
+import { extendReleases } from '../../../source/domain/talos/releases.ts';
 import { chooseDefaultTarget, suggestTargets } from '../../../source/domain/upgrade/targets.ts';
 import { releases } from '../../helpers/releases.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { parseVersionInput } from '../../../source/domain/releases.ts';
+import { parseVersionInput } from '../../../source/domain/talos/releases.ts';
 import { releases } from '../../helpers/releases.ts';
 
 describe('parseVersionInput', () => {

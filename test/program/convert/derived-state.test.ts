@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
-import { getBootMarker } from '../../../source/domain/node.ts';
+import { getBootMarker } from '../../../source/domain/cluster/nodes/node.ts';
 import {
   readBaseline,
   type readDerivedState,

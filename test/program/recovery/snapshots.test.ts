@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { armor, Encrypter, generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { afterAll, describe, expect, it, vi } from 'vitest';
-import { loadingState } from '../../../source/domain/loaded.ts';
+import { loadingState } from '../../../source/domain/base/loaded.ts';
 import type { ClusterSetup } from '../../../source/program/cluster-setup.ts';
 import type { Engine } from '../../../source/program/engine.ts';
 import {

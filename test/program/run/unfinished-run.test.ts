@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { getLastValue } from '../../../source/domain/loaded.ts';
+import { getLastValue } from '../../../source/domain/base/loaded.ts';
 import { createUnfinishedRunOpener, loadClusterIdIntoSurvey } from '../../../source/program/run/unfinished-run.ts';
 import { createSurveyStore } from '../../../source/state/preflight/survey-store.ts';
 import { createClusterStore, updateStore } from '../../../source/state/store.ts';

@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import { createStore } from 'zustand/vanilla';
-import { failureThreshold } from '../../../source/domain/node.ts';
+import { failureThreshold } from '../../../source/domain/cluster/nodes/node.ts';
 import { defaultUpgradeChoices } from '../../../source/domain/preflight/plan.ts';
 import type { Engine } from '../../../source/program/engine.ts';
 import { readCommandLineChoices } from '../../../source/program/upgrade/choices.ts';

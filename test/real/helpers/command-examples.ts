@@ -1,5 +1,5 @@
 import { buildApplyConfigCommand } from '../../../source/domain/apply/change.ts';
-import { buildEtcdRestoreArgs, buildEtcdWipeArgs } from '../../../source/domain/etcd.ts';
+import { buildEtcdRestoreArgs, buildEtcdWipeArgs } from '../../../source/domain/cluster/etcd/etcd.ts';
 import { buildPowerCommand } from '../../../source/domain/power/effects-on-node.ts';
 import type { PowerCommandTask } from '../../../source/domain/power/types.ts';
 import {
@@ -8,7 +8,7 @@ import {
   buildUpgradeArgs,
   healthArgs,
 } from '../../../source/domain/preflight/planned-commands.ts';
-import { buildConfigNewArgs } from '../../../source/domain/talosconfig.ts';
+import { buildConfigNewArgs } from '../../../source/domain/talos/talosconfig.ts';
 import { buildManifestsCommand } from '../../../source/domain/upgrade-k8s/images.ts';
 import { buildLogCommand } from '../../../source/state/logs/commands.ts';
 import { buildSupportCommand } from '../../../source/talosctl/run-client.ts';

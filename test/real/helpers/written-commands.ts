@@ -33,7 +33,7 @@ export function findWrittenCommands(source: string, names: readonly string[]): r
 }
 
 /** These only classify commands. */
-const otherFiles = ['source/talosctl/commands.ts', 'source/domain/history.ts'];
+const otherFiles = ['source/talosctl/commands.ts', 'source/domain/cluster/history/history.ts'];
 
 /** Also returns all flags in the files that have a command, because a builder may add them anywhere. */
 export function readWrittenCommands(names: readonly string[]) {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { builtInReleases, findLatestKubernetesPatch } from '../../../source/domain/releases.ts';
+import { builtInReleases, findLatestKubernetesPatch } from '../../../source/domain/talos/releases.ts';
 import { createFleetScenario } from '../../../source/simulator/clusters.ts';
 import { createHomelabScenario } from '../../../source/simulator/scenario.ts';
 import { drive } from '../../helpers/run-driver.ts';

@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
-import { dayMs } from '../../../source/domain/duration.ts';
-import { builtInReleases } from '../../../source/domain/releases.ts';
+import { dayMs } from '../../../source/domain/base/duration.ts';
+import { builtInReleases } from '../../../source/domain/talos/releases.ts';
 import { openLab } from '../../helpers/lab.ts';
 import { type Reply, serveReleases } from '../../helpers/release-server.ts';
 

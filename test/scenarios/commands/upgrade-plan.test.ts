@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { describe, expect, it } from 'vitest';
-import { builtInReleases } from '../../../source/domain/releases.ts';
+import { builtInReleases } from '../../../source/domain/talos/releases.ts';
 import { createHomelabScenario } from '../../../source/simulator/practice.ts';
 import { saveOwnCordons } from '../../../source/state/run/own-cordons.ts';
 import { isLocalCommand, isReadOnlyCommand } from '../../../source/talosctl/commands.ts';

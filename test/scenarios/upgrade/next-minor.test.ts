@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { builtInReleases, findLatestStablePatch } from '../../../source/domain/releases.ts';
+import { builtInReleases, findLatestStablePatch } from '../../../source/domain/talos/releases.ts';
 import { createHomelabScenario } from '../../../source/simulator/practice.ts';
 import { driveRun, expectNoDoubleUpgrade } from '../../helpers/run-driver.ts';
 

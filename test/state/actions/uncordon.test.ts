@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { buildCordonPatch } from '../../../source/domain/kubernetes-nodes.ts';
+import { buildCordonPatch } from '../../../source/domain/cluster/inventory/kubernetes-nodes.ts';
 import { updateStore } from '../../../source/state/store.ts';
 import { type ActionsLab, startActionsLab, wordsOf } from './lab.ts';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { builtInReleases } from '../../../source/domain/releases.ts';
+import { builtInReleases } from '../../../source/domain/talos/releases.ts';
 import type { KubernetesUpgrade } from '../../../source/domain/upgrade-k8s/images.ts';
 import { buildConfigForUpgrade } from '../../../source/state/apply/from-upgrade.ts';
 import { documentsOf } from '../../helpers/configurations.ts';

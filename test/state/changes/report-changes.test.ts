@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { loadingState } from '../../../source/domain/base/loaded.ts';
 import type { NoticedChange } from '../../../source/domain/changes/health-observations.ts';
-import { loadingState } from '../../../source/domain/loaded.ts';
-import type { NodeRecord } from '../../../source/domain/node.ts';
+import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import { type ChangeReporterOptions, reportHealthChanges } from '../../../source/state/changes/report-changes.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
+import type { InsecureProbeResult } from '../../../source/domain/cluster/nodes/machine.ts';
 import { buildDefaultChoices } from '../../../source/domain/deploy/choices.ts';
-import type { InsecureProbeResult } from '../../../source/domain/machine.ts';
-import { builtInReleases } from '../../../source/domain/releases.ts';
+import { builtInReleases } from '../../../source/domain/talos/releases.ts';
 import type { MemberObservation } from '../../../source/state/deploy/deploy-state.ts';
 import { createDeployment, type DeployDependencies } from '../../../source/state/deploy/deployment.ts';
 import type { DeployRecord } from '../../../source/state/deploy/record.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { AppPod } from '../../../source/domain/apps/types.ts';
-import type { NodeRecord } from '../../../source/domain/node.ts';
+import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import type { CallOutcome } from '../../../source/domain/pod-network/types.ts';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { type PodNetworkTestOptions, testPodNetwork } from '../../../source/state/doctor/test-pod-network.ts';

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { createStore } from 'zustand/vanilla';
 import { buildReportText } from '../../../source/commands/views/run.ts';
+import { loadingState } from '../../../source/domain/base/loaded.ts';
 import { getConfigFacts } from '../../../source/domain/drift/configuration-facts.ts';
 import { type DriftState, getDriftStatus } from '../../../source/domain/drift/drift-state.ts';
-import { loadingState } from '../../../source/domain/loaded.ts';
 import { compareNodesWithFolder } from '../../../source/state/drift/compare-nodes.ts';
 import { driftView } from '../../../source/views/drift/drift.ts';
 import { clusterOf } from '../../helpers/cluster.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { createStore } from 'zustand/vanilla';
+import { loadingState } from '../../../source/domain/base/loaded.ts';
 import { getConfigFacts } from '../../../source/domain/drift/configuration-facts.ts';
 import { getDriftStatus } from '../../../source/domain/drift/drift-state.ts';
-import { loadingState } from '../../../source/domain/loaded.ts';
 import { createDriftReader } from '../../../source/state/drift/drift-reader.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { documentsOf } from '../../helpers/configurations.ts';

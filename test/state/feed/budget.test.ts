@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { fullAllowance } from '../../../source/domain/allowance.ts';
-import { getLastList, getLastValue } from '../../../source/domain/loaded.ts';
+import { fullAllowance } from '../../../source/domain/base/allowance.ts';
+import { getLastList, getLastValue } from '../../../source/domain/base/loaded.ts';
 import { abortableDelay } from '../../../source/state/pause.ts';
 import { createEventLineParser, parseEventNews } from '../../../source/talosctl/parse/events.ts';
 import { createReadPace } from '../../../source/talosctl/read-pace.ts';

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { getLastValue } from '../../../source/domain/loaded.ts';
+import { getLastValue } from '../../../source/domain/base/loaded.ts';
 import { createHomelabScenario, type Fault } from '../../../source/simulator/practice.ts';
 import { selectClusterVerdict } from '../../../source/state/findings.ts';
 import { isClusterFullyRead } from '../../../source/state/fully-read.ts';

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { factNames } from '../../../source/domain/node.ts';
+import { factNames } from '../../../source/domain/cluster/nodes/node.ts';
 import { createFleetScenario } from '../../../source/simulator/clusters.ts';
 import type { FaultName } from '../../../source/simulator/fault-catalogue.ts';
 import { addresses, type FeedLab, standardPoll, startLab } from '../../helpers/feed-lab.ts';

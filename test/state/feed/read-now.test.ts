@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { getLastValue } from '../../../source/domain/loaded.ts';
+import { getLastValue } from '../../../source/domain/base/loaded.ts';
 import type { CallResult } from '../../../source/talosctl/runner.ts';
 import { type FeedLab, type FeedLabOptions, startLab } from '../../helpers/feed-lab.ts';
 

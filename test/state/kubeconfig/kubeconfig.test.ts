@@ -15,7 +15,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createFileAtomically, replaceFileAtomically } from '../../../source/config/private-file.ts';
-import { createNodeRecord } from '../../../source/domain/node.ts';
+import { createNodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import { parseClusterKubeconfig } from '../../../source/kubernetes/kubeconfig-merge.ts';
 import {
   createKubeconfigExporter,

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import type { KubernetesMachine } from '../../../source/domain/kubernetes-nodes.ts';
+import type { KubernetesMachine } from '../../../source/domain/cluster/inventory/kubernetes-nodes.ts';
 import { createFleetScenario } from '../../../source/simulator/clusters.ts';
 import {
   createKubernetesNodePoller,

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { getLastValue, loadingState } from '../../../source/domain/loaded.ts';
+import { getLastValue, loadingState } from '../../../source/domain/base/loaded.ts';
 import { createEmptySurvey } from '../../../source/domain/preflight/survey.ts';
 import { buildPlanInput } from '../../../source/state/preflight/plan-input.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';

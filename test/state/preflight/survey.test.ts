@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { getLastValue } from '../../../source/domain/loaded.ts';
-import type { NodeRecord } from '../../../source/domain/node.ts';
+import { getLastValue } from '../../../source/domain/base/loaded.ts';
+import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import { emptyNodeSurvey, getNodeSurvey, type NodeSurveyKey } from '../../../source/domain/preflight/survey.ts';
 import { waitForCompleteSurvey } from '../../../source/state/preflight/survey.ts';
 import { updateStore } from '../../../source/state/store.ts';

@@ -7,7 +7,7 @@ import {
   buildBackupFileName,
   buildPreChangeFileName,
   buildUnfinishedFileName,
-} from '../../../source/domain/snapshot-names.ts';
+} from '../../../source/domain/cluster/etcd/snapshot-names.ts';
 import {
   type BackupJob,
   findNewestBackup,

@@ -7,7 +7,7 @@ import {
   findLatestKubernetesPatch,
   findLatestStablePatch,
   findRelease,
-} from '../../../source/domain/releases.ts';
+} from '../../../source/domain/talos/releases.ts';
 import { createDownloader } from '../../../source/program/releases/download.ts';
 import { createReleaseSource, type ReleaseSourceOptions } from '../../../source/state/releases/release-source.ts';
 import { type Reply, serveReleases } from '../../helpers/release-server.ts';

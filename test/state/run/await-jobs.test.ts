@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { minuteMs } from '../../../source/domain/duration.ts';
+import { minuteMs } from '../../../source/domain/base/duration.ts';
 import { awaitJobs } from '../../../source/state/run/await-jobs.ts';
 import type { EffectContext } from '../../../source/state/run/effect-context.ts';
 import { runOf, signal } from './handlers/stubbed/handler-stubs.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { NodeRecord } from '../../../source/domain/node.ts';
+import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import { readTabs } from '../../../source/state/tabs/read-tabs.ts';
 import type { PartRequest } from '../../../source/talosctl/readings/table.ts';
 import { toTerminationFailure } from '../../../source/talosctl/runner.ts';

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { Failure } from '../../../source/domain/failure.ts';
-import { getLastValue } from '../../../source/domain/loaded.ts';
+import type { Failure } from '../../../source/domain/base/failure.ts';
+import { getLastValue } from '../../../source/domain/base/loaded.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import { createTabReader, type TabReadRequest } from '../../../source/state/tabs/tab-reader.ts';
 import { getPartReading } from '../../../source/state/tabs/tab-store.ts';

@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, utimesSync, w
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { NodeRecord } from '../../../source/domain/node.ts';
+import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import type { TimelineNote } from '../../../source/domain/timeline/notes.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import { readNoteFiles, writeNotes } from '../../../source/state/timeline/note-files.ts';

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { getLastValue, getLoadError, loadingState } from '../../../source/domain/loaded.ts';
+import { getLastValue, getLoadError, loadingState } from '../../../source/domain/base/loaded.ts';
 import { selectEtcd, selectMembers } from '../../../source/state/selectors.ts';
 import { updateStore } from '../../../source/state/store.ts';
 import type { StreamCall, StreamResult } from '../../../source/talosctl/runner.ts';

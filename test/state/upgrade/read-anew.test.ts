@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { getLastValue, getLoadError } from '../../../source/domain/loaded.ts';
+import { getLastValue, getLoadError } from '../../../source/domain/base/loaded.ts';
 import { updateStore } from '../../../source/state/store.ts';
 import type { CallResult } from '../../../source/talosctl/runner.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';

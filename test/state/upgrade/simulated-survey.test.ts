@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { getLastValue } from '../../../source/domain/loaded.ts';
+import { getLastValue } from '../../../source/domain/base/loaded.ts';
 import { emptyNodeSurvey, type NodeSurveyKey } from '../../../source/domain/preflight/survey.ts';
 import {
   createSurveyReader,

@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import type { NodeRole } from '../../../source/domain/cluster/nodes/node.ts';
 import { planConversion } from '../../../source/domain/convert/plan.ts';
 import { convertibleSubsystems } from '../../../source/domain/convert/rules.ts';
 import { compareConfigurations } from '../../../source/domain/drift/compare.ts';
 import { type ConfigDifference, formatConfigLocation } from '../../../source/domain/drift/difference.ts';
-import type { NodeRole } from '../../../source/domain/node.ts';
 import { parseConfigDocuments } from '../../../source/talosctl/parse/configuration-documents.ts';
 import { findRewriteBlocker, moveFieldsToDocuments } from '../../../source/talosctl/parse/converted-text.ts';
 import { documentsOf, publicKeyOf, recorded } from '../../helpers/configurations.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { ReadingName } from '../../../source/domain/freshness.ts';
+import type { ReadingName } from '../../../source/domain/base/freshness.ts';
 import { getPart, readingsByName } from '../../../source/talosctl/readings/table.ts';
 import { isOfNewerLab, readRecordings, recordedVersions } from '../../helpers/recordings.ts';
 

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { ActionRequest } from '../../../source/domain/actions/types.ts';
+import type { TalosService } from '../../../source/domain/cluster/nodes/node.ts';
 import { createServiceLogSource } from '../../../source/domain/logs/source.ts';
-import type { TalosService } from '../../../source/domain/node.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import { getFocus } from '../../../source/ui/core/view-state.ts';
 import { type AppFrame, type AppFrameOptions, renderApp } from '../../helpers/app.tsx';

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { createStore } from 'zustand/vanilla';
-import type { CustomKeysByAction } from '../../../source/domain/custom-keys.ts';
-import { builtInReleases } from '../../../source/domain/releases.ts';
+import type { CustomKeysByAction } from '../../../source/domain/base/custom-keys.ts';
+import { builtInReleases } from '../../../source/domain/talos/releases.ts';
 import { type DeployState, getNextDeployStep } from '../../../source/state/deploy/deploy-state.ts';
 import type { DeploySource } from '../../../source/ui/core/screen.ts';
 import { getFocus } from '../../../source/ui/core/view-state.ts';

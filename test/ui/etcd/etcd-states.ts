@@ -1,5 +1,5 @@
 import type { ActionPlan, ActionRequest, ActionStep } from '../../../source/domain/actions/types.ts';
-import type { NodeRecord } from '../../../source/domain/node.ts';
+import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import type { ActionsSource } from '../../../source/ui/core/data-sources.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';

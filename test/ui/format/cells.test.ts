@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { loadingState } from '../../../source/domain/loaded.ts';
-import type { NodeRecord } from '../../../source/domain/node.ts';
+import { loadingState } from '../../../source/domain/base/loaded.ts';
+import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import { selectEtcd } from '../../../source/state/selectors.ts';
 import { getNodeCells } from '../../../source/ui/format/cells.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { formatTimeSince } from '../../../source/domain/age.ts';
+import { formatTimeSince } from '../../../source/domain/base/age.ts';
 import { serviceStateLine } from '../../../source/ui/core/services.ts';
 import {
   defaultTableSharePercent,

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { withoutDialPrefix } from '../../../source/domain/failure.ts';
+import { withoutDialPrefix } from '../../../source/domain/base/failure.ts';
 import { splitLogFields } from '../../../source/ui/logs/log-line.tsx';
 
 it.each([

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { createNodeRecord } from '../../../source/domain/node.ts';
+import { createNodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import { inventoryOrderSort } from '../../../source/ui/format/node-rows.ts';
 import { buildTableContent } from '../../../source/ui/format/table-content.ts';
 import { clusterOf } from '../../helpers/cluster.ts';

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { loadingState } from '../../../source/domain/loaded.ts';
+import { loadingState } from '../../../source/domain/base/loaded.ts';
+import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import {
   createContainerLogSource,
   createServiceLogSource,
   getLogSourceKey,
 } from '../../../source/domain/logs/source.ts';
-import type { NodeRecord } from '../../../source/domain/node.ts';
 import type { LogPickerEntry, LogPickerState } from '../../../source/ui/core/log-view.ts';
 import {
   filterLogChoices,

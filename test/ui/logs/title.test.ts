@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Loaded } from '../../../source/domain/loaded.ts';
+import type { Loaded } from '../../../source/domain/base/loaded.ts';
 import { createServiceLogSource } from '../../../source/domain/logs/source.ts';
 import type { FollowedLog } from '../../../source/state/logs/track.ts';
 import { displayWidth } from '../../../source/text/width.ts';

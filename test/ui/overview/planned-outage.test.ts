@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { PastChange } from '../../../source/domain/history.ts';
-import { loadingState } from '../../../source/domain/loaded.ts';
-import type { NodeRecord } from '../../../source/domain/node.ts';
+import { loadingState } from '../../../source/domain/base/loaded.ts';
+import type { PastChange } from '../../../source/domain/cluster/history/history.ts';
+import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import {

@@ -1,5 +1,5 @@
 import { afterEach, describe, it } from 'vitest';
-import type { NodeRecord } from '../../../source/domain/node.ts';
+import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import type { PowerRequest } from '../../../source/domain/power/types.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import { type AppFrame, renderApp } from '../../helpers/app.tsx';

@@ -1,5 +1,5 @@
-import { getLastValue } from '../../../source/domain/loaded.ts';
-import { getNodeRole, type NodeRecord } from '../../../source/domain/node.ts';
+import { getLastValue } from '../../../source/domain/base/loaded.ts';
+import { getNodeRole, type NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import type { PowerCheck, PowerNodePlan, PowerPlan, PowerRequest } from '../../../source/domain/power/types.ts';
 import { type PowerCheckId, powerCheckIds } from '../../../source/domain/preflight/check-list.ts';
 import type { Finding } from '../../../source/domain/preflight/survey.ts';

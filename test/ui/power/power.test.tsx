@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import type { NodeRecord } from '../../../source/domain/node.ts';
+import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import type { PowerRequest } from '../../../source/domain/power/types.ts';
 import { initRunState } from '../../../source/domain/run/state-machine.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
-import { type CustomKeysByAction, setCustomKeys } from '../../../source/domain/custom-keys.ts';
+import { type CustomKeysByAction, setCustomKeys } from '../../../source/domain/base/custom-keys.ts';
 import { createKernelLogSource } from '../../../source/domain/logs/source.ts';
 import type { RunView } from '../../../source/state/run/run-view.ts';
 import type { PracticeFaults } from '../../../source/ui/core/screen.ts';

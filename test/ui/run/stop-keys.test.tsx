@@ -1,7 +1,7 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import { listCustomKeyErrors } from '../../../source/config/custom-keys.ts';
 import type { AppPod } from '../../../source/domain/apps/types.ts';
-import { type CustomKeysByAction, keyLabel } from '../../../source/domain/custom-keys.ts';
+import { type CustomKeysByAction, keyLabel } from '../../../source/domain/base/custom-keys.ts';
 import { createContainerLogSource } from '../../../source/domain/logs/source.ts';
 import { listOffers, type OfferedChoice } from '../../../source/domain/run/offers.ts';
 import type { RunState } from '../../../source/domain/run/types.ts';

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import type { Mount } from '../../../source/domain/file-systems.ts';
+import type { Mount } from '../../../source/domain/talos/file-systems.ts';
 import { getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { inSource } from '../../helpers/in-source.ts';

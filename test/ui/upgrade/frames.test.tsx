@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import type { NodeRecord } from '../../../source/domain/node.ts';
+import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import type { Check } from '../../../source/domain/preflight/plan.ts';
 import { displayWidth } from '../../../source/text/width.ts';
 import { renderApp } from '../../helpers/app.tsx';

@@ -1,5 +1,5 @@
 import { afterEach, expect, it } from 'vitest';
-import type { NodeRecord } from '../../../source/domain/node.ts';
+import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import { buildUpgradePlan } from '../../../source/domain/upgrade/make-plan.ts';
 import { buildPlanInput } from '../../../source/state/preflight/plan-input.ts';
 import { type AppFrame, renderApp } from '../../helpers/app.tsx';

@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { loadingState } from '../../../source/domain/loaded.ts';
+import { loadingState } from '../../../source/domain/base/loaded.ts';
 import type { Check, UpgradeChoices } from '../../../source/domain/preflight/plan.ts';
 import { createEmptySurvey, type PlanSurvey } from '../../../source/domain/preflight/survey.ts';
-import { extendReleases } from '../../../source/domain/releases.ts';
+import { extendReleases } from '../../../source/domain/talos/releases.ts';
 import { type AppFrame, renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { image } from '../../helpers/plans.ts';

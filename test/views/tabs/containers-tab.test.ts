@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { getLastValue } from '../../../source/domain/loaded.ts';
+import { getLastValue } from '../../../source/domain/base/loaded.ts';
 import type { Container, ContainerUsage } from '../../../source/domain/tabs/containers.ts';
 import { parseAppPod } from '../../../source/kubernetes/app-objects.ts';
 import { getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';

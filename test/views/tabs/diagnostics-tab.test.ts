@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { NodeRecord } from '../../../source/domain/node.ts';
-import { createNodeRecord } from '../../../source/domain/node.ts';
+import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
+import { createNodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import { doctorFindingDetails } from '../../../source/views/tabs/diagnostics-tab.ts';
 import { getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';
 import { tabsByName } from '../../../source/views/tabs/tabs.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { VolumeStatus } from '../../../source/domain/disks.ts';
-import type { Mount } from '../../../source/domain/file-systems.ts';
+import type { VolumeStatus } from '../../../source/domain/cluster/nodes/disks.ts';
+import type { Mount } from '../../../source/domain/talos/file-systems.ts';
 import { readDiskHealth } from '../../../source/talosctl/parse/disks.ts';
 import { disksTab } from '../../../source/views/tabs/disks-tab.ts';
 import { getPartRequestKey, partRequest } from '../../../source/views/tabs/part-requests.ts';

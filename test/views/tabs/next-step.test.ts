@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { FailureKind } from '../../../source/domain/failure.ts';
+import type { FailureKind } from '../../../source/domain/base/failure.ts';
 import { getFailureAdvice } from '../../../source/views/format.ts';
 import { failingContact, makeNode } from '../../helpers/nodes.ts';
 

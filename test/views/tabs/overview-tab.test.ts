@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { createNodeRecord, type NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import { outageMark } from '../../../source/domain/meters/series.ts';
-import { createNodeRecord, type NodeRecord } from '../../../source/domain/node.ts';
 import type { DeviceCounters, NetworkLink } from '../../../source/domain/tabs/network.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import { getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { getLastValue } from '../../../source/domain/loaded.ts';
+import { getLastValue } from '../../../source/domain/base/loaded.ts';
 import type { Process } from '../../../source/domain/tabs/processes.ts';
 import { getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';
 import { recordedVersions } from '../../helpers/recordings.ts';

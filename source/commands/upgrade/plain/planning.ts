@@ -1,5 +1,5 @@
-import { pluralize } from '../../../domain/count-text.ts';
-import { getLastValue } from '../../../domain/loaded.ts';
+import { pluralize } from '../../../domain/base/count-text.ts';
+import { getLastValue } from '../../../domain/base/loaded.ts';
 import {
   isTargetSet,
   type NodePlan,

@@ -1,9 +1,9 @@
-import { limitLines } from '../../../domain/count-text.ts';
+import { limitLines } from '../../../domain/base/count-text.ts';
+import { getLastValue } from '../../../domain/base/loaded.ts';
+import { isUnresponsive, type NodeRecord, nodeName } from '../../../domain/cluster/nodes/node.ts';
 import { describeStartFirst } from '../../../domain/drain/moves.ts';
 import { forecastInterruptions } from '../../../domain/forecast/interruptions.ts';
 import { describeInterruptions } from '../../../domain/forecast/text.ts';
-import { getLastValue } from '../../../domain/loaded.ts';
-import { isUnresponsive, type NodeRecord, nodeName } from '../../../domain/node.ts';
 import type { UpgradeChoices, UpgradePlan } from '../../../domain/preflight/plan.ts';
 import { describePlannedSteps } from '../../../domain/run/dialogue.ts';
 import { getGoBackChoices } from '../../../domain/run/way-back-text.ts';

@@ -1,6 +1,6 @@
+import { formatClockTime } from '../../../domain/base/clock-time.ts';
+import { joinFirst } from '../../../domain/base/count-text.ts';
 import type { HealthObservation, NoticedChange } from '../../../domain/changes/health-observations.ts';
-import { formatClockTime } from '../../../domain/clock-time.ts';
-import { joinFirst } from '../../../domain/count-text.ts';
 
 interface SubjectMessage {
   readonly name: string;

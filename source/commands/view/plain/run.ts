@@ -1,4 +1,4 @@
-import { getLastValue } from '../../../domain/loaded.ts';
+import { getLastValue } from '../../../domain/base/loaded.ts';
 import { getStorageReadProblem } from '../../../domain/storage/blockers.ts';
 import type { ClusterSetup } from '../../../program/cluster-setup.ts';
 import { type Engine, startEngine } from '../../../program/engine.ts';

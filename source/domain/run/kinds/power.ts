@@ -1,5 +1,5 @@
 import { isRejoiningAfterReset } from '../../power/types.ts';
-import { compareVersions } from '../../versions.ts';
+import { compareVersions } from '../../talos/versions.ts';
 import {
   createNoResponseVerdict,
   createPendingVerdict,

@@ -1,7 +1,7 @@
-import { getBootEntryVersion } from '../../boot-entries.ts';
-import { compareMinors, getMinorVersion } from '../../minor-versions.ts';
 import type { TalosUpgradeStep } from '../../preflight/plan.ts';
-import { toReplacementKey } from '../../schematic-change.ts';
+import { getBootEntryVersion } from '../../talos/boot-entries.ts';
+import { compareMinors, getMinorVersion } from '../../talos/minor-versions.ts';
+import { toReplacementKey } from '../../talos/schematic-change.ts';
 import {
   createNoResponseVerdict,
   createPendingVerdict,

@@ -1,5 +1,5 @@
-import { minuteMs } from '../../duration.ts';
-import { matchesLabelSelector } from '../../label-selector.ts';
+import { minuteMs } from '../../base/duration.ts';
+import { matchesLabelSelector } from '../../kubernetes/label-selector.ts';
 import type { DataDamage } from '../types.ts';
 import type { CephCluster } from './ceph-objects.ts';
 import { type CoreObjects, isPodServing, type StoragePod } from './system.ts';

@@ -1,5 +1,5 @@
-import { parseTimestamp } from '../../age.ts';
-import { parseGoDuration } from '../../duration.ts';
+import { parseTimestamp } from '../../base/age.ts';
+import { parseGoDuration } from '../../base/duration.ts';
 import { getObjectNames, type ObjectField } from './field.ts';
 
 /** This is `defaultStatusCheckInterval` in Rook. */

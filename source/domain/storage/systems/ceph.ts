@@ -1,4 +1,4 @@
-import { formatNameList } from '../../count-text.ts';
+import { formatNameList } from '../../base/count-text.ts';
 import type { DataCopy, NodeHazard, StorageState } from '../types.ts';
 import { findCephDamages, getOsdId } from './ceph-damages.ts';
 import { type CephCluster, type CephPool, cephResourceParsers } from './ceph-objects.ts';

@@ -1,4 +1,4 @@
-import { isPlainObject } from '../../plain-object.ts';
+import { isPlainObject } from '../../base/plain-object.ts';
 
 /** This is thrown if a Kubernetes object does not have the shape that its operator documents. */
 export class ObjectShapeError extends Error {}

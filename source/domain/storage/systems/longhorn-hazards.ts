@@ -1,5 +1,5 @@
-import { kubectlLine } from '../../command-line.ts';
-import { formatNameList, pluralize } from '../../count-text.ts';
+import { kubectlLine } from '../../base/command-line.ts';
+import { formatNameList, pluralize } from '../../base/count-text.ts';
 import type { NodeHazard } from '../types.ts';
 import type { DrainPolicy, LonghornVolume } from './longhorn-objects.ts';
 

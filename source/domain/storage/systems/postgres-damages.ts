@@ -1,5 +1,5 @@
-import { kubectlLine } from '../../command-line.ts';
-import { formatNameList } from '../../count-text.ts';
+import { kubectlLine } from '../../base/command-line.ts';
+import { formatNameList } from '../../base/count-text.ts';
 import type { DataDamage } from '../types.ts';
 import type { PostgresDatabase } from './postgres-objects.ts';
 import type { Replication } from './postgres-replication.ts';

@@ -1,4 +1,4 @@
-import type { PodRequest, PodResponse } from '../../pod-request.ts';
+import type { PodRequest, PodResponse } from '../../kubernetes/pod-request.ts';
 import { ObjectField, ObjectShapeError } from './field.ts';
 import type { PostgresDatabase, PostgresInstance } from './postgres-objects.ts';
 

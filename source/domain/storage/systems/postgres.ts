@@ -1,5 +1,5 @@
-import { kubectlLine } from '../../command-line.ts';
-import { formatNameList } from '../../count-text.ts';
+import { kubectlLine } from '../../base/command-line.ts';
+import { formatNameList } from '../../base/count-text.ts';
 import type { DatabasePrimary, DataCopy, NodeHazard, StorageState } from '../types.ts';
 import { liftFenceRemedy, listDatabaseDamages, listFencedNames } from './postgres-damages.ts';
 import {

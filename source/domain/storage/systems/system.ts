@@ -1,5 +1,5 @@
-import type { LabelSelector } from '../../label-selector.ts';
-import type { PodRequest, PodResponse } from '../../pod-request.ts';
+import type { LabelSelector } from '../../kubernetes/label-selector.ts';
+import type { PodRequest, PodResponse } from '../../kubernetes/pod-request.ts';
 import type { StorageState } from '../types.ts';
 import type { ObjectField } from './field.ts';
 

@@ -1,11 +1,11 @@
-import { talosctlLine } from '../../command-line.ts';
-import { getLastValue, getLoadError } from '../../loaded.ts';
-import { isFullVersion } from '../../minor-versions.ts';
+import { talosctlLine } from '../../base/command-line.ts';
+import { getLastValue, getLoadError } from '../../base/loaded.ts';
 import { formatNodePlanNames } from '../../preflight/answers.ts';
 import { makeFinding, makeWarning } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { chooseTalosctl, getVersionSkew } from '../../preflight/planned-commands.ts';
 import type { Finding, TalosctlProgram } from '../../preflight/survey.ts';
+import { isFullVersion } from '../../talos/minor-versions.ts';
 import { getUpgradeTargets, type PlanDraft, type UpgradeRule } from './check.ts';
 
 /** Upgrading, pulling an image and getting the kubeconfig all need this role (docs/dev/talos.md, "Reading"). */

@@ -1,9 +1,9 @@
-import { formatUtcDateTime } from '../../age.ts';
-import { talosctlLine } from '../../command-line.ts';
-import { pluralize } from '../../count-text.ts';
+import { formatUtcDateTime } from '../../base/age.ts';
+import { talosctlLine } from '../../base/command-line.ts';
+import { pluralize } from '../../base/count-text.ts';
+import { minuteMs } from '../../base/duration.ts';
 import { checkClientCertificate } from '../../doctor/access.ts';
 import { formatRemedyClause } from '../../doctor/finding.ts';
-import { minuteMs } from '../../duration.ts';
 import { makeFinding, makeWarning } from '../../preflight/finding.ts';
 import type { PlanInput } from '../../preflight/plan.ts';
 import type { Finding } from '../../preflight/survey.ts';

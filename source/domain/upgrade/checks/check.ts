@@ -1,8 +1,8 @@
-import { findNodeMemberId } from '../../node-facts.ts';
+import { findNodeMemberId } from '../../cluster/nodes/node-facts.ts';
 import type { CheckResult } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput, TalosUpgradeStep, UpgradePath } from '../../preflight/plan.ts';
 import type { DownNode } from '../../preflight/policy.ts';
-import { hasFeature } from '../../talos-features.ts';
+import { hasFeature } from '../../talos/talos-features.ts';
 
 /** The checks receive the upgrade step and the plan for each node, besides the state of the cluster. */
 export interface PlanDraft {

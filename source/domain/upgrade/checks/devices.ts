@@ -1,10 +1,10 @@
-import { formatNameList } from '../../count-text.ts';
-import { deviceFacts, devicesByExtension } from '../../extension-devices.ts';
-import { getLastList, getLoadError } from '../../loaded.ts';
+import { formatNameList } from '../../base/count-text.ts';
+import { getLastList, getLoadError } from '../../base/loaded.ts';
+import { deviceFacts, devicesByExtension } from '../../cluster/nodes/extension-devices.ts';
 import { makeOverridableBlocker, makeWarning } from '../../preflight/finding.ts';
 import type { NodePlan } from '../../preflight/plan.ts';
 import type { Finding, NodeSurvey } from '../../preflight/survey.ts';
-import { applyExtensionEdits, listEditedExtensions, normalizeExtension } from '../../schematic-change.ts';
+import { applyExtensionEdits, listEditedExtensions, normalizeExtension } from '../../talos/schematic-change.ts';
 
 /** Lists the drivers and firmware that the node has and would lose without a replacement. */
 function listLostDrivers({ image }: NodePlan) {

@@ -1,6 +1,6 @@
-import { kubectlLine } from '../../command-line.ts';
-import { pluralize } from '../../count-text.ts';
-import { getLastValue, getLoadError } from '../../loaded.ts';
+import { kubectlLine } from '../../base/command-line.ts';
+import { pluralize } from '../../base/count-text.ts';
+import { getLastValue, getLoadError } from '../../base/loaded.ts';
 import {
   createGroupFinding,
   createUnreadWarnings,

@@ -1,4 +1,4 @@
-import { isIpAddress } from '../../address.ts';
+import { isIpAddress } from '../../base/address.ts';
 import {
   createUnreadWarnings,
   describePendingRead,

@@ -1,11 +1,11 @@
-import { getLastValue } from '../../loaded.ts';
+import { getLastValue } from '../../base/loaded.ts';
 import { formatNodePlanNames } from '../../preflight/answers.ts';
 import { checkEtcdMembers } from '../../preflight/check-etcd.ts';
 import { makeWarning } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput, TalosUpgradeStep } from '../../preflight/plan.ts';
 import { upgradePolicy } from '../../preflight/policy.ts';
 import { type Finding, getNodeSurvey } from '../../preflight/survey.ts';
-import { findRelease } from '../../releases.ts';
+import { findRelease } from '../../talos/releases.ts';
 import { isDowngrade } from '../path.ts';
 import { getUpgradeTargets, listTargetsGoingDown, type PlanDraft, type UpgradeRule } from './check.ts';
 import { checkEtcdDowngrade } from './going-back.ts';

@@ -1,18 +1,18 @@
-import { formatNameList } from '../../count-text.ts';
-import { getLastValue } from '../../loaded.ts';
-import { isAtLeastMinor } from '../../minor-versions.ts';
+import { formatNameList } from '../../base/count-text.ts';
+import { getLastValue } from '../../base/loaded.ts';
 import { describePendingRead, groupReadResults, withoutSilentNodes } from '../../preflight/answers.ts';
 import { makeOverridableBlocker, makeWarning } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { type Finding, getNodeSurvey, type MachineConfigSummary } from '../../preflight/survey.ts';
+import { isAtLeastMinor } from '../../talos/minor-versions.ts';
 import {
   applyExtensionEdits,
   describeSchematicEdits,
   extensionReplacements,
   listEditedExtensions,
   normalizeExtension,
-} from '../../schematic-change.ts';
-import { hasFeature } from '../../talos-features.ts';
+} from '../../talos/schematic-change.ts';
+import { hasFeature } from '../../talos/talos-features.ts';
 import { listAwaitedDocuments, needsByExtension, storagePatternByExtension } from '../extension-needs.ts';
 import { getUpgradeTargets, type UpgradeRule } from './check.ts';
 import { checkLostDrivers, isReadingDevices } from './devices.ts';

@@ -1,5 +1,5 @@
+import { getLastValue, getLoadError } from '../../base/loaded.ts';
 import { evaluateHealthSteps } from '../../health/talosctl-steps.ts';
-import { getLastValue, getLoadError } from '../../loaded.ts';
 import { makeWarning } from '../../preflight/finding.ts';
 import { filterNodesWithFinding } from '../../preflight/kubernetes-state.ts';
 import type { UpgradeRule } from './check.ts';

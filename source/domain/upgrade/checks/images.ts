@@ -1,6 +1,5 @@
-import { formatAllCount, pluralize } from '../../count-text.ts';
-import { parseImage } from '../../image-reference.ts';
-import { getLastValue, type Loaded, loadingState } from '../../loaded.ts';
+import { formatAllCount, pluralize } from '../../base/count-text.ts';
+import { getLastValue, type Loaded, loadingState } from '../../base/loaded.ts';
 import {
   createGroupFinding,
   createUnreadWarnings,
@@ -12,6 +11,7 @@ import {
 import { makeFinding, makeWarning } from '../../preflight/finding.ts';
 import type { ImageChoice, NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { type Finding, getNodeSurvey, type ImagePullState } from '../../preflight/survey.ts';
+import { parseImage } from '../../talos/image-reference.ts';
 import { findPendingImageFact, listStaleImageFacts } from '../running-image.ts';
 import { getUpgradeTargets, type UpgradeRule } from './check.ts';
 

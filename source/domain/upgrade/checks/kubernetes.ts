@@ -1,10 +1,9 @@
-import { kubectlLine, talosctlLine, talosTuiLine } from '../../command-line.ts';
-import { formatNameList } from '../../count-text.ts';
+import { kubectlLine, talosctlLine, talosTuiLine } from '../../base/command-line.ts';
+import { formatNameList } from '../../base/count-text.ts';
+import { getLastValue } from '../../base/loaded.ts';
+import { getKubernetesVersion } from '../../cluster/nodes/node-facts.ts';
 import { formatRemedyClause } from '../../doctor/finding.ts';
 import { findStaleNodeObjects } from '../../doctor/kubernetes.ts';
-import { getLastValue } from '../../loaded.ts';
-import { compareMinors, getMinorVersion } from '../../minor-versions.ts';
-import { getKubernetesVersion } from '../../node-facts.ts';
 import {
   createGroupFinding,
   createUnreadWarnings,
@@ -18,7 +17,8 @@ import { makeFinding, makeOverridableBlocker, makeWarning } from '../../prefligh
 import { filterNodesWithFinding, getKubernetesNodeName, getRegistration } from '../../preflight/kubernetes-state.ts';
 import type { KubernetesUpgradeStep, NodePlan, PlanInput, TalosUpgradeStep } from '../../preflight/plan.ts';
 import type { Finding } from '../../preflight/survey.ts';
-import { findRelease, type MinorRange } from '../../releases.ts';
+import { compareMinors, getMinorVersion } from '../../talos/minor-versions.ts';
+import { findRelease, type MinorRange } from '../../talos/releases.ts';
 import { findKubeDefaultChanges, formatPinImagesRemedy } from '../../upgrade-k8s/talos-default.ts';
 import { getUpgradeTargets, type PlanDraft, type UpgradeRule } from './check.ts';
 

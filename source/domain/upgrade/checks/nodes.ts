@@ -1,6 +1,6 @@
-import { formatAllCount } from '../../count-text.ts';
-import { getLoadError } from '../../loaded.ts';
-import { type NodeRecord, nodeName } from '../../node.ts';
+import { formatAllCount } from '../../base/count-text.ts';
+import { getLoadError } from '../../base/loaded.ts';
+import { type NodeRecord, nodeName } from '../../cluster/nodes/node.ts';
 import { checkNodes, type NodeOutcome } from '../../preflight/check-nodes.ts';
 import { makeFinding, makeWarning } from '../../preflight/finding.ts';
 import type { PlanInput } from '../../preflight/plan.ts';

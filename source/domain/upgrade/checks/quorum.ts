@@ -1,6 +1,6 @@
-import { talosctlLine } from '../../command-line.ts';
-import { pluralize } from '../../count-text.ts';
-import { findLeaderAddress } from '../../node-facts.ts';
+import { talosctlLine } from '../../base/command-line.ts';
+import { pluralize } from '../../base/count-text.ts';
+import { findLeaderAddress } from '../../cluster/nodes/node-facts.ts';
 import { checkQuorum } from '../../preflight/check-etcd.ts';
 import { makeWarning, warnAbout } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';

@@ -1,5 +1,4 @@
-import { joinFirst } from '../../count-text.ts';
-import { compareMinors, getMinorDistance, getMinorVersion } from '../../minor-versions.ts';
+import { joinFirst } from '../../base/count-text.ts';
 import { describePendingRead, groupFact } from '../../preflight/answers.ts';
 import type { CheckId } from '../../preflight/check-list.ts';
 import { makeWarning, warnAbout } from '../../preflight/finding.ts';
@@ -7,6 +6,7 @@ import { getKubernetesNodeName } from '../../preflight/kubernetes-state.ts';
 import type { PlanInput } from '../../preflight/plan.ts';
 import { checkStorageForPlan, formatStoragePassed } from '../../preflight/storage.ts';
 import { type Finding, findFailedUpgrade } from '../../preflight/survey.ts';
+import { compareMinors, getMinorDistance, getMinorVersion } from '../../talos/minor-versions.ts';
 import { accessCheck, talosctlCheck } from './access.ts';
 import { lastApiServerCheck } from './api-servers.ts';
 import { bootLoaderCheck } from './boot-loader.ts';

@@ -1,6 +1,5 @@
-import { formatNameList } from '../../count-text.ts';
-import { getFullness } from '../../file-systems.ts';
-import { getLastValue } from '../../loaded.ts';
+import { formatNameList } from '../../base/count-text.ts';
+import { getLastValue } from '../../base/loaded.ts';
 import { createUnreadWarnings, describePendingRead, groupSurvey } from '../../preflight/answers.ts';
 import { makeFinding, warnAbout } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
@@ -12,8 +11,9 @@ import {
   type Finding,
   getNodeSurvey,
 } from '../../preflight/survey.ts';
-import { applyExtensionEdits } from '../../schematic-change.ts';
-import { hasFeature } from '../../talos-features.ts';
+import { getFullness } from '../../talos/file-systems.ts';
+import { applyExtensionEdits } from '../../talos/schematic-change.ts';
+import { hasFeature } from '../../talos/talos-features.ts';
 import { getUpgradeTargets, type UpgradeRule } from './check.ts';
 
 const megabyte = 1_000_000;

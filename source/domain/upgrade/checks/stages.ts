@@ -1,9 +1,13 @@
-import { formatTimeSince } from '../../age.ts';
-import { mapChangesToNodes } from '../../history.ts';
-import { parseImage, parseInstallerName } from '../../image-reference.ts';
-import { getLastValue } from '../../loaded.ts';
-import { isFullVersion } from '../../minor-versions.ts';
-import type { NodeRecord } from '../../node.ts';
+import { formatTimeSince } from '../../base/age.ts';
+import { getLastValue } from '../../base/loaded.ts';
+import { mapChangesToNodes } from '../../cluster/history/history.ts';
+import type { NodeRecord } from '../../cluster/nodes/node.ts';
+import {
+  explainStuckBoot,
+  getBootTime,
+  isTransitionalStage,
+  maxBootDurationMs,
+} from '../../cluster/status/transitions.ts';
 import {
   createGroupFinding,
   createUnreadWarnings,
@@ -20,8 +24,9 @@ import { upgradePolicy } from '../../preflight/policy.ts';
 import { checkKnownProblems } from '../../preflight/problems.ts';
 import { type Finding, getNodeSurvey } from '../../preflight/survey.ts';
 import { checkUpgradeControllers } from '../../preflight/upgraders.ts';
-import { explainStuckBoot, getBootTime, isTransitionalStage, maxBootDurationMs } from '../../transitions.ts';
-import { compareVersions } from '../../versions.ts';
+import { parseImage, parseInstallerName } from '../../talos/image-reference.ts';
+import { isFullVersion } from '../../talos/minor-versions.ts';
+import { compareVersions } from '../../talos/versions.ts';
 import { getUpgradeTargets, type UpgradeRule } from './check.ts';
 
 const warnOfStagedUpgrades = (targets: readonly NodePlan[]): readonly Finding[] =>

@@ -1,4 +1,4 @@
-import { getNodeRole } from '../../../domain/node.ts';
+import { getNodeRole } from '../../../domain/cluster/nodes/node.ts';
 import { describeSettling, type Flap, listBlockingFlaps, type SettlingInput } from '../../../domain/run/settling.ts';
 import type { RunState } from '../../../domain/run/types.ts';
 import { abortableDelay, runWithTimeout, waitForState } from '../../pause.ts';

@@ -6,9 +6,9 @@ import {
   listAffectedStaticPods,
   type StaticPodGroups,
 } from '../../../domain/apply/derived.ts';
-import { formatNameList } from '../../../domain/count-text.ts';
+import { formatNameList } from '../../../domain/base/count-text.ts';
+import { getLastValue } from '../../../domain/base/loaded.ts';
 import { type ConfigDifference, formatConfigLocation } from '../../../domain/drift/difference.ts';
-import { getLastValue } from '../../../domain/loaded.ts';
 import { planCommandOnNode } from '../../../domain/preflight/planned-commands.ts';
 import type { KeyedWarning } from '../../../domain/preflight/warning-keys.ts';
 import { listHealthProblems } from '../../../domain/run/health.ts';

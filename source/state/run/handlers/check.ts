@@ -1,4 +1,4 @@
-import { canInstallWithoutReboot } from '../../../domain/installations.ts';
+import { canInstallWithoutReboot } from '../../../domain/cluster/history/installations.ts';
 import type { PlannedCommand } from '../../../domain/preflight/plan.ts';
 import { getNodeSurvey, type PlanSurvey, surveyReadings } from '../../../domain/preflight/survey.ts';
 import { makeKeyedWarning } from '../../../domain/preflight/warning-keys.ts';

@@ -1,6 +1,6 @@
 import path from 'node:path';
-import { getLastValue } from '../../../domain/loaded.ts';
-import { getKubernetesVersion } from '../../../domain/node-facts.ts';
+import { getLastValue } from '../../../domain/base/loaded.ts';
+import { getKubernetesVersion } from '../../../domain/cluster/nodes/node-facts.ts';
 import { withCurrentAddress, withCurrentAddresses } from '../../../domain/run/plan-run.ts';
 import type { InstallImage } from '../../../domain/run/report.ts';
 import { assessPeers } from '../../../domain/run/settling.ts';

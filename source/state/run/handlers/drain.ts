@@ -1,7 +1,7 @@
-import { joinFirst } from '../../../domain/count-text.ts';
-import { formatDuration, minuteMs } from '../../../domain/duration.ts';
+import { joinFirst } from '../../../domain/base/count-text.ts';
+import { formatDuration, minuteMs } from '../../../domain/base/duration.ts';
+import { getLastValue } from '../../../domain/base/loaded.ts';
 import { mayBeBackup } from '../../../domain/forecast/backups.ts';
-import { getLastValue } from '../../../domain/loaded.ts';
 import { describeDrainWaits, volumeWaitMinutes } from '../../../domain/preflight/drain-waits.ts';
 import { listAwaitedJobs } from '../../../domain/run/job-wait.ts';
 import {

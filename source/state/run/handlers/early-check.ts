@@ -1,4 +1,4 @@
-import { isReadWithin } from '../../../domain/freshness.ts';
+import { isReadWithin } from '../../../domain/base/freshness.ts';
 import {
   canCheckDuringPreparation,
   findStepToCheckEarly,

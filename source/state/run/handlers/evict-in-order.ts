@@ -1,3 +1,4 @@
+import { getLastValue } from '../../../domain/base/loaded.ts';
 import { listPodsToSteer, type PodToRelease } from '../../../domain/drain/moves.ts';
 import {
   type DrainOrder,
@@ -6,7 +7,6 @@ import {
   selectEachPodOnce,
 } from '../../../domain/forecast/drain-order.ts';
 import type { Placement } from '../../../domain/forecast/placement.ts';
-import { getLastValue } from '../../../domain/loaded.ts';
 import { listOperatorHeldPods } from '../../../domain/preflight/drain-waits.ts';
 import { ignoresFailedDrain, isDrainedAfterInstall } from '../../../domain/run/drain-first.ts';
 import { listSteeringNodes } from '../../../domain/run/start-first.ts';

@@ -1,4 +1,4 @@
-import { minuteMs } from '../../../domain/duration.ts';
+import { minuteMs } from '../../../domain/base/duration.ts';
 import type { RunPlan, RunPlanNode } from '../../../domain/run/types.ts';
 import type { GateResult } from '../../../run-step/run-gate.ts';
 import { explainErrorMessage } from '../../../text/file-text.ts';

@@ -1,9 +1,10 @@
-import { talosctlLine } from '../../../domain/command-line.ts';
-import { minuteMs } from '../../../domain/duration.ts';
-import { isServiceDown } from '../../../domain/health.ts';
-import { getLastValue, loadingState } from '../../../domain/loaded.ts';
-import { getKubernetesVersion } from '../../../domain/node-facts.ts';
+import { talosctlLine } from '../../../domain/base/command-line.ts';
+import { minuteMs } from '../../../domain/base/duration.ts';
+import { getLastValue, loadingState } from '../../../domain/base/loaded.ts';
+import { getKubernetesVersion } from '../../../domain/cluster/nodes/node-facts.ts';
+import { isServiceDown } from '../../../domain/cluster/status/health.ts';
 import type { RunPlanNode } from '../../../domain/run/types.ts';
+import { compareVersions } from '../../../domain/talos/versions.ts';
 import {
   getConfiguredImage,
   type KubernetesUpgrade,
@@ -11,7 +12,6 @@ import {
   withUpgradeRemedy,
 } from '../../../domain/upgrade-k8s/images.ts';
 import { type ControlPlaneStatus, findKubernetesStepBlockers } from '../../../domain/upgrade-k8s/step-blockers.ts';
-import { compareVersions } from '../../../domain/versions.ts';
 import { parseConfigDocuments } from '../../../talosctl/parse/configuration-documents.ts';
 import type { HandlerOptions, StatusReporter } from '../effect-handlers.ts';
 

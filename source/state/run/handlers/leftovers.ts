@@ -1,10 +1,10 @@
+import { getLastValue } from '../../../domain/base/loaded.ts';
 import {
   findTemporaryChanges,
   hasTemporaryChanges,
   withChanges,
   withoutChanges,
 } from '../../../domain/drain/temporary-changes.ts';
-import { getLastValue } from '../../../domain/loaded.ts';
 import { getCurrentStep } from '../../../domain/run/transitions.ts';
 import { defaultActionTimings } from '../../actions/options.ts';
 import { TemporaryChangeKeeper } from '../../actions/temporary-changes.ts';

@@ -1,6 +1,6 @@
-import { toCanonicalHost } from '../../../domain/address.ts';
-import { canInstallWithoutReboot } from '../../../domain/installations.ts';
-import { type FactName, type FactValues, getNodeRole, type MachineStatus } from '../../../domain/node.ts';
+import { toCanonicalHost } from '../../../domain/base/address.ts';
+import { canInstallWithoutReboot } from '../../../domain/cluster/history/installations.ts';
+import { type FactName, type FactValues, getNodeRole, type MachineStatus } from '../../../domain/cluster/nodes/node.ts';
 import { chooseEndpointForNode } from '../../../domain/preflight/endpoint.ts';
 import type { PlanInput } from '../../../domain/preflight/plan.ts';
 import { buildObservation, hasRebooted, type ObservedFacts } from '../../../domain/run/health.ts';

@@ -1,8 +1,8 @@
 import { rm, stat } from 'node:fs/promises';
 import path from 'node:path';
+import { parseSnapshotName } from '../../../domain/cluster/etcd/snapshot-names.ts';
+import { type DatedSnapshot, findOutdatedSnapshots } from '../../../domain/cluster/etcd/snapshot-order.ts';
 import type { RunSnapshot } from '../../../domain/run/types.ts';
-import { parseSnapshotName } from '../../../domain/snapshot-names.ts';
-import { type DatedSnapshot, findOutdatedSnapshots } from '../../../domain/snapshot-order.ts';
 import { readSnapshotRevision } from '../../recovery/etcd-database.ts';
 
 /** Few run snapshots are retained per cluster, because they hold its Secrets unencrypted. */

@@ -1,5 +1,5 @@
-import { getLastValue, getLoadError } from '../../../domain/loaded.ts';
-import { getNodeRole, nodeName } from '../../../domain/node.ts';
+import { getLastValue, getLoadError } from '../../../domain/base/loaded.ts';
+import { getNodeRole, nodeName } from '../../../domain/cluster/nodes/node.ts';
 import { observeCluster } from '../../../domain/run/disturbances.ts';
 import { isQuorumLossAccepted } from '../../../domain/run/etcd.ts';
 import { isDownAfterTask } from '../../../domain/run/kinds.ts';

@@ -1,4 +1,4 @@
-import type { ReadingValues } from '../../../domain/freshness.ts';
+import type { ReadingValues } from '../../../domain/base/freshness.ts';
 import type { StaticPod } from '../../../domain/tabs/containers.ts';
 import { describeExit, findPartForPod, getStaticPodName } from '../../../domain/upgrade-k8s/serving.ts';
 import type { PartRequest } from '../../../talosctl/readings/table.ts';

@@ -1,9 +1,9 @@
 import path from 'node:path';
-import { pluralize } from '../../../domain/count-text.ts';
+import { pluralize } from '../../../domain/base/count-text.ts';
+import { buildOneOffFileName } from '../../../domain/cluster/etcd/snapshot-names.ts';
 import { planSnapshotCommand } from '../../../domain/preflight/planned-commands.ts';
 import type { ImagePullState, PlanSurvey } from '../../../domain/preflight/survey.ts';
 import type { RunPlanNode, RunSnapshot, RunState } from '../../../domain/run/types.ts';
-import { buildOneOffFileName } from '../../../domain/snapshot-names.ts';
 import { toFileNamePart } from '../../../text/file-text.ts';
 import { waitForState } from '../../pause.ts';
 import { refreshLiveData } from '../../preflight/read-live.ts';

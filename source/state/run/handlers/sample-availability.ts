@@ -1,6 +1,6 @@
 import { getAppName, getCurrentApps } from '../../../domain/apps/summary.ts';
 import type { Application, AppPod } from '../../../domain/apps/types.ts';
-import { secondMs } from '../../../domain/duration.ts';
+import { secondMs } from '../../../domain/base/duration.ts';
 import { toServiceKey } from '../../../domain/forecast/types.ts';
 import {
   type Availability,

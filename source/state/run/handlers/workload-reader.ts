@@ -1,5 +1,5 @@
 import { getCurrentApps } from '../../../domain/apps/summary.ts';
-import { isReadWithin } from '../../../domain/freshness.ts';
+import { isReadWithin } from '../../../domain/base/freshness.ts';
 import type { AppHistory } from '../../../domain/judge/compare-workloads.ts';
 import type { RecordedPods, WorkloadReading } from '../../../domain/judge/types.ts';
 import type { ReturnedNode } from '../../../domain/run/comparison.ts';

@@ -1,5 +1,5 @@
 import { imageTrialSeconds } from '../../../domain/apply/change.ts';
-import { talosTuiLine } from '../../../domain/command-line.ts';
+import { talosTuiLine } from '../../../domain/base/command-line.ts';
 import { type KubernetesUpgrade, resolveKubernetesTarget } from '../../../domain/upgrade-k8s/images.ts';
 import { planNextKubernetesUpgrade } from '../../../domain/upgrade-k8s/offers.ts';
 import { selectNodes } from '../../../state/selectors.ts';

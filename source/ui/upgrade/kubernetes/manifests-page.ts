@@ -1,5 +1,5 @@
-import { keyLabel } from '../../../domain/custom-keys.ts';
-import { formatDuration } from '../../../domain/duration.ts';
+import { keyLabel } from '../../../domain/base/custom-keys.ts';
+import { formatDuration } from '../../../domain/base/duration.ts';
 import { recoveryNounByTask } from '../../../domain/recovery/session.ts';
 import type { ManifestsOutcome, ManifestsQuestion } from '../../../domain/upgrade-k8s/manifests-prompter.ts';
 import { stillLookingText } from '../../../state/run/run-view.ts';

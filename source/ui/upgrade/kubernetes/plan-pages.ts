@@ -1,7 +1,7 @@
 import { imageTrialSeconds, permanentApplyArgs } from '../../../domain/apply/change.ts';
-import { talosTuiLine } from '../../../domain/command-line.ts';
-import { pluralize } from '../../../domain/count-text.ts';
-import { formatTrialDuration } from '../../../domain/duration.ts';
+import { talosTuiLine } from '../../../domain/base/command-line.ts';
+import { pluralize } from '../../../domain/base/count-text.ts';
+import { formatTrialDuration } from '../../../domain/base/duration.ts';
 import type { PowerNodePlan } from '../../../domain/power/types.ts';
 import { orderKubernetesSteps } from '../../../domain/run/plan-run.ts';
 import { findChangedParts, kubernetesPartLabels, withoutTagVariant } from '../../../domain/upgrade-k8s/images.ts';

@@ -1,8 +1,8 @@
-import { pluralize } from '../../../domain/count-text.ts';
-import { keyLabel } from '../../../domain/custom-keys.ts';
-import { getMinorVersion } from '../../../domain/minor-versions.ts';
-import { getKubernetesVersion, getTalosVersion } from '../../../domain/node-facts.ts';
-import { findRelease } from '../../../domain/releases.ts';
+import { pluralize } from '../../../domain/base/count-text.ts';
+import { keyLabel } from '../../../domain/base/custom-keys.ts';
+import { getKubernetesVersion, getTalosVersion } from '../../../domain/cluster/nodes/node-facts.ts';
+import { getMinorVersion } from '../../../domain/talos/minor-versions.ts';
+import { findRelease } from '../../../domain/talos/releases.ts';
 import { withoutTagVariant } from '../../../domain/upgrade-k8s/images.ts';
 import type { NodeVersions } from '../../../domain/upgrade-k8s/offers.ts';
 import { planUpgradeStages, type UpgradeStage } from '../../../domain/upgrade-k8s/path.ts';

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createStore } from 'zustand/vanilla';
 import { runPlainWizard } from '../../../../source/commands/upgrade/plain/wizard.ts';
-import { loadingState } from '../../../../source/domain/loaded.ts';
-import type { NodeRecord } from '../../../../source/domain/node.ts';
+import { loadingState } from '../../../../source/domain/base/loaded.ts';
+import type { NodeRecord } from '../../../../source/domain/cluster/nodes/node.ts';
 import type { Check, UpgradeChoices } from '../../../../source/domain/preflight/plan.ts';
 import type { RunView } from '../../../../source/state/run/run-view.ts';
 import { working } from '../../../domain/run/run-lab.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { checkStorageData } from '../../../../source/domain/doctor/storage.ts';
-import type { PodResponse } from '../../../../source/domain/pod-request.ts';
+import type { PodResponse } from '../../../../source/domain/kubernetes/pod-request.ts';
 import { buildDisruptionReport } from '../../../../source/domain/preflight/disruptions.ts';
 import { checkSlowPods, listRefusedEvictions } from '../../../../source/domain/preflight/evictions.ts';
 import { checkStorageSystems } from '../../../../source/domain/preflight/storage.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { loadingState } from '../../../../source/domain/loaded.ts';
+import { loadingState } from '../../../../source/domain/base/loaded.ts';
 import type { NodePlan } from '../../../../source/domain/preflight/plan.ts';
 import type { KubernetesReport } from '../../../../source/domain/preflight/survey.ts';
 import { homelabNode, ok } from '../../../helpers/nodes.ts';

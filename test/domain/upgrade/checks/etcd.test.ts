@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { summarizeEtcd } from '../../../../source/domain/etcd.ts';
-import { type Loaded, loadingState } from '../../../../source/domain/loaded.ts';
-import type { EtcdStatus } from '../../../../source/domain/node.ts';
+import { type Loaded, loadingState } from '../../../../source/domain/base/loaded.ts';
+import { summarizeEtcd } from '../../../../source/domain/cluster/etcd/etcd.ts';
+import type { EtcdStatus } from '../../../../source/domain/cluster/nodes/node.ts';
 import type { Check } from '../../../../source/domain/preflight/plan.ts';
 import { buildUpgradePlan } from '../../../../source/domain/upgrade/make-plan.ts';
 import {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { getLastValue, loadingState } from '../../../../source/domain/loaded.ts';
+import { getLastValue, loadingState } from '../../../../source/domain/base/loaded.ts';
 import type {
   ClusterSurvey,
   KubernetesReport,
@@ -7,7 +7,7 @@ import type {
   NodeSurvey,
 } from '../../../../source/domain/preflight/survey.ts';
 import { buildUpgradeRunPlan } from '../../../../source/domain/run/plan-run.ts';
-import type { SchematicEdit } from '../../../../source/domain/schematic-change.ts';
+import type { SchematicEdit } from '../../../../source/domain/talos/schematic-change.ts';
 import { buildUpgradePlan } from '../../../../source/domain/upgrade/make-plan.ts';
 import { addArgument, addExtension, removed } from '../../../helpers/extensions.ts';
 import { homelabNode, ok, schematic } from '../../../helpers/nodes.ts';

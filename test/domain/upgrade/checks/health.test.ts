@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { loadingState } from '../../../../source/domain/base/loaded.ts';
 import type { HealthReport, HealthStep } from '../../../../source/domain/health/types.ts';
-import { loadingState } from '../../../../source/domain/loaded.ts';
 import { homelabNode, ok } from '../../../helpers/nodes.ts';
 import { failedWith, makeDraft, makeInput, said, surveyWith } from './homelab.ts';
 import { runUpgradeCheck } from './run-check.ts';

@@ -1,7 +1,7 @@
-import { summarizeEtcd } from '../../../../source/domain/etcd.ts';
-import type { FailureKind } from '../../../../source/domain/failure.ts';
-import type { Loaded } from '../../../../source/domain/loaded.ts';
-import { getNodeRole, type NodeRecord } from '../../../../source/domain/node.ts';
+import type { FailureKind } from '../../../../source/domain/base/failure.ts';
+import type { Loaded } from '../../../../source/domain/base/loaded.ts';
+import { summarizeEtcd } from '../../../../source/domain/cluster/etcd/etcd.ts';
+import { getNodeRole, type NodeRecord } from '../../../../source/domain/cluster/nodes/node.ts';
 import type { Check, ImageChoice, NodePlan, PlanInput } from '../../../../source/domain/preflight/plan.ts';
 import type { ClusterSurvey, NodeSurvey, PlanSurvey } from '../../../../source/domain/preflight/survey.ts';
 import type { PlanDraft } from '../../../../source/domain/upgrade/checks/check.ts';

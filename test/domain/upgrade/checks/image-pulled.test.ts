@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { loadingState } from '../../../../source/domain/loaded.ts';
+import { loadingState } from '../../../../source/domain/base/loaded.ts';
 import type { ImagePullState } from '../../../../source/domain/preflight/survey.ts';
 import { failingContact, homelabNode, ok } from '../../../helpers/nodes.ts';
 import { image } from '../../../helpers/plans.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { loadingState } from '../../../../source/domain/loaded.ts';
+import { loadingState } from '../../../../source/domain/base/loaded.ts';
 import type { ImageChoice, PlanInput } from '../../../../source/domain/preflight/plan.ts';
 import { failingContact, homelabNode } from '../../../helpers/nodes.ts';
 import { imageWith, makeDraft, makeInput, said, surveyWith } from './homelab.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { getLastValue, loadingState } from '../../../../source/domain/loaded.ts';
-import type { NodeRecord } from '../../../../source/domain/node.ts';
+import { getLastValue, loadingState } from '../../../../source/domain/base/loaded.ts';
+import type { NodeRecord } from '../../../../source/domain/cluster/nodes/node.ts';
 import { failingContact, homelabNode, ok } from '../../../helpers/nodes.ts';
 import { failedWith, makeDraft, makeInput, said, surveyWith } from './homelab.ts';
 import { runUpgradeCheck } from './run-check.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { loadingState } from '../../../../source/domain/loaded.ts';
+import { loadingState } from '../../../../source/domain/base/loaded.ts';
 import type { Check } from '../../../../source/domain/preflight/plan.ts';
 import { buildUpgradePlan } from '../../../../source/domain/upgrade/make-plan.ts';
 import { pastChange, succeeded } from '../../../helpers/history.ts';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { summarizeEtcd } from '../../../../source/domain/etcd.ts';
-import { getLastValue, loadingState } from '../../../../source/domain/loaded.ts';
+import { getLastValue, loadingState } from '../../../../source/domain/base/loaded.ts';
+import { summarizeEtcd } from '../../../../source/domain/cluster/etcd/etcd.ts';
 import type { Check } from '../../../../source/domain/preflight/plan.ts';
 import { buildUpgradePlan } from '../../../../source/domain/upgrade/make-plan.ts';
 import { denied, failingContact, homelabNode, makeNode, member, ok } from '../../../helpers/nodes.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { loadingState } from '../../../../source/domain/loaded.ts';
-import type { MachineStatus, TalosService } from '../../../../source/domain/node.ts';
+import { loadingState } from '../../../../source/domain/base/loaded.ts';
+import type { MachineStatus, TalosService } from '../../../../source/domain/cluster/nodes/node.ts';
 import type { Check } from '../../../../source/domain/preflight/plan.ts';
 import { buildUpgradePlan } from '../../../../source/domain/upgrade/make-plan.ts';
 import { denied, type FactOverrides, failingContact, homelabNode, makeNode, readAt } from '../../../helpers/nodes.ts';

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { getLastValue } from '../../../../source/domain/loaded.ts';
+import { getLastValue } from '../../../../source/domain/base/loaded.ts';
 import type { RunTask } from '../../../../source/domain/run/types.ts';
 import { updateStore } from '../../../../source/state/store.ts';
 import { type HandlerLab, nodeNamed, passUntil, startHandlerLab } from '../../../helpers/handler-lab.ts';

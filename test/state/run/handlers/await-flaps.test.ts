@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { getLastList, withError } from '../../../../source/domain/loaded.ts';
-import { type FactName, type FactValues, getBootMarker } from '../../../../source/domain/node.ts';
+import { getLastList, withError } from '../../../../source/domain/base/loaded.ts';
+import { type FactName, type FactValues, getBootMarker } from '../../../../source/domain/cluster/nodes/node.ts';
 import type { RunAction } from '../../../../source/domain/run/types.ts';
 import { updateStore } from '../../../../source/state/store.ts';
 import { applyReading } from '../../../../source/state/updates.ts';

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { Failure } from '../../../../source/domain/failure.ts';
-import { withError } from '../../../../source/domain/loaded.ts';
+import type { Failure } from '../../../../source/domain/base/failure.ts';
+import { withError } from '../../../../source/domain/base/loaded.ts';
 import type { PowerOverride } from '../../../../source/domain/power/types.ts';
 import { getNodeSurvey } from '../../../../source/domain/preflight/survey.ts';
 import type { RunAction, RunPlanNode, RunState, RunTask } from '../../../../source/domain/run/types.ts';

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { getLastValue, loadingState } from '../../../../source/domain/loaded.ts';
+import { getLastValue, loadingState } from '../../../../source/domain/base/loaded.ts';
 import type { RunState } from '../../../../source/domain/run/types.ts';
 import { updateStore } from '../../../../source/state/store.ts';
 import { beforeTry } from '../../../domain/run/recheck-lab.ts';

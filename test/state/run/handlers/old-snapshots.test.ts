@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { buildOneOffFileName } from '../../../../source/domain/cluster/etcd/snapshot-names.ts';
 import type { RunSnapshot } from '../../../../source/domain/run/types.ts';
-import { buildOneOffFileName } from '../../../../source/domain/snapshot-names.ts';
 import { buildSnapshotFile } from '../../../../source/simulator/etcd-data.ts';
 import { removeOldSnapshots } from '../../../../source/state/run/handlers/old-snapshots.ts';
 

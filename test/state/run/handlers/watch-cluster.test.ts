@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { NodeRecord } from '../../../../source/domain/node.ts';
+import type { NodeRecord } from '../../../../source/domain/cluster/nodes/node.ts';
 import type { PowerOverride } from '../../../../source/domain/power/types.ts';
 import { initRunState } from '../../../../source/domain/run/state-machine.ts';
 import type { RunPhase, RunState, RunTask } from '../../../../source/domain/run/types.ts';

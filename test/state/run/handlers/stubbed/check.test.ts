@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { loadingState, withError } from '../../../../../source/domain/loaded.ts';
+import { loadingState, withError } from '../../../../../source/domain/base/loaded.ts';
 import { getDefaultBootVersion } from '../../../../../source/domain/preflight/next-boot.ts';
 import { getNodeSurvey } from '../../../../../source/domain/preflight/survey.ts';
 import type { ComparisonMoment } from '../../../../../source/domain/run/comparison.ts';

@@ -1,9 +1,9 @@
 import { describe, expect, it, vi } from 'vitest';
+import { getLastValue } from '../../../../../source/domain/base/loaded.ts';
+import { nodeName } from '../../../../../source/domain/cluster/nodes/node.ts';
 import { getNodeTraits } from '../../../../../source/domain/judge/compare-workloads.ts';
 import { getOverallVerdict } from '../../../../../source/domain/judge/findings.ts';
 import type { ItemKind, RecordedItem } from '../../../../../source/domain/judge/types.ts';
-import { getLastValue } from '../../../../../source/domain/loaded.ts';
-import { nodeName } from '../../../../../source/domain/node.ts';
 import type { MachineConfigSummary } from '../../../../../source/domain/preflight/survey.ts';
 import type { ComparisonMoment } from '../../../../../source/domain/run/comparison.ts';
 import type { NodeObservation, RunState, StateBeforeStep } from '../../../../../source/domain/run/types.ts';

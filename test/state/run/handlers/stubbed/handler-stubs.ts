@@ -1,8 +1,8 @@
 import { onTestFinished, vi } from 'vitest';
 import { createStore } from 'zustand/vanilla';
-import { tightAllowances } from '../../../../../source/domain/allowance.ts';
-import { getLastValue, type Loaded } from '../../../../../source/domain/loaded.ts';
-import type { NodeRecord } from '../../../../../source/domain/node.ts';
+import { tightAllowances } from '../../../../../source/domain/base/allowance.ts';
+import { getLastValue, type Loaded } from '../../../../../source/domain/base/loaded.ts';
+import type { NodeRecord } from '../../../../../source/domain/cluster/nodes/node.ts';
 import type { PlanSurvey } from '../../../../../source/domain/preflight/survey.ts';
 import type { RunNodeState, RunPlan, RunState, RunTask, StepAttempt } from '../../../../../source/domain/run/types.ts';
 import type { StaticPod } from '../../../../../source/domain/tabs/containers.ts';

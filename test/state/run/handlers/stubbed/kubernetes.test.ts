@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { loadingState } from '../../../../../source/domain/loaded.ts';
+import { loadingState } from '../../../../../source/domain/base/loaded.ts';
 import { volumeWaitMinutes } from '../../../../../source/domain/preflight/drain-waits.ts';
 import type { KubernetesReport } from '../../../../../source/domain/preflight/survey.ts';
 import type { StateBeforeStep } from '../../../../../source/domain/run/types.ts';

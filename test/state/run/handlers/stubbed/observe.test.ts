@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import type { MachineStatus } from '../../../../../source/domain/node.ts';
+import type { MachineStatus } from '../../../../../source/domain/cluster/nodes/node.ts';
 import { memberTimeoutMs } from '../../../../../source/domain/run/etcd.ts';
 import type { RunNodeState, RunState, RunTask, StepAttempt } from '../../../../../source/domain/run/types.ts';
 import { checkMemberRemoved } from '../../../../../source/state/run/handlers/etcd-members.ts';

@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
-import { getLastValue } from '../../../../../source/domain/loaded.ts';
-import type { MachineStatus } from '../../../../../source/domain/node.ts';
+import { getLastValue } from '../../../../../source/domain/base/loaded.ts';
+import type { MachineStatus } from '../../../../../source/domain/cluster/nodes/node.ts';
 import { clusterOf, homelabNodes } from '../../../../helpers/cluster.ts';
 import { denied, type FactOverrides, homelabNode } from '../../../../helpers/nodes.ts';
 import { runOf, shutdownTask, stubHandlers } from './handler-stubs.ts';

@@ -1,0 +1,357 @@
+import { toCanonicalHost } from '../../base/address.ts';
+import { type Failure, isClientSideFailure } from '../../base/failure.ts';
+import { getLastValue, getLoadError, isNotAllowed, type Loaded } from '../../base/loaded.ts';
+import type { VolumeStatus } from '../nodes/disks.ts';
+import {
+  type EtcdAlarm,
+  type EtcdStatus,
+  failureThreshold,
+  getHostname,
+  getNodeRole,
+  isUnresponsive,
+  type NodeRecord,
+} from '../nodes/node.ts';
+import { awaitingBootstrapMessage, formatBootstrapHint, isAwaitingBootstrap, isEtcdNotRunning } from './bootstrap.ts';
+import { computeQuorum, type Quorum } from './quorum.ts';
+
+/** One row of `talosctl etcd members`. */
+export interface EtcdMember {
+  /** The ID has sixteen lower-case hexadecimal digits. */
+  readonly id: string;
+  /** Empty for a member that was added but has not started yet. */
+  readonly hostname: string;
+  /** The hosts from the member's peer URLs. */
+  readonly hosts: readonly string[];
+  /** The hosts from the member's client URLs. There are none before its first start. */
+  readonly clientHosts: readonly string[];
+  readonly learner: boolean;
+}
+
+export interface EtcdMemberCondition {
+  readonly id: string;
+  /** The host name, or the address if another member shares that name, or the ID if there is neither. */
+  readonly name: string;
+  /** The address of the member's node, as passed to `-n`, or null if no known node runs it. */
+  readonly address: string | null;
+  readonly learner: boolean;
+  readonly healthy: boolean;
+  /** A phrase such as "is not responding", or null if the member is healthy. */
+  readonly reason: string | null;
+  /** The reason as a code, unset if healthy. `leaderless` means that etcd itself reports having no leader. */
+  readonly problem?: 'not-started' | 'silent' | 'leaderless' | 'error' | 'electing' | 'lagging';
+  /** Its machine responds and its service is up, but the status timed out. That blocks a plan, and is no outage. */
+  readonly isSlow?: true;
+}
+
+/** The state of etcd as a whole. Counts are null if they could not be read or the role may not read them. */
+export interface EtcdSummary {
+  /** Null until every member's state is known. */
+  readonly members: readonly EtcdMemberCondition[] | null;
+  /** The count includes learners. */
+  readonly memberCount: number | null;
+  readonly learners: number | null;
+  readonly healthyVoters: number | null;
+  /** The number of voters that respond in time. It is undefined until known. */
+  readonly readVoters?: number;
+  readonly quorum: Quorum | null;
+  readonly alarms: readonly EtcdAlarm[] | null;
+  readonly leaderId: string | null;
+  /** True if the talosconfig's role may not read the status (os:reader before Talos 1.10.1). */
+  readonly notAllowed: boolean;
+  /** The reason why etcd could not be read, if it should have been readable. */
+  readonly error: Failure | null;
+  /** True while a control plane may still report its first status. */
+  readonly isPending: boolean;
+  /**
+   * The member list is `loading` only while a control plane may still return it. Without the list, `members` has only
+   * those that report themselves, and there may be more voters.
+   */
+  readonly list: 'read' | 'loading' | 'failed';
+}
+
+/** From Talos 1.14 on, etcd can have a partition of its own. */
+export const hasEtcdPartition = (volumes: readonly VolumeStatus[]): boolean =>
+  volumes.some(({ name, path }) => name === 'ETCD' && path !== null);
+
+/**
+ * Returns the talosctl arguments that wipe etcd's data but keep the machine config. Without an ETCD partition, they
+ * wipe all of EPHEMERAL.
+ */
+export const buildEtcdWipeArgs = (hasPartition: boolean): readonly string[] => [
+  ...['reset', '--graceful=false', '--reboot'],
+  `--system-labels-to-wipe=${hasPartition ? 'ETCD' : 'EPHEMERAL'}`,
+];
+
+/** `isCopy` means that the file was copied from a disk and has no checksum. */
+export interface SnapshotToRestore {
+  readonly file: string;
+  readonly isCopy: boolean;
+}
+
+export const buildEtcdRestoreArgs = ({ file, isCopy }: SnapshotToRestore): readonly string[] => [
+  ...['bootstrap', `--recover-from=${file}`],
+  ...(isCopy ? ['--recover-skip-hash-check'] : []),
+];
+
+/** A member is in sync if its applied index is this close to the highest (docs/dev/talos.md, "Quorum"). */
+export const maxRaftLagEntries = 1000;
+
+/** Takes the ID from the node's own report, or else from the member with the node's address or name. */
+export function findEtcdMemberId(node: NodeRecord, members: readonly EtcdMember[] | null): string | null {
+  const own = getLastValue(node.facts.etcdMemberId) ?? getLastValue(node.facts.etcdStatus)?.memberId;
+  if (own) return own;
+  const hostname = getLastValue(node.facts.hostname) ?? node.announced.hostname;
+  const addresses = [toCanonicalHost(node.address), ...node.announced.addresses];
+  const byAddress = members?.find(({ hosts }) => hosts.some((host) => addresses.includes(toCanonicalHost(host))));
+  if (byAddress) return byAddress.id;
+  // If the node's addresses are known but match no member, a member with its name is a replacement machine.
+  if (node.announced.addresses.length > 0) return null;
+  const byName = (members ?? []).filter((member) => hostname !== null && member.hostname === hostname);
+  return byName.length === 1 ? (byName[0]?.id ?? null) : null;
+}
+
+/** Returns the host name, or the address if another member shares it, or null if the member has not started. */
+export function getEtcdMemberName(member: EtcdMember, members: readonly EtcdMember[]): string | null {
+  if (member.hostname === '') return null;
+  const isShared = members.some(({ id, hostname }) => id !== member.id && hostname === member.hostname);
+  return isShared ? (member.hosts[0] ?? member.id) : member.hostname;
+}
+
+/** Returns the etcd status if the node responds, the last read succeeded, and we have not taken it down since. */
+export function getFreshEtcdStatus(node: NodeRecord): EtcdStatus | null {
+  const loaded = node.facts.etcdStatus;
+  return loaded.status === 'ok' && node.contact.failures < failureThreshold && !node.isTakenDown ? loaded.value : null;
+}
+
+/** Returns true for a responding node that is, or may be, a control plane. */
+function canReportStatus(node: NodeRecord): boolean {
+  const role = getNodeRole(node);
+  const mayRunEtcd = role === 'controlplane' || (role === null && node.facts.machineType.status === 'loading');
+  return mayRunEtcd && node.contact.failures < failureThreshold;
+}
+
+function isAwaitingFirstStatus(node: NodeRecord): boolean {
+  return canReportStatus(node) && node.facts.etcdStatus.status === 'loading';
+}
+
+/** The list counts as failed once no node is left that could return it. */
+function getMemberListState(nodes: readonly NodeRecord[], listed: Loaded<readonly EtcdMember[]>): EtcdSummary['list'] {
+  if (getLastValue(listed)) return 'read';
+  return listed.status === 'loading' && nodes.some(canReportStatus) ? 'loading' : 'failed';
+}
+
+/** If the role may not read a node's status, its member is neither healthy nor lost. */
+function isStatusForbidden(node: NodeRecord): boolean {
+  return getFreshEtcdStatus(node) === null && isNotAllowed(node.facts.etcdStatus);
+}
+
+const hasStatusTimedOut = ({ facts }: NodeRecord): boolean => getLoadError(facts.etcdStatus)?.kind === 'timeout';
+
+/** E.g. our certificate has expired, which says nothing about the member. */
+const hasFailedOnOurSide = ({ facts, contact }: NodeRecord): boolean =>
+  [getLoadError(facts.etcdStatus), contact.error].some((error) => error !== null && isClientSideFailure(error));
+
+const isMemberSlow = (node: NodeRecord): boolean =>
+  hasStatusTimedOut(node) &&
+  !node.isTakenDown &&
+  !isUnresponsive(node) &&
+  !isEtcdNotRunning(node) &&
+  getLastValue(node.facts.services)?.find(({ id }) => id === 'etcd')?.health !== 'Fail';
+
+function findMemberProblem(
+  member: EtcdMember,
+  status: EtcdStatus | null,
+  highest: RaftProgress,
+): Pick<EtcdMemberCondition, 'problem' | 'reason'> {
+  if (!status && member.hostname === '') return { problem: 'not-started', reason: 'has not started' };
+  if (!status) return { problem: 'silent', reason: 'is not responding' };
+  const [error] = status.errors;
+  // etcd's message is "etcdserver: no leader".
+  if (error) return { problem: error.includes('no leader') ? 'leaderless' : 'error', reason: error };
+  if (status.leaderId === null) return { problem: 'electing', reason: 'sees no leader' };
+  if (status.raftTerm !== highest.term || highest.index - status.raftAppliedIndex > maxRaftLagEntries) {
+    return { problem: 'lagging', reason: 'lags behind' };
+  }
+  return { reason: null };
+}
+
+interface RaftProgress {
+  readonly index: number;
+  readonly term: number;
+}
+
+function getHighestProgress(statuses: readonly EtcdStatus[]): RaftProgress {
+  return {
+    index: Math.max(0, ...statuses.map((status) => status.raftAppliedIndex)),
+    term: Math.max(0, ...statuses.map((status) => status.raftTerm)),
+  };
+}
+
+/** Returns the node's member ID, or its address if the ID is unknown. */
+const getMemberKey = (node: NodeRecord, listed: readonly EtcdMember[] | null): string =>
+  findEtcdMemberId(node, listed) ?? node.address;
+
+/**
+ * Returns the member list. If it cannot be read, it is built from the members' own reports, but only if every control
+ * plane reported, since a missing member would understate the quorum. Without a leader, etcd never lists its members,
+ * so silent control planes then count as members too.
+ */
+function resolveMembers(
+  listed: readonly EtcdMember[] | null,
+  nodes: readonly NodeRecord[],
+): readonly EtcdMember[] | null {
+  if (listed) return listed;
+  const statuses = nodes.map(getFreshEtcdStatus).filter((status) => status !== null);
+  const isLeaderless = statuses.length > 0 && findLeaderId(statuses) === null;
+  const members = new Map<string, EtcdMember>();
+  for (const node of nodes.filter((candidate) => getNodeRole(candidate) !== 'worker')) {
+    const status = getFreshEtcdStatus(node);
+    if (!status && !isLeaderless) return null;
+    if (!status && getNodeRole(node) === null) continue;
+    const id = getMemberKey(node, null);
+    // A machine that is listed under two addresses still counts as one member.
+    if (!members.has(id)) {
+      members.set(id, {
+        id,
+        hostname: getHostname(node) ?? id,
+        hosts: [],
+        clientHosts: [],
+        learner: status?.learner ?? false,
+      });
+    }
+  }
+  return members.size > 0 ? [...members.values()] : null;
+}
+
+/** A member behind an unreachable jump host may still be healthy. */
+const getJumpHostFailure = (node: NodeRecord | undefined): Failure | null =>
+  node && isUnresponsive(node) && node.contact.error?.kind === 'jump-host' ? node.contact.error : null;
+
+export function summarizeEtcd(nodes: readonly NodeRecord[], listed: Loaded<readonly EtcdMember[]>): EtcdSummary {
+  const list = getLastValue(listed);
+  const nodesByMember = new Map(nodes.map((node) => [getMemberKey(node, list), node]));
+  const statuses = nodes.map(getFreshEtcdStatus).filter((status) => status !== null);
+  const members = resolveMembers(list, nodes);
+  const notAllowed = nodes.some(isStatusForbidden);
+  const unknown: EtcdSummary = {
+    members: null,
+    memberCount: members?.length ?? null,
+    learners: members?.filter((member) => member.learner).length ?? null,
+    healthyVoters: null,
+    quorum: null,
+    alarms: null,
+    leaderId: findLeaderId(statuses) ?? findLastKnownLeader(nodes, statuses),
+    notAllowed,
+    error: notAllowed || statuses.length > 0 ? null : findStatusError(nodes),
+    isPending: nodes.some(isAwaitingFirstStatus),
+    list: getMemberListState(nodes, listed),
+  };
+  // A member has no known node only if the user named the nodes and left that one out.
+  const isPartial = members?.some((member) => !nodesByMember.has(member.id)) ?? true;
+  // If no member reports at all, it is unknown whether etcd has lost its quorum.
+  if (!members || notAllowed || unknown.isPending || isPartial || statuses.length === 0) return unknown;
+  const cutOff = members.map(({ id }) => getJumpHostFailure(nodesByMember.get(id))).find(Boolean);
+  if (cutOff) return { ...unknown, error: cutOff };
+
+  const highest = getHighestProgress(statuses);
+  const conditions = members.map((member): EtcdMemberCondition => {
+    const status = statuses.find(({ memberId }) => memberId === member.id) ?? null;
+    const node = nodesByMember.get(member.id);
+    const diagnosis = findMemberProblem(member, status, highest);
+    return {
+      id: member.id,
+      name: getEtcdMemberName(member, members) ?? (node && getLastValue(node.facts.hostname)) ?? member.id,
+      address: node?.address ?? null,
+      learner: status?.learner ?? member.learner,
+      healthy: diagnosis.reason === null,
+      ...diagnosis,
+      ...(node && isMemberSlow(node) && { reason: 'is slow to respond', isSlow: true }),
+    };
+  });
+  const voters = conditions.filter((member) => !member.learner);
+  const healthyVoters = voters.filter((member) => member.healthy).length;
+  const quorum = computeQuorum(voters.length, healthyVoters);
+  const getReadTime = (node?: NodeRecord): number =>
+    node?.facts.etcdStatus.status === 'ok' ? node.facts.etcdStatus.at : 0;
+  const latestRead = Math.max(...nodes.map(getReadTime));
+  const readVoters = voters
+    // A status that is older than the others only seems to lag.
+    .filter(({ id, problem }) => problem !== 'lagging' || getReadTime(nodesByMember.get(id)) === latestRead)
+    .flatMap(({ id }) => nodesByMember.get(id) ?? [])
+    .filter((node) => !isUnresponsive(node) && !hasStatusTimedOut(node) && !hasFailedOnOurSide(node)).length;
+  // A leader implies a quorum, so the other members are up and merely unreachable from here.
+  const hasLeader = hasCurrentLeader(nodes) && readVoters < quorum.needed;
+  return {
+    ...unknown,
+    members: conditions,
+    learners: conditions.length - voters.length,
+    healthyVoters,
+    readVoters,
+    quorum: { ...quorum, held: quorum.held || hasLeader },
+    alarms: listDistinctAlarms(statuses),
+    error: null,
+  };
+}
+
+/** Whether a member has reported a leader since the others were found to be down. A timeout or a failure on our side is no such finding. */
+function hasCurrentLeader(nodes: readonly NodeRecord[]): boolean {
+  const silentSince = nodes
+    .filter(({ contact, facts }) => contact.failures > 0 && getLastValue(facts.machineStatus) !== null)
+    .filter((node) => node.contact.error?.kind !== 'timeout' && !hasFailedOnOurSide(node))
+    .map(({ contact }) => contact.since ?? 0);
+  const from = Math.max(0, ...silentSince);
+  return nodes.some((node) => {
+    const { etcdStatus } = node.facts;
+    const isNew = etcdStatus.status === 'ok' && etcdStatus.at > from;
+    return isNew && (getFreshEtcdStatus(node)?.leaderId ?? null) !== null;
+  });
+}
+
+/**
+ * Returns e.g. "only 1 of 3 etcd members could be read" if too few respond to assess the others, or else null. etcd
+ * still has its quorum in that case, because the responding members see a leader.
+ */
+export function describeTooFewRead({ members, quorum, readVoters }: EtcdSummary): string | null {
+  if (!members || !quorum?.held || readVoters === undefined || readVoters >= quorum.needed) return null;
+  const voters = members.filter(({ learner }) => !learner).length;
+  return `only ${readVoters} of ${voters} etcd members could be read`;
+}
+
+/** Prefers the etcd error of a responding control plane to the connection error of a silent one. */
+function findStatusError(nodes: readonly NodeRecord[]): Failure | null {
+  if (isAwaitingBootstrap(nodes)) {
+    return { kind: 'unavailable', message: awaitingBootstrapMessage, hint: formatBootstrapHint() };
+  }
+  const controlPlanes = nodes.filter((node) => getNodeRole(node) === 'controlplane');
+  const refused = controlPlanes.map((node) => (node.contact.failures > 0 ? null : getLoadError(node.facts.etcdStatus)));
+  const silent = controlPlanes.map(({ contact }) => (contact.failures >= failureThreshold ? contact.error : null));
+  return [...refused, ...silent].find((error) => error !== null) ?? null;
+}
+
+/** Returns the leader that most of the statuses name. */
+function findLeaderId(statuses: readonly EtcdStatus[]): string | null {
+  const votes = new Map<string, number>();
+  for (const { leaderId } of statuses) {
+    if (leaderId) votes.set(leaderId, (votes.get(leaderId) ?? 0) + 1);
+  }
+  return [...votes].sort((a, b) => b[1] - a[1])[0]?.[0] ?? null;
+}
+
+/**
+ * Returns the last known leader, but only if no member has a fresh status and the last statuses agree. One of them must
+ * come from a member other than the leader, unless there is only one member.
+ */
+function findLastKnownLeader(nodes: readonly NodeRecord[], fresh: readonly EtcdStatus[]): string | null {
+  if (fresh.length > 0) return null;
+  const last = nodes.map(({ facts }) => getLastValue(facts.etcdStatus)).filter((status) => status !== null);
+  const latest = last.filter(({ raftTerm }) => raftTerm === getHighestProgress(last).term);
+  const [first] = latest;
+  if (!first?.leaderId || !latest.every(({ leaderId }) => leaderId === first.leaderId)) return null;
+  return latest.length > 1 || last.length === 1 ? first.leaderId : null;
+}
+
+/** Every member reports all alarms it knows, so count each alarm once. */
+function listDistinctAlarms(statuses: readonly EtcdStatus[]): readonly EtcdAlarm[] {
+  const all = statuses.flatMap((status) => status.alarms);
+  return [...new Map(all.map((alarm) => [`${alarm.memberId} ${alarm.alarm}`, alarm])).values()];
+}

@@ -1,0 +1,58 @@
+import { isIpAddress, toCanonicalHost } from '../../base/address.ts';
+
+/** Hints for choosing between the addresses of a machine. All hosts are normalised (address.ts). */
+export interface AddressHints {
+  /** Several machines list these addresses, e.g. a virtual IP or a bridge that every machine has. */
+  readonly shared: ReadonlySet<string>;
+  /** The addresses of etcd members, which never include a virtual IP. */
+  readonly etcdHosts: ReadonlySet<string>;
+  /** These hosts are known to be reachable, e.g. because the user named them. */
+  readonly near: readonly string[];
+}
+
+/** Splits IPv4 into bytes and IPv6 into 16-bit groups, most significant first. A host name gives null. */
+function splitAddressGroups(host: string): readonly string[] | null {
+  if (!isIpAddress(host)) return null;
+  if (!host.includes(':')) return host.split('.');
+  const [head = '', tail] = host.split('::');
+  const first = head === '' ? [] : head.split(':');
+  const last = tail ? tail.split(':') : [];
+  const zeros = tail === undefined ? 0 : Math.max(0, 8 - first.length - last.length);
+  return [...first, ...Array.from({ length: zeros }, () => '0'), ...last];
+}
+
+/** Returns the site (/16 or /48) and the network (/24 or /64) of an address. A host name has none. */
+function listPrefixes(host: string): readonly string[] {
+  const groups = splitAddressGroups(host);
+  if (!groups) return [];
+  return groups.length === 4
+    ? [2, 3].map((length) => groups.slice(0, length).join('.'))
+    : [3, 4].map((length) => groups.slice(0, length).join(':'));
+}
+
+const countSharedPrefixes = (host: string, prefixes: ReadonlySet<string>): number =>
+  listPrefixes(host).filter((prefix) => prefixes.has(prefix)).length;
+
+/** Returns 2 for the same network, 1 for the same site, and otherwise 0. */
+export const getAddressProximity = (a: string, b: string): number => countSharedPrefixes(a, new Set(listPrefixes(b)));
+
+/** The same hints rank the addresses of hundreds of machines. */
+const prefixesByHosts = new WeakMap<readonly string[], ReadonlySet<string>>();
+
+/** Sorts addresses best first: unshared before shared ones, then reachable networks before others. */
+export function rankAddresses(
+  addresses: readonly string[],
+  { shared, etcdHosts, near }: AddressHints,
+): readonly string[] {
+  if (addresses.length < 2) return addresses;
+  const nearPrefixes = prefixesByHosts.get(near) ?? new Set(near.flatMap(listPrefixes));
+  prefixesByHosts.set(near, nearPrefixes);
+  const worth = (address: string): readonly number[] => {
+    const host = toCanonicalHost(address);
+    return [shared.has(host) ? 0 : 1, countSharedPrefixes(host, nearPrefixes), etcdHosts.has(host) ? 1 : 0];
+  };
+  const ranked = addresses.map((address) => ({ address, worth: worth(address) }));
+  const compare = (a: readonly number[], b: readonly number[]): number =>
+    a.map((value, index) => (b[index] ?? 0) - value).find((difference) => difference !== 0) ?? 0;
+  return ranked.sort((a, b) => compare(a.worth, b.worth)).map(({ address }) => address);
+}

@@ -1,0 +1,84 @@
+import { toCanonicalHost } from '../../base/address.ts';
+import { getLastValue } from '../../base/loaded.ts';
+import type { EtcdMember } from '../etcd/etcd.ts';
+import { getHostname, type NodeRecord, type NodeRole } from '../nodes/node.ts';
+
+export interface KubernetesMachine {
+  readonly name: string;
+  readonly role: NodeRole;
+  readonly ready: boolean;
+  /** The node's internal addresses. */
+  readonly addresses: readonly string[];
+  /** The time of the last change to Ready in epoch milliseconds. It is null or unset if not reported. */
+  readonly changedAt?: number | null;
+  /** The keys of the taints that keep pods off it. This is unset if there are none. */
+  readonly taints?: readonly string[];
+  /** It has the taint with which a drain makes pods prefer other nodes. */
+  readonly hasDrainTaint?: true;
+  /** The devices that it offers to pods, e.g. "nvidia.com/gpu". This is unset if there are none. */
+  readonly devices?: readonly string[];
+  /** The active conditions such as DiskPressure. This is unset if there are none. */
+  readonly problems?: readonly {
+    readonly type: string;
+    readonly message: string;
+    readonly since: number | null;
+  }[];
+}
+
+export function getKubernetesName(node: NodeRecord): string | null {
+  return getLastValue(node.facts.kubernetes)?.name ?? getHostname(node);
+}
+
+/**
+ * Builds the merge patch that cordons or uncordons a Node. It also removes the annotations that mark a cordon by Talos
+ * or talosctl 1.15, since a leftover one would make them lift the next cordon that somebody else sets.
+ */
+export const buildCordonPatch = (isCordoned: boolean): object => ({
+  // In a merge patch, null removes a field.
+  metadata: { annotations: { 'talos.dev/cordoned': null, 'talos.dev/client-cordoned': null } },
+  spec: { unschedulable: isCordoned || null },
+});
+
+/** One row of `get members`: a machine known to Talos discovery. */
+export interface DiscoveryMember {
+  readonly nodeId: string;
+  readonly hostname: string;
+  readonly role: NodeRole | null;
+  readonly addresses: readonly string[];
+}
+
+/** The cluster's own lists of machines. A list is null if it has not been read yet or may not be read. */
+export interface MembershipLists {
+  readonly members: readonly DiscoveryMember[] | null;
+  readonly etcdMembers: readonly EtcdMember[] | null;
+  readonly kubernetes?: readonly KubernetesMachine[] | null;
+}
+
+/** Returns the Node objects of machines that are in neither discovery nor etcd. */
+export function listKubernetesOnlyNodes({
+  kubernetes,
+  members,
+  etcdMembers,
+}: MembershipLists): readonly KubernetesMachine[] {
+  if (!kubernetes) return [];
+  const listed = new Set([
+    ...(members ?? []).flatMap(({ hostname, addresses }) => [hostname, ...addresses].map(toCanonicalHost)),
+    ...(etcdMembers ?? []).flatMap(({ hostname, hosts }) => [hostname, ...hosts].map(toCanonicalHost)),
+  ]);
+  return kubernetes.filter(
+    ({ name, addresses }) => ![name, ...addresses].some((one) => listed.has(toCanonicalHost(one))),
+  );
+}
+
+/**
+ * Returns true if discovery is off or lists only some machines. If discovery is complete, a Node that only Kubernetes
+ * lists belongs to a machine that has left, since Node objects stay until somebody deletes them.
+ */
+export function isDiscoveryPartial(lists: MembershipLists): boolean {
+  return (lists.members ?? []).length === 0 || listKubernetesOnlyNodes(lists).some(({ ready }) => ready);
+}
+
+export function isSameKubernetesNode(node: NodeRecord, { name, addresses }: KubernetesMachine): boolean {
+  const own = [toCanonicalHost(node.address), ...node.announced.addresses];
+  return getKubernetesName(node) === name || addresses.some((address) => own.includes(toCanonicalHost(address)));
+}

@@ -1,0 +1,200 @@
+import { isClientSideFailure } from '../../base/failure.ts';
+import { getLastList, getLastValue, getLoadError, isNotAllowed } from '../../base/loaded.ts';
+import { describeApiServerProblem, getApiServerProblem } from '../nodes/api-server.ts';
+import { isUnresponsive, type NodeRecord, type TalosService } from '../nodes/node.ts';
+import { describeClockSkew } from './clocks.ts';
+
+/** docs/dev/health.md explains the health rules to users, and every row there has a test. */
+export type Health = 'healthy' | 'degraded' | 'unhealthy' | 'unknown';
+
+export interface HealthVerdict {
+  readonly health: Health;
+  /** The most severe reason comes first. The list is empty if healthy. */
+  readonly reasons: readonly string[];
+}
+
+/** A reason why something is not healthy. */
+export interface HealthReason {
+  /** The key, e.g. "service kubelet Failed", stays the same while only the details change. */
+  readonly key: string;
+  /** The text without its details, e.g. "kubelet failed". */
+  readonly short: string;
+  readonly text: string;
+}
+
+/** A verdict whose reasons can be compared over time. */
+export interface HealthAssessment<R extends HealthReason = HealthReason> {
+  readonly health: Health;
+  readonly reasons: readonly R[];
+}
+
+export const createHealthReason = (key: string, short: string, details: string | null = null): HealthReason => ({
+  key,
+  short,
+  text: details === null ? short : `${short}: ${details}`,
+});
+
+const healthSeverityOrder: readonly Health[] = ['healthy', 'unknown', 'degraded', 'unhealthy'];
+
+/** A higher number is worse. */
+export function getHealthSeverity(health: Health): number {
+  return healthSeverityOrder.indexOf(health);
+}
+
+/** Returns `unknown` for an empty list. */
+export function getWorstHealth(healths: readonly Health[]): Health {
+  if (healths.length === 0) return 'unknown';
+  return healths.reduce((a, b) => (getHealthSeverity(b) > getHealthSeverity(a) ? b : a));
+}
+
+/** Finished or skipped services count neither as up nor as missing. */
+function isServiceFinished(service: TalosService): boolean {
+  return service.state === 'Finished' || service.state === 'Skipped';
+}
+
+export function isServiceDown(service: TalosService): boolean {
+  return !isServiceFinished(service) && !isServiceUp(service);
+}
+
+/** A health of `?` counts as up, because it means that the service has no health check. */
+function isServiceUp(service: TalosService): boolean {
+  return service.state === 'Running' && service.health !== 'Fail';
+}
+
+export function countServices(services: readonly TalosService[]): { readonly up: number; readonly total: number } {
+  const counted = services.filter((service) => !isServiceFinished(service));
+  return { up: counted.filter(isServiceUp).length, total: counted.length };
+}
+
+/** Talos restarts a service that crashes, and lists it as Waiting in between, never as Failed (docs/dev/talos.md, "Reading"). */
+const restartMessagePattern = /Error running .*?, going to restart (?:forever|until it succeeds): /;
+
+/** Returns true if the service could not start or has crashed. */
+export const hasServiceFailed = ({ state, message }: Pick<TalosService, 'state' | 'message'>): boolean =>
+  state === 'Failed' || (state === 'Waiting' && restartMessagePattern.test(message));
+
+/** Returns the state in lower case, or "failed" for a service that has crashed. */
+export const formatServiceState = (service: TalosService): string =>
+  hasServiceFailed(service) ? 'failed' : service.state.toLowerCase();
+
+/** Talos appends the end of the log to an exit event. A multi-line one is usage text or a stack trace. */
+const multilineLogPattern = / \(last log ".*\\n.*\\n.*/;
+
+/** Returns the service's last event without the text that Talos wraps around a process error. */
+export const formatLastEvent = ({ message }: Pick<TalosService, 'message'>): string =>
+  message
+    .replace(restartMessagePattern, '')
+    .replace(/^.*?task "[^"]*" failed: /, '')
+    .replace(multilineLogPattern, '');
+
+function toServiceReason(service: TalosService): HealthReason {
+  const { id, state } = service;
+  const key = `service ${id} ${state}`;
+  const short = `${id} ${state === 'Running' ? 'not healthy' : formatServiceState(service)}`;
+  // Talos repeats the state in the message: "Waiting for file …", "Failed to run pre stage: …".
+  const lastEvent = formatLastEvent(service);
+  if (lastEvent.startsWith(`${state} `)) return { key, short, text: `${short}${lastEvent.slice(state.length)}` };
+  return createHealthReason(key, short, lastEvent || null);
+}
+
+/** Returns e.g. "kubelet failed: exit code 1" for a service that is not up. */
+export const describeServiceProblem = (service: TalosService): string => toServiceReason(service).text;
+
+/** Something that is wrong with a machine. The node list only names it, and the doctor gives the remedy. */
+export type NodeSymptom =
+  | { readonly kind: 'stage'; readonly stage: string }
+  | { readonly kind: 'service'; readonly service: TalosService }
+  | { readonly kind: 'condition'; readonly name: string; readonly reason: string }
+  | { readonly kind: 'not ready' | 'kubernetes' }
+  | { readonly kind: 'clock'; readonly offset: string };
+
+/** If the service list already gives the same reason, it is not repeated. */
+const isCoveredByServices = (reason: string, down: readonly TalosService[]): boolean =>
+  reason.split(', ').every((part) => down.some(({ id }) => part.startsWith(`${id} `)));
+
+/** Lists everything that the live view shows to be wrong with a responding machine. All assessments use it. */
+export function listSymptoms(node: NodeRecord): readonly NodeSymptom[] {
+  const status = getLastValue(node.facts.machineStatus);
+  const down = getLastList(node.facts.services).filter(isServiceDown);
+  const unmet = status && !status.ready ? status.unmetConditions : [];
+  const conditions = unmet.filter(({ name, reason }) => name !== 'services' || !isCoveredByServices(reason, down));
+  const clock = describeClockSkew(node);
+  const isOtherStage = status !== null && status.stage !== 'running';
+  const isUnexplained = !isOtherStage && status?.ready === false && conditions.length + down.length === 0;
+  return [
+    ...(isOtherStage ? [{ kind: 'stage', stage: status.stage } as const] : []),
+    ...down.map((service) => ({ kind: 'service', service }) as const),
+    ...conditions.map((one) => ({ kind: 'condition', ...one }) as const),
+    ...(isUnexplained ? [{ kind: 'not ready' } as const] : []),
+    ...(getLastValue(node.facts.kubernetes)?.ready === false ? [{ kind: 'kubernetes' } as const] : []),
+    ...(clock === null ? [] : [{ kind: 'clock', offset: clock } as const]),
+  ];
+}
+
+/** The text is kept short for the node list. */
+function toSymptomReason(symptom: NodeSymptom): HealthReason {
+  switch (symptom.kind) {
+    case 'stage':
+      return createHealthReason(`stage ${symptom.stage}`, `stage ${symptom.stage}`);
+    case 'service':
+      return toServiceReason(symptom.service);
+    case 'condition':
+      return createHealthReason(`condition ${symptom.name}`, symptom.name, symptom.reason);
+    case 'clock':
+      return createHealthReason(symptom.kind, `clock ${symptom.offset}`);
+    case 'kubernetes':
+      return createHealthReason(symptom.kind, 'not ready in Kubernetes');
+    case 'not ready':
+      return createHealthReason(symptom.kind, 'not ready');
+  }
+}
+
+/** Reports data that a responding node no longer returns. The old value is kept, but is not reliable. */
+function listReadErrorReasons({ contact, facts }: NodeRecord): HealthReason[] {
+  if (contact.failures > 0) return [];
+  if (facts.services.status === 'loading') return [createHealthReason('loading', 'still loading')];
+  const readings = { 'machine status': facts.machineStatus, services: facts.services };
+  return Object.entries(readings).flatMap(([name, loaded]) => {
+    const error = getLoadError(loaded);
+    return error && error.kind !== 'permission'
+      ? [createHealthReason(`unread ${name}`, `${name} cannot be read`, error.message)]
+      : [];
+  });
+}
+
+function assessUnresponsiveNode({ contact: { error }, isInMaintenance }: NodeRecord): HealthAssessment {
+  const reason = isInMaintenance
+    ? { short: 'maintenance mode', text: 'is in maintenance mode, and waits for a configuration' }
+    : { short: 'not responding', text: error?.message ?? 'is not responding' };
+  return {
+    health: error !== null && isClientSideFailure(error) ? 'unknown' : 'unhealthy',
+    reasons: [{ key: 'contact', ...reason }],
+  };
+}
+
+/** The age of the data is ignored, because stale data already shows up as a read error. */
+export function assessNodeInDetail(node: NodeRecord): HealthAssessment {
+  const { contact, facts } = node;
+  if (isUnresponsive(node)) return assessUnresponsiveNode(node);
+  const status = getLastValue(facts.machineStatus);
+  if (!status && !isNotAllowed(facts.machineStatus)) {
+    const error = contact.error ?? getLoadError(facts.machineStatus);
+    return {
+      health: 'unknown',
+      reasons: [{ key: 'contact', short: 'cannot be read', text: error?.message ?? 'no response yet' }],
+    };
+  }
+  const problem = getApiServerProblem(node);
+  // All problems share one key, because a server in a crash loop alternates between them.
+  const apiReasons = problem ? [createHealthReason('api server', ...describeApiServerProblem(problem))] : [];
+  const isUnread = problem?.kind === 'unread';
+  const degraded = [...listSymptoms(node).map(toSymptomReason), ...(isUnread ? [] : apiReasons)];
+  const unread = [...listReadErrorReasons(node), ...(isUnread ? apiReasons : [])];
+  const health = degraded.length > 0 ? 'degraded' : unread.length > 0 ? 'unknown' : 'healthy';
+  return { health, reasons: [...degraded, ...unread] };
+}
+
+export function assessNode(node: NodeRecord): HealthVerdict {
+  const { health, reasons } = assessNodeInDetail(node);
+  return { health, reasons: reasons.map(({ text }) => text) };
+}
