@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { PlannedLink, PlannedMachine } from '../domain/doctor/planned-machines.ts';
+import type { PlannedLink, PlannedMachine } from '../domain/doctor/machine/planned-machines.ts';
 import { getConfigFacts, getDocumentValue } from '../domain/drift/configuration-facts.ts';
 import type { ConfigDocument } from '../domain/drift/difference.ts';
 import { sanitizeLine } from '../text/sanitize.ts';

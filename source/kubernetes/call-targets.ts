@@ -1,4 +1,4 @@
-import type { JobCallResult, JobTarget } from '../domain/doctor/job-tests.ts';
+import type { JobCallResult, JobTarget } from '../domain/doctor/jobs/job-tests.ts';
 import { sanitizeMessage } from '../text/sanitize.ts';
 import { type ApiRequestOptions, withKubernetesClient } from './api.ts';
 import { type ProxyResponse, readProxyResponse } from './proxy-response.ts';

@@ -1,12 +1,12 @@
 import * as z from 'zod';
 import { parseTimestamp } from '../domain/base/age.ts';
-import type { Backend, JobTarget } from '../domain/doctor/job-tests.ts';
+import type { Backend, JobTarget } from '../domain/doctor/jobs/job-tests.ts';
 import {
   type BalancedService,
   exclusionLabel,
   type LoadBalancers,
   type MetalLb,
-} from '../domain/doctor/load-balancers.ts';
+} from '../domain/doctor/jobs/load-balancers.ts';
 import { compareVersions } from '../domain/talos/versions.ts';
 import { type ApiRequestOptions, type KubernetesClient, withKubernetesClient } from './api.ts';
 import { readResourceList } from './read-kubernetes.ts';

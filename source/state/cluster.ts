@@ -13,8 +13,8 @@ import {
   type NodeRecord,
   type NodeSource,
 } from '../domain/cluster/nodes/node.ts';
+import type { LastRun } from '../domain/doctor/causes/last-run.ts';
 import type { DoctorFinding } from '../domain/doctor/finding.ts';
-import type { LastRun } from '../domain/doctor/last-run.ts';
 import type { WantedVersions } from '../domain/drift/drift-state.ts';
 import type { ClusterMeters } from '../domain/meters/meters.ts';
 import type { StorageReading } from '../domain/storage/types.ts';

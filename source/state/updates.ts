@@ -15,7 +15,7 @@ import {
 } from '../domain/cluster/nodes/node.ts';
 import { stabilizeMemory, stabilizePercent } from '../domain/cluster/nodes/smoothing.ts';
 import { withClockSkew } from '../domain/cluster/status/clocks.ts';
-import type { LastRun } from '../domain/doctor/last-run.ts';
+import type { LastRun } from '../domain/doctor/causes/last-run.ts';
 import { getReadingTerms } from '../talosctl/readings/table.ts';
 import type { ClusterState } from './cluster.ts';
 

@@ -4,9 +4,11 @@ import { formatNameList, pluralize } from '../domain/base/count-text.ts';
 import { keyLabel } from '../domain/base/custom-keys.ts';
 import { loadingState } from '../domain/base/loaded.ts';
 import { hasTrait, isApplicationFinding } from '../domain/cluster/status/finding-kinds.ts';
-import type { RecentChange } from '../domain/doctor/changes-before.ts';
+import type { RecentChange } from '../domain/doctor/causes/changes-before.ts';
+import type { FindingGroup } from '../domain/doctor/causes/finding-groups.ts';
+import { listUnchecked } from '../domain/doctor/causes/ruled-out.ts';
+import { isAwaitingResponse } from '../domain/doctor/causes/unexplained.ts';
 import type { Diagnosis } from '../domain/doctor/diagnose.ts';
-import { isSettingQuote } from '../domain/doctor/error-settings.ts';
 import {
   type DoctorCheck,
   type DoctorFinding,
@@ -16,11 +18,9 @@ import {
   isPermanentFailure,
   listEvidence,
 } from '../domain/doctor/finding.ts';
-import type { FindingGroup } from '../domain/doctor/finding-groups.ts';
-import { jobTestsCheckName } from '../domain/doctor/job-tests.ts';
-import { podNetworkCheckName } from '../domain/doctor/pod-network.ts';
-import { listUnchecked } from '../domain/doctor/ruled-out.ts';
-import { isAwaitingResponse } from '../domain/doctor/unexplained.ts';
+import { jobTestsCheckName } from '../domain/doctor/jobs/job-tests.ts';
+import { podNetworkCheckName } from '../domain/doctor/jobs/pod-network.ts';
+import { isSettingQuote } from '../domain/doctor/leads/error-settings.ts';
 import { listReleaseBadgeVariants, shouldShowNotice } from '../domain/releases/notices.ts';
 import { type DoctorState, selectDiagnosis } from '../state/doctor/select-diagnosis.ts';
 import { selectClusterVerdict } from '../state/findings.ts';

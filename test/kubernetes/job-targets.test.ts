@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { JobTarget } from '../../source/domain/doctor/job-tests.ts';
-import { exclusionLabel } from '../../source/domain/doctor/load-balancers.ts';
+import type { JobTarget } from '../../source/domain/doctor/jobs/job-tests.ts';
+import { exclusionLabel } from '../../source/domain/doctor/jobs/load-balancers.ts';
 import { callTargets } from '../../source/kubernetes/call-targets.ts';
 import { readJobTargets } from '../../source/kubernetes/job-targets.ts';
 import { type Answer, kubeconfigOf, openApiServer } from '../helpers/api-server.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { checkPodStartFailures } from '../../source/domain/doctor/kubernetes.ts';
+import { checkPodStartFailures } from '../../source/domain/doctor/kubernetes/kubernetes.ts';
 import { parseAppPod } from '../../source/kubernetes/app-objects.ts';
 import { readWarningEvents } from '../../source/kubernetes/list-warnings.ts';
 import { kubeconfigOf, openApiServer } from '../helpers/api-server.ts';

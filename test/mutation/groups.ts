@@ -84,18 +84,20 @@ export const mutationGroups = [
   ),
   glue(
     'causes',
-    ['domain/doctor/{dependence,bystanders}'],
-    ['domain/doctor/{dependence*,causes,ladder,troubles,damage,jobs,pods,services,diagnose}'],
+    ['domain/doctor/causes/{dependence,bystanders}'],
+    [
+      'domain/doctor/{causes/{dependence*,causes,ladder},troubles,diagnose,machine/{damage,services},jobs/jobs,pods/pods}',
+    ],
   ),
   glue(
     'what is missing',
-    ['domain/doctor/{missing-components,taints,unoffered-devices,waiting-pods,ruled-out}'],
-    ['domain/doctor/{missing,ruled-out}'],
+    ['domain/doctor/{kubernetes/{missing-components,taints,unoffered-devices},pods/waiting-pods,causes/ruled-out}'],
+    ['domain/doctor/{kubernetes/missing,causes/ruled-out}'],
   ),
   glue(
     'what is missing',
-    ['domain/doctor/{pod-network,network-differences,silent-machines,planned-machines}'],
-    ['domain/doctor/{pod-network,silent-machines}'],
+    ['domain/doctor/{jobs/pod-network,leads/network-differences,machine/{silent-machines,planned-machines}}'],
+    ['domain/doctor/{jobs/pod-network,machine/silent-machines}'],
   ),
   glue(
     'record',
@@ -105,14 +107,16 @@ export const mutationGroups = [
   glue(
     'tests and leads',
     [
-      'domain/doctor/{job-tests,load-balancers,busy-processes,setting-names,error-settings,just-before,last-run}',
+      'domain/doctor/{jobs/{job-tests,load-balancers},machine/busy-processes,leads/{setting-names,error-settings,just-before},causes/last-run}',
       'domain/run/last-run',
     ],
-    ['domain/doctor/{job-tests,load-balancers,busy-processes,error-settings,just-before,last-run}'],
+    [
+      'domain/doctor/{jobs/{job-tests,load-balancers},machine/busy-processes,leads/{error-settings,just-before},causes/last-run}',
+    ],
   ),
   group('filter of lists', ['text/row-filter'], ['text/row-filter']),
   group('spellings', ['domain/drift/{spellings,renamed-fields}'], ['domain/drift/compare']),
-  glue('remedies', ['domain/doctor/error-cures'], ['domain/doctor/error-cures']),
+  glue('remedies', ['domain/doctor/remedies/error-cures'], ['domain/doctor/remedies/error-cures']),
   glue('loading of a run', ['state/run/late-driver'], ['state/run/late-driver']),
   glue('watch', ['kubernetes/reflector'], ['kubernetes/reflector']),
   glue('watch', ['state/apps/app-watch'], ['state/app-watch*']),

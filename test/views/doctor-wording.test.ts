@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { buildReportText } from '../../source/commands/views/run.ts';
 import type { ReadingValues } from '../../source/domain/base/freshness.ts';
-import { groupByRootCause } from '../../source/domain/doctor/causes.ts';
-import { listChangesBeforeProblem } from '../../source/domain/doctor/changes-before.ts';
+import { groupByRootCause } from '../../source/domain/doctor/causes/causes.ts';
+import { listChangesBeforeProblem } from '../../source/domain/doctor/causes/changes-before.ts';
+import { groupMatchingFindings, mergeFindings } from '../../source/domain/doctor/causes/finding-groups.ts';
 import type { DoctorFinding } from '../../source/domain/doctor/finding.ts';
 import { completeFinding } from '../../source/domain/doctor/finding.ts';
-import { groupMatchingFindings, mergeFindings } from '../../source/domain/doctor/finding-groups.ts';
 import { selectDiagnosedNodes, selectDiagnosis } from '../../source/state/doctor/select-diagnosis.ts';
 import { doctorReport } from '../../source/views/doctor.ts';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';

@@ -9,20 +9,18 @@ import { listUnreadStorage } from '../storage/blockers.ts';
 import type { StorageReading } from '../storage/types.ts';
 import type { PodWarning } from '../tabs/pods.ts';
 import type { KnownBoot } from '../timeline/known-boots.ts';
-import { type ClusterAccessState, checkClientCertificate, checkClusterAccess, findIssuerAddress } from './access.ts';
-import { withApplications, withKilledPods } from './applications.ts';
-import { checkBusyProcesses } from './busy-processes.ts';
-import { markBystanders } from './bystanders.ts';
-import { groupByRootCause, includesProblem, markUnseenStarts } from './causes.ts';
-import { checkSettingsAcrossNodes } from './compare-nodes.ts';
+import { markBystanders } from './causes/bystanders.ts';
+import { groupByRootCause, includesProblem, markUnseenStarts } from './causes/causes.ts';
+import { buildFindingGroups, type FindingGroup } from './causes/finding-groups.ts';
+import { checkBootDefault, checkRemovedNode, checkUpgradeApplied, explainChosenStop } from './causes/history.ts';
+import { type LastRun, withAnnouncedOutages } from './causes/last-run.ts';
+import { withFreshTimeoutsAsNotices, withoutTransientFindings } from './causes/starting.ts';
+import { findUnexplainedProblems } from './causes/unexplained.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
-import { checkDrainLeftovers } from './drain-leftovers.ts';
-import { findConfiguredNode, listNodesToLocate, type SettingSources } from './error-settings.ts';
-import { runEtcdClusterChecks } from './etcd-cluster.ts';
-import { foreignEtcdDataKey } from './etcd-data.ts';
-import { checkEtcdSpeed } from './etcd-log.ts';
-import { checkBootstrap, checkEtcdMember, withoutUntimelyBootstrap } from './etcd-member.ts';
-import { withLogEvidence } from './evidence-logs.ts';
+import { runEtcdClusterChecks } from './etcd/etcd-cluster.ts';
+import { foreignEtcdDataKey } from './etcd/etcd-data.ts';
+import { checkEtcdSpeed } from './etcd/etcd-log.ts';
+import { checkBootstrap, checkEtcdMember, withoutUntimelyBootstrap } from './etcd/etcd-member.ts';
 import {
   collectFindings,
   completeFindings,
@@ -34,12 +32,11 @@ import {
   isPermanentFailure,
   mapFindings,
 } from './finding.ts';
-import { buildFindingGroups, type FindingGroup } from './finding-groups.ts';
-import { checkBootDefault, checkRemovedNode, checkUpgradeApplied, explainChosenStop } from './history.ts';
-import { checkJobTests, type JobTests, linkJobTests, withoutTestedWarnings } from './job-tests.ts';
-import { withFailingJobs } from './jobs.ts';
-import type { EventSources } from './just-before.ts';
-import { checkKernelLog } from './kernel.ts';
+import { checkJobTests, type JobTests, linkJobTests, withoutTestedWarnings } from './jobs/job-tests.ts';
+import { withFailingJobs } from './jobs/jobs.ts';
+import { checkPodNetwork, mapPodReach, type PodNetworkTest, type PodReach } from './jobs/pod-network.ts';
+import { checkKernelLog } from './kernel/kernel.ts';
+import { checkDrainLeftovers } from './kubernetes/drain-leftovers.ts';
 import {
   checkKubernetesNode,
   checkNodeObjects,
@@ -47,27 +44,41 @@ import {
   checkTalosDiagnostics,
   type KubernetesRollback,
   withRollbackRemedy,
-} from './kubernetes.ts';
-import { type LastRun, withAnnouncedOutages } from './last-run.ts';
-import { findLogStorms } from './log-storm.ts';
-import { checkClock, checkMachineStage, checkMemoryUsage, checkOutOfMemory, checkTalosApiContact } from './machine.ts';
-import { checkMissingComponents } from './missing-components.ts';
-import { checkKubeSpan, checkLinks, checkNameServers, checkRoutes, checkVirtualIp } from './network.ts';
-import { findLostNodes, findNodeConditionProblems } from './node-objects.ts';
-import { findSuspects, listNodesToCompare, withTellingNotices } from './peer-leads.ts';
-import { checkPodNetwork, mapPodReach, type PodNetworkTest, type PodReach } from './pod-network.ts';
-import { withFittingRemedies, withSpecificRemedies } from './remedies.ts';
-import { checkServices } from './services.ts';
-import { type SilentMachineSources, withSilentMachinesExplained } from './silent-machines.ts';
-import { withFreshTimeoutsAsNotices, withoutTransientFindings } from './starting.ts';
-import { checkStaticPods } from './static-pods.ts';
-import { checkDiskHealth, checkFileSystems, checkStorageData, checkVolumes } from './storage.ts';
-import { findFailedJobs, findRepeatedWarnings, findStuckPodProblems } from './stuck-pods.ts';
-import { checkSystemPods } from './system-pods.ts';
-import { checkTalosLog, withTalosLogEvidence } from './talos-log-check.ts';
-import { checkUnexpectedStops, findRebootsInEvents } from './unexpected-stops.ts';
-import { findUnexplainedProblems } from './unexplained.ts';
-import { withPodObstacles } from './waiting-pods.ts';
+} from './kubernetes/kubernetes.ts';
+import { checkMissingComponents } from './kubernetes/missing-components.ts';
+import { findLostNodes, findNodeConditionProblems } from './kubernetes/node-objects.ts';
+import { checkStaticPods } from './kubernetes/static-pods.ts';
+import { findConfiguredNode, listNodesToLocate, type SettingSources } from './leads/error-settings.ts';
+import type { EventSources } from './leads/just-before.ts';
+import { findSuspects, listNodesToCompare, withTellingNotices } from './leads/peer-leads.ts';
+import { withLogEvidence } from './logs/evidence-logs.ts';
+import { findLogStorms } from './logs/log-storm.ts';
+import { checkTalosLog, withTalosLogEvidence } from './logs/talos-log-check.ts';
+import {
+  type ClusterAccessState,
+  checkClientCertificate,
+  checkClusterAccess,
+  findIssuerAddress,
+} from './machine/access.ts';
+import { checkBusyProcesses } from './machine/busy-processes.ts';
+import { checkSettingsAcrossNodes } from './machine/compare-nodes.ts';
+import {
+  checkClock,
+  checkMachineStage,
+  checkMemoryUsage,
+  checkOutOfMemory,
+  checkTalosApiContact,
+} from './machine/machine.ts';
+import { checkKubeSpan, checkLinks, checkNameServers, checkRoutes, checkVirtualIp } from './machine/network.ts';
+import { checkServices } from './machine/services.ts';
+import { type SilentMachineSources, withSilentMachinesExplained } from './machine/silent-machines.ts';
+import { checkDiskHealth, checkFileSystems, checkStorageData, checkVolumes } from './machine/storage.ts';
+import { checkUnexpectedStops, findRebootsInEvents } from './machine/unexpected-stops.ts';
+import { withApplications, withKilledPods } from './pods/applications.ts';
+import { findFailedJobs, findRepeatedWarnings, findStuckPodProblems } from './pods/stuck-pods.ts';
+import { checkSystemPods } from './pods/system-pods.ts';
+import { withPodObstacles } from './pods/waiting-pods.ts';
+import { withFittingRemedies, withSpecificRemedies } from './remedies/remedies.ts';
 
 /** Runs the checks of the diagnostics tab, in the order in which it shows them. */
 export const runBasicNodeChecks = (diagnosed: DiagnosedNode): readonly DoctorCheck[] => [

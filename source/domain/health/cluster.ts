@@ -7,7 +7,7 @@ import {
   type HealthReason,
   type HealthVerdict,
 } from '../cluster/status/health.ts';
-import { listEtcdMemberProblems } from '../doctor/etcd.ts';
+import { listEtcdMemberProblems } from '../doctor/etcd/etcd.ts';
 
 /** `text` is worded to follow the name "etcd", whereas `sentence` stands alone. */
 interface EtcdHealthReason extends HealthReason {

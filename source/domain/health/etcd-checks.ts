@@ -2,7 +2,7 @@ import { pluralize } from '../base/count-text.ts';
 import type { EtcdSummary } from '../cluster/etcd/etcd.ts';
 import { describeEtcdDoubt, type EtcdDoubt } from '../cluster/etcd/etcd-doubt.ts';
 import { isUnresponsive, type NodeRecord } from '../cluster/nodes/node.ts';
-import { checkEtcdQuorum, explainUnknownEtcdState, listEtcdMemberProblems } from '../doctor/etcd.ts';
+import { checkEtcdQuorum, explainUnknownEtcdState, listEtcdMemberProblems } from '../doctor/etcd/etcd.ts';
 import { type DoctorFinding, formatRemedyClause } from '../doctor/finding.ts';
 import { createHealthCheck, type HealthCheck, type HealthFinding, healthFinding, type InspectTarget } from './types.ts';
 

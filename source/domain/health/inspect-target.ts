@@ -1,7 +1,7 @@
 import { toCanonicalHost } from '../base/address.ts';
 import { getLastValue } from '../base/loaded.ts';
 import { getHostname, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
-import { getServiceFindingLink } from '../doctor/services.ts';
+import { getServiceFindingLink } from '../doctor/machine/services.ts';
 import type { HealthStep, InspectTarget } from './types.ts';
 
 /** talosctl may refer to a node by its internal address, host name or Kubernetes name. */

@@ -4,12 +4,12 @@ import { getLastList, getLastValue } from '../base/loaded.ts';
 import { isUnresponsive, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
 import { isProblemFinding } from '../cluster/status/finding-kinds.ts';
 import { describeServiceProblem, isServiceDown } from '../cluster/status/health.ts';
-import { checkApiServer } from '../doctor/api-server.ts';
 import { toBasicDiagnosedNode } from '../doctor/diagnosed-node.ts';
 import { type DoctorCheck, type DoctorFinding, getFindingLink } from '../doctor/finding.ts';
-import { checkKubernetesNode } from '../doctor/kubernetes.ts';
-import { checkMachineStage, checkTalosApiContact, findClockSkew } from '../doctor/machine.ts';
-import { checkServices } from '../doctor/services.ts';
+import { checkApiServer } from '../doctor/kubernetes/api-server.ts';
+import { checkKubernetesNode } from '../doctor/kubernetes/kubernetes.ts';
+import { checkMachineStage, checkTalosApiContact, findClockSkew } from '../doctor/machine/machine.ts';
+import { checkServices } from '../doctor/machine/services.ts';
 import { createHealthCheck, type HealthCheck, type HealthFinding, healthFinding, type InspectTarget } from './types.ts';
 
 type NodeChecker = (node: NodeRecord) => readonly DoctorCheck[];

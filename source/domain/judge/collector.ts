@@ -1,7 +1,7 @@
 import { noteFailure, stableRunMs } from '../apps/assess.ts';
 import type { AppPod, ClusterListener, NodeConditions, RecordedFailure, WarningEvent } from '../apps/types.ts';
 import { minuteMs, secondMs } from '../base/duration.ts';
-import { isHarmlessMessage } from '../doctor/harmless-messages.ts';
+import { isHarmlessMessage } from '../doctor/logs/harmless-messages.ts';
 import { minUptimeMs, type Occurrence, type Signal, type SignalLog, spreadOccurrences, toSubject } from './signals.ts';
 import type { WarningObjects } from './warning-objects.ts';
 

@@ -1,8 +1,8 @@
 import { formatBytes } from '../base/bytes.ts';
 import { getLastList } from '../base/loaded.ts';
 import type { DiagnosedNode } from '../doctor/diagnosed-node.ts';
-import { createDiskResolver } from '../doctor/kernel-devices.ts';
-import { parseKernelMessages } from '../doctor/kernel-log.ts';
+import { createDiskResolver } from '../doctor/kernel/kernel-devices.ts';
+import { parseKernelMessages } from '../doctor/kernel/kernel-log.ts';
 import { isLinkUp, isVirtualLink, type NetworkLink } from '../tabs/network.ts';
 import type { NodeItem } from './types.ts';
 

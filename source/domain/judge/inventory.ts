@@ -7,7 +7,7 @@ import { getBootTime } from '../cluster/status/transitions.ts';
 import { runAllNodeChecks } from '../doctor/diagnose.ts';
 import type { DiagnosedNode } from '../doctor/diagnosed-node.ts';
 import { type DoctorFinding, getFindingLink, isFindingMuted, toLocalClock } from '../doctor/finding.ts';
-import { parseKernelMessages } from '../doctor/kernel-log.ts';
+import { parseKernelMessages } from '../doctor/kernel/kernel-log.ts';
 import { levelNames } from '../logs/level.ts';
 import { getPatternKey } from '../logs/pattern-key.ts';
 import type { StaticPod } from '../tabs/containers.ts';

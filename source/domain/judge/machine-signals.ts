@@ -4,10 +4,10 @@ import { isContainerNode, isUnresponsive, type NodeRecord, type TalosService } f
 import { hasHealthCheckTimedOut } from '../cluster/status/flaps.ts';
 import { formatLastEvent, isServiceDown } from '../cluster/status/health.ts';
 import type { DiagnosedNode } from '../doctor/diagnosed-node.ts';
-import { isHarmlessMessage } from '../doctor/harmless-messages.ts';
-import { parseKernelMessages } from '../doctor/kernel-log.ts';
-import { isUnexpectedExit } from '../doctor/service-loop.ts';
-import { formatTalosMessage, listTalosMessages, type TalosMessage } from '../doctor/talos-log.ts';
+import { parseKernelMessages } from '../doctor/kernel/kernel-log.ts';
+import { isHarmlessMessage } from '../doctor/logs/harmless-messages.ts';
+import { formatTalosMessage, listTalosMessages, type TalosMessage } from '../doctor/logs/talos-log.ts';
+import { isUnexpectedExit } from '../doctor/machine/service-loop.ts';
 import { levelNames } from '../logs/level.ts';
 import { getKernelDigest } from './inventory.ts';
 import type { Signal } from './signals.ts';

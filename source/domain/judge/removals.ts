@@ -1,4 +1,4 @@
-import { systemVolumeNames } from '../doctor/kernel-devices.ts';
+import { systemVolumeNames } from '../doctor/kernel/kernel-devices.ts';
 import { normalizeExtension } from '../talos/schematic-change.ts';
 import { needsByExtension } from '../upgrade/extension-needs.ts';
 import type { CurrentInventory, NodeBaseline, RecordedItem, WorkloadReading } from './types.ts';

@@ -3,7 +3,7 @@ import { getLastValue, getLoadError } from '../base/loaded.ts';
 import { isContainerNode, isUnresponsive, type NodeRecord } from '../cluster/nodes/node.ts';
 import { getTalosVersion } from '../cluster/nodes/node-facts.ts';
 import { toBasicDiagnosedNode } from '../doctor/diagnosed-node.ts';
-import { checkServices } from '../doctor/services.ts';
+import { checkServices } from '../doctor/machine/services.ts';
 import { isBeingRead, type NodeLabel } from '../preflight/answers.ts';
 import { checkClusterEndpoint, listClusterEndpoints } from '../preflight/check-endpoints.ts';
 import { checkStage } from '../preflight/check-nodes.ts';

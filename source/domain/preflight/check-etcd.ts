@@ -1,6 +1,6 @@
 import { talosctlLine } from '../base/command-line.ts';
 import type { EtcdSummary } from '../cluster/etcd/etcd.ts';
-import { checkEtcdQuorum, explainUnknownEtcdState, listEtcdMemberProblems } from '../doctor/etcd.ts';
+import { checkEtcdQuorum, explainUnknownEtcdState, listEtcdMemberProblems } from '../doctor/etcd/etcd.ts';
 import { formatRemedyClause } from '../doctor/finding.ts';
 import { createGroupFinding } from './answers.ts';
 import { etcdUnknownFindingKey, findEtcdBlockers } from './etcd.ts';

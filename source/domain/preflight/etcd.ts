@@ -1,7 +1,7 @@
 import type { EtcdMemberCondition, EtcdSummary } from '../cluster/etcd/etcd.ts';
 import { computeQuorum, type Quorum } from '../cluster/etcd/quorum.ts';
 import type { NodeRole } from '../cluster/nodes/node.ts';
-import { explainUnknownEtcdState, listEtcdMemberProblems } from '../doctor/etcd.ts';
+import { explainUnknownEtcdState, listEtcdMemberProblems } from '../doctor/etcd/etcd.ts';
 
 export const etcdUnknownFindingKey = 'etcd-unknown';
 

@@ -2,7 +2,7 @@ import { pluralize } from '../base/count-text.ts';
 import { getLastValue, type Loaded, loadingState, mapLoaded } from '../base/loaded.ts';
 import type { KubernetesNode } from '../cluster/nodes/node.ts';
 import { toBasicDiagnosedNode } from '../doctor/diagnosed-node.ts';
-import { checkKubernetesNode } from '../doctor/kubernetes.ts';
+import { checkKubernetesNode } from '../doctor/kubernetes/kubernetes.ts';
 import { markStaleIfSilent, type NodeLabel } from './answers.ts';
 import { hasOtherOpenNode } from './disruptions.ts';
 import { warnAbout } from './finding.ts';

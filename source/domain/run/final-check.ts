@@ -2,7 +2,7 @@ import { getLastList, getLastValue } from '../base/loaded.ts';
 import { isUnresponsive, nodeName } from '../cluster/nodes/node.ts';
 import { hasHealthCheckTimedOut } from '../cluster/status/flaps.ts';
 import { describeServiceProblem, hasServiceFailed } from '../cluster/status/health.ts';
-import { explainUnknownEtcdState, listEtcdMemberProblems } from '../doctor/etcd.ts';
+import { explainUnknownEtcdState, listEtcdMemberProblems } from '../doctor/etcd/etcd.ts';
 import { type RunFinding, stopAfterPatience } from '../judge/findings.ts';
 import { formatApiServerProblem } from '../preflight/api-servers.ts';
 import type { PlanInput } from '../preflight/plan.ts';

@@ -1,5 +1,5 @@
 import { getAppName } from '../apps/summary.ts';
-import type { LastRun } from '../doctor/last-run.ts';
+import type { LastRun } from '../doctor/causes/last-run.ts';
 import { listBlamedSteps, listNodeSteps, type PlacedStep } from './move-back.ts';
 import type { NodeCondition, RunState } from './types.ts';
 

@@ -1,6 +1,6 @@
 import { getLastValue } from '../../domain/base/loaded.ts';
 import type { InsecureProbeResult } from '../../domain/cluster/nodes/machine.ts';
-import type { KubernetesRollback } from '../../domain/doctor/kubernetes.ts';
+import type { KubernetesRollback } from '../../domain/doctor/kubernetes/kubernetes.ts';
 import { summarizeLastRun } from '../../domain/run/last-run.ts';
 import { describeDowngradeOption } from '../../domain/run/report.ts';
 import { getKubeUpgrade } from '../../domain/run/transitions.ts';

@@ -1,6 +1,6 @@
 import { isUnresponsive } from '../../domain/cluster/nodes/node.ts';
 import type { BareMachine } from '../../domain/deploy/machine.ts';
-import type { PlannedMachine } from '../../domain/doctor/planned-machines.ts';
+import type { PlannedMachine } from '../../domain/doctor/machine/planned-machines.ts';
 import { type InsecureProber, maxInsecureProbes } from '../health/maintenance-mode.ts';
 import { selectNodes } from '../selectors.ts';
 import type { DoctorStore } from './select-diagnosis.ts';

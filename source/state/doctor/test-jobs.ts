@@ -1,6 +1,6 @@
-import type { JobCallResult, JobTarget, JobTests } from '../../domain/doctor/job-tests.ts';
-import type { LoadBalancers } from '../../domain/doctor/load-balancers.ts';
-import { getSteadyName } from '../../domain/doctor/pod-network.ts';
+import type { JobCallResult, JobTarget, JobTests } from '../../domain/doctor/jobs/job-tests.ts';
+import type { LoadBalancers } from '../../domain/doctor/jobs/load-balancers.ts';
+import { getSteadyName } from '../../domain/doctor/jobs/pod-network.ts';
 import type { ApiCallLimits } from '../call-limits.ts';
 import { type KubernetesReader, PodCaller, type PodCallerOptions } from '../pod-network/pod-caller.ts';
 import { type DoctorState, selectDiagnosedNodes } from './select-diagnosis.ts';

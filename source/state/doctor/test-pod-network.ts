@@ -1,5 +1,5 @@
 import type { AppPod } from '../../domain/apps/types.ts';
-import { getSteadyName, listSteadyPods, type PodNetworkTest } from '../../domain/doctor/pod-network.ts';
+import { getSteadyName, listSteadyPods, type PodNetworkTest } from '../../domain/doctor/jobs/pod-network.ts';
 import {
   chooseFirstCalls,
   chooseSurveyCrossChecks,

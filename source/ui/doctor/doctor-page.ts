@@ -4,7 +4,6 @@ import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { findingNames } from '../../domain/cluster/status/finding-kinds.ts';
 import type { DiagnosedNode } from '../../domain/doctor/diagnosed-node.ts';
-import { cleanLogLine, formatLogQuote, parseEvidenceLine } from '../../domain/doctor/evidence-line.ts';
 import {
   type DoctorFinding,
   type FindingFix,
@@ -12,7 +11,8 @@ import {
   getMuteId,
   listRemedyCommands,
 } from '../../domain/doctor/finding.ts';
-import { memoizeByLog } from '../../domain/doctor/kernel-log.ts';
+import { memoizeByLog } from '../../domain/doctor/kernel/kernel-log.ts';
+import { cleanLogLine, formatLogQuote, parseEvidenceLine } from '../../domain/doctor/logs/evidence-line.ts';
 import { levelLetters } from '../../domain/logs/level.ts';
 import { createKernelLogSource, createServiceLogSource } from '../../domain/logs/source.ts';
 import { formatLogTime } from '../../domain/logs/times.ts';

@@ -1,5 +1,5 @@
-import { cleanMessage } from '../../domain/doctor/evidence-line.ts';
-import { isHarmlessMessage } from '../../domain/doctor/harmless-messages.ts';
+import { cleanMessage } from '../../domain/doctor/logs/evidence-line.ts';
+import { isHarmlessMessage } from '../../domain/doctor/logs/harmless-messages.ts';
 import { levelLetters } from '../../domain/logs/level.ts';
 import { parseLogLine } from '../../domain/logs/line.ts';
 import { getMessageWithCause, getPatternText } from '../../domain/logs/pattern-line.ts';

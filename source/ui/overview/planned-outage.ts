@@ -7,9 +7,9 @@ import {
   isOnlyPlannedDown,
   isRebootOverdue,
 } from '../../domain/cluster/status/planned-outage.ts';
+import { findChosenStop } from '../../domain/doctor/causes/history.ts';
 import { getUnresponsiveSince } from '../../domain/doctor/diagnosed-node.ts';
-import { findChosenStop } from '../../domain/doctor/history.ts';
-import { isGoingDown } from '../../domain/doctor/machine.ts';
+import { isGoingDown } from '../../domain/doctor/machine/machine.ts';
 import { infoByAction } from '../../domain/run/kinds.ts';
 import type { RunAction, RunState } from '../../domain/run/types.ts';
 import { compareVersions } from '../../domain/talos/versions.ts';

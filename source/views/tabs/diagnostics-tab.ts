@@ -1,7 +1,6 @@
 import { formatTimeSince } from '../../domain/base/age.ts';
 import { pluralize } from '../../domain/base/count-text.ts';
 import { isUnresponsive } from '../../domain/cluster/nodes/node.ts';
-import { checkApiServer } from '../../domain/doctor/api-server.ts';
 import { runBasicNodeChecks } from '../../domain/doctor/diagnose.ts';
 import {
   buildCheckIfFound,
@@ -14,6 +13,7 @@ import {
   listEvidence,
   listRemedyCommands,
 } from '../../domain/doctor/finding.ts';
+import { checkApiServer } from '../../domain/doctor/kubernetes/api-server.ts';
 import { selectProblems } from '../../state/findings.ts';
 import { selectEtcd, selectMembers } from '../../state/selectors.ts';
 import { statusGlyphs } from '../check-text.ts';

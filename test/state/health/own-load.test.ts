@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { checkClusterAccess } from '../../../source/domain/doctor/access.ts';
 import type { DiagnosedNode } from '../../../source/domain/doctor/diagnosed-node.ts';
+import { checkClusterAccess } from '../../../source/domain/doctor/machine/access.ts';
 import { outwaitHealthTimeouts } from '../../../source/state/health/outwait-timeouts.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import { startWatchdog } from '../../../source/talosctl/child-process.ts';

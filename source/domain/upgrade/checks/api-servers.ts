@@ -1,4 +1,4 @@
-import { checkEtcdQuorum, explainUnknownEtcdState } from '../../doctor/etcd.ts';
+import { checkEtcdQuorum, explainUnknownEtcdState } from '../../doctor/etcd/etcd.ts';
 import { apiServersPassedText, checkApiServers } from '../../preflight/api-servers.ts';
 import { getUpgradeTargets, type UpgradeRule } from './check.ts';
 

@@ -3,7 +3,7 @@ import { formatNameList } from '../../base/count-text.ts';
 import { getLastValue } from '../../base/loaded.ts';
 import { getKubernetesVersion } from '../../cluster/nodes/node-facts.ts';
 import { formatRemedyClause } from '../../doctor/finding.ts';
-import { findStaleNodeObjects } from '../../doctor/kubernetes.ts';
+import { findStaleNodeObjects } from '../../doctor/kubernetes/kubernetes.ts';
 import {
   createGroupFinding,
   createUnreadWarnings,

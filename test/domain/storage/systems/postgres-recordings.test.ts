@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { checkStorageData } from '../../../../source/domain/doctor/storage.ts';
+import { checkStorageData } from '../../../../source/domain/doctor/machine/storage.ts';
 import type { PodResponse } from '../../../../source/domain/kubernetes/pod-request.ts';
 import { buildDisruptionReport } from '../../../../source/domain/preflight/disruptions.ts';
 import { checkSlowPods, listRefusedEvictions } from '../../../../source/domain/preflight/evictions.ts';

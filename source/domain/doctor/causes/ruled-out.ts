@@ -1,0 +1,77 @@
+import { formatNameList } from '../../base/count-text.ts';
+import { isProblemFinding } from '../../cluster/status/finding-kinds.ts';
+import type { DoctorCheck, DoctorFinding } from '../finding.ts';
+import { type PodReach, podNetworkCheckName } from '../jobs/pod-network.ts';
+
+/** What the doctor can say about a problem whose cause it has not found. */
+export interface RuledOut {
+  /** E.g. "the network, disks and services of intel". */
+  readonly fine: readonly string[];
+  readonly notChecked: readonly string[];
+}
+
+/** The parts of a node, with the commands of their checks. */
+const commandsByPart: Readonly<Record<string, readonly string[]>> = {
+  network: ['get links', 'get dnsupstreams'],
+  disks: ['mounts', 'get volumestatus'],
+  memory: ['memory', 'get oomactions'],
+  services: ['service', 'get machinestatus'],
+  'kernel log': ['dmesg'],
+};
+
+/** The doctor never sees these. */
+const blindSpots = {
+  appLogs: 'the logs of applications',
+  outside: 'traffic into and out of the cluster',
+} as const;
+
+/** What "nothing is wrong" does not cover. */
+export const listUnchecked = (checks: readonly DoctorCheck[]): readonly string[] => [
+  ...Object.values(blindSpots),
+  ...checks
+    .filter(({ name, state }) => name === podNetworkCheckName && state === 'not read')
+    .map(({ summary }) => `the pod network (${summary})`),
+];
+
+function assessPart(commands: readonly string[], checks: readonly DoctorCheck[]): 'fine' | 'unread' | 'faulty' {
+  const own = checks.filter(({ command }) => commands.includes(command));
+  if (own.some(({ findings }) => findings.some(isProblemFinding))) return 'faulty';
+  const isRead =
+    commands.every((command) => own.some((one) => one.command === command)) &&
+    own.every(({ state }) => state === 'read');
+  return isRead ? 'fine' : 'unread';
+}
+
+export interface CheckResults {
+  readonly checks: readonly DoctorCheck[];
+  /** The key is the node's address. */
+  readonly podReach: ReadonlyMap<string, PodReach>;
+}
+
+/** @param hosts - the names of the nodes on which the problem shows, by address; all nodes if it has none */
+export function listRuledOut(
+  finding: DoctorFinding,
+  hosts: ReadonlyMap<string, string>,
+  { checks, podReach }: CheckResults,
+): RuledOut {
+  const own = checks.filter(({ node }) => node !== undefined && hosts.has(node));
+  const parts = Map.groupBy(Object.entries(commandsByPart), ([, commands]) => assessPart(commands, own));
+  const describe = (state: 'fine' | 'unread'): readonly string[] => {
+    const names = parts.get(state)?.map(([name]) => name);
+    return names ? [`the ${new Intl.ListFormat('en-GB').format(names)} of ${formatNameList([...hosts.values()])}`] : [];
+  };
+  if (!finding.pods) return { fine: describe('fine'), notChecked: describe('unread') };
+  const describeReach = (reach: PodReach): readonly string[] => {
+    const names = [...hosts].flatMap(([address, name]) => (podReach.get(address) === reach ? name : []));
+    return names.length > 0 ? [`traffic from other nodes to pods on ${formatNameList(names)}`] : [];
+  };
+  return {
+    fine: [...describe('fine'), ...describeReach('reachable')],
+    notChecked: [
+      'the application’s own log',
+      blindSpots.outside,
+      ...describe('unread'),
+      ...describeReach('not tested'),
+    ],
+  };
+}

@@ -1,0 +1,234 @@
+import { minuteMs } from '../../base/duration.ts';
+import { getLastList, getLastValue } from '../../base/loaded.ts';
+import { maxStepDurationMs, type PastChange } from '../../cluster/history/history.ts';
+import { getApiServerProblem } from '../../cluster/nodes/api-server.ts';
+import { getNodeRole, isUnresponsive, type NodeRecord } from '../../cluster/nodes/node.ts';
+import {
+  type FindingName,
+  findingRulesByName,
+  hasTrait,
+  isProblemFinding,
+} from '../../cluster/status/finding-kinds.ts';
+import { hasHealthCheckTimedOut, isConditionFlapping, listConditionSubjects } from '../../cluster/status/flaps.ts';
+import {
+  findAbsentSoleControlPlane,
+  isOnlyMissingControlPlane,
+  notReadyFindingKeys,
+} from '../../cluster/status/planned-outage.ts';
+import { getBootTime, maxBootDurationMs } from '../../cluster/status/transitions.ts';
+import type { DiagnosedNode } from '../diagnosed-node.ts';
+import { isWithinJoinTimeout } from '../etcd/etcd-member.ts';
+import { type DoctorFinding, type FindingPass, isPermanentFailure, toLocalClock } from '../finding.ts';
+import { findHealthFlapping } from '../machine/service-loop.ts';
+import { isLastingFlapping } from '../machine/services.ts';
+import { isDownForRestart } from './history.ts';
+
+/** A reason why a machine is not ready for a few minutes. Each one needs evidence and has a time limit. */
+type NodeTransition = 'away' | 'going down' | 'booting' | 'joining' | 'reconfigured';
+
+/** This is long enough for a drain followed by a run of the installer. */
+const maxGoingDownMs = 15 * minuteMs;
+/** The kubelet or a static pod restarts within this time. */
+const maxComponentRestartMs = 2 * minuteMs;
+/** Clock differences below this are not corrected (see clocks.ts), so times may be off by this much. */
+const clockToleranceMs = 2 * minuteMs;
+
+/** A time far in the future is rejected, because it would stay recent indefinitely. */
+const isRecent = (at: number | null, ms: number, now: number): boolean =>
+  at !== null && now - at < ms && at - now < clockToleranceMs;
+
+/** A finding that is normal in one transition is also normal in all later ones in this list. */
+const transitionOrder = ['reconfigured', 'joining', 'booting', 'going down'] as const;
+
+function isNormalDuring(name: FindingName, transition: NodeTransition): boolean {
+  if (transition === 'away') return name === 'not-responding';
+  const { normalWhile } = findingRulesByName[name];
+  return normalWhile !== undefined && transitionOrder.indexOf(normalWhile) <= transitionOrder.indexOf(transition);
+}
+
+function haveServicesRunFor({ facts }: NodeRecord, ms: number, now: number): boolean {
+  const needed = getLastList(facts.services).filter(({ id }) => id === 'kubelet' || id === 'etcd');
+  return needed.every(({ state, changedAt }) => state === 'Running' && !isRecent(changedAt, ms, now));
+}
+
+/** A few restarts are normal while the parts of a control plane wait for each other. */
+const maxNormalRestarts = 4;
+
+function hasPodFailed(
+  { key }: DoctorFinding,
+  { node, now, getDetail }: DiagnosedNode,
+  transition: NodeTransition,
+): boolean {
+  const name = key.replace('static-pod:', '');
+  const pod = getLastValue(getDetail('staticPods'))?.find(({ id }) => id.includes(`/${name}`));
+  const { code = 0, ranMs = 0 } = pod?.lastExit ?? {};
+  if (code !== 0 && ranMs < maxComponentRestartMs && (pod?.restarts ?? 0) > maxNormalRestarts) return true;
+  const server = name === 'kube-apiserver' ? getApiServerProblem(node) : null;
+  if (server?.kind === 'restarting') return true;
+  if (server === null || server.kind === 'unread') return false;
+  return transition === 'reconfigured'
+    ? server.kind === 'stopped' && server.exitCode !== null
+    : haveServicesRunFor(node, maxComponentRestartMs, now);
+}
+
+function isExpectedFinding(finding: DoctorFinding, diagnosed: DiagnosedNode, transition: NodeTransition): boolean {
+  const { name, key } = finding;
+  if (!isNormalDuring(name, transition) || isPermanentFailure(finding)) return false;
+  return name !== 'static-pods' || !key.includes(':') || !hasPodFailed(finding, diagnosed, transition);
+}
+
+/** An upgrade of Kubernetes restarts the kubelet and the static pods, and nothing else. */
+function isJustReconfigured(diagnosed: DiagnosedNode, own: readonly DoctorFinding[], changes: readonly PastChange[]) {
+  const { node, now, getDetail } = diagnosed;
+  const ours = changes.findLast(
+    ({ node: of, kind, end }) => of === node.address && kind === 'configure' && end !== 'failed',
+  );
+  const at = Math.max(ours?.at ?? 0, toLocalClock(node, getLastValue(getDetail('configurationAt'))) ?? 0);
+  const restarted = own.filter(({ name }) => isNormalDuring(name, 'reconfigured'));
+  const isCausedByChange = (one: DoctorFinding): boolean =>
+    isExpectedFinding(one, diagnosed, 'reconfigured') &&
+    (one.name !== 'service' || one.key === 'service:kubelet') &&
+    (one.since ?? at) > at - minuteMs;
+  return isRecent(at, maxComponentRestartMs, now) && restarted.length > 0 && restarted.every(isCausedByChange);
+}
+
+/** Detects a restart by talos-tui that is still running, which the last stage read may not show yet. */
+const isBeingRestarted = ({ node, now }: DiagnosedNode, changes: readonly PastChange[]): boolean =>
+  changes.some(
+    ({ node: of, restarts, endedAt, at }) =>
+      of === node.address &&
+      restarts &&
+      endedAt === null &&
+      isRecent(at, maxGoingDownMs, now) &&
+      at > (getBootTime(node) ?? 0),
+  );
+
+function detectTransition(
+  diagnosed: DiagnosedNode,
+  own: readonly DoctorFinding[],
+  changes: readonly PastChange[],
+): NodeTransition | null {
+  const { node, now, etcd } = diagnosed;
+  const { stage, changedAt } = getLastValue(node.facts.machineStatus) ?? {};
+  if (own.some((one) => one.name === 'reboots' && isPermanentFailure(one))) return null;
+  if (isUnresponsive(node)) {
+    // Without a quorum, every missing control plane is part of the cause.
+    const isMissed = etcd.quorum?.held === false && getNodeRole(node) === 'controlplane';
+    return !isMissed && stage !== 'shutting down' && isDownForRestart(diagnosed, changes) ? 'away' : null;
+  }
+  if (isRecent(getBootTime(node), maxBootDurationMs, now)) return 'booting';
+  // The stage's timestamp is reset whenever a condition changes, so the services' times are checked too.
+  const hangs = ({ name, since }: DoctorFinding): boolean =>
+    name === 'stuck' || (name === 'service' && now - (since ?? now) > maxGoingDownMs);
+  const isEnding = stage === 'rebooting' || stage === 'upgrading';
+  const isInTime = isEnding
+    ? isRecent(toLocalClock(node, changedAt), maxGoingDownMs, now)
+    : isBeingRestarted(diagnosed, changes);
+  if (isInTime && !own.some(hangs)) return 'going down';
+  if (isEnding) return null;
+  const joins = (one: DoctorFinding): boolean =>
+    one.name === 'etcd-join' && one.since != null && !isPermanentFailure(one) && isWithinJoinTimeout(one, now);
+  if (own.some(joins)) return 'joining';
+  return isJustReconfigured(diagnosed, own, changes) ? 'reconfigured' : null;
+}
+
+const isEffectOfAbsentControlPlane = ({ name, key }: DoctorFinding): boolean =>
+  name === 'not-responding' || (name !== 'cni' && notReadyFindingKeys.includes(key));
+
+/** Returns the addresses of the workers that lack nothing but the only control plane, while talos-tui restarts it. */
+function listWaitingForSoleControlPlane(
+  diagnosedNodes: readonly DiagnosedNode[],
+  changes: readonly PastChange[],
+  isTransitioning: (address: string) => boolean,
+): ReadonlySet<string | null> {
+  const nodes = diagnosedNodes.map(({ node }) => node);
+  const sole = findAbsentSoleControlPlane(nodes);
+  const now = diagnosedNodes[0]?.now ?? 0;
+  const isOurs = ({ node, restarts, end, at, endedAt }: PastChange): boolean =>
+    node === sole?.address &&
+    restarts &&
+    end !== 'failed' &&
+    (endedAt === null ? isRecent(at, maxStepDurationMs, now) : isRecent(endedAt, maxBootDurationMs, now));
+  if (!sole || !isTransitioning(sole.address) || !changes.some(isOurs)) return new Set();
+  const waiting = nodes.filter((node) => node !== sole && isOnlyMissingControlPlane(node, nodes));
+  return new Set(waiting.map(({ address }) => address));
+}
+
+/**
+ * Returns the machines that are known to be starting or restarting, and the findings that those starts do not explain.
+ * A finding about a lost quorum is always kept.
+ */
+export function withoutTransientFindings(
+  findings: readonly DoctorFinding[],
+  diagnosedNodes: readonly DiagnosedNode[],
+  changes: readonly PastChange[],
+): { readonly starting: readonly NodeRecord[]; readonly left: readonly DoctorFinding[] } {
+  const byNode = Map.groupBy(findings.filter(isProblemFinding), ({ node }) => node);
+  const transitioning = new Map(
+    diagnosedNodes.flatMap((diagnosed) => {
+      const { address } = diagnosed.node;
+      const transition = diagnosed.isGivenUp ? null : detectTransition(diagnosed, byNode.get(address) ?? [], changes);
+      return transition === null ? [] : [[address, { diagnosedNode: diagnosed, transition }] as const];
+    }),
+  );
+  const isTransitioning = (address: string): boolean => transitioning.has(address);
+  const silent = diagnosedNodes.filter(({ node }) => isUnresponsive(node)).map(({ node }) => node.address);
+  const waiting = listWaitingForSoleControlPlane(diagnosedNodes, changes, isTransitioning);
+  function isExplained(finding: DoctorFinding): boolean {
+    const { name, node, severity, concerns = [] } = finding;
+    // The endpoint may be the machine that restarts.
+    if (name === 'access') return silent.length > 0 && silent.every((one) => isTransitioning(one) || waiting.has(one));
+    const own = node === null ? undefined : transitioning.get(node);
+    if (own && isExpectedFinding(finding, own.diagnosedNode, own.transition)) return true;
+    if (!hasTrait(name, 'indirect') || concerns.length === 0 || isPermanentFailure(finding)) return false;
+    // One restarting machine explains the warning, as a virtual IP stays with it while its API server restarts.
+    return name === 'api-down' && severity === 'warning'
+      ? concerns.some(isTransitioning)
+      : concerns.every(isTransitioning);
+  }
+  const left = findings.filter(
+    (one) => !isExplained(one) && !(waiting.has(one.node) && isEffectOfAbsentControlPlane(one)),
+  );
+  const endsGrace = (one: DoctorFinding): boolean =>
+    one.name === 'task' || (one.name === 'controller' && isProblemFinding(one)) || isPermanentFailure(one);
+  const failed = new Set(left.filter(endsGrace).map(({ node }) => node));
+  const starting = [...transitioning.values()].map(({ diagnosedNode }) => diagnosedNode.node);
+  return { starting: starting.filter(({ address }) => !failed.has(address)), left };
+}
+
+/** On overloaded machines, checks passed again within 20 s. */
+const maxFlapMs = 30_000;
+
+/** Whether the service's check has only just timed out, or has only just passed again. */
+function isFreshFlap(id: string, diagnosed: DiagnosedNode, mayBeOver: boolean): boolean {
+  const { node, now, etcd } = diagnosed;
+  const service = getLastList(node.facts.services).find((one) => one.id === id);
+  if (!service || (id === 'etcd' && !etcd.members?.every(({ healthy }) => healthy))) return false;
+  const earlier = findHealthFlapping(service, diagnosed);
+  if (now - (service.changedAt ?? 0) >= maxFlapMs || (earlier && isLastingFlapping(earlier))) return false;
+  return hasHealthCheckTimedOut(service) || (mayBeOver && service.health === 'OK');
+}
+
+function isFreshTimeout({ key, severity }: DoctorFinding, diagnosed: DiagnosedNode): boolean {
+  const { node } = diagnosed;
+  if (severity !== 'warning') return false;
+  if (key.startsWith('service:')) return isFreshFlap(key.slice('service:'.length), diagnosed, false);
+  const unmet = getLastValue(node.facts.machineStatus)?.unmetConditions.find(({ name }) => name === 'services');
+  if (key !== 'condition:services' || !unmet || !isConditionFlapping(unmet, node)) return false;
+  return listConditionSubjects(unmet).every((id) => isFreshFlap(id, diagnosed, true));
+}
+
+/** The doctor's own reads can make the health checks of a weak machine time out. */
+export const withFreshTimeoutsAsNotices: FindingPass = (findings, diagnosedNodes) => {
+  const byAddress = new Map(diagnosedNodes.map((one) => [one.node.address, one]));
+  return findings.map((finding) => {
+    const diagnosed = byAddress.get(finding.node ?? '');
+    if (!diagnosed || !isFreshTimeout(finding, diagnosed)) return finding;
+    const { fix: _fix, ...rest } = finding;
+    return {
+      ...rest,
+      severity: 'notice',
+      next: 'It began seconds ago, and the machine may only be busy. Check again in a minute.',
+    };
+  });
+};

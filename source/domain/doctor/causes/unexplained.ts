@@ -1,0 +1,133 @@
+import { pluralize } from '../../base/count-text.ts';
+import { getLoadError, type Loaded } from '../../base/loaded.ts';
+import { getEtcdService } from '../../cluster/etcd/bootstrap.ts';
+import type { EtcdSummary } from '../../cluster/etcd/etcd.ts';
+import { describeUnknownEtcd } from '../../cluster/etcd/etcd-text.ts';
+import { computeQuorum } from '../../cluster/etcd/quorum.ts';
+import { hasApiEndpointFailed, isKubernetesApiDown, noApiServerMessage } from '../../cluster/nodes/api-server.ts';
+import { getNodeRole, isUnresponsive, type NodeRecord } from '../../cluster/nodes/node.ts';
+import { assessNodeInDetail, hasServiceFailed, isServiceDown } from '../../cluster/status/health.ts';
+import { listEtcdMemberProblems, lostQuorumFields } from '../etcd/etcd.ts';
+import { completeFindings, type DoctorFinding, type Findings } from '../finding.ts';
+
+/** The data from which the live view assesses the cluster's health. */
+interface LiveClusterState {
+  readonly nodes: readonly NodeRecord[];
+  readonly etcd: EtcdSummary;
+  readonly machines: Loaded<unknown>;
+  readonly warnings: Loaded<unknown>;
+}
+
+export const tryAgainRemedy =
+  'Try again. If the error persists, check whether this computer, the endpoint or the node is too busy.';
+
+const listAddresses = (nodes: readonly NodeRecord[]): readonly string[] => nodes.map(({ address }) => address);
+
+export const isAwaitingResponse = (node: NodeRecord): boolean =>
+  !isUnresponsive(node) && [node.facts.machineStatus, node.facts.services].some(({ status }) => status === 'loading');
+
+function findUnexplainedOnNode(node: NodeRecord): Findings {
+  const { health, reasons } = assessNodeInDetail(node);
+  if (health === 'healthy' || (health === 'unknown' && isAwaitingResponse(node))) return [];
+  const isUnknown = health === 'unknown';
+  return {
+    name: isUnknown ? 'unknown' : 'unexplained',
+    node: node.address,
+    text: reasons.map(({ key, short, text }) => (key === 'contact' ? `${short}: ${text}` : text)).join('; '),
+    next: isUnknown ? tryAgainRemedy : 'No cause was found. Check the events of the node.',
+    ...(!isUnknown && { isCauseUnknown: true }),
+    opens: isUnknown ? { log: 'machined' } : { tab: 'events' },
+  };
+}
+
+/** Even if no member reports a status, the service lists may show that too few members are left. */
+function explainMissingEtcdStatus({ nodes, etcd }: LiveClusterState, controlPlanes: readonly NodeRecord[]): Findings {
+  // With `--nodes`, the other members are left out on purpose.
+  const isPart = nodes.some(({ sources }) => sources.includes('configuration'));
+  if (controlPlanes.every(isUnresponsive) || etcd.notAllowed || etcd.isPending || (isPart && etcd.error === null))
+    return [];
+  const down = controlPlanes.flatMap((node) => {
+    const service = isUnresponsive(node) ? undefined : getEtcdService(node);
+    return service && isServiceDown(service) ? [service] : [];
+  });
+  const voters = etcd.memberCount ?? (isPart ? null : controlPlanes.length);
+  const isLost = voters !== null && down.some(hasServiceFailed) && !computeQuorum(voters, voters - down.length).held;
+  const common = { ...lostQuorumFields, concerns: listAddresses(controlPlanes) };
+  if (isLost) {
+    const text = `etcd has no quorum: it is down on ${down.length} of ${pluralize(voters, 'control plane')}`;
+    const next =
+      'Kubernetes is down until enough members are back. Bring etcd back on those control planes, and do not bootstrap again.';
+    return { ...common, text, next };
+  }
+  return {
+    ...common,
+    name: 'unknown',
+    key: 'etcd:unknown',
+    text: etcd.error ? 'no etcd member reports its status' : describeUnknownEtcd(etcd),
+    evidence: etcd.error ? [{ label: 'error', text: etcd.error.message }] : [],
+    next: 'etcd may have lost its quorum. Check the etcd service on each control plane.',
+    // Talos' own etcd health check needs a quorum, so etcd probably has one if no service is down.
+    ...(etcd.error?.kind === 'timeout' && down.length === 0 && { severity: 'warning', next: tryAgainRemedy }),
+  };
+}
+
+function findUnexplainedInEtcd(
+  view: LiveClusterState,
+  controlPlanes: readonly NodeRecord[],
+  findings: readonly DoctorFinding[],
+): Findings {
+  const isReported = findings.some(({ name }) => name === 'bootstrap' || name === 'etcd-quorum');
+  if (view.etcd.members === null) return isReported ? [] : explainMissingEtcdStatus(view, controlPlanes);
+  const unhealthy = new Set(findings.map(({ node }) => node));
+  const unreported = listEtcdMemberProblems(view.etcd).filter(
+    ({ name, member: { address } }) => name !== 'etcd-alarm' && (address === null || !unhealthy.has(address)),
+  );
+  if (isReported || unreported.length === 0) return [];
+  return {
+    name: 'unexplained',
+    key: 'etcd:unexplained',
+    text: unreported.map(({ sentence }) => sentence).join('; '),
+    next: 'No cause was found. Check the members, their disks and the network between them.',
+    isCauseUnknown: true,
+    opens: { tab: 'etcd' },
+  };
+}
+
+function findApiOutage(
+  { nodes, etcd, machines, warnings }: LiveClusterState,
+  controlPlanes: readonly NodeRecord[],
+): Findings {
+  const common = {
+    name: 'api-down',
+    concerns: listAddresses(controlPlanes),
+  } as const;
+  if (controlPlanes.length > 0 && isKubernetesApiDown(nodes, etcd)) {
+    const next = 'Check etcd, and undo the last change to the configuration of the API servers.';
+    return { ...common, severity: 'bad', text: noApiServerMessage, next };
+  }
+  const error = getLoadError(machines);
+  // A failure that may be on this side, or may be brief, counts only once the doctor has made its own request.
+  const isSuspect = error?.kind === 'refused' || error?.kind === 'unavailable';
+  const hasFailed = hasApiEndpointFailed(machines) || (isSuspect && warnings.status !== 'loading');
+  if (!error || !hasFailed || controlPlanes.every(isUnresponsive)) return [];
+  return {
+    ...common,
+    text: 'the Kubernetes API is not available at the cluster’s endpoint',
+    next: 'Check the load balancer, virtual IP or DNS name of the endpoint, then the API servers.',
+    evidence: [{ label: 'error', text: error.message }],
+  };
+}
+
+/** Reports the problems that the live view shows but no check found, so that the doctor never misses them. */
+export function findUnexplainedProblems(
+  view: LiveClusterState,
+  findings: readonly DoctorFinding[],
+): readonly DoctorFinding[] {
+  const controlPlanes = view.nodes.filter((node) => getNodeRole(node) === 'controlplane');
+  const unhealthy = new Set(findings.map(({ node }) => node));
+  const ofNodes = completeFindings(
+    view.nodes.map((node) => !unhealthy.has(node.address) && findUnexplainedOnNode(node)),
+  );
+  const ofEtcd = findUnexplainedInEtcd(view, controlPlanes, [...findings, ...ofNodes]);
+  return completeFindings([ofNodes, ofEtcd, findApiOutage(view, controlPlanes)]);
+}

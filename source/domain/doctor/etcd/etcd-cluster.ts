@@ -1,0 +1,154 @@
+import { toCanonicalHost } from '../../base/address.ts';
+import { talosctlLine, talosTuiLine } from '../../base/command-line.ts';
+import { formatNameList } from '../../base/count-text.ts';
+import { getLastValue } from '../../base/loaded.ts';
+import { hasNoEtcdYet } from '../../cluster/etcd/bootstrap.ts';
+import { type EtcdMember, type EtcdSummary, getFreshEtcdStatus } from '../../cluster/etcd/etcd.ts';
+import { computeQuorum } from '../../cluster/etcd/quorum.ts';
+import { getHostname, getNodeRole, isUnresponsive, nodeName } from '../../cluster/nodes/node.ts';
+import { type DiagnosedNode, seesLeader } from '../diagnosed-node.ts';
+import {
+  buildCheckIfFound,
+  completeFindings,
+  type DoctorCheck,
+  type DoctorFinding,
+  type FindingDraft,
+  type Findings,
+} from '../finding.ts';
+import { listKnownHosts } from '../machine/compare-nodes.ts';
+import { checkClusterAlarms, checkEtcdQuorum, getLostQuorumRemedy, lostQuorumFields } from './etcd.ts';
+import { findEtcdDataProblems } from './etcd-data.ts';
+import { getEtcdLogEntries, padMemberId } from './etcd-log.ts';
+import { findEtcdPeerProblems } from './etcd-peers.ts';
+
+/** Vote requests older than this are ignored, because a member without a leader sends them every second or two. */
+const maxVoteRequestAgeMs = 60_000;
+
+/** Without a leader, etcd cannot list its members, but each member logs whose votes it requests. */
+function findVoterIdsInLogs(running: readonly DiagnosedNode[]): ReadonlySet<string> {
+  const ids = running.flatMap((diagnosed) =>
+    getEtcdLogEntries(diagnosed).flatMap(({ message, at }) => {
+      const isNew = at !== null && diagnosed.now - at < maxVoteRequestAgeMs;
+      const [, ...pair] = (isNew && /^(\w+) .* sent Msg(?:Pre)?Vote request to (\w+)/.exec(message)) || [];
+      return pair.map(padMemberId);
+    }),
+  );
+  return new Set(ids);
+}
+
+/** Control planes without data cannot join an etcd that has no quorum, so waiting for them does not help. */
+function getWipedMembersRemedy(missing: readonly DiagnosedNode[]): Partial<Pick<DoctorFinding, 'next' | 'run'>> {
+  if (missing.length === 0 || !missing.every(({ node }) => hasNoEtcdYet(node))) return {};
+  return {
+    next: `etcd has not started on ${formatNameList(missing.map(({ node }) => nodeName(node)))}. If it is only waiting for its image, fix that. After a reset it cannot join without a quorum: restore a snapshot. The command only shows the steps.`,
+    run: talosTuiLine('etcd', 'restore', 'SNAPSHOT', '--dry-run'),
+  };
+}
+
+/** Checks the quorum even if the members cannot be listed. */
+function checkQuorumWithLogs(controlPlanes: readonly DiagnosedNode[], etcd: EtcdSummary): DoctorCheck {
+  const check = checkEtcdQuorum(etcd);
+  const running = controlPlanes.filter(({ node }) => getFreshEtcdStatus(node) !== null);
+  const isLeaderless = running.length > 0 && running.every(({ node }) => getFreshEtcdStatus(node)?.leaderId === null);
+  if (!isLeaderless || etcd.isPending) return check;
+  const voters = findVoterIdsInLogs(running);
+  const alive = running.filter(({ member }) => voters.has(member?.id ?? '')).length;
+  const { needed, held } = computeQuorum(voters.size, alive);
+  const missing = controlPlanes.filter((one) => !running.includes(one));
+  const known: FindingDraft = check.findings[0] ?? {
+    ...lostQuorumFields,
+    text: 'etcd has no quorum: no member that responds sees a leader',
+    next: getLostQuorumRemedy(
+      missing.filter(({ node }) => getNodeRole(node) === 'controlplane').map(({ node }) => nodeName(node)),
+    ),
+  };
+  const counts = `${alive} of ${voters.size} running, ${held ? 'but no leader' : `${needed} needed`}`;
+  const finding: FindingDraft = {
+    ...known,
+    ...getWipedMembersRemedy(missing),
+    ...(alive > 0 && { text: `etcd has no quorum: ${counts}` }),
+    // A machine that never responded has no known role, and may be the missing member.
+    concerns: (missing.length > 0 ? missing : controlPlanes).map(({ node }) => node.address),
+  };
+  return { ...check, state: 'read', error: null, findings: completeFindings(finding) };
+}
+
+/** etcd is split if the nodes report different leaders and only some of those are in the member list. */
+function findSplitClusters(controlPlanes: readonly DiagnosedNode[], members: readonly EtcdMember[]): Findings {
+  const withLeader = controlPlanes.filter(({ node }) => seesLeader(node));
+  const groups = Map.groupBy(withLeader, ({ node }) => getFreshEtcdStatus(node)?.leaderId);
+  const isListed = (id: unknown): boolean => members.some((one) => one.id === id);
+  const leaders = [...groups.keys()];
+  if (!leaders.some(isListed) || leaders.every(isListed)) return [];
+  const sides = [...groups.values()];
+  return {
+    name: 'etcd-split',
+    key: 'etcd:split',
+    severity: 'bad',
+    text: `the control planes run ${sides.length} separate etcd clusters: more than one was bootstrapped`,
+    next: 'Take a snapshot of each, and find out which one has your workloads. Then wipe the etcd data of the other control planes only, so that they join it.',
+    run: sides
+      .flatMap(([first]) => first?.node.address ?? [])
+      .map((address, at) => talosctlLine('-n', address, 'etcd', 'snapshot', `cluster-${at + 1}.db`))
+      .join('\n'),
+    evidence: sides.map((side, at) => ({
+      label: `cluster ${at + 1}`,
+      text: formatNameList(side.map(({ node }) => nodeName(node))),
+    })),
+  };
+}
+
+/** Finds members that no machine runs any more, but that still count towards the quorum. */
+function findOrphanedMembers(controlPlanes: readonly DiagnosedNode[], members: readonly EtcdMember[]): Findings {
+  const healthyNode = controlPlanes.find(({ node }) => seesLeader(node));
+  if (healthyNode === undefined) return [];
+  const knowsKubernetes = controlPlanes.some(({ object }) => object !== undefined);
+  return members.map(({ id, hostname: name, hosts: peerHosts }): Findings => {
+    const own = controlPlanes.find(({ member }) => member?.id === id);
+    if (own && !isUnresponsive(own.node)) return [];
+    const successor = controlPlanes.find(
+      (one) =>
+        getFreshEtcdStatus(one.node) !== null &&
+        one.member?.id !== id &&
+        (peerHosts.some((host) => listKnownHosts(one).includes(toCanonicalHost(host))) ||
+          getHostname(one.node) === name),
+    );
+    const isOnlyInEtcd = knowsKubernetes && !own?.object && own?.node.sources.every((one) => one === 'etcd');
+    const hasResponded = own !== undefined && getLastValue(own.node.facts.machineStatus) !== null;
+    if (hasResponded || (!successor && !isOnlyInEtcd)) return [];
+    const reason = successor
+      ? `${nodeName(successor.node)} has its name or address now, and is another member`
+      : 'neither Talos discovery nor Kubernetes knows this machine';
+    return {
+      name: 'etcd-leftover',
+      key: `etcd:leftover:${id}`,
+      node: own?.node.address ?? null,
+      severity: 'bad',
+      text: `etcd member ${id} has no machine, but still counts for the quorum`,
+      next: 'If its machine is permanently gone, remove the member. Otherwise, switch the machine on.',
+      run: talosctlLine('-n', healthyNode.node.address, 'etcd', 'remove-member', id),
+      evidence: [{ label: `${name} (${peerHosts.join(', ')})`, text: reason }],
+    };
+  });
+}
+
+/** Finds the etcd problems that only appear when the control planes are compared. */
+export function runEtcdClusterChecks(
+  diagnosedNodes: readonly DiagnosedNode[],
+  etcd: EtcdSummary,
+  members: readonly EtcdMember[],
+): readonly DoctorCheck[] {
+  const controlPlanes = diagnosedNodes.filter(({ node }) => getNodeRole(node) !== 'worker');
+  return [
+    checkQuorumWithLogs(controlPlanes, etcd),
+    ...checkClusterAlarms(etcd),
+    ...buildCheckIfFound('etcd members', 'etcd members', [
+      findSplitClusters(controlPlanes, members),
+      findOrphanedMembers(controlPlanes, members),
+    ]),
+    ...buildCheckIfFound('etcd logs', 'logs etcd', [
+      findEtcdDataProblems(controlPlanes),
+      findEtcdPeerProblems(controlPlanes),
+    ]),
+  ];
+}

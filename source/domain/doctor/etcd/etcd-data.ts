@@ -1,0 +1,120 @@
+import { talosctlLine, talosTuiLine } from '../../base/command-line.ts';
+import { getLastList, getLastValue } from '../../base/loaded.ts';
+import { getEtcdService, isEtcdWaitingToJoin } from '../../cluster/etcd/bootstrap.ts';
+import { buildEtcdWipeArgs, getFreshEtcdStatus, hasEtcdPartition } from '../../cluster/etcd/etcd.ts';
+import { computeQuorum } from '../../cluster/etcd/quorum.ts';
+import { isUnresponsive } from '../../cluster/nodes/node.ts';
+import type { DiagnosedNode } from '../diagnosed-node.ts';
+import type { DoctorFinding, Findings } from '../finding.ts';
+import { cleanLogLine } from '../logs/evidence-line.ts';
+import { type EtcdLogEntry, getEtcdLogEntries } from './etcd-log.ts';
+
+export const foreignEtcdDataKey = 'etcd:other-data';
+
+/** Returns the command that deletes the node's etcd data, and a description of what it wipes. */
+function getWipeInstructions({ node, getDetail }: DiagnosedNode) {
+  const hasOwnPartition = hasEtcdPartition(getLastList(getDetail('volumes')));
+  return {
+    what: hasOwnPartition ? 'its ETCD partition' : 'its EPHEMERAL partition (this deletes its local volumes)',
+    run: talosctlLine('-n', node.address, ...buildEtcdWipeArgs(hasOwnPartition)),
+  };
+}
+
+const buildLogEvidenceFields = ({ node }: DiagnosedNode, { line }: EtcdLogEntry) =>
+  ({
+    node: node.address,
+    severity: 'bad',
+    opens: { log: 'etcd' },
+    evidence: [{ label: 'etcd log', text: cleanLogLine(line) }],
+  }) as const;
+
+/** A control plane that is switched on with its old data after a restore can never join. */
+export function findForeignEtcdData(diagnosed: DiagnosedNode): DoctorFinding | null {
+  const entry = getEtcdLogEntries(diagnosed).findLast(({ line }) => line.includes('cluster ID mismatch'));
+  if (entry === undefined) return null;
+  const { what, run } = getWipeInstructions(diagnosed);
+  return {
+    ...buildLogEvidenceFields(diagnosed, entry),
+    name: 'etcd-member',
+    key: foreignEtcdDataKey,
+    text: 'its etcd has the data of another cluster, e.g. from before a restore',
+    next: `If etcd was restored on another machine, wipe ${what}, and do not start another old control plane until then. If it was restored here, never wipe it: switch the old control planes off.`,
+    run,
+  };
+}
+
+/** Returns the last log entry that matches the fatal error pattern, unless etcd has served clients since. */
+function findFatalLogEntry(diagnosed: DiagnosedNode, pattern: RegExp): EtcdLogEntry | undefined {
+  const { node } = diagnosed;
+  const stage = getLastValue(node.facts.machineStatus)?.stage;
+  const isMeantToRun =
+    !isUnresponsive(node) && (stage === 'running' || stage === 'booting') && !isEtcdWaitingToJoin(node);
+  if (!isMeantToRun || getEtcdService(node)?.health === 'OK') return undefined;
+  const entries = getEtcdLogEntries(diagnosed);
+  const servedAt = entries.findLastIndex(({ message }) => message.includes('ready to serve client requests'));
+  return entries.slice(servedAt + 1).findLast(({ message, error }) => pattern.test(`${message} ${error}`));
+}
+
+const hasQuorumWithoutMember = ({ etcd }: DiagnosedNode): boolean => etcd.list === 'read' && etcd.quorum?.held === true;
+
+function findRemovedMember(diagnosed: DiagnosedNode): Findings {
+  const { node, etcd, member } = diagnosed;
+  const entry = findFatalLogEntry(diagnosed, /permanently removed from the cluster/);
+  const isListed = etcd.list === 'read' && etcd.members?.some(({ id }) => id === member?.id);
+  if (entry === undefined || isListed) return [];
+  const { what, run } = getWipeInstructions(diagnosed);
+  const base = { ...buildLogEvidenceFields(diagnosed, entry), name: 'etcd-data', key: 'etcd:removed' } as const;
+  // `etcd leave` stops the service and deletes the data.
+  if (getEtcdService(node)?.state === 'Finished') {
+    return { ...base, text: 'it has left etcd', next: 'To make it join again, reboot it.', fix: { action: 'reboot' } };
+  }
+  const text = 'it was removed from etcd, and cannot join again with its old data';
+  if (!hasQuorumWithoutMember(diagnosed)) {
+    return { ...base, text, next: 'Keep its data for now, and get the other members healthy first.' };
+  }
+  const spare = etcd.quorum?.tolerates === 0 ? ' Until then, no other control plane may fail.' : '';
+  return { ...base, text, next: `Wipe ${what}; it then joins as a new member.${spare}`, run };
+}
+
+/** bbolt, the write-ahead log and raft log these errors about files that they cannot use. */
+const damagedDataPattern =
+  /freepages: |invalid freelist page|invalid page type|invalid database|checksum error|crc mismatch|max entry size limit exceeded|failed to recover v3 backend|Was the raft log corrupted/;
+
+function getDamagedDataRemedy(diagnosed: DiagnosedNode, isMajorityLeft: boolean): Pick<DoctorFinding, 'next' | 'run'> {
+  const { etcd, member } = diagnosed;
+  const healthyAddress = etcd.members?.find(({ healthy, learner }) => healthy && !learner)?.address;
+  if (hasQuorumWithoutMember(diagnosed) && healthyAddress) {
+    const { what, run } = getWipeInstructions(diagnosed);
+    const id = etcd.members?.find((one) => one.id === member?.id)?.id;
+    return {
+      next: `The other members have the data. Check its disk, remove its member, and wipe ${what}; it then joins as a new member.`,
+      run: [...(id ? [talosctlLine('-n', healthyAddress, 'etcd', 'remove-member', id)] : []), run].join('\n'),
+    };
+  }
+  if (isMajorityLeft) return { next: 'Wipe nothing yet. Bring the other members back first: they have the data.' };
+  return {
+    next: 'Too few of the known members have intact data to form a quorum. Check the disks and any other control plane, then restore a snapshot. The command only shows the steps.',
+    run: talosTuiLine('etcd', 'restore', 'SNAPSHOT', '--dry-run'),
+  };
+}
+
+/** Finds members that cannot run because of their data. `controlPlanes` includes machines of unknown role. */
+export function findEtcdDataProblems(controlPlanes: readonly DiagnosedNode[]): Findings {
+  const damaged = controlPlanes.flatMap((diagnosed) => {
+    const entry =
+      getFreshEtcdStatus(diagnosed.node) === null ? findFatalLogEntry(diagnosed, damagedDataPattern) : undefined;
+    return entry ? [{ diagnosedNode: diagnosed, entry }] : [];
+  });
+  const voters = Math.max(controlPlanes.length, controlPlanes[0]?.etcd.memberCount ?? 0);
+  const isMajorityLeft = computeQuorum(voters, voters - damaged.length).held;
+  return [
+    controlPlanes.map(findRemovedMember),
+    damaged.map(({ diagnosedNode, entry }) => ({
+      ...buildLogEvidenceFields(diagnosedNode, entry),
+      name: 'etcd-data',
+      key: 'etcd:damaged',
+      text: 'etcd cannot start: its database is damaged',
+      ...getDamagedDataRemedy(diagnosedNode, isMajorityLeft),
+    })),
+  ];
+}

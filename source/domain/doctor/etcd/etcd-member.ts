@@ -1,0 +1,194 @@
+import { talosctlLine } from '../../base/command-line.ts';
+import { formatNameList } from '../../base/count-text.ts';
+import { minuteMs } from '../../base/duration.ts';
+import { getLoadError } from '../../base/loaded.ts';
+import { getEtcdService, isAwaitingBootstrap, isEtcdWaitingToJoin } from '../../cluster/etcd/bootstrap.ts';
+import { type EtcdSummary, getFreshEtcdStatus } from '../../cluster/etcd/etcd.ts';
+import type { EtcdMemberView } from '../../cluster/etcd/etcd-members.ts';
+import { etcdNotAllowedMessage, isCorruptEverywhere } from '../../cluster/etcd/etcd-text.ts';
+import { getNodeRole, isUnresponsive } from '../../cluster/nodes/node.ts';
+import { hasServiceFailed } from '../../cluster/status/health.ts';
+import { isEtcdStartBlocker } from '../causes/dependence.ts';
+import { tryAgainRemedy } from '../causes/unexplained.ts';
+import type { DiagnosedNode } from '../diagnosed-node.ts';
+import {
+  completeFindings,
+  createCheck,
+  type DoctorCheck,
+  type DoctorFinding,
+  type FindingDraft,
+  type Findings,
+} from '../finding.ts';
+import { getWaitingServiceRemedy } from '../machine/service-waits.ts';
+import { buildAlarmProblem, buildUnhealthyProblem, type EtcdMemberProblem, learnerProblem } from './etcd.ts';
+import { findForeignEtcdData } from './etcd-data.ts';
+
+/** A learner normally catches up within this time. If it takes longer, something prevents it from joining. */
+const joinTimeoutMs = 5 * minuteMs;
+
+export const isWithinJoinTimeout = ({ since }: DoctorFinding, now: number): boolean =>
+  since == null || now - since <= joinTimeoutMs;
+
+/** Returns when etcd started preparing to join, or null if it is not preparing. */
+function getPreparingSince({ node }: DiagnosedNode): number | null {
+  const service = getEtcdService(node);
+  if (!service || hasServiceFailed(service)) return null;
+  return /^(Preparing|Waiting|Starting)$/.test(service.state) ? service.changedAt : null;
+}
+
+/** An etcd that has data starts within this time. */
+const etcdStartTimeoutMs = 2 * minuteMs;
+
+/** Reports a cluster in which no control plane has etcd data, so each one waits for the others. */
+export function checkBootstrap(diagnosedNodes: readonly DiagnosedNode[]): DoctorCheck {
+  const controlPlanes = diagnosedNodes.filter(({ node }) => getNodeRole(node) === 'controlplane');
+  const [first] = controlPlanes;
+  if (!first) return createCheck('bootstrap', 'service etcd', null, { state: 'not read' });
+  const since = Math.max(...controlPlanes.map((one) => getPreparingSince(one) ?? 0));
+  const isDue = isAwaitingBootstrap(controlPlanes.map(({ node }) => node)) && first.now - since > etcdStartTimeoutMs;
+  const finding: FindingDraft = {
+    name: 'bootstrap',
+    concerns: controlPlanes.map(({ node }) => node.address),
+    severity: 'bad',
+    text: 'etcd has not started on any control plane: a new cluster waits for its bootstrap',
+    next: 'If the cluster is new, run this once, on one control plane. If it had data before, restore a snapshot instead.',
+    run: talosctlLine('-n', first.node.address, 'bootstrap'),
+    since: since || null,
+  };
+  return createCheck('bootstrap', 'service etcd', isDue && finding, { summary: 'done' });
+}
+
+/** While etcd cannot start, nothing shows whether it needs a bootstrap, and a second one makes a second cluster. */
+export function withoutUntimelyBootstrap(findings: readonly DoctorFinding[]): readonly DoctorFinding[] {
+  const blocked = findings.filter(isEtcdStartBlocker).map(({ node }) => node);
+  return findings.map((one) => {
+    if (one.name !== 'bootstrap' || !one.concerns?.some((address) => blocked.includes(address))) return one;
+    const { run: _, ...rest } = one;
+    const next = 'etcd needs its image and the time first. Once it has both, run the doctor again.';
+    return { ...rest, text: 'etcd has not started on any control plane', next, since: null };
+  });
+}
+
+/** Explains why a control plane without data cannot join. Its etcd has never run, so there is no log. */
+function getJoinRemedy(diagnosed: DiagnosedNode): Pick<DoctorFinding, 'next'> & Partial<DoctorFinding> {
+  const { node, member, etcd } = diagnosed;
+  const service = getEtcdService(node);
+  if (service?.state === 'Waiting' && service.message.includes('etcd spec')) {
+    return { text: 'its etcd cannot start: it is waiting for its address', ...getWaitingServiceRemedy(service, []) };
+  }
+  const all = etcd.list === 'read' ? (etcd.members ?? []) : [];
+  const old = all.find(({ id, learner, problem }) => id === member?.id && (learner || problem === 'silent'));
+  const healthyAddress = all.find(({ healthy }) => healthy)?.address;
+  if (old && healthyAddress && etcd.quorum?.held) {
+    return {
+      text: `its etcd has not started, and the others still list it as member ${old.id}`,
+      next: 'If this machine was reset or reinstalled, remove its old member; it then joins automatically. Otherwise keep the member, and check what the etcd service is waiting for.',
+      run: talosctlLine('-n', healthyAddress, 'etcd', 'remove-member', old.id),
+    };
+  }
+  const blockers = all.filter(({ id, healthy, learner }) => id !== member?.id && (learner || !healthy));
+  if (blockers.length > 0) {
+    return {
+      next: `etcd may refuse a new member while another is down or still a learner. Fix ${formatNameList(blockers.map(({ name }) => name))} first; remove a member only if its machine is permanently gone.`,
+      concerns: blockers.flatMap(({ address }) => address ?? []),
+    };
+  }
+  return {
+    next: 'Check that it can reach the other control planes on ports 2379 and 2380. Talos logs each attempt to join in the kernel log.',
+    run: talosctlLine('-n', node.address, 'dmesg'),
+  };
+}
+
+function buildJoinFinding(diagnosed: DiagnosedNode, since: number | null): FindingDraft {
+  const { node, now } = diagnosed;
+  // A member is a learner from the moment its etcd starts.
+  const startedAt = since ?? getEtcdService(node)?.changedAt ?? null;
+  const isLate = startedAt !== null && now - startedAt > joinTimeoutMs;
+  return {
+    name: 'etcd-join',
+    key: since === null ? 'etcd:learner' : 'etcd:member',
+    severity: isLate && since !== null ? 'bad' : 'warning',
+    text: since === null ? `its etcd member ${learnerProblem.wording}, without a vote` : 'its etcd is not a member yet',
+    next: isLate
+      ? 'Check that it and the other control planes can reach each other on port 2380.'
+      : learnerProblem.next,
+    opens: { tab: since === null ? 'etcd' : 'services' },
+    since: startedAt,
+    ...(isLate && since !== null && getJoinRemedy(diagnosed)),
+  };
+}
+
+/** Clearing NOSPACE needs a defragmentation of each member's database. etcd refuses to defragment a learner. */
+function formatNoSpaceCommands({ members }: EtcdSummary): string {
+  const addresses = (members ?? []).flatMap(({ address, learner }) => (learner ? [] : (address ?? [])));
+  const defragment = addresses.map((address) => talosctlLine('-n', address, 'etcd', 'defrag'));
+  return [
+    ...defragment,
+    ...addresses.slice(0, 1).map((one) => talosctlLine('-n', one, 'etcd', 'alarm', 'disarm')),
+  ].join('\n');
+}
+
+function findMemberProblems(
+  diagnosed: DiagnosedNode,
+  { id, health, reason, alarms, role, silentSince }: EtcdMemberView,
+): Findings {
+  const { node, etcd } = diagnosed;
+  const preparing = getPreparingSince(diagnosed);
+  const others = etcd.quorum?.held === false ? (etcd.members ?? []).filter(({ healthy }) => !healthy) : [];
+  const toFinding = (
+    { wording, ...problem }: EtcdMemberProblem,
+    rest: Pick<DoctorFinding, 'key' | 'opens'>,
+  ): FindingDraft => ({
+    ...problem,
+    ...rest,
+    severity: 'bad',
+    text: problem.name === 'etcd-alarm' ? `etcd ${wording}` : `its etcd member ${wording}`,
+  });
+  const own = alarms.filter((alarm) => alarm !== 'CORRUPT' || !isCorruptEverywhere(etcd));
+  const raised = own.map((alarm) =>
+    toFinding(
+      {
+        ...buildAlarmProblem(alarm, role === 'learner' ? null : node.address),
+        ...(alarm === 'NOSPACE' && { run: formatNoSpaceCommands(etcd) }),
+      },
+      { key: `etcd:alarm:${alarm}` },
+    ),
+  );
+  const isListed = etcd.members?.some((one) => one.id === id) ?? true;
+  const foreign = isListed ? null : findForeignEtcdData(diagnosed);
+  if (foreign) return [raised, foreign];
+  if (role === 'learner' || preparing !== null) return [raised, buildJoinFinding(diagnosed, preparing)];
+  if (health !== 'unhealthy') return raised;
+  // If no member has a leader, the quorum finding already reports it.
+  if (getFreshEtcdStatus(node) !== null && etcd.leaderId === null && !etcd.isPending) return raised;
+  // After 30 minutes Talos gives up joining.
+  if (isEtcdWaitingToJoin(node)) return [raised, { ...buildJoinFinding(diagnosed, 0), since: null }];
+  const problem = buildUnhealthyProblem(reason, getFreshEtcdStatus(node) !== null);
+  const unhealthy = toFinding(problem, { key: 'etcd:member', opens: { log: 'etcd' } });
+  // Talos still reports etcd as healthy, so only our own request was too slow.
+  if (getLoadError(node.facts.etcdStatus)?.kind === 'timeout' && getEtcdService(node)?.health === 'OK') {
+    const text = 'the request for its etcd status timed out';
+    return [
+      raised,
+      { ...unhealthy, name: 'unknown', severity: 'warning', text, next: tryAgainRemedy, evidenceLogs: [] },
+    ];
+  }
+  const unlistedFields = { text: problem.wording, next: buildUnhealthyProblem(reason, false).next };
+  const concerns = others.flatMap(({ address }) => address ?? []);
+  return [raised, { ...unhealthy, ...(!isListed && unlistedFields), since: silentSince, concerns }];
+}
+
+/** Returns no check for a worker. */
+export function checkEtcdMember(diagnosed: DiagnosedNode): readonly DoctorCheck[] {
+  const { node, member } = diagnosed;
+  if (!member || isUnresponsive(node)) return [];
+  const { health, reason } = member;
+  const isRead = health === 'healthy' || health === 'unhealthy';
+  return [
+    createCheck('etcd', 'etcd status', completeFindings(findMemberProblems(diagnosed, member), node.address), {
+      state: isRead ? 'read' : health === 'reading' ? 'reading' : 'not read',
+      summary: isRead ? 'healthy' : health === 'not known' ? reason : null,
+      error: health === 'not allowed' ? { kind: 'permission', message: etcdNotAllowedMessage, hint: null } : null,
+    }),
+  ];
+}

@@ -1,0 +1,184 @@
+import { talosctlLine, talosTuiLine } from '../../base/command-line.ts';
+import { formatNameList } from '../../base/count-text.ts';
+import type { Failure } from '../../base/failure.ts';
+import { describeTooFewRead, type EtcdMemberCondition, type EtcdSummary } from '../../cluster/etcd/etcd.ts';
+import {
+  allCorruptRemedy,
+  describeEtcd,
+  describeUnknownEtcd,
+  formatAlarmTarget,
+  getAlarmRemedy,
+  getClusterAlarmRemedy,
+  isCorruptEverywhere,
+  noMemberListMessage,
+} from '../../cluster/etcd/etcd-text.ts';
+import { createHealthReason, type HealthReason } from '../../cluster/status/health.ts';
+import { buildCheckIfFound, createCheck, type DoctorCheck, type DoctorFinding, type FindingDraft } from '../finding.ts';
+
+/** Returns the reason why etcd cannot be assessed yet, or null if it can. */
+export function explainUnknownEtcdState(etcd: EtcdSummary): Failure | null {
+  const { members, list, notAllowed, error } = etcd;
+  const toFailure = (message: string, hint: string | null): Failure => ({
+    kind: notAllowed ? 'permission' : 'other',
+    message,
+    hint,
+  });
+  if (notAllowed) return toFailure(describeUnknownEtcd(etcd), 'use a talosconfig with the role os:admin');
+  if (error) return toFailure(describeUnknownEtcd(etcd), error.hint);
+  if (members === null) {
+    return toFailure(
+      describeUnknownEtcd(etcd),
+      `list every control plane with -n, or omit -n; if the machine of one is permanently gone: ${talosctlLine('etcd', 'remove-member', 'ID')}`,
+    );
+  }
+  if (list !== 'read') return toFailure(noMemberListMessage, `run: ${talosctlLine('etcd', 'members')}`);
+  const few = describeTooFewRead(etcd);
+  return few === null ? null : toFailure(few, 'make every control plane respond first');
+}
+
+export interface EtcdMemberProblem extends Pick<DoctorFinding, 'name' | 'next' | 'run' | 'fix'> {
+  readonly name: 'etcd-alarm' | 'etcd-join' | 'etcd-member';
+  /** This text follows the member's name, e.g. "is not responding". For an alarm it is e.g. "alarm NOSPACE". */
+  readonly wording: string;
+}
+
+export const buildAlarmProblem = (alarm: string, address: string | null): EtcdMemberProblem => ({
+  name: 'etcd-alarm',
+  wording: `alarm ${alarm}`,
+  next: getAlarmRemedy(alarm),
+  ...(alarm === 'NOSPACE' &&
+    address !== null && { run: talosctlLine('-n', address, 'etcd', 'defrag'), fix: { action: 'defragment' } }),
+});
+
+export const learnerProblem: EtcdMemberProblem = {
+  name: 'etcd-join',
+  wording: 'is a learner',
+  next: 'It becomes a voting member on its own once it has caught up.',
+};
+
+/**
+ * A member without a status may be permanently gone. `remove` is the command that removes it. Omit it if the
+ * member's machine responds.
+ */
+export function buildUnhealthyProblem(reason: string | null, hasStatus: boolean, remove?: string): EtcdMemberProblem {
+  const wording = (reason ?? 'is not healthy').replace(/^etcdserver: no/, 'sees no');
+  const problem = { name: 'etcd-member', wording } as const;
+  if (hasStatus) {
+    return { ...problem, next: 'Wait until it catches up; if it does not, check its disk and network.' };
+  }
+  return remove === undefined
+    ? { ...problem, next: 'Check its disk, and that the other members reach its port 2380.' }
+    : { ...problem, next: 'Bring it back; if its machine is permanently gone, remove it.', run: remove };
+}
+
+/** A problem with its member and a full sentence, e.g. "etcd member intel is a learner". */
+interface NamedMemberProblem extends EtcdMemberProblem {
+  readonly member: Pick<EtcdMemberCondition, 'id' | 'name' | 'address'>;
+  readonly sentence: string;
+  /** This has the same sentence without the leading "etcd". */
+  readonly reason: HealthReason;
+}
+
+function toNamedMemberProblem(
+  member: NamedMemberProblem['member'],
+  problem: EtcdMemberProblem,
+  kind: string,
+  text = `member ${member.name} ${problem.wording}`,
+): NamedMemberProblem {
+  return {
+    ...problem,
+    member,
+    sentence: `etcd ${text}`,
+    reason: createHealthReason(`${member.id} ${kind}`, text),
+  };
+}
+
+/** Lists all member problems, alarms first. Every assessment of etcd is based on this list. */
+export function listEtcdMemberProblems(etcd: EtcdSummary): readonly NamedMemberProblem[] {
+  const { members, alarms } = etcd;
+  const all = members ?? [];
+  const nameless = (id: string) => ({ id, name: id, address: null });
+  const healthyAddress = all.find(({ healthy, address }) => healthy && address !== null)?.address;
+  const removal = (id: string) =>
+    talosctlLine(...(healthyAddress ? ['-n', healthyAddress] : []), 'etcd', 'remove-member', id);
+  return [
+    ...(alarms ?? []).map((raised) => {
+      const { alarm, memberId } = raised;
+      const member = all.find(({ id }) => id === memberId) ?? nameless(memberId);
+      const problem = buildAlarmProblem(alarm, 'learner' in member && member.learner ? null : member.address);
+      const next = getClusterAlarmRemedy(raised, etcd);
+      return toNamedMemberProblem(
+        member,
+        { ...problem, next },
+        alarm,
+        `${problem.wording} ${formatAlarmTarget(raised, member.name)}`,
+      );
+    }),
+    ...all
+      .filter(({ healthy }) => !healthy)
+      .map((member) => {
+        const { id, reason, problem = 'error' } = member;
+        const hasStatus = member.isSlow === true || (problem !== 'silent' && problem !== 'not-started');
+        return toNamedMemberProblem(member, buildUnhealthyProblem(reason, hasStatus, removal(id)), problem);
+      }),
+    ...all.filter(({ learner }) => learner).map((member) => toNamedMemberProblem(member, learnerProblem, 'learner')),
+  ];
+}
+
+/** A restore loses everything since the snapshot, so it is only suggested if members may be gone. */
+export function getLostQuorumRemedy(missing: readonly string[], areAllRunning = false): string {
+  if (areAllRunning) {
+    return 'The members still have their data. Check that they can reach each other on port 2380. Do not bootstrap again: that creates a second cluster.';
+  }
+  return `Bring ${missing.length === 0 ? 'the other control planes' : `etcd on ${formatNameList(missing)}`} back; the cluster then recovers automatically. Do not bootstrap again: that creates a second cluster. Only if their data is permanently lost, restore a snapshot with ${talosTuiLine('etcd', 'restore', 'SNAPSHOT')}.`;
+}
+
+export const lostQuorumFields = {
+  name: 'etcd-quorum',
+  key: 'etcd:quorum',
+  severity: 'bad',
+} as const;
+
+export function checkEtcdQuorum(etcd: EtcdSummary): DoctorCheck {
+  const { members, quorum } = etcd;
+  const unhealthy = (members ?? []).filter(({ healthy }) => !healthy);
+  const missing = unhealthy.filter(({ problem }) => problem === 'silent').map(({ name }) => name);
+  const isReading = etcd.isPending || etcd.list === 'loading';
+  const error = isReading ? null : explainUnknownEtcdState(etcd);
+  const finding: FindingDraft = {
+    ...lostQuorumFields,
+    text: `etcd has ${describeEtcd(etcd).text}`,
+    next: getLostQuorumRemedy(missing, missing.length === 0 && (etcd.list === 'read' || unhealthy.length > 2)),
+    concerns: unhealthy.flatMap(({ address }) => address ?? []),
+  };
+  return createCheck('etcd quorum', 'etcd status', quorum?.held === false && finding, {
+    state: isReading ? 'reading' : error ? 'not read' : 'read',
+    summary: members === null ? null : describeEtcd(etcd).text,
+    error,
+  });
+}
+
+const allCorruptFinding = (): FindingDraft => ({
+  name: 'etcd-data',
+  key: 'etcd:corrupt',
+  severity: 'bad',
+  text: 'every etcd member has the alarm CORRUPT, so etcd refuses all requests',
+  next: allCorruptRemedy,
+  run: talosTuiLine('etcd', 'restore', 'SNAPSHOT', '--dry-run'),
+});
+
+/** Reports alarms that belong to no node, because they are cluster-wide or from a removed member. */
+export function checkClusterAlarms(etcd: EtcdSummary): readonly DoctorCheck[] {
+  const findings = listEtcdMemberProblems(etcd)
+    .filter(({ name, member }) => name === 'etcd-alarm' && member.address === null)
+    .map(
+      ({ name, next, sentence, member, wording }): FindingDraft => ({
+        name,
+        key: `etcd:${wording}:${member.id}`,
+        severity: 'bad',
+        text: sentence,
+        next,
+      }),
+    );
+  return buildCheckIfFound('etcd alarms', 'etcd status', [isCorruptEverywhere(etcd) && allCorruptFinding(), findings]);
+}

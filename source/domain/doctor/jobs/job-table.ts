@@ -1,0 +1,277 @@
+import { minuteMs, secondMs } from '../../base/duration.ts';
+import { getLastValue } from '../../base/loaded.ts';
+import { getKubernetesName } from '../../cluster/inventory/kubernetes-nodes.ts';
+import { isContainerNode } from '../../cluster/nodes/node.ts';
+import type { FindingName } from '../../cluster/status/finding-kinds.ts';
+import type { PodWarning } from '../../tabs/pods.ts';
+import type { DiagnosedNode } from '../diagnosed-node.ts';
+import type { DoctorFinding } from '../finding.ts';
+import { memoizeByLog } from '../kernel/kernel-log.ts';
+import { cleanMessage, formatWholeLogLine, parseEvidenceLine } from '../logs/evidence-line.ts';
+import { joinMultilineValues } from '../logs/log-errors.ts';
+import { coreServices, isPastStartup, listRunningComponents } from '../logs/log-storm.ts';
+import { formatTalosMessage, listTalosMessages } from '../logs/talos-log.ts';
+import {
+  apiClientCauses,
+  earlyTokenPattern,
+  findJobCause,
+  type JobCauses,
+  registryCauses,
+  tokenCauses,
+  upstreamCauses,
+} from './job-causes.ts';
+
+export interface JobLine {
+  /** The time by our clock. */
+  readonly at: number;
+  readonly text: string;
+}
+
+/** What one replica of a component has logged, or what Kubernetes reports about one object. */
+export interface JobLog extends Pick<DoctorFinding, 'node' | 'opens' | 'command'> {
+  /** This is "Talos", "event", or the name of a service or workload. */
+  readonly component: string;
+  readonly lines: readonly JobLine[];
+}
+
+/** Lines of every level count, as CoreDNS and client-go log some failures as information. */
+const parseLines = memoizeByLog((lines: readonly string[]): readonly JobLine[] =>
+  joinMultilineValues(lines).flatMap((text) => {
+    const line = parseEvidenceLine(text, 0);
+    return line.time === null ? [] : { at: line.time, text: formatWholeLogLine(line) };
+  }),
+);
+
+/** A kernel log can be very long, and only its end shows what goes on now. */
+const maxTalosLines = 300;
+
+function listNodeLogs(diagnosed: DiagnosedNode): readonly JobLog[] {
+  const { node, getDetail } = diagnosed;
+  const talos: JobLog = {
+    component: 'Talos',
+    node: node.address,
+    opens: { log: isContainerNode(node) ? 'controller-runtime' : 'kernel' },
+    lines: listTalosMessages(diagnosed)
+      .slice(-maxTalosLines)
+      .map((one) => ({ at: one.at, text: formatTalosMessage(one) })),
+  };
+  const others = [...coreServices, ...listRunningComponents(diagnosed)].flatMap(({ id, part, name }): JobLog[] => {
+    const log = getLastValue(getDetail(part, name));
+    if (!log) return [];
+    const lines = parseLines(log).map(({ at, text }) => ({ at: at - node.clockDifferenceMs, text }));
+    const common = { component: id, node: node.address, lines };
+    return part === 'serviceLog'
+      ? [{ ...common, opens: { log: id }, command: `logs ${id}` }]
+      : [{ ...common, opens: { tab: 'containers' }, command: `logs -k ${name}` }];
+  });
+  return [talos, ...others];
+}
+
+export const listJobLogs = (diagnosedNodes: readonly DiagnosedNode[]): readonly JobLog[] =>
+  diagnosedNodes.filter(isPastStartup).flatMap(listNodeLogs);
+
+const getObjectId = ({ namespace, object }: PodWarning): string => `${namespace} ${object}`;
+
+/** Gives each warning two lines, for its first and last time. An event of a pod lasts as long as the pod is not ready. */
+export function listEventLogs(
+  warnings: readonly PodWarning[],
+  diagnosedNodes: readonly DiagnosedNode[],
+  now: number,
+): readonly JobLog[] {
+  const addresses = new Map(diagnosedNodes.map(({ node }) => [getKubernetesName(node), node.address]));
+  const waiting = warnings.filter(({ lastAt, pod }) => lastAt == null && !pod?.isReady && !pod?.running);
+  const statuses = new Map(waiting.map((one) => [getObjectId(one), one]));
+  return warnings.flatMap((one): JobLog[] => {
+    const status = statuses.get(getObjectId(one));
+    if (!status && one.object.startsWith('Pod/')) return [];
+    const text = cleanMessage(one.message);
+    // The kubelet soon stops repeating why a pull fails, and then only reports its back-off.
+    const lastAt = /Image/.test(status?.reason ?? '') && /image/.test(text) ? now : (one.lastAt ?? now);
+    const lines = [one.at ?? lastAt, lastAt].map((at) => ({ at, text }));
+    const node = addresses.get(status?.pod?.node ?? '') ?? null;
+    return [{ component: 'event', node, opens: { tab: 'containers' }, command: 'kubectl get events -A', lines }];
+  });
+}
+
+/** A log in which the errors of one job go on now. */
+export interface FailingLog extends JobLog {
+  readonly errors: readonly JobLine[];
+  /** The median time between two occasions. */
+  readonly gapMs: number;
+}
+
+/** Something that every cluster must do, and the errors that show it failing. */
+export interface Job {
+  readonly id: string;
+  readonly name: FindingName;
+  /** Matches the components whose logs count. By default, all do. */
+  readonly from?: RegExp;
+  /** The first group is the target, e.g. a registry. Each target is a problem of its own. */
+  readonly error: RegExp;
+  /** The longest pause between two attempts, if it is unusually long. */
+  readonly maxGapMs?: number;
+  /** Tells a failure from noise. By default, every error that goes on is a failure. */
+  readonly hasFailed?: (failing: readonly FailingLog[], all: readonly JobLog[]) => boolean;
+  /** If there is a problem of one of these kinds or keys, the errors only repeat it. */
+  readonly explainedBy?: readonly (FindingName | 'pod:coredns')[];
+  /** Matches the evidence of findings that follow from the failure, besides those that quote its error. */
+  readonly effect?: RegExp;
+  readonly text: (target: string) => string;
+  readonly causes?: JobCauses;
+  /** The remedy if none of the causes matches. */
+  readonly next: string;
+}
+
+const countDistinct = (logs: readonly FailingLog[], pattern: RegExp): number =>
+  new Set(logs.flatMap(({ errors }) => errors.flatMap(({ text }) => pattern.exec(text)?.at(-1) ?? []))).size;
+
+const isOnEveryReplica = (failing: readonly FailingLog[], all: readonly JobLog[]): boolean =>
+  failing.length > 0 && failing.length === all.filter(({ component }) => component === failing[0]?.component).length;
+
+/** With a query log, the flag "ra" marks a response that came from an upstream server. */
+const isMostlyFailing = ({ lines, errors }: FailingLog): boolean =>
+  lines.filter(({ at, text }) => at >= (errors[0]?.at ?? 0) && /" NOERROR \S*\bra\b/.test(text)).length < errors.length;
+
+/** Many name servers drop queries for a name without a domain, such as a pod's own. */
+const dottedQueryPattern = / ([^\s.]+\.\S+) A: /;
+
+/** A working name server also loses a query now and then, or all queries for one name or record type. */
+function hasUpstreamFailed(failing: readonly FailingLog[], all: readonly JobLog[]): boolean {
+  const steady = failing.filter((log) => log.gapMs <= 20 * secondMs && log.errors.length >= 10 && isMostlyFailing(log));
+  const isGeneral =
+    countDistinct(steady, dottedQueryPattern) >= 2 || countDistinct(steady, /refused|unreachable|route/) > 0;
+  const isFlooded = steady.some(({ gapMs, errors }) => gapMs <= 10 * secondMs && errors.length >= 50);
+  return isGeneral && (isFlooded || isOnEveryReplica(steady, all));
+}
+
+const staleClientPattern = /expired|invalidated|not found|does not match|x509: /;
+
+/** One forgotten client makes an API server log errors too, so a part of the cluster or every server must be affected. */
+function areTokensRejected(failing: readonly FailingLog[], all: readonly JobLog[]): boolean {
+  if (failing.some(({ component }) => component !== 'kube-apiserver')) return true;
+  const maxGapMs = (failing.length > 1 ? 20 : 3) * secondMs;
+  const steady = failing.filter(
+    ({ gapMs, errors }) =>
+      gapMs <= maxGapMs && errors.filter(({ text }) => !staleClientPattern.test(text)).length >= 10,
+  );
+  return isOnEveryReplica(steady, all) || countDistinct(failing, earlyTokenPattern) > 0;
+}
+
+export const pulledImagePattern = /\bimage \\*"([^"\\]+)/;
+
+/** A missing tag is not the registry's fault. Without a waiting pod, one image in a log proves nothing. */
+const hasRegistryFailed = (failing: readonly FailingLog[]): boolean =>
+  failing.some(({ errors }) => findJobCause(registryCauses, errors.at(-1)?.text ?? '')) &&
+  (failing.some(({ component }) => component === 'event') || countDistinct(failing, pulledImagePattern) >= 2);
+
+const podNetworkKinds = ['address-overlap', 'network-pod', 'cni', 'kubespan', 'kubernetes'] as const;
+const apiServerPattern = /^kube-apiserver$/;
+const failedLookupPattern = /\blookup \S+(?: on \S+)?: .*(?:i\/o timeout|server misbehaving|connection refused)/;
+
+/** A job comes before those that depend on it. jobs.ts and controller-errors.ts cover Talos' own controllers. */
+export const jobs: readonly Job[] = [
+  {
+    id: 'host-names',
+    name: 'dns',
+    error: /\blookup \S+ on 127\.0\.0\.53:53: .*(?:i\/o timeout|server misbehaving|connection refused)/,
+    hasFailed: (failing) => countDistinct(failing, /\blookup \S*?([\w-]+\.\w+)\.? on/) >= 2,
+    explainedBy: ['dns'],
+    effect: failedLookupPattern,
+    text: () => 'names do not resolve on the host: its name servers fail',
+    next: 'Check that the node reaches its name servers and that they serve it, or set others in machine.network.nameservers.',
+  },
+  {
+    id: 'endpoint',
+    name: 'api-access',
+    from: /^(?!Talos$|kube-apiserver$|ext-)/,
+    error: /"https:\/\/([^/"]+)\/(?:apis\/|api\/v1\/|api\?|version\b).*(?:dial tcp|x509: |TLS handshake timeout)/,
+    // Other servers have such paths too, but client-go names the port, and uses an address inside a pod.
+    hasFailed: (failing) => countDistinct(failing, /"https:\/\/(?:[^/"]+:(?:6443|7445)|[^/"]+[\d\]]:443)\//) > 0,
+    explainedBy: ['api-access', 'static-pods', 'service', ...podNetworkKinds],
+    text: (host) => `the Kubernetes API cannot be reached at ${host}`,
+    causes: apiClientCauses,
+    next: 'Check this address, and the load balancer or firewall in front of it. If the endpoint has changed, correct it in the component that logs the error.',
+  },
+  {
+    id: 'tokens',
+    name: 'api-access',
+    from: /^(?!Talos$|ext-)/,
+    error:
+      /Unable to authenticate the request|(?<!401): Unauthorized(?:$| \(|")|asked for the client to provide credentials/,
+    hasFailed: areTokensRejected,
+    explainedBy: ['clock'],
+    text: () => 'the Kubernetes API rejects credentials',
+    causes: tokenCauses,
+    next: 'Restart what logs the error, so that it gets new credentials. Check that the control planes have the same endpoint, secrets and time.',
+  },
+  {
+    id: 'oidc',
+    name: 'api-access',
+    from: apiServerPattern,
+    error: /oidc authenticator: initializing plugin/,
+    effect: /\boidc: /,
+    text: () => 'OIDC tokens are not accepted: the API server cannot use their issuer',
+    next: 'Correct the URL or the CA of the issuer in cluster.apiServer, and check that the control planes resolve and reach it.',
+  },
+  {
+    id: 'outside-names',
+    name: 'dns',
+    from: /^coredns$/,
+    error: /plugin\/errors: \d+ \S+ (?:A|AAAA): /,
+    hasFailed: hasUpstreamFailed,
+    explainedBy: ['dns', 'network-pod', 'cni'],
+    effect: failedLookupPattern,
+    text: () => 'pods cannot resolve outside names',
+    causes: upstreamCauses,
+    next: 'Correct the forward rule in the ConfigMap kube-system/coredns, or the name server that it uses.',
+  },
+  {
+    id: 'cluster-names',
+    name: 'dns',
+    error:
+      /\blookup \S+ on (\S+(?:\.10|:a\])):53: .*(?:i\/o timeout|connection refused|no route to host|not permitted)/,
+    hasFailed: (failing) => failing.length >= 2 || failing.some(({ gapMs }) => gapMs <= 30 * secondMs),
+    explainedBy: ['dns', 'pod:coredns', ...podNetworkKinds],
+    text: (address) => `pods get no response from the cluster DNS at ${address}`,
+    next: 'Check that CoreDNS runs behind this address, and the pod network between the nodes: the firewall (UDP 4789 or 8472), checksum offloading, network policies.',
+  },
+  {
+    id: 'images',
+    name: 'image-pull',
+    from: /^(?:event|kubelet|cri)$/,
+    error: /(?:failed to pull and unpack|failed to get sandbox) image \\*"([^/"]+)\/(?!.*: not found)/,
+    maxGapMs: 6 * minuteMs,
+    hasFailed: hasRegistryFailed,
+    text: (registry) => `images cannot be pulled from ${registry}`,
+    causes: registryCauses,
+    next: 'Check the registry, and its settings in machine.registries.',
+  },
+  {
+    id: 'secrets',
+    name: 'api-access',
+    from: apiServerPattern,
+    error: /unable to transform key|failed to decrypt data/,
+    effect: /failed to sync secret cache/,
+    text: () => 'the API server cannot decrypt stored Secrets',
+    next: 'Give every control plane the cluster.secretboxEncryptionSecret and aescbcEncryptionSecret that they were written with.',
+  },
+  {
+    id: 'stored-objects',
+    name: 'api-access',
+    from: apiServerPattern,
+    // Only built-in kinds have a Go type here. etcd and decryption have their own findings.
+    error:
+      /unexpected ListAndWatch error: failed to list \*\w+\.(\w+): (?!.*(?:etcdserver|rpc error|context|unable to transform key))/,
+    text: (kind) => `the API server cannot read the stored objects of the kind ${kind}`,
+    next: 'Give all API servers the encryption settings and the Kubernetes version that wrote them. If the data itself is damaged, restore an etcd snapshot.',
+  },
+  // job-tests.ts tries the webhooks, but cannot see whether the API server accepts their certificates.
+  {
+    id: 'webhook-certificates',
+    name: 'api-access',
+    from: apiServerPattern,
+    error: /Failed calling webhook, failing closed ([\w.-]+).*x509: /,
+    text: (name) => `the webhook ${name} blocks changes: the API server does not accept its certificate`,
+    next: 'Renew its certificate, and check the caBundle of its webhook configuration. If cert-manager injects that, check its cainjector.',
+  },
+];

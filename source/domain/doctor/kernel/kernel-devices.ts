@@ -1,0 +1,162 @@
+import { getLastList, getLastValue } from '../../base/loaded.ts';
+import type { Disk } from '../../cluster/nodes/disks.ts';
+import type { DiagnosedNode } from '../diagnosed-node.ts';
+import { type KernelMessage, memoizeByLog } from './kernel-log.ts';
+
+/**
+ * Talos or etcd needs a `system` disk. A `volume` is attached over the network for a pod. `media` is a CD-ROM, an image
+ * or a BMC's virtual drive, whose errors are normal.
+ */
+export type DiskPurpose = 'system' | 'data' | 'volume' | 'media';
+
+export interface IdentifiedDisk {
+  /** The disk's name, e.g. "nvme0n1", or the port, e.g. "ata3", if the disk is unknown. */
+  readonly id: string;
+  readonly use: DiskPurpose;
+  readonly isMounted: boolean;
+  /** Missing if Talos does not currently list the disk. */
+  readonly disk?: Disk;
+}
+
+/** Without these volumes, Talos does not run its services. */
+export const systemVolumeNames: readonly string[] = ['EPHEMERAL', 'STATE', 'ETCD'];
+
+/** Returns "nvme0n1" for "/dev/nvme0n1p4", and "sda" for "sda6". */
+const getParentDiskId = (device: string): string =>
+  device
+    .replace('/dev/', '')
+    .replace(/(?<=\d)p\d+$/, '')
+    .replace(/(?<=^(?:[hsv]|xv)d[a-z]+)\d+$/, '');
+
+/** Reads from the log how devices were attached, because they may be gone by now. */
+const parseDeviceAttachments = memoizeByLog((messages: readonly KernelMessage[]) => {
+  /** This maps a SCSI address such as "5:0:0:1" to a disk name. */
+  const names = new Map<string, string>();
+  const remote = new Set<string>();
+  const iscsiHosts = new Set<string>();
+  for (const { text } of messages) {
+    const [, host] = /^scsi host(\d+): iSCSI/.exec(text) ?? [];
+    if (host) iscsiHosts.add(host);
+    const [, controller] = /^nvme (nvme\d+): (?:new ctrl|Reconnecting in)/.exec(text) ?? [];
+    if (controller) remote.add(`${controller}n1`);
+    const [, address, on = '', unit, name] = /^sd ((\d+):\d+:\d+:(\d+)): \[(\w+)\]/.exec(text) ?? [];
+    if (!address || !name) continue;
+    names.set(address, name);
+    // A local disk is unit 0 of its target; Longhorn's volumes are unit 1.
+    if (iscsiHosts.has(on) || unit !== '0') remote.add(name);
+    else remote.delete(name);
+  }
+  const hasLostIscsi = messages.some(({ text }) => /^ ?(?:connection\d+:\d+|session\d+): /.test(text));
+  return { names, remote, hasLostIscsi };
+});
+
+/** Finds the disks that Talos runs from, including encrypted or RAID devices that are built on them. */
+function findSystemDiskIds(
+  { getDetail }: Pick<DiagnosedNode, 'getDetail'>,
+  disks: readonly Disk[],
+): ReadonlySet<string> {
+  const ids = [
+    getLastValue(getDetail('systemDisk')),
+    ...getLastList(getDetail('volumes')).flatMap(({ name, path, device }) =>
+      systemVolumeNames.includes(name) ? [path, device] : [],
+    ),
+    ...getLastList(getDetail('mounts')).flatMap(({ place, device }) => (place === '/var' ? device : [])),
+  ].flatMap((device) => (device ? getParentDiskId(device) : []));
+  const above = disks.filter(({ madeOf }) => madeOf.some((one) => ids.includes(getParentDiskId(one))));
+  return new Set([...ids, ...above.map(({ id }) => id)]);
+}
+
+/** Old Talos versions list no volumes, but log the task that cannot mount it. */
+export function isEphemeralDevice(device: string, { getDetail }: Pick<DiagnosedNode, 'getDetail'>): boolean {
+  const paths = [
+    ...getLastList(getDetail('volumes')).flatMap((one) => (one.name === 'EPHEMERAL' ? [one.path, one.device] : [])),
+    ...getLastList(getDetail('mounts')).flatMap((one) => (one.place === '/var' ? one.device : [])),
+  ];
+  return paths.length > 0
+    ? paths.includes(`/dev/${device}`)
+    : getLastList(getDetail('kernelLog')).some((line) => /mountEphemeralPartition \S+ failed/.test(line));
+}
+
+const isNetworkDisk = ({ transport, model, busPath }: Disk): boolean =>
+  transport === 'iscsi' || model === 'VIRTUAL-DISK' || /\/session\d|nvme-fabrics/.test(busPath ?? '');
+
+/** The models of attachable volumes. A raw one has no mount that would show its pod. */
+const cloudVolumePattern = /^(?:Amazon Elastic Block Store|PersistentDisk|nvme_card-pd|(?:Block)?Volume)$/;
+
+const isPodMount = (place: string): boolean => place.startsWith('/var/lib/kubelet/');
+
+/** A file system is a little smaller than its disk. */
+const isAboutSize = (size: number, diskBytes: number | null): boolean =>
+  diskBytes !== null && Math.abs(size - diskBytes) <= diskBytes / 10;
+
+/** The resolver accepts a partition, a controller ("nvme0", "mmc0"), a port ("ata3", "2-1") or a SCSI address. */
+export function createDiskResolver(
+  diagnosed: Pick<DiagnosedNode, 'getDetail'>,
+  messages: readonly KernelMessage[],
+): (device: string) => IdentifiedDisk {
+  const disks = getLastList(diagnosed.getDetail('disks'));
+  const mounts = getLastList(diagnosed.getDetail('mounts'));
+  const system = findSystemDiskIds(diagnosed, disks);
+  const { names, remote, hasLostIscsi } = parseDeviceAttachments(messages);
+
+  const listMountPoints = (id: string): readonly string[] =>
+    mounts.filter(({ device }) => getParentDiskId(device) === id).map(({ place }) => place);
+
+  // The lines about a disk's attachment may already have dropped out of the log.
+  const wasRemote = (id: string): boolean =>
+    remote.has(id) || (hasLostIscsi && id.startsWith('sd') && ![...names.values()].includes(id));
+
+  const ofTalos = getLastList(diagnosed.getDetail('volumes')).flatMap(({ path, device }) =>
+    [path, device].flatMap((one) => (one ? getParentDiskId(one) : [])),
+  );
+
+  /** An encrypted volume is mounted under a mapper name that Talos does not list, so only the sizes connect the two. */
+  const isMappedForPod = ({ id, bytes }: Disk): boolean =>
+    disks.some((one) => one.id.startsWith('dm-') && one.madeOf.includes(id)) &&
+    mounts.some(
+      (one) =>
+        /^\/dev\/(?:mapper\/|dm-)/.test(one.device) && isPodMount(one.place) && isAboutSize(one.totalBytes ?? 0, bytes),
+    );
+
+  function isPodVolume(id: string, disk: Disk | undefined): boolean {
+    if (/^(?:rbd|nbd|drbd|ublkb|zd|dm-|connection)/.test(id) || (disk ? isNetworkDisk(disk) : wasRemote(id)))
+      return true;
+    if (ofTalos.includes(id)) return false;
+    const mountPoints = listMountPoints(id);
+    if (mountPoints.length > 0) return mountPoints.every(isPodMount);
+    if (!disk) return false;
+    // With multipath, the path no longer shows the transport, and some local disks have it too.
+    const isFabric =
+      disk.busPath?.includes('nvme-subsystem') &&
+      !messages.some(({ text }) => text.startsWith(`nvme ${id.replace(/n\d+$/, '')}: pci function`));
+    return isFabric || cloudVolumePattern.test(disk.model ?? '') || isMappedForPod(disk);
+  }
+
+  function getPurpose(id: string, disk: Disk | undefined): DiskPurpose {
+    if (system.has(id)) return 'system';
+    // A USB port that could not be resolved to a disk holds some other kind of device.
+    if (/^(?:sr|fd|loop|z?ram)\d|^\d+-/.test(id) || disk?.isCdrom || disk?.readOnly || disk?.bytes === 0)
+      return 'media';
+    return isPodVolume(id, disk) ? 'volume' : 'data';
+  }
+
+  return (device) => {
+    const id =
+      disks.find((one) => one.id === device)?.id ??
+      disks.find(({ busPath }) => `${busPath}/`.includes(`/${device}/`))?.id ??
+      names.get(device) ??
+      getParentDiskId(device.replace(/^nvme\d+$/, '$&n1').replace(/^mmc(\d+)$/, 'mmcblk$1'));
+    const disk = disks.find((one) => one.id === id);
+    return { id, use: getPurpose(id, disk), isMounted: listMountPoints(id).length > 0, ...(disk && { disk }) };
+  };
+}
+
+/** Returns a label such as "system disk nvme0n1". */
+export const formatDiskLabel = ({ id, use }: IdentifiedDisk): string =>
+  use === 'system' ? `system disk ${id}` : use === 'volume' ? `pod volume ${id}` : `disk ${id}`;
+
+/** Returns the model and serial number, which help whoever has to replace the disk. */
+export function buildDiskEvidence({ disk }: IdentifiedDisk): readonly { label: string; text: string }[] {
+  const text = [disk?.model, disk?.serial && `serial ${disk.serial}`].filter(Boolean).join(', ');
+  return text === '' ? [] : [{ label: 'disk', text }];
+}

@@ -1,0 +1,246 @@
+import { talosctlLine } from '../../base/command-line.ts';
+import { minuteMs } from '../../base/duration.ts';
+import { getLastValue } from '../../base/loaded.ts';
+import { hasFeature } from '../../talos/talos-features.ts';
+import type { DiagnosedNode } from '../diagnosed-node.ts';
+import type { FindingDraft, Remedy } from '../finding.ts';
+import {
+  buildDiskEvidence,
+  createDiskResolver,
+  formatDiskLabel,
+  type IdentifiedDisk,
+  isEphemeralDevice,
+} from './kernel-devices.ts';
+import {
+  countOccurrences,
+  filterLastMinutes,
+  type KernelMessage,
+  kernelEvidence,
+  memoizeByLog,
+  parseKernelMessages,
+} from './kernel-log.ts';
+
+/**
+ * A `dead` disk or a `stopped` file system stays so until the next `mounted` event. A `reset` or timeout is retried by
+ * the kernel, but an `error` is final. A `detail` line only adds to another event.
+ */
+type DiskEventKind = 'dead' | 'stopped' | 'corrupt' | 'error' | 'reset' | 'mounted' | 'unmounted' | 'detail';
+
+const errorEventKinds: readonly DiskEventKind[] = ['dead', 'stopped', 'corrupt', 'error', 'reset'];
+
+/** The first matching rule applies, and its capture group is the device. */
+const diskEventRules: readonly (readonly [DiskEventKind, RegExp])[] = [
+  // A disk that cannot discard or zero a range is not broken.
+  ['detail', /error, dev ([\w-]+), sector .*\((?:DISCARD|WRITE_ZEROES)\)/],
+  ['dead', /^nvme (nvme\d+): (?:Disabling device after|Removing after probe|Device not ready; aborting init)/],
+  ['dead', /^(ata\d+)[.\d]*: (?:disable device|reset failed, giving up)/],
+  ['dead', /^sd ([\d:]+): .*(?:rejecting I\/O to offline device|Device offlined)/],
+  // Error -117 is EUCLEAN, so another mount would fail the same way.
+  ['corrupt', /^XFS \(([\w-]+)\): log mount.* failed: error -117/],
+  ['stopped', /^XFS \(([\w-]+)\): .*(?:has been shut down|Shutting down filesystem|log mount.* failed)/],
+  ['stopped', /^EXT4-fs \(([\w-]+)\): Remounting filesystem read-only/],
+  ['stopped', /^Aborting journal on device ([\w-]+)-\d+/],
+  ['stopped', /^BTRFS \w+ \(device ([\w-]+).*forced readonly/],
+  ['corrupt', /^XFS \(([\w-]+)\): .*(?:[Cc]orruption|CRC error|Internal error|xfs_repair)/],
+  ['corrupt', /^(?:EXT4-fs|BTRFS) (?:error|critical) \(device ([\w-]+)/],
+  ['mounted', /^(?:XFS|EXT4-fs) \(([\w-]+)\): (?:Ending clean mount|Ending recovery|mounted filesystem)/],
+  ['unmounted', /^(?:XFS|EXT4-fs) \(([\w-]+)\): (?:Unmounting Filesystem|unmounting filesystem)/],
+  ['error', /error, dev ([\w-]+), sector/],
+  ['error', /^Buffer I\/O error on dev\w* ([\w-]+)/],
+  ['error', /^XFS \(([\w-]+)\): .*I\/O error/],
+  ['reset', /^nvme (nvme\d+): .*(?:controller is down|Device not ready|timeout, (?:reset|abort|disable))/],
+  ['reset', /^(ata\d+)[.\d]*: (?:exception Emask|failed command|hard resetting link)/],
+  ['reset', /^sd [\d:]+ \[(\w+)\] .*(?:uas_eh_|timing out command|FAILED Result)/],
+  ['reset', /^usb ([\d.-]+): reset .*USB device/],
+  ['reset', /^(mmc\d+): (?:Timeout waiting for hardware|Card stuck)/],
+  ['reset', /^ ?(connection)\d+:\d+: (?:detected conn error|ping timeout)/],
+  ['detail', /^(?:sd [\d:]+ \[|(?:XFS|EXT4-fs) \(|EXT4-fs warning \(device )([\w-]+)/],
+  ['detail', /^(ata\d+|nvme\d+n\d+)[.\d]*: /],
+];
+
+interface DiskMessage extends KernelMessage {
+  readonly event: DiskEventKind;
+  readonly device: string;
+}
+
+export const isDiskMessage = ({ text }: KernelMessage): boolean =>
+  diskEventRules.some(([, pattern]) => pattern.test(text));
+
+const parseDiskMessages = memoizeByLog((messages: readonly KernelMessage[]): readonly DiskMessage[] =>
+  messages.flatMap((message) => {
+    const [event, pattern] = diskEventRules.find(([, words]) => words.test(message.text)) ?? [];
+    const device = pattern?.exec(message.text)?.[1];
+    return event && device && event !== 'detail' ? { ...message, event, device } : [];
+  }),
+);
+
+/** The machine's disks only need to be read if the kernel log has disk errors. */
+export const hasKernelDiskErrors = (lines: readonly string[]): boolean =>
+  filterByEvent(parseDiskMessages(parseKernelMessages(lines)), ...errorEventKinds).length > 0;
+
+const filterByEvent = (messages: readonly DiskMessage[], ...kinds: DiskEventKind[]): readonly DiskMessage[] =>
+  messages.filter(({ event }) => kinds.includes(event));
+
+const sliceAfterLastEvent = (messages: readonly DiskMessage[], ...ends: DiskEventKind[]): readonly DiskMessage[] =>
+  messages.slice(messages.findLastIndex(({ event }) => ends.includes(event)) + 1);
+
+const minutesPerDay = 24 * 60;
+
+/** Pod volumes log errors on attach and detach, so report only lasting errors or a broken, attached file system. */
+function findPodVolumeProblem(
+  volume: IdentifiedDisk,
+  all: readonly DiskMessage[],
+  diagnosed: DiagnosedNode,
+): FindingDraft | null {
+  const open = sliceAfterLastEvent(all, 'mounted', 'unmounted');
+  const isAttached = volume.disk !== undefined || volume.isMounted;
+  const broken = isAttached ? filterByEvent(open, 'stopped', 'corrupt') : [];
+  const recent = filterLastMinutes(open, 10, diagnosed);
+  const lastsMs = (recent.at(-1)?.at ?? 0) - (recent[0]?.at ?? 0);
+  if (broken.length === 0 && (countOccurrences(recent) < 5 || lastsMs < 180_000)) return null;
+  const what = broken.length > 0 ? 'has a file system that stopped working' : 'keeps failing';
+  return {
+    name: broken.length > 0 ? 'file-system' : 'disk',
+    key: `disk:${volume.id}`,
+    isAlone: true,
+    text: volume.id === 'connection' ? 'iSCSI connections keep failing' : `${formatDiskLabel(volume)} ${what}`,
+    next: 'Check the storage system that serves the volume, and the network to it. Then restart the pod that uses it, so that it is mounted again.',
+    ...kernelEvidence(open, diagnosed, broken),
+  };
+}
+
+const diskRemedies = {
+  lost: 'Check its cable and power supply, or the storage of the hypervisor. Then power-cycle the machine to mount the file system again.',
+  dead: 'Power-cycle the machine: a reboot may not reset the disk. Then check its cable, cooling and firmware, and replace it if it fails again.',
+  errors:
+    'Back up its data. Then check its cable, power supply and controller, or the storage of the hypervisor. Replace the disk only if a test in the BIOS or in another machine confirms the errors.',
+  corrupt:
+    'Back up what is still readable, and check the disk and the memory. Talos tries a repair whenever a mount fails. If the damage stays, create the volume anew and restore it from a backup.',
+};
+
+/** Without /var, pods cannot be stopped, so an orderly reboot hangs. */
+function getRemountRemedy({ use }: IdentifiedDisk, { node }: DiagnosedNode): Remedy {
+  const rest = 'to mount the file system again. If it stops again, check the disk and the memory.';
+  if (use !== 'system') return { next: `Reboot the node ${rest}`, fix: { action: 'reboot' } };
+  return hasFeature('forcedReboot', getLastValue(node.facts.version)?.talosVersion ?? null) === true
+    ? {
+        next: `A normal reboot may hang. Force one ${rest}`,
+        run: talosctlLine('-n', node.address, 'reboot', '--mode=force'),
+        fix: { action: 'force reboot' },
+      }
+    : { next: `A normal reboot may hang. Power-cycle the machine ${rest}` };
+}
+
+interface DiskVerdict extends Remedy, Pick<FindingDraft, 'name' | 'text' | 'damaged'> {
+  /** These messages support the verdict. */
+  readonly proof: readonly DiskMessage[];
+  readonly isOver?: true;
+}
+
+/** Errors this close to a file system shutdown are part of the same fault. */
+const sameFaultWindowMs = 10 * minuteMs;
+
+/** Detects failures that last until the disk is mounted again. */
+function assessLastingFailure(
+  disk: IdentifiedDisk,
+  all: readonly DiskMessage[],
+  diagnosed: DiagnosedNode,
+): DiskVerdict | null {
+  const title = formatDiskLabel(disk);
+  const mounts = new Map(filterByEvent(all, 'mounted').map(({ device, at }) => [device, at]));
+  // Talos mounts STATE now and then, which says nothing about EPHEMERAL on the same disk.
+  const sinceLastMount = all.filter(({ device, at }) => at >= (mounts.get(device) ?? 0));
+  // A disk that nothing uses may have been pulled on purpose.
+  const open = filterLastMinutes(
+    sinceLastMount,
+    disk.use === 'system' || disk.isMounted ? Infinity : minutesPerDay,
+    diagnosed,
+  );
+  // A port that never had a working disk is disabled at every boot.
+  const dead = filterByEvent(sliceAfterLastEvent(open, 'mounted'), 'dead').filter(
+    ({ isDuringBoot, device }) => !isDuringBoot || device.startsWith('nvme'),
+  );
+  const stopped = filterByEvent(open, 'stopped').slice(0, 1);
+  const [stop] = stopped;
+  const shutDown = stop ? ', and its file system has shut down' : '';
+  if (dead.length > 0) {
+    const text = `${title} has failed: it stopped responding${shutDown}`;
+    return { name: 'disk', text, next: diskRemedies.dead, proof: [...dead.slice(0, 1), ...stopped] };
+  }
+  const error = stop && filterByEvent(open, 'error').find(({ at }) => Math.abs(stop.at - at) < sameFaultWindowMs);
+  if (error) {
+    const text = `${title} has I/O errors${shutDown}`;
+    return { name: 'disk', text, next: diskRemedies.lost, proof: [error, ...stopped] };
+  }
+  const [corrupt] = filterLastMinutes(filterByEvent(open, 'corrupt'), stop ? Infinity : minutesPerDay, diagnosed);
+  if (corrupt) {
+    const text = `the file system on ${title} is corrupt${stop ? ' and has shut down' : ''}`;
+    const verdict = { name: 'file-system', text, next: diskRemedies.corrupt, proof: [corrupt, ...stopped] } as const;
+    // XFS also reports a block that it has read, but found corrupt, as an I/O error.
+    const belowFileSystem = all.filter((one) => !one.text.startsWith('XFS'));
+    if (assessTransientErrors(disk, belowFileSystem, diagnosed)) return { ...verdict, next: diskRemedies.errors };
+    return isEphemeralDevice(corrupt.device, diagnosed) ? { ...verdict, damaged: 'EPHEMERAL' } : verdict;
+  }
+  const text = `the file system on ${title} has shut down`;
+  return stop ? { name: 'file-system', text, ...getRemountRemedy(disk, diagnosed), proof: stopped } : null;
+}
+
+/** Detects errors and resets of a disk that still works. */
+function assessTransientErrors(
+  disk: IdentifiedDisk,
+  all: readonly DiskMessage[],
+  diagnosed: DiagnosedNode,
+): DiskVerdict | null {
+  // The kernel resets ports, and reads from empty card readers, while it probes them.
+  const faults = all.filter(({ isDuringBoot, event }) => !isDuringBoot || (disk.use === 'system' && event === 'error'));
+  const errors = filterLastMinutes(filterByEvent(faults, 'error'), minutesPerDay, diagnosed);
+  const resets = filterLastMinutes(filterByEvent(faults, 'reset'), 30, diagnosed);
+  const verdict = (what: string, proof: readonly DiskMessage[]): DiskVerdict => ({
+    name: 'disk',
+    text: `${formatDiskLabel(disk)} ${what}`,
+    next: diskRemedies.errors,
+    proof: proof.slice(0, 1),
+  });
+  if (filterLastMinutes(errors, 30, diagnosed).length > 0) return verdict('has I/O errors', errors);
+  if (countOccurrences(resets) >= 3) return verdict('keeps timing out or resetting', resets);
+  return countOccurrences(errors) >= 3 ? { ...verdict('had I/O errors in the last 24 h', errors), isOver: true } : null;
+}
+
+function findLocalDiskProblem(
+  disk: IdentifiedDisk,
+  all: readonly DiskMessage[],
+  diagnosed: DiagnosedNode,
+): FindingDraft | null {
+  const verdict = assessLastingFailure(disk, all, diagnosed) ?? assessTransientErrors(disk, all, diagnosed);
+  if (verdict === null) return null;
+  const { proof, isOver, ...words } = verdict;
+  const from = (proof[0]?.at ?? 0) - sameFaultWindowMs;
+  const diskMessages = filterByEvent(all, ...errorEventKinds).filter(({ at }) => at >= from);
+  const quoted = kernelEvidence(diskMessages, diagnosed, proof);
+  return {
+    ...words,
+    key: `disk:${disk.id}`,
+    severity: isOver ? 'notice' : 'bad',
+    ...((isOver || disk.use !== 'system') && { isAlone: true }),
+    ...quoted,
+    evidence: [...quoted.evidence, ...buildDiskEvidence(disk)],
+  };
+}
+
+/** Returns one finding for each disk with kernel errors, with the system disk first. */
+export function findKernelDiskProblems(
+  messages: readonly KernelMessage[],
+  diagnosed: DiagnosedNode,
+): readonly FindingDraft[] {
+  const diskMessages = parseDiskMessages(messages);
+  if (diskMessages.length === 0) return [];
+  const resolveDisk = createDiskResolver(diagnosed, messages);
+  const disks = new Map([...new Set(diskMessages.map(({ device }) => device))].map((one) => [one, resolveDisk(one)]));
+  return [...Map.groupBy(diskMessages, ({ device }) => disks.get(device)?.id).values()]
+    .flatMap((all) => {
+      const disk = disks.get(all[0]?.device ?? '');
+      if (!disk || disk.use === 'media') return [];
+      return (disk.use === 'volume' ? findPodVolumeProblem : findLocalDiskProblem)(disk, all, diagnosed) ?? [];
+    })
+    .toSorted((a, b) => Number(a.isAlone === true) - Number(b.isAlone === true));
+}

@@ -1,0 +1,275 @@
+import { formatNameList } from '../../base/count-text.ts';
+import { isContainerNode } from '../../cluster/nodes/node.ts';
+import { listSymptoms } from '../../cluster/status/health.ts';
+import { hasStopped } from '../causes/bystanders.ts';
+import type { DiagnosedNode } from '../diagnosed-node.ts';
+import { buildNodeCheck, type DoctorCheck, type FindingDraft, type Findings } from '../finding.ts';
+import { isHarmlessMessage } from '../logs/harmless-messages.ts';
+import { findKernelDiskProblems, isDiskMessage } from './kernel-disks.ts';
+import { type KernelErrorRule, kernelErrorRules } from './kernel-error-rules.ts';
+import {
+  countOccurrences,
+  filterLastMinutes,
+  getKernelMessageSignature,
+  getLatestEpisode,
+  type KernelMessage,
+  kernelEvidence,
+  listKernelMessagesBefore,
+  memoizeByLog,
+  parseKernelMessages,
+} from './kernel-log.ts';
+
+interface MemoryKill extends KernelMessage {
+  readonly process: string;
+  readonly podUid: string | undefined;
+  /** This says whose memory limit was reached. */
+  readonly limit: 'machine' | 'service' | 'pod';
+}
+
+const oomKillPattern = /^(Memory cgroup )?[Oo]ut of memory.*: Killed process \d+ \((.+?)\)/;
+
+const isMemoryKill = ({ text }: KernelMessage): boolean => oomKillPattern.test(text);
+
+/** The kernel cuts the name of a process to 15 characters. */
+const talosProcessPattern = /^(?:apid|trustd|machined|dashboard|udevd|containerd|kubelet|etcd)$/;
+const clusterProcessPattern = /^(?:kube-|cilium-|calico-|flanneld|coredns)/;
+
+const parseMemoryKills = memoizeByLog((messages: readonly KernelMessage[]): readonly MemoryKill[] => {
+  const kills: MemoryKill[] = [];
+  /** The summary line before a kill names the cgroup that reached its limit. */
+  let group: string | undefined;
+  let podUid: string | undefined;
+  for (const message of messages) {
+    if (message.text.startsWith('oom-kill:')) {
+      group = /oom_memcg=([^,]+)/.exec(message.text)?.[1];
+      podUid = /\/pod([\da-f-]{36})/.exec(group ?? '')?.[1];
+    }
+    const [, inGroup, process] = oomKillPattern.exec(message.text) ?? [];
+    if (process === undefined) continue;
+    const isService = group === undefined ? talosProcessPattern.test(process) : !group.startsWith('/kubepods');
+    // The limit of /kubepods is all the memory that the machine can spare, so it counts as the machine's limit.
+    const limit = !inGroup || group === '/kubepods' ? 'machine' : isService ? 'service' : 'pod';
+    kills.push({ ...message, process, limit, podUid });
+  }
+  return kills;
+});
+
+const formatProcessNames = (kills: readonly MemoryKill[]): string =>
+  formatNameList([...new Set(kills.map(({ process }) => process).toReversed())]);
+
+const textsByLimit = {
+  machine: {
+    text: (names: string) => `ran out of memory: the kernel killed ${names}`,
+    next: 'Find what uses the memory, and set memory limits for those pods. If that is not enough, add memory.',
+  },
+  service: {
+    text: (names: string) => `the kernel killed ${names}: a Talos service reached its memory limit`,
+    next: 'Check what sends the service so much work. A newer Talos release may have a higher limit or a fix.',
+  },
+  pod: {
+    text: (names: string) => `the kernel killed ${names}: its pod reached its memory limit`,
+    next: 'Raise the memory limit of that pod, or find out why it needs more. The node itself did not run out.',
+  },
+};
+
+const markIfOver = (messages: readonly KernelMessage[], { node, now }: DiagnosedNode) =>
+  hasStopped(
+    messages.map(({ at }) => at),
+    now + node.clockDifferenceMs,
+  ) && ({ isOver: true } as const);
+
+const describeKilledPods = (kills: readonly MemoryKill[], { node }: DiagnosedNode) => ({
+  podUids: [...new Set(kills.flatMap(({ podUid }) => podUid ?? []))],
+  lastAt: Number(kills.at(-1)?.at) - node.clockDifferenceMs,
+});
+
+const applicationFindingFields = { name: 'application', severity: 'warning', isAlone: true } as const;
+
+/** A pod that hit its own limit only once or twice is not a cluster problem, and is not reported. */
+function findKernelOomKills(messages: readonly KernelMessage[], diagnosed: DiagnosedNode): Findings {
+  const recent = filterLastMinutes(parseMemoryKills(messages), 6 * 60, diagnosed);
+  const groups = Map.groupBy(recent, ({ limit, process }) => (limit === 'pod' ? `pod:${process}` : limit));
+  return [...groups].map(([key, kills]): Findings => {
+    const { limit = 'pod', process = '' } = kills[0] ?? {};
+    const isEssential = limit !== 'pod' || clusterProcessPattern.test(process);
+    const lately = filterLastMinutes(kills, 30, diagnosed);
+    const isCurrent = lately.length > 0;
+    if (limit !== 'machine' && countOccurrences(lately) < (isEssential ? 1 : 3)) return [];
+    const { text, next } = textsByLimit[limit];
+    const classification = isEssential
+      ? ({ name: 'out-of-memory', severity: 'bad' } as const)
+      : applicationFindingFields;
+    return {
+      ...classification,
+      ...(!isCurrent && { severity: 'notice', isAlone: true }),
+      ...markIfOver(kills, diagnosed),
+      ...(!isEssential && { killed: describeKilledPods(kills, diagnosed) }),
+      key: `out-of-memory:${key}`,
+      text: text(formatProcessNames(kills)),
+      next,
+      ...kernelEvidence(kills, diagnosed),
+    };
+  });
+}
+
+interface MatchedKernelMessage extends KernelMessage {
+  readonly rule: KernelErrorRule;
+  readonly subject: string;
+}
+
+const warning = 3;
+const error = 4;
+const critical = 5;
+
+const isKernelNoise = ({ text }: KernelMessage): boolean => isHarmlessMessage('kernel', text);
+
+/** Groups known messages by rule and subject, and unknown messages by signature. */
+const classifyMessages = memoizeByLog((messages: readonly KernelMessage[]) => {
+  const known: MatchedKernelMessage[] = [];
+  const unknown: KernelMessage[] = [];
+  for (const message of messages) {
+    const rule = kernelErrorRules.find(({ pattern }) => pattern.test(message.text));
+    if (rule) {
+      const subject = rule.pattern.exec(message.text)?.slice(1).find(Boolean) ?? '';
+      if (rule.atBoot || !message.isDuringBoot) known.push({ ...message, rule, subject });
+    } else if (message.level >= warning && !message.isDuringBoot) {
+      if (![isKernelNoise, isDiskMessage, isMemoryKill].some((is) => is(message))) unknown.push(message);
+    }
+  }
+  return {
+    known: Map.groupBy(known, ({ rule, subject }) => `${rule.key}:${subject}`),
+    unknown: Map.groupBy(unknown, getKernelMessageSignature),
+  };
+});
+
+const hasSymptoms = ({ node }: DiagnosedNode): boolean => listSymptoms(node).length > 0;
+
+function evaluateKnownError(key: string, all: readonly MatchedKernelMessage[], diagnosed: DiagnosedNode): Findings {
+  const [first] = all;
+  if (!first) return [];
+  const { name, times = 1, problemTimes = times, minutes = 30, lingers, isAlone, text, next } = first.rule;
+  const isUnhealthy = hasSymptoms(diagnosed);
+  const recent = filterLastMinutes(all, lingers && isUnhealthy ? 24 * 60 : minutes, diagnosed);
+  if (countOccurrences(recent) < times) return [];
+  // An event from hours ago is worth reporting, but must not be blamed for a current problem.
+  const explains = !isAlone && filterLastMinutes(all, Math.max(minutes, 60), diagnosed).length > 0;
+  const isBroken = countOccurrences(filterLastMinutes(all, minutes, diagnosed)) >= problemTimes;
+  return {
+    name,
+    key: `kernel:${key}`,
+    severity: explains && isUnhealthy ? 'bad' : isBroken ? 'warning' : 'notice',
+    ...(first.rule.key === 'oops' && { cannotBeMuted: true }),
+    ...(!explains && { isAlone: true }),
+    ...(!lingers && markIfOver(all, diagnosed)),
+    ...(name === 'network-card' && { link: first.subject }),
+    text: text(first.subject),
+    next,
+    ...kernelEvidence(getLatestEpisode(all), diagnosed),
+  };
+}
+
+/** Checks whether a message is too severe or too frequent to be noise, whatever its text. */
+function isMessageStorm(same: readonly KernelMessage[], diagnosed: DiagnosedNode): boolean {
+  const level = same.at(-1)?.level ?? 0;
+  if (level >= critical) return filterLastMinutes(same, 60, diagnosed).length > 0;
+  if (filterLastMinutes(same, 10, diagnosed).length === 0) return false;
+  const recent = filterLastMinutes(same, 30, diagnosed);
+  if (level === error) return countOccurrences(recent) >= (hasSymptoms(diagnosed) ? 3 : 5) || recent.length >= 50;
+  return countOccurrences(recent) >= 10 && recent.length >= (hasSymptoms(diagnosed) ? 10 : 30);
+}
+
+/** The full message is still shown in the evidence. */
+const truncateHeadline = (text: string): string => (text.length > 140 ? `${text.slice(0, 139).toWellFormed()}…` : text);
+
+/** Returns one finding for all storms, because one fault usually logs several different lines. */
+function findMessageStorms(patterns: Iterable<readonly KernelMessage[]>, diagnosed: DiagnosedNode): Findings {
+  const storms = [...patterns]
+    .filter((same) => isMessageStorm(same, diagnosed))
+    .map(getLatestEpisode)
+    .toSorted((a, b) => (b[0]?.level ?? 0) - (a[0]?.level ?? 0) || b.length - a.length);
+  const [worst] = storms;
+  // Quote the first message, because it stays the same from one reading to the next.
+  const [first] = worst ?? [];
+  if (!worst || !first) return [];
+  return {
+    name: 'kernel',
+    key: 'kernel:storm',
+    subject: storms
+      .flatMap((same) => same.slice(0, 1).map(getKernelMessageSignature))
+      .toSorted()
+      .join(),
+    // The kernel reserves the critical level for real failures, such as a failed RAID disk.
+    severity: first.level >= critical ? 'warning' : 'notice',
+    isAlone: true,
+    text: `the kernel ${worst.length > 1 ? 'keeps reporting' : 'reported'}: ${truncateHeadline(first.text)}`,
+    next: 'If something does not work, check the device or driver that the message names.',
+    ...kernelEvidence(storms.flat(), diagnosed),
+  };
+}
+
+/** This captures the driver and the address of a PCI device. */
+const pciDevicePattern = /^([\w-]+):? (\w{4}:\w\w:\w\w\.\d): /;
+/** `dev_err_probe` prints "error -ENODEV: " before the reason. */
+const driverFailurePattern = /[Ff]atal error|probe (?:with driver \S+ )?failed|: error -E[A-Z]+: |declaring it wedged/;
+/** These drivers fail on many healthy machines, which need none of them. */
+const optionalDriverPattern =
+  /^(?:snd_|iwl|mei|i801|piix4|ccp|shpchp|pcieport|intel|proc_thermal|lpc_|skx_|serial|nouveau)/;
+
+const groupFailuresByDriver = memoizeByLog((messages: readonly KernelMessage[]) => {
+  const failures = messages.filter(
+    ({ text, level }) => level >= error && pciDevicePattern.test(text) && driverFailurePattern.test(text),
+  );
+  return Map.groupBy(failures, ({ text }) => pciDevicePattern.exec(text)?.[1] ?? '');
+});
+
+/** A device whose driver gave up stays unusable until the next boot, while everything else looks healthy. */
+const findFailedDrivers = (messages: readonly KernelMessage[], diagnosed: DiagnosedNode): Findings =>
+  [...groupFailuresByDriver(messages)]
+    .filter(([driver]) => !optionalDriverPattern.test(driver))
+    .map(([driver, failures]) => {
+      const own = messages.filter(({ text, level }) => level >= warning && text.startsWith(`${driver} `));
+      const firmware = own.filter(({ text }) => text.includes('Direct firmware load for'));
+      return {
+        name: 'driver',
+        key: `driver:${driver}`,
+        isAlone: true,
+        text: `the ${driver} driver could not start its device${firmware.length > 0 ? ': firmware is missing' : ''}`,
+        next:
+          firmware.length > 0
+            ? 'Upgrade to an image with the system extension that has this firmware. If you do not need the device, mute this problem.'
+            : 'Check the device and its BIOS settings. If you do not need the device, mute this problem.',
+        ...kernelEvidence(own, diagnosed, [...firmware.slice(0, 1), ...failures]),
+      };
+    });
+
+function findKernelProblems(lines: readonly string[], diagnosed: DiagnosedNode): Findings {
+  const messages = parseKernelMessages(lines);
+  const { known, unknown } = classifyMessages(messages);
+  return [
+    findKernelDiskProblems(messages, diagnosed),
+    findKernelOomKills(messages, diagnosed),
+    [...known].map(([key, all]) => evaluateKnownError(key, all, diagnosed)),
+    findFailedDrivers(messages, diagnosed),
+    findMessageStorms(unknown.values(), diagnosed),
+  ];
+}
+
+/** Quotes the kernel's errors just before `at` (by our clock), as they explain a program's bare error number. */
+export function quoteKernelErrorsBefore(at: number, diagnosed: DiagnosedNode): NonNullable<FindingDraft['evidence']> {
+  const errors = listKernelMessagesBefore(at, 10_000, diagnosed).filter(
+    (one) => one.level >= error && !isKernelNoise(one),
+  );
+  return kernelEvidence(errors.slice(-2), diagnosed).evidence;
+}
+
+/** Containers are skipped, because their kernel log belongs to the host. */
+export const checkKernelLog = (diagnosed: DiagnosedNode): DoctorCheck | null =>
+  isContainerNode(diagnosed.node)
+    ? null
+    : buildNodeCheck(diagnosed.node, {
+        name: 'kernel log',
+        command: 'dmesg',
+        loaded: diagnosed.getDetail('kernelLog'),
+        findings: (lines) => findKernelProblems(lines, diagnosed),
+        summary: () => 'no errors',
+      });

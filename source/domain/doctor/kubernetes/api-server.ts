@@ -1,0 +1,25 @@
+import { describeApiServerProblem, getApiServerProblem } from '../../cluster/nodes/api-server.ts';
+import type { DiagnosedNode } from '../diagnosed-node.ts';
+import { createCheck, type DoctorCheck } from '../finding.ts';
+
+/** This equals the key of the static pod's finding, which this more detailed finding replaces. */
+export const apiServerFindingKey = 'static-pod:kube-apiserver';
+
+/** Reports an API server problem that the live view has detected. Returns no check if there is none. */
+export function checkApiServer({ node }: Pick<DiagnosedNode, 'node'>): readonly DoctorCheck[] {
+  const problem = getApiServerProblem(node);
+  if (problem === null) return [];
+  if (problem.kind === 'unread') {
+    const error = { kind: 'other', message: problem.message, hint: null } as const;
+    return [createCheck('API server', 'containers -k', null, { state: 'not read', error })];
+  }
+  const finding = {
+    name: 'static-pods',
+    key: apiServerFindingKey,
+    node: node.address,
+    severity: 'bad',
+    text: describeApiServerProblem(problem).filter(Boolean).join(': '),
+    next: 'Undo the last change to its configuration. If there was none, check etcd and the memory of the node.',
+  } as const;
+  return [createCheck('API server', 'containers -k', finding)];
+}

@@ -1,0 +1,290 @@
+import { toCanonicalHost } from '../../base/address.ts';
+import { kubectlLine, talosTuiLine } from '../../base/command-line.ts';
+import { pluralize } from '../../base/count-text.ts';
+import { minuteMs } from '../../base/duration.ts';
+import { getLastList, getLastValue, getLoadError, type Loaded } from '../../base/loaded.ts';
+import type { KubernetesMachine } from '../../cluster/inventory/kubernetes-nodes.ts';
+import { type KubernetesNode, type NodeRecord, nodeName } from '../../cluster/nodes/node.ts';
+import { getKubernetesVersion } from '../../cluster/nodes/node-facts.ts';
+import type { FindingName } from '../../cluster/status/finding-kinds.ts';
+import { getBootTime } from '../../cluster/status/transitions.ts';
+import { type Diagnostic, getDiagnosticDocsUrl } from '../../tabs/diagnostics.ts';
+import type { PodWarning } from '../../tabs/pods.ts';
+import { type DiagnosedNode, getNotReadySince, type NodeContext } from '../diagnosed-node.ts';
+import {
+  buildNodeCheck,
+  completeFinding,
+  createCheck,
+  type DoctorCheck,
+  type DoctorFinding,
+  type FindingDraft,
+  type FindingLink,
+  type Findings,
+  getEarliestTime,
+  toLocalClock,
+} from '../finding.ts';
+import { cleanLogLine, cleanMessage } from '../logs/evidence-line.ts';
+
+/** The kubelet logs these errors while no pod network is installed. */
+const missingCniPattern = /cni plugin not initialized|NetworkPluginNotReady/;
+
+/** These patterns match kubelet errors about reporting to the API server, and Go errors for a hung request. */
+const reportFailurePattern =
+  /Failed to update lease|Failed to ensure lease|Error updating node status|Unable to register node/;
+const hungRequestPattern = /deadline exceeded|Client\.Timeout|use of closed network connection/;
+
+/** A restart only helps if the kubelet is stuck on dead connections while the API server serves other clients. */
+function describeCutOffKubelet(line: string, { object }: NodeContext): Pick<FindingDraft, 'text' | 'next' | 'fix'> {
+  const text = 'not ready in Kubernetes: the kubelet cannot report to the API server';
+  return object !== undefined && hungRequestPattern.test(line)
+    ? {
+        text,
+        next: 'The API server responds to others, so restart the kubelet. If that does not help, check the network between this node and the control plane.',
+        fix: { action: 'restart', service: 'kubelet' },
+      }
+    : {
+        text,
+        next: 'Check that the API server is up and that this node can reach it.',
+      };
+}
+
+function buildNotReadyFinding(diagnosed: NodeContext): FindingDraft {
+  const changedAt = getNotReadySince(diagnosed);
+  // Its causes are all dated within this boot, so an earlier time would rule each of them out.
+  const since = (changedAt ?? 0) < (getBootTime(diagnosed.node) ?? 0) ? null : changedAt;
+  const log = getLastList(diagnosed.getDetail('kubeletLog'));
+  const line = log.findLast((one) => missingCniPattern.test(one) || reportFailurePattern.test(one));
+  const common = { key: 'kubernetes', opens: { log: 'kubelet' }, since };
+  if (line === undefined || !missingCniPattern.test(line)) {
+    return {
+      name: 'kubernetes',
+      text: 'not ready in Kubernetes',
+      next: 'Check that the node reaches the API server and has free memory and disk space. Then restart the kubelet.',
+      ...common,
+      ...(line !== undefined && describeCutOffKubelet(line, diagnosed)),
+    };
+  }
+  return {
+    name: 'cni',
+    text: 'not ready in Kubernetes: there is no network for pods (CNI)',
+    next: 'Install the CNI, e.g. Cilium, if the configuration says `cni: none`. Otherwise check the Flannel pods.',
+    ...common,
+    evidence: [{ label: 'kubelet', text: cleanLogLine(line) }],
+    evidenceLogs: [],
+  };
+}
+
+function findNodeStatusProblems(diagnosed: NodeContext, status: KubernetesNode | null): Findings {
+  if (status === null) return [];
+  const cordoned: FindingDraft = {
+    name: 'cordon',
+    severity: 'notice',
+    text: 'cordoned; no new pods are scheduled here',
+    next: 'When the work on it is done, uncordon it.',
+    run: kubectlLine('uncordon', status.name),
+  };
+  return [!status.ready && buildNotReadyFinding(diagnosed), status.cordoned === true && cordoned];
+}
+
+export const checkKubernetesNode = (diagnosed: NodeContext): DoctorCheck =>
+  buildNodeCheck(diagnosed.node, {
+    name: 'Kubernetes',
+    command: 'get nodestatus',
+    loaded: diagnosed.node.facts.kubernetes,
+    findings: (status) => findNodeStatusProblems(diagnosed, status),
+    summary: (status) => (status === null ? 'not registered' : 'Ready'),
+  });
+
+/** A Kubernetes upgrade made with talos-tui that can be undone by returning to the older patch release. */
+export interface KubernetesRollback {
+  readonly from: string;
+  readonly to: string;
+}
+
+/** A Kubernetes upgrade may have caused findings about the kubelet or a static pod. */
+export const isComponentFinding = ({ key }: Pick<DoctorFinding, 'key'>): boolean =>
+  key === 'service:kubelet' || key.startsWith('static-pod:');
+
+/** Adds the advice to roll back to findings that a new Kubernetes patch release may have caused. */
+export function withRollbackRemedy(
+  finding: DoctorFinding,
+  node: NodeRecord,
+  rollback: KubernetesRollback | null,
+): DoctorFinding {
+  if (!rollback || !isComponentFinding(finding)) return finding;
+  const version = getKubernetesVersion(node);
+  // Kubelets are upgraded last, so the static pods may be new while the kubelet still has the old version.
+  if (version !== rollback.to && (version !== rollback.from || finding.key === 'service:kubelet')) return finding;
+  const next = `${finding.next} Or go back to the previous Kubernetes version.`;
+  return { ...finding, next, run: talosTuiLine('upgrade-k8s', '--to', rollback.from) };
+}
+
+/** Returns extra advice for Talos' own diagnostics. The IDs come from machined's diagnostics/diagnostic.go. */
+const getKnownDiagnostics = (): Readonly<
+  Record<string, { readonly name: FindingName; readonly opens: FindingLink; readonly next: string }>
+> => ({
+  'kubelet-csr': {
+    name: 'kubelet-certificate',
+    opens: { log: 'kubelet' },
+    next: `Install an approver for kubelet certificates, or approve the requests: ${kubectlLine('get', 'csr')}`,
+  },
+  'address-overlap': {
+    name: 'address-overlap',
+    opens: { tab: 'network' },
+    next: 'Move the hosts to addresses outside these subnets, or choose other pod and service subnets. Changing the subnets is only safe in a new cluster.',
+  },
+});
+
+function diagnosticToFinding(diagnostic: Diagnostic, node: NodeRecord): FindingDraft {
+  const { id, message, details, since } = diagnostic;
+  const known = getKnownDiagnostics()[id];
+  const documentation = getDiagnosticDocsUrl(diagnostic);
+  const more = documentation === null ? '' : `See ${documentation}`;
+  return {
+    name: known?.name ?? 'diagnostic',
+    key: `diagnostic:${id}`,
+    text: message,
+    next: [known?.next.replace(/\.$/, ''), more].filter(Boolean).join('. ') || 'Talos gives no further details.',
+    opens: known?.opens ?? { type: 'diagnostics.runtime.talos.dev', id },
+    // No log needs to be read, because Talos has already explained the problem.
+    evidenceLogs: [],
+    since: toLocalClock(node, since),
+    evidence: [{ label: 'ID', text: id }, ...details.map((text) => ({ label: 'details', text }))],
+  };
+}
+
+export const checkTalosDiagnostics = ({ node, getDetail }: DiagnosedNode): DoctorCheck =>
+  buildNodeCheck(node, {
+    name: 'Talos’ own checks',
+    command: 'get diagnostics',
+    loaded: getDetail('diagnostics'),
+    findings: (diagnostics) => diagnostics.map((one) => diagnosticToFinding(one, node)),
+    summary: () => 'nothing found',
+  });
+
+/** A Kubernetes Node whose addresses may not have been read. */
+type NodeObject = Pick<KubernetesMachine, 'name' | 'ready' | 'changedAt'> &
+  Partial<Pick<KubernetesMachine, 'addresses'>>;
+
+/** Finds Node objects left over from a machine's earlier name. The result is keyed by that name. */
+export function findStaleNodeObjects(
+  objects: readonly NodeObject[],
+  nodes: readonly NodeRecord[],
+): ReadonlyMap<string, DoctorFinding> {
+  const unready = objects.filter(({ ready }) => !ready);
+  const entries = nodes.flatMap((node) => {
+    const name = getLastValue(node.facts.kubernetes)?.name;
+    const own = [node.address, ...node.announced.addresses].map(toCanonicalHost);
+    return unready
+      .filter((object) => name !== undefined && object.name !== name)
+      .filter(({ addresses = [] }) => addresses.some((address) => own.includes(toCanonicalHost(address))))
+      .map((object): readonly [string, DoctorFinding] => [
+        object.name,
+        completeFinding({
+          name: 'two-nodes',
+          key: `two-nodes:${object.name}`,
+          node: node.address,
+          text: `is in Kubernetes twice: ${object.name} is an earlier name of ${nodeName(node)}`,
+          next: 'Set a fixed host name in its configuration. Then delete the old Node.',
+          run: kubectlLine('delete', 'node', object.name),
+          fix: { action: 'delete node', name: object.name },
+          since: object.changedAt ?? null,
+        }),
+      ]);
+  });
+  return new Map(entries);
+}
+
+/** Unlike a node's checks, a check of Kubernetes counts as read even if its last value is stale. */
+function describeReading<T>(loaded: Loaded<T>, fine: (value: T) => string): Partial<DoctorCheck> {
+  const value = getLastValue(loaded);
+  const error = getLoadError(loaded);
+  return value === null ? { state: error ? 'not read' : 'reading', error } : { summary: fine(value), error };
+}
+
+export function checkNodeObjects(
+  machines: Loaded<readonly KubernetesMachine[]>,
+  nodes: readonly NodeRecord[],
+  more: Findings,
+): DoctorCheck {
+  const stale = [...findStaleNodeObjects(getLastList(machines), nodes).values()];
+  const reading = describeReading(machines, ({ length }) => pluralize(length, 'node'));
+  return createCheck('Node objects', 'kubectl get nodes', [stale, more], reading);
+}
+
+/** These rules match API server and kubelet messages about pods that never start. */
+const podEventRules: readonly (readonly [
+  RegExp,
+  Pick<DoctorFinding, 'name' | 'next'>,
+  (namespace: string) => string,
+  ((namespace: string) => string)?,
+])[] = [
+  [
+    /violates PodSecurity/,
+    { name: 'pod-security', next: 'If its pods need these rights, allow them in the namespace.' },
+    (namespace) => `Pod Security refuses pods in the namespace ${namespace}`,
+    (namespace) =>
+      kubectlLine('label', 'namespace', namespace, 'pod-security.kubernetes.io/enforce=privileged', '--overwrite'),
+  ],
+  [
+    /failed calling webhook/,
+    { name: 'pods', next: 'Check the pods behind this webhook, and that the API servers can reach them.' },
+    (namespace) => `an admission webhook fails for the namespace ${namespace}`,
+  ],
+  [
+    /ErrImage|ImagePull|InvalidImageName/,
+    {
+      name: 'image-pull',
+      next: 'Check that the tag exists, and that the nodes reach the registry: name servers, mirror, credentials.',
+    },
+    (namespace) => `images cannot be pulled in the namespace ${namespace}`,
+  ],
+];
+
+/** Only a valid name may appear in a command that the user copies. */
+const validNamespacePattern = /^[a-z\d-]+$/;
+
+/** A controller retries within 17 minutes, so an event that has not recurred for longer is resolved. */
+const maxEventAgeMs = 20 * minuteMs;
+
+function findSharedHost(events: readonly PodWarning[]): Pick<DoctorFinding, 'podHost'> {
+  const [host, ...others] = new Set(events.map(({ pod, held }) => pod?.node ?? held?.node));
+  return host && others.length === 0 ? { podHost: host } : {};
+}
+
+/** Returns one finding for each namespace and reason. */
+export function checkPodStartFailures(
+  warnings: Loaded<readonly PodWarning[]>,
+  now: number,
+  more: Findings = null,
+): DoctorCheck {
+  // A pod's events outlive the pod, so they are ignored and only its current status counts.
+  const isCurrent = ({ lastAt, object }: PodWarning): boolean =>
+    lastAt == null || (now - lastAt < maxEventAgeMs && !object.startsWith('Pod/'));
+  const list = getLastValue(warnings)?.filter(isCurrent) ?? [];
+  const findings = podEventRules.map(([pattern, common, text, command]): Findings => {
+    const byNamespace = Map.groupBy(
+      list.filter(({ message }) => pattern.test(message)),
+      ({ namespace }) => namespace,
+    );
+    return [...byNamespace].map(([namespace, events]) => ({
+      ...common,
+      key: `${common.name}:${namespace}`,
+      namespace,
+      text: text(namespace),
+      ...(command && validNamespacePattern.test(namespace) && { run: command(namespace) }),
+      opens: { tab: 'containers' },
+      since: getEarliestTime(events.map(({ at }) => at)),
+      ...findSharedHost(events),
+      evidence: [...new Set(events.map(({ object, message }) => `${object}: ${message}`))]
+        .slice(0, 3)
+        .map((text) => ({ label: 'event', text: cleanMessage(text) })),
+    }));
+  });
+  return createCheck(
+    'pods that cannot start',
+    'kubectl get events -A',
+    [findings, more],
+    describeReading(warnings, () => 'none'),
+  );
+}

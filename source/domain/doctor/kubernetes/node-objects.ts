@@ -1,0 +1,57 @@
+import { minuteMs } from '../../base/duration.ts';
+import { isSameKubernetesNode, type KubernetesMachine } from '../../cluster/inventory/kubernetes-nodes.ts';
+import { isUnresponsive } from '../../cluster/nodes/node.ts';
+import type { FindingName } from '../../cluster/status/finding-kinds.ts';
+import type { DiagnosedNode } from '../diagnosed-node.ts';
+import type { Findings } from '../finding.ts';
+import { admitNoCure } from '../remedies/error-cures.ts';
+
+const remediesByCondition: Readonly<Record<string, string>> = {
+  DiskPressure: 'The kubelet evicts pods until space is free. The disks tab shows what fills the disk.',
+  MemoryPressure: 'The kubelet evicts pods until memory is free. Set memory limits for the largest pods.',
+  PIDPressure: 'Find the pod that starts too many processes in the processes tab.',
+  NetworkUnavailable: 'Check the CNI pod on this node, and the routes of the cloud controller if there is one.',
+};
+
+const causesByCondition: Readonly<Record<string, readonly FindingName[]>> = {
+  DiskPressure: ['disk', 'file-system', 'disk-full'],
+  MemoryPressure: ['memory', 'out-of-memory'],
+  NetworkUnavailable: ['link', 'route', 'network-pod', 'cni'],
+};
+
+/** A node can be Ready and still evict or refuse pods. */
+export const findNodeConditionProblems = ({ node, object }: DiagnosedNode): Findings =>
+  (isUnresponsive(node) ? [] : (object?.problems ?? [])).map(({ type, message, since }) => ({
+    name: 'node-condition',
+    key: `node-condition:${type}`,
+    node: node.address,
+    text: `Kubernetes reports ${type}`,
+    ...(remediesByCondition[type]
+      ? { next: remediesByCondition[type] }
+      : admitNoCure('Drain the node and check its disks, then reboot it.')),
+    opens: { tab: type === 'DiskPressure' ? 'disks' : 'overview' },
+    evidenceLogs: [{ kind: 'service', name: 'kubelet' }],
+    since,
+    causedBy: causesByCondition[type] ?? [],
+    evidence: message === '' ? [] : [{ label: type, text: message }],
+  }));
+
+/** Finds NotReady Nodes that have no listed machine. Discovery forgets a dead machine after 30 minutes. */
+export function findLostNodes(
+  machines: readonly KubernetesMachine[],
+  diagnosedNodes: readonly DiagnosedNode[],
+  now: number,
+): Findings {
+  // With `--nodes`, the other machines are left out on purpose.
+  if (diagnosedNodes.some(({ node }) => node.sources.includes('configuration'))) return [];
+  return machines
+    .filter(({ ready, changedAt }) => !ready && now - (changedAt ?? now) > 10 * minuteMs)
+    .filter((machine) => !diagnosedNodes.some(({ node }) => isSameKubernetesNode(node, machine)))
+    .map(({ name, changedAt = null }) => ({
+      name: 'lost-node',
+      key: `lost-node:${name}`,
+      text: `the Node ${name} is not Ready, and Talos does not list its machine`,
+      next: 'Check its power, console and network. If you removed the machine on purpose, delete the Node.',
+      since: changedAt,
+    }));
+}

@@ -1,0 +1,164 @@
+import { pluralize } from '../../base/count-text.ts';
+import { getLastList, getLastValue } from '../../base/loaded.ts';
+import { getNodeRole, nodeName } from '../../cluster/nodes/node.ts';
+import { getBootTime } from '../../cluster/status/transitions.ts';
+import { parseContainerId, staticPodNames } from '../../logs/source.ts';
+import { type Container, isContainerRunning, type StaticPod } from '../../tabs/containers.ts';
+import type { PodFailure } from '../../tabs/pods.ts';
+import type { DiagnosedNode } from '../diagnosed-node.ts';
+import {
+  buildNodeCheck,
+  completeFindings,
+  type DoctorCheck,
+  type DoctorFinding,
+  type FindingDraft,
+  type Findings,
+  mapFindings,
+  toLocalClock,
+  withRemedy,
+} from '../finding.ts';
+import {
+  buildPodFindingFields,
+  countCrashesInLog,
+  describeRestartLoop,
+  findExitedPods,
+  isBetweenCrashes,
+  isRestartingOften,
+  minStableRunMs,
+} from '../pods/pod-failure.ts';
+import { apiServerFindingKey, checkApiServer } from './api-server.ts';
+
+/** Returns "kube-apiserver" for "kube-system/kube-apiserver-ryzen", or undefined for other kinds of pod. */
+export const getControlPlaneComponent = (id: string): string | undefined =>
+  staticPodNames.find((name) => id.startsWith(`kube-system/${name}-`));
+
+function isInCrashLoop(pod: PodFailure, { node, now }: Pick<DiagnosedNode, 'node' | 'now'>): boolean {
+  const ahead = node.clockDifferenceMs;
+  return isBetweenCrashes(pod, now + ahead) || isRestartingOften(pod, now + ahead, (getBootTime(node) ?? 0) + ahead);
+}
+
+/** The scheduler and controller manager exit a few times while they wait for the API server, so they get more tries. */
+const getCrashFailureFields = (id: string, diagnosed: DiagnosedNode) =>
+  countCrashesInLog(id, diagnosed) >= (getControlPlaneComponent(id) === 'kube-apiserver' ? 3 : 5) &&
+  ({ hasFailed: true } as const);
+
+function buildStaticPodFinding(
+  pod: PodFailure & Partial<StaticPod>,
+  diagnosed: DiagnosedNode,
+  containers: readonly Container[],
+): FindingDraft {
+  const { node, now } = diagnosed;
+  const { id, phase, unmet = [], changedAt, lastExit, running, isReady } = pod;
+  const container = getControlPlaneComponent(id);
+  // The node name is removed so that the same problem on several nodes is reported once.
+  const name = container ?? id.replace(/^kube-system\//, '').replace(`-${nodeName(node)}`, '');
+  const hasCrashed =
+    isInCrashLoop(pod, { node, now }) ||
+    (lastExit !== undefined && !running) ||
+    findExitedPods(containers).some((one) => one.id === id);
+  const podFields = buildPodFindingFields({ ...pod, ...(container && { container }) }, containers, hasCrashed);
+  const conditions = [phase ?? [], unmet].flat().map((text) => ({ label: 'why', text }));
+  return {
+    ...podFields,
+    name: 'static-pods',
+    key: `static-pod:${name}`,
+    // The scheduler and controller manager exit whenever they lose their lease, and another node takes over.
+    severity:
+      isReady && container !== 'kube-apiserver' && (lastExit?.ranMs ?? 0) >= minStableRunMs ? 'notice' : 'warning',
+    ...getCrashFailureFields(id, diagnosed),
+    text: `${name} ${hasCrashed && pod.waiting === undefined ? describeRestartLoop(pod) : 'is not ready'}`,
+    since: isReady ? null : toLocalClock(node, changedAt),
+    evidence: podFields.evidence.length > 0 ? podFields.evidence : conditions,
+  };
+}
+
+const noStaticPodsFinding: FindingDraft = {
+  name: 'static-pods',
+  severity: 'bad',
+  text: 'runs no control plane components: it has no static pods',
+  next: 'No cause was found. Undo any recent change to the machine config. Otherwise restart the kubelet, then the machine.',
+  isCauseUnknown: true,
+  fix: { action: 'restart', service: 'kubelet' },
+  opens: { log: 'machined' },
+  evidenceLogs: [
+    // Without an API server, most kubelet errors are about its absence, so filtered logs are tried first.
+    { kind: 'service', name: 'kubelet', about: 'kube-apiserver' },
+    { kind: 'service', name: 'controller-runtime', about: 'k8s.Render' },
+    { kind: 'service', name: 'kubelet' },
+  ],
+};
+
+/** The kubelet reports no pods while no API server authorises Talos. The list of containers still has them. */
+function findUnreportedPodProblems(diagnosed: DiagnosedNode, containers: readonly Container[]): Findings {
+  const own = containers.filter(({ id }) => getControlPlaneComponent(id) !== undefined);
+  if (own.length > 0) return findExitedPods(own).map((pod) => buildStaticPodFinding(pod, diagnosed, own));
+  return diagnosed.getDetail('pods').status === 'failed' ? [] : [noStaticPodsFinding];
+}
+
+/** Adds the pod's last exit and logs to an API server finding from the live view. */
+function withApiServerPodDetails(
+  finding: DoctorFinding,
+  diagnosed: DiagnosedNode,
+  containers: readonly Container[],
+): DoctorFinding {
+  const isServer = ({ id }: { readonly id: string }): boolean => getControlPlaneComponent(id) === 'kube-apiserver';
+  const listed = containers.find(isServer);
+  const pod =
+    getLastValue(diagnosed.getDetail('staticPods'))?.find(isServer) ??
+    (listed && { id: parseContainerId(listed.id).pod, restarts: null });
+  if (!pod) {
+    const hasNone =
+      diagnosed.getDetail('pods').status === 'ok' && !containers.some(({ id }) => getControlPlaneComponent(id));
+    // Without static pods, there is no API server log to check.
+    return hasNone ? { ...finding, ...noStaticPodsFinding } : finding;
+  }
+  const isUp = containers.some((one) => one.isInPod && isServer(one) && isContainerRunning(one));
+  const hasCrashed = diagnosed.node.apiServer?.kind !== 'not serving' || !isUp;
+  const { next, isCauseUnknown, ...podFields } = buildPodFindingFields(
+    { ...pod, container: 'kube-apiserver' },
+    containers,
+    hasCrashed,
+  );
+  const since = 'isReady' in pod && !pod.isReady ? toLocalClock(diagnosed.node, pod.changedAt) : null;
+  return {
+    ...finding,
+    ...podFields,
+    ...getCrashFailureFields(pod.id, diagnosed),
+    since,
+    ...(hasCrashed && { next, ...(isCauseUnknown && { isCauseUnknown }) }),
+  };
+}
+
+export function checkStaticPods(diagnosed: DiagnosedNode): readonly DoctorCheck[] {
+  const { node, now, getDetail } = diagnosed;
+  if (getNodeRole(node) !== 'controlplane') return [];
+  const containers = getLastList(getDetail('pods'));
+  const server = checkApiServer({ node }).map((check) =>
+    mapFindings(check, (one) => withApiServerPodDetails(one, diagnosed, containers)),
+  );
+  const isServerKnown = server.some(({ findings }) => findings.length > 0);
+  function findings(pods: readonly StaticPod[]): Findings {
+    const failing = pods.filter((pod) => pod.isReady === false || isInCrashLoop(pod, { node, now }));
+    const podFindings = completeFindings(
+      pods.length === 0
+        ? findUnreportedPodProblems(diagnosed, containers)
+        : failing.map((pod) => buildStaticPodFinding(pod, diagnosed, containers)),
+      node.address,
+    );
+    if (!isServerKnown && !podFindings.some(({ key }) => key === apiServerFindingKey)) return podFindings;
+    const next = 'It needs the API server on this node. Fix that first.';
+    return podFindings
+      .filter(({ key }) => !isServerKnown || (key !== apiServerFindingKey && key !== noStaticPodsFinding.name))
+      .map((one) => (staticPodNames.slice(1).some((name) => one.key.endsWith(name)) ? withRemedy(one, { next }) : one));
+  }
+  return [
+    ...server,
+    buildNodeCheck(node, {
+      name: 'static pods',
+      command: 'get staticpodstatus',
+      loaded: getDetail('staticPods'),
+      findings,
+      summary: (pods) => (pods.length === 0 ? 'not reported by the kubelet' : `${pluralize(pods.length, 'pod')} ready`),
+    }),
+  ];
+}

@@ -1,0 +1,171 @@
+import { getLastValue } from '../../base/loaded.ts';
+import { isControlPlane } from '../../cluster/nodes/node-facts.ts';
+import type { FindingName } from '../../cluster/status/finding-kinds.ts';
+import { formatConfigLocation } from '../../drift/difference.ts';
+import type { DiagnosedNode } from '../diagnosed-node.ts';
+import { type DoctorFinding, getMainNode } from '../finding.ts';
+import { shortenQuote } from '../logs/evidence-line.ts';
+import { listNamedSettings, mentions, type NamedSetting } from './setting-names.ts';
+
+// An error names things. Each is looked up in the node's configuration and in the user's folder, whatever the finding.
+
+type Evidence = NonNullable<DoctorFinding['evidence']>;
+
+export interface SettingSources {
+  readonly diagnosedNodes: readonly DiagnosedNode[];
+  /** What the user's folder has for a node, by its address. */
+  readonly folderSettings?: ReadonlyMap<string, readonly NamedSetting[]> | undefined;
+}
+
+/** No setting wears a part out or fills it. */
+const kindsWithoutSettings: readonly FindingName[] = [
+  'disk',
+  'file-system',
+  'hardware',
+  'disk-full',
+  'memory',
+  'out-of-memory',
+  'reboots',
+  'talosconfig',
+];
+
+/** Returns the node in whose configuration to look. For a problem of the whole cluster, that is a control plane. */
+export function findConfiguredNode(finding: DoctorFinding, nodes: readonly DiagnosedNode[]): DiagnosedNode | undefined {
+  if (kindsWithoutSettings.includes(finding.name)) return undefined;
+  const address = getMainNode(finding);
+  return nodes.find(
+    ({ node }) =>
+      node.contact.state === 'answering' && (address === null ? isControlPlane(node) : node.address === address),
+  );
+}
+
+/** A controller is named after the setting that it applies: cri.ImageCacheConfigController after imageCache. */
+function joinErrors({ text, evidence = [] }: DoctorFinding): string {
+  const quotes = [text, ...evidence.map((one) => one.text)].join('\n');
+  const stems = [...quotes.matchAll(/\b[a-z\d]+\.([A-Z])(\w+?)(?:Config|Spec|Status)?Controller\b/g)];
+  return [quotes, ...stems.map(([, first = '', rest]) => first.toLowerCase() + rest)].join('\n');
+}
+
+const maxSettings = 2;
+
+const isSameDocument = (a: NamedSetting, b: NamedSetting): boolean => a.kind === b.kind && a.name === b.name;
+
+/** The longest name says most. A document or a parent of a setting that is quoted already adds nothing. */
+function findMentioned(settings: readonly NamedSetting[], errors: string): readonly NamedSetting[] {
+  const found = settings.filter(({ holds }) => mentions(errors, holds)).sort((a, b) => b.holds.length - a.holds.length);
+  const isRelated = (a: NamedSetting, b: NamedSetting): boolean =>
+    (isSameDocument(a, b) && a.name !== null) || formatConfigLocation(a).startsWith(formatConfigLocation(b));
+  return found.filter((one, at) => !found.slice(0, at).some((other) => isRelated(other, one))).slice(0, maxSettings);
+}
+
+function formatSetting(setting: NamedSetting, folder: readonly NamedSetting[]): string {
+  const { value, holds } = setting;
+  const text = shortenQuote(typeof value === 'string' ? value : JSON.stringify(value));
+  const listKeys = ({ path }: NamedSetting): string => path.filter((step) => typeof step === 'string').join();
+  const place = folder.find(
+    (one) => one.holds === holds && isSameDocument(one, setting) && listKeys(one) === listKeys(setting),
+  )?.place;
+  return `${formatConfigLocation(setting)}: ${text || '""'}${place ? ` (${place.file}:${place.line})` : ''}`;
+}
+
+interface RequiredSetting {
+  /** The first group is the name. */
+  readonly error: RegExp;
+  /** The last key of the setting that must hold it, or a folder above it. */
+  readonly key: string;
+  /** Talos provides these by itself. */
+  readonly builtIn?: RegExp;
+  /** Returns null if the finding is not about the component that needs it. */
+  readonly describe: (name: string, finding: DoctorFinding) => string | null;
+}
+
+const sectionByStaticPod: Readonly<Record<string, string>> = {
+  'static-pod:kube-apiserver': 'apiServer',
+  'static-pod:kube-controller-manager': 'controllerManager',
+  'static-pod:kube-scheduler': 'scheduler',
+};
+
+/** The kubelet and the static pods run in containers, and see only what Talos mounts there (services/kubelet.go). */
+const requiredSettings: readonly RequiredSetting[] = [
+  {
+    error: /(?:hostPath type check failed: |\bpath \\?"(?=\S+ does not exist)|subPath.*\blstat )(\/[\w./-]+)/,
+    key: 'destination',
+    builtIn:
+      /^\/(?:dev|sys|run|lib\/modules|etc\/(?:kubernetes|cni)|var\/(?:run|mnt|lib\/(?:kubelet|containerd)|log\/(?:pods|containers)))(?:\/|$)/,
+    describe: (path) => `machine.kubelet.extraMounts lacks ${path}, so the kubelet cannot see it`,
+  },
+  {
+    error: /\b(?:open|stat) (\/[\w./-]+): no such file/,
+    key: 'mountPath',
+    builtIn: /^\/system\//,
+    describe: (path, { key }) =>
+      sectionByStaticPod[key]
+        ? `cluster.${sectionByStaticPod[key]}.extraVolumes lacks ${path}, so the pod cannot see it`
+        : null,
+  },
+  {
+    error: /\b[Mm]odule \\?"?(\w+)\\?"? not found/,
+    key: 'name',
+    describe: (name) => `machine.kernel.modules lacks ${name}`,
+  },
+  {
+    error: /forbidden sysctl: \\?"([\w.]+)/,
+    key: 'allowedUnsafeSysctls',
+    describe: (name) => `allowedUnsafeSysctls in machine.kubelet.extraConfig lacks ${name}`,
+  },
+];
+
+/** Lists the texts below each key of this name, however deep. */
+function listValuesOfKey(value: unknown, key: string): readonly unknown[] {
+  if (typeof value !== 'object' || value === null) return [];
+  return Object.entries(value).flatMap(([own, inner]) => (own === key ? [inner].flat() : listValuesOfKey(inner, key)));
+}
+
+/** A folder covers what is in it, and "net.*" what begins so. */
+const covers = (held: string, name: string): boolean =>
+  `${name}/`.startsWith(held.endsWith('*') ? held.slice(0, -1) : held.replace(/\/?$/, '/'));
+
+function listMissing(finding: DoctorFinding, documents: unknown, errors: string): readonly string[] {
+  return requiredSettings.flatMap(({ error, key, builtIn, describe }) => {
+    const name = error.exec(errors)?.[1];
+    if (name === undefined || builtIn?.test(name)) return [];
+    return listValuesOfKey(documents, key).some((one) => covers(String(one), name))
+      ? []
+      : (describe(name, finding) ?? []);
+  });
+}
+
+const labels = { node: 'setting', folder: 'in your folder' };
+
+export const isSettingQuote = ({ label }: Evidence[number]): boolean => Object.values(labels).includes(label);
+
+/** Quotes the settings that hold what a finding's errors name, and names those that should and do not. */
+export function followErrorToSettings(
+  finding: DoctorFinding,
+  { diagnosedNodes, folderSettings }: SettingSources,
+): Evidence {
+  const own = findConfiguredNode(finding, diagnosedNodes);
+  if (!own) return [];
+  const errors = joinErrors(finding);
+  const documents = getLastValue(own.getDetail('settings'));
+  const folder = folderSettings?.get(own.node.address) ?? [];
+  const found = findMentioned(documents ? listNamedSettings(documents) : folder, errors);
+  return [
+    ...found.map((one) => ({ label: documents ? labels.node : labels.folder, text: formatSetting(one, folder) })),
+    ...(documents ? listMissing(finding, documents, errors) : []).map((text) => ({ label: 'missing', text })),
+  ];
+}
+
+/** The folder is worth reading if it can place a setting, or must stand in for the node's configuration. */
+export function listNodesToLocate(
+  causes: readonly DoctorFinding[],
+  nodes: readonly DiagnosedNode[],
+): readonly string[] {
+  return causes.flatMap((cause) => {
+    const own = findConfiguredNode(cause, nodes);
+    const isUnread = own?.getDetail('settings').status === 'failed';
+    return own && (isUnread || followErrorToSettings(cause, { diagnosedNodes: nodes }).length > 0)
+      ? own.node.address
+      : [];
+  });
+}

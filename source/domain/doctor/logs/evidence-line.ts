@@ -1,0 +1,65 @@
+import { decodeEscapes, logFieldPattern } from '../../logs/format-fields.ts';
+import { parseCriPrefix } from '../../logs/format-system.ts';
+import { type LogLine, parseLogLine } from '../../logs/line.ts';
+
+/** Joins a message into one line and shortens container IDs to the length that Talos shows. */
+export const cleanMessage = (text: string): string =>
+  text
+    .replace(/(?<!sha256:)\b([\da-f]{12})[\da-f]{52}\b/g, '$1')
+    .replace(/\s+/g, ' ')
+    .trim();
+
+const errorKeys = ['err', 'error', 'reason'];
+/** These fields describe where in the program a line was written, not what happened. */
+const ignoredFieldPattern =
+  /^(?:caller|stack(?:trace)?|logger|v|component|subsys|reflector|interval|errCauses|errorVerbose|\w*UID|local-member-.*)$/;
+
+const maxLengths = { input: 8000, line: 400, field: 80 };
+const maxQuotedFields = 3;
+
+function parseFieldValue(value: string): string {
+  // Kubernetes names an object as {"name":"a","namespace":"b"}.
+  const [, name] = /^\{"name":"([^"]+)"/.exec(value) ?? [];
+  return name ?? (value.startsWith('"') ? decodeEscapes(value.slice(1, -1)) : value);
+}
+
+/** Cuts the middle of a long text instead of its end, because a Go error has its cause at the end. */
+export const shortenQuote = (text: string): string =>
+  text.length <= maxLengths.line
+    ? text
+    : `${text.slice(0, maxLengths.line / 2)} … ${text.slice(-maxLengths.line / 2)}`.toWellFormed();
+
+export const goPanicPattern = /^(?:panic|fatal error): /;
+
+export const stripCriPrefix = (line: string): string => line.slice(parseCriPrefix(line)?.end ?? 0);
+
+/** Works like `parseLogLine`, but also handles Go panics and JSON lines without a message. */
+export function parseEvidenceLine(text: string, near: number): LogLine {
+  const line = parseLogLine(text, near);
+  if (goPanicPattern.test(stripCriPrefix(text))) return { ...line, level: 5, message: stripCriPrefix(text), rest: '' };
+  if (!line.message.startsWith('{"')) return line;
+  const { message, rest } = parseLogLine(`{"msg":"",${line.message.slice(1)}`, near);
+  return message === '' ? { ...line, message, rest } : line;
+}
+
+/** Returns the message, its error and a few short fields. */
+export function formatWholeLogLine({ message, rest }: Pick<LogLine, 'message' | 'rest'>): string {
+  const fields = [...rest.slice(0, maxLengths.input).matchAll(logFieldPattern)].map(([, key = '', value = '']) => ({
+    key,
+    value: parseFieldValue(value),
+  }));
+  const errors = fields.filter(({ key }) => errorKeys.includes(key)).map(({ value }) => value);
+  const summary = [message.slice(0, maxLengths.input).trim(), ...errors].filter(Boolean).join(': ');
+  const others = fields
+    .filter(({ key }) => !errorKeys.includes(key) && !ignoredFieldPattern.test(key))
+    .filter(({ value }) => value.length <= maxLengths.field && /^[^{[]/.test(value) && !summary.includes(value))
+    .slice(0, maxQuotedFields)
+    .map(({ key, value }) => (value.includes(' ') ? `${key}="${value}"` : `${key}=${value}`));
+  const whole = others.length === 0 ? summary : `${summary} (${others.join(', ')})`;
+  return cleanMessage(whole);
+}
+
+export const formatLogQuote: typeof formatWholeLogLine = (line) => shortenQuote(formatWholeLogLine(line));
+
+/** Strips the time, level, caller, stack and JSON syntax from a line of any log. */
+export const cleanLogLine = (text: string): string => formatLogQuote(parseEvidenceLine(text, 0));

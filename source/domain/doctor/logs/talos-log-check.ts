@@ -1,0 +1,242 @@
+import { hourMs, minuteMs } from '../../base/duration.ts';
+import { getLastList, getLastValue } from '../../base/loaded.ts';
+import { getEtcdService } from '../../cluster/etcd/bootstrap.ts';
+import { isContainerNode } from '../../cluster/nodes/node.ts';
+import { decodeEscapes } from '../../logs/format-fields.ts';
+import { getMessageSignature } from '../../logs/pattern-key.ts';
+import { type DiagnosedNode, hasJustBooted } from '../diagnosed-node.ts';
+import { buildNodeCheck, completeFindings, type DoctorCheck, type DoctorFinding, type Findings } from '../finding.ts';
+import { findJobCause, registryCauses } from '../jobs/job-causes.ts';
+import { quoteKernelErrorsBefore } from '../kernel/kernel.ts';
+import { imagePullRemedy } from '../machine/services.ts';
+import { admitNoCure } from '../remedies/error-cures.ts';
+import { errorKeywordPattern, findControllerProblems } from './controller-errors.ts';
+import {
+  cleanTalosError,
+  findCurrentStreak,
+  formatTalosMessage,
+  listTalosMessages,
+  type TalosMessage,
+} from './talos-log.ts';
+
+type TalosMessages = readonly TalosMessage[];
+
+const getLogLinkFields = ({ node }: DiagnosedNode) =>
+  ({ opens: { log: isContainerNode(node) ? 'machined' : 'kernel' }, evidenceLogs: [] }) as const;
+
+const messageToEvidence = (message: TalosMessage | undefined) =>
+  message ? [{ label: 'Talos log', text: formatTalosMessage(message) }] : [];
+
+const failedTaskPattern = /^task (\w+) \(\d+\/\d+\): failed: (.*)/;
+/** Matches a failure after which Talos delays the reboot, so that the config can be fixed. */
+const pausedTaskPattern = /(\w+) failed, rebooting in \d+ minutes.*?error:(.*)/;
+const failedInstallerPattern = /^(installation|upgrade) failed: exit_code=[1-9]/;
+const failedSequencePattern = /^fatal sequencer error in "(\w+)" sequence: (.*)/;
+const installerStartPattern = /^starting (?:upgrade|installation)|running Talos installer/;
+const sequenceStartPattern = /^\w+ sequence: \d+ phase|^starting (?:upgrade|installation)/;
+
+/** Reports a failure of Talos' latest sequence: a boot, an installation, an upgrade or a reset. */
+function findFailedTasks(messages: TalosMessages, diagnosed: DiagnosedNode): Findings {
+  const own = messages.slice(messages.findLastIndex(({ text }) => sequenceStartPattern.test(text)) + 1);
+  const matchFailure = ({ text }: TalosMessage) =>
+    failedTaskPattern.exec(text) ??
+    pausedTaskPattern.exec(text) ??
+    failedInstallerPattern.exec(text) ??
+    failedSequencePattern.exec(text);
+  // Cancelled tasks are skipped, because they only result from another task's failure or from a reboot.
+  const failure = own.find((one) => matchFailure(one) && !one.text.endsWith('context canceled'));
+  const [, task, error] = (failure && matchFailure(failure)) ?? [];
+  const isRunning = getLastValue(diagnosed.node.facts.machineStatus)?.stage === 'running';
+  if (!failure || task === undefined || (isRunning && diagnosed.now - failure.at > hourMs)) return [];
+  const isInstaller = /^(?:install|upgrade)/.test(task);
+  const output = own.findLast(
+    ({ at, text }) => isInstaller && at <= failure.at && failure.at - at < minuteMs && /\bError: /.test(text),
+  );
+  const reason = cleanTalosError(
+    output ? decodeEscapes(output.text.replace(/^.*?Error: |"\}$/g, '')) : (error ?? failure.text),
+  );
+  const operation = task === 'upgrade' ? 'upgrade' : 'installation';
+  return {
+    name: 'task',
+    key: `task:${task}`,
+    severity: isRunning ? 'warning' : 'bad',
+    text: `${isInstaller ? `the Talos ${operation}` : `the Talos task ${task}`} failed: ${reason}`,
+    ...admitNoCure(
+      isInstaller
+        ? 'Check the installer image and the disk in machine.install before you try again.'
+        : 'If the machine config has changed, undo that. A reboot alone is likely to fail the same way.',
+    ),
+    hasFailed: true,
+    ...(isRunning && { isAlone: true }),
+    ...getLogLinkFields(diagnosed),
+    // Since Talos 1.13, the kernel log only has the installer's exit code.
+    ...(isInstaller && !output && { evidenceLogs: [{ kind: 'service', name: 'machined', about: 'Error: ' }] }),
+    since: failure.at,
+    evidence: quoteKernelErrorsBefore(failure.at, diagnosed),
+  };
+}
+
+/** Finds a failed etcd restore. `talosctl bootstrap` misses it, as it returns before the snapshot is opened. */
+function findFailedRestore(diagnosed: DiagnosedNode): Findings {
+  const etcd = getEtcdService(diagnosed.node);
+  const error = /error recovering from the snapshot: (.*)/s.exec(etcd?.message ?? '')?.[1];
+  if (etcd?.state !== 'Failed' || error === undefined) return [];
+  return {
+    name: 'task',
+    key: 'task:restore',
+    severity: 'bad',
+    text: `the etcd restore failed: ${cleanTalosError(error).replace(/:$/, '')}`,
+    ...admitNoCure(
+      'Keep the snapshot, and restore it again or try another. Do not bootstrap without one: that creates an empty cluster.',
+    ),
+    hasFailed: true,
+    opens: { tab: 'services' },
+    evidenceLogs: [],
+    since: etcd.changedAt,
+  };
+}
+
+const parsePulledImage = ({ text }: TalosMessage): string | undefined =>
+  (/failed to pull image "([^"]+)"/.exec(text) ?? /^level=.* image=(\S+)/.exec(text))?.[1];
+
+const getPullRemedy = ({ text }: TalosMessage): string => findJobCause(registryCauses, text)?.next ?? imagePullRemedy;
+
+/** A custom kubelet image can have any name, so it is recognised by ruling out etcd and the installer. */
+const isImageOfService = (id: string, image: string | undefined): boolean =>
+  image !== undefined && (id === 'kubelet' ? !/etcd|installer/.test(image) : image.includes(id));
+
+/** Talos retries a pull for 20 minutes while the service shows `Preparing`. It logs each distinct error once. */
+function findServicePullFailures(messages: TalosMessages, diagnosed: DiagnosedNode): Findings {
+  const { now } = diagnosed;
+  const preparing = getLastList(diagnosed.node.facts.services).filter(({ state }) => state === 'Preparing');
+  return preparing.map(({ id, changedAt }): Findings => {
+    const since = messages.filter(({ at }) => at > (changedAt ?? now) - minuteMs);
+    // etcd only tries to join once it has its image.
+    const pulled = id === 'etcd' ? since.findLastIndex(({ text }) => text.includes('waiting to join')) : -1;
+    const failures = since.slice(pulled + 1).filter((one) => isImageOfService(id, parsePulledImage(one)));
+    const retried = failures.findLast(({ text }) => !text.startsWith('level='));
+    const last = retried ?? failures.at(-1);
+    // A slow download may follow an early failure, e.g. if a mirror lacks the image or the network is late.
+    const downloadMs = hasJustBooted(diagnosed) ? 3 * minuteMs : minuteMs;
+    const isStuck = retried !== undefined && now - retried.at > downloadMs;
+    if (!last || !(isStuck || findCurrentStreak(failures, now, 3))) return [];
+    return {
+      name: 'image-pull',
+      key: `image:${id}`,
+      severity: 'bad',
+      text: `${id} cannot start: its image ${cleanTalosError(parsePulledImage(last) ?? '')} cannot be pulled`,
+      next: getPullRemedy(last),
+      ...getLogLinkFields(diagnosed),
+      since: changedAt,
+      evidence: [{ label: 'Talos log', text: cleanTalosError(last.text.replace(/^level=\w+ msg=/, '')) }],
+    };
+  });
+}
+
+/** Once the installer starts, its pull has succeeded. A successful upgrade reboots, which clears the log. */
+function findInstallerPullFailure(messages: TalosMessages, diagnosed: DiagnosedNode): Findings {
+  const started = messages.findLastIndex(({ text }) => installerStartPattern.test(text));
+  const failures = messages.slice(started + 1).filter((one) => /installer/.test(parsePulledImage(one) ?? ''));
+  // A mirror that lacks the image does not count as a failure, nor does a pull whose caller has left.
+  const last = failures.findLast(
+    ({ text, error }) => !text.startsWith('level=') && !`${text} ${error}`.includes('context canceled'),
+  );
+  const stage = getLastValue(diagnosed.node.facts.machineStatus)?.stage;
+  // A slow download may follow an early failure if the network comes up late.
+  const isBlocked = stage === 'installing' && diagnosed.now - (failures[0]?.at ?? 0) > 3 * minuteMs;
+  if (!last || !(isBlocked || (stage === 'running' && diagnosed.now - last.at <= 20 * minuteMs))) return [];
+  return {
+    name: 'image-pull',
+    key: 'image:installer',
+    ...(isBlocked
+      ? { severity: 'bad', text: 'cannot install Talos: the installer image cannot be pulled' }
+      : { text: 'the installer image of an upgrade could not be pulled', isAlone: true }),
+    next: getPullRemedy(last),
+    ...getLogLinkFields(diagnosed),
+    since: last.at,
+    evidence: messageToEvidence(last),
+  };
+}
+
+const dnsFailureFields = {
+  name: 'dns',
+  text: 'its DNS requests keep failing',
+  next: 'Check that it can reach its name servers: its gateway, the firewall, and whether another machine has its address.',
+} as const;
+
+/** Reports any other error that Talos keeps logging. Services and pulls have their own findings. */
+function findRepeatedErrors(messages: TalosMessages, diagnosed: DiagnosedNode): Findings {
+  const errors = messages.filter(
+    (one) =>
+      errorKeywordPattern.test(`${one.text} ${one.error}`) &&
+      !one.text.startsWith('service[') &&
+      parsePulledImage(one) === undefined,
+  );
+  const kinds = Map.groupBy(errors, ({ text }) => getMessageSignature(text));
+  return [...kinds].map(([kind, all]): Findings => {
+    const streak = findCurrentStreak(all, diagnosed.now, 5, 5 * minuteMs);
+    if (!streak) return [];
+    return {
+      name: 'controller',
+      key: `retry:${kind}`,
+      severity: 'notice',
+      text: `Talos keeps logging an error: ${cleanTalosError(streak.last.text)}`,
+      evidence: streak.last.error === '' ? [] : messageToEvidence(streak.last),
+      next: 'No fix is known for this error. The lines around it in the log may say more.',
+      isAlone: true,
+      ...getLogLinkFields(diagnosed),
+      since: streak.since,
+      ...(streak.last.text === 'error serving dns request' && dnsFailureFields),
+    };
+  });
+}
+
+export function checkTalosLog(diagnosed: DiagnosedNode): DoctorCheck {
+  const { node, getDetail } = diagnosed;
+  const all = listTalosMessages(diagnosed);
+  const machinedMessages = all.filter(({ controller }) => controller === null);
+  const check = buildNodeCheck(node, {
+    name: 'Talos log',
+    command: isContainerNode(node) ? 'logs controller-runtime' : 'dmesg',
+    loaded: isContainerNode(node) ? getDetail('serviceLog', 'controller-runtime') : getDetail('kernelLog'),
+    findings: () => [],
+    summary: () => 'no persistent errors',
+  });
+  // These findings can come from any of the logs, even if the main one could not be read.
+  const findings = [
+    findFailedRestore(diagnosed),
+    [findFailedTasks, findServicePullFailures, findInstallerPullFailure].map((find) =>
+      find(machinedMessages, diagnosed),
+    ),
+    findControllerProblems(all, diagnosed),
+    findRepeatedErrors(machinedMessages, diagnosed),
+  ];
+  return { ...check, findings: completeFindings(findings, node.address) };
+}
+
+/** Returns a predicate for the Talos messages that explain another check's finding, or null. */
+function getEvidenceMatcher({ name, key, since }: DoctorFinding, now: number) {
+  if (name === 'clock') {
+    return ({ at, controller, error }: TalosMessage) =>
+      controller === 'time.SyncController' && error !== '' && now - at < hourMs;
+  }
+  if (name === 'volume') {
+    return ({ at, controller, text }: TalosMessage) =>
+      controller?.startsWith('block.') === true && text === 'controller failed' && now - at < 3 * minuteMs;
+  }
+  if (name === 'etcd-join') {
+    return (one: TalosMessage) =>
+      one.at >= (since ?? now - hourMs) - minuteMs &&
+      /^(?:retrying error|failed promoting member)/.test(one.text) &&
+      parsePulledImage(one) === undefined;
+  }
+  if (key !== 'stage' || name !== 'stage') return null;
+  return ({ at, text }: TalosMessage) => text.startsWith('task ') && now - at < 2 * minuteMs;
+}
+
+/** Adds Talos log lines to findings about a clock, a volume, an etcd join or a stalled boot. */
+export function withTalosLogEvidence(finding: DoctorFinding, diagnosed: DiagnosedNode): DoctorFinding {
+  const explains = getEvidenceMatcher(finding, diagnosed.now);
+  const quotes = explains ? messageToEvidence(listTalosMessages(diagnosed).findLast(explains)) : [];
+  return quotes.length === 0 ? finding : { ...finding, evidence: [...quotes, ...(finding.evidence ?? [])] };
+}

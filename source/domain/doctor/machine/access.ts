@@ -1,0 +1,98 @@
+import { describeCertificateExpiry } from '../../base/age.ts';
+import { dayMs } from '../../base/duration.ts';
+import { busyComputerFailure, type Failure, isClientSideFailure, isComputerBusy } from '../../base/failure.ts';
+import { getNodeRole, isUnresponsive, type NodeRecord } from '../../cluster/nodes/node.ts';
+import { formatConfigNewCommand, formatTalosconfigCommand } from '../../talos/talosconfig.ts';
+import type { DiagnosedNode } from '../diagnosed-node.ts';
+import { createCheck, type DoctorCheck, type FindingDraft } from '../finding.ts';
+
+export interface ClusterAccessState {
+  readonly now: number;
+  /** The failure that prevents all reads, or null if something can be read. */
+  readonly accessFailure: Failure | null;
+  /** The expiry time of the talosconfig's certificate in ms since the epoch, or null if unknown. */
+  readonly certificateNotAfter: number | null;
+}
+
+/** An expiry within this time is a warning. A later one is only a notice. */
+const expiryWarningMs = 7 * dayMs;
+
+/** Finds a responding control plane, because talosctl needs exactly one to issue a talosconfig. */
+export const findIssuerAddress = (nodes: readonly NodeRecord[]): string | undefined =>
+  nodes.find((node) => node.contact.state === 'answering' && getNodeRole(node) === 'controlplane')?.address;
+
+/** @param controlPlane - the address of a control plane that can issue a new certificate */
+export function checkClientCertificate(
+  { certificateNotAfter: notAfter, now }: Pick<ClusterAccessState, 'certificateNotAfter' | 'now'>,
+  controlPlane?: string,
+): DoctorCheck {
+  const expiryText = describeCertificateExpiry(notAfter, now);
+  const isExpired = notAfter !== null && notAfter <= now;
+  const finding: FindingDraft = {
+    name: 'talosconfig',
+    severity: isExpired ? 'bad' : (notAfter ?? 0) - now < expiryWarningMs ? 'warning' : 'notice',
+    text: `the talosconfig’s ${expiryText}`,
+    ...(isExpired
+      ? {
+          next: 'Nothing can be read with it. Create a new one from the cluster’s secrets.',
+          run: formatTalosconfigCommand(),
+        }
+      : {
+          next: 'Renew it before it expires.',
+          run: formatConfigNewCommand('os:admin', controlPlane),
+          fix: { action: 'renew' },
+        }),
+    since: isExpired ? notAfter : null,
+  };
+  if (notAfter === null) return createCheck('talosconfig', 'config info', null, { state: 'not read' });
+  const summary = `valid until ${new Date(notAfter).toISOString().slice(0, 10)}`;
+  return createCheck('talosconfig', 'config info', expiryText !== null && finding, { summary });
+}
+
+/** Several machines rarely fail at once, so the cause is probably the connection to them. */
+function explainTotalOutage(diagnosedNodes: readonly DiagnosedNode[]): Failure | null {
+  const isUnreachable = ({ node, withoutCredentials = 'silent' }: DiagnosedNode): boolean =>
+    isUnresponsive(node) &&
+    node.contact.error?.kind !== 'certificate' &&
+    (withoutCredentials === 'silent' ||
+      withoutCredentials === 'configured' ||
+      (withoutCredentials === 'refused' && node.contact.error?.kind === 'timeout'));
+  if (diagnosedNodes.length < 2 || !diagnosedNodes.every(isUnreachable)) return null;
+  if (diagnosedNodes.some(({ node }) => isComputerBusy(node.contact.error))) return busyComputerFailure;
+  const hint = 'Check the endpoint and the network from here, e.g. a VPN, and whether this computer is too busy.';
+  return { kind: 'unavailable', message: 'no machine responds', hint };
+}
+
+/** Returns true if each machine's own state explains the certificate error, so the general error is not needed. */
+const isExplainedByNodes = ({ kind }: Failure, diagnosedNodes: readonly DiagnosedNode[]): boolean =>
+  kind === 'certificate' &&
+  diagnosedNodes.length > 0 &&
+  diagnosedNodes.every(
+    ({ node, withoutCredentials }) =>
+      withoutCredentials === 'answers' ||
+      (withoutCredentials === 'configured' && node.contact.error?.kind === 'certificate'),
+  );
+
+const silenceKinds: readonly Failure['kind'][] = ['timeout', 'no-route', 'unavailable'];
+
+/** Reports a failure that prevents all reads. */
+export function checkClusterAccess(
+  { certificateNotAfter, now, ...access }: ClusterAccessState,
+  diagnosedNodes: readonly DiagnosedNode[],
+): DoctorCheck {
+  const trouble = access.accessFailure ?? explainTotalOutage(diagnosedNodes);
+  // The certificate check already reports an expired certificate.
+  const isAlreadyReported = trouble?.kind === 'certificate-expired' && (certificateNotAfter ?? now + 1) <= now;
+  const finding = (failure: Failure): FindingDraft => ({
+    name: failure.kind === 'certificate-expired' ? 'talosconfig' : 'access',
+    key: 'access',
+    severity: 'bad',
+    text: failure.message,
+    ...(silenceKinds.includes(failure.kind) && !isComputerBusy(failure) && { isSilence: true }),
+    next:
+      failure.hint ??
+      (isClientSideFailure(failure) ? 'Nothing can be read until this works.' : 'Check the network to the cluster.'),
+  });
+  const isFound = trouble !== null && !isAlreadyReported && !isExplainedByNodes(trouble, diagnosedNodes);
+  return createCheck('connection to the cluster', 'version', isFound && finding(trouble), { summary: 'open' });
+}

@@ -1,0 +1,111 @@
+import { minuteMs } from '../../base/duration.ts';
+import { getLastValue } from '../../base/loaded.ts';
+import { getNodeRole } from '../../cluster/nodes/node.ts';
+import { getBootTime } from '../../cluster/status/transitions.ts';
+import type { Process } from '../../tabs/processes.ts';
+import type { DiagnosedNode } from '../diagnosed-node.ts';
+import { createCheck, type DoctorCheck, type Findings } from '../finding.ts';
+import { listTalosMessages } from '../logs/talos-log.ts';
+import { admitNoCure } from '../remedies/error-cures.ts';
+
+// A process of Talos may run in circles without any error. Its use is the average since the boot, because the
+// doctor's own reads keep these very processes busy while it looks.
+
+/** In cores. The kubelet, the runtime and etcd work harder with more pods, so they are allowed more. */
+const limitsByProcess: Readonly<Record<string, number>> = {
+  machined: 0.5,
+  apid: 0.5,
+  trustd: 0.5,
+  dashboard: 0.5,
+  udevd: 0.5,
+  containerd: 1.5,
+  kubelet: 1.5,
+  etcd: 1.5,
+};
+
+/** A boot is hard work. */
+const minUptimeMs = 15 * minuteMs;
+const peerFactor = 5;
+
+/** A pod may run a program of the same name, but not from these paths, or as process 1. */
+function getOwnName({ pid, command }: Process): string | undefined {
+  if (pid === 1) return 'machined';
+  return /^\/(?:(?:usr\/)?(?:local\/)?s?bin\/)?(?:systemd-)?(apid|trustd|dashboard|udevd|containerd|kubelet|etcd)(?: |$)/.exec(
+    command,
+  )?.[1];
+}
+
+/** The cores that each of Talos' own processes has used, or null if that is unknown. */
+function measureUse({ node, now, getDetail }: DiagnosedNode): ReadonlyMap<string, number> | null {
+  const processes = getLastValue(getDetail('processes'));
+  const uptimeMs = now - (getBootTime(node) ?? now);
+  if (!processes || uptimeMs < minUptimeMs) return null;
+  const use = new Map<string, number>();
+  for (const process of processes) {
+    const name = getOwnName(process);
+    if (name) use.set(name, Math.max(use.get(name) ?? 0, (process.cpuSeconds * 1000) / uptimeMs));
+  }
+  return use;
+}
+
+const isBusy = (name: string, cores = 0): boolean => cores >= (limitsByProcess[name] ?? 0);
+
+/** Only its controllers' log shows whether machined is busy for a reason. */
+export const isMachinedBusy = (diagnosed: DiagnosedNode): boolean =>
+  isBusy('machined', measureUse(diagnosed)?.get('machined'));
+
+/** A working controller logs a few lines for each change. */
+const loop = { minLines: 200, withinMs: 2 * minuteMs };
+
+function findLoopingController(diagnosed: DiagnosedNode): string | undefined {
+  const recent = listTalosMessages(diagnosed).filter(({ at }) => diagnosed.now - at < loop.withinMs);
+  const groups = [...Map.groupBy(recent, ({ controller }) => controller)];
+  return groups.find(([controller, lines]) => controller && lines.length >= loop.minLines)?.[0] ?? undefined;
+}
+
+function findBusyProcess(own: DiagnosedNode, name: string, cores: number, peers: readonly number[]): Findings {
+  const isAlone = peers.length > 0 && peers.every((other) => cores >= peerFactor * other);
+  const controller = name === 'machined' ? findLoopingController(own) : undefined;
+  if (!isAlone && !controller) return null;
+  return {
+    name: 'cpu',
+    key: `cpu:${name}`,
+    node: own.node.address,
+    text: `${name} keeps the CPU busy${controller ? `: its controller ${controller} runs in a loop` : ', unlike on the other nodes'}`,
+    ...(controller
+      ? {
+          next: 'This is probably a bug in Talos. Turn off the setting that this controller applies, or try the latest patch release.',
+        }
+      : admitNoCure('Check what this node has that the others lack.')),
+    opens: controller ? { log: 'controller-runtime' } : { tab: 'processes' },
+    isAlone: true,
+    evidence: [
+      { label: 'since the boot', text: `${cores.toFixed(1)} cores on average` },
+      ...(isAlone ? [{ label: 'other nodes', text: `${Math.max(...peers).toFixed(2)} at most` }] : []),
+    ],
+  };
+}
+
+/** Peers have the same role. There is no check while no process list is old enough to tell. */
+export function checkBusyProcesses(nodes: readonly DiagnosedNode[]): readonly DoctorCheck[] {
+  const measured = nodes.flatMap((own) => {
+    const use = own.node.contact.state === 'answering' && measureUse(own);
+    return use ? { own, use } : [];
+  });
+  const findings = measured.map(({ own, use }) => {
+    const peers = measured.filter((one) => one.own !== own && getNodeRole(one.own.node) === getNodeRole(own.node));
+    return [...use]
+      .filter(([name, cores]) => isBusy(name, cores))
+      .map(([name, cores]) =>
+        findBusyProcess(
+          own,
+          name,
+          cores,
+          peers.flatMap((one) => one.use.get(name) ?? []),
+        ),
+      );
+  });
+  return measured.length === 0
+    ? []
+    : [createCheck('Talos’ processes', 'processes', findings, { summary: 'none is busy' })];
+}

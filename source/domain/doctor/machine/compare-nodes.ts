@@ -1,0 +1,120 @@
+import { toCanonicalHost } from '../../base/address.ts';
+import { formatNameList } from '../../base/count-text.ts';
+import { minuteMs } from '../../base/duration.ts';
+import { getLastList, getLastValue } from '../../base/loaded.ts';
+import { isUnresponsive, nodeName } from '../../cluster/nodes/node.ts';
+import { parseLogLine } from '../../logs/line.ts';
+import type { DiagnosedNode } from '../diagnosed-node.ts';
+import { buildCheckIfFound, type DoctorCheck, type Findings, toLocalClock } from '../finding.ts';
+import { cleanLogLine } from '../logs/evidence-line.ts';
+
+export const listKnownHosts = ({ node, getDetail }: DiagnosedNode): readonly string[] =>
+  [node.address, ...node.announced.addresses, ...getLastList(getDetail('addresses')).map(({ address }) => address)].map(
+    toCanonicalHost,
+  );
+
+/** Returns the link that has the address at which we contact the node. */
+export const findMainLink = ({ node, getDetail }: DiagnosedNode): string | undefined =>
+  getLastValue(getDetail('addresses'))?.find(
+    ({ address }) => toCanonicalHost(address) === toCanonicalHost(node.address),
+  )?.link;
+
+/** Lists the machines whose cluster endpoint differs from the majority. If only two exist and differ, both are listed. */
+function listDifferingEndpoints(diagnosedNodes: readonly DiagnosedNode[]) {
+  const entries = diagnosedNodes.flatMap((diagnosed) => {
+    const own = isUnresponsive(diagnosed.node) ? null : getLastValue(diagnosed.getDetail('clusterEndpoint'));
+    return own ? [{ diagnosedNode: diagnosed, own }] : [];
+  });
+  const groups = [...Map.groupBy(entries, ({ own }) => own)].sort((a, b) => b[1].length - a[1].length);
+  return entries.flatMap(({ diagnosedNode, own }) => {
+    const [usual, same = []] = groups.find(([other]) => other !== own) ?? [];
+    const isOutlier = usual !== undefined && (same.length > entries.length / 2 || entries.length === 2);
+    return isOutlier ? [{ diagnosedNode, own, usual }] : [];
+  });
+}
+
+const getSettingFields = ({ node }: DiagnosedNode, key: string) =>
+  ({ name: 'setting', key: `setting:${key}`, node: node.address, severity: 'bad' }) as const;
+
+/** A failure that is older than this is over, because Talos retries at least once a minute. */
+const maxFailureAgeMs = 3 * minuteMs;
+
+/** Returns the node's latest log line about a recent failed request to this endpoint. */
+function findFailedRequestLine({ node, now, getDetail }: DiagnosedNode, endpoint: string): string | undefined {
+  const lines = [...getLastList(getDetail('kernelLog')), ...getLastList(getDetail('serviceLog', 'controller-runtime'))];
+  const urls = [`//${endpoint}/`, `//${endpoint.replace(/:443$/, '')}/`];
+  return lines.findLast((line) => {
+    if (!line.includes('error') || !urls.some((url) => line.includes(url))) return false;
+    return now - (toLocalClock(node, parseLogLine(line, now).time) ?? 0) < maxFailureAgeMs;
+  });
+}
+
+/** Returns the addresses of nodes whose logs must be read to see whether their endpoint works. */
+export const findEndpointOutliers = (diagnosedNodes: readonly DiagnosedNode[]): readonly string[] =>
+  listDifferingEndpoints(diagnosedNodes).map(({ diagnosedNode }) => diagnosedNode.node.address);
+
+/** A different endpoint may be intended, e.g. at another site, so it is only reported if it fails. */
+const findWrongEndpoints = (diagnosedNodes: readonly DiagnosedNode[]): Findings =>
+  listDifferingEndpoints(diagnosedNodes).flatMap(({ diagnosedNode, own, usual }) => {
+    const line = findFailedRequestLine(diagnosedNode, own);
+    if (line === undefined) return [];
+    return {
+      ...getSettingFields(diagnosedNode, 'endpoint'),
+      text: `its cluster endpoint ${own} does not work, and other nodes use ${usual}`,
+      next: 'Correct cluster.controlPlane.endpoint in its machine config.',
+      evidence: [{ label: 'Talos log', text: cleanLogLine(line) }],
+    };
+  });
+
+/** Finds values that several machines share. A machine listed twice has one identity, so it does not count. */
+function findDuplicateValues(
+  diagnosedNodes: readonly DiagnosedNode[],
+  valuesOf: (diagnosed: DiagnosedNode) => readonly string[],
+) {
+  const identityOf = ({ node }: DiagnosedNode) => (isUnresponsive(node) ? null : getLastValue(node.facts.identity));
+  const pairs = diagnosedNodes
+    .filter((diagnosed) => identityOf(diagnosed) !== null)
+    .flatMap((diagnosed) => valuesOf(diagnosed).map((value) => ({ diagnosedNode: diagnosed, value })));
+  return [...Map.groupBy(pairs, ({ value }) => value)]
+    .map(([value, same]) => ({ value, same: same.map(({ diagnosedNode }) => diagnosedNode) }))
+    .filter(({ same }) => new Set(same.map(identityOf)).size > 1);
+}
+
+const findDuplicateNodeNames = (diagnosedNodes: readonly DiagnosedNode[]): Findings =>
+  findDuplicateValues(diagnosedNodes, ({ node }) => [getLastValue(node.facts.kubernetes)?.name ?? []].flat()).flatMap(
+    ({ value, same }) =>
+      same.map((diagnosed) => ({
+        ...getSettingFields(diagnosed, 'name'),
+        text: `several machines register in Kubernetes as ${value}, and overwrite each other’s Node object`,
+        next: 'Give each machine its own host name.',
+      })),
+  );
+
+/** Only addresses used to contact nodes are compared. Pod networks, virtual IPs and load balancers share theirs. */
+function findDuplicateAddresses(diagnosedNodes: readonly DiagnosedNode[]): Findings {
+  const virtual = diagnosedNodes
+    .flatMap(({ getDetail }) => getLastList(getDetail('sharedAddresses')))
+    .map(({ address }) => toCanonicalHost(address));
+  const contactHosts = new Set(diagnosedNodes.map(({ node }) => toCanonicalHost(node.address)));
+  const listOwnHosts = (diagnosed: DiagnosedNode): readonly string[] =>
+    getLastList(diagnosed.getDetail('addresses'))
+      .filter(({ link, address }) => link === findMainLink(diagnosed) && !/\/(32|128)$/.test(address))
+      .map(({ address }) => toCanonicalHost(address))
+      .filter((host) => contactHosts.has(host) && !virtual.includes(host));
+  return findDuplicateValues(diagnosedNodes, listOwnHosts).flatMap(({ value, same }) =>
+    same.map((diagnosed) => ({
+      ...getSettingFields(diagnosed, `address:${value}`),
+      text: `${formatNameList(same.map(({ node }) => nodeName(node)))} have the same address, ${value}`,
+      next: 'Give each machine its own address, in its machine config or on the DHCP server.',
+      opens: { tab: 'network' },
+    })),
+  );
+}
+
+/** Reports settings that are definitely wrong when compared with the other machines. */
+export function checkSettingsAcrossNodes(diagnosedNodes: readonly DiagnosedNode[]): readonly DoctorCheck[] {
+  const findings = [findWrongEndpoints, findDuplicateNodeNames, findDuplicateAddresses].map((find) =>
+    find(diagnosedNodes),
+  );
+  return buildCheckIfFound('settings', '', findings);
+}

@@ -1,0 +1,133 @@
+import { getLastList, getLastValue } from '../../base/loaded.ts';
+import { getKubernetesName } from '../../cluster/inventory/kubernetes-nodes.ts';
+import { isProblemFinding } from '../../cluster/status/finding-kinds.ts';
+import { parseContainerId } from '../../logs/source.ts';
+import { type Container, isContainerRunning } from '../../tabs/containers.ts';
+import type { DiagnosedNode } from '../diagnosed-node.ts';
+import {
+  type DoctorFinding,
+  type FindingPass,
+  findQuote,
+  getEarliestTime,
+  type Remedy,
+  withRemedy,
+} from '../finding.ts';
+import { apiServerFindingKey } from '../kubernetes/api-server.ts';
+import { getControlPlaneComponent } from '../kubernetes/static-pods.ts';
+import { getWorkloadName } from '../pods/system-pods.ts';
+import { getWipeRemedy } from '../remedies/wipe-remedy.ts';
+
+/** containerd lists a layer that its disk no longer has. No image and no setting causes that. */
+const lostLayerPattern = /failed to stat parent: .*no such file|parent snapshot \S+ does not exist/;
+/** The kernel gives this error for an empty file, and for a program of another architecture. */
+const badFormatPattern = /(?:^|[\s"])exec \S+ exec format error/;
+const missingProgramPattern = /(?:^|[\s"])exec:? \S+ (?:stat \S+ )?(?:no such file|executable file not found)/;
+
+/** These tags exist for every architecture. A digest may name a single one. */
+const officialImagePattern =
+  /^(?:registry\.k8s\.io\/(?:kube-(?:apiserver|scheduler|controller-manager|proxy)|coredns\/coredns)|ghcr\.io\/siderolabs\/flannel):v?[\d.]+$/;
+
+/** The other services run from the Talos image, which is not on EPHEMERAL. */
+const pulledServiceKeys = ['service:kubelet', 'service:etcd'];
+
+const getArchitecture = ({ node }: DiagnosedNode): string | null =>
+  getLastValue(node.facts.version)?.architecture ?? null;
+
+const listContainers = ({ key }: DoctorFinding, { getDetail }: DiagnosedNode): readonly Container[] =>
+  getLastList(getDetail('pods')).filter(
+    ({ id, isInPod }) =>
+      isInPod &&
+      [`static-pod:${getControlPlaneComponent(id)}`, `pod:${getWorkloadName(parseContainerId(id).pod)}`].includes(key),
+  );
+
+interface ImageContext {
+  readonly nodes: readonly DiagnosedNode[];
+  readonly findings: readonly DoctorFinding[];
+}
+
+/** Only an image that should run here can be called damaged. */
+function shouldImageRun(finding: DoctorFinding, own: DiagnosedNode, { nodes, findings }: ImageContext): boolean {
+  const architecture = getArchitecture(own);
+  const peers = nodes.filter((one) => one !== own && architecture !== null && getArchitecture(one) === architecture);
+  const failing = new Set(findings.filter(({ key }) => key === finding.key).map(({ node }) => node));
+  const working = peers.filter(({ node }) => !failing.has(node.address));
+  const running = working.flatMap((one) => listContainers(finding, one).filter(isContainerRunning));
+  const images = listContainers(finding, own).map(({ image }) => image);
+  const isBadFormat = findQuote(finding, badFormatPattern) !== undefined;
+  // A program is also missing if the command is wrong, but Talos writes the commands of the control plane.
+  if (!isBadFormat && finding.key.startsWith('pod:')) return false;
+  if (images.length > 0 && images.every((image) => running.some((one) => one.image === image))) return true;
+  // The same failure on a second machine points to a mirror or a setting.
+  if (working.length < peers.length) return false;
+  if (pulledServiceKeys.includes(finding.key)) return true;
+  return isBadFormat && images.length > 0 && images.every((image) => officialImagePattern.test(image));
+}
+
+const findProgramError = (finding: DoctorFinding) =>
+  findQuote(finding, badFormatPattern) ?? findQuote(finding, missingProgramPattern);
+
+function showsDamage(finding: DoctorFinding, own: DiagnosedNode, context: ImageContext): boolean {
+  if (!isProblemFinding(finding) || finding.name === 'extension') return false;
+  if (findQuote(finding, lostLayerPattern)) return true;
+  return findProgramError(finding) !== undefined && shouldImageRun(finding, own, context);
+}
+
+function getDamageRemedy(own: DiagnosedNode, findings: readonly DoctorFinding[]): Remedy {
+  if (findings.some(({ name, node, isAlone }) => name === 'file-system' && node === own.node.address && !isAlone)) {
+    return { next: 'Fix its file system first.' };
+  }
+  return getLastList(own.getDetail('volumes')).some(({ name, path }) => name === 'CRI' && path !== null)
+    ? {
+        next: 'Its images are on the CRI volume, so wiping EPHEMERAL would not help. Check that disk, then wipe only that volume.',
+      }
+    : getWipeRemedy(own, findings);
+}
+
+function buildDamageFinding(
+  own: DiagnosedNode,
+  proof: readonly DoctorFinding[],
+  all: readonly DoctorFinding[],
+): DoctorFinding {
+  const remedy = getDamageRemedy(own, all);
+  const lost = proof.flatMap((one) => findQuote(one, lostLayerPattern) ?? []);
+  const doubt = lost.length > 0 ? '' : ' If you have just changed an image or a mirror, undo that instead.';
+  return {
+    name: 'image-damaged',
+    key: 'images',
+    node: own.node.address,
+    severity: proof.some(({ severity }) => severity === 'bad') ? 'bad' : 'warning',
+    text: 'container images on its disk are damaged',
+    ...remedy,
+    next: remedy.next + doubt,
+    isPerNode: true,
+    hasFailed: true,
+    since: getEarliestTime(proof.map(({ since }) => since)),
+    evidence: [...lost, ...proof.flatMap((one) => findProgramError(one) ?? [])].slice(0, 2),
+  };
+}
+
+const getArchitectureRemedy = (own: DiagnosedNode): Remedy => ({
+  next: `Its image is probably built for another architecture. Use a tag, digest and mirror that provide ${getArchitecture(own) ?? 'that of the node'}. If the same image ran here before, its copy is damaged.`,
+});
+
+/** Adds one finding for each node with damaged images, and marks the failures that follow from it. */
+export const withDamagedImages: FindingPass = (findings, nodes) => {
+  const byNode = Map.groupBy(findings, ({ node, podHost }) => node ?? podHost);
+  const changed = new Map<DoctorFinding, DoctorFinding>();
+  const causes = nodes.flatMap((own) => {
+    const { address } = own.node;
+    const local = [address, getKubernetesName(own.node) ?? ''].flatMap((name) => byNode.get(name) ?? []);
+    const proof = local.filter((one) => showsDamage(one, own, { nodes, findings }));
+    const isServerDamaged = proof.some(({ key }) => key === apiServerFindingKey);
+    for (const one of local) {
+      const isBadFormat = findQuote(one, badFormatPattern) !== undefined;
+      const needsServer = isServerDamaged && one.key.startsWith('static-pod:kube-');
+      if (proof.includes(one) || needsServer || (isBadFormat && proof.length > 0)) {
+        const effect = withRemedy(one, { next: 'Fix the damaged images on its node first.' });
+        changed.set(one, { ...effect, damaged: 'image', ...(one.node === null && { concerns: [address] }) });
+      } else if (isBadFormat) changed.set(one, withRemedy(one, getArchitectureRemedy(own)));
+    }
+    return proof.length > 0 ? buildDamageFinding(own, proof, findings) : [];
+  });
+  return [...causes, ...findings.map((one) => changed.get(one) ?? one)];
+};

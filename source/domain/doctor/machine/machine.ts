@@ -1,0 +1,260 @@
+import { formatGibibytes } from '../../base/bytes.ts';
+import { formatNameList, pluralize } from '../../base/count-text.ts';
+import { minuteMs } from '../../base/duration.ts';
+import { getLastValue, type Loaded } from '../../base/loaded.ts';
+import { isUnresponsive, type NodeRecord } from '../../cluster/nodes/node.ts';
+import { describeClockSkew } from '../../cluster/status/clocks.ts';
+import { listSymptoms } from '../../cluster/status/health.ts';
+import { isMemoryFull } from '../../tabs/diagnostics.ts';
+import { type ClockOffset, describeClockOffset, isClockSkewed } from '../../tabs/overview.ts';
+import { hasStopped } from '../causes/bystanders.ts';
+import {
+  type DiagnosedNode,
+  getUnresponsiveSince,
+  isAddressMissingFromCert,
+  type NodeContext,
+  type OomAction,
+} from '../diagnosed-node.ts';
+import {
+  buildNodeCheck,
+  createCheck,
+  type DoctorCheck,
+  type DoctorFinding,
+  type FindingDraft,
+  type FindingLink,
+  type Findings,
+} from '../finding.ts';
+import { findStuckBoot, findStuckShutdown } from './stuck-tasks.ts';
+
+/** A request without credentials can reveal why a machine rejects the talosconfig or does not respond. */
+const findingsByInsecureProbe: Partial<
+  Record<NonNullable<DiagnosedNode['withoutCredentials']>, Pick<FindingDraft, 'name' | 'text' | 'next'>>
+> = {
+  answers: {
+    name: 'maintenance',
+    text: 'is in maintenance mode, without a configuration',
+    next: 'Apply its configuration, or restart it from its disk if it has been installed.',
+  },
+  configured: {
+    name: 'other-secrets',
+    text: 'refuses the talosconfig: it has the secrets of another cluster',
+    next: 'Use the talosconfig of its cluster, or reset the machine and send it a configuration of this one.',
+  },
+  occupied: {
+    name: 'not-responding',
+    text: 'something other than Talos has its address or its port 50000',
+    next: 'Check its address, which may have changed.',
+  },
+};
+
+const unlistedAddressFields = {
+  text: 'is on, but its certificate does not list this address',
+  next: 'Use one of the machine’s own addresses, or add this one to machine.certSANs.',
+};
+
+const checkPowerRemedy = 'Check its power, its console, and whether its port 50000 can be reached.';
+/** The advice is to try again, because Kubernetes takes up to a minute to notice that a machine is gone. */
+const stillReadyRemedy =
+  'Kubernetes still reports it as Ready, so try again: this computer or the endpoint may be busy. If that persists, the machine is running and only its Talos API is down: check that it reaches trustd on port 50001 of the control planes.';
+
+/** Ignores a single failure, which may be a lost packet. `overrides` replaces fields of the resulting finding. */
+export function checkTalosApiContact(
+  diagnosed: Pick<DiagnosedNode, 'node' | 'object' | 'withoutCredentials'>,
+  overrides: Partial<Pick<DoctorFinding, 'text' | 'next' | 'severity' | 'since' | 'evidence'>> = {},
+): DoctorCheck {
+  const { node, withoutCredentials } = diagnosed;
+  const { contact } = node;
+  const errorText = contact.error?.message ?? 'no response';
+  // The machine correctly demands a certificate when contacted directly, so only the route via the endpoint fails.
+  const isPoweredOn = withoutCredentials === 'configured' && contact.error?.kind !== 'certificate';
+  const probeFields = isPoweredOn
+    ? {
+        text: `is on, but does not respond through the endpoint: ${errorText}`,
+        next: 'Check whether the endpoint reaches its port 50000, and whether this machine or your computer is too busy.',
+      }
+    : withoutCredentials === 'configured' && isAddressMissingFromCert(node)
+      ? unlistedAddressFields
+      : withoutCredentials && findingsByInsecureProbe[withoutCredentials];
+  const advice = contact.error?.hint ?? checkPowerRemedy;
+  const finding: FindingDraft = {
+    name: 'not-responding',
+    key: 'contact',
+    node: node.address,
+    severity: 'bad',
+    text: `not responding: ${errorText}`,
+    next: diagnosed.object?.ready === true ? `${stillReadyRemedy} ${advice}` : advice,
+    since: getUnresponsiveSince(diagnosed),
+    ...overrides,
+    ...probeFields,
+  };
+  const state = contact.state === 'answering' || contact.state === 'failing' ? 'read' : 'reading';
+  return createCheck('Talos API', 'version', isUnresponsive(node) && finding, { state, summary: 'responding' });
+}
+
+/** The condition names come from machined's runtime/machine_status.go. */
+const remediesByCondition: Readonly<Record<string, readonly [next: string, opens: FindingLink]>> = {
+  time: ['It is waiting for a time server. Check that it can reach one.', { tab: 'network' }],
+  network: [
+    'It is waiting for an address, a route or its host name. Check links, addresses and routes.',
+    { tab: 'network' },
+  ],
+  services: ['Fix these services first.', { tab: 'services' }],
+  staticPods: [
+    'The control plane pods are not ready. Check etcd, and undo the last change to their configuration.',
+    { tab: 'containers' },
+  ],
+  nodeReady: [
+    'Talos does not see the node as Ready in Kubernetes. Check the pod network, and that the node reaches the API server.',
+    { log: 'kubelet' },
+  ],
+};
+
+/** Talos' connectivity condition depends on the default route and on network probes (network/status.go). */
+const noRouteAdvice = [
+  'It has no default route, or a network probe fails. Check its gateway in the machine config or in DHCP.',
+  { tab: 'network' },
+] as const;
+
+const staleNodeStatusAdvice = [
+  'Kubernetes reports the node as Ready, but Talos does not see that. Check that its host name has not changed since the boot, and that it reaches the API server. Otherwise try the latest Talos patch release.',
+  { tab: 'events' },
+] as const;
+
+const seeEventsAdvice = ['The events show what the machine is doing.', { tab: 'events' }] as const;
+
+const shutdownStages = ['rebooting', 'shutting down', 'resetting', 'upgrading'];
+
+export const isGoingDown = ({ facts }: NodeRecord): boolean =>
+  shutdownStages.includes(getLastValue(facts.machineStatus)?.stage ?? '');
+
+function buildConditionFinding(name: string, reason: string, { object }: NodeContext): FindingDraft {
+  const isOnlyTalos = name === 'nodeReady' && object?.ready === true;
+  const defaultAdvice =
+    reason === 'waiting on: connectivity' ? noRouteAdvice : (remediesByCondition[name] ?? seeEventsAdvice);
+  const [next, opens] = isOnlyTalos ? staleNodeStatusAdvice : defaultAdvice;
+  return {
+    name: 'condition',
+    key: `condition:${name}`,
+    text: `waiting for ${name}: ${reason}`,
+    next,
+    opens,
+    ...(isOnlyTalos && { evidenceLogs: [{ kind: 'service', name: 'kubelet' }] }),
+  };
+}
+
+function findStageProblems(diagnosed: NodeContext): Findings {
+  return listSymptoms(diagnosed.node).map((symptom): Findings => {
+    if (symptom.kind === 'condition') return buildConditionFinding(symptom.name, symptom.reason, diagnosed);
+    if (symptom.kind !== 'stage' && symptom.kind !== 'not ready') return [];
+    const [next, opens] = seeEventsAdvice;
+    const stuck = isGoingDown(diagnosed.node) ? findStuckShutdown(diagnosed) : findStuckBoot(diagnosed);
+    const text = symptom.kind === 'stage' ? `stage ${symptom.stage}` : 'not ready; Talos gives no reason';
+    return stuck ?? { name: 'stage', text, next, opens };
+  });
+}
+
+export const checkMachineStage = (diagnosed: NodeContext): DoctorCheck =>
+  buildNodeCheck(diagnosed.node, {
+    name: 'machine',
+    command: 'get machinestatus',
+    loaded: diagnosed.node.facts.machineStatus,
+    findings: () => findStageProblems(diagnosed),
+    summary: ({ stage, ready }) => (ready ? `${stage}, ready` : stage),
+  });
+
+export const checkMemoryUsage = ({ node }: DiagnosedNode): DoctorCheck =>
+  buildNodeCheck(node, {
+    name: 'memory',
+    command: 'memory',
+    loaded: node.facts.memory,
+    findings: ({ usedBytes, totalBytes }) =>
+      isMemoryFull(usedBytes, totalBytes) && {
+        name: 'memory',
+        severity: 'bad',
+        text: `memory is nearly full: ${formatGibibytes(usedBytes)} of ${formatGibibytes(totalBytes)}`,
+        next: 'Sort the processes by memory to see what uses it.',
+      },
+    summary: ({ usedBytes, totalBytes }) => `${formatGibibytes(usedBytes)} of ${formatGibibytes(totalBytes)} used`,
+  });
+
+const maxOomActionAgeMs = 6 * 60 * minuteMs;
+
+function findRecentOomActions(actions: readonly OomAction[], now: number): Findings {
+  const recent = actions.filter(({ at }) => at !== null && now - at < maxOomActionAgeMs);
+  const names = [...new Set(recent.flatMap(({ processes }) => processes))];
+  if (recent.length === 0) return [];
+  return {
+    name: 'out-of-memory',
+    severity: recent.some(({ at }) => now - (at ?? 0) < 30 * minuteMs) ? 'warning' : 'notice',
+    ...(hasStopped(
+      recent.map(({ at }) => at ?? 0).sort((a, b) => a - b),
+      now,
+    ) && { isOver: true }),
+    text: 'out of memory: Talos killed processes in the last 6 h',
+    next: 'Set memory limits for its pods. Talos 1.12 and 1.13 may also do this while the disk is busy: use the latest patch release.',
+    since: recent.at(-1)?.at ?? null,
+    evidence: [
+      { label: 'ended', text: [pluralize(recent.length, 'time'), formatNameList(names)].filter(Boolean).join(': ') },
+    ],
+  };
+}
+
+export const checkOutOfMemory = ({ node, now, getDetail }: DiagnosedNode): DoctorCheck =>
+  buildNodeCheck(node, {
+    name: 'out of memory',
+    command: 'get oomactions',
+    loaded: getDetail('memoryActions'),
+    findings: (actions) => findRecentOomActions(actions, now),
+    summary: () => 'no process was killed',
+  });
+
+const clockFindingFields = {
+  name: 'clock',
+  key: 'clock:off',
+  next: 'etcd and certificates need synchronised clocks. Check that it can reach its time servers.',
+} as const;
+
+const unsyncedClockFinding: FindingDraft = {
+  ...clockFindingFields,
+  key: 'clock:sync',
+  text: 'its clock is not synchronised',
+  next: 'Check that it can reach its time servers. The network tab lists them.',
+};
+
+/** Compares the node's clock with those of the other machines, so no time server is needed. */
+export function findClockSkew(node: NodeRecord): readonly DoctorFinding[] {
+  const offset = describeClockSkew(node);
+  if (offset === null) return [];
+  return [{ ...clockFindingFields, node: node.address, severity: 'bad', text: `its clock is ${offset}` }];
+}
+
+export function checkClock({ node, getDetail }: DiagnosedNode): readonly DoctorCheck[] {
+  const sync = getDetail('timeStatus');
+  const timeCheck: Loaded<ClockOffset> = getDetail('timeCheck');
+  const isSyncOff = getLastValue(sync)?.syncDisabled === true;
+  const skewFindings = findClockSkew(node);
+  const compare = getLastValue(timeCheck);
+  // A measured offset is more useful than a finding that the clock is not synchronised.
+  const isMeasured = skewFindings.length > 0 || (compare !== null && isClockSkewed(compare));
+  const synchronised = buildNodeCheck(node, {
+    name: 'time',
+    command: 'get timestatus',
+    loaded: sync,
+    findings: ({ synced, syncDisabled }) => !(synced || syncDisabled || isMeasured) && unsyncedClockFinding,
+    summary: ({ syncDisabled }) => (syncDisabled ? 'disabled in the machine configuration' : 'synchronised'),
+  });
+  // The offset is known even if the time status cannot be read.
+  const time = { ...synchronised, findings: isUnresponsive(node) ? [] : [...synchronised.findings, ...skewFindings] };
+  // With synchronisation disabled, there is no time server to query. From Talos 1.15 on, os:reader may not name one.
+  if (timeCheck.status === 'failed' && (isSyncOff || timeCheck.error.kind === 'permission')) return [time];
+  const compared = buildNodeCheck(node, {
+    name: 'clock',
+    command: 'time',
+    loaded: timeCheck,
+    findings: (check) =>
+      isClockSkewed(check) &&
+      skewFindings.length === 0 && { ...clockFindingFields, text: `its clock is ${describeClockOffset(check)}` },
+    summary: describeClockOffset,
+  });
+  return [time, compared];
+}

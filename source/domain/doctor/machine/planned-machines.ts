@@ -1,0 +1,52 @@
+import type { ConfigFacts } from '../../drift/configuration-facts.ts';
+
+// What the user's folder says about machines that cannot be asked. It holds no secrets.
+
+export interface PlannedLink {
+  /** Null if a selector finds it, or Talos creates it. */
+  readonly name: string | null;
+  /** As written, so perhaps without a prefix length. */
+  readonly addresses: readonly string[];
+  readonly routes: readonly { readonly destination: string | null; readonly gateway: string | null }[];
+  readonly hasDhcp: boolean;
+}
+
+export interface PlannedMachine extends ConfigFacts {
+  readonly file: string;
+  /** The path of the install disk, unless a selector chooses it. */
+  readonly installDisk: string | null;
+  readonly links: readonly PlannedLink[];
+}
+
+const isIPv4 = (text: string): boolean => /^\d+(?:\.\d+){3}$/.test(text);
+
+const toNumber = (address: string): number => address.split('.').reduce((sum, part) => sum * 256 + Number(part), 0);
+
+/** Talos takes an address without a prefix length for a /32 (network/address_config.go). */
+function isInSubnet(address: string, subnet: string): boolean {
+  const [network = '', length = '32'] = subnet.split('/');
+  const size = 2 ** (32 - Number(length));
+  return Math.floor(toNumber(address) / size) === Math.floor(toNumber(network) / size);
+}
+
+export interface UnreachableGateway {
+  readonly gateway: string;
+  readonly address: string;
+}
+
+/** A gateway must be in a subnet of its link, or have a route of its own, as at hosters that give out a /32. */
+export const findUnreachableGateway = ({ links }: PlannedMachine): UnreachableGateway | undefined =>
+  links
+    .filter(({ hasDhcp }) => !hasDhcp)
+    .flatMap(({ addresses, routes }) => {
+      const address = addresses.find((one) => isIPv4(one.split('/')[0] ?? ''));
+      const direct = [
+        ...addresses,
+        ...routes.flatMap(({ destination, gateway }) => (gateway === null && destination) || []),
+      ];
+      return routes.flatMap(({ gateway }) =>
+        address && gateway && isIPv4(gateway) && !direct.some((subnet) => isInSubnet(gateway, subnet))
+          ? { gateway, address }
+          : [],
+      );
+    })[0];

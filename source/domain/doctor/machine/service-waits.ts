@@ -1,0 +1,64 @@
+import type { TalosService } from '../../cluster/nodes/node.ts';
+import type { DoctorFinding } from '../finding.ts';
+
+type WaitRemedy = Pick<DoctorFinding, 'next' | 'fix'>;
+
+const upgradeFix = { action: 'upgrade' } as const;
+
+function getMissingFileRemedy(path: string): WaitRemedy {
+  if (path.startsWith('/dev/virtio-ports/')) {
+    return {
+      next: `The hypervisor provides ${path}. Enable the guest agent in the settings of the VM, then stop and start the VM. On other machines, use an image without this extension.`,
+    };
+  }
+  return /^\/(?:dev|sys|proc)\//.test(path)
+    ? {
+        next: `A driver creates ${path}. Check that the machine has the device and that machine.kernel.modules lists its module. If the image lacks the module, upgrade to one that has it.`,
+        fix: upgradeFix,
+      }
+    : {
+        next: `It starts once ${path} exists. Check whether the machine config or another service should create it.`,
+      };
+}
+
+function getDependencyRemedy(id: string, services: readonly TalosService[]): WaitRemedy {
+  if (services.some((one) => one.id === id)) return { next: `It starts once ${id} is up. Check ${id} first.` };
+  return id.startsWith('ext-')
+    ? { next: `The machine has no service ${id}. Upgrade to an image with that extension.`, fix: upgradeFix }
+    : {
+        next: `Talos has not started ${id} yet. Check the kernel log for the boot step that blocks it.`,
+      };
+}
+
+/** Talos services also wait for these conditions. The most basic one comes first. */
+const conditionRemedies: readonly (readonly [words: RegExp, next: string])[] = [
+  [/\bvolumes .* to be mounted/, 'It starts once its volumes are mounted. Check them in the disks tab.'],
+  [/\bnetwork\b/, 'It needs an address, a route and a host name. Check them in the network tab.'],
+  [/\btime sync/, 'It starts once the clock is synchronised. Check that the machine can reach a time server.'],
+  [
+    /\betcd spec/,
+    'Talos has found no address for etcd. Check that cluster.etcd.advertisedSubnets matches an address of the machine.',
+  ],
+  [
+    /\bapi certificates/,
+    'Check its clock, and that it can reach the control planes on port 50001: they issue worker certificates.',
+  ],
+];
+
+/** Chooses a remedy by what the service is waiting for. A restart would only wait for the same thing. */
+export function getWaitingServiceRemedy({ id, message }: TalosService, services: readonly TalosService[]): WaitRemedy {
+  if (message.includes('extension service config')) {
+    return {
+      next: `Add an ExtensionServiceConfig named ${id.replace(/^ext-/, '')} to the machine config. If you do not need the extension, use an image without it.`,
+    };
+  }
+  const [, path] = /\bfile "([^"]+)"/.exec(message) ?? [];
+  const [, other] = /\bservice "([^"]+)"/.exec(message) ?? [];
+  const [, next] = conditionRemedies.find(([pattern]) => pattern.test(message.replace(/"[^"]*"/g, ''))) ?? [];
+  if (next !== undefined) return { next };
+  if (other !== undefined) return getDependencyRemedy(other, services);
+  if (path !== undefined) return getMissingFileRemedy(path);
+  return {
+    next: 'It starts once this condition is met. Undo any recent change to the machine config that concerns it.',
+  };
+}

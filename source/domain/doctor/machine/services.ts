@@ -1,0 +1,262 @@
+import { minuteMs } from '../../base/duration.ts';
+import { getLastList, getLastValue } from '../../base/loaded.ts';
+import type { TalosService } from '../../cluster/nodes/node.ts';
+import type { FindingName } from '../../cluster/status/finding-kinds.ts';
+import { isHealthTimeout } from '../../cluster/status/flaps.ts';
+import {
+  countServices,
+  describeServiceProblem,
+  formatLastEvent,
+  hasServiceFailed,
+  isServiceDown,
+} from '../../cluster/status/health.ts';
+import { explainUnsupportedVerb } from '../../talos/service-verbs.ts';
+import type { NodeContext } from '../diagnosed-node.ts';
+import {
+  buildNodeCheck,
+  type DoctorCheck,
+  type EvidenceLog,
+  type FindingDraft,
+  type FindingLink,
+  type Findings,
+  type Remedy,
+} from '../finding.ts';
+import { findKeyErrorLines } from '../logs/log-errors.ts';
+import type { Recurrence } from '../logs/recurring.ts';
+import { findAccompanyingMessage, formatTalosMessage, listTalosMessages } from '../logs/talos-log.ts';
+import { admitNoCure } from '../remedies/error-cures.ts';
+import {
+  findHealthFlapping,
+  findRestartLoop,
+  findStopStartLoop,
+  isUnexpectedExit,
+  type RestartLoop,
+} from './service-loop.ts';
+import { getWaitingServiceRemedy } from './service-waits.ts';
+
+interface StartErrorRule {
+  readonly pattern: RegExp;
+  readonly name: FindingName;
+  /** This text follows the service's name. */
+  readonly text: string;
+  readonly next: string;
+}
+
+export const imagePullRemedy =
+  'Check that the tag exists, and that the machine reaches the registry: gateway, name servers, mirror, credentials.';
+
+/** These rules match Talos and containerd messages that explain why a service is not up. */
+const startErrorRules: readonly StartErrorRule[] = [
+  {
+    pattern: /failed to pull|failed to resolve reference/,
+    name: 'image-pull',
+    text: 'cannot start: its image cannot be pulled',
+    next: imagePullRemedy,
+  },
+  {
+    pattern: /error mounting .*MS_BIND.*no space left on device/,
+    name: 'service',
+    text: 'cannot start: the node has too many mounts',
+    next: 'For a bind mount, this error means that the kernel has reached fs.mount-max. Look for extraMounts with rshared, which multiply at each restart of the kubelet. A reboot clears them.',
+  },
+  {
+    pattern: /no space left on device/,
+    name: 'disk-full',
+    text: 'cannot start: no space left on the disk',
+    next: 'Free some space. The disks tab shows what fills it.',
+  },
+];
+
+/** In these states, the service's log has the cause. In others, its last event says what it is waiting for. */
+const statesWithUsefulLog: readonly string[] = ['Running', 'Stopping'];
+
+/** A service that failed before it ran, e.g. because its image is missing, has no log to open. */
+export const getServiceFindingLink = ({
+  id,
+  state,
+  message,
+}: Pick<TalosService, 'id' | 'state' | 'message'>): FindingLink =>
+  (statesWithUsefulLog.includes(state) || hasServiceFailed({ state, message }) || isUnexpectedExit({ message })) &&
+  !/failed to run pre stage/i.test(message)
+    ? { log: id }
+    : { tab: 'services' };
+
+const isExtensionService = (id: string): boolean => id.startsWith('ext-');
+
+/** Newer Talos versions append the last log lines to an exit event, as a quoted Go string. */
+function parseLastLogLine(message: string, wasKilled: boolean): string | null {
+  const [, quoted] = / \(last log "(.*)/.exec(message) ?? [];
+  const lines = (quoted ?? '')
+    .replace(/"\)$/, '')
+    .replace(/\\(["\\n])/g, (_, character: string) => (character === 'n' ? '\n' : character))
+    .split('\n')
+    .filter(Boolean);
+  return findKeyErrorLines(lines, { now: 0, hasExited: true, wasKilled })[0] ?? null;
+}
+
+/** Returns e.g. "exit code 1", or the reason why the process could not be started. */
+function describeExit(message: string): string {
+  if (message.startsWith('Runner ')) return 'exit code 0';
+  return formatLastEvent({ message }).replace(/ \(last log ".*/, '');
+}
+
+/** Drops a Go stack frame, because the last line of a panic does not say what went wrong. */
+const omitStackFrame = (line: string | null): string | null => (/\.go:\d+ \+0x/.test(line ?? '') ? null : line);
+
+/** A container that could not be created wrote nothing, so its log is from an earlier run. */
+const getLastRunLogs = (name: string, exit: string, wasKilled: boolean): readonly EvidenceLog[] =>
+  exit.includes('failed to create task')
+    ? []
+    : [{ kind: 'service', name, hasExited: true, ...(wasKilled && { wasKilled }) }];
+
+/** Talos already restarts the service every few seconds, so another restart would not help. */
+function buildExitFinding(service: TalosService, loop: RestartLoop | null): FindingDraft {
+  const { id, changedAt } = service;
+  const { message } = loop ?? service;
+  const exit = describeExit(message);
+  const known = startErrorRules.find(({ pattern }) => pattern.test(message));
+  // Only the exit code or signal is used. Other errors may contain a process ID, and would look new each time.
+  const code = /^(?:exit (?:code|status) \d+|signal: [a-z]+(?: [a-z]+)?)/.exec(exit)?.[0];
+  const wasKilled = /\b(?:137|killed)$/.test(code ?? '');
+  const lastLog = omitStackFrame(parseLastLogLine(message, wasKilled));
+  const settings = isExtensionService(id) ? 'its ExtensionServiceConfig' : 'the machine config';
+  return {
+    name: known?.name ?? (isExtensionService(id) ? 'extension' : 'service'),
+    key: `service:${id}`,
+    severity: 'bad',
+    hasFailed: true,
+    text: loop ? `${id} is in a restart loop${code ? `: ${code}` : ''}` : `${id} failed: ${exit}`,
+    ...(known
+      ? { next: known.next }
+      : admitNoCure(`Talos keeps restarting it; undo any recent change to ${settings}.`)),
+    opens: { log: id },
+    evidenceLogs: getLastRunLogs(id, exit, wasKilled),
+    since: loop?.since ?? changedAt,
+    ...(lastLog !== null && !wasKilled && { quotesError: true }),
+    evidence: [
+      ...(lastLog === null ? [] : [{ label: 'last line', text: lastLog }]),
+      ...(loop && code ? [] : [{ label: 'last event', text: exit }]),
+      ...(loop ? [{ label: 'exited', text: `at least ${loop.exits} times` }] : []),
+    ],
+  };
+}
+
+/** The service is down but has not exited. Talos restarts only the kubelet and extensions on request. */
+function getDownServiceRemedy(service: TalosService, services: readonly TalosService[]): Remedy {
+  const { id, state, message } = service;
+  if (state === 'Waiting') return getWaitingServiceRemedy(service, services);
+  if (state === 'Stopping') return { next: 'Talos is stopping it. If that takes minutes, check the kernel log.' };
+  if (state !== 'Running' && state !== 'Failed') {
+    return {
+      next: 'Talos is preparing it, which usually means pulling its image. If that takes minutes, check that the machine reaches the registry.',
+    };
+  }
+  const isFailed = state === 'Failed';
+  // The service was unhealthy before this start, so it may be in a loop whose events have not been read.
+  if (message.startsWith('Started task')) {
+    return {
+      next: 'It has not been healthy since it started. If that lasts, undo the last change to its settings.',
+    };
+  }
+  if (explainUnsupportedVerb(id, 'restart') === null) {
+    return {
+      ...(isFailed
+        ? admitNoCure('Undo any recent change to its settings, then restart the service.')
+        : { next: 'If no error names a cause, restart the service.' }),
+      fix: { action: 'restart', service: id },
+    };
+  }
+  if (isFailed) {
+    return {
+      ...admitNoCure('Undo any recent change to its settings, then reboot the node: Talos does not try again.'),
+      fix: { action: 'reboot' },
+    };
+  }
+  return id === 'etcd'
+    ? {
+        next: 'Check the other members: etcd is also unhealthy while it has no quorum.',
+      }
+    : {
+        next: 'Check whether the node lacks memory or waits for a disk. Only a reboot of the node restarts it.',
+        fix: { action: 'reboot' },
+      };
+}
+
+function buildDownFinding(service: TalosService, { node, getDetail }: NodeContext): FindingDraft {
+  const { id, state, message, changedAt } = service;
+  const known = startErrorRules.find(({ pattern }) => pattern.test(message));
+  // After a restart, the last event is the start, and a failing health check adds no new event.
+  const health = state === 'Running' ? (getLastValue(getDetail('serviceHistory', id))?.healthError ?? '') : '';
+  return {
+    name: known?.name ?? (isExtensionService(id) ? 'extension' : 'service'),
+    key: `service:${id}`,
+    severity: hasServiceFailed(service) ? 'bad' : 'warning',
+    // The whole event is in the evidence.
+    text: known ? `${id} ${known.text}` : describeServiceProblem(service),
+    ...(known ? { next: known.next } : getDownServiceRemedy(service, getLastList(node.facts.services))),
+    opens: getServiceFindingLink(service),
+    since: changedAt,
+    evidence: [
+      ...(message.includes(health) ? [] : [{ label: 'health check', text: health }]),
+      ...(message === '' ? [] : [{ label: 'last event', text: message }]),
+    ],
+  };
+}
+
+function buildStopStartFinding({ id }: TalosService, { times, since }: Recurrence, machine: NodeContext): FindingDraft {
+  const trigger = findAccompanyingMessage(listTalosMessages(machine), times);
+  return {
+    name: isExtensionService(id) ? 'extension' : 'service',
+    key: `service:${id}`,
+    severity: 'bad',
+    hasFailed: true,
+    text: `${id} is in a restart loop: Talos keeps stopping and starting it`,
+    next: 'Talos restarts a service when its settings change, such as an address, the host name or a certificate. Give the one that keeps changing a fixed value in the machine config.',
+    opens: { log: 'controller-runtime' },
+    // Reading this log also shows which restarts were requested.
+    evidenceLogs: [{ kind: 'service', name: 'machined', about: `service[${id}](Failed)` }],
+    since,
+    evidence: [
+      ...(trigger ? [{ label: 'with it', text: `${formatTalosMessage(trigger)} (${trigger.controller})` }] : []),
+      { label: 'restarted', text: `at least ${times.length} times` },
+    ],
+  };
+}
+
+/** Three failures may be just a few minutes of heavy load, so a warning needs more of them over a longer time. */
+export const isLastingFlapping = ({ times, lastsMs }: Recurrence): boolean =>
+  times.length >= 5 && lastsMs >= 15 * minuteMs;
+
+function findFlappingService(service: TalosService, machine: NodeContext): Findings {
+  const { id } = service;
+  const flaps = service.state === 'Running' ? findHealthFlapping(service, machine) : null;
+  if (!flaps) return [];
+  return {
+    name: 'service',
+    key: `service:${id}`,
+    severity: isLastingFlapping(flaps) ? 'warning' : 'notice',
+    text: `${id} is healthy now, but keeps failing its health check`,
+    next: `Check the load on the node's CPU, memory and disk${id === 'etcd' ? ', and the network between the members' : ''}.`,
+    opens: { log: id },
+    since: flaps.since,
+    isFromLoad: isHealthTimeout(flaps.message),
+    evidence: [{ label: 'last failure', text: `${flaps.message} (${flaps.times.length} times)` }],
+  };
+}
+
+function findServiceProblems(service: TalosService, machine: NodeContext): Findings {
+  const loop = findRestartLoop(service, machine);
+  if (loop || isUnexpectedExit(service)) return buildExitFinding(service, loop);
+  const stopStartLoop = findStopStartLoop(service, machine);
+  if (stopStartLoop) return buildStopStartFinding(service, stopStartLoop, machine);
+  return isServiceDown(service) ? buildDownFinding(service, machine) : findFlappingService(service, machine);
+}
+
+export const checkServices = (machine: NodeContext): DoctorCheck =>
+  buildNodeCheck(machine.node, {
+    name: 'services',
+    command: 'service',
+    loaded: machine.node.facts.services,
+    findings: (services) => services.map((service) => findServiceProblems(service, machine)),
+    summary: (services) => `${countServices(services).up} up`,
+  });

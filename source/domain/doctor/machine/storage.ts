@@ -1,0 +1,256 @@
+import { formatBytes } from '../../base/bytes.ts';
+import { andMore, pluralize } from '../../base/count-text.ts';
+import { minuteMs } from '../../base/duration.ts';
+import type { Failure } from '../../base/failure.ts';
+import { getLastList, getLastValue, getLoadError, type Loaded } from '../../base/loaded.ts';
+import type { PastChange } from '../../cluster/history/history.ts';
+import {
+  type DiskHealth,
+  hasVolumeProblem,
+  isContainerMetaVolume,
+  type VolumeStatus,
+} from '../../cluster/nodes/disks.ts';
+import { isUnresponsive, type NodeRecord } from '../../cluster/nodes/node.ts';
+import { minInstallDiskBytes } from '../../deploy/machine.ts';
+import { getStorageReadProblem } from '../../storage/blockers.ts';
+import type { DataDamage, StorageReading } from '../../storage/types.ts';
+import { type FileSystem, listFileSystems } from '../../talos/file-systems.ts';
+import { isDownForRestart } from '../causes/history.ts';
+import { type DiagnosedNode, hasJustBooted } from '../diagnosed-node.ts';
+import {
+  buildNodeCheck,
+  createCheck,
+  type DoctorCheck,
+  type DoctorFinding,
+  type FindingDraft,
+  type Findings,
+  toLocalClock,
+} from '../finding.ts';
+import { buildDiskEvidence, createDiskResolver, formatDiskLabel, systemVolumeNames } from '../kernel/kernel-devices.ts';
+import { isGoingDown } from './machine.ts';
+
+const formatSize = (bytes: number | null): string => (bytes === null ? '–' : formatBytes(bytes));
+
+/** Pod and user volumes hold no Talos data, and pod volumes are often meant to be nearly full. */
+const podVolumePrefix = '/var/lib/kubelet/';
+const userVolumePrefix = '/var/mnt/';
+
+function findDiskFullProblems(fileSystem: FileSystem): Findings {
+  const { fullness, places, usedPercent, availableBytes, totalBytes } = fileSystem;
+  const [mountPoint = ''] = places;
+  const isPodVolume = mountPoint.startsWith(podVolumePrefix);
+  if (fullness === null || (isPodVolume && fullness !== 'full')) return [];
+  const freeText = `${formatSize(availableBytes)} of ${formatSize(totalBytes)} free`;
+  // Outside user volumes, filling up is already a warning: the kubelet evicts pods before its disk is full.
+  const filling = mountPoint.startsWith(userVolumePrefix) ? 'notice' : 'warning';
+  const used = Math.round(usedPercent ?? 0);
+  const words = fullness !== 'full' ? 'is filling up' : used < 100 ? 'is nearly full' : 'is full';
+  return {
+    name: 'disk-full',
+    key: `full:${mountPoint}`,
+    severity: fullness !== 'full' ? filling : isPodVolume ? 'warning' : 'bad',
+    ...((isPodVolume || mountPoint.startsWith(userVolumePrefix)) && { isAlone: true }),
+    text: `${mountPoint} ${words}: ${used} % used, ${freeText}`,
+    next: 'Free some space. The usage command shows what fills it.',
+  };
+}
+
+export const checkFileSystems = ({ node, getDetail }: DiagnosedNode): DoctorCheck =>
+  buildNodeCheck(node, {
+    name: 'file systems',
+    command: 'mounts',
+    loaded: getDetail('mounts'),
+    findings: (mounts) => listFileSystems(mounts).map(findDiskFullProblems),
+    summary: (mounts) => `${pluralize(listFileSystems(mounts).length, 'file system')} with free space`,
+  });
+
+const noRoomPattern = /[1-9]\d* have not enough space|not enough space on/;
+
+/** The patterns match errors from Talos' volume manager. The first match wins. */
+const volumeRemedies: readonly (readonly [RegExp, string])[] = [
+  [/input\/output error/, 'Check its disk, cable and power supply, or the storage of the hypervisor.'],
+  [/still in use|resource busy/, 'Something still uses it, usually a pod or a network volume. Its data is intact.'],
+  [
+    /type mismatch: \w+ != luks/,
+    'Talos can only encrypt an empty partition, and this one has data. Undo the change to its encryption settings.',
+  ],
+  [
+    /encrypt|\b(?:KMS|TPM|kms|tpm|luks2?)\b|unseal/,
+    'Check its key source (KMS or TPM), and undo any change to its encryption settings, the firmware or Secure Boot. Do not wipe it: its data is probably intact.',
+  ],
+  [
+    noRoomPattern,
+    'Lower its minSize, or select a disk with unpartitioned space. EPHEMERAL fills the system disk unless it has a maxSize.',
+  ],
+  [
+    /type mismatch/,
+    'Check that the disk selector matches the right disk: this one holds another file system, which may have data.',
+  ],
+];
+
+/** After an I/O error, a repair fails because of the disk. */
+const corruptVolumePattern = /^(?!.*input\/output error).*(?:structure needs cleaning|error repairing)/is;
+
+export const lacksRoomForTalos = ({ name, error }: VolumeStatus): boolean =>
+  systemVolumeNames.includes(name) && noRoomPattern.test(error ?? '');
+
+function getSystemDiskRemedy(volume: string, { getDetail }: DiagnosedNode): string {
+  const id = getLastValue(getDetail('systemDisk'));
+  const disk = getLastList(getDetail('disks')).find((one) => one.id === id || one.path === id);
+  const reinstall = 'Enlarge the disk and reboot, or install Talos on a larger one.';
+  if (!disk?.bytes) return `Talos needs a system disk of at least ${formatBytes(minInstallDiskBytes)}. ${reinstall}`;
+  const size = `Its system disk ${disk.id} has ${formatBytes(disk.bytes)}`;
+  return disk.bytes < minInstallDiskBytes
+    ? `${size}, and Talos needs at least ${formatBytes(minInstallDiskBytes)}. ${reinstall}`
+    : `${size}, which is enough for Talos. Check the minSize and disk selector in the VolumeConfig of ${volume}, and whether other partitions fill the disk.`;
+}
+
+function buildVolumeFinding(volume: VolumeStatus, diagnosed: DiagnosedNode): FindingDraft {
+  const { name, phase, error, changedAt } = volume;
+  const { node } = diagnosed;
+  const hasFailed = phase === 'failed' || error !== null;
+  // The boot waits for the partitions in `machine.disks`, which are named after their device.
+  const isBlockingBoot = name.startsWith('/dev/') && getLastValue(node.facts.machineStatus)?.stage === 'booting';
+  return {
+    name: 'volume',
+    key: `volume:${name}`,
+    severity: hasFailed ? 'bad' : 'warning',
+    text: `volume ${name} ${hasFailed ? 'has failed' : `is ${phase}`}${error === null ? '' : `: ${error}`}`,
+    next:
+      volumeRemedies.find(([pattern]) => pattern.test(error ?? ''))?.[1] ??
+      'Check that its disk is there, that the disk selector matches it, and that it has free space.',
+    // Talos keeps trying, so the status may be much newer than the failure.
+    ...(lacksRoomForTalos(volume) && { next: getSystemDiskRemedy(name, diagnosed), mayBeOlder: true }),
+    ...(name === 'EPHEMERAL' && corruptVolumePattern.test(error ?? '') && { damaged: 'EPHEMERAL' }),
+    ...(!systemVolumeNames.includes(name) && !isBlockingBoot && { isAlone: true }),
+    since: toLocalClock(node, changedAt),
+    ...(error !== null && { quotesError: true }),
+    evidence: error === null ? [] : [{ label: 'error', text: error }],
+  };
+}
+
+/** Talos closes every volume before a reboot. */
+const isClosedOnPurpose = (node: NodeRecord, { phase, error }: VolumeStatus): boolean =>
+  phase === 'closed' && error === null && isGoingDown(node);
+
+export function checkVolumes(diagnosed: DiagnosedNode): DoctorCheck {
+  const { node, getDetail } = diagnosed;
+  return buildNodeCheck(node, {
+    name: 'volumes',
+    command: 'get volumestatus',
+    loaded: getDetail('volumes'),
+    findings: (volumes) =>
+      volumes
+        .filter((one) => hasVolumeProblem(one) && !isContainerMetaVolume(node, one) && !isClosedOnPurpose(node, one))
+        .map((one) => buildVolumeFinding(one, diagnosed)),
+    summary: (volumes) => `${pluralize(volumes.length, 'volume')} ready`,
+  });
+}
+
+/** Checks the SMART status. A failing disk may still work, so it is not used to explain other findings. */
+export function checkDiskHealth(diagnosed: DiagnosedNode): DoctorCheck | null {
+  const loaded = diagnosed.getDetail('diskHealth');
+  // Talos reports no SMART status before version 1.15.
+  if (getLoadError(loaded)?.kind === 'unimplemented') return null;
+  const toFinding = ({ id, message }: DiskHealth): FindingDraft => {
+    const disk = createDiskResolver(diagnosed, [])(id);
+    return {
+      name: 'disk',
+      key: `smart:${id}`,
+      severity: 'bad',
+      isAlone: true,
+      text: `${formatDiskLabel(disk)} reports that it is failing (SMART)${message === null ? '' : `: ${message}`}`,
+      next: 'Back up its data now, then replace the disk.',
+      evidence: buildDiskEvidence(disk),
+    };
+  };
+  return buildNodeCheck(diagnosed.node, {
+    name: 'disk health',
+    command: 'get smartstatuses',
+    loaded,
+    findings: (disks) => disks.filter(({ isHealthy }) => !isHealthy).map(toFinding),
+    summary: (disks) => `${pluralize(disks.length, 'disk')} healthy`,
+  });
+}
+
+/** A drained node is expected to restart within this time. */
+const maxDrainDurationMs = 30 * minuteMs;
+
+/** Checks whether talos-tui just drained the node, or the node is restarting as planned or has just booted. */
+function isInMaintenance(diagnosed: DiagnosedNode, changes: readonly PastChange[]): boolean {
+  const { node, now } = diagnosed;
+  const isDrained =
+    !isUnresponsive(node) &&
+    getLastValue(node.facts.kubernetes)?.cordoned === true &&
+    changes.some(({ node: of, kind, at }) => of === node.address && kind !== 'read' && now - at < maxDrainDurationMs);
+  return isDrained || hasJustBooted(diagnosed) || isDownForRestart(diagnosed, changes);
+}
+
+/** One dead disk degrades many volumes, so more findings than this are merged into one. */
+const maxSeparateFindings = 3;
+const maxVolumesListed = 20;
+
+type SharedFindingFields = Pick<DoctorFinding, 'name' | 'severity' | 'concerns'>;
+
+function damagesToFindings(system: string, damages: readonly DataDamage[], kind: SharedFindingFields): Findings {
+  const findings = damages.map(({ key, message, remedy }): FindingDraft => {
+    const next = remedy ?? 'check the log of its operator';
+    const sentence = `${next.charAt(0).toUpperCase()}${next.slice(1)}.`;
+    return { ...kind, key, text: message, next: sentence, opens: { tab: 'containers' } };
+  });
+  const [first] = findings;
+  if (!first || findings.length <= maxSeparateFindings) return findings;
+  return {
+    ...first,
+    key: `${system}/${kind.name}/${kind.severity}`,
+    text: `${first.text}${andMore(findings.length - 1, ', ')}`,
+    evidence: damages.slice(1, maxVolumesListed).map(({ message }) => ({ label: 'also', text: message })),
+  };
+}
+
+/** Returns one check per storage system. Missing replicas are only a notice while they are expected back. */
+export function checkStorageData(
+  storage: Loaded<readonly StorageReading[]>,
+  diagnosedNodes: readonly DiagnosedNode[],
+  changes: readonly PastChange[],
+): readonly DoctorCheck[] {
+  const buildSystemCheck = (name: string, error: Failure | null, found: Findings = null) =>
+    createCheck(name, '', found, error === null ? { summary: 'no data is missing' } : { state: 'not read', error });
+  const systems = getLastList(storage);
+  const error = getLoadError(storage);
+  if (systems.length === 0) return error === null ? [] : [buildSystemCheck('storage', error)];
+  const inMaintenance = diagnosedNodes.filter((one) => isInMaintenance(one, changes));
+  const concerns = diagnosedNodes
+    .filter((one) => isUnresponsive(one.node) && !inMaintenance.includes(one))
+    .map(({ node }) => node.address);
+  const isPlanned = inMaintenance.length > 0 && concerns.length === 0;
+  return systems.map((system) => {
+    const message = getStorageReadProblem(system);
+    const failure: Failure | null = message === null ? error : { kind: 'other', message, hint: null };
+    if ('problem' in system) return buildSystemCheck(system.title, failure);
+    const known = system.state.damages.filter(({ problem }) => problem === undefined);
+    const {
+      unavailable = [],
+      degraded = [],
+      expected = [],
+      notice = [],
+    } = Object.groupBy(known, ({ gravity, isRebuilding, needsUser }) =>
+      gravity === 'degraded' && !needsUser && (isPlanned || isRebuilding) ? 'expected' : gravity,
+    );
+    return buildSystemCheck(system.title, failure, [
+      damagesToFindings(system.id, unavailable, { name: 'data-unavailable', severity: 'bad' }),
+      damagesToFindings(system.id, degraded, { name: 'data-degraded', severity: 'warning', concerns }),
+      damagesToFindings(system.id, expected, { name: 'data-degraded', severity: 'notice' }),
+      damagesToFindings(
+        system.id,
+        notice.filter(({ isUrgent, needsUser }) => needsUser || (isUrgent && !isPlanned)),
+        { name: 'storage', severity: 'warning' },
+      ),
+      damagesToFindings(
+        system.id,
+        notice.filter(({ isUnchecked }) => isUnchecked),
+        { name: 'storage', severity: 'notice' },
+      ),
+    ]);
+  });
+}

@@ -1,0 +1,96 @@
+import { getAppName } from '../../apps/summary.ts';
+import type { Application, AppPod, AppRecord } from '../../apps/types.ts';
+import { joinFirst } from '../../base/count-text.ts';
+import { minuteMs } from '../../base/duration.ts';
+import { isProblemFinding } from '../../cluster/status/finding-kinds.ts';
+import type { DiagnosedNode } from '../diagnosed-node.ts';
+import type { DoctorFinding } from '../finding.ts';
+import { completeFindings, type FindingDraft } from '../finding.ts';
+import { getPodCure } from '../remedies/error-cures.ts';
+
+const listFailingPods = ({ pods }: Application): readonly AppPod[] => pods.filter(({ problem }) => problem !== null);
+
+/** What several failing pods have in common. */
+function describeShared(apps: readonly Application[]): readonly string[] {
+  const pods = apps.flatMap(listFailingPods);
+  const starts = apps.map(({ since }) => since);
+  const shared = (['node', 'image'] as const).flatMap((field) =>
+    pods[1]?.[field] && pods.every((one) => one[field] === pods[1]?.[field]) ? `the ${field} ${pods[1][field]}` : [],
+  );
+  return apps.length > 1 && Math.max(...starts) - Math.min(...starts) < 2 * minuteMs
+    ? [...shared, 'the time at which they began to fail']
+    : shared;
+}
+
+/** Images, admission and system pods have findings of their own, which name no pods. */
+const isAbout = (finding: DoctorFinding, app: Application): boolean =>
+  finding.pods
+    ? app.pods.some(({ id }) => finding.pods?.includes(id))
+    : app.key.includes(` ${finding.namespace}/`) || finding.key === `pod:${app.key.split('/')[1]}`;
+
+/** The scheduler adds at length that evicting other pods would not help. */
+const preemptionPattern = /\. (?:no new claims to deallocate, )?preemption: .*/;
+
+const toFinding = (app: Application): FindingDraft => ({
+  name: 'application',
+  key: `application:${app.key}`,
+  text: `${getAppName(app.key)} is ${app.state === 'down' ? 'down' : 'degraded'}: ${app.reason.replace(preemptionPattern, '')}`,
+  ...getPodCure(app.reason, { next: 'No cause was found. Read the logs of its pods.', isCauseUnknown: true }),
+  isAlone: true,
+  // The creation of a running pod says nothing about when it failed.
+  since:
+    app.state === 'up' || app.pods.some((one) => one.phase === 'Running' && one.changedAt === null) ? null : app.since,
+  podHost: app.node,
+  pods: listFailingPods(app).map(({ id }) => id),
+});
+
+/** The record has no pods of Jobs, so an unknown pod counts as gone only once the kills have paused for this long. */
+const unknownPodQuietMs = 2 * minuteMs;
+
+/** Names the pods that the kernel has killed in. Once they are gone, the finding is over. */
+export function withKilledPods(
+  findings: readonly DoctorFinding[],
+  apps: AppRecord | null,
+  now: number,
+): readonly DoctorFinding[] {
+  return findings.map((one): DoctorFinding => {
+    const { killed } = one;
+    if (!apps || !killed?.podUids.length) return one;
+    const pods = [...apps.values()]
+      .flatMap((app) => app.pods)
+      .flatMap(({ id, uid }) => (killed.podUids.includes(uid) ? id : []));
+    if (pods.length === 0) return now - killed.lastAt > unknownPodQuietMs ? { ...one, isOver: true } : one;
+    return {
+      ...one,
+      pods,
+      text: `${joinFirst(pods, 2)} reached ${pods.length === 1 ? 'its' : 'their'} memory limit: the kernel killed a process`,
+    };
+  });
+}
+
+/** Adds the troubled applications that no finding covers, and ties failing pods to the nodes that may explain them. */
+export function withApplications(
+  findings: readonly DoctorFinding[],
+  apps: readonly Application[],
+  nodes: readonly DiagnosedNode[],
+): readonly DoctorFinding[] {
+  const missed = apps.filter((app) => !findings.some((one) => isProblemFinding(one) && isAbout(one, app)));
+  return [...findings, ...completeFindings(missed.map(toFinding))].map((one) => {
+    if (!one.pods && one.podHost === undefined) return one;
+    const own = apps.filter((app) => one.pods && isAbout(one, app));
+    const down = own.filter(({ state }) => state === 'down').map(({ key }) => getAppName(key));
+    const more = [
+      { label: 'down', text: joinFirst(down, 5) },
+      { label: 'they share', text: describeShared(own).join('; ') },
+    ];
+    // Each condition of a node comes with a taint.
+    const hosts = nodes.filter(
+      ({ object }) => object && (one.causedBy ? object.problems : object.name === one.podHost),
+    );
+    return {
+      ...one,
+      concerns: one.concerns ?? hosts.map(({ node }) => node.address),
+      evidence: [...(one.evidence ?? []), ...more.filter(({ text }) => text !== '')],
+    };
+  });
+}

@@ -1,0 +1,254 @@
+import { kubectlLine } from '../../base/command-line.ts';
+import type { PodWarning } from '../../tabs/pods.ts';
+import { type Findings, getEarliestTime, type Remedy } from '../finding.ts';
+import { getControlPlaneComponent } from '../kubernetes/static-pods.ts';
+import { cleanMessage } from '../logs/evidence-line.ts';
+import { isHarmlessMessage } from '../logs/harmless-messages.ts';
+import { admitNoCure, getPodCure } from '../remedies/error-cures.ts';
+import { describeLastExit, isBetweenCrashes } from './pod-failure.ts';
+import { getWorkloadName, isNodeLevelPod, isPodCrashLooping, isSystemPod, podStartTimeoutMs } from './system-pods.ts';
+
+type StuckState = 'crashing' | 'not ready' | 'stuck starting' | 'stuck in Pending' | 'stuck in Terminating';
+
+const hasStarted = (state: StuckState): boolean => state === 'crashing' || state === 'not ready';
+
+interface StuckPod {
+  readonly id: string;
+  readonly node: string;
+  readonly state: StuckState;
+  readonly since: number | null;
+  /** The reason of the pod's last event. It is empty if the pod has no event. */
+  readonly reason: string;
+  readonly message: string;
+  /** Whether the failure may be caused by the machine rather than by the application. */
+  readonly isMachineRelated: boolean;
+  /** False for system pods, which have their own findings. */
+  readonly isApplication: boolean;
+}
+
+/** This is 128 plus the signal number of SIGILL, which means that the CPU lacks an instruction. */
+const sigillExitCode = 132;
+
+/** Matches scheduler errors about missing huge pages, storage or plugin devices such as nvidia.com/gpu. */
+const missingDevicePattern = /Insufficient (?:hugepages|[\w.-]+\/)|did not have enough free storage/;
+
+/** Matches a missing program, the only start error that is caused by the image rather than the machine. */
+const missingProgramPattern = /\bexec: /;
+
+const getPodId = ({ namespace, object }: PodWarning): string => object.replace('Pod', namespace);
+
+/** Returns the failure state of a pod whose containers have started, or null if it is not failing. */
+function getStartedPodState(pod: NonNullable<PodWarning['pod']>, now: number): StuckState | null {
+  const { id, isReady, running, lastExit } = pod;
+  if (isBetweenCrashes(pod, now) || (!isReady && !running && isPodCrashLooping(pod))) return 'crashing';
+  const isLate = !isReady && (running ? now - running.since >= podStartTimeoutMs : (lastExit?.code ?? 0) !== 0);
+  return isLate && !getControlPlaneComponent(id) ? 'not ready' : null;
+}
+
+function getStuckState(warning: PodWarning, now: number): StuckState | null {
+  const { pod, held, reason, at } = warning;
+  // Image pull errors and system pods have their own findings.
+  if (/Image/.test(reason)) return null;
+  const failure = pod ? getStartedPodState(pod, now) : null;
+  if (failure !== 'crashing' && (at === null || now - at < podStartTimeoutMs)) return null;
+  if (failure) return isNodeLevelPod(warning) ? null : failure;
+  if (held) return `stuck in ${held.state}`;
+  return pod && !pod.lastExit && pod.waiting && reason !== 'PodInitializing' ? 'stuck starting' : null;
+}
+
+const isMachineRelated = ({ pod, held, isDaemon }: PodWarning, message: string): boolean =>
+  pod?.runtimeClass !== undefined ||
+  pod?.lastExit?.code === sigillExitCode ||
+  (pod?.lastExit?.startError !== undefined && !missingProgramPattern.test(message)) ||
+  missingDevicePattern.test(message) ||
+  (isDaemon === true && held !== undefined);
+
+function describePodStatus({ pod, message }: PodWarning, state: StuckState): string {
+  if (state === 'not ready' && pod?.running) return 'it is running, but fails its readiness probe';
+  return pod?.lastExit ? (pod.lastExit.startError ?? describeLastExit(pod)) : (pod?.waiting ?? message);
+}
+
+function findStuckPods(warnings: readonly PodWarning[], now: number): readonly StuckPod[] {
+  const byPod = Map.groupBy(
+    warnings.filter(({ object }) => object.startsWith('Pod/')),
+    getPodId,
+  );
+  return [...byPod].flatMap(([id, all]): StuckPod | [] => {
+    const event = all
+      .filter(({ lastAt, reason }) => lastAt !== undefined && reason !== 'BackOff')
+      .toSorted((a, b) => (a.lastAt ?? 0) - (b.lastAt ?? 0))
+      .at(-1);
+    // A pod with init containers also reports PodInitializing while it waits for its sandbox or volumes.
+    const waits = (one: PodWarning): PodWarning =>
+      event && isPlatformFailure(event) && one.reason === 'PodInitializing' ? { ...one, reason: '' } : one;
+    const own = all.find((one) => getStuckState(waits(one), now));
+    const state = own && getStuckState(waits(own), now);
+    if (!own || !state) return [];
+    const { pod, held, at } = own;
+    const lastEvent = state === 'crashing' ? undefined : event;
+    const runtime = pod?.runtimeClass ? ` (runtime class ${pod.runtimeClass})` : '';
+    const message = cleanMessage(`${lastEvent?.message ?? describePodStatus(own, state)}${runtime}`);
+    return {
+      id,
+      node: pod?.node ?? held?.node ?? '',
+      state,
+      since: at,
+      reason: lastEvent?.reason ?? '',
+      message,
+      isMachineRelated: isMachineRelated(own, message),
+      isApplication: !own.isDaemon && !isSystemPod(id) && !getControlPlaneComponent(id),
+    };
+  });
+}
+
+/** An application cannot cause these failures, except by naming a missing ConfigMap or Secret. */
+const isPlatformFailure = ({ reason, message }: Pick<StuckPod, 'reason' | 'message'>): boolean =>
+  /^Failed(?:CreatePodSandBox|CreatePodContainer|AttachVolume|Mount|MapVolume|KillPod)$/.test(reason) &&
+  !/(?:configmap|secret) "/.test(message);
+
+function isClusterProblem(pods: readonly StuckPod[], state: StuckState): boolean {
+  const workloads = new Set(pods.map(({ id }) => getWorkloadName(id).replace(/-\d+$/, ''))).size;
+  if (pods.some(({ isMachineRelated }) => isMachineRelated)) return true;
+  if (state === 'stuck in Pending' && pods.some(({ id }) => isSystemPod(id))) return true;
+  if (!hasStarted(state)) return pods.some(isPlatformFailure) || workloads >= 2 || pods.length >= 3;
+  return workloads >= 3;
+}
+
+/** For an error of no known class. */
+function getGeneralAdvice({ state, reason, node }: StuckPod, count: number): Remedy {
+  if (hasStarted(state)) {
+    return { next: `No cause was found. Read ${count === 1 ? 'its log' : 'their logs'}.`, isCauseUnknown: true };
+  }
+  if (state === 'stuck in Terminating') {
+    return {
+      next: 'No cause was found. Check its finalizers, and that the storage of its volumes is reachable.',
+      isCauseUnknown: true,
+    };
+  }
+  if (node === '') return admitNoCure('Undo any recent change to the workload.');
+  if (/Volume|Mount/.test(reason)) return admitNoCure("Try restarting the storage driver's pod on the node.");
+  return admitNoCure(`Try restarting ${/SandBox/.test(reason) ? "the CNI's pod" : 'the kubelet'} on the node.`);
+}
+
+/** @param host - the node of all these pods, or empty if they share none */
+function getRemedy(pod: StuckPod, count: number, host: string): Remedy {
+  const { state, id, reason } = pod;
+  const cure = getPodCure(pod.message, getGeneralAdvice(pod, count));
+  const [namespace = '', name = ''] = id.split('/');
+  const command =
+    state === 'crashing'
+      ? kubectlLine('logs', '--previous', '--all-containers', '-n', namespace, name)
+      : kubectlLine('describe', 'pod', '-n', namespace, name);
+  return {
+    ...cure,
+    ...(host !== '' &&
+      pod.isApplication &&
+      /^Failed(?:Mount|CreatePodSandBox)$/.test(reason) &&
+      isPlatformFailure(pod) && {
+        next: `${cure.next} Meanwhile, cordon ${host} and delete ${count === 1 ? 'the pod, if it' : 'the pods, if they'} can run elsewhere.`,
+      }),
+    ...(/^[a-z\d][a-z\d./-]+$/.test(id) && { run: command }),
+  };
+}
+
+function buildPodGroupFindings(group: readonly StuckPod[], key: string): Findings {
+  const name = group[0] && isClusterProblem(group, group[0].state) ? 'pods' : 'application';
+  const pods = name === 'pods' ? group : group.filter(({ isApplication }) => isApplication);
+  const [first] = pods;
+  if (!first) return [];
+  const { state, reason, node, id } = first;
+  const nodeText = node !== '' && pods.every((one) => one.node === node) ? ` on ${node}` : '';
+  const subject = pods.length === 1 ? `pod ${id}${nodeText} is` : `${pods.length} pods${nodeText} are`;
+  return {
+    name,
+    key: `${name}:${key}`,
+    subject: [...new Set(pods.map((one) => getWorkloadName(one.id)))].toSorted().join(),
+    text: `${subject} ${state}${reason && `: ${reason}`}`,
+    ...(nodeText !== '' && { podHost: node }),
+    pods: pods.map((one) => one.id),
+    ...(pods.some(({ message }) => /untolerated taint/.test(message)) && { causedBy: ['node-condition'] }),
+    ...getRemedy(first, pods.length, nodeText === '' ? '' : node),
+    ...(!hasStarted(state) && { quotesError: true }),
+    isAlone: true,
+    since: getEarliestTime(pods.map(({ since }) => since)),
+    evidence: pods.slice(0, 3).map((one) => ({ label: 'pod', text: `${one.id}: ${one.message}` })),
+  };
+}
+
+/**
+ * Reports failing pods in any namespace. Failures of single applications have their own finding name, so they can be
+ * muted separately. Pods on `notReadyNodes` are skipped, because the node explains their state.
+ */
+export function findStuckPodProblems(
+  warnings: readonly PodWarning[],
+  notReadyNodes: ReadonlySet<string>,
+  now: number,
+): Findings {
+  const pods = findStuckPods(warnings, now).filter(({ node }) =>
+    node === '' ? notReadyNodes.size === 0 : !notReadyNodes.has(node),
+  );
+  // Unready pods come last, because they often just wait for a pod that cannot run.
+  const ordered = pods.toSorted((a, b) => Number(a.state === 'not ready') - Number(b.state === 'not ready'));
+  return [...Map.groupBy(ordered, ({ state, reason }) => `${state}:${reason}`)].map(([key, group]) =>
+    buildPodGroupFindings(group, key),
+  );
+}
+
+/** If a controller keeps failing on one of these objects, some storage, address or pod is missing. */
+const platformObjectPattern =
+  /^(?:PersistentVolume(?:Claim)?|Service(?:Account)?|DaemonSet|ReplicaSet|StatefulSet|Job|VirtualMachineInstance|CephCluster)\//;
+const handledElsewherePattern = /Rebooted|PodSecurity|failed calling webhook/;
+
+/** Reports warning events that Kubernetes has been repeating for minutes. */
+export function findRepeatedWarnings(warnings: readonly PodWarning[], now: number): Findings {
+  const lasting = warnings.filter(
+    ({ object, reason, message, at, lastAt }) =>
+      !object.startsWith('Pod/') &&
+      !handledElsewherePattern.test(`${reason} ${message}`) &&
+      !isHarmlessMessage('event', reason) &&
+      now - (lastAt ?? 0) < 2 * podStartTimeoutMs &&
+      (lastAt ?? 0) - (at ?? now) >= podStartTimeoutMs,
+  );
+  return [...Map.groupBy(lasting, ({ reason }) => reason)].map(([reason, group]) => ({
+    name: 'events',
+    key: `events:${reason}`,
+    subject: group
+      .map(({ object }) => object)
+      .toSorted()
+      .join(),
+    severity:
+      /Fail/.test(reason) && group.some(({ object }) => platformObjectPattern.test(object)) ? 'warning' : 'notice',
+    text: `Kubernetes keeps warning: ${reason}`,
+    ...getPodCure(
+      group.map(({ message }) => message).join('\n'),
+      admitNoCure('Check the controller that manages these objects, and undo any recent change to them.'),
+    ),
+    isAlone: true,
+    since: Math.min(...group.map(({ at }) => at ?? now)),
+    evidence: group.slice(0, 3).map(({ object, message }) => ({
+      label: 'event',
+      text: `${object}: ${cleanMessage(message)}`,
+    })),
+  }));
+}
+
+/** A CronJob with this many failed runs within an hour counts as crashing. */
+const minFailedRuns = 3;
+
+/** Kubernetes reports only once that it has given up on a job, and keeps that event for an hour. */
+export function findFailedJobs(warnings: readonly PodWarning[]): Findings {
+  const failed = warnings.filter(({ reason }) => reason === 'BackoffLimitExceeded');
+  // A CronJob appends the scheduled time to the name of each run.
+  const byJob = Map.groupBy(failed, ({ namespace, object }) => object.replace('Job', namespace).replace(/-\d{8}$/, ''));
+  return [...byJob].map(([job, runs]) => ({
+    name: 'application',
+    key: 'application:jobs',
+    subject: job,
+    severity: runs.length >= minFailedRuns ? 'warning' : 'notice',
+    text: `job ${job} has failed${runs.length === 1 ? '' : ` ${runs.length} times`}`,
+    next: 'Check the log of its last pod.',
+    isAlone: true,
+    since: runs[0]?.at ?? null,
+    evidence: runs.slice(-1).map(({ message }) => ({ label: 'event', text: cleanMessage(message) })),
+  }));
+}

@@ -1,0 +1,256 @@
+import { describe, expect, it } from 'vitest';
+import { minuteMs } from '../../../../source/domain/base/duration.ts';
+import type { ReadingValues } from '../../../../source/domain/base/freshness.ts';
+import type { FindingName } from '../../../../source/domain/cluster/status/finding-kinds.ts';
+import { hasStopped } from '../../../../source/domain/doctor/causes/bystanders.ts';
+import { dependsOn } from '../../../../source/domain/doctor/causes/dependence.ts';
+import { completeFinding, type DoctorFinding } from '../../../../source/domain/doctor/finding.ts';
+import { findRestartLoop } from '../../../../source/domain/doctor/machine/service-loop.ts';
+import type { NetworkLink } from '../../../../source/domain/tabs/network.ts';
+import { selectDiagnosedNodes, selectDiagnosis } from '../../../../source/state/doctor/select-diagnosis.ts';
+import { addresses, type Case, doctorInput } from '../../../helpers/doctor.ts';
+import { readAt } from '../../../helpers/nodes.ts';
+
+const ago = (minutes: number): number => readAt - minutes * minuteMs;
+
+const finding = (name: FindingName, more: Partial<DoctorFinding> = {}): DoctorFinding =>
+  completeFinding({ name, severity: 'bad', text: '', next: '', ...more }, 'a');
+
+const quoting = (text: string) => ({ quotesError: true, evidence: [{ label: 'log', text }] }) as const;
+const crash = (more: Partial<DoctorFinding> = {}) => finding('service', { key: 'service:kubelet', ...more });
+const pod = (more: Partial<DoctorFinding> = {}) => finding('application', { node: null, pods: ['shop/web'], ...more });
+const pull = (text: string) => finding('image-pull', { node: null, evidence: [{ label: 'event', text }] });
+
+const lowerKinds = [
+  'network-card',
+  'link',
+  'route',
+  'dns',
+  'clock',
+  'disk',
+  'file-system',
+  'disk-full',
+  'out-of-memory',
+  'memory',
+  'kernel',
+  'hardware',
+] as const;
+const listCauses = (effect: DoctorFinding, more: Partial<DoctorFinding> = {}) =>
+  lowerKinds.filter((name) => dependsOn(effect, finding(name, more)));
+
+describe('what quotes its own error', () => {
+  it.each([
+    ['failed to parse kubelet flag: unknown flag: --max-podz', []],
+    ['dial tcp 10.5.0.1:6443: connect: no route to host', ['network-card', 'link', 'route']],
+    ['lookup registry.lab.test on 127.0.0.53:53: server misbehaving', ['network-card', 'link', 'route', 'dns']],
+    ['x509: certificate has expired or is not yet valid', ['clock']],
+    ['mkdir /var/lib/kubelet/pods: read-only file system', ['disk', 'file-system']],
+    ['write /var/lib/kubelet/x: no space left on device', ['disk-full']],
+    ['fork/exec: cannot allocate memory', ['out-of-memory', 'memory']],
+  ])('depends only on the faults that give "%s"', (error, causes) => {
+    expect(listCauses(crash({ ...quoting(error), since: ago(1) }), { since: ago(2) })).toEqual(causes);
+  });
+
+  it('includes a service that waits for a device', () => {
+    expect(
+      listCauses(finding('extension', { severity: 'warning', text: 'Waiting for file "/dev/kfd" to exist' })),
+    ).toEqual([]);
+  });
+
+  it('includes a failing controller', () => {
+    expect(listCauses(finding('controller', { severity: 'warning' }))).toEqual([]);
+  });
+
+  it('includes a failing job of the cluster, which a setting may still explain', () => {
+    const job = finding('api-access', { key: 'job:tokens' });
+    expect([dependsOn(job, finding('setting')), dependsOn(job, finding('service'))]).toEqual([true, false]);
+  });
+});
+
+describe('without an error of its own', () => {
+  const fromMachine = ['disk', 'file-system', 'disk-full', 'out-of-memory', 'memory', 'kernel', 'hardware'];
+
+  it('what waits depends on everything below it, except names', () => {
+    expect(listCauses(finding('kubernetes'))).toEqual(lowerKinds.filter((name) => name !== 'dns'));
+  });
+
+  it('the clock depends on names', () => {
+    expect(listCauses(finding('clock', { key: 'clock:sync' }))).toContain('dns');
+  });
+
+  it('a crash depends on the machine, and on the network only if both began together', () => {
+    expect(listCauses(crash())).toEqual(fromMachine);
+    expect(listCauses(crash({ since: ago(1) }), { since: ago(2) })).toContain('route');
+  });
+
+  it.each([
+    [ago(10), ago(12), true],
+    [ago(10), ago(6), true],
+    [ago(10), ago(4), false],
+    [ago(10), ago(71), false],
+    [ago(10), null, false],
+    [null, ago(12), false],
+  ])('a pod that fails since %s depends on a route that is lost since %s: %s', (since, lostAt, wanted) => {
+    expect(dependsOn(pod({ since }), finding('route', { since: lostAt, mayBeOlder: true }))).toBe(wanted);
+  });
+});
+
+it.each([
+  ['Back-off pulling image "web:2"', ['dns', 'disk-full']],
+  ['ghcr.io/shop/mailer:2.4: NotFound', []],
+  ['dial tcp: lookup registry.lab.test on 127.0.0.53:53: server misbehaving', ['dns']],
+  ['failed to extract layer: no space left on device', ['disk-full']],
+])('a pull that fails with "%s" depends on %j', (error, causes) => {
+  expect(listCauses(pull(error)).filter((name) => name === 'dns' || name === 'disk-full')).toEqual(causes);
+});
+
+it.each([
+  ['once, 9 minutes ago', [9], false],
+  ['once, 11 minutes ago', [11], true],
+  ['every minute until 11 minutes ago', [14, 13, 12, 11], true],
+  ['every 8 minutes until 15 minutes ago', [31, 23, 15], false],
+  ['every 8 minutes until 17 minutes ago', [33, 25, 17], true],
+  ['twice, far apart', [100, 11], true],
+  ['every 8 minutes, with several lines each', [31, 31, 31, 23, 23, 23, 15, 15, 15], false],
+  ['never', [], false],
+])('what has happened %s is judged by its own rhythm', (_, minutes, wanted) => {
+  expect(hasStopped(minutes.map(ago), readAt)).toBe(wanted);
+});
+
+function diagnose(wanted: Case) {
+  const { cluster, viewState } = doctorInput(wanted);
+  return selectDiagnosis(cluster, viewState);
+}
+
+describe('a hanging network card', () => {
+  const link = (name: string, index: number, more: Partial<NetworkLink> = {}) =>
+    ({
+      name,
+      index,
+      type: 'ether',
+      kind: '',
+      operationalState: 'up',
+      hasCarrier: true,
+      masterIndex: null,
+      ...more,
+    }) as NetworkLink;
+  const bond = link('bond0', 3, { kind: 'bond' });
+
+  function examine(minutesAgo: number, main: string, links: readonly NetworkLink[], more: object = {}) {
+    const kernelLog = [
+      `kern: crit: [${new Date(ago(minutesAgo)).toISOString()}]: e1000e eno1: Detected Hardware Unit Hang`,
+    ];
+    const own = [{ address: `${addresses.ryzen}/24`, link: main, scope: 'global', family: 'inet4', flags: [] }];
+    const nameServers = [{ address: '192.0.2.53:53', isHealthy: false }];
+    return diagnose({
+      read: { ryzen: { kernelLog, links, addresses: own, nameServers, ...more } as unknown as Partial<ReadingValues> },
+    });
+  }
+  const isCause = (...args: Parameters<typeof examine>) =>
+    !examine(...args).groups.some(({ cause }) => cause.name === 'dns');
+
+  it.each([
+    ['it has the node’s address', 'eno1', [link('eno1', 2)], true],
+    ['another has', 'eno2', [link('eno1', 2), link('eno2', 4)], false],
+    ['it is part of the bond', 'bond0', [link('eno1', 2, { masterIndex: 3 }), bond], true],
+    ['it is part of another bond', 'eno2', [link('eno1', 2, { masterIndex: 3 }), bond, link('eno2', 4)], false],
+    ['its VLAN has the address', 'eno1.20', [link('eno1', 2), link('eno1.20', 5, { kind: 'vlan' })], true],
+    [
+      'the VLAN of another has',
+      'eno2.20',
+      [link('eno1', 2), link('eno2', 4), link('eno2.20', 5, { kind: 'vlan' })],
+      false,
+    ],
+    ['the VLAN’s parent is unknown', 'enxab12.20', [link('eno1', 2), link('enxab12.20', 5, { kind: 'vlan' })], true],
+    ['it has been renamed', 'eno2', [link('eno2', 4)], true],
+  ])('is weighed as the cause of silent name servers when %s', (_, main, links, wanted) => {
+    expect(isCause(1, main, links)).toBe(wanted);
+  });
+
+  it('explains them if it has the default route', () => {
+    const routes = [{ destination: null, table: 'main', family: 'inet4', link: 'eno1', metric: 1 }];
+    expect(isCause(1, 'eno2', [link('eno1', 2), link('eno2', 4)], { routes })).toBe(true);
+  });
+
+  it('is a notice once it is over, and is quoted only if it carries the traffic', () => {
+    const main = examine(15, 'eno1', [link('eno1', 2)]);
+    const spare = examine(15, 'eno2', [link('eno1', 2), link('eno2', 4)]);
+    expect(main.notices.map(({ cause }) => cause.name)).toContain('network-card');
+    expect(main.groups.map(({ cause }) => cause.name)).toEqual(['dns']);
+    const isQuoted = ({ groups }: typeof main) => JSON.stringify(groups[0]?.cause.evidence).includes('eno1');
+    expect([isQuoted(main), isQuoted(spare)]).toEqual([true, false]);
+  });
+});
+
+it('gives no start time to silent name servers', () => {
+  const [group] = diagnose({
+    read: { ryzen: { nameServers: [{ address: '192.0.2.53:53', isHealthy: false }] } },
+  }).groups;
+  expect(group?.cause.name).toBe('dns');
+  expect(group?.cause.since ?? null).toBeNull();
+});
+
+describe('a restart loop', () => {
+  const message = 'Error running Containerd(kubelet), going to restart forever: task "kubelet" failed: exit code 1';
+  const exits = (...minutes: number[]) => minutes.map((one) => ({ state: 'Waiting', message, at: ago(one) }));
+
+  function getStart(events: readonly object[]) {
+    const read = { 'serviceHistory kubelet': { events } } as Partial<ReadingValues>;
+    const { cluster, viewState } = doctorInput({ read: { ryzen: read } });
+    const machine = selectDiagnosedNodes(cluster, viewState).find(({ node }) => node.address === addresses.ryzen);
+    const service = { id: 'kubelet', state: 'Waiting', health: 'Fail', message, changedAt: readAt } as const;
+    return machine && findRestartLoop(service, machine)?.since;
+  }
+
+  it('begins anew after a long pause', () => {
+    expect(getStart(exits(0, 0.1, 0.2, 0.3, 0.4, 12, 12.1, 12.2))).toBe(ago(0.4));
+  });
+
+  it('begins anew after a start on request', () => {
+    const start = { state: 'Starting', message: 'Starting service', at: ago(0.25) };
+    expect(getStart([...exits(0, 0.1, 0.2), start, ...exits(0.3, 0.4)])).toBe(ago(0.2));
+  });
+
+  it('goes on through gaps like its own', () => {
+    expect(getStart(exits(0, 4, 8, 20))).toBe(ago(20));
+  });
+});
+
+describe('if no cause is found', () => {
+  const pod = {
+    id: 'shop/web-1',
+    node: 'intel',
+    isReady: false,
+    restarts: 6,
+    waiting: 'CrashLoopBackOff',
+    lastExit: { code: 1, container: '' },
+  };
+  const warning = { namespace: 'shop', object: 'Pod/web-1', reason: 'CrashLoopBackOff', message: '', at: ago(12), pod };
+  const getRuledOut = (intel: Partial<ReadingValues>) => {
+    const { groups } = diagnose({
+      read: { intel },
+      warnings: { status: 'ok', value: [warning], at: readAt } as NonNullable<Case['warnings']>,
+    });
+    return groups.find(({ cause }) => cause.name === 'application')?.ruledOut;
+  };
+
+  it('the doctor says which parts are fine, and which it has not read', () => {
+    const ruledOut = getRuledOut({});
+    expect(ruledOut?.fine.join()).toMatch(/disks and services/);
+    expect(ruledOut?.notChecked.join()).toMatch(/own log.*network/);
+  });
+
+  it('a part with a problem is not called fine', () => {
+    const mounts = [
+      {
+        device: '/dev/sdb1',
+        place: '/var/mnt/media',
+        totalBytes: 1e11,
+        usedBytes: 1e11,
+        availableBytes: 0,
+        usedPercent: 100,
+      },
+    ];
+    expect(JSON.stringify(getRuledOut({ mounts } as Partial<ReadingValues>))).toMatch(/^(?!.*disks).*services/);
+  });
+});

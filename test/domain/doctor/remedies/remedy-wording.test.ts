@@ -1,0 +1,34 @@
+import { globSync, readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+
+const lines = globSync('source/domain/{doctor/**/*,cluster/etcd/etcd-text}.ts')
+  .flatMap((file) => readFileSync(file, 'utf8').split('\n'))
+  .filter((line) => !/^\s*(?:\/[/*]|\*)/.test(line));
+const texts = lines
+  .flatMap((line) => line.match(/'[^']*'|`[^`]*`|"[^"]*"/g) ?? [])
+  .filter((text) => text.includes(' '));
+
+it('no remedy needs a shell on the machine', () => {
+  const toolPattern =
+    /\b(?:xfs_repair|e2fsck|fsck|systemctl|journalctl|crictl|ctr|etcdctl|smartctl|ethtool|modprobe|sudo|ssh|chmod|umount|nslookup|dig|rm -|sysctl -)\b/;
+  expect(texts.length).toBeGreaterThan(300);
+  expect(texts.filter((text) => toolPattern.test(text))).toEqual([]);
+});
+
+it('a remedy sends the user only to a log that its finding does not quote', () => {
+  const advice = texts.flatMap((text) => /\b(?:check|read|see) [^.]*? logs?\b[^.'`]*/i.exec(text) ?? []);
+  expect(advice.sort()).toEqual([
+    'Check that its value and host fit the error, then the controller-runtime log',
+    'Check the kernel log for the boot step that blocks it',
+    'Check the log of its last pod',
+    expect.stringContaining('its log'),
+    'Read the logs of its pods',
+    'check the kernel log',
+    'check the log of its operator',
+  ]);
+});
+
+it('no remedy just tells the user to fix the error or to look for its cause', () => {
+  const emptyPattern = /\bfix (?:what|(?:the|this|that|its) (?:error|problem|cause))|\b(?:look for|find) the cause/i;
+  expect(texts.filter((text) => emptyPattern.test(text))).toEqual([]);
+});
