@@ -77,7 +77,7 @@ const simulated = [
   'test/commands/recovery/guided-restore.test.ts',
   'test/domain/base/command-line.test.ts',
   'test/domain/recovery/*-properties.test.ts',
-  'test/domain/run/machine-properties.test.ts',
+  'test/domain/run/machine/machine-properties.test.ts',
   'test/simulator/kubernetes-api.test.ts',
   'test/state/deploy/deployment.test.ts',
   'test/state/feed/{idle,feed,outage,partial-answers,silence-limit}.test.ts',

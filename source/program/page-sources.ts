@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { keyLabel } from '../domain/base/custom-keys.ts';
 import { findWantedVersions } from '../domain/drift/drift-state.ts';
 import { infoByAction } from '../domain/run/kinds.ts';
-import { getTaskAt } from '../domain/run/transitions.ts';
+import { getTaskAt } from '../domain/run/machine/transitions.ts';
 import type { NodeCondition } from '../domain/run/types.ts';
 import { keepRowsDiagnosed } from '../state/findings.ts';
 import type { NewestBackup } from '../state/recovery/backup.ts';

@@ -7,7 +7,7 @@ import {
   type LeaseRequest,
   type LeaseResponse,
   shortLeaseDurationMs,
-} from '../domain/run/lease.ts';
+} from '../domain/run/machine/lease.ts';
 import type { LeaseHolder } from '../domain/run/types.ts';
 import { explainError } from '../text/file-text.ts';
 import type { AuditEntry } from './audit.ts';

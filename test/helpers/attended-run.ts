@@ -1,8 +1,8 @@
 import { expect, vi } from 'vitest';
 import type { PowerTask } from '../../source/domain/power/types.ts';
-import { listAvailableChoices } from '../../source/domain/run/choices.ts';
-import { getConfirmationWord } from '../../source/domain/run/confirmation.ts';
-import { getCurrentStep } from '../../source/domain/run/transitions.ts';
+import { listAvailableChoices } from '../../source/domain/run/choices/choices.ts';
+import { getConfirmationWord } from '../../source/domain/run/machine/confirmation.ts';
+import { getCurrentStep } from '../../source/domain/run/machine/transitions.ts';
 import type { RunState, RunUserChoice } from '../../source/domain/run/types.ts';
 import { parseFault } from '../../source/simulator/practice.ts';
 import type { Scenario } from '../../source/simulator/scenario.ts';

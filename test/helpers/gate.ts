@@ -1,5 +1,5 @@
 import type { ChangePermit } from '../../source/domain/cluster/history/change-permit.ts';
-import { isHeldByOther, isSameHolder, leaseDurationMs } from '../../source/domain/run/lease.ts';
+import { isHeldByOther, isSameHolder, leaseDurationMs } from '../../source/domain/run/machine/lease.ts';
 import type { LeaseHolder } from '../../source/domain/run/types.ts';
 import { type ChangeGateOptions, createChangeGate } from '../../source/state/change-gate.ts';
 

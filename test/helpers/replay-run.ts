@@ -1,4 +1,4 @@
-import { advanceRun, initRunState } from '../../source/domain/run/state-machine.ts';
+import { advanceRun, initRunState } from '../../source/domain/run/machine/state-machine.ts';
 import type { RunEvent, RunPlan, RunState } from '../../source/domain/run/types.ts';
 
 /** The run after all of these events. */

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { getCurrentStep } from '../../source/domain/run/transitions.ts';
+import { getCurrentStep } from '../../source/domain/run/machine/transitions.ts';
 import type { NodeCondition } from '../../source/domain/run/types.ts';
 import type { JsonSnapshot } from '../../source/state/json-snapshot.ts';
 import { eventually, until } from './computer.ts';

@@ -11,7 +11,7 @@ import type {
   UpgradePlan,
 } from '../../source/domain/preflight/plan.ts';
 import { createEmptySurvey, type Finding, type PlanSurvey } from '../../source/domain/preflight/survey.ts';
-import { describeRunDuration } from '../../source/domain/run/estimate.ts';
+import { describeRunDuration } from '../../source/domain/run/overview/estimate.ts';
 import type { RunSource, UpgradeSource } from '../../source/ui/core/screen.ts';
 import { image, keptImage, makeChoices } from './plans.ts';
 import { releases } from './releases.ts';

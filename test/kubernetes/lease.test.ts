@@ -1,6 +1,6 @@
 import { json as readJson } from 'node:stream/consumers';
 import { expect, it } from 'vitest';
-import type { LeaseRequest } from '../../source/domain/run/lease.ts';
+import type { LeaseRequest } from '../../source/domain/run/machine/lease.ts';
 import { readCordons, requestLease } from '../../source/kubernetes/lease.ts';
 import { kubeconfigOf, openApiServer } from '../helpers/api-server.ts';
 

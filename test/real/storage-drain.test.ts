@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { withDrainFirst } from '../../source/domain/run/drain-first.ts';
-import { advanceRun, initRunState } from '../../source/domain/run/state-machine.ts';
+import { withDrainFirst } from '../../source/domain/run/drain/drain-first.ts';
+import { advanceRun, initRunState } from '../../source/domain/run/machine/state-machine.ts';
 import type { RunState } from '../../source/domain/run/types.ts';
 import { listDetachingVolumes } from '../../source/kubernetes/attached-volumes.ts';
 import { cordonNode, evictPods } from '../../source/kubernetes/change-nodes.ts';

@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { getKubernetesVersion, getTalosVersion } from '../../source/domain/cluster/nodes/node-facts.ts';
-import { listAvailableChoices } from '../../source/domain/run/choices.ts';
-import { getConfirmationWord } from '../../source/domain/run/confirmation.ts';
+import { listAvailableChoices } from '../../source/domain/run/choices/choices.ts';
+import { getConfirmationWord } from '../../source/domain/run/machine/confirmation.ts';
 import type { RunState } from '../../source/domain/run/types.ts';
 import { builtInReleases } from '../../source/domain/talos/releases.ts';
 import { planUpgradeStages, type UpgradeStage } from '../../source/domain/upgrade-k8s/path.ts';

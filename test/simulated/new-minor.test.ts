@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { hasRunSucceeded } from '../../source/domain/run/transitions.ts';
+import { hasRunSucceeded } from '../../source/domain/run/machine/transitions.ts';
 import { createUpgradedScenario } from '../../source/simulator/clusters.ts';
 import { openWholeLab, runToEnd, simulatedStart, stateIn, talosRun } from '../helpers/whole-lab.ts';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { hasUpgraded } from '../../source/commands/run/update-folder.ts';
-import { listAvailableChoices } from '../../source/domain/run/choices.ts';
+import { listAvailableChoices } from '../../source/domain/run/choices/choices.ts';
 import { createHomelabScenario } from '../../source/simulator/scenario.ts';
 import { isApiServerServing } from '../../source/simulator/static-pods.ts';
 import {

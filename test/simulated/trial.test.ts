@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { getTrialDeadline } from '../../source/domain/run/trial.ts';
+import { getTrialDeadline } from '../../source/domain/run/machine/trial.ts';
 import { privateFileChildPath } from '../../source/talosctl/private-file.ts';
 import { passUntil } from '../helpers/handler-lab.ts';
 import { applyRun, openWholeLab, stateIn } from '../helpers/whole-lab.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { hasRunSucceeded } from '../../source/domain/run/transitions.ts';
+import { hasRunSucceeded } from '../../source/domain/run/machine/transitions.ts';
 import { selectEtcd } from '../../source/state/selectors.ts';
 import { attendRun } from '../helpers/attended-run.ts';
 

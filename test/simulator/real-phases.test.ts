@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { getCommandTraits } from '../../source/domain/run/progress.ts';
+import { getCommandTraits } from '../../source/domain/run/machine/progress.ts';
 import { createUpgradeProgressParser } from '../../source/talosctl/parse/upgrade-progress.ts';
 import { recordedLab } from '../helpers/recorded-lab.ts';
 import { type Recording, readRecordings } from '../helpers/recordings.ts';

@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { ActionRequest } from '../../source/domain/actions/types.ts';
 import type { PowerTask } from '../../source/domain/power/types.ts';
-import { getConfirmationWord } from '../../source/domain/run/confirmation.ts';
-import { isAwaitingLease, leaseDurationMs } from '../../source/domain/run/lease.ts';
-import { hasRunSucceeded } from '../../source/domain/run/transitions.ts';
+import { getConfirmationWord } from '../../source/domain/run/machine/confirmation.ts';
+import { isAwaitingLease, leaseDurationMs } from '../../source/domain/run/machine/lease.ts';
+import { hasRunSucceeded } from '../../source/domain/run/machine/transitions.ts';
 import { passGate } from '../../source/state/change-gate.ts';
 import { intel, m1mac, ryzen } from '../domain/actions/lab.ts';
 import { reboot, reset, rollback, shutdown } from '../domain/run/power-lab.ts';

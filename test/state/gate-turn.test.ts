@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { leaseDurationMs } from '../../source/domain/run/lease.ts';
+import { leaseDurationMs } from '../../source/domain/run/machine/lease.ts';
 import { type ChangeGateOptions, passGate } from '../../source/state/change-gate.ts';
 import { abortableDelay } from '../../source/state/pause.ts';
 import { heldByOther, type LeaseApi, openGate, otherRun } from '../helpers/gate.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
 import { resolveSettings } from '../../source/config/resolve.ts';
 import { getTrustStatus } from '../../source/config/trust.ts';
-import { hasRunSucceeded } from '../../source/domain/run/transitions.ts';
+import { hasRunSucceeded } from '../../source/domain/run/machine/transitions.ts';
 import { openAuditLog } from '../../source/state/audit.ts';
 import { findRun } from '../../source/state/run/find-run.ts';
 import { listJournalFiles, readJournal } from '../../source/state/run/journal.ts';

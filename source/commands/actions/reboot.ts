@@ -1,8 +1,8 @@
 import { talosTuiLine } from '../../domain/base/command-line.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import type { PowerRequest } from '../../domain/power/types.ts';
-import { assessLease, describeLeaseHolder, isAwaitingLease, leaseDurationMs } from '../../domain/run/lease.ts';
-import { isInFinalCheck } from '../../domain/run/transitions.ts';
+import { assessLease, describeLeaseHolder, isAwaitingLease, leaseDurationMs } from '../../domain/run/machine/lease.ts';
+import { isInFinalCheck } from '../../domain/run/machine/transitions.ts';
 import type { RunState } from '../../domain/run/types.ts';
 import type { Engine } from '../../program/engine.ts';
 import { openUpgradeServices } from '../../program/upgrade/upgrade.ts';

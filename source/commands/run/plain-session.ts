@@ -1,5 +1,5 @@
 import { talosTuiLine } from '../../domain/base/command-line.ts';
-import { getKubeUpgrade } from '../../domain/run/transitions.ts';
+import { getKubeUpgrade } from '../../domain/run/machine/transitions.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { createFolderOpener } from '../../program/drift/drift.ts';
 import { type Engine, startEngine } from '../../program/engine.ts';

@@ -1,16 +1,21 @@
 import { joinFirst, pluralize } from '../../domain/base/count-text.ts';
 import { formatDuration } from '../../domain/base/duration.ts';
-import { describeComparison } from '../../domain/run/comparison.ts';
-import { describeStepCondition } from '../../domain/run/condition-text.ts';
-import { formatEvidence } from '../../domain/run/evidence.ts';
+import type { RunStop } from '../../domain/run/choices/stop-text.ts';
+import { getAwaitedBlockers, listDistinctRemedies } from '../../domain/run/drain/storage-wait.ts';
 import { formatRunTitle, getRunUnit } from '../../domain/run/kinds.ts';
-import { buildNodeStepRows, type StepRow } from '../../domain/run/node-steps.ts';
-import { describeDowngradeOption, describeNextUpgradeStep } from '../../domain/run/report.ts';
-import { describeRunNode, describeRunPhase } from '../../domain/run/run-text.ts';
-import type { RunStop } from '../../domain/run/stop-text.ts';
-import { getAwaitedBlockers, listDistinctRemedies } from '../../domain/run/storage-wait.ts';
-import { getCurrentStep, hasRunSucceeded, isInFinalCheck, isRunComplete } from '../../domain/run/transitions.ts';
+import { buildNodeStepRows, type StepRow } from '../../domain/run/machine/node-steps.ts';
+import {
+  getCurrentStep,
+  hasRunSucceeded,
+  isInFinalCheck,
+  isRunComplete,
+} from '../../domain/run/machine/transitions.ts';
+import { describeStepCondition } from '../../domain/run/overview/condition-text.ts';
+import { describeRunNode, describeRunPhase } from '../../domain/run/overview/run-text.ts';
+import { describeDowngradeOption, describeNextUpgradeStep } from '../../domain/run/report/report.ts';
 import type { RunNodeState, RunPlanNode, RunState, TalosctlExit } from '../../domain/run/types.ts';
+import { describeComparison } from '../../domain/run/verify/comparison.ts';
+import { formatEvidence } from '../../domain/run/verify/evidence.ts';
 import { formatSummaryItem, getOwnStep, getRunOverview, summarizeRun } from '../../state/run/run-summary.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { getRunProgress } from '../../ui/pages/run-view.ts';

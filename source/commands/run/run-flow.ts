@@ -1,6 +1,6 @@
 import { getLastValue } from '../../domain/base/loaded.ts';
 import type { BlockedEviction } from '../../domain/preflight/survey.ts';
-import { hasRunSucceeded } from '../../domain/run/transitions.ts';
+import { hasRunSucceeded } from '../../domain/run/machine/transitions.ts';
 import { waitForState } from '../../state/pause.ts';
 import { describeMissingReport } from '../../state/run/run-summary.ts';
 import type { RunView } from '../../state/run/run-view.ts';

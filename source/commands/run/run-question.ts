@@ -6,17 +6,17 @@ import {
   getChoicePrompt,
   listAvailableChoices,
   needsTypedConfirmation,
-} from '../../domain/run/choices.ts';
-import { describeChoiceEffects, describeRowExtras, describeStepQuestion } from '../../domain/run/dialogue.ts';
+} from '../../domain/run/choices/choices.ts';
+import { listPendingInterruptions } from '../../domain/run/drain/pending-forecast.ts';
+import { getAwaitedBlockers } from '../../domain/run/drain/storage-wait.ts';
 import { infoByAction } from '../../domain/run/kinds.ts';
-import { planMoveBack } from '../../domain/run/move-back.ts';
-import { listPendingInterruptions } from '../../domain/run/pending-forecast.ts';
-import { getRunConfirmationText } from '../../domain/run/run-text.ts';
-import type { Statement } from '../../domain/run/statement.ts';
-import { getAwaitedBlockers } from '../../domain/run/storage-wait.ts';
-import { getCurrentStep, isInFinalCheck } from '../../domain/run/transitions.ts';
+import { describeChoiceEffects, describeRowExtras, describeStepQuestion } from '../../domain/run/machine/dialogue.ts';
+import { getCurrentStep, isInFinalCheck } from '../../domain/run/machine/transitions.ts';
+import { canConfirmRow, describeRowEnd } from '../../domain/run/machine/worker-row.ts';
+import { getRunConfirmationText } from '../../domain/run/overview/run-text.ts';
+import type { Statement } from '../../domain/run/overview/statement.ts';
 import type { RunState, RunUserChoice } from '../../domain/run/types.ts';
-import { canConfirmRow, describeRowEnd } from '../../domain/run/worker-row.ts';
+import { planMoveBack } from '../../domain/run/way-back/move-back.ts';
 import { getRunOverview } from '../../state/run/run-summary.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { checkCountsText } from '../../views/check-text.ts';

@@ -3,7 +3,7 @@ import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { formatConfigLocation } from '../../domain/drift/difference.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
 import { getFolderVersionUpdate } from '../../domain/drift/meaning.ts';
-import { getKubeUpgrade } from '../../domain/run/transitions.ts';
+import { getKubeUpgrade } from '../../domain/run/machine/transitions.ts';
 import { findChangedParts } from '../../domain/upgrade-k8s/images.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { createFolderOpener, openDrift } from '../../program/drift/drift.ts';

@@ -3,7 +3,7 @@ import { forecastInterruptions } from '../../domain/forecast/interruptions.ts';
 import { describeInterruptions } from '../../domain/forecast/text.ts';
 import type { ImageChoice, NodePlan, UpgradePlan } from '../../domain/preflight/plan.ts';
 import type { Finding } from '../../domain/preflight/survey.ts';
-import { formatStepsAsScript } from '../../domain/run/dialogue.ts';
+import { formatStepsAsScript } from '../../domain/run/machine/dialogue.ts';
 import {
   describeExtensionOutcome,
   describeImageOrigin,

@@ -1,7 +1,7 @@
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { isTargetSet, type UpgradeChoices } from '../../domain/preflight/plan.ts';
 import type { PlanSurvey } from '../../domain/preflight/survey.ts';
-import { describeRunDuration } from '../../domain/run/estimate.ts';
+import { describeRunDuration } from '../../domain/run/overview/estimate.ts';
 import type { UpgradeTarget } from '../../domain/talos/image-reference.ts';
 import { builtInReleases, parseVersionInput, type ReleaseTable } from '../../domain/talos/releases.ts';
 import { buildUpgradePlan } from '../../domain/upgrade/make-plan.ts';

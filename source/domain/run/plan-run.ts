@@ -13,12 +13,12 @@ import { listFailingSinceUpgrade } from '../upgrade/going-back.ts';
 import { isDowngrade } from '../upgrade/path.ts';
 import { findChangedParts, isKubernetesDowngrade, withoutTagVariant } from '../upgrade-k8s/images.ts';
 import { type KubernetesPart, kubernetesParts } from '../upgrade-k8s/pods.ts';
-import { buildProblemBaseline } from './final-check.ts';
+import { buildStoragePlan } from './drain/storage-wait.ts';
 import { hasOldEtcd } from './kinds/upgrade.ts';
 import { isDownAfterTask, isPowerTask } from './kinds.ts';
-import { buildStoragePlan } from './storage-wait.ts';
 import type { PowerStepTask, RunNodeRef, RunPlan, RunPlanNode, RunState, RunTask } from './types.ts';
-import { listUpgradedBefore } from './upgraded-before.ts';
+import { buildProblemBaseline } from './verify/final-check.ts';
+import { listUpgradedBefore } from './verify/upgraded-before.ts';
 
 /** These settings of a `RunPlan` do not come from the preflight plan. */
 type RunPlanOptions = Pick<RunPlan, 'soak' | 'gateCommand' | 'gateRetries' | 'gateAtEnds'>;

@@ -1,4 +1,4 @@
-import { describeRunDuration } from '../../domain/run/estimate.ts';
+import { describeRunDuration } from '../../domain/run/overview/estimate.ts';
 import { buildUpgradePlan } from '../../domain/upgrade/make-plan.ts';
 import { buildPlanInput } from '../../state/preflight/plan-input.ts';
 import type { PowerSource } from '../../ui/core/data-sources.ts';

@@ -14,7 +14,7 @@ import type { ActionPlan, ActionRequest, ActionStep } from '../../domain/actions
 import { toCanonicalHost } from '../../domain/base/address.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import type { KubernetesReport } from '../../domain/preflight/survey.ts';
-import { assessLease } from '../../domain/run/lease.ts';
+import { assessLease } from '../../domain/run/machine/lease.ts';
 import type { RequestOptions } from '../../talosctl/reading.ts';
 import type { GatedChange } from '../change-gate.ts';
 import { resolveTarget } from '../find-machine.ts';

@@ -1,4 +1,4 @@
-import { getPendingQuestion } from '../../domain/run/while-away.ts';
+import { getPendingQuestion } from '../../domain/run/recheck/while-away.ts';
 import type { RunView } from '../run/run-view.ts';
 
 interface QuestionReminderOptions {

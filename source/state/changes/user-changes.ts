@@ -1,7 +1,7 @@
 import { isActionInProgress } from '../../domain/actions/state-machine.ts';
 import type { ActionState } from '../../domain/actions/types.ts';
 import { isDownAfterTask } from '../../domain/run/kinds.ts';
-import { getCurrentStep } from '../../domain/run/transitions.ts';
+import { getCurrentStep } from '../../domain/run/machine/transitions.ts';
 import type { DataSource } from '../data-source.ts';
 import type { RunView } from '../run/run-view.ts';
 import type { ReportDecision } from './report-changes.ts';

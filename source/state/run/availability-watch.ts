@@ -1,12 +1,12 @@
+import { getCurrentStep } from '../../domain/run/machine/transitions.ts';
 import {
   type Availability,
   isServiceKey,
   listAvailabilityChanges,
   listForecastKeys,
   listOpenGaps,
-} from '../../domain/run/report-downtime.ts';
-import type { TimedEvent } from '../../domain/run/report-history.ts';
-import { getCurrentStep } from '../../domain/run/transitions.ts';
+} from '../../domain/run/report/report-downtime.ts';
+import type { TimedEvent } from '../../domain/run/report/report-history.ts';
 import type { RunState } from '../../domain/run/types.ts';
 import { abortableDelay } from '../pause.ts';
 import type { EffectContext } from './effect-context.ts';

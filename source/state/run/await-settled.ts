@@ -8,16 +8,16 @@ import {
   type RunFinding,
   stopAfterPatience,
 } from '../../domain/judge/findings.ts';
-import { areOnlySignalsDue } from '../../domain/run/canary.ts';
+import { findFinalStorageBlockers } from '../../domain/run/drain/storage-wait.ts';
+import type { RunState } from '../../domain/run/types.ts';
+import { areOnlySignalsDue } from '../../domain/run/verify/canary.ts';
 import {
   type ComparisonMoment,
   describeDecisiveDifferences,
   isComparisonDue,
   isPodWatchDue,
-} from '../../domain/run/comparison.ts';
-import { findFinalStorageBlockers } from '../../domain/run/storage-wait.ts';
-import type { RunState } from '../../domain/run/types.ts';
-import { getPatienceMs } from '../../domain/run/way-back.ts';
+} from '../../domain/run/verify/comparison.ts';
+import { getPatienceMs } from '../../domain/run/way-back/way-back.ts';
 import { type StatusTimesAfterReturn, summarizeProblems } from '../../domain/storage/blockers.ts';
 import { explainError } from '../../text/file-text.ts';
 import { abortableDelay } from '../pause.ts';

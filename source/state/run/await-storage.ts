@@ -1,6 +1,10 @@
 import { minuteMs, secondMs } from '../../domain/base/duration.ts';
-import { evaluateStorageWait, listHealedBlockers, type StorageReadResult } from '../../domain/run/storage-wait.ts';
-import { getCurrentStep } from '../../domain/run/transitions.ts';
+import {
+  evaluateStorageWait,
+  listHealedBlockers,
+  type StorageReadResult,
+} from '../../domain/run/drain/storage-wait.ts';
+import { getCurrentStep } from '../../domain/run/machine/transitions.ts';
 import type { RunEvent, RunState } from '../../domain/run/types.ts';
 import {
   findOutdatedStatuses,

@@ -1,6 +1,6 @@
 import { describeRunTask } from '../../domain/run/kinds.ts';
-import { initRunState } from '../../domain/run/state-machine.ts';
-import { getCurrentStep } from '../../domain/run/transitions.ts';
+import { initRunState } from '../../domain/run/machine/state-machine.ts';
+import { getCurrentStep } from '../../domain/run/machine/transitions.ts';
 import type { RunPlan } from '../../domain/run/types.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { formatErrorWithHint } from './dispatcher.ts';

@@ -1,5 +1,5 @@
-import type { TimedEvent } from '../../domain/run/report-history.ts';
-import { advanceRun } from '../../domain/run/state-machine.ts';
+import { advanceRun } from '../../domain/run/machine/state-machine.ts';
+import type { TimedEvent } from '../../domain/run/report/report-history.ts';
 import type { RunEvent, RunState, RunTransition } from '../../domain/run/types.ts';
 import { AppError } from '../../text/errors.ts';
 import { explainError } from '../../text/file-text.ts';

@@ -4,16 +4,12 @@ import type { Assessment } from '../../domain/judge/findings.ts';
 import type { RecordedPods, WorkloadBaseline, WorkloadOwners, WorkloadReading } from '../../domain/judge/types.ts';
 import type { NetworkBaseline } from '../../domain/pod-network/types.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
-import type { ComparisonMoment } from '../../domain/run/comparison.ts';
-import type { QuorumRound } from '../../domain/run/etcd.ts';
-import type { RunEvidence } from '../../domain/run/evidence.ts';
-import type { CordonedNode } from '../../domain/run/leftovers.ts';
-import type { PodMove } from '../../domain/run/move-back.ts';
-import type { RecheckResult } from '../../domain/run/recheck-repair.ts';
-import type { InstallImage } from '../../domain/run/report.ts';
-import type { AvailabilityGap, AvailabilitySample } from '../../domain/run/report-downtime.ts';
-import type { PeerAssessment } from '../../domain/run/settling.ts';
-import type { StorageReadResult } from '../../domain/run/storage-wait.ts';
+import type { StorageReadResult } from '../../domain/run/drain/storage-wait.ts';
+import type { QuorumRound } from '../../domain/run/recheck/etcd.ts';
+import type { CordonedNode } from '../../domain/run/recheck/leftovers.ts';
+import type { RecheckResult } from '../../domain/run/recheck/recheck-repair.ts';
+import type { InstallImage } from '../../domain/run/report/report.ts';
+import type { AvailabilityGap, AvailabilitySample } from '../../domain/run/report/report-downtime.ts';
 import type {
   MissedOutage,
   NodeObservation,
@@ -25,6 +21,10 @@ import type {
   RunSnapshot,
   RunState,
 } from '../../domain/run/types.ts';
+import type { ComparisonMoment } from '../../domain/run/verify/comparison.ts';
+import type { RunEvidence } from '../../domain/run/verify/evidence.ts';
+import type { PeerAssessment } from '../../domain/run/verify/settling.ts';
+import type { PodMove } from '../../domain/run/way-back/move-back.ts';
 import type { StorageReading } from '../../domain/storage/types.ts';
 import type { ReleaseTable } from '../../domain/talos/releases.ts';
 import type { runGateCommand } from '../../run-step/run-gate.ts';

@@ -1,7 +1,7 @@
 import { makeKeyedWarning } from '../../domain/preflight/warning-keys.ts';
-import { isRunDrainingNode } from '../../domain/run/leftovers.ts';
-import { withWarnings } from '../../domain/run/question-warnings.ts';
-import { getCurrentStep } from '../../domain/run/transitions.ts';
+import { getCurrentStep } from '../../domain/run/machine/transitions.ts';
+import { isRunDrainingNode } from '../../domain/run/recheck/leftovers.ts';
+import { withWarnings } from '../../domain/run/recheck/question-warnings.ts';
 import type { RunEffect, RunEvent, RunState } from '../../domain/run/types.ts';
 import { explainError } from '../../text/file-text.ts';
 import { abortableDelay } from '../pause.ts';

@@ -1,6 +1,6 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { describeRunTask, infoByAction } from '../../domain/run/kinds.ts';
-import { getKubeUpgrade } from '../../domain/run/transitions.ts';
+import { getKubeUpgrade } from '../../domain/run/machine/transitions.ts';
 import type { RunState, RunTask } from '../../domain/run/types.ts';
 import { AppError } from '../../text/errors.ts';
 import { explainError } from '../../text/file-text.ts';

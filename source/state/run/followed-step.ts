@@ -1,5 +1,5 @@
 import { hideSecrets } from '../../domain/logs/secrets.ts';
-import { getCommandTraits, type ReportedProgress } from '../../domain/run/progress.ts';
+import { getCommandTraits, type ReportedProgress } from '../../domain/run/machine/progress.ts';
 import type { StepAttempt } from '../../domain/run/types.ts';
 import type { StepState } from '../../run-step/step-state.ts';
 import { createUpgradeProgressParser } from '../../talosctl/parse/upgrade-progress.ts';

@@ -1,9 +1,9 @@
 import type { Clearance } from '../../domain/cluster/history/change-permit.ts';
-import { getNextQuorumRound, getStopOpportunity, type QuorumRound } from '../../domain/run/etcd.ts';
-import { describeSettling } from '../../domain/run/settling.ts';
-import { findBlockersAfterDrain, findLastCopyBlockers, findNodeBlockers } from '../../domain/run/storage-wait.ts';
-import { getCurrentStep, shouldAwaitStorage } from '../../domain/run/transitions.ts';
+import { findBlockersAfterDrain, findLastCopyBlockers, findNodeBlockers } from '../../domain/run/drain/storage-wait.ts';
+import { getCurrentStep, shouldAwaitStorage } from '../../domain/run/machine/transitions.ts';
+import { getNextQuorumRound, getStopOpportunity, type QuorumRound } from '../../domain/run/recheck/etcd.ts';
 import type { RunState } from '../../domain/run/types.ts';
+import { describeSettling } from '../../domain/run/verify/settling.ts';
 import { type StorageBlocker, summarizeBlockers } from '../../domain/storage/blockers.ts';
 import { explainError } from '../../text/file-text.ts';
 import { abortableDelay } from '../pause.ts';

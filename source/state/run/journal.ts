@@ -12,7 +12,7 @@ import {
 } from 'node:fs';
 import path from 'node:path';
 import type { z } from 'zod';
-import type { TimedEvent } from '../../domain/run/report-history.ts';
+import type { TimedEvent } from '../../domain/run/report/report-history.ts';
 import type { RunPlan } from '../../domain/run/types.ts';
 import { makePrivateFolderSync, syncFolder, writeAll } from '../../run-step/durable-files.ts';
 import { AppError } from '../../text/errors.ts';

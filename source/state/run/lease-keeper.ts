@@ -7,8 +7,8 @@ import {
   getStepLeaseMs,
   isLeaseNeeded,
   isSameHolder,
-} from '../../domain/run/lease.ts';
-import { getCurrentStep } from '../../domain/run/transitions.ts';
+} from '../../domain/run/machine/lease.ts';
+import { getCurrentStep } from '../../domain/run/machine/transitions.ts';
 import type { LeaseHolder, RunState } from '../../domain/run/types.ts';
 import type { GatedChange, GateTurn } from '../change-gate.ts';
 import { abortableDelay } from '../pause.ts';

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { getCurrentStep } from '../../domain/run/transitions.ts';
+import { getCurrentStep } from '../../domain/run/machine/transitions.ts';
 import type { NodeObservation, RunState } from '../../domain/run/types.ts';
 import { type EffectContext, type EffectOfType, getCurrentRunNode, isStepActive } from './effect-context.ts';
 

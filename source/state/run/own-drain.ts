@@ -1,5 +1,5 @@
-import { ignoresFailedDrain, shouldLeaveCordonToTalos } from '../../domain/run/drain-first.ts';
-import { getCurrentStep, shouldDrainForKubelet } from '../../domain/run/transitions.ts';
+import { ignoresFailedDrain, shouldLeaveCordonToTalos } from '../../domain/run/drain/drain-first.ts';
+import { getCurrentStep, shouldDrainForKubelet } from '../../domain/run/machine/transitions.ts';
 import type { RunState } from '../../domain/run/types.ts';
 import { explainError } from '../../text/file-text.ts';
 import { type EffectContext, isStepActive } from './effect-context.ts';

@@ -1,4 +1,4 @@
-import { getCurrentStep } from '../../domain/run/transitions.ts';
+import { getCurrentStep } from '../../domain/run/machine/transitions.ts';
 import type { RunState } from '../../domain/run/types.ts';
 import { abortableDelay } from '../pause.ts';
 import type { EffectContext } from './effect-context.ts';

@@ -1,20 +1,20 @@
 import { existsSync } from 'node:fs';
+import { isRunComplete } from '../../domain/run/machine/transitions.ts';
+import { buildRunOverview } from '../../domain/run/overview/overview.ts';
 import {
   type CordonedNode,
   describeOtherCordons,
   getLeftoverCordons,
   isRunDrainingNode,
-} from '../../domain/run/leftovers.ts';
-import { buildRunOverview } from '../../domain/run/overview.ts';
+} from '../../domain/run/recheck/leftovers.ts';
 import {
   buildRunReport,
   describeDowngradeOption,
   describeNextUpgradeStep,
   listUpgradedNodes,
   type RunReport,
-} from '../../domain/run/report.ts';
-import { formatReportMarkdown } from '../../domain/run/report-markdown.ts';
-import { isRunComplete } from '../../domain/run/transitions.ts';
+} from '../../domain/run/report/report.ts';
+import { formatReportMarkdown } from '../../domain/run/report/report-markdown.ts';
 import { writeTextAtomically } from '../../run-step/durable-files.ts';
 import { explainError } from '../../text/file-text.ts';
 import type { EffectHandlers } from './effect-handlers.ts';

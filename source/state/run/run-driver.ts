@@ -1,7 +1,7 @@
 import { talosTuiLine } from '../../domain/base/command-line.ts';
-import { toChosenEvent } from '../../domain/run/choices.ts';
-import { describeRunLeftovers } from '../../domain/run/leftovers.ts';
-import { getCurrentStep } from '../../domain/run/transitions.ts';
+import { toChosenEvent } from '../../domain/run/choices/choices.ts';
+import { getCurrentStep } from '../../domain/run/machine/transitions.ts';
+import { describeRunLeftovers } from '../../domain/run/recheck/leftovers.ts';
 import type { RunEvent, RunPlan, RunUserChoice } from '../../domain/run/types.ts';
 import type { AuditLog } from '../audit.ts';
 import type { DataSource } from '../data-source.ts';

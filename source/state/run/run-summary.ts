@@ -1,10 +1,10 @@
 import { talosTuiLine } from '../../domain/base/command-line.ts';
 import { limitLines } from '../../domain/base/count-text.ts';
-import { describeDamage } from '../../domain/run/breakage.ts';
-import { describeAccepted } from '../../domain/run/comparison.ts';
-import { describeRunLeftovers } from '../../domain/run/leftovers.ts';
-import { buildRunOverview, type RunFacts, type RunOverview } from '../../domain/run/overview.ts';
-import { describeDowntimes } from '../../domain/run/report-downtime.ts';
+import { buildRunOverview, type RunFacts, type RunOverview } from '../../domain/run/overview/overview.ts';
+import { describeRunLeftovers } from '../../domain/run/recheck/leftovers.ts';
+import { describeDowntimes } from '../../domain/run/report/report-downtime.ts';
+import { describeDamage } from '../../domain/run/verify/breakage.ts';
+import { describeAccepted } from '../../domain/run/verify/comparison.ts';
 import type { FollowedStep, RunProgress } from './run-view.ts';
 
 /** talosctl's step, unless it is that of an earlier attempt. */

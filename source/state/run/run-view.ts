@@ -1,9 +1,9 @@
-import type { RunTimes } from '../../domain/run/estimate.ts';
-import type { RunEvidence } from '../../domain/run/evidence.ts';
-import type { NodeMilestoneTimes } from '../../domain/run/node-steps.ts';
-import type { ReportedProgress } from '../../domain/run/progress.ts';
-import type { RunCheck } from '../../domain/run/recheck-repair.ts';
-import type { RunReport } from '../../domain/run/report.ts';
+import type { NodeMilestoneTimes } from '../../domain/run/machine/node-steps.ts';
+import type { ReportedProgress } from '../../domain/run/machine/progress.ts';
+import type { RunTimes } from '../../domain/run/overview/estimate.ts';
+import type { RunCheck } from '../../domain/run/recheck/recheck-repair.ts';
+import type { RunReport } from '../../domain/run/report/report.ts';
+import type { RunEvidence } from '../../domain/run/verify/evidence.ts';
 import type { DataSource } from '../data-source.ts';
 
 /** A one-line description of current work that is not shown in any node's row, such as "pulling the image on intel". */

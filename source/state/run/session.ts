@@ -1,8 +1,8 @@
-import { getAutoConfirmation } from '../../domain/run/confirmation.ts';
-import type { TimedEvent } from '../../domain/run/report-history.ts';
-import { initRunState } from '../../domain/run/state-machine.ts';
-import { getCurrentStep } from '../../domain/run/transitions.ts';
-import { getTrialDeadline } from '../../domain/run/trial.ts';
+import { getAutoConfirmation } from '../../domain/run/machine/confirmation.ts';
+import { initRunState } from '../../domain/run/machine/state-machine.ts';
+import { getCurrentStep } from '../../domain/run/machine/transitions.ts';
+import { getTrialDeadline } from '../../domain/run/machine/trial.ts';
+import type { TimedEvent } from '../../domain/run/report/report-history.ts';
 import type { RunEvent, RunPlan, RunState, RunTransition } from '../../domain/run/types.ts';
 import { explainError } from '../../text/file-text.ts';
 import { abortableDelay } from '../pause.ts';

@@ -1,13 +1,13 @@
 import path from 'node:path';
 import type { ChangePermit } from '../../domain/cluster/history/change-permit.ts';
 import { auditOutcomes } from '../../domain/cluster/history/history.ts';
-import { summarizeConfigChange } from '../../domain/run/change-summary.ts';
 import {
   inferInstallStatus,
   interpretExit,
   isInterruptedInDrain,
   type ReportedProgress,
-} from '../../domain/run/progress.ts';
+} from '../../domain/run/machine/progress.ts';
+import { summarizeConfigChange } from '../../domain/run/report/change-summary.ts';
 import type { RunEvent, RunPlan, RunPlanNode, StepAttempt, TalosctlExit } from '../../domain/run/types.ts';
 import type { StepState } from '../../run-step/step-state.ts';
 import { openPrivateInput } from '../../talosctl/private-file.ts';

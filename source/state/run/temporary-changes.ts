@@ -1,6 +1,6 @@
 import { hasTemporaryChanges, noTemporaryChanges } from '../../domain/drain/temporary-changes.ts';
-import { isRunDrainingNode } from '../../domain/run/leftovers.ts';
-import { listChangesToUndo } from '../../domain/run/start-first.ts';
+import { listChangesToUndo } from '../../domain/run/drain/start-first.ts';
+import { isRunDrainingNode } from '../../domain/run/recheck/leftovers.ts';
 import { AppError } from '../../text/errors.ts';
 import type { ChangeRecord } from '../actions/temporary-changes.ts';
 import type { EffectContext } from './effect-context.ts';

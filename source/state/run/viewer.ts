@@ -1,5 +1,5 @@
 import { readFileSync, statSync } from 'node:fs';
-import { getCurrentStep } from '../../domain/run/transitions.ts';
+import { getCurrentStep } from '../../domain/run/machine/transitions.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
 import { followStepOutput, getStepFolder, type StepFollower } from './followed-step.ts';
 import { readJournal } from './journal.ts';

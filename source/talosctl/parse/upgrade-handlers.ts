@@ -1,4 +1,4 @@
-import type { ProgressStepName } from '../../domain/run/progress.ts';
+import type { ProgressStepName } from '../../domain/run/machine/progress.ts';
 import { isInstallerFailure } from './upgrade-problems.ts';
 import {
   addUpgradeProblem,

@@ -1,6 +1,6 @@
 import { kubectlLine, talosctlLine } from '../../domain/base/command-line.ts';
 import { joinFirst } from '../../domain/base/count-text.ts';
-import type { PendingEviction, ReportedProblem, ReportedProblemKind } from '../../domain/run/progress.ts';
+import type { PendingEviction, ReportedProblem, ReportedProblemKind } from '../../domain/run/machine/progress.ts';
 import { classifyFailure, stripErrorPrefixes } from '../failures.ts';
 
 /** At most this many problems are kept, because any beyond that would say nothing new. */

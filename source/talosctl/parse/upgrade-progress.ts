@@ -1,4 +1,4 @@
-import type { CommandTraits, ReportedProgress } from '../../domain/run/progress.ts';
+import type { CommandTraits, ReportedProgress } from '../../domain/run/machine/progress.ts';
 import { sanitizeMessage } from '../../text/sanitize.ts';
 import { createClientLineHandlers, createNodeLineHandlers } from './upgrade-handlers.ts';
 import { parseInstallerLine, parseUpgradeLine, type UpgradeLine } from './upgrade-lines.ts';

@@ -5,7 +5,7 @@ import {
   type ProgressStep,
   type ProgressStepName,
   type UpgradeDriver,
-} from '../../domain/run/progress.ts';
+} from '../../domain/run/machine/progress.ts';
 import type { UpgradeLine } from './upgrade-lines.ts';
 import { classifyUpgradeProblem, type EvictionTracker, type UpgradeProblemCollector } from './upgrade-problems.ts';
 

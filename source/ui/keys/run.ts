@@ -1,4 +1,4 @@
-import { runChoices } from '../../domain/run/choices.ts';
+import { runChoices } from '../../domain/run/choices/choices.ts';
 import { type RunUserChoice, runUserChoices } from '../../domain/run/types.ts';
 import { getRunOverview } from '../../state/run/run-summary.ts';
 import { showPodLogs } from '../apps/apps-page.ts';

@@ -2,7 +2,7 @@ import { keyLabel } from '../../domain/base/custom-keys.ts';
 import type { PowerOverride } from '../../domain/power/types.ts';
 import { listOverrideOffers } from '../../domain/preflight/finding.ts';
 import type { UpgradeOverride } from '../../domain/preflight/plan.ts';
-import type { RunCheck } from '../../domain/run/recheck-repair.ts';
+import type { RunCheck } from '../../domain/run/recheck/recheck-repair.ts';
 import type { RunOverride } from '../../domain/run/types.ts';
 import { getClusterDisplayName, type Screen } from '../core/screen.ts';
 import { ownSummaryLines } from '../text/check-lines.ts';

@@ -1,10 +1,10 @@
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
-import { listAvailableChoices, runChoices } from '../../domain/run/choices.ts';
-import { getRunConfirmationText } from '../../domain/run/run-text.ts';
-import { isInFinalCheck } from '../../domain/run/transitions.ts';
+import { listAvailableChoices, runChoices } from '../../domain/run/choices/choices.ts';
+import { isInFinalCheck } from '../../domain/run/machine/transitions.ts';
+import { getRunConfirmationText } from '../../domain/run/overview/run-text.ts';
 import type { RunPhase, RunUserChoice } from '../../domain/run/types.ts';
-import { getGoBackChoices } from '../../domain/run/way-back-text.ts';
+import { getGoBackChoices } from '../../domain/run/way-back/way-back-text.ts';
 import { findPermissionBlocker } from '../../domain/talos/roles.ts';
 import { waitForState } from '../../state/pause.ts';
 import { stillLookingText } from '../../state/run/run-view.ts';

@@ -7,9 +7,9 @@ import {
   listDecisiveDifferences,
   summarizeComparison,
 } from '../../domain/judge/findings.ts';
-import { hasNewNodes } from '../../domain/run/evidence.ts';
-import { getCurrentStep } from '../../domain/run/transitions.ts';
+import { getCurrentStep } from '../../domain/run/machine/transitions.ts';
 import type { RunState } from '../../domain/run/types.ts';
+import { hasNewNodes } from '../../domain/run/verify/evidence.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { describeLinkLoss, selectLinkLoss } from '../../state/link-loss.ts';
 import { selectNodes, selectNodeVerdict } from '../../state/selectors.ts';

@@ -1,8 +1,8 @@
-import { describeChoiceEffects, describeStepQuestion } from '../../domain/run/dialogue.ts';
-import { listPendingInterruptions } from '../../domain/run/pending-forecast.ts';
-import { toStatements } from '../../domain/run/statement.ts';
-import { getCurrentStep } from '../../domain/run/transitions.ts';
-import { canConfirmRow } from '../../domain/run/worker-row.ts';
+import { listPendingInterruptions } from '../../domain/run/drain/pending-forecast.ts';
+import { describeChoiceEffects, describeStepQuestion } from '../../domain/run/machine/dialogue.ts';
+import { getCurrentStep } from '../../domain/run/machine/transitions.ts';
+import { canConfirmRow } from '../../domain/run/machine/worker-row.ts';
+import { toStatements } from '../../domain/run/overview/statement.ts';
 import { getRunOverview } from '../../state/run/run-summary.ts';
 import type { RunProgress } from '../../state/run/run-view.ts';
 import type { Screen } from '../core/screen.ts';

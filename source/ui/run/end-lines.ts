@@ -1,10 +1,10 @@
 import { joinFirst, pluralize } from '../../domain/base/count-text.ts';
 import { formatKey, keyLabel } from '../../domain/base/custom-keys.ts';
 import { formatDuration } from '../../domain/base/duration.ts';
-import { describeComparison } from '../../domain/run/comparison.ts';
-import { describeRunLeftovers } from '../../domain/run/leftovers.ts';
-import { describeDowngradeOption, describeNextUpgradeStep, type RunReport } from '../../domain/run/report.ts';
-import { getKubeUpgrade, hasRunSucceeded, isRunComplete } from '../../domain/run/transitions.ts';
+import { getKubeUpgrade, hasRunSucceeded, isRunComplete } from '../../domain/run/machine/transitions.ts';
+import { describeRunLeftovers } from '../../domain/run/recheck/leftovers.ts';
+import { describeDowngradeOption, describeNextUpgradeStep, type RunReport } from '../../domain/run/report/report.ts';
+import { describeComparison } from '../../domain/run/verify/comparison.ts';
 import { getOwnStep, type SummaryItem, summarizeRun } from '../../state/run/run-summary.ts';
 import type { RunProgress } from '../../state/run/run-view.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';

@@ -1,5 +1,5 @@
 import { keyLabel } from '../../domain/base/custom-keys.ts';
-import { getChoicePrompt, isRunChoice, listAvailableChoices, runChoices } from '../../domain/run/choices.ts';
+import { getChoicePrompt, isRunChoice, listAvailableChoices, runChoices } from '../../domain/run/choices/choices.ts';
 import type { PageField } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
 import { createTextField } from '../input/text-field.ts';

@@ -1,9 +1,9 @@
 import { pluralize } from '../../domain/base/count-text.ts';
 import { formatCoarseDuration, formatDuration } from '../../domain/base/duration.ts';
-import { isBackOnOldVersion } from '../../domain/run/condition-text.ts';
 import { getRunUnit } from '../../domain/run/kinds.ts';
-import type { NodeMark, NodeOverview } from '../../domain/run/overview.ts';
-import { getKubeUpgrade } from '../../domain/run/transitions.ts';
+import { getKubeUpgrade } from '../../domain/run/machine/transitions.ts';
+import { isBackOnOldVersion } from '../../domain/run/overview/condition-text.ts';
+import type { NodeMark, NodeOverview } from '../../domain/run/overview/overview.ts';
 import type { RunState } from '../../domain/run/types.ts';
 import { displayWidth, padEnd } from '../../text/width.ts';
 import { fitNodeNames } from '../format/cells.ts';

@@ -1,7 +1,7 @@
 import { isUnresponsive } from '../../domain/cluster/nodes/node.ts';
 import { isDownAfterTask } from '../../domain/run/kinds.ts';
-import { buildRunOverview, type RunOverview } from '../../domain/run/overview.ts';
-import { getTaskAt } from '../../domain/run/transitions.ts';
+import { getTaskAt } from '../../domain/run/machine/transitions.ts';
+import { buildRunOverview, type RunOverview } from '../../domain/run/overview/overview.ts';
 import type { RunState } from '../../domain/run/types.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectLinkLoss } from '../../state/link-loss.ts';

@@ -1,4 +1,4 @@
-import { isRunChoice, listAvailableChoices } from '../../domain/run/choices.ts';
+import { isRunChoice, listAvailableChoices } from '../../domain/run/choices/choices.ts';
 import type { RunView } from '../../state/run/run-view.ts';
 import { createActionPromptAdapter } from '../actions/action-view.ts';
 import type { ActionsSource } from '../core/data-sources.ts';

@@ -1,10 +1,10 @@
 import { formatBytes } from '../../domain/base/bytes.ts';
-import { getChoicePrompt } from '../../domain/run/choices.ts';
-import { describeRowExtras, describeStepQuestion, shortenRepeatedCommand } from '../../domain/run/dialogue.ts';
+import { getChoicePrompt } from '../../domain/run/choices/choices.ts';
 import { infoByAction } from '../../domain/run/kinds.ts';
-import type { RunCheck } from '../../domain/run/recheck-repair.ts';
-import { getRunConfirmationText } from '../../domain/run/run-text.ts';
-import { canConfirmRow, describeRowEnd } from '../../domain/run/worker-row.ts';
+import { describeRowExtras, describeStepQuestion, shortenRepeatedCommand } from '../../domain/run/machine/dialogue.ts';
+import { canConfirmRow, describeRowEnd } from '../../domain/run/machine/worker-row.ts';
+import { getRunConfirmationText } from '../../domain/run/overview/run-text.ts';
+import type { RunCheck } from '../../domain/run/recheck/recheck-repair.ts';
 import { truncate } from '../../text/width.ts';
 import { checkSentenceLines, formatFoldedRow } from '../text/check-lines.ts';
 import { fullCommandLines } from '../text/command-lines.ts';

@@ -1,4 +1,4 @@
-import type { RunOverview } from '../../domain/run/overview.ts';
+import type { RunOverview } from '../../domain/run/overview/overview.ts';
 import type { RunProgress } from '../../state/run/run-view.ts';
 import type { Screen } from '../core/screen.ts';
 

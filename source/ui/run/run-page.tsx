@@ -1,7 +1,7 @@
 import { Box, Text } from 'ink';
 import { type ReactElement, useMemo } from 'react';
 import { createKernelLogSource, getLogSourceKey } from '../../domain/logs/source.ts';
-import { isAwaitingStorage } from '../../domain/run/transitions.ts';
+import { isAwaitingStorage } from '../../domain/run/machine/transitions.ts';
 import type { RunPlanNode } from '../../domain/run/types.ts';
 import type { RunProgress } from '../../state/run/run-view.ts';
 import { selectNodeNameLookup } from '../../state/selectors.ts';

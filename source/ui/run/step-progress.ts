@@ -1,10 +1,10 @@
 import { describeLastSeen, describeTypicalDuration } from '../../domain/base/duration.ts';
 import { listDecisiveDifferences } from '../../domain/judge/findings.ts';
 import { infoByAction, isDownAfterTask } from '../../domain/run/kinds.ts';
-import { isRunDrainingNode } from '../../domain/run/leftovers.ts';
-import { describeMissingNode } from '../../domain/run/missing-node.ts';
-import { buildNodeStepRows, getStepDurationKind, type StepRow } from '../../domain/run/node-steps.ts';
-import { getTaskAt, isAwaitingStorage } from '../../domain/run/transitions.ts';
+import { buildNodeStepRows, getStepDurationKind, type StepRow } from '../../domain/run/machine/node-steps.ts';
+import { getTaskAt, isAwaitingStorage } from '../../domain/run/machine/transitions.ts';
+import { isRunDrainingNode } from '../../domain/run/recheck/leftovers.ts';
+import { describeMissingNode } from '../../domain/run/recheck/missing-node.ts';
 import type { RunState } from '../../domain/run/types.ts';
 import { listDoneNodeDurations } from '../../state/run/run-summary.ts';
 import type { RunProgress } from '../../state/run/run-view.ts';

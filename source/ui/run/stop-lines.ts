@@ -1,7 +1,7 @@
 import { pluralize } from '../../domain/base/count-text.ts';
 import { formatKey, keyLabel } from '../../domain/base/custom-keys.ts';
-import type { Offer } from '../../domain/run/offers.ts';
-import { toStatements } from '../../domain/run/statement.ts';
+import type { Offer } from '../../domain/run/choices/offers.ts';
+import { toStatements } from '../../domain/run/overview/statement.ts';
 import { displayWidth } from '../../text/width.ts';
 import type { Screen } from '../core/screen.ts';
 import { formerRollbackBindingName, getChoiceBindingName } from '../pages/run-view.ts';

@@ -1,6 +1,6 @@
 import type { Interruption } from '../../domain/forecast/interruptions.ts';
 import { formatInterruptionGroup, getShownReason, groupInterruptions } from '../../domain/forecast/text.ts';
-import type { Statement } from '../../domain/run/statement.ts';
+import type { Statement } from '../../domain/run/overview/statement.ts';
 import { bulletLines, type Line, statusGlyphs, wrapHanging } from './lines.ts';
 
 const maxSummaryLines = 3;

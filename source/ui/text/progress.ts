@@ -1,5 +1,5 @@
 import { formatDuration } from '../../domain/base/duration.ts';
-import type { ProgressState } from '../../domain/run/progress.ts';
+import type { ProgressState } from '../../domain/run/machine/progress.ts';
 import { displayWidth, padEnd, padStart } from '../../text/width.ts';
 import { type Line, type Span, span, type Tone } from './lines.ts';
 

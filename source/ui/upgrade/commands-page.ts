@@ -2,7 +2,7 @@ import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { describeStartFirst } from '../../domain/drain/moves.ts';
 import type { UpgradePlan } from '../../domain/preflight/plan.ts';
 import { talosTuiProgramName } from '../../domain/preflight/planned-commands.ts';
-import { describePlannedSteps, formatStepsAsScript } from '../../domain/run/dialogue.ts';
+import { describePlannedSteps, formatStepsAsScript } from '../../domain/run/machine/dialogue.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
 import { listOverriddenFindings } from '../../views/check-text.ts';
 import type { Screen } from '../core/screen.ts';

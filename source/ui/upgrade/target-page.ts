@@ -4,7 +4,7 @@ import { getKubernetesVersion, getTalosVersion } from '../../domain/cluster/node
 import { isBeingRead } from '../../domain/preflight/answers.ts';
 import { isTargetSet, type UpgradePath } from '../../domain/preflight/plan.ts';
 import { findFailedUpgrade, findWayBackResult } from '../../domain/preflight/survey.ts';
-import { getKubeUpgrade } from '../../domain/run/transitions.ts';
+import { getKubeUpgrade } from '../../domain/run/machine/transitions.ts';
 import type { UpgradeTarget } from '../../domain/talos/image-reference.ts';
 import { describeReleaseTableAge, findRelease } from '../../domain/talos/releases.ts';
 import { findPreviousVersion } from '../../domain/upgrade/going-back.ts';

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { followRun } from '../../../source/commands/run/run-flow.ts';
-import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
-import { listOffers } from '../../../source/domain/run/offers.ts';
+import { listAvailableChoices } from '../../../source/domain/run/choices/choices.ts';
+import { listOffers } from '../../../source/domain/run/choices/offers.ts';
 import type { RunState } from '../../../source/domain/run/types.ts';
 import { applyPlan } from '../../domain/run/apply-lab.ts';
 import { afterFirstNode, askWith, comparing, failedIn, failingOn, workersPlan } from '../../domain/run/overview-lab.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { listHealthProblems } from '../../../source/domain/run/health.ts';
+import { listHealthProblems } from '../../../source/domain/run/verify/health.ts';
 import { ago, iso } from '../../helpers/doctor-findings.ts';
 import { compareSources, inventorySources, listNodeFindings } from '../../helpers/inventory.ts';
 import { ok, readAt } from '../../helpers/nodes.ts';

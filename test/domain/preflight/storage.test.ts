@@ -5,9 +5,9 @@ import { buildPowerPlan } from '../../../source/domain/power/make-power-plan.ts'
 import type { PowerOverride, PowerTask } from '../../../source/domain/power/types.ts';
 import type { Check, PlanInput } from '../../../source/domain/preflight/plan.ts';
 import type { Finding, KubernetesReport } from '../../../source/domain/preflight/survey.ts';
+import { initRunState } from '../../../source/domain/run/machine/state-machine.ts';
 import { buildPowerRunPlan } from '../../../source/domain/run/plan-run.ts';
-import { recheckStep } from '../../../source/domain/run/recheck.ts';
-import { initRunState } from '../../../source/domain/run/state-machine.ts';
+import { recheckStep } from '../../../source/domain/run/recheck/recheck.ts';
 import type { DataDamage, NodeHazard, StorageState } from '../../../source/domain/storage/types.ts';
 import { buildUpgradePlan } from '../../../source/domain/upgrade/make-plan.ts';
 import { ok } from '../../helpers/nodes.ts';

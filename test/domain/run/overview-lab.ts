@@ -1,7 +1,7 @@
 import type { Difference } from '../../../source/domain/judge/findings.ts';
-import { buildRunOverview, type RunFacts, type RunOverview } from '../../../source/domain/run/overview.ts';
-import type { ReportedProgress } from '../../../source/domain/run/progress.ts';
-import { withNodeState } from '../../../source/domain/run/transitions.ts';
+import type { ReportedProgress } from '../../../source/domain/run/machine/progress.ts';
+import { withNodeState } from '../../../source/domain/run/machine/transitions.ts';
+import { buildRunOverview, type RunFacts, type RunOverview } from '../../../source/domain/run/overview/overview.ts';
 import type {
   NodeCondition,
   PendingConfirmation,

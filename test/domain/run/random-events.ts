@@ -1,5 +1,4 @@
 import fc from 'fast-check';
-import { planMoveBack } from '../../../source/domain/run/move-back.ts';
 import type {
   NodeObservation,
   PendingConfirmation,
@@ -9,6 +8,7 @@ import type {
   RunUserChoice,
   TalosctlExit,
 } from '../../../source/domain/run/types.ts';
+import { planMoveBack } from '../../../source/domain/run/way-back/move-back.ts';
 import { before, exit, foundAt, newVersion, nodesOfLab, rolledBack, silent, unchanged, upgraded } from './run-lab.ts';
 
 /** What an event is made of, before it is known how the run stands. */

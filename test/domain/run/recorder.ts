@@ -1,6 +1,6 @@
-import { getConfirmationWord } from '../../../source/domain/run/confirmation.ts';
-import type { TimedEvent } from '../../../source/domain/run/report-history.ts';
-import { advanceRun, initRunState } from '../../../source/domain/run/state-machine.ts';
+import { getConfirmationWord } from '../../../source/domain/run/machine/confirmation.ts';
+import { advanceRun, initRunState } from '../../../source/domain/run/machine/state-machine.ts';
+import type { TimedEvent } from '../../../source/domain/run/report/report-history.ts';
 import type {
   InstallStatus,
   NodeObservation,

@@ -1,8 +1,8 @@
 import type { NodeRole } from '../../../source/domain/cluster/nodes/node.ts';
 import type { TalosUpgradeStep } from '../../../source/domain/preflight/plan.ts';
-import { toChosenEvent } from '../../../source/domain/run/choices.ts';
-import { getConfirmationWord } from '../../../source/domain/run/confirmation.ts';
-import { advanceRun, initRunState } from '../../../source/domain/run/state-machine.ts';
+import { toChosenEvent } from '../../../source/domain/run/choices/choices.ts';
+import { getConfirmationWord } from '../../../source/domain/run/machine/confirmation.ts';
+import { advanceRun, initRunState } from '../../../source/domain/run/machine/state-machine.ts';
 import type {
   InstallStatus,
   NodeObservation,

@@ -1,4 +1,4 @@
-import { initRunState } from '../../../source/domain/run/state-machine.ts';
+import { initRunState } from '../../../source/domain/run/machine/state-machine.ts';
 import type { RunNodeState, RunPlan, RunState } from '../../../source/domain/run/types.ts';
 
 /** A run whose first nodes are in these states. It is the turn of the last of them. */

@@ -1,6 +1,6 @@
 import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import type { LeaseRequest } from '../../../source/domain/run/lease.ts';
-import { leaseDurationMs } from '../../../source/domain/run/lease.ts';
+import type { LeaseRequest } from '../../../source/domain/run/machine/lease.ts';
+import { leaseDurationMs } from '../../../source/domain/run/machine/lease.ts';
 import { readCordons, requestLease } from '../../../source/kubernetes/lease.ts';
 import { addNode } from '../helpers/kubelet.ts';
 import type { RealKubernetes } from '../helpers/kubernetes.ts';

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { initRunState } from '../../../source/domain/run/state-machine.ts';
+import { initRunState } from '../../../source/domain/run/machine/state-machine.ts';
 import type { RunPhase, RunState } from '../../../source/domain/run/types.ts';
 import { remindOfUnansweredQuestions } from '../../../source/state/changes/report-questions.ts';
 import { fakeRun, homelabPlan, progressOf } from '../../helpers/runs.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { createStore } from 'zustand/vanilla';
 import type { ActionState } from '../../../source/domain/actions/types.ts';
-import { initRunState } from '../../../source/domain/run/state-machine.ts';
+import { initRunState } from '../../../source/domain/run/machine/state-machine.ts';
 import type { RunState, RunTask } from '../../../source/domain/run/types.ts';
 import { trackUserChanges } from '../../../source/state/changes/user-changes.ts';
 import { fakeRun, homelabPlan, progressOf } from '../../helpers/runs.ts';

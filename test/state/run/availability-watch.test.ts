@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { DrainForecast } from '../../../source/domain/forecast/types.ts';
-import { type Availability, describeDowntimes } from '../../../source/domain/run/report-downtime.ts';
+import { type Availability, describeDowntimes } from '../../../source/domain/run/report/report-downtime.ts';
 import type { RunDriver } from '../../../source/state/run/run-driver.ts';
 import { foundAt } from '../../domain/run/run-lab.ts';
 import { workloadWith } from '../../helpers/interruptions.ts';

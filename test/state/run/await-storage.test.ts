@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { describeRunChanges } from '../../../source/commands/run/progress-lines.ts';
 import { getRunQuestion, getRunStateKey } from '../../../source/commands/run/run-question.ts';
-import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
-import type { StorageReadResult } from '../../../source/domain/run/storage-wait.ts';
+import { listAvailableChoices } from '../../../source/domain/run/choices/choices.ts';
+import type { StorageReadResult } from '../../../source/domain/run/drain/storage-wait.ts';
 import type { StorageReading } from '../../../source/domain/storage/types.ts';
 import type { RunDriver } from '../../../source/state/run/run-driver.ts';
 import { attend, attendToEnd, clusterId, type Lab, openLab, plan, runOf, stateOf, until } from './runner-lab.ts';

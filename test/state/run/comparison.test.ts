@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { getOverallVerdict } from '../../../source/domain/judge/findings.ts';
 import type { WorkloadPod } from '../../../source/domain/judge/types.ts';
-import { describeAccepted } from '../../../source/domain/run/comparison.ts';
-import { hasRunSucceeded } from '../../../source/domain/run/transitions.ts';
+import { hasRunSucceeded } from '../../../source/domain/run/machine/transitions.ts';
+import { describeAccepted } from '../../../source/domain/run/verify/comparison.ts';
 import { createReportReader } from '../../../source/program/preflight/read-reports.ts';
 import { listChangeRows } from '../../../source/ui/run/comparison-lines.ts';
 import { passUntil } from '../../helpers/handler-lab.ts';

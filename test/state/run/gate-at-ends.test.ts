@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { hasRunSucceeded } from '../../../source/domain/run/transitions.ts';
+import { hasRunSucceeded } from '../../../source/domain/run/machine/transitions.ts';
 import { openWholeLab, runToEnd, talosRun } from '../../helpers/whole-lab.ts';
 
 it.each([

@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import type { StorageReadResult } from '../../../source/domain/run/storage-wait.ts';
+import type { StorageReadResult } from '../../../source/domain/run/drain/storage-wait.ts';
 import type { RunState } from '../../../source/domain/run/types.ts';
 import type { EffectHandlers, QuorumCheckResult } from '../../../source/state/run/effect-handlers.ts';
 import { createOutageGuard } from '../../../source/state/run/guards.ts';

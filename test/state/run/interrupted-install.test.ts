@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
-import { describeRunLeftovers } from '../../../source/domain/run/leftovers.ts';
-import { buildNodeStepRows } from '../../../source/domain/run/node-steps.ts';
+import { listAvailableChoices } from '../../../source/domain/run/choices/choices.ts';
+import { buildNodeStepRows } from '../../../source/domain/run/machine/node-steps.ts';
+import { describeRunLeftovers } from '../../../source/domain/run/recheck/leftovers.ts';
 import { createHomelabScenario } from '../../../source/simulator/scenario.ts';
 import { openWholeLab, runToEnd, stateIn, talosRun } from '../../helpers/whole-lab.ts';
 

@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
-import { getLeaseWait, leaseDurationMs } from '../../../source/domain/run/lease.ts';
-import { hasRunSucceeded } from '../../../source/domain/run/transitions.ts';
+import { getLeaseWait, leaseDurationMs } from '../../../source/domain/run/machine/lease.ts';
+import { hasRunSucceeded } from '../../../source/domain/run/machine/transitions.ts';
 import type { LeaseHolder } from '../../../source/domain/run/types.ts';
 import { openGate, otherRun } from '../../helpers/gate.ts';
 import { passUntil } from '../../helpers/handler-lab.ts';

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { getRunQuestion, getRunStateKey } from '../../../source/commands/run/run-question.ts';
-import { describeRunLeftovers } from '../../../source/domain/run/leftovers.ts';
-import { listOffers } from '../../../source/domain/run/offers.ts';
-import { hasRunSucceeded } from '../../../source/domain/run/transitions.ts';
+import { listOffers } from '../../../source/domain/run/choices/offers.ts';
+import { hasRunSucceeded } from '../../../source/domain/run/machine/transitions.ts';
+import { describeRunLeftovers } from '../../../source/domain/run/recheck/leftovers.ts';
 import { createReportReader } from '../../../source/program/preflight/read-reports.ts';
 import { heldByOther, type LeaseApi, openGate, otherRun } from '../../helpers/gate.ts';
 import { passUntil } from '../../helpers/handler-lab.ts';

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { withDrainFirst } from '../../../source/domain/run/drain-first.ts';
-import { describeRunLeftovers } from '../../../source/domain/run/leftovers.ts';
+import { withDrainFirst } from '../../../source/domain/run/drain/drain-first.ts';
+import { describeRunLeftovers } from '../../../source/domain/run/recheck/leftovers.ts';
 import type { NodeObservation, RunPlan } from '../../../source/domain/run/types.ts';
 import { abortableDelay } from '../../../source/state/pause.ts';
 import { listOwnCordons } from '../../../source/state/run/own-cordons.ts';

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { PowerTask } from '../../../source/domain/power/types.ts';
-import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
+import { listAvailableChoices } from '../../../source/domain/run/choices/choices.ts';
 import type { NodeObservation } from '../../../source/domain/run/types.ts';
 import type { RunDriver } from '../../../source/state/run/run-driver.ts';
 import { powerPlan, reboot, reset, rollback, shutdown, stepsPlan } from '../../domain/run/power-lab.ts';

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, rmdirSync, statSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { getCurrentStep } from '../../../source/domain/run/transitions.ts';
+import { getCurrentStep } from '../../../source/domain/run/machine/transitions.ts';
 import { describeUnfinishedRun } from '../../../source/state/run/find-run.ts';
 import { listOwnCordons, saveOwnCordons } from '../../../source/state/run/own-cordons.ts';
 import type { RunDriver } from '../../../source/state/run/run-driver.ts';

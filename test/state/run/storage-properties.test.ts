@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
-import { isRunComplete } from '../../../source/domain/run/transitions.ts';
+import { isRunComplete } from '../../../source/domain/run/machine/transitions.ts';
 import type { RunDriver } from '../../../source/state/run/run-driver.ts';
 import { cases } from '../../helpers/property-seed.ts';
 import { attend, clusterId, type Lab, openLab, plan, stateOf } from './runner-lab.ts';

@@ -1,4 +1,4 @@
-import { buildStoragePlan, type StorageReadResult } from '../../../source/domain/run/storage-wait.ts';
+import { buildStoragePlan, type StorageReadResult } from '../../../source/domain/run/drain/storage-wait.ts';
 import type { RunPlan } from '../../../source/domain/run/types.ts';
 import type { DataDamage, StorageReading, StorageState } from '../../../source/domain/storage/types.ts';
 import { createSurveyStore } from '../../../source/state/preflight/survey-store.ts';

@@ -6,7 +6,7 @@ import {
   inferInstallStatus,
   type ProgressState,
   type ReportedProgress,
-} from '../../../source/domain/run/progress.ts';
+} from '../../../source/domain/run/machine/progress.ts';
 import { createUpgradeProgressParser } from '../../../source/talosctl/parse/upgrade-progress.ts';
 import { cases } from '../../helpers/property-seed.ts';
 import { type Recording, readRecordings, recordedScenarios, recordedVersions } from '../../helpers/recordings.ts';

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import type { PowerRequest } from '../../../source/domain/power/types.ts';
-import { initRunState } from '../../../source/domain/run/state-machine.ts';
+import { initRunState } from '../../../source/domain/run/machine/state-machine.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import type { RunView } from '../../../source/state/run/run-view.ts';
 import { getFocus } from '../../../source/ui/core/view-state.ts';

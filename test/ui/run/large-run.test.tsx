@@ -1,6 +1,6 @@
 import { afterEach, expect, it } from 'vitest';
 import { drainOutcomes } from '../../../source/domain/forecast/types.ts';
-import { buildRunReport } from '../../../source/domain/run/report.ts';
+import { buildRunReport } from '../../../source/domain/run/report/report.ts';
 import type { RunView } from '../../../source/state/run/run-view.ts';
 import { type Drive, exit, foundAt, rolledBack, runNode, upgraded } from '../../domain/run/run-lab.ts';
 import { renderApp } from '../../helpers/app.tsx';

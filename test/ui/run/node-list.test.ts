@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import type { NodeMark } from '../../../source/domain/run/overview.ts';
+import type { NodeMark } from '../../../source/domain/run/overview/overview.ts';
 import { nodeListLines } from '../../../source/ui/run/node-list.ts';
 import { lineToText, toLine } from '../../../source/ui/text/lines.ts';
 import { overviewOf, workersPlan } from '../../domain/run/overview-lab.ts';

@@ -1,5 +1,5 @@
-import type { ReportedProgress } from '../../../source/domain/run/progress.ts';
-import { buildRunReport } from '../../../source/domain/run/report.ts';
+import type { ReportedProgress } from '../../../source/domain/run/machine/progress.ts';
+import { buildRunReport } from '../../../source/domain/run/report/report.ts';
 import type { PendingConfirmation, RunPlan, RunState } from '../../../source/domain/run/types.ts';
 import type { FollowedStep, RunProgress, RunView } from '../../../source/state/run/run-view.ts';
 import { reset } from '../../domain/run/power-lab.ts';

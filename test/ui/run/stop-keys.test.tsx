@@ -3,7 +3,7 @@ import { listCustomKeyErrors } from '../../../source/config/custom-keys.ts';
 import type { AppPod } from '../../../source/domain/apps/types.ts';
 import { type CustomKeysByAction, keyLabel } from '../../../source/domain/base/custom-keys.ts';
 import { createContainerLogSource } from '../../../source/domain/logs/source.ts';
-import { listOffers, type OfferedChoice } from '../../../source/domain/run/offers.ts';
+import { listOffers, type OfferedChoice } from '../../../source/domain/run/choices/offers.ts';
 import type { RunState } from '../../../source/domain/run/types.ts';
 import { getFocus } from '../../../source/ui/core/view-state.ts';
 import { afterFirstNode, failedIn, failingOn, stopAtGate } from '../../domain/run/overview-lab.ts';

@@ -1,7 +1,7 @@
 import { isWarning, listOpenBlockers, listOverrideOffers } from '../../../domain/preflight/finding.ts';
 import type { UpgradeChoices, UpgradePlan } from '../../../domain/preflight/plan.ts';
 import type { Finding } from '../../../domain/preflight/survey.ts';
-import { describeSettling } from '../../../domain/run/settling.ts';
+import { describeSettling } from '../../../domain/run/verify/settling.ts';
 import { stretchDeadline } from '../../../state/fully-read.ts';
 import { runWithTimeout, waitForState } from '../../../state/pause.ts';
 import { longVerdictLabel } from '../../../ui/pages/plan-lines.ts';

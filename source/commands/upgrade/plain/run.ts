@@ -1,6 +1,6 @@
 import { findWantedVersions } from '../../../domain/drift/drift-state.ts';
 import type { UpgradeChoices } from '../../../domain/preflight/plan.ts';
-import { describeNextUpgradeStep } from '../../../domain/run/report.ts';
+import { describeNextUpgradeStep } from '../../../domain/run/report/report.ts';
 import type { ClusterSetup } from '../../../program/cluster-setup.ts';
 import { openDrift } from '../../../program/drift/drift.ts';
 import type { ProgramOptions, UpgradeArgs } from '../../../program/program-options.ts';

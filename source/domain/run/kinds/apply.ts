@@ -1,13 +1,4 @@
 import { shouldDrainForStep } from '../../upgrade-k8s/images.ts';
-import {
-  createNoResponseVerdict,
-  createPendingVerdict,
-  hasRebooted,
-  isLeftCordoned,
-  isSuccessfulExit,
-  listCordonProblems,
-  listHealthProblems,
-} from '../health.ts';
 import type {
   ConfigReplacement,
   NodeObservation,
@@ -17,6 +8,15 @@ import type {
   StepVerdict,
   TalosctlExit,
 } from '../types.ts';
+import {
+  createNoResponseVerdict,
+  createPendingVerdict,
+  hasRebooted,
+  isLeftCordoned,
+  isSuccessfulExit,
+  listCordonProblems,
+  listHealthProblems,
+} from '../verify/health.ts';
 import type { ActionInfo, CurrentStep, StepKindDefinition } from './kind.ts';
 
 /** The `keep` action makes a trial configuration permanent. */

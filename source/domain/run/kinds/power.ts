@@ -1,5 +1,13 @@
 import { isRejoiningAfterReset } from '../../power/types.ts';
 import { compareVersions } from '../../talos/versions.ts';
+import type {
+  NodeCondition,
+  NodeObservation,
+  PowerStepTask,
+  StateBeforeStep,
+  StepVerdict,
+  TalosctlExit,
+} from '../types.ts';
 import {
   createNoResponseVerdict,
   createPendingVerdict,
@@ -10,15 +18,7 @@ import {
   listCordonProblems,
   listHealthProblems,
   listStageProblems,
-} from '../health.ts';
-import type {
-  NodeCondition,
-  NodeObservation,
-  PowerStepTask,
-  StateBeforeStep,
-  StepVerdict,
-  TalosctlExit,
-} from '../types.ts';
+} from '../verify/health.ts';
 import type { StepAssessmentInput, StepKindDefinition } from './kind.ts';
 
 type PowerCommandStepTask = Exclude<PowerStepTask, { readonly kind: 'apply' }>;

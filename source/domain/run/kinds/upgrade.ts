@@ -3,16 +3,11 @@ import { getBootEntryVersion } from '../../talos/boot-entries.ts';
 import { compareMinors, getMinorVersion } from '../../talos/minor-versions.ts';
 import { toReplacementKey } from '../../talos/schematic-change.ts';
 import {
-  createNoResponseVerdict,
-  createPendingVerdict,
-  getOtherBootVersion,
-  hasRebooted,
-  isLeftCordoned,
-  listCordonProblems,
-  listHealthProblems,
-  listStageProblems,
-} from '../health.ts';
-import { formatOldSystem, listRepairDrainFlags, mayAwaitFirstBoot, resolveInstallStatus } from '../installation.ts';
+  formatOldSystem,
+  listRepairDrainFlags,
+  mayAwaitFirstBoot,
+  resolveInstallStatus,
+} from '../machine/installation.ts';
 import type {
   InstallStatus,
   NodeObservation,
@@ -24,6 +19,16 @@ import type {
   StepVerdict,
   TalosctlExit,
 } from '../types.ts';
+import {
+  createNoResponseVerdict,
+  createPendingVerdict,
+  getOtherBootVersion,
+  hasRebooted,
+  isLeftCordoned,
+  listCordonProblems,
+  listHealthProblems,
+  listStageProblems,
+} from '../verify/health.ts';
 import type { CurrentStep, StepKindDefinition } from './kind.ts';
 
 // - If talosctl hangs although the node is healthy, the run continues without it after 30 seconds. If talosctl was

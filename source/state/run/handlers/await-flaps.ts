@@ -1,6 +1,11 @@
 import { getNodeRole } from '../../../domain/cluster/nodes/node.ts';
-import { describeSettling, type Flap, listBlockingFlaps, type SettlingInput } from '../../../domain/run/settling.ts';
 import type { RunState } from '../../../domain/run/types.ts';
+import {
+  describeSettling,
+  type Flap,
+  listBlockingFlaps,
+  type SettlingInput,
+} from '../../../domain/run/verify/settling.ts';
 import { abortableDelay, runWithTimeout, waitForState } from '../../pause.ts';
 import { refreshLiveData } from '../../preflight/read-live.ts';
 import { selectNodes } from '../../selectors.ts';

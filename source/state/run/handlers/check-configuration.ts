@@ -11,9 +11,8 @@ import { getLastValue } from '../../../domain/base/loaded.ts';
 import { type ConfigDifference, formatConfigLocation } from '../../../domain/drift/difference.ts';
 import { planCommandOnNode } from '../../../domain/preflight/planned-commands.ts';
 import type { KeyedWarning } from '../../../domain/preflight/warning-keys.ts';
-import { listHealthProblems } from '../../../domain/run/health.ts';
-import { withWarnings } from '../../../domain/run/question-warnings.ts';
-import { getKubeUpgrade, getTaskAt } from '../../../domain/run/transitions.ts';
+import { getKubeUpgrade, getTaskAt } from '../../../domain/run/machine/transitions.ts';
+import { withWarnings } from '../../../domain/run/recheck/question-warnings.ts';
 import type {
   ConfigReplacement,
   NodeObservation,
@@ -21,6 +20,7 @@ import type {
   RunPlanNode,
   RunState,
 } from '../../../domain/run/types.ts';
+import { listHealthProblems } from '../../../domain/run/verify/health.ts';
 import { type KubernetesUpgrade, shouldDrainForStep, withUpgradeRemedy } from '../../../domain/upgrade-k8s/images.ts';
 import { listOtherDownApiServers } from '../../../domain/upgrade-k8s/step-blockers.ts';
 import type { RequestOptions } from '../../../talosctl/reading.ts';

@@ -2,7 +2,7 @@ import { kubectlLine } from '../../../domain/base/command-line.ts';
 import { getLastValue } from '../../../domain/base/loaded.ts';
 import { buildCordonPatch } from '../../../domain/cluster/inventory/kubernetes-nodes.ts';
 import { nodeName } from '../../../domain/cluster/nodes/node.ts';
-import type { CordonedNode } from '../../../domain/run/leftovers.ts';
+import type { CordonedNode } from '../../../domain/run/recheck/leftovers.ts';
 import type { RunNodeRef } from '../../../domain/run/types.ts';
 import { AppError, asAppErrorOrRethrow } from '../../../text/errors.ts';
 import { splitIntoChunks } from '../../batches.ts';

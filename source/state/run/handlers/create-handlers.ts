@@ -1,12 +1,12 @@
 import path from 'node:path';
 import { getLastValue } from '../../../domain/base/loaded.ts';
 import { getKubernetesVersion } from '../../../domain/cluster/nodes/node-facts.ts';
+import { getFreshStorageReadings } from '../../../domain/run/drain/storage-wait.ts';
+import { findConfigChangeBlocker, isTrialEndedExternally } from '../../../domain/run/machine/trial.ts';
 import { withCurrentAddress, withCurrentAddresses } from '../../../domain/run/plan-run.ts';
-import type { InstallImage } from '../../../domain/run/report.ts';
-import { assessPeers } from '../../../domain/run/settling.ts';
-import { getFreshStorageReadings } from '../../../domain/run/storage-wait.ts';
-import { findConfigChangeBlocker, isTrialEndedExternally } from '../../../domain/run/trial.ts';
+import type { InstallImage } from '../../../domain/run/report/report.ts';
 import type { RunAction, RunNodeRef, RunPlan, RunPlanNode, RunState } from '../../../domain/run/types.ts';
+import { assessPeers } from '../../../domain/run/verify/settling.ts';
 import { sharingWarningText } from '../../../domain/support/bundle-texts.ts';
 import { manifestsReminderLines } from '../../../domain/upgrade-k8s/manifests.ts';
 import { runGateCommand } from '../../../run-step/run-gate.ts';

@@ -3,15 +3,15 @@ import { formatDuration, minuteMs } from '../../../domain/base/duration.ts';
 import { getLastValue } from '../../../domain/base/loaded.ts';
 import { mayBeBackup } from '../../../domain/forecast/backups.ts';
 import { describeDrainWaits, volumeWaitMinutes } from '../../../domain/preflight/drain-waits.ts';
-import { listAwaitedJobs } from '../../../domain/run/job-wait.ts';
+import { listAwaitedJobs } from '../../../domain/run/drain/job-wait.ts';
 import {
   hasDatabasePrimaries,
   type LeavingPrimary,
   listAwaitedSwitchovers,
   listLeavingPrimaries,
   listMissingPrimaries,
-} from '../../../domain/run/primary-wait.ts';
-import { getCurrentStep, shouldDrainForKubelet } from '../../../domain/run/transitions.ts';
+} from '../../../domain/run/drain/primary-wait.ts';
+import { getCurrentStep, shouldDrainForKubelet } from '../../../domain/run/machine/transitions.ts';
 import type { RunPlanNode, RunState } from '../../../domain/run/types.ts';
 import type { StorageReading } from '../../../domain/storage/types.ts';
 import { explainError } from '../../../text/file-text.ts';

@@ -5,7 +5,7 @@ import {
   isImagePullNeeded,
   isNodeSettling,
   maxEarlyHealthAgeMs,
-} from '../../../domain/run/early-check.ts';
+} from '../../../domain/run/recheck/early-check.ts';
 import type { NodeObservation, RunState } from '../../../domain/run/types.ts';
 import type { HandlerOptions } from '../effect-handlers.ts';
 

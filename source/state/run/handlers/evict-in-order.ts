@@ -8,9 +8,9 @@ import {
 } from '../../../domain/forecast/drain-order.ts';
 import type { Placement } from '../../../domain/forecast/placement.ts';
 import { listOperatorHeldPods } from '../../../domain/preflight/drain-waits.ts';
-import { ignoresFailedDrain, isDrainedAfterInstall } from '../../../domain/run/drain-first.ts';
-import { listSteeringNodes } from '../../../domain/run/start-first.ts';
-import { getCurrentStep } from '../../../domain/run/transitions.ts';
+import { ignoresFailedDrain, isDrainedAfterInstall } from '../../../domain/run/drain/drain-first.ts';
+import { listSteeringNodes } from '../../../domain/run/drain/start-first.ts';
+import { getCurrentStep } from '../../../domain/run/machine/transitions.ts';
 import type { RunPlanNode, RunState } from '../../../domain/run/types.ts';
 import { asAppErrorOrRethrow } from '../../../text/errors.ts';
 import { evictUntilEmpty } from '../../actions/node-objects.ts';

@@ -5,7 +5,7 @@ import {
   withChanges,
   withoutChanges,
 } from '../../../domain/drain/temporary-changes.ts';
-import { getCurrentStep } from '../../../domain/run/transitions.ts';
+import { getCurrentStep } from '../../../domain/run/machine/transitions.ts';
 import { defaultActionTimings } from '../../actions/options.ts';
 import { TemporaryChangeKeeper } from '../../actions/temporary-changes.ts';
 import { abortableDelay } from '../../pause.ts';

@@ -3,10 +3,10 @@ import { canInstallWithoutReboot } from '../../../domain/cluster/history/install
 import { type FactName, type FactValues, getNodeRole, type MachineStatus } from '../../../domain/cluster/nodes/node.ts';
 import { chooseEndpointForNode } from '../../../domain/preflight/endpoint.ts';
 import type { PlanInput } from '../../../domain/preflight/plan.ts';
-import { buildObservation, hasRebooted, type ObservedFacts } from '../../../domain/run/health.ts';
 import { isDownAfterTask } from '../../../domain/run/kinds.ts';
-import { getTaskAt } from '../../../domain/run/transitions.ts';
+import { getTaskAt } from '../../../domain/run/machine/transitions.ts';
 import type { NodeObservation, RunPlanNode, RunState, StateBeforeStep } from '../../../domain/run/types.ts';
+import { buildObservation, hasRebooted, type ObservedFacts } from '../../../domain/run/verify/health.ts';
 import { isNoResponseError, type Reading, type RequestOptions } from '../../../talosctl/reading.ts';
 import { defaultCallTimeoutMs } from '../../call-limits.ts';
 import { stretchInterval } from '../../fully-read.ts';

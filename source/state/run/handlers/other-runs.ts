@@ -1,11 +1,11 @@
 import { getLastValue, getLoadError } from '../../../domain/base/loaded.ts';
 import { getNodeRole, nodeName } from '../../../domain/cluster/nodes/node.ts';
-import { observeCluster } from '../../../domain/run/disturbances.ts';
-import { isQuorumLossAccepted } from '../../../domain/run/etcd.ts';
 import { isDownAfterTask } from '../../../domain/run/kinds.ts';
-import { describePeerGoingDown, type PeerState } from '../../../domain/run/lease.ts';
+import { describePeerGoingDown, type PeerState } from '../../../domain/run/machine/lease.ts';
+import { getTaskAt } from '../../../domain/run/machine/transitions.ts';
 import { withCurrentAddresses } from '../../../domain/run/plan-run.ts';
-import { getTaskAt } from '../../../domain/run/transitions.ts';
+import { observeCluster } from '../../../domain/run/recheck/disturbances.ts';
+import { isQuorumLossAccepted } from '../../../domain/run/recheck/etcd.ts';
 import type { RunState } from '../../../domain/run/types.ts';
 import { explainError } from '../../../text/file-text.ts';
 import { fetchAdminKubeconfig } from '../../preflight/survey.ts';

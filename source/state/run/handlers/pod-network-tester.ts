@@ -18,8 +18,8 @@ import {
 } from '../../../domain/pod-network/choose-calls.ts';
 import { getPathKey, judgePath, toNetworkBaseline, toPathBaseline } from '../../../domain/pod-network/judge-paths.ts';
 import type { NetworkBaseline, NetworkPath, PodCallResult, PodNetwork } from '../../../domain/pod-network/types.ts';
-import { getReturnedName, listNewNodes, type ReturnedNode } from '../../../domain/run/comparison.ts';
 import type { RunPlanNode, RunState } from '../../../domain/run/types.ts';
+import { getReturnedName, listNewNodes, type ReturnedNode } from '../../../domain/run/verify/comparison.ts';
 import { PodCaller, patientWait } from '../../pod-network/pod-caller.ts';
 import type { HandlerOptions } from '../effect-handlers.ts';
 import { getNodeObjectName } from './cordon.ts';

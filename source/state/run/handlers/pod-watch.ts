@@ -1,4 +1,4 @@
-import { getKubeUpgrade, getTaskAt } from '../../../domain/run/transitions.ts';
+import { getKubeUpgrade, getTaskAt } from '../../../domain/run/machine/transitions.ts';
 import type { NodeObservation, RunPlanNode, RunState } from '../../../domain/run/types.ts';
 import type { StaticPod } from '../../../domain/tabs/containers.ts';
 import { type KubernetesUpgrade, listUnmetUpgradeConditions } from '../../../domain/upgrade-k8s/images.ts';

@@ -2,13 +2,13 @@ import { getAppName, getCurrentApps } from '../../../domain/apps/summary.ts';
 import type { Application, AppPod } from '../../../domain/apps/types.ts';
 import { secondMs } from '../../../domain/base/duration.ts';
 import { toServiceKey } from '../../../domain/forecast/types.ts';
+import { getCurrentStep } from '../../../domain/run/machine/transitions.ts';
 import {
   type Availability,
   type AvailabilityGap,
   findMissedOutage,
   isServiceKey,
-} from '../../../domain/run/report-downtime.ts';
-import { getCurrentStep } from '../../../domain/run/transitions.ts';
+} from '../../../domain/run/report/report-downtime.ts';
 import type { MissedOutage } from '../../../domain/run/types.ts';
 import { asAppErrorOrRethrow } from '../../../text/errors.ts';
 import { selectControlPlanesToTry } from '../../preflight/cluster-sources.ts';

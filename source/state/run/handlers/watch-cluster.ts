@@ -1,7 +1,7 @@
-import { type ClusterObservation, listDisturbances, observeCluster } from '../../../domain/run/disturbances.ts';
-import { isQuorumLossAccepted } from '../../../domain/run/etcd.ts';
 import { isDownAfterTask } from '../../../domain/run/kinds.ts';
-import { getTaskAt } from '../../../domain/run/transitions.ts';
+import { getTaskAt } from '../../../domain/run/machine/transitions.ts';
+import { type ClusterObservation, listDisturbances, observeCluster } from '../../../domain/run/recheck/disturbances.ts';
+import { isQuorumLossAccepted } from '../../../domain/run/recheck/etcd.ts';
 import type { RunState } from '../../../domain/run/types.ts';
 import type { ClusterState } from '../../cluster.ts';
 import { selectEtcd, selectNodes } from '../../selectors.ts';

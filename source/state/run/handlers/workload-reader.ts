@@ -2,8 +2,8 @@ import { getCurrentApps } from '../../../domain/apps/summary.ts';
 import { isReadWithin } from '../../../domain/base/freshness.ts';
 import type { AppHistory } from '../../../domain/judge/compare-workloads.ts';
 import type { RecordedPods, WorkloadReading } from '../../../domain/judge/types.ts';
-import type { ReturnedNode } from '../../../domain/run/comparison.ts';
 import type { RunState } from '../../../domain/run/types.ts';
+import type { ReturnedNode } from '../../../domain/run/verify/comparison.ts';
 import type { HandlerOptions } from '../effect-handlers.ts';
 import { createKubernetesReader } from './kubernetes-reader.ts';
 

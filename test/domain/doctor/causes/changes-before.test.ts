@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { PastChange } from '../../../../source/domain/cluster/history/history.ts';
 import { listChangesBeforeProblem } from '../../../../source/domain/doctor/causes/changes-before.ts';
 import { completeFinding } from '../../../../source/domain/doctor/finding.ts';
-import { summarizeConfigChange } from '../../../../source/domain/run/change-summary.ts';
+import { summarizeConfigChange } from '../../../../source/domain/run/report/change-summary.ts';
 import { selectDiagnosedNodes } from '../../../../source/state/doctor/select-diagnosis.ts';
 import { addresses, doctorInput } from '../../../helpers/doctor.ts';
 import { pastChange, succeeded } from '../../../helpers/history.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { listRepairDrainFlags } from '../../../../source/domain/run/installation.ts';
 import { hasOldEtcd, upgradeStepDefinition } from '../../../../source/domain/run/kinds/upgrade.ts';
-import { getCurrentStep } from '../../../../source/domain/run/transitions.ts';
+import { listRepairDrainFlags } from '../../../../source/domain/run/machine/installation.ts';
+import { getCurrentStep } from '../../../../source/domain/run/machine/transitions.ts';
 import type {
   NodeObservation,
   RunNodeState,

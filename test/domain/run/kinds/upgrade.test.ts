@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { hasRebooted } from '../../../../source/domain/run/health.ts';
 import {
   assessUpgrade,
   type ExpectedSystem,
   type UpgradeCommandStatus,
 } from '../../../../source/domain/run/kinds/upgrade.ts';
 import type { NodeCondition, NodeObservation, StateBeforeStep } from '../../../../source/domain/run/types.ts';
+import { hasRebooted } from '../../../../source/domain/run/verify/health.ts';
 import { before, exit, newVersion, oldVersion, rolledBack, silent, unchanged, upgraded } from '../run-lab.ts';
 
 const expected: ExpectedSystem = {

@@ -8,8 +8,8 @@ import {
   listAwaitedSwitchovers,
   listLeavingPrimaries,
   listMissingPrimaries,
-} from '../../../../source/domain/run/primary-wait.ts';
-import { evaluateStorageWait, listHealedBlockers } from '../../../../source/domain/run/storage-wait.ts';
+} from '../../../../source/domain/run/drain/primary-wait.ts';
+import { evaluateStorageWait, listHealedBlockers } from '../../../../source/domain/run/drain/storage-wait.ts';
 import type { StorageReading } from '../../../../source/domain/storage/types.ts';
 import { budgetSchema, podSchema } from '../../../../source/kubernetes/schemas.ts';
 import { ok } from '../../../helpers/nodes.ts';

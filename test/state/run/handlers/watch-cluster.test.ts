@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { NodeRecord } from '../../../../source/domain/cluster/nodes/node.ts';
 import type { PowerOverride } from '../../../../source/domain/power/types.ts';
-import { initRunState } from '../../../../source/domain/run/state-machine.ts';
+import { initRunState } from '../../../../source/domain/run/machine/state-machine.ts';
 import type { RunPhase, RunState, RunTask } from '../../../../source/domain/run/types.ts';
 import { watchForDisturbances } from '../../../../source/state/run/handlers/watch-cluster.ts';
 import { createClusterStore, updateStore } from '../../../../source/state/store.ts';

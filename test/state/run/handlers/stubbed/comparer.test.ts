@@ -5,8 +5,8 @@ import { getNodeTraits } from '../../../../../source/domain/judge/compare-worklo
 import { getOverallVerdict } from '../../../../../source/domain/judge/findings.ts';
 import type { ItemKind, RecordedItem } from '../../../../../source/domain/judge/types.ts';
 import type { MachineConfigSummary } from '../../../../../source/domain/preflight/survey.ts';
-import type { ComparisonMoment } from '../../../../../source/domain/run/comparison.ts';
 import type { NodeObservation, RunState, StateBeforeStep } from '../../../../../source/domain/run/types.ts';
+import type { ComparisonMoment } from '../../../../../source/domain/run/verify/comparison.ts';
 import { Comparer } from '../../../../../source/state/run/handlers/comparer.ts';
 import { AppError } from '../../../../../source/text/errors.ts';
 import { comparedNode } from '../../../../domain/judge/compare-lab.ts';

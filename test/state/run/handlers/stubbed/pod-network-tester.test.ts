@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import type { NetworkBaseline } from '../../../../../source/domain/pod-network/types.ts';
-import { listReturnedNodes } from '../../../../../source/domain/run/comparison.ts';
+import { listReturnedNodes } from '../../../../../source/domain/run/verify/comparison.ts';
 import type { HandlerOptions } from '../../../../../source/state/run/effect-handlers.ts';
 import { PodNetworkTester } from '../../../../../source/state/run/handlers/pod-network-tester.ts';
 import { comparedNode } from '../../../../domain/judge/compare-lab.ts';

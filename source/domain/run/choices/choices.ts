@@ -1,0 +1,340 @@
+import { formatNameList, pluralize } from '../../base/count-text.ts';
+import { listDecisiveDifferences } from '../../judge/findings.ts';
+import { summarizeBlockers } from '../../storage/blockers.ts';
+import type { CurrentStep } from '../kinds/kind.ts';
+import { getRunUnit } from '../kinds.ts';
+import { formatLeaseOwner } from '../machine/lease.ts';
+import type { ReportedProgress } from '../machine/progress.ts';
+import { getCurrentStep, isInFinalCheck } from '../machine/transitions.ts';
+import { canConfirmRow, listRowWorkers } from '../machine/worker-row.ts';
+import { type RunEventOfType, type RunState, type RunUserChoice, runUserChoices } from '../types.ts';
+import { canAcceptDifferences } from '../verify/comparison.ts';
+import { isStoppedAsUntried } from '../verify/tried.ts';
+import { planMoveBack } from '../way-back/move-back.ts';
+import { describeMoveBack } from '../way-back/move-back-text.ts';
+import { isAtRest, needsDowngrade, planWayBack } from '../way-back/way-back.ts';
+import { describeWayBack, formatWayBackLabel, getGoBackCommand } from '../way-back/way-back-text.ts';
+import {
+  canKeep,
+  canRetry,
+  canSkipFailedNode,
+  canSkipWaitingNode,
+  getRunSituation,
+  isCordonLeft,
+  isWorthCheckingAgain,
+  isWorthRebooting,
+  type RunSituation,
+} from './choice-rules.ts';
+import {
+  describeAbort,
+  describeRepair,
+  describeRetry,
+  describeSkip,
+  describeStoppingTalosctl,
+  formatRetryLabel,
+} from './choice-text.ts';
+
+// A new choice needs its word in `runUserChoices`, a record here, and a case in the state machine. Then run `npm run docs`.
+
+type FromStep<T> = (state: RunState, turn: CurrentStep) => T;
+
+export interface ChoicePrompt {
+  readonly word: string;
+  /** Continues "Type WORD to". */
+  readonly purpose: string;
+}
+
+export interface RunChoice {
+  /** The first is the one that other pages use for the same act. */
+  readonly keys: readonly string[];
+  /** The key is newer than some users' own keys, and gives way to them. */
+  readonly yields?: true;
+  readonly footer: string;
+  readonly help: string;
+  readonly offered: Partial<Readonly<Record<RunSituation, true | FromStep<boolean>>>>;
+  /** Why its key does nothing at other times. */
+  readonly unavailable: string;
+  /** A few words for a list of choices. */
+  readonly label: FromStep<string>;
+  /** What it does, and what it leaves behind. `progress` is that of the running talosctl, if known. */
+  readonly does: (state: RunState, turn: CurrentStep, progress: ReportedProgress | null) => string;
+  /** Set if it ends, skips or changes something at once, so that the user must type a word first. */
+  readonly prompt?: FromStep<ChoicePrompt>;
+}
+
+const canMoveBack = (state: RunState): boolean => planMoveBack(state) !== null;
+const canRollBack = (state: RunState): boolean => planWayBack(state) !== null;
+const canGoBack: FromStep<boolean> = (state, turn) =>
+  ['failed', 'paused'].includes(state.phase) &&
+  (isAtRest(turn) || needsDowngrade(state)) &&
+  getGoBackCommand(state) !== null;
+/** Otherwise the user overrides the wait for the storage. */
+const overridesDrain = ({ phase }: RunState): boolean => phase === 'failed';
+
+export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
+  'move back': {
+    keys: ['m'],
+    footer: 'move back',
+    help: 'drain the upgraded node on which pods fail',
+    offered: { waiting: canMoveBack, stopped: canMoveBack },
+    unavailable: 'no pods can move back to an old node',
+    label: () => 'move the pods back to the old nodes',
+    does: describeMoveBack,
+    prompt: () => ({ word: 'move', purpose: 'move the pods back' }),
+  },
+  retry: {
+    keys: ['r'],
+    footer: 'retry',
+    help: 'retry this node; checks and asks first',
+    offered: { stopped: canRetry },
+    unavailable: 'no failed node can be retried',
+    label: formatRetryLabel,
+    does: (_state, turn) => describeRetry(turn),
+  },
+  watch: {
+    keys: ['w'],
+    footer: 'check again',
+    help: 'check the node until its state is known; starts nothing',
+    offered: { stopped: isWorthCheckingAgain, 'stopped while talosctl runs': true },
+    unavailable: 'no failed node to check',
+    label: (_state, { node }) => `check ${node.name} again`,
+    does: () => 'Changes nothing. If all is well now, the run goes on.',
+  },
+  'end talosctl': {
+    keys: ['E'],
+    footer: 'stop talosctl',
+    help: 'stop the running talosctl',
+    offered: { working: ({ step }) => step?.end === null, 'stopped while talosctl runs': true },
+    unavailable: 'no talosctl is running',
+    label: () => 'stop talosctl',
+    does: (state, _turn, progress) => `Stops the running talosctl. ${describeStoppingTalosctl(state, progress)}`,
+    prompt: () => ({ word: 'end', purpose: 'stop talosctl' }),
+  },
+  'stop waiting': {
+    keys: ['W'],
+    footer: 'stop waiting',
+    help: 'stop waiting; talosctl has exited, so use what is known of the node',
+    offered: { working: ({ step }) => step?.end !== null, 'final check has problems': true },
+    unavailable: 'not waiting for a node whose talosctl has exited',
+    label: () => 'stop waiting',
+    does: (state, { node }) =>
+      isInFinalCheck(state)
+        ? 'Ends the run now. Its summary names what is still wrong.'
+        : `Assesses ${node.name} from what was seen so far, and shows what you can do. Nothing is started or stopped.`,
+  },
+  'all workers': {
+    keys: ['Y'],
+    yields: true,
+    footer: 'all workers',
+    help: 'confirm the remaining workers',
+    offered: { waiting: canConfirmRow },
+    unavailable: 'possible at a worker’s question, once another is verified',
+    label: () => 'upgrade the remaining workers in a row',
+    does: (state) =>
+      `Upgrades ${formatNameList(listRowWorkers(state).map(({ name }) => name))}, one at a time and with every check. It stops at any difference, and asks before a warning or an outage that is not shown here.`,
+    prompt: (state) => ({ word: `all ${listRowWorkers(state).length}`, purpose: 'upgrade these workers' }),
+  },
+  accept: {
+    keys: ['a'],
+    footer: 'accept',
+    help: 'accept the differences that stopped the run',
+    offered: { waiting: canAcceptDifferences, stopped: canAcceptDifferences },
+    unavailable: 'no difference has stopped the run',
+    label: () => 'accept this, and go on',
+    does: (state) =>
+      isStoppedAsUntried(state)
+        ? 'Goes on untried, and does not ask again. The report will say so.'
+        : `Goes on despite ${pluralize(listDecisiveDifferences(state.comparison).length, 'new problem')}, which the report will list.`,
+    prompt: () => ({ word: 'accept', purpose: 'go on with these differences' }),
+  },
+  'accept all': {
+    keys: ['A'],
+    footer: 'accept on all',
+    help: 'accept the same differences on every node',
+    offered: { waiting: canAcceptDifferences, stopped: canAcceptDifferences },
+    unavailable: 'no difference has stopped the run',
+    label: () => 'accept this on all nodes',
+    does: () => 'Goes on, and does not stop for the same on another node.',
+    prompt: () => ({ word: 'all', purpose: 'accept these differences on every node' }),
+  },
+  override: {
+    keys: ['o'],
+    footer: 'override',
+    help: 'stop waiting for the storage before this node',
+    offered: { 'waiting for storage': true, stopped: ({ failedDrain }) => failedDrain !== undefined },
+    unavailable: 'the run is not waiting for the storage',
+    label: (state) => (overridesDrain(state) ? 'override the failed drain' : 'stop waiting, at the risk of data loss'),
+    does: (state, { node }) =>
+      overridesDrain(state)
+        ? `Leaves the drain to Talos, which ignores disruption budgets and stops the pods that are left. You still confirm ${node.name}.`
+        : `Stops waiting, although the storage is not ready: ${summarizeBlockers(state.storage?.awaited ?? [])}. If ${node.name} goes down now, data may become unavailable or be lost. You still confirm ${node.name}.`,
+    // The node's name, just as when overriding a blocker in a plan.
+    prompt: (state, { node }) => ({
+      word: node.name,
+      purpose: `override the ${overridesDrain(state) ? 'failed drain' : 'wait'}`,
+    }),
+  },
+  'take over': {
+    keys: ['O'],
+    footer: 'take over',
+    help: "take the cluster's lease from another run",
+    offered: { 'waiting for the lease': true },
+    unavailable: 'no other run holds the lease',
+    label: () => 'take over the lease',
+    does: ({ awaitedLease }) =>
+      `Do this only if the run of ${awaitedLease ? formatLeaseOwner(awaitedLease) : 'the other user'} has ended, and its talosctl too. Otherwise two nodes may go down together.`,
+    prompt: () => ({ word: 'take over', purpose: 'take the lease from the other run' }),
+  },
+  revert: {
+    keys: ['V'],
+    footer: 'let it revert',
+    help: 'revert the trial configuration',
+    offered: { 'on trial': true },
+    unavailable: 'no configuration is on trial',
+    label: () => 'let it revert',
+    does: (_state, { node }) =>
+      `Stops asking, and watches ${node.name} until its previous configuration is back. Nothing is started.`,
+  },
+  keep: {
+    keys: ['K'],
+    footer: 'keep',
+    help: 'keep the trial configuration; checks and asks first',
+    offered: { stopped: canKeep },
+    unavailable: 'no configuration is on trial',
+    label: () => 'keep the new configuration',
+    does: (_state, { node }) => `Asks first, then makes the new configuration of ${node.name} permanent.`,
+  },
+  reboot: {
+    keys: ['R', 'b'],
+    yields: true,
+    footer: 'reboot',
+    help: 'reboot the node to finish; checks and asks first',
+    offered: { stopped: isWorthRebooting },
+    unavailable: 'no node is waiting to boot its new system',
+    label: (_state, { node }) => `reboot ${node.name}`,
+    does: (_state, turn) => describeRepair('reboot', turn),
+  },
+  uncordon: {
+    keys: ['U'],
+    footer: 'uncordon',
+    help: 'uncordon the node, so that pods can be scheduled on it',
+    offered: { stopped: isCordonLeft },
+    unavailable: 'this run left no node cordoned',
+    label: (_state, { node }) => `uncordon ${node.name}`,
+    does: (_state, { node }) => `Lets Kubernetes schedule pods on ${node.name} again.`,
+    prompt: (_state, { node }) => ({ word: 'uncordon', purpose: `uncordon ${node.name}` }),
+  },
+  rollback: {
+    keys: ['Z'],
+    yields: true,
+    footer: 'roll back',
+    help: 'boot the previous installation; checks and asks before each node',
+    offered: { waiting: canRollBack, stopped: canRollBack, 'stopped before a rollback': true },
+    unavailable: 'no node can be rolled back now',
+    label: formatWayBackLabel,
+    does: describeWayBack,
+  },
+  skip: {
+    keys: ['s'],
+    footer: 'skip',
+    help: 'skip this node and continue with the next',
+    offered: { waiting: canSkipWaitingNode, stopped: canSkipFailedNode, 'stopped before a rollback': true },
+    unavailable: 'only a waiting or failed node can be skipped',
+    label: ({ plan }, { node }) => `skip ${getRunUnit(plan.nodes) === 'step' ? 'this step' : node.name}`,
+    does: describeSkip,
+    prompt: (_state, { node }) => ({ word: 'skip', purpose: `skip ${node.name}` }),
+  },
+  abort: {
+    keys: ['x'],
+    footer: 'end run',
+    help: 'end the run here',
+    offered: {
+      waiting: true,
+      working: true,
+      stopped: true,
+      'stopped while talosctl runs': true,
+      'stopped before a rollback': true,
+      'moving pods back': true,
+      'waiting for storage': true,
+      'waiting for the lease': true,
+      'on trial': true,
+      'final check has problems': true,
+    },
+    unavailable: 'nothing to abort',
+    label: () => 'end the run',
+    does: describeAbort,
+    prompt: () => ({ word: 'abort', purpose: 'end the run' }),
+  },
+  'skip watch': {
+    keys: ['n'],
+    footer: 'skip watch',
+    help: 'stop watching the moved pods, and go on',
+    offered: { working: ({ podWatch }) => podWatch === 'running' },
+    unavailable: 'no moved pods are being watched',
+    label: () => 'skip the watch',
+    does: (_state, { node }) => `Goes on with ${node.name} without watching the moved pods any longer.`,
+  },
+  'skip jobs': {
+    keys: ['J'],
+    yields: true,
+    footer: 'skip Jobs',
+    help: 'stop waiting for the Jobs',
+    offered: { working: ({ isAwaitingJobs, step }) => isAwaitingJobs === true && !step?.isStarted },
+    unavailable: 'the run is not waiting for a Job',
+    label: () => 'stop waiting for the Jobs',
+    does: (_state, { node }) => `Stops waiting. The Jobs on ${node.name} will be interrupted.`,
+  },
+  'go back': {
+    keys: ['D'],
+    yields: true,
+    footer: 'go back',
+    help: 'end the run, and plan a downgrade to the previous version',
+    offered: { waiting: canGoBack, stopped: canGoBack, 'stopped before a rollback': canGoBack },
+    unavailable: 'possible at a stop, once a node runs the new version',
+    label: ({ plan }) => `go back to ${plan.step?.from} in a new run`,
+    does: ({ plan }) =>
+      `Ends this run, and plans one that takes every node on ${plan.step?.to} back to ${plan.step?.from}. You can exclude nodes, and confirm each.`,
+    prompt: () => ({ word: 'go back', purpose: 'end this run and plan the downgrade' }),
+  },
+};
+
+/** Returns the choices that make sense now. Any other choice is ignored. */
+export function listAvailableChoices(state: RunState): readonly RunUserChoice[] {
+  const turn = getCurrentStep(state);
+  if (state.phase === 'ended' || !turn) return [];
+  const situation = getRunSituation(state);
+  return runUserChoices.filter((choice) => {
+    const rule = runChoices[choice].offered[situation];
+    return rule === true || rule?.(state, turn);
+  });
+}
+
+/** The event names the nodes that the choice covers, so that a journal replays the same under later rules. */
+export function toChosenEvent(state: RunState, address: string, choice: RunUserChoice): RunEventOfType<'chosen'> {
+  const wayBack = choice === 'rollback' && planWayBack(state);
+  const avoided = (choice === 'move back' && planMoveBack(state)?.others.map((node) => node.address)) || [];
+  return { type: 'chosen', address, choice, ...(wayBack && { wayBack }), ...(avoided.length > 0 && { avoided }) };
+}
+
+export const isRunChoice = (word: string): word is RunUserChoice => Object.hasOwn(runChoices, word);
+
+export const needsTypedConfirmation = (word: string): boolean =>
+  isRunChoice(word) && runChoices[word].prompt !== undefined;
+
+/** Returns null if the choice needs no typed confirmation, or the run is over. */
+export function getChoicePrompt(choice: RunUserChoice, state: RunState): ChoicePrompt | null {
+  const turn = getCurrentStep(state);
+  return (turn && runChoices[choice].prompt?.(state, turn)) ?? null;
+}
+
+export function describeRunChoice(
+  choice: RunUserChoice,
+  state: RunState,
+  progress: ReportedProgress | null = null,
+): { readonly label: string; readonly does: string } {
+  const turn = getCurrentStep(state);
+  const { label, does, footer } = runChoices[choice];
+  return turn
+    ? { label: label(state, turn), does: does(state, turn, progress) }
+    : { label: footer, does: 'The run is over.' };
+}

@@ -1,0 +1,116 @@
+import { hasPodsToReplace } from '../../drain/moves.ts';
+import { describeDrainWaits } from '../../preflight/drain-waits.ts';
+import type { KubernetesReport } from '../../preflight/survey.ts';
+import { makeKeyedWarning } from '../../preflight/warning-keys.ts';
+import { isDowngrade } from '../../upgrade/path.ts';
+import { shouldDrainForStep } from '../../upgrade-k8s/images.ts';
+import { isDownAfterTask } from '../kinds.ts';
+import { getCommandTraits } from '../machine/progress.ts';
+import { getKubeUpgrade, getTaskAt } from '../machine/transitions.ts';
+import { listKeyedWarnings, toQuestionWarnings } from '../recheck/question-warnings.ts';
+import type { PendingConfirmation, RunAction, RunState, StepAttempt } from '../types.ts';
+import { hasNodeToTry } from '../verify/comparison.ts';
+
+// - Talos ignores a refused eviction in a shutdown, a reset, and an upgrade that the node performs itself. So
+//   talos-tui also drains first for those, on any Ready node with pods.
+// - A drain that fails stops the step. If Talos would continue, the user can override that with the node's name; a
+//   new confirmation then names the pods and the data.
+// - If the step is aborted or fails before the reboot, the node is uncordoned. Before a shutdown or reset it is
+//   uncordoned too, so that Talos sets its own cordon, which ends with the next boot.
+// - A downgrade's rollback is drained, unless pods have failed since the upgrade: they would only fail again.
+// - A node that the user has cordoned is drained only if Talos would drain it, and keeps its cordon.
+
+type StepCommand = Pick<StepAttempt, 'action' | 'command'>;
+
+/**
+ * Whether the node drains itself for this command. Talos skips pods without a controller, and goes down even if a pod
+ * cannot be evicted (pkg/kubernetes/kubernetes.go). If talos-tui drains first, it skips the same pods.
+ */
+export function isDrainedByTalos({ action, command }: StepCommand): boolean {
+  const { generation, isDrained } = getCommandTraits(action, command.command);
+  return generation === 'legacy' && (isDrained || action === 'upgrade');
+}
+
+/** Whether the command takes the node down whatever becomes of its pods, so that only our own drain protects them. */
+export const ignoresFailedDrain = (step: StepCommand): boolean => step.action === 'rollback' || isDrainedByTalos(step);
+
+/** Whether talosctl installs the new version before its own drain, so that what cannot move may run until then. */
+export function isDrainedAfterInstall({ action, command }: StepCommand): boolean {
+  const { generation, isDrained } = getCommandTraits(action, command.command);
+  return action === 'upgrade' && generation === 'client-driven' && isDrained;
+}
+
+/** Talos removes only its own cordon. One set by talos-tui would remain when the machine is started again. */
+export const shouldLeaveCordonToTalos = ({ action }: StepCommand): boolean =>
+  action === 'shutdown' || action === 'reset';
+
+function isWorthDraining({ plan, at }: RunState, step: StepCommand, { nodes }: KubernetesReport): boolean {
+  const task = getTaskAt(plan, at);
+  if (step.action === 'apply') return shouldDrainForStep(getKubeUpgrade(task));
+  if (step.action === 'rollback') return isDowngrade(plan.step) && !plan.failing?.length && nodes.length > 1;
+  if (!isDrainedByTalos(step)) return getCommandTraits(step.action, step.command.command).isDrained;
+  // If no node stays up, volumes have nowhere to move, and disruption budgets would only cause a delay.
+  return nodes.length > (isDownAfterTask(task) ? plan.nodes.length : 1);
+}
+
+/** Only a drain by talos-tui honours disruption budgets. It needs a ready kubelet, or no pod could be evicted. */
+function describeBudgetWait(step: StepCommand, report: KubernetesReport, node: string | null): readonly string[] {
+  const own = report.nodes.find(({ name }) => name === node);
+  const isGuarded = own?.ready === true && (report.evictable[own.name] ?? 0) > 0 && ignoresFailedDrain(step);
+  return isGuarded ? ['If a pod cannot be evicted, the run stops before the node goes down.'] : [];
+}
+
+/** A node comes back empty. Only the next drain shows whether it can run pods, and talosctl would not wait for that. */
+function describeMoveWait(
+  run: RunState,
+  { nodes, evictable }: KubernetesReport,
+  node: string | null,
+): readonly string[] {
+  const hasPods = nodes.some(({ name, ready }) => name === node && ready && (evictable[name] ?? 0) > 0);
+  return hasPods && hasNodeToTry(run) ? [`${node} stays up until the pods that can move have started elsewhere.`] : [];
+}
+
+/** Describes what the user accepts by continuing after a failed drain. */
+function formatFailedDrainWarning({ action }: StepCommand, reason: string): string {
+  const wipe = action === 'reset' ? ', and the data that they keep on this node is wiped' : '';
+  return `${reason}; the pods that are left stop with the node${wipe}`;
+}
+
+/**
+ * Adds a drain by talos-tui before a step. talosctl and Talos reboot as soon as the pods are gone, and a volume that is
+ * still attached then keeps its pod from starting elsewhere (siderolabs/talos#13643). Talos also ignores refused
+ * evictions. `report` is null if Kubernetes cannot be read, and `node` is the Kubernetes name.
+ */
+export function withDrainFirst(
+  run: RunState,
+  action: RunAction,
+  pending: PendingConfirmation,
+  report: KubernetesReport | null,
+  node: string | null,
+): PendingConfirmation {
+  const step = { action, command: pending.command };
+  if (run.failedDrain?.isOverridden && ignoresFailedDrain(step)) {
+    const text = formatFailedDrainWarning(step, run.failedDrain.reason);
+    const warning = makeKeyedWarning('drain-overridden', pending.command.node, text);
+    return { ...pending, ...toQuestionWarnings([warning, ...listKeyedWarnings(pending)]) };
+  }
+  if (!report) return pending;
+  const storageWaits = describeDrainWaits(report, node);
+  const startWaits = hasPodsToReplace(report.placement, node)
+    ? [`${node} stays up until its new pods run elsewhere.`]
+    : [];
+  const waits =
+    [storageWaits, describeBudgetWait(step, report, node), describeMoveWait(run, report, node), startWaits].find(
+      (one) => one.length > 0,
+    ) ?? [];
+  if (waits.length === 0) return pending;
+  // On a retry, the original cordon state counts, because the earlier attempt may have left a cordon.
+  const { starts = 0, before } = run.nodes[run.at] ?? {};
+  const { cordoned } = starts > 0 && before ? before : pending.before;
+  // Talos drains a cordoned node too, so its budgets need the same protection.
+  const isDrained = cordoned === false || (cordoned === true && isDrainedByTalos(step));
+  if (!isDrained || !isWorthDraining(run, step, report)) return pending;
+  // The plan of a reboot already includes these sentences, so duplicates are removed.
+  const does = [...new Set([...pending.does, ...waits])];
+  return { ...pending, before: { ...pending.before, isDrainedFirst: true }, does };
+}

@@ -1,0 +1,56 @@
+import { getAppName } from '../../apps/summary.ts';
+import { formatNameList } from '../../base/count-text.ts';
+import { noTemporaryChanges, type TemporaryChanges, withoutChanges } from '../../drain/temporary-changes.ts';
+import { getOverallVerdict, listDecisiveDifferences } from '../../judge/findings.ts';
+import { infoByAction } from '../kinds.ts';
+import { getTaskAt } from '../machine/transitions.ts';
+import { type Statement, toStatements } from '../overview/statement.ts';
+import type { RunPlanNode, RunState } from '../types.ts';
+import { getReturnedName, listNewNodes } from '../verify/comparison.ts';
+import { isAboutPods } from '../way-back/move-back.ts';
+
+/** Each taint is two requests for every drain, so a large cluster gets only these. */
+const maxTaintedNodes = 50;
+
+/** The nodes on which a moved pod can stay, by their names in Kubernetes, and those that will be drained next. */
+export function listSteeringNodes(run: RunState): {
+  readonly preferred: readonly string[];
+  readonly avoided: readonly RunPlanNode[];
+} {
+  const { plan, nodes, at, action } = run;
+  const upcoming = plan.nodes.filter(
+    ({ address }, index) =>
+      index > at &&
+      address !== plan.nodes[at]?.address &&
+      nodes[index]?.state === 'waiting' &&
+      infoByAction[getTaskAt(plan, index).kind].takesDown,
+  );
+  const done = listNewNodes(run, false).filter(({ node }) => !upcoming.some(({ address }) => address === node.address));
+  // A repair moves pods away from a version that is in doubt.
+  const isAsPlanned = action === getTaskAt(plan, at).kind;
+  return { preferred: isAsPlanned ? done.map(getReturnedName) : [], avoided: upcoming.slice(0, maxTaintedNodes) };
+}
+
+/** The old pods that stay released during a stop, so that the user can inspect their failing successors. */
+export function listKeptPods({ comparison, temporary, phase }: RunState): TemporaryChanges['pods'] {
+  if (phase === 'ended' || !comparison || getOverallVerdict(comparison) !== 'worse') return [];
+  const failing = listDecisiveDifferences(comparison).map(({ subject }) => subject.app);
+  return temporary?.pods.filter(({ workload }) => failing.includes(getAppName(workload))) ?? [];
+}
+
+/** What the run should undo when none of its drains is in progress. */
+export const listChangesToUndo = (run: RunState): TemporaryChanges =>
+  withoutChanges(run.temporary ?? noTemporaryChanges, { pods: listKeptPods(run) });
+
+/** For a stop that has found new pods failing while their old ones serve. */
+export function describeServingPods({ comparison }: RunState): readonly Statement[] {
+  const { differences = [] } = comparison ?? {};
+  const apps = differences.flatMap(
+    ({ subject, isOldPodServing, verdict }) => (isOldPodServing && verdict !== 'fine' && subject.app) || [],
+  );
+  if (apps.length === 0) return [];
+  const serving = `${formatNameList(apps)} ${apps.length === 1 ? 'still runs its old pod' : 'still run their old pods'}`;
+  // Any other fault, such as a broken pod network, may harm pods that are ready.
+  const isAllUp = differences.every((one) => !one.isDown && (one.verdict === 'fine' || isAboutPods(one)));
+  return toStatements('success', [isAllUp ? `Nothing is down: ${serving}.` : `${serving}.`]);
+}

@@ -1,0 +1,107 @@
+import { limitLines } from '../../base/count-text.ts';
+import { listInterruptions } from '../../forecast/interruptions.ts';
+import { describeInterruptions } from '../../forecast/text.ts';
+import { formatDifference, listDecisiveDifferences } from '../../judge/findings.ts';
+import type { PlannedCommand, UpgradePlan } from '../../preflight/plan.ts';
+import { type Statement, toStatements } from '../overview/statement.ts';
+import type { RunState, RunUserChoice } from '../types.ts';
+import { describeNotes } from '../verify/comparison.ts';
+import { describeTried } from '../verify/tried.ts';
+import { listMoveBackEffects } from '../way-back/move-back-text.ts';
+import { getCurrentStep } from './transitions.ts';
+import { getRowForecast, listRowWarnings, listRowWorkers } from './worker-row.ts';
+
+/** The question before a node, without its command and its forecast. */
+export function describeStepQuestion(state: RunState, maxWarnings = Infinity): readonly Statement[] {
+  const { warnings = [], does = [], meanwhile = [] } = state.pendingConfirmation ?? {};
+  const whileDown =
+    meanwhile.length > 0 ? [`While ${getCurrentStep(state)?.node.name} is down: ${meanwhile.join('; ')}`] : [];
+  return [
+    ...toStatements('warning', limitLines(warnings, maxWarnings)),
+    ...toStatements('fact', [...describeTried(state), ...describeNotes(state), ...does, ...whileDown]),
+  ];
+}
+
+/** What the user must see before typing the word for a choice. */
+export function describeChoiceEffects(
+  choice: RunUserChoice,
+  state: RunState,
+  maxNames = Infinity,
+): readonly Statement[] {
+  const { pendingConfirmation: pending, comparison } = state;
+  if (choice === 'move back') return toStatements('fact', listMoveBackEffects(state));
+  if (choice === 'accept' || choice === 'accept all')
+    return toStatements(
+      'problem',
+      listDecisiveDifferences(comparison).map((one) => formatDifference(one)),
+    );
+  if (choice !== 'all workers' || !pending) return [];
+  const lines = describeInterruptions(listInterruptions(getRowForecast(pending), 'all'), 'its node', maxNames);
+  return [
+    ...toStatements('warning', listRowWarnings(pending)),
+    ...toStatements(
+      'fact',
+      lines.length > 0
+        ? lines
+        : [
+            pending.ahead
+              ? 'No application is interrupted.'
+              : 'What this interrupts is unknown, because the pods cannot be read.',
+          ],
+    ),
+  ];
+}
+
+/** What a row interrupts, and those of its warnings that the current worker's question does not have. */
+export const describeRowExtras = (state: RunState, maxNames: number): readonly Statement[] =>
+  describeChoiceEffects('all workers', state, maxNames).filter(
+    ({ text }) => !state.pendingConfirmation?.warnings.includes(text),
+  );
+
+const splitImage = ({ command }: PlannedCommand) => {
+  const at = command.indexOf('--image') + 1;
+  return { image: at > 0 ? command[at] : undefined, rest: JSON.stringify(command.toSpliced(at, 1)) };
+};
+
+/** Once the user has confirmed a worker, one line is enough for a command that differs at most in its image. */
+export function shortenRepeatedCommand(
+  state: RunState,
+): { readonly text: string; readonly sameAs: string | null } | null {
+  const command = state.pendingConfirmation?.command;
+  if (!command || listRowWorkers(state).length === 0) return null;
+  const { image, rest } = splitImage(command);
+  const alike = state.plan.nodes.filter(
+    (node, at) => state.nodes[at]?.state === 'done' && splitImage(node.command).rest === rest,
+  );
+  if (image === undefined || alike.length === 0) return null;
+  const same = alike.findLast((node) => splitImage(node.command).image === image);
+  const registry = image.slice(0, image.indexOf('/') + 1);
+  const isRegistryKnown = alike.some((node) => splitImage(node.command).image?.startsWith(registry));
+  const shortImage = same
+    ? `…${image.slice(image.lastIndexOf(':'))}`
+    : (isRegistryKnown ? image.replace(/^[^/]*\//, '…/') : image).replace(/([0-9a-f]{8})[0-9a-f]{56}/, '$1…');
+  return { text: `talosctl upgrade --image ${shortImage} … -n ${command.node}`, sameAs: same?.name ?? null };
+}
+
+/** The steps of a plan, each with what stays up meanwhile. A step lacks commands if an image or endpoint is missing. */
+export const describePlannedSteps = ({ steps, nodes }: UpgradePlan, format: (command: PlannedCommand) => string) =>
+  steps.map(({ title, commands }) => {
+    const down = nodes.filter(
+      ({ command, meanwhile }) => command && commands.includes(command) && meanwhile.length > 0,
+    );
+    const notes = down.map(({ name, meanwhile }) => `while ${name} is down: ${meanwhile.join('; ')}`);
+    return {
+      title,
+      down,
+      notes: commands.length > 0 ? notes : ['no command: see the checks'],
+      commands: commands.map(format),
+    };
+  });
+
+/** The same as shell input, with comments. */
+export const formatStepsAsScript = (...args: Parameters<typeof describePlannedSteps>): readonly string[] =>
+  describePlannedSteps(...args).flatMap(({ title, notes, commands }) => [
+    '',
+    ...[title, ...notes].map((text) => `# ${text}`),
+    ...commands,
+  ]);

@@ -1,0 +1,49 @@
+import { canInstallWithoutReboot } from '../../cluster/history/installations.ts';
+import { getBootEntryVersion } from '../../talos/boot-entries.ts';
+import type { CurrentStep } from '../kinds/kind.ts';
+import type { InstallStatus, NodeObservation, RunPlanNode, StateBeforeStep } from '../types.ts';
+import { getOtherBootVersion } from '../verify/health.ts';
+
+/*
+ * Talos finishes an installation without talosctl. A second one before the reboot replaces the running image, which is
+ * the only one known to boot (docs/dev/talos.md, "Boot entries").
+ */
+
+/** For a node that has not rebooted. Its boot loader decides what talosctl's report leaves open or gets wrong. */
+export function resolveInstallStatus(
+  reported: InstallStatus,
+  toVersion: string,
+  before: StateBeforeStep,
+  now: NodeObservation,
+): InstallStatus {
+  if (reported === 'yes') return 'yes';
+  const entry = getOtherBootVersion(now);
+  if (entry === null) return now.defaultVersion !== undefined && now.isInstalling === false ? 'no' : reported;
+  // A default from before the step may be left over from flashing the disk.
+  if (entry === before.defaultVersion) return reported;
+  return getBootEntryVersion(entry) === toVersion ? 'yes' : 'not known';
+}
+
+/** Whether an image may be waiting for its first boot. A reboot is safe either way, but another installation is not. */
+export const mayAwaitFirstBoot = ({ node, nodeState: { condition } }: CurrentStep): boolean =>
+  condition === 'installed, not rebooted' ||
+  (condition === 'perhaps installed' && canInstallWithoutReboot(node.fromVersion));
+
+/**
+ * The reboot that finishes an upgrade drains as the upgrade would have. A node that is still cordoned has had its
+ * drain, and if that is stuck, this reboot is the way past it.
+ */
+export function listRepairDrainFlags({ node, nodeState }: CurrentStep): readonly string[] {
+  const { command } = node.command;
+  const at = command.indexOf('--drain-timeout');
+  return at !== -1 && nodeState.observation?.cordoned === false ? ['--drain', ...command.slice(at, at + 2)] : [];
+}
+
+type VersionChange = Pick<RunPlanNode, 'fromVersion' | 'toVersion'>;
+
+/** An upgrade may change only the image. */
+export const formatOldSystem = ({ fromVersion, toVersion }: VersionChange): string =>
+  fromVersion === toVersion ? 'the old image' : fromVersion;
+
+export const formatNewSystem = ({ fromVersion, toVersion }: VersionChange): string =>
+  fromVersion === toVersion ? 'the new image' : toVersion;

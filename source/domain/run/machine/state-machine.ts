@@ -1,0 +1,382 @@
+import { listAvailableChoices } from '../choices/choices.ts';
+import type { CurrentStep } from '../kinds/kind.ts';
+import { stepDefinitionByKind } from '../kinds.ts';
+import { describeRunLeftovers } from '../recheck/leftovers.ts';
+import { withHealedBlockers, withoutOverrides } from '../recheck/overrides.ts';
+import type {
+  RunEvent,
+  RunEventOfType,
+  RunNodeState,
+  RunPlan,
+  RunState,
+  RunTransition,
+  RunUserChoice,
+  StorageWaitState,
+} from '../types.ts';
+import { acceptDifferences } from '../verify/comparison.ts';
+import { noteUntried } from '../verify/tried.ts';
+import { beginMoveBack, endMoveBack, isBackAtVerifiedNode, withoutEmptied } from '../way-back/move-back.ts';
+import { beginWayBack } from '../way-back/way-back.ts';
+import { handleChecked, handleConfirmed } from './confirmation.ts';
+import { mayAwaitFirstBoot } from './installation.ts';
+import { isAwaitingLease } from './lease.ts';
+import { advanceStep, stopWaitingForNode } from './step.ts';
+import {
+  endRun,
+  finishFinalCheck,
+  getCurrentStep,
+  getStepDisturbances,
+  getTaskAt,
+  goToNextPhase,
+  haltForUser,
+  isAwaitingStorage,
+  isInFinalCheck,
+  moveToNextStep,
+  resumeWatchingNode,
+  withNodeState,
+  withoutEffects,
+  withReportEffect,
+  withStorageWait,
+} from './transitions.ts';
+import { withRowReviewed } from './worker-row.ts';
+
+const retryStep = (state: RunState, turn: CurrentStep): RunTransition =>
+  goToNextPhase({
+    ...state,
+    action: turn.task.kind,
+    ...(state.failedDrain && { failedDrain: undefined }),
+    ...(state.wayBack && { wayBack: undefined }),
+  });
+
+/** Applies an event from a journal. Older ones may hold a retry after an installation, which is no longer offered. */
+export function replayRunEvent(state: RunState, event: RunEvent): RunTransition {
+  const turn = getCurrentStep(state);
+  const isRetry = event.type === 'chosen' && event.choice === 'retry' && state.phase === 'failed';
+  return isRetry && turn && mayAwaitFirstBoot(turn) ? retryStep(state, turn) : advanceRun(state, event);
+}
+
+/** The temporary changes are undone before the report. */
+const abortRun = (state: RunState): RunTransition =>
+  endRun(state, 'aborted', describeRunLeftovers({ ...state, temporary: undefined }));
+
+/** A choice that is not currently offered is ignored. */
+function handleChoice(state: RunState, { address, choice, wayBack, avoided }: RunEventOfType<'chosen'>): RunTransition {
+  const turn = getCurrentStep(state);
+  if (!turn || turn.node.address !== address || !listAvailableChoices(state).includes(choice))
+    return withoutEffects(state);
+  switch (choice) {
+    case 'retry':
+      return retryStep(state, turn);
+    case 'rollback':
+      return beginWayBack(state, wayBack);
+    case 'reboot':
+    case 'keep':
+      return goToNextPhase({ ...state, action: choice });
+    case 'revert':
+      return resumeWatchingNode(state.step ? { ...state, step: { ...state.step, isRevertChosen: true } } : state);
+    case 'stop waiting':
+      return isInFinalCheck(state) ? finishFinalCheck(state) : stopWaitingForNode(state);
+    case 'override': {
+      if (state.phase === 'failed' && state.failedDrain)
+        return goToNextPhase({ ...state, failedDrain: { ...state.failedDrain, isOverridden: true } });
+      const { overridden = [], awaited = [] } = state.storage ?? {};
+      return goToNextPhase(withStorageWait(state, { overridden: [...overridden, ...awaited] }), true);
+    }
+    case 'take over':
+      return goToNextPhase({ ...state, awaitedLease: undefined, leaseTakenFrom: state.awaitedLease });
+    case 'accept':
+    case 'accept all':
+      return acceptDifferences(state, choice === 'accept all');
+    case 'move back':
+      return beginMoveBack(state, avoided);
+    case 'skip watch':
+      return withoutEffects({ ...state, podWatch: 'done' });
+    case 'skip jobs':
+      return withoutEffects({ ...state, isAwaitingJobs: false });
+    case 'all workers':
+      return withoutEffects({ ...state, row: state.pendingConfirmation ?? undefined });
+    case 'skip':
+      return moveToNextStep(state, { state: isBackAtVerifiedNode(state) ? 'done' : 'skipped' });
+    case 'abort':
+      return abortRun(state);
+    case 'go back':
+      return abortRun({ ...state, isGoingBack: true });
+    case 'watch':
+    case 'uncordon':
+    case 'end talosctl':
+      return handleAttemptChoice(state, choice);
+  }
+}
+
+/** These choices concern an existing step. None of them starts talosctl. */
+function handleAttemptChoice(
+  state: RunState,
+  choice: Extract<RunUserChoice, 'watch' | 'uncordon' | 'end talosctl'>,
+): RunTransition {
+  const turn = getCurrentStep(state);
+  const { step } = state;
+  if (!turn || !step) return withoutEffects(state);
+  const about = { address: turn.node.address, ticket: step.ticket };
+  if (choice === 'end talosctl')
+    return { state: { ...state, step: { ...step, isEndChosen: true } }, effects: [{ type: 'end step', ...about }] };
+  return {
+    state: { ...withNodeState(state, { state: 'working', observation: null }), phase: 'working', reasons: [] },
+    effects: [...(choice === 'uncordon' ? [{ type: 'uncordon' as const, ...about }] : []), { type: 'watch', ...about }],
+  };
+}
+
+const initialNodeState: RunNodeState = {
+  state: 'waiting',
+  starts: 0,
+  confirmations: 0,
+  condition: 'untouched',
+  reasons: [],
+  before: null,
+  observation: null,
+  installed: 'no',
+  isTalosctlLeft: false,
+};
+
+const emptyStorageWait: StorageWaitState = { awaited: [], overridden: [], wasNodeDown: false, isRepair: false };
+
+/** Returns the state and effects of a run before its first event. */
+export function initRunState(plan: RunPlan): RunTransition {
+  const isPrepared = plan.nodes.every((node, at) => {
+    const task = getTaskAt(plan, at);
+    return !stepDefinitionByKind[task.kind].needsPreparation(task, node);
+  });
+  return goToNextPhase({
+    plan,
+    phase: 'preparing',
+    at: 0,
+    nodes: plan.nodes.map(() => initialNodeState),
+    action: getTaskAt(plan, 0).kind,
+    step: null,
+    pendingConfirmation: null,
+    snapshot: null,
+    ticket: 0,
+    isPrepared,
+    isGatePassed: !plan.gateAtEnds,
+    ...(plan.storage && { storage: emptyStorageWait }),
+    pauseWanted: null,
+    disturbances: [],
+    reasons: [],
+    outcome: null,
+  });
+}
+
+/**
+ * Returns the next state and effects. Write the event to the journal before running the effects. After `confirmed`, the
+ * command may be running even if `started` was never written, so a resumed run never starts it again.
+ */
+export function advanceRun(state: RunState, event: RunEvent): RunTransition {
+  if (event.type === 'temporary changes') return withoutEffects({ ...state, temporary: event.changes });
+  if (state.phase === 'ended') return event.type === 'resumed' ? withReportEffect(state) : withoutEffects(state);
+  return withRowReviewed(state.isMovingBack ? advanceMoveBack(state, event) : handleEvent(state, event), event);
+}
+
+/** A resumed run does not drain by itself, because the cluster may have changed since the confirmation. */
+function advanceMoveBack(state: RunState, event: RunEvent): RunTransition {
+  switch (event.type) {
+    case 'moved back':
+      return event.ticket === state.ticket
+        ? endMoveBack(withoutEmptied(state, event.uncordoned), event.problem, event.recovery)
+        : withoutEffects(state);
+    case 'resumed':
+      return endMoveBack(state, 'talos-tui ended');
+    case 'paused':
+      return endMoveBack(state, 'you stopped it');
+    case 'disturbed':
+      return endMoveBack(state, event.reasons.join('; '));
+    case 'chosen':
+      return handleChoice(state, event);
+    default:
+      return withoutEffects(state);
+  }
+}
+
+function handleEvent(state: RunState, event: RunEvent): RunTransition {
+  switch (event.type) {
+    case 'prepared':
+      return isExpectedResponse(state, 'preparing', event) ? handlePrepared(state, event) : withoutEffects(state);
+    case 'gate passed':
+      return isExpectedResponse(state, 'between', event)
+        ? goToNextPhase({ ...state, isGatePassed: true })
+        : withoutEffects(state);
+    case 'gate failed':
+      return isExpectedResponse(state, 'between', event) ? haltForUser(state, [event.reason]) : withoutEffects(state);
+    case 'storage awaited':
+    case 'storage whole':
+      return handleStorageEvent(state, event);
+    case 'storage improved':
+      return withoutEffects(withHealedBlockers(state, event.reduced));
+    case 'lease awaited':
+      return withoutEffects({ ...state, awaitedLease: event.holder ?? undefined });
+    case 'compared':
+      return withoutEffects({ ...noteUntried(state, event.comparison), comparison: event.comparison });
+    case 'jobs awaited':
+      return withoutEffects({ ...state, isAwaitingJobs: event.isWaiting });
+    case 'pod watch':
+      return withoutEffects({ ...state, podWatch: event.status });
+    case 'moved back':
+    case 'temporary changes':
+    case 'availability':
+      return withoutEffects(state);
+    case 'cluster checked':
+      return handleClusterChecked(state, event);
+    case 'checked':
+      return isExpectedResponse(state, 'checking', event) ? handleCheckResult(state, event) : withoutEffects(state);
+    case 'confirmed':
+      return isExpectedResponse(state, 'confirming', event) ? handleConfirmed(state, event) : withoutEffects(state);
+    case 'chosen':
+      return handleChoice(state, event);
+    case 'trial over':
+      return handleTrialOver(state, event);
+    case 'trial changed':
+      return handleTrialChanged(state, event);
+    case 'disturbed':
+      return handleDisturbed(state, event);
+    case 'paused':
+      return pauseRun(state, ['paused by you'], []);
+    case 'continued':
+      return handleUnpaused(state);
+    case 'resumed':
+      return handleResumed(state);
+    case 'observed':
+      return advanceStep(withRollbackUncordoned(state, event), event);
+    default:
+      return advanceStep(state, event);
+  }
+}
+
+/** A node whose pods were moved back is in use again once it is rolled back and uncordoned. */
+const withRollbackUncordoned = (
+  state: RunState,
+  { address, observation, ticket }: RunEventOfType<'observed'>,
+): RunState =>
+  state.step?.action === 'rollback' && state.step.ticket === ticket && observation.cordoned === false
+    ? withoutEmptied(state, [address])
+    : state;
+
+/** The run that holds the lease disturbs the cluster on purpose, and everything is checked after it. */
+const handleDisturbed = (state: RunState, { reasons }: RunEventOfType<'disturbed'>): RunTransition =>
+  isAwaitingLease(state) ? withoutEffects(state) : pauseRun(state, reasons, reasons);
+
+/** Whether the event responds to the latest request and concerns the current node. */
+function isExpectedResponse(
+  state: RunState,
+  phase: RunState['phase'],
+  event: { readonly ticket: number; readonly address?: string },
+): boolean {
+  const isHere = event.address === undefined || event.address === getCurrentStep(state)?.node.address;
+  return state.phase === phase && event.ticket === state.ticket && isHere;
+}
+
+function handleStorageEvent(
+  state: RunState,
+  event: RunEventOfType<'storage awaited' | 'storage whole'>,
+): RunTransition {
+  if (!isAwaitingStorage(state) || event.ticket !== state.ticket) return withoutEffects(state);
+  if (event.type === 'storage awaited') return withoutEffects(withStorageWait(state, { awaited: event.awaited }));
+  // The wait before a repair does not check that the storage status is fresh, so `wasNodeDown` stays set.
+  return goToNextPhase(state.storage?.isRepair ? state : withStorageWait(state, { wasNodeDown: false }), true);
+}
+
+function handleClusterChecked(
+  state: RunState,
+  { problems, isFinal, ticket }: RunEventOfType<'cluster checked'>,
+): RunTransition {
+  if (!isInFinalCheck(state) || ticket !== state.ticket) return withoutEffects(state);
+  return (isFinal ? finishFinalCheck : withoutEffects)({ ...state, finalProblems: problems });
+}
+
+/** If Kubernetes was unreadable during planning, this check may be the first to find storage. The run then waits for it. */
+function handleCheckResult(before: RunState, event: RunEventOfType<'checked'>): RunTransition {
+  const state = {
+    ...withoutEmptied(before, event.uncordoned),
+    plan: withoutOverrides(before.plan, event.endedOverrides ?? []),
+    ...((event.needsInstall || before.needsInstall) && { needsInstall: event.needsInstall }),
+    ...(event.baseline && { workloadBaseline: { ...before.workloadBaseline, ...event.baseline } }),
+    ...(event.owners && { workloadOwners: { ...before.workloadOwners, ...event.owners } }),
+    ...(event.network && { networkBaseline: { ...before.networkBaseline, ...event.network } }),
+  };
+  if (!event.isStorageFound || state.storage) return handleChecked(state, event);
+  const wasNodeDown = state.nodes.some(({ starts }) => starts > 0);
+  return goToNextPhase({ ...state, storage: { ...emptyStorageWait, wasNodeDown } });
+}
+
+/** An earlier etcd snapshot is kept, because a repeated preparation may only pull images and take no new snapshot. */
+function handlePrepared(state: RunState, { problems, snapshot }: RunEventOfType<'prepared'>): RunTransition {
+  const next = { ...state, snapshot: snapshot ?? state.snapshot };
+  return problems.length > 0 ? haltForUser(next, problems) : goToNextPhase({ ...next, isPrepared: true });
+}
+
+/** The trial was not kept in time, so the prompt is withdrawn and the node is observed again. */
+function handleTrialOver(state: RunState, { ticket }: RunEventOfType<'trial over'>): RunTransition {
+  const { step, phase } = state;
+  if (step?.ticket !== ticket || step.action !== 'apply' || step.isTrialOver) return withoutEffects(state);
+  const next = { ...state, step: { ...step, isTrialOver: true } };
+  if (phase === 'failed') return withoutEffects(next);
+  return resumeWatchingNode(phase === 'paused' ? { ...next, pauseWanted: state.reasons } : next);
+}
+
+/** The node's configuration no longer matches the prompt, so the node is observed again. */
+function handleTrialChanged(state: RunState, { ticket }: RunEventOfType<'trial changed'>): RunTransition {
+  if (state.step?.ticket !== ticket) return withoutEffects(state);
+  if (state.phase === 'paused') return resumeWatchingNode({ ...state, pauseWanted: state.reasons });
+  return state.phase === 'confirming' ? resumeWatchingNode(state) : withoutEffects(state);
+}
+
+/** `disturbances` is the subset of `reasons` that the user did not request. */
+function pauseRun(state: RunState, reasons: readonly string[], disturbances: readonly string[]): RunTransition {
+  // There is no step left to hold back, and the final check reports any problems.
+  if (isInFinalCheck(state)) return withoutEffects(state);
+  switch (state.phase) {
+    case 'failed':
+    case 'ended':
+      return withoutEffects(state);
+    case 'paused':
+      return withoutEffects({
+        ...state,
+        reasons: union(state.reasons, reasons),
+        disturbances: union(state.disturbances, disturbances),
+      });
+    case 'working':
+      return withoutEffects({
+        ...state,
+        pauseWanted: union(state.pauseWanted ?? [], reasons),
+        disturbances: union(getStepDisturbances(state), disturbances),
+      });
+    default:
+      return haltForUser(state, reasons, disturbances);
+  }
+}
+
+const union = (some: readonly string[], others: readonly string[]): readonly string[] => [
+  ...new Set([...some, ...others]),
+];
+
+function handleUnpaused(state: RunState): RunTransition {
+  if (state.phase === 'working') return withoutEffects({ ...state, pauseWanted: null });
+  return state.phase === 'paused' ? goToNextPhase(state) : withoutEffects(state);
+}
+
+/**
+ * Resumes a run in a new process: repeats unanswered requests and watches any step that may have started. A paused run
+ * stays paused.
+ */
+function handleResumed(state: RunState): RunTransition {
+  const turn = getCurrentStep(state);
+  const { step, phase } = state;
+  if (phase === 'paused' || !turn) return withoutEffects(state);
+  if (phase !== 'working' && phase !== 'failed') return goToNextPhase(state);
+  if (!step) return withoutEffects(state);
+  const about = { address: turn.node.address, ticket: step.ticket };
+  return {
+    state: withNodeState(state, { observation: null }),
+    effects: [
+      ...(step.end === null ? [{ type: 'attach' as const, ...about, action: step.action }] : []),
+      { type: 'watch', ...about },
+    ],
+  };
+}

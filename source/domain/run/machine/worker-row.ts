@@ -1,0 +1,133 @@
+// In a row, the user confirms the remaining workers at once. The run keeps the question that they saw (`row`), and
+// confirms each later question itself unless it holds something new. Then the row ends, and `rowEnd` says why.
+
+import { getAppName } from '../../apps/summary.ts';
+import { formatNameList } from '../../base/count-text.ts';
+import {
+  compareByHarm,
+  type DrainForecast,
+  type DrainOutcome,
+  drainOutcomes,
+  type WorkloadForecast,
+} from '../../forecast/types.ts';
+import { isWarningSeen } from '../../preflight/warning-keys.ts';
+import { findUnseenWarning, listKeyedWarnings, listWarningKeys } from '../recheck/question-warnings.ts';
+import type { PendingConfirmation, RunEvent, RunPlanNode, RunState, RunTransition } from '../types.ts';
+import { getTaskAt } from './transitions.ts';
+
+/** The current worker and those that follow it, once another has been verified. Empty at any other step. */
+export function listRowWorkers({ plan, nodes, at, action }: RunState): readonly RunPlanNode[] {
+  const isWorker = (index: number): boolean =>
+    plan.nodes[index]?.role === 'worker' && getTaskAt(plan, index).kind === 'upgrade';
+  const isOneVerified = nodes.some(({ state }, index) => state === 'done' && isWorker(index));
+  if (action !== 'upgrade' || !isOneVerified) return [];
+  let end = at;
+  // The current worker may have failed before, so that a row can be renewed at its retry.
+  while (isWorker(end) && (end === at || nodes[end]?.state === 'waiting')) end += 1;
+  return plan.nodes.slice(at, end);
+}
+
+/** If the pods can be read, the question must also know what the later workers interrupt. */
+export function canConfirmRow(state: RunState): boolean {
+  const question = state.pendingConfirmation;
+  if (state.phase !== 'confirming' || !question) return false;
+  return (question.ahead !== undefined || !question.before.forecast) && listRowWorkers(state).length > 1;
+}
+
+/** The first of `drainOutcomes`. */
+const noHarm = 0;
+
+/** It lies between "keeps running" and "restarts elsewhere". */
+const briefInterruptionHarm = noHarm + 0.5;
+
+function getHarm({ outcome, services, isKeptByBudget, startsFirst }: WorkloadForecast): number {
+  if (isKeptByBudget || (startsFirst && !services)) return noHarm;
+  return services ? briefInterruptionHarm : drainOutcomes.indexOf(outcome);
+}
+
+/** Keeps the worst that happens to each workload, without its pods. */
+export function mergeForecasts(all: readonly WorkloadForecast[]): DrainForecast {
+  const mildestFirst = all.filter((one) => getHarm(one) > noHarm).sort((a, b) => getHarm(a) - getHarm(b));
+  const worst = new Map<string, WorkloadForecast>();
+  for (const one of mildestFirst) {
+    const services = one.services && [...new Set([...(worst.get(one.key)?.services ?? []), ...one.services])];
+    worst.set(one.key, { ...one, ...(services && { services }), pods: [] });
+  }
+  return [...worst.values()].sort(compareByHarm);
+}
+
+/** The outages that the user sees before confirming a row. */
+export const getRowForecast = ({ before, ahead = [] }: PendingConfirmation): DrainForecast =>
+  mergeForecasts([...(before.forecast ?? []), ...ahead]);
+
+/** The warnings that the user sees before confirming a row. One that later workers share is listed once, for all. */
+export function listRowWarnings(question: PendingConfirmation): readonly string[] {
+  const { laterWarnings = [] } = question;
+  const later = laterWarnings.flatMap(({ keys }) => keys);
+  const own = listKeyedWarnings(question).filter((one) => !isWarningSeen(one, later));
+  return [...own, ...laterWarnings].map(({ text }) => text);
+}
+
+function findNewWarning(row: PendingConfirmation, question: PendingConfirmation, worker: string): string | undefined {
+  const shown = [...listWarningKeys(row), ...(row.laterWarnings ?? []).flatMap(({ keys }) => keys)];
+  // What was said of the worker whose turn it was holds for each in its turn.
+  const inTurn = shown.filter(({ node }) => node === row.command.node).map((key) => ({ ...key, node: worker }));
+  return findUnseenWarning(question, [...shown, ...inTurn])?.text;
+}
+
+/** Lists the workloads that are harmed more than the user saw, worst first. */
+function listNewOutages(row: PendingConfirmation, question: PendingConfirmation): DrainForecast {
+  const shownHarms = new Map(getRowForecast(row).map((one) => [one.key, getHarm(one)]));
+  const outages = mergeForecasts(question.before.forecast ?? []);
+  return outages.filter((one) => getHarm(one) > (shownHarms.get(one.key) ?? noHarm));
+}
+
+const phrasesByOutcome: Readonly<Record<DrainOutcome, string>> = {
+  'keeps running': 'would now be interrupted briefly',
+  'restarts elsewhere': 'would now restart elsewhere',
+  unknown: 'may now be unable to move',
+  down: 'would now be down',
+  lost: 'would now be lost',
+};
+
+/** Says what a worker's question holds that the row's did not, or returns null. */
+function findNews(row: PendingConfirmation, question: PendingConfirmation, worker: RunPlanNode): string | null {
+  if (row.before.forecast && !question.before.forecast) return `the pods on ${worker.name} cannot be read`;
+  const outages = listNewOutages(row, question);
+  const [worst] = outages;
+  if (worst) {
+    const names = outages.filter(({ outcome }) => outcome === worst.outcome).map(({ key }) => getAppName(key));
+    return `${formatNameList(names)} ${phrasesByOutcome[worst.outcome]}`;
+  }
+  const warning = findNewWarning(row, question, worker.address);
+  return warning === undefined ? null : `there is a new warning: ${warning}`;
+}
+
+/** Whether the question has no warning and no outage beyond those that the user saw. */
+export function isCoveredByRow(state: RunState, question = state.pendingConfirmation): boolean {
+  const [worker] = listRowWorkers(state);
+  return Boolean(state.row && question && worker && findNews(state.row, question, worker) === null);
+}
+
+/** Returns why the row ends with this event, or null if it goes on. */
+function findRowEnd(row: PendingConfirmation, state: RunState, event: RunEvent): string | null {
+  if (event.type === 'resumed') return 'talos-tui was restarted';
+  if (state.phase === 'paused') return 'the run was paused';
+  if (state.phase === 'failed') return `the run stopped at ${state.plan.nodes[state.at]?.name}`;
+  if (state.phase !== 'confirming' || !state.pendingConfirmation) return null;
+  const [worker] = listRowWorkers(state);
+  return worker ? findNews(row, state.pendingConfirmation, worker) : 'the row was over';
+}
+
+/** Ends the row if it must. The reason is kept until the user has confirmed a step. */
+export function withRowReviewed(next: RunTransition, event: RunEvent): RunTransition {
+  const { state } = next;
+  const reason = state.row ? findRowEnd(state.row, state, event) : null;
+  if (reason !== null) return { ...next, state: { ...state, row: undefined, rowEnd: reason } };
+  const isAnswered = event.type === 'confirmed' && state.phase === 'working';
+  return state.rowEnd && isAnswered ? { ...next, state: { ...state, rowEnd: undefined } } : next;
+}
+
+/** The first line of a worker's question, if a row should have spared the user that question. */
+export const describeRowEnd = (state: RunState): readonly string[] =>
+  state.rowEnd && listRowWorkers(state).length > 0 ? [`Asking again, because ${state.rowEnd.replace(/\.$/, '')}.`] : [];

@@ -1,0 +1,175 @@
+import { canInstallWithoutReboot } from '../../cluster/history/installations.ts';
+import type { ConditionHistory, HeadingWithDetails } from '../kinds/kind.ts';
+import { infoByAction, stepDefinitionByKind } from '../kinds.ts';
+import { formatNewSystem, formatOldSystem } from '../machine/installation.ts';
+import { getTaskAt } from '../machine/transitions.ts';
+import type { NodeCondition, RunNodeState, RunPlanNode, RunState, RunTask } from '../types.ts';
+import { getOtherBootVersion, hasRebooted } from '../verify/health.ts';
+import { isBlameElsewhere } from '../way-back/move-back.ts';
+import { formatBlamedNodes } from '../way-back/move-back-text.ts';
+
+export interface ConditionText {
+  readonly heading: string;
+  /** This explains the condition in a sentence or two. It is empty if the heading says everything. */
+  readonly explanation: string;
+}
+
+/** This records how the node got into its condition. */
+interface ConditionContext extends Partial<ConditionHistory> {
+  /** The kind of the node's step. The default is an upgrade. */
+  readonly task?: RunTask['kind'];
+  /** True if talosctl reported success. */
+  readonly isPostCheckPassed?: boolean;
+}
+
+const conditionLabels: Partial<Readonly<Record<NodeCondition, string>>> = {
+  'on its way': 'in progress',
+  'does not answer': 'not responding',
+  'not well': 'degraded',
+};
+
+/** Run journals store the condition values, so they cannot be renamed. Some get a different display label. */
+export const getConditionLabel = (condition: NodeCondition): string => conditionLabels[condition] ?? condition;
+
+/** `noun` names the task, e.g. "reboot". */
+type ConditionDescriber = (node: RunPlanNode, history: ConditionHistory, noun: string) => HeadingWithDetails;
+
+/** Only the boot loader's default shows whether Talos rolled back or somebody chose the old entry for one boot. */
+function describeRolledBack(
+  { fromVersion, toVersion }: RunPlanNode,
+  { action, installed, observation }: ConditionHistory,
+): HeadingWithDetails {
+  if (action === 'rollback') return [`Rolled back to ${fromVersion}, as chosen.`];
+  if (getOtherBootVersion(observation) !== null) {
+    const old = formatOldSystem({ fromVersion, toVersion });
+    const failed = formatNewSystem({ fromVersion, toVersion });
+    return [
+      `Back on ${old} for this boot only: ${failed} did not boot, but is still the default.`,
+      `The next reboot or power cut starts ${failed} again. Roll back to make ${old} the default.`,
+    ];
+  }
+  if (installed === 'no') {
+    return [`Installer failed: nothing new was installed, and Talos booted ${fromVersion} again.`];
+  }
+  if (action === 'reboot' && installed === 'not known') {
+    return [
+      `Back on ${fromVersion}: the new system was not installed, or did not boot.`,
+      'Retry, unless somebody chose the old one in the boot menu. In that case, abort the run and roll back first.',
+    ];
+  }
+  const heading = `Rolled back to ${fromVersion}: the new system did not boot`;
+  if (observation?.defaultVersion === fromVersion) {
+    return [`${heading}, so Talos returned to the old one.`, 'To see why, watch its console while it boots.'];
+  }
+  return [
+    `${heading}.`,
+    'It is unknown which version the next boot starts. If somebody chose the old one in the boot menu, a rollback makes it the default.',
+  ];
+}
+
+/** The default texts. A kind of step can override them. */
+const describerByCondition: Readonly<Record<NodeCondition, ConditionDescriber>> = {
+  untouched: ({ fromVersion }) => [`Untouched: runs ${fromVersion} as before.`, 'It has not rebooted.'],
+  'installed, not rebooted': ({ fromVersion, toVersion }) => [
+    `Installed, not rebooted: ${toVersion} is on the disk, ${fromVersion} still runs.`,
+    `Any reboot will start ${toVersion}.`,
+  ],
+  'perhaps installed': ({ fromVersion, toVersion }) => [
+    `Perhaps installed: still ran ${fromVersion} when last seen.`,
+    `talosctl stopped without reporting how far it got. The next boot may start ${toVersion}.`,
+    ...(canInstallWithoutReboot(fromVersion)
+      ? ['Reboot to find out: a second installation could delete the running image.']
+      : []),
+  ],
+  'left cordoned': () => ['Left cordoned.', 'No new pod starts on it.'],
+  'on its way': (_node, { action }) => [`In progress: the ${infoByAction[action].noun} is not finished yet.`],
+  'does not answer': () => ['Not responding.', 'It may still be booting. If it stays away, check its console.'],
+  'rolled back': describeRolledBack,
+  'not as planned': (_node, _course, noun) => [`Not as planned: the ${noun} did not have the planned result.`],
+  'not well': () => ['Degraded: it responds, but something on it is wrong.'],
+  upgraded: ({ toVersion }) => [`Upgraded to ${toVersion}, and verified.`],
+  rebooted: () => ['Rebooted, and verified.'],
+  'shut down': () => ['Shut down: it no longer responds, as talosctl announced.'],
+  reset: () => ['Reset.'],
+  'on trial': () => [
+    'On trial: it has the new configuration.',
+    'Unless you keep it, it reverts to its previous configuration.',
+  ],
+  'on trial, without an end': () => [
+    'On trial, no timeout: something else was applied, and that stopped the timer.',
+    'The new configuration stays active until the next reboot, which brings back the previous one. Keep it, or reboot.',
+  ],
+  reverted: () => ['Reverted: it has its previous configuration again.', 'Its trial ended before it was kept.'],
+  staged: () => ['Staged: the new configuration takes effect at the next reboot.'],
+  configured: () => ['It has the new configuration, verified.'],
+};
+
+/** These conditions need a comment on talosctl's "post check passed". */
+const conditionsMissedByTalosctl: readonly NodeCondition[] = [
+  'rolled back',
+  'not as planned',
+  'left cordoned',
+  'not well',
+];
+
+export function describeCondition(
+  condition: NodeCondition,
+  node: RunPlanNode,
+  {
+    action = 'upgrade',
+    task = 'upgrade',
+    isPostCheckPassed = false,
+    installed = 'not known',
+    observation = null,
+  }: ConditionContext = {},
+): ConditionText {
+  const describe: ConditionDescriber =
+    stepDefinitionByKind[task].wording?.[condition] ?? describerByCondition[condition];
+  const [heading, ...sentences] = describe(node, { action, installed, observation }, infoByAction[task].noun);
+  const isSuccessReported = isPostCheckPassed && task === 'upgrade' && action === 'upgrade';
+  const isMissed = isSuccessReported && conditionsMissedByTalosctl.includes(condition);
+  return {
+    heading,
+    explanation: [...sentences, ...(isMissed ? ['talosctl missed this, and reported success.'] : [])].join(' '),
+  };
+}
+
+/** Describes the condition of the step at index `at`. `isPostCheckPassed` means that talosctl reported success. */
+export function describeStepCondition(state: RunState, at: number, isPostCheckPassed = false): ConditionText {
+  const { plan, nodes, step } = state;
+  const node = plan.nodes[at];
+  const own = nodes[at];
+  const { kind: task } = getTaskAt(plan, at);
+  if (!node || !own) return { heading: '', explanation: '' };
+  if (at === state.at && isBlameElsewhere(state))
+    return {
+      heading: own.starts === 0 ? 'not started' : `back, but not verified until ${formatBlamedNodes(state)} is well`,
+      explanation: '',
+    };
+  const { action = task, installed = 'not known' } = step ?? {};
+  return describeCondition(own.condition, node, {
+    action,
+    task,
+    installed: task === 'upgrade' && action === 'reboot' ? own.installed : installed,
+    isPostCheckPassed,
+    observation: own.observation,
+  });
+}
+
+/** Whether a node has rebooted into the version from before its upgrade, however well it is. */
+export const isBackOnOldVersion = (
+  { fromVersion, toVersion }: RunPlanNode,
+  { before, observation }: RunNodeState,
+): boolean =>
+  fromVersion !== toVersion &&
+  observation?.version === fromVersion &&
+  before !== null &&
+  hasRebooted(before, observation) === true;
+
+/** Labels a node's condition. "degraded" alone would hide that a rollback has worked. */
+export function getNodeConditionLabel(node: RunPlanNode, own: RunNodeState): string {
+  const label = getConditionLabel(own.condition);
+  if (own.condition === 'rolled back' && getOtherBootVersion(own.observation) !== null)
+    return 'old version, for this boot only';
+  return own.condition === 'not well' && isBackOnOldVersion(node, own) ? `rolled back, ${label}` : label;
+}

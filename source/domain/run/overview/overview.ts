@@ -1,0 +1,179 @@
+import { formatNameList, pluralize } from '../../base/count-text.ts';
+import { listDecisiveDifferences } from '../../judge/findings.ts';
+import { isRolledBackByUser } from '../choices/choice-rules.ts';
+import { listOffers, type Offer } from '../choices/offers.ts';
+import { describeStop, hasOwnFault, type RunStop } from '../choices/stop-text.ts';
+import { getActionParticiple, getRunUnit } from '../kinds.ts';
+import { countUnaskedSteps } from '../machine/confirmation.ts';
+import type { NodeMilestoneTimes } from '../machine/node-steps.ts';
+import type { ReportedProgress } from '../machine/progress.ts';
+import { getCurrentStep, hasRunSucceeded } from '../machine/transitions.ts';
+import { describeRunLeftovers } from '../recheck/leftovers.ts';
+import type { RunNodeRef, RunNodeState, RunState } from '../types.ts';
+import { describeOutages, type EvidenceRow, listEvidenceRows, type RunEvidence } from '../verify/evidence.ts';
+import { describeNodeFault, isAboutPods, isBackAtVerifiedNode, isBlameElsewhere } from '../way-back/move-back.ts';
+import { estimateTimeLeft, formatEstimate, type RunTimes } from './estimate.ts';
+import { describeRunNode, describeRunPhase } from './run-text.ts';
+import type { Statement } from './statement.ts';
+
+// Answers the user's questions about a run: how far is it, is it going well, what broke, and what should I do?
+// The screen, `--plain`, the summary and the report all print this.
+
+export interface RunFacts extends RunTimes {
+  /** What talosctl has reported in the current step. */
+  readonly reported: ReportedProgress | null;
+  /** When the last attempt had its verdict. */
+  readonly milestones?: Pick<NodeMilestoneTimes, 'verifiedAt'> | null;
+  readonly evidence?: RunEvidence | undefined;
+  /** False until the user has confirmed something in this program. A resumed run asks again first. */
+  readonly isUserPresent?: boolean | undefined;
+  /** What the live view finds wrong with nodes, by address. */
+  readonly nodeProblems?: ReadonlyMap<string, string>;
+}
+
+/** A mark is about its node, whichever step has noticed the fault. The run still waits for the pods of a `doubtful` one. */
+export type NodeMark = 'waiting' | 'current' | 'done' | 'doubtful' | 'faulty' | 'skipped' | 'rolled back';
+
+export interface NodeOverview {
+  readonly node: RunNodeRef;
+  /** Its step in the plan, or null if an earlier run upgraded it. */
+  readonly at: number | null;
+  readonly mark: NodeMark;
+  readonly status: string;
+}
+
+export interface RunOverview {
+  /** E.g. "7 of 30 done" and "about 35 min left". */
+  readonly progress: readonly string[];
+  /** Set while nodes follow without a question. */
+  readonly row: string | null;
+  /** Set if the run has stopped, is paused or has ended. */
+  readonly headline: Statement | null;
+  readonly stop: RunStop | null;
+  readonly nodes: readonly NodeOverview[];
+  /** Empty until a node has the change. */
+  readonly evidence: readonly EvidenceRow[];
+  readonly outages: readonly string[];
+  readonly offers: readonly Offer[];
+}
+
+function describeProgress(facts: RunFacts, nodes: readonly NodeOverview[], now: number): readonly string[] {
+  const { phase, plan } = facts.state;
+  if (phase === 'ended' || plan.nodes.length === 1) return [];
+  const done = facts.state.nodes.filter(({ state }) => state === 'done').length;
+  const leftMs = nodes.some(({ mark }) => mark === 'faulty' || mark === 'doubtful')
+    ? null
+    : estimateTimeLeft(facts, now);
+  return [
+    `${done} of ${plan.nodes.length} ${getRunUnit(plan.nodes) === 'step' ? 'steps done' : getActionParticiple(plan.task.kind, plan)}`,
+    ...(leftMs === null ? [] : [`about ${formatEstimate(leftMs)} left`]),
+  ];
+}
+
+function describeRow(state: RunState, ahead: number): string | null {
+  if (ahead === 0) return null;
+  return `${pluralize(ahead, state.row ? 'more worker' : 'more node')} ${ahead === 1 ? 'follows' : 'follow'} without a question`;
+}
+
+/** Only the way back leaves a step that has failed. */
+function getOtherStepMark({ state, condition }: RunNodeState): NodeMark {
+  if (state !== 'failed') return 'waiting';
+  return condition === 'rolled back' ? 'rolled back' : 'doubtful';
+}
+
+function getStepMark(state: RunState, at: number, isStopChosen: boolean): NodeMark {
+  const turn = getCurrentStep({ plan: state.plan, nodes: state.nodes, at });
+  if (!turn) return 'waiting';
+  const own = turn.nodeState;
+  if (own.state === 'done' || own.state === 'skipped') return own.state;
+  if (at !== state.at) return getOtherStepMark(own);
+  const isOver = state.phase === 'ended';
+  if (own.starts === 0) return isOver || isBlameElsewhere(state) ? 'waiting' : 'current';
+  if (own.state !== 'failed') return 'current';
+  if (isRolledBackByUser(state, turn)) return 'rolled back';
+  // A step that something else has interrupted leaves its node unfinished, but not broken.
+  const isInterrupted = state.reasons.length > 0 && ['left cordoned', 'on its way'].includes(own.condition);
+  const isSound =
+    isStopChosen ||
+    isInterrupted ||
+    isBlameElsewhere(state) ||
+    isBackAtVerifiedNode(state) ||
+    own.condition === 'untouched';
+  return isSound ? (isOver ? 'waiting' : 'current') : 'faulty';
+}
+
+/** What is wrong with a node, apart from the failure of its own step. */
+function findFault(
+  { state, nodeProblems }: RunFacts,
+  { node, at, mark }: Omit<NodeOverview, 'status'>,
+  isStopped: boolean,
+): string | null {
+  const hasStarted = Boolean(state.nodes[at ?? -1]?.starts);
+  const live = (isStopped && nodeProblems?.get(node.address)) || null;
+  if (!hasStarted) return live;
+  if (mark === 'done') return describeNodeFault(state, node) ?? live;
+  // In any other condition, the node's own failure explains its pods.
+  const isAtRest = at === state.at && (state.phase === 'failed' || state.phase === 'ended');
+  const isExplained = !isAtRest || state.nodes[at]?.condition !== 'not well' || hasOwnFault(state);
+  return isExplained ? null : describeNodeFault(state, node);
+}
+
+function listNodeOverviews(facts: RunFacts, stop: RunStop | null, ahead: number): readonly NodeOverview[] {
+  const { state } = facts;
+  const doubted = new Set(
+    listDecisiveDifferences(state.comparison)
+      .filter(isAboutPods)
+      .flatMap(({ failsOn = [] }) => failsOn),
+  );
+  const earlier = (state.plan.upgradedBefore ?? []).flatMap((node): NodeOverview | [] => {
+    const fault = describeNodeFault(state, node);
+    return fault === null ? [] : { node, at: null, mark: 'faulty', status: `${fault} (upgraded earlier)` };
+  });
+  const lastUnasked = state.at + ahead - Number(state.nodes[state.at]?.state === 'waiting');
+  const steps = state.plan.nodes.map((node, at): NodeOverview => {
+    const mark = getStepMark(state, at, stop !== null && stop.headline.role !== 'problem');
+    const fault = findFault(facts, { node, at, mark }, stop !== null);
+    if (fault !== null) return { node, at, mark: 'faulty', status: fault };
+    if (mark === 'done' && doubted.has(node.name))
+      return { node, at, mark: 'doubtful', status: 'pods are not ready here' };
+    if (mark === 'rolled back') return { node, at, mark, status: 'rolled back by you' };
+    const isConfirmed = at > state.at && at <= lastUnasked;
+    return { node, at, mark, status: isConfirmed ? 'confirmed, waits for its turn' : describeRunNode(state, at, true) };
+  });
+  return [...earlier, ...steps];
+}
+
+/** The run's choices do nothing for a node that has failed outside its turn. */
+function adviseOnOtherNodes({ state, nodeProblems }: RunFacts, nodes: readonly NodeOverview[]): readonly Statement[] {
+  const others = nodes.filter(
+    ({ node, at }) => at !== state.at && nodeProblems?.has(node.address) && describeNodeFault(state, node) === null,
+  );
+  const names = [...new Set(others.map(({ node }) => node.name))];
+  return names.length === 0 ? [] : [{ role: 'advice', text: `Fix ${formatNameList(names)} first, then check again.` }];
+}
+
+/** Ending a run is the user's choice. What it leaves behind has lines of its own. */
+function describeEnd(state: RunState): Statement {
+  const left = describeRunLeftovers(state);
+  const text = describeRunPhase({ ...state, reasons: state.reasons.filter((reason) => !left.includes(reason)) });
+  if (hasRunSucceeded(state)) return { role: 'success', text };
+  return { role: state.finalProblems?.length ? 'problem' : 'fact', text };
+}
+
+/** @param now - in ms since the epoch */
+export function buildRunOverview(facts: RunFacts, now: number): RunOverview {
+  const { state, reported, evidence } = facts;
+  const stop = describeStop(state, reported, facts.milestones?.verifiedAt);
+  const ahead = countUnaskedSteps(state, facts.isUserPresent !== false);
+  const nodes = listNodeOverviews(facts, stop, ahead);
+  return {
+    progress: describeProgress(facts, nodes, now),
+    row: describeRow(state, ahead),
+    headline: state.phase === 'ended' ? describeEnd(state) : (stop?.headline ?? null),
+    stop: stop && { ...stop, notes: [...stop.notes, ...adviseOnOtherNodes(facts, nodes)] },
+    nodes,
+    evidence: evidence ? listEvidenceRows(evidence) : [],
+    outages: evidence ? describeOutages(state, evidence) : [],
+    offers: listOffers(state, reported),
+  };
+}

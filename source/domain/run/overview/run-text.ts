@@ -1,0 +1,224 @@
+import { formatCountOfTotal, formatNameList } from '../../base/count-text.ts';
+import { describeWipeTargets } from '../../power/wipe-text.ts';
+import { isDowngrade } from '../../upgrade/path.ts';
+import { describeStop } from '../choices/stop-text.ts';
+import type { CurrentStep } from '../kinds/kind.ts';
+import { describeRollbackResult, isRolledForward } from '../kinds/power.ts';
+import {
+  getActionNoun,
+  getActionParticiple,
+  getRunUnit,
+  getStepLabel,
+  infoByAction,
+  isDownAfterTask,
+  stepDefinitionByKind,
+} from '../kinds.ts';
+import { getConfirmationWord, listAutoConfirmedNodes } from '../machine/confirmation.ts';
+import {
+  getCurrentStep,
+  getKubeUpgrade,
+  getTaskAt,
+  hasRunSucceeded,
+  isAwaitingStorage,
+  isInFinalCheck,
+  isRunComplete,
+} from '../machine/transitions.ts';
+import type {
+  NodeObservation,
+  RunNodeState,
+  RunPlanNode,
+  RunState,
+  RunTask,
+  StateBeforeStep,
+  TalosctlExit,
+} from '../types.ts';
+import { isBlameElsewhere } from '../way-back/move-back.ts';
+import { formatBlamedNodes } from '../way-back/move-back-text.ts';
+import { describeStepCondition, getNodeConditionLabel } from './condition-text.ts';
+
+/** Returns e.g. "exited with code 143". */
+function describeTalosctlExit(end: TalosctlExit): string {
+  if (end.kind === 'unknown') return 'disappeared';
+  return end.code === 0 ? 'is done' : `exited with code ${end.code}`;
+}
+
+function describeWorkingPhase({ node }: CurrentStep, { plan, step, action, pauseWanted }: RunState): string {
+  const isGone = step !== null && step.end !== null;
+  const text = isGone
+    ? `talosctl ${describeTalosctlExit(step.end)}: checking the node`
+    : `${node.name} is being ${getActionParticiple(step?.action ?? action, plan)}`;
+  return pauseWanted ? `${text}; pauses afterwards: ${pauseWanted.join('; ')}` : text;
+}
+
+function describeWaitBetweenNodes({ node }: CurrentStep, state: RunState): string {
+  if (state.isMovingBack) return `moving the pods back from ${formatBlamedNodes(state)}`;
+  if (isInFinalCheck(state)) return 'checking the cluster after the last node';
+  if (isAwaitingStorage(state)) return `${node.name} is next: waiting for storage`;
+  const { plan } = state;
+  const soak = plan.soak > 0 ? ['the soak time'] : [];
+  const gate = plan.gateCommand === null ? [] : ['the gate command'];
+  const until = [...soak, ...gate].join(' and ');
+  return `${node.name} is next${until ? `: ${until} first` : ''}`;
+}
+
+/** Returns e.g. " (vm-2 went forward to v1.13.4)" after a rollback, or "" if no node went forward. */
+function formatRolledForwardNote({ plan, nodes }: RunState): string {
+  const forward = plan.nodes.flatMap(({ name, fromVersion }, index) => {
+    const seen = nodes[index]?.observation ?? null;
+    const isForward = plan.task.kind === 'rollback' && isRolledForward(fromVersion, seen);
+    return isForward ? [`${name} ${describeRollbackResult(fromVersion, seen)}`] : [];
+  });
+  return forward.length === 0 ? '' : ` (${forward.join(', ')})`;
+}
+
+function describeEndedRun(state: RunState): string {
+  const { outcome, reasons, nodes, plan } = state;
+  const verified = nodes.filter((own) => own.state === 'done').length;
+  // A node that runs the new version is upgraded, even if it was skipped afterwards.
+  const done = plan.nodes.filter(
+    ({ fromVersion, toVersion }, index) =>
+      nodes[index]?.state === 'done' || (fromVersion !== toVersion && nodes[index]?.observation?.version === toVersion),
+  ).length;
+  const unit = getRunUnit(plan.nodes);
+  const count = `${formatCountOfTotal(done, nodes.length, unit)} ${unit === 'step' ? 'done' : getActionParticiple(plan.task.kind, plan)}${done > verified ? ` (${done - verified} not verified)` : ''}${formatRolledForwardNote(state)}`;
+  if (hasRunSucceeded(state)) return `complete: ${count}`;
+  if (isRunComplete(state)) return `ended with problems: ${count}`;
+  if (outcome === 'complete') return `ended: ${count}${done < nodes.length ? `, ${nodes.length - done} skipped` : ''}`;
+  return `ended early: ${[count, ...reasons].join('; ')}`;
+}
+
+/** Describes the state of the run in one line, naming the node if that is not obvious. */
+export function describeRunPhase(state: RunState): string {
+  const turn = getCurrentStep(state);
+  if (state.phase === 'ended' || !turn) return describeEndedRun(state);
+  switch (state.phase) {
+    case 'preparing':
+      return state.plan.nodes.some(({ image }) => image !== null)
+        ? 'preparing: etcd snapshot, images on all nodes'
+        : 'preparing: etcd snapshot';
+    case 'checking':
+      if (getKubeUpgrade(turn.task)) return `checking ${turn.node.name}: ${getStepLabel(turn.task, state.plan)}`;
+      if (state.action === 'keep') return `comparing ${turn.node.name} with its state before the trial`;
+      return `checking ${turn.node.name} before its ${getActionNoun(state.action, state.plan)}`;
+    case 'confirming':
+      return 'waiting for confirmation';
+    case 'working':
+      return describeWorkingPhase(turn, state);
+    case 'between':
+      return describeWaitBetweenNodes(turn, state);
+    case 'paused':
+      return ['paused', state.reasons.join('; ')].filter(Boolean).join(': ');
+    case 'failed':
+      return `${describeStop(state, null)?.brief}; choose what to do next`;
+  }
+}
+
+export interface RunConfirmationText {
+  /** The user must type exactly this word. */
+  readonly word: string;
+  /** The prompt reads like "Type intel to reboot it". */
+  readonly prompt: string;
+  /** The end of the prompt, e.g. "reboot it". */
+  readonly purpose: string;
+  /** This says which nodes the confirmation covers. */
+  readonly scope: string;
+}
+
+function describePurpose({ plan, action }: RunState, { node, task }: CurrentStep): string {
+  if (action !== task.kind)
+    return stepDefinitionByKind[task.kind].repairs?.[action]?.purpose?.(node) ?? infoByAction[action].purpose;
+  if (task.kind === 'reset') return `wipe ${describeWipeTargets(task)}`;
+  return isDowngrade(plan.step) ? `roll it back to ${node.toVersion}` : infoByAction[action].purpose;
+}
+
+/** Returns null if nothing needs to be confirmed. */
+export function getRunConfirmationText(state: RunState): RunConfirmationText | null {
+  const turn = getCurrentStep(state);
+  if (state.phase !== 'confirming' || !turn) return null;
+  const { node } = turn;
+  const word = getConfirmationWord(node, state.plan);
+  const row = state.action === 'apply' ? listAutoConfirmedNodes(state) : [];
+  const alone = state.plan.nodes.every(({ address }) => address === node.address)
+    ? `Only ${node.name} will be ${getActionParticiple(state.action, state.plan)}.`
+    : `You confirm only ${node.name} now.`;
+  const scope =
+    row.length === 0 ? alone : `${formatNameList(row)} will follow without a question, unless something fails.`;
+  const purpose = describePurpose(state, turn);
+  return { word, prompt: `Type ${word} to ${purpose}`, purpose, scope };
+}
+
+const listHealthyParts = (seen: NodeObservation, before: StateBeforeStep | null): readonly string[] => [
+  ...(seen.servicesDown?.length === 0 ? ['services'] : []),
+  ...(seen.member === 'healthy' ? ['etcd in sync'] : []),
+  ...(seen.kubernetesReady === true ? ['Ready'] : []),
+  ...(seen.workloads?.state === 'steady' &&
+  before?.workloads?.baseline?.items.some(({ kind }) => kind === 'DaemonSet pod')
+    ? ['pods']
+    : []),
+  ...(seen.servesKubernetes ? ['API server serves'] : []),
+];
+
+/** Returns e.g. "verified: version, boot id, schematic, services, Ready" from a finished node's last observation. */
+export function describeVerifiedFacts(
+  node: RunPlanNode,
+  seen: NodeObservation | null,
+  before: StateBeforeStep | null = null,
+): string {
+  if (seen === null) return 'verified';
+  const isBootIdKnown = seen.bootId !== null && before?.bootId !== null;
+  const isConfigured = before?.configuration !== undefined;
+  const verified = [
+    ...(isConfigured ? ['configuration'] : []),
+    ...(seen.version === node.toVersion && !isConfigured ? ['version'] : []),
+    ...(isConfigured ? [] : [isBootIdKnown ? 'boot id' : 'new boot']),
+    ...(node.schematic !== null && seen.schematic === node.schematic ? ['schematic'] : []),
+    ...(node.extensions.length > 0 && seen.extensions !== null ? ['extensions'] : []),
+    ...listHealthyParts(seen, before),
+  ];
+  return `verified: ${verified.join(', ')}`;
+}
+
+function describeDoneStep(
+  node: RunPlanNode,
+  { observation, before, isTalosctlLeft, condition }: RunNodeState,
+  task: RunTask,
+): string {
+  const left = isTalosctlLeft ? '; its talosctl was left running' : '';
+  if (isDownAfterTask(task)) return `${condition}, now offline${left}`;
+  const result = task.kind === 'rollback' ? describeRollbackResult(node.fromVersion, observation) : null;
+  return `${result === null ? '' : `${result}, `}${describeVerifiedFacts(node, observation, before)}${left}`;
+}
+
+/**
+ * Returns the one-line status shown after a node's name. `index` is that of the step in the plan.
+ * @param isBrief - true if the current failure is explained elsewhere on the page
+ */
+export function describeRunNode(state: RunState, index: number, isBrief = false): string {
+  const text = describeStepStatus(state, index, isBrief);
+  const { plan } = state;
+  return getRunUnit(plan.nodes) === 'step' ? `${getStepLabel(getTaskAt(plan, index), plan)}: ${text}` : text;
+}
+
+function describeCurrentStep(state: RunState, isBrief: boolean): string {
+  const { phase, step, plan } = state;
+  if (isBrief && phase === 'between' && isAwaitingStorage(state)) return 'waiting for storage';
+  if (!isBrief || phase !== 'working' || !step) return describeRunPhase(state);
+  return step.end === null ? `being ${getActionParticiple(step.action, plan)}` : 'being verified';
+}
+
+function describeStepStatus(state: RunState, index: number, isBrief: boolean): string {
+  const { plan, phase, at } = state;
+  const node = plan.nodes[index];
+  const own = state.nodes[index];
+  const task = getTaskAt(plan, index);
+  if (!node || !own) return '';
+  const isOver = phase === 'ended';
+  if (own.state === 'done') return describeDoneStep(node, own, task);
+  if (own.state === 'skipped') return own.starts === 0 ? 'skipped' : `skipped: ${getNodeConditionLabel(node, own)}`;
+  const isCurrent = index === at && !isOver;
+  if (isCurrent && phase !== 'failed' && phase !== 'paused') return describeCurrentStep(state, isBrief);
+  if (own.starts === 0) return isOver ? `not ${getActionParticiple(task.kind, plan)}` : 'waiting';
+  return isBrief && isCurrent && !isBlameElsewhere(state)
+    ? getNodeConditionLabel(node, own)
+    : describeStepCondition(state, index).heading;
+}

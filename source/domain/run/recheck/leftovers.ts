@@ -1,0 +1,147 @@
+import { kubectlLine, talosctlLine } from '../../base/command-line.ts';
+import { describeTemporaryChanges, noTemporaryChanges } from '../../drain/temporary-changes.ts';
+import { isDownAfterTask } from '../kinds.ts';
+import { getCurrentStep, getTaskAt } from '../machine/transitions.ts';
+import type { RunNodeState, RunPlanNode, RunState } from '../types.ts';
+import { getOtherBootVersion, hasRebooted, isLeftCordoned } from '../verify/health.ts';
+
+/** Whether the run cordoned the node and has not observed it uncordoned since. */
+function isOwnCordonLeft({ starts, state, before, observation }: RunNodeState): boolean {
+  return starts > 0 && state !== 'done' && before?.cordoned === false && observation?.cordoned !== false;
+}
+
+/** Maps the address of each node that the run touched to whether the run left it cordoned. */
+export function getLeftoverCordons({ plan, nodes }: Pick<RunState, 'plan' | 'nodes'>): ReadonlyMap<string, boolean> {
+  const left = new Map<string, boolean>();
+  for (const [index, { address }] of plan.nodes.entries()) {
+    const own = nodes[index];
+    if (!own || own.starts === 0) continue;
+    const isStill = left.get(address) === true && own.observation?.cordoned !== false;
+    left.set(address, isStill || isOwnCordonLeft(own));
+  }
+  return left;
+}
+
+/** If the run is aborted during its own drain, it removes its cordon before writing the report. */
+export const isRunDrainingNode = (state: RunState): boolean =>
+  state.step?.isStarted === false && getCurrentStep(state)?.nodeState.before?.isDrainedFirst === true;
+
+/** Describes what would keep running or stay in a bad state if the program quit or the run were aborted now. */
+export function describeRunLeftovers(state: RunState): readonly string[] {
+  return [
+    ...describeRunningStep(state),
+    ...state.plan.nodes.flatMap((_, index) => describeStepLeftovers(state, index)),
+    ...describeEmptiedNodes(state),
+    ...describeTemporaryChanges(state.temporary ?? noTemporaryChanges),
+  ];
+}
+
+const describeEmptiedNodes = ({ plan, emptied = [] }: RunState): readonly string[] =>
+  emptied.map((address) => {
+    const name =
+      [...plan.nodes, ...(plan.upgradedBefore ?? [])].find((node) => node.address === address)?.name ?? address;
+    return `${name} was cordoned to move its pods back; once it is fixed or rolled back: ${kubectlLine('uncordon', name)}`;
+  });
+
+function describeRunningStep(state: RunState): readonly string[] {
+  const turn = getCurrentStep(state);
+  const { step } = state;
+  if (!step || !turn) return [];
+  const { name } = turn.node;
+  const talosctl = `talosctl ${step.action} of ${name}`;
+  if (isRunDrainingNode(state)) {
+    const uncordonCommand = kubectlLine('uncordon', name);
+    return [`the drain stops, unless ${talosctl} has just started; if the node stays cordoned: ${uncordonCommand}`];
+  }
+  if (step.end === null && !step.isStarted) return [`${talosctl} may be running and continues on its own`];
+  if (step.end === null) return [`${talosctl} is running and continues on its own`];
+  return turn.nodeState.state === 'working' ? [`${name} is still in progress, but no longer watched`] : [];
+}
+
+/** Whether the node was cordoned when last observed, no matter by whom. */
+function isCordonedNow({ condition, before, observation }: RunNodeState): boolean {
+  return condition === 'left cordoned' || observation?.cordoned === true || isLeftCordoned(before, observation);
+}
+
+/** Describes what will change on the node at its next boot or on its own. */
+function describePendingChanges(
+  { name, address }: RunPlanNode,
+  { condition, observation }: RunNodeState,
+): readonly string[] {
+  const broken = getOtherBootVersion(observation);
+  if (broken !== null) {
+    const rollback = talosctlLine('-n', address, 'rollback');
+    const again = condition === 'installed, not rebooted' ? '' : ' again';
+    return [
+      `${name} starts ${broken}${again} at its next boot; to prevent that, roll back, which reboots it at once: ${rollback}`,
+    ];
+  }
+  switch (condition) {
+    case 'installed, not rebooted':
+      return [`${name} boots the new system at its next boot`];
+    case 'perhaps installed':
+      return [`${name} may boot the new system at its next boot`];
+    case 'on trial':
+      return [`${name} has its new configuration on trial, which reverts automatically`];
+    case 'on trial, without an end':
+      return [`${name} has its new configuration on trial until its next reboot`];
+    case 'staged':
+      return [`${name} uses its new configuration after its next reboot`];
+    default:
+      return [];
+  }
+}
+
+/** Describes what the step at index `at` left behind. Omits the current talosctl and anything that later steps undid. */
+export function describeStepLeftovers(state: RunState, at: number): readonly string[] {
+  const { plan, nodes } = state;
+  const node = plan.nodes[at];
+  const own = nodes[at];
+  if (!node || !own) return [];
+  const { name, address } = node;
+  const later = nodes.filter((_, index) => index > at && plan.nodes[index]?.address === address);
+  const isBooted = later.some(
+    ({ before, observation }) => before && observation && hasRebooted(before, observation) === true,
+  );
+  const isCordonKnown =
+    state.emptied?.includes(address) || later.some(({ observation }) => typeof observation?.cordoned === 'boolean');
+  // A cordon that existed before the node's step is not the run's, even if it was set after the run started.
+  const who = own.before?.cordoned === true ? ', not by this run' : '';
+  return [
+    ...(own.isTalosctlLeft ? [`talosctl of ${name} was left running and may still run`] : []),
+    ...(isBooted ? [] : describePendingChanges(node, own)),
+    ...(isCordonedNow(own) && !isCordonKnown && !(at === state.at && isRunDrainingNode(state))
+      ? [`${name} stays cordoned${who}: ${kubectlLine('uncordon', name)}`]
+      : []),
+  ];
+}
+
+export interface CordonedNode {
+  readonly address: string;
+  /** The node's Kubernetes name. */
+  readonly name: string;
+}
+
+/**
+ * For each cordon that the run does not already report, says who set it and how to remove it.
+ * @param ownCordons - the addresses of nodes that talos-tui runs left cordoned
+ */
+export function describeOtherCordons(
+  state: RunState,
+  cordoned: readonly CordonedNode[],
+  ownCordons: readonly string[],
+): readonly string[] {
+  const { plan, nodes } = state;
+  const left = getLeftoverCordons(state);
+  return cordoned.flatMap(({ address, name }) => {
+    const at = nodes.findLastIndex((own, index) => plan.nodes[index]?.address === address && own.starts > 0);
+    const last = nodes[at];
+    // Talos cordons a node that it shuts down or resets, and removes that cordon at the next boot.
+    if (last?.state === 'done' && last.before?.cordoned === false && isDownAfterTask(getTaskAt(plan, at))) return [];
+    const isDraining = last === nodes[state.at] && isRunDrainingNode(state);
+    if (state.emptied?.includes(address) || (last && isCordonedNow(last) && !isDraining)) return [];
+    const earlier = ownCordons.includes(address) ? 'by an earlier run' : 'not by this run';
+    const who = left.get(address) ? 'by this run' : earlier;
+    return [`${name} is cordoned, ${who}: ${kubectlLine('uncordon', name)}`];
+  });
+}

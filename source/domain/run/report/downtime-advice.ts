@@ -1,0 +1,40 @@
+import type { SurgeBlocker, WorkloadForecast } from '../../forecast/types.ts';
+
+/** What would let a workload stay up, by the reason why its new pod could not start first. */
+const adviceByBlocker: Readonly<Partial<Record<SurgeBlocker, string>>> = {
+  Recreate: 'if two copies may run, use the RollingUpdate strategy',
+  'maxSurge is 0': 'allow a maxSurge of 1',
+  'paused rollout': 'resume its rollout before the run',
+  'rollout in progress': 'let its rollout finish before the run',
+  'not all its pods are ready': 'wait until all its pods are ready',
+  'no quota for one more': 'leave quota for one more pod',
+  'writable volume': 'if it only reads the volume, mount it read-only; otherwise it needs a second replica',
+  'writable hostPath': 'if it only reads the path, mount it read-only; otherwise it needs a second replica',
+};
+
+export interface DowntimeCause {
+  /** Why it went down, e.g. "its pod could not move (local volume)". */
+  readonly cause: string;
+  /** What would avoid that next time. */
+  readonly advice: string;
+}
+
+const addReplica = 'run a second replica on another node';
+
+/** @param forecasts - what was forecast for the workload before each drain that took place */
+export function explainDowntime(forecasts: readonly WorkloadForecast[]): DowntimeCause {
+  const [worst] = forecasts.filter(
+    ({ outcome, startsFirst, isKeptByBudget }) => outcome !== 'keeps running' && !startsFirst && !isKeptByBudget,
+  );
+  if (!worst)
+    return { cause: 'no drain evicted its last pod', advice: 'check its logs for what it needs, and keep that up' };
+  const { outcome, reason, blocker } = worst;
+  const why = reason === null ? '' : ` (${reason})`;
+  if (outcome === 'lost') return { cause: 'its pod had no owner', advice: 'run it as a Deployment' };
+  if (outcome === 'down')
+    return { cause: `its pod could not move${why}`, advice: 'let it run on other nodes too, or add a replica there' };
+  return {
+    cause: `its pod was evicted before a new one ran${why}`,
+    advice: (blocker && adviceByBlocker[blocker]) ?? addReplica,
+  };
+}

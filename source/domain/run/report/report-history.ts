@@ -1,0 +1,194 @@
+import type { PlannedCommand } from '../../preflight/plan.ts';
+import { summarizeBlockers } from '../../storage/blockers.ts';
+import { runChoices } from '../choices/choices.ts';
+import { infoByAction } from '../kinds.ts';
+import { initRunState, replayRunEvent } from '../machine/state-machine.ts';
+import { getCurrentStep } from '../machine/transitions.ts';
+import { describeRunPhase } from '../overview/run-text.ts';
+import type {
+  InstallStatus,
+  PendingConfirmation,
+  RunAction,
+  RunEvent,
+  RunPlan,
+  RunState,
+  TalosctlExit,
+} from '../types.ts';
+
+/** A journal event with its time in ms since the epoch. */
+export interface TimedEvent {
+  readonly at: number;
+  readonly event: RunEvent;
+}
+
+/** This records a confirmed command and its result. Times are in ms since the epoch. */
+export interface CommandRecord {
+  readonly ticket: number;
+  /** The index of the command's step in the plan. */
+  readonly at: number;
+  readonly action: RunAction;
+  readonly command: PlannedCommand;
+  readonly confirmedAt: number;
+  /** The word that the user typed to confirm the command. */
+  readonly typed: string;
+  /** These effects and warnings were shown at the confirmation. */
+  readonly does: readonly string[];
+  readonly warnings: readonly string[];
+  /** Null if the start was not recorded. The command may have been started anyway. */
+  readonly startedAt: number | null;
+  readonly endedAt: number | null;
+  /** Null while talosctl may be running, and if it never ran. */
+  readonly end: TalosctlExit | null;
+  readonly installed: InstallStatus | null;
+  /** If the command is known never to have run, this says why. */
+  readonly neverStarted: string | null;
+}
+
+export interface StepTimes {
+  /** The time of the step's first confirmation. */
+  readonly startedAt: number | null;
+  /** When the step was last done, failed or skipped. */
+  readonly endedAt: number | null;
+}
+
+export interface RunIncident {
+  readonly at: number;
+  readonly words: string;
+}
+
+export interface RunHistory {
+  readonly commands: readonly CommandRecord[];
+  /** The index is that of the step in the plan. */
+  readonly turns: readonly StepTimes[];
+  readonly incidents: readonly RunIncident[];
+  /** Each sentence names something that the user chose not to wait for. */
+  readonly overrides: readonly string[];
+}
+
+interface StateTransition extends TimedEvent {
+  readonly before: RunState;
+  readonly after: RunState;
+}
+
+/** Returns only the events that had an effect, which excludes late responses and unexpected confirmations. */
+function replayJournal(plan: RunPlan, entries: readonly TimedEvent[]): readonly StateTransition[] {
+  let before = initRunState(plan).state;
+  return entries.flatMap(({ at, event }) => {
+    const { state: after, effects } = replayRunEvent(before, event);
+    const transition = { at, event, before, after };
+    before = after;
+    return after !== transition.before || effects.length > 0 ? [transition] : [];
+  });
+}
+
+function toCommandRecord(transition: StateTransition, asked: PendingConfirmation | null): CommandRecord | null {
+  const { event, before, after } = transition;
+  if (event.type !== 'confirmed' || !after.step || after.step.ticket === before.step?.ticket) return null;
+  const { ticket, action, command } = after.step;
+  return {
+    ticket,
+    at: before.at,
+    action,
+    command,
+    confirmedAt: transition.at,
+    typed: event.typed,
+    does: asked?.does ?? [],
+    warnings: asked?.warnings ?? [],
+    startedAt: null,
+    endedAt: null,
+    end: null,
+    installed: null,
+    neverStarted: null,
+  };
+}
+
+function getCommandUpdate({ at, event }: StateTransition): Partial<CommandRecord> {
+  if (event.type === 'started') return { startedAt: at };
+  if (event.type === 'step ended') return { endedAt: at, end: event.end, installed: event.installed };
+  return event.type === 'not started' ? { neverStarted: event.reason } : {};
+}
+
+function applyTransition(commands: readonly CommandRecord[], transition: StateTransition): readonly CommandRecord[] {
+  const started = toCommandRecord(transition, transition.before.pendingConfirmation);
+  if (started) return [...commands, started];
+  const { event } = transition;
+  const ticket = 'ticket' in event && 'address' in event ? event.ticket : null;
+  const change = getCommandUpdate(transition);
+  return commands.map((one) => (one.ticket === ticket ? { ...one, ...change } : one));
+}
+
+const isStepOver = (state: string | undefined): boolean =>
+  state === 'done' || state === 'failed' || state === 'skipped';
+
+function getStepTimes(transitions: readonly StateTransition[], index: number): StepTimes {
+  const countConfirmations = ({ nodes }: RunState) => nodes[index]?.confirmations ?? 0;
+  const getStepState = ({ nodes }: RunState) => nodes[index]?.state;
+  const first = transitions.find(
+    ({ before, after }) => countConfirmations(before) === 0 && countConfirmations(after) > 0,
+  );
+  const last = transitions.findLast(
+    ({ before, after }) => getStepState(before) !== getStepState(after) && isStepOver(getStepState(after)),
+  );
+  return { startedAt: first?.at ?? null, endedAt: last?.at ?? null };
+}
+
+/** Returns null if the event is already covered by the command records or reflects no decision. */
+function describeIncident({ event, before, after }: StateTransition): string | null {
+  const name = getCurrentStep(before)?.node.name ?? 'the run';
+  switch (event.type) {
+    case 'prepared':
+      return event.problems.length > 0 ? `not prepared: ${event.problems.join('; ')}` : null;
+    case 'checked':
+      return after.reasons.length > 0 ? `${name} was not started: ${after.reasons.join('; ')}` : null;
+    case 'moved back':
+      return after.reasons.join('; ');
+    case 'chosen':
+      if (event.choice === 'move back') return `${describeRunPhase(after)}, as chosen`;
+      return `${name}: ${runChoices[event.choice].footer}, as chosen`;
+    case 'not started':
+      return `talosctl ${infoByAction[before.step?.action ?? 'upgrade'].noun} of ${name} was not started: ${event.reason}`;
+    case 'step ended':
+      return event.errors ? `${name}: talosctl reported: ${event.errors.join('; ')}` : null;
+    case 'time is up':
+      return after.phase === 'failed' ? `${name}: stopped waiting` : null;
+    case 'cordon failed':
+      return `${name}: ${event.reason}`;
+    case 'gate failed':
+      return `before ${name}: ${event.reason}`;
+    case 'storage awaited':
+      return before.storage?.awaited.length
+        ? null
+        : `before ${name}: waited for the storage: ${summarizeBlockers(event.awaited)}`;
+    case 'disturbed':
+      return `paused because: ${event.reasons.join('; ')}`;
+    case 'paused':
+      return 'paused by you';
+    case 'continued':
+      return 'resumed by you';
+    case 'resumed':
+      return 'resumed by a new talos-tui';
+    default:
+      return null;
+  }
+}
+
+function describeOverrides({ event, before }: StateTransition): readonly string[] {
+  if (event.type !== 'chosen' || event.choice !== 'override') return [];
+  const name = getCurrentStep(before)?.node.name;
+  if (before.phase === 'failed') return [`the failed drain: ${before.failedDrain?.reason}`];
+  return before.storage?.awaited.map(({ message }) => `the wait before ${name}: ${message}`) ?? [];
+}
+
+/** Reconstructs what was done, when, and with what result, from the journal alone. */
+export function buildRunHistory(plan: RunPlan, entries: readonly TimedEvent[]): RunHistory {
+  const transitions = replayJournal(plan, entries);
+  return {
+    commands: transitions.reduce<readonly CommandRecord[]>(applyTransition, []),
+    turns: plan.nodes.map((_, index) => getStepTimes(transitions, index)),
+    overrides: transitions.flatMap(describeOverrides),
+    incidents: transitions.flatMap((transition) => {
+      const text = describeIncident(transition);
+      return text === null ? [] : [{ at: transition.at, words: text }];
+    }),
+  };
+}

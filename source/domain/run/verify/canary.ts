@@ -1,0 +1,36 @@
+import { isDownAfterTask } from '../kinds.ts';
+import { getCurrentStep, getTaskAt } from '../machine/transitions.ts';
+import type { RunNodeState, RunPlanNode, RunState } from '../types.ts';
+import { hasRebooted } from './health.ts';
+
+/** Until its kubelet reports, Kubernetes lists the pods as they were. And none come back before the uncordon. */
+export function isNodeBack({ before, observation }: Pick<RunNodeState, 'before' | 'observation'>): boolean {
+  if (!before || observation?.stage !== 'running' || hasRebooted(before, observation) !== true) return false;
+  return observation.kubernetesReady !== false && (observation.cordoned !== true || before.cordoned === true);
+}
+
+/** The node whose step is confirmed, until it is back. Null between steps. */
+export function getNodeInProgress(run: RunState): RunPlanNode | null {
+  const current = getCurrentStep(run);
+  const isActive = run.step !== null && current?.nodeState.state !== 'done' && run.phase !== 'ended';
+  return isActive && current && !isNodeBack(current.nodeState) ? current.node : null;
+}
+
+/** The nodes that have got the run's change: those that are done, and the current one once it is back with it. */
+export function listChangedNodes(run: RunState): readonly RunPlanNode[] {
+  return run.plan.nodes.filter((node, index) => {
+    const task = getTaskAt(run.plan, index);
+    const { state, starts = 0, observation } = run.nodes[index] ?? {};
+    if (starts === 0 || isDownAfterTask(task)) return false;
+    if (index !== run.at || state === 'done') return state === 'done';
+    const hasChange = task.kind !== 'upgrade' || observation?.version === node.toVersion;
+    return run.action === task.kind && hasChange && hasRebootedInStep(run.nodes[index]);
+  });
+}
+
+const hasRebootedInStep = ({ before, observation }: Partial<RunNodeState> = {}): boolean =>
+  Boolean(before && observation && hasRebooted(before, observation));
+
+/** A step that takes no node down has no comparison before it, but the signals of the steps so far still count. */
+export const areOnlySignalsDue = (run: RunState): boolean =>
+  run.action === 'apply' && getCurrentStep(run)?.nodeState.starts === 0 && listChangedNodes(run).length > 0;

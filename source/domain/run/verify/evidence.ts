@@ -1,0 +1,118 @@
+import { getAppName } from '../../apps/summary.ts';
+import type { Application } from '../../apps/types.ts';
+import { joinFirst } from '../../base/count-text.ts';
+import { toWorkloadSubject } from '../../judge/findings.ts';
+import type { SignalCount, SignalTally } from '../../judge/tally.ts';
+import type { NetworkCounts } from '../../judge/types.ts';
+import type { TalosUpgradeStep } from '../../preflight/plan.ts';
+import { isDowngrade } from '../../upgrade/path.ts';
+import { getCurrentStep } from '../machine/transitions.ts';
+import type { RunState } from '../types.ts';
+
+// What a run has seen on the nodes that it has changed, beside the others. It is not in the journal.
+
+interface AppEvidence {
+  /** Those with a ready pod there. DaemonSets are left out, because they run on every node whatever its state. */
+  readonly onNew: number;
+  readonly onOld: number;
+  /** The keys of those that are down now. */
+  readonly down: readonly string[];
+}
+
+export interface RunEvidence {
+  /** Null while Kubernetes cannot be watched. */
+  readonly watched: (SignalTally & { readonly apps: AppEvidence }) | null;
+  /** The latest test of the pod network, if there was one. */
+  readonly network: NetworkCounts | null;
+}
+
+/** @param newNodes - their names in Kubernetes */
+export function countApps(apps: readonly Application[], newNodes: ReadonlySet<string | null>): AppEvidence {
+  const movable = apps.filter(({ key, wanted }) => wanted > 0 && toWorkloadSubject(key).kind === 'workload');
+  const countOn = (isNew: boolean): number =>
+    movable.filter(({ pods }) => pods.some(({ node, problem }) => problem === null && newNodes.has(node) === isNew))
+      .length;
+  return {
+    onNew: countOn(true),
+    onOld: countOn(false),
+    down: movable.filter(({ state, isFiller }) => state === 'down' && !isFiller).map(({ key }) => key),
+  };
+}
+
+export const findLatestNetworkTest = ({ comparison, nodes }: RunState): NetworkCounts | null =>
+  comparison?.network ??
+  nodes.map(({ observation }) => observation?.workloads?.comparison?.network).findLast(Boolean) ??
+  null;
+
+export interface EvidenceRow {
+  /** `fact` is neither good nor bad: the judge weighs a count against the time before, and waits or stops if it must. */
+  readonly role: 'success' | 'fact' | 'warning';
+  readonly label: string;
+  readonly onNew: string;
+  readonly onOld: string;
+  readonly note: string;
+}
+
+const toSignalRow = (label: string, { onNew, onOld, mostly }: SignalCount): EvidenceRow => ({
+  role: onNew === 0 ? 'success' : onOld === 0 ? 'warning' : 'fact',
+  label,
+  onNew: String(onNew),
+  onOld: String(onOld),
+  note: mostly === null ? '' : `${onNew > 1 ? 'mostly ' : ''}${mostly}`,
+});
+
+function listNetworkRows(network: NetworkCounts | null): readonly EvidenceRow[] {
+  if (!network || network.new.tested === 0) return [];
+  const format = ({ reachable, tested }: NetworkCounts['new']): string =>
+    tested === 0 ? '–' : `${reachable} of ${tested}`;
+  const role = network.new.reachable === network.new.tested ? 'success' : 'warning';
+  return [{ role, label: 'pod network works', onNew: format(network.new), onOld: format(network.old), note: '' }];
+}
+
+export function listEvidenceRows({ watched, network }: RunEvidence): readonly EvidenceRow[] {
+  if (!watched) {
+    const label = 'crashes and warnings';
+    const unknown = { label, onNew: 'unknown', onOld: 'unknown', note: 'Kubernetes cannot be read' };
+    return [{ role: 'warning', ...unknown }, ...listNetworkRows(network)];
+  }
+  const { onNew, onOld } = watched.apps;
+  return [
+    {
+      role: onNew > 0 ? 'success' : 'fact',
+      label: 'applications running',
+      onNew: String(onNew),
+      onOld: String(onOld),
+      note: '',
+    },
+    toSignalRow('crashes', watched.crashes),
+    toSignalRow('warnings', watched.warnings),
+    ...listNetworkRows(network),
+  ];
+}
+
+type VersionStep = Pick<TalosUpgradeStep, 'from' | 'to'>;
+
+/** Only an upgrade makes nodes new. */
+export const hasNewNodes = (step: VersionStep | null): boolean => step !== null && !isDowngrade(step);
+
+/** E.g. "crashes: 1 on new nodes (shop/sync), 3 on old ones" */
+export function formatEvidence(rows: readonly EvidenceRow[], step: VersionStep | null): readonly string[] {
+  const [done, others] = hasNewNodes(step) ? ['new nodes', 'old ones'] : ['finished nodes', 'the others'];
+  return rows.map(
+    ({ label, onNew, onOld, note }) =>
+      `${label}: ${onNew} on ${done}${note === '' ? '' : ` (${note})`}${onOld === '–' ? '' : `, ${onOld} on ${others}`}`,
+  );
+}
+
+const maxNames = 3;
+
+/** Names the applications that are down now, and says which of them the question has announced. */
+export function describeOutages(state: RunState, { watched }: RunEvidence): readonly string[] {
+  const forecast = getCurrentStep(state)?.nodeState.before?.forecast ?? [];
+  const announced = new Set(forecast.flatMap(({ key, outcome }) => (outcome === 'keeps running' ? [] : key)));
+  const groups = Map.groupBy(watched?.apps.down ?? [], (key) => announced.has(key));
+  return [false, true].flatMap((isAnnounced) => {
+    const names = groups.get(isAnnounced)?.map(getAppName);
+    return names ? `down now${isAnnounced ? ', as announced' : ''}: ${joinFirst(names, maxNames)}` : [];
+  });
+}

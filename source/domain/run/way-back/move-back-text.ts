@@ -1,0 +1,58 @@
+import { getAppName } from '../../apps/summary.ts';
+import { kubectlLine } from '../../base/command-line.ts';
+import { formatNameList, joinFirst } from '../../base/count-text.ts';
+import type { RunNodeRef, RunState } from '../types.ts';
+import { isEmptied, listBlamedNodes, listBlamedSteps, planMoveBack } from './move-back.ts';
+import { forecastMoveBack } from './way-back.ts';
+
+const maxNames = 3;
+
+const formatNodes = (nodes: readonly RunNodeRef[]): string => formatNameList(nodes.map(({ name }) => name));
+
+export const formatBlamedNodes = (state: RunState): string => formatNodes(listBlamedNodes(state));
+
+export const describeUncordonFirst = ({ name }: RunNodeRef): string =>
+  `no further node goes down while ${name} is cordoned`;
+
+/** Says how to lift the cordon of a move without a rollback. After a rollback, the run lifts it. */
+export const describeBlame = (state: RunState): readonly string[] =>
+  listBlamedNodes(state)
+    .filter((node) => isEmptied(state, node))
+    .filter(({ address }) => address !== state.plan.nodes[state.at]?.address || state.step?.action !== 'rollback')
+    .slice(0, maxNames)
+    .map(
+      ({ name }) =>
+        `${name} stays cordoned, and no other node goes down meanwhile. If you fix it without a rollback, run: ${kubectlLine('uncordon', name)}`,
+    );
+
+export function describeMoveBack(state: RunState): string {
+  const from = planMoveBack(state)?.from;
+  const { leaves } = forecastMoveBack(state);
+  const limit = leaves.length > 0 ? ` That does not help ${joinFirst(leaves, maxNames)}, which cannot move.` : '';
+  return `Drains ${from ? formatNodes(from) : 'the upgraded node'}, so that old nodes take the pods.${limit}`;
+}
+
+/** What the confirmation shows. */
+export function listMoveBackEffects(state: RunState): readonly string[] {
+  const move = planMoveBack(state);
+  if (!move) return [];
+  const { from, uncordon, others } = move;
+  const pinned = listBlamedSteps(state)
+    .filter(({ node }) => from.includes(node))
+    .flatMap(({ nodeState }) => nodeState.before?.forecast ?? [])
+    .filter(({ outcome }) => outcome === 'down');
+  return [
+    ...(uncordon.length > 0 ? [`Uncordons ${formatNodes(uncordon)}, if the run has cordoned it.`] : []),
+    `Leaves ${formatNodes(from)} cordoned. Nothing reboots.`,
+    'Respects disruption budgets, and evicts no pod without a controller.',
+    pinned.length > 0
+      ? `Cannot move: ${joinFirst(
+          pinned.map(({ key }) => getAppName(key)),
+          maxNames,
+        )}. If it works there, it keeps running.`
+      : 'A pod that cannot move keeps running if it works.',
+    ...(others.length > 0
+      ? [`Cordons ${formatNodes(others)} meanwhile, so that no pod moves to an upgraded node.`]
+      : []),
+  ];
+}

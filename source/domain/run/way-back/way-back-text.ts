@@ -1,0 +1,155 @@
+import { talosTuiLine } from '../../base/command-line.ts';
+import { formatAllCount, formatNameList } from '../../base/count-text.ts';
+import { formatCoarseDuration } from '../../base/duration.ts';
+import type { Comparison } from '../../judge/findings.ts';
+import type { UpgradeChoices } from '../../preflight/plan.ts';
+import { isDowngrade } from '../../upgrade/path.ts';
+import { describeRepair, formatRollbackLabel } from '../choices/choice-text.ts';
+import type { CurrentStep } from '../kinds/kind.ts';
+import { formatNewSystem, formatOldSystem } from '../machine/installation.ts';
+import { getCurrentStep, isRunComplete } from '../machine/transitions.ts';
+import type { RunState } from '../types.ts';
+import { hasJustMovedBack, listBlamedNodes } from './move-back.ts';
+import { planWayBack } from './way-back.ts';
+
+/** What going back has shown about the version that the nodes have left. */
+export interface WayBackResult {
+  /** The version that the nodes have left. */
+  readonly version: string;
+  readonly isLikelyCause: boolean;
+  /** One sentence, without a capital letter or a full stop. */
+  readonly text: string;
+}
+
+const formatSteps = ({ plan }: RunState, steps: readonly number[]): string =>
+  formatNameList(steps.flatMap((at) => plan.nodes[at]?.name ?? []));
+
+/** The first step of the way back, and the names of all its nodes. */
+function summarizeWayBack(state: RunState, turn: CurrentStep) {
+  const { steps = [state.at], reserve = [] } = planWayBack(state) ?? {};
+  const first = getCurrentStep({ plan: state.plan, nodes: state.nodes, at: steps[0] ?? state.at }) ?? turn;
+  return { first, names: formatSteps(state, steps), isOne: steps.length === 1, reserve };
+}
+
+export function formatWayBackLabel(state: RunState, turn: CurrentStep): string {
+  const { first, names, isOne } = summarizeWayBack(state, turn);
+  return isOne ? formatRollbackLabel(first) : `roll ${names} back to ${formatOldSystem(first.node)}`;
+}
+
+export function describeWayBack(state: RunState, turn: CurrentStep): string {
+  const { first, names, isOne, reserve } = summarizeWayBack(state, turn);
+  const does =
+    isOne && first.node === turn.node
+      ? describeRepair('rollback', first)
+      : `Asks first, then reboots ${names} into ${formatOldSystem(first.node)}${isOne ? '' : ', one at a time'}.`;
+  return reserve.length === 0
+    ? does
+    : `${does} If something still fails then, it asks about ${formatSteps(state, reserve)}.`;
+}
+
+/** The nodes that run the target of the run, whichever run has upgraded them. */
+const listNodesOnTarget = ({ plan, nodes }: Pick<RunState, 'plan' | 'nodes'>): readonly string[] => [
+  ...(plan.upgradedBefore ?? []).map(({ name }) => name),
+  ...plan.nodes.flatMap(({ name, fromVersion, toVersion }, at) =>
+    fromVersion !== toVersion && nodes[at]?.observation?.version === toVersion ? name : [],
+  ),
+];
+
+/** The command that takes the upgraded nodes back after the run. Null if there are none. */
+export function getGoBackCommand(state: Pick<RunState, 'plan' | 'nodes'>): { version: string; line: string } | null {
+  const { step } = state.plan;
+  if (!step || step.from === step.to || isDowngrade(step) || listNodesOnTarget(state).length === 0) return null;
+  return { version: step.from, line: talosTuiLine('upgrade', '--to', step.from) };
+}
+
+/** The same as choices for the wizard. Which nodes go back, and in which order, is decided afresh. */
+export function getGoBackChoices(state: RunState): UpgradeChoices | null {
+  const version = getGoBackCommand(state)?.version;
+  const afresh = { sequence: [], leftOut: [], canary: null, overrides: [] };
+  return version ? { ...state.plan.choices, ...afresh, target: { version, image: null } } : null;
+}
+
+const describeFailingApps = (apps: readonly string[]): string | null =>
+  apps.length === 0 ? null : `${formatNameList(apps)} still ${apps.length === 1 ? 'fails' : 'fail'}`;
+
+interface Outcome {
+  readonly total: number;
+  /** Null if all is well. */
+  readonly failing: string | null;
+}
+
+/** What could not be read proves nothing either way. */
+function toOutcome(comparison: Comparison | undefined): Outcome | null {
+  if (!comparison?.workloads || comparison.differences.some(({ subject }) => subject.kind === 'unread')) return null;
+  const open = comparison.differences.filter(
+    ({ verdict, subject, extent }) => verdict !== 'fine' || (subject.kind === 'workload' && extent > 0),
+  );
+  const apps = describeFailingApps([...new Set(open.flatMap(({ subject }) => subject.app ?? []))]);
+  return { total: comparison.workloads.total, failing: apps ?? (open.length > 0 ? 'a problem remains' : null) };
+}
+
+interface Evidence {
+  readonly outcome: Outcome | null;
+  readonly version: string;
+  /** The nodes that still run that version. */
+  readonly left: readonly string[];
+  readonly tookMs: number | null;
+}
+
+function conclude({ outcome, version, left, tookMs }: Evidence): WayBackResult | null {
+  if (!outcome) return null;
+  const { total, failing } = outcome;
+  if (failing !== null) {
+    const why =
+      left.length > 0
+        ? `and ${formatNameList(left)} still ${left.length === 1 ? 'runs' : 'run'} ${version}`
+        : `so ${version} may not be the cause`;
+    return { version, isLikelyCause: false, text: `${failing}, ${why}` };
+  }
+  const works = total === 1 ? 'the only application works' : `${formatAllCount(total, 'application')} work`;
+  const after = tookMs === null ? '' : ` after ${formatCoarseDuration(tookMs)}`;
+  return { version, isLikelyCause: true, text: `${works} again${after}, so ${version} is the likely cause` };
+}
+
+/**
+ * Compares the cluster with its baseline after a rollback in the run. Null unless that was meant to cure a fault.
+ * @param endedAt - when the rollback had its verdict, in ms since the epoch
+ */
+export function assessRollback(state: RunState, endedAt: number | null): WayBackResult | null {
+  const { wayBack, step } = state;
+  const turn = getCurrentStep(state);
+  if (!wayBack?.hasFault || step?.action !== 'rollback' || turn?.nodeState.state !== 'failed') return null;
+  const { fromVersion } = turn.node;
+  const { condition, observation } = turn.nodeState;
+  const isStillBroken = observation?.version === fromVersion && observation.workloads?.state === 'broken';
+  if (condition !== 'rolled back' && !isStillBroken) return null;
+  return conclude({
+    outcome: toOutcome(observation?.workloads?.comparison),
+    version: formatNewSystem(turn.node),
+    left: listNodesOnTarget(state),
+    tookMs: endedAt === null || wayBack.since === undefined ? null : endedAt - wayBack.since,
+  });
+}
+
+/** The same after the pods have moved back. */
+export function assessMoveBack(state: RunState): WayBackResult | null {
+  const { recovery } = state;
+  const turn = getCurrentStep(state);
+  if (!recovery || !turn || !hasJustMovedBack(state)) return null;
+  return conclude({
+    outcome: { total: recovery.total, failing: describeFailingApps(recovery.failing) },
+    version: formatNewSystem(turn.node),
+    left: [...new Set([...listNodesOnTarget(state), ...listBlamedNodes(state).map(({ name }) => name)])],
+    tookMs: recovery.tookMs ?? null,
+  });
+}
+
+/** The same for a downgrade that has ended. Null unless something had failed since the upgrade. */
+export function assessDowngrade(state: RunState, tookMs: number): WayBackResult | null {
+  const { plan, comparison, nodes } = state;
+  if (!plan.step || !plan.failing?.length || state.outcome !== 'complete') return null;
+  const left = isRunComplete(state)
+    ? []
+    : plan.nodes.flatMap(({ name }, at) => (nodes[at]?.state === 'done' ? [] : name));
+  return conclude({ outcome: toOutcome(comparison), version: plan.step.from, left, tookMs });
+}

@@ -1,0 +1,172 @@
+import { expect, it } from 'vitest';
+import type { PodFate } from '../../../../source/domain/forecast/types.ts';
+import { toWorkloadSubject } from '../../../../source/domain/judge/findings.ts';
+import { listAvailableChoices } from '../../../../source/domain/run/choices/choices.ts';
+import { listOffers } from '../../../../source/domain/run/choices/offers.ts';
+import type { RunState } from '../../../../source/domain/run/types.ts';
+import { applyPlan } from '../apply-lab.ts';
+import { afterFirstNode, comparing, failedIn, failingOn, stopAtGate, webKey } from '../overview-lab.ts';
+import { before, rolledBack, runPlan, unchanged, working } from '../run-lab.ts';
+
+const findRecommended = (state: RunState) => listOffers(state, null).find(({ isRecommended }) => isRecommended)?.choice;
+const listInSight = (state: RunState) =>
+  listOffers(state, null).flatMap(({ choice, isInSight }) => (isInSight ? choice : []));
+
+const workload = (key: string, ...fates: readonly PodFate[]) => ({
+  key,
+  outcome: 'down' as const,
+  reason: null,
+  pods: fates.map((fate, at) => ({ name: `apps/pod-${at}`, fate })),
+});
+
+it.each([
+  ['untouched', 'retry'],
+  ['installed, not rebooted', 'reboot'],
+  ['left cordoned', 'uncordon'],
+  ['not as planned', 'rollback'],
+  ['does not answer', 'watch'],
+  ['on its way', 'watch'],
+  ['not well', 'watch'],
+  ['upgraded', 'watch'],
+] as const)('for a node in the condition "%s", recommends "%s"', (condition, choice) => {
+  const state = failedIn(condition, condition === 'untouched' ? { observation: unchanged } : {});
+  expect(findRecommended(state)).toBe(choice);
+  expect(listInSight(state)[0]).toBe(choice);
+});
+
+it.each([
+  ['worse', 'rollback'],
+  ['settling', 'watch'],
+] as const)('for a degraded node whose difference is %s, recommends "%s"', (verdict, choice) => {
+  const disk = failingOn('m1mac', { key: 'disk', node: 'm1mac', failsOn: undefined, verdict });
+  expect(findRecommended(failedIn('not well', {}, comparing(disk)))).toBe(choice);
+  expect(findRecommended(failedIn('left cordoned', {}, comparing(disk)))).toBe('uncordon');
+});
+
+const dbKey = 'StatefulSet apps/db';
+const [web, db] = [webKey, dbKey].map((key) => failingOn('m1mac', { key, subject: toWorkloadSubject(key) }));
+const tiedWeb = workload(webKey, 'stays');
+
+it.each([
+  ['can move', [workload(webKey, 'moves')], [web], 'move back'],
+  ['are tied to it', [tiedWeb, workload(dbKey, 'moves')], [web], 'rollback'],
+  ['are partly tied to it', [workload(webKey, 'stays', 'moves')], [web], 'move back'],
+  ['belong to a tied and a free workload', [tiedWeb, workload(dbKey, 'moves')], [web, db], 'rollback'],
+  ['are tied, and another is fine', [tiedWeb, workload(dbKey, 'moves')], [web, { ...db, verdict: 'fine' }], 'rollback'],
+  ['are tied, and a signal names no workload', [tiedWeb], [web, { ...db, key: 'crashes' }], 'rollback'],
+  ['have no forecast', [], [web], 'move back'],
+] as const)('if the pods that fail on an earlier node %s, recommends what can help', (_, forecast, found, choice) => {
+  const run = afterFirstNode(undefined, { forecast });
+  stopAtGate(run, ...found.map((one) => failingOn('m1mac', one)));
+  expect(findRecommended(run.state())).toBe(choice);
+});
+
+it.each([
+  [
+    'a DaemonSet fails',
+    [],
+    { subject: { kind: 'DaemonSet pod', app: 'kube-system/kube-proxy' } },
+    'kube-system/kube-proxy',
+  ],
+  [
+    'its network fails and a pod is tied to it',
+    [tiedWeb],
+    { subject: { kind: 'pod network' }, node: 'm1mac' },
+    'apps/web',
+  ],
+] as const)('recommends the rollback if %s, and says what a move leaves down', (_, forecast, fault, app) => {
+  const run = stopAtGate(afterFirstNode(undefined, { forecast }), failingOn('m1mac', fault));
+  expect(
+    listOffers(run.state(), null).filter(({ choice }) => ['rollback', 'move back'].includes(choice)),
+  ).toMatchObject([
+    { choice: 'rollback', isRecommended: true },
+    { does: expect.stringContaining(`That does not help ${app}, which cannot move.`) },
+  ]);
+});
+
+it('recommends the move if the network of a node fails and all its pods can move', () => {
+  const fault = failingOn('m1mac', { subject: { kind: 'pod network' }, node: 'm1mac', failsOn: undefined });
+  const run = stopAtGate(afterFirstNode(undefined, { forecast: [workload(webKey, 'moves')] }), fault);
+  expect(findRecommended(run.state())).toBe('move back');
+});
+
+it.each([
+  ['something fails and no node is to blame', 'same', 'workload', 'rollback'],
+  ['something fails and no rollback is possible', 'not known', 'workload', 'go back'],
+  ['the cluster cannot be read', 'same', 'unread', 'continue'],
+] as const)('if %s, with the etcd minor %s and the subject %s, recommends "%s"', (_, etcdMinor, kind, choice) => {
+  const run = stopAtGate(
+    afterFirstNode(runPlan({ etcdMinor })),
+    failingOn('', { failsOn: undefined, subject: { kind } }),
+  );
+  expect(findRecommended(run.state())).toBe(choice);
+});
+
+it('never recommends moving tied pods, even if no rollback is possible', () => {
+  const state = failedIn('not well', { before: { ...before, forecast: [tiedWeb] } }, comparing(failingOn('m1mac')));
+  expect(findRecommended(state)).toBe('rollback');
+  const plan = { ...state.plan, etcdMinor: 'not known' as const };
+  expect(listAvailableChoices({ ...state, plan })).toContain('move back');
+  expect(findRecommended({ ...state, plan })).toBe('go back');
+});
+
+it('recommends the rollback once the pods have moved back', () => {
+  const run = stopAtGate(afterFirstNode(), failingOn('m1mac'));
+  run.choose('move back');
+  run.send({ type: 'moved back', problem: null, uncordoned: [], ticket: run.state().ticket });
+  expect(findRecommended(run.state())).toBe('rollback');
+});
+
+it('recommends the rollback again if its check has blocked it', () => {
+  const run = stopAtGate(afterFirstNode(), failingOn('m1mac'));
+  run.choose('rollback');
+  run.send({ type: 'checked', blocked: ['quorum'], found: null, address: '10.0.0.3', ticket: run.state().ticket });
+  expect(findRecommended(run.state())).toBe('rollback');
+});
+
+it('recommends the end of the run, not a retry, after a rollback', () => {
+  const own = { observation: rolledBack };
+  expect(findRecommended(failedIn('rolled back', own, {}, { action: 'rollback' }))).toBe('abort');
+  expect(findRecommended(failedIn('rolled back', own))).toBe('abort');
+  const more = { plan: applyPlan() };
+  expect(findRecommended(failedIn('reverted', {}, more, { isRevertChosen: true }))).toBe('abort');
+  expect(findRecommended(failedIn('reverted', { needsReboot: true }, more, { isRevertChosen: true }))).toBe('reboot');
+  expect(findRecommended(failedIn('does not answer', {}, more, { isRevertChosen: true }))).toBe('watch');
+  expect(findRecommended(failedIn('reverted', {}, more))).toBe('retry');
+});
+
+it('recommends continuing after a pause, and nothing while the run goes on', () => {
+  const run = afterFirstNode();
+  run.send({ type: 'paused' });
+  expect(listInSight(run.state())).toEqual(['continue', 'abort', 'skip']);
+  expect(findRecommended(run.state())).toBe('continue');
+  expect(listOffers(working().state(), null)).toMatchObject([
+    { choice: 'end talosctl', isRecommended: false },
+    { choice: 'abort', isRecommended: false },
+  ]);
+});
+
+it('describes each choice with its own label and text', () => {
+  const run = afterFirstNode();
+  run.send({ type: 'paused' });
+  const texts = listOffers(run.state(), null).flatMap(({ label, does }) => [label, does]);
+  expect(new Set(texts.filter(Boolean)).size).toBe(8);
+});
+
+it('lists every open choice once, with only the first three in sight', () => {
+  const state = failedIn('not well', {}, comparing(failingOn('m1mac')));
+  const choices = listOffers(state, null).map(({ choice }) => choice);
+  expect(choices.toSorted()).toEqual(listAvailableChoices(state).toSorted());
+  expect(listInSight(state)).toEqual(['move back', 'rollback', 'watch']);
+});
+
+it('ranks accepting before the end of the run only if it can finish the node', () => {
+  const isAcceptFirst = (state: RunState): boolean => {
+    const choices = listOffers(state, null).map(({ choice }) => choice);
+    expect(choices).toContain('accept');
+    return choices.indexOf('accept') < choices.indexOf('abort');
+  };
+  const found = comparing(failingOn('m1mac'));
+  expect(isAcceptFirst(failedIn('untouched', { observation: unchanged }, found))).toBe(true);
+  expect(isAcceptFirst(failedIn('does not answer', {}, found))).toBe(false);
+});

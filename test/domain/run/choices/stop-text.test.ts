@@ -1,0 +1,372 @@
+import { describe, expect, it } from 'vitest';
+import {
+  describeStop,
+  hasOwnFault,
+  listTalosctlErrors,
+  type RunStop,
+} from '../../../../source/domain/run/choices/stop-text.ts';
+import { describeStepCondition } from '../../../../source/domain/run/overview/condition-text.ts';
+import type { NodeCondition, RunState } from '../../../../source/domain/run/types.ts';
+import { applyPlan } from '../apply-lab.ts';
+import {
+  afterFirstNode,
+  comparing,
+  failedIn,
+  failingOn,
+  overviewOf,
+  reportedWith,
+  stopAtGate,
+} from '../overview-lab.ts';
+import { newVersion, oldVersion, rolledBack, step, upgraded, working } from '../run-lab.ts';
+
+const stopOf = (state: RunState, error?: string): RunStop =>
+  describeStop(state, error === undefined ? null : reportedWith(error)) ?? expect.unreachable();
+const roleOf = (state: RunState) => stopOf(state).headline.role;
+const listNames = ({ headline }: RunStop) => headline.text.match(/m1mac|intel/g) ?? [];
+
+it('describes no stop while the run goes on, or after its end', () => {
+  expect(describeStop(working().state(), null)).toBeNull();
+  expect(describeStop(working((run) => run.choose('abort')).state(), null)).toBeNull();
+});
+
+describe('what the user chose is no problem:', () => {
+  it('a pause, unless the cluster is disturbed or worse', () => {
+    const run = afterFirstNode();
+    run.send({ type: 'paused' });
+    expect(stopOf(run.state())).toMatchObject({ headline: { role: 'fact' }, causes: [], notes: [] });
+    expect(roleOf({ ...run.state(), ...comparing(failingOn('m1mac')) })).toBe('problem');
+    run.send({ type: 'disturbed', reasons: ['etcd has lost a member'] });
+    expect(roleOf(run.state())).toBe('problem');
+    expect(stopOf(run.state()).causes).toContain('etcd has lost a member');
+  });
+
+  it('a rollback, unless something has blocked since', () => {
+    const state = failedIn('rolled back', { observation: rolledBack }, {}, { action: 'rollback' });
+    expect(stopOf(state).headline).toEqual({ role: 'success', text: expect.stringContaining(oldVersion) });
+    expect(roleOf({ ...state, reasons: ['quorum'] })).toBe('problem');
+    expect(roleOf(failedIn('rolled back', { observation: rolledBack }))).toBe('problem');
+  });
+
+  it('a rollback, which says so if it has left the node cordoned', () => {
+    const headlineIn = (condition: NodeCondition) =>
+      stopOf(failedIn(condition, { observation: rolledBack }, {}, { action: 'rollback' })).headline;
+    expect(headlineIn('left cordoned')).toEqual({ role: 'success', text: expect.stringContaining('still cordoned') });
+    expect(headlineIn('rolled back').text).not.toContain('cordoned');
+  });
+
+  it('a revert, once it is complete', () => {
+    const more = { plan: applyPlan() };
+    const chosen = { isRevertChosen: true };
+    expect(roleOf(failedIn('reverted', {}, more, chosen))).toBe('success');
+    expect(roleOf(failedIn('reverted', {}, more))).toBe('problem');
+    expect(roleOf(failedIn('reverted', { needsReboot: true }, more, chosen))).toBe('problem');
+    expect(roleOf(failedIn('does not answer', {}, more, chosen))).toBe('problem');
+  });
+
+  it.each([
+    [null, 'success'],
+    ['a budget blocks it', 'problem'],
+  ])('moving the pods back, whose problem is %j', (problem, role) => {
+    const run = stopAtGate(afterFirstNode(), failingOn('m1mac'));
+    run.choose('move back');
+    run.send({ type: 'moved back', problem, uncordoned: [], ticket: run.state().ticket });
+    expect(roleOf(run.state())).toBe(role);
+    expect(listNames(stopOf(run.state()))).toEqual(['m1mac']);
+    expect(roleOf({ ...run.state(), ...comparing(failingOn('m1mac')) })).toBe('problem');
+  });
+
+  it.each([
+    ['untouched', 'fact'],
+    ['perhaps installed', 'fact'],
+    ['left cordoned', 'fact'],
+    ['on its way', 'fact'],
+    ['does not answer', 'problem'],
+  ] as const)('stopping talosctl, which in the condition "%s" is a %s', (condition, role) => {
+    expect(roleOf(failedIn(condition, {}, {}, { isEndChosen: true }))).toBe(role);
+    expect(roleOf(failedIn(condition))).toBe('problem');
+  });
+});
+
+describe('a worse cluster', () => {
+  const headlineFor = (more: Parameters<typeof failingOn>[1]) =>
+    stopOf(stopAtGate(afterFirstNode(), failingOn('m1mac', more)).state());
+
+  it('names the node on which pods fail, the version, and the cause once in its own words', () => {
+    const stop = headlineFor({});
+    expect(listNames(stop)).toEqual(['m1mac']);
+    expect(stop.headline).toEqual({ role: 'problem', text: expect.stringContaining(newVersion) });
+    expect(stop.causes).toEqual([failingOn('m1mac').text]);
+  });
+
+  it('is not claimed if the new version has only not been tried', () => {
+    const untried = headlineFor({ subject: { kind: 'untried' }, failsOn: undefined });
+    expect(untried.headline.text).toContain(newVersion);
+    expect(untried.notes.map(({ role }) => role)).toEqual(['advice']);
+  });
+
+  it('names no version if only the image changes', () => {
+    const state = stopAtGate(afterFirstNode(), failingOn('m1mac')).state();
+    const plan = { ...state.plan, step: { ...step, from: newVersion } };
+    expect(stopOf({ ...state, plan }).headline.text).not.toContain(newVersion);
+  });
+
+  it('names the node that has lost something, and none if no node is to blame', () => {
+    expect(listNames(headlineFor({ failsOn: undefined, node: 'm1mac' }))).toEqual(['m1mac']);
+    expect(listNames(headlineFor({ failsOn: undefined }))).toEqual([]);
+  });
+
+  it.each([
+    [['unread'], true],
+    [['unread', 'disk'], false],
+    [['disk'], false],
+  ] as const)('with differences about %j is called unknown: %s', (kinds, isUnknown) => {
+    const run = stopAtGate(
+      afterFirstNode(),
+      ...kinds.map((kind) => failingOn('m1mac', { subject: { kind }, failsOn: undefined })),
+    );
+    expect(stopOf(run.state()).headline.text.includes('unknown')).toBe(isUnknown);
+  });
+
+  it('comes before the other faults of a degraded node, which do not repeat it', () => {
+    const disk = failingOn('m1mac', { node: 'm1mac', failsOn: undefined, text: 'a disk is missing' });
+    const own = { reasons: ['a disk is missing', 'etcd is down'] };
+    expect(stopOf(failedIn('not well', own, comparing(disk, failingOn('m1mac')))).causes).toEqual([
+      'm1mac: a disk is missing',
+      failingOn('m1mac').text,
+      'etcd is down',
+    ]);
+  });
+
+  it('comes after a service that is down on the node, which may be its cause', () => {
+    const own = { observation: { ...upgraded, servicesDown: ['ext-iscsid'] } };
+    expect(stopOf(failedIn('not well', own, comparing(failingOn('m1mac')))).causes).toEqual([
+      'service ext-iscsid is not healthy',
+      failingOn('m1mac').text,
+    ]);
+  });
+
+  it('is not the cause if the node itself is silent', () => {
+    const state = failedIn('does not answer', { reasons: ['timeout'] }, comparing(failingOn('m1mac')));
+    expect(stopOf(state).causes).toEqual(['timeout']);
+  });
+});
+
+it('does not call a stop before an untouched node a failure of its upgrade', () => {
+  const run = afterFirstNode();
+  run.send({ type: 'gate failed', reason: 'the gate has failed', ticket: run.state().ticket });
+  expect(stopOf(run.state())).toMatchObject({
+    headline: { role: 'problem', text: expect.stringContaining('before intel') },
+    causes: ['the gate has failed'],
+    notes: [],
+  });
+});
+
+describe('a failed step', () => {
+  const own = { reasons: ['kubelet is down'] };
+
+  it("has talosctl's error as its cause only if talosctl gave up", () => {
+    expect(stopOf(failedIn('untouched', own), 'no space').causes).toEqual(['talosctl: no space', 'kubelet is down']);
+    expect(stopOf(failedIn('not well', own), 'timeout').causes).toEqual(['kubelet is down', 'talosctl: timeout']);
+  });
+
+  it('has what interrupted it as its cause, and the state of the node as a note', () => {
+    const state = failedIn('not well', { reasons: ['quorum', ...own.reasons] }, { reasons: ['quorum'] });
+    expect(stopOf(state).causes).toEqual(['quorum', 'kubelet is down']);
+    expect(stopOf(state).notes).toEqual([{ role: 'fact', text: 'm1mac is degraded.' }]);
+  });
+
+  it('keeps the explanation of the node’s state if something has interrupted it', () => {
+    const state = failedIn('installed, not rebooted', {}, { reasons: ['quorum'] });
+    expect(stopOf(state).notes).toContainEqual({ role: 'fact', text: describeStepCondition(state, 0).explanation });
+  });
+
+  it('has every reason of the node among its causes', () => {
+    const state = failedIn('not well', { reasons: ['a', 'b', 'c', 'd', 'e'] });
+    expect(stopOf(state).causes).toEqual(['a; b; c', 'd', 'e']);
+  });
+
+  it('says why Talos has rolled back, and what the next boot does', () => {
+    const state = failedIn('rolled back', { observation: rolledBack });
+    const { heading, explanation } = describeStepCondition(state, 0);
+    expect(stopOf(state)).toMatchObject({ causes: [heading], notes: [{ text: explanation }] });
+  });
+
+  it('has a note if it is only unfinished', () => {
+    expect(stopOf(failedIn('on its way')).notes).toHaveLength(1);
+    expect(stopOf(failedIn('not well', own)).notes).toEqual([]);
+  });
+
+  it('adds a note if talosctl has reported success', () => {
+    const countNotes = (isPostCheckPassed: boolean) =>
+      overviewOf(failedIn('not well', own), { reported: { ...reportedWith('late'), isPostCheckPassed } }).stop?.notes
+        .length;
+    expect([true, false].map(countNotes)).toEqual([1, 0]);
+  });
+
+  it('is a success if the node has reached its target late', () => {
+    expect(roleOf(failedIn('upgraded'))).toBe('success');
+  });
+
+  it('is a problem if the rollback of a verified node is blocked', () => {
+    const state = failedIn('upgraded', {}, { step: null, reasons: ['quorum'] });
+    expect(stopOf(state)).toMatchObject({ headline: { role: 'problem' }, causes: ['quorum'] });
+  });
+
+  it('has a different headline in each condition', () => {
+    const conditions = ['untouched', 'left cordoned', 'does not answer', 'not well', 'not as planned'] as const;
+    expect(new Set(conditions.map((one) => stopOf(failedIn(one)).headline.text)).size).toBe(conditions.length);
+  });
+});
+
+it('puts what is wrong with a node before what could not be compared', () => {
+  const text = 'its disks are not compared yet';
+  const unread = {
+    key: 'unread hardware',
+    subject: { kind: 'unread' },
+    node: 'm1mac',
+    verdict: 'settling',
+    text,
+    extent: 0,
+  } as const;
+  const stoppedWith = (...reasons: string[]) => failedIn('not well', { reasons }, comparing(unread));
+  expect(stopOf(stoppedWith(text)).brief).toBe('stopped: the state of the cluster is unknown');
+  expect(overviewOf(stoppedWith(text)).nodes[0]?.status).toBe('not fully checked');
+  expect(stopOf(stoppedWith('its etcd member is gone', text))).toMatchObject({
+    brief: 'stopped: m1mac is degraded',
+    causes: [expect.stringMatching(/^its etcd member is gone/)],
+  });
+  expect(overviewOf(stoppedWith('its etcd member is gone', text)).nodes[0]?.status).toBe('degraded');
+});
+
+it('counts a fault as the node’s own only if it was changed, and all else is only unread', () => {
+  const unread = {
+    key: 'unread hardware',
+    subject: { kind: 'unread' },
+    node: 'm1mac',
+    verdict: 'worse',
+    text: 'unread',
+    extent: 0,
+  } as const;
+  const own = { reasons: ['its etcd member is gone'] };
+  expect(hasOwnFault(failedIn('not well', own, comparing(unread)))).toBe(true);
+  expect(hasOwnFault(failedIn('not well', { ...own, starts: 0 }, comparing(unread)))).toBe(false);
+  expect(hasOwnFault(failedIn('not well', own, { ...comparing(unread), phase: 'paused' }))).toBe(false);
+  expect(hasOwnFault(failedIn('not well', own, comparing(unread, failingOn('m1mac'))))).toBe(false);
+  expect(hasOwnFault(failedIn('not well', { reasons: ['unread'] }, comparing({ ...unread, node: null })))).toBe(false);
+});
+
+it('lists the errors of talosctl with their remedies', () => {
+  const problems = [...reportedWith('no space left', 'free some').problems, ...reportedWith('timeout').problems];
+  expect(listTalosctlErrors(problems)).toEqual(['talosctl: no space left (free some)', 'talosctl: timeout']);
+  expect(listTalosctlErrors()).toEqual([]);
+});
+
+it.each([
+  ['the cause', failedIn('untouched'), ['talosctl: no space', 'talosctl: timeout (wait)']],
+  ['the only thing seen', failedIn('does not answer'), ['talosctl: no space', 'talosctl: timeout (wait)']],
+  [
+    'after an interruption',
+    failedIn('untouched', {}, { reasons: ['quorum'] }),
+    ['quorum', 'talosctl: no space (free some)', 'talosctl: timeout (wait)'],
+  ],
+  [
+    'a consequence',
+    failedIn('does not answer', { reasons: ['not responding'] }),
+    ['not responding', 'talosctl: no space (free some)', 'talosctl: timeout (wait)'],
+  ],
+])('keeps every remedy, and gives it once, when talosctl’s first error is %s', (_, state, causes) => {
+  const first = reportedWith('no space', 'free some');
+  const problems = [...first.problems, ...reportedWith('timeout', 'wait').problems];
+  const stop = describeStop(state, { ...first, problems });
+  expect(stop?.causes).toEqual(causes);
+  expect(JSON.stringify(stop).match(/free some/g)).toHaveLength(1);
+});
+
+it('advises on talosctl’s error only if that is the cause', () => {
+  const listAdvice = (state: RunState) =>
+    overviewOf(state, { reported: reportedWith('no space left', 'free some') }).stop?.notes.filter(
+      ({ role }) => role === 'advice',
+    );
+  expect(listAdvice(failedIn('untouched'))).toEqual([{ role: 'advice', text: 'free some' }]);
+  expect(listAdvice(failedIn('does not answer', { reasons: ['not responding'] }))).toEqual([]);
+});
+
+it.each([
+  ['a link of the same node', { subject: { kind: 'link' } }, true],
+  ['a link that is fine', { subject: { kind: 'link' }, verdict: 'fine' }, false],
+  ['a link of another node', { subject: { kind: 'link' }, node: 'intel' }, false],
+  ['a label', { subject: { kind: 'node' } }, false],
+  ['a controller that fails', { subject: { kind: 'log' } }, true],
+] as const)('puts a settling difference before the pods that fail, if it is %s: %#', (_, changes, isFirst) => {
+  const pods = {
+    key: 'pod flannel',
+    subject: { kind: 'DaemonSet pod' },
+    node: 'm1mac',
+    verdict: 'worse',
+    text: 'pods',
+    extent: 1,
+  } as const;
+  const basic = { ...pods, verdict: 'settling', text: 'basic', ...changes } as const;
+  const { causes } = stopOf(failedIn('not well', {}, comparing(pods, basic)));
+  expect(causes).toEqual(isFirst ? ['m1mac: basic', 'm1mac: pods'] : ['m1mac: pods']);
+});
+
+it.each([
+  ['has not rebooted', null, 'warning'],
+  ['has rebooted', upgraded, 'fact'],
+])('says whether a talosctl that still runs is a danger to a node that %s', (_, observation, role) => {
+  const { notes } = stopOf(failedIn('not well', { observation }, {}, { end: null }));
+  expect(notes.filter(({ text }) => text.startsWith('talosctl')).map((one) => one.role)).toEqual([role]);
+});
+
+it('says to fix another node first, but not the node of the step', () => {
+  const state = failedIn('left cordoned');
+  const listAdvice = (at: number) =>
+    overviewOf(state, { nodeProblems: new Map([[state.plan.nodes[at]?.address ?? '', 'not responding']]) })
+      .stop?.notes.filter(({ role }) => role === 'advice')
+      .map(({ text }) => text);
+  expect([listAdvice(0), listAdvice(1)]).toEqual([[], ['Fix intel first, then check again.']]);
+});
+
+it('doubts an upgraded node while its pods are not ready, and then gives no time left', () => {
+  const run = afterFirstNode();
+  run.send({
+    type: 'compared',
+    comparison: { workloads: null, differences: [failingOn('m1mac', { verdict: 'settling' })] },
+  });
+  const { nodes, progress } = overviewOf(run.state(), { turns: [{ startedAt: 0, endedAt: 60_000 }] });
+  expect(nodes[0]).toMatchObject({ mark: 'doubtful', status: 'pods are not ready here' });
+  expect(progress).toEqual(['1 of 3 upgraded']);
+});
+
+describe('the first line of a stop', () => {
+  const since = new Date(2026, 10, 23, 14, 2, 30).getTime();
+  const crashes = failingOn('m1mac', { brief: 'apps/web keeps crashing', since });
+  const ofKernel = {
+    ...crashes,
+    subject: { kind: 'log' },
+    brief: 'the kernel keeps logging errors',
+    node: 'm1mac',
+    failsOn: undefined,
+  } as const;
+
+  it.each([
+    ['apps/web keeps crashing on m1mac (v1.13.3), first seen at 14:02', [crashes]],
+    ['apps/web keeps crashing, first seen at 14:02', [{ ...crashes, failsOn: undefined }]],
+    [
+      'the kernel keeps logging errors on m1mac (v1.13.3), first seen at 14:02',
+      [{ ...crashes, subject: { kind: 'unread' } }, ofKernel],
+    ],
+    ['m1mac has a new problem since the upgrade to v1.13.3', [failingOn('m1mac')]],
+  ] as const)('is "%s"', (text, differences) => {
+    expect(stopOf(failedIn('not well', {}, comparing(...differences))).headline.text).toBe(`Stopped: ${text}.`);
+  });
+
+  it.each([
+    ['pods', 'pods fail here'],
+    ['signal', 'has a new problem'],
+  ] as const)('goes with a status that says whether pods fail: %s', (kind, status) => {
+    const state = failedIn('not well', {}, comparing({ ...crashes, subject: { kind } }));
+    expect(overviewOf(state).nodes[0]?.status).toBe(status);
+  });
+});

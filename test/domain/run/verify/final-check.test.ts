@@ -1,0 +1,150 @@
+import { describe, expect, it } from 'vitest';
+import { listAvailableChoices } from '../../../../source/domain/run/choices/choices.ts';
+import { findBlockersAfterDrain, listHealedBlockers } from '../../../../source/domain/run/drain/storage-wait.ts';
+import { initRunState } from '../../../../source/domain/run/machine/state-machine.ts';
+import { hasRunSucceeded, isRunComplete } from '../../../../source/domain/run/machine/transitions.ts';
+import { getActiveOverrides } from '../../../../source/domain/run/recheck/overrides.ts';
+import { getOverrideObsoleteFlags } from '../../../../source/domain/run/recheck/recheck.ts';
+import { buildProblemBaseline, listNewProblems } from '../../../../source/domain/run/verify/final-check.ts';
+import type { DataDamage } from '../../../../source/domain/storage/types.ts';
+import { failingContact, ok } from '../../../helpers/nodes.ts';
+import { controlPlanes, makeInput, workers } from '../../../helpers/plans.ts';
+import { acceptedWith, degraded, vault } from '../../../state/run/storage-world.ts';
+import { planFrom } from '../recheck/recheck-lab.ts';
+import { drive, exit, foundAt, nodesOfLab, runPlan, upgraded, working } from '../run-lab.ts';
+
+const plan = runPlan({ nodes: nodesOfLab.slice(0, 1), baseline: [] });
+const faulted: DataDamage = { ...degraded('photos'), gravity: 'unavailable' };
+
+function afterLastNode() {
+  const run = working(({ end, see }) => {
+    end(exit(0), 'yes');
+    see(upgraded);
+  }, plan);
+  const find = (problems: readonly string[], isFinal: boolean) =>
+    run.send({ type: 'cluster checked', ticket: run.state().ticket, problems, isFinal });
+  return { ...run, find };
+}
+
+describe('after the last node', () => {
+  it.each([
+    [[], true],
+    [['photos is faulted'], false],
+  ])('the run completes, and succeeds only if the final check finds no problems: %j', (problems, isSuccess) => {
+    const run = afterLastNode();
+    expect(run.effects()).toMatchObject([{ type: 'final check' }]);
+    run.find(problems, true);
+    expect([isRunComplete(run.state()), hasRunSucceeded(run.state())]).toEqual([true, isSuccess]);
+  });
+
+  it('resuming repeats the final check, and "stop waiting" ends the run without success', () => {
+    const run = afterLastNode();
+    run.find(['photos is rebuilding'], false);
+    expect(run.send({ type: 'resumed' }).effects).toMatchObject([{ type: 'final check' }]);
+    expect(listAvailableChoices(run.state())).toEqual(['stop waiting', 'abort']);
+    run.choose('stop waiting');
+    expect([run.state().phase, hasRunSucceeded(run.state())]).toEqual(['ended', false]);
+  });
+
+  it('only problems that appeared after planning are reported', () => {
+    const nodes = [...controlPlanes(3), ...workers(2)];
+    const silent = (count: number) =>
+      makeInput({
+        nodes: nodes.map((node, at) => (at < 5 - count ? node : { ...node, contact: failingContact(3) })),
+      });
+    const { state } = initRunState({ ...plan, baseline: buildProblemBaseline(silent(1)) });
+    expect([1, 2].map((count) => listNewProblems(state, silent(count)).map(({ text }) => text))).toEqual([
+      [],
+      ['w-1 is not responding'],
+    ]);
+  });
+});
+
+describe('an override', () => {
+  const nodes = controlPlanes(3);
+  const override = {
+    check: 'api-servers',
+    address: nodes[1]?.address ?? '',
+    key: 'last-api-server',
+  } as const;
+
+  it('expires once the check no longer finds its blocker', () => {
+    const planned = planFrom({ nodes });
+    const { state } = initRunState({ ...planned, choices: { ...planned.choices, overrides: [override] } });
+    const isOverWith = (...states: readonly ('serving' | 'down')[]) => {
+      const input = makeInput({ nodes });
+      const servers = states.map((one, at) => ({
+        name: `cp-${at + 1}`,
+        address: nodes[at]?.address ?? '',
+        state: one,
+        reason: '',
+      }));
+      const cluster = { ...input.survey.cluster, apiServers: ok(servers) };
+      return getOverrideObsoleteFlags(state, { ...input, survey: { ...input.survey, cluster } });
+    };
+    expect([isOverWith('down', 'serving', 'down'), isOverWith('serving', 'serving', 'down')]).toEqual([
+      [false],
+      [true],
+    ]);
+  });
+
+  it('of a degraded volume lasts while the volume is detached, and ends once it is healthy', () => {
+    const damage = degraded('photos');
+    const { state } = initRunState({ ...plan, ...acceptedWith(vault({ damages: [damage] })) });
+    const countHealed = (...damages: DataDamage[]) =>
+      listHealedBlockers(state, { readings: [vault({ damages })], node: 'm1mac' }).length;
+    expect([
+      countHealed({ ...damage, key: 'detached', gravity: 'notice', dormantKey: damage.key }),
+      countHealed(),
+    ]).toEqual([0, 1]);
+  });
+
+  it('no longer applies to the run once it has expired', () => {
+    const run = drive({ ...plan, choices: { ...plan.choices, overrides: [override] } });
+    run.send({ type: 'prepared', problems: [], snapshot: null, ticket: run.state().ticket });
+    const address = '10.0.0.3';
+    const { ticket } = run.state();
+    run.send({
+      type: 'checked',
+      address,
+      ticket,
+      blocked: [],
+      found: foundAt(address),
+      endedOverrides: [override],
+    });
+    expect(getActiveOverrides(run.state().plan)).toEqual([]);
+  });
+});
+
+describe('the storage check after a drain', () => {
+  const lostOn = (...nodes: readonly string[]): DataDamage => ({
+    ...degraded('photos', nodes.length),
+    lostCopyNodes: nodes,
+  });
+
+  function counts(
+    damage: DataDamage,
+    accepted: readonly DataDamage[] = [],
+    onlyCopies: readonly string[] = [],
+  ): boolean {
+    const run = drive({ ...plan, ...acceptedWith(vault({ damages: accepted })) });
+    run.send({ type: 'prepared', problems: [], snapshot: null, ticket: run.state().ticket });
+    run.send({ type: 'storage whole', ticket: run.state().ticket });
+    run.toQuestion({ onlyCopies });
+    run.confirm();
+    return findBlockersAfterDrain(run.state(), { readings: [vault({ damages: [damage] })], node: 'm1mac' }).length > 0;
+  }
+
+  it('ignores damage that the drain itself caused', () => {
+    expect(counts(lostOn('m1mac'))).toBe(false);
+    expect(counts(degraded('photos'))).toBe(false);
+    expect(counts(lostOn('m1mac', 'intel'), [lostOn('intel')])).toBe(false);
+    expect(counts(faulted, [], ['photos'])).toBe(false);
+  });
+
+  it('reports failures on other nodes, unavailable data and an unknown state', () => {
+    expect(counts(lostOn('m1mac', 'intel'))).toBe(true);
+    expect(counts(faulted)).toBe(true);
+    expect(counts({ ...degraded('photos'), problem: 'too old' })).toBe(true);
+  });
+});

@@ -1,0 +1,414 @@
+import { expect, it } from 'vitest';
+import type { Difference } from '../../../../source/domain/judge/findings.ts';
+import { listAvailableChoices, toChosenEvent } from '../../../../source/domain/run/choices/choices.ts';
+import { withNodeState } from '../../../../source/domain/run/machine/transitions.ts';
+import { describeDowngradeOption } from '../../../../source/domain/run/report/report.ts';
+import type { NodeObservation, RunState, WorkloadReport } from '../../../../source/domain/run/types.ts';
+import {
+  isRollbackOfDowngrade,
+  withFailingWorkloads,
+  withoutOldDamage,
+} from '../../../../source/domain/run/way-back/downgrade.ts';
+import {
+  assessRecovery,
+  forecastMoveBack,
+  getPatienceMs,
+  isWayBackUnfinished,
+  needsDowngrade,
+  planWayBack,
+} from '../../../../source/domain/run/way-back/way-back.ts';
+import { assessDowngrade, getGoBackChoices } from '../../../../source/domain/run/way-back/way-back-text.ts';
+import { journalEntrySchema } from '../../../../source/state/run/journal-schema.ts';
+import {
+  afterFirstNode,
+  failedIn,
+  failingOn,
+  finishNode,
+  overviewOf,
+  stopAtGate,
+  webKey,
+  workersPlan,
+} from '../overview-lab.ts';
+import { type Drive, exit, newVersion, oldVersion, rolledBack, runNode } from '../run-lab.ts';
+
+const client = failingOn('', { failsOn: undefined, since: 60_000 });
+const onNewVersion = { version: newVersion, bootId: 'boot-2', workloads: { broken: [] } };
+
+/** w0 and w1 are upgraded, and the run stops before w2. */
+function stopAfterTwo(...differences: readonly Difference[]): Drive {
+  const run = afterFirstNode(workersPlan(3));
+  run.toQuestion();
+  run.confirm();
+  finishNode(run);
+  return stopAtGate(run, ...differences);
+}
+
+const toObservation = (state: WorkloadReport['state'], differences: readonly Difference[] = []): NodeObservation => ({
+  ...rolledBack,
+  bootId: 'boot-3',
+  workloads: {
+    state,
+    problems: [],
+    comparison: { workloads: { back: 16 - differences.length, total: 16 }, differences },
+  },
+});
+
+function rollBack(run: Drive, observation: NodeObservation): void {
+  run.toQuestion(onNewVersion);
+  run.confirm();
+  run.end(exit(0), 'not known');
+  run.see(observation);
+}
+
+const getPosition = (run: Drive) => [run.state().phase, run.state().at, run.state().action];
+const describeStop = (state: RunState) => {
+  const { headline, offers, nodes } = overviewOf(state, { milestones: { verifiedAt: 300_000 } });
+  return { ...headline, advice: offers.find((one) => one.isRecommended)?.choice, marks: nodes.map(({ mark }) => mark) };
+};
+
+it.each([
+  ['one node is to blame', [failingOn('w0')], { steps: [0], reserve: [1], hasFault: true }],
+  ['both are', [failingOn('w0'), failingOn('w1')], { steps: [1, 0], reserve: [], hasFault: true }],
+  ['none is', [client], { steps: [1, 0], reserve: [], hasFault: true, since: 60_000 }],
+  ['nothing could be read', [{ ...client, subject: { kind: 'unread' } }], null],
+  ['the version is only untried', [{ ...client, subject: { kind: 'untried' } }], null],
+] as const)('plans the way back if %s', (_, differences, plan) => {
+  expect(planWayBack(stopAfterTwo(...differences).state())).toEqual(plan);
+});
+
+it('takes all suspects back with one choice, without waiting for pods in between, and names the likely cause', () => {
+  const run = stopAfterTwo(client);
+  expect(overviewOf(run.state()).offers[0]).toMatchObject({
+    label: `roll w1, w0 back to ${oldVersion}`,
+    does: `Asks first, then reboots w1, w0 into ${oldVersion}, one at a time.`,
+  });
+  run.choose('rollback');
+  rollBack(run, toObservation('starting', [client]));
+  expect(getPosition(run)).toEqual(['checking', 0, 'rollback']);
+  rollBack(run, toObservation('steady'));
+  expect(describeStop(run.state())).toEqual({
+    role: 'success',
+    text: `Rolled back to ${oldVersion}: all 16 applications work again after 4 min, so ${newVersion} is the likely cause.`,
+    advice: 'abort',
+    marks: ['rolled back', 'rolled back', 'waiting'],
+  });
+  expect(describeDowngradeOption(run.state())).toEqual([]);
+});
+
+it('leaves the other upgraded nodes alone if everything works again, but still offers them', () => {
+  const run = stopAfterTwo(failingOn('w1'));
+  run.choose('rollback');
+  rollBack(run, toObservation('starting', [client]));
+  expect(getPosition(run)).toEqual(['working', 1, 'rollback']);
+  run.see(toObservation('steady'));
+  expect([describeStop(run.state()).advice, planWayBack(run.state())?.steps]).toEqual(['abort', [0]]);
+  expect(describeDowngradeOption(run.state())).toEqual([
+    `To go back to ${oldVersion}, run: talos-tui upgrade --to ${oldVersion}`,
+  ]);
+});
+
+it('goes on with the other upgraded nodes while something fails, and then doubts the version', () => {
+  const run = stopAfterTwo(failingOn('w1'));
+  run.choose('rollback');
+  rollBack(run, toObservation('broken', [client]));
+  expect(getPosition(run)).toEqual(['checking', 0, 'rollback']);
+  rollBack(run, toObservation('broken', [client]));
+  expect(describeStop(run.state())).toMatchObject({
+    role: 'problem',
+    text: `Rolled back to ${oldVersion}: apps/web still fails, so ${newVersion} may not be the cause.`,
+  });
+});
+
+it('gives no duration if things recover only after the verdict', () => {
+  const run = stopAtGate(afterFirstNode(workersPlan(2)), client);
+  run.choose('rollback');
+  rollBack(run, toObservation('broken', [client]));
+  run.see(toObservation('steady'));
+  expect(describeStop(run.state()).text).toContain('work again, so');
+});
+
+it('proves nothing while the applications cannot be read', () => {
+  const run = stopAtGate(afterFirstNode(workersPlan(2)), client);
+  run.choose('rollback');
+  rollBack(run, toObservation('broken', [{ ...client, subject: { kind: 'unread' } }]));
+  expect(describeStop(run.state()).text).not.toContain('cause');
+});
+
+it('stops between two nodes for a pause, and recommends the rest', () => {
+  const run = stopAfterTwo(client);
+  run.choose('rollback');
+  run.toQuestion(onNewVersion);
+  run.confirm();
+  run.send({ type: 'paused' });
+  run.end(exit(0), 'not known');
+  run.see(toObservation('broken', [client]));
+  expect(describeStop(run.state())).toMatchObject({
+    text: `Rolled back to ${oldVersion}: apps/web still fails, and w0 still runs ${newVersion}.`,
+    advice: 'rollback',
+  });
+});
+
+it('never takes a second node down while the first is not healthy', () => {
+  const run = stopAfterTwo(client);
+  run.choose('rollback');
+  rollBack(run, { ...toObservation('starting'), kubernetesReady: false });
+  expect(getPosition(run)).toEqual(['working', 1, 'rollback']);
+});
+
+it.each([
+  ['its pods were moved back', true, ['grace', 'uncordon']],
+  ['an administrator has cordoned it', false, ['grace']],
+])('uncordons a verified node after its rollback only if %s is the reason', (_, isMoved, effects) => {
+  const run = stopAtGate(afterFirstNode(workersPlan(2)), failingOn('w0'));
+  if (isMoved) {
+    run.choose('move back');
+    run.send({ type: 'moved back', problem: null, uncordoned: [], ticket: run.state().ticket });
+  }
+  run.choose('rollback');
+  rollBack(run, { ...toObservation('starting'), cordoned: true });
+  expect(run.effects().map(({ type }) => type)).toEqual(effects);
+});
+
+it('counts the other upgraded nodes as cordoned during a move', () => {
+  const run = stopAfterTwo(failingOn('w1'));
+  expect(toChosenEvent(run.state(), '', 'move back').avoided).toEqual(['10.0.1.0']);
+  run.choose('move back');
+  expect(run.state().emptied).toEqual(['10.0.1.1', '10.0.1.0']);
+});
+
+it('replays "rollback earlier" from an older journal as the rollback of one node', () => {
+  const run = stopAfterTwo(failingOn('w0'), failingOn('w1'));
+  const event = { type: 'chosen', address: '10.0.1.2', choice: 'rollback earlier' };
+  run.send(journalEntrySchema.parse({ at: '2026-12-01T00:00:00.000Z', event }).event);
+  rollBack(run, toObservation('steady'));
+  expect([...getPosition(run), listAvailableChoices(run.state()).includes('abort')]).toEqual([
+    'failed',
+    1,
+    'rollback',
+    true,
+  ]);
+});
+
+it('outlasts the back-off of a crash loop only before the last word on a version', () => {
+  const [last, notLast] = [client, failingOn('w1')].map((fault) => stopAfterTwo(fault));
+  const before = last?.state();
+  for (const run of [last, notLast]) run?.choose('rollback');
+  const states = [before, last?.state(), notLast?.state(), toDowngrade(), toDowngrade({ finalProblems: [] })];
+  expect(states.map((state) => state && getPatienceMs(state, 60_000) / 60_000)).toEqual([1, 6, 1, 1, 6]);
+});
+
+function toDowngrade(more: Partial<RunState> = {}): RunState {
+  const state = afterFirstNode(workersPlan(1)).state();
+  const step = { kind: 'talos', from: newVersion, to: oldVersion, why: 'target', etcd: null } as const;
+  return { ...state, plan: { ...state.plan, step, failing: [webKey] }, ...more };
+}
+
+it.each([
+  ['is on other nodes', { key: 'other' }, undefined, 'note'],
+  ['was there before', { failsOn: ['w0'] }, undefined, 'note'],
+  ['is new on a node that has gone back', { key: 'other', failsOn: ['w0'] }, undefined, 'stop'],
+  ['is that nothing can be read', { key: 'other', subject: { kind: 'unread' } }, undefined, 'stop'],
+  ['is left at the final check', {}, [], 'stop'],
+] as const)('in a downgrade, judges a fault that %s', (_, about, finalProblems, verdict) => {
+  const findings = [{ ...client, verdict: 'stop', ...about }] as const;
+  expect(withoutOldDamage({ workloads: null, findings }, toDowngrade({ finalProblems })).findings).toMatchObject([
+    { verdict },
+  ]);
+  expect(withoutOldDamage({ workloads: null, findings }, afterFirstNode().state()).findings).toEqual(findings);
+});
+
+it('adds what has failed since the upgrade to the baseline of a downgrade', () => {
+  const states = [toDowngrade(), toDowngrade({ workloadBaseline: { [webKey]: 3 } }), afterFirstNode().state()];
+  expect(states.map((state) => withFailingWorkloads(state).workloadBaseline)).toEqual([
+    { [webKey]: 1 },
+    { [webKey]: 3 },
+    undefined,
+  ]);
+});
+
+it.each([
+  [{ kind: 'rollback', overrides: [] }, oldVersion, true],
+  [{ kind: 'rollback', overrides: [] }, newVersion, false],
+  [undefined, oldVersion, false],
+] as const)('tells whether the task %j to %s is part of a downgrade', (task, toVersion, isIt) => {
+  expect(isRollbackOfDowngrade({ ...runNode('w0', ''), fromVersion: newVersion, toVersion, task })).toBe(isIt);
+});
+
+it('remembers the fault and the other suspects if the first check blocks', () => {
+  const run = stopAfterTwo(client, { ...client, since: 90_000 });
+  run.choose('rollback');
+  run.send({ type: 'checked', blocked: ['quorum'], found: null, address: '10.0.1.1', ticket: run.state().ticket });
+  expect(planWayBack(run.state())).toEqual({ steps: [1, 0], reserve: [], hasFault: true, since: 60_000 });
+});
+
+it('draws no conclusion from the rollback of a node that merely lacks its image', () => {
+  expect(planWayBack(failedIn('not as planned'))).toEqual({ steps: [0], reserve: [], hasFault: false });
+});
+
+it('offers no way back while the run goes on, or while the current node is half done', () => {
+  const stopped = stopAfterTwo(client).state();
+  const halfDone = withNodeState(stopped, { starts: 1, state: 'failed', condition: 'installed, not rebooted' });
+  expect([planWayBack({ ...stopped, phase: 'confirming' }), planWayBack({ ...halfDone, phase: 'failed' })]).toEqual([
+    null,
+    null,
+  ]);
+});
+
+it('takes three suspects back in turn', () => {
+  const run = afterFirstNode(workersPlan(4));
+  for (const _ of [1, 2]) {
+    run.toQuestion();
+    run.confirm();
+    finishNode(run);
+  }
+  stopAtGate(run, client).choose('rollback');
+  const visited = [2, 1, 0].map(() => {
+    const { at } = run.state();
+    rollBack(run, toObservation('steady'));
+    return at;
+  });
+  expect([visited, run.state().phase]).toEqual([[2, 1, 0], 'failed']);
+});
+
+const tied = [
+  { key: 'StatefulSet apps/db', outcome: 'down', reason: null, pods: [{ name: 'db-0', fate: 'stays' }] },
+] as const;
+const crash = (app: string) => failingOn('w0', { key: app, subject: { kind: 'pods', app } });
+
+it.each([
+  ['a free workload', [crash('apps/web')], { restores: true, leaves: [] }],
+  ['a tied one', [crash('apps/db')], { restores: false, leaves: ['apps/db'] }],
+  ['both', [crash('apps/web'), crash('apps/db')], { restores: true, leaves: ['apps/db'] }],
+  ['a DaemonSet', [crash('ops/agent')], { restores: true, leaves: ['apps/db', 'ops/agent'] }],
+  [
+    'a free workload, beside a note',
+    [crash('apps/web'), { ...client, verdict: 'fine' }],
+    { restores: true, leaves: [] },
+  ],
+] as const)('forecasts a move back for crashes of %s', (_, differences, forecast) => {
+  const items = [
+    { kind: 'DaemonSet pod', id: 'ops/agent' },
+    { kind: 'service', id: 'apps/web' },
+  ] as const;
+  const baseline = { kubernetesName: 'w0', kernel: null, extensions: null, items, sources: [], kernelPatterns: null };
+  const state = stopAtGate(afterFirstNode(workersPlan(2), { forecast: tied }), ...differences).state();
+  const nodes = state.nodes.map((own) => ({
+    ...own,
+    before: own.before && { ...own.before, workloads: { broken: [], baseline } },
+  }));
+  expect(forecastMoveBack({ ...state, nodes })).toEqual(forecast);
+});
+
+it('names the likely cause after a downgrade only if something had failed', () => {
+  const state = toDowngrade({ comparison: { workloads: { back: 16, total: 16 }, differences: [] } });
+  expect(assessDowngrade(state, 360_000)).toEqual({
+    version: newVersion,
+    isLikelyCause: true,
+    text: `all 16 applications work again after 6 min, so ${newVersion} is the likely cause`,
+  });
+  expect(assessDowngrade({ ...state, plan: { ...state.plan, failing: [] } }, 0)).toBeNull();
+});
+
+it('recommends a downgrade if the check finds that only an installation takes the node back', () => {
+  const run = stopAfterTwo(client);
+  const check = (needsInstall?: true) => {
+    run.choose('rollback');
+    const { ticket } = run.state();
+    run.send({ type: 'checked', blocked: ['why'], found: null, address: '10.0.1.1', ticket, needsInstall });
+    return describeStop(run.state()).advice;
+  };
+  expect([check(true), check(), check(true)]).toEqual(['go back', 'rollback', 'go back']);
+  expect(needsDowngrade({ ...run.state(), action: 'upgrade' })).toBe(false);
+  run.choose('go back');
+  expect(run.state()).toMatchObject({ phase: 'ended', outcome: 'aborted', isGoingBack: true });
+});
+
+it('needs a downgrade if no rollback can reach the suspects, unless the current node is half done', () => {
+  const stopped = stopAfterTwo(client).state();
+  const nodes = stopped.plan.nodes.map((node) => ({ ...node, role: 'controlplane' as const }));
+  const stuck = { ...stopped, plan: { ...stopped.plan, nodes, etcdMinor: 'not known' as const } };
+  const halfDone = withNodeState(stuck, { starts: 1, state: 'failed', condition: 'installed, not rebooted' });
+  const calm = { ...stuck, comparison: undefined };
+  expect([stopped, stuck, halfDone, calm, { ...stuck, at: 9 }].map(needsDowngrade)).toEqual([
+    false,
+    true,
+    false,
+    false,
+    false,
+  ]);
+  expect(describeStop(stuck).advice).toBe('go back');
+});
+
+it('plans the downgrade without the order, the exclusions and the overrides of the upgrade', () => {
+  const stopped = stopAfterTwo(client).state();
+  const overrides = [{ check: 'drain', address: '10.0.1.0' }] as const;
+  const choices = { ...stopped.plan.choices, leftOut: ['a'], sequence: ['b'], canary: 'b', overrides, drainTimeout: 7 };
+  expect(getGoBackChoices({ ...stopped, plan: { ...stopped.plan, choices } })).toMatchObject({
+    ...{ target: { version: oldVersion, image: null }, drainTimeout: 7 },
+    ...{ leftOut: [], sequence: [], canary: null, overrides: [] },
+  });
+  expect(listAvailableChoices({ ...stopped, phase: 'confirming' })).not.toContain('go back');
+});
+
+it.each([
+  [[], 'success', `all 16 applications work again after 2 min, so ${newVersion} is the likely cause`],
+  [['apps/web'], 'problem', `apps/web still fails, and w0 still runs ${newVersion}`],
+])('says after a move that %j fail', (failing, role, text) => {
+  const run = stopAtGate(afterFirstNode(workersPlan(2)), failingOn('w0'));
+  run.choose('move back');
+  const recovery = { total: 16, failing, tookMs: 120_000 };
+  run.send({ type: 'moved back', problem: null, uncordoned: [], recovery, ticket: run.state().ticket });
+  expect(describeStop(run.state())).toMatchObject({ role, text: `The pods have left w0: ${text}.` });
+});
+
+it.each([
+  ['all are ready', 'apps/web', [], { failing: [] }, []],
+  ['a moved one is not', 'apps/web', ['apps/web'], { failing: ['apps/web'] }, ['apps/web']],
+  ['one that had to stay is not', 'apps/db', ['apps/db'], { failing: ['apps/db'] }, []],
+  ['one that had to stay is ready', 'apps/db', [], null, []],
+])('after a move, assesses the applications if %s', (_, crashed, down, recovery, awaited) => {
+  const state = stopAtGate(afterFirstNode(workersPlan(2), { forecast: tied }), {
+    ...crash(crashed),
+    since: 1000,
+  }).state();
+  const toFinding = (app: string, extent = 1) => ({ ...crash(app), verdict: 'note' as const, extent });
+  const findings = [...down.map((app) => toFinding(app)), toFinding('apps/new'), toFinding('apps/fine', 0)];
+  const stopped = { ...state, workloadBaseline: { 'apps/web': 1, 'apps/db': 1, 'apps/fine': 1 } };
+  expect(assessRecovery(stopped, { workloads: { back: 1, total: 3 }, findings }, 5000)).toEqual({
+    recovery: recovery && { ...recovery, total: 3, tookMs: 4000 },
+    awaited,
+  });
+  expect(assessRecovery(stopped, { workloads: null, findings }, 0)).toEqual({ recovery: null, awaited: [] });
+  expect(assessRecovery(stopped, null, 0).recovery).toBeNull();
+});
+
+it('calls the way back unfinished while a fault, a suspect or an emptied node is left', () => {
+  const calm = stopAfterTwo().state();
+  const wayBack = { steps: [0], reserve: [], hasFault: true };
+  const emptied = { ...calm, emptied: ['10.0.1.0'] };
+  const states = [
+    ...[stopAfterTwo(client).state(), { ...calm, wayBack }, emptied],
+    ...[calm, { ...emptied, at: 0 }, { ...withNodeState({ ...emptied, at: 0 }, { condition: 'rolled back' }), at: 2 }],
+  ];
+  expect(states.map(isWayBackUnfinished)).toEqual([true, true, true, false, false, false]);
+});
+
+it('takes a verified node back before one that has failed, and remembers a fault whose pods have moved', () => {
+  const stopped = stopAfterTwo(client).state();
+  const failed = { ...withNodeState({ ...stopped, at: 1 }, { state: 'failed' }), at: 2 };
+  expect(planWayBack(failed)?.steps).toEqual([0, 1]);
+  expect(planWayBack({ ...stopAfterTwo().state(), emptied: ['10.0.1.0'] })).toEqual({
+    steps: [0],
+    reserve: [1],
+    hasFault: true,
+  });
+  expect(planWayBack({ ...stopped, phase: 'confirming', emptied: ['10.0.1.0'] })).toBeNull();
+});
+
+it('needs a downgrade, and no rollback, if a node from an earlier run is to blame', () => {
+  const stopped = stopAfterTwo(failingOn('old')).state();
+  const old = { ...runNode('old', '10.0.9.9'), kubernetesName: 'old', bootedAt: null, takesPods: true };
+  const state = { ...stopped, plan: { ...stopped.plan, upgradedBefore: [old] } };
+  const emptied = { ...state, comparison: undefined, emptied: [old.address] };
+  expect([planWayBack(state), needsDowngrade(emptied), describeStop(emptied).advice]).toEqual([null, true, 'go back']);
+});
