@@ -1,4 +1,4 @@
-import { faultDescriptions, faultNames, isClusterWideFault } from '../../source/simulator/practice.ts';
+import { faultDescriptions, faultNames, isClusterWideFault } from '../../source/simulator/practice/practice.ts';
 
 const namesOf = (ofCluster: boolean): string =>
   faultNames

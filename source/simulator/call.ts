@@ -1,13 +1,13 @@
-import type { RecordedAction } from './actions.ts';
 import type { CommandLine } from './arguments.ts';
 import { getNonMemberReachability } from './bare/machine-status.ts';
-import type { FaultName } from './fault-catalogue.ts';
-import type { Reachability } from './faults.ts';
-import { formatMultiError } from './go-format.ts';
-import { findScenarioNode, isTalosctlAtLeast, type Scenario } from './scenario.ts';
+import type { RecordedAction } from './cluster/actions.ts';
+import type { FaultName } from './cluster/fault-catalogue.ts';
+import type { Reachability } from './cluster/faults.ts';
+import { findScenarioNode, isTalosctlAtLeast, type Scenario } from './cluster/scenario.ts';
+import { getWorldAt } from './cluster/world.ts';
+import type { NodeState, World } from './cluster/world-state.ts';
+import { formatMultiError } from './output/go-format.ts';
 import { dayMs } from './units.ts';
-import { getWorldAt } from './world.ts';
-import type { NodeState, World } from './world-state.ts';
 
 /** Gives the simulated talosctl access to its caller's files. */
 export interface CallerFileSystem {

@@ -1,6 +1,12 @@
 import { type CommandLine, parseTalosctlArguments } from './arguments.ts';
 import { findContext, parseTalosconfig } from './bare/talosconfig.ts';
 import { failCall, findNodeState, getTargetNodes, type SimulatorEnvironment, type TalosctlCall } from './call.ts';
+import type { FaultName } from './cluster/fault-catalogue.ts';
+import { isFaultActive } from './cluster/faults.ts';
+import { getCallDemand, waitForProcessors } from './cluster/overload.ts';
+import type { Scenario } from './cluster/scenario.ts';
+import { getWorldAt } from './cluster/world.ts';
+import type { World } from './cluster/world-state.ts';
 import { simulateApplyConfig } from './commands/apply-config.ts';
 import { simulateBootstrap } from './commands/bootstrap.ts';
 import { simulateConfig } from './commands/config.ts';
@@ -23,14 +29,8 @@ import { simulateMemory, simulateTime } from './commands/time.ts';
 import { simulateUpgrade } from './commands/upgrade.ts';
 import { simulateUpgradeK8s } from './commands/upgrade-k8s.ts';
 import { simulateVersion } from './commands/version.ts';
-import type { FaultName } from './fault-catalogue.ts';
-import { isFaultActive } from './faults.ts';
-import { simulateImage } from './images.ts';
-import { getCallDemand, waitForProcessors } from './overload.ts';
-import type { Scenario } from './scenario.ts';
-import { runNetstatCommand } from './sockets.ts';
-import { getWorldAt } from './world.ts';
-import type { World } from './world-state.ts';
+import { runNetstatCommand } from './machine/sockets.ts';
+import { simulateImage } from './upgrade/images.ts';
 
 /** A hostile or broken machine may send these: cursor moves, a window title, a link, bells, C1 and NUL bytes. */
 const hostileOutputText =

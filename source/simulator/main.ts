@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import process from 'node:process';
+import type { Scenario } from './cluster/scenario.ts';
 import { executeTalosctl } from './execute.ts';
 import {
   encodeOutputBytes,
@@ -7,8 +8,7 @@ import {
   openPracticeEnvironment,
   practiceFolderEnvName,
   readScenario,
-} from './practice-folder.ts';
-import type { Scenario } from './scenario.ts';
+} from './practice/practice-folder.ts';
 import { serveTalosctlCalls } from './serve.ts';
 
 /** Runs the simulated `talosctl`. An environment variable names the folder of the practice cluster. */

@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
 import process from 'node:process';
 import { setTimeout as delay } from 'node:timers/promises';
+import type { Scenario } from './cluster/scenario.ts';
 import { executeTalosctl } from './execute.ts';
-import { encodeOutputBytes, getPracticePaths, openPracticeEnvironment } from './practice-folder.ts';
-import type { Scenario } from './scenario.ts';
+import { encodeOutputBytes, getPracticePaths, openPracticeEnvironment } from './practice/practice-folder.ts';
 
 /** Handles many talosctl calls in this process until its parent exits (see talosctl/program-server.ts). */
 export function serveTalosctlCalls(

@@ -3,7 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import process from 'node:process';
 import { setTimeout as delay } from 'node:timers/promises';
-import { createPracticeCluster, type PracticeCluster, type Scenario } from '../../source/simulator/practice.ts';
+import {
+  createPracticeCluster,
+  type PracticeCluster,
+  type Scenario,
+} from '../../source/simulator/practice/practice.ts';
 import { openTerminal, type Terminal } from '../helpers/pty.ts';
 import { type Usage, usageOf } from './processes.ts';
 

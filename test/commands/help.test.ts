@@ -7,7 +7,7 @@ import { formatHelp } from '../../source/commands/help.ts';
 import type { LogsRequest } from '../../source/commands/logs/command.ts';
 import { parseLogsQuery } from '../../source/commands/logs/query.ts';
 import { sharedOptions } from '../../source/commands/options.ts';
-import { parseFault } from '../../source/simulator/practice.ts';
+import { parseFault } from '../../source/simulator/practice/practice.ts';
 
 const pages = allCommands.flatMap(withSubcommands);
 const helpFor = (...words: readonly string[]): string => formatHelp(readArguments([...words, '--help']).page);

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, expect, it } from 'vitest';
-import { getPracticePaths } from '../../source/simulator/practice-folder.ts';
+import { getPracticePaths } from '../../source/simulator/practice/practice-folder.ts';
 import { kubeconfigOf, openApiServer, pem } from '../helpers/api-server.ts';
 import { closeLabs, openLab } from '../helpers/lab.ts';
 

@@ -4,8 +4,8 @@ import { listAvailableChoices } from '../../source/domain/run/choices/choices.ts
 import { getConfirmationWord } from '../../source/domain/run/machine/confirmation.ts';
 import { getCurrentStep } from '../../source/domain/run/machine/transitions.ts';
 import type { RunState, RunUserChoice } from '../../source/domain/run/types.ts';
-import { parseFault } from '../../source/simulator/practice.ts';
-import type { Scenario } from '../../source/simulator/scenario.ts';
+import type { Scenario } from '../../source/simulator/cluster/scenario.ts';
+import { parseFault } from '../../source/simulator/practice/practice.ts';
 import { getRunProgress } from '../../source/ui/pages/run-view.ts';
 import { passUntil } from './handler-lab.ts';
 import { applyRun, isReported, openWholeLab, stateIn, talosRun, type WholeLab } from './whole-lab.ts';

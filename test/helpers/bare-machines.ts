@@ -1,6 +1,6 @@
-import type { RecordedAction } from '../../source/simulator/actions.ts';
 import { createBareScenario } from '../../source/simulator/bare/machines.ts';
-import type { Scenario, TalosctlVersion } from '../../source/simulator/scenario.ts';
+import type { RecordedAction } from '../../source/simulator/cluster/actions.ts';
+import type { Scenario, TalosctlVersion } from '../../source/simulator/cluster/scenario.ts';
 import { type Simulated, simulate, start } from './simulate.ts';
 
 /** The practice machines at the addresses of the recorded ones; the fourth was no Talos. */

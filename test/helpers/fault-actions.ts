@@ -1,5 +1,5 @@
-import type { RecordedAction } from '../../source/simulator/actions.ts';
-import type { FaultName } from '../../source/simulator/fault-catalogue.ts';
+import type { RecordedAction } from '../../source/simulator/cluster/actions.ts';
+import type { FaultName } from '../../source/simulator/cluster/fault-catalogue.ts';
 import { start } from './simulate.ts';
 
 /** The nodes of the homelab, as for `-n`. */

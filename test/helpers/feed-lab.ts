@@ -1,6 +1,6 @@
 import { configSchema } from '../../source/config/schema.ts';
 import type { NodeRecord } from '../../source/domain/cluster/nodes/node.ts';
-import { createHomelabScenario, type Fault, type Scenario } from '../../source/simulator/practice.ts';
+import { createHomelabScenario, type Fault, type Scenario } from '../../source/simulator/practice/practice.ts';
 import { type ClusterState, createInitialClusterState } from '../../source/state/cluster.ts';
 import { type ClusterFeed, createClusterFeed } from '../../source/state/feed/feed.ts';
 import type { PollIntervals } from '../../source/state/feed/polls.ts';

@@ -8,7 +8,7 @@ const guessed = [
 
 /**
  * Drops the events in which the simulated machines of the older recordings differ from a real one.
- * test/simulator/real-phases.test.ts compares these with a real machine.
+ * test/simulator/upgrade/real-phases.test.ts compares these with a real machine.
  */
 export const withoutGuessedEvents = (text: string): string =>
   text

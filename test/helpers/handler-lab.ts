@@ -8,7 +8,7 @@ import { buildUpgradeRunPlan } from '../../source/domain/run/plan-run.ts';
 import type { RunPlanNode, RunState } from '../../source/domain/run/types.ts';
 import { buildUpgradePlan } from '../../source/domain/upgrade/make-plan.ts';
 import type { GateOptions, GateResult } from '../../source/run-step/run-gate.ts';
-import { isApiServerServing } from '../../source/simulator/static-pods.ts';
+import { isApiServerServing } from '../../source/simulator/machine/static-pods.ts';
 import {
   type ConfigPreparer,
   type ConfigPreparerOptions,

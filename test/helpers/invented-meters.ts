@@ -6,8 +6,8 @@ import {
   type PercentSeries,
   toEpochMinute,
 } from '../../source/domain/meters/series.ts';
+import type { Scenario, SimulatedNode } from '../../source/simulator/cluster/scenario.ts';
 import { getBusySeconds, getUsedMemoryShare } from '../../source/simulator/meters/load.ts';
-import type { Scenario, SimulatedNode } from '../../source/simulator/scenario.ts';
 
 const minuteMs = 60_000;
 /** How long a machine was down before a boot that lies within the graphs. In ms. */

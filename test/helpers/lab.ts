@@ -1,6 +1,6 @@
-import type { Scenario } from '../../source/simulator/practice.ts';
-import { createPracticeCluster, type PracticeCluster, parseFault } from '../../source/simulator/practice.ts';
-import { appendAction } from '../../source/simulator/practice-folder.ts';
+import type { Scenario } from '../../source/simulator/practice/practice.ts';
+import { createPracticeCluster, type PracticeCluster, parseFault } from '../../source/simulator/practice/practice.ts';
+import { appendAction } from '../../source/simulator/practice/practice-folder.ts';
 import { cleanUp, type Ended, openProgram, runProgram } from './program.ts';
 import type { Terminal, TerminalOptions } from './pty.ts';
 import { openSandbox, type Sandbox } from './sandbox.ts';

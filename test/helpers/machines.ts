@@ -1,6 +1,6 @@
 import type { DiskView } from '../../source/domain/cluster/nodes/disks.ts';
 import type { BareMachine, BootedImage } from '../../source/domain/deploy/machine.ts';
-import { createBareScenario, type Scenario } from '../../source/simulator/practice.ts';
+import { createBareScenario, type Scenario } from '../../source/simulator/practice/practice.ts';
 
 /** An empty NVMe disk. */
 export const diskOf = (change: Partial<DiskView> = {}): DiskView => ({

@@ -1,5 +1,5 @@
-import type { RecordedAction } from '../../source/simulator/actions.ts';
-import { createHomelabScenario, type Scenario } from '../../source/simulator/scenario.ts';
+import type { RecordedAction } from '../../source/simulator/cluster/actions.ts';
+import { createHomelabScenario, type Scenario } from '../../source/simulator/cluster/scenario.ts';
 import { type Simulated, simulate, start } from './simulate.ts';
 
 /** A practice cluster in which one command after another is run, at times of the test's choosing. */

@@ -1,8 +1,12 @@
 import { writeFileSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
+import type { Scenario } from '../../source/simulator/cluster/scenario.ts';
 import { executeTalosctl } from '../../source/simulator/execute.ts';
-import { encodeOutputBytes, openPracticeEnvironment, readScenario } from '../../source/simulator/practice-folder.ts';
-import type { Scenario } from '../../source/simulator/scenario.ts';
+import {
+  encodeOutputBytes,
+  openPracticeEnvironment,
+  readScenario,
+} from '../../source/simulator/practice/practice-folder.ts';
 
 /**
  * A journey starts talosctl hundreds of times, and starting a Node would take most of its time. Here the test's

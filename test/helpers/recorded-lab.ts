@@ -1,11 +1,11 @@
-import type { RecordedAction } from '../../source/simulator/actions.ts';
-import type { FaultName } from '../../source/simulator/fault-catalogue.ts';
+import type { RecordedAction } from '../../source/simulator/cluster/actions.ts';
+import type { FaultName } from '../../source/simulator/cluster/fault-catalogue.ts';
 import {
   createHomelabScenario,
   type Scenario,
   type SimulatedNode,
   type TalosctlVersion,
-} from '../../source/simulator/scenario.ts';
+} from '../../source/simulator/cluster/scenario.ts';
 import { type Recording, readRecordings } from './recordings.ts';
 
 /** The simulator's inputs under which it must print what was recorded. */

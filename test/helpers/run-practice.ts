@@ -1,15 +1,15 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RunEvent } from '../../source/domain/run/types.ts';
-import { type SimulatedKubernetesApi, startKubernetesApi } from '../../source/simulator/kubernetes-api.ts';
+import { type SimulatedKubernetesApi, startKubernetesApi } from '../../source/simulator/kubernetes/kubernetes-api.ts';
 import {
   createHomelabScenario,
   createPracticeCluster,
   type PracticeCluster,
   parseFault,
   type Scenario,
-} from '../../source/simulator/practice.ts';
-import { createActionReader } from '../../source/simulator/practice-folder.ts';
+} from '../../source/simulator/practice/practice.ts';
+import { createActionReader } from '../../source/simulator/practice/practice-folder.ts';
 import { parseJournal, type RunRecord } from '../../source/state/run/journal.ts';
 import { computer } from './computer.ts';
 import { realTimePoll } from './lab.ts';

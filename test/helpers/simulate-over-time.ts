@@ -1,7 +1,7 @@
-import type { RecordedAction } from '../../source/simulator/actions.ts';
+import type { RecordedAction } from '../../source/simulator/cluster/actions.ts';
+import type { Scenario } from '../../source/simulator/cluster/scenario.ts';
 import { executeTalosctl } from '../../source/simulator/execute.ts';
-import { createActionObserver } from '../../source/simulator/practice-folder.ts';
-import type { Scenario } from '../../source/simulator/scenario.ts';
+import { createActionObserver } from '../../source/simulator/practice/practice-folder.ts';
 import { start } from './simulate.ts';
 
 /** One run of the simulator on a clock of its own, which passes only while the command waits. */

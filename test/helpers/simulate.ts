@@ -1,8 +1,8 @@
-import type { RecordedAction } from '../../source/simulator/actions.ts';
 import type { ActionLogSnapshot } from '../../source/simulator/call.ts';
+import type { RecordedAction } from '../../source/simulator/cluster/actions.ts';
+import { createHomelabScenario, type Scenario } from '../../source/simulator/cluster/scenario.ts';
 import { executeTalosctl } from '../../source/simulator/execute.ts';
-import { createActionObserver } from '../../source/simulator/practice-folder.ts';
-import { createHomelabScenario, type Scenario } from '../../source/simulator/scenario.ts';
+import { createActionObserver } from '../../source/simulator/practice/practice-folder.ts';
 
 /** What one simulated command printed, and how long it would have waited, in ms. */
 export interface Simulated {

@@ -1,12 +1,12 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import type { RecordedAction } from '../../source/simulator/actions.ts';
 import type { CallerFileSystem } from '../../source/simulator/call.ts';
+import type { RecordedAction } from '../../source/simulator/cluster/actions.ts';
+import type { Fault, FaultName } from '../../source/simulator/cluster/fault-catalogue.ts';
+import { createHomelabScenario, type Scenario } from '../../source/simulator/cluster/scenario.ts';
+import { getWorldAt } from '../../source/simulator/cluster/world.ts';
+import type { World } from '../../source/simulator/cluster/world-state.ts';
 import { executeTalosctl } from '../../source/simulator/execute.ts';
-import type { Fault, FaultName } from '../../source/simulator/fault-catalogue.ts';
-import { createActionObserver, encodeOutputBytes } from '../../source/simulator/practice-folder.ts';
-import { createHomelabScenario, type Scenario } from '../../source/simulator/scenario.ts';
-import { getWorldAt } from '../../source/simulator/world.ts';
-import type { World } from '../../source/simulator/world-state.ts';
+import { createActionObserver, encodeOutputBytes } from '../../source/simulator/practice/practice-folder.ts';
 import { privateFileChildPath } from '../../source/talosctl/private-file.ts';
 import type { CallResult, RunnerCall, StreamCall, StreamResult, TalosctlRunner } from '../../source/talosctl/runner.ts';
 import { callText } from './fake-runner.ts';

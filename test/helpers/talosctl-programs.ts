@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import process from 'node:process';
-import { practiceFolderEnvName } from '../../source/simulator/practice-folder.ts';
+import { practiceFolderEnvName } from '../../source/simulator/practice/practice-folder.ts';
 import { computer, readProcessFile } from './computer.ts';
 import { answerQuickly, quickProgram } from './quick-answers.ts';
 import type { Sandbox } from './sandbox.ts';

@@ -13,8 +13,8 @@ import { buildPowerRunPlan, buildUpgradeRunPlan } from '../../source/domain/run/
 import type { RunPlan, RunState } from '../../source/domain/run/types.ts';
 import { builtInReleases } from '../../source/domain/talos/releases.ts';
 import { buildUpgradePlan } from '../../source/domain/upgrade/make-plan.ts';
-import type { Scenario } from '../../source/simulator/scenario.ts';
-import { isApiServerServing } from '../../source/simulator/static-pods.ts';
+import type { Scenario } from '../../source/simulator/cluster/scenario.ts';
+import { isApiServerServing } from '../../source/simulator/machine/static-pods.ts';
 import { openAuditLog } from '../../source/state/audit.ts';
 import { buildPlanInput } from '../../source/state/preflight/plan-input.ts';
 import { createRunDriver, type RunDriver } from '../../source/state/run/run-driver.ts';

@@ -5,7 +5,7 @@ import type { KubernetesReport } from '../../source/domain/preflight/survey.ts';
 import { listAvailableChoices } from '../../source/domain/run/choices/choices.ts';
 import { getConfirmationWord } from '../../source/domain/run/machine/confirmation.ts';
 import { getCurrentStep, hasRunSucceeded } from '../../source/domain/run/machine/transitions.ts';
-import { createHomelabScenario } from '../../source/simulator/scenario.ts';
+import { createHomelabScenario } from '../../source/simulator/cluster/scenario.ts';
 import { reboot, reset, resetVar, rollback, shutdown } from '../domain/run/power-lab.ts';
 import { passUntil } from '../helpers/handler-lab.ts';
 import { cases } from '../helpers/property-seed.ts';

@@ -5,9 +5,9 @@ import { getConfirmationWord } from '../../source/domain/run/machine/confirmatio
 import type { RunState } from '../../source/domain/run/types.ts';
 import { builtInReleases } from '../../source/domain/talos/releases.ts';
 import { planUpgradeStages, type UpgradeStage } from '../../source/domain/upgrade-k8s/path.ts';
-import { createFleetScenario } from '../../source/simulator/clusters.ts';
-import { getNodeConfigurationText } from '../../source/simulator/machine-configuration.ts';
-import { createHomelabScenario } from '../../source/simulator/scenario.ts';
+import { createFleetScenario } from '../../source/simulator/cluster/clusters.ts';
+import { createHomelabScenario } from '../../source/simulator/cluster/scenario.ts';
+import { getNodeConfigurationText } from '../../source/simulator/machine/machine-configuration.ts';
 import { selectNodes } from '../../source/state/selectors.ts';
 import { privateFileChildPath } from '../../source/talosctl/private-file.ts';
 import { passUntil } from '../helpers/handler-lab.ts';

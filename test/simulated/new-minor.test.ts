@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { hasRunSucceeded } from '../../source/domain/run/machine/transitions.ts';
-import { createUpgradedScenario } from '../../source/simulator/clusters.ts';
+import { createUpgradedScenario } from '../../source/simulator/cluster/clusters.ts';
 import { openWholeLab, runToEnd, simulatedStart, stateIn, talosRun } from '../helpers/whole-lab.ts';
 
 it('upgrades from 1.14 to 1.15, and announces and expects the open NVIDIA driver', async () => {

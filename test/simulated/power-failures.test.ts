@@ -2,8 +2,8 @@ import { existsSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { ResetTask } from '../../source/domain/power/types.ts';
 import { hasRunSucceeded } from '../../source/domain/run/machine/transitions.ts';
-import { createAgedScenario } from '../../source/simulator/clusters.ts';
-import { createHomelabScenario, type Scenario } from '../../source/simulator/scenario.ts';
+import { createAgedScenario } from '../../source/simulator/cluster/clusters.ts';
+import { createHomelabScenario, type Scenario } from '../../source/simulator/cluster/scenario.ts';
 import { attendRun } from '../helpers/attended-run.ts';
 import { simulatedStart } from '../helpers/whole-lab.ts';
 

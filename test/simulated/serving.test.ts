@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { hasUpgraded } from '../../source/commands/run/update-folder.ts';
 import { listAvailableChoices } from '../../source/domain/run/choices/choices.ts';
-import { createHomelabScenario } from '../../source/simulator/scenario.ts';
-import { isApiServerServing } from '../../source/simulator/static-pods.ts';
+import { createHomelabScenario } from '../../source/simulator/cluster/scenario.ts';
+import { isApiServerServing } from '../../source/simulator/machine/static-pods.ts';
 import {
   applyRun,
   countDownServers,

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { getChoicePrompt, listAvailableChoices } from '../../source/domain/run/choices/choices.ts';
 import { hasRunSucceeded } from '../../source/domain/run/machine/transitions.ts';
 import { describeRowEnd } from '../../source/domain/run/machine/worker-row.ts';
-import { createFleetScenario } from '../../source/simulator/clusters.ts';
+import { createFleetScenario } from '../../source/simulator/cluster/clusters.ts';
 import { describeWorkingRun } from '../../source/state/run/find-run.ts';
 import { passUntil } from '../helpers/handler-lab.ts';
 import { openWholeLab, simulatedStart, stateIn, talosRun } from '../helpers/whole-lab.ts';

@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
-import type { RecordedAction } from '../../source/simulator/actions.ts';
 import { homelabApplications } from '../../source/simulator/applications/homelab.ts';
 import { listApplicationOwners, listApplicationPodObjects } from '../../source/simulator/applications/objects.ts';
 import { isCurrentPod } from '../../source/simulator/applications/schedule.ts';
-import { getAverageBusyCores, getSimulatedMemoryUsage } from '../../source/simulator/kernel.ts';
-import { buildNodeObject, listEvictablePods } from '../../source/simulator/kubernetes-objects.ts';
-import { createHomelabScenario } from '../../source/simulator/scenario.ts';
-import { getWorldAt } from '../../source/simulator/world.ts';
-import type { NodeState } from '../../source/simulator/world-state.ts';
+import type { RecordedAction } from '../../source/simulator/cluster/actions.ts';
+import { createHomelabScenario } from '../../source/simulator/cluster/scenario.ts';
+import { getWorldAt } from '../../source/simulator/cluster/world.ts';
+import type { NodeState } from '../../source/simulator/cluster/world-state.ts';
+import { buildNodeObject, listEvictablePods } from '../../source/simulator/kubernetes/kubernetes-objects.ts';
+import { getAverageBusyCores, getSimulatedMemoryUsage } from '../../source/simulator/machine/kernel.ts';
 import { simulate, start } from '../helpers/simulate.ts';
 
 const scenario = { ...createHomelabScenario(start), applications: homelabApplications, hasVaryingLoad: true };

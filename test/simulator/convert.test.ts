@@ -11,9 +11,9 @@ import {
 } from '../../source/domain/convert/derived.ts';
 import { planFolderConversion } from '../../source/folder/convert/convert-folder.ts';
 import { readSourceFolder } from '../../source/folder/convert/read-folder.ts';
-import { createUpgradedScenario } from '../../source/simulator/clusters.ts';
-import { buildConfigurationFiles } from '../../source/simulator/machine-configuration.ts';
-import { createHomelabScenario } from '../../source/simulator/scenario.ts';
+import { createUpgradedScenario } from '../../source/simulator/cluster/clusters.ts';
+import { createHomelabScenario } from '../../source/simulator/cluster/scenario.ts';
+import { buildConfigurationFiles } from '../../source/simulator/machine/machine-configuration.ts';
 import type { ProgramRunner } from '../../source/talosctl/child-process.ts';
 import { openWorkbench } from '../helpers/bare-machines.ts';
 import { answer } from '../helpers/fake-runner.ts';

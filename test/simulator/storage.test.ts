@@ -1,10 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { noteFailure } from '../../source/domain/apps/assess.ts';
 import { parseAppPod } from '../../source/kubernetes/app-objects.ts';
-import type { RecordedAction } from '../../source/simulator/actions.ts';
-import type { FaultName } from '../../source/simulator/fault-catalogue.ts';
-import { listEvictablePods } from '../../source/simulator/kubernetes-objects.ts';
-import { createHomelabScenario } from '../../source/simulator/scenario.ts';
+import type { RecordedAction } from '../../source/simulator/cluster/actions.ts';
+import type { FaultName } from '../../source/simulator/cluster/fault-catalogue.ts';
+import { createHomelabScenario } from '../../source/simulator/cluster/scenario.ts';
+import { getWorldAt } from '../../source/simulator/cluster/world.ts';
+import { listEvictablePods } from '../../source/simulator/kubernetes/kubernetes-objects.ts';
 import {
   listCustomObjects,
   listStorageApis,
@@ -12,7 +13,6 @@ import {
   listStoragePods,
   listVolumeAttachments,
 } from '../../source/simulator/storage/objects.ts';
-import { getWorldAt } from '../../source/simulator/world.ts';
 
 const start = Date.UTC(2026, 11, 1);
 const scenario = { ...createHomelabScenario(start), storage: true } as const;

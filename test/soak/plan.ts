@@ -1,4 +1,4 @@
-import { faultNames } from '../../source/simulator/practice.ts';
+import { faultNames } from '../../source/simulator/practice/practice.ts';
 import { type Chance, createChance } from './chance.ts';
 
 /** What is done to the program, one after the other. */

@@ -2,9 +2,9 @@ import { hourMs, minuteMs } from '../../domain/base/duration.ts';
 import { type ClusterMeters, emptyGauges } from '../../domain/meters/meters.ts';
 import { emptySeries, maxSeriesMinutes, type PercentSeries, toEpochMinute } from '../../domain/meters/series.ts';
 import type { TimelineNote } from '../../domain/timeline/notes.ts';
-import { getProcessorTime, getSimulatedMemoryUsage } from '../../simulator/kernel.ts';
-import type { Scenario } from '../../simulator/practice.ts';
-import { getWorldAt } from '../../simulator/world.ts';
+import { getWorldAt } from '../../simulator/cluster/world.ts';
+import { getProcessorTime, getSimulatedMemoryUsage } from '../../simulator/machine/kernel.ts';
+import type { Scenario } from '../../simulator/practice/practice.ts';
 import { writeNotes } from '../../state/timeline/note-files.ts';
 
 /**

@@ -9,7 +9,7 @@ import {
 } from '../../config/names.ts';
 import { readConfigurationFile } from '../../config/read-file.ts';
 import { limitLines } from '../../domain/base/count-text.ts';
-import type { MirroredCluster, MirroredNode } from '../../simulator/practice.ts';
+import type { MirroredCluster, MirroredNode } from '../../simulator/practice/practice.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 

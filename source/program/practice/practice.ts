@@ -4,8 +4,8 @@ import { fileURLToPath } from 'node:url';
 import { findSimilarName } from '../../config/names.ts';
 import { joinFirst } from '../../domain/base/count-text.ts';
 import { homelabApplications } from '../../simulator/applications/homelab.ts';
-import { withOvernightIncidents } from '../../simulator/clusters.ts';
-import type { SimulatedKubernetesApi } from '../../simulator/kubernetes-api.ts';
+import { withOvernightIncidents } from '../../simulator/cluster/clusters.ts';
+import type { SimulatedKubernetesApi } from '../../simulator/kubernetes/kubernetes-api.ts';
 import {
   createAgedScenario,
   createBareScenario,
@@ -22,8 +22,8 @@ import {
   type PracticeCluster,
   parseFault,
   type Scenario,
-} from '../../simulator/practice.ts';
-import { withHashedSchematics } from '../../simulator/schematics.ts';
+} from '../../simulator/practice/practice.ts';
+import { withHashedSchematics } from '../../simulator/upgrade/schematics.ts';
 import { removeFolderOnExit } from '../../talosctl/cleanup-guard.ts';
 import type { TalosctlExecutable } from '../../talosctl/commands.ts';
 import { openProgramServer } from '../../talosctl/program-server.ts';
@@ -171,7 +171,7 @@ export async function openPracticeClusters(demo: DemoChoice, faults: readonly st
 /** Returns null if the server cannot listen. The practice cluster then reports its API as unreachable. */
 async function startPracticeApi({ directory }: PracticeCluster): Promise<SimulatedKubernetesApi | null> {
   // This is imported lazily, because only a plan needs Node's HTTP server.
-  const { startKubernetesApi } = await import('../../simulator/kubernetes-api.ts');
+  const { startKubernetesApi } = await import('../../simulator/kubernetes/kubernetes-api.ts');
   return startKubernetesApi(directory).catch(() => null);
 }
 

@@ -1,5 +1,5 @@
-import type { RecordedAction } from '../actions.ts';
-import type { World } from '../world-state.ts';
+import type { RecordedAction } from '../cluster/actions.ts';
+import type { World } from '../cluster/world-state.ts';
 import { isCurrentPod } from './schedule.ts';
 
 /** The parts of a patch that the practice cluster understands. Any of them may be missing or malformed. */

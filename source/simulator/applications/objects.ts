@@ -1,5 +1,5 @@
+import type { NodeState, World } from '../cluster/world-state.ts';
 import { getClaimVolumeName, parseNamespacedName, toKubernetesTimestamp } from '../storage/workloads.ts';
-import type { NodeState, World } from '../world-state.ts';
 import { countPodCrashes, getLastCrashTime, isPodCrashing } from './runtime.ts';
 import { getTemplateHash, isCurrentPod } from './schedule.ts';
 import type { ApplicationPod, SimulatedApplication } from './types.ts';

@@ -1,8 +1,8 @@
-import type { LogGenerator } from '../log-texts.ts';
+import type { NodeState, World } from '../cluster/world-state.ts';
+import type { LogGenerator } from '../logs/log-texts.ts';
 import { getBusySeconds } from '../meters/load.ts';
 import { pickBySeed, seededRandom } from '../seeded-random.ts';
 import { minuteMs, secondMs } from '../units.ts';
-import type { NodeState, World } from '../world-state.ts';
 import type { ApplicationPod } from './types.ts';
 
 export const getApplicationPid = ({ serial }: ApplicationPod): number => 7000 + 61 * serial;

@@ -1,7 +1,7 @@
-import type { ActiveFault, FaultName } from '../fault-catalogue.ts';
-import { isFaultActive } from '../faults.ts';
+import type { ActiveFault, FaultName } from '../cluster/fault-catalogue.ts';
+import { isFaultActive } from '../cluster/faults.ts';
+import type { NodeState, World } from '../cluster/world-state.ts';
 import { pickBySeed, seededRandom } from '../seeded-random.ts';
-import type { NodeState, World } from '../world-state.ts';
 import type { ApplicationPod, SimulatedApplication } from './types.ts';
 
 /** Kubernetes generates names from these. */

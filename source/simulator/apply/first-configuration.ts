@@ -1,13 +1,13 @@
 import { findBareMachine } from '../bare/machine-status.ts';
 import { selectInstallDisk, toSimulatedConfiguration } from '../bare/read-configuration.ts';
 import { failCall, type TalosctlCall } from '../call.ts';
-import { getCertFingerprint } from '../checksums.ts';
-import type { FaultName } from '../fault-catalogue.ts';
-import { isFaultActive } from '../faults.ts';
+import type { FaultName } from '../cluster/fault-catalogue.ts';
+import { isFaultActive } from '../cluster/faults.ts';
+import { isTalosctlAtLeast, parseMinorVersion, type SimulatedNode } from '../cluster/scenario.ts';
 import { parseTalosDocuments, validateTalosDocuments, type YamlMapping } from '../generate/documents.ts';
-import { formatMultiError } from '../go-format.ts';
-import { findMaintenanceMachine } from '../maintenance-mode.ts';
-import { isTalosctlAtLeast, parseMinorVersion, type SimulatedNode } from '../scenario.ts';
+import { findMaintenanceMachine } from '../machine/maintenance-mode.ts';
+import { getCertFingerprint } from '../output/checksums.ts';
+import { formatMultiError } from '../output/go-format.ts';
 import { formatDryRun } from './text-diff.ts';
 
 /** These are measured from when the configuration is applied, and are scaled by the scenario's `pace`. */

@@ -1,6 +1,4 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { ApplyAction, RecordedAction } from '../actions.ts';
-import { buildRebootAction } from '../await-reboot.ts';
 import { toSimulatedConfiguration } from '../bare/read-configuration.ts';
 import {
   connectToEachNode,
@@ -14,8 +12,11 @@ import {
   requestAllNodes,
   type TalosctlCall,
 } from '../call.ts';
-import type { FaultName } from '../fault-catalogue.ts';
-import { isFaultActive } from '../faults.ts';
+import type { ApplyAction, RecordedAction } from '../cluster/actions.ts';
+import type { FaultName } from '../cluster/fault-catalogue.ts';
+import { isFaultActive } from '../cluster/faults.ts';
+import { isTalosctlAtLeast, parseMinorVersion } from '../cluster/scenario.ts';
+import type { NodeState, World } from '../cluster/world-state.ts';
 import {
   applyStrategicMerge,
   getDocumentKind,
@@ -26,10 +27,9 @@ import {
   validateTalosDocuments,
   type YamlMapping,
 } from '../generate/documents.ts';
-import { formatGoDuration, formatMultiError } from '../go-format.ts';
-import { getNodeConfigurationText } from '../machine-configuration.ts';
-import { isTalosctlAtLeast, parseMinorVersion } from '../scenario.ts';
-import type { NodeState, World } from '../world-state.ts';
+import { getNodeConfigurationText } from '../machine/machine-configuration.ts';
+import { formatGoDuration, formatMultiError } from '../output/go-format.ts';
+import { buildRebootAction } from '../power/await-reboot.ts';
 import { formatDryRun, formatUnifiedDiff } from './text-diff.ts';
 
 /** This is measured from when the node accepted a configuration, and is scaled by the scenario's `pace`. */

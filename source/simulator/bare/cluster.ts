@@ -1,7 +1,7 @@
-import type { RecordedAction } from '../actions.ts';
-import { createInstallation } from '../installation.ts';
-import { parseInstallerVersion } from '../releases.ts';
-import type { BareMachine, Scenario, SimulatedNode } from '../scenario.ts';
+import type { RecordedAction } from '../cluster/actions.ts';
+import type { BareMachine, Scenario, SimulatedNode } from '../cluster/scenario.ts';
+import { createInstallation } from '../upgrade/installation.ts';
+import { parseInstallerVersion } from '../upgrade/releases.ts';
 import type { BootstrapAction, ConfigureAction } from './life-cycle-actions.ts';
 import { getBareMachineStatus } from './machine-status.ts';
 import { getSchematicExtensions } from './machines.ts';

@@ -1,7 +1,7 @@
-import type { RecordedAction } from '../actions.ts';
-import { getReachability, type Reachability } from '../faults.ts';
-import type { BareMachine, Scenario } from '../scenario.ts';
-import type { World } from '../world-state.ts';
+import type { RecordedAction } from '../cluster/actions.ts';
+import { getReachability, type Reachability } from '../cluster/faults.ts';
+import type { BareMachine, Scenario } from '../cluster/scenario.ts';
+import type { World } from '../cluster/world-state.ts';
 import type { ConfigureAction } from './life-cycle-actions.ts';
 
 /** Says how far a machine has got in joining a cluster. */

@@ -1,4 +1,3 @@
-import { createInstallation, emptySchematicId } from '../installation.ts';
 import {
   type AttachedDisk,
   type AttachedPartition,
@@ -10,8 +9,9 @@ import {
   type SimulatedHardware,
   type SimulatedNode,
   type SmbiosBoardInfo,
-} from '../scenario.ts';
+} from '../cluster/scenario.ts';
 import { minuteMs } from '../units.ts';
+import { createInstallation, emptySchematicId } from '../upgrade/installation.ts';
 
 /** The cluster has this name until a configuration gives it one. */
 export const placeholderClusterName = 'practice-machines';

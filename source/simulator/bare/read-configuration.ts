@@ -1,3 +1,4 @@
+import type { AttachedDisk, SimulatedHardware } from '../cluster/scenario.ts';
 import {
   getDocumentKind,
   getNestedString,
@@ -6,7 +7,6 @@ import {
   mergeIntoMainDocument,
   type YamlMapping,
 } from '../generate/documents.ts';
-import type { AttachedDisk, SimulatedHardware } from '../scenario.ts';
 import type { ControlPlaneComponents, SimulatedConfiguration } from './life-cycle-actions.ts';
 
 /** Extracts the fields that the simulator uses from a valid machine configuration. */

@@ -1,5 +1,5 @@
 import { failCall, type TalosctlCall } from '../call.ts';
-import { isTalosctlAtLeast } from '../scenario.ts';
+import { isTalosctlAtLeast } from '../cluster/scenario.ts';
 
 /** Simulates `apply-config -f FILE`. With `--insecure`, it configures a machine in maintenance mode. */
 export async function simulateApplyConfig(call: TalosctlCall): Promise<number> {

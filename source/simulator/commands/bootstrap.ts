@@ -1,4 +1,3 @@
-import { buildRebootAction } from '../await-reboot.ts';
 import {
   connectToSingleNode,
   failCall,
@@ -8,11 +7,17 @@ import {
   type RpcFailure,
   type TalosctlCall,
 } from '../call.ts';
-import { formatSnapshotInfo, hasValidChecksum, parseSimulatedSnapshot, type SimulatedEtcdData } from '../etcd-data.ts';
-import { isFaultActive } from '../faults.ts';
-import { formatMultiError } from '../go-format.ts';
-import { isTalosctlAtLeast } from '../scenario.ts';
-import type { NodeState, World } from '../world-state.ts';
+import { isFaultActive } from '../cluster/faults.ts';
+import { isTalosctlAtLeast } from '../cluster/scenario.ts';
+import type { NodeState, World } from '../cluster/world-state.ts';
+import {
+  formatSnapshotInfo,
+  hasValidChecksum,
+  parseSimulatedSnapshot,
+  type SimulatedEtcdData,
+} from '../etcd/etcd-data.ts';
+import { formatMultiError } from '../output/go-format.ts';
+import { buildRebootAction } from '../power/await-reboot.ts';
 
 interface RecoverySnapshot {
   readonly data: SimulatedEtcdData;

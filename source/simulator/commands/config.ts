@@ -8,8 +8,8 @@ import {
   notAuthorizedError,
   type TalosctlCall,
 } from '../call.ts';
-import { formatGoTable, humanizeRelativeTime } from '../go-format.ts';
-import { getFakeTalosCa } from '../machine-configuration.ts';
+import { getFakeTalosCa } from '../machine/machine-configuration.ts';
+import { formatGoTable, humanizeRelativeTime } from '../output/go-format.ts';
 
 /** With bare machines, the talosconfig is a real file that these subcommands create and change. */
 async function runFileSubcommand(call: TalosctlCall): Promise<number | null> {

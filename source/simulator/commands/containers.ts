@@ -1,8 +1,8 @@
 import { getPodCpuSeconds, getPodMemoryBytes } from '../applications/runtime.ts';
 import { requestAllNodes, type TalosctlCall } from '../call.ts';
-import { listSimulatedContainers } from '../containers.ts';
-import { formatGoTable } from '../go-format.ts';
-import type { NodeState, World } from '../world-state.ts';
+import type { NodeState, World } from '../cluster/world-state.ts';
+import { listSimulatedContainers } from '../machine/containers.ts';
+import { formatGoTable } from '../output/go-format.ts';
 
 const containersHeader = ['NODE', 'NAMESPACE', 'ID', 'IMAGE', 'PID', 'STATUS'];
 const pauseImage = 'registry.k8s.io/pause:3.10';

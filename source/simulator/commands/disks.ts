@@ -1,10 +1,10 @@
 import { failCall, requestAllNodes, type TalosctlCall } from '../call.ts';
-import { listSimulatedContainers } from '../containers.ts';
-import { getPartitionDevice, getSimulatedSystemDisk, listSystemPartitions } from '../disks.ts';
-import { formatGoTable, humanizeBytes } from '../go-format.ts';
-import { getFakeImageDigest } from '../images.ts';
-import { isTalosctlAtLeast } from '../scenario.ts';
-import type { NodeState, World } from '../world-state.ts';
+import { isTalosctlAtLeast } from '../cluster/scenario.ts';
+import type { NodeState, World } from '../cluster/world-state.ts';
+import { listSimulatedContainers } from '../machine/containers.ts';
+import { getPartitionDevice, getSimulatedSystemDisk, listSystemPartitions } from '../machine/disks.ts';
+import { formatGoTable, humanizeBytes } from '../output/go-format.ts';
+import { getFakeImageDigest } from '../upgrade/images.ts';
 
 const disksHeader = [
   ...['NODE', 'DEV', 'MODEL', 'SERIAL', 'TYPE', 'UUID', 'WWID', 'MODALIAS', 'NAME', 'SIZE', 'BUS_PATH'],

@@ -8,12 +8,12 @@ import {
   type TalosctlCall,
   waitForDials,
 } from '../call.ts';
-import { isFaultActive } from '../faults.ts';
-import type { SimulatedLogLine } from '../kernel-lines.ts';
-import { getSimulatedKernelLog, type ServiceLog } from '../logs.ts';
+import { isFaultActive } from '../cluster/faults.ts';
+import type { World } from '../cluster/world-state.ts';
+import type { SimulatedLogLine } from '../logs/kernel-lines.ts';
+import { getSimulatedKernelLog, type ServiceLog } from '../logs/logs.ts';
+import { brokenStreamMessage, followStream, memoizePerNode, signalMessage, subscribeToNodes } from '../logs/stream.ts';
 import { seededRandom } from '../seeded-random.ts';
-import { brokenStreamMessage, followStream, memoizePerNode, signalMessage, subscribeToNodes } from '../stream.ts';
-import type { World } from '../world-state.ts';
 
 /** Implements the `log-cut` fault, which breaks off a log that is being followed. */
 export interface LogCutFault {

@@ -9,13 +9,13 @@ import {
   requestAllNodes,
   type TalosctlCall,
 } from '../call.ts';
-import { buildSnapshotFile, formatSnapshotInfo, getMemberEtcdData } from '../etcd-data.ts';
-import { checkEtcdWriteAccess, connectToEtcdMember, listAllEtcdMembers } from '../etcd-member.ts';
-import { isFaultActive } from '../faults.ts';
-import { formatGoTable } from '../go-format.ts';
-import { isTalosctlAtLeast } from '../scenario.ts';
-import { brokenStreamMessage } from '../stream.ts';
-import type { NodeState, World } from '../world-state.ts';
+import { isFaultActive } from '../cluster/faults.ts';
+import { isTalosctlAtLeast } from '../cluster/scenario.ts';
+import type { NodeState, World } from '../cluster/world-state.ts';
+import { buildSnapshotFile, formatSnapshotInfo, getMemberEtcdData } from '../etcd/etcd-data.ts';
+import { checkEtcdWriteAccess, connectToEtcdMember, listAllEtcdMembers } from '../etcd/etcd-member.ts';
+import { brokenStreamMessage } from '../logs/stream.ts';
+import { formatGoTable } from '../output/go-format.ts';
 
 /* Simulates the `talosctl etcd` subcommands that change something or write a snapshot. */
 

@@ -7,10 +7,10 @@ import {
   requestAllNodes,
   type TalosctlCall,
 } from '../call.ts';
-import { connectToEtcdMember, type EtcdMemberNode, listAllEtcdMembers } from '../etcd-member.ts';
-import { formatGoTable } from '../go-format.ts';
-import { isTalosctlAtLeast, parseMinorVersion, type SimulatedNode } from '../scenario.ts';
-import type { NodeState, World } from '../world-state.ts';
+import { isTalosctlAtLeast, parseMinorVersion, type SimulatedNode } from '../cluster/scenario.ts';
+import type { NodeState, World } from '../cluster/world-state.ts';
+import { connectToEtcdMember, type EtcdMemberNode, listAllEtcdMembers } from '../etcd/etcd-member.ts';
+import { formatGoTable } from '../output/go-format.ts';
 import {
   printEtcdAlarms,
   simulateAlarmDisarm,

@@ -7,9 +7,9 @@ import {
   getTargetNodes,
   type TalosctlCall,
 } from '../call.ts';
-import { buildEventId, listRuntimeEvents, type RuntimeEvent } from '../events.ts';
-import { brokenStreamMessage, followStream, memoizePerNode, signalMessage, subscribeToNodes } from '../stream.ts';
-import type { World } from '../world-state.ts';
+import type { World } from '../cluster/world-state.ts';
+import { buildEventId, listRuntimeEvents, type RuntimeEvent } from '../logs/events.ts';
+import { brokenStreamMessage, followStream, memoizePerNode, signalMessage, subscribeToNodes } from '../logs/stream.ts';
 
 /**
  * Simulates `events [--tail N] [--duration D]`, which runs until a signal. As in the recordings, node errors are

@@ -10,13 +10,13 @@ import {
   type TalosctlCall,
   waitForDials,
 } from '../call.ts';
-import { buildRootFolder, findSimulatedFile, getTotalBytes, type SimulatedFile } from '../file-tree.ts';
-import { formatGoTable } from '../go-format.ts';
-import { formatProcCmdline, formatProcLoadavg, formatProcStat, getSimulatedBootId } from '../kernel.ts';
-import { formatProcNetDev } from '../network-links.ts';
-import { subscribeToNodes } from '../stream.ts';
+import type { NodeState, World } from '../cluster/world-state.ts';
+import { subscribeToNodes } from '../logs/stream.ts';
+import { buildRootFolder, findSimulatedFile, getTotalBytes, type SimulatedFile } from '../machine/file-tree.ts';
+import { formatProcCmdline, formatProcLoadavg, formatProcStat, getSimulatedBootId } from '../machine/kernel.ts';
+import { formatProcNetDev } from '../machine/network-links.ts';
+import { formatGoTable } from '../output/go-format.ts';
 import { dayMs } from '../units.ts';
-import type { NodeState, World } from '../world-state.ts';
 import { readProcStat } from './processes.ts';
 
 type TableRows = readonly (readonly string[])[];

@@ -12,15 +12,15 @@ import {
   type TalosctlCall,
   waitForDials,
 } from '../call.ts';
-import { formatGoTable, formatMultiError, formatResourceJson, formatResourceTimestamp } from '../go-format.ts';
-import { findMaintenanceMachine } from '../maintenance-mode.ts';
-import { formatOlderServerWarning } from '../older-servers.ts';
-import type { SimulatedResource } from '../resource-specs.ts';
-import { findTypesByAlias, formatColumnValue, isSensitiveType } from '../resource-types.ts';
-import { findResourceType, type ResolvedResourceType } from '../resources.ts';
-import { isTalosctlAtLeast } from '../scenario.ts';
-import { brokenStreamMessage, followStream, signalMessage, subscribeToNodes } from '../stream.ts';
-import type { NodeState, World } from '../world-state.ts';
+import { isTalosctlAtLeast } from '../cluster/scenario.ts';
+import type { NodeState, World } from '../cluster/world-state.ts';
+import { brokenStreamMessage, followStream, signalMessage, subscribeToNodes } from '../logs/stream.ts';
+import { findMaintenanceMachine } from '../machine/maintenance-mode.ts';
+import { formatGoTable, formatMultiError, formatResourceJson, formatResourceTimestamp } from '../output/go-format.ts';
+import type { SimulatedResource } from '../resources/resource-specs.ts';
+import { findTypesByAlias, formatColumnValue, isSensitiveType } from '../resources/resource-types.ts';
+import { findResourceType, type ResolvedResourceType } from '../resources/resources.ts';
+import { formatOlderServerWarning } from '../upgrade/older-servers.ts';
 
 type WatchEventType = 'created' | 'updated' | 'destroyed';
 
@@ -201,7 +201,7 @@ async function createResourcePrinter({ line, stdout }: TalosctlCall): Promise<Re
     return (node, { metadata }) => stdout(`${node}\n"${metadata.updated}"\n`);
   if (line.output !== 'yaml') return null;
   // This is imported lazily, because each call is a separate process and few need YAML.
-  const { formatResourceYaml } = await import('../yaml-format.ts');
+  const { formatResourceYaml } = await import('../output/yaml-format.ts');
   let separator = '';
   return (node, document) => {
     stdout(separator + formatResourceYaml({ node, ...document }));

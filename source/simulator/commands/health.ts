@@ -1,8 +1,8 @@
 import { connectToNode, connectToSingleNode, failCall, type TalosctlCall } from '../call.ts';
-import { isTalosctlAtLeast } from '../scenario.ts';
-import { listSimulatedServices } from '../services.ts';
-import { getWorldAt } from '../world.ts';
-import type { NodeState, World } from '../world-state.ts';
+import { isTalosctlAtLeast } from '../cluster/scenario.ts';
+import { getWorldAt } from '../cluster/world.ts';
+import type { NodeState, World } from '../cluster/world-state.ts';
+import { listSimulatedServices } from '../machine/services.ts';
 
 /** Lists the addresses of the nodes that `health` checks. */
 interface HealthScope {

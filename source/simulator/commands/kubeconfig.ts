@@ -12,7 +12,7 @@ import {
   type TalosctlCall,
   waitForDials,
 } from '../call.ts';
-import { isTalosctlAtLeast } from '../scenario.ts';
+import { isTalosctlAtLeast } from '../cluster/scenario.ts';
 
 /**
  * Simulates `kubeconfig --merge=false [--force] PATH`. From 1.13 on, `-` is standard output; older versions write a

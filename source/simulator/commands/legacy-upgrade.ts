@@ -1,4 +1,3 @@
-import { buildRebootAction, recordUpgradeReboot, waitForReboot } from '../await-reboot.ts';
 import {
   failCall,
   getClientRole,
@@ -8,12 +7,13 @@ import {
   type TalosctlCall,
   withCurrentWorld,
 } from '../call.ts';
-import { listAllEtcdMembers } from '../etcd-member.ts';
-import { isFaultActive } from '../faults.ts';
-import { formatGoTable } from '../go-format.ts';
-import { findImagePullError } from '../images.ts';
-import { formatOlderServerWarning } from '../older-servers.ts';
-import type { NodeState, World } from '../world-state.ts';
+import { isFaultActive } from '../cluster/faults.ts';
+import type { NodeState, World } from '../cluster/world-state.ts';
+import { listAllEtcdMembers } from '../etcd/etcd-member.ts';
+import { formatGoTable } from '../output/go-format.ts';
+import { buildRebootAction, recordUpgradeReboot, waitForReboot } from '../power/await-reboot.ts';
+import { findImagePullError } from '../upgrade/images.ts';
+import { formatOlderServerWarning } from '../upgrade/older-servers.ts';
 
 /** The node checks the image before it responds to the request, and drains and installs afterwards. */
 const stepDurationsMs = { check: 2000, drain: 1500, install: 11_000 } as const;

@@ -7,9 +7,15 @@ import {
   type TalosctlCall,
   waitForDials,
 } from '../call.ts';
-import type { SimulatedLogLine } from '../kernel-lines.ts';
-import { getSimulatedContainerLog, getSimulatedServiceLog, maxRetainedLogLines, type ServiceLog } from '../logs.ts';
-import { isTalosctlAtLeast } from '../scenario.ts';
+import { isTalosctlAtLeast } from '../cluster/scenario.ts';
+import type { World } from '../cluster/world-state.ts';
+import type { SimulatedLogLine } from '../logs/kernel-lines.ts';
+import {
+  getSimulatedContainerLog,
+  getSimulatedServiceLog,
+  maxRetainedLogLines,
+  type ServiceLog,
+} from '../logs/logs.ts';
 import {
   brokenStreamMessage,
   followStream,
@@ -17,8 +23,7 @@ import {
   type NodeSubscription,
   signalMessage,
   subscribeToNodes,
-} from '../stream.ts';
-import type { World } from '../world-state.ts';
+} from '../logs/stream.ts';
 import { createLogCutFault, type LogCutFault } from './dmesg.ts';
 
 /** A line this long hangs talosctl up to 1.13, because `bufio.Scanner` gives up (observed with 1.13.3). */

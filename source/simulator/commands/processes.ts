@@ -1,9 +1,9 @@
 import { getApplicationPid, getPodCpuSeconds, getPodMemoryBytes, isPodCrashing } from '../applications/runtime.ts';
 import { listPodsAt } from '../applications/schedule.ts';
 import { requestAllNodes, type TalosctlCall } from '../call.ts';
-import { humanizeBytes } from '../go-format.ts';
+import type { NodeState, World } from '../cluster/world-state.ts';
+import { humanizeBytes } from '../output/go-format.ts';
 import { parseNamespacedName } from '../storage/workloads.ts';
-import type { NodeState, World } from '../world-state.ts';
 
 interface ProcessTemplate {
   readonly command: string;

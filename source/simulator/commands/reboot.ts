@@ -1,5 +1,3 @@
-import { waitForNodeDown, withTruncatedOutput } from '../await-down.ts';
-import { buildRebootAction, waitForReboot } from '../await-reboot.ts';
 import {
   connectToSingleNode,
   failCall,
@@ -9,12 +7,14 @@ import {
   type TalosctlCall,
   withCurrentWorld,
 } from '../call.ts';
-import { drainFromClient, recordSelfDrain, shutdownDurationsMs, uncordonFromClient } from '../drain.ts';
-import { isFaultActive } from '../faults.ts';
-import { formatOlderServerWarning } from '../older-servers.ts';
-import { isTalosctlAtLeast } from '../scenario.ts';
-import { buildRebootSequenceLines, buildTaskLines, listShutdownTasks } from '../shutdown-lines.ts';
-import type { NodeState } from '../world-state.ts';
+import { isFaultActive } from '../cluster/faults.ts';
+import { isTalosctlAtLeast } from '../cluster/scenario.ts';
+import type { NodeState } from '../cluster/world-state.ts';
+import { buildRebootSequenceLines, buildTaskLines, listShutdownTasks } from '../logs/shutdown-lines.ts';
+import { waitForNodeDown, withTruncatedOutput } from '../power/await-down.ts';
+import { buildRebootAction, waitForReboot } from '../power/await-reboot.ts';
+import { drainFromClient, recordSelfDrain, shutdownDurationsMs, uncordonFromClient } from '../upgrade/drain.ts';
+import { formatOlderServerWarning } from '../upgrade/older-servers.ts';
 
 /** Simulates `reboot` of one node. talosctl 1.13 drains first with `--drain`. It waits unless `--wait=false`. */
 export async function simulateReboot(originalCall: TalosctlCall): Promise<number> {

@@ -1,4 +1,3 @@
-import { waitForNodeDown, withTruncatedOutput } from '../await-down.ts';
 import {
   connectToSingleNode,
   failCall,
@@ -8,9 +7,10 @@ import {
   type TalosctlCall,
   withCurrentWorld,
 } from '../call.ts';
-import { formatOlderServerWarning } from '../older-servers.ts';
-import { findResetFlagError, findResetRejection, planReset, recordReset } from '../reset-plan.ts';
-import { buildSequenceFailureLines, buildTaskLines, listResetTasks } from '../shutdown-lines.ts';
+import { buildSequenceFailureLines, buildTaskLines, listResetTasks } from '../logs/shutdown-lines.ts';
+import { waitForNodeDown, withTruncatedOutput } from '../power/await-down.ts';
+import { findResetFlagError, findResetRejection, planReset, recordReset } from '../power/reset-plan.ts';
+import { formatOlderServerWarning } from '../upgrade/older-servers.ts';
 
 /** Simulates `reset` of one node. It waits unless `--wait=false`. */
 export async function simulateReset(originalCall: TalosctlCall): Promise<number> {

@@ -1,4 +1,3 @@
-import type { ServiceAction, ServiceVerb } from '../actions.ts';
 import {
   createRpcError,
   failCall,
@@ -9,11 +8,12 @@ import {
   requestAllNodes,
   type TalosctlCall,
 } from '../call.ts';
-import { isFaultActive } from '../faults.ts';
-import { formatGoDuration, formatGoTable } from '../go-format.ts';
-import { isServiceVerb, isServiceVerbAllowed, serviceSettleTimesMs } from '../service-actions.ts';
-import { listSimulatedServices, type SimulatedService } from '../services.ts';
-import type { NodeState, World } from '../world-state.ts';
+import type { ServiceAction, ServiceVerb } from '../cluster/actions.ts';
+import { isFaultActive } from '../cluster/faults.ts';
+import type { NodeState, World } from '../cluster/world-state.ts';
+import { isServiceVerb, isServiceVerbAllowed, serviceSettleTimesMs } from '../machine/service-actions.ts';
+import { listSimulatedServices, type SimulatedService } from '../machine/services.ts';
+import { formatGoDuration, formatGoTable } from '../output/go-format.ts';
 
 const pastTenseByVerb: Readonly<Record<ServiceVerb, string>> = {
   start: 'started',

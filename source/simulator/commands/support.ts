@@ -8,11 +8,11 @@ import {
   type TalosctlCall,
   waitForDials,
 } from '../call.ts';
-import { createZipArchive, type ZipInputFile } from '../checksums.ts';
-import { isFaultActive } from '../faults.ts';
-import { formatGoTable } from '../go-format.ts';
-import { listServiceIds } from '../services.ts';
-import type { NodeState } from '../world-state.ts';
+import { isFaultActive } from '../cluster/faults.ts';
+import type { NodeState } from '../cluster/world-state.ts';
+import { listServiceIds } from '../machine/services.ts';
+import { createZipArchive, type ZipInputFile } from '../output/checksums.ts';
+import { formatGoTable } from '../output/go-format.ts';
 
 const collectDurationMs = 3000;
 

@@ -1,7 +1,7 @@
 import { requestAllNodes, type TalosctlCall } from '../call.ts';
-import { formatGoTable } from '../go-format.ts';
-import { getSimulatedMemoryUsage } from '../kernel.ts';
-import { getClockLagMs } from '../resource-specs.ts';
+import { getSimulatedMemoryUsage } from '../machine/kernel.ts';
+import { formatGoTable } from '../output/go-format.ts';
+import { getClockLagMs } from '../resources/resource-specs.ts';
 import { seededRandom } from '../seeded-random.ts';
 
 /** Go omits trailing zeros from a time, so the last digit of `nanoseconds` must not be 0. */

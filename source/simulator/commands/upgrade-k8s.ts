@@ -1,7 +1,7 @@
 import { connectToSingleNode, failCall, getClientRole, type TalosctlCall } from '../call.ts';
-import type { FaultName } from '../fault-catalogue.ts';
+import type { FaultName } from '../cluster/fault-catalogue.ts';
 import type { YamlMapping } from '../generate/documents.ts';
-import { buildStaticPodResources } from '../static-pods.ts';
+import { buildStaticPodResources } from '../machine/static-pods.ts';
 
 /** These are talosctl's errors when it cannot update the manifests, as reported by users. */
 const manifestErrorsByFault: Partial<Record<FaultName, string>> = {

@@ -1,5 +1,3 @@
-import { withTruncatedOutput } from '../await-down.ts';
-import { buildRebootAction, recordUpgradeReboot, waitForReboot } from '../await-reboot.ts';
 import {
   connectToSingleNode,
   failCall,
@@ -10,15 +8,17 @@ import {
   type TalosctlCall,
   withCurrentWorld,
 } from '../call.ts';
-import { drainFromClient, uncordonFromClient } from '../drain.ts';
-import { isFaultActive } from '../faults.ts';
-import { findImagePullError, getFakeImageDigest, isPullSlow } from '../images.ts';
-import { formatOlderServerWarning } from '../older-servers.ts';
-import { keepMachineBusy, overloadedInstallerLineMs, overloadedPullMs } from '../overload.ts';
-import { parseInstallerVersion } from '../releases.ts';
-import { isTalosctlAtLeast, parseMinorVersion } from '../scenario.ts';
-import { signalMessage } from '../stream.ts';
-import type { NodeState } from '../world-state.ts';
+import { isFaultActive } from '../cluster/faults.ts';
+import { keepMachineBusy, overloadedInstallerLineMs, overloadedPullMs } from '../cluster/overload.ts';
+import { isTalosctlAtLeast, parseMinorVersion } from '../cluster/scenario.ts';
+import type { NodeState } from '../cluster/world-state.ts';
+import { signalMessage } from '../logs/stream.ts';
+import { withTruncatedOutput } from '../power/await-down.ts';
+import { buildRebootAction, recordUpgradeReboot, waitForReboot } from '../power/await-reboot.ts';
+import { drainFromClient, uncordonFromClient } from '../upgrade/drain.ts';
+import { findImagePullError, getFakeImageDigest, isPullSlow } from '../upgrade/images.ts';
+import { formatOlderServerWarning } from '../upgrade/older-servers.ts';
+import { parseInstallerVersion } from '../upgrade/releases.ts';
 import { simulateLegacyUpgrade } from './legacy-upgrade.ts';
 
 /** `line` is the delay before each line of the installer's output. */

@@ -1,7 +1,7 @@
 import { failCall, requestAllNodes, type TalosctlCall } from '../call.ts';
-import { findMaintenanceMachine } from '../maintenance-mode.ts';
-import { isTalosctlAtLeast, type Scenario } from '../scenario.ts';
-import type { NodeState } from '../world-state.ts';
+import { isTalosctlAtLeast, type Scenario } from '../cluster/scenario.ts';
+import type { NodeState } from '../cluster/world-state.ts';
+import { findMaintenanceMachine } from '../machine/maintenance-mode.ts';
 
 export async function simulateVersion(call: TalosctlCall): Promise<number> {
   const { line, world } = call;

@@ -2,8 +2,8 @@ import path from 'node:path';
 import process from 'node:process';
 import { parse, stringify } from 'yaml';
 import type { CallerFileSystem } from '../call.ts';
-import { formatMultiError } from '../go-format.ts';
-import type { TalosctlVersion } from '../scenario.ts';
+import type { TalosctlVersion } from '../cluster/scenario.ts';
+import { formatMultiError } from '../output/go-format.ts';
 import {
   applyStrategicMerge,
   type DocumentError,

@@ -1,4 +1,4 @@
-import type { SimulatedNode } from '../scenario.ts';
+import type { SimulatedNode } from '../cluster/scenario.ts';
 import { seededRandom } from '../seeded-random.ts';
 
 /* The simulated load depends only on these fields and the time, so past and present readings agree. */

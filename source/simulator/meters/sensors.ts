@@ -1,6 +1,6 @@
-import { getSystemInformation } from '../hardware.ts';
-import { getAverageBusyCores } from '../kernel.ts';
-import type { NodeState } from '../world-state.ts';
+import type { NodeState } from '../cluster/world-state.ts';
+import { getSystemInformation } from '../machine/hardware.ts';
+import { getAverageBusyCores } from '../machine/kernel.ts';
 
 /** A sensor chip, as listed in /sys/class/hwmon. */
 export interface SimulatedChip {

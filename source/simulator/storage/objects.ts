@@ -1,4 +1,4 @@
-import type { World } from '../world-state.ts';
+import type { World } from '../cluster/world-state.ts';
 import { buildCephResources, cephClaimId, listCephBudgets } from './ceph.ts';
 import { buildLonghornResources, listLonghornBudgets } from './longhorn.ts';
 import { buildInstanceStatus, buildPostgresResources, listPostgresBudgets } from './postgres.ts';

@@ -1,6 +1,6 @@
-import { type FaultName, isStorageFault } from '../fault-catalogue.ts';
-import { isFaultActive } from '../faults.ts';
-import type { World } from '../world-state.ts';
+import { type FaultName, isStorageFault } from '../cluster/fault-catalogue.ts';
+import { isFaultActive } from '../cluster/faults.ts';
+import type { World } from '../cluster/world-state.ts';
 import { type CephRecovery, cephClaimId, listCephPods, reconcileRecovery } from './ceph.ts';
 import { createHealthyReplicas, listLonghornPods, type ReplicasByClaim, reconcileReplicas } from './longhorn.ts';
 import { listPostgresPods, type PostgresPrimary, reconcilePrimary } from './postgres.ts';

@@ -1,4 +1,4 @@
-import type { FaultName } from '../fault-catalogue.ts';
+import type { FaultName } from '../cluster/fault-catalogue.ts';
 
 /** The cluster as the operators see it at one time. Nodes are identified by their Kubernetes names. */
 export interface ClusterConditions {

@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { createAppSource } from '../../../source/kubernetes/app-source.ts';
-import { buildKubeconfig } from '../../../source/simulator/kubernetes-api.ts';
+import { buildKubeconfig } from '../../../source/simulator/kubernetes/kubernetes-api.ts';
 import { AppWatch } from '../../../source/state/apps/app-watch.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import { headerTexts } from '../../../source/ui/format/header.ts';

@@ -1,4 +1,4 @@
-import { createFleetScenario, getFleetHostname } from '../../../source/simulator/clusters.ts';
+import { createFleetScenario, getFleetHostname } from '../../../source/simulator/cluster/clusters.ts';
 import { type Lab, withLab } from '../lab.ts';
 import { minuteOf } from '../quiet-minute.ts';
 import { type Figure, figure } from '../report.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { createFleetScenario, getFleetHostname } from '../../../source/simulator/clusters.ts';
+import { createFleetScenario, getFleetHostname } from '../../../source/simulator/cluster/clusters.ts';
 import type { Terminal } from '../../helpers/pty.ts';
 import { type Lab, withLab } from '../lab.ts';
 import { type Figure, figure, percentile } from '../report.ts';

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import process from 'node:process';
-import { createPracticeCluster } from '../../../source/simulator/practice.ts';
+import { createPracticeCluster } from '../../../source/simulator/practice/practice.ts';
 
 /** A talosctl with its cluster. */
 export interface Ground {

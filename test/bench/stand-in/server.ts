@@ -10,7 +10,7 @@ import {
   openPracticeEnvironment,
   practiceFolderEnvName,
   readScenario,
-} from '../../../source/simulator/practice-folder.ts';
+} from '../../../source/simulator/practice/practice-folder.ts';
 
 const [socketPath = ''] = process.argv.slice(2);
 const directory = process.env[practiceFolderEnvName] ?? '';

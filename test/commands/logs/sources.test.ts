@@ -7,7 +7,7 @@ import { resolveLogSources } from '../../../source/commands/logs/sources.ts';
 import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import { getLogSourceKey } from '../../../source/domain/logs/source.ts';
 import { parseContainerHistories } from '../../../source/kubernetes/container-history.ts';
-import { formatGoTable } from '../../../source/simulator/go-format.ts';
+import { formatGoTable } from '../../../source/simulator/output/go-format.ts';
 import { createFailoverChannel } from '../../../source/state/feed/channel.ts';
 import { createEndpointSelector } from '../../../source/state/feed/endpoints.ts';
 import { createTalosClient } from '../../../source/talosctl/client.ts';

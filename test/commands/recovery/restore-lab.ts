@@ -10,7 +10,7 @@ import { openActions } from '../../../source/program/actions/actions.ts';
 import type { ClusterSetup } from '../../../source/program/cluster-setup.ts';
 import type { Engine } from '../../../source/program/engine.ts';
 import { openSnapshot } from '../../../source/program/recovery/snapshots.ts';
-import type { Scenario } from '../../../source/simulator/practice.ts';
+import type { Scenario } from '../../../source/simulator/practice/practice.ts';
 import { openAuditLog } from '../../../source/state/audit.ts';
 import { createSurveyReader } from '../../../source/state/preflight/survey.ts';
 import { createSurveyStore } from '../../../source/state/preflight/survey-store.ts';

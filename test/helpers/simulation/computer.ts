@@ -1,4 +1,4 @@
-import { practiceFolderEnvName } from '../../../source/simulator/practice-folder.ts';
+import { practiceFolderEnvName } from '../../../source/simulator/practice/practice-folder.ts';
 import { seededRandom } from '../../../source/simulator/seeded-random.ts';
 import { switchComputer } from '../computer.ts';
 import type { Sandbox } from '../sandbox.ts';

@@ -2,7 +2,11 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { CallerFileSystem } from '../../../source/simulator/call.ts';
 import { executeTalosctl } from '../../../source/simulator/execute.ts';
-import { encodeOutputBytes, openPracticeEnvironment, readScenario } from '../../../source/simulator/practice-folder.ts';
+import {
+  encodeOutputBytes,
+  openPracticeEnvironment,
+  readScenario,
+} from '../../../source/simulator/practice/practice-folder.ts';
 import { replayCall } from '../replay-call.ts';
 import type { Program, SimulatedProcess } from './process.ts';
 

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { buildLoadGraph } from '../../../source/domain/meters/meters.ts';
 import { createMeterStorage } from '../../../source/program/meters/meter-file.ts';
-import { createHomelabScenario } from '../../../source/simulator/practice.ts';
+import { createHomelabScenario } from '../../../source/simulator/practice/practice.ts';
 import { inventedMeters } from '../../helpers/invented-meters.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'graphs-'));

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { openPracticeClusters } from '../../../source/program/practice/practice.ts';
 import { readSnapshotCluster } from '../../../source/program/practice/practice-snapshot.ts';
-import { createAgedScenario, createMirroredScenario } from '../../../source/simulator/practice.ts';
+import { createAgedScenario, createMirroredScenario } from '../../../source/simulator/practice/practice.ts';
 import { AppError } from '../../../source/text/errors.ts';
 import { simulate, start } from '../../helpers/simulate.ts';
 

@@ -12,7 +12,7 @@ import {
   openSnapshot,
   openSnapshotService,
 } from '../../../source/program/recovery/snapshots.ts';
-import { buildSnapshotFile } from '../../../source/simulator/etcd-data.ts';
+import { buildSnapshotFile } from '../../../source/simulator/etcd/etcd-data.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import { createFailoverChannel } from '../../../source/state/feed/channel.ts';
 import { createEndpointSelector } from '../../../source/state/feed/endpoints.ts';

@@ -6,16 +6,16 @@ import type { AddressInfo } from 'node:net';
 import { pipeline } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { onTestFinished } from 'vitest';
-import { buildKubeconfig } from '../../../source/simulator/kubernetes-api.ts';
-import { buildNodeObject } from '../../../source/simulator/kubernetes-objects.ts';
+import { getWorldAt } from '../../../source/simulator/cluster/world.ts';
+import type { NodeState } from '../../../source/simulator/cluster/world-state.ts';
+import { buildKubeconfig } from '../../../source/simulator/kubernetes/kubernetes-api.ts';
+import { buildNodeObject } from '../../../source/simulator/kubernetes/kubernetes-objects.ts';
 import {
   appendAction,
   createActionReader,
   getPracticePaths,
   readScenario,
-} from '../../../source/simulator/practice-folder.ts';
-import { getWorldAt } from '../../../source/simulator/world.ts';
-import type { NodeState } from '../../../source/simulator/world-state.ts';
+} from '../../../source/simulator/practice/practice-folder.ts';
 import { nodeObject } from '../../helpers/scheduling.ts';
 import { podsPath } from './kubelet.ts';
 import type { RealKubernetes } from './kubernetes.ts';

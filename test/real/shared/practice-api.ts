@@ -5,8 +5,8 @@ import { cordonNode, deleteNode, evictPods, listNodes } from '../../../source/ku
 import { parseApiConnection } from '../../../source/kubernetes/kubeconfig.ts';
 import { readKubernetesReport } from '../../../source/kubernetes/read-report.ts';
 import { createRequester } from '../../../source/kubernetes/requests.ts';
-import { startKubernetesApi } from '../../../source/simulator/kubernetes-api.ts';
-import { createPracticeCluster, parseFault } from '../../../source/simulator/practice.ts';
+import { startKubernetesApi } from '../../../source/simulator/kubernetes/kubernetes-api.ts';
+import { createPracticeCluster, parseFault } from '../../../source/simulator/practice/practice.ts';
 import { addNode, addPod } from '../helpers/kubelet.ts';
 import type { RealKubernetes } from '../helpers/kubernetes.ts';
 import { addBudget, unhurried } from '../helpers/objects.ts';

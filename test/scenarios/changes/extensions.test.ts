@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { simulateImageFactory } from '../../../source/simulator/factory.ts';
-import { createHomelabScenario } from '../../../source/simulator/scenario.ts';
-import { withHashedSchematics } from '../../../source/simulator/schematics.ts';
+import { createHomelabScenario } from '../../../source/simulator/cluster/scenario.ts';
+import { simulateImageFactory } from '../../../source/simulator/upgrade/factory.ts';
+import { withHashedSchematics } from '../../../source/simulator/upgrade/schematics.ts';
 import { type Reply, serveReleases } from '../../helpers/release-server.ts';
 import { drive } from '../../helpers/run-driver.ts';
 import { openRunPractice } from '../../helpers/run-practice.ts';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { builtInReleases, findLatestKubernetesPatch } from '../../../source/domain/talos/releases.ts';
-import { createFleetScenario } from '../../../source/simulator/clusters.ts';
-import { createHomelabScenario } from '../../../source/simulator/scenario.ts';
+import { createFleetScenario } from '../../../source/simulator/cluster/clusters.ts';
+import { createHomelabScenario } from '../../../source/simulator/cluster/scenario.ts';
 import { drive } from '../../helpers/run-driver.ts';
 import { openRunPractice } from '../../helpers/run-practice.ts';
 

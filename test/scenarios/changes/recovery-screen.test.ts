@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { getPracticePaths } from '../../../source/simulator/practice-folder.ts';
+import { getPracticePaths } from '../../../source/simulator/practice/practice-folder.ts';
 import { openLab } from '../../helpers/lab.ts';
 import { quit, typeName } from '../../helpers/live-view.ts';
 import type { Terminal } from '../../helpers/pty.ts';

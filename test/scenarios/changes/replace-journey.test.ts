@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import type { RecordedAction } from '../../../source/simulator/actions.ts';
 import { createBareScenario } from '../../../source/simulator/bare/machines.ts';
-import { startKubernetesApi } from '../../../source/simulator/kubernetes-api.ts';
-import { appendAction, getPracticePaths } from '../../../source/simulator/practice-folder.ts';
+import type { RecordedAction } from '../../../source/simulator/cluster/actions.ts';
+import { startKubernetesApi } from '../../../source/simulator/kubernetes/kubernetes-api.ts';
+import { appendAction, getPracticePaths } from '../../../source/simulator/practice/practice-folder.ts';
 import { answerPlainly } from '../../helpers/answer-plainly.ts';
 import { generateAll, openWorkbench } from '../../helpers/bare-machines.ts';
 import { type Lab, openLab } from '../../helpers/lab.ts';

@@ -2,9 +2,9 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { expect, it } from 'vitest';
-import { buildSnapshotFile } from '../../../source/simulator/etcd-data.ts';
-import { parseFault } from '../../../source/simulator/practice.ts';
-import { getPracticePaths } from '../../../source/simulator/practice-folder.ts';
+import { buildSnapshotFile } from '../../../source/simulator/etcd/etcd-data.ts';
+import { parseFault } from '../../../source/simulator/practice/practice.ts';
+import { getPracticePaths } from '../../../source/simulator/practice/practice-folder.ts';
 import { answerPlainly } from '../../helpers/answer-plainly.ts';
 import { openLab } from '../../helpers/lab.ts';
 

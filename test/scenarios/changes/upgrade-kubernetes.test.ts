@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { createActionReader, readScenario } from '../../../source/simulator/practice-folder.ts';
-import { isApiServerServing } from '../../../source/simulator/static-pods.ts';
-import { getWorldAt } from '../../../source/simulator/world.ts';
+import { getWorldAt } from '../../../source/simulator/cluster/world.ts';
+import { isApiServerServing } from '../../../source/simulator/machine/static-pods.ts';
+import { createActionReader, readScenario } from '../../../source/simulator/practice/practice-folder.ts';
 import { answerPlainly } from '../../helpers/answer-plainly.ts';
 import { eventually } from '../../helpers/computer.ts';
 import { killAll, openRunPractice, type RunPractice } from '../../helpers/run-practice.ts';

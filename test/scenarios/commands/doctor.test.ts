@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { createMirroredScenario } from '../../../source/simulator/practice.ts';
+import { createMirroredScenario } from '../../../source/simulator/practice/practice.ts';
 import { openLab } from '../../helpers/lab.ts';
 import { quit } from '../../helpers/live-view.ts';
 import { runProgram } from '../../helpers/program.ts';

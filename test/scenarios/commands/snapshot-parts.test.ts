@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { createHomelabScenario } from '../../../source/simulator/practice.ts';
+import { createHomelabScenario } from '../../../source/simulator/practice/practice.ts';
 import { inSource } from '../../helpers/in-source.ts';
 import { openLab } from '../../helpers/lab.ts';
 import { scenarioStart } from '../../helpers/simulation/computer.ts';

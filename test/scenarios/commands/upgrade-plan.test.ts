@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { describe, expect, it } from 'vitest';
 import { builtInReleases } from '../../../source/domain/talos/releases.ts';
-import { createHomelabScenario } from '../../../source/simulator/practice.ts';
+import { createHomelabScenario } from '../../../source/simulator/practice/practice.ts';
 import { saveOwnCordons } from '../../../source/state/run/own-cordons.ts';
 import { isLocalCommand, isReadOnlyCommand } from '../../../source/talosctl/commands.ts';
 import { isRunning } from '../../helpers/computer.ts';

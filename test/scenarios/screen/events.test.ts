@@ -1,7 +1,7 @@
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { createHomelabScenario, type Scenario } from '../../../source/simulator/practice.ts';
+import { createHomelabScenario, type Scenario } from '../../../source/simulator/practice/practice.ts';
 import { eventually, isRunning } from '../../helpers/computer.ts';
 import { type Lab, openLab } from '../../helpers/lab.ts';
 import {

@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { appendAction } from '../../../source/simulator/practice-folder.ts';
+import { appendAction } from '../../../source/simulator/practice/practice-folder.ts';
 import { classifyFailure } from '../../../source/talosctl/failures.ts';
 import { eventually, isRunning } from '../../helpers/computer.ts';
 import { openLab, rebootOf } from '../../helpers/lab.ts';

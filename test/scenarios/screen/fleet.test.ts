@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { createFleetScenario } from '../../../source/simulator/clusters.ts';
+import { createFleetScenario } from '../../../source/simulator/cluster/clusters.ts';
 import { openLab } from '../../helpers/lab.ts';
 import { quit, selectedNode } from '../../helpers/live-view.ts';
 import type { Terminal } from '../../helpers/pty.ts';

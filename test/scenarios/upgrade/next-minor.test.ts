@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { builtInReleases, findLatestStablePatch } from '../../../source/domain/talos/releases.ts';
-import { createHomelabScenario } from '../../../source/simulator/practice.ts';
+import { createHomelabScenario } from '../../../source/simulator/practice/practice.ts';
 import { driveRun, expectNoDoubleUpgrade } from '../../helpers/run-driver.ts';
 
 it('upgrades from the latest 1.13 to 1.14 with talosctl 1.13, given only the minor version', async () => {

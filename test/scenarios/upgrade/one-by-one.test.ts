@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { createAgedScenario } from '../../../source/simulator/clusters.ts';
-import { createHomelabScenario } from '../../../source/simulator/scenario.ts';
+import { createAgedScenario } from '../../../source/simulator/cluster/clusters.ts';
+import { createHomelabScenario } from '../../../source/simulator/cluster/scenario.ts';
 import { driveRun, expectNoDoubleUpgrade, expectNothingRuns } from '../../helpers/run-driver.ts';
 import type { RunPractice } from '../../helpers/run-practice.ts';
 import { installProgram } from '../../helpers/simulation/computer.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { createActionReader } from '../../../source/simulator/practice-folder.ts';
+import { createActionReader } from '../../../source/simulator/practice/practice-folder.ts';
 import { pass } from '../../helpers/computer.ts';
 import { drive } from '../../helpers/run-driver.ts';
 import { openRunPractice, type RunPractice } from '../../helpers/run-practice.ts';

@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { startKubernetesApi } from '../../../source/simulator/kubernetes-api.ts';
-import { getPracticePaths } from '../../../source/simulator/practice-folder.ts';
+import { startKubernetesApi } from '../../../source/simulator/kubernetes/kubernetes-api.ts';
+import { getPracticePaths } from '../../../source/simulator/practice/practice-folder.ts';
 import { canary } from '../../helpers/canary.ts';
 import { eventually, isRunning, pass, until } from '../../helpers/computer.ts';
 import { type Lab, type LabOptions, type LabView, openLab } from '../../helpers/lab.ts';

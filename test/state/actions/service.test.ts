@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { createHomelabScenario } from '../../../source/simulator/practice.ts';
+import { createHomelabScenario } from '../../../source/simulator/practice/practice.ts';
 import { updateStore } from '../../../source/state/store.ts';
 import { AppError } from '../../../source/text/errors.ts';
 import { intel, m1mac, ryzen, serviceRequest } from '../../domain/actions/lab.ts';

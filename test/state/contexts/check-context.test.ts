@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { ContextCheck } from '../../../source/domain/contexts/types.ts';
-import type { Fault } from '../../../source/simulator/practice.ts';
+import type { Fault } from '../../../source/simulator/practice/practice.ts';
 import { checkContext } from '../../../source/state/contexts/context-list.ts';
 import { createTalosClient } from '../../../source/talosctl/client.ts';
 import { simulatedRunner } from '../../helpers/simulated-runner.ts';

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { getLastValue } from '../../../source/domain/base/loaded.ts';
-import { createHomelabScenario, type Fault } from '../../../source/simulator/practice.ts';
+import { createHomelabScenario, type Fault } from '../../../source/simulator/practice/practice.ts';
 import { selectClusterVerdict } from '../../../source/state/findings.ts';
 import { isClusterFullyRead } from '../../../source/state/fully-read.ts';
 import { selectEtcd, selectNodeVerdict } from '../../../source/state/selectors.ts';

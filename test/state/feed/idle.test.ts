@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { createFleetScenario } from '../../../source/simulator/clusters.ts';
+import { createFleetScenario } from '../../../source/simulator/cluster/clusters.ts';
 import { isClusterFullyRead } from '../../../source/state/fully-read.ts';
 import { type FeedLab, standardPoll, startLab } from '../../helpers/feed-lab.ts';
 

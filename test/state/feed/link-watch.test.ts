@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { reportLinkChanges } from '../../../source/commands/shared/link-reporter.ts';
-import { createHomelabScenario } from '../../../source/simulator/practice.ts';
+import { createHomelabScenario } from '../../../source/simulator/practice/practice.ts';
 import type { JumpHostConnection } from '../../../source/state/cluster.ts';
 import { selectLinkLoss } from '../../../source/state/link-loss.ts';
 import { abortableDelay } from '../../../source/state/pause.ts';

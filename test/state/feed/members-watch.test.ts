@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { createFleetScenario } from '../../../source/simulator/clusters.ts';
+import { createFleetScenario } from '../../../source/simulator/cluster/clusters.ts';
 import { createAddresses } from '../../helpers/addresses.ts';
 import { type FeedLab, standardPoll, startLab } from '../../helpers/feed-lab.ts';
 

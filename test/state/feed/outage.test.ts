@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { createFleetScenario } from '../../../source/simulator/clusters.ts';
+import { createFleetScenario } from '../../../source/simulator/cluster/clusters.ts';
 import { isClusterFullyRead } from '../../../source/state/fully-read.ts';
 import { updateStore } from '../../../source/state/store.ts';
 import { applyReloadedTalosconfig } from '../../../source/state/talosconfig-reload.ts';

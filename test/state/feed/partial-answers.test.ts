@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { factNames } from '../../../source/domain/cluster/nodes/node.ts';
-import { createFleetScenario } from '../../../source/simulator/clusters.ts';
-import type { FaultName } from '../../../source/simulator/fault-catalogue.ts';
+import { createFleetScenario } from '../../../source/simulator/cluster/clusters.ts';
+import type { FaultName } from '../../../source/simulator/cluster/fault-catalogue.ts';
 import { addresses, type FeedLab, standardPoll, startLab } from '../../helpers/feed-lab.ts';
 
 const now = Date.parse('2026-11-23T05:00:00Z');

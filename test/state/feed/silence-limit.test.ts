@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { createFleetScenario } from '../../../source/simulator/clusters.ts';
-import { createHomelabScenario } from '../../../source/simulator/practice.ts';
+import { createFleetScenario } from '../../../source/simulator/cluster/clusters.ts';
+import { createHomelabScenario } from '../../../source/simulator/practice/practice.ts';
 import { failSilentNodesEarly } from '../../../source/state/feed/contacts.ts';
 import { waitUntilFullyRead } from '../../../source/state/fully-read.ts';
 import { selectNodes } from '../../../source/state/selectors.ts';

@@ -6,7 +6,7 @@ import {
   createServiceLogSource,
   type LogSource,
 } from '../../../source/domain/logs/source.ts';
-import type { Scenario } from '../../../source/simulator/scenario.ts';
+import type { Scenario } from '../../../source/simulator/cluster/scenario.ts';
 import { sanitizeLogLine } from '../../../source/state/logs/output-parser.ts';
 import type { StreamCall } from '../../../source/talosctl/runner.ts';
 import { followThrough, marksOf, openTail, shownOf } from '../../helpers/log-lab.ts';

@@ -6,7 +6,7 @@ import {
   getNodeMeters,
 } from '../../../source/domain/meters/meters.ts';
 import { outageMark, unmeasuredMark } from '../../../source/domain/meters/series.ts';
-import { createFleetScenario } from '../../../source/simulator/clusters.ts';
+import { createFleetScenario } from '../../../source/simulator/cluster/clusters.ts';
 import { selectProblems, withDiagnosedRows } from '../../../source/state/findings.ts';
 import { startAttentionTracker } from '../../../source/state/meters/attention.ts';
 import { GaugeReader } from '../../../source/state/meters/gauge-reader.ts';

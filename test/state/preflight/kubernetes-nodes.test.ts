@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { KubernetesMachine } from '../../../source/domain/cluster/inventory/kubernetes-nodes.ts';
-import { createFleetScenario } from '../../../source/simulator/clusters.ts';
+import { createFleetScenario } from '../../../source/simulator/cluster/clusters.ts';
 import {
   createKubernetesNodePoller,
   type KubernetesNodePoller,

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
-import { buildSnapshotFile } from '../../../source/simulator/etcd-data.ts';
+import { buildSnapshotFile } from '../../../source/simulator/etcd/etcd-data.ts';
 import { listSnapshotNodeNames, readSnapshotRevision } from '../../../source/state/recovery/etcd-database.ts';
 import { checkRestorable } from '../../../source/state/recovery/etcd-snapshot-file.ts';
 import { snapshotFile } from '../../helpers/etcd-snapshot.ts';

@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { createZipArchive } from '../../../source/simulator/checksums.ts';
+import { createZipArchive } from '../../../source/simulator/output/checksums.ts';
 import { createFailoverChannel } from '../../../source/state/feed/channel.ts';
 import { createEndpointSelector } from '../../../source/state/feed/endpoints.ts';
 import {

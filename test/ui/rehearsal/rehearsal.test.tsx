@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import { createFaultControls } from '../../../source/program/practice/practice.ts';
-import { createPracticeCluster } from '../../../source/simulator/practice.ts';
+import { createPracticeCluster } from '../../../source/simulator/practice/practice.ts';
 import type { AppFrame } from '../../helpers/app.tsx';
 import { renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';

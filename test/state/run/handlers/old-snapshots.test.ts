@@ -4,7 +4,7 @@ import path from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { buildOneOffFileName } from '../../../../source/domain/cluster/etcd/snapshot-names.ts';
 import type { RunSnapshot } from '../../../../source/domain/run/types.ts';
-import { buildSnapshotFile } from '../../../../source/simulator/etcd-data.ts';
+import { buildSnapshotFile } from '../../../../source/simulator/etcd/etcd-data.ts';
 import { removeOldSnapshots } from '../../../../source/state/run/handlers/old-snapshots.ts';
 
 let folder = '';

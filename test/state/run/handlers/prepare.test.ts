@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { RunState } from '../../../../source/domain/run/types.ts';
-import { buildSnapshotFile } from '../../../../source/simulator/etcd-data.ts';
+import { buildSnapshotFile } from '../../../../source/simulator/etcd/etcd-data.ts';
 import { createJournal } from '../../../../source/state/run/journal.ts';
 import { updateStore } from '../../../../source/state/store.ts';
 import type { CallResult, RunnerCall } from '../../../../source/talosctl/runner.ts';

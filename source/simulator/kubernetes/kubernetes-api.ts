@@ -1,0 +1,334 @@
+import { randomBytes } from 'node:crypto';
+import { rmSync, writeFileSync } from 'node:fs';
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { stringify } from 'yaml';
+import { type ObjectPatch, toReleaseAction, toTaintAction } from '../applications/moves.ts';
+import type { RecordedAction } from '../cluster/actions.ts';
+import { getWorldAt } from '../cluster/world.ts';
+import type { NodeState, World } from '../cluster/world-state.ts';
+import { isApiServerServing } from '../machine/static-pods.ts';
+import { appendAction, createActionReader, getPracticePaths, readScenario } from '../practice/practice-folder.ts';
+import { findInstanceStatus, listCustomObjects, listStorageApis } from '../storage/objects.ts';
+import { buildNodeObject, listEvictablePods, objectListersByPath } from './kubernetes-objects.ts';
+import { serveWatch } from './kubernetes-watch.ts';
+
+export interface SimulatedKubernetesApi {
+  /** Stops the API and deletes its kubeconfig from the folder. */
+  readonly stop: () => void;
+}
+
+/**
+ * Serves the folder's practice cluster on a free port of 127.0.0.1, and writes a kubeconfig for it into the folder. It
+ * does not keep the process alive.
+ * @throws a system error if listening is not allowed on this machine
+ */
+export async function startKubernetesApi(directory: string): Promise<SimulatedKubernetesApi> {
+  const scenario = readScenario(directory);
+  const readActions = createActionReader(directory);
+  const token = randomBytes(16).toString('hex');
+  const getContext = (at?: number) => ({
+    world:
+      at === undefined
+        ? getWorldAt(scenario, readActions(), Date.now())
+        : getWorldAt(
+            scenario,
+            readActions().filter((one) => one.at <= at),
+            at,
+          ),
+    token,
+    record: (action: RecordedAction) => appendAction(directory, action),
+  });
+  const { url, stop } = await startHttpServer(getContext);
+  const { kubeconfig } = getPracticePaths(directory);
+  writeFileSync(kubeconfig, buildKubeconfig(scenario.clusterName, url, token), { mode: 0o600, flag: 'wx' });
+  return {
+    stop() {
+      stop();
+      rmSync(kubeconfig, { force: true });
+    },
+  };
+}
+
+async function startHttpServer(getContext: (at?: number) => RequestContext) {
+  const server = createServer((request, response) => {
+    const context = getContext();
+    const { world } = context;
+    // Simulated machines have no real addresses, so a request selects one through its Host header.
+    const host = URL.parse(`http://${request.headers.host}`)?.hostname.replace(/^\[|\]$/g, '');
+    const targetNode = world.nodes.find(({ node }) => node.address === host);
+    if (targetNode && !isApiServerServing(targetNode, world)) request.socket.resetAndDestroy();
+    else void handleRequest(request, response, context, (at) => getContext(at).world);
+  });
+  // Idle connections are never closed, as a request that arrived during the close would look like an outage.
+  server.keepAliveTimeout = 0;
+  server.on('connection', (socket) => socket.unref());
+  const port = await listenOnLoopback(server);
+  const stop = (): void => {
+    server.close();
+    server.closeAllConnections();
+  };
+  return { url: `http://127.0.0.1:${port}`, stop };
+}
+
+function listenOnLoopback(server: Server): Promise<number> {
+  return new Promise((resolve, reject) => {
+    server.once('error', reject);
+    server.listen(0, '127.0.0.1', () => resolve((server.address() as AddressInfo).port));
+    server.unref();
+  });
+}
+
+/** Uses the format that Talos writes. The token works only with the practice cluster. */
+export function buildKubeconfig(clusterName: string, server: string, token: string): string {
+  const user = `admin@${clusterName}`;
+  return stringify({
+    apiVersion: 'v1',
+    kind: 'Config',
+    clusters: [{ name: clusterName, cluster: { server } }],
+    users: [{ name: user, user: { token } }],
+    contexts: [{ context: { cluster: clusterName, namespace: 'default', user }, name: user }],
+    'current-context': user,
+  });
+}
+
+const evictionDelayMs = 1500;
+
+interface RequestContext {
+  readonly world: World;
+  readonly token: string;
+  readonly record: (action: RecordedAction) => void;
+}
+
+/** Like a real API server, this one does not respond while etcd has no leader. */
+const isApiAvailable = ({ etcd, nodes, faults }: World): boolean =>
+  etcd.leader !== null &&
+  nodes.some(({ withoutCluster }) => withoutCluster === null) &&
+  !faults.some(({ name }) => name === 'api-down');
+
+async function handleRequest(
+  request: IncomingMessage,
+  response: ServerResponse,
+  { world, token, record }: RequestContext,
+  getWorld: (at: number) => World,
+): Promise<void> {
+  if (!isApiAvailable(world)) {
+    request.socket.resetAndDestroy();
+    return;
+  }
+  const isAuthorized = request.headers.authorization === `Bearer ${token}`;
+  if (isAuthorized && request.url === '/readyz') {
+    response.writeHead(200, { 'content-type': 'text/plain' }).end('ok');
+    return;
+  }
+  const url = new URL(request.url ?? '/', 'http://127.0.0.1');
+  const list = objectListersByPath[url.pathname];
+  if (isAuthorized && list && url.searchParams.has('watch')) {
+    return serveWatch(response, url, (at) => {
+      const then = getWorld(at);
+      return isApiAvailable(then) ? list(then) : null;
+    });
+  }
+  const body = isAuthorized && ['PATCH', 'POST'].includes(request.method ?? '') ? await readRequestBody(request) : '';
+  const { code, value } = isAuthorized
+    ? routeRequest(request, body, world, record)
+    : createErrorResponse(401, 'Unauthorized');
+  if (typeof value === 'string') response.writeHead(code, { 'content-type': 'text/plain' }).end(value);
+  else response.writeHead(code, { 'content-type': 'application/json' }).end(JSON.stringify(value));
+}
+
+/** Returns an empty string if the connection breaks. */
+async function readRequestBody(request: IncomingMessage): Promise<string> {
+  const chunks: Buffer[] = [];
+  try {
+    for await (const chunk of request) chunks.push(chunk as Buffer);
+  } catch {
+    return '';
+  }
+  return Buffer.concat(chunks).toString('utf8');
+}
+
+interface ApiResponse {
+  readonly code: number;
+  readonly value: object | string;
+}
+
+/** A practice cluster has one user, so its lease is granted and not stored. */
+function handleLease(
+  method: string | undefined,
+  url: URL,
+  { faults }: World,
+  record: RequestContext['record'],
+): ApiResponse {
+  if (method === 'PUT' && url.search === '') record({ at: Date.now(), clear: 'lease-held', node: null });
+  if (method !== 'GET') return { code: 201, value: {} };
+  if (!faults.some(({ name }) => name === 'lease-held')) return createErrorResponse(404, 'not found');
+  const spec = { holderIdentity: 'admin@laptop_2', leaseDurationSeconds: 2100, renewTime: new Date().toISOString() };
+  return { code: 200, value: { metadata: { resourceVersion: '1' }, spec } };
+}
+
+function routeRequest(
+  { url: path, method }: IncomingMessage,
+  body: string,
+  world: World,
+  record: RequestContext['record'],
+): ApiResponse {
+  const url = new URL(path ?? '/', 'http://127.0.0.1');
+  if (url.pathname.includes('/kube-system/leases')) return handleLease(method, url, world, record);
+  if (method === 'PATCH') return handlePatch(url.pathname, body, world, record);
+  if (method === 'DELETE') return handleNodeDelete(url.pathname, world, record);
+  if (method === 'POST') return handleEviction(url.pathname, world, record);
+  const list = Object.hasOwn(objectListersByPath, url.pathname) ? objectListersByPath[url.pathname] : undefined;
+  if (method !== 'GET')
+    return createErrorResponse(
+      405,
+      'the practice cluster is only read, cordoned, drained and uncordoned, and its nodes are deleted',
+    );
+  if (!list && url.pathname.startsWith('/api/v1/nodes/')) {
+    const state = findNodeByPath(url.pathname, world);
+    return 'code' in state ? state : { code: 200, value: buildNodeObject(state, world) };
+  }
+  // The metrics show no requests for APIs that a newer Kubernetes removes.
+  if (url.pathname === '/metrics') return { code: 200, value: 'apiserver_audit_event_total 0\n' };
+  if (url.pathname === '/apis') return { code: 200, value: buildApiGroupList(world) };
+  return list
+    ? { code: 200, value: paginateList(list(world), url.searchParams, world.now) }
+    : readGroupResource(url, world);
+}
+
+function buildApiGroupList(world: World): object {
+  const groups = ['policy/v1', 'storage.k8s.io/v1', ...listStorageApis(world)].map((groupVersion) => {
+    const [name, version] = groupVersion.split('/');
+    return { name, versions: [{ groupVersion, version }], preferredVersion: { groupVersion, version } };
+  });
+  return { kind: 'APIGroupList', apiVersion: 'v1', groups };
+}
+
+/** Returns one namespace's part of a list, or one object of it. */
+function readNamespaced(world: World, path: string, query: URLSearchParams): object | undefined {
+  const [, api, namespace, resource, name] = /^(.+)\/namespaces\/([^/]+)\/([^/]+)(?:\/([^/]+))?$/.exec(path) ?? [];
+  const all = objectListersByPath[`${api}/${resource}`]?.(world) as
+    | readonly { readonly metadata: Record<string, unknown> }[]
+    | undefined;
+  const own = all?.filter(({ metadata }) => metadata.namespace === namespace);
+  return name === undefined ? own && paginateList(own, query) : own?.find(({ metadata }) => metadata.name === name);
+}
+
+const handlePatch: typeof handlePodPatch = (path, ...rest) =>
+  (path.includes('/pods/') ? handlePodPatch : handleNodePatch)(path, ...rest);
+
+function handlePodPatch(path: string, body: string, world: World, record: RequestContext['record']): ApiResponse {
+  const id = path.replace('/api/v1/namespaces/', '').replace('/pods/', '/');
+  const action = toReleaseAction(world, id, parseBody(body));
+  if (!action) return createErrorResponse(400, 'the practice cluster only patches the hash label of an application');
+  record(action);
+  return { code: 200, value: {} };
+}
+
+function readGroupResource({ pathname, searchParams }: URL, world: World): ApiResponse {
+  const value = findInstanceStatus(world, pathname) ?? readNamespaced(world, pathname, searchParams);
+  if (value) return { code: 200, value };
+  const [, group, version, resource = ''] = /^\/apis\/([^/]+)\/([^/]+)\/([^/]+)$/.exec(pathname) ?? [];
+  const api = `${group}/${version}`;
+  if (!listStorageApis(world).includes(api))
+    return createErrorResponse(404, 'the server could not find the requested resource');
+  if (world.faults.some(({ name }) => name === 'storage-forbidden')) {
+    const reason = `User "admin" cannot list resource "${resource}" in API group "${group}" at the cluster scope`;
+    return createErrorResponse(403, `${resource}.${group} is forbidden: ${reason}`);
+  }
+  return { code: 200, value: paginateList(listCustomObjects(world, api, resource), searchParams) };
+}
+
+/** Accepts either kind of merge patch that sets `spec.unschedulable` to true, false or null. */
+function handleNodePatch(path: string, body: string, world: World, record: RequestContext['record']): ApiResponse {
+  const state = findNodeByPath(path, world);
+  if ('code' in state) return state;
+  const taint = toTaintAction(world, state.node.address, parseBody(body));
+  if (taint) {
+    record(taint);
+    return { code: 200, value: buildNodeObject(state) };
+  }
+  const requested = parseUnschedulable(body);
+  if (requested === undefined)
+    return createErrorResponse(400, 'the practice cluster patches spec.unschedulable and spec.taints alone');
+  const { address: node } = state.node;
+  record(requested ? { at: world.now, fault: 'cordoned', node } : { at: world.now, clear: 'cordoned', node });
+  return { code: 200, value: buildNodeObject({ ...state, cordoned: requested === true }) };
+}
+
+/** Returns the node that the path names, or a 404 response. */
+function findNodeByPath(path: string, { nodes }: World): NodeState | ApiResponse {
+  const name = /^\/api\/v1\/nodes\/([^/]+)$/.exec(path)?.[1];
+  const state = nodes.find(({ hostname, nodeDeleted }) => hostname === name && !nodeDeleted);
+  return state ?? createErrorResponse(404, `nodes "${name ?? ''}" not found`);
+}
+
+/** Deletes the Node object and its cordon. The kubelet recreates the object when it next starts. */
+function handleNodeDelete(path: string, world: World, record: RequestContext['record']): ApiResponse {
+  const state = findNodeByPath(path, world);
+  if ('code' in state) return state;
+  const { address: node } = state.node;
+  record({ at: world.now, node, nodeDeleted: true });
+  if (state.cordoned) record({ at: world.now, clear: 'cordoned', node });
+  const details = { name: state.hostname, kind: 'nodes' };
+  return { code: 200, value: { kind: 'Status', apiVersion: 'v1', status: 'Success', details } };
+}
+
+/** Evicts a pod unless its disruption budget forbids that. The pod takes a moment to stop. */
+function handleEviction(path: string, world: World, record: RequestContext['record']): ApiResponse {
+  const [, namespace, name] = /^\/api\/v1\/namespaces\/([^/]+)\/pods\/([^/]+)\/eviction$/.exec(path) ?? [];
+  for (const state of world.nodes) {
+    const pod = listEvictablePods(world, state).find((one) => one.name === `${namespace}/${name}`);
+    if (!pod) continue;
+    if (pod.isHeld) {
+      const causes = [{ reason: 'DisruptionBudget', message: pod.cause }];
+      return createErrorResponse(429, "Cannot evict pod as it would violate the pod's disruption budget.", { causes });
+    }
+    const { address: node } = state.node;
+    record(
+      pod.isFollowed
+        ? { at: world.now, node, evictedPod: pod.name }
+        : { at: world.now + evictionDelayMs, node, evicted: true },
+    );
+    return { code: 201, value: { kind: 'Status', apiVersion: 'v1', status: 'Success' } };
+  }
+  return createErrorResponse(404, `pods "${name ?? ''}" not found`);
+}
+
+function parseBody(body: string): ObjectPatch {
+  try {
+    return JSON.parse(body);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Returns undefined if the patch does not set that field to a boolean or null. */
+function parseUnschedulable(body: string): boolean | null | undefined {
+  const requested = parseBody(body)?.spec?.unschedulable;
+  return requested === null || typeof requested === 'boolean' ? requested : undefined;
+}
+
+/** Filters pods by node name. A selector by phase treats them all as running. */
+function applyFieldSelector(all: readonly object[], query: URLSearchParams): readonly object[] {
+  const selector = query.get('fieldSelector') ?? '';
+  if (/status\.phase=(?!Running)/.test(selector)) return [];
+  const name = /spec\.nodeName=([^,]+)/.exec(selector)?.[1];
+  if (name === undefined) return all;
+  return all.filter((one) => (one as { readonly spec: { readonly nodeName?: string } }).spec.nodeName === name);
+}
+
+/** Returns one page of the list, with a `continue` token if there are more. */
+function paginateList(objects: readonly object[], query: URLSearchParams, version = 1): object {
+  const all = applyFieldSelector(objects, query);
+  const from = Number(query.get('continue') ?? 0) || 0;
+  const to = from + (Number(query.get('limit') ?? 0) || all.length);
+  return {
+    metadata: { resourceVersion: String(version), ...(to < all.length ? { continue: String(to) } : {}) },
+    items: all.slice(from, to),
+  };
+}
+
+function createErrorResponse(code: number, message: string, details?: object): ApiResponse {
+  return { code, value: { kind: 'Status', apiVersion: 'v1', status: 'Failure', message, details, code } };
+}

@@ -1,0 +1,274 @@
+import {
+  buildCrashLoopStatus,
+  getAllocatableDevices,
+  listApplicationOwners,
+  listApplicationPodObjects,
+  listApplicationReplicaSets,
+  listApplicationSlices,
+  listDrainedApplicationPods,
+  listLocalClaims,
+  listLocalVolumes,
+} from '../applications/objects.ts';
+import { isSystemPodCrashing } from '../applications/runtime.ts';
+import { listTaintedNodes } from '../applications/schedule.ts';
+import { isFaultActive } from '../cluster/faults.ts';
+import type { NodeState, World } from '../cluster/world-state.ts';
+import { inventKernelVersion } from '../logs/kernel-log-file.ts';
+import { listSimulatedContainers, type SimulatedContainer } from '../machine/containers.ts';
+import {
+  listPersistentVolumes,
+  listPodEvictionBlockers,
+  listStorageBudgets,
+  listStoragePods,
+  listVolumeAttachments,
+  listVolumeClaims,
+} from '../storage/objects.ts';
+
+/** A forecast reads these too. */
+const emptyListPaths = [
+  ...['namespaces', 'services', 'resourcequotas'].map((resource) => `/api/v1/${resource}`),
+  ...['validating', 'mutating'].map((kind) => `/apis/admissionregistration.k8s.io/v1/${kind}webhookconfigurations`),
+];
+
+/** The objects have the same form as in the real Kubernetes API, but only the fields that talos-tui reads. */
+export const objectListersByPath: Readonly<Record<string, (world: World) => readonly object[]>> = {
+  '/api/v1/events': listWarningEvents,
+  '/api/v1/nodes': (world) => [
+    ...listRegisteredNodes(world).map((state) => buildNodeObject(state, world)),
+    ...listRegisteredNodes(world).flatMap(listStaleNodeObjects),
+  ],
+  '/api/v1/pods': (world) => [
+    ...listRegisteredNodes(world).flatMap((state) => listPodObjects(world, state)),
+    ...listApplicationPodObjects(world, isNodeReady),
+    ...listStoragePods(world),
+  ],
+  ...Object.fromEntries(
+    ['deployments', 'statefulsets', 'daemonsets'].map((resource) => [
+      `/apis/apps/v1/${resource}`,
+      (world: World) => listApplicationOwners(world, resource),
+    ]),
+  ),
+  '/apis/apps/v1/replicasets': listApplicationReplicaSets,
+  ...Object.fromEntries(emptyListPaths.map((path) => [path, () => []])),
+  '/api/v1/persistentvolumeclaims': (world) => [...listLocalClaims(world), ...listVolumeClaims(world)],
+  '/api/v1/persistentvolumes': (world) => [...listLocalVolumes(world), ...listPersistentVolumes(world)],
+  '/apis/discovery.k8s.io/v1/endpointslices': (world) => listApplicationSlices(world, isNodeReady),
+  '/apis/policy/v1/poddisruptionbudgets': (world) => [...listDisruptionBudgets(world), ...listStorageBudgets(world)],
+  '/apis/storage.k8s.io/v1/volumeattachments': listVolumeAttachments,
+};
+
+/** Returns the nodes that have a Node object. The pods of any other node are garbage-collected. */
+function listRegisteredNodes({ nodes }: World): readonly NodeState[] {
+  return nodes.filter(({ nodeDeleted }) => !nodeDeleted);
+}
+
+/** A real unreachable node becomes NotReady after 40 seconds. In the simulator that happens at once. */
+function isNodeReady({ kubernetesReady, reachability, rebooting, goingDown }: NodeState): boolean {
+  const isAway = reachability === 'refused' ? rebooting : reachability !== 'answers';
+  return kubernetesReady && !isAway && goingDown === null;
+}
+
+function buildReadyCondition(state: NodeState): object {
+  const changedAt = Math.max(state.nodeStatusChange.at, ...state.reachabilityChanges);
+  const lastTransitionTime = new Date(changedAt).toISOString();
+  return { type: 'Ready', status: isNodeReady(state) ? 'True' : 'False', lastTransitionTime };
+}
+
+export function buildNodeObject(state: NodeState, world?: World): object {
+  const { hostname, cordoned, node } = state;
+  const labels = {
+    'kubernetes.io/hostname': hostname,
+    ...node.nodeLabels,
+    ...(node.role === 'controlplane' && { 'node-role.kubernetes.io/control-plane': '' }),
+  };
+  return {
+    metadata: { name: hostname, labels },
+    spec: {
+      ...(cordoned && { unschedulable: true }),
+      ...(world &&
+        listTaintedNodes(world, world.now).includes(hostname) && {
+          taints: [{ key: 'talos-tui/upcoming-drain', effect: 'PreferNoSchedule' }],
+        }),
+    },
+    status: {
+      conditions: [buildReadyCondition(state)],
+      allocatable: {
+        cpu: String(node.cores),
+        memory: `${node.memoryMegabytes}Mi`,
+        pods: '110',
+        ...getAllocatableDevices(state),
+      },
+      nodeInfo: { kernelVersion: inventKernelVersion(node.talosVersion) },
+      addresses: [
+        { type: 'InternalIP', address: node.address },
+        { type: 'Hostname', address: hostname },
+      ],
+    },
+  };
+}
+
+/** With the `two-nodes` fault, a Node object remains under the name that Talos first gave the machine. */
+function listStaleNodeObjects(state: NodeState): readonly object[] {
+  if (!state.has('two-nodes')) return [];
+  const hostname = `talos-${state.node.nodeId.slice(0, 6).toLowerCase().replace(/^.{3}/, '$&-')}`;
+  return [buildNodeObject({ ...state, hostname, kubernetesReady: false, cordoned: false })];
+}
+
+/** Only warning events are simulated, because talos-tui requests no others. */
+function listWarningEvents({ faults, now }: World): readonly object[] {
+  if (!faults.some(({ name }) => name === 'pod-security')) return [];
+  const message =
+    'Error creating: pods "jellyfin-7c9d8b6f5-x2k4q" is forbidden: violates PodSecurity "baseline:latest": ' +
+    'hostPath volumes (volume "media"), privileged (container "jellyfin" must not set securityContext.privileged=true)';
+  return [
+    {
+      metadata: { namespace: 'media', name: 'jellyfin-7c9d8b6f5.18a1f2c3d4e5f607' },
+      involvedObject: { kind: 'ReplicaSet', namespace: 'media', name: 'jellyfin-7c9d8b6f5' },
+      reason: 'FailedCreate',
+      type: 'Warning',
+      message,
+      lastTimestamp: new Date(now - 90_000).toISOString(),
+    },
+  ];
+}
+
+type OwnerKind = 'DaemonSet' | 'Node' | 'ReplicaSet' | 'StatefulSet';
+
+const ownerKindByApp: Readonly<Record<string, OwnerKind>> = {
+  flannel: 'DaemonSet',
+  'kube-proxy': 'DaemonSet',
+  'kube-apiserver': 'Node',
+  'kube-controller-manager': 'Node',
+  'kube-scheduler': 'Node',
+  web: 'ReplicaSet',
+};
+
+/** Lists the pods that `talosctl containers -k` shows, without the applications, plus the pod of the `budget` fault. */
+function listPodObjects(world: World, state: NodeState): readonly object[] {
+  const containers = listSimulatedContainers(world, state).filter(({ applicationPod }) => !applicationPod);
+  const running = containers.map(({ pod: name, id }: SimulatedContainer) => {
+    const app = id.split(':')[1] ?? '';
+    const one = buildPodObject(state, name, app, ownerKindByApp[app] ?? 'ReplicaSet');
+    const isCrashing = isSystemPodCrashing(world, state, app);
+    return isCrashing ? { ...one, status: buildCrashLoopStatus(app, 6, state.bootedAt) } : one;
+  });
+  return hasBudgetFault(world, state)
+    ? [
+        ...running,
+        buildPodObject(state, `default/${getProtectedAppName(state)}-0`, getProtectedAppName(state), 'StatefulSet'),
+      ]
+    : running;
+}
+
+function buildPodObject(state: NodeState, fullName: string, app: string, kind: OwnerKind): object {
+  const [namespace, name] = fullName.split('/');
+  return {
+    metadata: {
+      namespace,
+      name,
+      labels: { 'app.kubernetes.io/name': app },
+      annotations: kind === 'Node' ? { 'kubernetes.io/config.mirror': 'practice' } : {},
+      ownerReferences: [{ kind, name: app, controller: true }],
+    },
+    spec: {
+      nodeName: state.hostname,
+      containers: [
+        {
+          name: app,
+          resources:
+            app === 'web' ? { requests: { cpu: '100m', memory: '128Mi' }, limits: { cpu: '500m', memory: '1Gi' } } : {},
+        },
+      ],
+    },
+    status: { phase: 'Running', conditions: [buildReadyCondition(state)] },
+  };
+}
+
+function hasBudgetFault({ faults }: World, state: NodeState): boolean {
+  return isFaultActive(faults, 'budget', state.node.address);
+}
+
+/** Names the node's single-pod StatefulSet, whose disruption budget forbids eviction. */
+function getProtectedAppName({ node: { hostname } }: NodeState): string {
+  return `database-${hostname}`;
+}
+
+const maxUnavailableShare = 0.25;
+
+/** Returns how many web pods are healthy, and how many their budget requires. */
+function countWebPods({ faults, ...world }: World): { readonly healthy: number; readonly desired: number } {
+  // Machines that were switched off or wiped are not counted, as their pods run elsewhere by now.
+  const nodes = listRegisteredNodes({ faults, ...world }).filter(
+    ({ has }) => !has('powered-off') && !has('maintenance'),
+  );
+  const healthy = nodes.filter(isNodeReady).length;
+  const isBlocked = faults.some(({ name }) => name === 'upgrade-drain-blocked');
+  return { healthy, desired: isBlocked ? healthy : nodes.length - Math.ceil(nodes.length * maxUnavailableShare) };
+}
+
+export interface EvictablePod {
+  /** This has the form `NAMESPACE/NAME`. */
+  readonly name: string;
+  /** True if a disruption budget forbids the eviction. */
+  readonly isHeld: boolean;
+  /** The API server's explanation if the eviction is refused. */
+  readonly cause: string;
+  /** This pod gets a successor, so its eviction is recorded by name. */
+  readonly isFollowed?: true;
+}
+
+const formatBudgetCause = (name: string, healthy: number, desired: number): string =>
+  `The disruption budget ${name} needs ${desired} healthy pods and has ${healthy} currently`;
+
+/** DaemonSet pods and static pods are left out, because a drain does not evict them. */
+export function listEvictablePods(world: World, state: NodeState): readonly EvictablePod[] {
+  const { healthy, desired } = countWebPods(world);
+  const web = listSimulatedContainers(world, state).filter(({ id }) => id.split(':')[1] === 'web');
+  return [
+    ...(hasBudgetFault(world, state)
+      ? [
+          {
+            name: `default/${getProtectedAppName(state)}-0`,
+            isHeld: true,
+            cause: formatBudgetCause(getProtectedAppName(state), 1, 1),
+          },
+        ]
+      : []),
+    ...web.map(({ pod: name, applicationPod }) => ({
+      name,
+      isHeld: healthy <= desired,
+      cause: formatBudgetCause('web', healthy, desired),
+      ...(applicationPod && { isFollowed: true as const }),
+    })),
+    ...listDrainedApplicationPods(state)
+      .filter((name) => !web.some(({ pod }) => pod === name))
+      .map((name) => ({ name, isHeld: false, cause: '', isFollowed: true as const })),
+    ...listPodEvictionBlockers(world)
+      .filter(({ node }) => node === state.hostname)
+      .map(({ id, heldBy }) => ({
+        name: id,
+        isHeld: heldBy !== null,
+        cause: heldBy ? formatBudgetCause(heldBy.name, heldBy.healthy, heldBy.desired) : '',
+        isFollowed: true as const,
+      })),
+  ];
+}
+
+function listDisruptionBudgets(world: World): readonly object[] {
+  const { healthy, desired } = countWebPods(world);
+  return [
+    buildDisruptionBudget('web', healthy, desired),
+    ...world.nodes
+      .filter((state) => hasBudgetFault(world, state))
+      .map((state) => buildDisruptionBudget(getProtectedAppName(state), 1, 1)),
+  ];
+}
+
+function buildDisruptionBudget(app: string, currentHealthy: number, desiredHealthy: number): object {
+  const disruptionsAllowed = Math.max(0, currentHealthy - desiredHealthy);
+  return {
+    metadata: { namespace: 'default', name: app },
+    spec: { selector: { matchLabels: { 'app.kubernetes.io/name': app } } },
+    status: { disruptionsAllowed, currentHealthy, desiredHealthy },
+  };
+}
