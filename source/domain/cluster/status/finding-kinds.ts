@@ -163,7 +163,7 @@ const rulesByName = {
   dhcp: noticeKind,
   flannel: noticeKind,
   'static-pods': defineKind('degraded', 'warn', 'wait', 'ignore', {
-    causes: [...below('control plane'), 'etcd-slow'],
+    causes: ['stuck', ...below('control plane'), 'etcd-slow'],
     normalWhile: 'reconfigured',
   }),
   'api-down': defineKind('unhealthy', 'guard', 'ignore', 'ignore', {

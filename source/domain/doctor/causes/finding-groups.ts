@@ -2,7 +2,7 @@ import { nodeName } from '../../cluster/nodes/node.ts';
 import { isProblemFinding } from '../../cluster/status/finding-kinds.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import { type DoctorFinding, getEarliestTime } from '../finding.ts';
-import { followErrorToSettings, type SettingSources } from '../leads/error-settings.ts';
+import { followErrorToSettings, type SettingSources, withMissingSettingRemedy } from '../leads/error-settings.ts';
 import { type EventSources, withWhatCameBefore } from '../leads/just-before.ts';
 import { findPeerLeads, type Suspect } from '../leads/peer-leads.ts';
 import { type CauseWithEffects, mayExplain, withoutRefutedStart } from './causes.ts';
@@ -143,13 +143,12 @@ export function buildFindingGroups(
     const hosts = listHosts(cause, addresses);
     const explains = !isProblemFinding(cause) && follows.some(isProblemFinding);
     const shown: DoctorFinding = explains ? { ...cause, severity: 'warning' } : cause;
+    const explained = withMissingSettingRemedy(
+      quoted.length === 0 ? shown : { ...shown, evidence: [...(shown.evidence ?? []), ...quoted] },
+    );
     return {
       key: toGroupKey(same[0], same[0].text),
-      cause: withWhatCameBefore(
-        quoted.length === 0 ? shown : { ...shown, evidence: [...(shown.evidence ?? []), ...quoted] },
-        hosts,
-        cluster,
-      ),
+      cause: withWhatCameBefore(explained, hosts, cluster),
       each: same,
       nodes,
       addresses,
@@ -162,7 +161,7 @@ export function buildFindingGroups(
         cluster.diagnosedNodes,
         cluster.now,
       ),
-      ruledOut: cause.isCauseUnknown ? listRuledOut(cause, selectNames(hosts), cluster) : null,
+      ruledOut: explained.isCauseUnknown ? listRuledOut(cause, selectNames(hosts), cluster) : null,
       follows: groupMatchingFindings(follows, nameOf).map((all) => ({
         finding: mergeFindings(all, nameOf),
         ...about(all),

@@ -3,7 +3,7 @@ import { isControlPlane } from '../../cluster/nodes/node-facts.ts';
 import type { FindingName } from '../../cluster/status/finding-kinds.ts';
 import { formatConfigLocation } from '../../drift/difference.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
-import { type DoctorFinding, getMainNode } from '../finding.ts';
+import { type DoctorFinding, getMainNode, withRemedy } from '../finding.ts';
 import { shortenQuote } from '../logs/evidence-line.ts';
 import { listNamedSettings, mentions, type NamedSetting } from './setting-names.ts';
 
@@ -135,7 +135,7 @@ function listMissing(finding: DoctorFinding, documents: unknown, errors: string)
   });
 }
 
-const labels = { node: 'setting', folder: 'in your folder' };
+const labels = { node: 'setting', folder: 'in your folder', missing: 'missing' };
 
 export const isSettingQuote = ({ label }: Evidence[number]): boolean => Object.values(labels).includes(label);
 
@@ -152,8 +152,15 @@ export function followErrorToSettings(
   const found = findMentioned(documents ? listNamedSettings(documents) : folder, errors);
   return [
     ...found.map((one) => ({ label: documents ? labels.node : labels.folder, text: formatSetting(one, folder) })),
-    ...(documents ? listMissing(finding, documents, errors) : []).map((text) => ({ label: 'missing', text })),
+    ...(documents ? listMissing(finding, documents, errors) : []).map((text) => ({ label: labels.missing, text })),
   ];
+}
+
+/** A name that a setting lacks is a cause, unless the finding knows a better one. */
+export function withMissingSettingRemedy(finding: DoctorFinding): DoctorFinding {
+  const isMissing = finding.isCauseUnknown && finding.evidence?.some(({ label }) => label === labels.missing);
+  const next = 'Add what is missing to the machine config. For a path, a directory above it will do.';
+  return isMissing ? withRemedy(finding, { next }) : finding;
 }
 
 /** The folder is worth reading if it can place a setting, or must stand in for the node's configuration. */

@@ -8,7 +8,9 @@ import type { DiagnosedNode } from '../diagnosed-node.ts';
 import type { DoctorFinding } from '../finding.ts';
 import { parseKernelMessages } from '../kernel/kernel-log.ts';
 import { shortenQuote } from '../logs/evidence-line.ts';
+import { listTalosMessages } from '../logs/talos-log.ts';
 import { isGoingDown } from '../machine/machine.ts';
+import { isUnexpectedExit } from '../machine/service-loop.ts';
 
 // What happened on a machine just before a problem without a known cause. It is a lead, and may be a coincidence.
 
@@ -20,24 +22,40 @@ export interface EventSources {
 }
 
 const maxLeadAgeMs = 10 * minuteMs;
-const maxLeads = 2;
+/** For a problem whose start is unknown. */
+const maxUndatedLeadAgeMs = 60 * minuteMs;
+const maxLeads = 3;
 
 /** The links of pods come and go all the time, and their drivers do not log this. */
 const linkDownPattern = /\blink (?:is |status definitely )?down\b/i;
 
+function listServiceExits(diagnosed: DiagnosedNode) {
+  return listTalosMessages(diagnosed).flatMap(({ at, text }) => {
+    const [, id, message = ''] = /^service\[(.+?)\]\(\w+\): (.*)/.exec(text) ?? [];
+    return id && isUnexpectedExit({ message })
+      ? { id, at, text: `lost its service ${id}: ${shortenQuote(message.replace(/^.*? forever: /, ''))}` }
+      : [];
+  });
+}
+
 /** What the machine itself remembers of this boot. Everything changes its state while it boots. */
-function listLoggedEvents({ node, getDetail }: DiagnosedNode, problem: DoctorFinding): readonly NotedEvent[] {
+function listLoggedEvents(diagnosed: DiagnosedNode, problem: DoctorFinding): readonly NotedEvent[] {
+  const { node, getDetail } = diagnosed;
   const settledAt = (getBootTime(node) ?? 0) + maxBootDurationMs;
   const links = parseKernelMessages(getLastList(getDetail('kernelLog')))
     .filter(({ text }) => linkDownPattern.test(text))
     .map(({ at, text }) => ({ at: at - node.clockDifferenceMs, text: `lost a link: ${shortenQuote(text)}` }));
-  const services = getLastList(node.facts.services)
-    .filter(({ id }) => problem.key !== `service:${id}`)
-    .map(({ id, changedAt, message }) => ({
-      at: changedAt ?? 0,
-      text: `had a change in its service ${id}: ${shortenQuote(message)}`,
-    }));
-  return [...links, ...services].flatMap((one) => (one.at > settledAt ? { ...one, kind: 'other' } : []));
+  const changes = getLastList(node.facts.services).map(({ id, changedAt, message }) => ({
+    id,
+    at: changedAt ?? 0,
+    text: `had a change in its service ${id}: ${shortenQuote(message)}`,
+  }));
+  // An exit says more than the recovery that follows it.
+  const services = new Map([...changes, ...listServiceExits(diagnosed)].map((one) => [`service:${one.id}`, one]));
+  services.delete(problem.key);
+  return [...links, ...services.values()].flatMap(({ at, text }) =>
+    at > settledAt ? { at, text, kind: 'other' } : [],
+  );
 }
 
 /** Returns the start of the reboot or upgrade that a silent machine has not come back from. */
@@ -80,19 +98,22 @@ export function withWhatCameBefore(
     const text = `it ${restart.text} ${formatCoarseDuration(first.now - restart.at)} ago, and has not come back from the reboot`;
     return { ...cause, next: `${cause.next} ${kexecAdvice}`, evidence: [...evidence, { label: 'lead', text }] };
   }
-  if (since === null) return cause;
+  const now = first?.now ?? 0;
+  // A problem is often dated a little before its cause is noticed.
+  const isNear = (at: number): boolean =>
+    since === null ? now - at < maxUndatedLeadAgeMs : since - at < maxLeadAgeMs && at - since < minuteMs / 2;
+  function formatTime(at: number): string {
+    if (since === null) return `${formatCoarseDuration(now - at)} ago`;
+    return since - at < minuteMs ? 'just before' : `${formatCoarseDuration(since - at)} before`;
+  }
   const leads = own
     .flatMap((one) =>
       [...(machineEvents?.get(one.node.address) ?? []), ...listLoggedEvents(one, cause)]
-        // A problem is often dated a little before its cause is noticed.
-        .filter(({ at }) => since - at < maxLeadAgeMs && at - since < minuteMs / 2)
+        .filter(({ at }) => isNear(at))
         .map(({ at, text }) => ({ at, text: `${nodeName(one.node)} ${text}` })),
     )
     .sort((a, b) => b.at - a.at)
     .slice(0, maxLeads)
-    .map(({ at, text }) => ({
-      label: 'lead',
-      text: `${since - at < minuteMs ? 'just before' : `${formatCoarseDuration(since - at)} before`}, ${text}`,
-    }));
+    .map(({ at, text }) => ({ label: 'lead', text: `${formatTime(at)}, ${text}` }));
   return leads.length === 0 ? cause : { ...cause, evidence: [...evidence, ...leads] };
 }

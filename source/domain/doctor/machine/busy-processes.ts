@@ -26,6 +26,8 @@ const limitsByProcess: Readonly<Record<string, number>> = {
 /** A boot is hard work. */
 const minUptimeMs = 15 * minuteMs;
 const peerFactor = 5;
+/** If more look busy, the whole machine is slow, or its boot time is wrong. */
+const maxBusy = 2;
 
 /** A pod may run a program of the same name, but not from these paths, or as process 1. */
 function getOwnName({ pid, command }: Process): string | undefined {
@@ -94,16 +96,9 @@ export function checkBusyProcesses(nodes: readonly DiagnosedNode[]): readonly Do
   });
   const findings = measured.map(({ own, use }) => {
     const peers = measured.filter((one) => one.own !== own && getNodeRole(one.own.node) === getNodeRole(own.node));
-    return [...use]
-      .filter(([name, cores]) => isBusy(name, cores))
-      .map(([name, cores]) =>
-        findBusyProcess(
-          own,
-          name,
-          cores,
-          peers.flatMap((one) => one.use.get(name) ?? []),
-        ),
-      );
+    const busy = [...use].filter(([name, cores]) => isBusy(name, cores));
+    const listPeerUse = (name: string) => peers.flatMap((one) => one.use.get(name) ?? []);
+    return busy.length <= maxBusy && busy.map(([name, cores]) => findBusyProcess(own, name, cores, listPeerUse(name)));
   });
   return measured.length === 0
     ? []

@@ -2,7 +2,11 @@ import { describe, expect, it } from 'vitest';
 import type { Loaded } from '../../../../source/domain/base/loaded.ts';
 import type { DiagnosedNode } from '../../../../source/domain/doctor/diagnosed-node.ts';
 import type { DoctorFinding } from '../../../../source/domain/doctor/finding.ts';
-import { followErrorToSettings, listNodesToLocate } from '../../../../source/domain/doctor/leads/error-settings.ts';
+import {
+  followErrorToSettings,
+  listNodesToLocate,
+  withMissingSettingRemedy,
+} from '../../../../source/domain/doctor/leads/error-settings.ts';
 import { listNamedSettings, mentions } from '../../../../source/domain/doctor/leads/setting-names.ts';
 import { settingsReader } from '../../../../source/talosctl/configuration-client.ts';
 import { addresses } from '../../../helpers/doctor.ts';
@@ -129,6 +133,13 @@ describe('a name that a setting must hold', () => {
   ])('is missed after "%s"', (error, without, holding, text) => {
     expect(listMissing(error, without, apiServer)).toEqual([expect.stringContaining(text)]);
     expect(listMissing(error, holding, apiServer)).toEqual([]);
+  });
+
+  it('becomes the remedy of a finding that has no cause', () => {
+    const adviceFor = (label: string, more: Partial<DoctorFinding>) =>
+      withMissingSettingRemedy(failing('', { next: 'Look.', evidence: [{ label, text: '' }], ...more })).next;
+    expect(adviceFor('missing', { isCauseUnknown: true })).toMatch(/^Add what is missing/);
+    expect([adviceFor('setting', { isCauseUnknown: true }), adviceFor('missing', {})]).toEqual(['Look.', 'Look.']);
   });
 
   it('is not missed if Talos provides it, or if another program needs it', () => {

@@ -11,7 +11,7 @@ import { type TimelineNote, toMachineSnapshot } from '../../../../source/domain/
 import { selectDiagnosedNodes } from '../../../../source/state/doctor/select-diagnosis.ts';
 import { clusterOf, homelabNodes } from '../../../helpers/cluster.ts';
 import { addresses, type Case, doctorInput } from '../../../helpers/doctor.ts';
-import { ago, iso } from '../../../helpers/doctor-findings.ts';
+import { ago, iso, talos } from '../../../helpers/doctor-findings.ts';
 import { pastChange, succeeded } from '../../../helpers/history.ts';
 import { type FactOverrides, homelabNode } from '../../../helpers/nodes.ts';
 
@@ -45,18 +45,30 @@ const event = (minutes: number, kind: NotedEvent['kind'] = 'other') => ({
 describe('a problem without a cause', () => {
   const leadsOf = (past: Past, more = {}) => explain({ isCauseUnknown: true, ...more }, past).leads;
 
-  it('has the last two events before it as leads', () => {
-    expect(leadsOf({ events: [26, 23, 19.6, 19].map((at) => event(at)) })).toEqual([
+  it('has the last three events before it as leads', () => {
+    expect(leadsOf({ events: [28, 26, 23, 19.6, 19].map((at) => event(at)) })).toEqual([
       'lead: just before, intel did 19.6',
       'lead: 3 min before, intel did 23',
+      'lead: 6 min before, intel did 26',
     ]);
   });
 
-  it('has no lead from long before, from another node, or without a start', () => {
+  it('has no lead from long before, or from another node', () => {
     expect(leadsOf({ events: [event(30)] })).toEqual([]);
     expect(leadsOf({ events: [event(21)], hosts: [ryzen] })).toEqual([]);
-    expect(leadsOf({ events: [event(21)] }, { since: null })).toEqual([]);
     expect(leadsOf({ events: [event(21)], hosts: [] })).toHaveLength(1);
+  });
+
+  it('has the events of the last hour as leads if its start is unknown', () => {
+    expect(leadsOf({ events: [event(60), event(40)] }, { since: null })).toEqual(['lead: 40 min ago, intel did 40']);
+  });
+
+  it('has a service that exited as a lead', () => {
+    const exit = 'service[cri](Waiting): Error running Process(containerd), going to restart forever: signal: hangup';
+    const kernelLog = [talos(22, exit), talos(21, 'service[cri](Running): Health check successful')];
+    expect(leadsOf({ read: { intel: { kernelLog } } })).toEqual([
+      'lead: 2 min before, intel lost its service cri: signal: hangup',
+    ]);
   });
 
   it('has a link that went down as a lead', () => {

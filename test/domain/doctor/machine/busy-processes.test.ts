@@ -61,6 +61,12 @@ it('compares only with all responding nodes of the same role', () => {
   expect(find(busy, idle({ role: 'worker' }), idle({ isSilent: true }))).toEqual([]);
 });
 
+it('blames no process if three look busy', () => {
+  const peer = using({ '/apid': 0, '/trustd': 0, '/dashboard': 0 });
+  expect(find(using({ '/apid': 1, '/trustd': 1 }), peer)).toHaveLength(2);
+  expect(find(using({ '/apid': 1, '/trustd': 1, '/dashboard': 1 }), peer)).toEqual([]);
+});
+
 it('does not judge a node in the first 15 minutes after its boot', () => {
   expect(checkBusyProcesses([using({ '/apid': 1 }, { minutes: 14 })])).toEqual([]);
   expect(checkBusyProcesses([using({ '/apid': 0 }, { minutes: 15 })])).toMatchObject([{ summary: 'none is busy' }]);
