@@ -2,6 +2,7 @@ import { formatCoarseDuration, minuteMs } from '../../base/duration.ts';
 import { getLastList, getLastValue } from '../../base/loaded.ts';
 import { maxStepDurationMs, type PastChange } from '../../cluster/history/history.ts';
 import { nodeName } from '../../cluster/nodes/node.ts';
+import { isServiceDown } from '../../cluster/status/health.ts';
 import { getBootTime, maxBootDurationMs } from '../../cluster/status/transitions.ts';
 import { type NotedEvent, toLeavingEvent } from '../../timeline/machine-events.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
@@ -33,7 +34,11 @@ function listServiceExits(diagnosed: DiagnosedNode) {
   return listTalosMessages(diagnosed).flatMap(({ at, text }) => {
     const [, id, message = ''] = /^service\[(.+?)\]\(\w+\): (.*)/.exec(text) ?? [];
     return id && isUnexpectedExit({ message })
-      ? { id, at, text: `lost its service ${id}: ${shortenQuote(message.replace(/^.*? forever: /, ''))}` }
+      ? {
+          id,
+          at,
+          text: `lost its service ${id}: ${shortenQuote(message.replace(/^.*?going to restart [^:]*: /, ''))}`,
+        }
       : [];
   });
 }
@@ -45,11 +50,14 @@ function listLoggedEvents(diagnosed: DiagnosedNode, problem: DoctorFinding): rea
   const links = parseKernelMessages(getLastList(getDetail('kernelLog')))
     .filter(({ text }) => linkDownPattern.test(text))
     .map(({ at, text }) => ({ at: at - node.clockDifferenceMs, text: `lost a link: ${shortenQuote(text)}` }));
-  const changes = getLastList(node.facts.services).map(({ id, changedAt, message }) => ({
-    id,
-    at: changedAt ?? 0,
-    text: `had a change in its service ${id}: ${shortenQuote(message)}`,
-  }));
+  // A service that is still down is a problem of its own.
+  const changes = getLastList(node.facts.services)
+    .filter((service) => !isServiceDown(service))
+    .map(({ id, changedAt, message }) => ({
+      id,
+      at: changedAt ?? 0,
+      text: `had a change in its service ${id}: ${shortenQuote(message)}`,
+    }));
   // An exit says more than the recovery that follows it.
   const services = new Map([...changes, ...listServiceExits(diagnosed)].map((one) => [`service:${one.id}`, one]));
   services.delete(problem.key);
