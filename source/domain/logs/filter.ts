@@ -7,13 +7,19 @@ import { parseTimeInput } from './times.ts';
 
 /** A search for plain text, or for a /regular expression/ between slashes. */
 export interface SearchPattern extends LineMatcher, SearchClues {
-  /** The length of the search text, or 0 for a regular expression. */
+  /** The length of the shortest search text, or 0 for a regular expression. */
   readonly length: number;
 }
 
 /** Parses typed input, or returns null if it is empty. Without capitals, case is ignored ("smart case"). */
 export function parseSearch(text: string): SearchPattern | SearchProblem | null {
-  if (!text.startsWith('/')) return compileTextSearch(text);
+  if (/^!\p{L}/u.test(text)) return { problem: `a search cannot exclude lines; filter them with ${text}` };
+  return parseTerm(text);
+}
+
+/** As in lists, `a|b` takes either. A `|` with a space or nothing beside it is only text. */
+function parseTerm(text: string): SearchPattern | SearchProblem | null {
+  if (!text.startsWith('/')) return compileTextSearch(...text.split(/(?<=[^\s|])\|(?=[^\s|])/));
   if (!/^\/(?:[^\\]|\\.)*\/$/su.test(text)) {
     return { problem: 'the regular expression is not finished: a / is missing at the end' };
   }
@@ -28,15 +34,15 @@ export function compileRegexSearch(source: string): SearchPattern | SearchProble
   return { ...read, ...findRegexClues(source), length: 0 };
 }
 
-/** Searches for the literal text, even if it has slashes. Returns null for an empty text. */
-export function compileTextSearch(text: string): SearchPattern | null {
-  if (text === '') return null;
+/** Searches for any of the literal texts, even if they have slashes. Returns null for an empty text. */
+export function compileTextSearch(...texts: readonly string[]): SearchPattern | null {
+  if (texts.includes('')) return null;
   // Literal text cannot cause backtracking, so V8's own case-insensitive mode is safe here.
-  const flags = /\p{Lu}/u.test(text) ? 'g' : 'gi';
-  const regex = new RegExp(toJsonTolerantSource(text), flags);
+  const flags = /\p{Lu}/u.test(texts.join()) ? 'g' : 'gi';
+  const regex = new RegExp(texts.map(toJsonTolerantSource).join('|'), flags);
   return {
-    ...findTextClues(text),
-    length: text.length,
+    ...findTextClues(texts),
+    length: Math.min(...texts.map(({ length }) => length)),
     test: (line) => line.search(regex) >= 0,
     findAll: (line) =>
       [...line.matchAll(regex)].map(({ index, 0: match }) => ({ from: index, to: index + match.length })),
@@ -82,8 +88,8 @@ export function compileLogFilter(filter: LogFilter, search: SearchPattern | null
   return { ...filter, include, scan: scan ?? null };
 }
 
-/** A token is an optional "-" followed by "quoted text", a /regular expression/ or a word. */
-const filterTokenPattern = /(-(?=[^\s]))?(?:"([^"]*)("?)|(\/(?:[^\\]|\\.)*?\/(?=\s|$)|\/.*)|(\S+))/gsu;
+/** A token is an optional "!" or "-", followed by "quoted text", a /regular expression/ or a word. */
+const filterTokenPattern = /(-(?=\S)|!(?!=)\s*(?=\S))?(?:"([^"]*)("?)|(\/(?:[^\\]|\\.)*?\/(?=\s|$)|\/.*)|(\S+))/gsu;
 
 export const parseAroundCount = (text: string): number | null => (/^\d{1,3}$/.test(text) ? Number(text) : null);
 
@@ -100,12 +106,12 @@ function parseFilterSetting(word: string, now: number): Pick<LogFilter, 'since' 
 function parseFilterToken([whole, , quoted, quote, regex, word]: RegExpExecArray, now: number) {
   if (quote === '') return { problem: 'the quoted text is not finished: a " is missing at the end' };
   return quoted === undefined
-    ? (parseFilterSetting(whole, now) ?? parseSearch(regex ?? word ?? ''))
+    ? (parseFilterSetting(whole, now) ?? parseTerm(regex ?? word ?? ''))
     : compileTextSearch(quoted);
 }
 
 /**
- * Parses the filter syntax: `etcd "two words" /reg.*exp/ -not -/not.*this/`. A line must match all includes and no
+ * Parses the filter syntax: `etcd "two words" this|that /reg.*exp/ !not -/not.*this/`. A line must match all includes and no
  * exclude.
  */
 export function parseLogFilter(

@@ -39,7 +39,11 @@ export function toJsonTolerantSource(text: string): string {
 }
 
 /** The search itself must use `toJsonTolerantSource`, which covers everything within one field. */
-export const findTextClues = (text: string): SearchClues => buildClues([text], text.includes(' '));
+export const findTextClues = (texts: readonly string[]): SearchClues =>
+  buildClues(
+    texts,
+    texts.some((text) => text.includes(' ')),
+  );
 
 /** Codes, quoting, named classes and flags are not analysed. */
 const rareSyntaxPattern = /\\[xupPQc\d]|\[:|\[\^?\]|\(\?[a-zA-Z-]*\)[?*+{]/;

@@ -85,7 +85,7 @@ const viewingBindings: readonly KeyBinding[] = [
     focus: logFocuses,
     footer: 'search',
     footerNow: footerWhileLogShown('search'),
-    description: 'search for text or a /regex/',
+    description: 'search for text, a|b or a /regex/',
     run: (screen) => openLogField(screen, 'search'),
   },
   {
@@ -114,7 +114,7 @@ const viewingBindings: readonly KeyBinding[] = [
     focus: logFocuses,
     footer: 'filter',
     footerNow: footerWhileLogShown('filter'),
-    description: 'filter lines: words, "a phrase" or a /regex/; -word excludes',
+    description: 'filter lines: words, a|b, "a phrase" or a /regex/; !word excludes',
     searchNames: ['filter', 'grep'],
     run: (screen) => openLogField(screen, 'filter'),
   },

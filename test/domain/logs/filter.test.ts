@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { compileLogFilter, matchesSearch, parseLogFilter } from '../../../source/domain/logs/filter.ts';
+import { compileLogFilter, matchesSearch, parseLogFilter, parseSearch } from '../../../source/domain/logs/filter.ts';
 import { loadRegexEngine } from '../../../source/domain/logs/regex.ts';
 import { noFilter, patternOf } from './naive.ts';
 
@@ -24,6 +24,24 @@ describe('parseLogFilter', () => {
     expect(passing('/^etcd .* words/ -/, not/', lines)).toEqual([lines[1]]);
     expect(passing('', lines)).toEqual(lines);
     expect(passing('   ', lines)).toEqual(lines);
+  });
+
+  it('takes !word and a|b, as lists do', () => {
+    const lines = ['probe failed', 'compact done', 'a | b != c'];
+    expect(passing('probe|compact', lines)).toEqual(lines.slice(0, 2));
+    expect(passing('!probe|compact', lines)).toEqual([lines[2]]);
+    expect(passing('! probe !"b !="', lines)).toEqual([lines[1]]);
+    expect(passing('| !=', lines)).toEqual([lines[2]]);
+    expect(passing('"probe|compact"', lines)).toEqual([]);
+  });
+
+  it('lets a search take a|b, and sends !word to the filter', () => {
+    expect(['too long', 'slow', 'long'].map((line) => patternOf('too long|slow').test(line))).toEqual([
+      true,
+      true,
+      false,
+    ]);
+    expect(parseSearch('!intel')).toEqual({ problem: expect.stringContaining('filter them with !intel') });
   });
 
   it('treats a lone -, and a / or " inside a word, as literal text', () => {

@@ -89,7 +89,7 @@ describe('searches', () => {
   });
 
   it('take text as text', () => {
-    expect(parts('a.b(c)[d]{2}+*?^$|\\', 'xa.b(c)[d]{2}+*?^$|\\x')).toEqual(['a.b(c)[d]{2}+*?^$|\\']);
+    expect(parts('a.b(c)[d]{2}+*?^$||\\', 'xa.b(c)[d]{2}+*?^$||\\x')).toEqual(['a.b(c)[d]{2}+*?^$||\\']);
     expect(parts('a/b', 'a/b')).toEqual(['a/b']);
     expect(findMatchRanges(compileTextSearch('/etc/') ?? patternOf('x'), 'in /etc/ssl')).toEqual([{ from: 3, to: 8 }]);
   });
