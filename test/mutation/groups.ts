@@ -73,8 +73,8 @@ export const mutationGroups = [
   ),
   group(
     'judge',
-    ['domain/judge/*', 'domain/run/verify/{comparison,canary}'],
-    ['domain/judge/!(corpus)', 'domain/run/verify/{comparison,canary}'],
+    ['domain/judge/*', 'domain/run/verify/{comparison,changed-nodes}'],
+    ['domain/judge/!(corpus)', 'domain/run/verify/{comparison,changed-nodes}'],
     85,
   ),
   group(

@@ -108,6 +108,20 @@ function getState(ready: number, { wanted, emptyServices }: AppEvidence): Applic
   return ready >= wanted ? 'up' : ready > 0 ? 'short' : 'down';
 }
 
+/**
+ * Whether any pod takes requests, which is what a run times. Unlike the state, it counts a terminating pod that still
+ * serves, and leaves Services to be timed apart.
+ * @param silentNode - one that is known to be away, although Kubernetes has not noticed yet
+ */
+export const isAppServed = (
+  { wanted, pods, stillServingOn = [] }: Application,
+  silentNode: string | false | null,
+): boolean =>
+  wanted === 0 ||
+  [...pods.flatMap(({ problem, node }) => (problem === null ? node : [])), ...stillServingOn].some(
+    (node) => node !== silentNode,
+  );
+
 /** Why an application is not up. @param cause - what its pods or its owner say */
 function describeShortage(
   { pods, wanted, emptyServices, downNodes }: AppEvidence,

@@ -1,4 +1,12 @@
-import type { NetworkBaseline, NetworkPath, PathVerdict, PodCallResult, PodNetwork, WorkloadReach } from './types.ts';
+import {
+  mayBeLocal,
+  type NetworkBaseline,
+  type NetworkPath,
+  type PathVerdict,
+  type PodCallResult,
+  type PodNetwork,
+  type WorkloadReach,
+} from './types.ts';
 
 const isReached = ({ outcome }: PodCallResult): boolean => outcome === 'reached';
 
@@ -15,7 +23,7 @@ export function toNetworkBaseline(
   const entries = [...Map.groupBy(telling, ({ pod }) => pod.workload)].map(([key, own]): [string, WorkloadReach] => {
     const reached = own.filter(isReached);
     const [onlyOn, second] = new Set(reached.map(({ pod }) => pod.node));
-    const isDoubtful = !second && reached.every(({ pod, from }) => from === null && controlPlanes.includes(pod.node));
+    const isDoubtful = !second && reached.every((one) => mayBeLocal(one, controlPlanes));
     return [key, { isReached: reached.length > 0, ...(onlyOn && isDoubtful && { onlyOn }) }];
   });
   return Object.fromEntries(entries);
@@ -46,10 +54,9 @@ export function judgePath(network: PodNetwork, path: NetworkPath, results: reado
   const own = known.filter(isOwn);
   if (own.length === 0) return { kind: 'unknown' };
   // A load balancer may have sent a call to the API server on the pod's own node, so the others count too.
-  const mayBeLocal = network.controlPlanes.includes(node) && own.every(({ from }) => from === null);
+  const isDoubtful = direction === 'in' && own.every((one) => mayBeLocal(one, network.controlPlanes));
   const lost = own.filter((one) => !isReached(one));
-  if (own.some(isReached) && !(direction === 'in' && mayBeLocal && listMissed(network.baseline, lost).length > 0))
-    return { kind: 'reached' };
+  if (own.some(isReached) && !(isDoubtful && listMissed(network.baseline, lost).length > 0)) return { kind: 'reached' };
   if (network.baseline[getPathKey(path)]?.isReached === false) return { kind: 'untested' };
   const others = known.filter((one) => !isOwn(one));
   if (direction === 'out') {

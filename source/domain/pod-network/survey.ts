@@ -1,5 +1,5 @@
 import { prefer, spread, withoutRepeats } from './choose-calls.ts';
-import type { PodCall, PodCallResult, ProbedPod } from './types.ts';
+import { mayBeLocal, type PodCall, type PodCallResult, type ProbedPod } from './types.ts';
 
 /* A test without a baseline. Only a pod's twins on other nodes tell a broken path from a network policy. */
 
@@ -59,11 +59,9 @@ export const chooseFirstCalls = (scope: SurveyScope): readonly PodCall[] =>
     scope.nodes.flatMap((node) => choosePods(scope, node, maxPods.first)),
   );
 
-/** The cluster endpoint may lead to the pod's own node, which needs no network between nodes and passes any policy. */
+/** Lists the calls that are known to have crossed the network. */
 export const listCrossings = ({ controlPlanes }: SurveyScope, results: readonly PodCallResult[]) =>
-  results.filter(
-    ({ pod, from, outcome }) => outcome === 'reached' && (from !== null || !controlPlanes.includes(pod.node)),
-  );
+  results.filter((one) => one.outcome === 'reached' && !mayBeLocal(one, controlPlanes));
 
 /**
  * Chooses more pods of the nodes that were not reached, with their twins, and reachable pods for the API servers that

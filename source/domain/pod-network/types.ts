@@ -15,6 +15,10 @@ export interface PodCall {
   readonly from: string | null;
 }
 
+/** The cluster endpoint may lead to the pod's own node. Such a call needs no network between nodes, and passes any policy. */
+export const mayBeLocal = ({ pod, from }: PodCall, controlPlanes: readonly string[]): boolean =>
+  from === null && controlPlanes.includes(pod.node);
+
 /** It is `unknown` if the API server did not try, or could not be asked. */
 export type CallOutcome = 'reached' | 'lost' | 'unknown';
 

@@ -10,7 +10,7 @@ import {
 } from '../../domain/judge/findings.ts';
 import { findFinalStorageBlockers } from '../../domain/run/drain/storage-wait.ts';
 import type { RunState } from '../../domain/run/types.ts';
-import { areOnlySignalsDue } from '../../domain/run/verify/canary.ts';
+import { areOnlySignalsDue } from '../../domain/run/verify/changed-nodes.ts';
 import {
   type ComparisonMoment,
   describeDecisiveDifferences,

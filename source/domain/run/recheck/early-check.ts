@@ -4,7 +4,7 @@ import { getLastValue } from '../../base/loaded.ts';
 import { getNodeSurvey, type PlanSurvey } from '../../preflight/survey.ts';
 import { getCurrentStep, getTaskAt } from '../machine/transitions.ts';
 import type { NodeObservation, RunPlanNode, RunState } from '../types.ts';
-import { isNodeBack } from '../verify/canary.ts';
+import { isNodeBack } from '../verify/changed-nodes.ts';
 import { listHealthProblems } from '../verify/health.ts';
 
 // Two parts of the check before an upgrade are slow: `talosctl health`, and the pull of a missing image. They begin

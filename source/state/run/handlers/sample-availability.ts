@@ -1,5 +1,6 @@
+import { isAppServed } from '../../../domain/apps/assess.ts';
 import { getAppName, getCurrentApps } from '../../../domain/apps/summary.ts';
-import type { Application, AppPod } from '../../../domain/apps/types.ts';
+import type { Application } from '../../../domain/apps/types.ts';
 import { secondMs } from '../../../domain/base/duration.ts';
 import { toServiceKey } from '../../../domain/forecast/types.ts';
 import { getCurrentStep } from '../../../domain/run/machine/transitions.ts';
@@ -38,9 +39,7 @@ export function createAvailabilitySampler(options: HandlerOptions): EffectHandle
       const app = apps?.get(key);
       // What was removed or scaled to 0 is no outage. An operator may also have deleted its only pod.
       if (!app) return run.workloadOwners?.[key] ? 'unknown' : 'up';
-      const isServing = ({ problem, node }: AppPod): boolean => problem === null && node !== silent;
-      if (app.wanted === 0 || app.pods.some(isServing)) return 'up';
-      return app.stillServingOn?.some((node) => node !== silent) ? 'up' : 'down';
+      return isAppServed(app, silent) ? 'up' : 'down';
     }
     const others = [...apps.keys()].filter((key) => run.workloadBaseline?.[key] && getStatus(key) === 'down');
     const services = unserved

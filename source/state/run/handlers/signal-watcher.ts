@@ -16,7 +16,7 @@ import { tallySignals } from '../../../domain/judge/tally.ts';
 import type { WorkloadReading } from '../../../domain/judge/types.ts';
 import { prefer } from '../../../domain/pod-network/choose-calls.ts';
 import type { RunNodeRef, RunState } from '../../../domain/run/types.ts';
-import { getNodeInProgress, listChangedNodes } from '../../../domain/run/verify/canary.ts';
+import { getNodeInProgress, listChangedNodes } from '../../../domain/run/verify/changed-nodes.ts';
 import { countApps, findLatestNetworkTest, type RunEvidence } from '../../../domain/run/verify/evidence.ts';
 import type { ClusterState } from '../../cluster.ts';
 import { createDetailsLookup } from '../../doctor/select-diagnosis.ts';

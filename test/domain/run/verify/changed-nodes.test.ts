@@ -1,6 +1,10 @@
 import { expect, it } from 'vitest';
 import type { RunState } from '../../../../source/domain/run/types.ts';
-import { areOnlySignalsDue, getNodeInProgress, listChangedNodes } from '../../../../source/domain/run/verify/canary.ts';
+import {
+  areOnlySignalsDue,
+  getNodeInProgress,
+  listChangedNodes,
+} from '../../../../source/domain/run/verify/changed-nodes.ts';
 
 const before = { version: 'v1', bootId: 'old', cordoned: false };
 const back = { version: 'v2', bootId: 'new', stage: 'running', kubernetesReady: true, cordoned: false };
