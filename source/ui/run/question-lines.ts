@@ -7,7 +7,7 @@ import { getRunConfirmationText } from '../../domain/run/overview/run-text.ts';
 import type { RunCheck } from '../../domain/run/recheck/recheck-repair.ts';
 import { truncate } from '../../text/width.ts';
 import { checkSentenceLines, formatFoldedRow } from '../text/check-lines.ts';
-import { fullCommandLines } from '../text/command-lines.ts';
+import { dimFlagsAndHashes, fullCommandLines } from '../text/command-lines.ts';
 import { statementLines } from '../text/forecast-lines.ts';
 import { joinParagraphs, type Line, span, statusGlyphs, toLine, wrapHanging } from '../text/lines.ts';
 import { comparisonLines } from './comparison-lines.ts';
@@ -38,10 +38,10 @@ function pendingCommandLines({ screen, run: { state }, columns }: RunBodyInput):
   const short = shortenRepeatedCommand(state);
   if (short)
     return [toLine(` Command${short.sameAs ? `, as for ${short.sameAs}` : ''}:`, 'dim'), toLine(`   ${short.text}`)];
-  return [
-    toLine(' Command:', 'dim'),
-    ...fullCommandLines(screen.upgrade.shown(state.pendingConfirmation.command), columns),
-  ];
+  const command = screen.upgrade.shown(state.pendingConfirmation.command);
+  return hasSpaceForGaps(screen)
+    ? [toLine(' Command:', 'dim'), ...fullCommandLines(command, columns)]
+    : wrapHanging(' ', `Command: ${command}`, columns, 'plain', 3).map(dimFlagsAndHashes);
 }
 
 /** What the user must see to confirm all remaining workers with one word. */

@@ -1,5 +1,7 @@
 import { Box, Text } from 'ink';
 import { type ReactElement, useMemo } from 'react';
+import { isHarmlessMessage } from '../../domain/doctor/logs/harmless-messages.ts';
+import type { LogRing } from '../../domain/logs/ring.ts';
 import { createKernelLogSource, getLogSourceKey } from '../../domain/logs/source.ts';
 import { isAwaitingStorage } from '../../domain/run/machine/transitions.ts';
 import type { RunPlanNode } from '../../domain/run/types.ts';
@@ -33,6 +35,14 @@ const changeTableExtraRows = 3;
 
 const unselectedRowProps = { isCursor: false, isChosen: false, isMarked: false } as const;
 
+/** A drain makes the kernel log every pod's link, which would hide the reboot. */
+function listLastLines(ring: LogRing, count: number) {
+  const first = Math.max(ring.first, ring.next - 10 * count);
+  return Array.from({ length: ring.next - first }, (_, index) => ({ ring, line: first + index }))
+    .filter(({ line }) => !isHarmlessMessage('kernel', ring.text(line)))
+    .slice(-count);
+}
+
 function KernelLogPane({ node, columns, rows }: PaneSizeProps & { readonly node: RunPlanNode }): ReactElement | null {
   const isAskedFor = useView((view) => view.upgrade.run.log !== null);
   const log = useLogState();
@@ -43,11 +53,7 @@ function KernelLogPane({ node, columns, rows }: PaneSizeProps & { readonly node:
   const source = createKernelLogSource(node.address);
   const own = log.sources.filter((one) => getLogSourceKey(one.source) === getLogSourceKey(source));
   const ring = reader.archive.ring(source);
-  const maxLines = rows - 1;
-  const first = ring ? Math.max(ring.first, ring.next - maxLines) : 0;
-  const positions = ring
-    ? Array.from({ length: ring.next - first }, (_, index) => ({ ring, line: first + index }))
-    : [];
+  const positions = ring ? listLastLines(ring, rows - 1) : [];
   const format = buildLogPaneLayout({ ...log, sources: own }, initialLogView, { columns, rows }, { nodeNames, clock });
   const isSilent = own[0]?.status === 'waiting';
   if (positions.length === 0 && !isAskedFor) return null;

@@ -87,7 +87,7 @@ it.each([
   ['the question', () => progressOf(afterFirst(() => {})), [], 'Type y to upgrade'],
   ['the question for all workers', () => progressOf(afterFirst(() => {})), ['a', 'l', 'l', '\r'], 'Type all 299'],
   ['a failure', () => progressOf({ ...afterFirst((run) => upgrade(run, rolledBack)), reasons }), [], '(recommended)'],
-  ['a pause', () => progressOf(afterFirst((run) => run.send({ type: 'disturbed', reasons }))), [], 'end the run'],
+  ['a pause', () => progressOf(afterFirst((run) => run.send({ type: 'disturbed', reasons }))), [], 'abort the run'],
   ['the summary', endedRun, [], 'read the full report'],
 ])('%s fits 80×24 with 300 nodes and 100 workloads', async (_, create, typed, end) => {
   const app = await openRun({ kind: 'ours', run: create() });

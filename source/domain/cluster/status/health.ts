@@ -138,8 +138,11 @@ function toSymptomReason(symptom: NodeSymptom): HealthReason {
       return createHealthReason(`stage ${symptom.stage}`, `stage ${symptom.stage}`);
     case 'service':
       return toServiceReason(symptom.service);
-    case 'condition':
-      return createHealthReason(`condition ${symptom.name}`, symptom.name, symptom.reason);
+    case 'condition': {
+      const { name, reason } = symptom;
+      const own = createHealthReason(`condition ${name}`, name, reason);
+      return reason.startsWith(`${name} `) ? { ...own, text: reason } : own;
+    }
     case 'clock':
       return createHealthReason(symptom.kind, `clock ${symptom.offset}`);
     case 'kubernetes':

@@ -58,7 +58,7 @@ export interface RunChoice {
   readonly label: FromStep<string>;
   /** What it does, and what it leaves behind. `progress` is that of the running talosctl, if known. */
   readonly does: (state: RunState, turn: CurrentStep, progress: ReportedProgress | null) => string;
-  /** Set if it ends, skips or changes something at once, so that the user must type a word first. */
+  /** Set if it ends, skips or changes something at once, so that the user must type a word first. The label has that word. */
   readonly prompt?: FromStep<ChoicePrompt>;
 }
 
@@ -102,11 +102,11 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
   },
   'end talosctl': {
     keys: ['E'],
-    footer: 'stop talosctl',
+    footer: 'end talosctl',
     help: 'stop the running talosctl',
     offered: { working: ({ step }) => step?.end === null, 'stopped while talosctl runs': true },
     unavailable: 'no talosctl is running',
-    label: () => 'stop talosctl',
+    label: () => 'end talosctl',
     does: (state, _turn, progress) => `Stops the running talosctl. ${describeStoppingTalosctl(state, progress)}`,
     prompt: () => ({ word: 'end', purpose: 'stop talosctl' }),
   },
@@ -246,8 +246,8 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
   },
   abort: {
     keys: ['x'],
-    footer: 'end run',
-    help: 'end the run here',
+    footer: 'abort',
+    help: 'abort the run; undoes nothing',
     offered: {
       waiting: true,
       working: true,
@@ -261,7 +261,7 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
       'final check has problems': true,
     },
     unavailable: 'nothing to abort',
-    label: () => 'end the run',
+    label: () => 'abort the run',
     does: describeAbort,
     prompt: () => ({ word: 'abort', purpose: 'end the run' }),
   },

@@ -110,7 +110,7 @@ describe('the health of a node', () => {
     ];
     const machineStatus = { stage: 'running', ready: false, unmetConditions, bootMarker: null };
     expect(assessNode(makeNode('a', { machineStatus })).reasons).toEqual([
-      'time: time is not synced',
+      'time is not synced',
       'staticPods: kube-system/kube-apiserver-ryzen not ready',
     ]);
   });

@@ -136,7 +136,7 @@ describe('the report of an aborted run', () => {
     expect(report.outcome).toBe('aborted');
     expect(report.left).toEqual(['talosctl upgrade of intel is running and continues on its own']);
     expect(report.overrides).toEqual(['health: m1mac is degraded']);
-    expect(report.incidents.map(({ words }) => words)).toEqual(['paused by you', 'intel: end run, as chosen']);
+    expect(report.incidents.map(({ words }) => words)).toEqual(['paused by you', 'intel: abort, as chosen']);
     expect(report.nodes[1]?.commands[0]).toMatchObject({
       end: 'not ended',
       exitCode: null,
