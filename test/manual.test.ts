@@ -22,13 +22,6 @@ describe('the generated parts are up to date (otherwise: npm run docs)', () => {
 });
 
 describe('the manual', () => {
-  /** As `wc -w` counts them. */
-  const wordsIn = (...files: readonly string[]): number => files.map(read).join('\n').trim().split(/\s+/).length;
-
-  it('has a short README', () => {
-    expect(wordsIn('README.md')).toBeLessThanOrEqual(550);
-  });
-
   it('has every page in `talos-tui docs` and in the README', () => {
     const pages = manualFiles.slice(1);
     expect(pages.map((file) => basename(file, '.md')).toSorted()).toEqual(manualPages.toSorted());

@@ -45,9 +45,12 @@ const talosctlSchema = z.strictObject({
 const pollSchema = z.strictObject({
   machineStatus: buildIntervalSchema(
     90,
-    'Seconds between refreshes of stage and readiness. A Talos event triggers one at once. Without events, the interval is a third.',
+    'Seconds between refreshes of stage and readiness. A Talos event triggers a refresh at once. If events are unavailable, talos-tui refreshes three times as often.',
   ),
-  services: buildIntervalSchema(90, 'Seconds between refreshes of the services. Talos events affect it likewise.'),
+  services: buildIntervalSchema(
+    90,
+    'Seconds between refreshes of the services. Talos events have the same effect as on `poll.machineStatus`.',
+  ),
   kubernetes: buildIntervalSchema(
     30,
     'Seconds between refreshes of the Ready and cordoned state, which has no Talos events.',
@@ -68,7 +71,7 @@ const pollSchema = z.strictObject({
     1,
     60,
     5,
-    'Seconds that any read may take at least. Timeouts grow by themselves if nodes are slow.',
+    'Seconds before a read times out. The timeout grows automatically if nodes are slow.',
   ),
 });
 
@@ -171,7 +174,9 @@ const upgradeSchema = z.strictObject({
   testPodNetwork: z
     .boolean()
     .default(true)
-    .describe('In runs and the doctor, test the pod network by calling HTTP probes.'),
+    .describe(
+      'In runs and the doctor, test the pod network by calling the HTTP probes of pods. The doctor also calls webhooks.',
+    ),
   jobWaitTime: buildSecondsSchema(
     0,
     86_400,
