@@ -5,6 +5,7 @@ import { isKeyTableStale } from '../scripts/generate-key-table.ts';
 import { staleFiles } from '../scripts/generate-tables.ts';
 import { readArguments } from '../source/commands/arguments.ts';
 import { manualPages } from '../source/commands/docs/pages.ts';
+import { listCustomKeyErrors } from '../source/config/custom-keys.ts';
 import { listLeafKeys } from '../source/config/problems.ts';
 import { configSchema } from '../source/config/schema.ts';
 import { findingNames } from '../source/domain/cluster/status/finding-kinds.ts';
@@ -65,6 +66,7 @@ describe('the manual', () => {
     for (const text of examples) {
       const config = JSON.parse(text.startsWith('{') ? text : `{${text}}`);
       expect(configSchema.safeParse(config).error, text).toBeUndefined();
+      expect(listCustomKeyErrors(config.keys ?? {}), text).toEqual([]);
     }
     expect(examples.length).toBeGreaterThan(5);
   });

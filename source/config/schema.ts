@@ -294,7 +294,7 @@ const contextOptionsSchema = z.strictObject({
   production: z
     .boolean()
     .default(false)
-    .describe('Marks it in the header, and asks for a name wherever a single key would confirm a change.'),
+    .describe('Marks it in the header, and asks for a name wherever typing y would confirm a change.'),
   readOnly: z.boolean().default(false).describe('Disable everything that changes a node or the cluster.'),
 });
 
@@ -329,7 +329,7 @@ export const configSchema = z
       .default({})
       .describe(
         'Settings for individual contexts, by name, e.g. {"work": {"production": true}}. `production` marks the context in the header, and asks ' +
-          'for a name wherever a single key would confirm a change; `readOnly` disables everything that changes it.',
+          'for a name wherever typing y would confirm a change; `readOnly` disables everything that changes it.',
       ),
     talosctl: talosctlSchema.prefault({}).describe('The talosctl program.'),
     poll: pollSchema.prefault({}).describe('Refresh intervals, in seconds.'),
@@ -383,7 +383,7 @@ export const configSchema = z
     keys: keyBindingsSchema
       .default({})
       .describe(
-        'Custom key bindings for the live view, by action name, e.g. {"upgrade": "U", "refresh": "ctrl+r"}. ' +
+        'Custom key bindings for the live view, by action name, e.g. {"upgrade": "ctrl+g", "refresh": "ctrl+r"}. ' +
           '`talos-tui docs keys` lists the names.',
       ),
   })
