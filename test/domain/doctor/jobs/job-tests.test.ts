@@ -26,7 +26,12 @@ const kubelet = (name: string, ...results: readonly JobCallResult[]): TestedTarg
 });
 
 const backendOf = (more: Partial<Backend>): Backend => ({
-  ...{ service: 'policy/guard', state: 'ready', pods: ['policy/guard-6d4cf56db6-c5twl'], changedAt: ago(30) },
+  ...{
+    service: 'policy/guard',
+    state: 'ready',
+    pods: ['policy/guard-6d4cf56db6-c5twl', 'policy/proxy-1'],
+    changedAt: ago(30),
+  },
   ...more,
 });
 

@@ -62,7 +62,7 @@ it.each([
   ],
   ['a name that is only accepted', 'lookup a.lan', { machine: { certSANs: ['a.lan'] } }],
   ['a plain word', 'no data in machine', { cluster: { inlineManifests: [{ name: 'data' }] } }],
-  ['a key that is no name', 'eth0', { machine: { nodeLabels: { zone: 'eth0' } } }],
+  ['a key that is no name', 'zone eth0', { machine: { nodeLabels: { zone: 'eth0' } } }],
 ])('does not follow %s', (_, error, config) => expect(follow(error, read(config))).toEqual([]));
 
 it.each([
@@ -137,7 +137,9 @@ describe('a name that a setting must hold', () => {
 
   it('becomes the remedy of a finding that has no cause', () => {
     const adviceFor = (label: string, more: Partial<DoctorFinding>) =>
-      withMissingSettingRemedy(failing('', { next: 'Look.', evidence: [{ label, text: '' }], ...more })).next;
+      withMissingSettingRemedy(
+        failing('', { next: 'Look.', evidence: ['event', label].map((one) => ({ label: one, text: '' })), ...more }),
+      ).next;
     expect(adviceFor('missing', { isCauseUnknown: true })).toMatch(/^Add what is missing/);
     expect([adviceFor('setting', { isCauseUnknown: true }), adviceFor('missing', {})]).toEqual(['Look.', 'Look.']);
   });

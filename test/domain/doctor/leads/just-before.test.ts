@@ -93,6 +93,12 @@ it('adds no lead to a problem with a known cause', () => {
   expect(explain({}, { events: [event(21)] }).leads).toEqual([]);
 });
 
+it('blames kexec only for a machine that is silent', () => {
+  const past = { events: [toLeavingEvent('rebooting', ago(21))] };
+  expect(explain({ isCauseUnknown: true, severity: 'bad' }, past).next).toBe('Look.');
+  expect(explain({ name: 'not-responding', severity: 'warning' }, past).next).toBe('Look.');
+});
+
 describe('a silent machine', () => {
   const explainSilence = (past: Past) => explain({ name: 'not-responding', severity: 'bad' }, past);
   const rebooting = { stage: 'rebooting', ready: false, unmetConditions: [], bootMarker: iso(900) };
@@ -114,7 +120,7 @@ describe('a silent machine', () => {
     ['it was shut down', { cluster: withIntel({ machineStatus: { ...rebooting, stage: 'shutting down' } }) }],
     ['our reboot saw it come back', { changes: [pastChange(ago(25), intel, 'reboot --wait', succeeded)] }],
     ['another node was rebooted', { changes: [pastChange(ago(21), ryzen, 'reboot')] }],
-    ['others are silent too', { events: [toLeavingEvent('rebooting', ago(21))], hosts: [intel, ryzen] }],
+    ['others are silent too', { events: [toLeavingEvent('rebooting', ago(21))], hosts: [intel, addresses.m1mac] }],
   ])('is not blamed on a reboot if %s', (_, past) => expect(explainSilence(past).next).toBe('Look.'));
 });
 
