@@ -3,8 +3,11 @@ import {
   buildImagePullArgs,
   buildSnapshotArgs,
   buildUpgradeArgs,
+  planUpgradeCommand,
   type UpgradeCommandInput,
 } from '../../../source/domain/preflight/planned-commands.ts';
+import { homelabNode } from '../../helpers/nodes.ts';
+import { makeInput } from './checks/homelab.ts';
 
 const image = 'ghcr.io/siderolabs/installer:v1';
 
@@ -26,6 +29,21 @@ function line(nodeVersion: string, talosctlVersion: string | null, rest: Partial
 it('stages an upgrade only if the node would drain itself', () => {
   expect(line('v1.9.2', 'v1.13.3', { isStaged: true })).toMatch(/^--stage /);
   expect(line('v1.13.2', 'v1.13.3', { isStaged: true })).not.toContain('--stage');
+});
+
+it.each([
+  ['waits for a Node that it does not see', ['time', 'nodeReady'], null, true],
+  ['waits for a Node that it sees', ['nodeReady'], { name: 'intel', ready: false, cordoned: false }, false],
+  ['expects no Node', ['time'], null, false],
+])('decides whether to stage the upgrade of a node that %s', (_, unmet, kubernetes, isStaged) => {
+  const unmetConditions = unmet.map((name) => ({ name, reason: '' }));
+  const node = homelabNode('intel', {
+    version: { talosVersion: 'v1.12.2', architecture: 'amd64', platform: 'metal' },
+    machineStatus: { stage: 'running', ready: false, unmetConditions, bootMarker: '' },
+    kubernetes,
+  });
+  const input = makeInput({ nodes: [homelabNode('ryzen'), node] });
+  expect(planUpgradeCommand(input, node, image)?.command.includes('--stage')).toBe(isStaged);
 });
 
 describe('the talosctl upgrade command', () => {

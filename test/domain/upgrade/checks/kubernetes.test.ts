@@ -47,6 +47,12 @@ it('blocks on any NotReady node, upgraded or not, and uses its Kubernetes name i
   );
 });
 
+it('does not call a node unregistered if Kubernetes lists it', () => {
+  const nodes = [ryzen, homelabNode('intel', { kubernetes: null })];
+  const input = makeInput({ nodes, survey: report(['ryzen', true], ['intel', true]) });
+  expect(runUpgradeCheck('kubernetes', input, makeDraft(input)).status).toBe('passed');
+});
+
 it('warns of an unregistered node, unless no node is registered', () => {
   expect(said(check(ryzen, homelabNode('intel', { kubernetes: null })))).toEqual([
     'warning',
