@@ -80,12 +80,16 @@ function markNodeTakenDown({ store }: Engine, runner: RunDriver): () => void {
   });
 }
 
-/** The next plan learns from a run's report, which is written after the last read of any node. */
-function refreshPastAfterReport({ survey }: Engine, runner: RunDriver): () => void {
+/**
+ * The next plan learns from a run's report, which is written after the last read of any node. Once the user closes the
+ * run, the cluster is read again too: a downgrade must know what fails now.
+ */
+function refreshSurveyAfterRun({ survey }: Engine, runner: RunDriver): () => void {
   let hadReport = false;
   return runner.subscribe(() => {
     const hasReport = Boolean(getRunProgress(runner.getState())?.report);
     if (hasReport && !hadReport) survey.refreshPast();
+    if (hadReport && !hasReport) survey.refresh();
     hadReport = hasReport;
   });
 }
@@ -149,7 +153,7 @@ export function openRun(options: OpenRunOptions): RunServices {
     runner.subscribe(() => feed.setRunActive(isRunInProgress(runner))),
     nudgeRunOnNodeChange(engine, runner),
     markNodeTakenDown(engine, runner),
-    refreshPastAfterReport(engine, runner),
+    refreshSurveyAfterRun(engine, runner),
     shareLastRun(engine, runner),
     configurations.follow(runner),
     watchCordons(engine, runner, stateFolder),

@@ -24,9 +24,9 @@ it('the first page goes back after a finished upgrade, and names the version as 
   await back.quit();
 });
 
-it('a stop leads to the downgrade of all upgraded nodes', async () => {
+it('a stop leads to a downgrade, which says that the applications work again', async () => {
   const args = ['upgrade', '--to', 'v1.13.3', '--nodes', 'intel,m1mac'];
-  const run = await driveRun({ args, faults: ['upgrade-breaks-network:intel'] });
+  const run = await driveRun({ args, faults: ['upgrade-crashes-apps:intel'] });
   await run.begin();
   await run.confirm('intel');
   await run.sees('Z  roll intel back to v1.13.1');
@@ -34,11 +34,12 @@ it('a stop leads to the downgrade of all upgraded nodes', async () => {
   await run.begin();
   await run.confirm('intel');
   await run.sees('✔ complete: 1 node downgraded');
+  await run.sees(/result +all \d+ applications work again/);
   await run.quit();
 });
 
 it('--plain goes on with the downgrade, and still reports the failed upgrade', async () => {
-  const lab = await openRunPractice({ faults: ['upgrade-breaks-network:intel'] });
+  const lab = await openRunPractice({ faults: ['upgrade-crashes-apps:intel'] });
   const terminal = lab.open(['upgrade', '--to', 'v1.13.3', '--nodes', 'intel', '--plain']);
   async function planAndConfirm(next: RegExp): Promise<void> {
     await answerPlainly(terminal, /Type "continue", "exclude"/, 'continue', /Type "continue", "refresh"/);
@@ -49,6 +50,6 @@ it('--plain goes on with the downgrade, and still reports the failed upgrade', a
   await planAndConfirm(/What you can do:/);
   await answerPlainly(terminal, /What you can do:/, 'go back', /Type go back to/);
   await answerPlainly(terminal, /Type go back to/, 'go back', /Type "continue", "exclude"/);
-  await planAndConfirm(/1 node downgraded/);
+  await planAndConfirm(/applications work again/);
   expect((await terminal.waitForExit()).exitCode).toBe(1);
 });
