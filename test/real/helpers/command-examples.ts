@@ -33,6 +33,7 @@ const powerTasks: readonly PowerCommandTask[] = [
 function listUpgrades(talosctlVersion: string): Lines {
   const input = { talosctlVersion, image, nodeVersion: 'v1.13.3', drain: null, isLegacyForced: false };
   const changes = [
+    { nodeVersion: 'v1.12.6', isStaged: true },
     {},
     { nodeVersion: 'v1.7.6' },
     { nodeVersion: 'v1.12.4' },

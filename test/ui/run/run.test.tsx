@@ -133,7 +133,7 @@ describe('the confirmation prompt', () => {
 
   it('shows its instructions untruncated at 80 columns', async () => {
     const { app } = await open(runViews.confirming, '', { columns: 80 });
-    expect(app.lastFrame()).toContain('After Esc:  p pause   s skip   x end run   d details');
+    expect(app.lastFrame()).toContain('After Esc:  p pause   s skip   x abort   d details');
   });
 
   it('is reported as not shown yet while the help covers it', async () => {
@@ -206,7 +206,7 @@ describe('the confirmation prompt', () => {
     const { app, run } = await open(runViews.confirming);
     await type(app, 'int');
     await app.press(escapeKey);
-    expect(inputRow(app)).toMatch(/c confirm .*s skip .*x end run/);
+    expect(inputRow(app)).toMatch(/c confirm .*s skip .*x abort/);
     expect(app.lastFrame()).toContain('▸ Press Enter, then type intel to upgrade it.');
     await app.press('\r');
     expect(inputRow(app)).toContain('Type intel to upgrade it: ▏');
