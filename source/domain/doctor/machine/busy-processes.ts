@@ -26,7 +26,7 @@ const limitsByProcess: Readonly<Record<string, number>> = {
 /** A boot is hard work. */
 const minUptimeMs = 15 * minuteMs;
 const peerFactor = 5;
-/** If more look busy, the whole machine is slow, or its boot time is wrong. */
+/** If more look busy, the whole machine is slow, or its boot time is wrong. Then only a log proves anything. */
 const maxBusy = 2;
 
 /** A pod may run a program of the same name, but not from these paths, or as process 1. */
@@ -97,8 +97,9 @@ export function checkBusyProcesses(nodes: readonly DiagnosedNode[]): readonly Do
   const findings = measured.map(({ own, use }) => {
     const peers = measured.filter((one) => one.own !== own && getNodeRole(one.own.node) === getNodeRole(own.node));
     const busy = [...use].filter(([name, cores]) => isBusy(name, cores));
-    const listPeerUse = (name: string) => peers.flatMap((one) => one.use.get(name) ?? []);
-    return busy.length <= maxBusy && busy.map(([name, cores]) => findBusyProcess(own, name, cores, listPeerUse(name)));
+    const listPeerUse = (name: string) =>
+      busy.length > maxBusy ? [] : peers.flatMap((one) => one.use.get(name) ?? []);
+    return busy.map(([name, cores]) => findBusyProcess(own, name, cores, listPeerUse(name)));
   });
   return measured.length === 0
     ? []

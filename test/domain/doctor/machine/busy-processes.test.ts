@@ -82,6 +82,7 @@ it('names the controller that keeps machined busy, even without peers', () => {
       evidence: [{ label: 'since the boot' }],
     },
   ]);
+  expect(find(using({ '/sbin/init': 1, '/apid': 1, '/trustd': 1 }, logging(200, 0)))).toHaveLength(1);
   expect(find(using({ '/sbin/init': 1 }, logging(199, 0)))).toEqual([]);
   expect(find(using({ '/sbin/init': 1 }, logging(200, 3)))).toEqual([]);
   expect(find(using({ '/apid': 1 }, logging(200, 0)))).toEqual([]);
