@@ -121,6 +121,10 @@ export const withRemedy = (
   ...remedy,
 });
 
+/** A finding quotes its error in its text or in its evidence. */
+export const joinQuotes = ({ text, evidence = [] }: DoctorFinding): string =>
+  [text, ...evidence.map((one) => one.text)].join('\n');
+
 export const findQuote = ({ evidence }: DoctorFinding, pattern: RegExp) =>
   evidence?.find(({ text }) => pattern.test(text));
 

@@ -6,7 +6,12 @@ import { formatLastEvent, isServiceDown } from '../cluster/status/health.ts';
 import type { DiagnosedNode } from '../doctor/diagnosed-node.ts';
 import { parseKernelMessages } from '../doctor/kernel/kernel-log.ts';
 import { isHarmlessMessage } from '../doctor/logs/harmless-messages.ts';
-import { formatTalosMessage, listTalosMessages, type TalosMessage } from '../doctor/logs/talos-log.ts';
+import {
+  formatTalosMessage,
+  listTalosMessages,
+  parseServiceEvent,
+  type TalosMessage,
+} from '../doctor/logs/talos-log.ts';
 import { isUnexpectedExit } from '../doctor/machine/service-loop.ts';
 import { levelNames } from '../logs/level.ts';
 import { getKernelDigest } from './inventory.ts';
@@ -50,7 +55,7 @@ const describeKernelError = (text: string): NodeSignal => ({
 });
 
 function describeTalosError(message: TalosMessage): Pick<Signal, 'signature' | 'text' | 'brief'> | null {
-  const [, service, event = ''] = /^service\[(.+?)\]\(\w+\): (.*)/.exec(message.text) ?? [];
+  const { id: service, message: event = '' } = parseServiceEvent(message) ?? {};
   const isError = service ? isUnexpectedExit({ message: event }) : message.controller && message.error;
   const name = service ? `the service ${service}` : `Talos' ${message.controller}`;
   const text = `${name} failed: ${formatTalosMessage({ ...message, ...(service && { text: event }) })}`;

@@ -1,6 +1,6 @@
 import { hourMs, minuteMs } from '../../base/duration.ts';
 import { type FindingName, hasTrait } from '../../cluster/status/finding-kinds.ts';
-import { type DoctorFinding, isPermanentFailure } from '../finding.ts';
+import { type DoctorFinding, isPermanentFailure, joinQuotes } from '../finding.ts';
 
 // Whether one finding depends on another that lies lower on the ladder. What only waits may wait for anything that it
 // needs. What fails by itself has a cause of its own, unless its error shows the lower one, or both began together.
@@ -40,9 +40,6 @@ const registryResponsePattern = /\b40[134]\b|NotFound|unauthorized|denied|x509/i
 
 /** A service waits for a device or its own configuration, which no other fault takes away. */
 const missingPartPattern = /\bfile "\/(?:dev|sys|proc)\/|extension service config/;
-
-const joinQuotes = ({ text, evidence = [] }: DoctorFinding): string =>
-  [text, ...evidence.map((one) => one.text)].join('\n');
 
 const getServiceId = ({ key }: DoctorFinding): string | null => /^(?:service|image):(.*)/.exec(key)?.[1] ?? null;
 

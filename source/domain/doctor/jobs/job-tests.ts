@@ -5,7 +5,14 @@ import type { Failure } from '../../base/failure.ts';
 import { isProblemFinding } from '../../cluster/status/finding-kinds.ts';
 import type { PodWarning } from '../../tabs/pods.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
-import { createCheck, type DoctorCheck, type DoctorFinding, type FindingDraft, type Findings } from '../finding.ts';
+import {
+  createCheck,
+  type DoctorCheck,
+  type DoctorFinding,
+  type FindingDraft,
+  type Findings,
+  joinQuotes,
+} from '../finding.ts';
 import { cleanMessage } from '../logs/evidence-line.ts';
 import { getWorkloadName } from '../pods/system-pods.ts';
 import { findJobCause, kubeletCauses } from './job-causes.ts';
@@ -201,8 +208,7 @@ export function linkJobTests(findings: readonly DoctorFinding[], cluster: Tested
       if (cause) return { ...finding, causeKey: cause.key, since: null };
       return isOutage ? [] : finding;
     }
-    const quotes = [finding.text, ...(finding.evidence ?? []).map(({ text }) => text)].join('\n');
-    const refusing = backends.get(failedWebhookPattern.exec(quotes)?.[1] ?? '');
+    const refusing = backends.get(failedWebhookPattern.exec(joinQuotes(finding))?.[1] ?? '');
     const cause = refusing && failed.find((one) => getBackend(one)?.service === refusing.service);
     return cause ? { ...finding, causeKey: cause.key } : finding;
   });

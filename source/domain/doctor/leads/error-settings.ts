@@ -3,7 +3,7 @@ import { isControlPlane } from '../../cluster/nodes/node-facts.ts';
 import type { FindingName } from '../../cluster/status/finding-kinds.ts';
 import { formatConfigLocation } from '../../drift/difference.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
-import { type DoctorFinding, getMainNode, withRemedy } from '../finding.ts';
+import { type DoctorFinding, getMainNode, joinQuotes, withRemedy } from '../finding.ts';
 import { shortenQuote } from '../logs/evidence-line.ts';
 import { listNamedSettings, mentions, type NamedSetting } from './setting-names.ts';
 
@@ -40,8 +40,8 @@ export function findConfiguredNode(finding: DoctorFinding, nodes: readonly Diagn
 }
 
 /** A controller is named after the setting that it applies: cri.ImageCacheConfigController after imageCache. */
-function joinErrors({ text, evidence = [] }: DoctorFinding): string {
-  const quotes = [text, ...evidence.map((one) => one.text)].join('\n');
+function joinErrors(finding: DoctorFinding): string {
+  const quotes = joinQuotes(finding);
   const stems = [...quotes.matchAll(/\b[a-z\d]+\.([A-Z])(\w+?)(?:Config|Spec|Status)?Controller\b/g)];
   return [quotes, ...stems.map(([, first = '', rest]) => first.toLowerCase() + rest)].join('\n');
 }

@@ -9,7 +9,7 @@ import type { DiagnosedNode } from '../diagnosed-node.ts';
 import type { DoctorFinding } from '../finding.ts';
 import { parseKernelMessages } from '../kernel/kernel-log.ts';
 import { shortenQuote } from '../logs/evidence-line.ts';
-import { listTalosMessages } from '../logs/talos-log.ts';
+import { listTalosMessages, parseServiceEvent } from '../logs/talos-log.ts';
 import { isGoingDown } from '../machine/machine.ts';
 import { isUnexpectedExit } from '../machine/service-loop.ts';
 
@@ -31,15 +31,11 @@ const maxLeads = 3;
 const linkDownPattern = /\blink (?:is |status definitely )?down\b/i;
 
 function listServiceExits(diagnosed: DiagnosedNode) {
-  return listTalosMessages(diagnosed).flatMap(({ at, text }) => {
-    const [, id, message = ''] = /^service\[(.+?)\]\(\w+\): (.*)/.exec(text) ?? [];
-    return id && isUnexpectedExit({ message })
-      ? {
-          id,
-          at,
-          text: `lost its service ${id}: ${shortenQuote(message.replace(/^.*?going to restart [^:]*: /, ''))}`,
-        }
-      : [];
+  return listTalosMessages(diagnosed).flatMap((one) => {
+    const event = parseServiceEvent(one);
+    if (!event || !isUnexpectedExit(event)) return [];
+    const reason = shortenQuote(event.message.replace(/^.*?going to restart [^:]*: /, ''));
+    return { id: event.id, at: one.at, text: `lost its service ${event.id}: ${reason}` };
   });
 }
 

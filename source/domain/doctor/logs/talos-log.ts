@@ -65,6 +65,12 @@ const parseTalosLog = memoizeByLog((lines: readonly string[]): readonly TalosMes
   return messages;
 });
 
+/** Returns null unless the message is an event of a service. */
+export function parseServiceEvent({ text }: TalosMessage): { readonly id: string; readonly message: string } | null {
+  const [, id, message = ''] = /^service\[(.+?)\]\(\w+\): (.*)/.exec(text) ?? [];
+  return id === undefined ? null : { id, message };
+}
+
 /** Merges the messages of all logs that were read, oldest first. An entry may appear more than once. */
 export function listTalosMessages({
   node,

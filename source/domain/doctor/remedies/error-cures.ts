@@ -1,4 +1,4 @@
-import type { DoctorFinding, Remedy } from '../finding.ts';
+import { type DoctorFinding, joinQuotes, type Remedy } from '../finding.ts';
 
 /** The remedy for an error that no rule knows. `findErrorCure` may still know its class. */
 export const admitNoCure = (advice: string): Remedy => ({
@@ -153,9 +153,10 @@ export function getPodCure(error: string, unknown: Remedy): Remedy {
 }
 
 /** Returns the remedy for the class of error that a node's finding quotes, if it is known. */
-export function findErrorCure({ key, text, evidence = [], isCauseUnknown, hasFailed }: DoctorFinding): Remedy | null {
+export function findErrorCure(finding: DoctorFinding): Remedy | null {
+  const { key, isCauseUnknown, hasFailed } = finding;
   if (!isCauseUnknown && !hasFailed && !key.startsWith('static-pod:')) return null;
-  const error = [text, ...evidence.map((one) => one.text)].join('\n');
+  const error = joinQuotes(finding);
   const next = findRefusedSetting(key, error) ?? (isCauseUnknown && findInTable(machineCures, error));
   return next ? { next } : null;
 }
