@@ -9,6 +9,8 @@ export interface NotedEvent {
   readonly kind: 'boot' | 'restart' | 'other';
   /** It follows the machine's name, e.g. "began to reboot". */
   readonly text: string;
+  /** The service that it is about. */
+  readonly service?: string;
 }
 
 const textsByBootCause: Readonly<Record<BootCause, string>> = {
@@ -34,7 +36,7 @@ export function toLeavingEvent(stage: string, at: number): NotedEvent {
 function listOwnEvents(notes: readonly TimelineNote[]): readonly NotedEvent[] {
   const periods = filterByKind(notes, 'spell').flatMap(({ what, subject, at }): NotedEvent[] => {
     if (what === 'leaving') return [toLeavingEvent(subject, at)];
-    return what === 'service' ? [{ at, kind: 'other', text: `lost its service ${subject}` }] : [];
+    return what === 'service' ? [{ at, kind: 'other', text: `lost its service ${subject}`, service: subject }] : [];
   });
   const kills = filterByKind(notes, 'kill').map(
     ({ at, pod, process }): NotedEvent => ({

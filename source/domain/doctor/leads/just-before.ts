@@ -35,12 +35,12 @@ function listServiceExits(diagnosed: DiagnosedNode) {
     const event = parseServiceEvent(one);
     if (!event || !isUnexpectedExit(event)) return [];
     const reason = shortenQuote(event.message.replace(/^.*?going to restart [^:]*: /, ''));
-    return { id: event.id, at: one.at, text: `lost its service ${event.id}: ${reason}` };
+    return { service: event.id, at: one.at, text: `lost its service ${event.id}: ${reason}` };
   });
 }
 
 /** What the machine itself remembers of this boot. Everything changes its state while it boots. */
-function listLoggedEvents(diagnosed: DiagnosedNode, problem: DoctorFinding): readonly NotedEvent[] {
+function listLoggedEvents(diagnosed: DiagnosedNode): readonly NotedEvent[] {
   const { node, getDetail } = diagnosed;
   const settledAt = (getBootTime(node) ?? 0) + maxBootDurationMs;
   const links = parseKernelMessages(getLastList(getDetail('kernelLog')))
@@ -50,17 +50,18 @@ function listLoggedEvents(diagnosed: DiagnosedNode, problem: DoctorFinding): rea
   const changes = getLastList(node.facts.services)
     .filter((service) => !isServiceDown(service))
     .map(({ id, changedAt, message }) => ({
-      id,
+      service: id,
       at: changedAt ?? 0,
       text: `had a change in its service ${id}: ${shortenQuote(message)}`,
     }));
   // An exit says more than the recovery that follows it.
-  const services = new Map([...changes, ...listServiceExits(diagnosed)].map((one) => [`service:${one.id}`, one]));
-  services.delete(problem.key);
-  return [...links, ...services.values()].flatMap(({ at, text }) =>
-    at > settledAt ? { at, text, kind: 'other' } : [],
-  );
+  const services = new Map([...changes, ...listServiceExits(diagnosed)].map((one) => [one.service, one]));
+  return [...links, ...services.values()].flatMap((one) => (one.at > settledAt ? { ...one, kind: 'other' } : []));
 }
+
+/** A service's own failure is no lead to itself. */
+const listOtherEvents = (diagnosed: DiagnosedNode, problem: DoctorFinding, noted: readonly NotedEvent[] = []) =>
+  [...noted, ...listLoggedEvents(diagnosed)].filter(({ service }) => problem.key !== `service:${service}`);
 
 /** Returns the start of the reboot or upgrade that a silent machine has not come back from. */
 function findOpenRestart({ node, now }: DiagnosedNode, since: number | null, sources: EventSources): NotedEvent | null {
@@ -112,7 +113,7 @@ export function withWhatCameBefore(
   }
   const leads = own
     .flatMap((one) =>
-      [...(machineEvents?.get(one.node.address) ?? []), ...listLoggedEvents(one, cause)]
+      listOtherEvents(one, cause, machineEvents?.get(one.node.address))
         .filter(({ at }) => isNear(at))
         .map(({ at, text }) => ({ at, text: `${nodeName(one.node)} ${text}` })),
     )

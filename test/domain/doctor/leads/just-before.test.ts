@@ -71,6 +71,11 @@ describe('a problem without a cause', () => {
     ]);
   });
 
+  it('has no lead from the timeline about its own service', () => {
+    const events = [{ ...event(21), service: 'cri' }];
+    expect(['service:cri', 'service:kubelet'].map((key) => leadsOf({ events }, { key }).length)).toEqual([0, 1]);
+  });
+
   it('has a link that went down as a lead', () => {
     const kernelLog = ['Down', 'Up'].map((state) => `kern: info: [${iso(22)}]: igc eth0: NIC Link is ${state}`);
     expect(leadsOf({ read: { intel: { kernelLog } } })).toEqual([
