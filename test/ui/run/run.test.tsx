@@ -463,6 +463,18 @@ describe('the logs of the run', () => {
     expect(app.logs.at(-1)).toBe('192.168.1.101 kubelet');
   });
 
+  it('leave out the kernel’s lines about the links of pods', async () => {
+    const { app } = await open(runViews.working, 'll');
+    const lines = ['nvme nvme0: ready', 'veth1a2b: entered promiscuous mode'];
+    const prefix = '192.168.1.102: kern:    info: [2026-11-23T04:21:07Z]: ';
+    app.showLines(
+      createKernelLogSource(intel),
+      lines.map((line) => prefix + line),
+    );
+    await app.press('');
+    expect(lines.map((line) => app.lastFrame()?.includes(line))).toEqual([true, false]);
+  });
+
   it('appear beside the talosctl output if there is room', async () => {
     const { app } = await open(runViews.working, 'l', { columns: 200 });
     expect(app.lastFrame()).toMatch(/talosctl says ─+.*kernel log · intel/);

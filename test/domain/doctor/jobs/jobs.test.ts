@@ -26,6 +26,17 @@ const everywhere = (...input: Parameters<typeof logging>): Case => ({
   read: { ryzen: logging(...input), intel: logging(...input) },
 });
 
+it.each([
+  ['cache.lan', 'the name cache.lan does not resolve'],
+  ['docker.io', 'its name does not resolve'],
+])('says which name fails if a pull from docker.io cannot look up %s', (name, reason) => {
+  const value = ['a', 'b', 'c'].map((app) => ({
+    ...{ namespace: 'apps', object: `Pod/${app}`, at: ago(20), reason: 'ErrImagePull' },
+    message: `failed to pull and unpack image "docker.io/library/${app}:1": dial tcp: lookup ${name}: no such host`,
+  }));
+  expect(textsOf({ warnings: { status: 'ok', value, at: ago(0) } })).toEqual(only(reason));
+});
+
 const query = (name: string) =>
   `[ERROR] plugin/errors: 2 ${name}: read udp 10.244.0.2:5->169.254.116.108:53: i/o timeout`;
 const klog = (message: string, error: string) =>
