@@ -80,6 +80,7 @@ const auditLineSchema = z.object({
     .transform((text) => sanitizeLine(text))
     .optional(),
   fromVersion: z.string().refine(isFullVersion).optional().catch(undefined),
+  toVersion: z.string().refine(isFullVersion).optional().catch(undefined),
   member: z
     .string()
     .transform((name) => sanitizeLine(name))

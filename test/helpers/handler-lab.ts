@@ -149,6 +149,7 @@ export function openHandlers(
     configurations,
     cluster: store,
     apps: quietApps,
+    locateFields: async () => {},
     openDoctor: () => ({ store: createStore(() => initialDoctorState), read: async () => {} }),
     feed,
     client,

@@ -1,4 +1,5 @@
 import { getLastValue } from '../../domain/base/loaded.ts';
+import { hasQuotedField } from '../../domain/preflight/older-talos.ts';
 import { isTargetSet, type UpgradeChoices } from '../../domain/preflight/plan.ts';
 import type { PlanSurvey } from '../../domain/preflight/survey.ts';
 import { describeRunDuration } from '../../domain/run/overview/estimate.ts';
@@ -117,7 +118,7 @@ async function readUpgradePlan(
   const choices = adjusted?.choices ?? resolveChoices(withDefaultTarget({ ...context, target }, state), state);
   const getKnown = () => withOwnCordons(surveyStore.getState(), context.setup.stateFolder);
   const buildPlan = () => buildUpgradePlan(buildPlanInput(state, getKnown(), choices, context.releases, Date.now()));
-  await createFieldLocator(engine, context.setup)(buildPlan());
+  if (hasQuotedField(buildPlan().checks)) await createFieldLocator(engine, context.setup)();
   const plan = buildPlan();
   const duration = describeRunDuration(plan, getKnown(), context.setup.settings.upgrade);
   return { ...adjusted, plan, duration, isAnswered: isAnyNodeResponding(state) };

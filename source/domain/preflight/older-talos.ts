@@ -46,6 +46,9 @@ export function listFieldPlaces({ layers, documents, locate }: FolderConfig): Re
   );
 }
 
+export const hasQuotedField = (checks: readonly { readonly findings: readonly Finding[] }[]): boolean =>
+  checks.some(({ findings }) => findings.some(({ quotesField }) => quotesField));
+
 function describeField(field: ConfigField): string {
   const label = getValueLabel(field);
   const document = formatConfigLocation({ ...field, path: [] });

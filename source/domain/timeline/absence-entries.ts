@@ -63,11 +63,12 @@ const describeRoutineEvent = (
 
 export const failedBootHint = 'Check its kernel log from before this boot for the task that failed.';
 
-/** Returns the version that an upgrade was to boot, or null if there was none or the user rolled it back. */
-function getUpgradeTarget(absence: MachineAbsence, boot: KnownBoot): string | null {
-  if (getAbsenceOperation(absence) === 'rollback') return null;
-  const requested = absence.ours.findLast((one) => one.kind === 'upgrade')?.version;
-  return requested ?? (boot.cause === 'upgrade' ? boot.detail : null);
+/** The versions that the last upgrade or rollback was to leave and to boot. Where talos-tui did not log them, the boots tell. */
+function getIntendedVersions({ ours, from }: MachineAbsence, boot: KnownBoot) {
+  const step = ours.findLast((one) => one.kind === 'upgrade' || one.kind === 'rollback');
+  // The boot's cause may be an upgrade that the rollback has undone.
+  const logged = boot.cause === 'upgrade' && step?.kind !== 'rollback' ? boot.detail : null;
+  return { kind: step?.kind ?? 'upgrade', from: step?.fromVersion ?? from, target: step?.version ?? logged };
 }
 
 function describePlannedBoot(absence: MachineAbsence, boot: KnownBoot, down: readonly string[]): EntryDescription {
@@ -75,15 +76,14 @@ function describePlannedBoot(absence: MachineAbsence, boot: KnownBoot, down: rea
     const text = `Talos rebooted itself: ${boot.detail}`;
     return { kind: 'outage', gravity: 'bad', text, details: [...down, failedBootHint] };
   }
-  const { from, ours } = absence;
   const operation = getAbsenceOperation(absence);
   const by = describeInitiator(absence);
-  const target = getUpgradeTarget(absence, boot);
+  const { kind, from, target } = getIntendedVersions(absence, boot);
   if (target !== null && boot.version !== null && boot.version !== target && boot.version === from) {
     return {
       kind: 'upgrade',
       gravity: 'warning',
-      text: `came back with ${from} after its upgrade to ${target}`,
+      text: `came back with ${from} after its ${kind} to ${target}`,
       details: down,
     };
   }
@@ -92,7 +92,7 @@ function describePlannedBoot(absence: MachineAbsence, boot: KnownBoot, down: rea
     return describeRoutineEvent('upgrade', `Talos ${from} → ${to}${by}`, down);
   if (operation === 'upgrade')
     return describeRoutineEvent('upgrade', `Talos upgraded${to === null ? '' : ` to ${to}`}${by}`, down);
-  if (boot.cause === 'power-button' && ours.length === 0) {
+  if (boot.cause === 'power-button' && absence.ours.length === 0) {
     return describeRoutineEvent('boot', 'shut down with the power button', [
       ...down,
       'The host of a virtual machine sends the same signal.',

@@ -4,6 +4,7 @@ import { createEffectHandlers } from '../../state/run/handlers/create-handlers.t
 import { createRunDriver, type RunDriver } from '../../state/run/run-driver.ts';
 import { openBasicDoctor } from '../doctor/doctor.ts';
 import { createKubernetesCalls } from '../kubernetes-calls.ts';
+import { createFieldLocator } from '../preflight/field-places.ts';
 import type { OpenRunOptions } from './run.ts';
 
 /** Assembles the journal, the lock and the effect handlers of a run. */
@@ -20,6 +21,7 @@ export function openRunDriver(
     configurations,
     cluster: store,
     openDoctor: () => openBasicDoctor(engine, setup),
+    locateFields: createFieldLocator(engine, setup),
     apps: engine.apps,
     feed,
     client,

@@ -1,3 +1,4 @@
+import { hasQuotedField } from '../../domain/preflight/older-talos.ts';
 import { describeRunDuration } from '../../domain/run/overview/estimate.ts';
 import { buildUpgradePlan } from '../../domain/upgrade/make-plan.ts';
 import { buildPlanInput } from '../../state/preflight/plan-input.ts';
@@ -52,8 +53,8 @@ export function openUpgradeServices(
       (await import('../upgrade-k8s/checks.ts')).surveyKubernetesUpgrade(engine, setup, request, signal),
   });
   const locateFields = createFieldLocator(engine, setup);
-  function withLocating<Plan extends Parameters<typeof locateFields>[0]>(plan: Plan): Plan {
-    void locateFields(plan);
+  function withLocating<Plan extends { readonly checks: Parameters<typeof hasQuotedField>[0] }>(plan: Plan): Plan {
+    if (hasQuotedField(plan.checks)) void locateFields();
     return plan;
   }
   const upgrade: UpgradeSource = {

@@ -235,6 +235,8 @@ export interface HandlerOptions {
   readonly cluster: ClusterStore;
   /** It is called at the first stop. */
   readonly openDoctor: () => Pick<DoctorController, 'read' | 'store'>;
+  /** Finds the files and lines of fields in the user's folder, and puts them in the survey. */
+  readonly locateFields: () => Promise<void>;
   readonly apps: Pick<AppWatch, 'listen' | 'findPod'>;
   readonly feed: Pick<ClusterFeed, 'request' | 'readFromNodes' | 'readNow' | 'note' | 'seek'>;
   readonly client: TalosClient;

@@ -1,6 +1,7 @@
 import path from 'node:path';
 import type { ChangePermit } from '../../domain/cluster/history/change-permit.ts';
 import { auditOutcomes } from '../../domain/cluster/history/history.ts';
+import { getActionDirection } from '../../domain/run/machine/direction.ts';
 import {
   inferInstallStatus,
   interpretExit,
@@ -34,9 +35,16 @@ function createStepAuditLog({ audit, handlers }: RunDependencies, plan: RunPlan)
   const before: StepAuditLog['before'] = (target, outcome) => {
     const { program, endpoint, node, command } = target.step.command;
     const what = [program, '-e', endpoint, '-n', node, ...command];
-    const summary = summarizeConfigChange(target.node.task ?? plan.task, handlers.changedPaths(target.node));
-    const from = target.step.action === 'upgrade' && { fromVersion: target.node.fromVersion };
-    audit.note({ cluster: plan.clusterName, node, what, ...(summary !== undefined && { summary }), ...from, outcome });
+    const { action } = target.step;
+    const task = target.node.task ?? plan.task;
+    const summary = summarizeConfigChange(task, handlers.changedPaths(target.node));
+    const { from, to } = getActionDirection({ node: target.node, task }, action);
+    const hasVersions = action === 'upgrade' || (action === 'rollback' && from !== to);
+    const details = {
+      ...(summary !== undefined && { summary }),
+      ...(hasVersions && { fromVersion: from, toVersion: to }),
+    };
+    audit.note({ cluster: plan.clusterName, node, what, ...details, outcome });
   };
   return {
     before,

@@ -201,6 +201,18 @@ describe('a planned change', () => {
     expect(lines([...back, ...notes], changes)).toEqual([`calm [intel] ${text}`]);
   });
 
+  it.each([
+    ['upgrade --image x:v1.13.1', 'v1.13.9', 'v1.13.1', 'calm [intel] Talos v1.13.9 → v1.13.1, by you'],
+    ['rollback', 'v1.13.9', 'v1.13.1', 'calm [intel] Talos v1.13.9 → v1.13.1, by you'],
+    ['rollback', 'v1.13.1', 'v1.13.0', 'warning [intel] came back with v1.13.1 after its rollback to v1.13.0'],
+  ])(
+    'prints the versions of its step, also if the boot before went unseen: %s from %s',
+    (command, fromVersion, toVersion, line) => {
+      const step = pastChange(ago(101), addresses.intel, command, { ...succeeded, fromVersion, toVersion });
+      expect(lines([...away, boot('intel', 98.5, 'v1.13.1')], [step])).toEqual([line]);
+    },
+  );
+
   it('does not hide a later unexpected stop, and neither does a failed command', () => {
     const refused = pastChange(ago(101), addresses.intel, 'reboot', failed);
     const notes = [...back, log('intel', logged(104, 105, 'requested'), logged(98.5, 102, 'unexpected'))];

@@ -1,5 +1,9 @@
+import { appendFileSync, cpSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { createHomelabScenario } from '../../../source/simulator/practice/practice.ts';
 import { answerPlainly } from '../../helpers/answer-plainly.ts';
+import { computer, pass } from '../../helpers/computer.ts';
 import { drive, driveRun } from '../../helpers/run-driver.ts';
 import { openRunPractice } from '../../helpers/run-practice.ts';
 
@@ -52,4 +56,25 @@ it('--plain goes on with the downgrade, and still reports the failed upgrade', a
   await answerPlainly(terminal, /Type go back to/, 'go back', /Type "continue", "exclude"/);
   await planAndConfirm(/applications work again/);
   expect((await terminal.waitForExit()).exitCode).toBe(1);
+});
+
+it("a stop's rollback names the file and line of a field that the old Talos does not accept", async () => {
+  const scenario = createHomelabScenario(Date.now(), 'v1.12.12');
+  const lab = await openRunPractice({ scenario, faults: ['upgrade-crashes-apps:intel'] });
+  const folder = join(lab.sandbox.workingDirectory, 'talos');
+  const file = join(folder, 'intel.yaml');
+  cpSync(join(lab.practice.directory, 'configuration'), folder, { recursive: true });
+  const line = readFileSync(file, 'utf8').split('\n').length + 1;
+  appendFileSync(file, '---\napiVersion: v1alpha1\nkind: EnvironmentConfig\nvariables: {A: b}\n');
+  const run = drive(lab, lab.open(['upgrade', '--to', 'v1.13.3', '--nodes', 'intel']));
+  await run.begin();
+  await run.confirm('intel');
+  await run.sees('Z  roll intel back to v1.12.12');
+  const args = ['--talosconfig', lab.practice.talosconfigPath, '-n', '192.168.1.102', 'apply-config', '-f', file];
+  computer.spawn({ command: lab.talosctl.path, args, cwd: folder, env: {} });
+  await pass(5000);
+  run.key('Z');
+  await run.sees(new RegExp(`EnvironmentConfig\\s+\\(\\S*intel\\.yaml:${line}\\)`));
+  expect(lab.talosctl.calls().filter((call) => call.startsWith('rollback'))).toEqual([]);
+  await run.quit();
 });

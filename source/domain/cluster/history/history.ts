@@ -15,6 +15,8 @@ export type AuditedOperation =
       readonly fromVersion?: string;
       readonly isNotInstalled?: true;
     }
+  /** The versions are known only if the rollback was a step of a run that changes them. */
+  | { readonly kind: 'rollback'; readonly version?: string; readonly fromVersion?: string }
   /** With `keepsConfiguration`, the machine rejoins without needing a new configuration. */
   | { readonly kind: 'reset'; readonly wipesEtcd: boolean; readonly keepsConfiguration: boolean }
   /** `mode` is talosctl's, e.g. "try". A trial reverts after `trialMs`. For `summary`, see `AuditLine`. */
@@ -33,7 +35,7 @@ export type AuditedOperation =
   | { readonly kind: 'service'; readonly service: string; readonly verb: string }
   /** `install` applies a machine's first configuration. */
   | {
-      readonly kind: 'reboot' | 'shutdown' | 'rollback' | 'install' | 'manifests' | 'restore' | 'other';
+      readonly kind: 'reboot' | 'shutdown' | 'install' | 'manifests' | 'restore' | 'other';
     };
 
 export type PastChange = AuditedOperation & {
@@ -64,8 +66,9 @@ export interface AuditLine {
   readonly what: readonly string[];
   /** Describes for display what a new machine config changes, e.g. "API server to v1.34.5". */
   readonly summary?: string | undefined;
-  /** The Talos version that an upgrade replaces. Old lines lack it. */
+  /** The Talos versions that an upgrade or a rollback leaves, and goes to. Old lines lack them. */
   readonly fromVersion?: string | undefined;
+  readonly toVersion?: string | undefined;
   readonly member?: string | undefined;
   readonly hosts?: readonly string[] | undefined;
   readonly outcome: string;
@@ -143,7 +146,7 @@ function toUpgradeOperation([image = '']: readonly string[], { fromVersion }: Au
 }
 
 function parseOperation(args: readonly string[], line: AuditLine): AuditedOperation {
-  const { member = null, hosts = [] } = line;
+  const { member = null, hosts = [], fromVersion, toVersion } = line;
   const [command, verb = '', serviceVerb = ''] = args;
   if (command === 'etcd' && verb === 'snapshot') return { kind: 'read', isSnapshot: true };
   const isRead = readOnlyCommands.includes(command ?? '') || readOnlyCommands.includes(`${command} ${verb}`);
@@ -153,8 +156,9 @@ function parseOperation(args: readonly string[], line: AuditLine): AuditedOperat
       return toUpgradeOperation(getFlagValues(args, '--image'), line);
     case 'reboot':
     case 'shutdown':
-    case 'rollback':
       return { kind: command };
+    case 'rollback':
+      return { kind: command, ...(fromVersion && toVersion && { fromVersion, version: toVersion }) };
     case 'reset':
       return parseReset(args);
     case 'apply-config':

@@ -11,7 +11,7 @@ export const getPlannedDirection = ({ fromVersion, toVersion }: RunPlanNode): Di
 });
 
 /** A rollback reverses a step of another kind. A step that is a rollback itself was planned in its direction. */
-export function getActionDirection({ node, task }: CurrentStep, action: RunAction): Direction {
+export function getActionDirection({ node, task }: Pick<CurrentStep, 'node' | 'task'>, action: RunAction): Direction {
   const { from, to } = getPlannedDirection(node);
   return action === 'rollback' && task.kind !== 'rollback' ? { from: to, to: from } : { from, to };
 }

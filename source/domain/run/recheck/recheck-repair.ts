@@ -50,6 +50,8 @@ export interface RecheckResult {
   readonly checks: readonly RunCheck[];
   /** Set if a rollback is blocked for a reason that an installation of the old version avoids. */
   readonly needsInstall?: true;
+  /** Set if a reason that is in none of the checks names a field of a configuration. */
+  readonly quotesField?: true;
 }
 
 type RestartAction = Extract<RunAction, 'reboot' | 'rollback'>;
@@ -71,13 +73,15 @@ export function recheckRestart(context: RecheckContext, action: RestartAction): 
 
   const goingBack = action === 'rollback' ? listStepsGoingBack(restart) : [];
   const unbootable = withoutNulls(...goingBack.map((step) => findUnbootableReason(input, step)));
+  const unreadable = goingBack.flatMap((step) => findConfigBlockers(input, step, step.node === node));
   const blocked = [
     ...withoutNulls(input.readOnly ? 'this session is read-only' : null, input.accessFailure?.message ?? null),
     ...findNodeBlockers(restart, action),
     ...withoutNulls(etcd.unknown, etcd.breaks),
     ...findApiServerBlockers(restart),
     ...unbootable,
-    ...goingBack.flatMap((step) => findConfigBlockers(input, step, step.node === node)),
+    ...unreadable.map((one) => formatFindingWithRemedy({ ...one, remedy: one.fix ?? one.remedy })),
+    ...withoutNulls(...goingBack.map((step) => findEtcdPinBlocker(input, step, step.node === node))),
     ...(action === 'rollback' ? [...findRollbackBlockers(restart), ...findKubeDowngradeBlockers(restart)] : []),
   ];
   const etcdWarnings = [
@@ -89,6 +93,7 @@ export function recheckRestart(context: RecheckContext, action: RestartAction): 
     found: buildRestartConfirmation(restart, action, etcdWarnings),
     checks: [],
     ...(unbootable.length > 0 && { needsInstall: true }),
+    ...(unreadable.some((one) => one.quotesField) && { quotesField: true }),
   };
 }
 
@@ -136,18 +141,27 @@ function getRunningVersion({ nodes }: PlanInput, address: string): string | null
   return record ? getTalosVersion(record) : null;
 }
 
-/** A later node that cannot be read now is checked in its turn. */
-function findConfigBlockers(input: PlanInput, { node, nodeState }: CurrentStep, isCurrent: boolean): readonly string[] {
-  const { name, address, fromVersion: to } = node;
-  const from = getRunningVersion(input, address);
-  const isRead = getNodeSurvey(input.survey, address).configuration.status === 'ok';
-  if (from === null || from === to || !(isCurrent || isRead)) return [];
-  const provenDigest = nodeState.before?.configDigest;
-  const blockers = checkConfigForOlderTalos(input.survey, { name, address, from, to, provenDigest })
-    .filter((one) => !isWarning(one))
-    .map((one) => formatFindingWithRemedy({ ...one, remedy: one.fix ?? one.remedy }));
-  return [...blockers, ...withoutNulls(node.role === 'worker' ? null : findPinBlocker(input, node))];
+/** Returns null if the node has nothing to leave. A later node that cannot be read now is checked in its turn. */
+function getVersionToLeave(input: PlanInput, { node }: CurrentStep, isCurrent: boolean): string | null {
+  const running = getRunningVersion(input, node.address);
+  const isRead = getNodeSurvey(input.survey, node.address).configuration.status === 'ok';
+  return running !== node.fromVersion && (isCurrent || isRead) ? running : null;
 }
+
+function findConfigBlockers(input: PlanInput, step: CurrentStep, isCurrent: boolean): readonly Finding[] {
+  const { name, address, fromVersion: to } = step.node;
+  const from = getVersionToLeave(input, step, isCurrent);
+  if (from === null) return [];
+  const provenDigest = step.nodeState.before?.configDigest;
+  return checkConfigForOlderTalos(input.survey, { name, address, from, to, provenDigest }).filter(
+    (one) => !isWarning(one),
+  );
+}
+
+const findEtcdPinBlocker = (input: PlanInput, step: CurrentStep, isCurrent: boolean): string | null =>
+  step.node.role === 'worker' || getVersionToLeave(input, step, isCurrent) === null
+    ? null
+    : findPinBlocker(input, step.node);
 
 /** Talos checks nothing in a rollback, and stays unreachable if it cannot read the configuration. An installer refuses. */
 function findUnbootableReason(input: PlanInput, { node, nodeState }: CurrentStep): string | null {

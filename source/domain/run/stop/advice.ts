@@ -2,6 +2,7 @@ import { formatNameList, joinFirst } from '../../base/count-text.ts';
 import { formatDuration } from '../../base/duration.ts';
 import { listOpenChoices, runChoices } from '../choices/choices.ts';
 import { describeStop, type RunStop } from '../choices/stop-text.ts';
+import { getActionNoun } from '../kinds.ts';
 import { getCurrentStep } from '../machine/transitions.ts';
 import { type Statement, toStatements } from '../overview/statement.ts';
 import type { NodeCondition, OfferedChoice, RunState, StopCause, StopDiagnosis } from '../types.ts';
@@ -11,6 +12,7 @@ import { isGoingOn } from './remedies.ts';
 // Adds the diagnosis to what a run knows of its stop.
 
 const maxCommands = 2;
+const maxRefusals = 2;
 
 const getChoiceName = (choice: OfferedChoice): string =>
   `"${choice === 'continue' ? choice : runChoices[choice].footer}"`;
@@ -44,6 +46,16 @@ function withCause(stop: RunStop, state: RunState, cause: StopCause): RunStop {
     brief,
     causes: [...quote, ...stop.causes],
   };
+}
+
+/** The page shows only the first cause, and whoever has just chosen a repair must see why nothing happens. */
+function withRefusal(stop: RunStop, state: RunState): RunStop {
+  const { action, step, reasons, plan } = state;
+  const refusals = step && step.action !== action ? stop.causes.filter((one) => reasons.includes(one)) : [];
+  if (refusals.length === 0 || refusals[0] === stop.causes[0]) return stop;
+  const texts = refusals.slice(0, maxRefusals).map((one) => `The ${getActionNoun(action, plan)} cannot start: ${one}`);
+  const causes = stop.causes.filter((one) => !refusals.slice(0, maxRefusals).includes(one));
+  return { ...stop, causes, notes: [...toStatements('warning', texts), ...stop.notes] };
 }
 
 /** What stopped the run is over, so it is no longer shown as a problem. */
@@ -122,7 +134,8 @@ export function describeDiagnosedStop(...[state, ...rest]: Parameters<typeof des
   const { cause, crash, remedy, status } = diagnosis;
   const isPassing = isGoingOn(remedy) && (status === 'ready' || status === 'passing');
   const isRecovered = isPassing && getCurrentStep(state)?.nodeState.starts === 0;
-  const shown = cause ? withCause(stop, state, cause) : isRecovered ? asRecovered(stop, diagnosis) : stop;
+  const explained = cause ? withCause(stop, state, cause) : isRecovered ? asRecovered(stop, diagnosis) : stop;
+  const shown = withRefusal(explained, state);
   const quote = toStatements('problem', crash && !cause?.error && !isPassing ? [formatCrash(crash)] : []);
   return { ...shown, notes: [...quote, ...shown.notes, ...advise(state, diagnosis, stop)] };
 }

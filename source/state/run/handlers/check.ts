@@ -1,4 +1,5 @@
 import { canInstallWithoutReboot } from '../../../domain/cluster/history/installations.ts';
+import { hasQuotedField } from '../../../domain/preflight/older-talos.ts';
 import type { PlannedCommand } from '../../../domain/preflight/plan.ts';
 import { getNodeSurvey, type PlanSurvey, surveyReadings } from '../../../domain/preflight/survey.ts';
 import { makeKeyedWarning } from '../../../domain/preflight/warning-keys.ts';
@@ -162,7 +163,10 @@ export async function runStepCheck(
     const result = found && withWarnings(found, warnings);
     return { ...rechecked, blocked, found: result };
   }
-  const result = await judgeWhenSettled(options, state, judge, report, signal);
+  const check = () => judgeWhenSettled(options, state, judge, report, signal);
+  const first = await check();
+  const isQuoting = first.quotesField || hasQuotedField(first.checks);
+  const result = isQuoting ? await options.locateFields().then(check) : first;
   return blocker === null ? result : { ...result, blocked: [...result.blocked, blocker] };
 }
 
