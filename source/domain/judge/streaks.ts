@@ -106,6 +106,8 @@ function getDueAt(streak: Streak, context: RunContext & StreakSources): number {
 
 /** The kubelet waits 80 s after the fourth crash in a row. The first ones often fall into the node's own step. */
 const longBackOffMs = 75 * secondMs;
+/** A Job gives up long before this many of its pods have failed. */
+const minStormPods = 30;
 
 /** Whether a container has crashed again after a long back-off, although all that it needs has been back for a while. */
 function isDeepInBackOff(streak: Streak): boolean {
@@ -115,8 +117,15 @@ function isDeepInBackOff(streak: Streak): boolean {
   return neverRuns && at - Number(before?.at) >= longBackOffMs && at - calmFrom >= minuteMs;
 }
 
+/** A controller replaces a refused pod at once, and one of them may reach an old node before the patience is over. */
+function isStorm(streak: Streak): boolean {
+  const { at, calmFrom, series } = getLast(streak);
+  const since = Math.max(Number(streak[0]?.at), calmFrom);
+  return series.kind === 'failed' && sumOccurrences(streak) >= minStormPods && at - since >= startMs;
+}
+
 function hasLasted(streak: Streak, context: RunContext): boolean {
-  if (isDeepInBackOff(streak)) return true;
+  if (isDeepInBackOff(streak) || isStorm(streak)) return true;
   const { at, calmFrom, series } = getLast(streak);
   const { times = Infinity, lastingMs = context.patienceMs } = limitsByKind[series.kind] ?? {};
   const failingAt = series.state?.isFailing && at > calmFrom ? series.state.at : 0;

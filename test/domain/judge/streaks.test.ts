@@ -331,3 +331,17 @@ describe('the edges of a streak', () => {
     expect([-600, -900].map(verdictAfter)).toEqual(['wait', 'note']);
   });
 });
+
+describe('pods that are refused from the start of a node', () => {
+  const refused = (count: number, gapS: number) => [
+    failure(Array.from({ length: count }, (_, index) => 1040 + index * gapS)),
+  ];
+
+  it.each([
+    ['stop the run if there are many, for two minutes', refused(45, 3), true],
+    ['do not if they end sooner', refused(45, 2), false],
+    ['or are few', refused(10, 15), false],
+  ])('%s', (_, series, stops) => {
+    expect(verdictAt(1180, series) === 'stop').toBe(stops);
+  });
+});
