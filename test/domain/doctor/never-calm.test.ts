@@ -189,6 +189,18 @@ describe('the Kubernetes API', () => {
     expect(listed(failure('refused'))).toEqual(['cluster: api-down']);
     expect(listed(timedOut)).toEqual([]);
   });
+
+  it("is a problem if it refuses the doctor's own request after its last good response", () => {
+    const cluster = clusterOf(homelabNodes, { kubernetesNodes: { status: 'ok', value: [], at: readAt - minute } });
+    const listed = (warnings: typeof timedOut) => examine({ cluster, warnings }).causes;
+    expect(listed(failure('refused'))).toContain('cluster: api-down');
+    expect(listed(timedOut)).not.toContain('cluster: api-down');
+  });
+
+  it("is no problem once it has answered the doctor's own request", () => {
+    const kubernetesNodes = { ...failure('refused'), at: readAt - minute };
+    expect(examine({ cluster: clusterOf(homelabNodes, { kubernetesNodes }) }).causes).toEqual([]);
+  });
 });
 
 describe('the order of findings', () => {

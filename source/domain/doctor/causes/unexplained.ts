@@ -105,7 +105,12 @@ function findApiOutage(
     const next = 'Check etcd, and undo the last change to the configuration of the API servers.';
     return { ...common, severity: 'bad', text: noApiServerMessage, next };
   }
-  const error = getLoadError(machines);
+  // The list of machines is read rarely, so the doctor's own request may know better.
+  const isOwnNewer = warnings.status !== 'loading' && machines.status !== 'loading' && warnings.at > machines.at;
+  const error =
+    isOwnNewer && (warnings.status === 'ok' || machines.status === 'ok')
+      ? getLoadError(warnings)
+      : getLoadError(machines);
   // A failure that may be on this side, or may be brief, counts only once the doctor has made its own request.
   const isSuspect = error?.kind === 'refused' || error?.kind === 'unavailable';
   const hasFailed = hasApiEndpointFailed(machines) || (isSuspect && warnings.status !== 'loading');
