@@ -1,4 +1,4 @@
-import { limitLines } from '../base/count-text.ts';
+import { formatNameList, limitLines } from '../base/count-text.ts';
 import { getLastList, getLoadError, type Loaded } from '../base/loaded.ts';
 import type { DataDamage, NodeHazard, StorageReading } from './types.ts';
 
@@ -110,3 +110,13 @@ export const listUnreadStorage = (storage: Loaded<readonly StorageReading[]>): r
   getLastList(storage)
     .filter((system) => getStorageReadProblem(system) !== null || getLoadError(storage) !== null)
     .map(({ title }) => title);
+
+/** A copy cannot be restored on a cordoned node, so that is the remedy if no other is known. @param cordoned - the nodes' names */
+export function withUncordonRemedy<Damage extends { readonly remedy?: string | null | undefined }>(
+  damages: readonly Damage[],
+  cordoned: readonly string[],
+): readonly Damage[] {
+  if (cordoned.length === 0) return damages;
+  const remedy = `uncordon ${formatNameList(cordoned)}, because the storage's pods may be unable to start there`;
+  return damages.map((one) => (one.remedy ? one : { ...one, remedy }));
+}

@@ -10,9 +10,9 @@ import {
   isContainerMetaVolume,
   type VolumeStatus,
 } from '../../cluster/nodes/disks.ts';
-import { isUnresponsive, type NodeRecord } from '../../cluster/nodes/node.ts';
+import { isUnresponsive, type NodeRecord, nodeName } from '../../cluster/nodes/node.ts';
 import { minInstallDiskBytes } from '../../deploy/machine.ts';
-import { getStorageReadProblem } from '../../storage/blockers.ts';
+import { getStorageReadProblem, withUncordonRemedy } from '../../storage/blockers.ts';
 import type { DataDamage, StorageReading } from '../../storage/types.ts';
 import { type FileSystem, listFileSystems } from '../../talos/file-systems.ts';
 import { isDownForRestart } from '../causes/history.ts';
@@ -223,6 +223,9 @@ export function checkStorageData(
   const concerns = diagnosedNodes
     .filter((one) => isUnresponsive(one.node) && !inMaintenance.includes(one))
     .map(({ node }) => node.address);
+  const cordoned = diagnosedNodes.flatMap(({ node }) =>
+    getLastValue(node.facts.kubernetes)?.cordoned ? nodeName(node) : [],
+  );
   const isPlanned = inMaintenance.length > 0 && concerns.length === 0;
   return systems.map((system) => {
     const message = getStorageReadProblem(system);
@@ -239,7 +242,11 @@ export function checkStorageData(
     );
     return buildSystemCheck(system.title, failure, [
       damagesToFindings(system.id, unavailable, { name: 'data-unavailable', severity: 'bad' }),
-      damagesToFindings(system.id, degraded, { name: 'data-degraded', severity: 'warning', concerns }),
+      damagesToFindings(system.id, withUncordonRemedy(degraded, cordoned), {
+        name: 'data-degraded',
+        severity: 'warning',
+        concerns,
+      }),
       damagesToFindings(system.id, expected, { name: 'data-degraded', severity: 'notice' }),
       damagesToFindings(
         system.id,

@@ -12,6 +12,7 @@ import {
   makeUnreadableBlocker,
   type StatusTimesAfterReturn,
   type StorageBlocker,
+  withUncordonRemedy,
 } from '../../storage/blockers.ts';
 import { emptyStorageState } from '../../storage/systems/system.ts';
 import type { DataDamage, StorageReading, StorageState } from '../../storage/types.ts';
@@ -240,7 +241,14 @@ export function evaluateStorageWait(
   result: StorageReadResult,
   before: StatusTimesAfterReturn,
 ): { readonly awaited: readonly StorageBlocker[]; readonly marks: StatusTimesAfterReturn } {
-  const awaited = [...findNodeBlockers(run, result), ...listUncheckedBlockers(run, result)];
+  const cordoned = run.plan.nodes.flatMap(({ name }, at) =>
+    at < run.at && run.nodes[at]?.observation?.cordoned ? name : [],
+  );
+  const found = findNodeBlockers(run, result);
+  const awaited = [
+    ...('problem' in result ? found : withUncordonRemedy(found, cordoned)),
+    ...listUncheckedBlockers(run, result),
+  ];
   if ('problem' in result || !run.storage?.wasNodeDown || run.storage.isRepair) return { awaited, marks: before };
   const { blockers, marks } = findOutdatedStatuses(result.readings, before);
   return {

@@ -197,6 +197,18 @@ describe('a status with a time', () => {
   });
 });
 
+it.each([
+  [true, ["uncordon m1mac, because the storage's pods may be unable to start there", last.remedy]],
+  [false, [last.remedy]],
+])(
+  'advises to uncordon a finished node only if it is cordoned, and only for want of another remedy: %s',
+  (cordoned, remedies) => {
+    const run = { ...runOf(runPlan(), [{ starts: 1, observation: { ...unchanged, cordoned } }, {}]), at: 1 };
+    const { awaited } = evaluateStorageWait(run, read({ damages: [degraded('a')], hazards: [last] }), new Map());
+    expect(listDistinctRemedies(awaited)).toEqual(remedies);
+  },
+);
+
 it('shows blockers only during the wait, and each remedy once', () => {
   const awaited = [hazardToBlocker(last), hazardToBlocker(lastCopy('b', 'here')), damageToBlocker(lost)];
   expect(getAwaitedBlockers({ ...waiting({ awaited }), phase: 'between', isGatePassed: true })).toEqual(awaited);
