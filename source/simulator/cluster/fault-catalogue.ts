@@ -30,6 +30,7 @@ export const faultsByName = {
   booting: { where: 'node', symptom: 'The node has just rebooted and is still booting.' },
   rebooting: { where: 'node', symptom: 'The node reboots: it goes, boots and is back after 32 seconds.' },
   budget: { where: 'node', symptom: 'A disruption budget blocks the eviction of a pod.' },
+  'backup-runs': { where: 'node', symptom: 'A backup Job runs on the node, and a run waits for it.' },
   'certificate-expired': { where: 'cluster', symptom: 'The client certificate has expired: no node responds.' },
   'certificate-ends-soon': { where: 'cluster', symptom: 'The client certificate expires in 12 days.' },
   'role-operator': { where: 'cluster', symptom: 'The talosconfig has the role os:operator only.' },

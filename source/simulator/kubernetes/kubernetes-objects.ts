@@ -133,7 +133,7 @@ function listWarningEvents({ faults, now }: World): readonly object[] {
   ];
 }
 
-type OwnerKind = 'DaemonSet' | 'Node' | 'ReplicaSet' | 'StatefulSet';
+type OwnerKind = 'DaemonSet' | 'Job' | 'Node' | 'ReplicaSet' | 'StatefulSet';
 
 const ownerKindByApp: Readonly<Record<string, OwnerKind>> = {
   flannel: 'DaemonSet',
@@ -144,7 +144,7 @@ const ownerKindByApp: Readonly<Record<string, OwnerKind>> = {
   web: 'ReplicaSet',
 };
 
-/** Lists the pods that `talosctl containers -k` shows, without the applications, plus the pod of the `budget` fault. */
+/** Lists the pods that `talosctl containers -k` shows, without the applications, plus the pods of faults. */
 function listPodObjects(world: World, state: NodeState): readonly object[] {
   const containers = listSimulatedContainers(world, state).filter(({ applicationPod }) => !applicationPod);
   const running = containers.map(({ pod: name, id }: SimulatedContainer) => {
@@ -153,13 +153,16 @@ function listPodObjects(world: World, state: NodeState): readonly object[] {
     const isCrashing = isSystemPodCrashing(world, state, app);
     return isCrashing ? { ...one, status: buildCrashLoopStatus(app, getPodCrashLoop(world, state, { from: 0 })) } : one;
   });
-  return hasBudgetFault(world, state)
-    ? [
-        ...running,
-        buildPodObject(state, `default/${getProtectedAppName(state)}-0`, getProtectedAppName(state), 'StatefulSet'),
-      ]
-    : running;
+  const database = getProtectedAppName(state);
+  return [
+    ...running,
+    ...(hasBudgetFault(world, state) ? [buildPodObject(state, `default/${database}-0`, database, 'StatefulSet')] : []),
+    ...listBackupPods(state).map((name) => buildPodObject(state, name, 'backup', 'Job')),
+  ];
 }
+
+const listBackupPods = ({ has, drained, hostname }: NodeState): readonly string[] =>
+  has('backup-runs') && !drained ? [`default/backup-${hostname}`] : [];
 
 function buildPodObject(state: NodeState, fullName: string, app: string, kind: OwnerKind): object {
   const [namespace, name] = fullName.split('/');
@@ -235,6 +238,7 @@ export function listEvictablePods(world: World, state: NodeState): readonly Evic
           },
         ]
       : []),
+    ...listBackupPods(state).map((name) => ({ name, isHeld: false, cause: '' })),
     ...web.map(({ pod: name, applicationPod }) => ({
       name,
       isHeld: healthy <= desired,

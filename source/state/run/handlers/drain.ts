@@ -1,7 +1,6 @@
 import { joinFirst } from '../../../domain/base/count-text.ts';
 import { formatDuration, minuteMs } from '../../../domain/base/duration.ts';
 import { getLastValue } from '../../../domain/base/loaded.ts';
-import { mayBeBackup } from '../../../domain/forecast/backups.ts';
 import { describeDrainWaits, volumeWaitMinutes } from '../../../domain/preflight/drain-waits.ts';
 import { listAwaitedJobs } from '../../../domain/run/drain/job-wait.ts';
 import {
@@ -126,15 +125,14 @@ export async function drainRunNode(
   return signal.aborted ? abortedMessage : null;
 }
 
-/** A Job may have begun since the check, unless the cluster has neither volumes nor backups. */
+/** A Job may have begun while the question was open. Nothing is read if the check could not list the pods either. */
 export async function readAwaitedJobs(
   options: HandlerOptions,
   node: RunPlanNode,
   signal: AbortSignal,
 ): Promise<readonly string[] | null> {
   const { kubernetes } = options.surveyStore.getState().cluster;
-  const pods = kubernetes.status === 'ok' ? kubernetes.value.placement?.pods : [];
-  if (!pods?.some((pod) => pod.hasClaims || mayBeBackup(pod))) return [];
+  if (kubernetes.status !== 'ok' || !kubernetes.value.placement) return [];
   const found = await readCurrentPods(options, signal);
   if ('problem' in found || !found.placement) return null;
   return listAwaitedJobs(found.placement, getNodeObjectName(options, node), options.now());

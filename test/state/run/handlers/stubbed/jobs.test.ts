@@ -19,15 +19,16 @@ const node = { ...m1mac, name: 'mac' };
 it.each([
   ['cannot be read', denied],
   ['has no known pods', reportWith({})],
-  ['has neither volumes nor backups', reportWith({ placement: placeBackup(false, 'report') })],
 ])('lists no Jobs in a cluster that %s', async (_, kubernetes) => {
   const { handlers, readWorkloads } = stubHandlers({ cluster: { kubernetes } });
   expect([await handlers.listJobs(node, signal), readWorkloads.mock.calls]).toEqual([[], []]);
 });
 
-it('lists a database dump in a cluster without volumes', async () => {
+it('lists a database dump that has begun since the check, in a cluster without volumes', async () => {
   const withDump = { placement: placeBackup(false) };
-  const { handlers, readWorkloads } = stubHandlers({ cluster: { kubernetes: reportWith(withDump) } });
+  const { handlers, readWorkloads } = stubHandlers({
+    cluster: { kubernetes: reportWith({ placement: placeBackup(false, 'report') }) },
+  });
   readWorkloads.mockResolvedValue(workloadReading({}, withDump));
   expect(await handlers.listJobs(node, signal)).toEqual(['shop/backup']);
 });
