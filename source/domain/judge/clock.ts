@@ -41,10 +41,11 @@ const isDoubt = ({ waitUntil, isElsewhere }: RunFinding): boolean =>
   typeof waitUntil === 'number' || isElsewhere === true;
 
 function toDifference(finding: RunFinding, isWaiting: boolean, firstSeenAt: number | undefined): Difference {
-  const { verdict, waitUntil: _until, progress: _progress, isPulling: _pull, isElsewhere: _other, ...rest } = finding;
+  const { verdict, waitUntil, progress: _progress, isPulling: _pull, isElsewhere: _other, ...rest } = finding;
   const { counts, reason: _reason, since = firstSeenAt, ...about } = rest;
   const text = counts ? `${about.text} (${counts})` : about.text;
-  if (verdict === 'stop') return { ...about, text, since, verdict: isWaiting ? 'settling' : 'worse' };
+  const doubt = isWaiting && typeof waitUntil === 'number' && { isInDoubt: true };
+  if (verdict === 'stop') return { ...about, text, since, verdict: isWaiting ? 'settling' : 'worse', ...doubt };
   return { ...about, text, verdict: 'fine', ...(verdict === 'note' && { isNote: true }) };
 }
 

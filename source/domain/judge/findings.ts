@@ -95,6 +95,8 @@ export type DifferenceVerdict = (typeof differenceVerdicts)[number];
 export interface Difference extends Description {
   readonly verdict: DifferenceVerdict;
   readonly isNote?: boolean | undefined;
+  /** It has happened, and only time can tell whether it happens again. */
+  readonly isInDoubt?: boolean | undefined;
 }
 
 /** A null `extent` covers the difference on every node, however large. */

@@ -211,8 +211,10 @@ export interface RunNodeState {
   readonly installed: InstallStatus;
   /** True if the node was done while its talosctl was still hanging, so the process was left running. */
   readonly isTalosctlLeft: boolean;
-  /** The run cordoned the node for a step that did not start. Removing that cordon may have failed. */
+  /** The run cordoned the node for a step that did not start. */
   readonly wasDrained?: boolean | undefined;
+  /** That cordon could not be removed. It says nothing once a step has started. */
+  readonly mayBeCordoned?: boolean | undefined;
 }
 
 export interface RunState {

@@ -9,6 +9,7 @@ import {
   stopAfterPatience,
 } from '../../domain/judge/findings.ts';
 import { findFinalStorageBlockers } from '../../domain/run/drain/storage-wait.ts';
+import { formatCause } from '../../domain/run/stop/diagnosis.ts';
 import type { RunState } from '../../domain/run/types.ts';
 import { getPatienceMs } from '../../domain/run/undo/go-back.ts';
 import { areOnlySignalsDue } from '../../domain/run/verify/changed-nodes.ts';
@@ -141,20 +142,36 @@ async function runLastGate(
     : [{ key: 'gate', subject: { kind: 'cluster' }, node: null, verdict: 'worse', text, extent: 1 }];
 }
 
-/** No preflight and no wait for the storage follow the last node, so their subjects join the comparison. */
+/** Returns what the doctor has found since the last step began. */
+async function findNewProblems(
+  { tools, state, stepAt }: EffectContext,
+  signal: AbortSignal,
+): Promise<readonly RunFinding[]> {
+  const found = await tools.handlers.diagnose(state(), stepAt() ?? tools.now(), signal).catch(() => null);
+  if (!found?.cause) return [];
+  const text = formatCause(found.cause);
+  return [{ key: found.cause.key, subject: { kind: 'cluster' }, node: null, ...stopAfterPatience, text, extent: 1 }];
+}
+
+/**
+ * No preflight and no wait for the storage follow the last node, so their subjects join the comparison.
+ * @param isDisturbed - something has happened during the last step that would have paused the run
+ */
 export function runFinalCheck(
   context: EffectContext,
   { ticket }: EffectOfType<'final check'>,
   earlyMarks: StatusTimesAfterReturn,
+  isDisturbed: boolean,
 ): void {
   const { tools, tasks, state, dispatch } = context;
   const isNeeded = (now: RunState): boolean => now.phase === 'between' && now.ticket === ticket;
   let marks = earlyMarks;
 
   async function read(signal: AbortSignal): Promise<Assessment> {
-    const [comparison, storage] = await Promise.all([
+    const [comparison, storage, problems] = await Promise.all([
       tools.handlers.compare(state(), 'end', false, signal),
       state().storage?.wasNodeDown ? readRunStorage(context, signal) : null,
+      isDisturbed ? findNewProblems(context, signal) : [],
     ]);
     const found = storage ? findFinalStorageBlockers(state(), storage, marks) : { blockers: [], marks };
     ({ marks } = found);
@@ -169,7 +186,7 @@ export function runFinalCheck(
         progress: message,
       }),
     );
-    return { ...comparison, findings: [...comparison.findings, ...data] };
+    return { ...comparison, findings: [...comparison.findings, ...data, ...problems] };
   }
 
   function record({ differences }: Comparison, isFinal = false): void {

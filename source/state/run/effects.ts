@@ -1,5 +1,5 @@
 import { makeKeyedWarning } from '../../domain/preflight/warning-keys.ts';
-import { getCurrentStep } from '../../domain/run/machine/transitions.ts';
+import { getCurrentStep, getStepDisturbances } from '../../domain/run/machine/transitions.ts';
 import { isRunDrainingNode } from '../../domain/run/recheck/leftovers.ts';
 import { withWarnings } from '../../domain/run/recheck/question-warnings.ts';
 import type { RunEffect, RunEvent, RunState } from '../../domain/run/types.ts';
@@ -74,7 +74,7 @@ export function createEffectRunner(context: EffectContext): EffectRunner {
         case 'await storage':
           return startStorageWait(context, effect, marks.take());
         case 'final check':
-          return runFinalCheck(context, effect, marks.take());
+          return runFinalCheck(context, effect, marks.take(), getStepDisturbances(before).length > 0);
         case 'move back':
           return movePodsBack(context, effect, before);
         case 'ask':

@@ -1,6 +1,6 @@
 import type { Clearance } from '../../domain/cluster/history/change-permit.ts';
 import { findBlockersAfterDrain, findLastCopyBlockers, findNodeBlockers } from '../../domain/run/drain/storage-wait.ts';
-import { getCurrentStep, shouldAwaitStorage } from '../../domain/run/machine/transitions.ts';
+import { findStartDisturbance, getCurrentStep, shouldAwaitStorage } from '../../domain/run/machine/transitions.ts';
 import { getNextQuorumRound, getStopOpportunity, type QuorumRound } from '../../domain/run/recheck/etcd.ts';
 import type { RunState } from '../../domain/run/types.ts';
 import { describeSettling } from '../../domain/run/verify/settling.ts';
@@ -125,7 +125,7 @@ function createStopChecks(context: EffectContext, target: StepTarget, isDrained:
     return failures >= failuresBeforeStop ? reason : null;
   }
 
-  return [findQuorumLoss, findOtherOutage];
+  return [findQuorumLoss, findOtherOutage] as const;
 }
 
 /** Runs the checks between a confirmation and talosctl's start, which end if the user stops the step or the run. */
@@ -169,7 +169,7 @@ async function watchRunningStep(
   const { tools, state, stepHandler, dispatch, showMessage } = context;
   let isStopped = false;
 
-  /** @param isUrgent - does not wait for the installer, because the cordon after it would alarm the other run */
+  /** @param isUrgent - does not wait for the installer: the drain after it may be too short to catch, and its cordon would alarm another run */
   function getStoppability(isUrgent = false) {
     if (isStopped || isStepOver(state(), target, signal)) return 'no';
     const followed = stepHandler.followed();
@@ -195,8 +195,10 @@ async function watchRunningStep(
     if (problem !== null && !signal.aborted) showMessage(problem);
   }
 
+  const [findQuorumLoss, findOtherOutage] = createStopChecks(context, target, isDrained, signal);
   await Promise.all([
-    ...createStopChecks(context, target, isDrained, signal).map((find) => stopWhen(find, tools.limits.members, false)),
+    stopWhen(findQuorumLoss, tools.limits.members, true),
+    stopWhen(findOtherOutage, tools.limits.members, false),
     stopWhen(() => lease.findRival(signal), tools.limits.members / 5, true),
   ]);
 }
@@ -213,7 +215,7 @@ async function assessStart(context: EffectContext, target: StepTarget, isDrained
     findServerAndDataBlockers(context, target, isDrained, signal),
   ]);
   const peers = handlers.assessPeers(target.node, target.step.action);
-  const reason = members.blocker ?? server ?? peers.blocker;
+  const reason = members.blocker ?? server ?? peers.blocker ?? findStartDisturbance(context.state());
   const mayDataSettle = data === null || (isDrained && data.certainty === 'likely');
   if (reason === null) return data && { reason: data.reason, retryMs: mayDataSettle ? limits.members : null };
   // A trial would revert during the wait.

@@ -10,6 +10,9 @@ interface RunNodeWatcher {
   readonly nudge: () => void;
 }
 
+/** The hardware is compared only now and then, so the comparison changes although the node does not. */
+const getProgress = ({ workloads, ...own }: NodeObservation) => [own, workloads?.state, workloads?.problems];
+
 export function createRunNodeWatcher(context: EffectContext): RunNodeWatcher {
   const { tools, tasks, state, dispatch, isStuck } = context;
   const { handlers, limits, now } = tools;
@@ -24,10 +27,10 @@ export function createRunNodeWatcher(context: EffectContext): RunNodeWatcher {
     const previous = getCurrentStep(state())?.nodeState.observation ?? null;
     if (isStuck() || isDeepStrictEqual(observation, previous)) return;
     dispatch({ type: 'observed', address, ticket, observation });
-    changedAt = now();
+    if (!isDeepStrictEqual(getProgress(observation), previous && getProgress(previous))) changedAt = now();
   }
 
-  function isTimeUp({ answers, workloads }: NodeObservation): boolean {
+  function isTimeUp({ answers, workloads, member, stage }: NodeObservation): boolean {
     // The patience ends a wait for the cluster to settle.
     if (
       workloads?.comparison &&
@@ -40,6 +43,8 @@ export function createRunNodeWatcher(context: EffectContext): RunNodeWatcher {
     const { since } = waited;
     const silentSince = Math.max(since, context.answeredAt() ?? since);
     if (at - since >= limits.maxWait || at - silentSince >= limits.silence) return true;
+    // Waiting does not bring a member back, although talosctl may go on waiting.
+    if (stage === 'running' && member === 'gone' && at - changedAt >= limits.patience) return true;
     // The `quiet` limit applies only to a responding node, because an unresponsive one has the `silence` limit.
     const hasEnded = (state().step?.end ?? null) !== null;
     return hasEnded && answers && at - changedAt >= limits.quiet;

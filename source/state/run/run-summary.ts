@@ -8,7 +8,7 @@ import { describeAccepted } from '../../domain/run/verify/comparison.ts';
 import type { FollowedStep, RunProgress } from './run-view.ts';
 
 /** talosctl's step, unless it is that of an earlier attempt. */
-export const getOwnStep = ({ step, state }: RunProgress): FollowedStep | null =>
+export const getOwnStep = ({ step, state }: Pick<RunProgress, 'step' | 'state'>): FollowedStep | null =>
   step?.ticket === state.step?.ticket ? step : null;
 
 const overviews = new WeakMap<RunProgress, RunOverview>();

@@ -213,7 +213,11 @@ export function createStepHandler(options: StepHandlerOptions): StepHandler {
     auditLog.after(target, auditOutcomes.notStarted(reason));
     const about = { address: target.node.address, ticket: target.step.ticket };
     const isInterrupted = target.startedAt !== null && undoError === null;
-    const marks = { ...(isInterrupted && { isInterrupted }), ...(isDrainFailed && { isDrainFailed }) };
+    const marks = {
+      ...(isInterrupted && { isInterrupted }),
+      ...(isDrainFailed && { isDrainFailed }),
+      ...(undoError !== null && { isUndoFailed: true }),
+    };
     dispatch({ type: 'not started', ...about, reason, ...marks });
   }
 

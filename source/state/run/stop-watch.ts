@@ -18,9 +18,9 @@ import { planMoveBack } from '../../domain/run/undo/move-back.ts';
 import { explainError } from '../../text/file-text.ts';
 import { abortableDelay } from '../pause.ts';
 import type { EffectContext } from './effect-context.ts';
-import type { EffectHandlers } from './effect-handlers.ts';
 import { checkEmptiedNodes } from './move-back.ts';
 import type { LiveRun } from './run-progress.ts';
+import { getOwnStep } from './run-summary.ts';
 
 type WatchContext = Pick<EffectContext, 'tools' | 'tasks' | 'state' | 'dispatch' | 'isStuck' | 'stepHandler'>;
 
@@ -28,22 +28,6 @@ type WatchContext = Pick<EffectContext, 'tools' | 'tasks' | 'state' | 'dispatch'
 const firstResultMs = 15 * secondMs;
 /** Changes come in bursts. */
 const burstMs = 5 * secondMs;
-
-/** The checks before the question, and then the guards that follow its answer. */
-async function findStepOrStartBlockers(
-  handlers: EffectHandlers,
-  run: RunState,
-  signal: AbortSignal,
-): Promise<readonly string[]> {
-  const blockers = await handlers.findStepBlockers(run, signal);
-  const node = getCurrentStep(run)?.node;
-  if (blockers.length > 0 || !node || signal.aborted) return blockers;
-  const [{ blocker }, server] = await Promise.all([
-    handlers.checkQuorum(run, node, signal),
-    handlers.findRestartBlocker(run, node, run.action, signal),
-  ]);
-  return [blocker ?? server ?? []].flat();
-}
 
 /** Runs the checks that would follow a choice. */
 async function findBlockers(
@@ -65,7 +49,7 @@ async function findBlockers(
   const { state: next } = advanceRun(stopped, event);
   if (!['preparing', 'between', 'checking'].includes(next.phase)) return [];
   const { blocked } = await checkEmptiedNodes({ ...context, state: () => next }, signal);
-  return blocked.length > 0 ? blocked : findStepOrStartBlockers(handlers, next, signal);
+  return blocked.length > 0 ? blocked : handlers.findStepBlockers(next, signal);
 }
 
 /** Watches one stop: what has caused it, and whether a choice could help now. */
@@ -120,8 +104,7 @@ class StopWatch {
 
   async #checkRemedies(found: StopDiagnosis, signal: AbortSignal): Promise<readonly CheckedRemedy[]> {
     const { tools, state, stepHandler } = this.#context;
-    const followed = stepHandler.followed();
-    const reported = followed && followed.ticket === state().step?.ticket ? followed.reported : null;
+    const reported = getOwnStep({ step: stepHandler.followed(), state: state() })?.reported ?? null;
     const checked: CheckedRemedy[] = [];
     for (const choice of listRemedies(state(), found, reported)) {
       if (signal.aborted || checked.some((one) => isUsable(one, this.#memory))) break;

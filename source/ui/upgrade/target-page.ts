@@ -1,5 +1,5 @@
 import { formatAllCount, pluralize } from '../../domain/base/count-text.ts';
-import { failureThreshold, type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
+import { failureThreshold, isUnresponsive, type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
 import { getKubernetesVersion, getTalosVersion } from '../../domain/cluster/nodes/node-facts.ts';
 import { isBeingRead } from '../../domain/preflight/answers.ts';
 import { isTargetSet, type UpgradePath } from '../../domain/preflight/plan.ts';
@@ -192,19 +192,21 @@ function runningVersionsText(nodes: readonly NodeRecord[], program: 'Talos' | 'K
   return `${program} ${parts.join(', ') || 'unknown'}`;
 }
 
+/** Returns null once it is known whether the cluster has an unfinished run. That takes its ID, which a node must report. */
+function describeRunLookup(screen: Screen): string | null {
+  if (screen.upgrade.run.getState().kind !== 'looking') return null;
+  return selectNodes(screen.cluster().nodes).some(isUnresponsive)
+    ? '… an unfinished run resumes once a node responds'
+    : '… looking for an unfinished run to resume';
+}
+
 function headerLines(screen: Screen, columns: number): readonly Line[] {
   const nodes = selectNodes(screen.cluster().nodes);
   const known = describeReleaseTableAge(screen.upgrade.releases, screen.cluster().clock);
-  const isLooking = screen.upgrade.run.getState().kind === 'looking';
   return [
     ...labelledLines('running now', runningVersionsText(nodes, 'Talos'), columns),
     ...labelledLines('', runningVersionsText(nodes, 'Kubernetes'), columns),
-    ...labelledLines(
-      'upgrade to',
-      isLooking ? '… looking for an unfinished run to resume' : `choose a version below · ${known}`,
-      columns,
-      'dim',
-    ),
+    ...labelledLines('upgrade to', describeRunLookup(screen) ?? `choose a version below · ${known}`, columns, 'dim'),
   ];
 }
 

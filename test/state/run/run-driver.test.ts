@@ -123,13 +123,13 @@ describe('the etcd quorum check', () => {
     });
   });
 
-  it('does not stop talosctl during the install, or once the reboot has been requested', async () => {
-    const runner = await lostMeanwhile(`${node}: pulled image x\n`);
-    expect(lab.world.ended).toEqual([]);
-    expect(runOf(runner).step?.reported.steps[1]).toMatchObject({ name: 'install', state: 'running' });
-    const [step] = lab.world.started;
-    if (step) step.output += `${node}: upgrade completed\n${node}: node drained\n`;
-    await pass(minute);
+  it('does not wait for the installer, because the drain after it may take no time', async () => {
+    await lostMeanwhile(`${node}: pulled image x\n`);
+    expect(lab.world.ended).toHaveLength(1);
+  });
+
+  it('does not stop talosctl once the reboot has been requested', async () => {
+    await lostMeanwhile(`${node}: pulled image x\n${node}: upgrade completed\n${node}: node drained\n`);
     expect(lab.world.ended).toEqual([]);
   });
 

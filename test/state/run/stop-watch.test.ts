@@ -116,10 +116,3 @@ it('checks again after a resume before it recommends anything', async () => {
   await pass(50);
   expect(findRecommended(second)).toBe('continue');
 });
-
-it('recommends nothing that the guard after the question would refuse', async () => {
-  lab.handlers.checkQuorum = async () => ({ blocker: 'no quorum', hasResponse: true });
-  const runner = await stop();
-  await pass(600);
-  expect(stateOf(runner).diagnosis).toMatchObject({ status: 'blocked', blockers: ['no quorum'] });
-});

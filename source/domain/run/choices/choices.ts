@@ -5,7 +5,7 @@ import type { CurrentStep } from '../kinds/kind.ts';
 import { getRunUnit } from '../kinds.ts';
 import { formatLeaseOwner } from '../machine/lease.ts';
 import type { ReportedProgress } from '../machine/progress.ts';
-import { getCurrentStep, isInFinalCheck } from '../machine/transitions.ts';
+import { getCurrentStep, isInFinalCheck, isStopped } from '../machine/transitions.ts';
 import { canConfirmRow, listRowWorkers } from '../machine/worker-row.ts';
 import type { OfferedChoice, RunEventOfType, RunState, RunUserChoice } from '../types.ts';
 import { isAtRest, needsDowngrade, planGoBack } from '../undo/go-back.ts';
@@ -67,9 +67,7 @@ export interface RunChoice {
 const canMoveBack = (state: RunState): boolean => planMoveBack(state) !== null;
 const canRollBack = (state: RunState): boolean => planGoBack(state) !== null;
 const canGoBack: FromStep<boolean> = (state, turn) =>
-  ['failed', 'paused'].includes(state.phase) &&
-  (isAtRest(turn) || needsDowngrade(state)) &&
-  getGoBackCommand(state) !== null;
+  isStopped(state) && (isAtRest(turn) || needsDowngrade(state)) && getGoBackCommand(state) !== null;
 /** Otherwise the user overrides the wait for the storage. */
 const overridesDrain = ({ phase }: RunState): boolean => phase === 'failed';
 

@@ -1,6 +1,6 @@
 import type { ReportedProgress } from '../machine/progress.ts';
-import { getCurrentStep } from '../machine/transitions.ts';
-import { isStopped, pendingDiagnosis } from '../stop/diagnosis.ts';
+import { getCurrentStep, isStopped } from '../machine/transitions.ts';
+import { pendingDiagnosis } from '../stop/diagnosis.ts';
 import { isUndoing, listRemedies } from '../stop/remedies.ts';
 import type { OfferedChoice, RunState } from '../types.ts';
 import { needsDowngrade } from '../undo/go-back.ts';

@@ -7,7 +7,7 @@ import type { CurrentStep } from '../kinds/kind.ts';
 import { getActionNoun, getActionParticiple, infoByAction, stepDefinitionByKind } from '../kinds.ts';
 import { formatOldSystem } from '../machine/installation.ts';
 import type { ReportedProgress } from '../machine/progress.ts';
-import { getCurrentStep, isBackAtVerifiedNode } from '../machine/transitions.ts';
+import { getCurrentStep, isBackAtVerifiedNode, isStopped } from '../machine/transitions.ts';
 import { describeStepCondition, isBackOnOldVersion } from '../overview/condition-text.ts';
 import { type Statement, toStatements } from '../overview/statement.ts';
 import type { NodeCondition, RunNodeRef, RunState } from '../types.ts';
@@ -291,7 +291,7 @@ export function describeStop(
   endedAt: number | null = null,
 ): RunStop | null {
   const turn = getCurrentStep(state);
-  if (!turn || (state.phase !== 'failed' && state.phase !== 'paused')) return null;
+  if (!turn || !isStopped(state)) return null;
   const {
     causes = [],
     notes = [],

@@ -109,6 +109,8 @@ export const eventSchema = z.discriminatedUnion('type', [
     reason: z.string(),
     /** If true, the run's drain failed, and the command would take the node down regardless. The user may accept that. */
     isDrainFailed: z.boolean().optional(),
+    /** What the run's drain has changed could not all be undone. */
+    isUndoFailed: z.boolean().optional(),
     ...nodeEventFields,
   }),
   /** `installed` is inferred from the full output. It is also `no` if the server refused the request or rollback. */

@@ -80,6 +80,7 @@ export const comparisonSchema = schemaOf<Comparison>()(
           subject: z.object({ kind: z.enum(subjectKinds), app: z.string().optional() }).optional(),
           brief: z.string().optional(),
           isNote: z.boolean().optional(),
+          isInDoubt: z.boolean().optional(),
           isOldPodServing: z.boolean().optional(),
           isDown: z.boolean().optional(),
         })

@@ -29,6 +29,9 @@ export const mayAwaitFirstBoot = ({ node, nodeState: { condition } }: CurrentSte
   condition === 'installed, not rebooted' ||
   (condition === 'perhaps installed' && canInstallWithoutReboot(node.fromVersion));
 
+export const isDrainPlanned = ({ node }: Pick<CurrentStep, 'node'>): boolean =>
+  node.command.command.includes('--drain-timeout');
+
 /**
  * The reboot that finishes an upgrade drains as the upgrade would have. A node that is still cordoned has had its
  * drain, and if that is stuck, this reboot is the way past it.

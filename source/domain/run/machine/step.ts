@@ -69,7 +69,7 @@ export function advanceStep(state: RunState, event: StepEvent): RunTransition {
 /** Restores the state from before the step. The confirmation is used up, so the next start needs a new one. */
 function handleNotStarted(
   state: RunState,
-  { reason, isDrainFailed, isInterrupted }: RunEventOfType<'not started'>,
+  { reason, isDrainFailed, isInterrupted, isUndoFailed }: RunEventOfType<'not started'>,
   { task, node, nodeState, step }: ActiveStep,
 ): RunTransition {
   if (step.isStarted || step.end !== null) return withoutEffects(state);
@@ -80,7 +80,7 @@ function handleNotStarted(
   const wasDrained = nodeState.before?.isDrainedFirst && nodeState.before.cordoned === false;
   const restored = withNodeState(
     { ...state, step: last },
-    { ...prior, confirmations, before, ...(wasDrained && { wasDrained }) },
+    { ...prior, confirmations, before, ...(wasDrained && { wasDrained, mayBeCordoned: isUndoFailed }) },
   );
   // The other run will change the cluster, so this node is checked and confirmed again after it.
   if (state.awaitedLease && state.phase === 'working') return goToNextPhase({ ...restored, pauseWanted: null });

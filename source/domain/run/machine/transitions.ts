@@ -29,6 +29,8 @@ export function isRunComplete({ outcome, nodes }: Pick<RunState, 'outcome' | 'no
 export const hasRunSucceeded = (state: Pick<RunState, 'outcome' | 'nodes' | 'finalProblems'>): boolean =>
   isRunComplete(state) && !state.finalProblems?.length;
 
+export const isStopped = ({ phase }: Pick<RunState, 'phase'>): boolean => phase === 'failed' || phase === 'paused';
+
 /** The final check lasts from the end of the last step until the run has ended. */
 export const isInFinalCheck = ({ phase, finalProblems }: RunState): boolean =>
   finalProblems !== undefined && phase !== 'ended';
@@ -155,6 +157,12 @@ export function resumeWatchingNode(state: RunState, reasons: readonly string[] =
 /** Only disturbances are returned, because a pause by the user does not explain why a node failed. */
 export const getStepDisturbances = ({ pauseWanted, disturbances }: RunState): readonly string[] =>
   pauseWanted ? disturbances : [];
+
+/** What has happened to another node since the confirmation keeps this one up. A repair does not wait for other nodes. */
+export function findStartDisturbance(state: RunState): string | null {
+  const isPlanned = state.action === getCurrentStep(state)?.task.kind && state.action !== 'apply';
+  return (isPlanned && getStepDisturbances(state).join('; ')) || null;
+}
 
 /** The node keeps its present condition. By default, the step's disturbances are given as the reasons. */
 export function failCurrentNode(state: RunState, reasons: readonly string[] = getStepDisturbances(state)): RunState {

@@ -23,6 +23,7 @@ import {
   isAwaitingStorage,
   isInFinalCheck,
   isRunComplete,
+  isStopped,
 } from '../machine/transitions.ts';
 import { describeDiagnosedStop } from '../stop/advice.ts';
 import type {
@@ -228,7 +229,7 @@ function describeStepStatus(state: RunState, index: number, isBrief: boolean): s
   const isCurrent = index === at && !isOver;
   if (own.state === 'done' && !isAwaitingRollback(state, index)) return describeDoneStep(node, own, task);
   if (own.state === 'skipped') return own.starts === 0 ? 'skipped' : `skipped: ${getNodeConditionLabel(node, own)}`;
-  if (isCurrent && phase !== 'failed' && phase !== 'paused') return describeCurrentStep(state, isBrief);
+  if (isCurrent && !isStopped(state)) return describeCurrentStep(state, isBrief);
   if (own.starts === 0) return isOver ? `not ${getActionParticiple(task.kind, plan)}` : 'waiting';
   return isBrief && isCurrent && !isBlameElsewhere(state)
     ? getNodeConditionLabel(node, own)

@@ -1,14 +1,16 @@
 import { kubectlLine, talosctlLine } from '../../base/command-line.ts';
 import { describeTemporaryChanges, noTemporaryChanges } from '../../drain/temporary-changes.ts';
 import { isDownAfterTask } from '../kinds.ts';
+import { isDrainPlanned } from '../machine/installation.ts';
 import { getCurrentStep, getTaskAt } from '../machine/transitions.ts';
 import type { RunNodeState, RunPlanNode, RunState } from '../types.ts';
 import { isEmptied, listEmptied } from '../undo/undo-state.ts';
 import { getOtherBootVersion, hasRebooted, isLeftCordoned } from '../verify/health.ts';
 
 /** Whether the run cordoned the node and has not observed it uncordoned since. */
-function isOwnCordonLeft({ starts, state, before, observation }: RunNodeState): boolean {
-  return starts > 0 && state !== 'done' && before?.cordoned === false && observation?.cordoned !== false;
+function isOwnCordonLeft({ starts, state, before, observation, mayBeCordoned = false }: RunNodeState): boolean {
+  if (starts === 0) return mayBeCordoned;
+  return state !== 'done' && before?.cordoned === false && observation?.cordoned !== false;
 }
 
 /** Maps the address of each node that the run touched to whether the run left it cordoned. */
@@ -16,7 +18,7 @@ export function getLeftoverCordons({ plan, nodes }: Pick<RunState, 'plan' | 'nod
   const left = new Map<string, boolean>();
   for (const [index, { address }] of plan.nodes.entries()) {
     const own = nodes[index];
-    if (!own || own.starts === 0) continue;
+    if (!own || (own.starts === 0 && !own.mayBeCordoned)) continue;
     const isStill = left.get(address) === true && own.observation?.cordoned !== false;
     left.set(address, isStill || isOwnCordonLeft(own));
   }
@@ -63,6 +65,13 @@ function describeRunningStep(state: RunState): readonly string[] {
 /** Whether the node was cordoned when last observed, no matter by whom. */
 function isCordonedNow({ condition, before, observation }: RunNodeState): boolean {
   return condition === 'left cordoned' || observation?.cordoned === true || isLeftCordoned(before, observation);
+}
+
+/** The node was drained, and nothing has shown since whether it is still cordoned. */
+function isCordonInDoubt({ step, at: current }: RunState, node: RunPlanNode, own: RunNodeState, at: number): boolean {
+  const isRunning = at === current && step?.end === null;
+  const hasDrain = own.starts === 0 || own.before?.isDrainedFirst || isDrainPlanned({ node });
+  return Boolean(hasDrain) && isOwnCordonLeft(own) && typeof own.observation?.cordoned !== 'boolean' && !isRunning;
 }
 
 /** Describes what will change on the node at its next boot or on its own. */
@@ -115,6 +124,9 @@ export function describeStepLeftovers(state: RunState, at: number): readonly str
     ...(isCordonedNow(own) && !isCordonKnown && !(at === state.at && isRunDrainingNode(state))
       ? [`${name} stays cordoned${who}: ${kubectlLine('uncordon', name)}`]
       : []),
+    ...(isCordonInDoubt(state, node, own, at) && !isCordonKnown
+      ? [`${name} may still be cordoned: ${kubectlLine('uncordon', name)}`]
+      : []),
   ];
 }
 
@@ -142,6 +154,10 @@ export function describeOtherCordons(
     if (last?.state === 'done' && last.before?.cordoned === false && isDownAfterTask(getTaskAt(plan, at))) return [];
     const isDraining = last === nodes[state.at] && isRunDrainingNode(state);
     if (isEmptied(state, { address }) || (last && isCordonedNow(last) && !isDraining)) return [];
+    const isNamed = plan.nodes.some(
+      (node, index) => node.address === address && nodes[index] && isCordonInDoubt(state, node, nodes[index], index),
+    );
+    if (isNamed) return [];
     const earlier = ownCordons.includes(address) ? 'by an earlier run' : 'not by this run';
     const who = left.get(address) ? 'by this run' : earlier;
     return [`${name} is cordoned, ${who}: ${kubectlLine('uncordon', name)}`];

@@ -6,6 +6,7 @@ import { getActionNoun } from '../kinds.ts';
 import { getCurrentStep } from '../machine/transitions.ts';
 import { type Statement, toStatements } from '../overview/statement.ts';
 import type { NodeCondition, OfferedChoice, RunState, StopCause, StopDiagnosis } from '../types.ts';
+import { listStoppingDifferences } from '../undo/move-back.ts';
 import { calmTimeMs, formatCause, formatCrash, needsDiagnosis, pendingDiagnosis } from './diagnosis.ts';
 import { isGoingOn } from './remedies.ts';
 
@@ -76,6 +77,7 @@ function asRecovered(stop: RunStop, { status }: StopDiagnosis): RunStop {
 const openConditions: readonly NodeCondition[] = ['not well', 'does not answer', 'on its way', 'perhaps installed'];
 
 const fixFirstText = 'Fix that first.';
+const waitText = 'Wait a few minutes, to see whether that happens again.';
 const watchNote: Statement = { role: 'fact', text: 'The run keeps watching, and says when it can go on.' };
 
 const adviseToRepeat = (choice: OfferedChoice): string =>
@@ -84,6 +86,11 @@ const adviseToRepeat = (choice: OfferedChoice): string =>
 function adviseOnBlockers(remedy: OfferedChoice, blockers: readonly string[], { causes }: RunStop): string {
   const news = blockers.filter((one) => !causes.includes(one));
   return news.length === 0 ? fixFirstText : `Fix what blocks ${getChoiceName(remedy)}: ${joinFirst(news, 2)}`;
+}
+
+function isOnlyInDoubt(state: RunState): boolean {
+  const differences = listStoppingDifferences(state);
+  return differences.length > 0 && differences.every(({ isInDoubt }) => isInDoubt);
 }
 
 /** No choice can help, and the doctor has found nothing. */
@@ -120,6 +127,7 @@ function advise(state: RunState, diagnosis: StopDiagnosis, stop: RunStop): reado
       return toStatements('advice', [...cure, adviseToRepeat(remedy ?? 'continue')]);
     case 'blocked':
       if (cause) return [...toStatements('advice', cure), watchNote];
+      if (isOnlyInDoubt(state)) return [{ role: 'advice', text: waitText }, watchNote];
       return remedy
         ? [{ role: 'advice', text: adviseOnBlockers(remedy, blockers, stop) }, watchNote]
         : adviseOnNode(state, stop);

@@ -7,8 +7,6 @@ import { hasJustMovedBack, listStoppingDifferences } from '../undo/move-back.ts'
 /** A fault that comes and goes stays away for less than this. */
 export const calmTimeMs = 45 * secondMs;
 
-export const isStopped = ({ phase }: RunState): boolean => phase === 'failed' || phase === 'paused';
-
 /** Nothing is wrong in a pause that only the user wants. */
 export const needsDiagnosis = (state: RunState): boolean =>
   state.phase === 'failed' ||
@@ -25,10 +23,11 @@ export const pendingDiagnosis: StopDiagnosis = { cause: null, remedy: null, stat
 export const withDiagnosed = (state: RunState, { ticket, diagnosis }: RunEventOfType<'diagnosed'>): RunState =>
   needsDiagnosis(state) && ticket === state.ticket ? { ...state, diagnosis } : state;
 
-/** A diagnosis ends with its stop. After a resume, only what cannot be read again is kept. */
+/** A diagnosis ends with its stop. After a resume or a choice, only what cannot be read again is kept. */
 export function withCurrentDiagnosis(before: RunState, event: RunEvent, next: RunTransition): RunTransition {
   const { diagnosis } = next.state;
-  if (!diagnosis || (isSameStop(before, next.state) && event.type !== 'resumed')) return next;
+  if (!diagnosis || (isSameStop(before, next.state) && event.type !== 'resumed' && event.type !== 'chosen'))
+    return next;
   const kept = isSameStop(before, next.state) ? { ...diagnosis, ...pendingDiagnosis } : undefined;
   return { ...next, state: { ...next.state, diagnosis: kept } };
 }

@@ -1,8 +1,8 @@
 import { secondMs } from '../../base/duration.ts';
-import { getCurrentStep } from '../machine/transitions.ts';
+import { getCurrentStep, isStopped } from '../machine/transitions.ts';
 import type { StateTransition } from '../report/report-history.ts';
 import type { OfferedChoice, RunState, StopDiagnosis } from '../types.ts';
-import { calmTimeMs, isStopped } from './diagnosis.ts';
+import { calmTimeMs } from './diagnosis.ts';
 import { isGoingOn } from './remedies.ts';
 
 // Whether a remedy that has been checked is recommended.

@@ -1,6 +1,8 @@
+import type { BlockedEviction } from '../../preflight/survey.ts';
 import { hasReachedTarget, isRolledBackByUser } from '../choices/choice-rules.ts';
 import { listOpenChoices } from '../choices/choices.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
+import { isDrainPlanned, mayAwaitFirstBoot } from '../machine/installation.ts';
 import type { ReportedProblemKind, ReportedProgress } from '../machine/progress.ts';
 import { getCurrentStep } from '../machine/transitions.ts';
 import type { NodeCondition, OfferedChoice, RunState, StopDiagnosis } from '../types.ts';
@@ -100,10 +102,11 @@ function listCandidates(
 ): Choices {
   const repairs = listRepairs(state, turn, found);
   const finishing = repairs.filter((one) => !isUndoing(one) && one !== 'abort');
-  if (found.cause ? found.cause.isUnrelated : isOldApiUnreadToo(state) && listFaults(state).length > 0)
-    return finishing;
+  const isApiLost = !found.cause && isOldApiUnreadToo(state);
+  if (found.cause?.isUnrelated || (isApiLost && listFaults(state).length > 0)) return finishing;
   // Only a drain shows whether an application can try the new version.
   const waysOn = found.cause || isStoppedAsUntried(state) ? [] : listWaysOn(turn, found, reported);
+  if (isApiLost) return [...finishing, ...waysOn];
   if (found.hadUnrelatedCause && turn.nodeState.condition !== 'rolled back')
     return [...finishing, ...waysOn, ...repairs];
   return isVersionSuspect(state) ? [...repairs, 'abort'] : [...repairs, ...waysOn];
@@ -115,6 +118,22 @@ function isTalosctlInTheWay(state: RunState, found: Findings, { nodeState }: Cur
   const { before, observation } = nodeState;
   if (step?.end !== null || !before || !observation || !hasRebooted(before, observation)) return false;
   return listRemedies({ ...state, step: { ...step, end: { kind: 'unknown' } } }, found, null).length > 0;
+}
+
+/**
+ * A step's checks only warn of a budget if the run drains the node itself, but that drain would fail. The reboot that
+ * finishes an upgrade would get past the budget, which is an override.
+ */
+export function listBudgetBlockers(
+  state: RunState,
+  isDrainedFirst: boolean,
+  refused: readonly BlockedEviction[],
+): readonly string[] {
+  const turn = getCurrentStep(state);
+  const isFinishing = state.action === 'reboot' && turn !== null && mayAwaitFirstBoot(turn) && isDrainPlanned(turn);
+  return (isFinishing || isDrainedFirst ? refused : [])
+    .filter(({ hasStandby }) => !hasStandby)
+    .map(({ pod, budget }) => `the disruption budget ${budget} does not allow ${pod} to stop`);
 }
 
 /** The open choices that may help. Ending the run is one only if no other is. */

@@ -47,7 +47,9 @@ function toStopCause({ cause, each, nodes, addresses }: FindingGroup, changed: r
   const isSilent = cause.isSilence || name === 'not-responding';
   // The most telling evidence comes first. Unlike the group's, a finding's own has no guesses among it.
   const quote = isSilent ? undefined : each[0]?.evidence?.find((one) => !text.includes(one.text));
-  const isElsewhere = addresses.some((address) => !changed.includes(address));
+  // The API is still served if only the changed control planes are broken.
+  const involved = name === 'api-down' ? (cause.concerns ?? []) : addresses;
+  const isElsewhere = involved.some((address) => !changed.includes(address));
   const needsNewData = fix?.action === 'wipe' || cause.key === removedMemberKey;
   return {
     key: cause.key,

@@ -3,7 +3,13 @@ import { type Assessment, type Difference, toWorkloadSubject } from '../../judge
 import { isWorthRollingBack } from '../choices/choice-rules.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
 import { stepDefinitionByKind } from '../kinds.ts';
-import { getCurrentStep, goToNextPhase, isBackAtVerifiedNode, withNodeState } from '../machine/transitions.ts';
+import {
+  getCurrentStep,
+  goToNextPhase,
+  isBackAtVerifiedNode,
+  isStopped,
+  withNodeState,
+} from '../machine/transitions.ts';
 import type { GoBackPlan, MovedApps, NodeCondition, RunState, RunTransition } from '../types.ts';
 import {
   listBlamedSteps,
@@ -66,7 +72,7 @@ function describeFault(state: RunState): Pick<GoBackPlan, 'hasFault' | 'since'> 
 /** Returns null unless the run has stopped, and a rollback may help or is left to do. */
 export function planGoBack(state: RunState): GoBackPlan | null {
   const turn = getCurrentStep(state);
-  if (!turn || (state.phase !== 'failed' && state.phase !== 'paused')) return null;
+  if (!turn || !isStopped(state)) return null;
   const upgraded = listUpgradedSteps(state).map(({ at }) => at);
   const suspects = listSuspects(state, turn, upgraded);
   const isUnexplained = listFaults(state).length > 0 && listBlamedUpgradedBefore(state).length === 0;

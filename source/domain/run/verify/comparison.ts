@@ -11,7 +11,7 @@ import {
 } from '../../judge/findings.ts';
 import type { NodeBaseline } from '../../judge/types.ts';
 import { infoByAction, isDownAfterTask } from '../kinds.ts';
-import { getCurrentStep, getTaskAt, goToNextPhase, resumeWatchingNode } from '../machine/transitions.ts';
+import { getCurrentStep, getTaskAt, goToNextPhase, isStopped, resumeWatchingNode } from '../machine/transitions.ts';
 import type {
   ExcusedItem,
   RunNodeRef,
@@ -203,7 +203,7 @@ export function toWorkloadReport(
 }
 
 export const canAcceptDifferences = ({ phase, comparison }: RunState): boolean =>
-  (phase === 'failed' || phase === 'paused') && listDecisiveDifferences(comparison).length > 0;
+  isStopped({ phase }) && listDecisiveDifferences(comparison).length > 0;
 
 /** Accepts what holds the run up, and compares again. Nothing is started. */
 export function acceptDifferences(state: RunState, isForAll: boolean): RunTransition {

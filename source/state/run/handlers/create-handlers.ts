@@ -124,10 +124,12 @@ export function createEffectHandlers(
     const result = await (checks ?? runStepCheck(options, state, node, action, report, signal, early.takeHealth(run)));
     return pinCommandToMachine(options, node, await completeCheck({ ...run, action }, planned, result, signal), signal);
   };
+  const checkQuorum: EffectHandlers['checkQuorum'] = (run, node, ...rest) =>
+    checkQuorumWithoutNode(options, now(run), currentNode(node), ...rest);
   return {
     prepare: (run, report, signal) => prepareRun(options, now(run), report, signal, () => early.notePreparation(run)),
     check,
-    findStepBlockers: (run, signal) => findStepBlockers(options, { check, ...checker }, run, signal),
+    findStepBlockers: (run, signal) => findStepBlockers(options, { check, checkQuorum, ...checker }, run, signal),
     ...createDiagnosisHandlers(options, comparer.crashes),
     ...checker,
     stretchInterval: (ms) => stretchInterval(options.cluster, ms),
@@ -135,7 +137,7 @@ export function createEffectHandlers(
     ...createOtherRunHandlers(options),
     ...createMoveBackHandlers(options),
     ...createLeftoverHandlers(options),
-    checkQuorum: (run, node, ...rest) => checkQuorumWithoutNode(options, now(run), currentNode(node), ...rest),
+    checkQuorum,
     assessPeers: (node, action) =>
       assessPeers(nodes(), currentNode(node), action, options.cluster.getState().patienceMs),
     findMachineMismatch: (...rest) => findMachineMismatch(options, ...rest),

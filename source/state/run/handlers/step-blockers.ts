@@ -1,14 +1,18 @@
+import { getLastValue } from '../../../domain/base/loaded.ts';
 import { decide } from '../../../domain/judge/clock.ts';
+import { listRefusedEvictions } from '../../../domain/preflight/evictions.ts';
 import { handleChecked } from '../../../domain/run/machine/confirmation.ts';
 import { getCurrentStep, getKubeUpgrade } from '../../../domain/run/machine/transitions.ts';
+import { listBudgetBlockers } from '../../../domain/run/stop/remedies.ts';
 import type { RunState } from '../../../domain/run/types.ts';
 import { areOnlySignalsDue } from '../../../domain/run/verify/changed-nodes.ts';
 import { describeDecisiveDifferences, isComparisonDue } from '../../../domain/run/verify/comparison.ts';
 import type { EffectHandlers, HandlerOptions } from '../effect-handlers.ts';
 import { runStepCheck } from './check.ts';
+import { getNodeObjectName } from './cordon.ts';
 
 /** The comparison and the check before a question, without their waits. */
-export async function findStepBlockers(
+async function findQuestionBlockers(
   options: HandlerOptions,
   { compare, check }: Pick<EffectHandlers, 'compare' | 'check'>,
   run: RunState,
@@ -21,12 +25,35 @@ export async function findStepBlockers(
   if (isComparisonDue(run, 'check') || areOnlySignalsDue(run)) {
     const found = await compare(run, 'check', false, signal);
     const { comparison } = decide(found, { date: options.now(), patienceMs: options.patienceMs }, null);
-    const differences = describeDecisiveDifferences(comparison);
+    // The real check waits to see whether these happen again.
+    const certain = comparison.differences.filter(({ isInDoubt }) => !isInDoubt);
+    const differences = describeDecisiveDifferences({ ...comparison, differences: certain });
     if (differences.length > 0) return differences;
   }
   // A configuration from the user's folder is not built, because that runs their programs, which may ask for a key.
   if (action === 'apply' && getKubeUpgrade(task) === null)
     return (await runStepCheck({ ...options, patienceMs: 0 }, run, node, action, () => {}, signal)).blocked;
   const { blocked, found } = await check(run, node, action, () => {}, signal);
-  return handleChecked(run, { type: 'checked', ticket, address: node.address, blocked, found }).state.reasons;
+  const { reasons } = handleChecked(run, { type: 'checked', ticket, address: node.address, blocked, found }).state;
+  const report = getLastValue(options.surveyStore.getState().cluster.kubernetes);
+  if (reasons.length > 0 || !report) return reasons;
+  const refused = listRefusedEvictions(report, getNodeObjectName(options, node));
+  return listBudgetBlockers(run, found?.before.isDrainedFirst === true, refused);
+}
+
+/** The checks before the question, and then the guards that follow its answer. */
+export async function findStepBlockers(
+  options: HandlerOptions,
+  handlers: Pick<EffectHandlers, 'compare' | 'check' | 'checkQuorum' | 'findRestartBlocker'>,
+  run: RunState,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  const blockers = await findQuestionBlockers(options, handlers, run, signal);
+  const node = getCurrentStep(run)?.node;
+  if (blockers.length > 0 || !node || signal.aborted) return blockers;
+  const [{ blocker }, server] = await Promise.all([
+    handlers.checkQuorum(run, node, signal),
+    handlers.findRestartBlocker(run, node, run.action, signal),
+  ]);
+  return [blocker ?? server ?? []].flat();
 }

@@ -151,3 +151,43 @@ describe('a diagnosis', () => {
     expect(changes.filter((one) => !isNews(one))).toEqual([]);
   });
 });
+
+describe('a repair that its checks refuse', () => {
+  const refused = (action: RunState['action'], ...reasons: string[]) =>
+    stopOf(failedIn('not well', {}, { ...comparing(failingOn('m1mac')), action, reasons }));
+
+  it('is explained beside the cause of the stop, and only once', () => {
+    const stop = refused('rollback', 'no quorum', 'no image', 'no key');
+    expect(stop.notes.slice(0, 2)).toEqual([
+      { role: 'warning', text: 'The rollback cannot start: no quorum' },
+      { role: 'warning', text: 'The rollback cannot start: no image' },
+    ]);
+    expect(stop.causes).toEqual(['apps/web on m1mac: OOMKilled', 'no key']);
+  });
+
+  it('is not confused with what has interrupted the step', () => {
+    expect(JSON.stringify(refused('upgrade', 'no quorum'))).not.toContain('cannot start');
+  });
+});
+
+it('advises to wait only if nothing but time can tell whether a fault returns', () => {
+  const doubt = failingOn('m1mac', { verdict: 'settling', isInDoubt: true });
+  const other = failingOn('m1mac', { verdict: 'settling', key: 'other' });
+  const advise = (...differences: (typeof doubt)[]) =>
+    adviceOf(failedIn('not well', {}, comparing(...differences)), { remedy: null, status: 'blocked' }).join();
+  expect(advise(doubt)).toContain('Wait a few minutes');
+  expect([advise(doubt, other), advise()].join()).not.toContain('Wait');
+});
+
+it('takes back its recommendation once the user has chosen to end talosctl', () => {
+  const stopped = diagnosed(failedIn('left cordoned', {}, {}, { end: null }), {
+    remedy: 'end talosctl',
+    status: 'ready',
+  });
+  const { state } = advanceRun(stopped, {
+    type: 'chosen',
+    choice: 'end talosctl',
+    address: String(stopped.plan.nodes[0]?.address),
+  });
+  expect(state.diagnosis).toMatchObject({ remedy: null, status: 'checking' });
+});

@@ -1,9 +1,9 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { isAwaitingDiagnosis, needsDiagnosis } from '../../../../source/domain/run/stop/diagnosis.ts';
-import { isGoingOn, isUndoing, listRemedies } from '../../../../source/domain/run/stop/remedies.ts';
+import { isGoingOn, isUndoing, listBudgetBlockers, listRemedies } from '../../../../source/domain/run/stop/remedies.ts';
 import type { RunState } from '../../../../source/domain/run/types.ts';
 import { afterFirstNode, comparing, diagnosed, failedIn, failingOn, stopAtGate } from '../overview-lab.ts';
-import { rolledBack } from '../run-lab.ts';
+import { rolledBack, runPlan } from '../run-lab.ts';
 
 const list = (state: RunState, hadUnrelatedCause = false) =>
   listRemedies(state, { cause: null, hadUnrelatedCause }, null);
@@ -44,4 +44,27 @@ it('awaits a diagnosis from the start of a stop until its first result', () => {
   const states = [afterFirstNode().state(), stopFor(), diagnosed(stopFor())];
   expect(states.map(isAwaitingDiagnosis)).toEqual([false, true, false]);
   expect(needsDiagnosis({ ...stopFor(), disturbances: [] })).toBe(true);
+});
+
+describe('a disruption budget that allows no eviction', () => {
+  const refused = [
+    { node: 'm1mac', pod: 'apps/db-0', budget: 'apps/db' },
+    { node: 'm1mac', pod: 'apps/leader-0', budget: 'apps/leader', hasStandby: true as const },
+  ];
+  const sentence = 'the disruption budget apps/db does not allow apps/db-0 to stop';
+  const withCommand = (...command: string[]) =>
+    runPlan({ nodes: runPlan().nodes.map((node) => ({ ...node, command: { ...node.command, command } })) });
+  const drained = withCommand('upgrade', '--drain-timeout', '5m');
+  const installed = 'installed, not rebooted';
+
+  it.each([
+    ['the reboot that would get past it', installed, { action: 'reboot', plan: drained }, false, [sentence]],
+    ['a step that the run drains first', 'untouched', { plan: drained }, true, [sentence]],
+    ['no other upgrade', 'untouched', { plan: drained }, false, []],
+    ['no rollback', installed, { action: 'rollback', plan: drained }, false, []],
+    ['no reboot of a node that has booted', 'not well', { action: 'reboot', plan: drained }, false, []],
+    ['no reboot if no drain was planned', installed, { action: 'reboot', plan: withCommand('upgrade') }, false, []],
+  ] as const)('blocks %s', (_, condition, more, isDrainedFirst, expected) => {
+    expect(listBudgetBlockers(failedIn(condition, {}, more), isDrainedFirst, refused)).toEqual(expected);
+  });
 });
