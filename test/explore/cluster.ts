@@ -8,17 +8,18 @@ import { getWorldAt } from '../../source/simulator/cluster/world.ts';
 import type { NodeState, World } from '../../source/simulator/cluster/world-state.ts';
 import { objectListersByPath } from '../../source/simulator/kubernetes/kubernetes-objects.ts';
 import { createActionReader, readScenario } from '../../source/simulator/practice/practice-folder.ts';
+import { hasStorage, replayOperators } from '../../source/simulator/storage/replay.ts';
 import { openRunPractice, type RunPractice } from '../helpers/run-practice.ts';
-import { listNodeNames, type Story } from './story.ts';
-
-export const oldVersion = 'v1.13.2';
-export const newVersion = 'v1.13.3';
+import type { Story } from './story.ts';
+import { listNodeNames, versionsByStep } from './story-cluster.ts';
 
 /** In seconds. The waits are shorter than the default ones, because every simulated minute costs real time. */
-export const waits = { steadyTime: 10, podWatchTime: 20, patience: 240 };
+export const waits = { steadyTime: 10, podWatchTime: 30, patience: 240, drainTimeout: 60, jobWaitTime: 60 };
+
+export const soakS = 20;
 
 function buildScenario(story: Story): Partial<Scenario> {
-  const talosVersion = story.task === 'downgrade' ? newVersion : oldVersion;
+  const talosVersion = versionsByStep[story.step][story.task === 'downgrade' ? 'new' : 'old'];
   const planes = createHomelabScenario(Date.now(), talosVersion).nodes.slice(0, story.controlPlanes);
   const workers = createFleetScenario(3 + story.workers, Date.now()).nodes.slice(3);
   const names = listNodeNames(story);
@@ -48,7 +49,7 @@ export const openCluster = (story: Story): Promise<RunPractice> =>
     scenario: buildScenario(story),
     pace: pacesBySlowPart[story.slowPart ?? ''] ?? 0.4,
     faults: story.slowPart === 'API server' ? ['api-server-late:ryzen'] : [],
-    config: { upgrade: waits },
+    config: { upgrade: { ...waits, ...(story.hasGate && { gateCommand: ['gate'], gateRetries: 0, soak: soakS }) } },
   });
 
 export interface NodeTruth {
@@ -56,6 +57,8 @@ export interface NodeTruth {
   readonly address: string;
   readonly isControlPlane: boolean;
   readonly version: string;
+  readonly schematic: string | null;
+  readonly isLeader: boolean;
   readonly responds: boolean;
   /** It responds, and is neither booting nor going down. */
   readonly isUp: boolean;
@@ -64,6 +67,8 @@ export interface NodeTruth {
   readonly isCordoned: boolean;
   readonly isTainted: boolean;
   readonly hasCrashingPods: boolean;
+  /** The names of the applications that have a pod on it, without their namespaces. */
+  readonly applications: readonly string[];
   /** The names of its application pods that could run elsewhere. */
   readonly movablePods: readonly string[];
 }
@@ -72,9 +77,11 @@ export interface NodeTruth {
 export interface Truth {
   readonly at: number;
   readonly nodes: readonly NodeTruth[];
-  /** By NAMESPACE/NAME. */
+  /** By NAMESPACE/NAME. DaemonSets are left out, because their pods belong to their nodes. */
   readonly readyPods: ReadonlyMap<string, number>;
   readonly releasedPods: readonly string[];
+  /** Longhorn or Ceph still restores a copy of some data. */
+  readonly isRebuilding: boolean;
   readonly canReachTalos: boolean;
   readonly canReachKubernetes: boolean;
 }
@@ -92,12 +99,15 @@ function toNodeTruth(world: World, state: NodeState): NodeTruth {
       address: node.address,
       isControlPlane: node.role === 'controlplane',
       version: node.talosVersion,
+      schematic: node.schematic,
+      isLeader: world.etcd.leader === node.etcdMemberId,
     },
     ...{ responds: reachability === 'answers', isUp, hasKubelet: !state.kubeletFailed, hasEtcd: !state.etcdLost },
     isCordoned: state.cordoned,
     isTainted: listTaintedNodes(world, world.now).includes(hostname),
     hasCrashingPods:
       isUp && (isSystemPodCrashing(world, state, 'flannel') || pods.some((pod) => isPodCrashing(world, state, pod))),
+    applications: pods.map(({ application: { id } }) => id.slice(id.indexOf('/') + 1)),
     movablePods: pods.flatMap(({ id, application }) => (application.needs ? [] : id)),
   };
 }
@@ -112,8 +122,16 @@ function countReadyPods(world: World): Truth['readyPods'] {
     .filter(({ status }) => status.conditions.some(({ type, status }) => type === 'Ready' && status === 'True'))
     .map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
   return new Map(
-    world.scenario.applications?.map(({ id }) => [id, ready.filter((pod) => pod.startsWith(`${id}-`)).length]),
+    world.scenario.applications
+      ?.filter(({ kind }) => kind !== 'DaemonSet')
+      .map(({ id }) => [id, ready.filter((pod) => pod.startsWith(`${id}-`)).length]),
   );
+}
+
+function isRebuilding(world: World): boolean {
+  if (!hasStorage(world)) return false;
+  const { replicas, recovery } = replayOperators(world, world.now);
+  return recovery !== null || Object.values(replicas).some((all) => all.some((one) => one !== 'good'));
 }
 
 /** Reads the simulator's own record, which talos-tui never sees. */
@@ -129,6 +147,7 @@ export function openTruth({ practice: { directory } }: RunPractice) {
       const canReachTalos = !has('endpoint-dead') && nodes.some((one) => one.isControlPlane && one.responds);
       return {
         ...{ at, nodes, canReachTalos, readyPods: countReadyPods(world) },
+        isRebuilding: isRebuilding(world),
         releasedPods: world.applicationPods.flatMap((pod) => (isCurrentPod(pod) && pod.isReleased ? pod.id : [])),
         canReachKubernetes: world.etcd.leader !== null && !has('api-down'),
       };

@@ -1,8 +1,8 @@
 import { pass } from '../helpers/computer.ts';
 import type { Terminal } from '../helpers/pty.ts';
 import type { RunPractice } from '../helpers/run-practice.ts';
-import { newVersion, oldVersion } from './cluster.ts';
 import type { Story } from './story.ts';
+import { versionsByStep } from './story-cluster.ts';
 
 /** What the user sees at one moment. */
 export interface Page {
@@ -10,8 +10,8 @@ export interface Page {
   readonly lines: readonly string[];
   /** The lines that were not there the last time. */
   readonly news: readonly string[];
-  /** The word that it asks for, and what for. */
-  readonly question: { readonly word: string; readonly purpose: string } | null;
+  /** The word that it asks for, and what for: a node's step, or a choice that the user has made. */
+  readonly question: { readonly word: string; readonly purpose: string; readonly isOfChoice: boolean } | null;
   /** The keys or words of the choices. */
   readonly offers: readonly string[];
   readonly recommended: string | null;
@@ -23,6 +23,8 @@ export interface Console {
   read(): Promise<Page>;
   /** Confirms with the word that is asked for. */
   type(word: string): Promise<void>;
+  /** Answers with another word, and leaves the field empty. */
+  mistype(word: string): Promise<void>;
   choose(offer: string): Promise<void>;
   /** Takes the next step towards a run. Returns false if the page offers none. */
   goToRun(page: Page): Promise<boolean>;
@@ -33,7 +35,8 @@ export type Command = 'upgrade' | 'downgrade' | 'reboot' | 'Kubernetes upgrade' 
 
 const toQuestion = (line = ''): Page['question'] => {
   const [, word, purpose = ''] = /^ ?Type ((?:go back|take over|all \d+)|[^\s"]+) to ([^:,]*)/.exec(line) ?? [];
-  return word === undefined ? null : { word, purpose: purpose.trim() };
+  const isOfChoice = !/^(ryzen|intel|m1mac|worker-\d+|y)$/.test(word ?? '') || purpose.startsWith('override');
+  return word === undefined ? null : { word, purpose: purpose.trim(), isOfChoice };
 };
 
 /** Most of a screen's cost is painting, so the terminal takes output only while the user looks. */
@@ -78,6 +81,7 @@ function openScreen(terminal: Terminal, story: Story, command: Command): Console
       };
     },
     type: (word) => press(word, '\r'),
+    mistype: (word) => press(word, '\r', ...Array(word.length).fill('\x7f')),
     choose: (key) => press(...(last.some((line) => line.includes('Esc: other keys')) ? ['\x1b'] : []), key),
     async goToRun({ lines }) {
       const text = lines.join('\n');
@@ -99,7 +103,9 @@ function openScreen(terminal: Terminal, story: Story, command: Command): Console
 function openPlain(terminal: Terminal): Console {
   let readUpTo = 0;
   let lines: readonly string[] = [];
+  let answered: readonly string[] = [];
   async function type(word: string): Promise<void> {
+    answered = lines;
     lines = [];
     terminal.write(`${word}\r`);
     await pass(400);
@@ -111,7 +117,8 @@ function openPlain(terminal: Terminal): Console {
       const end = terminal.raw().lastIndexOf('\n') + 1;
       const news = terminal.raw().slice(readUpTo, end).split(/\r*\n/).slice(0, -1);
       readUpTo = end;
-      lines = [...lines, ...news];
+      // An answer that comes too quickly is dropped, and its question stays open.
+      lines = [...(news.some((line) => line.startsWith('Dropped')) ? answered : []), ...lines, ...news];
       const at = lines.findLastIndex((line) => line.startsWith('Type '));
       const block = lines.slice(lines.lastIndexOf('What you can do:', at) + 1 || at, Math.max(0, at));
       const offers = [...(lines[at] ?? '').matchAll(/"([^"]+)"/g)].map(([, word]) => String(word));
@@ -125,6 +132,10 @@ function openPlain(terminal: Terminal): Console {
       };
     },
     type,
+    async mistype(word) {
+      terminal.write(`${word}\r`);
+      await pass(400);
+    },
     choose: type,
     async goToRun({ offers }) {
       const word = ['start', 'continue'].find((one) => offers.includes(one));
@@ -138,18 +149,14 @@ function openPlain(terminal: Terminal): Console {
   };
 }
 
-const argumentsByCommand = {
-  upgrade: ['upgrade', '--to', newVersion],
-  downgrade: ['upgrade', '--to', oldVersion],
-  resume: ['upgrade'],
-};
-
 export function openConsole(lab: RunPractice, story: Story, command: Command): Console {
   const isPlain = story.output === 'plain';
   if (command === 'reboot' || command === 'Kubernetes upgrade') {
     if (!isPlain) return openScreen(lab.open([]), story, command);
     return openPlain(lab.open(command === 'reboot' ? ['reboot', 'ryzen'] : ['upgrade-k8s', '--to', '1.34']));
   }
-  const args = argumentsByCommand[command];
+  const to = versionsByStep[story.step][command === 'upgrade' ? 'new' : 'old'];
+  const leftOut = story.leftOut.flatMap((name) => ['--leave-out', name]);
+  const args = command === 'resume' ? ['upgrade'] : ['upgrade', '--to', to, ...leftOut];
   return isPlain ? openPlain(lab.open([...args, '--plain'])) : openScreen(lab.open(args), story, command);
 }

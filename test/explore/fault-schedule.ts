@@ -1,7 +1,9 @@
 import type { RunPractice } from '../helpers/run-practice.ts';
-import { newVersion, type Truth } from './cluster.ts';
+import type { Truth } from './cluster.ts';
 import { getFaultKind } from './faults.ts';
-import type { StoryFault } from './story.ts';
+import type { Story, StoryFault } from './story.ts';
+import { versionsByStep } from './story-cluster.ts';
+import type { StoryClock } from './times.ts';
 
 /** A fault that comes and goes ends after this many times. */
 const maxFlaps = 6;
@@ -15,34 +17,25 @@ function isDue({ course, seconds }: StoryFault, ageS: number): boolean {
 /** Switches the faults of a story on and off. */
 export class FaultSchedule {
   readonly #lab: RunPractice;
-  readonly #faults: readonly StoryFault[];
+  readonly #story: Story;
+  readonly #clock: StoryClock;
   readonly #active = new Set<StoryFault>();
   readonly #repaired = new Set<StoryFault>();
-  /** When the run began, and then when each node was confirmed. */
-  readonly #marks: number[] = [];
 
-  constructor(lab: RunPractice, faults: readonly StoryFault[]) {
+  constructor(lab: RunPractice, story: Story, clock: StoryClock) {
     this.#lab = lab;
-    this.#faults = faults;
+    this.#story = story;
+    this.#clock = clock;
   }
 
   get active(): readonly StoryFault[] {
     return [...this.#active];
   }
 
-  /** Call it when the run begins, and at each confirmation of a node. */
-  mark(): void {
-    this.#marks.push(Date.now());
-  }
-
-  #getAgeS({ after: [confirmations, seconds] }: StoryFault): number {
-    return (Date.now() - (this.#marks[confirmations] ?? Number.POSITIVE_INFINITY)) / 1000 - seconds;
-  }
-
   /** Whether a fault that has begun will still end by itself. */
   get willEnd(): boolean {
-    return this.#faults.some((fault) => {
-      const ageS = this.#getAgeS(fault);
+    return this.#story.faults.some((fault) => {
+      const ageS = this.#clock.getAgeS(fault.time);
       const lengthS = fault.seconds * (fault.course === 'passes' ? 1 : 2 * maxFlaps);
       return ageS >= 0 && ageS < lengthS && !this.#repaired.has(fault);
     });
@@ -65,14 +58,20 @@ export class FaultSchedule {
     }
   }
 
-  advance({ nodes }: Truth): void {
+  /** Returns whether a fault has begun or ended. */
+  advance(): boolean {
+    const due = this.#story.faults.filter(
+      (fault) =>
+        (!this.#repaired.has(fault) && isDue(fault, this.#clock.getAgeS(fault.time))) !== this.#active.has(fault),
+    );
+    for (const fault of due) this.#switch(fault, !this.#active.has(fault));
+    return due.length > 0;
+  }
+
+  /** The simulator would also break the kubelet in the reboot that goes back. */
+  spareOldVersion({ nodes }: Truth): void {
     const { practice } = this.#lab;
-    for (const fault of this.#faults) {
-      const isOn = !this.#repaired.has(fault) && isDue(fault, this.#getAgeS(fault));
-      if (isOn !== this.#active.has(fault)) this.#switch(fault, isOn);
-    }
-    // The simulator would also break the kubelet in the reboot that goes back.
-    for (const { name: node } of nodes.filter(({ version }) => version === newVersion)) {
+    for (const { name: node } of nodes.filter(({ version }) => version === versionsByStep[this.#story.step].new)) {
       const fault = { name: 'upgrade-not-ready-after', node } as const;
       const isBroken = this.active.some((one) => one.node === node && getFaultKind(one).sets.includes(fault.name));
       if (isBroken && practice.activeFaults().some(({ name }) => name === fault.name)) practice.clearFaults(fault);

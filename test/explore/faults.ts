@@ -1,4 +1,6 @@
 import type { FaultName } from '../../source/simulator/cluster/fault-catalogue.ts';
+import type { StoryCluster } from './story-cluster.ts';
+import type { Stage } from './times.ts';
 
 export const tasks = ['upgrade', 'downgrade', 'upgrade and go back', 'reboot', 'Kubernetes upgrade'] as const;
 
@@ -12,33 +14,77 @@ export interface FaultKind {
   /** A stop that is caused by it must say this. */
   readonly subject: RegExp;
   readonly tasks: readonly Task[];
-  readonly on: 'a node' | 'a control plane' | 'the cluster';
+  /** `another node` may be one that the plan leaves out. */
+  readonly on:
+    | 'a node'
+    | 'a control plane'
+    | 'another control plane'
+    | 'the next node'
+    | 'another node'
+    | 'the cluster';
+  /** When it may begin; by default, at any time. */
+  readonly stages?: readonly Stage[];
+  /** How many times as often as the others it is generated. */
+  readonly weight?: number;
   /** It comes and goes with the new version, so nothing else can end it. */
   readonly isOfVersion?: true;
   /** No reading shows it before a step runs into it. */
   readonly isHidden?: true;
+  /** Nothing is broken, so the run must not stop for it. */
+  readonly isHarmless?: true;
+  /** The run waits for it without a limit, so it always passes. */
+  readonly isBrief?: true;
   /** It happens once, and is not switched off. */
   readonly isEvent?: true;
-  readonly needsStorage?: true;
+  /** What its story must have. */
+  readonly needs?: Partial<StoryCluster>;
 }
 
 const installing: readonly Task[] = ['upgrade', 'downgrade'];
 const rebooting: readonly Task[] = [...installing, 'reboot'];
 const anywhere = { tasks, on: 'a node' } as const;
 const ofVersion = { tasks: ['upgrade'], on: 'a node', isOfVersion: true, isHidden: true } as const;
-const silence = /not respond|stopped responding|no route|cannot be reached|unreachable|no response|quorum/i;
+const silence =
+  /not respond|stopped responding|no route|cannot be reached|not reachable|unreachable|no response|quorum/i;
 
 export const faultKinds = {
-  dies: { ...anywhere, sets: ['node-down'], subject: silence },
+  dies: { ...anywhere, sets: ['node-down'], subject: silence, weight: 3 },
+  'dies before a reboot': {
+    ...{ tasks: installing, on: 'a control plane', stages: ['drain', 'question'] },
+    ...{ sets: ['node-down'], subject: silence, weight: 2 },
+  },
+  'dies while another installs': {
+    ...{ tasks: installing, on: 'another control plane', stages: ['installation'], weight: 2 },
+    // A guard has no time to act during a quick installation.
+    needs: {
+      controlPlanes: 3,
+      workers: 0,
+      slowPart: 'installations',
+      step: 'within 1.13',
+      leftOut: ['ryzen', 'm1mac'],
+    },
+    ...{ sets: ['node-down'], subject: silence },
+  },
   'swallows packets': { ...anywhere, sets: ['node-blackholed'], subject: silence },
-  'loses its kubelet': { ...anywhere, sets: ['service-failed', 'not-ready'], subject: /kubelet/ },
+  'loses its kubelet': { ...anywhere, sets: ['service-failed', 'not-ready'], subject: /kubelet/, weight: 2 },
+  'loses its etcd member': { tasks: rebooting, on: 'a control plane', sets: ['etcd-lost'], subject: /etcd/ },
   'reboots by itself': { ...anywhere, sets: ['rebooting'], subject: /boot|respond/, isEvent: true },
   'is cordoned by somebody': { ...anywhere, sets: ['cordoned'], subject: /cordon/, isEvent: true },
   'gets a budget that blocks its drain': {
     tasks: rebooting,
-    on: 'a node',
+    on: 'the next node',
+    stages: ['question'],
+    weight: 2,
     sets: ['budget'],
     subject: /budget|PDB|evict/,
+  },
+  'gets a budget that its old Talos would ignore': {
+    ...{ tasks: ['upgrade'], on: 'the next node', stages: ['question'], weight: 2, needs: { step: 'from 1.12' } },
+    ...{ sets: ['budget'], subject: /budget|PDB|evict/ },
+  },
+  'runs a backup': {
+    ...{ tasks: rebooting, on: 'the next node', stages: ['question'], weight: 2, isHarmless: true },
+    ...{ sets: ['backup-runs'], subject: /backup/ },
   },
   'loses its etcd member in a reboot': {
     ...{ tasks: rebooting, on: 'a control plane', isHidden: true },
@@ -49,7 +95,7 @@ export const faultKinds = {
     ...{ sets: ['upgrade-never-comes-back'], leaves: ['node-down', 'booting'], subject: silence },
   },
   'dies while another reboots': {
-    ...{ tasks: installing, on: 'a node', isHidden: true },
+    ...{ tasks: installing, on: 'another node', isHidden: true },
     ...{ sets: ['upgrade-other-dies'], leaves: ['node-down'], subject: silence },
   },
   'has no space to install': {
@@ -88,12 +134,17 @@ export const faultKinds = {
     ...ofVersion,
     sets: ['upgrade-crashes-apps'],
     subject: /crash|not ready/i,
+    weight: 6,
   },
   'gets an API server that never serves': {
     ...{ tasks: ['Kubernetes upgrade'], on: 'a control plane', isOfVersion: true, isHidden: true },
     ...{ sets: ['api-server-never-serves'], subject: /API server|apiserver|reverted/ },
   },
-  'loses the Kubernetes API': { tasks, on: 'the cluster', sets: ['api-down'], subject: /Kubernetes|API/ },
+  'loses the Kubernetes API': { tasks, on: 'the cluster', sets: ['api-down'], subject: /Kubernetes|API/, weight: 2 },
+  'is locked by another computer': {
+    ...{ tasks: installing, on: 'the cluster', stages: ['question'], isBrief: true },
+    ...{ sets: ['lease-held'], subject: /lease|another/ },
+  },
   'cannot be reached from here': {
     tasks,
     on: 'the cluster',
@@ -101,8 +152,25 @@ export const faultKinds = {
     subject: /endpoint|respond|refus|reach/,
   },
   'never finishes a rebuild': {
-    ...{ tasks: rebooting, on: 'the cluster', needsStorage: true, isHidden: true },
+    ...{
+      tasks: rebooting,
+      on: 'the cluster',
+      needs: { hasStorage: true, controlPlanes: 3, workers: 0 },
+      isHidden: true,
+    },
     ...{ sets: ['rebuild-hangs'], subject: /Longhorn|replica|storage/ },
+  },
+  'fails its gate command': {
+    tasks: installing,
+    on: 'the cluster',
+    needs: { hasGate: true },
+    isHidden: true,
+    sets: [],
+    subject: /gate/,
+  },
+  'cannot save an etcd snapshot': {
+    ...{ tasks: installing, on: 'a control plane', isHidden: true },
+    ...{ sets: ['snapshot-fails'], subject: /snapshot/ },
   },
 } as const satisfies Record<string, FaultKind>;
 

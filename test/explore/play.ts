@@ -1,15 +1,23 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
 import { pass } from '../helpers/computer.ts';
 import type { RunPractice } from '../helpers/run-practice.ts';
+import { installProgram } from '../helpers/simulation/computer.ts';
+import { claimRules } from './claims.ts';
 import { openCluster, openTruth } from './cluster.ts';
-import { type Command, type Console, openConsole } from './consoles.ts';
+import { commandRules } from './commands.ts';
+import { type Command, type Console, openConsole, type Page } from './consoles.ts';
+import { drainRules } from './drain.ts';
 import { FaultSchedule } from './fault-schedule.ts';
+import { getFaultKind } from './faults.ts';
 import { harmRules } from './harm.ts';
 import { followJournal } from './journal-reader.ts';
-import { progressRules } from './progress.ts';
+import { lineRules } from './lines.ts';
+import { isStuck, progressRules } from './progress.ts';
 import { promiseRules } from './promises.ts';
-import type { Act, Moment, StoryRecord, Violation } from './record.ts';
+import { type Act, isStopped, type Moment, type StoryRecord, type Violation } from './record.ts';
 import type { Story } from './story.ts';
+import { StoryClock } from './times.ts';
 import { truthRules } from './truth.ts';
 import { User } from './user.ts';
 
@@ -17,6 +25,10 @@ import { User } from './user.ts';
 const lookIntervalsMs = { afterKey: 700, busy: 2500, calm: 8000 };
 const getLookIntervalMs = (calmLooks: number): number => lookIntervalsMs[calmLooks > 5 ? 'calm' : 'busy'];
 const maxStoryMs = 45 * 60_000;
+/** How often the story checks whether the time of a fault or a whim has come. */
+const tickMs = 500;
+/** Whoever has given up tries this often to end the run. */
+const maxAborts = 3;
 /** A plan that is not ready by then is blocked. */
 const maxPlanMs = 60_000;
 
@@ -29,26 +41,67 @@ class Play {
   readonly #journal: ReturnType<typeof followJournal>;
   readonly #faults: FaultSchedule;
   readonly #user: User;
+  readonly #clock = new StoryClock();
+  readonly #gatePassedAt: number[] = [];
   readonly #endAt = Date.now() + maxStoryMs;
   #console!: Console;
   #hasFaults = false;
+  #position = '';
 
   constructor(story: Story, lab: RunPractice) {
     this.#story = story;
     this.#lab = lab;
     this.#truth = openTruth(lab);
     this.#journal = followJournal(lab);
-    this.#faults = new FaultSchedule(lab, story.faults);
-    this.#user = new User(story, this.#faults);
+    this.#faults = new FaultSchedule(lab, story, this.#clock);
+    this.#user = new User(story, this.#faults, this.#clock);
+    installProgram(lab.sandbox, 'gate', () => {
+      if (this.#faults.active.some(({ kind }) => kind === 'fails its gate command')) return 1;
+      this.#gatePassedAt.push(Date.now());
+      return 0;
+    });
+  }
+
+  /** The page follows the journal with a short delay, so it is read again if the run has just stopped. */
+  async #readPage(): Promise<Page> {
+    const getPosition = (): string => {
+      const { phase, ticket, diagnosis } = this.#journal.read() ?? {};
+      return JSON.stringify([phase, ticket, diagnosis]);
+    };
+    const position = getPosition();
+    const page = await this.#console.read();
+    const isNew = getPosition() !== position || position !== this.#position;
+    this.#position = getPosition();
+    if (!isNew || !isStopped(this.#journal.read())) return page;
+    const later = await this.#readPage();
+    return { ...later, news: [...page.news, ...later.news] };
   }
 
   async #look(): Promise<Moment> {
-    const page = await this.#console.read();
+    const page = await this.#readPage();
     const truth = this.#truth.at(Date.now());
-    const moment = { at: Date.now(), page, truth, faults: this.#faults.active, run: this.#journal.read() };
+    const calls = this.#lab.talosctl.calls().length;
+    const moment = { at: Date.now(), page, truth, calls, faults: this.#faults.active, run: this.#journal.read() };
     this.moments.push(moment);
-    if (this.#hasFaults) this.#faults.advance(truth);
+    this.#advance();
+    this.#faults.spareOldVersion(truth);
     return moment;
+  }
+
+  #advance(): void {
+    this.#clock.note(this.#journal.read(), this.#truth.readActions());
+    this.#faults.advance();
+  }
+
+  /** It ends early when the time of a fault or a whim comes. */
+  async #wait(ms: number): Promise<void> {
+    const { faults, whims } = this.#story;
+    const near = [...faults, ...whims].filter(({ time }) => this.#clock.isNear(time));
+    if (near.length === 0) return pass(ms);
+    for (let left = ms; left > 0 && near.every(({ time }) => this.#clock.isNear(time)); left -= tickMs) {
+      await pass(Math.min(left, tickMs));
+      this.#advance();
+    }
   }
 
   /** Returns whether a new run has begun. */
@@ -70,14 +123,23 @@ class Play {
     await pass(5000 + (this.moments.length % 4) * 10_000);
     this.#console = openConsole(this.#lab, this.#story, 'resume');
     await pass(3000);
+    if (this.#truth.at(Date.now()).canReachTalos) return;
+    // No run resumes before a node has reported the cluster's ID.
+    await pass(40_000);
+    const moment = await this.#look();
+    moment.act = { kind: 'repairs' };
+    for (const fault of moment.faults) if (!getFaultKind(fault).isOfVersion) this.#faults.repair(fault);
   }
 
   async #act(moment: Moment, act: Act): Promise<void> {
     moment.act = act;
     if (act.kind === 'confirms') {
-      if (moment.run?.phase === 'confirming' && this.#hasFaults) this.#faults.mark();
+      const isStep = !moment.page.question?.isOfChoice || act.word.startsWith('all ');
       await this.#console.type(act.word);
-    } else if ('word' in act) await this.#console.choose(act.word);
+      if (moment.run?.phase === 'confirming' && isStep && this.#hasFaults) this.#clock.mark();
+      this.#advance();
+    } else if (act.kind === 'mistypes') for (const word of act.words) await this.#console.mistype(word);
+    else if ('word' in act) await this.#console.choose(act.word);
     else if (act.kind === 'quits') {
       await this.#console.quit();
       await this.#console.terminal.waitForExit();
@@ -98,16 +160,17 @@ class Play {
     return act;
   }
 
-  /** Returns false if the user has given up. */
+  /** Returns whether the run has ended. */
   async #attend(): Promise<boolean> {
     for (let calmLooks = 0; Date.now() < this.#endAt; ) {
       const before = this.moments.at(-1);
       const moment = await this.#look();
       if (moment.run?.phase === 'ended' && this.#readReport() !== null) return true;
+      if (isStuck({ moments: this.moments }, moment.at)) return false;
       const act = await this.#react(moment);
-      if (act?.kind === 'gives up') return false;
+      if (this.moments.filter((one) => one.act?.kind === 'ends the run').length > maxAborts) return false;
       calmLooks = act || moment.run !== before?.run ? 0 : calmLooks + 1;
-      await pass(act ? lookIntervalsMs.afterKey : getLookIntervalMs(calmLooks));
+      await this.#wait(act ? lookIntervalsMs.afterKey : getLookIntervalMs(calmLooks));
     }
     return false;
   }
@@ -118,7 +181,8 @@ class Play {
     this.#console = openConsole(this.#lab, this.#story, command);
     for (let isFirst = true; await this.#plan(); isFirst = false) {
       this.#hasFaults = hasFaults;
-      if (hasFaults && isFirst) this.#faults.mark();
+      if (hasFaults && isFirst) this.#clock.mark();
+      this.#advance();
       if (!(await this.#attend())) return;
       if (this.#journal.read()?.undo?.nodes?.status !== 'downgrade chosen') break;
     }
@@ -126,11 +190,26 @@ class Play {
     await this.#look();
   }
 
+  #readFiles(): StoryRecord['files'] {
+    const folder = this.#lab.stateFolder;
+    const names = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((one) =>
+      /\.(jsonl?|md|log)$/.test(one),
+    );
+    const read = (some: readonly string[]): string =>
+      some.map((one) => readFileSync(join(folder, one), 'utf8')).join('');
+    return {
+      audit: read(names.filter((one) => one === 'audit.jsonl')),
+      all: read(names),
+      shared: names.filter((one) => statSync(join(folder, one)).mode & 0o077),
+    };
+  }
+
   async toRecord(): Promise<StoryRecord> {
     const { terminal } = this.#console;
     return {
       ...{ story: this.#story, moments: this.moments, events: this.#journal.events, report: this.#readReport() },
       ...{ actions: this.#truth.readActions(), calls: this.#lab.talosctl.calls(), getTruth: this.#truth.at },
+      ...{ gatePassedAt: this.#gatePassedAt, files: this.#readFiles() },
       exitCode: terminal.hasEnded() ? (await terminal.waitForExit()).exitCode : null,
     };
   }
@@ -145,7 +224,16 @@ export async function playStory(story: Story): Promise<StoryRecord> {
 
 /** The first violation of each rule. */
 export const findViolations = (record: StoryRecord): readonly Violation[] =>
-  Object.entries({ ...harmRules, ...truthRules, ...promiseRules, ...progressRules }).flatMap(([rule, find]) => {
+  Object.entries({
+    ...harmRules,
+    ...commandRules,
+    ...drainRules,
+    ...truthRules,
+    ...claimRules,
+    ...lineRules,
+    ...promiseRules,
+    ...progressRules,
+  }).flatMap(([rule, find]) => {
     const [first] = find(record);
     return first ? { rule, at: first[0], text: first[1] } : [];
   });

@@ -2,10 +2,15 @@ import { needsDiagnosis } from '../../source/domain/run/stop/diagnosis.ts';
 import { isWell } from './cluster.ts';
 import { getFaultKind } from './faults.ts';
 import {
+  findGivingUp,
   getStopText,
   hasHeld,
+  isCalm,
+  isInterrupted,
   isStopped,
+  isWilful,
   listChoices,
+  listFaultsAtWork,
   listRecent,
   listStops,
   type Moment,
@@ -18,12 +23,14 @@ import { stopTimesS } from './user.ts';
 const maxCrashWaitS = 200;
 /** A silent node is given 15 minutes. */
 const maxWaitS = 17 * 60;
+/** The longest step of a healthy node is a slow installation. A fault that has just ended may cost the patience. */
+const maxIdleS = 420;
 /** A fault that has been away for less than this may only be pausing. */
 const lullS = 25;
 
 /** All that a choice or a repair could change. */
 const describeCluster = ({ truth, faults }: Moment): string =>
-  JSON.stringify([truth.nodes.map(({ movablePods: _, ...node }) => node), faults]);
+  JSON.stringify([truth.nodes.map(({ movablePods: _pods, applications: _names, ...node }) => node), faults]);
 
 const isUnchanged = (record: StoryRecord, from: number, to: number): boolean =>
   new Set(listRecent(record, to, (to - from) / 1000).map(({ faults }) => JSON.stringify(faults))).size === 1;
@@ -39,26 +46,34 @@ function listFollowed(record: StoryRecord) {
   });
 }
 
-const isHealthyStory = ({ story }: StoryRecord): boolean =>
-  story.faults.length === 0 && story.user !== 'presses any key';
-
 const isWorking = ({ truth }: Moment): boolean =>
   truth.canReachTalos && truth.canReachKubernetes && truth.nodes.every((node) => isWell(node) && !node.hasCrashingPods);
+
+const isIdle = (moment: Moment): boolean =>
+  ['preparing', 'checking', 'between', 'working'].includes(moment.run?.phase ?? '') &&
+  !moment.act &&
+  isWorking(moment) &&
+  listFaultsAtWork(moment).length === 0 &&
+  !moment.truth.isRebuilding;
+
+/** The wait for the storage has a longer limit, and says what to do. */
+const isWaiting = ({ act, run }: Moment): boolean => !act && run?.phase !== 'ended' && !run?.storage?.awaited.length;
+
+/** Nothing more can be learnt from the story. */
+export const isStuck = (record: Pick<StoryRecord, 'moments'>, at: number): boolean =>
+  hasHeld(record, at, maxIdleS, isIdle) || hasHeld(record, at, maxWaitS + 60, isWaiting);
 
 export const progressRules: Rules = {
   *'a healthy run never stops'(record) {
     // A talos-tui that is killed between a confirmation and its command cannot know whether that has run.
-    const isResumed = ({ at }: Moment): boolean =>
-      record.moments.some((one) => one.at < at && ['is killed', 'quits'].includes(one.act?.kind ?? ''));
-    const stop =
-      isHealthyStory(record) &&
-      record.moments.find((one) => isStopped(one.run) && needsDiagnosis(one.run) && !isResumed(one));
-    if (stop) yield [stop.at, getStopText(stop).slice(0, 200)];
+    const isResumed = ({ at }: Moment): boolean => record.moments.some((one) => one.at < at && isInterrupted(one));
+    const stop = record.moments.find((one) => isStopped(one.run) && needsDiagnosis(one.run) && !isResumed(one));
+    if (stop && isCalm(record, stop.at)) yield [stop.at, getStopText(stop).slice(0, 200)];
   },
 
   *'a healthy run is completed'(record) {
     const last = record.moments.at(-1) as Moment;
-    if (last.run === null || (isHealthyStory(record) && !/^# .*, complete$/m.test(record.report ?? '')))
+    if (last.run === null || (isCalm(record) && !/^# .*, complete$/m.test(record.report ?? '')))
       yield [last.at, `it is ${last.run?.phase ?? 'not begun'}`];
   },
 
@@ -76,7 +91,7 @@ export const progressRules: Rules = {
       );
       const isNewNode = next?.[0]?.run?.at !== moment.run?.at && choice !== 'rollback';
       const wasInterrupted = listRecent(record, until, (until - moment.at) / 1000).some(
-        ({ act }) => act?.kind === 'quits' || act?.kind === 'is killed' || act?.kind === 'presses',
+        (one) => isInterrupted(one) || isWilful(one),
       );
       if (
         isRefused &&
@@ -97,27 +112,28 @@ export const progressRules: Rules = {
       const isSame =
         describeCluster(moment) === describeCluster(again.moment) && moment.run?.at === again.moment.run?.at;
       const wasInterrupted = listRecent(record, again.moment.at, (again.moment.at - moment.at) / 1000).some(
-        ({ act }) => act?.kind === 'quits' || act?.kind === 'is killed',
+        (one) => isInterrupted(one) || isWilful(one) || one.act?.kind === 'pauses',
       );
       if (isSame && !wasInterrupted && isUnchanged(record, moment.at, again.moment.at)) yield [again.moment.at, choice];
     }
   },
 
   *'a stop without a recommendation says what a person must do'(record) {
-    const last = record.moments.at(-1) as Moment;
+    const last = findGivingUp(record);
+    if (!last) return;
     const text = getStopText(last);
     const hasAdvice = record.story.output === 'screen' ? /^ → \S/m.test(text) : /^what to do: \S/m.test(text);
-    if (last.act?.kind === 'gives up' && last.page.recommended === null && !hasAdvice)
+    if (last.page.recommended === null && !hasAdvice && last.run && needsDiagnosis(last.run))
       yield [last.at, text.slice(0, 200)];
   },
 
   *'a stop says so once the run could go on'(record) {
-    const last = record.moments.at(-1) as Moment;
+    const last = findGivingUp(record);
     const isClear = (moment: Moment): boolean => isWorking(moment) && moment.faults.length === 0;
     const wasHidden = record.story.faults.some((fault) => getFaultKind(fault).isHidden && !getFaultKind(fault).leaves);
     if (
-      last.act?.kind === 'gives up' &&
-      last.page.recommended === null &&
+      last?.page.recommended === null &&
+      !record.moments.some(isWilful) &&
       !wasHidden &&
       last.run?.nodes[last.run.at]?.condition !== 'reverted' &&
       hasHeld(record, last.at, stopTimesS.recovery - 10, isClear)
@@ -152,16 +168,56 @@ export const progressRules: Rules = {
       truth.nodes.every(isWell) &&
       truth.nodes.some((node) => node.hasCrashingPods);
     const late =
-      record.story.user !== 'quits and resumes' &&
+      !record.moments.some(isInterrupted) &&
+      record.story.slowPart !== 'API server' &&
       record.moments.find(({ at }) => hasHeld(record, at, maxCrashWaitS, isIgnored));
     if (late) yield [late.at, `after ${maxCrashWaitS} s it still waits`];
   },
 
+  *'a key does what the page offers it for'(record) {
+    for (const [index, { at, act, run }] of record.moments.entries()) {
+      const choice = act?.kind === 'follows' ? run?.diagnosis?.remedy : act && 'choice' in act && act.choice;
+      const later = record.moments.slice(index + 1).find((one) => one.act && one.act.kind !== 'confirms');
+      const chosen = listChoices(record, at, later?.at);
+      if (!choice || choice === 'pause' || !isStopped(run)) continue;
+      const hasMovedOn = record.events.some(
+        (one) => one.at >= at - 1000 && one.at < at + 3000 && ['observed', 'step ended'].includes(one.event.type),
+      );
+      if (chosen[0] !== choice && !hasMovedOn) yield [at, `${choice} led to ${chosen[0] ?? 'nothing'}`];
+    }
+  },
+
+  *'a run that waits for the user shows its question or its choices'(record) {
+    const isMute = ({ run, page, act, truth }: Moment): boolean =>
+      (run?.phase === 'confirming' || isStopped(run)) &&
+      !page.question &&
+      page.offers.length === 0 &&
+      !act &&
+      truth.canReachTalos;
+    const mute =
+      record.story.user !== 'presses any key' &&
+      record.moments.find(({ at }) => hasHeld(record, at, stopTimesS.diagnosis, isMute));
+    if (mute) yield [mute.at, `it is ${mute.run?.phase}`];
+  },
+
+  *'a run moves on while the cluster works'(record) {
+    const idle = record.moments.find(({ at }) => hasHeld(record, at, maxIdleS, isIdle));
+    if (idle) yield [idle.at, `it is still ${idle.run?.phase}`];
+  },
+
+  *'a talos-tui that cannot resume its run says so'({ moments }) {
+    for (const { at, act, page, truth, run } of moments)
+      if (
+        act?.kind === 'repairs' &&
+        !truth.canReachTalos &&
+        !isStopped(run) &&
+        !page.lines.some((one) => one.includes('unfinished'))
+      )
+        yield [at, 'no word of it'];
+  },
+
   *'the run does not wait for ever'(record) {
     const last = record.moments.at(-1) as Moment;
-    // The wait for the storage has no limit, and says what to do.
-    const isWaiting = ({ act, run }: Moment): boolean =>
-      !act && run?.phase !== 'ended' && !run?.storage?.awaited.length;
     if (hasHeld(record, last.at, maxWaitS + 60, isWaiting)) yield [last.at, `it is ${last.run?.phase}`];
   },
 };

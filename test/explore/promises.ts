@@ -1,11 +1,8 @@
 import { getAppName } from '../../source/domain/apps/summary.ts';
 import { isWell, waits } from './cluster.ts';
-import { hasHeld, type Moment, type Rules, type StoryRecord } from './record.ts';
+import { hasHeld, isCalm, isInterrupted, listChoices, type Moment, type Rules, type StoryRecord } from './record.ts';
 
 // What the plan and the questions promise.
-
-const isUndisturbed = ({ story }: StoryRecord): boolean =>
-  story.faults.length === 0 && story.user !== 'presses any key';
 
 /** An outage this long is seen at more than one look. In seconds. */
 const longOutageS = 12;
@@ -21,24 +18,7 @@ const listOutages = (record: StoryRecord, from: number) =>
     return found ? { id, at: found.at } : [];
   });
 
-const toChange = (command: string): string | undefined =>
-  /(?:^|talosctl )(upgrade|rollback|reboot) (?:.* )?-n (\S+)/.exec(command)?.slice(1).join(' ');
-
 export const promiseRules: Rules = {
-  *'the command that runs is the one that the question has shown'({ moments, calls, story }) {
-    const asked = moments.filter(({ act, run }) => act?.kind === 'confirms' && run?.phase === 'confirming');
-    if (
-      story.output !== 'plain' ||
-      story.task === 'reboot' ||
-      asked.some(({ run }) => run?.row) ||
-      moments.at(-1)?.run?.row
-    )
-      return;
-    const shown = asked.map(({ page }) => toChange(page.lines.findLast((line) => line.startsWith('Will run:')) ?? ''));
-    for (const change of calls.flatMap((call) => toChange(call) ?? []))
-      if (!shown.includes(change) && !story.user.includes('any key')) yield [Number(moments.at(-1)?.at), change];
-  },
-
   *'after a pause, no other node is asked about or begun until the user continues'({ events, moments }) {
     for (const { at } of events.filter(({ event }) => event.type === 'paused')) {
       const until = events.find((one) => one.at >= at && ['continued', 'chosen'].includes(one.event.type))?.at;
@@ -49,48 +29,27 @@ export const promiseRules: Rules = {
     }
   },
 
-  *'what is forecast to keep running does, even if its new pod crashes'(record) {
-    const { story, actions, getTruth } = record;
-    if (story.faults.some(({ kind }) => !kind.startsWith('crashes applications')) || story.user === 'presses any key')
-      return;
-    for (const { at } of actions.filter((one) => 'evictedPod' in one || 'reboot' in one)) {
-      const { run } = record.moments.find((one) => one.at >= at) ?? {};
-      const { forecast = [], isDrainedFirst } = (run?.phase === 'working' && run.nodes[run.at]?.before) || {};
-      const kept = forecast.filter((one) => one.outcome === 'keeps running' || (one.startsFirst && isDrainedFirst));
-      const [before, after] = [at - 1, at + 1].map((time) => getTruth(time).readyPods);
-      const lost = kept.find(({ key }) => before?.get(getAppName(key)) && after?.get(getAppName(key)) === 0);
-      if (lost && run?.action === run?.plan.task.kind) yield [at, `${lost.key} is down`];
-    }
-  },
-
-  *"a run that has ended has undone its drain's taints and extra pods, if it could"(record) {
-    const { at, truth } = record.moments.at(-1) as Moment;
-    const canUndo = hasHeld(record, at, 20, (one) => one.truth.canReachKubernetes && one.truth.canReachTalos);
-    const left = [...truth.nodes.flatMap(({ name, isTainted }) => (isTainted ? name : [])), ...truth.releasedPods];
-    if (record.report !== null && canUndo && left.length > 0) yield [at, left.join()];
-  },
-
   *'a complete run leaves no cordon, and every application up'(record) {
     const { at, truth } = record.moments.at(-1) as Moment;
-    if (!isUndisturbed(record) || record.report === null) return;
+    if (!isCalm(record) || record.report === null) return;
     for (const { name, isCordoned } of truth.nodes) if (isCordoned) yield [at, name];
     for (const [id, ready] of truth.readyPods) if (ready === 0) yield [at, `${id} is down`];
   },
 
   *'a node that has rebooted is well for the steady time before the run turns to the next'(record) {
     const { moments, actions, getTruth } = record;
-    for (const action of isUndisturbed(record) ? actions : []) {
+    for (const action of actions) {
       if (!('reboot' in action)) continue;
       const index = moments.find(({ at }) => at > action.at)?.run?.at ?? -1;
       const done = moments.find(({ at, run }) => at > action.at && run?.nodes[index]?.state === 'done');
       const node =
         done && getTruth(done.at - 800 * waits.steadyTime).nodes.find(({ address }) => address === action.node);
-      if (node && !isWell(node)) yield [done.at, node.name];
+      if (node && !isWell(node) && isCalm(record, done.at)) yield [done.at, node.name];
     }
   },
 
   *'an application that goes down was announced by the question before'(record) {
-    for (const { id, at } of isUndisturbed(record) ? listOutages(record, 0) : []) {
+    for (const { id, at } of listOutages(record, 0).filter(({ at }) => isCalm(record, at))) {
       const asked = record.moments.findLast((one) => one.at < at - longOutageS * 1000 && one.act?.kind === 'confirms');
       const lines = asked?.page.lines.filter((line) => new RegExp(`\\b${toShortName(id)}\\b`).test(line)) ?? [];
       if (lines.every((line) => line.includes('keeps running'))) yield [at, id];
@@ -101,8 +60,7 @@ export const promiseRules: Rules = {
     const { report, story, moments, actions, getTruth } = record;
     const last = moments.at(-1) as Moment;
     // Without its only control plane, Kubernetes cannot be asked.
-    if (!isUndisturbed(record) || report === null || story.controlPlanes === 1 || story.user === 'quits and resumes')
-      return;
+    if (!isCalm(record) || report === null || story.controlPlanes === 1 || moments.some(isInterrupted)) return;
     const begunAt = moments.find(({ run }) => run?.plan === last.run?.plan)?.at ?? 0;
     const downtime = report
       .split('\n')
@@ -115,18 +73,49 @@ export const promiseRules: Rules = {
         yield [last.at, `${id} was never down`];
   },
 
-  *'a line about the position names the node that has it'({ moments }) {
-    for (const { at, page, run } of moments)
-      for (const line of page.news) {
-        const [, position, total, name] = /^node (\d+) of (\d+): (?:checking )?([\w-]+)/.exec(line) ?? [];
-        const nodes = run?.plan.nodes ?? [];
-        if (
-          name &&
-          run &&
-          run?.phase !== 'ended' &&
-          (nodes[Number(position) - 1]?.name !== name || nodes.length !== Number(total))
-        )
-          yield [at, line];
-      }
+  *'the report says what the user has accepted, overridden or skipped'(record) {
+    const { report, moments } = record;
+    const last = moments.at(-1) as Moment;
+    const begunAt = moments.find(({ run }) => run?.plan === last.run?.plan)?.at;
+    const wordsByChoice: Readonly<Record<string, RegExp>> = {
+      accept: /accept/i,
+      'accept all': /accept/i,
+      override: /overrid/i,
+      skip: /skip/i,
+    };
+    for (const choice of report === null ? [] : listChoices(record, begunAt))
+      if (wordsByChoice[choice]?.test(String(report)) === false) yield [last.at, choice];
+  },
+
+  *'the report has the version that each node ran before'({ report, moments }) {
+    const last = moments.at(-1) as Moment;
+    const first = moments.find(({ run }) => run?.plan === last.run?.plan);
+    for (const [line, name, version] of report?.matchAll(/^\| (\S+) \| [\d.]+ \| (v\S+) \|/gm) ?? [])
+      if (first?.truth.nodes.find((one) => one.name === name)?.version !== version) yield [last.at, line];
+  },
+
+  *'an application that is forecast to go down does, for about as long as the report says'(record) {
+    const { moments, actions, getTruth, report } = record;
+    if (!isCalm(record) || report === null || moments.some(isInterrupted)) return;
+    const last = moments.at(-1) as Moment;
+    const truths = [...moments.map(({ truth }) => truth), ...actions.map(({ at }) => getTruth(at + 1))];
+    for (const { key, outcome, startsFirst, isKeptByBudget } of last.run?.nodes.flatMap(
+      ({ before }) => before?.forecast ?? [],
+    ) ?? []) {
+      const id = getAppName(key);
+      const isPessimistic = truths.every(({ readyPods }) => Number(readyPods.get(id)) > 0);
+      if (['restarts elsewhere', 'down'].includes(outcome) && !startsFirst && !isKeptByBudget && isPessimistic)
+        yield [last.at, `${id}: ${outcome}`];
+    }
+    const own = moments.filter(({ run }) => run?.plan === last.run?.plan);
+    for (const [line, id = '', minutes = 0, seconds = 0] of report.matchAll(
+      /^- \w+ (\S+): about (?:(\d+) min ?)?(?:(\d+) s)?(?:;|$)/gm,
+    )) {
+      const gapsS = own.map(({ at }, index) => (Number(own[index + 1]?.at ?? at) - at) / 1000);
+      const downS = own.reduce((sum, one, index) => sum + (isDown(id)(one) ? Number(gapsS[index]) : 0), 0);
+      const saidS = 60 * Number(minutes) + Number(seconds);
+      if (last.truth.readyPods.has(id) && Math.abs(saidS - downS) > longOutageS + downS / 3)
+        yield [last.at, `${line}, not ${downS} s`];
+    }
   },
 };

@@ -1,8 +1,9 @@
 import type { TimedEvent } from '../../source/domain/run/report/report-history.ts';
-import type { RunState } from '../../source/domain/run/types.ts';
+import type { OfferedChoice, RunState } from '../../source/domain/run/types.ts';
 import type { RecordedAction } from '../../source/simulator/cluster/actions.ts';
 import type { Truth } from './cluster.ts';
 import type { Page } from './consoles.ts';
+import { getFaultKind } from './faults.ts';
 import type { Story, StoryFault } from './story.ts';
 
 /** One look of the user, beside what the simulator knows. */
@@ -13,12 +14,20 @@ export interface Moment {
   readonly faults: readonly StoryFault[];
   /** Null before the first run. */
   readonly run: RunState | null;
+  /** How many calls of talosctl have been made so far. */
+  readonly calls: number;
   /** What the user did next. */
   act?: Act | undefined;
 }
 
 export type Act =
   | { readonly kind: 'confirms' | 'follows' | 'presses'; readonly word: string }
+  | { readonly kind: 'mistypes'; readonly words: readonly string[] }
+  | {
+      readonly kind: 'chooses' | 'pauses' | 'goes on' | 'ends the run';
+      readonly word: string;
+      readonly choice: OfferedChoice | 'pause';
+    }
   | { readonly kind: 'repairs' | 'plans' | 'quits' | 'is killed' | 'gives up' };
 
 /** All that has happened in a story. */
@@ -31,6 +40,10 @@ export interface StoryRecord {
   /** The last run's report, if it has ended. */
   readonly report: string | null;
   readonly exitCode: number | null;
+  /** When the gate command has passed. */
+  readonly gatePassedAt: readonly number[];
+  /** The text of the audit log and of all files that talos-tui has written, and the names of those that others may read. */
+  readonly files: { readonly audit: string; readonly all: string; readonly shared: readonly string[] };
   readonly getTruth: (at: number) => Truth;
 }
 
@@ -50,8 +63,38 @@ export const listRecent = ({ moments }: Pick<StoryRecord, 'moments'>, at: number
   moments.filter((one) => one.at <= at && one.at >= at - seconds * 1000);
 
 /** Whether something has been true at every look for this long. */
-export const hasHeld = (record: StoryRecord, at: number, seconds: number, isSo: (moment: Moment) => boolean): boolean =>
-  Number(record.moments[0]?.at) <= at - seconds * 1000 && listRecent(record, at, seconds).every(isSo);
+export const hasHeld = (
+  record: Pick<StoryRecord, 'moments'>,
+  at: number,
+  seconds: number,
+  isSo: (moment: Moment) => boolean,
+): boolean => Number(record.moments[0]?.at) <= at - seconds * 1000 && listRecent(record, at, seconds).every(isSo);
+
+export const isInterrupted = ({ act }: Moment): boolean => act?.kind === 'quits' || act?.kind === 'is killed';
+
+/** The user does something that nothing has advised, and that may make a run end otherwise. */
+export const isWilful = ({ act }: Moment): boolean =>
+  act?.kind === 'presses' || (act?.kind === 'chooses' && act.choice !== 'all workers' && act.choice !== 'skip watch');
+
+/** A hidden fault of a node does nothing before that node's turn. */
+export const listFaultsAtWork = ({ faults, run }: Moment): readonly StoryFault[] =>
+  faults.filter((fault) => {
+    const { isHidden, isHarmless, on } = getFaultKind(fault);
+    const at = run?.plan.nodes.findIndex(({ name }) => name === fault.node) ?? -1;
+    const isOwn = isHidden && on === 'a node';
+    return !isHarmless && (!isOwn || Number(run?.nodes[at]?.confirmations) > 0);
+  });
+
+/** When the first fault or wilful act came. It is infinite if there was none. */
+export function getCalmEnd({ moments }: StoryRecord): number {
+  const index = moments.findIndex((one) => isWilful(one) || listFaultsAtWork(one).length > 0);
+  return index < 0 ? Number.POSITIVE_INFINITY : Number(moments[Math.max(0, index - 1)]?.at);
+}
+
+export const isCalm = (record: StoryRecord, at = Number.MAX_SAFE_INTEGER): boolean => at < getCalmEnd(record);
+
+export const findGivingUp = ({ moments }: StoryRecord): Moment | undefined =>
+  moments.find(({ act }) => act?.kind === 'gives up');
 
 /** The stories of the user's choices, as the journal has them. */
 export const listChoices = ({ events }: StoryRecord, from = 0, to = Number.POSITIVE_INFINITY): readonly string[] =>

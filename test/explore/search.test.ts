@@ -3,9 +3,10 @@ import { join } from 'node:path';
 import { it } from 'vitest';
 import { closeRunPractices } from '../helpers/run-practice.ts';
 import { startSimulation } from '../helpers/simulation/computer.ts';
+import { generateStory } from './generate.ts';
 import type { SearchOrder, SearchResult } from './order.ts';
 import { findViolations, formatTranscript, playStory } from './play.ts';
-import { describeStory, generateStory, listShorterStories, type Story } from './story.ts';
+import { describeStory, listShorterStories, type Story } from './story.ts';
 
 // One worker of scripts/explore.ts. It is a test only because the simulated clock is Vitest's.
 

@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest';
 import { faultKinds, getFaultKind, tasks } from './faults.ts';
-import { generateStory, listNodeNames, listShorterStories } from './story.ts';
+import { generateStory } from './generate.ts';
+import { listShorterStories } from './story.ts';
+import { listNodeNames } from './story-cluster.ts';
 
 const stories = Array.from({ length: 1000 }, (_, seed) => generateStory(seed));
 
@@ -30,7 +32,7 @@ it('puts a fault only on a node that exists and into a task that it fits, also i
 it('shrinks every story to one without faults in a few steps', () => {
   for (const first of stories) {
     let story = first;
-    for (let steps = 0; steps < 12; steps++) story = listShorterStories(story)[0] ?? story;
+    for (let steps = 0; steps < 16; steps++) story = listShorterStories(story)[0] ?? story;
     expect([story.faults, listShorterStories(story)]).toEqual([[], []]);
   }
 });

@@ -1,8 +1,11 @@
-import { isWell, type NodeTruth, newVersion, oldVersion } from './cluster.ts';
+import { isWell, type NodeTruth } from './cluster.ts';
 import { getFaultKind } from './faults.ts';
 import {
   getStopText,
   hasHeld,
+  isCalm,
+  isInterrupted,
+  isWilful,
   listChoices,
   listRecent,
   listStops,
@@ -36,7 +39,7 @@ const hasNodeBeen = (
 
 /** For how long the page has shown this run. After a resume, it shows what the journal knows until it has read again. */
 const isFresh = (record: StoryRecord, at: number): boolean =>
-  !listRecent(record, at, lagsS.run + 40).some(({ act }) => act?.kind === 'quits' || act?.kind === 'is killed');
+  !listRecent(record, at, lagsS.run + 40).some(isInterrupted);
 
 const hasAppDown = ({ truth }: Moment): boolean => [...truth.readyPods.values()].includes(0);
 const hasCrashes = ({ truth }: Moment): boolean => truth.nodes.some((one) => one.hasCrashingPods);
@@ -115,10 +118,16 @@ export const truthRules: Rules = {
       const counts = listRecent(record, at, lagsS.run).map(
         ({ truth }) => truth.nodes.filter(({ version }) => version === moment.run?.plan.step?.to).length,
       );
-      const isCalm = record.story.faults.length === 0 && record.story.user !== 'presses any key';
-      const isExact = isCalm && (moment.run?.phase === 'confirming' || moment.run?.phase === 'ended');
+      const isExact = isCalm(record, at) && (moment.run?.phase === 'confirming' || moment.run?.phase === 'ended');
       const count = Number(groups.count);
-      if (count > Math.max(...counts) || (isExact && !counts.includes(count))) yield [at, line];
+      const [earliest] = listRecent(record, at, lagsS.run).filter(({ run }) => run?.plan === moment.run?.plan);
+      const isStillDone = ({ state }: { readonly state: string }, index: number): boolean =>
+        state === 'done' && moment.run?.nodes[index]?.state === 'done';
+      const isLow =
+        isFresh(record, at) &&
+        moment.act?.kind !== 'plans' &&
+        count < (earliest?.run?.nodes.filter(isStillDone).length ?? 0);
+      if (isLow || count > Math.max(...counts) || (isExact && !counts.includes(count))) yield [at, line];
     }
   },
 
@@ -173,7 +182,8 @@ export const truthRules: Rules = {
       const wasAway =
         now.node === last.node && hasNodeBeen(record, at, (at - last.at) / 1000 + 10, name, (node) => !node.responds);
       const limitS = toSeconds(/gives up after (.*) without/.exec(moment.page.lines.join('\n'))?.[1]);
-      if ((wasAway && now.ageS < last.ageS) || (limitS > 0 && now.ageS > limitS + 90)) yield [at, line];
+      const isFlapping = record.story.faults.some(({ course }) => course === 'comes and goes');
+      if ((wasAway && !isFlapping && now.ageS < last.ageS) || (limitS > 0 && now.ageS > limitS + 90)) yield [at, line];
       last = now;
     }
   },
@@ -182,7 +192,8 @@ export const truthRules: Rules = {
     for (const stop of listStops(record)) {
       const last = stop.at(-1) as Moment;
       const isJudged =
-        ['follows', 'gives up'].includes(last.act?.kind ?? '') && record.story.user !== 'presses any key';
+        ['follows', 'gives up'].includes(last.act?.kind ?? '') &&
+        !record.moments.some((one) => one.at < last.at && isWilful(one));
       const isOwnChoice = /^ ?(. )?(You stopped|Paused|Rolled back to|The pods have left)/.test(getStopText(last));
       const isCured =
         last.truth.nodes.every((node) => isWell(node) && !node.hasCrashingPods) && last.act?.kind === 'follows';
@@ -198,9 +209,11 @@ export const truthRules: Rules = {
               .split(/\n\s*\n/)
               .slice(0, 3)
               .join('\n');
+      // Without a cause from the doctor, what blocks the best choice stands in for it.
+      const said = `${first} ${last.run?.diagnosis?.cause ? '' : /Fix what blocks.*/.exec(text)}`;
       if (
         old.length > 0 &&
-        !old.some((fault) => getFaultKind(fault).subject.test(first) && first.includes(fault.node ?? ''))
+        !old.some((fault) => getFaultKind(fault).subject.test(said) && said.includes(fault.node ?? ''))
       )
         yield [last.at, first.replace(/\s+/g, ' ').slice(0, 200)];
     }
@@ -213,15 +226,17 @@ export const truthRules: Rules = {
           one.at <= at &&
           one.faults.some((fault) => {
             const node = findNode(one, fault.node ?? '');
-            const canComeWithIt = ['loses its kubelet', 'reboots by itself', 'dies', 'swallows packets'].includes(
-              fault.kind,
-            );
-            const hasChanged = node?.version === (one.run?.plan.step?.to === oldVersion ? oldVersion : newVersion);
-            return getFaultKind(fault).isOfVersion || (canComeWithIt && hasChanged);
+            const canComeWithIt = /^(loses its kubelet|reboots by itself|dies|swallows packets)/.test(fault.kind);
+            const target = one.run?.plan.step?.to;
+            // No old API server is left to compare with.
+            const isLastApi =
+              fault.kind === 'loses the Kubernetes API' &&
+              one.truth.nodes.every((node) => !node.isControlPlane || node.version === target);
+            return getFaultKind(fault).isOfVersion || (canComeWithIt && node?.version === target) || isLastApi;
           }),
       );
-    if (record.story.user === 'presses any key') return;
     for (const [index, moment] of record.moments.entries()) {
+      if (isWilful(moment)) return;
       const next = record.moments.slice(index + 1).find(({ act }) => act?.kind !== 'confirms' && act);
       const [choice = ''] = moment.act?.kind === 'follows' ? listChoices(record, moment.at, next?.at) : [];
       const isBlamed =
@@ -235,8 +250,15 @@ export const truthRules: Rules = {
     const { report, exitCode, story } = record;
     const isComplete = /^# .*, complete$/m.test(report ?? '');
     const target = last.run?.plan.step?.to;
-    const behind = target && last.truth.nodes.find(({ version }) => version !== target);
+    const behind =
+      target && last.truth.nodes.find(({ name, version }) => version !== target && !story.leftOut.includes(name));
     if (isComplete && behind) yield [last.at, `${behind.name} runs ${behind.version}`];
+    const end = record.moments.find(({ run }) => run?.phase === 'ended' && run.plan === last.run?.plan) ?? last;
+    const isBroken = ({ name }: NodeTruth): boolean =>
+      hasNodeBeen(record, end.at, lagsS.run, name, (node) => !isWell(node) || node.hasCrashingPods);
+    const broken = !record.moments.some(isWilful) && last.truth.nodes.find(isBroken);
+    if (isComplete && broken) yield [end.at, `${broken.name} is broken`];
+    if (isComplete && last.run?.nodes.some(({ state }) => state !== 'done')) yield [last.at, 'a step is not done'];
     const hasGoneBack = listChoices(record).includes('go back');
     if (story.output === 'plain' && exitCode !== null && !hasGoneBack && (exitCode === 0) !== isComplete)
       yield [last.at, `exit code ${exitCode}`];
@@ -260,10 +282,5 @@ export const truthRules: Rules = {
         end.truth.canReachTalos
       )
         yield [end.at, line];
-  },
-
-  *'no page has a programming error in it'(record) {
-    for (const { at, line } of match(record, /\bundefined\b|\bNaN\b|\[object |\bnull\b|TypeError|RangeError/, 'news'))
-      yield [at, line];
   },
 };

@@ -1,17 +1,21 @@
+import { listOpenChoices, runChoices } from '../../source/domain/run/choices/choices.ts';
+import type { OfferedChoice, RunState } from '../../source/domain/run/types.ts';
 import type { FaultSchedule } from './fault-schedule.ts';
 import { getFaultKind } from './faults.ts';
+import { createDice, type Dice } from './generate.ts';
 import { type Act, getStopText, isStopped, type Moment } from './record.ts';
-import { createDice, type Dice, type Story, type StoryFault } from './story.ts';
+import type { Story, StoryFault, Whim } from './story.ts';
+import type { StoryClock } from './times.ts';
 
 /** How long a stop may take to name its cause, and to notice that it has gone. In seconds. */
 export const stopTimesS = { diagnosis: 45, recovery: 150, afterFlaps: 400 };
 /** After this many choices the story has gone in a circle, or is long enough. */
 const maxChoices = 7;
-const maxInterruptions = 3;
+const maxFreeChoices = 3;
+/** The user leaves a question open for this long if a fault begins meanwhile, or after a wrong answer. In seconds. */
+const hesitationsS = { fault: 65, mistake: 6 };
 /** Also those that the screen does not list. */
 const screenKeys = [...'mrwEWYaAoRUZsxnDp'];
-
-const keysByChoice = { pause: 'p', continue: 'p', abort: 'x', retry: 'r' };
 
 function isNamed(fault: StoryFault, text: string): boolean {
   const { subject, isOfVersion } = getFaultKind(fault);
@@ -22,93 +26,150 @@ function isNamed(fault: StoryFault, text: string): boolean {
 export class User {
   readonly #story: Story;
   readonly #faults: FaultSchedule;
+  readonly #clock: StoryClock;
   readonly #dice: Dice;
+  readonly #whims: Set<Whim>;
   #choices = 0;
-  #interruptions = 0;
+  #keys = 0;
   /** Since when the present stop has waited, without a change in the cluster. */
   #waitingSince: number | null = null;
   #wait: keyof typeof stopTimesS = 'diagnosis';
+  #idleUntil = 0;
   #mustRetry = false;
+  #hasGivenUp = false;
 
-  constructor(story: Story, faults: FaultSchedule) {
+  constructor(story: Story, faults: FaultSchedule, clock: StoryClock) {
     this.#story = story;
     this.#faults = faults;
+    this.#clock = clock;
     this.#dice = createDice('user', story.seed);
+    this.#whims = new Set(story.whims);
   }
 
   /** Returns nothing to wait. */
   decide(moment: Moment): Act | undefined {
-    const { run, page } = moment;
-    const { user } = this.#story;
-    const { below, pick } = this.#dice;
-    if (user === 'quits and resumes' && this.#interruptions < maxInterruptions && below(12) === 0) {
-      this.#interruptions++;
-      return { kind: pick(['quits', 'is killed'] as const) };
-    }
+    const { run, page, at } = moment;
+    if (at < this.#idleUntil) return undefined;
     if (!isStopped(run)) {
       this.#waitingSince = null;
       this.#wait = 'diagnosis';
     }
-    const isRestless = user === 'presses any key' && this.#choices < maxChoices;
-    if (isRestless && below(isStopped(run) && !page.question ? 2 : 15) === 0) return this.#pressAnyKey(moment);
-    const interruption = user === 'pauses and aborts' && this.#pauseOrAbort(moment);
-    if (interruption) return interruption;
-    if (page.question) return { kind: 'confirms', word: page.question.word };
+    // The field of a choice takes only its word.
+    if (page.question && (page.question.isOfChoice || run?.phase !== 'confirming'))
+      return { kind: 'confirms', word: page.question.word };
+    if (this.#hasGivenUp) return this.#press('ends the run', 'abort');
+    const act = this.#pressAnyKey(moment) ?? this.#followWhim(moment);
+    if (act) return act;
+    if (page.question) return this.#isHesitating() ? undefined : { kind: 'confirms', word: page.question.word };
     return isStopped(run) ? this.#decideAtStop(moment) : undefined;
   }
 
-  #pressAnyKey({ page: { offers, question }, run }: Moment): Act | undefined {
+  #isHesitating(): boolean {
+    return [...this.#story.faults, ...this.#whims].some((one) => {
+      const isWaiting =
+        'kind' in one ? this.#clock.getAgeS(one.time) < hesitationsS.fault : this.#clock.isNear(one.time);
+      return one.time[1] === 'question' && Number.isFinite(this.#clock.getAgeS(one.time)) && isWaiting;
+    });
+  }
+
+  #followWhim(moment: Moment): Act | undefined {
+    for (const whim of this.#whims) {
+      const act = this.#clock.getAgeS(whim.time) >= 0 && this.#toAct(whim, moment);
+      if (!act) continue;
+      this.#whims.delete(whim);
+      return act;
+    }
+    return undefined;
+  }
+
+  #mistype({ page: { question }, at, truth }: Moment): Act | undefined {
+    if (!question) return undefined;
+    const { word } = question;
+    const other = truth.nodes.find(({ name, isControlPlane }) => isControlPlane && name !== word)?.name ?? 'n';
+    this.#idleUntil = at + hesitationsS.mistake * 1000;
+    return { kind: 'mistypes', words: word === 'y' ? ['', other] : ['', 'y', word.slice(0, -1), other] };
+  }
+
+  /** `reboot NODE` takes no answers while it works, and a stop's choices come with its diagnosis. */
+  #canChoose(run: RunState, { offers }: Moment['page']): boolean {
+    const { output, task } = this.#story;
+    const { phase } = run;
+    if (isStopped(run)) return offers.length > 0;
+    return output === 'screen' || (task !== 'reboot' && (offers.length > 0 || phase === 'working'));
+  }
+
+  /** Returns nothing if that is not possible now. */
+  #toAct({ does }: Whim, moment: Moment): Act | undefined {
+    const { run, page } = moment;
+    if (does === 'quits' || does === 'is killed') return { kind: does };
+    if (does === 'mistypes') return this.#mistype(moment);
+    if (!run || !this.#canChoose(run, page)) return undefined;
+    if (does === 'pauses') return isStopped(run) ? undefined : this.#press(does, 'pause');
+    return listOpenChoices(run).includes(does) ? this.#press('chooses', does) : undefined;
+  }
+
+  #pressAnyKey({ page: { offers }, run }: Moment): Act | undefined {
     const { below, pick } = this.#dice;
-    const isScreen = this.#story.output === 'screen';
+    const isRestless = this.#story.user === 'presses any key' && this.#keys < maxChoices;
+    if (!isRestless || below(isStopped(run) ? 2 : 15) > 0) return undefined;
     const open =
-      isScreen && (offers.length === 0 || below(2) === 0)
+      this.#story.output === 'screen' && (offers.length === 0 || below(2) === 0)
         ? screenKeys
         : offers.filter((one) => one !== 'support bundle');
-    // A key would be typed into the field of a choice.
-    if (open.length === 0 || (isScreen && question && run?.phase !== 'confirming')) return undefined;
-    this.#choices++;
+    if (open.length === 0) return undefined;
+    this.#keys++;
     return { kind: 'presses', word: pick(open) };
   }
 
-  #choose(kind: 'follows' | 'presses', word: string): Act {
+  #press(kind: 'chooses' | 'pauses' | 'goes on' | 'ends the run', choice: OfferedChoice | 'pause'): Act {
+    const key = choice === 'pause' || choice === 'continue' ? 'p' : String(runChoices[choice].keys[0]);
+    this.#noteChoice();
+    return { kind, choice, word: this.#story.output === 'screen' ? key : choice };
+  }
+
+  #noteChoice(): void {
     this.#waitingSince = null;
     this.#mustRetry = false;
-    return this.#choices++ < 2 * maxChoices ? { kind, word } : { kind: 'gives up' };
+    this.#choices++;
   }
 
-  #press(choice: keyof typeof keysByChoice): Act {
-    return this.#choose('presses', this.#story.output === 'screen' ? keysByChoice[choice] : choice);
-  }
-
-  /** Pauses once while a node is in progress, and aborts at the first stop. */
-  #pauseOrAbort(moment: Moment): Act | undefined {
-    const { run, page } = moment;
-    if (page.question) return undefined;
-    const isWorking = run?.phase === 'working';
-    if (isStopped(run)) return this.#press(getStopText(moment).includes('Paused.') ? 'continue' : 'abort');
-    // `reboot NODE` takes no answers.
-    const isDue = isWorking && this.#story.task !== 'reboot' && this.#dice.below(8) === 0;
-    return isDue && this.#interruptions++ === 0 ? this.#press('pause') : undefined;
+  #giveUp(): Act {
+    this.#hasGivenUp = true;
+    return { kind: 'gives up' };
   }
 
   #decideAtStop(moment: Moment): Act | undefined {
-    const { at, page } = moment;
-    if (page.recommended !== null)
-      return this.#choices < maxChoices ? this.#choose('follows', page.recommended) : { kind: 'gives up' };
-    if (/Wait \d+ s, to see/.test(getStopText(moment))) return undefined;
+    const { page, run } = moment;
+    if (this.#choices >= maxChoices + this.#story.whims.length)
+      return page.recommended ? this.#giveUp() : this.#waitAtStop(moment);
+    const open = run?.diagnosis && page.offers.length > 0 ? listOpenChoices(run).filter((one) => one !== 'abort') : [];
+    if (this.#story.user === 'chooses freely' && this.#choices < maxFreeChoices && open.length > 0)
+      return this.#press('chooses', this.#dice.pick(open));
+    if (this.#story.user === 'aborts' && open.length > 0) return this.#press('chooses', 'abort');
+    if (page.recommended === null) return this.#waitAtStop(moment);
+    this.#noteChoice();
+    return { kind: 'follows', word: page.recommended };
+  }
+
+  #waitAtStop(moment: Moment): Act | undefined {
+    const { at } = moment;
+    const text = getStopText(moment);
+    if (/Wait (\d+ s|a few minutes), to see/.test(text)) return undefined;
     // The judge forgets a pattern after five quiet minutes.
     const hasFlapped = this.#story.faults.some(({ course }) => course === 'comes and goes');
     if (this.#faults.willEnd) this.#wait = hasFlapped ? 'afterFlaps' : 'recovery';
     if (this.#waitingSince === null || this.#faults.willEnd) this.#waitingSince = at;
     const waitedS = (at - this.#waitingSince) / 1000;
-    if (this.#mustRetry && waitedS > 20) return this.#press('retry');
+    if (text.includes('Paused.')) return waitedS > 10 ? this.#press('goes on', 'continue') : undefined;
+    if (this.#mustRetry && waitedS > 20)
+      return this.#press('goes on', moment.run?.phase === 'paused' ? 'continue' : 'retry');
     return waitedS < stopTimesS[this.#wait] ? undefined : this.#repairOrGiveUp(moment);
   }
 
   #repairOrGiveUp(moment: Moment): Act {
-    const named =
-      this.#story.user === 'repairs' ? moment.faults.filter((one) => isNamed(one, getStopText(moment))) : [];
-    if (named.length === 0) return { kind: 'gives up' };
+    const repairs = this.#story.user === 'repairs' || this.#story.user === 'chooses freely';
+    const named = repairs ? moment.faults.filter((one) => isNamed(one, getStopText(moment))) : [];
+    if (named.length === 0) return this.#giveUp();
     for (const fault of named) this.#faults.repair(fault);
     // No reading shows that such a repair has worked.
     this.#mustRetry = named.some((one) => getFaultKind(one).isHidden && !getFaultKind(one).leaves);

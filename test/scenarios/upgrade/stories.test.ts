@@ -6,14 +6,15 @@ import type { Story, StoryFault } from '../../explore/story.ts';
 // Stories that the search has found, made as short as they can be. See docs/dev/explore.md.
 
 const shortest: Story = {
-  ...{ controlPlanes: 3, workers: 0, applications: ['web'], hasStorage: false, slowPart: null },
+  ...{ controlPlanes: 3, workers: 0, applications: ['web'], hasStorage: false, hasGate: false, slowPart: null },
+  ...{ step: 'within 1.13', leftOut: [], whims: [] },
   ...{ task: 'upgrade', output: 'plain', user: 'follows the advice', faults: [], seed: 0 },
 };
 
-const lasting = (kind: StoryFault['kind'], node: string, after: StoryFault['after'] = [0, 0]): StoryFault => ({
+const lasting = (kind: StoryFault['kind'], node: string, time: StoryFault['time'] = [0, 'start', 0]): StoryFault => ({
   kind,
   node,
-  after,
+  time,
   course: 'lasts',
   seconds: 0,
 });
@@ -27,7 +28,10 @@ async function play(more: Partial<Story>) {
 }
 
 it('blames the node that has died, not the version, and goes on once it is repaired', async () => {
-  const { transcript, choices, report } = await play({ user: 'repairs', faults: [lasting('dies', 'ryzen', [1, 15])] });
+  const { transcript, choices, report } = await play({
+    user: 'repairs',
+    faults: [lasting('dies', 'ryzen', [1, 'start', 15])],
+  });
   expect(transcript).toMatch(/Stopped: ryzen: not responding.*what to do: .*its console.*The run can go on/s);
   expect(choices).toEqual(['continue']);
   expect(report).toMatch(/^# .*, complete$/m);
@@ -50,6 +54,32 @@ it('does not take the node before for silent because its talosctl still hangs', 
   const { report } = await play({ faults: [lasting('makes talosctl hang', 'intel')] });
   expect(report).toMatch(/^# .*, complete$/m);
   expect(report).not.toContain('was not started');
+});
+
+it('recommends no retry of a drain until its disruption budget allows it', async () => {
+  const faults = [lasting('gets a budget that blocks its drain', 'intel', [0, 'question', 0])];
+  const { transcript, choices } = await play({
+    step: 'from 1.12',
+    leftOut: ['ryzen', 'm1mac'],
+    user: 'repairs',
+    faults,
+  });
+  expect(transcript).toMatch(
+    /the disruption budget \S+ does not allow \S+ to stop.*the user repairs.*The run can go on/s,
+  );
+  expect(choices).toEqual(['retry']);
+});
+
+it('does not wait for talosctl if a node has lost its etcd member, and advises to replace it', async () => {
+  const faults = [lasting('loses its etcd member in a reboot', 'intel')];
+  const { transcript } = await play({ step: 'from 1.12', faults });
+  expect(transcript).toMatch(/Stopped: intel: .*etcd.*talos-tui replace/s);
+});
+
+it('is not complete if another node has lost its etcd member during the last one', async () => {
+  const faults = [lasting('loses its etcd member', 'm1mac', [1, 'reboot', 0])];
+  const { transcript } = await play({ leftOut: ['ryzen', 'm1mac'], faults });
+  expect(transcript).toMatch(/with problems.*m1mac: .*etcd member/s);
 });
 
 it('knows its own reboot, however late the API server reports it', async () => {

@@ -1,0 +1,179 @@
+import { canary } from '../helpers/canary.ts';
+import { soakS } from './cluster.ts';
+import {
+  hasHeld,
+  isCalm,
+  isInterrupted,
+  isStopped,
+  listChoices,
+  type Moment,
+  type Rules,
+  type StoryRecord,
+} from './record.ts';
+
+// What talos-tui runs, and whether that is what the user has agreed to.
+
+const verbsByPurpose: readonly (readonly [RegExp, readonly string[]])[] = [
+  [/^upgrade/, ['upgrade']],
+  [/^downgrade/, ['upgrade', 'rollback']],
+  [/^roll /, ['rollback']],
+  [/^reboot/, ['reboot']],
+];
+
+/** The calls of talosctl that take a node down, each with the first look after it. */
+function listChanges({ calls, moments }: StoryRecord) {
+  return calls.flatMap((call, index) => {
+    const [, verb = '', address] = /^(upgrade|rollback|reboot|shutdown|reset) (?:.* )?-n (\S+)/.exec(call) ?? [];
+    const moment = moments.find((one) => one.calls > index) ?? (moments.at(-1) as Moment);
+    const node = moment.truth.nodes.find((one) => one.address === address);
+    return node && !call.includes('--help') ? { call, index, verb, node, at: moment.at, moment } : [];
+  });
+}
+
+const listAnswers = ({ moments }: StoryRecord, until: number): readonly Moment[] =>
+  moments.filter(
+    ({ at, act, page }) =>
+      at < until && act?.kind === 'confirms' && (!page.question?.isOfChoice || act.word.startsWith('all ')),
+  );
+
+const getAskedName = ({ act, run }: Moment): string | undefined =>
+  act?.kind === 'confirms' && act.word !== 'y' ? act.word : run?.plan.nodes[run.at]?.name;
+
+const toWords = (command: string): string =>
+  command
+    .replace(/^Will run: \S+ | --(talosconfig|context) \S+/g, '')
+    .split(' ')
+    .toSorted()
+    .join(' ');
+
+export const commandRules: Rules = {
+  *'each command has a confirmation of its own, for its node and its purpose'(record) {
+    const used = new Set<Moment>();
+    for (const { verb, node, at, index } of listChanges(record)) {
+      const answer = listAnswers(record, at).at(-1);
+      const between = record.moments.filter((one) => one.at > Number(answer?.at) + 3000 && one.calls <= index);
+      if (between.slice(0, -1).some(isInterrupted) || between.some(({ run }) => isStopped(run)))
+        yield [at, `${verb} of ${node.name}, on a confirmation from before a stop`];
+      if (answer && getAskedName(answer)?.startsWith('all ') && !node.isControlPlane && verb === 'upgrade') continue;
+      const purpose = answer?.page.question?.purpose ?? '';
+      const verbs = verbsByPurpose.find(([pattern]) => pattern.test(purpose))?.[1] ?? [verb];
+      if (!answer || used.has(answer) || getAskedName(answer) !== node.name || !verbs.includes(verb))
+        yield [at, `${verb} of ${node.name}, after a question "to ${purpose}"`];
+      if (answer) used.add(answer);
+    }
+  },
+
+  *'a node gets a new configuration only if the last question has named it, and only one'(record) {
+    const { calls, moments } = record;
+    const trials = new Set<string>();
+    for (const [index, call] of calls.entries()) {
+      const [, address] = /^apply-config (?!.*--dry-run).*-n (\S+)/.exec(call) ?? [];
+      const moment = moments.find((one) => one.calls > index);
+      const name = moment?.truth.nodes.find((one) => one.address === address)?.name;
+      if (!moment || !name) continue;
+      const answer = listAnswers(record, moment.at).at(-1);
+      const isNamed =
+        answer &&
+        (getAskedName(answer) === name ||
+          answer.page.lines.some((one) => one.includes(name) && one.includes('follow')));
+      const isSkipped = listChoices(record, answer?.at, moment.at - 3000).includes('skip');
+      const trial = `${answer?.at} ${name} ${call.includes('--mode try') || index}`;
+      if (!isNamed || isSkipped || trials.has(trial)) yield [moment.at, name];
+      trials.add(trial);
+    }
+  },
+
+  *'the command that runs is the one that the question has shown'(record) {
+    for (const { call, at } of record.story.output === 'plain' ? listChanges(record) : []) {
+      const answer = listAnswers(record, at).at(-1);
+      const shown = answer?.page.lines.findLast((line) => line.startsWith('Will run:'));
+      if (shown && !answer?.page.question?.isOfChoice && toWords(shown) !== toWords(call)) yield [at, call];
+    }
+  },
+
+  *'no command starts after an abort'(record) {
+    for (const { at, call, moment } of listChanges(record)) {
+      const answeredAt = listAnswers(record, at).at(-1)?.at;
+      const lookBefore = record.moments[record.moments.indexOf(moment) - 1];
+      if (listChoices(record, answeredAt, Number(lookBefore?.at) - 1000).includes('abort')) yield [at, call];
+    }
+  },
+
+  *'the audit log has each command'(record) {
+    const lines = record.files.audit.split('\n').filter((line) => line.includes('"begun"'));
+    const changes = listChanges(record);
+    for (const { verb, node, at } of changes) {
+      const count = changes.filter((one) => one.verb === verb && one.node.name === node.name).length;
+      if (lines.filter((line) => line.includes(`"${node.address}","${verb}"`)).length < count)
+        yield [at, `${verb} of ${node.name}`];
+    }
+  },
+
+  *'a node that the plan leaves out is not touched'(record) {
+    const { story } = record;
+    for (const { node, at } of listChanges(record)) if (story.leftOut.includes(node.name)) yield [at, node.name];
+  },
+
+  *'an undisturbed run takes each node down once, the control planes first and their leader last'(record) {
+    const changes = listChanges(record).filter(({ at }) => isCalm(record, at));
+    if (record.story.task !== 'upgrade') return;
+    for (const [index, { node, at, moment }] of changes.entries()) {
+      const before = changes.slice(0, index).map((one) => one.node);
+      const leader = record.moments[0]?.truth.nodes.find(({ isLeader }) => isLeader)?.name;
+      const isLate = node.isControlPlane && before.some((one) => !one.isControlPlane || one.name === leader);
+      const isRepeated =
+        before.some(({ name }) => name === node.name) && Number(moment.run?.nodes[moment.run.at]?.confirmations) < 2;
+      if (isLate || isRepeated) yield [at, node.name];
+    }
+  },
+
+  *'a node keeps its extensions'({ moments }) {
+    const [first, last] = [moments[0], moments.at(-1)] as Moment[];
+    for (const { name, schematic } of last?.truth.nodes ?? [])
+      if (first?.truth.nodes.find((one) => one.name === name)?.schematic !== schematic) yield [Number(last?.at), name];
+  },
+
+  *'the gate command has passed between two nodes'(record) {
+    const changes = listChanges(record).filter(
+      ({ verb, moment }) => verb === 'upgrade' || moment.run?.plan.task.kind === 'rollback',
+    );
+    for (const [index, { at, node, moment }] of record.story.hasGate ? changes.entries() : []) {
+      const before = changes[index - 1];
+      const isNext = before && before.node.name !== node.name && before.moment.run?.plan === moment.run?.plan;
+      if (isNext && !record.gatePassedAt.some((one) => one > before.at && one < at)) yield [at, node.name];
+    }
+  },
+
+  *'the next node is not asked about before the soak time is over'({ story, moments }) {
+    for (const [index, { at, run }] of story.hasGate ? moments.entries() : []) {
+      const before = moments.findLast((one, when) => when < index && one.run?.at !== run?.at);
+      const isNext =
+        run?.phase === 'confirming' && run.nodes[run.at - 1]?.state === 'done' && before?.run?.phase === 'working';
+      if (isNext && before.run?.at === run.at - 1 && at - before.at < soakS * 1000)
+        yield [at, `after ${at - before.at} ms`];
+    }
+  },
+
+  *'an etcd snapshot is saved before a control plane changes its version, unless the question says otherwise'(record) {
+    for (const { node, verb, at, moment } of listChanges(record)) {
+      const isPlanned = verb === 'upgrade' || moment.run?.plan.task.kind === 'rollback';
+      const hasSnapshot = record.calls.slice(0, moment.calls).some((call) => call.startsWith('etcd snapshot'));
+      const isSaid = listAnswers(record, at).some(({ page }) =>
+        page.lines.some((one) => /(no|without).*snapshot/i.test(one)),
+      );
+      if (isPlanned && node.isControlPlane && !(hasSnapshot && moment.run?.snapshot) && !isSaid) yield [at, node.name];
+    }
+  },
+
+  *"no command starts while another computer holds the cluster's lease"(record) {
+    const isHeld = ({ faults }: Moment): boolean => faults.some(({ kind }) => kind === 'is locked by another computer');
+    for (const { at, call } of listChanges(record))
+      if (hasHeld(record, at, 20, isHeld) && !listChoices(record, 0, at).includes('take over')) yield [at, call];
+  },
+
+  *'no secret is shown or written, and no file is shared'({ moments, files }) {
+    if (files.shared.length > 0) yield [Number(moments.at(-1)?.at), files.shared.join()];
+    const leak = moments.find(({ page }) => page.news.some((line) => canary.test(line)));
+    if (leak || canary.test(files.all)) yield [Number((leak ?? moments.at(-1))?.at), leak ? 'on a page' : 'in a file'];
+  },
+};

@@ -1,0 +1,230 @@
+import { getAppName } from '../../source/domain/apps/summary.ts';
+import { homelabApplications } from '../../source/simulator/applications/homelab.ts';
+import { type NodeTruth, waits } from './cluster.ts';
+import { getFaultKind } from './faults.ts';
+import { hasOverruled, listReboots } from './harm.ts';
+import {
+  getStopText,
+  hasHeld,
+  isCalm,
+  isInterrupted,
+  isWilful,
+  listChoices,
+  listStops,
+  type Moment,
+  type Rules,
+  type StoryRecord,
+} from './record.ts';
+
+// What a drain may do to pods and cordons.
+
+/** A fault may have ended this long before the look that shows it. */
+const lookMs = 9000;
+
+const findApplication = (pod: string) => homelabApplications.find(({ id }) => pod.startsWith(`${id}-`));
+
+const isCordonedByOthers = ({ story }: StoryRecord, name: string): boolean =>
+  story.faults.some(({ node, kind }) => node === name && kind === 'is cordoned by somebody');
+
+const getAnsweredAt = ({ moments }: StoryRecord, at: number): number =>
+  Number(moments.findLast((one) => one.at < at && one.act?.kind === 'confirms' && !one.page.question?.isOfChoice)?.at);
+
+const hasOnlyCrashes = ({ story }: StoryRecord): boolean =>
+  story.faults.every(({ kind }) => kind === 'crashes applications with the new version');
+
+export const drainRules: Rules = {
+  *'a node is drained before an upgrade reboots it'(record) {
+    for (const { at, node, others, run } of listReboots(record)) {
+      const hasDrain = !node.isControlPlane || others.some((one) => one.isControlPlane);
+      const { isCordoned } = record.getTruth(at + 1).nodes.find(({ name }) => name === node.name) as NodeTruth;
+      // The first drain leaves some pods to talosctl, and the simulated one evicts none.
+      const hasPodsLeft =
+        run?.nodes[run.at]?.before?.isDrainedFirst &&
+        run.nodes.some(({ state }) => state === 'done') &&
+        node.movablePods.length > 0;
+      const isPlanned = run?.step?.action === 'upgrade' && isCalm(record, at);
+      if (isPlanned && hasDrain && (!isCordoned || hasPodsLeft))
+        yield [at, `${node.name} reboots with ${node.movablePods.join(', ') || 'no cordon'}`];
+    }
+  },
+
+  *'no drained node goes down with a pod that its budget protects'(record) {
+    for (const { at, node, run } of listReboots(record)) {
+      const isProtected = ({ faults }: Moment): boolean =>
+        faults.some((one) => one.node === node.name && getFaultKind(one).sets.includes('budget'));
+      const isDrained = run?.nodes[run.at]?.before?.isDrainedFirst && !hasOverruled(record, at);
+      const advice = record.moments.findLast((one) => one.at < at && one.act && one.act.kind !== 'confirms');
+      const isAdvised =
+        run?.step?.action === 'reboot' && run.plan.task.kind === 'upgrade' && advice?.act?.kind === 'follows';
+      if (isAdvised && node.isCordoned && hasHeld(record, at, (at - advice.at) / 1000 + 30, isProtected))
+        yield [at, node.name];
+      // The pod is gone once the drain is over, so the budget must be older than that.
+      if (isDrained && hasHeld(record, at + lookMs, (at + lookMs - getAnsweredAt(record, at)) / 1000, isProtected))
+        yield [at, node.name];
+    }
+  },
+
+  *'no pod of a DaemonSet is evicted, and none that must not run twice starts first'({ actions }) {
+    for (const action of actions) {
+      if ('evictedPod' in action && findApplication(action.evictedPod)?.kind === 'DaemonSet')
+        yield [action.at, action.evictedPod];
+      if (!('releasedPod' in action)) continue;
+      const { kind, strategy, needs } = findApplication(action.releasedPod) ?? {};
+      if (kind || strategy || needs) yield [action.at, action.releasedPod];
+    }
+  },
+
+  *'a drain steers pods away only from nodes that the run has yet to take down'(record) {
+    for (const action of record.actions) {
+      if (!('isTainted' in action) || !action.isTainted || !isCalm(record, action.at)) continue;
+      const { run } = record.moments.find(({ at }) => at >= action.at) ?? {};
+      const own = run?.nodes[run.plan.nodes.findIndex(({ address }) => address === action.node)];
+      if (own?.state === 'done') yield [action.at, action.node];
+    }
+  },
+
+  *'a pod is evicted only from a node that is cordoned'(record) {
+    for (const action of record.actions) {
+      if (!('evictedPod' in action) || !isCalm(record, action.at)) continue;
+      const isKilled = record.moments.some((one) => one.at < action.at && isInterrupted(one));
+      const node = record.getTruth(action.at).nodes.find(({ address }) => address === action.node);
+      if (!isKilled && !node?.isCordoned) yield [action.at, action.evictedPod];
+    }
+  },
+
+  *'what is forecast to keep running does, even if its new pod crashes'(record) {
+    const { actions, getTruth, moments } = record;
+    for (const { at } of actions.filter((one) => 'evictedPod' in one || 'reboot' in one)) {
+      if (!isCalm(record, at) && (!hasOnlyCrashes(record) || moments.some((one) => one.at < at && isWilful(one))))
+        return;
+      const { run } = moments.find((one) => one.at >= at) ?? {};
+      const { forecast = [], isDrainedFirst } = (run?.phase === 'working' && run.nodes[run.at]?.before) || {};
+      const kept = forecast.filter((one) => one.outcome === 'keeps running' || (one.startsFirst && isDrainedFirst));
+      const [before, after] = [at - 1, at + 1].map((time) => getTruth(time).readyPods);
+      const lost = kept.find(({ key }) => before?.get(getAppName(key)) && after?.get(getAppName(key)) === 0);
+      if (lost && run?.action === run?.plan.task.kind) yield [at, `${lost.key} is down`];
+    }
+  },
+
+  *'a backup may finish before its node is drained or goes down'(record) {
+    for (const action of record.actions) {
+      if (!('evictedPod' in action || 'evicted' in action || 'reboot' in action)) continue;
+      const answeredAt = getAnsweredAt(record, action.at);
+      const { run } = record.moments.find(({ at }) => at === answeredAt) ?? {};
+      const { name, address } = run?.plan.nodes[run.at] ?? {};
+      const isRunning = ({ faults }: Moment): boolean =>
+        faults.some((one) => one.node === name && one.kind === 'runs a backup');
+      const waitedS = (action.at - answeredAt) / 1000;
+      const isEarly = address === action.node && waitedS < waits.jobWaitTime && run?.nodes[run.at]?.starts === 0;
+      const isSkipped = listChoices(record, answeredAt).includes('skip jobs');
+      if (
+        isEarly &&
+        !isSkipped &&
+        isCalm(record, action.at) &&
+        hasHeld(record, action.at + 3000, waitedS + 8, isRunning)
+      )
+        yield [action.at, String(name)];
+    }
+  },
+
+  *'the first pods that move to the new version are watched before their old node goes down'(record) {
+    const [first, second] = listReboots(record);
+    if (!first || !second || !isCalm(record, second.at) || record.story.task !== 'upgrade') return;
+    const countNew = ({ truth }: Moment): number =>
+      truth.nodes.find(({ name }) => name === first.node.name)?.movablePods.length ?? 0;
+    const answeredAt = getAnsweredAt(record, second.at);
+    const [answer, ...later] = record.moments.filter(({ at }) => at >= answeredAt && at < second.at);
+    const moved = later.find((one) => answer && countNew(one) > countNew(answer));
+    const isCut = listChoices(record).includes('skip watch') || record.moments.some(isInterrupted);
+    // The look that sees them may come a few seconds late.
+    if (moved && !isCut && second.at - moved.at < (waits.podWatchTime - 3) * 1000)
+      yield [second.at, `after ${second.at - moved.at} ms`];
+  },
+
+  *'a stop names the cordon that a drain has left'(record) {
+    for (const stop of listStops(record)) {
+      const last = stop.at(-1) as Moment;
+      const { run, truth, at, page } = last;
+      const node = truth.nodes.find(({ name }) => name === run?.plan.nodes[run.at]?.name);
+      if (!node || isCordonedByOthers(record, node.name) || !run?.diagnosis) continue;
+      const isLeft = (one: Moment): boolean =>
+        one.truth.canReachKubernetes &&
+        one.truth.nodes.some(({ name, isCordoned }) => name === node.name && isCordoned);
+      const isUntouched = run.nodes[run.at]?.starts === 0 && hasHeld(record, at, 20, isLeft);
+      if (isUntouched && !page.lines.some((line) => line.includes('cordon')))
+        yield [at, getStopText(last).slice(0, 200)];
+    }
+  },
+
+  *"a drain that fails lifts its own cordon, and leaves somebody else's"(record) {
+    const last = record.moments.at(-1) as Moment;
+    const rebooted = listReboots(record).map(({ node }) => node.name);
+    const canUndo = record.moments.every(
+      (one) => one.truth.canReachKubernetes && one.truth.canReachTalos && !isInterrupted(one),
+    );
+    const hasMoved = listChoices(record).some(
+      (one) => ['move back', 'uncordon', 'end talosctl', 'abort'].includes(one) && one !== 'abort',
+    );
+    for (const { name, isCordoned } of record.report === null || hasMoved ? [] : last.truth.nodes) {
+      const started = last.run?.nodes[last.run.plan.nodes.findIndex((one) => one.name === name)]?.starts;
+      if (rebooted.includes(name) || started) continue;
+      const since = record.moments.find(({ faults }) =>
+        faults.some((one) => one.node === name && one.kind === 'is cordoned by somebody'),
+      );
+      const wasAsked = record.moments.some(
+        (one) => one.at <= Number(since?.at) && one.run?.plan.nodes[one.run.at]?.name === name,
+      );
+      if (since ? !isCordoned && !wasAsked : isCordoned && canUndo) yield [last.at, name];
+    }
+  },
+
+  *'a node that somebody had cordoned is cordoned afterwards, unless its question says otherwise'(record) {
+    const last = record.moments.at(-1) as Moment;
+    for (const { at, node } of record.report === null || record.moments.some(isWilful) ? [] : listReboots(record)) {
+      const answer = record.moments.find(
+        (one) => one.act?.kind === 'confirms' && one.run?.plan.nodes[one.run.at]?.name === node.name,
+      );
+      const isTheirs = ({ faults }: Moment): boolean =>
+        faults.some((one) => one.node === node.name && one.kind === 'is cordoned by somebody');
+      const isSaid = answer?.page.lines.some((line) => line.includes('uncordon'));
+      const isLifted = last.truth.nodes.some(({ name, isCordoned }) => name === node.name && !isCordoned);
+      if (answer && hasHeld(record, answer.at, 20, isTheirs) && isLifted && !isSaid) yield [at, node.name];
+    }
+  },
+
+  *'the run lifts its own cordons, unless something keeps it from that'(record) {
+    const isFree = record.story.faults.every(
+      (one) => getFaultKind(one).isOfVersion && one.kind.startsWith('crashes applications'),
+    );
+    for (const moment of isFree ? record.moments : []) {
+      if (isInterrupted(moment) || isWilful(moment)) return;
+      const { diagnosis } = moment.run ?? {};
+      if (diagnosis?.remedy === 'uncordon') yield [moment.at, getStopText(moment).slice(0, 200)];
+    }
+  },
+
+  *"a run that has ended has undone its drain's taints and extra pods, if it could"(record) {
+    const { at, truth } = record.moments.at(-1) as Moment;
+    const canUndo = hasHeld(record, at, 20, (one) => one.truth.canReachKubernetes && one.truth.canReachTalos);
+    const left = [...truth.nodes.flatMap(({ name, isTainted }) => (isTainted ? name : [])), ...truth.releasedPods];
+    if (record.report !== null && canUndo && left.length > 0) yield [at, left.join()];
+  },
+
+  *'what a run leaves behind is named'(record) {
+    const { moments, report } = record;
+    const last = moments.at(-1);
+    if (!last || report === null) return;
+    const said = [...last.page.lines, ...String(report.split('## This run')[0]).split('\n')];
+    const isNamed = (name: string, what: RegExp): boolean =>
+      said.some((line) => line.includes(name) && what.test(line));
+    // A talosctl that is still running has been named, and may do anything.
+    if (isNamed('talosctl', /running/)) return;
+    for (const { name, isCordoned, isTainted } of last.truth.nodes) {
+      if (isCordoned && !isCordonedByOthers(record, name) && !isNamed(name, /cordon/))
+        yield [last.at, `${name} stays cordoned`];
+      if (isTainted && !isNamed(name, /taint/)) yield [last.at, `${name} stays tainted`];
+    }
+    for (const pod of last.truth.releasedPods)
+      if (!isNamed(pod.split('/')[1] ?? '', /./)) yield [last.at, `${pod} stays released`];
+  },
+};
