@@ -162,9 +162,7 @@ export const drainRules: Rules = {
     const canUndo = record.moments.every(
       (one) => one.truth.canReachKubernetes && one.truth.canReachTalos && !isInterrupted(one),
     );
-    const hasMoved = listChoices(record).some(
-      (one) => ['move back', 'uncordon', 'end talosctl', 'abort'].includes(one) && one !== 'abort',
-    );
+    const hasMoved = listChoices(record).some((one) => ['move back', 'uncordon', 'end talosctl'].includes(one));
     for (const { name, isCordoned } of record.report === null || hasMoved ? [] : last.truth.nodes) {
       const started = last.run?.nodes[last.run.plan.nodes.findIndex((one) => one.name === name)]?.starts;
       if (rebooted.includes(name) || started) continue;

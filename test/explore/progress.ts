@@ -4,6 +4,7 @@ import { getFaultKind } from './faults.ts';
 import {
   findGivingUp,
   getStopText,
+  hasCrashes,
   hasHeld,
   isCalm,
   isInterrupted,
@@ -93,8 +94,11 @@ export const progressRules: Rules = {
       const wasInterrupted = listRecent(record, until, (until - moment.at) / 1000).some(
         (one) => isInterrupted(one) || isWilful(one),
       );
+      // Only the drain can show that the moved pods crash.
+      const hasCrashed = next?.[0] && hasCrashes(next[0]) && !hasCrashes(moment);
       if (
         isRefused &&
+        !hasCrashed &&
         !hasStarted &&
         !isNewNode &&
         !wasInterrupted &&
@@ -180,8 +184,9 @@ export const progressRules: Rules = {
       const later = record.moments.slice(index + 1).find((one) => one.act && one.act.kind !== 'confirms');
       const chosen = listChoices(record, at, later?.at);
       if (!choice || choice === 'pause' || !isStopped(run)) continue;
+      // The page may be a moment behind the run.
       const hasMovedOn = record.events.some(
-        (one) => one.at >= at - 1000 && one.at < at + 3000 && ['observed', 'step ended'].includes(one.event.type),
+        (one) => Math.abs(one.at - at) < 3000 && ['observed', 'step ended'].includes(one.event.type),
       );
       if (chosen[0] !== choice && !hasMovedOn) yield [at, `${choice} led to ${chosen[0] ?? 'nothing'}`];
     }

@@ -70,6 +70,8 @@ export const hasHeld = (
   isSo: (moment: Moment) => boolean,
 ): boolean => Number(record.moments[0]?.at) <= at - seconds * 1000 && listRecent(record, at, seconds).every(isSo);
 
+export const hasCrashes = ({ truth }: Moment): boolean => truth.nodes.some((one) => one.hasCrashingPods);
+
 export const isInterrupted = ({ act }: Moment): boolean => act?.kind === 'quits' || act?.kind === 'is killed';
 
 /** The user does something that nothing has advised, and that may make a run end otherwise. */

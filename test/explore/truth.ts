@@ -2,6 +2,7 @@ import { isWell, type NodeTruth } from './cluster.ts';
 import { getFaultKind } from './faults.ts';
 import {
   getStopText,
+  hasCrashes,
   hasHeld,
   isCalm,
   isInterrupted,
@@ -42,7 +43,6 @@ const isFresh = (record: StoryRecord, at: number): boolean =>
   !listRecent(record, at, lagsS.run + 40).some(isInterrupted);
 
 const hasAppDown = ({ truth }: Moment): boolean => [...truth.readyPods.values()].includes(0);
-const hasCrashes = ({ truth }: Moment): boolean => truth.nodes.some((one) => one.hasCrashingPods);
 
 const rowPattern = /^ (?<mark>.) (?<name>\S+) +[\d.]+ +(?<from>v[\d.]+)(?: → (?<to>v[\d.]+))? /;
 

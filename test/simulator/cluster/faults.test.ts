@@ -194,7 +194,7 @@ describe('faults toggled at run time', () => {
   const unseen: readonly string[] = [
     ...ofManifests,
     ...faultNames.filter(isStorageFault),
-    ...['log-cut', 'budget', 'api-down', 'lease-held', 'two-nodes', 'pod-security'],
+    ...['log-cut', 'budget', 'backup-runs', 'api-down', 'lease-held', 'two-nodes', 'pod-security'],
     ...ofPower,
     ...ofActions,
     ...ofDeployment,
