@@ -57,7 +57,10 @@ export const mutationGroups = [
       'domain/upgrade/going-back',
       'domain/upgrade/checks/going-back',
     ],
-    ['domain/run/{undo/go-back,choices/{offers,choices},verify/upgraded-before}', 'domain/upgrade/going-back'],
+    [
+      'domain/run/{undo/go-back,machine/direction,choices/{offers,choices},verify/upgraded-before}',
+      'domain/upgrade/going-back',
+    ],
   ),
   group(
     'going back',

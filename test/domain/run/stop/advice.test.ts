@@ -191,3 +191,16 @@ it('takes back its recommendation once the user has chosen to end talosctl', () 
   });
   expect(state.diagnosis).toMatchObject({ remedy: null, status: 'checking' });
 });
+
+it('does not repeat a refusal that is already the first cause, and shows at most two', () => {
+  const first = stopOf(failedIn('left cordoned', {}, { action: 'rollback', reasons: ['no quorum'] }));
+  expect([first.causes[0], JSON.stringify(first.notes).includes('cannot start')]).toEqual(['no quorum', false]);
+  const many = failedIn('not well', {}, { ...comparing(failingOn('m1mac')), action: 'rollback', reasons: [...'abc'] });
+  expect(stopOf(many).notes.filter(({ text }) => text.includes('cannot start'))).toHaveLength(2);
+});
+
+it('advises to fix what has interrupted a step from outside, and keeps watching', () => {
+  const state = failedIn('on its way', {}, { reasons: ['ryzen stopped responding'] });
+  const found = { remedy: null, status: 'blocked' };
+  expect([adviceOf(state, found), isWatching(state, found)]).toEqual([['Fix that first.'], true]);
+});
