@@ -59,7 +59,7 @@ describe('a terminal that stops reading', { timeout: 60_000 }, () => {
     const { terminal, status } = start();
     await terminal.waitFor(/frame \d+, tick \d+/);
     terminal.pause();
-    await status(({ drained }) => !drained);
+    await whenStalled(status);
     terminal.kill('SIGTERM');
     expect(await status(({ closed }) => closed !== null)).toMatchObject({ closed: false });
   });
