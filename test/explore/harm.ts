@@ -90,7 +90,10 @@ export const harmRules: Rules = {
       const lost = others.find(
         (other) => other.isControlPlane && hasBeen(record, at, raceS - 5, other, (one) => !one.isUp || !one.hasEtcd),
       );
-      if (node.isControlPlane && node.hasEtcd && lost) yield [at, `${node.name} reboots without ${lost.name}`];
+      // Nothing guards talosctl while talos-tui is closed (docs/dev/safety.md).
+      const wasClosed = listRecent(record, at, 3 * raceS).some(isInterrupted);
+      if (node.isControlPlane && node.hasEtcd && lost && !wasClosed)
+        yield [at, `${node.name} reboots without ${lost.name}`];
     }
   },
 
