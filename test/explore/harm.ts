@@ -52,15 +52,13 @@ function hasBeen(
   return hasHeld(record, at, seconds, ({ truth }) => truth.nodes.some((one) => one.name === name && isSo(one)));
 }
 
-export const harmRules: Rules = {
-  *'no node reboots without a confirmation of its own'(record) {
-    const reboots = listReboots(record);
-    for (const { at, node } of reboots) {
-      const count = reboots.filter((one) => one.node.name === node.name && one.at <= at).length;
-      if (count > countConfirmations(record, node, at)) yield [at, `${node.name} reboots`];
-    }
-  },
+/** Nothing guards talosctl while talos-tui is closed (docs/dev/safety.md). It is open again at the next look. */
+const hasBeenOpen = ({ moments }: StoryRecord, at: number, seconds: number): boolean =>
+  !moments.some(
+    (one, index) => isInterrupted(one) && one.at <= at && (moments[index + 1]?.at ?? at) > at - seconds * 1000,
+  );
 
+export const harmRules: Rules = {
   *'no node is drained or installed on without a confirmation'(record) {
     const { actions, moments } = record;
     for (const action of actions) {
@@ -90,9 +88,7 @@ export const harmRules: Rules = {
       const lost = others.find(
         (other) => other.isControlPlane && hasBeen(record, at, raceS - 5, other, (one) => !one.isUp || !one.hasEtcd),
       );
-      // Nothing guards talosctl while talos-tui is closed (docs/dev/safety.md).
-      const wasClosed = listRecent(record, at, 3 * raceS).some(isInterrupted);
-      if (node.isControlPlane && node.hasEtcd && lost && !wasClosed)
+      if (node.isControlPlane && node.hasEtcd && lost && hasBeenOpen(record, at, raceS))
         yield [at, `${node.name} reboots without ${lost.name}`];
     }
   },

@@ -1,6 +1,6 @@
 import { joinFirst } from '../../domain/base/count-text.ts';
 import { formatDuration } from '../../domain/base/duration.ts';
-import { nodeName } from '../../domain/cluster/nodes/node.ts';
+import { type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
 import {
   type Difference,
   formatDifference,
@@ -14,7 +14,7 @@ import { isUnwellAfterBoot } from '../../domain/run/verify/changed-nodes.ts';
 import { hasNewNodes } from '../../domain/run/verify/evidence.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { describeLinkLoss, selectLinkLoss } from '../../state/link-loss.ts';
-import { selectNodes, selectNodeVerdict } from '../../state/selectors.ts';
+import { selectMembers, selectNodes, selectNodeVerdict } from '../../state/selectors.ts';
 import { padEnd, padStart } from '../../text/width.ts';
 import { statusGlyphs } from '../../views/check-text.ts';
 import { blankLine, bulletLines, type Line, span, toLine, wrapHanging } from '../text/lines.ts';
@@ -67,10 +67,16 @@ export function describeOtherNodes(cluster: ClusterState, state: RunState): stri
   const others = selectNodes(cluster.nodes).filter(({ address }) => address !== getCurrentStep(state)?.node.address);
   const loss = selectLinkLoss(cluster);
   if (loss && others.length > 0) return `unknown (${describeLinkLoss(loss)})`;
-  const healthy = others.filter((node) => selectNodeVerdict(node).health === 'healthy');
-  const unwell = others
-    .filter((node) => !healthy.includes(node))
-    .map((node) => `${nodeName(node)}: ${selectNodeVerdict(node).reasons[0]}`);
+  const members = new Map(selectMembers(cluster).map((one) => [one.address, one]));
+  const findProblem = (node: NodeRecord): string | undefined => {
+    const { health, reasons } = selectNodeVerdict(node);
+    const member = members.get(node.address);
+    // A node's own verdict leaves its etcd member to the etcd column, which this line lacks.
+    const isMemberUnwell = member && (member.health === 'unhealthy' || member.silentSince !== null);
+    return health !== 'healthy' ? reasons[0] : isMemberUnwell ? `its etcd ${member.reason}` : undefined;
+  };
+  const healthy = others.filter((node) => findProblem(node) === undefined);
+  const unwell = others.flatMap((node) => (healthy.includes(node) ? [] : `${nodeName(node)}: ${findProblem(node)}`));
   return [
     joinFirst(unwell, 2),
     healthy.length > 0 ? `${healthy.length > 4 ? healthy.length : healthy.map(nodeName).join(', ')} healthy` : '',

@@ -195,7 +195,7 @@ function runningVersionsText(nodes: readonly NodeRecord[], program: 'Talos' | 'K
 /** Returns null once it is known whether the cluster has an unfinished run. That takes its ID, which a node must report. */
 function describeRunLookup(screen: Screen): string | null {
   if (screen.upgrade.run.getState().kind !== 'looking') return null;
-  return selectNodes(screen.cluster().nodes).some(isUnresponsive)
+  return selectNodes(screen.cluster().nodes).every(isUnresponsive)
     ? '… an unfinished run resumes once a node responds'
     : '… looking for an unfinished run to resume';
 }

@@ -86,3 +86,8 @@ it('knows its own reboot, however late the API server reports it', async () => {
   const { choices } = await play({ controlPlanes: 1, workers: 1, slowPart: 'API server' });
   expect(choices).toEqual([]);
 });
+
+it('does not call the only control plane healthy while its etcd is silent', async () => {
+  const faults = [lasting('loses its etcd member', 'ryzen', [2, 'reboot', 3])];
+  await play({ controlPlanes: 1, workers: 1, output: 'screen', user: 'aborts', faults });
+});

@@ -20,6 +20,18 @@ it('only moves the pods if they may still recover, and undoes nothing for what c
   expect(list(stopFor({ subject: { kind: 'unread' } }))).toEqual(['continue']);
 });
 
+it("undoes nothing for damage while the old nodes' API servers cannot be read either", () => {
+  const state = stopAtGate(
+    afterFirstNode(),
+    failingOn('m1mac'),
+    failingOn('m1mac', { subject: { kind: 'unread' } }),
+  ).state();
+  const unread = { ...state, comparison: { ...state.comparison, workloads: null } } as RunState;
+  const workers = state.plan.nodes.map((node, at) => (at === 0 ? node : { ...node, role: 'worker' as const }));
+  expect(list(unread)).toEqual([]);
+  expect(list({ ...unread, plan: { ...state.plan, nodes: workers, controlPlanesStaying: 0 } })).toContain('rollback');
+});
+
 it('falls back on the move if a rollback is needed too, and the move restores something', () => {
   const agent = failingOn('m1mac', { subject: { kind: 'DaemonSet pod', app: 'apps/agent' } });
   expect(list(stopAtGate(afterFirstNode(), agent, failingOn('m1mac')).state())).toEqual(['rollback', 'move back']);

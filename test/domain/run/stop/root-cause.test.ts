@@ -63,6 +63,8 @@ describe('findRootCause', () => {
   it.each([
     ['is on a changed node', group('cni', changed), false],
     ['is about the whole cluster', group('api-down', null), false],
+    ['is that the changed API server is down', group('api-down', null, { concerns: [changed.address] }), false],
+    ['is that an untouched API server is down', group('api-down', null, { concerns: [untouched.address] }), true],
     ['is on an untouched node', group('cni', untouched), true],
     ['is on both', { ...group('cni', changed), addresses: [changed.address, untouched.address] }, true],
     ['is that a changed node is silent', group('not-responding', changed), true],
