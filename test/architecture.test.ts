@@ -120,7 +120,7 @@ it.each([
   [
     'write to Kubernetes',
     /\bapi\.(?:write|patch|tryPatch|remove|evict)\(/,
-    ['kubernetes/change-nodes.ts', 'kubernetes/lease.ts', 'kubernetes/move-pods.ts'],
+    ['kubernetes/drain/change-nodes.ts', 'kubernetes/cluster/lease.ts', 'kubernetes/drain/move-pods.ts'],
   ],
   [
     'open a talosctl runner',

@@ -55,7 +55,7 @@ export const openChangeGate = ({
     async requestLease(request, limits) {
       const kubeconfig = await readKubeconfig(limits.signal);
       if ('problem' in kubeconfig) throw new Error(`no kubeconfig: ${kubeconfig.problem.message}`);
-      const { requestLease } = await import('../kubernetes/lease.ts');
+      const { requestLease } = await import('../kubernetes/cluster/lease.ts');
       return requestLease(kubeconfig.value, request, withDialer(transport, limits));
     },
   });

@@ -167,7 +167,7 @@ function syncJumpHostState(store: ClusterStore, { getState, subscribe, sshTarget
 }
 
 /** Imported lazily, because TLS and HTTP are not needed earlier. */
-const importKubernetesReader = () => import('../kubernetes/read-kubernetes.ts');
+const importKubernetesReader = () => import('../kubernetes/cluster/read-kubernetes.ts');
 
 /** Storage is only read once Kubernetes has responded, so this timeout is acceptable even for a one-time report. */
 const storageTimeoutMs = 10_000;

@@ -17,13 +17,13 @@ export type KubernetesCalls = Pick<ActionDependencies, 'listNodes' | 'deleteNode
   >;
 
 // These modules are imported lazily, because TLS and HTTP are not needed before the first call.
-const importChanges = () => import('../kubernetes/change-nodes.ts');
-const importReader = () => import('../kubernetes/read-kubernetes.ts');
-const importVolumes = () => import('../kubernetes/attached-volumes.ts');
-const importWorkloads = () => import('../kubernetes/workloads.ts');
-const importMoves = () => import('../kubernetes/move-pods.ts');
-const importLease = () => import('../kubernetes/lease.ts');
-const importReadyz = () => import('../kubernetes/readyz.ts');
+const importChanges = () => import('../kubernetes/drain/change-nodes.ts');
+const importReader = () => import('../kubernetes/cluster/read-kubernetes.ts');
+const importVolumes = () => import('../kubernetes/drain/attached-volumes.ts');
+const importWorkloads = () => import('../kubernetes/apps/workloads.ts');
+const importMoves = () => import('../kubernetes/drain/move-pods.ts');
+const importLease = () => import('../kubernetes/cluster/lease.ts');
+const importReadyz = () => import('../kubernetes/probes/readyz.ts');
 
 /**
  * Returns the calls to the Kubernetes API, which go through the jump host if there is one.
@@ -40,7 +40,7 @@ export function createKubernetesCalls(transport: Transport, startsPodsFirst = fa
     evictPods: async (kubeconfig, name, limits, ...rest) =>
       (await importChanges()).evictPods(kubeconfig, name, dialed(limits), ...rest),
     readKubernetes: async (kubeconfig, limits) =>
-      (await import('../kubernetes/read-report.ts')).readKubernetesReport(kubeconfig, dialed(limits), {
+      (await import('../kubernetes/forecast/read-report.ts')).readKubernetesReport(kubeconfig, dialed(limits), {
         startsPodsFirst,
       }),
     moves: {
@@ -56,11 +56,11 @@ export function createKubernetesCalls(transport: Transport, startsPodsFirst = fa
     listDetaching: async (kubeconfig, name, limits) =>
       (await importVolumes()).listDetachingVolumes(kubeconfig, name, dialed(limits)),
     listNamespaces: async (kubeconfig, limits) =>
-      (await import('../kubernetes/namespaces.ts')).listActiveNamespaces(kubeconfig, dialed(limits)),
+      (await import('../kubernetes/apps/namespaces.ts')).listActiveNamespaces(kubeconfig, dialed(limits)),
     readWorkloads: async (kubeconfig, baseline, daemonNodes, limits, ...rest) =>
       (await importWorkloads()).readWorkloads(kubeconfig, baseline, daemonNodes, dialed(limits), ...rest),
     reachPods: async (kubeconfig, pods, limits) =>
-      (await import('../kubernetes/reach-pods.ts')).reachPods(kubeconfig, pods, dialed(limits)),
+      (await import('../kubernetes/probes/reach-pods.ts')).reachPods(kubeconfig, pods, dialed(limits)),
     readCordons: async (kubeconfig, nodes, limits) =>
       (await importLease()).readCordons(kubeconfig, nodes, dialed(limits)),
 

@@ -73,7 +73,7 @@ async function readKubernetesMachines(
 ): Promise<readonly KubernetesMachine[] | null> {
   const kubeconfig = await readAnyKubeconfig(client, context);
   if (kubeconfig === null) return null;
-  const { listKubernetesMachines } = await import('../kubernetes/read-kubernetes.ts');
+  const { listKubernetesMachines } = await import('../kubernetes/cluster/read-kubernetes.ts');
   const limits = { signal: AbortSignal.timeout(requestTimeoutMs), timeoutMs: requestTimeoutMs };
   return listKubernetesMachines(kubeconfig, withDialer(context.transport, limits)).catch(() => null);
 }
@@ -85,7 +85,7 @@ export async function readKubernetesContainers(
 ): Promise<readonly ContainerHistory[] | null> {
   const kubeconfig = await readAnyKubeconfig(client, context);
   if (kubeconfig === null) return null;
-  const { readContainerHistories } = await import('../kubernetes/container-history.ts');
+  const { readContainerHistories } = await import('../kubernetes/apps/container-history.ts');
   const limits = { signal: AbortSignal.timeout(podListTimeoutMs), timeoutMs: podListTimeoutMs };
   return readContainerHistories(kubeconfig, withDialer(context.transport, limits)).catch(() => null);
 }

@@ -1,9 +1,9 @@
 import { connect } from 'node:net';
 import type { Route } from '../domain/cluster/inventory/endpoint-failure.ts';
 import { toDialAddress } from '../jump/forwarder.ts';
-import { getBareHostname, getProxyFromEnvironment, getUrlPort, parseProxy } from '../kubernetes/proxy.ts';
-import type { Dialer } from '../kubernetes/requests.ts';
-import { openProxyTunnel } from '../kubernetes/tunnel.ts';
+import { getBareHostname, getProxyFromEnvironment, getUrlPort, parseProxy } from '../kubernetes/client/proxy.ts';
+import type { Dialer } from '../kubernetes/client/requests.ts';
+import { openProxyTunnel } from '../kubernetes/client/tunnel.ts';
 import { AppError } from '../text/errors.ts';
 
 const toUrl = (address: string): URL => new URL(`https://${address}`);

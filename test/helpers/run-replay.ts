@@ -7,8 +7,8 @@ import { countSignals, type SignalInput } from '../../source/domain/judge/count-
 import type { CurrentNodeStep } from '../../source/domain/judge/disruptions.ts';
 import type { Difference } from '../../source/domain/judge/findings.ts';
 import { SignalRecord } from '../../source/domain/judge/record.ts';
-import { parseAppOwner, parseAppPod } from '../../source/kubernetes/app-objects.ts';
-import { parseNodeConditions, parseWarningEvent } from '../../source/kubernetes/signal-objects.ts';
+import { parseAppOwner, parseAppPod } from '../../source/kubernetes/apps/app-objects.ts';
+import { parseNodeConditions, parseWarningEvent } from '../../source/kubernetes/apps/signal-objects.ts';
 import type { RecordedChange } from './kubelet-recording.ts';
 
 /** The run as it was from this time on. */

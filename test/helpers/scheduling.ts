@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { Placement } from '../../source/domain/forecast/placement.ts';
-import type { KubernetesClient } from '../../source/kubernetes/api.ts';
-import { readPodsAndNodes } from '../../source/kubernetes/placement.ts';
+import type { KubernetesClient } from '../../source/kubernetes/client/api.ts';
+import { readPodsAndNodes } from '../../source/kubernetes/forecast/placement.ts';
 
 export const hostKey = 'kubernetes.io/hostname';
 

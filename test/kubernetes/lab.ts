@@ -1,5 +1,5 @@
 import type { ServerResponse } from 'node:http';
-import { readKubernetesReport } from '../../source/kubernetes/read-report.ts';
+import { readKubernetesReport } from '../../source/kubernetes/forecast/read-report.ts';
 import { AppError } from '../../source/text/errors.ts';
 import type { Answer } from '../helpers/api-server.ts';
 import { budgets, nodes, pods } from './objects.ts';

@@ -87,8 +87,8 @@ export const mutationGroups = [
   group('forecast', ['domain/forecast/*'], ['domain/forecast/*']),
   group(
     'new pods first',
-    ['domain/drain/*', 'domain/run/drain/start-first', 'kubernetes/{surge-rules,pod-owner}'],
-    ['domain/drain/*', 'domain/{forecast/start-first,run/drain/start-first}', 'kubernetes/pod-owner'],
+    ['domain/drain/*', 'domain/run/drain/start-first', 'kubernetes/{forecast/surge-rules,apps/pod-owner}'],
+    ['domain/drain/*', 'domain/{forecast/start-first,run/drain/start-first}', 'kubernetes/apps/pod-owner'],
   ),
   group(
     'judge',
@@ -121,7 +121,7 @@ export const mutationGroups = [
   glue(
     'record',
     ['domain/apps/{assess,recorder,services,wanted}'],
-    ['domain/apps/*', 'kubernetes/app-objects', 'views/app-details'],
+    ['domain/apps/*', 'kubernetes/apps/app-objects', 'views/app-details'],
   ),
   glue(
     'tests and leads',
@@ -138,7 +138,7 @@ export const mutationGroups = [
   group('spellings', ['domain/drift/{spellings,renamed-fields}'], ['domain/drift/compare']),
   glue('remedies', ['domain/doctor/remedies/error-cures'], ['domain/doctor/remedies/error-cures']),
   glue('loading of a run', ['state/run/late-driver'], ['state/run/late-driver']),
-  glue('watch', ['kubernetes/reflector'], ['kubernetes/reflector']),
+  glue('watch', ['kubernetes/client/reflector'], ['kubernetes/client/reflector']),
   glue('watch', ['state/apps/app-watch'], ['state/app-watch*']),
   glue('wait for Jobs', ['domain/run/drain/job-wait', 'domain/forecast/backups'], ['domain/run/drain/job-wait']),
   // A simulated cluster is slow, so only the tests of the handler itself use one.
@@ -152,7 +152,7 @@ export const mutationGroups = [
     ['domain/run/recheck/recheck*'],
     ['domain/run/{recheck/recheck*,verify/final-check,plan-run,drain/storage-wait}', 'domain/preflight/storage'],
   ),
-  glue("Lease's client", ['kubernetes/lease'], ['kubernetes/lease']),
+  glue("Lease's client", ['kubernetes/cluster/lease'], ['kubernetes/cluster/lease']),
   glue('etcd', ['domain/cluster/etcd/etcd'], ['domain/cluster/{etcd/etcd*,status/health}', 'state/etcd-doubt']),
   glue('transport', ['program/{transport,proxy-route}'], ['program/{transport,proxy-route}']),
   glue('kept responses', ['talosctl/kept-responses'], ['talosctl/kept-responses']),

@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import type { AppPod } from '../../source/domain/apps/types.ts';
 import { getKubernetesName } from '../../source/domain/cluster/inventory/kubernetes-nodes.ts';
-import { parseContainerHistories } from '../../source/kubernetes/container-history.ts';
+import { parseContainerHistories } from '../../source/kubernetes/apps/container-history.ts';
 import { openAppsSource } from '../../source/program/apps/apps-source.ts';
 import type { Engine } from '../../source/program/engine.ts';
 import { createClusterStore } from '../../source/state/store.ts';

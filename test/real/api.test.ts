@@ -1,10 +1,14 @@
 import { request } from 'node:https';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { withKubernetesClient } from '../../source/kubernetes/api.ts';
-import { cordonNode, deleteNode, listNodes } from '../../source/kubernetes/change-nodes.ts';
-import { readWarningEvents } from '../../source/kubernetes/list-warnings.ts';
-import { listKubernetesMachines, podsListRequest, readResourceList } from '../../source/kubernetes/read-kubernetes.ts';
-import { readRemovedApiUsage } from '../../source/kubernetes/removed-apis.ts';
+import { readWarningEvents } from '../../source/kubernetes/apps/list-warnings.ts';
+import { withKubernetesClient } from '../../source/kubernetes/client/api.ts';
+import {
+  listKubernetesMachines,
+  podsListRequest,
+  readResourceList,
+} from '../../source/kubernetes/cluster/read-kubernetes.ts';
+import { readRemovedApiUsage } from '../../source/kubernetes/cluster/removed-apis.ts';
+import { cordonNode, deleteNode, listNodes } from '../../source/kubernetes/drain/change-nodes.ts';
 import { openHttpProxy, openSocksProxy } from '../helpers/proxy-server.ts';
 import { failureOf } from '../kubernetes/lab.ts';
 import { createAuthority } from './helpers/certificates.ts';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { getCurrentApps } from '../../source/domain/apps/summary.ts';
 import { SignalRecord } from '../../source/domain/judge/record.ts';
-import { createAppSource } from '../../source/kubernetes/app-source.ts';
+import { createAppSource } from '../../source/kubernetes/apps/app-source.ts';
 import { AppWatch } from '../../source/state/apps/app-watch.ts';
 import { createClusterStore } from '../../source/state/store.ts';
 import { listen } from '../helpers/api-server.ts';

@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { reachPods } from '../../source/kubernetes/reach-pods.ts';
+import { reachPods } from '../../source/kubernetes/probes/reach-pods.ts';
 import { addPod, podsPath } from './helpers/kubelet.ts';
 import { type RealKubernetes, startKubernetes } from './helpers/kubernetes.ts';
 import { unhurried } from './helpers/objects.ts';

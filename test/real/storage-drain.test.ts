@@ -2,10 +2,10 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } 
 import { withDrainFirst } from '../../source/domain/run/drain/drain-first.ts';
 import { advanceRun, initRunState } from '../../source/domain/run/machine/state-machine.ts';
 import type { RunState } from '../../source/domain/run/types.ts';
-import { listDetachingVolumes } from '../../source/kubernetes/attached-volumes.ts';
-import { cordonNode, evictPods } from '../../source/kubernetes/change-nodes.ts';
-import { readStorageSystems } from '../../source/kubernetes/read-kubernetes.ts';
-import { readKubernetesReport } from '../../source/kubernetes/read-report.ts';
+import { readStorageSystems } from '../../source/kubernetes/cluster/read-kubernetes.ts';
+import { listDetachingVolumes } from '../../source/kubernetes/drain/attached-volumes.ts';
+import { cordonNode, evictPods } from '../../source/kubernetes/drain/change-nodes.ts';
+import { readKubernetesReport } from '../../source/kubernetes/forecast/read-report.ts';
 import { createMemoryRecord } from '../../source/state/actions/temporary-changes.ts';
 import { createSurveyStore } from '../../source/state/preflight/survey-store.ts';
 import type { HandlerOptions } from '../../source/state/run/effect-handlers.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { forecastDrain } from '../../source/domain/forecast/forecast.ts';
-import { readKubernetesReport } from '../../source/kubernetes/read-report.ts';
+import { readKubernetesReport } from '../../source/kubernetes/forecast/read-report.ts';
 import { homelabNode } from '../helpers/nodes.ts';
 import { drive } from '../helpers/run-driver.ts';
 import { closeRunPractices, openRunPractice } from '../helpers/run-practice.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { noteFailure } from '../../source/domain/apps/assess.ts';
-import { parseAppPod } from '../../source/kubernetes/app-objects.ts';
+import { parseAppPod } from '../../source/kubernetes/apps/app-objects.ts';
 import type { RecordedAction } from '../../source/simulator/cluster/actions.ts';
 import type { FaultName } from '../../source/simulator/cluster/fault-catalogue.ts';
 import { createHomelabScenario } from '../../source/simulator/cluster/scenario.ts';

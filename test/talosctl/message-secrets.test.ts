@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { parseAppPod } from '../../source/kubernetes/app-objects.ts';
+import { parseAppPod } from '../../source/kubernetes/apps/app-objects.ts';
 import { classifyFailure } from '../../source/talosctl/failures.ts';
 import { parseErrorsCell } from '../../source/talosctl/parse/etcd.ts';
 import { initialEventsParserState, parseEventsChunk } from '../../source/talosctl/parse/events.ts';

@@ -22,7 +22,7 @@ export const openAppWatch = ({ cluster, client, survey, transport }: AppWatchPar
     doubtKubeconfig: survey.doubtKubeconfig,
     getApiServerPort: (address) => client.getApiServerPort(address)?.port ?? defaultApiServerPort,
     async openSource(recorder) {
-      const { list, watch, forgetVersions } = (await import('../../kubernetes/app-source.ts')).createAppSource(
+      const { list, watch, forgetVersions } = (await import('../../kubernetes/apps/app-source.ts')).createAppSource(
         recorder,
       );
       return {
@@ -42,7 +42,7 @@ export async function listPodWarnings(
   kubeconfig: string,
   limits: ApiCallLimits,
 ): Promise<readonly PodWarning[]> {
-  const { readWarningEvents } = await import('../../kubernetes/list-warnings.ts');
+  const { readWarningEvents } = await import('../../kubernetes/apps/list-warnings.ts');
   const [events, problem] = await Promise.all([readWarningEvents(kubeconfig, limits), apps.read()]);
   if (problem) throw new AppError(problem.kind, problem.message, problem.hint);
   return [...events, ...apps.listPods().flatMap(({ warnings }) => warnings)];

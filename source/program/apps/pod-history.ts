@@ -12,7 +12,7 @@ export function createPodHistoryReader({ readKubeconfig }: Engine, transport: Tr
     const signal = AbortSignal.timeout(timeoutMs);
     const kubeconfig = await readKubeconfig(signal);
     if ('problem' in kubeconfig) return [];
-    const { readContainerHistories } = await import('../../kubernetes/container-history.ts');
+    const { readContainerHistories } = await import('../../kubernetes/apps/container-history.ts');
     return readContainerHistories(kubeconfig.value, withDialer(transport, { signal, timeoutMs }), pod).catch(() => []);
   };
 }

@@ -13,7 +13,7 @@ export function createWarningReader({ readKubeconfig }: Engine, transport: Trans
   return async (signal) => {
     const kubeconfig = await readKubeconfig(signal);
     if ('problem' in kubeconfig) return kubeconfig;
-    const { readWarningEvents } = await import('../../kubernetes/list-warnings.ts');
+    const { readWarningEvents } = await import('../../kubernetes/apps/list-warnings.ts');
     return readWarningEvents(kubeconfig.value, withDialer(transport, { signal, timeoutMs })).then(
       (value) => ({ value }),
       (error) => ({ problem: asAppErrorOrRethrow(error).toFailure() }),

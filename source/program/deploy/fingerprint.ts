@@ -1,5 +1,5 @@
-import { getProxyFromEnvironment } from '../../kubernetes/proxy.ts';
-import { openProxyTunnel } from '../../kubernetes/tunnel.ts';
+import { getProxyFromEnvironment } from '../../kubernetes/client/proxy.ts';
+import { openProxyTunnel } from '../../kubernetes/client/tunnel.ts';
 import { fetchCertFingerprint } from '../../talosctl/maintenance.ts';
 
 export const withApiPort = (address: string): string => `${address.includes(':') ? `[${address}]` : address}:50000`;

@@ -49,9 +49,13 @@ const createQuietReader =
 
 const createJobCalls = ({ transport }: ClusterSetup): Pick<JobTestOptions, 'readJobTargets' | 'callTargets'> => ({
   readJobTargets: async (kubeconfig, limits) =>
-    (await import('../../kubernetes/job-targets.ts')).readJobTargets(kubeconfig, withDialer(transport, limits)),
+    (await import('../../kubernetes/probes/job-targets.ts')).readJobTargets(kubeconfig, withDialer(transport, limits)),
   callTargets: async (kubeconfig, targets, limits) =>
-    (await import('../../kubernetes/call-targets.ts')).callTargets(kubeconfig, targets, withDialer(transport, limits)),
+    (await import('../../kubernetes/probes/call-targets.ts')).callTargets(
+      kubeconfig,
+      targets,
+      withDialer(transport, limits),
+    ),
 });
 
 /** The run may belong to another talos-tui on this computer. */

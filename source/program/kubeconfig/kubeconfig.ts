@@ -15,7 +15,8 @@ export function openKubeconfigExporter({ store, survey, beforeStop }: Engine): K
     cluster: store,
     survey,
     // This is imported lazily, because TLS is not needed earlier.
-    openOffer: async (text) => (await import('../../kubernetes/kubeconfig-merge.ts')).parseClusterKubeconfig(text),
+    openOffer: async (text) =>
+      (await import('../../kubernetes/kubeconfig/kubeconfig-merge.ts')).parseClusterKubeconfig(text),
     writers: { createFile: createFileAtomically, replaceFile: replaceFileAtomically },
     listed: listKubeconfigPaths(getHostEnv()),
     describeFileError,

@@ -1,7 +1,7 @@
 import http from 'node:http';
 import https from 'node:https';
-import { getProxyFromEnvironment } from '../../kubernetes/proxy.ts';
-import { openProxyTunnel } from '../../kubernetes/tunnel.ts';
+import { getProxyFromEnvironment } from '../../kubernetes/client/proxy.ts';
+import { openProxyTunnel } from '../../kubernetes/client/tunnel.ts';
 import type { Downloader } from '../../state/releases/read-lists.ts';
 import { AppError } from '../../text/errors.ts';
 

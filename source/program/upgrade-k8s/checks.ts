@@ -34,7 +34,7 @@ async function checkRemovedApisInUse(
   try {
     const kubeconfig = await fetchAdminKubeconfig(survey, store, signal);
     if ('problem' in kubeconfig) throw new AppError(kubeconfig.problem.kind, kubeconfig.problem.message);
-    const { readRemovedApiUsage } = await import('../../kubernetes/removed-apis.ts');
+    const { readRemovedApiUsage } = await import('../../kubernetes/cluster/removed-apis.ts');
     const limits = withDialer(transport, { signal, timeoutMs: metricsTimeoutMs });
     const { requested, lost } = await readRemovedApiUsage(kubeconfig.value, minors, listRemovedApis(...minors), limits);
     const reason = `Kubernetes ${minors[1]} removes APIs that clients still use: ${formatNameList(requested)}`;

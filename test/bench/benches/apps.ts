@@ -6,7 +6,7 @@ import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { createAppSource } from '../../../source/kubernetes/app-source.ts';
+import { createAppSource } from '../../../source/kubernetes/apps/app-source.ts';
 import { buildKubeconfig } from '../../../source/simulator/kubernetes/kubernetes-api.ts';
 import { AppWatch } from '../../../source/state/apps/app-watch.ts';
 import { createClusterStore } from '../../../source/state/store.ts';

@@ -1,8 +1,8 @@
 import { AppRecorder } from '../../../source/domain/apps/recorder.ts';
 import { countSignals } from '../../../source/domain/judge/count-signals.ts';
 import { SignalRecord } from '../../../source/domain/judge/record.ts';
-import { parseAppPod } from '../../../source/kubernetes/app-objects.ts';
-import { parseWarningEvent } from '../../../source/kubernetes/signal-objects.ts';
+import { parseAppPod } from '../../../source/kubernetes/apps/app-objects.ts';
+import { parseWarningEvent } from '../../../source/kubernetes/apps/signal-objects.ts';
 import { podObject } from '../../helpers/scheduling.ts';
 import { type Figure, figure } from '../report.ts';
 import { measureHeapMb } from './apps.ts';

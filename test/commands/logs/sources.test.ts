@@ -6,7 +6,7 @@ import { parseLogsQuery } from '../../../source/commands/logs/query.ts';
 import { resolveLogSources } from '../../../source/commands/logs/sources.ts';
 import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import { getLogSourceKey } from '../../../source/domain/logs/source.ts';
-import { parseContainerHistories } from '../../../source/kubernetes/container-history.ts';
+import { parseContainerHistories } from '../../../source/kubernetes/apps/container-history.ts';
 import { formatGoTable } from '../../../source/simulator/output/go-format.ts';
 import { createFailoverChannel } from '../../../source/state/feed/channel.ts';
 import { createEndpointSelector } from '../../../source/state/feed/endpoints.ts';

@@ -3,7 +3,7 @@ import { forecastDrain } from '../../../source/domain/forecast/forecast.ts';
 import { type EvictedPods, listInterruptions } from '../../../source/domain/forecast/interruptions.ts';
 import type { Placement } from '../../../source/domain/forecast/placement.ts';
 import { describeInterruptions } from '../../../source/domain/forecast/text.ts';
-import { budgetsListRequest } from '../../../source/kubernetes/read-kubernetes.ts';
+import { budgetsListRequest } from '../../../source/kubernetes/cluster/read-kubernetes.ts';
 import { loadPostgresRecording } from '../../helpers/postgres-recordings.ts';
 import { nodeObject, podObject, readPlacementOf } from '../../helpers/scheduling.ts';
 import { listPostgresSlices, sliceObject } from '../../helpers/slices.ts';

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { parseContextNames } from '../../../source/config/talosconfig.ts';
-import { readKubernetesReport } from '../../../source/kubernetes/read-report.ts';
+import { readKubernetesReport } from '../../../source/kubernetes/forecast/read-report.ts';
 import { openPracticeClusters } from '../../../source/program/practice/practice.ts';
 import { failureOf } from '../../kubernetes/lab.ts';
 

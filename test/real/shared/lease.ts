@@ -1,7 +1,7 @@
 import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { LeaseRequest } from '../../../source/domain/run/machine/lease.ts';
 import { leaseDurationMs } from '../../../source/domain/run/machine/lease.ts';
-import { readCordons, requestLease } from '../../../source/kubernetes/lease.ts';
+import { readCordons, requestLease } from '../../../source/kubernetes/cluster/lease.ts';
 import { addNode } from '../helpers/kubelet.ts';
 import type { RealKubernetes } from '../helpers/kubernetes.ts';
 import { unhurried } from '../helpers/objects.ts';

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { cordonNode, deleteNode, evictPods, listNodes } from '../../../source/kubernetes/change-nodes.ts';
-import { parseApiConnection } from '../../../source/kubernetes/kubeconfig.ts';
-import { readKubernetesReport } from '../../../source/kubernetes/read-report.ts';
-import { createRequester } from '../../../source/kubernetes/requests.ts';
+import { createRequester } from '../../../source/kubernetes/client/requests.ts';
+import { cordonNode, deleteNode, evictPods, listNodes } from '../../../source/kubernetes/drain/change-nodes.ts';
+import { readKubernetesReport } from '../../../source/kubernetes/forecast/read-report.ts';
+import { parseApiConnection } from '../../../source/kubernetes/kubeconfig/kubeconfig.ts';
 import { startKubernetesApi } from '../../../source/simulator/kubernetes/kubernetes-api.ts';
 import { createPracticeCluster, parseFault } from '../../../source/simulator/practice/practice.ts';
 import { addNode, addPod } from '../helpers/kubelet.ts';

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { forecastDrain } from '../../../source/domain/forecast/forecast.ts';
-import { readKubernetesReport } from '../../../source/kubernetes/read-report.ts';
+import { readKubernetesReport } from '../../../source/kubernetes/forecast/read-report.ts';
 import { homelabApplications } from '../../../source/simulator/applications/homelab.ts';
 import { startKubernetesApi } from '../../../source/simulator/kubernetes/kubernetes-api.ts';
 import { createPracticeCluster } from '../../../source/simulator/practice/practice.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { readStorageSystems } from '../../../source/kubernetes/read-kubernetes.ts';
+import { readStorageSystems } from '../../../source/kubernetes/cluster/read-kubernetes.ts';
 import { cephCluster, postgresCluster } from '../../helpers/storage-objects.ts';
 import { addNode, addPod } from '../helpers/kubelet.ts';
 import type { RealKubernetes } from '../helpers/kubernetes.ts';

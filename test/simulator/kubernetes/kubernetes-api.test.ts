@@ -2,10 +2,10 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { cordonNode, evictPods } from '../../../source/kubernetes/change-nodes.ts';
-import { listKubernetesMachines } from '../../../source/kubernetes/read-kubernetes.ts';
-import { readKubernetesReport } from '../../../source/kubernetes/read-report.ts';
-import { readRemovedApiUsage } from '../../../source/kubernetes/removed-apis.ts';
+import { listKubernetesMachines } from '../../../source/kubernetes/cluster/read-kubernetes.ts';
+import { readRemovedApiUsage } from '../../../source/kubernetes/cluster/removed-apis.ts';
+import { cordonNode, evictPods } from '../../../source/kubernetes/drain/change-nodes.ts';
+import { readKubernetesReport } from '../../../source/kubernetes/forecast/read-report.ts';
 import { startKubernetesApi } from '../../../source/simulator/kubernetes/kubernetes-api.ts';
 import {
   createFleetWithFaults,

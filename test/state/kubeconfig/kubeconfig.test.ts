@@ -16,7 +16,7 @@ import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createFileAtomically, replaceFileAtomically } from '../../../source/config/private-file.ts';
 import { createNodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
-import { parseClusterKubeconfig } from '../../../source/kubernetes/kubeconfig-merge.ts';
+import { parseClusterKubeconfig } from '../../../source/kubernetes/kubeconfig/kubeconfig-merge.ts';
 import {
   createKubeconfigExporter,
   type ExporterOptions,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { getLastValue } from '../../../source/domain/base/loaded.ts';
 import type { Container, ContainerUsage } from '../../../source/domain/tabs/containers.ts';
-import { parseAppPod } from '../../../source/kubernetes/app-objects.ts';
+import { parseAppPod } from '../../../source/kubernetes/apps/app-objects.ts';
 import { getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';
 import { initialTabChoices } from '../../../source/views/tabs/tab.ts';
 import { clusterOf } from '../../helpers/cluster.ts';

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { KubernetesMachine } from '../../../../source/domain/cluster/inventory/kubernetes-nodes.ts';
 import { summarizeContainerStates } from '../../../../source/domain/tabs/container-status.ts';
 import type { PodWarning } from '../../../../source/domain/tabs/pods.ts';
-import { machineSchema } from '../../../../source/kubernetes/schemas.ts';
+import { machineSchema } from '../../../../source/kubernetes/client/schemas.ts';
 import { clusterOf, homelabNodes } from '../../../helpers/cluster.ts';
 import { addresses } from '../../../helpers/doctor.ts';
 import { ago, causesOf, every, minute, noticesOf } from '../../../helpers/doctor-findings.ts';

@@ -11,7 +11,7 @@ import {
 } from '../../../../source/domain/run/drain/primary-wait.ts';
 import { evaluateStorageWait, listHealedBlockers } from '../../../../source/domain/run/drain/storage-wait.ts';
 import type { StorageReading } from '../../../../source/domain/storage/types.ts';
-import { budgetSchema, podSchema } from '../../../../source/kubernetes/schemas.ts';
+import { budgetSchema, podSchema } from '../../../../source/kubernetes/client/schemas.ts';
 import { ok } from '../../../helpers/nodes.ts';
 import {
   loadInstanceStatus,

@@ -2,8 +2,8 @@ import { expect, it, vi } from 'vitest';
 import { AppRecorder } from '../../../../../source/domain/apps/recorder.ts';
 import { describeDowntimes, measureDowntime } from '../../../../../source/domain/run/report/report-downtime.ts';
 import type { TimedEvent } from '../../../../../source/domain/run/report/report-history.ts';
-import { parseAppPod } from '../../../../../source/kubernetes/app-objects.ts';
-import { parseEndpointSlice } from '../../../../../source/kubernetes/endpoint-slices.ts';
+import { parseAppPod } from '../../../../../source/kubernetes/apps/app-objects.ts';
+import { parseEndpointSlice } from '../../../../../source/kubernetes/apps/endpoint-slices.ts';
 import { ok } from '../../../../helpers/nodes.ts';
 import {
   loadPostgresRecording,

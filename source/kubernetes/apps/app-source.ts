@@ -1,0 +1,162 @@
+import { type AppRecorder, watchedOwnerKinds } from '../../domain/apps/recorder.ts';
+import type { ClusterListener } from '../../domain/apps/types.ts';
+import { AppError } from '../../text/errors.ts';
+import { type KubernetesClient, withKubernetesClient } from '../client/api.ts';
+import { toConnectionError } from '../client/failures.ts';
+import { getClockLead, Reflector, type ReflectorEvents } from '../client/reflector.ts';
+import type { ApiRequestOptions } from '../client/requests.ts';
+import { parseAppOwner, parseAppPod } from './app-objects.ts';
+import { endpointSlicesPath, parseEndpointSlice } from './endpoint-slices.ts';
+import { createOwnerReader } from './owners.ts';
+import { parseNodeConditions, parseWarningEvent } from './signal-objects.ts';
+
+/** The longest delay that a timer can hold. */
+const foreverMs = 2 ** 31 - 1;
+const maxListedEvents = 20_000;
+
+/** Reads the owners that are not watched. Returns false if none was due. One that cannot be read keeps its last count. */
+async function readCustomOwners(api: KubernetesClient, recorder: AppRecorder): Promise<boolean> {
+  const due = recorder.takeOwnersToRead(Date.now());
+  if (due.length === 0) return false;
+  const readOwner = createOwnerReader(api);
+  // One at a time leaves the other connections to the watches.
+  for (const { key, api: version } of due) recorder.setCustomOwner(key, await readOwner(key, version));
+  return true;
+}
+
+async function readWarningObjects(api: KubernetesClient, listener: ClusterListener | undefined): Promise<void> {
+  const due = listener?.objects.takeDue(Date.now()) ?? [];
+  if (due.length === 0) return;
+  const readObject = createOwnerReader(api);
+  for (const { key, api: version } of due) {
+    const { changedAt = 0, conditions = [], ...rest } = await readObject(key, version || undefined);
+    const aheadMs = getClockLead(api);
+    const byOurClock = conditions.map((one) => ({ ...one, since: one.since - aheadMs }));
+    listener?.objects.noteRead(key, { ...rest, changedAt: changedAt - aheadMs, conditions: byOurClock }, Date.now());
+  }
+}
+
+const createListenerReflectors = (listener: ClusterListener) => [
+  new Reflector({
+    path: '/api/v1/events',
+    fieldSelector: 'type=Warning',
+    maxItems: maxListedEvents,
+    parse: parseWarningEvent,
+    put: (event) => listener.onEvent(event),
+  }),
+  new Reflector({
+    path: '/api/v1/nodes',
+    parse: parseNodeConditions,
+    put: (node) => listener.onNode(node, Date.now()),
+    remove: (name) => listener.onNodeRemoved(name),
+  }),
+];
+
+/** Feeds a recorder with the pods, their owners and the EndpointSlices. */
+export function createAppSource(recorder: AppRecorder) {
+  let listener: ClusterListener | undefined;
+  const ownReflectors = [
+    new Reflector({
+      path: '/api/v1/pods',
+      // A pod that its kubelet refuses is `Failed`, and says why.
+      fieldSelector: 'status.phase!=Succeeded',
+      parse: parseAppPod,
+      put(pod) {
+        const before = recorder.findPod(pod.id);
+        recorder.putPod(pod, Date.now());
+        listener?.onPod(before, pod, Date.now());
+      },
+      remove(id) {
+        recorder.removePod(id);
+        listener?.onPodRemoved(id, Date.now());
+      },
+    }),
+    new Reflector({
+      path: endpointSlicesPath,
+      parse: parseEndpointSlice,
+      put: (slice) => recorder.putSlice(slice),
+      remove: (id) => recorder.removeSlice(id),
+    }),
+    ...watchedOwnerKinds.map(
+      (kind) =>
+        new Reflector({
+          path: `/apis/apps/v1/${kind.toLowerCase()}s`,
+          parse: (item) => parseAppOwner(kind, item),
+          put: (owner) => recorder.setOwner(owner.id, owner),
+          remove: (id) => recorder.setOwner(id, undefined),
+        }),
+    ),
+  ];
+  let reflectors: readonly Pick<Reflector<never>, 'list' | 'follow' | 'forgetVersion'>[] = ownReflectors;
+
+  function forgetVersions(): void {
+    for (const one of reflectors) one.forgetVersion();
+  }
+
+  function setListener(next: ClusterListener | undefined): void {
+    if (next === listener) return;
+    listener = next;
+    reflectors = [...ownReflectors, ...(next ? createListenerReflectors(next) : [])];
+    if (next) forgetVersions();
+  }
+
+  const connect = (
+    kubeconfig: string,
+    limits: ApiRequestOptions,
+    work: (api: KubernetesClient) => readonly Promise<unknown>[],
+  ) =>
+    withKubernetesClient(kubeconfig, { ...limits, maxConnections: reflectors.length + 1 }, async (api) => {
+      await Promise.all(work(api)).catch((error: unknown) => {
+        throw error instanceof AppError ? error : toConnectionError(api.connection, error);
+      });
+    });
+
+  return {
+    forgetVersions,
+    /** @throws AppError */
+    list: (kubeconfig: string, limits: ApiRequestOptions): Promise<void> =>
+      connect(kubeconfig, limits, (api) => [
+        Promise.all(reflectors.map((one) => one.list(api))).then(() => readCustomOwners(api, recorder)),
+      ]),
+
+    /** Watches until the connection fails. `timeoutMs` is for the start of each watch. @throws AppError */
+    watch(
+      kubeconfig: string,
+      limits: ApiRequestOptions,
+      events: ReflectorEvents & { readonly listener?: ClusterListener | undefined },
+    ): Promise<void> {
+      const { onCurrent, onExpired } = events;
+      setListener(events.listener);
+      const behind = new Set<unknown>(reflectors);
+      let isOpen = true;
+      let isReadingOwners = false;
+
+      async function followOwners(api: KubernetesClient): Promise<void> {
+        if (isReadingOwners) return;
+        isReadingOwners = true;
+        while (isOpen && (await readCustomOwners(api, recorder))) if (isOpen && behind.size === 0) onCurrent();
+        await readWarningObjects(api, events.listener);
+        isReadingOwners = false;
+      }
+
+      const getEvents = (api: KubernetesClient, reflector: unknown): ReflectorEvents => ({
+        onCurrent() {
+          behind.delete(reflector);
+          if (behind.size > 0) return;
+          events.listener?.onCurrent(Date.now());
+          onCurrent();
+          void followOwners(api);
+        },
+        onExpired() {
+          behind.add(reflector);
+          onExpired();
+        },
+      });
+      return connect(kubeconfig, { ...limits, timeoutMs: foreverMs }, (api) =>
+        reflectors.map((one) => one.follow(api, getEvents(api, one), limits)),
+      ).finally(() => {
+        isOpen = false;
+      });
+    },
+  };
+}

@@ -1,0 +1,42 @@
+import * as z from 'zod';
+import type { ContainerHistory } from '../../domain/logs/exited.ts';
+import { type ApiRequestOptions, withKubernetesClient } from '../client/api.ts';
+import { optionalLineSchema } from '../client/schemas.ts';
+import { podsListRequest, readResourceList } from '../cluster/read-kubernetes.ts';
+import { listContainerStatuses, podObjectSchema, toContainerHash } from './pod-object.ts';
+
+const hostSchema = z.object({ status: z.object({ hostIP: optionalLineSchema }).nullish() });
+
+/** Empty if it is no pod. */
+export function parseContainerHistories(item: unknown): readonly ContainerHistory[] {
+  const { data: pod } = podObjectSchema.safeParse(item);
+  if (!pod) return [];
+  const { metadata, spec, status } = pod;
+  const nodeAddress = hostSchema.safeParse(item).data?.status?.hostIP ?? '';
+  return listContainerStatuses(pod).map((one) => ({
+    id: `${metadata.namespace}/${metadata.name}:${one.name}`,
+    node: spec?.nodeName ?? '',
+    nodeAddress,
+    isPodFinished: ['Succeeded', 'Failed'].includes(status?.phase ?? ''),
+    isCompletedInit: one.state?.terminated?.exitCode === 0 && status?.initContainerStatuses.includes(one) === true,
+    exits: [one.lastState?.terminated, one.state?.terminated].flatMap((exit) =>
+      exit?.containerID ? { hash: toContainerHash(exit.containerID), isFailed: exit.exitCode !== 0 } : [],
+    ),
+  }));
+}
+
+/**
+ * Lists the containers of all pods, finished ones too.
+ * @param pod - "NAMESPACE/NAME", to read only that one
+ * @throws AppError
+ */
+export const readContainerHistories = (
+  kubeconfig: string,
+  limits: ApiRequestOptions,
+  pod?: string,
+): Promise<readonly ContainerHistory[]> =>
+  withKubernetesClient(kubeconfig, limits, async (api) => {
+    const item = z.unknown().transform(parseContainerHistories);
+    const fieldSelector = pod ? `metadata.namespace=${pod.replace('/', ',metadata.name=')}` : null;
+    return (await readResourceList(api, { ...podsListRequest, fieldSelector, item })).flat();
+  });

@@ -1,0 +1,207 @@
+import * as z from 'zod';
+import { stableRunMs } from '../../domain/apps/assess.ts';
+import type { AppPod } from '../../domain/apps/types.ts';
+import { hasReplicas } from '../../domain/judge/compare-workloads.ts';
+import type {
+  RecordedPods,
+  Workload,
+  WorkloadBaseline,
+  WorkloadOwners,
+  WorkloadPod,
+  WorkloadReading,
+} from '../../domain/judge/types.ts';
+import { sanitizeMessage } from '../../text/sanitize.ts';
+import { type ApiRequestOptions, type KubernetesClient, withKubernetesClient } from '../client/api.ts';
+import { getClockLead } from '../client/reflector.ts';
+import { conditionsSchema, oneLineSchema, stringRecordSchema } from '../client/schemas.ts';
+import { budgetsListRequest, readResourceList } from '../cluster/read-kubernetes.ts';
+import { readNodes, readPodsAndNodes } from '../forecast/placement.ts';
+import { toAppPod } from './app-objects.ts';
+import { readCronJobs } from './cron-jobs.ts';
+import { countSchema, createOwnerReader } from './owners.ts';
+import { podObjectSchema } from './pod-object.ts';
+
+const messageSchema = z.string().transform((text) => sanitizeMessage(text).slice(0, 400));
+const nameSchema = z.object({ namespace: oneLineSchema, name: oneLineSchema });
+const getReadySince = (conditions: Readonly<z.output<typeof conditionsSchema>> = []): number | undefined =>
+  Date.parse(conditions.find(({ type, status }) => type === 'Ready' && status === 'True')?.lastTransitionTime ?? '') ||
+  undefined;
+
+const minCrashLoopRestarts = 5;
+
+const isRecent = (at: number | null | undefined): boolean => Date.now() - Number(at) < stableRunMs;
+
+const creatingReasons = [null, 'waiting', 'ContainerCreating', 'PodInitializing'];
+
+function toWorkloadPod(pod: AppPod, aheadMs: number, event?: PodEvent): WorkloadPod {
+  const { id, node, problem, started, restarts, crash, changedAt } = pod;
+  // A pull that has failed, or a container that has crashed, also pulls again and again.
+  const isPulling =
+    event?.reason === 'Pulling' && pod.containers.every(({ waiting }) => creatingReasons.includes(waiting));
+  const isTelling = event?.type === 'Warning' && !['BackOff', 'Failed'].includes(event.reason);
+  const explained = isTelling ? `${problem}; ${event.reason}: ${event.message}` : problem;
+  return {
+    name: id,
+    node: node || null,
+    problem: isPulling ? 'pulling' : explained,
+    stage: node ? `${started} started${isPulling ? ', pulling' : ''}` : 'pending',
+    hasStarted: started > 0,
+    isPulling,
+    readySince: problem === null && changedAt ? changedAt + aheadMs : undefined,
+    ...(pod.probe && { probe: pod.probe }),
+    isUnstable: isRecent(crash?.at) && (restarts >= minCrashLoopRestarts || isRecent(pod.createdAt)),
+  };
+}
+
+const eventSchema = z.object({
+  type: z.string().default(''),
+  reason: oneLineSchema.default(''),
+  message: messageSchema.default(''),
+  lastTimestamp: z.string().nullish(),
+  eventTime: z.string().nullish(),
+  involvedObject: z.object({ name: z.string().nullish(), uid: z.string().nullish() }),
+});
+
+type PodEvent = z.output<typeof eventSchema>;
+
+const kubeletSteps = ['Pulling', 'Pulled', 'Created', 'Started'];
+
+/** An event only explains, so a failure to read it changes nothing. */
+async function readLastEvent(api: KubernetesClient, { id, uid }: AppPod): Promise<PodEvent | undefined> {
+  const [namespace = '', name] = id.split('/');
+  const list = {
+    path: `/api/v1/namespaces/${encodeURIComponent(namespace)}/events`,
+    resource: 'events',
+    fieldSelector: `involvedObject.name=${name}`,
+    item: eventSchema,
+  };
+  const getTime = (one: PodEvent): number => Date.parse(one.lastTimestamp ?? one.eventTime ?? '') || 0;
+  return (
+    (await readResourceList(api, list).catch(() => []))
+      // The pods of a StatefulSet reuse their names.
+      .filter(({ involvedObject }) => involvedObject.name === name && (involvedObject.uid ?? uid) === uid)
+      // The scheduler's times are finer than the kubelet's, so its event would often seem to be the last.
+      .filter(({ type, reason }) =>
+        type === 'Warning' ? reason !== 'FailedScheduling' : kubeletSteps.includes(reason),
+      )
+      .toSorted((a, b) => getTime(a) - getTime(b))
+      .at(-1)
+  );
+}
+
+const nodeSchema = z
+  .object({
+    metadata: z.object({ name: oneLineSchema, labels: stringRecordSchema }),
+    status: z
+      .object({
+        allocatable: stringRecordSchema,
+        conditions: conditionsSchema,
+        nodeInfo: z.object({ kernelVersion: oneLineSchema.nullish() }).nullish(),
+      })
+      .nullish(),
+  })
+  .transform(({ metadata: { name, labels }, status }) => {
+    // The resources of device plugins have a domain. Kubernetes prints 1000 as "1k".
+    const devices = Object.entries(status?.allocatable ?? {})
+      .map(([id, count]) => [sanitizeMessage(id), Number(count.replace(/k$/, '000'))] as const)
+      .filter(([id, count]) => id.includes('/') && count > 0);
+    return [
+      name,
+      {
+        labels,
+        readySince: getReadySince(status?.conditions),
+        kernel: status?.nodeInfo?.kernelVersion || null,
+        devices: Object.fromEntries(devices),
+      },
+    ] as const;
+  });
+
+const budgetSchema = z
+  .object({
+    metadata: nameSchema,
+    status: z
+      .object({ disruptionsAllowed: countSchema, currentHealthy: countSchema, expectedPods: countSchema })
+      .nullish(),
+  })
+  .transform(({ metadata, status }) => {
+    const { disruptionsAllowed: allowed = 0, currentHealthy: healthy = 0, expectedPods: expected = 0 } = status ?? {};
+    return [`PodDisruptionBudget ${metadata.namespace}/${metadata.name}`, { allowed, healthy, expected }] as const;
+  });
+
+const maxExplainedPods = 20;
+
+async function readPods(api: KubernetesClient, recorded: RecordedPods | undefined) {
+  if (recorded) {
+    const nodes = await readNodes(api, nodeSchema);
+    return {
+      pods: recorded.pods,
+      nodes: nodes.map(([node]) => node),
+      placement: { ...recorded.placement, nodes: nodes.map(([, node]) => node) },
+    };
+  }
+  const listed = await readPodsAndNodes(api, podObjectSchema, nodeSchema);
+  return { ...listed, pods: listed.pods.map((pod) => toAppPod(pod, getClockLead(api))) };
+}
+
+/**
+ * Reads every workload's pods. Owners and events are read only for those that have fewer than expected.
+ * @param daemonNodes - by DaemonSet, the nodes that should have a ready pod of it
+ * @throws AppError with a remedy and without secrets
+ */
+export function readWorkloads(
+  kubeconfig: string,
+  baseline: WorkloadBaseline,
+  daemonNodes: ReadonlyMap<string, readonly string[]>,
+  limits: ApiRequestOptions,
+  owners: WorkloadOwners = {},
+  recorded?: RecordedPods,
+): Promise<WorkloadReading> {
+  return withKubernetesClient(kubeconfig, limits, async (api) => {
+    const readOwner = createOwnerReader(api);
+    const [{ pods, nodes, placement }, cronJobs, budgets] = await Promise.all([
+      readPods(api, recorded),
+      readCronJobs(api),
+      readResourceList(api, { ...budgetsListRequest, item: budgetSchema }),
+    ]);
+    const groups = Map.groupBy(pods, (pod) =>
+      pod.isLeaving || ['Succeeded', 'Failed'].includes(pod.phase) ? null : pod.workload,
+    );
+    const keys = [...new Set([...groups.keys(), ...Object.keys(baseline), ...daemonNodes.keys()])].filter(
+      (key): key is string => key !== null && hasReplicas(key),
+    );
+    let explained = 0;
+    const workloads = keys.map(async (key): Promise<readonly [string, Workload]> => {
+      const own = groups.get(key)?.filter(({ releasedHash }) => !releasedHash) ?? [];
+      const old = groups.get(key)?.find(({ releasedHash, problem }) => releasedHash && problem === null);
+      const readyOn = own.filter(({ problem }) => problem === null).map(({ node }) => node);
+      const isShort =
+        readyOn.length < (baseline[key] ?? 0) || daemonNodes.get(key)?.some((node) => !readyOn.includes(node));
+      const ownerApi = own[0] ? own[0].ownerApi : owners[key];
+      const [owner, ...events] = await Promise.all([
+        isShort ? readOwner(key, ownerApi) : {},
+        ...own.map((pod) =>
+          isShort && pod.node && pod.problem !== null && explained++ < maxExplainedPods
+            ? readLastEvent(api, pod)
+            : undefined,
+        ),
+      ]);
+      return [
+        key,
+        {
+          ...owner,
+          ...(old && { oldPodOn: old.node }),
+          ownerApi,
+          pods: own.map((pod, index) => toWorkloadPod(pod, getClockLead(api), events[index])),
+        },
+      ];
+    });
+    return {
+      workloads: new Map(await Promise.all(workloads)),
+      nodes: new Map(nodes),
+      budgets: new Map(budgets),
+      placement,
+      cronJobs,
+      clockLeadMs: getClockLead(api),
+    };
+  });
+}

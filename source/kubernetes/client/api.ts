@@ -1,0 +1,211 @@
+import { setMaxListeners } from 'node:events';
+import { kubectlLine } from '../../domain/base/command-line.ts';
+import { AppError } from '../../text/errors.ts';
+import { sanitizeMessage } from '../../text/sanitize.ts';
+import { type ApiConnection, parseApiConnection } from '../kubeconfig/kubeconfig.ts';
+import {
+  createApiError,
+  toChangeRequestError,
+  toConnectionError,
+  toHttpStatusError,
+  unreadableResponseError,
+} from './failures.ts';
+import {
+  type ApiRequester,
+  type ApiRequestOptions,
+  type ApiResponse,
+  createRequester,
+  tlsServerName,
+  toServerUrl,
+} from './requests.ts';
+import { getStatusCauseMessage, getStatusMessage, isAdmissionDenial, parseJsonOrUndefined } from './status.ts';
+
+export type { ApiRequestOptions, Dialer } from './requests.ts';
+
+export interface KubernetesClient {
+  readonly connection: ApiConnection;
+  /** Returns the time of the server's last response by its own clock (ms since the epoch), or local time if unknown. */
+  readonly now: () => number;
+  /**
+   * Sends a GET and returns the parsed JSON, or null for status 410 (an expired page of a list).
+   * @param path - includes the query, e.g. "/api/v1/pods?limit=250"
+   * @param resource - the name used in error messages, e.g. "pods"
+   * @throws AppError, including when the signal aborts
+   */
+  readonly get: (path: string, resource: string) => Promise<unknown>;
+  /**
+   * Sends a GET for plain text such as "/metrics". Returns null if the path does not exist.
+   * @throws AppError, including when the signal aborts
+   */
+  readonly text: (path: string, resource: string) => Promise<string | null>;
+  /** Sends a GET whose response goes on, such as a watch. @throws a Node.js error */
+  readonly stream: (path: string) => ReturnType<ApiRequester['open']>;
+  /**
+   * Sends a strategic merge PATCH, which leaves other fields unchanged.
+   * @param resource - the name used in error messages, e.g. "the node intel"
+   * @throws AppError, including when the signal aborts; the server may still have accepted the change
+   */
+  readonly patch: (path: string, resource: string, change: object) => Promise<void>;
+  /** The same, but returns the server's refusal (4xx). It is a conflict if the `resourceVersion` is outdated. */
+  readonly tryPatch: (
+    path: string,
+    resource: string,
+    change: object,
+  ) => Promise<{ readonly error: AppError; readonly isConflict: boolean } | null>;
+  /**
+   * Creates or replaces one object. Returns false if somebody else was faster (409).
+   * @throws AppError, including when the signal aborts; the server may still have accepted the change
+   */
+  readonly write: (method: 'POST' | 'PUT', path: string, resource: string, object: object) => Promise<boolean>;
+  /**
+   * Deletes one object. A missing object (404) counts as deleted.
+   * @param resource - the name used in error messages, e.g. "the node intel"
+   * @throws AppError, including when the signal aborts; the server may still have accepted the request
+   */
+  readonly remove: (path: string, resource: string) => Promise<void>;
+  /**
+   * Requests an eviction. A missing pod (404) counts as evicted.
+   * @param resource - the name used in error messages, e.g. "the pod default/web"
+   * @returns the server's message if the pod cannot be evicted yet (see `getEvictionRefusal`), or else null
+   * @throws AppError, including when the signal aborts; the server may still have accepted the request
+   */
+  readonly evict: (path: string, resource: string, eviction: object) => Promise<string | null>;
+}
+
+/** The object was deleted (200), is being deleted after some cleanup (202), or was already gone (404). */
+const deleteSuccessStatuses = [200, 202, 404];
+
+/** The pod was evicted, or was already gone (404). */
+const evictSuccessStatuses = [200, 201, 202, 404];
+
+/**
+ * Returns why a pod cannot be evicted yet if a later attempt may succeed, or else null. The API server responds with
+ * 429 for a disruption budget, 500 for two budgets (pkg/registry/core/pod/storage/eviction.go), and 403 in a namespace
+ * that is being deleted, whose controller soon removes the pod. An admission denial may have any code. kubectl gives up
+ * on it, but operators such as Strimzi deny an eviction in order to move the pod themselves, so our drain waits.
+ */
+function getEvictionRefusal({ status, text }: ApiResponse): string | null {
+  const isTerminating = status === 403 && getStatusCauseMessage(text, 'NamespaceTerminating') !== null;
+  if (status !== 429 && status !== 500 && !isTerminating && !isAdmissionDenial(text)) return null;
+  // Only the status cause names the disruption budget.
+  const cause = getStatusCauseMessage(text, isTerminating ? 'NamespaceTerminating' : 'DisruptionBudget');
+  return sanitizeMessage(cause || getStatusMessage(text)) || `returned ${status}`;
+}
+
+function parseResponse(connection: ApiConnection, resource: string, { status, headers, text }: ApiResponse): unknown {
+  if (status === 410) return null;
+  if (status !== 200) throw toHttpStatusError(connection, resource, status, getStatusMessage(text));
+  const value = parseJsonOrUndefined(text);
+  if (value !== undefined) return value;
+  const isPage = /html/i.test(headers['content-type'] ?? '') || text.trimStart().startsWith('<');
+  throw unreadableResponseError(connection, resource, isPage);
+}
+
+/** @param signal - aborts all requests; if its reason is an AppError, they fail with that error */
+function createApiClient(
+  connection: ApiConnection,
+  { request, open }: ApiRequester,
+  signal: AbortSignal,
+): KubernetesClient {
+  let serverTime: number | null = null;
+  const send: ApiRequester['request'] = async (...args) => {
+    const response = await request(...args).catch((error: unknown) => {
+      throw signal.aborted ? getAbortError(signal) : toConnectionError(connection, error);
+    });
+    serverTime = Date.parse(response.headers.date ?? '') || serverTime;
+    return response;
+  };
+  const sendPatch = (path: string, value: object) =>
+    send('PATCH', path, { type: 'application/strategic-merge-patch+json', value });
+  const toChangeError = (resource: string, { status, text }: ApiResponse): AppError =>
+    toChangeRequestError(connection, resource, status, getStatusMessage(text));
+  return {
+    connection,
+    now: () => serverTime ?? Date.now(),
+    get: async (path, resource) => parseResponse(connection, resource, await send('GET', path)),
+    stream: (path) => open('GET', path),
+    async text(path, resource) {
+      const { status, text } = await send('GET', path);
+      if (status === 404) return null;
+      if (status === 200) return text;
+      throw toHttpStatusError(connection, resource, status, getStatusMessage(text));
+    },
+    async patch(path, resource, value) {
+      const response = await sendPatch(path, value);
+      if (response.status !== 200) throw toChangeError(resource, response);
+    },
+    async tryPatch(path, resource, value) {
+      const response = await sendPatch(path, value);
+      const { status } = response;
+      if (status === 200) return null;
+      const error = toChangeError(resource, response);
+      if (status < 400 || status >= 500 || [401, 408, 429].includes(status)) throw error;
+      return { error, isConflict: status === 409 };
+    },
+    async write(method, path, resource, value) {
+      const response = await send(method, path, { type: 'application/json', value });
+      if (![200, 201, 409].includes(response.status)) throw toChangeError(resource, response);
+      return response.status !== 409;
+    },
+    async evict(path, resource, value) {
+      const response = await send('POST', path, { type: 'application/json', value });
+      if (evictSuccessStatuses.includes(response.status)) return null;
+      const refusal = getEvictionRefusal(response);
+      if (refusal === null) throw toChangeError(resource, response);
+      return refusal;
+    },
+    async remove(path, resource) {
+      const response = await send('DELETE', path);
+      if (!deleteSuccessStatuses.includes(response.status)) throw toChangeError(resource, response);
+    },
+  };
+}
+
+/** Only the practice cluster has no TLS, and its machines have no real addresses. */
+function aimAtServer(connection: ApiConnection, server: ApiRequestOptions['server']): ApiConnection {
+  const url = server && toServerUrl(server);
+  return url && connection.tls
+    ? { ...connection, url, tls: { ...connection.tls, serverName: tlsServerName } }
+    : connection;
+}
+
+function getAbortError({ reason }: AbortSignal): AppError {
+  return reason instanceof AppError ? reason : new AppError('cancelled', 'canceled before it finished');
+}
+
+/**
+ * Runs a callback with a client for the kubeconfig's API server.
+ * @param kubeconfig - the output of `talosctl kubeconfig`, which is never stored
+ * @throws AppError with a remedy and without secrets
+ */
+export async function withKubernetesClient<T>(
+  kubeconfig: string,
+  limits: ApiRequestOptions,
+  work: (api: KubernetesClient) => Promise<T>,
+): Promise<T> {
+  const connection = aimAtServer(parseApiConnection(kubeconfig), limits.server);
+  const controller = new AbortController();
+  const signal = AbortSignal.any([limits.signal, controller.signal]);
+  // A drain has a request open for each pod.
+  setMaxListeners(0, signal);
+  const giveUp = (ms: number): void => {
+    const hint = `check that this machine reaches it, e.g. with \`${kubectlLine('version')}\``;
+    controller.abort(createApiError(connection, 'timeout', `did not respond within ${ms / 1000} s`, hint));
+  };
+  const onReached = (): void => {
+    limits.onReached?.();
+    if (limits.reachedTimeoutMs === undefined) return;
+    clearTimeout(timer);
+    timer = setTimeout(giveUp, limits.reachedTimeoutMs, limits.reachedTimeoutMs);
+  };
+  const requests = createRequester(connection, { ...limits, signal, onReached });
+  let timer = setTimeout(giveUp, limits.timeoutMs, limits.timeoutMs);
+  try {
+    return await work(createApiClient(connection, requests, signal));
+  } finally {
+    clearTimeout(timer);
+    // If one request has failed, this aborts the others.
+    controller.abort();
+    requests.close();
+  }
+}

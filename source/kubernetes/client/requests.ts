@@ -1,0 +1,199 @@
+import http from 'node:http';
+import https from 'node:https';
+import { isIP } from 'node:net';
+import type { Duplex } from 'node:stream';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { checkServerIdentity, type TLSSocket } from 'node:tls';
+import type { ApiConnection } from '../kubeconfig/kubeconfig.ts';
+import { responseTooLargeError } from './failures.ts';
+import { getProxyFromEnvironment, getUrlPort } from './proxy.ts';
+import { isBudgetRefusal } from './status.ts';
+import { openApiTunnel } from './tunnel.ts';
+
+/** Opens a connection to "host:port" by some other route than this computer's own network. */
+export type Dialer = (to: string) => Duplex;
+
+/** `timeoutMs` covers all requests together, not each one. */
+export interface ApiRequestOptions {
+  readonly signal: AbortSignal;
+  readonly timeoutMs: number;
+  /** Without a dialer, this computer connects to the server directly or through its proxy. */
+  readonly dial?: Dialer;
+  /** Called after a TLS handshake, which tells a slow server from an unreachable one. */
+  readonly onReached?: () => void;
+  /** Asks this control plane's own API server instead of the cluster endpoint. */
+  readonly server?: { readonly host: string; readonly port: number } | undefined;
+  /** Requests beyond this limit wait for a free connection. The default is 3. */
+  readonly maxConnections?: number;
+  /** Replaces `timeoutMs` once the server has been reached. */
+  readonly reachedTimeoutMs?: number;
+  readonly userAgent?: string;
+}
+
+/**
+ * Returns a function that connects through the jump host or a proxy, or null for direct connections. The jump host
+ * takes precedence, because this computer's proxy is of no use from there.
+ * @throws AppError if the proxy's URL is not valid
+ */
+export function getTunnelFactory(connection: ApiConnection, dial: Dialer | undefined): (() => Duplex) | null {
+  const { url, tls } = connection;
+  if (dial) return () => dial(`${url.hostname}:${getUrlPort(url)}`);
+  // A proxy is only used with TLS, because it could read the token in plain HTTP.
+  const proxy = tls && (connection.proxy ?? getProxyFromEnvironment(url, process.env));
+  return proxy && (() => openApiTunnel(connection, proxy));
+}
+
+/** Node refuses to send an IP address as the server's name, so it is only sought in the certificate, as Go does. */
+const expectServerName = (name: string): https.AgentOptions =>
+  isIP(name) === 0
+    ? { servername: name }
+    : { servername: '', checkServerIdentity: (_, certificate) => checkServerIdentity(name, certificate) };
+
+function createAgent(connection: ApiConnection, { dial, signal, maxConnections = 3 }: ApiRequestOptions): http.Agent {
+  const { tls } = connection;
+  const tunnel = getTunnelFactory(connection, dial);
+  const pool = { keepAlive: true, maxSockets: maxConnections };
+  const agent = tls
+    ? new https.Agent({
+        ...pool,
+        secureContext: tls.context,
+        // Without this, NODE_TLS_REJECT_UNAUTHORIZED=0 in the environment would disable the certificate check.
+        rejectUnauthorized: true,
+        ...(tls.serverName !== null && expectServerName(tls.serverName)),
+      })
+    : // Only real local sockets can be kept alive, not tunnelled streams.
+      new http.Agent({ ...pool, keepAlive: tunnel === null });
+  if (tunnel === null) return agent;
+  const connect = agent.createConnection.bind(agent);
+  agent.createConnection = (options, callback) => {
+    // Node also connects for a request that was aborted while it was queued, and nobody would close that tunnel.
+    if (signal.aborted) {
+      (callback as (error: unknown) => void)(signal.reason);
+      return null;
+    }
+    // Given an existing stream, Node only adds TLS. Plain HTTP uses the stream as it is.
+    const socket = tunnel();
+    return tls ? connect({ ...options, socket } as typeof options, callback) : socket;
+  };
+  return agent;
+}
+
+/** A machine that is off does not refuse the connection but stays silent, so a timeout is needed. */
+const connectTimeoutMs = 5000;
+
+function sendRequest(
+  url: URL,
+  options: http.RequestOptions,
+  body?: string,
+  onReached?: () => void,
+): Promise<http.IncomingMessage> {
+  return new Promise((resolve, reject) => {
+    const request = (url.protocol === 'http:' ? http : https).request(url, options, resolve);
+    request.on('socket', (socket) => {
+      // A queued request gets a used socket, although `reusedSocket` is false.
+      if (onReached && (socket as TLSSocket).authorized === false) socket.once('secureConnect', onReached);
+      if (!socket.connecting) return;
+      const timeoutError = Object.assign(new Error('connect ETIMEDOUT'), { code: 'ETIMEDOUT' });
+      const timer = setTimeout(() => request.destroy(timeoutError), connectTimeoutMs);
+      socket.once('connect', () => clearTimeout(timer)).once('close', () => clearTimeout(timer));
+    });
+    // The listener stays after the response has started, because an unhandled error would crash the program.
+    request.on('error', reject);
+    request.end(body);
+  });
+}
+
+/** A page of a list is a few MB at most. */
+export const maxResponseBytes = 32 * 1024 * 1024;
+
+async function readResponseText(connection: ApiConnection, response: http.IncomingMessage): Promise<string> {
+  const chunks: Buffer[] = [];
+  let size = 0;
+  for await (const chunk of response as AsyncIterable<Buffer>) {
+    size += chunk.length;
+    if (size > maxResponseBytes) throw responseTooLargeError(connection);
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks).toString();
+}
+
+export interface ApiResponse {
+  readonly status: number;
+  readonly headers: http.IncomingHttpHeaders;
+  readonly text: string;
+}
+
+/** kubectl uses the same limit (k8s.io/client-go, rest/with_retry.go). */
+const maxRetries = 10;
+
+/**
+ * Returns the server's Retry-After delay, or null if the response is final. A disruption budget's refusal counts as
+ * final, because the drain displays it and retries on its own.
+ */
+function getRetryDelayMs({ status, headers, text }: ApiResponse): number | null {
+  const seconds = headers['retry-after'] ?? '';
+  if ((status !== 429 && status < 500) || !/^\d+$/.test(seconds) || isBudgetRefusal(text)) return null;
+  return Number(seconds) * 1000;
+}
+
+interface RequestBody {
+  readonly type: string;
+  readonly value: object;
+}
+
+export interface ApiRequester {
+  /**
+   * Sends a request and reads the whole response. It honours Retry-After if that fits within the timeout, since all our
+   * requests are safe to repeat.
+   * @throws AppError or a Node.js error
+   */
+  readonly request: (method: string, path: string, body?: RequestBody) => Promise<ApiResponse>;
+  /** Resolves as soon as the response begins. */
+  readonly open: (method: string, path: string) => Promise<http.IncomingMessage>;
+  readonly close: () => void;
+}
+
+/** @throws AppError if the proxy's URL is not valid */
+export function createRequester(connection: ApiConnection, limits: ApiRequestOptions): ApiRequester {
+  const { url, token } = connection;
+  const { signal } = limits;
+  const deadline = Date.now() + limits.timeoutMs;
+  const agent = createAgent(connection, limits);
+  const base = url.pathname.replace(/\/+$/, '');
+
+  function open(method: string, path: string, body?: RequestBody): Promise<http.IncomingMessage> {
+    const headers = {
+      accept: 'application/json',
+      'user-agent': limits.userAgent ?? 'talos-tui',
+      ...(token !== null && { authorization: `Bearer ${token}` }),
+      ...(body && { 'content-type': body.type }),
+    };
+    const to = new URL(base + path, url.origin);
+    return sendRequest(to, { agent, signal, method, headers }, body && JSON.stringify(body.value), limits.onReached);
+  }
+
+  async function requestOnce(method: string, path: string, body?: RequestBody): Promise<ApiResponse> {
+    const response = await open(method, path, body);
+    const text = await readResponseText(connection, response);
+    return { status: response.statusCode ?? 0, headers: response.headers, text };
+  }
+
+  return {
+    open,
+    close: () => agent.destroy(),
+    async request(method, path, body) {
+      for (let retries = 0; ; retries += 1) {
+        const result = await requestOnce(method, path, body);
+        const wait = getRetryDelayMs(result);
+        if (wait === null || retries === maxRetries || Date.now() + wait >= deadline) return result;
+        await sleep(wait, undefined, { signal });
+      }
+    },
+  };
+}
+
+/** Every Talos API server's certificate has this name, whatever its address (secrets/kubernetes_cert_sans.go). */
+export const tlsServerName = 'kubernetes';
+
+export const toServerUrl = ({ host, port }: NonNullable<ApiRequestOptions['server']>): URL | null =>
+  URL.parse(`https://${host.includes(':') ? `[${host}]` : host}:${port}`);

@@ -1,0 +1,236 @@
+import * as z from 'zod';
+import { isIpAddress } from '../../domain/base/address.ts';
+import { parseTimestamp } from '../../domain/base/age.ts';
+import type { KubernetesMachine } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
+import { isUpcomingDrainTaint } from '../../domain/kubernetes/drain-marks.ts';
+import type { LabelSelector } from '../../domain/kubernetes/label-selector.ts';
+import type { DisruptionBudget, LabelledNode, Pod } from '../../domain/preflight/disruptions.ts';
+import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
+import { findOwner } from '../apps/pod-owner.ts';
+
+/** Names and other short strings are sanitised because they are displayed. */
+export const oneLineSchema = z.string().transform(sanitizeLine);
+
+export const optionalLineSchema = z
+  .string()
+  .nullish()
+  .transform((text) => sanitizeLine(text ?? ''));
+
+/** Go omits an empty list or writes it as null. */
+export const listSchema = <T extends z.ZodType>(item: T) =>
+  z
+    .array(item)
+    .nullish()
+    .transform((items) => items ?? []);
+
+export const stringRecordSchema = z
+  .record(z.string(), z.string())
+  .nullish()
+  .transform((entries) => entries ?? {});
+
+const multiplierBySuffix: Readonly<Record<string, number>> = {
+  n: 1e-9,
+  u: 1e-6,
+  m: 1e-3,
+  k: 1e3,
+  M: 1e6,
+  G: 1e9,
+  T: 1e12,
+  P: 1e15,
+  E: 1e18,
+  Ki: 2 ** 10,
+  Mi: 2 ** 20,
+  Gi: 2 ** 30,
+  Ti: 2 ** 40,
+  Pi: 2 ** 50,
+  Ei: 2 ** 60,
+};
+
+/** Parses a quantity such as "500m", "2Gi" or "129e6". The result is null if it is missing or in another form. */
+export const quantitySchema = z
+  .string()
+  .nullish()
+  .transform((text) => {
+    const [, number, unit] = /^(\d+(?:\.\d+)?(?:e-?\d+)?)([numkMGTPE]|[KMGTPE]i)?$/.exec(text ?? '') ?? [];
+    return number === undefined ? null : Number(number) * (multiplierBySuffix[unit ?? ''] ?? 1);
+  });
+
+export const conditionsSchema = listSchema(
+  z.object({
+    type: z.string(),
+    status: z.string(),
+    reason: z.string().nullish(),
+    message: z.string().transform(sanitizeMessage).nullish(),
+    lastTransitionTime: z.string().nullish(),
+  }),
+);
+
+function isReady(all: z.output<typeof conditionsSchema>): boolean {
+  return all.some(({ type, status }) => type === 'Ready' && status === 'True');
+}
+
+/** Returns when the Ready condition last changed, in ms since the epoch, or null if that is not reported. */
+export const getReadyTransitionTime = (all: z.output<typeof conditionsSchema>): number | null =>
+  parseTimestamp(all.find(({ type }) => type === 'Ready')?.lastTransitionTime);
+
+const optionalStringSchema = z
+  .string()
+  .nullish()
+  .transform((value) => value ?? '');
+
+const taintsSchema = listSchema(
+  z.object({ key: optionalStringSchema, value: optionalStringSchema, effect: optionalStringSchema }),
+);
+
+const internalAddressesSchema = listSchema(z.object({ type: optionalStringSchema, address: oneLineSchema })).transform(
+  (addresses) =>
+    addresses.flatMap(({ type, address }) => (type === 'InternalIP' && isIpAddress(address) ? [address] : [])),
+);
+
+/** Parses one item of `GET /api/v1/nodes`. */
+export const nodeSchema = z
+  .object({
+    metadata: z.object({ name: oneLineSchema, labels: stringRecordSchema }),
+    spec: z.object({ unschedulable: z.boolean().nullish(), taints: taintsSchema }).nullish(),
+    status: z
+      .object({
+        conditions: conditionsSchema,
+        addresses: internalAddressesSchema,
+        volumesAttached: listSchema(z.unknown()),
+      })
+      .nullish(),
+  })
+  .transform(
+    ({ metadata, spec, status }): LabelledNode => ({
+      name: metadata.name,
+      cordoned: spec?.unschedulable ?? false,
+      ready: isReady(status?.conditions ?? []),
+      ...(status?.addresses.length ? { addresses: status.addresses } : {}),
+      ...(spec?.taints.length ? { taints: spec.taints } : {}),
+      ...(Object.keys(metadata.labels).length > 0 && { labels: metadata.labels }),
+      ...(status?.volumesAttached.length ? { hasVolumes: true } : {}),
+    }),
+  );
+
+/** These conditions of the kubelet, the CNI and node-problem-detector mean a problem when true. Others may not. */
+const problemConditionPattern =
+  /^(?:(?:Disk|Memory|PID)Pressure|NetworkUnavailable|KernelDeadlock|ReadonlyFilesystem)$/;
+
+const controlPlaneLabel = 'node-role.kubernetes.io/control-plane';
+
+/** Parses the same item as `nodeSchema`, but extracts the facts about the machine. */
+export const machineSchema = z
+  .object({
+    metadata: z.object({ name: oneLineSchema, labels: stringRecordSchema }),
+    spec: z.object({ taints: taintsSchema }).nullish(),
+    status: z
+      .object({ conditions: conditionsSchema, addresses: internalAddressesSchema, allocatable: stringRecordSchema })
+      .nullish(),
+  })
+  .transform(({ metadata: { name, labels }, spec, status }): KubernetesMachine => {
+    const taints = (spec?.taints ?? []).flatMap(({ key, effect }) =>
+      effect === 'PreferNoSchedule' ? [] : sanitizeMessage(key),
+    );
+    const devices = Object.entries(status?.allocatable ?? {}).flatMap(([resource, count]) =>
+      resource.includes('/') && count !== '0' ? resource : [],
+    );
+    const changedAt = getReadyTransitionTime(status?.conditions ?? []);
+    const problems = (status?.conditions ?? [])
+      .filter((one) => one.status === 'True' && problemConditionPattern.test(one.type))
+      .map((one) => ({
+        type: one.type,
+        message: one.message ?? '',
+        since: parseTimestamp(one.lastTransitionTime),
+      }));
+    return {
+      name,
+      role: Object.hasOwn(labels, controlPlaneLabel) ? 'controlplane' : 'worker',
+      ready: isReady(status?.conditions ?? []),
+      addresses: status?.addresses ?? [],
+      ...(changedAt === null ? {} : { changedAt }),
+      ...(problems.length > 0 && { problems }),
+      ...(taints.length > 0 && { taints: [...new Set(taints)] }),
+      ...(spec?.taints.some(isUpcomingDrainTaint) && { hasDrainTaint: true }),
+      ...(devices.length > 0 && { devices }),
+    };
+  });
+
+export const ownerReferencesSchema = listSchema(z.object({ kind: oneLineSchema, controller: z.boolean().nullish() }));
+
+/** The kubelet marks the mirror pod of a static pod with this (`kubetypes.ConfigMirrorAnnotationKey`). */
+const mirrorPodAnnotation = 'kubernetes.io/config.mirror';
+
+/** A pod gets this much time to stop, unless it sets its own grace period. */
+const defaultGraceSeconds = 30;
+
+const requirementsSchema = listSchema(
+  z.object({ key: z.string(), operator: z.string(), values: listSchema(z.string()) }),
+);
+
+/** Parses one item of `GET /api/v1/pods`. */
+export const podSchema = z
+  .object({
+    metadata: z.object({
+      namespace: oneLineSchema,
+      name: oneLineSchema,
+      labels: stringRecordSchema,
+      annotations: stringRecordSchema,
+      ownerReferences: ownerReferencesSchema,
+      deletionTimestamp: z.string().nullish(),
+    }),
+    spec: z
+      .object({
+        nodeName: oneLineSchema.nullish(),
+        terminationGracePeriodSeconds: z.number().nullish(),
+      })
+      .nullish(),
+    status: z.object({ phase: oneLineSchema.nullish(), conditions: conditionsSchema }).nullish(),
+  })
+  .transform(({ metadata, spec, status }): Pod => {
+    const controller = findOwner(metadata)?.kind ?? null;
+    const graceSeconds = spec?.terminationGracePeriodSeconds ?? defaultGraceSeconds;
+    return {
+      namespace: metadata.namespace,
+      name: metadata.name,
+      node: spec?.nodeName || null,
+      labels: metadata.labels,
+      phase: status?.phase ?? '',
+      isReady: isReady(status?.conditions ?? []),
+      isTerminating: Boolean(metadata.deletionTimestamp),
+      isStatic: Object.hasOwn(metadata.annotations, mirrorPodAnnotation) || controller === 'Node',
+      controller,
+      ...(graceSeconds > defaultGraceSeconds && { graceSeconds }),
+    };
+  });
+
+const selectorSchema = z
+  .object({
+    matchLabels: stringRecordSchema,
+    matchExpressions: requirementsSchema,
+  })
+  .transform((selector): LabelSelector => selector);
+
+const countSchema = z
+  .number()
+  .nullish()
+  .transform((value) => value ?? 0);
+
+/** Parses one item of `GET /apis/policy/v1/poddisruptionbudgets`. */
+export const budgetSchema = z
+  .object({
+    metadata: z.object({ namespace: oneLineSchema, name: oneLineSchema }),
+    spec: z.object({ selector: selectorSchema.nullish(), unhealthyPodEvictionPolicy: z.string().nullish() }).nullish(),
+    status: z
+      .object({ disruptionsAllowed: countSchema, currentHealthy: countSchema, desiredHealthy: countSchema })
+      .nullish(),
+  })
+  .transform(
+    ({ metadata, spec, status }): DisruptionBudget => ({
+      ...metadata,
+      selector: spec?.selector ?? null,
+      disruptionsAllowed: status?.disruptionsAllowed ?? 0,
+      currentHealthy: status?.currentHealthy ?? 0,
+      desiredHealthy: status?.desiredHealthy ?? 0,
+      canEvictUnhealthy: spec?.unhealthyPodEvictionPolicy === 'AlwaysAllow',
+    }),
+  );

@@ -1,0 +1,57 @@
+import { buildDisruptionReport, withoutPassableBudgets } from '../../domain/preflight/disruptions.ts';
+import type { KubernetesReport } from '../../domain/preflight/survey.ts';
+import { withVirtualMachines } from '../../domain/preflight/virtual-machines.ts';
+import { findUncheckedStorage } from '../../domain/storage/drivers.ts';
+import { type ApiRequestOptions, withKubernetesClient } from '../client/api.ts';
+import { nodeSchema, podSchema } from '../client/schemas.ts';
+import { readAddOns } from '../cluster/add-ons.ts';
+import { budgetsListRequest, readResourceList } from '../cluster/read-kubernetes.ts';
+import { discoverApiGroups, readKnownStorageSystems, toDiscoveryFailure } from '../cluster/storage-systems.ts';
+import { getFromPods } from '../probes/pod-proxy.ts';
+import { readPodsAndNodes } from './placement.ts';
+import type { ForecastOptions } from './successor-rules.ts';
+
+/**
+ * Reads the nodes, pods and disruption budgets that a drain depends on, then the storage systems and other add-ons.
+ * @param kubeconfig - the output of `talosctl kubeconfig`, which is never stored
+ * @throws AppError with a remedy and without secrets
+ */
+export function readKubernetesReport(
+  kubeconfig: string,
+  limits: ApiRequestOptions,
+  forecast: ForecastOptions = { startsPodsFirst: true },
+): Promise<KubernetesReport> {
+  return withKubernetesClient(kubeconfig, limits, async (api) => {
+    const [{ nodes, pods, placement }, budgetItems, discovery] = await Promise.all([
+      readPodsAndNodes(api, podSchema, nodeSchema, forecast),
+      readResourceList(api, budgetsListRequest),
+      // Discovery may fail without failing the report. The state of the storage is then unknown.
+      discoverApiGroups(api).catch(toDiscoveryFailure),
+    ]);
+    const core = { nodes, pods, budgets: budgetItems, now: api.now() };
+    const [storage, { drivers, instances, upgraders, unread }] = await Promise.all([
+      readKnownStorageSystems(discovery, {
+        list: (list) => readResourceList(api, list),
+        core: async () => core,
+        getFromPods: (requests) => getFromPods(kubeconfig, requests, limits),
+      }),
+      readAddOns('groups' in discovery ? discovery.groups : null, (list) => readResourceList(api, list)),
+    ]);
+    const unchecked = findUncheckedStorage(
+      drivers,
+      storage.map(({ id }) => id),
+    );
+    return {
+      ...withVirtualMachines(
+        withoutPassableBudgets({ ...buildDisruptionReport(core), placement: { ...placement, budgets: budgetItems } }),
+        instances,
+        pods,
+      ),
+      ...(storage.length > 0 && { storage }),
+      ...(unchecked.length > 0 && { uncheckedStorage: unchecked }),
+      ...(drivers.length > 0 && { drivers: drivers.map(({ name }) => name) }),
+      ...(upgraders.length > 0 && { upgraders }),
+      ...(Object.keys(unread).length > 0 && { unread }),
+    };
+  });
+}

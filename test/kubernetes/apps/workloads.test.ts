@@ -1,0 +1,41 @@
+import { expect, it } from 'vitest';
+import { readWorkloads } from '../../../source/kubernetes/apps/workloads.ts';
+import { kubeconfigOf, openApiServer } from '../../helpers/api-server.ts';
+import { json } from '../lab.ts';
+
+const minutesAgo = (minutes: number): string => new Date(Date.now() - minutes * 60_000).toISOString();
+
+function buildPod(age: number, crashAge: number | null, restartCount: number): object {
+  const lastState = crashAge === null ? {} : { terminated: { exitCode: 1, finishedAt: minutesAgo(crashAge) } };
+  const owner = { apiVersion: 'apps/v1', kind: 'StatefulSet', name: 'db', controller: true };
+  return {
+    metadata: { namespace: 'shop', name: 'db-0', creationTimestamp: minutesAgo(age), ownerReferences: [owner] },
+    spec: { nodeName: 'intel' },
+    status: {
+      phase: 'Running',
+      conditions: [{ type: 'Ready', status: 'True' }],
+      containerStatuses: [{ name: 'db', ready: true, state: { running: {} }, restartCount, lastState }],
+    },
+  };
+}
+
+it.each([
+  ['is young and has crashed once', 9, 1, 1, true],
+  ['is young and has never crashed', 9, null, 0, false],
+  ['is older and has just crashed for the fourth time', 11, 1, 4, false],
+  ['is older and has just crashed for the fifth time', 11, 1, 5, true],
+  ['has run for ten minutes since its fifth crash', 60, 11, 5, false],
+])('tells whether a ready pod is unstable if it %s', async (_, age, crashAge, restarts, isUnstable) => {
+  const pods = [buildPod(age, crashAge, restarts)];
+  const server = await openApiServer((request, response) =>
+    json(response, { metadata: {}, items: request.url?.startsWith('/api/v1/pods') ? pods : [] }),
+  );
+  const limits = { signal: new AbortController().signal, timeoutMs: 15_000 };
+  const { workloads } = await readWorkloads(
+    kubeconfigOf({ server: `https://127.0.0.1:${server.port}` }),
+    {},
+    new Map(),
+    limits,
+  );
+  expect(workloads.get('StatefulSet shop/db')?.pods).toMatchObject([{ problem: null, isUnstable }]);
+});
