@@ -11,6 +11,7 @@ import {
   listFailedChoices,
   type RemedyMemory,
   weighRemedies,
+  withRelapse,
 } from '../../domain/run/stop/recommendation.ts';
 import { isGoingOn, isUndoing, listRemedies } from '../../domain/run/stop/remedies.ts';
 import type { OfferedChoice, RunState, StopDiagnosis } from '../../domain/run/types.ts';
@@ -76,7 +77,7 @@ class StopWatch {
   /** @param isWorse - something has broken, so what passed before proves nothing */
   noteChange(isWorse: boolean): void {
     const { diagnosis } = this.#context.state();
-    if (isWorse) this.#memory = { ...this.#memory, passingSince: null };
+    if (isWorse) this.#memory = withRelapse(this.#memory);
     if (isWorse && diagnosis && isGoingOn(diagnosis.remedy) && diagnosis.status !== 'blocked')
       this.#record({ ...diagnosis, ...pendingDiagnosis });
     this.#changedAt = this.#context.tools.now();

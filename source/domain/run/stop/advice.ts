@@ -1,5 +1,4 @@
 import { formatNameList, joinFirst } from '../../base/count-text.ts';
-import { formatDuration } from '../../base/duration.ts';
 import { listOpenChoices, runChoices } from '../choices/choices.ts';
 import { describeStop, type RunStop } from '../choices/stop-text.ts';
 import { getActionNoun } from '../kinds.ts';
@@ -7,7 +6,7 @@ import { getCurrentStep } from '../machine/transitions.ts';
 import { type Statement, toStatements } from '../overview/statement.ts';
 import type { NodeCondition, OfferedChoice, RunState, StopCause, StopDiagnosis } from '../types.ts';
 import { listStoppingDifferences } from '../undo/move-back.ts';
-import { calmTimeMs, formatCause, formatCrash, needsDiagnosis, pendingDiagnosis } from './diagnosis.ts';
+import { formatCause, formatCrash, needsDiagnosis, pendingDiagnosis } from './diagnosis.ts';
 import { isGoingOn } from './remedies.ts';
 
 // Adds the diagnosis to what a run knows of its stop.
@@ -122,7 +121,7 @@ function advise(state: RunState, diagnosis: StopDiagnosis, stop: RunStop): reado
         { role: 'fact', text: cause ? 'Checking what can help…' : 'Looking for the cause…' },
       ];
     case 'passing':
-      return toStatements('advice', [`Wait ${formatDuration(calmTimeMs)}, to see whether the checks keep passing.`]);
+      return toStatements('advice', ['Wait a minute or two, to see whether the checks keep passing.']);
     case 'failed':
       return toStatements('advice', [...cure, adviseToRepeat(remedy ?? 'continue')]);
     case 'blocked':

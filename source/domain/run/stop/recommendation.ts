@@ -40,7 +40,13 @@ export interface RemedyMemory {
   readonly blocked: readonly OfferedChoice[];
   /** Since when the remedy has passed every check, if it must do so for the calm time. */
   readonly passingSince: number | null;
+  /** The checks have passed, and then failed again. */
+  readonly hasRelapsed?: boolean;
 }
+
+/** Something has broken, so what passed before proves nothing. */
+export const withRelapse = (memory: RemedyMemory): RemedyMemory =>
+  memory.passingSince === null ? memory : { ...memory, passingSince: null, hasRelapsed: true };
 
 export interface CheckedRemedy {
   readonly choice: OfferedChoice;
@@ -70,10 +76,14 @@ export function weighRemedies(
   const blocked = [...new Set([...last.blocked, ...checked.map(({ choice }) => choice).filter(isBlocked)])];
   const needsCalm = usable && (isGoingOn(usable.choice) || blocked.includes(usable.choice));
   const passingSince = needsCalm ? (last.passingSince ?? now) : null;
-  const isEarly = passingSince !== null && now - passingSince < calmTimeMs;
+  // A short outage may pass unseen, as a call that is only slow, so a fault that has come back must stay away for two.
+  const isEarly = passingSince !== null && now - passingSince < (last.hasRelapsed ? 2 : 1) * calmTimeMs;
   const unusable = remedy !== null && blockers.length === 0 ? 'failed' : 'blocked';
   const status = usable ? (isEarly ? 'passing' : 'ready') : unusable;
-  return { outlook: { remedy, status, blockers }, memory: { failed, blocked, passingSince } };
+  return {
+    outlook: { remedy, status, blockers },
+    memory: { ...(usable ? last : withRelapse(last)), failed, blocked, passingSince },
+  };
 }
 
 const intervalsMs = { min: calmTimeMs / 3, max: 300 * secondMs };

@@ -70,7 +70,7 @@ describe('the text of a diagnosed stop', () => {
     });
     expect(stopOf(disturbed(), { status: 'passing' })).toMatchObject({
       headline: { role: 'fact', text: 'Stopped, but the checks pass again.' },
-      notes: [why, { role: 'advice', text: 'Wait 45 s, to see whether the checks keep passing.' }],
+      notes: [why, { role: 'advice', text: 'Wait a minute or two, to see whether the checks keep passing.' }],
     });
     expect(stopOf(untouched).headline.role).toBe('problem');
   });

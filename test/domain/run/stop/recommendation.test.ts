@@ -6,6 +6,7 @@ import {
   getRecheckDelayMs,
   listFailedChoices,
   weighRemedies,
+  withRelapse,
 } from '../../../../source/domain/run/stop/recommendation.ts';
 import type { OfferedChoice, RunEvent } from '../../../../source/domain/run/types.ts';
 import { exit, foundAt, runPlan, silent, unchanged, upgraded } from '../run-lab.ts';
@@ -44,6 +45,19 @@ describe('weighRemedies', () => {
       5000,
     );
     expect(weigh([passes('continue')], memory, 2 * calmTimeMs).outlook.status).toBe('passing');
+  });
+
+  it('doubles the calm time once a fault has come back', () => {
+    const passing = { ...fresh, passingSince: 0 };
+    const blocked = weigh([{ choice: 'continue', blockers: ['quorum'] }], passing, 0).memory;
+    for (const relapsed of [blocked, withRelapse(passing)]) {
+      const { memory } = weigh([passes('continue')], relapsed, 0);
+      const statuses = [2 * calmTimeMs - 1, 2 * calmTimeMs].map(
+        (at) => weigh([passes('continue')], memory, at).outlook.status,
+      );
+      expect(statuses).toEqual(['passing', 'ready']);
+    }
+    expect(withRelapse(fresh)).toEqual(fresh);
   });
 
   it('asks the calm time of any other remedy too, once that was blocked', () => {
