@@ -215,9 +215,12 @@ function getCurrentReachability({ scenario, history, faults, now }: WorldHistory
 
 function listEtcdUnhealthyIntervals(
   bootedAt: number,
-  { scenario, etcd, now }: WorldHistory,
+  { scenario, etcd, now, faults }: WorldHistory,
   membership: EtcdMembership | null,
 ): readonly TimeInterval[] {
+  // The health check needs a quorum (ValidateQuorum in Talos' etcd service), which the last member takes with it.
+  if (membership && etcd.leader === null && isFaultActive(faults, 'etcd-lost', membership.address))
+    return [{ from: Math.max(bootedAt, etcd.leaderless.at(-1)?.from ?? now), to: Number.POSITIVE_INFINITY }];
   if (membership?.state === 'stranded') return [{ from: bootedAt, to: Number.POSITIVE_INFINITY }];
   const isMember = membership?.state === 'member' && findUnstartedComponent(scenario, now) === null;
   if (!scenario.hasVaryingLoad || !isMember) return [];
