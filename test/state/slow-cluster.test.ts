@@ -10,7 +10,7 @@ import { toTerminationFailure } from '../../source/talosctl/runner.ts';
 import { addresses, type FeedLabOptions, standardPoll, startLab } from '../helpers/feed-lab.ts';
 
 async function readCluster(options: FeedLabOptions = {}) {
-  vi.useFakeTimers();
+  vi.useFakeTimers({ now: Date.parse('2026-11-23T05:00:00Z') });
   const lab = startLab({ poll: standardPoll, ...options });
   await vi.advanceTimersByTimeAsync(5000);
   return lab;
@@ -29,7 +29,7 @@ describe('the live view', () => {
     lab.feed.refresh();
     await vi.advanceTimersByTimeAsync(300_000);
     expect(alarms).toBe(0);
-    expect(selectClusterVerdict(lab.state()).health).toBe('healthy');
+    expect(selectClusterVerdict(lab.state())).toEqual({ health: 'healthy', reasons: [] });
   });
 
   it('calls etcd unknown, not without quorum, if two statuses time out while the third member has a leader', async () => {
