@@ -263,6 +263,10 @@ describe('silence', () => {
       },
     ]);
   });
+
+  it('proves nothing while its log has never been read', () => {
+    expect(verdictAt(1100, [warning([1040, 1045], { source: 'log' })], { logsReadAt: {} })).toBe('wait');
+  });
 });
 
 describe("an error in a node's log", () => {
