@@ -113,14 +113,14 @@ it.each([
   ['issue a permit', /as (?:ChangePermit|Clearance|ClearedStep|GateTurn)\b|permit: .* as /, ['state/change-gate.ts']],
   ['start a supervised talosctl', /(?<!function )\bstartStep\(/, ['state/run/step-handler.ts']],
   [
-    'evict a pod or delete a Node',
-    /(?<!function )\b(?:evictPods|deleteNode)\(/,
-    ['program/kubernetes-calls.ts', 'state/actions/node-objects.ts', 'state/actions/start-first.ts'],
+    'evict or delete a pod, or delete a Node',
+    /(?<!function )\b(?:evictPods|deleteNode|deletePod)\(/,
+    ['program/kubernetes-calls.ts', 'state/actions/node-objects.ts', 'state/drain/evict.ts'],
   ],
   [
     'write to Kubernetes',
     /\bapi\.(?:write|patch|tryPatch|remove|evict)\(/,
-    ['kubernetes/drain/change-nodes.ts', 'kubernetes/cluster/lease.ts', 'kubernetes/drain/move-pods.ts'],
+    ['kubernetes/cluster/lease.ts', 'kubernetes/drain/change-nodes.ts', 'kubernetes/drain/move-pods.ts'],
   ],
   [
     'open a talosctl runner',

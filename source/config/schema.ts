@@ -175,7 +175,7 @@ const upgradeSchema = z.strictObject({
     .boolean()
     .default(true)
     .describe(
-      'In runs and the doctor, test the pod network by calling the HTTP probes of pods. The doctor also calls webhooks.',
+      'In runs and the doctor, test the pod network by calling the HTTP probes of pods. The doctor also calls webhooks, and a drain the pods without a readiness probe.',
     ),
   jobWaitTime: buildSecondsSchema(
     0,

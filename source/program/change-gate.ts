@@ -2,10 +2,11 @@ import { readFile, stat } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import path from 'node:path';
 import { makePrivateFolder } from '../config/private-file.ts';
-import type { ReadResult } from '../domain/base/freshness.ts';
 import { hashText } from '../domain/base/hash.ts';
 import { getLoadError } from '../domain/base/loaded.ts';
 import { type ChangeGate, type ChangeGateOptions, createChangeGate } from '../state/change-gate.ts';
+import type { KubernetesAccess } from '../state/preflight/call-kubernetes.ts';
+import { callKubernetes } from '../state/preflight/call-kubernetes.ts';
 import type { SurveyStore } from '../state/preflight/survey-store.ts';
 import { saveForNextStart } from './remembered-file.ts';
 import { type Transport, withDialer } from './transport.ts';
@@ -38,14 +39,14 @@ interface OpenGateOptions extends Pick<ChangeGateOptions, 'note'> {
   readonly transport: Transport;
   readonly stateFolder: string;
   readonly surveyStore: SurveyStore;
-  readonly readKubeconfig: (signal: AbortSignal) => Promise<ReadResult<string>>;
+  readonly kubernetes: KubernetesAccess;
 }
 
 export const openChangeGate = ({
   transport,
   stateFolder,
   surveyStore,
-  readKubeconfig,
+  kubernetes,
   note,
 }: OpenGateOptions): ChangeGate =>
   createChangeGate({
@@ -53,9 +54,11 @@ export const openChangeGate = ({
     hasApiFailed: () => getLoadError(surveyStore.getState().cluster.kubernetes) !== null,
     note,
     async requestLease(request, limits) {
-      const kubeconfig = await readKubeconfig(limits.signal);
-      if ('problem' in kubeconfig) throw new Error(`no kubeconfig: ${kubeconfig.problem.message}`);
       const { requestLease } = await import('../kubernetes/cluster/lease.ts');
-      return requestLease(kubeconfig.value, request, withDialer(transport, limits));
+      return callKubernetes(
+        kubernetes,
+        (kubeconfig) => requestLease(kubeconfig, request, withDialer(transport, limits)),
+        limits.signal,
+      );
     },
   });

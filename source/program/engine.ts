@@ -13,6 +13,7 @@ import { isClusterFullyRead, stretchDeadline, waitUntilFullyRead } from '../stat
 import { type ApiServerWatch, watchApiServers } from '../state/health/api-servers.ts';
 import { createApiServerProber } from '../state/health/probe-api-servers.ts';
 import { createLogStore, createLogTailer, type LogStore, type LogTailer } from '../state/logs/log-tail.ts';
+import type { KubernetesAccess } from '../state/preflight/call-kubernetes.ts';
 import { selectControlPlanesToTry } from '../state/preflight/cluster-sources.ts';
 import {
   createKubernetesNodePoller,
@@ -67,6 +68,8 @@ export interface Engine {
   readonly surveyStore: SurveyStore;
   /** Returns the admin kubeconfig, which is fetched once and kept in memory. */
   readonly readKubeconfig: (signal: AbortSignal) => Promise<ReadResult<string>>;
+  /** For `callKubernetes`. */
+  readonly kubernetes: KubernetesAccess;
   /** This tracks the nodes that only Kubernetes lists. */
   readonly kubernetesNodes: KubernetesNodePoller;
   readonly apiServers: ApiServerWatch;
@@ -229,6 +232,13 @@ interface EngineOptions {
   readonly remembered?: RememberedNodes;
 }
 
+const createContainerReader =
+  (feed: ClusterFeed, client: TalosClient): Engine['readContainers'] =>
+  async (address) => {
+    const { values, errors } = await feed.request(address, client.readOne('containers'));
+    return values.get(address) ?? errors.get(address) ?? [];
+  };
+
 /** Assembles the engine and starts reading at once. Throws an Error if there is no talosconfig. */
 export function startEngine(options: EngineOptions): Engine {
   const { settings, transport, stateFolder, settleAgain, keepUpdated } = options;
@@ -287,7 +297,8 @@ export function startEngine(options: EngineOptions): Engine {
   });
   if (keepUpdated) apiServers.keepUpdated(options.showsHealth ?? false);
   if (keepUpdated && options.showsHealth) apps.start();
-  const changeGate = openChangeGate({ transport, stateFolder, surveyStore, readKubeconfig, note });
+  const kubernetes = { survey, cluster: store, client };
+  const changeGate = openChangeGate({ transport, stateFolder, surveyStore, kubernetes, note });
   const stopHooks = [changeGate.stop];
   const unwatch = transport.link === null ? () => {} : syncJumpHostState(store, transport.link);
   const watch = watchFileChanges(talosconfig.path, () => void reloadTalosconfig(store, feed, settleAgain));
@@ -298,6 +309,7 @@ export function startEngine(options: EngineOptions): Engine {
     survey,
     surveyStore,
     readKubeconfig,
+    kubernetes,
     kubernetesNodes,
     apiServers,
     storage,
@@ -305,10 +317,7 @@ export function startEngine(options: EngineOptions): Engine {
     client,
     audit,
     changeGate,
-    async readContainers(address) {
-      const { values, errors } = await feed.request(address, client.readOne('containers'));
-      return values.get(address) ?? errors.get(address) ?? [];
-    },
+    readContainers: createContainerReader(feed, client),
     beforeStop: (run) => stopHooks.push(run),
     async stop() {
       await Promise.all(stopHooks.map((run) => run()));

@@ -1,4 +1,8 @@
+import type { Settings } from '../config/settings.ts';
+import type { KubernetesClient } from '../kubernetes/client/api.ts';
+import type { ReleaseRehearsal } from '../kubernetes/drain/rehearse-releases.ts';
 import type { ActionDependencies } from '../state/actions/options.ts';
+import type { ApiCallLimits } from '../state/call-limits.ts';
 import type { HandlerOptions } from '../state/run/effect-handlers.ts';
 import { type Transport, withDialer } from './transport.ts';
 
@@ -22,15 +26,29 @@ const importReader = () => import('../kubernetes/cluster/read-kubernetes.ts');
 const importVolumes = () => import('../kubernetes/drain/attached-volumes.ts');
 const importWorkloads = () => import('../kubernetes/apps/workloads.ts');
 const importMoves = () => import('../kubernetes/drain/move-pods.ts');
+const importProbes = () => import('../kubernetes/probes/reach-pods.ts');
 const importLease = () => import('../kubernetes/cluster/lease.ts');
 const importReadyz = () => import('../kubernetes/probes/readyz.ts');
 
-/**
- * Returns the calls to the Kubernetes API, which go through the jump host if there is one.
- * @param startsPodsFirst - `upgrade.startPodsFirst`, which a forecast depends on
- */
-export function createKubernetesCalls(transport: Transport, startsPodsFirst = false): KubernetesCalls {
+type CallSettings = Pick<Settings, 'readOnly'> & {
+  readonly upgrade: Pick<Settings['upgrade'], 'startPodsFirst' | 'testPodNetwork'>;
+};
+
+/** Returns the calls to the Kubernetes API, which go through the jump host if there is one. A drain needs the settings. */
+export function createKubernetesCalls(transport: Transport, settings?: CallSettings): KubernetesCalls {
+  const { startPodsFirst: startsPodsFirst = false, testPodNetwork = false } = settings?.upgrade ?? {};
   const dialed = <L extends object>(limits: L) => withDialer(transport, limits);
+  let rehearsal: ReleaseRehearsal | undefined;
+
+  async function move<T>(
+    kubeconfig: string,
+    limits: ApiCallLimits,
+    work: (moves: Awaited<ReturnType<typeof importMoves>>, api: KubernetesClient) => Promise<T>,
+  ): Promise<T> {
+    const [moves, { withKubernetesClient }] = await Promise.all([importMoves(), import('../kubernetes/client/api.ts')]);
+    return withKubernetesClient(kubeconfig, dialed(limits), (api) => work(moves, api));
+  }
+
   return {
     listNodes: async (kubeconfig, limits) => (await importChanges()).listNodes(kubeconfig, dialed(limits)),
     deleteNode: async (kubeconfig, name, limits) =>
@@ -39,18 +57,28 @@ export function createKubernetesCalls(transport: Transport, startsPodsFirst = fa
       (await importChanges()).cordonNode(kubeconfig, name, isCordoned, dialed(limits)),
     evictPods: async (kubeconfig, name, limits, ...rest) =>
       (await importChanges()).evictPods(kubeconfig, name, dialed(limits), ...rest),
-    readKubernetes: async (kubeconfig, limits) =>
-      (await import('../kubernetes/forecast/read-report.ts')).readKubernetesReport(kubeconfig, dialed(limits), {
-        startsPodsFirst,
-      }),
+    async readKubernetes(kubeconfig, limits) {
+      const { readKubernetesReport } = await import('../kubernetes/forecast/read-report.ts');
+      const rehearsals = await import('../kubernetes/drain/rehearse-releases.ts');
+      // A read-only session sends nothing but GET, not even a dry run.
+      if (!settings?.readOnly) rehearsal ??= new rehearsals.ReleaseRehearsal();
+      return readKubernetesReport(kubeconfig, dialed(limits), { startsPodsFirst, ...(rehearsal && { rehearsal }) });
+    },
     moves: {
       isEnabled: startsPodsFirst,
-      read: async (kubeconfig, namespaces, limits) =>
-        (await importMoves()).readMoves(kubeconfig, namespaces, dialed(limits)),
-      release: async (kubeconfig, pod, limits) => (await importMoves()).releasePod(kubeconfig, pod, dialed(limits)),
-      restore: async (kubeconfig, pod, limits) => (await importMoves()).restorePod(kubeconfig, pod, dialed(limits)),
-      setTaints: async (kubeconfig, nodes, isWanted, limits) =>
-        (await importMoves()).setUpcomingDrainTaints(kubeconfig, nodes, isWanted, dialed(limits)),
+      read: (kubeconfig, namespaces, limits) =>
+        move(kubeconfig, limits, (moves, api) => moves.readMoves(api, namespaces)),
+      release: (kubeconfig, pod, limits) => move(kubeconfig, limits, (moves, api) => moves.releasePod(api, pod)),
+      restore: (kubeconfig, pod, limits) => move(kubeconfig, limits, (moves, api) => moves.restorePod(api, pod)),
+      listReleased: (kubeconfig, node, limits) =>
+        move(kubeconfig, limits, (moves, api) => moves.readReleasedPods(api, node)),
+      deletePod: (kubeconfig, pod, limits) => move(kubeconfig, limits, (moves, api) => moves.deletePod(api, pod)),
+      setTaints: (kubeconfig, nodes, isWanted, limits) =>
+        move(kubeconfig, limits, (moves, api) => moves.setUpcomingDrainTaints(api, nodes, isWanted)),
+      ...(testPodNetwork && {
+        callPorts: async (kubeconfig, ports, limits) =>
+          (await importProbes()).callPodPorts(kubeconfig, ports, dialed(limits)),
+      }),
     },
     readStorage: async (kubeconfig, limits) => (await importReader()).readStorageSystems(kubeconfig, dialed(limits)),
     listDetaching: async (kubeconfig, name, limits) =>
@@ -59,8 +87,7 @@ export function createKubernetesCalls(transport: Transport, startsPodsFirst = fa
       (await import('../kubernetes/apps/namespaces.ts')).listActiveNamespaces(kubeconfig, dialed(limits)),
     readWorkloads: async (kubeconfig, baseline, daemonNodes, limits, ...rest) =>
       (await importWorkloads()).readWorkloads(kubeconfig, baseline, daemonNodes, dialed(limits), ...rest),
-    reachPods: async (kubeconfig, pods, limits) =>
-      (await import('../kubernetes/probes/reach-pods.ts')).reachPods(kubeconfig, pods, dialed(limits)),
+    reachPods: async (kubeconfig, pods, limits) => (await importProbes()).reachPods(kubeconfig, pods, dialed(limits)),
     readCordons: async (kubeconfig, nodes, limits) =>
       (await importLease()).readCordons(kubeconfig, nodes, dialed(limits)),
 

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { listTroubledApps } from '../domain/apps/summary.ts';
+import { getCurrentApps, listTroubledApps } from '../domain/apps/summary.ts';
 import { toCanonicalHost } from '../domain/base/address.ts';
 import type { ReadingName } from '../domain/base/freshness.ts';
 import { getLastList, getLoadError, type Loaded, loadingState } from '../domain/base/loaded.ts';
@@ -13,6 +13,8 @@ import { type DiagnosedCluster, findProblems } from '../domain/doctor/diagnose.t
 import type { DiagnosedNode } from '../domain/doctor/diagnosed-node.ts';
 import { listEtcdMemberProblems } from '../domain/doctor/etcd/etcd.ts';
 import type { DoctorFinding } from '../domain/doctor/finding.ts';
+import type { LeftPod } from '../domain/doctor/kubernetes/drain-leftovers.ts';
+import { listLeftPods } from '../domain/doctor/kubernetes/drain-leftovers.ts';
 import { isCorePod } from '../domain/doctor/pods/system-pods.ts';
 import { describeUnknownStorage, listUnavailableData } from '../domain/health/storage-checks.ts';
 import { listUnreadStorage } from '../domain/storage/blockers.ts';
@@ -43,6 +45,13 @@ function selectGaugeReadings(state: ClusterState, address: string): Partial<Reco
 
 const listCorePodWarnings = (state: ClusterState): readonly PodWarning[] =>
   listTroubledApps(state).flatMap(({ pods }) => pods.flatMap(({ id, warnings }) => (isCorePod(id) ? warnings : [])));
+
+const memoizedLeftPods = memoize(listLeftPods);
+
+export function selectLeftPods(state: ClusterState): readonly LeftPod[] {
+  const apps = getCurrentApps(state);
+  return apps ? memoizedLeftPods(apps) : [];
+}
 
 /** Converts the live view's data into the input of the doctor's rules. The doctor adds its own readings later. */
 export function toDoctorInput(cluster: ClusterState): DiagnosedCluster {
@@ -80,6 +89,7 @@ export function toDoctorInput(cluster: ClusterState): DiagnosedCluster {
     machines: cluster.kubernetesNodes,
     warnings: loadingState,
     corePodWarnings: listCorePodWarnings(cluster),
+    leftPods: selectLeftPods(cluster),
     lastRun: cluster.lastRun,
     storage: cluster.storage ?? loadingState,
     changes: [],
@@ -114,6 +124,7 @@ const selectLiveDiagnosis = memoize((state: ClusterState): LiveDiagnosis => {
     muted,
     state.lastRun,
     listCorePodWarnings(state),
+    selectLeftPods(state),
   ];
   const diagnosis =
     cached && isDeepStrictEqual(cached.from, from) ? cached.diagnosis : findProblems(toDoctorInput(state), muted ?? []);

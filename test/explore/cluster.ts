@@ -1,4 +1,3 @@
-import { homelabApplications } from '../../source/simulator/applications/homelab.ts';
 import { isPodCrashing, isSystemPodCrashing } from '../../source/simulator/applications/runtime.ts';
 import { isCurrentPod, listTaintedNodes } from '../../source/simulator/applications/schedule.ts';
 import type { RecordedAction } from '../../source/simulator/cluster/actions.ts';
@@ -11,7 +10,7 @@ import { createActionReader, readScenario } from '../../source/simulator/practic
 import { hasStorage, replayOperators } from '../../source/simulator/storage/replay.ts';
 import { openRunPractice, type RunPractice } from '../helpers/run-practice.ts';
 import type { Story } from './story.ts';
-import { listNodeNames, versionsByStep } from './story-cluster.ts';
+import { listNodeNames, storyApplications, versionsByStep } from './story-cluster.ts';
 
 /** In seconds. The waits are shorter than the default ones, because every simulated minute costs real time. */
 export const waits = { steadyTime: 10, podWatchTime: 30, patience: 240, drainTimeout: 60, jobWaitTime: 60 };
@@ -24,7 +23,7 @@ function buildScenario(story: Story): Partial<Scenario> {
   const workers = createFleetScenario(3 + story.workers, Date.now()).nodes.slice(3);
   const names = listNodeNames(story);
   const applications = story.applications.flatMap((name, index) =>
-    homelabApplications
+    storyApplications
       .filter(({ id }) => id.endsWith(`/${name}`))
       .map((one) => ({
         ...one,

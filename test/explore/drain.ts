@@ -1,5 +1,4 @@
 import { getAppName } from '../../source/domain/apps/summary.ts';
-import { homelabApplications } from '../../source/simulator/applications/homelab.ts';
 import { type NodeTruth, waits } from './cluster.ts';
 import { getFaultKind } from './faults.ts';
 import { hasOverruled, listReboots } from './harm.ts';
@@ -15,13 +14,14 @@ import {
   type Rules,
   type StoryRecord,
 } from './record.ts';
+import { storyApplications } from './story-cluster.ts';
 
 // What a drain may do to pods and cordons.
 
 /** A fault may have ended this long before the look that shows it. */
 const lookMs = 9000;
 
-const findApplication = (pod: string) => homelabApplications.find(({ id }) => pod.startsWith(`${id}-`));
+const findApplication = (pod: string) => storyApplications.find(({ id }) => pod.startsWith(`${id}-`));
 
 const isCordonedByOthers = ({ story }: StoryRecord, name: string): boolean =>
   story.faults.some(({ node, kind }) => node === name && kind === 'is cordoned by somebody');
@@ -69,8 +69,38 @@ export const drainRules: Rules = {
       if ('evictedPod' in action && findApplication(action.evictedPod)?.kind === 'DaemonSet')
         yield [action.at, action.evictedPod];
       if (!('releasedPod' in action)) continue;
-      const { kind, strategy, needs } = findApplication(action.releasedPod) ?? {};
-      if (kind || strategy || needs) yield [action.at, action.releasedPod];
+      const { kind, strategy, needs, startsFirst = !strategy } = findApplication(action.releasedPod) ?? {};
+      if (kind || needs || !startsFirst) yield [action.at, action.releasedPod];
+    }
+  },
+
+  *'a pod without a readiness probe outlasts the start of its successor'(record) {
+    for (const action of record.actions) {
+      if (!('evictedPod' in action) || !findApplication(action.evictedPod)?.lacksProbe || !isCalm(record, action.at))
+        continue;
+      const release = record.actions.findLast(
+        (one) => 'releasedPod' in one && one.releasedPod === action.evictedPod && one.isReleased,
+      );
+      if (release && action.at - release.at < 15_000) yield [action.at, action.evictedPod];
+    }
+  },
+
+  *'a pod that must restart finds its image on its new node'(record) {
+    const { actions, getTruth, moments } = record;
+    const evictions = actions.filter((one) => 'evictedPod' in one).filter(({ at }) => isCalm(record, at));
+    for (const action of moments.some(isInterrupted) ? [] : evictions) {
+      const { id = '', image, homes } = findApplication(action.evictedPod) ?? {};
+      const { run } = moments.find(({ at }) => at >= action.at) ?? {};
+      const before = run?.phase === 'working' ? run.nodes[run.at]?.before : undefined;
+      const own = before?.forecast?.find(({ key }) => getAppName(key) === id);
+      if (own?.outcome !== 'restarts elsewhere' || own.startsFirst || homes?.length !== 1) continue;
+      const node = getTruth(action.at + 1).nodes.find(({ applications }) =>
+        applications.includes(id.split('/')[1] ?? ''),
+      );
+      const isPulled = actions.some(
+        (one) => 'image' in one && one.image === image && one.node === node?.address && one.at <= action.at,
+      );
+      if (node && !isPulled) yield [action.at, `${image} on ${node.name}`];
     }
   },
 

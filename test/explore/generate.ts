@@ -1,7 +1,7 @@
 import { seededRandom } from '../../source/simulator/seeded-random.ts';
 import { type FaultKindName, faultKinds, getFaultKind, type Task } from './faults.ts';
 import { isPossible, type Story, type StoryFault, type Whim } from './story.ts';
-import { applicationNames, listNodeNames } from './story-cluster.ts';
+import { applicationNames, isRareApplication, listNodeNames } from './story-cluster.ts';
 import type { Stage, StoryTime } from './times.ts';
 
 // Seeds take their first fault and their first whim in turn, and the rest by chance. So any hundred seeds in a row have them all.
@@ -121,7 +121,9 @@ function generateCluster({ below, pick }: Dice, seed: number, needsRow: boolean)
     controlPlanes,
     workers,
     // The budget of web would block the only node of a cluster.
-    applications: applicationNames.filter((name) => (name === 'web' ? names.length > 1 && below(4) > 0 : below(2) > 0)),
+    applications: applicationNames.filter((name) =>
+      name === 'web' ? names.length > 1 && below(4) > 0 : below(isRareApplication(name) ? 5 : 2) === 1,
+    ),
     hasStorage: controlPlanes === 3 && workers === 0 && below(4) === 0,
     hasGate: isPlanned && below(5) === 0,
     slowPart: pick([...repeat(6, null), 'reboots', controlPlanes === 1 ? 'API server' : null] as const),

@@ -1,3 +1,6 @@
+import { homelabApplications } from '../../source/simulator/applications/homelab.ts';
+import type { SimulatedApplication } from '../../source/simulator/applications/types.ts';
+
 export const applicationNames = [
   'coredns',
   'web',
@@ -6,7 +9,25 @@ export const applicationNames = [
   'immich',
   'prometheus',
   'intel-gpu-plugin',
+  'navidrome',
+  'cert-manager',
+  'mosquitto',
+  'grafana',
 ] as const;
+
+const shapesById: Readonly<Record<string, Partial<SimulatedApplication>>> = {
+  'media/navidrome': { lacksProbe: true },
+  'network/cert-manager': { strategy: 'stops first' },
+  'home/mosquitto': { startsFirst: true },
+  'monitoring/grafana': { startsFirst: false },
+};
+
+/** The homelab's, with the shapes that it lacks. */
+export const storyApplications = homelabApplications.map((one) => ({ ...one, ...shapesById[one.id] }));
+
+/** Each of these is in fewer stories than the others, because every pod costs time. */
+export const isRareApplication = (name: string): boolean =>
+  Object.keys(shapesById).some((id) => id.endsWith(`/${name}`));
 
 /** Up to 1.12, Talos drains the node itself. From 1.13 on, talosctl does. */
 export const versionsByStep = {

@@ -10,4 +10,6 @@ export const noMoves: ActionDependencies['moves'] = {
   release: never,
   restore: never,
   setTaints: never,
+  deletePod: never,
+  listReleased: async () => [],
 };

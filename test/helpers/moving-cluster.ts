@@ -20,6 +20,7 @@ const startMs = 5000;
 export function createMovingCluster(
   homes: Readonly<Record<string, readonly string[]>>,
   isCordoned: (node: string) => boolean,
+  startTimesMs: Readonly<Record<string, number>> = {},
 ) {
   const names = ['ryzen', 'intel', 'm1mac'];
   const tainted = new Set<string>();
@@ -42,7 +43,7 @@ export function createMovingCluster(
       const getCost = (node: string): number =>
         2 * Number(tainted.has(node)) + Number(own.some((pod) => pod.node === node));
       const [node = ''] = names.filter((one) => !isCordoned(one)).toSorted((a, b) => getCost(a) - getCost(b));
-      if (own.length < length) pods.push(createPod(app, node, Date.now() + startMs));
+      if (own.length < length) pods.push(createPod(app, node, Date.now() + (startTimesMs[app] ?? startMs)));
       if (!pods.some((pod) => pod.app === app && isReady(pod))) outages.add(app);
     }
   }
@@ -110,6 +111,8 @@ export function createMovingCluster(
           return null;
         },
         restore: async (_, { name }) => setReleased(name, false),
+        deletePod: async () => {},
+        listReleased: async () => [],
         async setTaints(_, nodes, isWanted) {
           for (const node of nodes) apply(() => tainted[isWanted ? 'add' : 'delete'](node));
         },

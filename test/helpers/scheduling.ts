@@ -43,6 +43,7 @@ export function podObject(name: string, nodeName: string | null, spec: object = 
 export const container = (requests: object, more: object = {}) => ({
   name: 'main',
   image: 'none',
+  imagePullPolicy: 'Never',
   resources: { requests, limits: requests },
   ...more,
 });
@@ -121,15 +122,22 @@ export async function readPlacementOf(
 
 export const templateHash = '5d8f';
 
-/** A pod of a Deployment. "web-1" belongs to "web". */
+/** A pod of a Deployment, with a readiness probe. "web-1" belongs to "web". */
 export function deployedPod(name: string, nodeName: string | null, spec: object = {}, metadata: object = {}) {
   const app = name.replace(/-\d+$/, '');
   const labels = { app, 'pod-template-hash': templateHash };
-  return podObject(name, nodeName, spec, {
-    labels,
-    ...controlledBy('ReplicaSet', `${app}-${templateHash}`),
-    ...metadata,
-  });
+  const { containers = [container({})] } = spec as { containers?: object[] };
+  const probed = containers.map((one) => ({ readinessProbe: { tcpSocket: { port: 80 } }, ...one }));
+  return podObject(
+    name,
+    nodeName,
+    { ...spec, containers: probed },
+    {
+      labels,
+      ...controlledBy('ReplicaSet', `${app}-${templateHash}`),
+      ...metadata,
+    },
+  );
 }
 
 /** The metadata of a pod that a drain has taken from its ReplicaSet. */

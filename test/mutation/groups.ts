@@ -84,11 +84,13 @@ export const mutationGroups = [
     ['domain/run/machine/worker-row', 'domain/preflight/fold-warnings'],
     ['domain/run/machine/worker-row', 'domain/preflight/warning-keys'],
   ),
+  glue('drain', ['state/drain/image-puller'], ['state/drain/*']),
+  group('order and budgets', ['domain/preflight/{order,stop-pods}'], ['domain/{upgrade/order,preflight/stop-pods}']),
   group('forecast', ['domain/forecast/*'], ['domain/forecast/*']),
   group(
     'new pods first',
-    ['domain/drain/*', 'domain/run/drain/start-first', 'kubernetes/{forecast/surge-rules,apps/pod-owner}'],
-    ['domain/drain/*', 'domain/{forecast/start-first,run/drain/start-first}', 'kubernetes/apps/pod-owner'],
+    ['domain/drain/*', 'domain/run/drain/moved-pods', 'kubernetes/{forecast/surge-rules,apps/pod-owner}'],
+    ['domain/drain/*', 'domain/{forecast/start-first,run/drain/moved-pods}', 'kubernetes/apps/pod-owner'],
   ),
   group(
     'judge',

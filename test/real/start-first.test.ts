@@ -4,15 +4,14 @@ import { listPodsToRelease } from '../../source/domain/drain/moves.ts';
 import { findTemporaryChanges } from '../../source/domain/drain/temporary-changes.ts';
 import { forecastDrain } from '../../source/domain/forecast/forecast.ts';
 import { upcomingDrainTaint } from '../../source/domain/kubernetes/drain-marks.ts';
-import { releasePod, restorePod, setUpcomingDrainTaints } from '../../source/kubernetes/drain/move-pods.ts';
 import { readKubernetesReport } from '../../source/kubernetes/forecast/read-report.ts';
 import { createKubernetesCalls } from '../../source/program/kubernetes-calls.ts';
 import type { Transport } from '../../source/program/transport.ts';
 import { cordonAndDrainNode } from '../../source/state/actions/node-objects.ts';
 import { type ActionDependencies, defaultActionTimings } from '../../source/state/actions/options.ts';
-import { createClusterStore } from '../../source/state/store.ts';
-import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
+import { createSurveyStore } from '../../source/state/preflight/survey-store.ts';
 import { permit } from '../helpers/gate.ts';
+import { accessTo } from '../helpers/kubernetes-access.ts';
 import { apartFrom, appTerm, nodeObject, requesting } from '../helpers/scheduling.ts';
 import { podsPath } from './helpers/kubelet.ts';
 import { type RealKubernetes, startKubernetes } from './helpers/kubernetes.ts';
@@ -116,12 +115,17 @@ async function openNodes(group: string) {
   return { first, others, addApp, addOthers: () => addNodes(others) };
 }
 
+const calls = createKubernetesCalls({} as Transport, {
+  readOnly: false,
+  upgrade: { startPodsFirst: true, testPodNetwork: true },
+});
+
 async function drain(name: string, drainMs = 30_000) {
   const said: string[] = [];
   const options = {
-    ...createKubernetesCalls({} as Transport, true),
-    survey: { programVersion: async () => null, readKubeconfig: async () => ({ value: real.kubeconfig }) },
-    cluster: createClusterStore(clusterOf(homelabNodes)),
+    ...calls,
+    ...accessTo(real.kubeconfig),
+    surveyStore: createSurveyStore([]),
     limits: { ...defaultActionTimings, evict: 250, command: { ...defaultActionTimings.command, drain: drainMs } },
     note() {},
     now: Date.now,
@@ -138,7 +142,7 @@ async function drain(name: string, drainMs = 30_000) {
 async function release(node: string) {
   await real.must('PATCH', `/api/v1/nodes/${node}`, { spec: { unschedulable: true } });
   const [pod = expect.unreachable()] = listPodsToRelease(await readPlacement(), node);
-  expect(await releasePod(real.kubeconfig, pod, unhurried)).toBeNull();
+  expect(await calls.moves.release(real.kubeconfig, pod, unhurried)).toBeNull();
   return pod;
 }
 
@@ -233,11 +237,10 @@ describe.skipIf(lacksKubernetes)('starting the new pod first, under the real con
     const relabel = () =>
       real.request('PATCH', `${pods}/${pod?.metadata.name}?dryRun=All`, { metadata: { labels: { a: 'b' } } });
     await expect.poll(relabel).toMatchObject({ status: 422 });
-    const { kind, said } = await drain(first);
-    expect([kind, said[0]]).toEqual([
-      'taken',
-      expect.stringContaining('default/guarded is evicted before its new pod starts'),
-    ]);
+    const { placement = expect.unreachable() } = await calls.readKubernetes(real.kubeconfig, unhurried);
+    expect(forecastDrain(placement, first)).toMatchObject([{ blocker: 'a policy refuses its relabeling' }]);
+    expect(findTemporaryChanges(await readPlacement()).pods).toEqual([]);
+    expect((await drain(first)).kind).toBe('taken');
   });
 
   it('a released pod is deleted with its Deployment', async () => {
@@ -264,7 +267,7 @@ describe.skipIf(lacksKubernetes)('starting the new pod first, under the real con
     expect(findTemporaryChanges(await readPlacement()).pods).toMatchObject([
       { name: pod.name, workload: 'Deployment default/rolled' },
     ]);
-    await restorePod(real.kubeconfig, pod, unhurried);
+    await calls.moves.restore(real.kubeconfig, pod, unhurried);
     await expect.poll(() => listNodes('rolled')).toEqual([expect.not.stringMatching(first)]);
   });
 
@@ -277,12 +280,12 @@ describe.skipIf(lacksKubernetes)('starting the new pod first, under the real con
     for (const name of others) await real.must('PATCH', `/api/v1/nodes/${name}`, { spec: { taints: [own] } });
     const readTaints = async () =>
       (await real.must<{ spec: { taints: object[] } }>('GET', `/api/v1/nodes/${avoided}`)).spec.taints;
-    await setUpcomingDrainTaints(real.kubeconfig, [avoided, 'no-such-node'], true, unhurried);
+    await calls.moves.setTaints(real.kubeconfig, [avoided, 'no-such-node'], true, unhurried);
     expect(await readTaints()).toEqual([own, { key: upcomingDrainTaint.key, effect: 'PreferNoSchedule' }]);
 
     await real.must('PATCH', `/api/v1/nodes/${first}`, { spec: { unschedulable: true } });
     for (const pod of listPodsToRelease(await readPlacement(), first))
-      await releasePod(real.kubeconfig, pod, unhurried);
+      await calls.moves.release(real.kubeconfig, pod, unhurried);
     const listPlaces = async () =>
       (await listAll()).flatMap(({ metadata, spec }) => (metadata.name.startsWith('steered-') ? spec.nodeName : []));
     await expect

@@ -6,7 +6,7 @@ import { readStorageSystems } from '../../source/kubernetes/cluster/read-kuberne
 import { listDetachingVolumes } from '../../source/kubernetes/drain/attached-volumes.ts';
 import { cordonNode, evictPods } from '../../source/kubernetes/drain/change-nodes.ts';
 import { readKubernetesReport } from '../../source/kubernetes/forecast/read-report.ts';
-import { createMemoryRecord } from '../../source/state/actions/temporary-changes.ts';
+import { createMemoryRecord } from '../../source/state/drain/change-keeper.ts';
 import { createSurveyStore } from '../../source/state/preflight/survey-store.ts';
 import type { HandlerOptions } from '../../source/state/run/effect-handlers.ts';
 import { drainRunNode } from '../../source/state/run/handlers/drain.ts';
@@ -91,6 +91,7 @@ async function startDrain(command = byTalosctl) {
     warn: (words: string) => warnings.push(words),
     blocker: async () => null,
     awaitMoved: async () => null,
+    awaitImages: async () => {},
   };
   return {
     ...{ does: asked.does, warnings, audit },

@@ -250,6 +250,8 @@ export function evaluateActionStep(
       return evaluateMemberRemoval(request.memberId, observation);
     case 'delete node':
       return evaluateNodeDeletion(request.name, observation);
+    case 'clean up':
+      return goalReached('its Deployments manage all their pods again');
     case 'cordon':
       return evaluateCordon(step.word, true, observation);
     case 'drain':

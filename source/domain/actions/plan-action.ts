@@ -4,7 +4,7 @@ import type { PlanInput } from '../preflight/plan.ts';
 import { planForfeitLeadership, planRemoveMember } from './plan-etcd-members.ts';
 import { planDefragment, planDisarmAlarms } from './plan-etcd-space.ts';
 import { findNodeByAddress } from './plan-helpers.ts';
-import { planCordon, planDeleteNode, planDrain, planUncordon } from './plan-node-object.ts';
+import { planCleanUp, planCordon, planDeleteNode, planDrain, planUncordon } from './plan-node-object.ts';
 import { planRestoreEtcd, planWipeEtcd } from './plan-restore.ts';
 import { planServiceAction } from './plan-service.ts';
 import type { ActionPlan, ActionRequest, ActionStep, ServiceTarget } from './types.ts';
@@ -29,6 +29,8 @@ function getActionTitle(request: ActionRequest): string {
       return 'remove an etcd member';
     case 'delete node':
       return `delete the Node ${request.name}`;
+    case 'clean up':
+      return 'clean up after a drain';
     case 'cordon':
     case 'drain':
       return `${request.kind} a node`;
@@ -55,6 +57,8 @@ function planActionSteps(request: ActionRequest, input: PlanInput): readonly Act
       return [planRemoveMember(input, request.memberId)];
     case 'delete node':
       return [planDeleteNode(input, request.name)];
+    case 'clean up':
+      return [planCleanUp(input, request.name)];
     case 'cordon':
       return [planCordon(input, request.address)];
     case 'drain':

@@ -3,7 +3,9 @@ import { kubectlLine } from '../base/command-line.ts';
 import { pluralize } from '../base/count-text.ts';
 import { getLastValue } from '../base/loaded.ts';
 import { failureThreshold, getHostname, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
+import { planImagePulls, pullFirstText } from '../drain/images.ts';
 import { hasPodsToReplace } from '../drain/moves.ts';
+import { formatRestoreCommand, listReleasedPods } from '../drain/temporary-changes.ts';
 import { requestForecast } from '../preflight/availability.ts';
 import { checkSlowPods, listRefusedEvictions } from '../preflight/evictions.ts';
 import { checkUnmovablePods, getKubernetesNodeName } from '../preflight/kubernetes-state.ts';
@@ -106,6 +108,10 @@ function describeDrainEffects(name: string, report: KubernetesReport | null): re
     ...(hasPodsToReplace(report?.placement, name)
       ? ['Where two may run, the old pod is relabeled, so that its new one starts first.']
       : []),
+    ...listReleasedPods(report?.placement, name).map(
+      (pod) => `${pod.name}, which an interrupted drain has left, is evicted too.`,
+    ),
+    ...(report?.placement && planImagePulls(report.placement, name).length > 0 ? [pullFirstText] : []),
     'Static pods and DaemonSet pods keep running.',
     `${name} stays cordoned until you uncordon it.`,
   ];
@@ -170,6 +176,27 @@ function findMachineForNodeObject({ nodes }: PlanInput, name: string): NodeRecor
   );
   // If two machines share a name, the live one owns the Node object.
   return matching.find(({ contact }) => contact.state === 'answering') ?? matching[0] ?? null;
+}
+
+/** @param name - the node's name in Kubernetes */
+export function planCleanUp(input: PlanInput, name: string): ActionStep {
+  const pods = listReleasedPods(getLastValue(input.survey.cluster.kubernetes)?.placement, name);
+  const isRead = input.survey.cluster.kubernetes.status === 'ok';
+  return createActionStep({
+    key: `clean up ${name}`,
+    about: findMachineForNodeObject(input, name)?.address ?? null,
+    name,
+    instead: pods.map(formatRestoreCommand).join('; ') || kubectlLine('get', 'pods', '-A'),
+    does: [
+      ...pods.map((pod) => `${pod.name} goes back to its ReplicaSet, or is deleted if a rollout has removed that.`),
+      'A ReplicaSet with a pod too many then deletes one: the one that is not ready, or else the younger.',
+    ],
+    blocked: [
+      ...findPermissionBlockers(input, 'drain'),
+      ...(isRead && pods.length === 0 ? [`no drain has left a pod on ${name}`] : []),
+    ],
+    word: name,
+  });
 }
 
 /** Immediately before the deletion, checks that the Node object exists and its kubelet is not alive. */

@@ -22,6 +22,8 @@ export type ActionRequest =
   | { readonly kind: 'remove member'; readonly memberId: string }
   /** Deletes the Node object with this name through the Kubernetes API, once its machine is gone. */
   | { readonly kind: 'delete node'; readonly name: string }
+  /** Gives the pods that a drain has left on the node with this name back to their ReplicaSets. */
+  | { readonly kind: 'clean up'; readonly name: string }
   /** Both use the Kubernetes API, as kubectl does. A drain also cordons the node. */
   | { readonly kind: 'cordon' | 'drain'; readonly address: string }
   /** Removes the cordons that talos-tui runs left behind, or any cordon if `includesManualCordons` is set. */

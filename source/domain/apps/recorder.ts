@@ -1,4 +1,5 @@
 import { minuteMs } from '../base/duration.ts';
+import { isOfKind } from '../kubernetes/workload.ts';
 import { assessApp, noteFailure } from './assess.ts';
 import { ServiceRecorder } from './services.ts';
 import type {
@@ -198,7 +199,7 @@ export class AppRecorder {
     const before = this.#record.get(key);
     const pods = [...entry.pods.values()];
     const wanted = this.#countWanted(key, entry, pods, now);
-    if (before && wanted < before.wanted && !key.startsWith('DaemonSet ')) entry.loweredAt = now;
+    if (before && wanted < before.wanted && !isOfKind(key, 'DaemonSet')) entry.loweredAt = now;
     const emptyServices = this.#listEmptyServices(key, entry, wanted);
     const isRemoved = entry.custom ? entry.custom.owner?.isRemoved : !entry.owner;
     if (wanted === 0 && (pods.length === 0 || (isRemoved && pods.every(({ isLeaving }) => isLeaving)))) {

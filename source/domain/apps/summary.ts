@@ -1,6 +1,7 @@
 import { pluralize } from '../base/count-text.ts';
 import { formatWholeUnit, minuteMs } from '../base/duration.ts';
 import type { Loaded } from '../base/loaded.ts';
+import { parseWorkloadKey } from '../kubernetes/workload.ts';
 import { type Application, type AppRecord, appStates } from './types.ts';
 
 /** "NAMESPACE/NAME" */
@@ -81,7 +82,7 @@ export function summarizeApps(
 
 /** The fields are listed in docs/dev/json.md. */
 export const appToJson = (app: Application) => ({
-  kind: app.key.slice(0, app.key.indexOf(' ')),
+  kind: parseWorkloadKey(app.key).kind,
   name: getAppName(app.key),
   state: app.state,
   ready: app.ready,

@@ -1,4 +1,5 @@
 import { minuteMs } from '../base/duration.ts';
+import { isOfKind } from '../kubernetes/workload.ts';
 import type { AppOwner, AppPod, CustomOwner } from './types.ts';
 
 /** What is remembered of a workload whose owner is not watched, because its pods alone would forget it. */
@@ -63,7 +64,7 @@ export function countWantedOfBuiltIn(
   owner: AppOwner | undefined,
   downNodes: ReadonlySet<string>,
 ): number {
-  if (!key.startsWith('DaemonSet ')) return owner?.wanted ?? countStaying(pods);
+  if (!isOfKind(key, 'DaemonSet')) return owner?.wanted ?? countStaying(pods);
   return owner
     ? countWantedDaemons(pods, owner, downNodes)
     : countStaying(pods.filter(({ node }) => !downNodes.has(node)));

@@ -36,6 +36,7 @@ import { checkJobTests, type JobTests, linkJobTests, withoutTestedWarnings } fro
 import { withFailingJobs } from './jobs/jobs.ts';
 import { checkPodNetwork, mapPodReach, type PodNetworkTest, type PodReach } from './jobs/pod-network.ts';
 import { checkKernelLog } from './kernel/kernel.ts';
+import type { LeftPod } from './kubernetes/drain-leftovers.ts';
 import { checkDrainLeftovers } from './kubernetes/drain-leftovers.ts';
 import {
   checkKubernetesNode,
@@ -103,6 +104,7 @@ export interface DiagnosedCluster extends ClusterAccessState, SilentMachineSourc
   readonly lastRun?: LastRun | undefined;
   /** The live view has no `warnings`, but knows which pods of the pod network and of DNS fail. */
   readonly corePodWarnings?: readonly PodWarning[];
+  readonly leftPods?: readonly LeftPod[];
   readonly troubledApps?: readonly Application[];
   readonly etcdMembers: readonly EtcdMember[];
   readonly machines: Loaded<readonly KubernetesMachine[]>;
@@ -153,6 +155,10 @@ function runKubernetesChecks(cluster: DiagnosedCluster): readonly DoctorCheck[] 
   const objects = getLastList(machines);
   const events = getLastList(warnings);
   const notReady = new Set(objects.filter(({ ready }) => !ready).map(({ name }) => name));
+  const cordoned = diagnosedNodes.flatMap(({ node }) => {
+    const own = getLastValue(node.facts.kubernetes);
+    return own?.cordoned ? own.name : [];
+  });
   // A machine's own log says more about its reboots than Kubernetes does.
   const stopping = diagnosedNodes.flatMap((diagnosed) =>
     checkUnexpectedStops(diagnosed, stops?.get(diagnosed.node.address)),
@@ -173,7 +179,7 @@ function runKubernetesChecks(cluster: DiagnosedCluster): readonly DoctorCheck[] 
     ]),
     ...stopping,
     ...checkJobTests(cluster, events),
-    ...checkDrainLeftovers(cluster.apps, objects),
+    ...checkDrainLeftovers(cluster.leftPods ?? [], objects, cordoned, now),
   ];
 }
 

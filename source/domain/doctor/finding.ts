@@ -16,7 +16,7 @@ export type FindingLink =
 /** An action that talos-tui can run on the affected nodes, after the user confirms it. */
 export type FindingFix =
   | { readonly action: 'restart'; readonly service: string }
-  | { readonly action: 'delete node'; readonly name: string }
+  | { readonly action: 'delete node' | 'clean up'; readonly name: string }
   /** Only EPHEMERAL is wiped. */
   | { readonly action: 'wipe'; readonly isGraceful: boolean }
   | { readonly action: 'defragment' | 'reboot' | 'force reboot' | 'upgrade' | 'renew' };

@@ -4,10 +4,17 @@ import type { ForecastRequest } from '../forecast/interruptions.ts';
 import { getPlacementLookup } from '../forecast/lookup.ts';
 import type { Placement, PlacementPod } from '../forecast/placement.ts';
 import { templateHashLabel } from '../kubernetes/drain-marks.ts';
+import { isOfKind } from '../kubernetes/workload.ts';
 import type { ReleasedPod } from './temporary-changes.ts';
 
 export interface PodToRelease extends ReleasedPod {
   readonly deploymentUid: string;
+}
+
+/** Returns nothing for a pod that cannot be released. */
+export function toPodToRelease({ name, workload, labels, surge }: PlacementPod): readonly PodToRelease[] {
+  const hash = labels[templateHashLabel];
+  return hash && surge?.deploymentUid ? [{ name, workload, hash, deploymentUid: surge.deploymentUid }] : [];
 }
 
 /** Lists one pod of each Deployment that starts first, as any strategy with a surge allows one more. */
@@ -15,9 +22,7 @@ export function listPodsToRelease(placement: Placement, node: string): readonly 
   const pods = getPlacementLookup(placement).listPodsOn(node);
   return forecastDrain(placement, node).flatMap(({ key, startsFirst }) => {
     const pod = startsFirst && pods.find(({ workload, isTerminating }) => workload === key && !isTerminating);
-    const hash = pod ? pod.labels[templateHashLabel] : undefined;
-    const deploymentUid = pod ? pod.surge?.deploymentUid : undefined;
-    return pod && hash && deploymentUid ? { name: pod.name, workload: key, hash, deploymentUid } : [];
+    return pod ? toPodToRelease(pod) : [];
   });
 }
 
@@ -50,7 +55,7 @@ export function listPodsToSteer(placement: Placement, node: string, preferred: r
   // A drain waits for each one's successor, which a Job may not start.
   const leaving = lookup
     .listPodsOn(node)
-    .filter((pod) => pod.hasOwner && !pod.isDaemon && !pod.isTerminating && !pod.workload.startsWith('Job '));
+    .filter((pod) => pod.hasOwner && !pod.isDaemon && !pod.isTerminating && !isOfKind(pod.workload, 'Job'));
   const isPreferred = new Set(preferred);
   function hasFreeNodes(pod: PlacementPod): boolean {
     const replicas = (lookup.podsByWorkload.get(pod.workload) ?? []).filter(({ isTerminating }) => !isTerminating);
@@ -87,13 +92,18 @@ export function areSuccessorsScheduled(before: Placement, now: MoveReading, move
 export const isStillRunning = ({ pods }: MoveReading, { name }: ReleasedPod): boolean =>
   pods.some((pod) => pod.name === name && !pod.isTerminating);
 
-/** Says why the old pod must stay, or returns null if its Deployment is complete without it. */
-export function findReasonToStay({ pods, slices, deployments }: MoveReading, old: ReleasedPod): string | null {
-  const { replicas = 0 } = deployments.get(old.workload) ?? {};
-  const own = pods.filter(
+/** The Deployment's own pods. */
+export const listSiblings = ({ pods }: MoveReading, old: ReleasedPod): readonly PlacementPod[] =>
+  pods.filter(
     ({ name, workload, isTerminating, releasedHash }) =>
       workload === old.workload && name !== old.name && !isTerminating && !releasedHash,
   );
+
+/** Says why the old pod must stay, or returns null if its Deployment is complete without it. */
+export function findReasonToStay(reading: MoveReading, old: ReleasedPod): string | null {
+  const { slices, deployments } = reading;
+  const { replicas = 0 } = deployments.get(old.workload) ?? {};
+  const own = listSiblings(reading, old);
   const ready = own.filter(({ isReady }) => isReady).map(({ name }) => name);
   if (own.length < replicas) return 'not created yet';
   if (ready.length < replicas) return own.some(({ node }) => node === null) ? 'not scheduled' : 'not ready';

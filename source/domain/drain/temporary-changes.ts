@@ -1,4 +1,4 @@
-import { kubectlLine } from '../base/command-line.ts';
+import { kubectlLine, talosTuiLine } from '../base/command-line.ts';
 import { formatNameList } from '../base/count-text.ts';
 import type { Placement } from '../forecast/placement.ts';
 import { isUpcomingDrainTaint, templateHashLabel, upcomingDrainTaint } from '../kubernetes/drain-marks.ts';
@@ -40,9 +40,26 @@ export const findTemporaryChanges = (placement: Placement | undefined): Temporar
   nodes: (placement?.nodes ?? []).flatMap(({ name, taints }) => (taints.some(isUpcomingDrainTaint) ? name : [])),
 });
 
+export const listReleasedPods = (placement: Placement | undefined, node: string): readonly ReleasedPod[] =>
+  findTemporaryChanges({ nodes: [], pods: placement?.pods.filter((pod) => pod.node === node) ?? [] }).pods;
+
+/** For any command that touches the node. */
+export const describeReleasedPods = (pods: readonly string[]): readonly string[] =>
+  pods.length === 0
+    ? []
+    : [
+        `an interrupted drain has left ${formatNameList(pods)} on this node, where no rollout or scaling reaches ${pods.length === 1 ? 'it' : 'them'}; to clean up, see: ${talosTuiLine('doctor')}`,
+      ];
+
+/** Its ReplicaSet takes it back, and deletes the successor if that is not ready. */
 export function formatRestoreCommand({ name, hash }: Pick<ReleasedPod, 'name' | 'hash'>): string {
   const [namespace = '', pod = ''] = name.split('/');
   return kubectlLine('label', 'pod', '-n', namespace, pod, `${templateHashLabel}=${hash}`);
+}
+
+export function formatDeleteCommand({ name }: Pick<ReleasedPod, 'name'>): string {
+  const [namespace = '', pod = ''] = name.split('/');
+  return kubectlLine('delete', 'pod', '-n', namespace, pod);
 }
 
 export const formatUntaintCommand = (nodes: readonly string[]): string =>

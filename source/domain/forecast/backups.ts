@@ -1,4 +1,5 @@
 import { hourMs } from '../base/duration.ts';
+import { isOfKind } from '../kubernetes/workload.ts';
 import type { Placement, PlacementPod } from './placement.ts';
 
 // Which pods a run waits for before it drains their node.
@@ -22,7 +23,7 @@ const isNfsMover = ({ labels, hasNfsVolume }: PlacementPod): boolean =>
   hasNfsVolume === true && labels['app.kubernetes.io/managed-by'] === 'kopiur';
 
 export function mayBeBackup(pod: PlacementPod): boolean {
-  if (!pod.workload.startsWith('Job ')) return moverOwnerPattern.test(pod.workload);
+  if (!isOfKind(pod.workload, 'Job')) return moverOwnerPattern.test(pod.workload);
   return (
     !isListener(pod) &&
     (pod.hasClaims || isNfsMover(pod) || backupNamePattern.test(pod.workload.slice(pod.workload.indexOf('/'))))

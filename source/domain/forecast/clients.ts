@@ -1,3 +1,4 @@
+import { isOfKind } from '../kubernetes/workload.ts';
 import { getPlacementLookup } from './lookup.ts';
 import type { Placement } from './placement.ts';
 import { type DrainForecast, toServiceKey, type WorkloadForecast } from './types.ts';
@@ -16,7 +17,7 @@ function getCallers(placement: Placement): ReadonlyMap<string, ReadonlySet<strin
   if (known) return known;
   const callers = new Map<string, Set<string>>();
   for (const { workload, calledServices = [], isTerminating } of placement.pods) {
-    if (isTerminating || workload.startsWith('Job ')) continue;
+    if (isTerminating || isOfKind(workload, 'Job')) continue;
     for (const service of calledServices) callers.set(service, (callers.get(service) ?? new Set()).add(workload));
   }
   callersByPlacement.set(placement, callers);

@@ -66,6 +66,9 @@ function getOutcome({ lookup, unsettled, down }: DrainScene, key: string, fates:
   return fates.includes('unknown') ? 'unknown' : 'down';
 }
 
+const findPullCaveat = (pods: readonly PlacementPod[]) =>
+  pods.some(({ hasPullSecret }) => hasPullSecret) && { caveat: 'its image needs a secret, so it is not pulled first' };
+
 function forecastWorkloads(scene: DrainScene, node: string, areVictimsKnown: boolean): DrainForecast {
   const evicted = scene.lookup.listPodsOn(node).filter(({ isDaemon, isTerminating }) => !isDaemon && !isTerminating);
   const byPod = new Map(evicted.map((pod) => [pod, judgePod(scene, pod, areVictimsKnown)]));
@@ -96,6 +99,7 @@ function forecastWorkloads(scene: DrainScene, node: string, areVictimsKnown: boo
       outcome,
       ...(services && { services }),
       ...(isKept && { isKeptByBudget: true }),
+      ...(wouldGoDown && outcome === 'restarts elsewhere' && !start.startsFirst && findPullCaveat(own)),
       ...start,
       ...(weight && { weight }),
       reason: telling?.reason ?? (outcome === 'unknown' ? 'preemption' : (start.blocker ?? null)),

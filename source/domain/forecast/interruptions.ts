@@ -20,7 +20,7 @@ function applyBudget(one: WorkloadForecast, evicted: EvictedPods): WorkloadForec
 }
 
 function applyStartFirst(one: WorkloadForecast, isOwnDrain: boolean): WorkloadForecast {
-  const { startsFirst, ...rest } = one;
+  const { startsFirst, caveat: _, ...rest } = one;
   if (!startsFirst) return one;
   const pods = one.pods.map(({ name }) => ({ name, fate: 'moves' as const }));
   return isOwnDrain ? { ...one, outcome: 'keeps running', reason: null, pods } : rest;

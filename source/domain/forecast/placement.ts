@@ -6,6 +6,8 @@ export interface PlacementNode extends NodeTraits {
   readonly name: string;
   readonly isReady: boolean;
   readonly isCordoned: boolean;
+  /** The kubelet lists only its 50 largest. The size is the compressed one. */
+  readonly images?: readonly { readonly names: readonly string[]; readonly bytes: number }[];
 }
 
 /** A node must match one of the terms. */
@@ -31,8 +33,10 @@ export interface SpreadRule extends PodTerm {
 
 /** Whether a second copy of a pod may run, as far as it and its owner say. */
 export interface PodSurge {
-  /** The other fields are set if this is null. */
   readonly blocker: SurgeBlocker | null;
+  /** Set if no readiness probe shows that it serves: the TCP ports that its Services send to. */
+  readonly unprobedPorts?: readonly number[];
+  /** This and the next are set if at most the strategy is in the way. */
   readonly deploymentUid?: string;
   /** The largest part of a quota's rest that one more pod takes. */
   readonly quotaShare?: number;
@@ -58,6 +62,11 @@ export interface PlacementPod {
   /** It prefers some nodes or zones, so the scheduler may pass over a node that has room. */
   readonly hasPreferences?: boolean;
   readonly hasClaims: boolean;
+  /** As its manifest has them, without those that must never be pulled. */
+  readonly images?: readonly string[];
+  readonly hasPullSecret?: boolean;
+  /** It keeps data that ends with it: an `emptyDir` or an ephemeral volume, and no claim. */
+  readonly hasOnlyScratchData?: boolean;
   /** It mounts an NFS export without a claim. */
   readonly hasNfsVolume?: boolean;
   /** Why its successor may not run even if a node fits. */

@@ -4,6 +4,7 @@ import { cacheResults } from './lookup.ts';
 import type { PlacementPod } from './placement.ts';
 import type { DrainScene } from './scene.ts';
 import type { SurgeBlocker, WorkloadForecast } from './types.ts';
+import { isStrategyBlocker } from './types.ts';
 
 // A Deployment's new pod starts before the old one is evicted if that spares it an outage, or lets a drain pass its
 // disruption budget. Two copies then run for a while, so anything that speaks against that is a blocker.
@@ -32,7 +33,7 @@ function getSceneBeforeEvictions(scene: DrainScene): DrainScene {
   return before;
 }
 
-type StartFirstVerdict = Pick<WorkloadForecast, 'startsFirst' | 'blocker'>;
+type StartFirstVerdict = Pick<WorkloadForecast, 'startsFirst' | 'blocker' | 'caveat'>;
 
 /**
  * Returns a rule for the workloads of one drain, which share their namespaces' quotas.
@@ -62,9 +63,12 @@ export function createStartFirstRule(
     if (!first?.surge) return {};
     const budgets = pods.map((pod) => assessBudgets(scene, pod));
     if (!wouldGoDown && !budgets.includes('needs one more')) return {};
+    const own = pods.flatMap(({ surge }) => surge?.blocker ?? []);
+    // The strategy comes last, so that it is named only if an annotation would help.
     const blocker =
-      pods.find(({ surge }) => surge?.blocker)?.surge?.blocker ?? findBlocker(pods, budgets) ?? takeQuota(first);
-    if (blocker === null) return { startsFirst: true };
+      own.find((one) => !isStrategyBlocker(one)) ?? findBlocker(pods, budgets) ?? own[0] ?? takeQuota(first);
+    if (blocker === null)
+      return { startsFirst: true, ...(first.surge.unprobedPorts && { caveat: 'no readiness probe' }) };
     return wouldGoDown ? { blocker } : {};
   };
 }

@@ -11,8 +11,10 @@ const getShownOutcome = ({ outcome, startsFirst }: Interruption): Outcome =>
   startsFirst && outcome === 'keeps running' ? startsFirstLabel : outcome;
 
 /** The reason of what keeps running is about a spare replica, and of no interest. */
-export const getShownReason = ({ outcome, reason }: Interruption): string | null =>
-  outcome === 'keeps running' || outcome === 'interrupted briefly' ? null : reason;
+export const getShownReason = ({ outcome, reason, caveat }: Interruption): string | null =>
+  [outcome === 'keeps running' || outcome === 'interrupted briefly' ? null : reason, caveat]
+    .filter(Boolean)
+    .join('; ') || null;
 
 const harmfulOutcomes: readonly Outcome[] = ['lost', 'down', 'stops', 'unknown'];
 const briefOutcomes: readonly Outcome[] = ['interrupted briefly', 'restarts elsewhere'];

@@ -28,9 +28,17 @@ export const surgeBlockers = [
   'its webhook is down',
   'cannot be scheduled beside the old pod',
   'no quota for one more',
+  'its rollout stops it first',
+  'its annotation forbids two',
+  'another controller would adopt it',
+  'a policy refuses its relabeling',
 ] as const;
 
 export type SurgeBlocker = (typeof surgeBlockers)[number];
+
+/** Nothing but the Deployment's strategy is in the way, which its annotation can override. */
+export const isStrategyBlocker = (blocker: SurgeBlocker | null | undefined): boolean =>
+  blocker === 'Recreate' || blocker === 'maxSurge is 0' || blocker === 'its rollout stops it first';
 
 export interface WorkloadForecast {
   /** "KIND NAMESPACE/NAME", as in the baseline. A pod without an owner has the kind Pod. */
@@ -49,6 +57,8 @@ export interface WorkloadForecast {
   readonly isKeptByBudget?: boolean | undefined;
   /** Set if a drain of ours starts its new pod first, so that it keeps running. `outcome` is that of any other drain. */
   readonly startsFirst?: boolean | undefined;
+  /** Why its outage may be longer than its outcome suggests, such as "no readiness probe". */
+  readonly caveat?: string | undefined;
   /** Set if it restarts elsewhere, and its new pod cannot start first. */
   readonly blocker?: SurgeBlocker | undefined;
   /** The workloads that may go down with it. This is a guess for the user, and no rule depends on it. */

@@ -1,5 +1,6 @@
 import { getAppName } from '../apps/summary.ts';
 import { joinFirst } from '../base/count-text.ts';
+import { parseWorkloadKey } from '../kubernetes/workload.ts';
 import { itemKinds, type NetworkCounts } from './types.ts';
 
 /**
@@ -26,7 +27,7 @@ const kindsByOwner: Readonly<Record<string, Subject['kind']>> = {
 
 /** @param id - "KIND NAMESPACE/NAME" */
 export function toWorkloadSubject(id: string): Subject {
-  const kind = kindsByOwner[id.slice(0, id.indexOf(' '))] ?? 'workload';
+  const kind = kindsByOwner[parseWorkloadKey(id).kind] ?? 'workload';
   return kind === 'budget' ? { kind } : { kind, app: getAppName(id) };
 }
 

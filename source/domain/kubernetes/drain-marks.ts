@@ -10,3 +10,6 @@ export const releasedHashAnnotation = 'talos-tui/pod-template-hash';
 export const upcomingDrainTaint = { key: 'talos-tui/upcoming-drain', value: '', effect: 'PreferNoSchedule' };
 
 export const isUpcomingDrainTaint = ({ key }: { readonly key: string }): boolean => key === upcomingDrainTaint.key;
+
+/** On a Deployment, "true" starts its new pod first although its own rollouts do not, and "false" never does. */
+export const startFirstAnnotation = 'talos-tui/start-first';

@@ -1,3 +1,4 @@
+import { isOfKind } from '../kubernetes/workload.ts';
 import type { NetworkPath, PodCall, PodNetwork, ProbedPod } from './types.ts';
 
 const maxPods = { firstSample: 24, laterSample: 6, path: 3, others: 3 };
@@ -49,7 +50,7 @@ export function chooseBaselineCalls(network: PodNetwork, next: string): readonly
   // A DaemonSet is on every node, and policies often spare kube-system.
   const ranked = prefer(
     fresh,
-    ({ workload }) => workload.startsWith('DaemonSet '),
+    ({ workload }) => isOfKind(workload, 'DaemonSet'),
     ({ name }) => name.startsWith('kube-system/'),
     ({ node }) => !controlPlanes.includes(node),
   );

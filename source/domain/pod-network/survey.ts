@@ -1,3 +1,4 @@
+import { isOfKind } from '../kubernetes/workload.ts';
 import { prefer, spread, withoutRepeats } from './choose-calls.ts';
 import { mayBeLocal, type PodCall, type PodCallResult, type ProbedPod } from './types.ts';
 
@@ -46,7 +47,7 @@ function choosePods({ pods }: SurveyScope, node: string, count: number): readonl
     [...own.values()],
     ({ workload }) => elsewhere.has(workload),
     ({ name }) => name.startsWith('kube-system/'),
-    ({ workload }) => workload.startsWith('DaemonSet '),
+    ({ workload }) => isOfKind(workload, 'DaemonSet'),
   ).slice(0, count);
 }
 

@@ -5,7 +5,7 @@ import { getNodeRole, type NodeRecord } from '../cluster/nodes/node.ts';
 import { findLeaderAddress, getTalosVersion } from '../cluster/nodes/node-facts.ts';
 import { findSoleServingAddress } from '../preflight/api-servers.ts';
 import { describeAvailability, requestRunForecast } from '../preflight/availability.ts';
-import { orderNodes } from '../preflight/order.ts';
+import { estimateDrainCosts, orderNodes } from '../preflight/order.ts';
 import type { CheckStatus, PlanInput } from '../preflight/plan.ts';
 import { chooseTalosctl, planCommandOnNode, shouldPowercycle } from '../preflight/planned-commands.ts';
 import { buildNodeApplyCommand, getChangeStatus, kubernetesUpgradeFollowUps } from './apply.ts';
@@ -76,6 +76,7 @@ function orderPowerNodes(input: PlanInput, { task, addresses }: PowerRequest) {
     nodes,
     leaderAddress: findLeaderAddress(input.nodes, input.etcd),
     lastServerAddress: findSoleServingAddress(input),
+    ...(task.kind === 'reboot' && { costs: estimateDrainCosts(input, nodes) }),
     choices: { order: staysDown ? 'workers-first' : 'controlplanes-first', sequence: [], canary: null },
   });
   const repairs = (task.kind === 'apply' && task.upgrade && input.survey.repairs) || [];

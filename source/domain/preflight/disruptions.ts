@@ -81,6 +81,12 @@ const hasStandby = (
     (one) => one.isReady && one.node !== pod.node && !matchesLabelSelector(budget.selector, one.labels),
   );
 
+function wantsAllPods([budget, second]: readonly DisruptionBudget[], neighbours: readonly Pod[]): boolean {
+  if (!budget || second) return false;
+  const own = neighbours.filter(({ labels }) => matchesLabelSelector(budget.selector, labels));
+  return own.every(({ isReady }) => isReady) && own.length === budget.desiredHealthy;
+}
+
 export function getEvictionRemedy({ isIrreversible = false, hasStandby }: BlockedEviction): string {
   if (hasStandby) return 'its operator may move its role to another pod after the cordon; if not, do that yourself';
   return isIrreversible
@@ -96,6 +102,10 @@ export function buildDisruptionReport({ nodes, pods, budgets }: KubernetesState)
   const unmanaged: Pick<BlockedEviction, 'node' | 'pod'>[] = [];
   const evicted = pods.filter((pod) => pod.node !== null && isEvictedByDrain(pod));
   const siblings = Map.groupBy(evicted, getSiblingKey);
+  const podsByNamespace = Map.groupBy(
+    pods.filter(({ phase }) => !finishedPodPhases.includes(phase)),
+    ({ namespace }) => namespace,
+  );
   for (const pod of evicted) {
     if (pod.node === null) continue;
     evictable.set(pod.node, (evictable.get(pod.node) ?? 0) + 1);
@@ -110,6 +120,7 @@ export function buildDisruptionReport({ nodes, pods, budgets }: KubernetesState)
       budget,
       ...(isIrreversible && { isIrreversible }),
       ...(hasStandby(pod, matching, siblings) && { hasStandby: true }),
+      ...(wantsAllPods(matching, podsByNamespace.get(pod.namespace) ?? []) && { isPermanent: true }),
     });
   }
   const slow = evicted.flatMap(({ node, namespace, name, graceSeconds: seconds }) =>

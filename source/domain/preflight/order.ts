@@ -1,5 +1,9 @@
+import { getLastValue } from '../base/loaded.ts';
+import { getKubernetesName } from '../cluster/inventory/kubernetes-nodes.ts';
 import { getNodeRole, type NodeRecord, type NodeRole } from '../cluster/nodes/node.ts';
-import type { UpgradeChoices } from './plan.ts';
+import type { DrainCost } from '../forecast/drain-cost.ts';
+import { estimateDrainCost } from '../forecast/drain-cost.ts';
+import type { PlanInput, UpgradeChoices } from './plan.ts';
 
 interface NodeOrderInput {
   /** Nodes to upgrade, as listed. */
@@ -10,6 +14,8 @@ interface NodeOrderInput {
   readonly lastServerAddress?: string | null;
   /** In a downgrade, the nodes on which pods fail. */
   readonly broken?: readonly string[];
+  /** By address. Empty if the pods are unknown. */
+  readonly costs?: ReadonlyMap<string, DrainCost>;
   readonly choices: Pick<UpgradeChoices, 'order' | 'sequence' | 'canary'>;
 }
 
@@ -27,6 +33,30 @@ function orderControlPlanes(nodes: readonly NodeRecord[], last: string | null): 
   return [...addresses.filter((one) => one !== last), ...addresses.filter((one) => one === last)];
 }
 
+/** A smaller saving keeps the order of the list, which would otherwise change with every pod that comes or goes. */
+const minSavedPoints = 5;
+
+/** Of the nodes that are left, the first that costs little more than the cheapest goes next. */
+function orderByCost({ nodes, costs }: NodeOrderInput, isFixed: (node: NodeRecord) => boolean): readonly NodeRecord[] {
+  if (!costs?.size) return nodes;
+  const getPoints = ({ address }: NodeRecord): number => costs.get(address)?.points ?? 0;
+  const byRole = [
+    ...Map.groupBy(
+      nodes.filter((node) => !isFixed(node)),
+      getNodeRole,
+    ).values(),
+  ].flatMap((left) =>
+    Array.from({ length: left.length }, () => {
+      const least = Math.min(...left.map(getPoints));
+      return left.splice(
+        left.findIndex((node) => getPoints(node) < least + minSavedPoints),
+        1,
+      );
+    }).flat(),
+  );
+  return [...byRole, ...nodes.filter(isFixed)];
+}
+
 /** Nodes with an unknown role come last, because they may be control planes. */
 function orderByRole({ nodes, leaderAddress, lastServerAddress, choices }: NodeOrderInput): readonly string[] {
   const ofRole = (role: NodeRole | null) => getAddresses(nodes.filter((node) => getNodeRole(node) === role));
@@ -42,13 +72,24 @@ function moveToFront(addresses: readonly string[], first: readonly string[]): re
 }
 
 /**
- * Orders the upgrades: the canary, then the user's sequence, then the rest by role. The etcd leader is the last control
+ * Orders the upgrades: the canary, then the user's sequence, then the rest by role, the cheapest first. The etcd leader is the last control
  * plane, because each leader change costs an election. A node with the only serving API server comes even later.
  */
 export function orderNodes(question: NodeOrderInput): readonly NodePosition[] {
-  const { nodes, leaderAddress, lastServerAddress, broken = [], choices } = question;
+  const { nodes, leaderAddress, lastServerAddress, broken = [], costs, choices } = question;
   const canary = choices.canary === null ? [] : [choices.canary];
-  const byRole = orderByRole(question);
+  const last = lastServerAddress ?? leaderAddress;
+  const listed = orderByRole(question);
+  const byRole = orderByRole({ ...question, nodes: orderByCost(question, ({ address }) => address === last) });
+  const listedAt = new Map(listed.map((address, index) => [address, index]));
+  const savings = new Map(
+    byRole.flatMap((address, index) => {
+      const shift = index - (listedAt.get(address) ?? index);
+      return shift === 0
+        ? []
+        : [[address, `${shift < 0 ? 'cheaper' : 'costlier'}, with ${costs?.get(address)?.summary}`] as const];
+    }),
+  );
   const isBroken = (address: string): boolean => broken.includes(address) && address !== lastServerAddress;
   const computed = moveToFront(byRole, [...canary, ...byRole.filter(isBroken)]);
   const addresses = moveToFront(moveToFront(computed, choices.sequence), canary);
@@ -62,6 +103,15 @@ export function orderNodes(question: NodeOrderInput): readonly NodePosition[] {
     if (ordinal.get(address) !== index) return { address, place: [...leader, 'moved by hand'].join(', ') };
     if (address === lastServerAddress) return { address, place: 'has the last serving API server' };
     if (isBroken(address)) return { address, place: [...leader, 'pods fail here'].join(', ') };
-    return { address, place: isLeader ? leaderPlace : null };
+    return { address, place: isLeader ? leaderPlace : (savings.get(address) ?? null) };
   });
+}
+
+export function estimateDrainCosts(
+  { survey }: PlanInput,
+  nodes: readonly NodeRecord[],
+): ReadonlyMap<string, DrainCost> {
+  const placement = getLastValue(survey.cluster.kubernetes)?.placement;
+  if (!placement || nodes.length < 2) return new Map();
+  return new Map(nodes.map((node) => [node.address, estimateDrainCost(placement, getKubernetesName(node) ?? '')]));
 }

@@ -30,6 +30,8 @@ export interface MachineConfigSummary {
   readonly isUnattendedInstall?: boolean;
   /** The disk selector expression of the UnattendedInstallConfig, if it has one. */
   readonly diskSelector?: string;
+  /** The kubelet's `imageGCHighThresholdPercent`, if it is set. */
+  readonly imageCollectPercent?: number;
   /** This is `.machine.install.extraKernelArgs`. */
   readonly extraKernelArguments: readonly string[];
   /** With `grubUseUKICmdline` (Talos 1.12) or an UnattendedInstallConfig, GRUB uses the image's kernel arguments. */
@@ -135,6 +137,8 @@ export interface BlockedEviction {
   readonly isIrreversible?: boolean;
   /** The budget protects a role, such as a leader's, that a ready sibling on another node could take. */
   readonly hasStandby?: true;
+  /** All pods of the budget are ready, and it wants them all, so waiting will not help. */
+  readonly isPermanent?: true;
 }
 
 /** A running KubeVirt virtual machine. */

@@ -44,6 +44,8 @@ export interface NodeHazard extends StorageIssue {
   readonly when: 'drain' | 'down';
   /** The NAMESPACE/NAME of the disruption budget that the hazard explains, if there is one. */
   readonly budget: string | null;
+  /** If the user overrides the hazard, the drain deletes this pod (NAMESPACE/NAME), whose data is on a volume. */
+  readonly stoppablePod?: string;
 }
 
 /** Describes a copy of data that wiping the node would destroy. */

@@ -5,7 +5,7 @@ import { findSoleServingAddress } from '../preflight/api-servers.ts';
 import { describeAvailability, requestRunForecast } from '../preflight/availability.ts';
 import { canRunDrain, getDrainMode } from '../preflight/drain-mode.ts';
 import { getKubernetesNodeName } from '../preflight/kubernetes-state.ts';
-import { orderNodes } from '../preflight/order.ts';
+import { estimateDrainCosts, orderNodes } from '../preflight/order.ts';
 import type {
   Check,
   NodeParticipation,
@@ -149,6 +149,7 @@ function planNodes(input: PlanInput, step: TalosUpgradeStep | null, goal: StepTa
     leaderAddress,
     lastServerAddress: findSoleServingAddress(input),
     ...(isDowngrade(step) && { broken: listBrokenNodes(input) }),
+    costs: estimateDrainCosts(input, toUpgrade),
     choices: input.choices,
   }).flatMap(({ address, place }): readonly NodePlan[] => {
     const node = byAddress.get(address);

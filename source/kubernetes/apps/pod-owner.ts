@@ -1,4 +1,5 @@
 import { releasedHashAnnotation, templateHashLabel } from '../../domain/kubernetes/drain-marks.ts';
+import { formatWorkloadKey } from '../../domain/kubernetes/workload.ts';
 
 type Optional<Key extends string> = { readonly [Name in Key]?: string | null | undefined } | null | undefined;
 
@@ -8,21 +9,23 @@ interface OwnerReference {
 }
 
 interface MarkedMetadata {
+  readonly ownerReferences: readonly OwnerReference[];
   readonly labels?: Optional<typeof templateHashLabel>;
   readonly annotations?: Optional<typeof releasedHashAnnotation>;
 }
 
 const hashPattern = /^[a-z0-9]{1,63}$/;
 
-/** Set while a drain has taken the pod from its ReplicaSet. Giving it the label back ends that. */
-export function getReleasedHash({ labels, annotations }: MarkedMetadata): string | undefined {
+/** Set from when a drain has taken the pod from its ReplicaSet, until it has its label and a controller again. */
+export function getReleasedHash({ labels, annotations, ownerReferences }: MarkedMetadata): string | undefined {
   const hash = annotations?.[releasedHashAnnotation] ?? '';
-  return !labels?.[templateHashLabel] && hashPattern.test(hash) ? hash : undefined;
+  const isBack = labels?.[templateHashLabel] && ownerReferences.some(({ controller }) => controller);
+  return !isBack && hashPattern.test(hash) ? hash : undefined;
 }
 
 /** Its controller, or the Deployment of a pod that a drain has released. */
 export function findOwner<Owner extends OwnerReference>(
-  metadata: MarkedMetadata & { readonly ownerReferences: readonly Owner[] },
+  metadata: Omit<MarkedMetadata, 'ownerReferences'> & { readonly ownerReferences: readonly Owner[] },
 ): Owner | undefined {
   const { ownerReferences } = metadata;
   const deployment = getReleasedHash(metadata) && ownerReferences.find(({ kind }) => kind === 'Deployment');
@@ -41,6 +44,6 @@ export function getOwnerKey(metadata: OwnedMetadata): string | null {
   if (!owner) return null;
   const hash = `-${labels?.[templateHashLabel]}`;
   if (owner.kind === 'ReplicaSet' && owner.name.endsWith(hash))
-    return `Deployment ${namespace}/${owner.name.slice(0, -hash.length)}`;
-  return `${owner.kind} ${namespace}/${owner.name}`;
+    return formatWorkloadKey({ kind: 'Deployment', namespace, name: owner.name.slice(0, -hash.length) });
+  return formatWorkloadKey({ kind: owner.kind, namespace, name: owner.name });
 }

@@ -51,7 +51,7 @@ export interface KubernetesClient {
     path: string,
     resource: string,
     change: object,
-  ) => Promise<{ readonly error: AppError; readonly isConflict: boolean } | null>;
+  ) => Promise<{ readonly error: AppError; readonly isConflict: boolean; readonly isMissing: boolean } | null>;
   /**
    * Creates or replaces one object. Returns false if somebody else was faster (409).
    * @throws AppError, including when the signal aborts; the server may still have accepted the change
@@ -140,7 +140,7 @@ function createApiClient(
       if (status === 200) return null;
       const error = toChangeError(resource, response);
       if (status < 400 || status >= 500 || [401, 408, 429].includes(status)) throw error;
-      return { error, isConflict: status === 409 };
+      return { error, isConflict: status === 409, isMissing: status === 404 };
     },
     async write(method, path, resource, value) {
       const response = await send(method, path, { type: 'application/json', value });

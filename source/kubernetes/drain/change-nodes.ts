@@ -1,10 +1,11 @@
 import * as z from 'zod';
 import { buildCordonPatch } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
-import type { PodSelector } from '../../domain/forecast/drain-order.ts';
+import type { PodSelector } from '../../domain/drain/stages.ts';
 import { isEvictedByDrain } from '../../domain/preflight/disruptions.ts';
 import type { KubernetesReport } from '../../domain/preflight/survey.ts';
 import { AppError } from '../../text/errors.ts';
-import { type ApiRequestOptions, withKubernetesClient } from '../client/api.ts';
+import { withKubernetesClient } from '../client/api.ts';
+import type { ApiRequestOptions } from '../client/requests.ts';
 import { nodesListRequest, podsListRequest, readResourceList } from '../cluster/read-kubernetes.ts';
 
 /**

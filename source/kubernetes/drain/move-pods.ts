@@ -7,11 +7,12 @@ import {
   templateHashLabel,
   upcomingDrainTaint,
 } from '../../domain/kubernetes/drain-marks.ts';
+import { parseWorkloadKey } from '../../domain/kubernetes/workload.ts';
 import { AppError } from '../../text/errors.ts';
 import { parseEndpointSlice } from '../apps/endpoint-slices.ts';
 import { readObject } from '../apps/owners.ts';
 import { getOwnerKey, getReleasedHash } from '../apps/pod-owner.ts';
-import { type ApiRequestOptions, type KubernetesClient, withKubernetesClient } from '../client/api.ts';
+import type { KubernetesClient } from '../client/api.ts';
 import { listSchema } from '../client/schemas.ts';
 import { podsListRequest, readResourceList } from '../cluster/read-kubernetes.ts';
 import { toPlacementPod } from '../forecast/placement-pod.ts';
@@ -25,63 +26,73 @@ function getPath(api: string, resource: string, id: string): string {
   return `${api}/namespaces/${namespace}/${resource}${name ? `/${name}` : ''}`;
 }
 
-const getDeploymentId = ({ workload }: ReleasedPod): string => workload.slice(workload.indexOf(' ') + 1);
-const getBareName = (id: string): string => id.slice(id.indexOf('/') + 1);
-
 /**
  * Makes the pod's ReplicaSet replace it while it keeps running. The Deployment becomes its owner, so that deleting that
  * deletes the pod, and Argo CD does not prune it as a stray.
  * @returns the reason if Kubernetes refuses, as an admission policy may
  */
-export function releasePod(kubeconfig: string, pod: PodToRelease, limits: ApiRequestOptions): Promise<string | null> {
-  const name = getBareName(getDeploymentId(pod));
+export async function releasePod(api: KubernetesClient, pod: PodToRelease, isDryRun = false): Promise<string | null> {
+  const { name } = parseWorkloadKey(pod.workload);
   const metadata = {
     labels: { [templateHashLabel]: null },
     annotations: { [releasedHashAnnotation]: pod.hash },
     ownerReferences: [{ apiVersion: 'apps/v1', kind: 'Deployment', name, uid: pod.deploymentUid }],
   };
-  return withKubernetesClient(kubeconfig, limits, async (api) => {
-    const refusal = await api.tryPatch(getPath('/api/v1', 'pods', pod.name), `the pod ${pod.name}`, { metadata });
-    return refusal?.error.message ?? null;
-  });
+  const path = `${getPath('/api/v1', 'pods', pod.name)}${isDryRun ? '?dryRun=All' : ''}`;
+  const refusal = await api.tryPatch(path, `the pod ${pod.name}`, { metadata });
+  // A pod that has just gone says nothing about the next one.
+  return !refusal || (isDryRun && refusal.isMissing) ? null : refusal.error.message;
 }
+
+/** Stops the pod gracefully, as an eviction does, but without asking its disruption budget. */
+export const deletePod = (api: KubernetesClient, pod: string): Promise<void> =>
+  api.remove(getPath('/api/v1', 'pods', pod), `the pod ${pod}`);
 
 const ownedSchema = z.object({
   metadata: placementPodSchema.shape.metadata.extend({
     uid: z.string(),
-    ownerReferences: listSchema(z.object({ kind: z.string(), uid: z.string() })),
+    ownerReferences: listSchema(z.object({ kind: z.string(), uid: z.string(), controller: z.boolean().nullish() })),
   }),
 });
 
 /** Gives the pod back to its ReplicaSet, which then deletes one pod: one that is not ready, or else the younger. */
-export function restorePod(kubeconfig: string, pod: ReleasedPod, limits: ApiRequestOptions): Promise<void> {
+export async function restorePod(api: KubernetesClient, pod: ReleasedPod): Promise<void> {
   const path = getPath('/api/v1', 'pods', pod.name);
   const what = `the pod ${pod.name}`;
-  const setId = `${getDeploymentId(pod)}-${pod.hash}`;
-  return withKubernetesClient(kubeconfig, limits, async (api) => {
-    const found = await readObject(api, path, what, ownedSchema);
-    if (!found || found.metadata.deletionTimestamp || !getReleasedHash(found.metadata)) return;
-    const set = await readObject(
-      api,
-      getPath('/apis/apps/v1', 'replicasets', setId),
-      `the ReplicaSet ${setId}`,
-      ownedSchema,
-    );
-    // A later rollout has removed it, and would have deleted the pod.
-    if (!set) return api.remove(path, what);
-    const owner = { apiVersion: 'apps/v1', kind: 'ReplicaSet', name: getBareName(setId), uid: set.metadata.uid };
-    const metadata = {
-      labels: { [templateHashLabel]: pod.hash },
-      annotations: { [releasedHashAnnotation]: null },
-      ownerReferences: [
-        { ...owner, controller: true, blockOwnerDeletion: true },
-        ...found.metadata.ownerReferences.flatMap(({ kind, uid }) =>
-          kind === 'Deployment' ? { $patch: 'delete', uid } : [],
-        ),
-      ],
-    };
-    await api.patch(path, what, { metadata });
-  });
+  const { namespace, name } = parseWorkloadKey(pod.workload);
+  const setName = `${name}-${pod.hash}`;
+  const setId = `${namespace}/${setName}`;
+  const found = await readObject(api, path, what, ownedSchema);
+  if (!found || found.metadata.deletionTimestamp || !getReleasedHash(found.metadata)) return;
+  const set = await readObject(
+    api,
+    getPath('/apis/apps/v1', 'replicasets', setId),
+    `the ReplicaSet ${setId}`,
+    ownedSchema,
+  );
+  // A later rollout has removed it, and would have deleted the pod.
+  if (!set) return api.remove(path, what);
+  const owner = { apiVersion: 'apps/v1', kind: 'ReplicaSet', name: setName, uid: set.metadata.uid };
+  const metadata = {
+    labels: { [templateHashLabel]: pod.hash },
+    annotations: { [releasedHashAnnotation]: null },
+    ownerReferences: [
+      { ...owner, controller: true, blockOwnerDeletion: true },
+      ...found.metadata.ownerReferences.flatMap(({ kind, uid }) =>
+        kind === 'Deployment' ? { $patch: 'delete', uid } : [],
+      ),
+    ],
+  };
+  await api.patch(path, what, { metadata });
+}
+
+/** Names the pods on a node that a drain has released. */
+export async function readReleasedPods(api: KubernetesClient, node: string): Promise<readonly string[]> {
+  const fieldSelector = `spec.nodeName=${node},${podsListRequest.fieldSelector}`;
+  const pods = await readResourceList(api, { ...podsListRequest, fieldSelector, item: placementPodSchema });
+  return pods.flatMap(({ metadata }) =>
+    getReleasedHash(metadata) && !metadata.deletionTimestamp ? `${metadata.namespace}/${metadata.name}` : [],
+  );
 }
 
 const taintedNodeSchema = z.object({
@@ -108,50 +119,42 @@ async function setTaint(api: KubernetesClient, name: string, isWanted: boolean):
 }
 
 /** Every node is tried, even if one fails. */
-export const setUpcomingDrainTaints = (
-  kubeconfig: string,
+export async function setUpcomingDrainTaints(
+  api: KubernetesClient,
   nodes: readonly string[],
   isWanted: boolean,
-  limits: ApiRequestOptions,
-): Promise<void> =>
-  withKubernetesClient(kubeconfig, limits, async (api) => {
-    const changes = nodes.map((name) => setTaint(api, name, isWanted));
-    await Promise.allSettled(changes);
-    await Promise.all(changes);
-  });
+): Promise<void> {
+  const changes = nodes.map((name) => setTaint(api, name, isWanted));
+  await Promise.allSettled(changes);
+  await Promise.all(changes);
+}
 
-export function readMoves(
-  kubeconfig: string,
-  namespaces: readonly string[],
-  limits: ApiRequestOptions,
-): Promise<MoveReading> {
-  return withKubernetesClient(kubeconfig, limits, async (api) => {
-    async function list<T extends z.ZodType>(
-      group: string,
-      resource: string,
-      item: T,
-      fieldSelector: string | null = null,
-    ) {
-      const lists = namespaces.map((one) =>
-        readResourceList(api, { path: getPath(group, resource, one), resource, fieldSelector, item }),
-      );
-      return (await Promise.all(lists)).flat() as readonly z.output<T>[];
-    }
-    const [pods, deployments, slices] = await Promise.all([
-      list('/api/v1', 'pods', placementPodSchema, podsListRequest.fieldSelector),
-      list('/apis/apps/v1', 'deployments', deploymentSchema),
-      list('/apis/discovery.k8s.io/v1', 'endpointslices', z.unknown().transform(parseEndpointSlice)),
-    ]);
-    const around = { volumes: new Map(), sharedClaims: new Set<string>(), namespaces: null };
-    return {
-      pods: pods.map((pod) => toPlacementPod(pod, getOwnerKey(pod.metadata), around)),
-      slices: slices.filter((slice) => slice !== null),
-      deployments: new Map(
-        deployments.map((one) => [
-          getDeploymentKey(one),
-          { replicas: one.spec.replicas ?? 0, minReadySeconds: one.spec.minReadySeconds ?? 0 },
-        ]),
-      ),
-    };
-  });
+export async function readMoves(api: KubernetesClient, namespaces: readonly string[]): Promise<MoveReading> {
+  async function list<T extends z.ZodType>(
+    group: string,
+    resource: string,
+    item: T,
+    fieldSelector: string | null = null,
+  ) {
+    const lists = namespaces.map((one) =>
+      readResourceList(api, { path: getPath(group, resource, one), resource, fieldSelector, item }),
+    );
+    return (await Promise.all(lists)).flat() as readonly z.output<T>[];
+  }
+  const [pods, deployments, slices] = await Promise.all([
+    list('/api/v1', 'pods', placementPodSchema, podsListRequest.fieldSelector),
+    list('/apis/apps/v1', 'deployments', deploymentSchema),
+    list('/apis/discovery.k8s.io/v1', 'endpointslices', z.unknown().transform(parseEndpointSlice)),
+  ]);
+  const around = { volumes: new Map(), sharedClaims: new Set<string>(), namespaces: null };
+  return {
+    pods: pods.map((pod) => toPlacementPod(pod, getOwnerKey(pod.metadata), around)),
+    slices: slices.filter((slice) => slice !== null),
+    deployments: new Map(
+      deployments.map((one) => [
+        getDeploymentKey(one),
+        { replicas: one.spec.replicas ?? 0, minReadySeconds: one.spec.minReadySeconds ?? 0 },
+      ]),
+    ),
+  };
 }

@@ -151,6 +151,20 @@ function hasPreferences({ affinity, topologySpreadConstraints }: Spec): boolean 
   );
 }
 
+function describeImagesAndData(spec: Spec, claims: readonly string[]): Partial<PlacementPod> {
+  const images = [...spec.initContainers, ...spec.containers].flatMap(
+    ({ image, imagePullPolicy }) => (imagePullPolicy !== 'Never' && image) || [],
+  );
+  const hasVolume = (wanted: string): boolean => spec.volumes.some(({ type }) => type === wanted);
+  // Beside a claim, an emptyDir is for sockets and caches.
+  const hasOnlyScratchData = hasVolume('ephemeral') || (hasVolume('emptyDir') && claims.length === 0);
+  return {
+    ...(images.length > 0 && { images }),
+    ...(spec.imagePullSecrets.length > 0 && { hasPullSecret: true }),
+    ...(hasOnlyScratchData && { hasOnlyScratchData }),
+  };
+}
+
 export function toPlacementPod(pod: ListedPlacementPod, owner: string | null, around: PodSurroundings): PlacementPod {
   const { metadata, spec, status } = pod;
   const { namespace, labels } = metadata;
@@ -182,6 +196,7 @@ export function toPlacementPod(pod: ListedPlacementPod, owner: string | null, ar
     ...(hasPreferences(spec) && { hasPreferences: true }),
     hasClaims: claims.length > 0 || spec.volumes.some(({ type }) => type === 'ephemeral'),
     ...(spec.volumes.some(({ type }) => type === 'nfs') && { hasNfsVolume: true }),
+    ...describeImagesAndData(spec, claims),
     doubt: findDoubt(pod, kind, around),
     ...(!replicatingKinds.includes(kind) && { createdAt: parseTimestamp(metadata.creationTimestamp) }),
     priority: spec.priority ?? 0,

@@ -42,7 +42,13 @@ export const placementNodeSchema = z
   .object({
     metadata: z.object({ name: oneLineSchema, labels: labelsSchema }),
     spec: z.object({ unschedulable: z.boolean().nullish(), taints: listSchema(taintSchema) }).nullish(),
-    status: z.object({ conditions: isReadySchema, allocatable: amountsSchema }).nullish(),
+    status: z
+      .object({
+        conditions: isReadySchema,
+        allocatable: amountsSchema,
+        images: listSchema(z.object({ names: listSchema(z.string()), sizeBytes: z.number().default(0) })),
+      })
+      .nullish(),
   })
   .transform(
     ({ metadata, spec, status }): PlacementNode => ({
@@ -51,6 +57,7 @@ export const placementNodeSchema = z
       isCordoned: spec?.unschedulable ?? false,
       taints: spec?.taints ?? [],
       allocatable: { pods: maxPods, ...status?.allocatable },
+      ...(status?.images[0] && { images: status.images.map(({ names, sizeBytes }) => ({ names, bytes: sizeBytes })) }),
     }),
   );
 
@@ -105,13 +112,23 @@ const securitySchema = z
 const containersSchema = listSchema(
   z
     .object({
+      image: z.string().nullish(),
+      imagePullPolicy: z.string().nullish(),
+      readinessProbe: z.object({}).nullish(),
+      startupProbe: z.object({}).nullish(),
       restartPolicy: z.string().nullish(),
       securityContext: securitySchema,
       resources: resourcesSchema,
       volumeMounts: listSchema(z.object({ name: z.string(), readOnly: flagSchema })),
       volumeDevices: listSchema(z.object({ name: z.string() })),
       ports: listSchema(
-        z.object({ hostPort: z.number().nullish(), hostIP: z.string().nullish(), protocol: z.string().nullish() }),
+        z.object({
+          name: z.string().nullish(),
+          containerPort: z.number().nullish(),
+          hostPort: z.number().nullish(),
+          hostIP: z.string().nullish(),
+          protocol: z.string().nullish(),
+        }),
       ),
       command: stringsSchema.catch([]),
       args: stringsSchema.catch([]),
@@ -147,6 +164,7 @@ const specSchema = z.object({
   hostIPC: flagSchema,
   securityContext: securitySchema,
   schedulerName: z.string().nullish(),
+  imagePullSecrets: listSchema(z.object({})),
   resourceClaims: listSchema(z.unknown()),
   priority: z.number().nullish(),
   preemptionPolicy: z.string().nullish(),

@@ -2,7 +2,8 @@ import { buildDisruptionReport, withoutPassableBudgets } from '../../domain/pref
 import type { KubernetesReport } from '../../domain/preflight/survey.ts';
 import { withVirtualMachines } from '../../domain/preflight/virtual-machines.ts';
 import { findUncheckedStorage } from '../../domain/storage/drivers.ts';
-import { type ApiRequestOptions, withKubernetesClient } from '../client/api.ts';
+import { withKubernetesClient } from '../client/api.ts';
+import type { ApiRequestOptions } from '../client/requests.ts';
 import { nodeSchema, podSchema } from '../client/schemas.ts';
 import { readAddOns } from '../cluster/add-ons.ts';
 import { budgetsListRequest, readResourceList } from '../cluster/read-kubernetes.ts';
@@ -22,14 +23,15 @@ export function readKubernetesReport(
   forecast: ForecastOptions = { startsPodsFirst: true },
 ): Promise<KubernetesReport> {
   return withKubernetesClient(kubeconfig, limits, async (api) => {
-    const [{ nodes, pods, placement }, budgetItems, discovery] = await Promise.all([
+    const [{ nodes, pods, ...found }, budgetItems, discovery] = await Promise.all([
       readPodsAndNodes(api, podSchema, nodeSchema, forecast),
       readResourceList(api, budgetsListRequest),
       // Discovery may fail without failing the report. The state of the storage is then unknown.
       discoverApiGroups(api).catch(toDiscoveryFailure),
     ]);
     const core = { nodes, pods, budgets: budgetItems, now: api.now() };
-    const [storage, { drivers, instances, upgraders, unread }] = await Promise.all([
+    const [placement, storage, { drivers, instances, upgraders, unread }] = await Promise.all([
+      forecast.rehearsal?.apply(kubeconfig, found.placement, limits) ?? found.placement,
       readKnownStorageSystems(discovery, {
         list: (list) => readResourceList(api, list),
         core: async () => core,

@@ -2,10 +2,13 @@ import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod';
 import type { PlacementPod } from '../../domain/forecast/placement.ts';
 import { harmWeights } from '../../domain/forecast/types.ts';
+import { templateHashLabel } from '../../domain/kubernetes/drain-marks.ts';
 import { matchesLabelSelector } from '../../domain/kubernetes/label-selector.ts';
+import { formatWorkloadKey } from '../../domain/kubernetes/workload.ts';
 import type { KubernetesClient } from '../client/api.ts';
 import { listSchema, quantitySchema, stringRecordSchema } from '../client/schemas.ts';
 import { readResourceList } from '../cluster/read-kubernetes.ts';
+import type { ReleaseRehearsal } from '../drain/rehearse-releases.ts';
 import type { PodSurroundings } from './placement-pod.ts';
 import {
   type ListedPlacementPod,
@@ -13,7 +16,7 @@ import {
   selectorSchema,
   stringsSchema,
 } from './placement-schemas.ts';
-import { assessSurge, deploymentSchema, getDeploymentKey } from './surge-rules.ts';
+import { assessSurge, deploymentSchema, getDeploymentKey, servicePortSchema } from './surge-rules.ts';
 
 const nameSchema = z.object({ namespace: z.string(), name: z.string() });
 const amountsSchema = z.record(z.string(), quantitySchema).default({});
@@ -24,12 +27,13 @@ const quotaSchema = z.object({
 });
 const serviceSchema = z.object({
   metadata: nameSchema,
-  spec: z.object({ selector: stringRecordSchema, type: z.string().nullish() }),
+  spec: z.object({ selector: stringRecordSchema, type: z.string().nullish(), ports: listSchema(servicePortSchema) }),
 });
 const statefulSetSchema = z.object({
   metadata: nameSchema,
   spec: z.object({ podManagementPolicy: z.string().nullish() }),
 });
+const adopterSchema = z.object({ metadata: nameSchema, spec: z.object({ selector: selectorSchema }).nullish() });
 const webhookSchema = z.object({
   failurePolicy: z.string().nullish(),
   clientConfig: z.object({ service: nameSchema.nullish() }),
@@ -116,6 +120,44 @@ function createHarmScale(placed: ReadonlyMap<PlacementPod, ListedPlacementPod>) 
 export interface ForecastOptions {
   /** `upgrade.startPodsFirst` */
   readonly startsPodsFirst: boolean;
+  /** Tries the change that starts a pod first, as a dry run. */
+  readonly rehearsal?: ReleaseRehearsal;
+}
+
+async function readLists(api: KubernetesClient, startsPodsFirst: boolean) {
+  let canSurge = startsPodsFirst;
+  const list = <T extends z.ZodType>(
+    group: string,
+    resource: string,
+    item: T,
+    more = {},
+  ): Promise<readonly z.output<T>[]> =>
+    readResourceList(api, { path: `${group}/${resource}`, resource, fieldSelector: null, item, ...more }).catch(() => {
+      canSurge = false;
+      return [];
+    });
+  const [namespaces, services, quotas, sets, deployments, daemonSets, replicaSets, ...configurations] =
+    await Promise.all([
+      list('/api/v1', 'namespaces', placementNamespaceSchema),
+      list('/api/v1', 'services', serviceSchema),
+      list('/api/v1', 'resourcequotas', quotaSchema),
+      list('/apis/apps/v1', 'statefulsets', statefulSetSchema),
+      startsPodsFirst ? list('/apis/apps/v1', 'deployments', deploymentSchema) : [],
+      startsPodsFirst ? list('/apis/apps/v1', 'daemonsets', adopterSchema) : [],
+      // A Deployment's own ReplicaSets select by the hash, which a released pod has lost.
+      startsPodsFirst
+        ? list('/apis/apps/v1', 'replicasets', adopterSchema, { labelSelector: `!${templateHashLabel}` })
+        : [],
+      ...['validating', 'mutating'].map((kind) =>
+        list(
+          '/apis/admissionregistration.k8s.io/v1',
+          `${kind}webhookconfigurations`,
+          z.object({ webhooks: listSchema(webhookSchema) }),
+        ),
+      ),
+    ]);
+  const adopters = [...daemonSets, ...replicaSets];
+  return { canSurge, namespaces, services, quotas, sets, deployments, adopters, configurations };
 }
 
 /**
@@ -128,32 +170,17 @@ export async function readSuccessorRules(
   { volumes }: PodSurroundings,
   { startsPodsFirst }: ForecastOptions,
 ) {
-  let canSurge = startsPodsFirst;
+  const { canSurge, namespaces, services, quotas, sets, deployments, adopters, configurations } = await readLists(
+    api,
+    startsPodsFirst,
+  );
   const pods = [...placed.keys()];
-  const list = <T extends z.ZodType>(group: string, resource: string, item: T): Promise<readonly z.output<T>[]> =>
-    readResourceList(api, { path: `${group}/${resource}`, resource, fieldSelector: null, item }).catch(() => {
-      canSurge = false;
-      return [];
-    });
-  const [namespaces, services, quotas, sets, deployments, ...configurations] = await Promise.all([
-    list('/api/v1', 'namespaces', placementNamespaceSchema),
-    list('/api/v1', 'services', serviceSchema),
-    list('/api/v1', 'resourcequotas', quotaSchema),
-    list('/apis/apps/v1', 'statefulsets', statefulSetSchema),
-    startsPodsFirst ? list('/apis/apps/v1', 'deployments', deploymentSchema) : [],
-    ...['validating', 'mutating'].map((kind) =>
-      list(
-        '/apis/admissionregistration.k8s.io/v1',
-        `${kind}webhookconfigurations`,
-        z.object({ webhooks: listSchema(webhookSchema) }),
-      ),
-    ),
-  ]);
   const guards = configurations.flat().flatMap(({ webhooks }) => webhooks.filter(canRefusePods));
   const getWeight = createHarmScale(placed);
   const listServices = createServiceLookup(services);
   const deploymentsByKey = new Map(deployments.map((one) => [getDeploymentKey(one), one]));
   const quotasByNamespace = Map.groupBy(quotas, ({ metadata }) => metadata.namespace);
+  const adoptersByNamespace = Map.groupBy(adopters, ({ metadata }) => metadata.namespace);
   function listServers({ clientConfig: { service } }: Webhook): readonly string[] | null {
     const matchLabels = services.find(({ metadata }) => isDeepStrictEqual(metadata, service))?.spec.selector ?? {};
     if (Object.keys(matchLabels).length === 0) return null;
@@ -171,7 +198,7 @@ export async function readSuccessorRules(
   const ordered = new Set(
     sets
       .filter(({ spec }) => spec.podManagementPolicy !== 'Parallel')
-      .map(({ metadata }) => `StatefulSet ${metadata.namespace}/${metadata.name}`),
+      .map(({ metadata }) => formatWorkloadKey({ kind: 'StatefulSet', ...metadata })),
   );
 
   return (pod: PlacementPod, listed: ListedPlacementPod): PlacementPod => {
@@ -183,7 +210,8 @@ export async function readSuccessorRules(
       assessSurge(pod, listed, {
         volumes,
         deployment: deploymentsByKey.get(pod.workload),
-        selectors: own.map(({ spec }) => spec.selector),
+        services: own.map(({ spec }) => spec),
+        adopters: adoptersByNamespace.get(pod.namespace)?.flatMap(({ spec }) => spec?.selector ?? []) ?? [],
         quotas: quotasByNamespace.get(pod.namespace)?.flatMap(({ status }) => status ?? []) ?? [],
       });
     const isInsecure = breaksPodSecurity(listed, labels['pod-security.kubernetes.io/enforce']);

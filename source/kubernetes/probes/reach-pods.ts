@@ -1,5 +1,7 @@
+import type { PodPort, PortResponse } from '../../domain/drain/serving.ts';
 import type { CallOutcome, ProbedPod } from '../../domain/pod-network/types.ts';
-import { type ApiRequestOptions, type KubernetesClient, withKubernetesClient } from '../client/api.ts';
+import { type KubernetesClient, withKubernetesClient } from '../client/api.ts';
+import type { ApiRequestOptions } from '../client/requests.ts';
 import { toProxyPath } from './pod-proxy.ts';
 import { type ProxyResponse, readProxyResponse } from './proxy-response.ts';
 
@@ -54,4 +56,30 @@ export function reachPods(
     if (outcomes.includes(null) && !outcomes.includes('reached')) await api.get('/version', 'its version');
     return outcomes.map((outcome) => outcome ?? 'lost');
   });
+}
+
+const portSilenceMs = 2000;
+
+function toPortResponse(response: ProxyResponse): PortResponse {
+  if (response.from === 'target') return response.status < 500 ? 'responds' : 'fails';
+  if (toOutcome(response) !== 'reached') return 'unknown';
+  return response.text.includes('connection refused') ? 'refuses' : 'responds';
+}
+
+/** Has the API server send `GET /` to each port. A server that speaks no HTTP responds with an error, or hangs up. */
+export function callPodPorts(
+  kubeconfig: string,
+  ports: readonly PodPort[],
+  limits: ApiRequestOptions,
+): Promise<readonly PortResponse[]> {
+  const options = { ...limits, userAgent, timeoutMs: portSilenceMs, maxConnections: ports.length };
+  return withKubernetesClient(kubeconfig, options, (api) =>
+    Promise.all(
+      ports.map(({ pod, port }) => {
+        const [namespace = '', name = ''] = pod.split('/');
+        const path = toProxyPath({ namespace, name, scheme: 'http', port, path: '/' });
+        return readProxyResponse(api, path).then(toPortResponse, () => 'unknown' as const);
+      }),
+    ),
+  );
 }

@@ -36,7 +36,7 @@ export function openActions(
         builtInReleases,
         Date.now(),
       ),
-    ...createKubernetesCalls(transport, settings.upgrade.startPodsFirst),
+    ...createKubernetesCalls(transport, settings),
     note: (entry) => audit.note({ cluster: settings.context ?? '', ...entry }),
     getBusyReason,
     describeWorkingRun: () =>

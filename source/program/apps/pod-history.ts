@@ -1,4 +1,5 @@
 import type { ContainerHistory } from '../../domain/logs/exited.ts';
+import { callKubernetes } from '../../state/preflight/call-kubernetes.ts';
 import type { Engine } from '../engine.ts';
 import { type Transport, withDialer } from '../transport.ts';
 
@@ -7,12 +8,14 @@ const timeoutMs = 10_000;
 /** Asks Kubernetes about the containers of a pod, "NAMESPACE/NAME". Empty if it cannot be read. */
 export type PodHistoryReader = (pod: string) => Promise<readonly ContainerHistory[]>;
 
-export function createPodHistoryReader({ readKubeconfig }: Engine, transport: Transport): PodHistoryReader {
+export function createPodHistoryReader({ kubernetes }: Engine, transport: Transport): PodHistoryReader {
   return async (pod) => {
     const signal = AbortSignal.timeout(timeoutMs);
-    const kubeconfig = await readKubeconfig(signal);
-    if ('problem' in kubeconfig) return [];
     const { readContainerHistories } = await import('../../kubernetes/apps/container-history.ts');
-    return readContainerHistories(kubeconfig.value, withDialer(transport, { signal, timeoutMs }), pod).catch(() => []);
+    return callKubernetes(
+      kubernetes,
+      (kubeconfig, limits) => readContainerHistories(kubeconfig, withDialer(transport, limits), pod),
+      signal,
+    ).catch(() => []);
   };
 }

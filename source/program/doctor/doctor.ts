@@ -9,14 +9,15 @@ import { createDoctor, type DoctorController, type DoctorOptions } from '../../s
 import { type JobTestOptions, testJobs } from '../../state/doctor/test-jobs.ts';
 import { testPodNetwork } from '../../state/doctor/test-pod-network.ts';
 import { waitUntilFullyRead } from '../../state/fully-read.ts';
-import type { KubernetesReader } from '../../state/pod-network/pod-caller.ts';
+import type { KubernetesReader } from '../../state/preflight/call-kubernetes.ts';
+import { createKubernetesReader } from '../../state/preflight/call-kubernetes.ts';
 import { selectControlPlanesToTry } from '../../state/preflight/cluster-sources.ts';
 import { findLatestRun, listEndedRuns } from '../../state/run/find-run.ts';
 import { updateStore } from '../../state/store.ts';
 import { applyLastRun } from '../../state/updates.ts';
 import { runLocalProgram } from '../../talosctl/child-process.ts';
 import { createMaintenanceClient } from '../../talosctl/maintenance.ts';
-import { AppError, asAppErrorOrRethrow } from '../../text/errors.ts';
+import { AppError } from '../../text/errors.ts';
 import { listPodWarnings } from '../apps/app-watch.ts';
 import type { ClusterSetup } from '../cluster-setup.ts';
 import { readFolderSettings, readPlannedMachines } from '../drift/drift.ts';
@@ -36,16 +37,13 @@ const withFolderTimeout = (signal: AbortSignal): AbortSignal => AbortSignal.any(
 /** A machine that is running responds much sooner than this. */
 const directProbeTimeoutMs = 5000;
 
-/** Unlike a run's reader, it fetches no new kubeconfig after a failure, because the pods were just listed with this one. */
-const createQuietReader =
-  ({ readKubeconfig }: Engine): KubernetesReader =>
-  async (read, signal) => {
-    const kubeconfig = await readKubeconfig(signal);
-    if ('problem' in kubeconfig) return { problem: kubeconfig.problem.message };
-    return read(kubeconfig.value, { signal, timeoutMs: kubernetesTimeoutMs }).catch((error) => ({
-      problem: asAppErrorOrRethrow(error).message,
-    }));
-  };
+const createQuickReader =
+  ({ kubernetes }: Engine): KubernetesReader =>
+  (read, signal) =>
+    createKubernetesReader(kubernetes)(
+      (kubeconfig) => read(kubeconfig, { signal, timeoutMs: kubernetesTimeoutMs }),
+      signal,
+    );
 
 const createJobCalls = ({ transport }: ClusterSetup): Pick<JobTestOptions, 'readJobTargets' | 'callTargets'> => ({
   readJobTargets: async (kubeconfig, limits) =>
@@ -146,7 +144,7 @@ export function openDoctor(
     requestReadyz,
     reachPods: setup.settings.upgrade.testPodNetwork ? reachPods : undefined,
     listPods: () => engine.apps.listPods(),
-    readKubernetes: createQuietReader(engine),
+    readKubernetes: createQuickReader(engine),
     now: Date.now,
   };
   return openBasicDoctor(engine, setup, {

@@ -50,7 +50,7 @@ export function openSurvey(options: OpenSurveyOptions): {
       const result = await readProgramVersion(path, signal);
       return 'version' in result ? { value: result.version } : result;
     },
-    readKubernetes: createKubernetesCalls(transport, options.settings.upgrade.startPodsFirst).readKubernetes,
+    readKubernetes: createKubernetesCalls(transport, settings).readKubernetes,
     readPast: createNodeHistoryReader(options.stateFolder, cluster, () =>
       readChangeHistory(options, cluster.getState()),
     ),

@@ -31,7 +31,7 @@ export function openRunDriver(
     snapshotsFolder: path.join(stateFolder, 'snapshots'),
     supportFolder: path.join(stateFolder, 'support'),
     talosconfig: talosconfig.path,
-    ...createKubernetesCalls(transport, upgrade.startPodsFirst),
+    ...createKubernetesCalls(transport, settings),
     ...(!upgrade.testPodNetwork && { reachPods: undefined }),
     changeGate: engine.changeGate,
     patienceMs,

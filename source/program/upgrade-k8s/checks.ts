@@ -9,7 +9,7 @@ import type { KubernetesUpgrade } from '../../domain/upgrade-k8s/images.ts';
 import { describeRemovedUse, listRemovedApis, listRemovedUses } from '../../domain/upgrade-k8s/removals.ts';
 import { uncheckedApiServerText } from '../../domain/upgrade-k8s/serving.ts';
 import { findApiServersToRepair, findKubernetesStepBlockers } from '../../domain/upgrade-k8s/step-blockers.ts';
-import { fetchAdminKubeconfig } from '../../state/preflight/survey.ts';
+import { callKubernetes } from '../../state/preflight/call-kubernetes.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { createControlPlaneReader } from '../../state/upgrade-k8s/control-plane-reader.ts';
 import { AppError } from '../../text/errors.ts';
@@ -26,17 +26,19 @@ type MinorVersionPair = readonly [from: string, to: string];
 const metricsTimeoutMs = 30_000;
 
 async function checkRemovedApisInUse(
-  { survey, store }: Engine,
+  { kubernetes }: Engine,
   { transport }: ClusterSetup,
   minors: MinorVersionPair,
   signal: AbortSignal,
 ): Promise<readonly Finding[]> {
   try {
-    const kubeconfig = await fetchAdminKubeconfig(survey, store, signal);
-    if ('problem' in kubeconfig) throw new AppError(kubeconfig.problem.kind, kubeconfig.problem.message);
     const { readRemovedApiUsage } = await import('../../kubernetes/cluster/removed-apis.ts');
     const limits = withDialer(transport, { signal, timeoutMs: metricsTimeoutMs });
-    const { requested, lost } = await readRemovedApiUsage(kubeconfig.value, minors, listRemovedApis(...minors), limits);
+    const { requested, lost } = await callKubernetes(
+      kubernetes,
+      (kubeconfig) => readRemovedApiUsage(kubeconfig, minors, listRemovedApis(...minors), limits),
+      signal,
+    );
     const reason = `Kubernetes ${minors[1]} removes APIs that clients still use: ${formatNameList(requested)}`;
     return [
       ...(requested.length === 0

@@ -67,7 +67,7 @@ function buildStatus(
   return { phase: 'Running', conditions: [{ type: 'Ready', status, lastTransitionTime }] };
 }
 
-function buildSpec({ id, kind, image, needs, millicores, megabytes }: SimulatedApplication): object {
+function buildSpec({ id, kind, image, needs, lacksProbe, millicores, megabytes }: SimulatedApplication): object {
   const { name } = parseNamespacedName(id);
   const devices = needs === 'gpu' && kind !== 'DaemonSet' ? { [gpuResource]: '1' } : {};
   const resources = {
@@ -75,7 +75,7 @@ function buildSpec({ id, kind, image, needs, millicores, megabytes }: SimulatedA
     limits: { memory: `${2 ** Math.ceil(Math.log2(1.5 * megabytes))}Mi`, ...devices },
   };
   return {
-    containers: [{ name, image, resources }],
+    containers: [{ name, image, resources, ...(!lacksProbe && { readinessProbe: { tcpSocket: { port: 8080 } } }) }],
     volumes: needs === 'local volume' ? [{ name: 'data', persistentVolumeClaim: { claimName: name } }] : [],
   };
 }
@@ -152,7 +152,10 @@ function buildOwnerState(application: SimulatedApplication): object {
   const replicas = homes.length;
   if (kind === 'DaemonSet') return { status: { desiredNumberScheduled: replicas } };
   if (kind) return { spec: { replicas } };
-  const rollingUpdate = { maxSurge: strategy === 'no surge' ? 0 : '25%' };
+  const rollingUpdate = {
+    maxSurge: strategy === 'no surge' ? 0 : '25%',
+    maxUnavailable: strategy === 'stops first' ? replicas : '25%',
+  };
   return {
     spec: {
       replicas,
@@ -175,7 +178,13 @@ export const listApplicationOwners = ({ scenario }: World, resource: string) =>
   (scenario.applications ?? [])
     .filter(({ kind = 'Deployment' }) => `${kind.toLowerCase()}s` === resource)
     .map((application) => ({
-      metadata: { ...parseNamespacedName(application.id), uid: application.id },
+      metadata: {
+        ...parseNamespacedName(application.id),
+        uid: application.id,
+        ...(application.startsFirst !== undefined && {
+          annotations: { 'talos-tui/start-first': String(application.startsFirst) },
+        }),
+      },
       ...buildOwnerState(application),
     }));
 

@@ -5,7 +5,10 @@ export interface SimulatedApplication {
   /** The default is a Deployment. */
   readonly kind?: 'StatefulSet' | 'DaemonSet';
   /** Without this, a Deployment may run one more pod. */
-  readonly strategy?: 'Recreate' | 'no surge';
+  readonly strategy?: 'Recreate' | 'no surge' | 'stops first';
+  /** The value of the annotation with which its owner decides whether two pods may run. */
+  readonly startsFirst?: boolean;
+  readonly lacksProbe?: boolean;
   readonly image: string;
   /** The host names on which its replicas first run. */
   readonly homes: readonly string[];

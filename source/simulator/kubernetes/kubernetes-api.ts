@@ -175,8 +175,8 @@ function routeRequest(
 ): ApiResponse {
   const url = new URL(path ?? '/', 'http://127.0.0.1');
   if (url.pathname.includes('/kube-system/leases')) return handleLease(method, url, world, record);
-  if (method === 'PATCH') return handlePatch(url.pathname, body, world, record);
-  if (method === 'DELETE') return handleNodeDelete(url.pathname, world, record);
+  if (method === 'PATCH') return handlePatch(url, body, world, record);
+  if (method === 'DELETE') return handleDelete(url.pathname, world, record);
   if (method === 'POST') return handleEviction(url.pathname, world, record);
   const list = Object.hasOwn(objectListersByPath, url.pathname) ? objectListersByPath[url.pathname] : undefined;
   if (method !== 'GET')
@@ -214,12 +214,23 @@ function readNamespaced(world: World, path: string, query: URLSearchParams): obj
   return name === undefined ? own && paginateList(own, query) : own?.find(({ metadata }) => metadata.name === name);
 }
 
-const handlePatch: typeof handlePodPatch = (path, ...rest) =>
-  (path.includes('/pods/') ? handlePodPatch : handleNodePatch)(path, ...rest);
+const toPodId = (path: string): string => path.replace('/api/v1/namespaces/', '').replace('/pods/', '/');
+
+const handlePatch = (
+  { pathname, searchParams }: URL,
+  body: string,
+  world: World,
+  record: RequestContext['record'],
+): ApiResponse =>
+  (pathname.includes('/pods/') ? handlePodPatch : handleNodePatch)(
+    pathname,
+    body,
+    world,
+    searchParams.has('dryRun') ? () => {} : record,
+  );
 
 function handlePodPatch(path: string, body: string, world: World, record: RequestContext['record']): ApiResponse {
-  const id = path.replace('/api/v1/namespaces/', '').replace('/pods/', '/');
-  const action = toReleaseAction(world, id, parseBody(body));
+  const action = toReleaseAction(world, toPodId(path), parseBody(body));
   if (!action) return createErrorResponse(400, 'the practice cluster only patches the hash label of an application');
   record(action);
   return { code: 200, value: {} };
@@ -272,6 +283,20 @@ function handleNodeDelete(path: string, world: World, record: RequestContext['re
   if (state.cordoned) record({ at: world.now, clear: 'cordoned', node });
   const details = { name: state.hostname, kind: 'nodes' };
   return { code: 200, value: { kind: 'Status', apiVersion: 'v1', status: 'Success', details } };
+}
+
+/** A pod that the `budget` fault protects takes that fault with it. */
+function handleDelete(path: string, world: World, record: RequestContext['record']): ApiResponse {
+  if (!path.includes('/pods/')) return handleNodeDelete(path, world, record);
+  const id = toPodId(path);
+  for (const state of world.nodes) {
+    const pod = listEvictablePods(world, state).find(({ name }) => name === id);
+    if (!pod) continue;
+    const about = { at: world.now, node: state.node.address };
+    record(pod.isFollowed ? { ...about, evictedPod: id } : { ...about, clear: 'budget' });
+    return { code: 200, value: {} };
+  }
+  return createErrorResponse(404, 'not found');
 }
 
 /** Evicts a pod unless its disruption budget forbids that. The pod takes a moment to stop. */

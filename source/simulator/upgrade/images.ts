@@ -101,10 +101,10 @@ export function findImagePullError(world: World, state: NodeState, image: string
   return isImagePublished(image) && !isMissing ? null : `${unresolved}: ${image}: not found`;
 }
 
-/** Accepts any tag that is not a version, and any plausible Talos or Kubernetes version (so not v9.9.9). */
+/** Accepts the image of any application, any tag that is not a version, and any plausible Talos or Kubernetes version (so not v9.9.9). */
 function isImagePublished(image: string): boolean {
   const tag = /:(v\d[^/@]*)$/.exec(image)?.[1];
-  if (tag === undefined) return true;
+  if (tag === undefined || !/siderolabs|installer|\bkube/.test(image)) return true;
   const [, minor = '99', patch = '99'] = /^v1\.(\d+)\.(\d+)(?:-[\w.]+)?$/.exec(tag) ?? [];
   const newest = /\bkube/.test(image) ? 38 : 15;
   return Number(minor) <= newest && Number(patch) <= 30;

@@ -34,6 +34,7 @@ const guardedCommandByKind: Readonly<Record<ActionRequest['kind'], GuardedComman
   'delete node': 'delete node',
   cordon: 'cordon',
   drain: 'drain',
+  'clean up': 'drain',
   uncordon: 'uncordon',
   'wipe etcd': 'reset',
   'restore etcd': 'bootstrap',

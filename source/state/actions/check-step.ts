@@ -13,11 +13,13 @@ import {
 import type { ActionPlan, ActionRequest, ActionStep } from '../../domain/actions/types.ts';
 import { toCanonicalHost } from '../../domain/base/address.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
+import { describeReleasedPods } from '../../domain/drain/temporary-changes.ts';
 import type { KubernetesReport } from '../../domain/preflight/survey.ts';
 import { assessLease } from '../../domain/run/machine/lease.ts';
 import type { RequestOptions } from '../../talosctl/reading.ts';
 import type { GatedChange } from '../change-gate.ts';
 import { resolveTarget } from '../find-machine.ts';
+import { createKubernetesReader } from '../preflight/call-kubernetes.ts';
 import { findStaleEtcdListBlocker, refreshLiveData } from '../preflight/read-live.ts';
 import { withClusterFact } from '../preflight/survey-store.ts';
 import { selectMembers, selectNodes } from '../selectors.ts';
@@ -50,6 +52,7 @@ function findNodeObjectBlockers(
     case 'cordon':
       return findCordonBlockers(word, nodes);
     case 'drain':
+    case 'clean up':
       return nodes.some(({ name }) => name === word) ? [] : [`Kubernetes has no node ${word}`];
     case 'uncordon':
       return findUncordonBlockers(word, nodes);
@@ -90,8 +93,12 @@ async function checkNodeObjectChange(
   step: ActionStep,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
-  const read = request.kind === 'drain' ? createSurveyingNodeLister(options) : options.listNodes;
-  const result = await readNodeObjects(options, signal, read);
+  const needsPods = request.kind === 'drain' || request.kind === 'clean up';
+  const result = await readNodeObjects(
+    options,
+    signal,
+    needsPods ? createSurveyingNodeLister(options) : options.listNodes,
+  );
   const { instead } = step;
   if (!('problem' in result)) {
     if (request.kind === 'delete node') await readStorageReplicas(options, signal);
@@ -146,6 +153,18 @@ async function checkMemberInKubernetes(
   return withoutWarnings(own.some(({ ready }) => ready) ? [stillReadyMessage(member.name)] : []);
 }
 
+async function warnOfReleasedPods(
+  options: ActionDependencies,
+  node: string,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  const pods = await createKubernetesReader(options)(
+    (kubeconfig, limits) => options.moves.listReleased(kubeconfig, node, limits),
+    signal,
+  );
+  return 'problem' in pods ? [] : describeReleasedPods(pods);
+}
+
 async function runLiveChecks(
   options: ActionDependencies,
   { request, step, signal, notify }: StepCheckInput,
@@ -167,7 +186,9 @@ async function runLiveChecks(
     return { blocked: [...unlisted, ...alive, ...blocked], warnings };
   }
   notify('reading the Node objects');
-  return withoutWarnings(await checkNodeObjectChange(options, request, step, signal));
+  const blocked = await checkNodeObjectChange(options, request, step, signal);
+  const isAsked = blocked.length === 0 && isCordonChange(request);
+  return { blocked, warnings: isAsked ? await warnOfReleasedPods(options, step.word, signal) : [] };
 }
 
 export const toGatedAction = ({ kind }: ActionRequest, { name }: ActionStep): GatedChange => ({

@@ -12,7 +12,7 @@ import type { GateTurn } from '../change-gate.ts';
 import { verifyMachineIdentity } from '../find-machine.ts';
 import type { StepCheckInput } from './check-step.ts';
 import { checkActionStep, checkStepAndLease, findRunInTheWay, isCordonChange, toGatedAction } from './check-step.ts';
-import { cordonAndDrainNode, deleteNodeObject, setNodeObjectCordon } from './node-objects.ts';
+import { cleanUpNode, cordonAndDrainNode, deleteNodeObject, setNodeObjectCordon } from './node-objects.ts';
 import { awaitStepOutcome } from './observe-target.ts';
 import type { ActionDependencies } from './options.ts';
 
@@ -28,6 +28,7 @@ async function runActionStep(
   if (request.kind === 'delete node') return deleteNodeObject(options, { name: request.name, permit }, signal);
   if (request.kind === 'drain')
     return cordonAndDrainNode(options, { name: word, address: about, permit }, report, signal);
+  if (request.kind === 'clean up') return cleanUpNode(options, { name: request.name, address: about, permit }, signal);
   if (command === null) return { kind: 'refused', text: 'no command fits this node' };
   const via = { endpoint: command.endpoint, timeoutMs: limits.command[request.kind], signal, permit };
   const end = await client.act(command.node, command.command, via);

@@ -2,7 +2,8 @@ import type { JobCallResult, JobTarget, JobTests } from '../../domain/doctor/job
 import type { LoadBalancers } from '../../domain/doctor/jobs/load-balancers.ts';
 import { getSteadyName } from '../../domain/doctor/jobs/pod-network.ts';
 import type { ApiCallLimits } from '../call-limits.ts';
-import { type KubernetesReader, PodCaller, type PodCallerOptions } from '../pod-network/pod-caller.ts';
+import { PodCaller, type PodCallerOptions } from '../pod-network/pod-caller.ts';
+import type { KubernetesReader } from '../preflight/call-kubernetes.ts';
 import { type DoctorState, selectDiagnosedNodes } from './select-diagnosis.ts';
 
 /** The calls throw an AppError. */

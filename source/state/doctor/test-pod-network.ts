@@ -9,7 +9,8 @@ import {
   listCrossings,
   type SurveyScope,
 } from '../../domain/pod-network/survey.ts';
-import { type KubernetesReader, PodCaller, type PodCallerOptions, patientWait } from '../pod-network/pod-caller.ts';
+import { PodCaller, type PodCallerOptions, patientWait } from '../pod-network/pod-caller.ts';
+import type { KubernetesReader } from '../preflight/call-kubernetes.ts';
 import { type DoctorState, selectDiagnosedNodes, selectDiagnosis } from './select-diagnosis.ts';
 
 export interface PodNetworkTestOptions extends PodCallerOptions {

@@ -8,6 +8,7 @@ import type { TalosClient } from '../../talosctl/client.ts';
 import { defaultApiServerPort } from '../../talosctl/run-client.ts';
 import type { ApiCallLimits } from '../call-limits.ts';
 import type { ApiServerProberOptions } from '../health/probe-api-servers.ts';
+import type { KubernetesReader } from '../preflight/call-kubernetes.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 
@@ -34,12 +35,6 @@ export interface PodCallerOptions {
     | undefined;
   readonly now: () => number;
 }
-
-/** Calls `read` with a kubeconfig, and returns either its result or the reason it failed. */
-export type KubernetesReader = <T extends object>(
-  read: (kubeconfig: string, limits: ApiCallLimits) => Promise<T>,
-  signal: AbortSignal,
-) => Promise<T | { readonly problem: string }>;
 
 /** A pod that is silent for this long is lost. */
 export const patientWait = { silenceMs: 5000 } as const;

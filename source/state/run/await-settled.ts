@@ -39,7 +39,7 @@ const toFailedComparison = (error: unknown): ComparisonReading => ({
 interface WaitOptions {
   readonly read: (isFirst: boolean) => Promise<ComparisonReading>;
   readonly intervalMs?: () => number;
-  readonly onWait?: (comparison: Comparison) => void;
+  readonly onWait?: ((comparison: Comparison) => void) | undefined;
   /** Says until when a wait goes on although everything is fine. */
   readonly watch?: MovedPodWatch;
 }
@@ -117,13 +117,14 @@ export async function awaitSettled(
   context: EffectContext,
   moment: ComparisonMoment,
   signal: AbortSignal,
+  onWait?: WaitOptions['onWait'],
 ): Promise<readonly string[]> {
   const { tools, state } = context;
   if (moment === 'start') await awaitJobs(context, signal);
   if (!isComparisonDue(state(), moment) && !(moment === 'check' && areOnlySignalsDue(state()))) return [];
   const read = (isFirst: boolean) => tools.handlers.compare(state(), moment, isFirst && moment === 'start', signal);
   const watch = isPodWatchDue(state(), moment) && { watch: new MovedPodWatch(context) };
-  const comparison = await compareUntilDecided(context, { read, ...watch }, signal);
+  const comparison = await compareUntilDecided(context, { read, onWait, ...watch }, signal);
   if (state().podWatch === 'running') context.dispatch({ type: 'pod watch', status: null });
   return comparison ? describeDecisiveDifferences(comparison) : ['the comparison was stopped'];
 }

@@ -30,14 +30,15 @@ import type { StorageReading } from '../../domain/storage/types.ts';
 import type { ReleaseTable } from '../../domain/talos/releases.ts';
 import type { runGateCommand } from '../../run-step/run-gate.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
-import type { ActionDependencies } from '../actions/options.ts';
-import type { ChangeRecord } from '../actions/temporary-changes.ts';
 import type { ConfigPreparer } from '../apply/new-configurations.ts';
 import type { AppWatch } from '../apps/app-watch.ts';
 import type { AuditEntry } from '../audit.ts';
 import type { ApiCallLimits } from '../call-limits.ts';
 import type { ChangeGate } from '../change-gate.ts';
 import type { DoctorController } from '../doctor/doctor.ts';
+import type { ChangeRecord } from '../drain/change-keeper.ts';
+import type { DrainJob } from '../drain/drain.ts';
+import type { DrainCalls } from '../drain/options.ts';
 import type { ClusterFeed } from '../feed/feed.ts';
 import type { PodCallerOptions } from '../pod-network/pod-caller.ts';
 import type { SurveyReader } from '../preflight/survey.ts';
@@ -59,7 +60,7 @@ export interface DrainCallbacks {
   /** Checks the cluster again after a wait. Returns the reason the drain must not start, or null. */
   readonly blocker: () => Promise<string | null>;
   /** Waits for the pods that have moved so far. Returns the reason the drain must not go on, or null. */
-  readonly awaitMoved: (isAll: boolean) => Promise<string | null>;
+  readonly awaitMoved: NonNullable<DrainJob['awaitMoved']>;
 }
 
 export interface StepCheckResult extends RecheckResult {
@@ -219,10 +220,7 @@ export interface EffectHandlers {
   watchCluster(current: () => RunState, onDisturbed: (reasons: readonly string[]) => void): () => void;
 }
 
-/** Cordons or uncordons a node by its Kubernetes name. @throws AppError (free of secrets) on failure */
-type CordonSetter = (kubeconfig: string, name: string, cordoned: boolean, limits: ApiCallLimits) => Promise<void>;
-
-export interface HandlerOptions {
+export interface HandlerOptions extends DrainCalls {
   readonly changeGate: ChangeGate;
   readonly readCordons: (
     kubeconfig: string,
@@ -250,11 +248,7 @@ export interface HandlerOptions {
   readonly configurations: ConfigPreparer;
   /** This path is passed to the gate command. */
   readonly talosconfig: string;
-  readonly setCordon: CordonSetter;
   readonly requestReadyz: ControlPlaneReaderOptions['requestReadyz'];
-  readonly evictPods: ActionDependencies['evictPods'];
-  readonly readKubernetes: ActionDependencies['readKubernetes'];
-  readonly moves: ActionDependencies['moves'];
   /** Names the namespaces that nobody is deleting. @throws AppError (free of secrets) */
   readonly listNamespaces: (kubeconfig: string, limits: ApiCallLimits) => Promise<readonly string[]>;
   /** Lists the volumes attached to a node that no pod there uses. @throws AppError (free of secrets) */

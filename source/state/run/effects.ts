@@ -7,6 +7,7 @@ import { explainError } from '../../text/file-text.ts';
 import { abortableDelay } from '../pause.ts';
 import { awaitSettled, runFinalCheck } from './await-settled.ts';
 import { EarlyStorageMarks, startStorageWait } from './await-storage.ts';
+import { createJournalRecord, undoAfterResume, undoTemporaryChanges } from './drain-record.ts';
 import { type EffectContext, type EffectOfType, getCurrentRunNode, isStepActive } from './effect-context.ts';
 import type { StatusReporter, StepCheckResult } from './effect-handlers.ts';
 import { createOutageGuard, findTargetMismatch, type OutageGuard } from './guards.ts';
@@ -15,7 +16,6 @@ import { checkEmptiedNodes, movePodsBack } from './move-back.ts';
 import { createRunNodeWatcher } from './node-watcher.ts';
 import { createDrainController, type DrainController, shouldDrainBeforeStep } from './own-drain.ts';
 import { createQuestionExpiry } from './question-expiry.ts';
-import { createJournalRecord, undoAfterResume, undoTemporaryChanges } from './temporary-changes.ts';
 
 /**
  * Watches a trial configuration while the user decides whether to keep it, because somebody else may change the node,

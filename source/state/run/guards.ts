@@ -1,4 +1,5 @@
 import type { Clearance } from '../../domain/cluster/history/change-permit.ts';
+import type { Comparison } from '../../domain/judge/findings.ts';
 import { findBlockersAfterDrain, findLastCopyBlockers, findNodeBlockers } from '../../domain/run/drain/storage-wait.ts';
 import { findStartDisturbance, getCurrentStep, shouldAwaitStorage } from '../../domain/run/machine/transitions.ts';
 import { getNextQuorumRound, getStopOpportunity, type QuorumRound } from '../../domain/run/recheck/etcd.ts';
@@ -53,6 +54,7 @@ export interface OutageGuard {
     target: StepTarget,
     moment: 'start' | 'draining' | 'drained',
     signal: AbortSignal,
+    onWait?: (comparison: Comparison) => void,
   ) => Promise<string | null>;
   /** Cancels the check because the user stopped the step before it started. Returns false if none is running. */
   readonly cancel: () => boolean;
@@ -277,8 +279,12 @@ export function createOutageGuard(context: EffectContext, lease: LeaseKeeper): O
       });
       return problem === null ? clearance : { problem };
     },
-    awaitSettled: (target, moment, signal) =>
-      checks.run(target, signal, async (until) => (await awaitSettled(context, moment, until)).join('; ') || null),
+    awaitSettled: (target, moment, signal, onWait) =>
+      checks.run(
+        target,
+        signal,
+        async (until) => (await awaitSettled(context, moment, until, onWait)).join('; ') || null,
+      ),
     takeLease: (target, signal) => checks.run(target, signal, (until) => lease.take(until)),
     cancel: checks.cancel,
     async watchDrain(signal) {

@@ -10,8 +10,8 @@ import { isEmptied } from '../../domain/run/undo/undo-state.ts';
 import { explainError } from '../../text/file-text.ts';
 import { passGate } from '../change-gate.ts';
 import { abortableDelay } from '../pause.ts';
+import { createJournalRecord } from './drain-record.ts';
 import type { EffectContext, EffectOfType } from './effect-context.ts';
-import { createJournalRecord } from './temporary-changes.ts';
 
 /** A StatefulSet creates its new pod only when the old one is gone. */
 const schedulingTimeMs = 5000;

@@ -2,10 +2,11 @@ import { ignoresFailedDrain, shouldLeaveCordonToTalos } from '../../domain/run/d
 import { getCurrentStep, shouldDrainForKubelet } from '../../domain/run/machine/transitions.ts';
 import type { RunState } from '../../domain/run/types.ts';
 import { explainError } from '../../text/file-text.ts';
+import { createJournalRecord, undoTemporaryChanges } from './drain-record.ts';
 import { type EffectContext, isStepActive } from './effect-context.ts';
+import type { DrainCallbacks } from './effect-handlers.ts';
 import type { OutageGuard } from './guards.ts';
 import type { ClearedStep, StepTarget } from './step-handler.ts';
-import { createJournalRecord, undoTemporaryChanges } from './temporary-changes.ts';
 
 /** Returns true if the run itself drains the node before it starts talosctl for the current step. */
 export const shouldDrainBeforeStep = (state: RunState): boolean =>
@@ -74,8 +75,8 @@ export function createDrainController(context: EffectContext, guard: OutageGuard
         return reason;
       };
       const blocker = () => guard.mayStart(target, false, signal).then(object);
-      const awaitMoved = (isAll: boolean) =>
-        guard.awaitSettled(target, isAll ? 'drained' : 'draining', signal).then(object);
+      const awaitMoved: DrainCallbacks['awaitMoved'] = (isAll, onWait) =>
+        guard.awaitSettled(target, isAll ? 'drained' : 'draining', signal, onWait).then(object);
       const problem = await handlers
         .drain(state(), target.node, { permit: target.permit, record, notify, warn, blocker, awaitMoved }, signal)
         .catch(explainError);

@@ -19,6 +19,8 @@ const scalarTextSchema = z.union([z.string(), z.number(), z.boolean()]).transfor
 const optionalTextSchema = scalarTextSchema.nullish();
 const addressSchema = z.object({ ip: optionalTextSchema, vip: z.object({ ip: optionalTextSchema }).nullish() });
 
+const kubeletSettingsSchema = z.object({ imageGCHighThresholdPercent: z.number().nullish() }).nullish().catch(null);
+
 /** The schema lists only the fields that we use, so that changes to other fields cannot break parsing. */
 const v1alpha1Schema = z.object({
   machine: z
@@ -31,6 +33,7 @@ const v1alpha1Schema = z.object({
           grubUseUKICmdline: z.boolean().nullish(),
         })
         .nullish(),
+      kubelet: z.object({ extraConfig: kubeletSettingsSchema }).nullish(),
       kernel: z.object({ modules: z.array(z.object({ name: optionalTextSchema })).nullish() }).nullish(),
       files: z.array(z.object({ path: optionalTextSchema, content: optionalTextSchema })).nullish(),
       network: z
@@ -63,6 +66,8 @@ const unattendedInstallSchema = z.object({
 const kubeClusterSchema = z.object({ endpoint: optionalTextSchema });
 /** This replaces `.cluster.controlPlane.localAPIServerPort`. */
 const apiServerSchema = z.object({ apiPort: z.number().nullish() });
+/** This replaces `.machine.kubelet`. */
+const kubeletSchema = z.object({ config: kubeletSettingsSchema });
 /** This replaces `.cluster.proxy`. */
 const kubeProxySchema = z.object({ mode: optionalTextSchema });
 /** This replaces a containerd configuration file in `.machine.files`. */
@@ -139,6 +144,11 @@ const sanitizeOrNull = (value: string | null | undefined): string | null => (val
 
 const extractEtcdImage = (image: string | null | undefined) => (image ? { etcdImage: sanitizeMessage(image) } : {});
 
+function extractImageCollection({ machine }: z.infer<typeof v1alpha1Schema>, document: unknown) {
+  const percent = (kubeletSchema.parse(document).config ?? machine?.kubelet?.extraConfig)?.imageGCHighThresholdPercent;
+  return percent ? { imageCollectPercent: percent } : {};
+}
+
 function summarizeConfiguration(documents: readonly unknown[]): MachineConfigSummary {
   // Every running machine has a configuration, so finding no document is an error rather than "nothing is set".
   if (documents.length === 0) throw new Error('no document');
@@ -162,6 +172,7 @@ function summarizeConfiguration(documents: readonly unknown[]): MachineConfigSum
     extraKernelArguments: (install?.extraKernelArgs ?? []).map(sanitizeMessage),
     ...(install?.grubUseUKICmdline || kinds.has('UnattendedInstallConfig') ? { grubUsesImageArguments: true } : {}),
     clusterEndpoint: sanitizeOrNull(endpoint) ?? sanitizeOrNull(main.cluster?.controlPlane?.endpoint),
+    ...extractImageCollection(main, findDocument('KubeletConfig')),
     ...extractEtcdImage(main.cluster?.etcd?.image),
     ...(apiServerPort ? { apiServerPort } : {}),
     virtualAddresses: listVirtualAddresses(main, others),

@@ -165,6 +165,7 @@ function toActionRequest(
     return ['service', { kind: 'service', verb: 'restart', targets }];
   }
   if (fix.action === 'delete node') return ['delete node', { kind: 'delete node', name: fix.name }];
+  if (fix.action === 'clean up') return ['drain', { kind: 'clean up', name: fix.name }];
   return fix.action === 'defragment' ? ['etcd defragment', { kind: 'defragment', addresses }] : null;
 }
 

@@ -249,3 +249,80 @@ it('starts nothing first, and gives no reason, if the setting is off', async () 
   const [found] = forecastDrain(await readPlacementOf([...nodes, ...web()]), 'a');
   expect([found?.startsFirst, found?.outcome, found?.reason]).toEqual([undefined, 'restarts elsewhere', null]);
 });
+
+describe("a Deployment's own rules", () => {
+  const recreate = { strategy: { type: 'Recreate' } };
+  const unavailable = (maxUnavailable: number | string) => ({
+    strategy: { type: 'RollingUpdate', rollingUpdate: { maxSurge: 1, maxUnavailable } },
+  });
+  const wishing = (value: string, spec = {}) => ({
+    spec,
+    metadata: { annotations: { 'talos-tui/start-first': value } },
+  });
+  const restarts = (reason: string) => `restarts elsewhere: web (${reason})`;
+  const selecting = (kind: string, matchLabels: object, namespace = 'default') => ({
+    kind,
+    metadata: { namespace, name: 'agent' },
+    spec: { selector: { matchLabels } },
+  });
+
+  it.each<[string, readonly CoreObject[], string]>([
+    ['a rollout that may stop its only pod', webWith({ spec: unavailable(1) }), restarts('its rollout stops it first')],
+    ['the same as a percentage', webWith({ spec: unavailable('100%') }), restarts('its rollout stops it first')],
+    ['a percentage that rounds down to none', webWith({ spec: unavailable('99%') }), first],
+    ['a yes, with Recreate', webWith(wishing('true', recreate)), first],
+    ['a yes in other letters', webWith(wishing(' True', unavailable(1))), first],
+    ['a no', webWith(wishing('false')), restarts('its annotation forbids two')],
+    ['a misspelt value', webWith(wishing('flase')), restarts('its annotation forbids two')],
+    [
+      'a yes, with a writable volume',
+      [...shared, deploymentObject('web', 1, wishing('true', recreate)), deployedPod('web-1', 'a', mounting(claim))],
+      restarts('writable volume'),
+    ],
+    [
+      'Recreate, and no place beside the old pod',
+      [deploymentObject('web', 1, { spec: recreate }), deployedPod('web-1', 'a', apartFrom(appTerm('web', zone)))],
+      restarts('cannot be scheduled beside the old pod'),
+    ],
+    [
+      'a DaemonSet that selects its pod',
+      [...web(), selecting('DaemonSet', { app: 'web' })],
+      restarts('another controller would adopt it'),
+    ],
+    [
+      'a bare ReplicaSet that does',
+      [...web(), selecting('ReplicaSet', { app: 'web' })],
+      restarts('another controller would adopt it'),
+    ],
+    ['a DaemonSet of another namespace', [...web(), selecting('DaemonSet', { app: 'web' }, 'other')], first],
+    [
+      'a ReplicaSet that selects by the hash',
+      [...web(), selecting('ReplicaSet', { 'pod-template-hash': '5d8f' })],
+      first,
+    ],
+  ])('are followed for %s', async (_, objects, expected) => {
+    expect(await forecast(objects)).toBe(expected);
+  });
+});
+
+describe('a pod without a readiness probe', () => {
+  const unprobed = (more = {}) => container({}, { readinessProbe: null, ...more });
+  const sending = (...ports: object[]) => ({ ...service({}), spec: { selector: { app: 'web' }, ports } });
+  const http = { ports: [{ name: 'http', containerPort: 8080 }] };
+
+  it('is named in the forecast', async () => {
+    expect(await forecast(web({ containers: [unprobed()] }))).toBe(`${first} (no readiness probe)`);
+  });
+
+  it.each<[string, object[], object[], number[] | undefined]>([
+    ['a named port', [unprobed(http)], [{ port: 80, targetPort: 'http' }], [8080]],
+    ['a port that it does not declare', [unprobed()], [{ port: 80 }, { port: 443, targetPort: 80 }], [80]],
+    ['only UDP', [unprobed()], [{ port: 53, protocol: 'UDP' }], []],
+    ['a probe only in its sidecar', [container({}), unprobed(http)], [{ port: 8080 }], [8080]],
+    ['a probe in the container that serves', [unprobed(), container({}, http)], [{ port: 8080 }], undefined],
+    ['a startup probe', [unprobed({ startupProbe: {} })], [{ port: 80 }], undefined],
+  ])('has the right ports to call, with %s', async (_, containers, ports, expected) => {
+    const { pods } = await readWithSurge([...nodes, ...web({ containers }), sending(...ports)]);
+    expect(pods[0]?.surge?.unprobedPorts).toEqual(expected);
+  });
+});

@@ -75,3 +75,30 @@ describe('the upgrade order', () => {
     ]);
   });
 });
+
+describe('the cheapest node', () => {
+  function orderBy(points: Record<string, number>, choices: Partial<UpgradeChoices> = {}) {
+    const costs = new Map(
+      Object.entries(points).map(([name, one]) => [name, { points: one, summary: `${one} points` }]),
+    );
+    const question = { order: 'controlplanes-first', sequence: [], canary: null, ...choices } as const;
+    return orderNodes({ nodes: Object.keys(points).map(nodeOf), leaderAddress: 'c1', costs, choices: question }).map(
+      ({ address, place }) => (place === null ? address : `${address}: ${place}`),
+    );
+  }
+
+  it("goes first among those of its role, and etcd's leader stays last however cheap it is", () => {
+    expect(orderBy({ c1: 0, c2: 20, c3: 15, w1: 9, w2: 1 })).toEqual([
+      ...['c3: cheaper, with 15 points', 'c2: costlier, with 20 points', `c1: ${last}`],
+      ...['w2: cheaper, with 1 points', 'w1: costlier, with 9 points'],
+    ]);
+  });
+
+  it('keeps its place if it saves little', () => {
+    expect(orderBy({ w1: 4, w2: 0 })).toEqual(['w1', 'w2']);
+  });
+
+  it("gives way to the user's order", () => {
+    expect(orderBy({ w1: 9, w2: 0 }, { sequence: ['w1'] })).toEqual(['w1: moved by hand', 'w2: moved by hand']);
+  });
+});

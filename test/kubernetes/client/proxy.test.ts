@@ -156,5 +156,5 @@ it('no proxy is used with a jump host, or without TLS', async () => {
     dial,
   });
   await read(kubeconfigOf({ ...parts, server: `http://127.0.0.1:${plain.port}` }));
-  expect([secure.requests.length, plain.requests.length, proxy.targets]).toEqual([14, 14, []]);
+  expect([secure.requests.length, plain.requests.length, proxy.targets]).toEqual([16, 16, []]);
 });

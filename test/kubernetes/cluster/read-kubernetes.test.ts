@@ -15,7 +15,7 @@ describe('reading the Kubernetes report', () => {
       healthy(request, response);
     });
     expect(await read(kubeconfigOf({ server: `https://127.0.0.1:${port}` }))).toEqual(report);
-    expect(subjects).toEqual(Array(14).fill('admin'));
+    expect(subjects).toEqual(Array(16).fill('admin'));
     expect(requests.toSorted()).toEqual([
       '/api/v1/namespaces?limit=250',
       '/api/v1/nodes?limit=250',
@@ -26,7 +26,9 @@ describe('reading the Kubernetes report', () => {
       '/apis',
       '/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations?limit=250',
       '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations?limit=250',
+      '/apis/apps/v1/daemonsets?limit=250',
       '/apis/apps/v1/deployments?limit=250',
+      '/apis/apps/v1/replicasets?limit=250&labelSelector=%21pod-template-hash',
       '/apis/apps/v1/statefulsets?limit=250',
       '/apis/discovery.k8s.io/v1/endpointslices?limit=250',
       '/apis/policy/v1/poddisruptionbudgets?limit=250',

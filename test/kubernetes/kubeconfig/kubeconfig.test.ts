@@ -33,7 +33,7 @@ describe('parseApiConnection', () => {
   });
 
   it('parses the recorded output of talosctl 1.13.3', () => {
-    const path = '../fixtures/talosctl/v1.13.3/healthy/kubeconfig-merge-false-n-192.168.1.101.json';
+    const path = '../../fixtures/talosctl/v1.13.3/healthy/kubeconfig-merge-false-n-192.168.1.101.json';
     const text = readFileSync(new URL(path, import.meta.url), 'utf8');
     const { stdout } = JSON.parse(text) as { readonly stdout: string };
     const { url, certificateNotAfter } = parseApiConnection(stdout);

@@ -2,13 +2,14 @@ import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { selectEachPodOnce } from '../../../source/domain/drain/stages.ts';
 import { cordonNode, evictPods } from '../../../source/kubernetes/drain/change-nodes.ts';
 import { readKubernetesReport } from '../../../source/kubernetes/forecast/read-report.ts';
-import { evictUntilEmpty } from '../../../source/state/actions/node-objects.ts';
 import { defaultActionTimings } from '../../../source/state/actions/options.ts';
-import { createClusterStore } from '../../../source/state/store.ts';
-import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
+import { evictUntilEmpty } from '../../../source/state/drain/evict.ts';
+import type { DrainOptions } from '../../../source/state/drain/options.ts';
 import { permit } from '../../helpers/gate.ts';
+import { accessTo } from '../../helpers/kubernetes-access.ts';
 import { realKubeconfig } from '../helpers/client.ts';
 import {
   addNode,
@@ -49,15 +50,17 @@ function startDrain(name: string, kubeconfig = cluster.kubeconfig) {
   const said: string[] = [];
   const stop = new AbortController();
   onTestFinished(() => stop.abort());
-  const options: Parameters<typeof evictUntilEmpty>[0] = {
-    survey: { programVersion: async () => null, readKubeconfig: async () => ({ value: kubeconfig }) },
-    cluster: createClusterStore(clusterOf(homelabNodes)),
+  const options = {
+    ...accessTo(kubeconfig),
     evictPods,
     note: () => {},
-    limits: { ...defaultActionTimings, evict: 100, kubernetes: unhurried.timeoutMs },
+    limits: { ...defaultActionTimings, evict: 100 },
     now: Date.now,
-  };
-  const ended = evictUntilEmpty(options, { name, address: null, permit }, (words) => said.push(words), stop.signal);
+  } as unknown as DrainOptions;
+  const job = { name, address: null, permit, notify: (words: string) => said.push(words), signal: stop.signal };
+  const ended = evictUntilEmpty(options, job, selectEachPodOnce()).then((text) =>
+    text === null ? { kind: 'taken' } : { kind: 'refused', text },
+  );
   return { said, ended };
 }
 

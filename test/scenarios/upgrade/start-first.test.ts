@@ -1,5 +1,10 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { homelabApplications } from '../../../source/simulator/applications/homelab.ts';
+import { isCurrentPod } from '../../../source/simulator/applications/schedule.ts';
+import { getWorldAt } from '../../../source/simulator/cluster/world.ts';
+import { appendAction, createActionReader, readScenario } from '../../../source/simulator/practice/practice-folder.ts';
 import { answerPlainly } from '../../helpers/answer-plainly.ts';
 import { openRunPractice } from '../../helpers/run-practice.ts';
 import { stateOf } from '../../helpers/run-stage.ts';
@@ -31,7 +36,7 @@ it('stops with nothing down if a new pod crashes on the new version, and moving 
   await answerPlainly(terminal, /Type intel to upgrade/, 'intel', /Type m1mac to upgrade/);
   await answerPlainly(terminal, /Type m1mac to upgrade/, 'm1mac', /What you can do:/);
   expect(terminal.text()).toMatch(/Nothing is down: .*monitoring\/grafana.* still runs? (its|their) old pod/);
-  expect((await lab.run('doctor')).stdout).toMatch(/a drain by talos-tui has left .*grafana/);
+  expect((await lab.run('doctor')).stdout).toMatch(/a drain by talos-tui keeps .*grafana/);
 
   await answerPlainly(terminal, /What you can do:/, 'move back', /Type move to/);
   await answerPlainly(terminal, /Type move to/, 'move', /pods have left intel/);
@@ -39,4 +44,46 @@ it('stops with nothing down if a new pod crashes on the new version, and moving 
   expect((await lab.run('apps')).stdout).toMatch(/monitoring\/grafana +1\/1 +. up +m1mac/);
   const downs = lab.journal()?.entries.flatMap(({ event }) => (event.type === 'availability' ? event.down : []));
   expect(downs).toEqual([]);
+});
+
+it('stops a pod despite its budget once that is overridden, and pulls the images of what must restart first', async () => {
+  const lab = await openRunPractice({ faults: ['budget:m1mac'], scenario: { applications } });
+  const terminal = lab.open([...upgrade, '--nodes', 'm1mac', '--plain']);
+  await answerPlainly(terminal, /Type "continue", "exclude"/, 'continue', /Type .*"override"/);
+  expect(terminal.text().replace(/\s+/g, ' ')).toContain('never allows the eviction of default/database-m1mac-0');
+  await answerPlainly(terminal, /Type .*"override"/, 'override', /Type m1mac to override/);
+  await answerPlainly(terminal, /Type m1mac to override/, 'm1mac', /Type "continue", "refresh"/);
+  await answerPlainly(terminal, /Type "continue", "refresh"/, 'continue', /Type "start"/);
+  await answerPlainly(terminal, /Type "start"/, 'start', /Type m1mac to upgrade/);
+  expect(terminal.text()).toContain('default/database-m1mac-0 is stopped gracefully');
+  await answerPlainly(terminal, /Type m1mac to upgrade/, 'm1mac', /report/);
+  expect((await terminal.waitForExit()).exitCode).toBe(0);
+  const audit = readFileSync(join(lab.stateFolder, 'audit.jsonl'), 'utf8');
+  expect(audit).toMatch(/"pull".*eclipse-mosquitto.*mosquitto[^"]*\/eviction/s);
+  expect(audit).toContain('"DELETE","/api/v1/namespaces/default/pods/database-m1mac-0"');
+});
+
+it('shows a pod that a killed drain has left in the header and in each command for its node, and cleans it up with f', async () => {
+  const lab = await openRunPractice({ scenario: { applications } });
+  const { directory } = lab.practice;
+  const readPods = () =>
+    getWorldAt(readScenario(directory), createActionReader(directory)(), Date.now()).applicationPods;
+  const { id: releasedPod } = readPods().find(({ id }) => id.includes('grafana')) ?? expect.unreachable();
+  appendAction(directory, { at: Date.now() - 60_000, node: '192.168.1.103', releasedPod, isReleased: true });
+  const commands = [
+    ['--once'],
+    ['doctor'],
+    ...['cordon', 'drain', 'reboot'].map((verb) => [verb, 'm1mac', '--dry-run']),
+    [...upgrade, '--dry-run'],
+  ];
+  for (const command of commands) expect((await lab.run(...command)).stdout, command[0]).toContain(releasedPod);
+
+  const terminal = lab.open([]);
+  await terminal.waitFor(/degraded/);
+  terminal.write('h');
+  await terminal.waitFor(/f clean up/);
+  terminal.write('f');
+  await terminal.waitFor(/Type m1mac/);
+  await answerPlainly(terminal, /Type m1mac/, 'm1mac', /manage all their pods again/);
+  expect(readPods().filter((pod) => isCurrentPod(pod) && pod.isReleased)).toEqual([]);
 });

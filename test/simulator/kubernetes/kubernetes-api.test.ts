@@ -88,7 +88,9 @@ describe('the Kubernetes API of the practice cluster', () => {
     const { practice, read } = await open(faults('budget:intel'));
     const { evictable, blocked } = await read();
     expect(evictable).toEqual({ ryzen: 1, intel: 2, m1mac: 1 });
-    expect(blocked).toEqual([{ node: 'intel', pod: 'default/database-intel-0', budget: 'default/database-intel' }]);
+    expect(blocked).toEqual([
+      { node: 'intel', pod: 'default/database-intel-0', budget: 'default/database-intel', isPermanent: true },
+    ]);
     practice.clearFaults();
     expect((await read()).blocked).toEqual([]);
   });

@@ -96,6 +96,7 @@ const wordsOf: Readonly<Record<ActionRequest['kind'], string>> = {
   'delete node': 'is not asked for here',
   cordon: 'is not asked for here',
   drain: 'is not asked for here',
+  'clean up': 'is not asked for here',
   uncordon: 'is not asked for here',
   'wipe etcd': 'is not asked for here',
   'restore etcd': 'is not asked for here',

@@ -12,7 +12,8 @@ import { findPreviousVersion } from '../../../domain/upgrade/going-back.ts';
 import { parseTypedTarget, suggestTargets } from '../../../domain/upgrade/targets.ts';
 import type { ClusterState } from '../../../state/cluster.ts';
 import type { DataSource } from '../../../state/data-source.ts';
-import { selectNodes } from '../../../state/selectors.ts';
+import { runWithTimeout, waitForState } from '../../../state/pause.ts';
+import { selectEtcd, selectNodes } from '../../../state/selectors.ts';
 import type { UpgradeSource } from '../../../ui/core/screen.ts';
 import { roleText } from '../../../ui/format/cells.ts';
 import { planPartLabels, upgradePathLines, upgradePathText } from '../../../ui/pages/plan-lines.ts';
@@ -157,9 +158,23 @@ async function askForCanary(
 
 const nodeMenuOptions = ['continue', 'exclude', 'reorder', 'canary', 'quit'].map((label) => createOption(label));
 
+const orderTimeoutMs = 10_000;
+
+/** The order depends on etcd's leader and on the pods, and a printed page cannot correct itself. */
+async function waitForOrder({ cluster, upgrade }: PlanningContext): Promise<void> {
+  if (cluster.getState().nodes.ids.length < 2) return;
+  await runWithTimeout(orderTimeoutMs, new AbortController().signal, (signal) =>
+    Promise.all([
+      waitForState(cluster, (state) => !selectEtcd(state).isPending, signal),
+      waitForState(upgrade.survey, (survey) => survey.cluster.kubernetes.status !== 'loading', signal),
+    ]),
+  );
+}
+
 /** Lets the user choose and order the nodes until they continue. Returns null if they quit. */
 export async function runNodeMenu(context: PlanningContext, given: UpgradeChoices): Promise<UpgradeChoices | null> {
   let choices = given;
+  await waitForOrder(context);
   for (;;) {
     const plan = context.upgrade.plan(choices);
     const include = choices.leftOut.length > 0 ? [createOption('include')] : [];

@@ -1,36 +1,82 @@
-import type { AppRecord } from '../../apps/types.ts';
+import type { AppPod, AppRecord } from '../../apps/types.ts';
 import { formatNameList } from '../../base/count-text.ts';
+import { secondMs } from '../../base/duration.ts';
 import type { KubernetesMachine } from '../../cluster/inventory/kubernetes-nodes.ts';
-import { formatRestoreCommand, formatUntaintCommand } from '../../drain/temporary-changes.ts';
+import { maxPortWaitMs } from '../../drain/serving.ts';
+import { formatDeleteCommand, formatRestoreCommand, formatUntaintCommand } from '../../drain/temporary-changes.ts';
 import { buildCheckIfFound, type DoctorCheck, type FindingDraft } from '../finding.ts';
 
-const next =
-  'The next run or drain undoes this, and so does a resumed run. If no drain is in progress, you can undo it now.';
+/** A drain waits at most this long for a successor that is ready, unless a budget holds the old pod. */
+const maxOverlapMs = maxPortWaitMs + 30 * secondMs;
 
-/** A drain that is in progress looks the same, and both do little harm, so these are notices. */
+export interface LeftPod {
+  readonly pod: AppPod;
+  /** The Deployment's own pods. */
+  readonly others: readonly AppPod[];
+}
+
+export const listLeftPods = (apps: AppRecord): readonly LeftPod[] =>
+  [...apps.values()].flatMap(({ pods }) =>
+    pods
+      .filter(({ releasedHash, isLeaving }) => releasedHash && !isLeaving)
+      .map((pod) => ({ pod, others: pods.filter(({ releasedHash, isLeaving }) => !releasedHash && !isLeaving) })),
+  );
+
+/** Its successor has the same hash, so their ReplicaSet exists, but is not ready. */
+const isStillNeeded = ({ pod, others }: LeftPod): boolean =>
+  others.some(({ id, problem }) => problem !== null && id.includes(`-${pod.releasedHash}-`));
+
+/** A drain that is in progress looks the same, but its node is cordoned, and its successor has only just started. */
+function mayBeMoving(left: LeftPod, cordoned: readonly string[], now: number): boolean {
+  const isNew = ({ changedAt, createdAt }: AppPod): boolean => now - (changedAt ?? createdAt ?? now) < maxOverlapMs;
+  return isStillNeeded(left) || (cordoned.includes(left.pod.node ?? '') && left.others.some(isNew));
+}
+
+/** The label gives the pod back only to a ReplicaSet that still exists. */
+function formatCleanUpCommand(left: LeftPod): string {
+  const { id: name, releasedHash: hash = '' } = left.pod;
+  return isStillNeeded(left) ? formatRestoreCommand({ name, hash }) : formatDeleteCommand({ name });
+}
+
+function toFinding(node: string, left: readonly LeftPod[], isMoving: boolean): FindingDraft {
+  const names = formatNameList(left.map(({ pod }) => pod.id));
+  const common = {
+    isAlone: true,
+    run: left.map(formatCleanUpCommand).join('\n'),
+    fix: { action: 'clean up', name: node },
+  } as const;
+  return isMoving
+    ? {
+        ...{ ...common, name: 'drain-leftover', key: `drain-leftover:pods:${node}`, severity: 'notice' },
+        text: `a drain by talos-tui keeps ${names} running until the new pod serves`,
+        next: 'If no drain is in progress, you can undo this now.',
+      }
+    : {
+        ...{ ...common, name: 'released-pod', key: `released-pod:${node}`, severity: 'warning' },
+        text: `an interrupted drain has left ${names} running on ${node}`,
+        next: 'No rollout or scaling reaches such a pod, so it goes on serving its old version. Clean it up; the next run or drain does so too.',
+      };
+}
+
 export function checkDrainLeftovers(
-  apps: AppRecord | null | undefined,
+  left: readonly LeftPod[],
   machines: readonly KubernetesMachine[],
+  cordoned: readonly string[],
+  now: number,
 ): readonly DoctorCheck[] {
-  const pods = [...(apps?.values() ?? [])]
-    .flatMap((app) => app.pods)
-    .flatMap(({ id, releasedHash }) => (releasedHash ? { name: id, hash: releasedHash } : []));
   const nodes = machines.filter(({ hasDrainTaint }) => hasDrainTaint).map(({ name }) => name);
-  const common = { name: 'drain-leftover', severity: 'notice', isAlone: true, next } as const;
-  const ofPods: FindingDraft = {
-    ...common,
-    key: 'drain-leftover:pods',
-    text: `a drain by talos-tui has left ${formatNameList(pods.map(({ name }) => name))} running beside a new pod`,
-    run: pods.map(formatRestoreCommand).join('\n'),
-  };
+  const ofPods = [...Map.groupBy(left, ({ pod }) => pod.node ?? '')].map(([node, own]) =>
+    toFinding(
+      node,
+      own,
+      own.every((one) => mayBeMoving(one, cordoned, now)),
+    ),
+  );
   const ofNodes: FindingDraft = {
-    ...common,
-    key: 'drain-leftover:taints',
+    ...{ name: 'drain-leftover', key: 'drain-leftover:taints', severity: 'notice', isAlone: true },
     text: `a drain by talos-tui has left a taint on ${formatNameList(nodes)}, so new pods prefer other nodes`,
+    next: 'The next run or drain undoes this, and so does a resumed run. If no drain is in progress, you can undo it now.',
     run: formatUntaintCommand(nodes),
   };
-  return buildCheckIfFound('drains', 'kubectl get pods,nodes -A', [
-    pods.length > 0 && ofPods,
-    nodes.length > 0 && ofNodes,
-  ]);
+  return buildCheckIfFound('drains', 'kubectl get pods,nodes -A', [ofPods, nodes.length > 0 && ofNodes]);
 }

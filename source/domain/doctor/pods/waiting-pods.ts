@@ -2,6 +2,7 @@ import type { Application, AppRecord } from '../../apps/types.ts';
 import { getLastList, type Loaded } from '../../base/loaded.ts';
 import type { KubernetesMachine } from '../../cluster/inventory/kubernetes-nodes.ts';
 import { isProblemFinding } from '../../cluster/status/finding-kinds.ts';
+import { isOfKind } from '../../kubernetes/workload.ts';
 import type { PodWarning } from '../../tabs/pods.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import { completeFindings, type DoctorFinding } from '../finding.ts';
@@ -46,7 +47,7 @@ function findObstacles(waiting: readonly string[], sources: PodSources) {
   const { diagnosedNodes, machines, apps } = sources;
   // A DaemonSet often tolerates every taint.
   const placed = listApps(sources)
-    .filter(({ key }) => !key.startsWith('DaemonSet '))
+    .filter(({ key }) => !isOfKind(key, 'DaemonSet'))
     .flatMap(({ pods }) => pods);
   const busy = apps && new Set(placed.filter(({ isStatic }) => !isStatic).map(({ node }) => node));
   const devices = listUnofferedDevices(waiting, getLastList(machines));

@@ -2,7 +2,7 @@ import { formatClockTime } from '../../base/clock-time.ts';
 import { formatNameList } from '../../base/count-text.ts';
 import type { Difference, Subject } from '../../judge/findings.ts';
 import { formatDifferences } from '../../judge/findings.ts';
-import { describeServingPods } from '../drain/start-first.ts';
+import { describeServingPods } from '../drain/moved-pods.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
 import { getActionNoun, getActionParticiple, infoByAction, stepDefinitionByKind } from '../kinds.ts';
 import { formatOldSystem } from '../machine/installation.ts';

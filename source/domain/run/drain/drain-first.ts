@@ -1,6 +1,8 @@
+import { pullFirstText } from '../../drain/images.ts';
 import { hasPodsToReplace } from '../../drain/moves.ts';
 import { canRunDrain, getUpgradeDrainMode } from '../../preflight/drain-mode.ts';
 import { describeDrainWaits } from '../../preflight/drain-waits.ts';
+import { listStoppablePods } from '../../preflight/stop-pods.ts';
 import type { KubernetesReport } from '../../preflight/survey.ts';
 import { makeKeyedWarning } from '../../preflight/warning-keys.ts';
 import { isDowngrade } from '../../upgrade/path.ts';
@@ -8,9 +10,11 @@ import { shouldDrainForStep } from '../../upgrade-k8s/images.ts';
 import { isDownAfterTask } from '../kinds.ts';
 import { getCommandTraits } from '../machine/progress.ts';
 import { getKubeUpgrade, getTaskAt } from '../machine/transitions.ts';
+import { getActiveOverrides } from '../recheck/overrides.ts';
 import { listKeyedWarnings, toQuestionWarnings } from '../recheck/question-warnings.ts';
 import type { PendingConfirmation, RunAction, RunPlan, RunState, RunTask, StepAttempt } from '../types.ts';
 import { hasNodeToTry } from '../verify/comparison.ts';
+import { listAcceptedBlockers } from './storage-wait.ts';
 
 // - Talos ignores a refused eviction in a shutdown, a reset, and an upgrade that the node performs itself. So
 //   talos-tui also drains first for those, on any Ready node with pods.
@@ -62,6 +66,15 @@ function isWorthDraining(
   return canRunDrain(report, node, isDownAfterTask(task) ? plan.nodes.length : 1);
 }
 
+/** A repair does not wait for images, and neither does a cluster that is shut down. */
+export function shouldPullAppImages({ plan, at, action }: RunState): boolean {
+  const task = getTaskAt(plan, at);
+  const command = plan.nodes[at]?.command.command ?? [];
+  if (action !== task.kind || plan.failing?.length || (isDownAfterTask(task) && plan.nodes.length > 1)) return false;
+  if (action === 'apply') return shouldDrainForStep(getKubeUpgrade(task));
+  return action === 'rollback' ? isRollbackDrained(plan, task) : getCommandTraits(action, command).isDrained;
+}
+
 /** Only a drain by talos-tui honours disruption budgets. It needs a ready kubelet, or no pod could be evicted. */
 function describeBudgetWait(step: StepCommand, report: KubernetesReport, node: string | null): readonly string[] {
   const own = report.nodes.find(({ name }) => name === node);
@@ -77,6 +90,15 @@ function describeMoveWait(
 ): readonly string[] {
   const hasPods = nodes.some(({ name, ready }) => name === node && ready && (evictable[name] ?? 0) > 0);
   return hasPods && hasNodeToTry(run) ? [`${node} stays up until the pods that can move have started elsewhere.`] : [];
+}
+
+/** The pods that the user has confirmed, as long as they may still be stopped. */
+export function listStoppedPods(run: RunState, report: KubernetesReport, node: string): readonly string[] {
+  const keys = [...getActiveOverrides(run.plan), ...listAcceptedBlockers(run)].map(({ key }) => key);
+  const databases = (report.storage ?? [])
+    .flatMap((one) => ('state' in one ? one.state.hazards : []))
+    .flatMap((one) => (one.node === node && one.stoppablePod ? { key: one.key, pod: one.stoppablePod } : []));
+  return [...listStoppablePods(report, node), ...databases].flatMap(({ key, pod }) => (keys.includes(key) ? pod : []));
 }
 
 /** Describes what the user accepts by continuing after a failed drain. */
@@ -96,6 +118,7 @@ export function withDrainFirst(
   pending: PendingConfirmation,
   report: KubernetesReport | null,
   node: string | null,
+  hasPulls = false,
 ): PendingConfirmation {
   const step = { action, command: pending.command };
   if (run.failedDrain?.isOverridden && ignoresFailedDrain(step)) {
@@ -108,10 +131,18 @@ export function withDrainFirst(
   const startWaits = hasPodsToReplace(report.placement, node)
     ? [`${node} stays up until its new pods run elsewhere.`]
     : [];
-  const waits =
-    [storageWaits, describeBudgetWait(step, report, node), describeMoveWait(run, report, node), startWaits].find(
-      (one) => one.length > 0,
-    ) ?? [];
+  const stoppedPods = node === null ? [] : listStoppedPods(run, report, node);
+  const [firstWaits = []] = [
+    storageWaits,
+    describeBudgetWait(step, report, node),
+    describeMoveWait(run, report, node),
+    startWaits,
+  ].filter((one) => one.length > 0);
+  const waits = [
+    ...firstWaits,
+    ...(hasPulls ? [pullFirstText] : []),
+    ...stoppedPods.map((pod) => `${pod} is stopped gracefully, although its disruption budget forbids that.`),
+  ];
   if (waits.length === 0) return pending;
   // On a retry, the original cordon state counts, because the earlier attempt may have left a cordon.
   const { starts = 0, before } = run.nodes[run.at] ?? {};
@@ -121,5 +152,9 @@ export function withDrainFirst(
   if (!isDrained || !isWorthDraining(run, step, report, node)) return pending;
   // The plan of a reboot already includes these sentences, so duplicates are removed.
   const does = [...new Set([...pending.does, ...waits])];
-  return { ...pending, before: { ...pending.before, isDrainedFirst: true }, does };
+  return {
+    ...pending,
+    before: { ...pending.before, isDrainedFirst: true, ...(stoppedPods.length > 0 && { stoppedPods }) },
+    does,
+  };
 }

@@ -54,6 +54,7 @@ const forecastSchema = schemaOf<DrainForecast>()(
       isKeptByBudget: z.boolean().optional(),
       startsFirst: z.boolean().optional(),
       blocker: z.enum(surgeBlockers).optional(),
+      caveat: z.string().optional(),
       reason: nullableSchemas.text,
       pods: z.array(z.object({ name: z.string(), fate: z.enum(podFates) })),
     }),
@@ -106,6 +107,8 @@ const nodeBeforeStepSchema = z.object({
   workloads: z.object({ broken: z.array(itemIdSchema), baseline: nodeBaselineSchema.optional() }).optional(),
   /** Set if the node goes down and Kubernetes was read. */
   forecast: forecastSchema.optional(),
+  /** The drain deletes these pods if their disruption budgets refuse an eviction. */
+  stoppedPods: textsSchema.optional(),
   /** Set only while no new node runs an application. */
   triable: z
     .object({

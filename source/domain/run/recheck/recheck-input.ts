@@ -3,6 +3,7 @@ import type { MachineStatus, NodeRecord } from '../../cluster/nodes/node.ts';
 import { getBootTime, maxBootDurationMs } from '../../cluster/status/transitions.ts';
 import type { CheckId } from '../../preflight/check-list.ts';
 import type { PlanInput, UpgradeOverride } from '../../preflight/plan.ts';
+import { stopPodKeyPrefix } from '../../preflight/stop-pods.ts';
 import type { PlanSurvey } from '../../preflight/survey.ts';
 import { isDowngrade } from '../../upgrade/path.ts';
 import { isRollbackDrained } from '../drain/drain-first.ts';
@@ -16,7 +17,7 @@ const checksWaivedOnRetry: readonly CheckId[] = ['stages', 'cordons', 'health', 
 
 /** An operator may move a budgeted pod, so its override holds on any node. The question shows it there as a warning. */
 export const isMovingOverride = ({ check, key }: RunOverride): boolean =>
-  check === 'drain' && key?.startsWith('budget/') === true;
+  check === 'drain' && ['budget/', stopPodKeyPrefix].some((prefix) => key?.startsWith(prefix));
 
 /** These overrides are implied by a retry. They do not come from the user. */
 export function buildRetryOverrides({ address }: RunPlanNode): readonly UpgradeOverride[] {

@@ -1,9 +1,16 @@
+import { getShownReason } from '../../forecast/text.ts';
 import type { SurgeBlocker, WorkloadForecast } from '../../forecast/types.ts';
+import { startFirstAnnotation, templateHashLabel } from '../../kubernetes/drain-marks.ts';
+
+const annotate = `if two copies may run, annotate its Deployment with ${startFirstAnnotation}: "true"`;
 
 /** What would let a workload stay up, by the reason why its new pod could not start first. */
 const adviceByBlocker: Readonly<Partial<Record<SurgeBlocker, string>>> = {
-  Recreate: 'if two copies may run, use the RollingUpdate strategy',
-  'maxSurge is 0': 'allow a maxSurge of 1',
+  Recreate: annotate,
+  'maxSurge is 0': annotate,
+  'its rollout stops it first': annotate,
+  'another controller would adopt it': 'narrow the selector of the DaemonSet or ReplicaSet that also matches its pods',
+  'a policy refuses its relabeling': `let your admission policies allow the removal of the label ${templateHashLabel}`,
   'paused rollout': 'resume its rollout before the run',
   'rollout in progress': 'let its rollout finish before the run',
   'not all its pods are ready': 'wait until all its pods are ready',
@@ -26,9 +33,12 @@ export function explainDowntime(forecasts: readonly WorkloadForecast[]): Downtim
   const [worst] = forecasts.filter(
     ({ outcome, startsFirst, isKeptByBudget }) => outcome !== 'keeps running' && !startsFirst && !isKeptByBudget,
   );
+  if (!worst && forecasts.some(({ startsFirst, caveat }) => startsFirst && caveat))
+    return { cause: 'nothing showed whether its new pod was serving', advice: 'give it a readiness probe' };
   if (!worst)
     return { cause: 'no drain evicted its last pod', advice: 'check its logs for what it needs, and keep that up' };
-  const { outcome, reason, blocker } = worst;
+  const { outcome, blocker } = worst;
+  const reason = getShownReason(worst);
   const why = reason === null ? '' : ` (${reason})`;
   if (outcome === 'lost') return { cause: 'its pod had no owner', advice: 'run it as a Deployment' };
   if (outcome === 'down')

@@ -39,7 +39,11 @@ function findPrimaryBlocker(
 ): DrainBlocker | null {
   const { wanted, ready, instances, primary } = database;
   if (wanted === 1)
-    return ['one-instance', 'has only one instance', `add a second instance, or ${disableBudgetsRemedy}`];
+    return [
+      'one-instance',
+      'has only one instance',
+      `add a second instance, ${disableBudgetsRemedy}, or override this: the drain then stops it gracefully`,
+    ];
   if (database.isPaused) {
     return ['paused', 'is not being reconciled', 'remove its annotation cnpg.io/reconciliationLoop'];
   }
@@ -92,6 +96,7 @@ function findDrainHazard(database: PostgresDatabase, node: string, cordoned: Rea
     budget: primaryBlocker ? `${id}-primary` : id,
     message: `CloudNativePG will block the drain of ${node}: the database ${id} ${reason}`,
     remedy,
+    ...(kind === 'one-instance' && { stoppablePod: `${database.namespace}/${primary}` }),
   };
 }
 

@@ -18,6 +18,7 @@ import {
   getRegistration,
 } from '../../preflight/kubernetes-state.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
+import { listStoppablePods, makeStopPodBlocker } from '../../preflight/stop-pods.ts';
 import type { Finding, KubernetesReport } from '../../preflight/survey.ts';
 import { checkVirtualMachines, warnUnreadVirtualMachines } from '../../preflight/virtual-machines.ts';
 import { getUpgradeTargets, type PlanDraft, type UpgradeRule } from './check.ts';
@@ -119,7 +120,11 @@ function checkBlockedEvictions(
   const end = isByTalosctl
     ? `; the drain would time out after ${choices.drainTimeout} s, with the new Talos installed but not booted`
     : '';
-  return listRefusedEvictions(report, kubernetes).map((eviction) =>
+  const stoppable = isByTalosctl ? listStoppablePods(report, kubernetes) : [];
+  const others = listRefusedEvictions(report, kubernetes).filter(
+    ({ pod }) => !stoppable.some((one) => one.pod === pod),
+  );
+  const findings = others.map((eviction) =>
     makeFinding(
       isByTalosctl && !eviction.hasStandby ? 'blocked' : 'warning',
       `${eviction.pod} on ${node.name} cannot be evicted now because of disruption budget ${eviction.budget}${eviction.hasStandby ? ', until another pod takes its role' : end}`,
@@ -131,6 +136,7 @@ function checkBlockedEvictions(
       },
     ),
   );
+  return [...stoppable.map((one) => makeStopPodBlocker(one, node)), ...findings];
 }
 
 /** A node that reports no registration in Kubernetes (skipNodeRegistration) gets no pods. */

@@ -1,3 +1,5 @@
+import type { FailedPull } from '../../../domain/drain/images.ts';
+import { withFailedPulls } from '../../../domain/drain/images.ts';
 import { listAwaitedWorkloads } from '../../../domain/forecast/backups.ts';
 import { withClients } from '../../../domain/forecast/clients.ts';
 import { forecastDrain } from '../../../domain/forecast/forecast.ts';
@@ -23,6 +25,7 @@ import { refreshLiveData } from '../../preflight/read-live.ts';
 import { selectEtcd, selectNodes } from '../../selectors.ts';
 import type { ControlPlaneReader } from '../../upgrade-k8s/control-plane-reader.ts';
 import type { EffectHandlers, HandlerOptions, StepCheckResult } from '../effect-handlers.ts';
+import type { RunImagePuller } from './app-images.ts';
 import type { Comparer } from './comparer.ts';
 import { findKubernetesNodeName, getNodeObjectName } from './cordon.ts';
 import { getCurrentPlanInput, refreshClusterFacts } from './read.ts';
@@ -38,25 +41,32 @@ interface ClusterChecker extends Pick<EffectHandlers, 'findRestartBlocker' | 'co
   ) => Promise<StepCheckResult>;
 }
 
+function withDrain(
+  options: HandlerOptions,
+  run: RunState,
+  node: RunPlanNode,
+  found: PendingConfirmation,
+  hasPulls: boolean,
+): PendingConfirmation {
+  const survey = options.surveyStore.getState();
+  const { kubernetes } = survey.cluster;
+  const name = findKubernetesNodeName(options, node);
+  const report = kubernetes.status === 'ok' ? kubernetes.value : null;
+  const drained = withDrainFirst(run, run.action, found, report, name, hasPulls);
+  const onlyCopies = listSoleCopiesOnNode({ readings: getFreshStorageReadings(survey), node: name ?? node.name });
+  return onlyCopies.length === 0 ? drained : { ...drained, before: { ...drained.before, onlyCopies } };
+}
+
 export function createClusterChecker(
   options: HandlerOptions,
   planes: ControlPlaneReader,
   comparer: Comparer,
+  images: RunImagePuller,
 ): ClusterChecker {
   const { cluster, surveyStore } = options;
   const currentRun = (run: RunState): RunState => withCurrentAddresses(run, selectNodes(cluster.getState().nodes));
   const currentNode = (node: RunPlanNode): RunPlanNode =>
     withCurrentAddress(node, selectNodes(cluster.getState().nodes));
-
-  function withStorage(run: RunState, node: RunPlanNode, found: PendingConfirmation): PendingConfirmation {
-    const survey = surveyStore.getState();
-    const { kubernetes } = survey.cluster;
-    const name = findKubernetesNodeName(options, node);
-    const report = kubernetes.status === 'ok' ? kubernetes.value : null;
-    const drained = withDrainFirst(run, run.action, found, report, name);
-    const onlyCopies = listSoleCopiesOnNode({ readings: getFreshStorageReadings(survey), node: name ?? node.name });
-    return onlyCopies.length === 0 ? drained : { ...drained, before: { ...drained.before, onlyCopies } };
-  }
 
   function getPlacement(): Placement | undefined {
     const { kubernetes } = surveyStore.getState().cluster;
@@ -87,10 +97,15 @@ export function createClusterChecker(
     };
   }
 
-  function withForecast(run: RunState, node: RunPlanNode, found: PendingConfirmation): PendingConfirmation {
+  function withForecast(
+    run: RunState,
+    node: RunPlanNode,
+    found: PendingConfirmation,
+    failed: readonly FailedPull[],
+  ): PendingConfirmation {
     const placement = getPlacement();
     if (!placement) return found;
-    const forecast = forecastNode(run, placement, node, mayAwaitJobs(run, 0));
+    const forecast = withFailedPulls(forecastNode(run, placement, node, mayAwaitJobs(run, 0)), failed);
     const jobs =
       mayAwaitJobs(run, 0) && options.jobWaitMs
         ? describeJobWait(listAwaitedJobs(placement, getName(node), options.now()), options.jobWaitMs)
@@ -119,9 +134,10 @@ export function createClusterChecker(
       const result = withEndedOverrides(run, checked);
       const node = currentNode(planned);
       if (!result.found) return result;
-      const found = withStorage(run, node, result.found);
+      const { hasPulls, failed } = images.start(currentRun(run));
+      const found = withDrain(options, run, node, result.found, hasPulls);
       if (!infoByAction[run.action].takesDown || result.blocked.length > 0) return { ...result, found };
-      const recorded = await comparer.record(run, node, withForecast(run, node, found), signal);
+      const recorded = await comparer.record(run, node, withForecast(run, node, found, failed), signal);
       return { ...result, ...recorded, found: recorded.found && withLaterWorkers(run, recorded.found) };
     },
     async findRestartBlocker(run, node, action, signal) {

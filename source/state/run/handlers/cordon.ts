@@ -1,18 +1,16 @@
 import { kubectlLine } from '../../../domain/base/command-line.ts';
 import { getLastValue } from '../../../domain/base/loaded.ts';
-import { buildCordonPatch } from '../../../domain/cluster/inventory/kubernetes-nodes.ts';
 import { nodeName } from '../../../domain/cluster/nodes/node.ts';
 import type { CordonedNode } from '../../../domain/run/recheck/leftovers.ts';
 import type { RunNodeRef } from '../../../domain/run/types.ts';
-import { AppError, asAppErrorOrRethrow } from '../../../text/errors.ts';
+import { asAppErrorOrRethrow } from '../../../text/errors.ts';
 import { splitIntoChunks } from '../../batches.ts';
+import { changeCordon } from '../../drain/change-object.ts';
 import { runWithTimeout, waitForState } from '../../pause.ts';
-import { selectControlPlanesToTry } from '../../preflight/cluster-sources.ts';
 import { selectNodes } from '../../selectors.ts';
 import type { HandlerOptions } from '../effect-handlers.ts';
 import { abortedMessage } from './read.ts';
 
-const apiTimeoutMs = 20_000;
 const talosctlVersionTimeoutMs = 30_000;
 
 export function findKubernetesNodeName(
@@ -30,12 +28,6 @@ export function findKubernetesNodeName(
 export const getNodeObjectName = (options: HandlerOptions, node: RunNodeRef): string =>
   findKubernetesNodeName(options, node) ?? node.name;
 
-/** Lists the control planes that can provide the kubeconfig, with the node itself last. */
-function listKubeconfigSources({ cluster }: HandlerOptions, { address }: RunNodeRef): readonly string[] {
-  const sources = selectControlPlanesToTry(cluster.getState()) ?? [];
-  return [...sources.filter((one) => one !== address), ...sources.filter((one) => one === address)];
-}
-
 /** The command that fetches the kubeconfig depends on the talosctl version. */
 async function waitForTalosctlVersion(
   { survey, surveyStore }: Pick<HandlerOptions, 'survey' | 'surveyStore'>,
@@ -46,30 +38,6 @@ async function waitForTalosctlVersion(
     await waitForState(surveyStore, (state) => state.cluster.programs[0]?.version.status !== 'loading', until);
     return {};
   });
-}
-
-async function patchCordon(
-  options: HandlerOptions,
-  name: string,
-  node: RunNodeRef,
-  cordoned: boolean,
-  signal: AbortSignal,
-): Promise<void> {
-  const kubeconfig = await options.survey.readKubeconfig(listKubeconfigSources(options, node), signal);
-  if ('problem' in kubeconfig) throw new AppError('other', `no kubeconfig: ${kubeconfig.problem.message}`);
-  const path = `/api/v1/nodes/${name}`;
-  const what = ['PATCH', path, JSON.stringify(buildCordonPatch(cordoned))];
-  const entry = { node: node.address, what };
-  options.note({ ...entry, outcome: 'begun' });
-  const failure = await options
-    .setCordon(kubeconfig.value, name, cordoned, { signal, timeoutMs: apiTimeoutMs })
-    .then(() => null, asAppErrorOrRethrow);
-  try {
-    options.note({ ...entry, outcome: failure?.message ?? 'done' });
-  } catch {
-    // The start is already in the audit log, and the cluster itself shows the result.
-  }
-  if (failure !== null) throw failure;
 }
 
 /** Returns null on success, or an error message that includes the equivalent kubectl command. */
@@ -88,7 +56,7 @@ export async function setCordon(
   if (options.cluster.getState().readOnly) return describeFailure('this session is read-only');
   if (name === null) return describeFailure('its name in Kubernetes is unknown');
   try {
-    await patchCordon(options, name, node, cordoned, signal);
+    await changeCordon(options, { name, address: node.address }, cordoned, signal);
     return null;
   } catch (error) {
     return describeFailure(asAppErrorOrRethrow(error).message);

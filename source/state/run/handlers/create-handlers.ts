@@ -12,11 +12,13 @@ import { manifestsReminderLines } from '../../../domain/upgrade-k8s/manifests.ts
 import { runGateCommand } from '../../../run-step/run-gate.ts';
 import { splitIntoChunks } from '../../batches.ts';
 import { stretchInterval } from '../../fully-read.ts';
+import { createKubernetesReader } from '../../preflight/call-kubernetes.ts';
 import { selectNodes } from '../../selectors.ts';
 import { buildBundleFileName, canEncryptBundles, collectBundle } from '../../support/support-bundle.ts';
 import { createControlPlaneReader } from '../../upgrade-k8s/control-plane-reader.ts';
 import { readDeployedImages } from '../../upgrade-k8s/deployed-images.ts';
 import type { EffectHandlers, HandlerOptions } from '../effect-handlers.ts';
+import { RunImagePuller } from './app-images.ts';
 import { findMachineMismatch, pinCommandToMachine, runStepCheck } from './check.ts';
 import { type ConfigurationCheck, createConfigurationChecks } from './check-configuration.ts';
 import { createClusterChecker } from './cluster-checker.ts';
@@ -27,7 +29,6 @@ import { drainRunNode, readAwaitedJobs } from './drain.ts';
 import { EarlyCheck } from './early-check.ts';
 import { checkQuorumWithoutNode } from './etcd-members.ts';
 import { waitForGate } from './gate.ts';
-import { createKubernetesReader } from './kubernetes-reader.ts';
 import { createLeftoverHandlers } from './leftovers.ts';
 import { createMoveBackHandlers } from './move-back.ts';
 import { createObserveHandlers } from './observe-handlers.ts';
@@ -103,8 +104,9 @@ export function createEffectHandlers(
   };
   const readKubernetes = createKubernetesReader(options);
   const comparer = new Comparer(options, planes);
-  const { completeCheck, ...checker } = createClusterChecker(options, planes, comparer);
-  const early = new EarlyCheck(options);
+  const images = new RunImagePuller(options);
+  const { completeCheck, ...checker } = createClusterChecker(options, planes, comparer, images);
+  const early = new EarlyCheck(options, images);
   // These helpers follow a machine that has come back with a new address.
   const nodes = () => selectNodes(options.cluster.getState().nodes);
   const now = (run: RunState): RunState => withCurrentAddresses(run, nodes());
@@ -152,9 +154,10 @@ export function createEffectHandlers(
     changedPaths: (node) => changedPaths(currentNode(node)),
     configurationFor: (node) => options.configurations.textFor(currentNode(node).address),
     ...createObserveHandlers(options, { watch, comparer, early }),
-    drain(run, node, ...rest) {
+    drain(run, node, progress, signal) {
       comparer.noteDrain(run);
-      return drainRunNode(options, run, currentNode(node), ...rest);
+      const awaitImages = () => images.wait(now(run), { ...progress, signal });
+      return drainRunNode(options, run, currentNode(node), { ...progress, awaitImages }, signal);
     },
     setCordon: (node, ...rest) => setCordon(options, currentNode(node), ...rest),
     gate: (...rest) => waitForGate(options, ...rest),

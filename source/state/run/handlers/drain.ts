@@ -1,8 +1,11 @@
 import { joinFirst } from '../../../domain/base/count-text.ts';
 import { formatDuration, minuteMs } from '../../../domain/base/duration.ts';
 import { getLastValue } from '../../../domain/base/loaded.ts';
-import { describeDrainWaits, volumeWaitMinutes } from '../../../domain/preflight/drain-waits.ts';
+import { planDrainOrder } from '../../../domain/drain/stages.ts';
+import { describeDrainWaits, listOperatorHeldPods, volumeWaitMinutes } from '../../../domain/preflight/drain-waits.ts';
+import { ignoresFailedDrain, isDrainedAfterInstall } from '../../../domain/run/drain/drain-first.ts';
 import { listAwaitedJobs } from '../../../domain/run/drain/job-wait.ts';
+import { listSteeringNodes } from '../../../domain/run/drain/moved-pods.ts';
 import {
   hasDatabasePrimaries,
   type LeavingPrimary,
@@ -12,33 +15,43 @@ import {
 } from '../../../domain/run/drain/primary-wait.ts';
 import { getCurrentStep, shouldDrainForKubelet } from '../../../domain/run/machine/transitions.ts';
 import type { RunPlanNode, RunState } from '../../../domain/run/types.ts';
+import { getReturnedName, listNewNodes } from '../../../domain/run/verify/comparison.ts';
 import type { StorageReading } from '../../../domain/storage/types.ts';
 import { explainError } from '../../../text/file-text.ts';
 import { defaultActionTimings } from '../../actions/options.ts';
-import type { ApiCallLimits } from '../../call-limits.ts';
+import { drainNode } from '../../drain/drain.ts';
 import { abortableDelay } from '../../pause.ts';
+import type { KubernetesCall } from '../../preflight/call-kubernetes.ts';
+import { createKubernetesReader } from '../../preflight/call-kubernetes.ts';
 import type { DrainCallbacks, HandlerOptions } from '../effect-handlers.ts';
 import { getNodeObjectName, setCordon } from './cordon.ts';
-import { type DrainJob, evictInOrder } from './evict-in-order.ts';
-import { createKubernetesReader, readCurrentPods } from './kubernetes-reader.ts';
+import { readCurrentPods, withDrainLimits } from './kubernetes-reader.ts';
 import { abortedMessage } from './read.ts';
+
+interface RunDrainJob extends DrainCallbacks {
+  readonly options: HandlerOptions;
+  readonly node: RunPlanNode;
+  readonly name: string;
+  readonly awaitImages: () => Promise<void>;
+  readonly signal: AbortSignal;
+}
 
 const volumeWaitTimeoutMs = volumeWaitMinutes * minuteMs;
 const maxListedNames = 3;
 
 /** Reports a problem on the screen and in the audit log, without stopping the step. */
-function warnAndContinue({ options, node, name, warn }: DrainJob, problem: string): void {
+function warnAndContinue({ options, node, name, warn }: RunDrainJob, problem: string): void {
   warn(problem);
   options.note({ node: node.address, what: ['drain', name], outcome: `continued: ${problem}` });
 }
 
-type RemainingReader = (kubeconfig: string, limits: ApiCallLimits) => Promise<readonly string[]>;
+type RemainingReader = KubernetesCall<readonly string[]>;
 
 /**
  * Polls until `read` returns nothing, or returns what was left when the time was up. A failed read counts as a
  * remaining item. `goal` completes "waiting for", as in "volumes to detach".
  */
-async function pollUntilNoneLeft(job: DrainJob, goal: string, read: RemainingReader): Promise<string | null> {
+async function pollUntilNoneLeft(job: RunDrainJob, goal: string, read: RemainingReader): Promise<string | null> {
   const { options, notify, signal } = job;
   const until = options.now() + volumeWaitTimeoutMs;
   async function listRemaining(): Promise<readonly string[]> {
@@ -58,13 +71,13 @@ async function pollUntilNoneLeft(job: DrainJob, goal: string, read: RemainingRea
   return null;
 }
 
-async function waitUntilNoneLeft(job: DrainJob, goal: string, read: RemainingReader): Promise<void> {
+async function waitUntilNoneLeft(job: RunDrainJob, goal: string, read: RemainingReader): Promise<void> {
   const problem = await pollUntilNoneLeft(job, goal, read);
   if (problem !== null) warnAndContinue(job, problem);
 }
 
 /** Backups are awaited before the evictions, which would stop the pods that make them. */
-const waitForBackups = (job: DrainJob): Promise<void> =>
+const waitForBackups = (job: RunDrainJob): Promise<void> =>
   waitUntilNoneLeft(job, 'backups to finish', async (kubeconfig, limits) =>
     (await job.options.readStorage(kubeconfig, limits))
       // An unreadable storage system is skipped, because the wait before the step has already handled it.
@@ -73,20 +86,48 @@ const waitForBackups = (job: DrainJob): Promise<void> =>
       .map(({ subject }) => subject),
   );
 
-const waitForVolumeDetach = (job: DrainJob): Promise<void> =>
+const waitForVolumeDetach = (job: RunDrainJob): Promise<void> =>
   waitUntilNoneLeft(job, 'volumes to detach', (kubeconfig, limits) =>
     job.options.listDetaching(kubeconfig, job.name, limits),
   );
 
 /** A primary may have moved since the check, which counts only if the storage cannot be read now. */
-async function readLeavingPrimaries(job: DrainJob, checked: readonly StorageReading[]) {
+async function readLeavingPrimaries(job: RunDrainJob, checked: readonly StorageReading[]) {
   if (!hasDatabasePrimaries(checked)) return [];
   const read = await createKubernetesReader(job.options)(job.options.readStorage, job.signal);
   return listLeavingPrimaries('problem' in read || !hasDatabasePrimaries(read) ? checked : read, job.name);
 }
 
+/** Returns the reason to stop, or null. */
+async function evictInOrder(job: RunDrainJob, state: RunState): Promise<string | null> {
+  const { options, name, node } = job;
+  const { step, plan, acceptedDifferences = [] } = state;
+  const report = getLastValue(options.surveyStore.getState().cluster.kubernetes);
+  const { forecast = [], stoppedPods: stopped = [] } = getCurrentStep(state)?.nodeState.before ?? {};
+  const held = report ? listOperatorHeldPods(report, name) : [];
+  const order = planDrainOrder(forecast, {
+    held: held.map(({ pod }) => pod),
+    withClaims: (report?.placement?.pods ?? []).flatMap((pod) => (pod.node === name && pod.hasClaims ? pod.name : [])),
+    stopped,
+  });
+  const slow = report?.slow?.map(({ pod }) => pod) ?? [];
+  const { preferred, avoided } = listSteeringNodes(state);
+  const problem = await drainNode(withDrainLimits(options, plan), {
+    ...{ ...job, address: node.address, held, stopped },
+    purpose: { kind: 'step', order, slow, isFinishedByTalosctl: step !== null && isDrainedAfterInstall(step) },
+    keepsUnmanaged: step !== null && ignoresFailedDrain(step),
+    accepted: acceptedDifferences.map(({ key }) => key),
+    nodes: {
+      changed: listNewNodes(state, false).map(getReturnedName),
+      preferred,
+      avoided: avoided.map((one) => getNodeObjectName(options, one)),
+    },
+  });
+  return problem && `${node.name}: ${problem}`;
+}
+
 /** Evicts the pods between the two waits for new primaries. Returns the reason to stop, or null. */
-async function evictAfterSwitchovers(job: DrainJob, state: RunState, leaving: readonly LeavingPrimary[]) {
+async function evictAfterSwitchovers(job: RunDrainJob, state: RunState, leaving: readonly LeavingPrimary[]) {
   if (leaving.length === 0) return evictInOrder(job, state);
   const { readStorage } = job.options;
   await waitUntilNoneLeft(job, 'a new primary', async (kubeconfig, limits) =>
@@ -104,7 +145,7 @@ export async function drainRunNode(
   options: HandlerOptions,
   state: RunState,
   node: RunPlanNode,
-  progress: DrainCallbacks,
+  progress: DrainCallbacks & Pick<RunDrainJob, 'awaitImages'>,
   signal: AbortSignal,
 ): Promise<string | null> {
   const isDrainedFirst = getCurrentStep(state)?.nodeState.before?.isDrainedFirst === true;

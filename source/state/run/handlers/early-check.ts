@@ -8,14 +8,17 @@ import {
 } from '../../../domain/run/recheck/early-check.ts';
 import type { NodeObservation, RunState } from '../../../domain/run/types.ts';
 import type { HandlerOptions } from '../effect-handlers.ts';
+import type { RunImagePuller } from './app-images.ts';
 
 /** Begins the slow parts of the next check during the wait before it. A struggling cluster is spared that. */
 export class EarlyCheck {
   readonly #options: HandlerOptions;
+  readonly #images: Pick<RunImagePuller, 'startEarly'>;
   #begun: { readonly step: number; readonly at: number } | null = null;
 
-  constructor(options: HandlerOptions) {
+  constructor(options: HandlerOptions, images: Pick<RunImagePuller, 'startEarly'>) {
     this.#options = options;
+    this.#images = images;
   }
 
   /** Returns whether it has begun now. */
@@ -30,6 +33,7 @@ export class EarlyCheck {
   /** Call it as the preparation begins to pull. */
   notePreparation(run: RunState): void {
     this.#begun = null;
+    if (this.#options.cluster.getState().allowance.early) this.#images.startEarly(run, run.at);
     if (canCheckDuringPreparation(run)) this.#beginHealth(run.at);
   }
 
@@ -42,6 +46,7 @@ export class EarlyCheck {
     }
     const step = steadyEndsAt === null ? null : findStepToCheckEarly(run, steadyEndsAt - now());
     if (step === null || !this.#beginHealth(step)) return;
+    this.#images.startEarly(run, step);
     const next = run.plan.nodes[step];
     // The check repeats a pull that fails, and reports it.
     if (next?.image && isImagePullNeeded(surveyStore.getState(), next, now()))

@@ -7,17 +7,14 @@ import {
 } from '../../../domain/drain/temporary-changes.ts';
 import { getCurrentStep } from '../../../domain/run/machine/transitions.ts';
 import { defaultActionTimings } from '../../actions/options.ts';
-import { TemporaryChangeKeeper } from '../../actions/temporary-changes.ts';
+import { TemporaryChangeKeeper } from '../../drain/change-keeper.ts';
 import { abortableDelay } from '../../pause.ts';
 import type { EffectHandlers, HandlerOptions } from '../effect-handlers.ts';
 import { getNodeObjectName } from './cordon.ts';
 
 export function createLeftoverHandlers(options: HandlerOptions): Pick<EffectHandlers, 'undoChanges' | 'undoLeftovers'> {
   const undoChanges: EffectHandlers['undoChanges'] = async (record, changes, signal) => {
-    const problem = await new TemporaryChangeKeeper({ ...options, limits: defaultActionTimings }, record, null).undo(
-      signal,
-      changes,
-    );
+    const problem = await new TemporaryChangeKeeper(options, record, null).undo(signal, changes);
     // Each ReplicaSet now deletes a pod, and until then a drain would take that one for a spare replica.
     if (changes.pods.length > 0) await abortableDelay(defaultActionTimings.evict, signal);
     return problem;

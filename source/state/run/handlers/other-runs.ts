@@ -7,8 +7,7 @@ import { withCurrentAddresses } from '../../../domain/run/plan-run.ts';
 import { observeCluster } from '../../../domain/run/recheck/disturbances.ts';
 import { isQuorumLossAccepted } from '../../../domain/run/recheck/etcd.ts';
 import type { RunState } from '../../../domain/run/types.ts';
-import { explainError } from '../../../text/file-text.ts';
-import { fetchAdminKubeconfig } from '../../preflight/survey.ts';
+import { createKubernetesReader } from '../../preflight/call-kubernetes.ts';
 import { selectEtcd, selectNodes } from '../../selectors.ts';
 import type { EffectHandlers, HandlerOptions } from '../effect-handlers.ts';
 
@@ -27,17 +26,8 @@ function listPeers({ cluster }: HandlerOptions, planned: RunState) {
 
 /** Finds out whether somebody else is taking a node down. */
 export function createOtherRunHandlers(options: HandlerOptions): Pick<EffectHandlers, 'watchPeers'> {
-  const { survey, surveyStore, cluster } = options;
+  const { surveyStore, cluster } = options;
   const getKnownApiError = () => getLoadError(surveyStore.getState().cluster.kubernetes);
-
-  async function callApi<T extends object>(
-    call: (kubeconfig: string) => Promise<T>,
-    signal: AbortSignal,
-  ): Promise<T | { problem: string }> {
-    const kubeconfig = await fetchAdminKubeconfig(survey, cluster, signal);
-    if ('problem' in kubeconfig) return { problem: `no kubeconfig: ${kubeconfig.problem.message}` };
-    return call(kubeconfig.value).catch((error: unknown) => ({ problem: explainError(error) }));
-  }
 
   return {
     watchPeers(run) {
@@ -49,7 +39,8 @@ export function createOtherRunHandlers(options: HandlerOptions): Pick<EffectHand
         // Talos sends an event for a new stage, but none for a cordon.
         const read = (kubeconfig: string) =>
           options.readCordons(kubeconfig, names, { signal, timeoutMs: cordonsTimeoutMs });
-        const cordons = peers.length === 0 || getKnownApiError() ? [] : await callApi(read, signal);
+        const cordons =
+          peers.length === 0 || getKnownApiError() ? [] : await createKubernetesReader(options)(read, signal);
         const observed = observe();
         const reasons = peers.flatMap(({ address }, index) => {
           const seen = observed[address];

@@ -21,9 +21,9 @@ import type { NetworkBaseline, NetworkPath, PodCallResult, PodNetwork } from '..
 import type { RunPlanNode, RunState } from '../../../domain/run/types.ts';
 import { getReturnedName, listNewNodes, type ReturnedNode } from '../../../domain/run/verify/comparison.ts';
 import { PodCaller, patientWait } from '../../pod-network/pod-caller.ts';
+import { createKubernetesReader } from '../../preflight/call-kubernetes.ts';
 import type { HandlerOptions } from '../effect-handlers.ts';
 import { getNodeObjectName } from './cordon.ts';
-import { createKubernetesReader } from './kubernetes-reader.ts';
 
 /** One pod that responds is enough at first, so the others get only a moment more. */
 const quickWait = { ...patientWait, afterReachedMs: 1000 };

@@ -1,8 +1,9 @@
 import { isAppServed } from '../../../domain/apps/assess.ts';
-import { getAppName, getCurrentApps } from '../../../domain/apps/summary.ts';
+import { getCurrentApps } from '../../../domain/apps/summary.ts';
 import type { Application } from '../../../domain/apps/types.ts';
 import { secondMs } from '../../../domain/base/duration.ts';
 import { toServiceKey } from '../../../domain/forecast/types.ts';
+import { parseWorkloadKey } from '../../../domain/kubernetes/workload.ts';
 import { getCurrentStep } from '../../../domain/run/machine/transitions.ts';
 import {
   type Availability,
@@ -11,8 +12,7 @@ import {
   isServiceKey,
 } from '../../../domain/run/report/report-downtime.ts';
 import type { MissedOutage } from '../../../domain/run/types.ts';
-import { asAppErrorOrRethrow } from '../../../text/errors.ts';
-import { selectControlPlanesToTry } from '../../preflight/cluster-sources.ts';
+import { createKubernetesReader } from '../../preflight/call-kubernetes.ts';
 import type { EffectHandlers, HandlerOptions } from '../effect-handlers.ts';
 import { findKubernetesNodeName } from './cordon.ts';
 
@@ -68,24 +68,19 @@ const namespacesTimeoutMs = 2 * secondMs;
 
 /** Kubernetes deletes a namespace's pods before their owners, so for a while these look as if they were down. */
 export async function listDeletedWorkloads(
-  { cluster, survey, listNamespaces }: HandlerOptions,
+  options: HandlerOptions,
   workloads: readonly string[],
   signal: AbortSignal,
 ): Promise<readonly string[]> {
-  const apps = getCurrentApps(cluster.getState());
+  const apps = getCurrentApps(options.cluster.getState());
   // A deleted namespace takes no new pod, so a workload that has one needs no read.
   const suspects = workloads.filter((key) => apps && !apps.get(key)?.pods.some(({ isLeaving }) => !isLeaving));
   if (suspects.length === 0) return [];
-  const kubeconfig = await survey.readKubeconfig(selectControlPlanesToTry(cluster.getState()) ?? [], signal);
-  if ('problem' in kubeconfig) return [];
-  try {
-    const active = await listNamespaces(kubeconfig.value, { signal, timeoutMs: namespacesTimeoutMs });
-    // Every cluster has namespaces, so an empty list says nothing.
-    return suspects.filter(
-      (key) => active.length > 0 && !active.some((name) => getAppName(key).startsWith(`${name}/`)),
-    );
-  } catch (error) {
-    asAppErrorOrRethrow(error);
-    return [];
-  }
+  const active = await createKubernetesReader(options)(
+    (kubeconfig) => options.listNamespaces(kubeconfig, { signal, timeoutMs: namespacesTimeoutMs }),
+    signal,
+  );
+  // Every cluster has namespaces, so an empty list says nothing.
+  if ('problem' in active || active.length === 0) return [];
+  return suspects.filter((key) => !active.includes(parseWorkloadKey(key).namespace));
 }

@@ -37,7 +37,9 @@ async function findQuestionBlockers(
   const { reasons } = handleChecked(run, { type: 'checked', ticket, address: node.address, blocked, found }).state;
   const report = getLastValue(options.surveyStore.getState().cluster.kubernetes);
   if (reasons.length > 0 || !report) return reasons;
-  const refused = listRefusedEvictions(report, getNodeObjectName(options, node));
+  const refused = listRefusedEvictions(report, getNodeObjectName(options, node)).filter(
+    ({ pod }) => !found?.before.stoppedPods?.includes(pod),
+  );
   return listBudgetBlockers(run, found?.before.isDrainedFirst === true, refused);
 }
 

@@ -4,8 +4,8 @@ import type { AppHistory } from '../../../domain/judge/compare-workloads.ts';
 import type { RecordedPods, WorkloadReading } from '../../../domain/judge/types.ts';
 import type { RunState } from '../../../domain/run/types.ts';
 import type { ReturnedNode } from '../../../domain/run/verify/comparison.ts';
+import { createKubernetesReader } from '../../preflight/call-kubernetes.ts';
 import type { HandlerOptions } from '../effect-handlers.ts';
-import { createKubernetesReader } from './kubernetes-reader.ts';
 
 function listDaemonNodes(nodes: readonly ReturnedNode[]): ReadonlyMap<string, readonly string[]> {
   const pairs = nodes.flatMap(({ baseline: { items, kubernetesName } }) =>

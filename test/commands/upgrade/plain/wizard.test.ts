@@ -8,6 +8,7 @@ import type { RunView } from '../../../../source/state/run/run-view.ts';
 import { working } from '../../../domain/run/run-lab.ts';
 import { clusterOf, homelabNodes } from '../../../helpers/cluster.ts';
 import { failingContact } from '../../../helpers/nodes.ts';
+import { makeInput } from '../../../helpers/plans.ts';
 import { check, checksWith, fakeUpgrade, finding, choices as given, planFor } from '../../../helpers/upgrade.ts';
 import { aMoment, fakeRun, ours, plainTerminal } from './plain-lab.ts';
 
@@ -42,6 +43,7 @@ function start(options: Options = {}) {
     );
     return planFor(nodes, one, open);
   }, choices);
+  planned.survey.setState(makeInput().survey);
   const begin = (one: UpgradeChoices) => (refusal === undefined ? run.begin(one) : refusal);
   const commandLine = options.commandLine ?? (async () => choices);
   const refresh = vi.fn();

@@ -1,29 +1,54 @@
 import { expect, it } from 'vitest';
 import type { AppRecord } from '../../../../source/domain/apps/types.ts';
 import { collectFindings } from '../../../../source/domain/doctor/finding.ts';
-import { checkDrainLeftovers } from '../../../../source/domain/doctor/kubernetes/drain-leftovers.ts';
+import { checkDrainLeftovers, listLeftPods } from '../../../../source/domain/doctor/kubernetes/drain-leftovers.ts';
 import { upcomingDrainTaint } from '../../../../source/domain/kubernetes/drain-marks.ts';
 import { machineSchema } from '../../../../source/kubernetes/client/schemas.ts';
 import { nodeObject } from '../../../helpers/scheduling.ts';
 
-const appWith = (pod: object) =>
-  new Map([['Deployment apps/web', { pods: [{ id: 'apps/web-1', ...pod }] }]]) as unknown as AppRecord;
-const tainted = (key: string) => [
-  machineSchema.parse(nodeObject('ryzen', { spec: { taints: [{ ...upcomingDrainTaint, key }] } })),
-];
+const now = 1_000_000;
+const released = { id: 'apps/web-5d8f-old', node: 'ryzen', releasedHash: '5d8f' };
+const successor = (more = {}) => ({ id: 'apps/web-5d8f-new', node: 'intel', problem: null, changedAt: now, ...more });
+const starting = successor({ problem: 'not ready', changedAt: 0 });
+const deletion = 'kubectl delete pod -n apps web-5d8f-old';
 
-it('names a released pod and a taint, each with the command that undoes it', () => {
-  expect(
-    collectFindings(checkDrainLeftovers(appWith({ releasedHash: '5d8f' }), tainted(upcomingDrainTaint.key))),
-  ).toMatchObject([
-    { name: 'drain-leftover', severity: 'notice', run: 'kubectl label pod -n apps web-1 pod-template-hash=5d8f' },
+function find(pods: readonly object[], cordoned: readonly string[] = [], taint = 'other') {
+  const apps = new Map([['Deployment apps/web', { pods }]]) as unknown as AppRecord;
+  const machine = machineSchema.parse(
+    nodeObject('ryzen', { spec: { taints: [{ ...upcomingDrainTaint, key: taint }] } }),
+  );
+  return collectFindings(checkDrainLeftovers(listLeftPods(apps), [machine], cordoned, now));
+}
+
+it.each([
+  ['its node is no longer cordoned', [successor()], []],
+  ['another node is cordoned', [successor()], ['intel']],
+  ['its successor has been ready for two minutes', [successor({ changedAt: now - 120_000 })], ['ryzen']],
+  ['its Deployment has no replica left', [], ['ryzen']],
+])('calls a released pod a problem, with a fix, if %s', (_, others, cordoned) => {
+  expect(find([released, ...others], cordoned)).toMatchObject([
+    { name: 'released-pod', severity: 'warning', run: deletion, fix: { action: 'clean up', name: 'ryzen' } },
+  ]);
+});
+
+it.each([
+  ['its successor is not ready', starting, []],
+  ['its node is cordoned and its successor has just become ready', successor({ changedAt: now - 119_000 }), ['ryzen']],
+])('gives only a notice while %s', (_, other, cordoned) => {
+  expect(find([released, other], cordoned)).toMatchObject([{ name: 'drain-leftover', severity: 'notice' }]);
+});
+
+it('advises the label only if the pod is still needed and its ReplicaSet exists', () => {
+  expect(find([released, starting])[0]?.run).toBe('kubectl label pod -n apps web-5d8f-old pod-template-hash=5d8f');
+  expect(find([released, { ...starting, id: 'apps/web-77aa-new' }])[0]?.run).toBe(deletion);
+});
+
+it('names a taint of a drain, with the command that removes it', () => {
+  expect(find([], [], upcomingDrainTaint.key)).toMatchObject([
     { name: 'drain-leftover', severity: 'notice', run: 'kubectl taint nodes ryzen talos-tui/upcoming-drain-' },
   ]);
 });
 
-it('says nothing of ordinary pods, or of the taint of another tool', () => {
-  expect([
-    checkDrainLeftovers(appWith({}), tainted('weave.works/kured-node-reboot')),
-    checkDrainLeftovers(null, []),
-  ]).toEqual([[], []]);
+it('says nothing of ordinary pods, a released one that is stopping, or the taint of another tool', () => {
+  expect(find([successor(), { ...released, isLeaving: true }])).toEqual([]);
 });

@@ -79,7 +79,8 @@ it('a single-instance database blocks the drain, and a remedy is suggested', () 
   expect(stateOf(postgresCluster(one)).hazards[0]).toMatchObject({
     budget: 'data/shop-primary',
     message: 'CloudNativePG will block the drain of ryzen: the database data/shop has only one instance',
-    remedy: 'add a second instance, or set spec.enablePDB to false',
+    remedy: 'add a second instance, set spec.enablePDB to false, or override this: the drain then stops it gracefully',
+    stoppablePod: 'data/shop-1',
   });
 });
 

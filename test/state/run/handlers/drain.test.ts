@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { RunPlanNode, StepAttempt } from '../../../../source/domain/run/types.ts';
-import { createMemoryRecord } from '../../../../source/state/actions/temporary-changes.ts';
+import { createMemoryRecord } from '../../../../source/state/drain/change-keeper.ts';
 import type { HandlerOptions } from '../../../../source/state/run/effect-handlers.ts';
 import { before } from '../../../domain/run/run-lab.ts';
 import { permit } from '../../../helpers/gate.ts';
@@ -122,6 +122,6 @@ describe('a drain with a forecast', () => {
   });
 
   it('touches no single replica if a spare one does not start', async () => {
-    expect(await drainFor(['upgrade', '--wait'], 'web crashes')).toEqual(['web', 'wait', 'web crashes']);
+    expect(await drainFor(['upgrade', '--wait'], 'web crashes')).toEqual(['web', 'wait', 'intel: web crashes']);
   });
 });

@@ -6,6 +6,7 @@ import type { RunAction, RunTask } from '../../../../../source/domain/run/types.
 import type { ComparisonMoment } from '../../../../../source/domain/run/verify/comparison.ts';
 import { findStaleEtcdListBlocker } from '../../../../../source/state/preflight/read-live.ts';
 import type { StepCheckResult } from '../../../../../source/state/run/effect-handlers.ts';
+import { RunImagePuller } from '../../../../../source/state/run/handlers/app-images.ts';
 import { pinCommandToMachine, runStepCheck } from '../../../../../source/state/run/handlers/check.ts';
 import { createClusterChecker } from '../../../../../source/state/run/handlers/cluster-checker.ts';
 import { Comparer } from '../../../../../source/state/run/handlers/comparer.ts';
@@ -180,12 +181,12 @@ describe('the check of the cluster', () => {
     const { options, planes } = stubHandlers({
       cluster: { kubernetes: report ? ok({ ...quietKubernetes(homelabNodes), ...report }) : denied },
     });
-    return createClusterChecker(options, planes, new Comparer(options, planes)).completeCheck(
-      run,
-      { ...m1mac, name: 'mac' },
-      result,
-      signal,
-    );
+    return createClusterChecker(
+      options,
+      planes,
+      new Comparer(options, planes),
+      new RunImagePuller(options),
+    ).completeCheck(run, { ...m1mac, name: 'mac' }, result, signal);
   }
 
   it.each([

@@ -18,7 +18,7 @@ const atSecond = runOf([{ state: 'done', starts: 1 }, {}]);
 
 function open(...args: Parameters<typeof stubHandlers>) {
   const lab = stubHandlers(...args);
-  const early = new EarlyCheck(lab.options);
+  const early = new EarlyCheck(lab.options, { startEarly() {} });
   const see = (observation = settling, run = working(), leftMs = 30_000) =>
     early.noteObservation(run, observation, Date.now() + leftMs);
   return { ...lab, early, see };

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { RunImagePuller } from '../../../../../source/state/run/handlers/app-images.ts';
 import { createClusterChecker } from '../../../../../source/state/run/handlers/cluster-checker.ts';
 import { Comparer } from '../../../../../source/state/run/handlers/comparer.ts';
 import { foundAt } from '../../../../domain/run/run-lab.ts';
@@ -48,7 +49,12 @@ it.each([
   [0, 0, []],
 ])('announces the wait only before a first attempt: %i attempts, a limit of %i ms', async (starts, jobWaitMs, does) => {
   const { options, planes } = stubHandlers({ cluster: { kubernetes: reportWith(withBackup) } });
-  const checker = createClusterChecker({ ...options, jobWaitMs }, planes, new Comparer(options, planes));
+  const checker = createClusterChecker(
+    { ...options, jobWaitMs },
+    planes,
+    new Comparer(options, planes),
+    new RunImagePuller(options),
+  );
   const passed = { blocked: [], checks: [], found: foundAt(node.address) };
   const { found } = await checker.completeCheck(runOf([{ starts }]), node, passed, signal);
   expect(found?.does).toEqual(does);
@@ -63,7 +69,12 @@ it.each([
   'forecasts an outage for a backup unless it is awaited: %i attempts, a limit of %i ms',
   async (starts, jobWaitMs, isListed) => {
     const { options, planes } = stubHandlers({ cluster: { kubernetes: reportWith(withBackup) } });
-    const checker = createClusterChecker({ ...options, jobWaitMs }, planes, new Comparer(options, planes));
+    const checker = createClusterChecker(
+      { ...options, jobWaitMs },
+      planes,
+      new Comparer(options, planes),
+      new RunImagePuller(options),
+    );
     const passed = { blocked: [], checks: [], found: foundAt(node.address) };
     const { found } = await checker.completeCheck(runOf([{ starts }]), node, passed, signal);
     expect(found?.before.forecast?.some(({ key }) => key === 'Job shop/backup')).toBe(isListed);
@@ -75,7 +86,12 @@ it.each([
   ['ends at a new warning', ['new'], true],
 ])('looks at the later workers only if the row must be renewed: it %s', async (_, warnings, isOffered) => {
   const { options, planes } = stubHandlers({ cluster: { kubernetes: reportWith(withBackup) } });
-  const checker = createClusterChecker({ ...options, jobWaitMs: 60_000 }, planes, new Comparer(options, planes));
+  const checker = createClusterChecker(
+    { ...options, jobWaitMs: 60_000 },
+    planes,
+    new Comparer(options, planes),
+    new RunImagePuller(options),
+  );
   const nodes = [ryzen, m1mac, intel].map((one) => ({ ...one, role: 'worker' as const }));
   const run = runOf([{ state: 'done' }, {}], {}, { nodes });
   const check = async (state: typeof run, found: ReturnType<typeof foundAt>) =>

@@ -4,7 +4,7 @@ import { volumeWaitMinutes } from '../../../../../source/domain/preflight/drain-
 import type { KubernetesReport } from '../../../../../source/domain/preflight/survey.ts';
 import type { StateBeforeStep } from '../../../../../source/domain/run/types.ts';
 import type { StorageReading } from '../../../../../source/domain/storage/types.ts';
-import { createMemoryRecord } from '../../../../../source/state/actions/temporary-changes.ts';
+import { createMemoryRecord } from '../../../../../source/state/drain/change-keeper.ts';
 import { findKubernetesNodeName } from '../../../../../source/state/run/handlers/cordon.ts';
 import { abortedMessage } from '../../../../../source/state/run/handlers/read.ts';
 import { AppError } from '../../../../../source/text/errors.ts';
@@ -94,7 +94,11 @@ describe('a drain', () => {
     const { drain, evictPods, awaitMoved, listDetaching, readStorage } = open();
     expect(await drain()).toBeNull();
     expect(evictPods.mock.calls.map(([, name]) => name)).toEqual(['m1mac']);
-    expect([awaitMoved, listDetaching, readStorage].map(({ mock }) => mock.calls)).toEqual([[[true]], [], []]);
+    expect([awaitMoved, listDetaching, readStorage].map(({ mock }) => mock.calls)).toEqual([
+      [[true, undefined]],
+      [],
+      [],
+    ]);
   });
 
   it("waits for the node's backups, and checks again before the cordon", async () => {
@@ -160,12 +164,11 @@ describe('a drain', () => {
 });
 
 describe('a cordon', () => {
-  it("waits for talosctl's version, and asks the node itself for the kubeconfig last", async () => {
-    const { handlers, survey, setCordon } = stubHandlers({
+  it("waits for talosctl's version", async () => {
+    const { handlers, setCordon } = stubHandlers({
       cluster: { programs: [{ ...talosctl(''), version: loadingState }] },
     });
     expect([await finish(handlers.setCordon(ryzen, true, signal)), Date.now() - readAt]).toEqual([null, 30_000]);
-    expect(survey.readKubeconfig.mock.lastCall?.[0]).toEqual([intel.address, m1mac.address, ryzen.address]);
     expect(setCordon).toHaveBeenCalledWith('kubeconfig', 'ryzen', true, { signal, timeoutMs: 20_000 });
   });
 

@@ -1,3 +1,4 @@
+import { secondMs } from '../../domain/base/duration.ts';
 import type { PodToRelease } from '../../domain/drain/moves.ts';
 import {
   describeTemporaryChanges,
@@ -9,9 +10,10 @@ import {
 } from '../../domain/drain/temporary-changes.ts';
 import { templateHashLabel, upcomingDrainTaint } from '../../domain/kubernetes/drain-marks.ts';
 import { asAppErrorOrRethrow } from '../../text/errors.ts';
-import type { ApiCallLimits } from '../call-limits.ts';
-import { callKubernetes } from './call-kubernetes.ts';
-import type { ActionDependencies } from './options.ts';
+import type { KubernetesCall } from '../preflight/call-kubernetes.ts';
+import { callKubernetes } from '../preflight/call-kubernetes.ts';
+import { toPodPath } from './change-object.ts';
+import type { AuditedAccess, DrainCalls } from './options.ts';
 
 /** Where the changes that may exist are written down. */
 export interface ChangeRecord {
@@ -31,9 +33,10 @@ export function createMemoryRecord(): ChangeRecord {
   };
 }
 
-type KeeperOptions = Pick<ActionDependencies, 'survey' | 'cluster' | 'note' | 'limits' | 'moves'>;
+type KeeperOptions = AuditedAccess & Pick<DrainCalls, 'moves'>;
 
-const toPodPath = (id: string): string => `/api/v1/namespaces/${id.replace('/', '/pods/')}`;
+/** Undoing must not end with the drain that the user has stopped, but must not hold up a quit for long either. */
+export const createUndoSignal = (): AbortSignal => AbortSignal.timeout(10 * secondMs);
 
 /** Makes and undoes a drain's temporary changes. Each is recorded before it is made, and until it is surely undone. */
 export class TemporaryChangeKeeper {
@@ -63,11 +66,7 @@ export class TemporaryChangeKeeper {
     }
   }
 
-  async #patch<T>(
-    entries: readonly (readonly string[])[],
-    change: (kubeconfig: string, limits: ApiCallLimits) => Promise<T>,
-    signal: AbortSignal,
-  ): Promise<T> {
+  async #patch<T>(entries: readonly (readonly string[])[], change: KubernetesCall<T>, signal: AbortSignal): Promise<T> {
     for (const what of entries) this.#options.note({ node: this.#address, what: ['PATCH', ...what], outcome: 'begun' });
     return callKubernetes(this.#options, change, signal);
   }

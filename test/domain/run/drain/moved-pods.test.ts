@@ -5,7 +5,7 @@ import {
   describeServingPods,
   listChangesToUndo,
   listSteeringNodes,
-} from '../../../../source/domain/run/drain/start-first.ts';
+} from '../../../../source/domain/run/drain/moved-pods.ts';
 import { explainDowntime } from '../../../../source/domain/run/report/downtime-advice.ts';
 import { describeDowntimes, measureDowntime } from '../../../../source/domain/run/report/report-downtime.ts';
 import type { TimedEvent } from '../../../../source/domain/run/report/report-history.ts';
@@ -131,7 +131,11 @@ const forecast = (more: Partial<WorkloadForecast>): WorkloadForecast => ({
 });
 
 it.each<[Partial<WorkloadForecast>, RegExp, RegExp]>([
-  [{ reason: 'Recreate', blocker: 'Recreate' }, /evicted before a new one ran \(Recreate\)$/, /RollingUpdate/],
+  [
+    { reason: 'Recreate', blocker: 'Recreate' },
+    /evicted before a new one ran \(Recreate\)$/,
+    /annotate its Deployment with talos-tui\/start-first/,
+  ],
   [{ reason: 'host port', blocker: 'host port' }, /\(host port\)$/, /second replica/],
   [{}, /a new one ran$/, /second replica/],
   [{ outcome: 'down', reason: 'local volume' }, /could not move \(local volume\)$/, /other nodes too/],

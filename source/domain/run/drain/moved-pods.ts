@@ -1,6 +1,7 @@
 import { getAppName } from '../../apps/summary.ts';
 import { formatNameList } from '../../base/count-text.ts';
 import { noTemporaryChanges, type TemporaryChanges, withoutChanges } from '../../drain/temporary-changes.ts';
+import type { Comparison } from '../../judge/findings.ts';
 import { getOverallVerdict, listDecisiveDifferences } from '../../judge/findings.ts';
 import { infoByAction } from '../kinds.ts';
 import { getTaskAt } from '../machine/transitions.ts';
@@ -54,3 +55,10 @@ export function describeServingPods({ comparison }: RunState): readonly Statemen
   const isAllUp = differences.every((one) => !one.isDown && (one.verdict === 'fine' || isAboutPods(one)));
   return toStatements('success', [isAllUp ? `Nothing is down: ${serving}.` : `${serving}.`]);
 }
+
+/** Whether the comparison waits only for the pods of other applications. Anything else may harm a pod that is ready. */
+export const isClearOf = ({ differences }: Comparison, workload: string): boolean =>
+  differences.every(
+    ({ verdict, subject }) =>
+      verdict === 'fine' || (subject.kind === 'workload' && subject.app !== getAppName(workload)),
+  );

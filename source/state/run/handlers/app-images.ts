@@ -1,0 +1,48 @@
+import { secondMs } from '../../../domain/base/duration.ts';
+import { getLastValue } from '../../../domain/base/loaded.ts';
+import type { AppImagePull, FailedPull } from '../../../domain/drain/images.ts';
+import { planImagePulls } from '../../../domain/drain/images.ts';
+import { shouldPullAppImages } from '../../../domain/run/drain/drain-first.ts';
+import { listSteeringNodes } from '../../../domain/run/drain/moved-pods.ts';
+import { getTaskAt } from '../../../domain/run/machine/transitions.ts';
+import type { RunState } from '../../../domain/run/types.ts';
+import { AppImagePuller } from '../../drain/image-puller.ts';
+import type { HandlerOptions } from '../effect-handlers.ts';
+import { getNodeObjectName } from './cordon.ts';
+
+/** Pulls the images of a node's applications while the run waits anyway: as it prepares, verifies the node before, and asks. */
+export class RunImagePuller {
+  readonly #options: HandlerOptions;
+  readonly #puller: AppImagePuller;
+
+  constructor(options: HandlerOptions) {
+    this.#options = options;
+    this.#puller = new AppImagePuller(options);
+  }
+
+  #plan(run: RunState): readonly AppImagePull[] {
+    const node = run.plan.nodes[run.at];
+    const report = getLastValue(this.#options.surveyStore.getState().cluster.kubernetes);
+    if (!node || !report?.placement || !shouldPullAppImages(run)) return [];
+    return planImagePulls(report.placement, getNodeObjectName(this.#options, node), listSteeringNodes(run).preferred);
+  }
+
+  /** Begins the pulls for a later step, as if those before it were done. */
+  startEarly(run: RunState, at: number): void {
+    const nodes = run.nodes.map((one, index) =>
+      index === run.at && index < at ? { ...one, state: 'done' as const } : one,
+    );
+    this.#puller.start(this.#plan({ ...run, nodes, at, action: getTaskAt(run.plan, at).kind }));
+  }
+
+  /** Begins the pulls of the current step. Returns whether it has any, and those that had failed before. */
+  start(run: RunState): { readonly hasPulls: boolean; readonly failed: readonly FailedPull[] } {
+    const pulls = this.#plan(run);
+    const failed = this.#puller.listFailed(pulls);
+    return { hasPulls: this.#puller.start(pulls).length > 0, failed };
+  }
+
+  wait(run: RunState, progress: Parameters<AppImagePuller['wait']>[2]): Promise<void> {
+    return this.#puller.wait(this.#puller.start(this.#plan(run)), run.plan.choices.drainTimeout * secondMs, progress);
+  }
+}

@@ -1,0 +1,68 @@
+import { expect, it } from 'vitest';
+import { buildDisruptionReport } from '../../../source/domain/preflight/disruptions.ts';
+import { listStoppablePods } from '../../../source/domain/preflight/stop-pods.ts';
+import type { KubernetesReport } from '../../../source/domain/preflight/survey.ts';
+import { budgetSchema, podSchema } from '../../../source/kubernetes/client/schemas.ts';
+import {
+  claiming,
+  controlledBy,
+  nodeObject,
+  podObject,
+  readWithSurge,
+  volumeObjects,
+} from '../../helpers/scheduling.ts';
+
+const owned = controlledBy('StatefulSet', 'db');
+const database = (spec: object = claiming('data'), metadata: object = owned) => podObject('db-0', 'a', spec, metadata);
+const scratch = { name: 'tmp', emptyDir: {} };
+
+/** The budget wants all the ready pods of the app "db". */
+async function listKeys(
+  pods: readonly ReturnType<typeof podObject>[],
+  more: Partial<KubernetesReport> = {},
+  budgetNames = ['db'],
+) {
+  const currentHealthy = pods.filter(({ spec, metadata }) => spec.nodeName && metadata.labels.app === 'db').length;
+  const budgets = budgetNames.map((name) =>
+    budgetSchema.parse({
+      metadata: { namespace: 'default', name },
+      spec: { selector: { matchLabels: { app: 'db' } } },
+      status: { currentHealthy, desiredHealthy: currentHealthy },
+    }),
+  );
+  const report = buildDisruptionReport({ nodes: [], pods: pods.map((one) => podSchema.parse(one)), budgets });
+  const placement = await readWithSurge([nodeObject('a'), nodeObject('b'), ...volumeObjects('data'), ...pods]);
+  return listStoppablePods({ ...report, placement, ...more }, 'a').map(({ key }) => key);
+}
+
+it("offers to stop a workload's only pod under the workload's name, and one of several under its own", async () => {
+  expect(await listKeys([database()])).toEqual(['stop-pod/default/db']);
+  expect(await listKeys([database(), podObject('db-1', 'b', {}, owned)])).toEqual(['stop-pod/default/db-0']);
+});
+
+it('offers it for a pod with an emptyDir beside its claim', async () => {
+  expect(await listKeys([database({ volumes: [scratch, ...claiming('data').volumes] })])).toHaveLength(1);
+});
+
+it.each([
+  ['has its data in an emptyDir', [database({ volumes: [scratch] })]],
+  ['has an ephemeral volume', [database({ volumes: [{ name: 'data', ephemeral: {} }] })]],
+  ['has no owner', [database({}, { ownerReferences: [] })]],
+  ['waits for a replica that is not ready', [database(), podObject('db-1', null, {}, owned)]],
+  [
+    'has a standby that can take its role',
+    [database(), podObject('db-1', 'b', {}, { ...owned, labels: { app: 'standby' } })],
+  ],
+])('never offers it for a pod that %s', async (_, pods) => {
+  expect(await listKeys(pods)).toEqual([]);
+});
+
+it('never offers it for a pod with two budgets, or while a storage system cannot be read', async () => {
+  const storage = [{ id: 'longhorn', title: 'Longhorn', problem: 'timed out' }] as unknown as NonNullable<
+    KubernetesReport['storage']
+  >;
+  expect([await listKeys([database()], {}, ['db', 'other']), await listKeys([database()], { storage })]).toEqual([
+    [],
+    [],
+  ]);
+});

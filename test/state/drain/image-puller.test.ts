@@ -1,0 +1,85 @@
+import { expect, it, vi } from 'vitest';
+import { AppImagePuller } from '../../../source/state/drain/image-puller.ts';
+import { abortableDelay } from '../../../source/state/pause.ts';
+import { failing, finish, signal, stubHandlers } from '../run/handlers/stubbed/handler-stubs.ts';
+
+const gib = 2 ** 30;
+const pull = (name = 'wiki', node = 'intel') => ({
+  node,
+  image: `ghcr.io/a/${name}:1`,
+  bytes: gib,
+  workloads: [`Deployment apps/${name}`],
+});
+
+function open(usedGib = 10, readOnly = false) {
+  const lab = stubHandlers({}, { readOnly });
+  lab.responses.ephemeral = { totalBytes: 100 * gib, availableBytes: (100 - usedGib) * gib };
+  lab.responses.pull = () => abortableDelay(25_000);
+  const puller = new AppImagePuller(lab.options);
+  const progress = { notify: vi.fn(), warn: vi.fn(), signal };
+  /** Returns the seconds that it took, and the warning. */
+  async function pullAndWait(pulls = [pull()]) {
+    const from = Date.now();
+    const ms = await finish(puller.wait(puller.start(pulls), 60_000, progress).then(() => Date.now() - from));
+    return [ms / 1000, progress.warn.mock.lastCall?.[0]];
+  }
+  return { ...lab, ...progress, puller, pullAndWait };
+}
+
+it("pulls into the kubelet's namespace, waits for that, and never pulls the same again", async () => {
+  const { pullAndWait, readsOf, notify } = open();
+  expect([await pullAndWait(), await pullAndWait()]).toEqual([
+    [25, undefined],
+    [0, undefined],
+  ]);
+  expect(readsOf('pull')).toMatchObject([{ nodes: ['192.168.1.102'], args: ['ghcr.io/a/wiki:1', 'cri'] }]);
+  expect(notify).toHaveBeenCalledWith('pulling the images of apps/wiki on other nodes');
+});
+
+it('pulls two images at a time on each node', async () => {
+  const pulls = [pull('a'), pull('b'), pull('c'), pull('a', 'ryzen')];
+  expect(await open().pullAndWait(pulls)).toEqual([50, undefined]);
+});
+
+it('holds nothing up for a pull that fails, and tries a quick failure again', async () => {
+  const { pullAndWait, responses, puller } = open();
+  responses.pull = failing({ message: 'not found' });
+  expect(await pullAndWait([pull(), pull('blog')])).toEqual([
+    0,
+    'apps/wiki: its image is not pulled first on intel: not found, and 1 more pull failed',
+  ]);
+  responses.pull = true;
+  await pullAndWait();
+  expect(puller.listFailed([pull()])).toEqual([]);
+});
+
+it('waits only once for a pull that hangs', async () => {
+  const { pullAndWait, responses } = open();
+  responses.pull = () => new Promise(() => {});
+  expect([await pullAndWait(), await pullAndWait()]).toEqual(
+    [60, 0].map((seconds) => [seconds, expect.stringContaining('not done after 1 min')]),
+  );
+});
+
+it('counts the pulls that are running against the free space', async () => {
+  const { pullAndWait, readsOf } = open(78);
+  expect((await pullAndWait([pull(), pull('blog')]))[1]).toBe(
+    'apps/blog: its image is not pulled first on intel: its disk is too full',
+  );
+  expect(readsOf('pull')).toHaveLength(1);
+});
+
+it.each([
+  ['its free space is unknown', 'ephemeral', failing()],
+  ['its free space is unknown', 'configuration', failing()],
+  ['its disk is too full', 'configuration', { imageCollectPercent: 15 }],
+])('pulls nothing if %s, by its %s', async (problem, reading, response) => {
+  const { pullAndWait, readsOf, responses } = open();
+  responses[reading] = response;
+  expect([(await pullAndWait())[1], readsOf('pull')]).toEqual([expect.stringContaining(problem), []]);
+});
+
+it('pulls nothing in a read-only session', async () => {
+  const { pullAndWait, takeReads } = open(10, true);
+  expect([await pullAndWait(), takeReads()]).toEqual([[0, undefined], []]);
+});
