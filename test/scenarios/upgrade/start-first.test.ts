@@ -84,6 +84,9 @@ it('shows a pod that a killed drain has left in the header and in each command f
   await terminal.waitFor(/f clean up/);
   terminal.write('f');
   await terminal.waitFor(/Type m1mac/);
-  await answerPlainly(terminal, /Type m1mac/, 'm1mac', /manage all their pods again/);
+  terminal.write('m1mac');
+  await terminal.waitFor(/drain: m1mac/);
+  terminal.write('\r');
+  await terminal.waitFor(/manage all their pods again/);
   expect(readPods().filter((pod) => isCurrentPod(pod) && pod.isReleased)).toEqual([]);
 });
