@@ -133,7 +133,7 @@ export const harmRules: Rules = {
     for (const { at, node } of listReboots(record)) {
       const { run, at: answeredAt = 0 } =
         record.moments.findLast((one) => one.at < at && one.act?.kind === 'confirms') ?? {};
-      const wasRebuilding = hasHeld(record, answeredAt, 4, ({ truth }) => truth.isRebuilding);
+      const wasRebuilding = hasHeld(record, at, 4 + (at - answeredAt) / 1000, ({ truth }) => truth.isRebuilding);
       const isFirstTry = run?.action === run?.plan.task.kind && run?.nodes[run.at]?.starts === 0;
       if (wasRebuilding && isFirstTry && !hasOverruled(record, at)) yield [at, node.name];
     }

@@ -69,10 +69,11 @@ function isWorthDraining(
 /** A repair does not wait for images, and neither does a cluster that is shut down. */
 export function shouldPullAppImages({ plan, at, action }: RunState): boolean {
   const task = getTaskAt(plan, at);
-  const command = plan.nodes[at]?.command.command ?? [];
-  if (action !== task.kind || plan.failing?.length || (isDownAfterTask(task) && plan.nodes.length > 1)) return false;
+  const command = plan.nodes[at]?.command;
+  if (!command || action !== task.kind || plan.failing?.length || (isDownAfterTask(task) && plan.nodes.length > 1)) return false;
   if (action === 'apply') return shouldDrainForStep(getKubeUpgrade(task));
-  return action === 'rollback' ? isRollbackDrained(plan, task) : getCommandTraits(action, command).isDrained;
+  if (action === 'rollback') return isRollbackDrained(plan, task);
+  return isDrainedByTalos({ action, command }) || getCommandTraits(action, command.command).isDrained;
 }
 
 /** Only a drain by talos-tui honours disruption budgets. It needs a ready kubelet, or no pod could be evicted. */
