@@ -118,6 +118,14 @@ const failureRules: readonly FailureRule[] = [
   },
   { pattern: /i\/o timeout|connection timed out/, kind: 'timeout', connection: true, hint: null },
   {
+    // Talos gives this the code of a missing permission, but another endpoint may work.
+    pattern: /no request forwarding/,
+    kind: 'endpoint',
+    connection: true,
+    hint: () => `set the control planes as endpoints: \`${talosctlLine('config', 'endpoint', 'ADDRESS…')}\``,
+    message: 'the endpoint is a worker, which forwards no requests',
+  },
+  {
     pattern: /code = PermissionDenied|not authorized/,
     kind: 'permission',
     connection: false,

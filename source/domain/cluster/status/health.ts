@@ -180,7 +180,8 @@ export function assessNodeInDetail(node: NodeRecord): HealthAssessment {
   const { contact, facts } = node;
   if (isUnresponsive(node)) return assessUnresponsiveNode(node);
   const status = getLastValue(facts.machineStatus);
-  if (!status && !isNotAllowed(facts.machineStatus)) {
+  // The services alone can show that a machine is well, but a refusal of both shows nothing.
+  if (!status && (!isNotAllowed(facts.machineStatus) || isNotAllowed(facts.services))) {
     const error = contact.error ?? getLoadError(facts.machineStatus);
     return {
       health: 'unknown',

@@ -86,6 +86,7 @@ export function checkTalosApiContact(
     since: getUnresponsiveSince(diagnosed),
     ...overrides,
     ...probeFields,
+    ...(contact.error?.kind === 'endpoint' && { text: `cannot be read: ${errorText}`, next: advice }),
   };
   const state = contact.state === 'answering' || contact.state === 'failing' ? 'read' : 'reading';
   return createCheck('Talos API', 'version', isUnresponsive(node) && finding, { state, summary: 'responding' });
