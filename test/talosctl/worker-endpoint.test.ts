@@ -1,8 +1,6 @@
 import { expect, it } from 'vitest';
-import { assessNode } from '../../source/domain/cluster/status/health.ts';
 import { splitResponseByNode } from '../../source/talosctl/attribute-response.ts';
 import { toParsedOutput } from '../../source/talosctl/parsers.ts';
-import { denied, makeNode } from '../helpers/nodes.ts';
 
 function read(reason: string) {
   const stderr = `error getting version: rpc error: code = PermissionDenied desc = ${reason}\n`;
@@ -17,12 +15,4 @@ it('blames an endpoint that is a worker, and not the role, so that the next endp
     hint: expect.stringContaining('config endpoint'),
   });
   expect(read('not authorized').endpointFailure).toBeNull();
-});
-
-it('calls no node healthy that has refused both its status and its services', () => {
-  const getHealth = (facts: object) => assessNode(makeNode('10.0.0.1', facts)).health;
-  expect([{ machineStatus: denied, services: denied }, { machineStatus: denied }].map(getHealth)).toEqual([
-    'unknown',
-    'healthy',
-  ]);
 });

@@ -67,6 +67,8 @@ export interface PlacementPod {
   readonly hasPullSecret?: boolean;
   /** It keeps data that ends with it: an `emptyDir` or an ephemeral volume, and no claim. */
   readonly hasOnlyScratchData?: boolean;
+  /** It mounts a directory of its node that other nodes may lack. */
+  readonly hasHostData?: boolean;
   /** It mounts an NFS export without a claim. */
   readonly hasNfsVolume?: boolean;
   /** Why its successor may not run even if a node fits. */

@@ -87,8 +87,11 @@ function wantsAllPods([budget, second]: readonly DisruptionBudget[], neighbours:
   return own.every(({ isReady }) => isReady) && own.length === budget.desiredHealthy;
 }
 
-export function getEvictionRemedy({ isIrreversible = false, hasStandby }: BlockedEviction): string {
+export const permanentBudgetRemedy = 'add a replica, or relax the budget';
+
+export function getEvictionRemedy({ isIrreversible = false, hasStandby, isPermanent }: BlockedEviction): string {
   if (hasStandby) return 'its operator may move its role to another pod after the cordon; if not, do that yourself';
+  if (isPermanent) return permanentBudgetRemedy;
   return isIrreversible
     ? 'delete all but one of these budgets: Kubernetes never evicts a pod with several'
     : 'add a replica, or wait until the others are Ready';

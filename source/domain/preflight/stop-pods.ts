@@ -1,8 +1,10 @@
 import { getAppName } from '../apps/summary.ts';
+import type { PlacementLookup } from '../forecast/lookup.ts';
 import { getPlacementLookup } from '../forecast/lookup.ts';
 import type { PlacementPod } from '../forecast/placement.ts';
 import { harmWeights } from '../forecast/types.ts';
 import type { NodeLabel } from './answers.ts';
+import { permanentBudgetRemedy } from './disruptions.ts';
 import { listRefusedEvictions } from './evictions.ts';
 import { makeFinding } from './finding.ts';
 import type { Finding, KubernetesReport } from './survey.ts';
@@ -18,9 +20,11 @@ export interface StoppablePod {
   readonly key: string;
 }
 
-/** Its data outlives it, and is nobody else's. */
-const isSafeToStop = ({ hasOwner, hasOnlyScratchData, weight }: PlacementPod): boolean =>
-  hasOwner && !hasOnlyScratchData && weight !== harmWeights.storageDaemon;
+/** Its successor finds its data, which is nobody else's. */
+function isSafeToStop(pod: PlacementPod, lookup: PlacementLookup): boolean {
+  const mayLeaveData = pod.hasHostData && lookup.getAdmitting(pod).size > 1;
+  return pod.hasOwner && !pod.hasOnlyScratchData && !mayLeaveData && pod.weight !== harmWeights.storageDaemon;
+}
 
 /** @param node - its name in Kubernetes */
 export function listStoppablePods(report: KubernetesReport, node: string): readonly StoppablePod[] {
@@ -31,16 +35,17 @@ export function listStoppablePods(report: KubernetesReport, node: string): reado
   const lookup = getPlacementLookup(placement);
   return listRefusedEvictions(report, node).flatMap(({ pod, budget, isPermanent, hasStandby }) => {
     const own = lookup.listPodsOn(node).find(({ name }) => name === pod);
-    if (!own || !isPermanent || hasStandby || healing.includes(budget) || !isSafeToStop(own)) return [];
+    if (!own || !isPermanent || hasStandby || healing.includes(budget) || !isSafeToStop(own, lookup)) return [];
     // A workload's only pod has another name once it has moved.
     const isOnly = lookup.podsByWorkload.get(own.workload)?.length === 1;
     return { pod, budget, key: stopPodKeyPrefix + (isOnly ? getAppName(own.workload) : pod) };
   });
 }
 
-export const makeStopPodBlocker = ({ pod, budget, key }: StoppablePod, node: NodeLabel): Finding => {
-  const fix = 'add a replica, or relax the budget';
-  const reason = `disruption budget ${budget} never allows the eviction of ${pod} from ${node.name}`;
-  const remedy = `${fix}, or override this: the drain then stops the pod gracefully, and the forecast has its outage`;
-  return { ...makeFinding('blocked', reason, remedy, { address: node.address, key, topics: `budget/${budget}` }), fix };
-};
+export const makeStopPodBlocker = ({ pod, budget, key }: StoppablePod, { name, address }: NodeLabel): Finding =>
+  makeFinding(
+    'blocked',
+    `disruption budget ${budget} never allows the eviction of ${pod} from ${name}; with an override, the drain stops that pod gracefully instead`,
+    permanentBudgetRemedy,
+    { address, key, topics: `budget/${budget}` },
+  );

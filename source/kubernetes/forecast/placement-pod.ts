@@ -111,14 +111,16 @@ const replicatingKinds = ['ReplicaSet', 'StatefulSet', 'ReplicationController', 
 const commonHostPathPattern =
   /^\/(?:$|dev\/?$|(?:etc|proc|sys|run|(?:usr\/)?lib\/modules|usr\/share|dev\/net|var\/(?:run|log|lib\/kubelet))(?:\/|$))/;
 
+const hasHostData = ({ volumes }: Spec): boolean =>
+  volumes.some(({ hostPath }) => hostPath && !commonHostPathPattern.test(hostPath.path));
+
 function findDoubt(pod: ListedPlacementPod, kind: string, around: PodSurroundings): string | null {
   const { spec } = pod;
   const claims = listClaimNames(pod);
   const isForOneNode = (claim: string) =>
     !around.volumes.get(claim)?.spec.accessModes.some((mode) => mode.endsWith('Many'));
   if (spec.resourceClaims.length > 0 || pod.status?.extendedResourceClaimStatus) return 'dynamic resources';
-  if (spec.volumes.some(({ hostPath }) => hostPath && !commonHostPathPattern.test(hostPath.path)))
-    return 'hostPath volume';
+  if (hasHostData(spec)) return 'hostPath volume';
   if (claims.some((claim) => !around.volumes.get(claim))) return 'unknown volume';
   // The scheduler may part the pods, and then only one of them can attach it.
   if (claims.some((claim) => around.sharedClaims.has(claim) && isForOneNode(claim))) return 'shared volume';
@@ -162,6 +164,7 @@ function describeImagesAndData(spec: Spec, claims: readonly string[]): Partial<P
     ...(images.length > 0 && { images }),
     ...(spec.imagePullSecrets.length > 0 && { hasPullSecret: true }),
     ...(hasOnlyScratchData && { hasOnlyScratchData }),
+    ...(hasHostData(spec) && { hasHostData: true }),
   };
 }
 

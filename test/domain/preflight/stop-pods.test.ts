@@ -14,6 +14,7 @@ import {
 
 const owned = controlledBy('StatefulSet', 'db');
 const database = (spec: object = claiming('data'), metadata: object = owned) => podObject('db-0', 'a', spec, metadata);
+const hostData = { volumes: [{ name: 'data', hostPath: { path: '/var/mnt/db' } }] };
 const scratch = { name: 'tmp', emptyDir: {} };
 
 /** The budget wants all the ready pods of the app "db". */
@@ -44,9 +45,14 @@ it('offers it for a pod with an emptyDir beside its claim', async () => {
   expect(await listKeys([database({ volumes: [scratch, ...claiming('data').volumes] })])).toHaveLength(1);
 });
 
+it('offers it for a pod that can only come back to its hostPath', async () => {
+  expect(await listKeys([database({ ...hostData, nodeSelector: { 'kubernetes.io/hostname': 'a' } })])).toHaveLength(1);
+});
+
 it.each([
   ['has its data in an emptyDir', [database({ volumes: [scratch] })]],
   ['has an ephemeral volume', [database({ volumes: [{ name: 'data', ephemeral: {} }] })]],
+  ['could leave its hostPath behind', [database(hostData)]],
   ['has no owner', [database({}, { ownerReferences: [] })]],
   ['waits for a replica that is not ready', [database(), podObject('db-1', null, {}, owned)]],
   [

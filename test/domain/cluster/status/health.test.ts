@@ -148,9 +148,10 @@ describe('the health of a node', () => {
     expect(assessNode(makeNode('a', { kubernetes }))).toEqual(healthy);
   });
 
-  it('8: ignores data that the role may not read', () => {
-    const node = makeNode('a', { services: denied, kubernetes: denied, machineStatus: denied });
-    expect(assessNode(node)).toEqual(healthy);
+  it('8: ignores data that the role may not read, unless that is everything', () => {
+    for (const facts of [{ services: denied, kubernetes: denied }, { machineStatus: denied }])
+      expect(assessNode(makeNode('a', facts))).toEqual(healthy);
+    expect(assessNode(makeNode('a', { services: denied, machineStatus: denied })).health).toBe('unknown');
   });
 
   it('9: is healthy even if the node is not in Kubernetes or etcd', () => {
