@@ -37,24 +37,18 @@ function orderControlPlanes(nodes: readonly NodeRecord[], last: string | null): 
 const minSavedPoints = 5;
 
 /** Of the nodes that are left, the first that costs little more than the cheapest goes next. */
-function orderByCost({ nodes, costs }: NodeOrderInput, isFixed: (node: NodeRecord) => boolean): readonly NodeRecord[] {
-  if (!costs?.size) return nodes;
-  const getPoints = ({ address }: NodeRecord): number => costs.get(address)?.points ?? 0;
-  const byRole = [
-    ...Map.groupBy(
-      nodes.filter((node) => !isFixed(node)),
-      getNodeRole,
-    ).values(),
-  ].flatMap((left) =>
-    Array.from({ length: left.length }, () => {
-      const least = Math.min(...left.map(getPoints));
-      return left.splice(
-        left.findIndex((node) => getPoints(node) < least + minSavedPoints),
-        1,
-      );
-    }).flat(),
-  );
-  return [...byRole, ...nodes.filter(isFixed)];
+function sortByCost(nodes: readonly NodeRecord[], costs: ReadonlyMap<string, DrainCost>) {
+  const left = nodes.map((node) => ({ node, points: 0, summary: '', ...costs.get(node.address) }));
+  const most = Math.max(...left.map(({ points }) => points));
+  const cheapest = Math.min(...left.map(({ points }) => points));
+  return nodes.flatMap(() => {
+    const least = Math.min(...left.map(({ points }) => points));
+    const next = left.findIndex(({ points }) => points < least + minSavedPoints);
+    return left.splice(next, 1).map(({ node, points, summary }) => {
+      const word = points + minSavedPoints <= most ? 'cheaper' : points >= cheapest + minSavedPoints && 'costlier';
+      return { node, reason: word ? `${word}, with ${summary}` : null };
+    });
+  });
 }
 
 /** Nodes with an unknown role come last, because they may be control planes. */
@@ -76,20 +70,16 @@ function moveToFront(addresses: readonly string[], first: readonly string[]): re
  * plane, because each leader change costs an election. A node with the only serving API server comes even later.
  */
 export function orderNodes(question: NodeOrderInput): readonly NodePosition[] {
-  const { nodes, leaderAddress, lastServerAddress, broken = [], costs, choices } = question;
+  const { nodes, leaderAddress, lastServerAddress, broken = [], costs = new Map(), choices } = question;
   const canary = choices.canary === null ? [] : [choices.canary];
-  const last = lastServerAddress ?? leaderAddress;
-  const listed = orderByRole(question);
-  const byRole = orderByRole({ ...question, nodes: orderByCost(question, ({ address }) => address === last) });
-  const listedAt = new Map(listed.map((address, index) => [address, index]));
-  const savings = new Map(
-    byRole.flatMap((address, index) => {
-      const shift = index - (listedAt.get(address) ?? index);
-      return shift === 0
-        ? []
-        : [[address, `${shift < 0 ? 'cheaper' : 'costlier'}, with ${costs?.get(address)?.summary}`] as const];
-    }),
+  const isLast = ({ address }: NodeRecord): boolean => address === (lastServerAddress ?? leaderAddress);
+  const roles = Map.groupBy(
+    nodes.filter((node) => !isLast(node)),
+    getNodeRole,
   );
+  const byCost = [...roles.values()].flatMap((own) => sortByCost(own, costs));
+  const reasons = new Map(byCost.map(({ node, reason }) => [node.address, reason]));
+  const byRole = orderByRole({ ...question, nodes: [...byCost.map(({ node }) => node), ...nodes.filter(isLast)] });
   const isBroken = (address: string): boolean => broken.includes(address) && address !== lastServerAddress;
   const computed = moveToFront(byRole, [...canary, ...byRole.filter(isBroken)]);
   const addresses = moveToFront(moveToFront(computed, choices.sequence), canary);
@@ -103,7 +93,7 @@ export function orderNodes(question: NodeOrderInput): readonly NodePosition[] {
     if (ordinal.get(address) !== index) return { address, place: [...leader, 'moved by hand'].join(', ') };
     if (address === lastServerAddress) return { address, place: 'has the last serving API server' };
     if (isBroken(address)) return { address, place: [...leader, 'pods fail here'].join(', ') };
-    return { address, place: isLeader ? leaderPlace : (savings.get(address) ?? null) };
+    return { address, place: isLeader ? leaderPlace : (reasons.get(address) ?? null) };
   });
 }
 

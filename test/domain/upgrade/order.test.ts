@@ -94,6 +94,14 @@ describe('the cheapest node', () => {
     ]);
   });
 
+  it('says why even if it was listed first', () => {
+    expect(orderBy({ w1: 0, w2: 3, w3: 5 })).toEqual([
+      'w1: cheaper, with 0 points',
+      'w2',
+      'w3: costlier, with 5 points',
+    ]);
+  });
+
   it('keeps its place if it saves little', () => {
     expect(orderBy({ w1: 4, w2: 0 })).toEqual(['w1', 'w2']);
   });
