@@ -85,7 +85,7 @@ export const mutationGroups = [
     ['domain/run/machine/worker-row', 'domain/preflight/warning-keys'],
   ),
   glue('drain', ['state/drain/image-puller'], ['state/drain/*']),
-  group('order and budgets', ['domain/preflight/{order,stop-pods}'], ['domain/{upgrade/order,preflight/stop-pods}']),
+  glue('stopping pods', ['domain/preflight/stop-pods'], ['domain/preflight/stop-pods']),
   group('forecast', ['domain/forecast/*'], ['domain/forecast/*']),
   group(
     'new pods first',

@@ -21,7 +21,7 @@ export interface PortComparison {
 /** Every node's proxy has to learn of the new endpoint. */
 export const minServingMs = 2 * secondMs;
 /** If nothing shows whether the new pod serves, it gets this long to start. */
-export const blindWaitMs = 15 * secondMs;
+const blindWaitMs = 15 * secondMs;
 /** A pod that listens only as the leader waits for the old pod to leave. */
 export const maxPortWaitMs = 90 * secondMs;
 

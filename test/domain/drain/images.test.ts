@@ -91,6 +91,11 @@ describe('the pulls before a drain', () => {
     expect(await list([...recreated(), ...pods], [withImage('a'), node, nodeObject('c')])).toEqual(['c']);
   });
 
+  it('include a node that only runs other images, or still pulls this one', async () => {
+    const starting = { ...podObject('new-1', 'c', running()), status: { conditions: [] } };
+    expect(await list([...recreated(), podObject('other-1', 'b'), starting])).toEqual(['b', 'c']);
+  });
+
   it('include a pod whose operator decides where it goes', async () => {
     expect(await list([podObject('db-1', 'a', running(), controlledBy('Cluster', 'db'))])).toEqual(['b', 'c']);
   });

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { blindWaitMs, findPortWait, maxPortWaitMs, type PortResponse } from '../../../source/domain/drain/serving.ts';
+import { findPortWait, type PortResponse } from '../../../source/domain/drain/serving.ts';
 
 const port = (old: PortResponse, successor: PortResponse, number = 80) => ({ port: number, old, new: successor });
 
@@ -17,10 +17,7 @@ it.each([
   ['fails', 'refuses'],
 ] as const)('keeps an old pod for 90 s if it %s and the new one %s', (old, successor) => {
   const ports = [port('responds', 'responds', 9090), port(old, successor)];
-  expect([maxPortWaitMs - 1, maxPortWaitMs].map((ms) => findPortWait(ports, ms))).toEqual([
-    'port 80 does not respond yet',
-    null,
-  ]);
+  expect([89_999, 90_000].map((ms) => findPortWait(ports, ms))).toEqual(['port 80 does not respond yet', null]);
 });
 
 it.each([
@@ -29,5 +26,5 @@ it.each([
   ['a policy hides the old pod', [port('unknown', 'refuses')]],
   ['the old pod does not listen either', [port('refuses', 'refuses')]],
 ])('keeps an old pod for 15 s if %s', (_, ports) => {
-  expect([blindWaitMs - 1, blindWaitMs].map((ms) => findPortWait(ports, ms))).toEqual(['no readiness probe', null]);
+  expect([14_999, 15_000].map((ms) => findPortWait(ports, ms))).toEqual(['no readiness probe', null]);
 });

@@ -26,7 +26,7 @@ async function listKeys(
   const currentHealthy = pods.filter(({ spec, metadata }) => spec.nodeName && metadata.labels.app === 'db').length;
   const budgets = budgetNames.map((name) =>
     budgetSchema.parse({
-      metadata: { namespace: 'default', name },
+      metadata: { namespace: pods[0]?.metadata.namespace, name },
       spec: { selector: { matchLabels: { app: 'db' } } },
       status: { currentHealthy, desiredHealthy: currentHealthy },
     }),
@@ -69,6 +69,17 @@ it('never offers it for a pod with two budgets, or while a storage system cannot
   >;
   expect([await listKeys([database()], {}, ['db', 'other']), await listKeys([database()], { storage })]).toEqual([
     [],
+    [],
+  ]);
+});
+
+it("never offers it for a storage system's daemon", async () => {
+  const driver = podObject('csi-1', 'b', {
+    volumes: [{ name: 'plugins', hostPath: { path: '/var/lib/kubelet/plugins_registry' } }],
+  });
+  const inStorage = (pod: typeof driver) => ({ ...pod, metadata: { ...pod.metadata, namespace: 'storage' } });
+  expect([await listKeys([inStorage(database({}))]), await listKeys([database({}), driver].map(inStorage))]).toEqual([
+    ['stop-pod/storage/db'],
     [],
   ]);
 });

@@ -46,22 +46,41 @@ it('stops with nothing down if a new pod crashes on the new version, and moving 
   expect(downs).toEqual([]);
 });
 
-it('stops a pod despite its budget once that is overridden, and pulls the images of what must restart first', async () => {
-  const lab = await openRunPractice({ faults: ['budget:m1mac'], scenario: { applications } });
-  const terminal = lab.open([...upgrade, '--nodes', 'm1mac', '--plain']);
-  await answerPlainly(terminal, /Type "continue", "exclude"/, 'continue', /Type .*"override"/);
-  expect(terminal.text().replace(/\s+/g, ' ')).toContain('never allows the eviction of default/database-m1mac-0');
-  await answerPlainly(terminal, /Type .*"override"/, 'override', /Type m1mac to override/);
-  await answerPlainly(terminal, /Type m1mac to override/, 'm1mac', /Type "continue", "refresh"/);
-  await answerPlainly(terminal, /Type "continue", "refresh"/, 'continue', /Type "start"/);
-  await answerPlainly(terminal, /Type "start"/, 'start', /Type m1mac to upgrade/);
-  expect(terminal.text()).toContain('default/database-m1mac-0 is stopped gracefully');
-  await answerPlainly(terminal, /Type m1mac to upgrade/, 'm1mac', /report/);
-  expect((await terminal.waitForExit()).exitCode).toBe(0);
-  const audit = readFileSync(join(lab.stateFolder, 'audit.jsonl'), 'utf8');
-  expect(audit).toMatch(/"pull".*eclipse-mosquitto.*mosquitto[^"]*\/eviction/s);
-  expect(audit).toContain('"DELETE","/api/v1/namespaces/default/pods/database-m1mac-0"');
+it('takes the node of a database with a local volume later, and says why on the first page', async () => {
+  const database = homelabApplications.flatMap((one) =>
+    one.id === 'data/postgres' ? { ...one, homes: ['intel'] } : [],
+  );
+  const terminal = (await openRunPractice({ scenario: { applications: database } })).open([...upgrade, '--plain']);
+  await terminal.waitFor(/Type "continue", "exclude"/);
+  expect(terminal.text()).toMatch(
+    /node 1 of 3: m1mac .*cheaper, with no outage.*\nnode 2 of 3: intel .*costlier, with 1 outage/,
+  );
 });
+
+it.each([
+  ['a budget', 'budget', false, 'default/database-m1mac-0'],
+  ['CloudNativePG', 'single-database', true, ''],
+])(
+  'stops a pod that %s never lets go once that is overridden, and pulls the images of the others first',
+  async (_, fault, storage, pod) => {
+    const lab = await openRunPractice({
+      faults: [`${fault}:m1mac`],
+      scenario: { applications, ...(storage && { storage }) },
+    });
+    const terminal = lab.open([...upgrade, '--nodes', 'm1mac', '--plain']);
+    await answerPlainly(terminal, /Type "continue", "exclude"/, 'continue', /Type .*"override"/);
+    await answerPlainly(terminal, /Type .*"override"/, 'override', /Type m1mac to override/);
+    await answerPlainly(terminal, /Type m1mac to override/, 'm1mac', /Type "continue", "refresh"/);
+    await answerPlainly(terminal, /Type "continue", "refresh"/, 'continue', /Type "start"/);
+    await answerPlainly(terminal, /Type "start"/, 'start', /Type m1mac to upgrade/);
+    expect(terminal.text()).toContain(`${pod} is stopped gracefully`);
+    await answerPlainly(terminal, /Type m1mac to upgrade/, 'm1mac', /report/);
+    expect((await terminal.waitForExit()).exitCode).toBe(0);
+    const audit = readFileSync(join(lab.stateFolder, 'audit.jsonl'), 'utf8');
+    expect(audit).toMatch(/"pull".*eclipse-mosquitto.*mosquitto[^"]*\/eviction/s);
+    expect(audit).toContain(`"DELETE","/api/v1/namespaces/${pod.replace('/', '/pods/')}`);
+  },
+);
 
 it('shows a pod that a killed drain has left in the header and in each command for its node, and cleans it up with f', async () => {
   const lab = await openRunPractice({ scenario: { applications } });

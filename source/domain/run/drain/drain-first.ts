@@ -23,7 +23,8 @@ import { listAcceptedBlockers } from './storage-wait.ts';
 // - If the step is aborted or fails before the reboot, the node is uncordoned. Before a shutdown or reset it is
 //   uncordoned too, so that Talos sets its own cordon, which ends with the next boot.
 // - A downgrade's rollback is drained if its plan says so.
-// - A node that the user has cordoned is drained only if Talos would drain it, and keeps its cordon.
+// - A node that the user has cordoned is drained only if Talos would drain it or a pod must be stopped, and keeps
+//   its cordon.
 
 type StepCommand = Pick<StepAttempt, 'action' | 'command'>;
 
@@ -70,7 +71,8 @@ function isWorthDraining(
 export function shouldPullAppImages({ plan, at, action }: RunState): boolean {
   const task = getTaskAt(plan, at);
   const command = plan.nodes[at]?.command;
-  if (!command || action !== task.kind || plan.failing?.length || (isDownAfterTask(task) && plan.nodes.length > 1)) return false;
+  if (!command || action !== task.kind || plan.failing?.length || (isDownAfterTask(task) && plan.nodes.length > 1))
+    return false;
   if (action === 'apply') return shouldDrainForStep(getKubeUpgrade(task));
   if (action === 'rollback') return isRollbackDrained(plan, task);
   return isDrainedByTalos({ action, command }) || getCommandTraits(action, command.command).isDrained;
@@ -93,8 +95,27 @@ function describeMoveWait(
   return hasPods && hasNodeToTry(run) ? [`${node} stays up until the pods that can move have started elsewhere.`] : [];
 }
 
+/** The first reason why the run should drain the node itself. */
+function describeMainWait(
+  run: RunState,
+  step: StepCommand,
+  report: KubernetesReport,
+  node: string | null,
+): readonly string[] {
+  const startWaits = hasPodsToReplace(report.placement, node)
+    ? [`${node} stays up until its new pods run elsewhere.`]
+    : [];
+  const all = [
+    describeDrainWaits(report, node),
+    describeBudgetWait(step, report, node),
+    describeMoveWait(run, report, node),
+    startWaits,
+  ];
+  return all.find((one) => one.length > 0) ?? [];
+}
+
 /** The pods that the user has confirmed, as long as they may still be stopped. */
-export function listStoppedPods(run: RunState, report: KubernetesReport, node: string): readonly string[] {
+function listStoppedPods(run: RunState, report: KubernetesReport, node: string): readonly string[] {
   const keys = [...getActiveOverrides(run.plan), ...listAcceptedBlockers(run)].map(({ key }) => key);
   const databases = (report.storage ?? [])
     .flatMap((one) => ('state' in one ? one.state.hazards : []))
@@ -128,19 +149,9 @@ export function withDrainFirst(
     return { ...pending, ...toQuestionWarnings([warning, ...listKeyedWarnings(pending)]) };
   }
   if (!report) return pending;
-  const storageWaits = describeDrainWaits(report, node);
-  const startWaits = hasPodsToReplace(report.placement, node)
-    ? [`${node} stays up until its new pods run elsewhere.`]
-    : [];
   const stoppedPods = node === null ? [] : listStoppedPods(run, report, node);
-  const [firstWaits = []] = [
-    storageWaits,
-    describeBudgetWait(step, report, node),
-    describeMoveWait(run, report, node),
-    startWaits,
-  ].filter((one) => one.length > 0);
   const waits = [
-    ...firstWaits,
+    ...describeMainWait(run, step, report, node),
     ...(hasPulls ? [pullFirstText] : []),
     ...stoppedPods.map((pod) => `${pod} is stopped gracefully, although its disruption budget forbids that.`),
   ];
@@ -149,7 +160,7 @@ export function withDrainFirst(
   const { starts = 0, before } = run.nodes[run.at] ?? {};
   const { cordoned } = starts > 0 && before ? before : pending.before;
   // Talos drains a cordoned node too, so its budgets need the same protection.
-  const isDrained = cordoned === false || (cordoned === true && isDrainedByTalos(step));
+  const isDrained = cordoned === false || (cordoned === true && (isDrainedByTalos(step) || stoppedPods.length > 0));
   if (!isDrained || !isWorthDraining(run, step, report, node)) return pending;
   // The plan of a reboot already includes these sentences, so duplicates are removed.
   const does = [...new Set([...pending.does, ...waits])];
