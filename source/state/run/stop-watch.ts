@@ -1,7 +1,8 @@
 import { secondMs } from '../../domain/base/duration.ts';
 import { toChosenEvent } from '../../domain/run/choices/choices.ts';
+import { findNodeBlockers } from '../../domain/run/drain/storage-wait.ts';
 import { advanceRun } from '../../domain/run/machine/state-machine.ts';
-import { getCurrentStep } from '../../domain/run/machine/transitions.ts';
+import { getCurrentStep, shouldAwaitStorage } from '../../domain/run/machine/transitions.ts';
 import { listTransitions } from '../../domain/run/report/report-history.ts';
 import { getDiagnosisKey, isSameStop, needsDiagnosis, pendingDiagnosis } from '../../domain/run/stop/diagnosis.ts';
 import {
@@ -30,6 +31,18 @@ const firstResultMs = 15 * secondMs;
 /** Changes come in bursts. */
 const burstMs = 5 * secondMs;
 
+/** The run waits for a rebuild by itself, but would wait in vain for storage that cannot be read. */
+async function findUnreadStorage(
+  { tools }: WatchContext,
+  run: RunState,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  const node = getCurrentStep(run)?.node;
+  if (!node || !shouldAwaitStorage(run)) return [];
+  const read = await tools.handlers.readStorage(node, signal);
+  return 'problem' in read ? findNodeBlockers(run, read).map(({ message }) => message) : [];
+}
+
 /** Runs the checks that would follow a choice. */
 async function findBlockers(
   context: WatchContext,
@@ -50,7 +63,12 @@ async function findBlockers(
   const { state: next } = advanceRun(stopped, event);
   if (!['preparing', 'between', 'checking'].includes(next.phase)) return [];
   const { blocked } = await checkEmptiedNodes({ ...context, state: () => next }, signal);
-  return blocked.length > 0 ? blocked : handlers.findStepBlockers(next, signal);
+  if (blocked.length > 0) return blocked;
+  const [checks, storage] = await Promise.all([
+    handlers.findStepBlockers(next, signal),
+    findUnreadStorage(context, next, signal),
+  ]);
+  return checks.length > 0 ? checks : storage;
 }
 
 /** Watches one stop: what has caused it, and whether a choice could help now. */

@@ -91,3 +91,8 @@ it('does not call the only control plane healthy while its etcd is silent', asyn
   const faults = [lasting('loses its etcd member', 'ryzen', [2, 'reboot', 3])];
   await play({ controlPlanes: 1, workers: 1, output: 'screen', user: 'aborts', faults });
 });
+
+it('recommends no reboot that would wait for storage that cannot be read', async () => {
+  const faults = [{ ...lasting('loses the Kubernetes API', '', [1, 'installation', 0]), node: null }];
+  expect((await play({ hasStorage: true, faults })).choices).not.toContain('reboot');
+});
