@@ -175,7 +175,7 @@ const upgradeSchema = z.strictObject({
     .boolean()
     .default(true)
     .describe(
-      'In runs and the doctor, test the pod network by calling the HTTP probes of pods. The doctor also calls webhooks, and a drain the pods without a readiness probe.',
+      'In runs and the doctor, test the pod network by calling the HTTP probes of pods. The doctor also calls webhooks, and drains call pods that have no probe.',
     ),
   jobWaitTime: buildSecondsSchema(
     0,
