@@ -1,4 +1,5 @@
 import { needsDiagnosis } from '../../source/domain/run/stop/diagnosis.ts';
+import { isStoppedAsUntried } from '../../source/domain/run/verify/tried.ts';
 import { isWell } from './cluster.ts';
 import { getFaultKind } from './faults.ts';
 import {
@@ -140,6 +141,8 @@ export const progressRules: Rules = {
       !record.moments.some(isWilful) &&
       !wasHidden &&
       last.run?.nodes[last.run.at]?.condition !== 'reverted' &&
+      // A person must first put an application on the new version.
+      !(last.run && isStoppedAsUntried(last.run)) &&
       hasHeld(record, last.at, stopTimesS.recovery - 10, isClear)
     )
       yield [last.at, getStopText(last).slice(0, 200)];
