@@ -115,9 +115,10 @@ async function openNodes(group: string) {
   return { first, others, addApp, addOthers: () => addNodes(others) };
 }
 
+// The pods have addresses outside loopback, so the API server must not call them.
 const calls = createKubernetesCalls({} as Transport, {
   readOnly: false,
-  upgrade: { startPodsFirst: true, testPodNetwork: true },
+  upgrade: { startPodsFirst: true, testPodNetwork: false },
 });
 
 async function drain(name: string, drainMs = 30_000) {

@@ -66,6 +66,8 @@ it('takes no lull for a recovery, even if the fault comes and goes between two c
     change(null);
   }
   await pass(55);
+  expect(findRecommended(runner)).toBeUndefined();
+  await pass(45);
   expect(findRecommended(runner)).toBe('continue');
   change(dead);
   expect(findRecommended(runner)).toBeUndefined();
