@@ -1,6 +1,5 @@
 import { type Stats, unwatchFile, watchFile } from 'node:fs';
 import type { Settings } from '../config/settings.ts';
-import type { ReadResult } from '../domain/base/freshness.ts';
 import { getBootMarker } from '../domain/cluster/nodes/node.ts';
 import { createLogArchive, type LogArchive } from '../domain/logs/archive.ts';
 import type { LinkState, SshLink } from '../jump/link.ts';
@@ -14,13 +13,14 @@ import { type ApiServerWatch, watchApiServers } from '../state/health/api-server
 import { createApiServerProber } from '../state/health/probe-api-servers.ts';
 import { createLogStore, createLogTailer, type LogStore, type LogTailer } from '../state/logs/log-tail.ts';
 import type { KubernetesAccess } from '../state/preflight/call-kubernetes.ts';
+import { lendKubeconfig } from '../state/preflight/call-kubernetes.ts';
 import { selectControlPlanesToTry } from '../state/preflight/cluster-sources.ts';
 import {
   createKubernetesNodePoller,
   type KubernetesNodePoller,
   type NodePollerOptions,
 } from '../state/preflight/kubernetes-nodes.ts';
-import { fetchAdminKubeconfig, type SurveyReader } from '../state/preflight/survey.ts';
+import type { SurveyReader } from '../state/preflight/survey.ts';
 import type { SurveyStore } from '../state/preflight/survey-store.ts';
 import { type StorageWatch, watchStorage } from '../state/storage/storage-watch.ts';
 import { type ClusterStore, createClusterStore, updateStore } from '../state/store.ts';
@@ -66,8 +66,6 @@ export interface Engine {
   /** The survey reads the extra data that an upgrade plan needs, but only between its `start` and `stop`. */
   readonly survey: SurveyReader;
   readonly surveyStore: SurveyStore;
-  /** Returns the admin kubeconfig, which is fetched once and kept in memory. */
-  readonly readKubeconfig: (signal: AbortSignal) => Promise<ReadResult<string>>;
   /** For `callKubernetes`. */
   readonly kubernetes: KubernetesAccess;
   /** This tracks the nodes that only Kubernetes lists. */
@@ -192,17 +190,10 @@ function openStorageWatch(store: ClusterStore, { transport, settings, showsHealt
 }
 
 const createMachineLister =
-  (
-    transport: Transport,
-    survey: SurveyReader,
-    onListed: (kubeconfig: string) => void,
-  ): NodePollerOptions['listMachines'] =>
+  (transport: Transport, onListed: (kubeconfig: string) => void): NodePollerOptions['listMachines'] =>
   async (kubeconfig, limits) => {
     const { listKubernetesMachines } = await importKubernetesReader();
-    const machines = await listKubernetesMachines(kubeconfig, withDialer(transport, limits)).catch((error: unknown) => {
-      survey.doubtKubeconfig();
-      throw error;
-    });
+    const machines = await listKubernetesMachines(kubeconfig, withDialer(transport, limits));
     onListed(kubeconfig);
     return machines;
   };
@@ -271,13 +262,14 @@ export function startEngine(options: EngineOptions): Engine {
   const silence = keepUpdated ? null : feed.failSilentNodesEarly(getMaxCpuWaitMs);
   const logs = openLogs(settings, store, feed, client);
   const { survey, surveyStore, apps } = openSurvey({ ...options, opened, cluster: store, channel: feed });
-  const readKubeconfig = (signal: AbortSignal) => fetchAdminKubeconfig(survey, store, signal);
+  const kubernetes = { survey, cluster: store, client };
+  const withKubeconfig = lendKubeconfig(kubernetes);
   const { storage, readStorage, requestReadyz } = openStorageWatch(store, options);
   const kubernetesNodes = createKubernetesNodePoller({
     cluster: store,
     feed,
-    readKubeconfig,
-    listMachines: createMachineLister(transport, survey, readStorage),
+    withKubeconfig,
+    listMachines: createMachineLister(transport, readStorage),
     fixedNodes: settings.nodesFrom === 'configuration',
     isSnapshot: !keepUpdated,
   });
@@ -289,7 +281,7 @@ export function startEngine(options: EngineOptions): Engine {
     probeApiServers: createApiServerProber({
       client,
       readFromNodes: feed.readFromNodes,
-      readKubeconfig,
+      withKubeconfig,
       requestReadyz,
       timeoutMs: keepUpdated ? readyzTimeoutsMs.usual : readyzTimeoutsMs.snapshot,
     }),
@@ -297,7 +289,6 @@ export function startEngine(options: EngineOptions): Engine {
   });
   if (keepUpdated) apiServers.keepUpdated(options.showsHealth ?? false);
   if (keepUpdated && options.showsHealth) apps.start();
-  const kubernetes = { survey, cluster: store, client };
   const changeGate = openChangeGate({ transport, stateFolder, surveyStore, kubernetes, note });
   const stopHooks = [changeGate.stop];
   const unwatch = transport.link === null ? () => {} : syncJumpHostState(store, transport.link);
@@ -308,7 +299,6 @@ export function startEngine(options: EngineOptions): Engine {
     ...logs,
     survey,
     surveyStore,
-    readKubeconfig,
     kubernetes,
     kubernetesNodes,
     apiServers,

@@ -5,7 +5,6 @@ import {
   countAppRestarts,
   describeAppState,
   getAppMuteId,
-  getAppName,
   getCurrentApps,
   listAppNodes,
   listTroubledApps,
@@ -15,6 +14,7 @@ import type { Application, AppPod, AppRecord } from '../domain/apps/types.ts';
 import { formatMemory } from '../domain/base/bytes.ts';
 import { formatWholeUnit, minuteMs } from '../domain/base/duration.ts';
 import { getLastValue, getLoadError, loadingState } from '../domain/base/loaded.ts';
+import { getAppName } from '../domain/kubernetes/workload.ts';
 import type { AppListState } from '../state/apps/app-list.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import { memoize } from '../state/selectors.ts';

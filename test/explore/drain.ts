@@ -1,4 +1,4 @@
-import { getAppName } from '../../source/domain/apps/summary.ts';
+import { getAppName } from '../../source/domain/kubernetes/workload.ts';
 import { type NodeTruth, waits } from './cluster.ts';
 import { getFaultKind } from './faults.ts';
 import { hasOverruled, listReboots } from './harm.ts';

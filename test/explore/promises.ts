@@ -1,4 +1,4 @@
-import { getAppName } from '../../source/domain/apps/summary.ts';
+import { getAppName } from '../../source/domain/kubernetes/workload.ts';
 import { isWell, waits } from './cluster.ts';
 import { hasHeld, isCalm, isInterrupted, listChoices, type Moment, type Rules, type StoryRecord } from './record.ts';
 

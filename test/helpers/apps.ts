@@ -1,8 +1,9 @@
 import { expect } from 'vitest';
 import { AppRecorder } from '../../source/domain/apps/recorder.ts';
 import type { AppOwner, AppPod, ServiceSlice } from '../../source/domain/apps/types.ts';
+import type { WorkloadKey } from '../../source/domain/kubernetes/workload.ts';
 
-export const appKey = (name: string): string => `Deployment apps/${name}`;
+export const appKey = (name: string): WorkloadKey => `Deployment apps/${name}`;
 
 /** A ready pod. "web-1" belongs to the Deployment "web". */
 export const appPod = (name: string, node: string, more: Partial<AppPod> = {}): AppPod => ({

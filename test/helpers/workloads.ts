@@ -1,5 +1,6 @@
 import type { Placement } from '../../source/domain/forecast/placement.ts';
 import type { Workload, WorkloadPod, WorkloadReading } from '../../source/domain/judge/types.ts';
+import type { WorkloadKey } from '../../source/domain/kubernetes/workload.ts';
 
 export const podOn = (
   node: string | null,
@@ -31,7 +32,15 @@ export function placementWithPending(
   }));
   const term = { matchExpressions: [{ key: 'host', operator: 'In', values: [String(onlyOn)] }], matchFields: [] };
   const pod = {
-    ...{ name: 'shop/pod-1', namespace: 'shop', workload, node: null, labels: {}, doubt: null, priority: 0 },
+    ...{
+      name: 'shop/pod-1',
+      namespace: 'shop',
+      workload: workload as WorkloadKey,
+      node: null,
+      labels: {},
+      doubt: null,
+      priority: 0,
+    },
     ...{ isReady: false, isTerminating: false, hasOwner: true, isDaemon: false, isPinned: false, canPreempt: false },
     ...{ hasOtherScheduler: false, hasClaims: false, requests: { pods: 1 }, volumeRules: onlyOn ? [[term]] : [] },
     ...{ tolerations: [], nodeRules: [], hostPorts: [], affinity: [], antiAffinity: [], spread: [] },

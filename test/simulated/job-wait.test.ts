@@ -11,7 +11,7 @@ async function upgradeBeside(job: Partial<PlacementPod>) {
     ...read,
     pods: read.pods.map((one) => ({
       ...one,
-      workload: 'Job apps/backup',
+      workload: 'Job apps/backup' as const,
       hasClaims: true,
       createdAt: simulatedStart,
       ...job,
@@ -52,7 +52,7 @@ it.each(['ends', 'is skipped'])('goes on at once when the Job %s', async (what) 
   expect(await countMinutes()).toBe(0);
 });
 
-it.each([{ hasClaims: false, workload: 'Job apps/report' }, { node: 'ryzen' }, { createdAt: 0 }])(
+it.each([{ hasClaims: false, workload: 'Job apps/report' as const }, { node: 'ryzen' }, { createdAt: 0 }])(
   'does not wait for a Job with %j',
   async (job) => {
     const { said, countMinutes } = await upgradeBeside(job);

@@ -1,16 +1,11 @@
-import {
-  appGlyphs,
-  describeAppTrouble,
-  getAppName,
-  getCurrentApps,
-  listTroubledApps,
-} from '../../domain/apps/summary.ts';
+import { appGlyphs, describeAppTrouble, getCurrentApps, listTroubledApps } from '../../domain/apps/summary.ts';
 import { talosTuiLine } from '../../domain/base/command-line.ts';
 import { limitLines } from '../../domain/base/count-text.ts';
 import type { Failure } from '../../domain/base/failure.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { getCpuPercentSinceBoot } from '../../domain/cluster/nodes/cpu.ts';
 import { describeUnknownStorage } from '../../domain/health/storage-checks.ts';
+import { getAppName } from '../../domain/kubernetes/workload.ts';
 import { clusterStateFromSettings } from '../../program/engine.ts';
 import { markMaintenanceModeOnce } from '../../program/maintenance-mode.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';

@@ -34,7 +34,7 @@ const scaleDownMs = 10 * minuteMs;
 const noServices: readonly string[] = [];
 
 const hasWatchedOwner = ({ workload, ownerApi }: AppPod): boolean =>
-  ownerApi === undefined && watchedOwnerKinds.some((kind) => workload?.startsWith(`${kind} `));
+  ownerApi === undefined && workload !== null && isOfKind(workload, ...watchedOwnerKinds);
 
 /** Builds the record of applications from changes of pods, owners and Services. A change costs only its own workload. */
 export class AppRecorder {

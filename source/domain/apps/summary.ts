@@ -1,11 +1,8 @@
 import { pluralize } from '../base/count-text.ts';
 import { formatWholeUnit, minuteMs } from '../base/duration.ts';
 import type { Loaded } from '../base/loaded.ts';
-import { parseWorkloadKey } from '../kubernetes/workload.ts';
+import { getAppName, parseWorkloadKey } from '../kubernetes/workload.ts';
 import { type Application, type AppRecord, appStates } from './types.ts';
-
-/** "NAMESPACE/NAME" */
-export const getAppName = (key: string): string => key.slice(key.indexOf(' ') + 1);
 
 export const getAppMuteId = (key: string): string => `app ${key}`;
 

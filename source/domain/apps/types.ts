@@ -1,4 +1,5 @@
 import type { HttpProbe } from '../kubernetes/pod-request.ts';
+import type { WorkloadKey } from '../kubernetes/workload.ts';
 import type { PodReport, PodWarning } from '../tabs/pods.ts';
 
 /** Times in the record are by this computer's clock, in ms since the epoch. */
@@ -13,8 +14,8 @@ export interface PodCrash {
 
 export interface AppPod extends PodReport {
   readonly uid: string;
-  /** "KIND NAMESPACE/NAME", or null if nobody keeps it running. */
-  readonly workload: string | null;
+  /** Null if nobody keeps it running. */
+  readonly workload: WorkloadKey | null;
   /** The name of its owner, if that is no workload but e.g. a Job. */
   readonly owner?: string;
   readonly isStatic?: true;

@@ -1,3 +1,4 @@
+import { toWorkloadKey } from '../kubernetes/workload.ts';
 import type { PodWarning } from '../tabs/pods.ts';
 import type { Application, AppPod } from './types.ts';
 
@@ -14,12 +15,12 @@ const replicaSetPattern = /^ReplicaSet (.+)-[a-z0-9]+$/;
 export function listAppWarnings(events: readonly PodWarning[], app: Application, pod?: AppPod): readonly PodWarning[] {
   const own = new Set(
     pod
-      ? [`Pod ${pod.id}`]
+      ? [toWorkloadKey('Pod', pod.id)]
       : [
           app.key,
-          ...app.pods.map(({ id }) => `Pod ${id}`),
-          ...app.failures.map((failure) => `Pod ${failure.pod}`),
-          ...app.services.map(({ name }) => `Service ${name}`),
+          ...app.pods.map(({ id }) => toWorkloadKey('Pod', id)),
+          ...app.failures.map((failure) => toWorkloadKey('Pod', failure.pod)),
+          ...app.services.map(({ name }) => toWorkloadKey('Service', name)),
         ],
   );
   const isOwn = (key: string): boolean => own.has(key) || own.has(key.replace(replicaSetPattern, 'Deployment $1'));

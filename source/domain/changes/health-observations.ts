@@ -1,4 +1,4 @@
-import { appTroubleLabels, getAppName } from '../apps/summary.ts';
+import { appTroubleLabels } from '../apps/summary.ts';
 import type { Application } from '../apps/types.ts';
 import { formatNameList, joinFirst, limitLines } from '../base/count-text.ts';
 import { getLastValue, isNotAllowed, type Loaded } from '../base/loaded.ts';
@@ -6,6 +6,7 @@ import type { EtcdSummary } from '../cluster/etcd/etcd.ts';
 import { failureThreshold, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
 import { assessNodeInDetail, getHealthSeverity, type Health, type HealthAssessment } from '../cluster/status/health.ts';
 import { assessEtcdInDetail } from '../health/cluster.ts';
+import { getAppName } from '../kubernetes/workload.ts';
 import type { KeyedObservation } from './track-changes.ts';
 
 export interface HealthObservation extends KeyedObservation {

@@ -1,5 +1,5 @@
 import { hourMs } from '../base/duration.ts';
-import { isOfKind } from '../kubernetes/workload.ts';
+import { parseWorkloadKey } from '../kubernetes/workload.ts';
 import type { Placement, PlacementPod } from './placement.ts';
 
 // Which pods a run waits for before it drains their node.
@@ -8,10 +8,10 @@ import type { Placement, PlacementPod } from './placement.ts';
 const maxJobAgeMs = 6 * hourMs;
 
 /** Such an owner stands for one copy of data. Velero's movers belong to these, not to a Job (its pkg/exposer). */
-const moverOwnerPattern = /^(?:\w*(?:Backup|Restore)|DataUpload|DataDownload) /;
+const moverOwnerPattern = /^(?:\w*(?:Backup|Restore)|DataUpload|DataDownload)$/;
 
 /** A database dump needs no volume. K8up names its Job "backup-NAME-prebackup". */
-const backupNamePattern = /[/-]backups?(?:-|$)/;
+const backupNamePattern = /(?:^|-)backups?(?:-|$)/;
 
 /** These wait for a client, which may be hours away: VolSync's rsync destinations, and kopiur's browse sessions. */
 const isListener = ({ labels }: PlacementPod): boolean =>
@@ -23,11 +23,9 @@ const isNfsMover = ({ labels, hasNfsVolume }: PlacementPod): boolean =>
   hasNfsVolume === true && labels['app.kubernetes.io/managed-by'] === 'kopiur';
 
 export function mayBeBackup(pod: PlacementPod): boolean {
-  if (!isOfKind(pod.workload, 'Job')) return moverOwnerPattern.test(pod.workload);
-  return (
-    !isListener(pod) &&
-    (pod.hasClaims || isNfsMover(pod) || backupNamePattern.test(pod.workload.slice(pod.workload.indexOf('/'))))
-  );
+  const { kind, name } = parseWorkloadKey(pod.workload);
+  if (kind !== 'Job') return moverOwnerPattern.test(kind);
+  return !isListener(pod) && (pod.hasClaims || isNfsMover(pod) || backupNamePattern.test(name));
 }
 
 /** The labels are those of its Helm chart and of `velero install`. */
@@ -42,7 +40,8 @@ export function listAwaitedWorkloads({ nodes, pods }: Placement, node: string, n
   if (!nodes.some(({ name, isReady }) => name === node && isReady)) return [];
   const servers = pods.filter((pod) => pod.node === node && isVeleroServer(pod)).map(({ namespace }) => namespace);
   const isTied = (pod: PlacementPod): boolean =>
-    pod.node === node || (moverOwnerPattern.test(pod.workload) && servers.includes(pod.namespace));
+    pod.node === node ||
+    (moverOwnerPattern.test(parseWorkloadKey(pod.workload).kind) && servers.includes(pod.namespace));
   const own = pods.filter((pod) => isTied(pod) && mayBeBackup(pod) && !pod.isTerminating);
   return [
     ...new Set(own.filter(({ createdAt }) => now - (createdAt ?? now) < maxJobAgeMs).map(({ workload }) => workload)),

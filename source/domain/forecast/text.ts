@@ -1,5 +1,5 @@
-import { getAppName } from '../apps/summary.ts';
 import { joinFirst } from '../base/count-text.ts';
+import { getAppName, parseWorkloadKey } from '../kubernetes/workload.ts';
 import type { Interruption } from './interruptions.ts';
 import { harmWeights } from './types.ts';
 
@@ -27,7 +27,7 @@ export interface InterruptionGroup {
   readonly workloads: readonly Interruption[];
 }
 
-const getBareName = (key: string): string => key.slice(key.indexOf('/') + 1);
+const getBareName = (key: string): string => parseWorkloadKey(key).name;
 
 /** Returns the names that users see for a workload. A name that occurs twice in `all` gets its namespace. */
 function createNamer(all: readonly Interruption[]): (one: Interruption) => readonly string[] {

@@ -2,6 +2,7 @@ import { noteFailure, stableRunMs } from '../apps/assess.ts';
 import type { AppPod, ClusterListener, NodeConditions, RecordedFailure, WarningEvent } from '../apps/types.ts';
 import { minuteMs, secondMs } from '../base/duration.ts';
 import { isHarmlessMessage } from '../doctor/logs/harmless-messages.ts';
+import { toWorkloadKey } from '../kubernetes/workload.ts';
 import type { DisruptionLog } from './disruptions.ts';
 import { minUptimeMs, type Occurrence, type Signal, type SignalLog, spreadOccurrences, toSubject } from './signals.ts';
 import type { WarningObjects } from './warning-objects.ts';
@@ -112,7 +113,7 @@ export class SignalCollector implements ClusterListener {
   onPodRemoved(id: string, now: number): void {
     this.#failures.delete(id);
     this.#leaving.delete(id);
-    this.objects.noteRead(`Pod ${id}`, { isRemoved: true }, now);
+    this.objects.noteRead(toWorkloadKey('Pod', id), { isRemoved: true }, now);
   }
 
   /** A Job that has started during the run may never have worked. Its second run counts. */

@@ -1,10 +1,10 @@
-import { getAppName } from '../apps/summary.ts';
 import type { AppRecord, RecordedFailure } from '../apps/types.ts';
 import { formatNameList } from '../base/count-text.ts';
 import { minuteMs, secondMs } from '../base/duration.ts';
 import { listLostAbilities } from '../forecast/abilities.ts';
 import { isWaitingForNode } from '../forecast/forecast.ts';
 import type { DrainForecast, NodeTraits } from '../forecast/types.ts';
+import { getAppName } from '../kubernetes/workload.ts';
 import type { ComparedNode } from './compare-node.ts';
 import { type RunFinding, type Subject, stopAfterPatience, toUnreadFinding, toWorkloadSubject } from './findings.ts';
 import type { Workload, WorkloadBaseline, WorkloadPod, WorkloadReading } from './types.ts';

@@ -1,5 +1,5 @@
-import { getAppName } from '../apps/summary.ts';
 import type { Application, AppRecord } from '../apps/types.ts';
+import { getAppName } from '../kubernetes/workload.ts';
 import { toSubject } from './signals.ts';
 
 /** A node's step, from its confirmation until the node is Ready and uncordoned again. */

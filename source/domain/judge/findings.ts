@@ -1,6 +1,5 @@
-import { getAppName } from '../apps/summary.ts';
 import { joinFirst } from '../base/count-text.ts';
-import { parseWorkloadKey } from '../kubernetes/workload.ts';
+import { getAppName, parseWorkloadKey } from '../kubernetes/workload.ts';
 import { itemKinds, type NetworkCounts } from './types.ts';
 
 /**

@@ -1,4 +1,5 @@
 import { systemVolumeNames } from '../doctor/kernel/kernel-devices.ts';
+import { toWorkloadKey } from '../kubernetes/workload.ts';
 import { normalizeExtension } from '../talos/schematic-change.ts';
 import { needsByExtension } from '../upgrade/extension-needs.ts';
 import type { CurrentInventory, NodeBaseline, RecordedItem, WorkloadReading } from './types.ts';
@@ -51,7 +52,7 @@ const hasLeftWithModule = (device: string, { baseline, now }: NodeChange): boole
   );
 
 function isDaemonUnwanted(id: string, node: string | null, kubernetes: WorkloadReading | null): boolean {
-  const workload = kubernetes?.workloads.get(`DaemonSet ${id}`);
+  const workload = kubernetes?.workloads.get(toWorkloadKey('DaemonSet', id));
   if (!workload) return false;
   const { nodeSelector, wanted, pods } = workload;
   if (!nodeSelector) return true;

@@ -5,8 +5,17 @@ export interface WorkloadRef {
   readonly name: string;
 }
 
-/** Maps and journals know a workload by this key, "KIND NAMESPACE/NAME". */
-export const formatWorkloadKey = ({ kind, namespace, name }: WorkloadRef): string => `${kind} ${namespace}/${name}`;
+/** A workload as the key of a map, and in journals: "KIND NAMESPACE/NAME". Only this file builds or reads one. */
+export type WorkloadKey = `${string} ${string}/${string}`;
+
+export const formatWorkloadKey = ({ kind, namespace, name }: WorkloadRef): WorkloadKey =>
+  `${kind} ${namespace}/${name}`;
+
+/** @param id - "NAMESPACE/NAME" */
+export function toWorkloadKey(kind: string, id: string): WorkloadKey {
+  const [namespace = '', name = ''] = id.split('/');
+  return formatWorkloadKey({ kind, namespace, name });
+}
 
 export function parseWorkloadKey(key: string): WorkloadRef {
   const space = key.indexOf(' ');
@@ -14,4 +23,8 @@ export function parseWorkloadKey(key: string): WorkloadRef {
   return { kind: key.slice(0, space), namespace: key.slice(space + 1, slash), name: key.slice(slash + 1) };
 }
 
-export const isOfKind = (key: string, kind: string): boolean => key.startsWith(`${kind} `);
+export const isOfKind = (key: string, ...kinds: readonly string[]): boolean =>
+  kinds.some((kind) => key.startsWith(`${kind} `));
+
+/** "NAMESPACE/NAME" */
+export const getAppName = (key: string): string => key.slice(key.indexOf(' ') + 1);

@@ -100,7 +100,7 @@ export function chooseSurveyCrossChecks(scope: SurveyScope, results: readonly Po
 }
 
 /** The pods of other owners often differ in a label, such as a role, by which a policy may hide only one of them. */
-const hasEqualPods = (workload: string): boolean => /^(?:Deployment|DaemonSet) /.test(workload);
+const hasEqualPods = (workload: string): boolean => isOfKind(workload, 'Deployment', 'DaemonSet');
 
 export function judgeSurvey(scope: SurveyScope, results: readonly PodCallResult[]): ReadonlyMap<string, NodeReach> {
   const crossings = listCrossings(scope, results);

@@ -1,8 +1,8 @@
-import { getAppName } from '../apps/summary.ts';
 import type { PlacementLookup } from '../forecast/lookup.ts';
 import { getPlacementLookup } from '../forecast/lookup.ts';
 import type { PlacementPod } from '../forecast/placement.ts';
 import { harmWeights } from '../forecast/types.ts';
+import { getAppName } from '../kubernetes/workload.ts';
 import type { NodeLabel } from './answers.ts';
 import { permanentBudgetRemedy } from './disruptions.ts';
 import { listRefusedEvictions } from './evictions.ts';

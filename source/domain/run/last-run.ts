@@ -1,5 +1,5 @@
-import { getAppName } from '../apps/summary.ts';
 import type { LastRun } from '../doctor/causes/last-run.ts';
+import { getAppName } from '../kubernetes/workload.ts';
 import type { NodeCondition, RunState } from './types.ts';
 import { listBlamedSteps, listNodeSteps, type PlacedStep } from './undo/move-back.ts';
 

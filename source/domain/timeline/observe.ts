@@ -1,4 +1,3 @@
-import { getAppName } from '../apps/summary.ts';
 import type { Application } from '../apps/types.ts';
 import { parseBootTime } from '../base/age.ts';
 import { type Failure, isClientSideFailure } from '../base/failure.ts';
@@ -10,6 +9,7 @@ import { findLeaderAddress, getKubernetesVersion, getTalosVersion } from '../clu
 import type { FindingName } from '../cluster/status/finding-kinds.ts';
 import { assessNodeInDetail, formatLastEvent, hasServiceFailed } from '../cluster/status/health.ts';
 import { getBootTime, maxBootDurationMs } from '../cluster/status/transitions.ts';
+import { getAppName } from '../kubernetes/workload.ts';
 import { filterByKind, groupByMachine, type NoteOfKind, type TimelineNote, toMachineSnapshot } from './notes.ts';
 
 export interface TimelineObservation {

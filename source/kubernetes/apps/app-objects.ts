@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import type { AppOwner, AppPod, PodCrash } from '../../domain/apps/types.ts';
 import { parseTimestamp } from '../../domain/base/age.ts';
+import { formatWorkloadKey } from '../../domain/kubernetes/workload.ts';
 import { summarizeContainerStates } from '../../domain/tabs/container-status.ts';
 import type { ContainerReport, PodWarning } from '../../domain/tabs/pods.ts';
 import { getReadyTransitionTime, listSchema, oneLineSchema, optionalLineSchema } from '../client/schemas.ts';
@@ -219,7 +220,7 @@ export function parseAppOwner(kind: string, item: unknown): AppOwner | null {
   if (!data) return null;
   const { metadata, spec, status } = data;
   return {
-    id: `${kind} ${metadata.namespace}/${metadata.name}`,
+    id: formatWorkloadKey({ kind, namespace: metadata.namespace, name: metadata.name }),
     wanted: metadata.deletionTimestamp ? 0 : (spec?.replicas ?? status?.desiredNumberScheduled ?? 0),
     isRollingOut: isRollingOut(data),
     ...(status?.readyReplicas ? { hasReadyPods: true } : {}),

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { dayMs } from '../../domain/base/duration.ts';
 import type { CronJobState, WorkloadReading } from '../../domain/judge/types.ts';
+import { toWorkloadKey } from '../../domain/kubernetes/workload.ts';
 import { asAppErrorOrRethrow } from '../../text/errors.ts';
 import type { KubernetesClient } from '../client/api.ts';
 import { conditionsSchema, listSchema, oneLineSchema } from '../client/schemas.ts';
@@ -103,7 +104,7 @@ async function readCronJobStates(api: KubernetesClient): Promise<ReadonlyMap<str
       );
       const isReliable = succeededAt > 0 && !hasFailed && !failure;
       const isFailing = succeededAt === 0 || listSince(succeededAt).some((job) => hasCondition(job, 'Failed'));
-      return [`CronJob ${getId(cronJob)}`, { isReliable, isFailing, failure }];
+      return [toWorkloadKey('CronJob', getId(cronJob)), { isReliable, isFailing, failure }];
     }),
   );
 }

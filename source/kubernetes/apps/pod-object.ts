@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { releasedHashAnnotation } from '../../domain/kubernetes/drain-marks.ts';
+import type { WorkloadKey } from '../../domain/kubernetes/workload.ts';
 import { sanitizeMessage } from '../../text/sanitize.ts';
 import { conditionsSchema, listSchema, oneLineSchema, optionalLineSchema, quantitySchema } from '../client/schemas.ts';
 import { probeFields } from '../probes/http-probe.ts';
@@ -90,7 +91,7 @@ export const podObjectSchema = z.object({
 export type PodObject = z.output<typeof podObjectSchema>;
 
 /** Null for a pod that nobody keeps running, and for a static pod, which Talos reports. */
-export function getWorkloadKey({ metadata, spec }: PodObject): string | null {
+export function getWorkloadKey({ metadata, spec }: PodObject): WorkloadKey | null {
   const owner = findOwner(metadata);
   if (!owner || ['Job', 'Node'].includes(owner.kind)) return null;
   // A virtual machine's pod never restarts, but is meant to stay.

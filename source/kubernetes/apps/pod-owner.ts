@@ -1,4 +1,5 @@
 import { releasedHashAnnotation, templateHashLabel } from '../../domain/kubernetes/drain-marks.ts';
+import type { WorkloadKey } from '../../domain/kubernetes/workload.ts';
 import { formatWorkloadKey } from '../../domain/kubernetes/workload.ts';
 
 type Optional<Key extends string> = { readonly [Name in Key]?: string | null | undefined } | null | undefined;
@@ -37,8 +38,8 @@ interface OwnedMetadata extends MarkedMetadata {
   readonly ownerReferences: readonly (OwnerReference & { readonly name: string })[];
 }
 
-/** "KIND NAMESPACE/NAME" of the pod's owner, or of that one's Deployment. Null if it has none. */
-export function getOwnerKey(metadata: OwnedMetadata): string | null {
+/** The pod's owner, or that one's Deployment. Null if it has none. */
+export function getOwnerKey(metadata: OwnedMetadata): WorkloadKey | null {
   const { namespace, labels } = metadata;
   const owner = findOwner(metadata);
   if (!owner) return null;

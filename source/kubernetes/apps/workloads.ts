@@ -11,8 +11,9 @@ import type {
   WorkloadReading,
 } from '../../domain/judge/types.ts';
 import { sanitizeMessage } from '../../text/sanitize.ts';
-import { type ApiRequestOptions, type KubernetesClient, withKubernetesClient } from '../client/api.ts';
+import { type KubernetesClient, withKubernetesClient } from '../client/api.ts';
 import { getClockLead } from '../client/reflector.ts';
+import type { ApiRequestOptions } from '../client/requests.ts';
 import { conditionsSchema, oneLineSchema, stringRecordSchema } from '../client/schemas.ts';
 import { budgetsListRequest, readResourceList } from '../cluster/read-kubernetes.ts';
 import { readNodes, readPodsAndNodes } from '../forecast/placement.ts';
@@ -163,7 +164,7 @@ export function readWorkloads(
       readCronJobs(api),
       readResourceList(api, { ...budgetsListRequest, item: budgetSchema }),
     ]);
-    const groups = Map.groupBy(pods, (pod) =>
+    const groups = Map.groupBy(pods, (pod): string | null =>
       pod.isLeaving || ['Succeeded', 'Failed'].includes(pod.phase) ? null : pod.workload,
     );
     const keys = [...new Set([...groups.keys(), ...Object.keys(baseline), ...daemonNodes.keys()])].filter(

@@ -1,6 +1,8 @@
 import { parseTimestamp } from '../../domain/base/age.ts';
 import type { NodeTerms, PlacementPod, PodTerm, SpreadRule } from '../../domain/forecast/placement.ts';
 import { type LabelRequirement, matchesLabelSelector } from '../../domain/kubernetes/label-selector.ts';
+import type { WorkloadKey } from '../../domain/kubernetes/workload.ts';
+import { toWorkloadKey } from '../../domain/kubernetes/workload.ts';
 import { findOwner, getReleasedHash } from '../apps/pod-owner.ts';
 import type { ListedNamespace, ListedPlacementPod, ListedPodTerm, ListedVolume } from './placement-schemas.ts';
 
@@ -168,7 +170,11 @@ function describeImagesAndData(spec: Spec, claims: readonly string[]): Partial<P
   };
 }
 
-export function toPlacementPod(pod: ListedPlacementPod, owner: string | null, around: PodSurroundings): PlacementPod {
+export function toPlacementPod(
+  pod: ListedPlacementPod,
+  owner: WorkloadKey | null,
+  around: PodSurroundings,
+): PlacementPod {
   const { metadata, spec, status } = pod;
   const { namespace, labels } = metadata;
   const name = `${namespace}/${metadata.name}`;
@@ -187,7 +193,7 @@ export function toPlacementPod(pod: ListedPlacementPod, owner: string | null, ar
     name,
     namespace,
     labels,
-    workload: owner ?? `Pod ${name}`,
+    workload: owner ?? toWorkloadKey('Pod', name),
     node: spec.nodeName || null,
     isReady: status?.conditions ?? false,
     isTerminating: Boolean(metadata.deletionTimestamp),

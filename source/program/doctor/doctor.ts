@@ -9,8 +9,7 @@ import { createDoctor, type DoctorController, type DoctorOptions } from '../../s
 import { type JobTestOptions, testJobs } from '../../state/doctor/test-jobs.ts';
 import { testPodNetwork } from '../../state/doctor/test-pod-network.ts';
 import { waitUntilFullyRead } from '../../state/fully-read.ts';
-import type { KubernetesReader } from '../../state/preflight/call-kubernetes.ts';
-import { createKubernetesReader } from '../../state/preflight/call-kubernetes.ts';
+import { createKubernetesReader, lendKubeconfig } from '../../state/preflight/call-kubernetes.ts';
 import { selectControlPlanesToTry } from '../../state/preflight/cluster-sources.ts';
 import { findLatestRun, listEndedRuns } from '../../state/run/find-run.ts';
 import { updateStore } from '../../state/store.ts';
@@ -36,14 +35,6 @@ const withFolderTimeout = (signal: AbortSignal): AbortSignal => AbortSignal.any(
 
 /** A machine that is running responds much sooner than this. */
 const directProbeTimeoutMs = 5000;
-
-const createQuickReader =
-  ({ kubernetes }: Engine): KubernetesReader =>
-  (read, signal) =>
-    createKubernetesReader(kubernetes)(
-      (kubeconfig) => read(kubeconfig, { signal, timeoutMs: kubernetesTimeoutMs }),
-      signal,
-    );
 
 const createJobCalls = ({ transport }: ClusterSetup): Pick<JobTestOptions, 'readJobTargets' | 'callTargets'> => ({
   readJobTargets: async (kubeconfig, limits) =>
@@ -77,18 +68,15 @@ export function openBasicDoctor(
   async function readWarnings(signal: AbortSignal): Promise<readonly PodWarning[]> {
     // Just after startup, it is not yet known which node can provide the kubeconfig.
     await waitUntilFullyRead(cluster, kubernetesTimeoutMs, (state) => selectControlPlanesToTry(state) !== null);
-    const kubeconfig = await engine.readKubeconfig(signal);
-    if ('problem' in kubeconfig) {
-      const error = new AppError(kubeconfig.problem.kind, kubeconfig.problem.message);
-      if (!signal.aborted) storage.fail(error.toFailure());
-      throw error;
-    }
-    const systems = storage.read(kubeconfig.value, kubernetesTimeoutMs);
-    return listPodWarnings(
-      engine.apps,
-      kubeconfig.value,
-      withDialer(transport, { signal, timeoutMs: kubernetesTimeoutMs }),
-    ).finally(() => systems);
+    const warnings = await lendKubeconfig(engine.kubernetes)((kubeconfig) => {
+      const systems = storage.read(kubeconfig, kubernetesTimeoutMs);
+      const limits = withDialer(transport, { signal, timeoutMs: kubernetesTimeoutMs });
+      return listPodWarnings(engine.apps, kubeconfig, limits).finally(() => systems);
+    }, signal);
+    if ('value' in warnings) return warnings.value;
+    const error = new AppError(warnings.problem.kind, warnings.problem.message);
+    if (!signal.aborted) storage.fail(error.toFailure());
+    throw error;
   }
 
   async function readRollback(): Promise<KubernetesRollback | null> {
@@ -144,7 +132,7 @@ export function openDoctor(
     requestReadyz,
     reachPods: setup.settings.upgrade.testPodNetwork ? reachPods : undefined,
     listPods: () => engine.apps.listPods(),
-    readKubernetes: createQuickReader(engine),
+    readKubernetes: createKubernetesReader(engine.kubernetes, { timeoutMs: kubernetesTimeoutMs }),
     now: Date.now,
   };
   return openBasicDoctor(engine, setup, {

@@ -6,7 +6,8 @@ import { createDoctor, type DoctorController } from '../../state/doctor/doctor.t
 import { selectDoctorOnlyProblems } from '../../state/doctor/select-diagnosis.ts';
 import { stretchDeadline, waitUntilFullyRead } from '../../state/fully-read.ts';
 import { runWithTimeout } from '../../state/pause.ts';
-import { fetchAdminKubeconfig, type SurveyReader, type SurveyReaderOptions } from '../../state/preflight/survey.ts';
+import { lendKubeconfig } from '../../state/preflight/call-kubernetes.ts';
+import type { SurveyReader, SurveyReaderOptions } from '../../state/preflight/survey.ts';
 import type { ClusterStore } from '../../state/store.ts';
 import { AppError } from '../../text/errors.ts';
 import { listPodWarnings } from '../apps/app-watch.ts';
@@ -32,20 +33,20 @@ const kubernetesTimeoutMs = 10_000;
 export function createDiagnosisReader(
   options: DiagnosisOptions,
 ): (signal: AbortSignal) => Promise<readonly DoctorFinding[]> {
-  const { cluster, client, channel, survey, transport } = options;
+  const { cluster, client, channel, transport } = options;
   const doctor = createDoctor({
     cluster,
     client,
     readFromNodes: channel.readFromNodes,
     probe: async () => 'silent',
     async readWarnings(until) {
-      const kubeconfig = await fetchAdminKubeconfig(survey, cluster, until);
-      if ('problem' in kubeconfig) throw new AppError(kubeconfig.problem.kind, kubeconfig.problem.message);
-      return listPodWarnings(
-        options.apps,
-        kubeconfig.value,
-        withDialer(transport, { signal: until, timeoutMs: kubernetesTimeoutMs }),
+      const limits = withDialer(transport, { signal: until, timeoutMs: kubernetesTimeoutMs });
+      const warnings = await lendKubeconfig(options)(
+        (kubeconfig) => listPodWarnings(options.apps, kubeconfig, limits),
+        until,
       );
+      if ('problem' in warnings) throw new AppError(warnings.problem.kind, warnings.problem.message);
+      return warnings.value;
     },
     readChanges: () => readChangeHistory(options, cluster.getState()),
     readRollback: async () => null,

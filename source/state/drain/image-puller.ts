@@ -1,10 +1,10 @@
 import pLimit, { type LimitFunction } from 'p-limit';
-import { getAppName } from '../../domain/apps/summary.ts';
 import { joinFirst, pluralize } from '../../domain/base/count-text.ts';
 import { formatDuration, minuteMs, secondMs } from '../../domain/base/duration.ts';
 import { getKubernetesName } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
 import type { AppImagePull, FailedPull } from '../../domain/drain/images.ts';
 import { describeFailedPull, getPullKey, hasRoomForImages } from '../../domain/drain/images.ts';
+import { getAppName } from '../../domain/kubernetes/workload.ts';
 import { hideSecrets } from '../../domain/logs/secrets.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { explainError } from '../../text/file-text.ts';

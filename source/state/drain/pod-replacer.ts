@@ -1,4 +1,3 @@
-import { getAppName } from '../../domain/apps/summary.ts';
 import { formatNameList, joinFirst } from '../../domain/base/count-text.ts';
 import { formatDuration, secondMs } from '../../domain/base/duration.ts';
 import {
@@ -14,6 +13,7 @@ import { findPortWait, minServingMs } from '../../domain/drain/serving.ts';
 import type { PodSelector } from '../../domain/drain/stages.ts';
 import { findTemporaryChanges, type ReleasedPod } from '../../domain/drain/temporary-changes.ts';
 import type { Placement, PlacementPod } from '../../domain/forecast/placement.ts';
+import { getAppName } from '../../domain/kubernetes/workload.ts';
 import { AppError, asAppErrorOrRethrow } from '../../text/errors.ts';
 import { abortableDelay } from '../pause.ts';
 import { callKubernetes, isRetryUseless } from '../preflight/call-kubernetes.ts';

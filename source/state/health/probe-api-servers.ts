@@ -1,15 +1,15 @@
 import { toCanonicalHost } from '../../domain/base/address.ts';
-import type { ReadResult } from '../../domain/base/freshness.ts';
 import type { ReadyzResult } from '../../domain/upgrade-k8s/serving.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { defaultApiServerPort } from '../../talosctl/run-client.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
 import { readApiServerPorts } from '../preflight/api-ports.ts';
+import type { KubeconfigLender } from '../preflight/call-kubernetes.ts';
 
 export interface ApiServerProberOptions {
   readonly client: Pick<TalosClient, 'read'>;
   readonly readFromNodes: FailoverChannel['readFromNodes'];
-  readonly readKubeconfig: (signal: AbortSignal) => Promise<ReadResult<string>>;
+  readonly withKubeconfig: KubeconfigLender;
   readonly requestReadyz: (
     kubeconfig: string,
     server: { readonly host: string; readonly port: number },
@@ -33,7 +33,7 @@ const routineConnectTimeoutMs = 1000;
 
 /** Probes each API server on its own port. The port is cached until the server stops responding on it. */
 export function createApiServerProber(options: ApiServerProberOptions): ApiServerProber {
-  const { readKubeconfig, requestReadyz, timeoutMs } = options;
+  const { withKubeconfig, requestReadyz, timeoutMs } = options;
   const ports = new Map<string, number>();
   const responding = new Set<string>();
 
@@ -45,20 +45,22 @@ export function createApiServerProber(options: ApiServerProberOptions): ApiServe
 
   return async (addresses, isRoutine, signal) => {
     const unknown = addresses.filter((address) => !ports.has(address));
-    const [kubeconfig] = await Promise.all([readKubeconfig(signal), readPorts(unknown, signal)]);
-    if ('problem' in kubeconfig) return [];
+    const portsRead = readPorts(unknown, signal);
     const limits = { signal, timeoutMs, ...(isRoutine && { connectMs: routineConnectTimeoutMs }) };
-    const probe = async (address: string): Promise<ReadyzResult> => {
+    const probe = async (kubeconfig: string, address: string): Promise<ReadyzResult> => {
       const port = ports.get(address) ?? defaultApiServerPort;
-      const response = await requestReadyz(kubeconfig.value, { host: toCanonicalHost(address), port }, limits);
+      const response = await requestReadyz(kubeconfig, { host: toCanonicalHost(address), port }, limits);
       if (response.kind === 'serving' || response.kind === 'failing') responding.add(address);
       else if (responding.delete(address)) {
         // A new configuration may have changed the port.
         await readPorts([address], signal);
-        if ((ports.get(address) ?? port) !== port) return probe(address);
+        if ((ports.get(address) ?? port) !== port) return probe(kubeconfig, address);
       }
       return response;
     };
-    return Promise.all(addresses.map(probe));
+    const probeAll = (kubeconfig: string) =>
+      portsRead.then(() => Promise.all(addresses.map((address) => probe(kubeconfig, address))));
+    const [responses] = await Promise.all([withKubeconfig(probeAll, signal), portsRead]);
+    return 'value' in responses ? responses.value : [];
   };
 }

@@ -1,5 +1,4 @@
 import type { Failure } from '../../domain/base/failure.ts';
-import type { ReadResult } from '../../domain/base/freshness.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import type { KubernetesMachine } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
 import { hasApiEndpointFailed } from '../../domain/cluster/nodes/api-server.ts';
@@ -11,6 +10,7 @@ import type { ClusterFeed } from '../feed/feed.ts';
 import { waitUntilFullyRead } from '../fully-read.ts';
 import { selectNodes } from '../selectors.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
+import type { KubeconfigLender } from './call-kubernetes.ts';
 import { explainNoControlPlane } from './cluster-sources.ts';
 
 /** Adds the nodes that Kubernetes knows but Talos discovery does not list. */
@@ -25,7 +25,7 @@ export interface KubernetesNodePoller {
 export interface NodePollerOptions {
   readonly cluster: ClusterStore;
   readonly feed: Pick<ClusterFeed, 'saveKubernetesNodes'>;
-  readonly readKubeconfig: (signal: AbortSignal) => Promise<ReadResult<string>>;
+  readonly withKubeconfig: KubeconfigLender;
   /** @throws AppError if the API cannot be reached. The error never contains a secret. */
   readonly listMachines: (kubeconfig: string, limits: ApiCallLimits) => Promise<readonly KubernetesMachine[]>;
   /** True if the user named the nodes, in which case nothing is read. */
@@ -64,7 +64,7 @@ function setSlow(cluster: ClusterStore, isKubernetesSlow: boolean): void {
 }
 
 export function createKubernetesNodePoller(options: NodePollerOptions): KubernetesNodePoller {
-  const { cluster, feed, readKubeconfig, listMachines, fixedNodes, isSnapshot = false } = options;
+  const { cluster, feed, withKubeconfig, listMachines, fixedNodes, isSnapshot = false } = options;
   const stopped = new AbortController();
   let timer: NodeJS.Timeout | undefined;
   let unsubscribe = (): void => {};
@@ -73,10 +73,6 @@ export function createKubernetesNodePoller(options: NodePollerOptions): Kubernet
   let mayBeReachable = false;
 
   async function fetchMachines(limitMs: number): Promise<readonly KubernetesMachine[]> {
-    const kubeconfig = await readKubeconfig(stopped.signal);
-    // A late kubeconfig says nothing about whether this computer can reach Kubernetes.
-    mayBeReachable ||= 'problem' in kubeconfig && kubeconfig.problem.kind === 'timeout';
-    if ('problem' in kubeconfig) throw new AppError(kubeconfig.problem.kind, kubeconfig.problem.message);
     const timeoutMs = Math.max(limitMs, cluster.getState().patienceMs ?? 0);
     const onReached = (): void => {
       mayBeReachable = true;
@@ -87,7 +83,11 @@ export function createKubernetesNodePoller(options: NodePollerOptions): Kubernet
       reachedTimeoutMs: Math.max(timeoutMs, defaultCallTimeoutMs),
       onReached,
     };
-    return listMachines(kubeconfig.value, limits);
+    const machines = await withKubeconfig((kubeconfig) => listMachines(kubeconfig, limits), stopped.signal);
+    if ('value' in machines) return machines.value;
+    // A late kubeconfig says nothing about whether this computer can reach Kubernetes.
+    mayBeReachable ||= machines.problem.kind === 'timeout';
+    throw new AppError(machines.problem.kind, machines.problem.message);
   }
 
   async function readOnce(limitMs: number): Promise<void> {

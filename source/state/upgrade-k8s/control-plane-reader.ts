@@ -14,7 +14,8 @@ import { defaultApiServerPort } from '../../talosctl/run-client.ts';
 import type { ClusterFeed } from '../feed/feed.ts';
 import type { ApiServerProberOptions } from '../health/probe-api-servers.ts';
 import { readApiServerPorts } from '../preflight/api-ports.ts';
-import { fetchAdminKubeconfig, type SurveyReader } from '../preflight/survey.ts';
+import { lendKubeconfig } from '../preflight/call-kubernetes.ts';
+import type { SurveyReader } from '../preflight/survey.ts';
 import { selectMembers } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 
@@ -76,17 +77,15 @@ export function createControlPlaneReader(options: ControlPlaneReaderOptions): Co
   }
 
   async function probe(address: string, port: number, signal: AbortSignal): Promise<ReadyzResult> {
-    const read = await fetchAdminKubeconfig(survey, cluster, signal);
+    const limits = {
+      signal,
+      timeoutMs: Math.max(readyzTimeoutMs, client.pace.patienceMs([address])),
+      ...(!responded.has(`${address} ${port}`) && { connectMs: firstConnectTimeoutMs }),
+    };
+    const server = { host: toCanonicalHost(address), port };
+    const read = await lendKubeconfig(options)((kubeconfig) => requestReadyz(kubeconfig, server, limits), signal);
     if ('problem' in read) return { kind: 'unasked', problem: `no kubeconfig: ${read.problem.message}` };
-    const readyz = await requestReadyz(
-      read.value,
-      { host: toCanonicalHost(address), port },
-      {
-        signal,
-        timeoutMs: Math.max(readyzTimeoutMs, client.pace.patienceMs([address])),
-        ...(!responded.has(`${address} ${port}`) && { connectMs: firstConnectTimeoutMs }),
-      },
-    );
+    const readyz = read.value;
     if (readyz.kind === 'unasked') survey.doubtKubeconfig();
     if (readyz.kind === 'serving' || readyz.kind === 'failing') responded.add(`${address} ${port}`);
     return readyz;

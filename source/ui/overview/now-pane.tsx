@@ -1,8 +1,9 @@
 import { Box } from 'ink';
 import type { ReactElement, ReactNode } from 'react';
-import { appGlyphs, describeAppTrouble, getAppName } from '../../domain/apps/summary.ts';
+import { appGlyphs, describeAppTrouble } from '../../domain/apps/summary.ts';
 import type { Application } from '../../domain/apps/types.ts';
 import { joinFirst, pluralize } from '../../domain/base/count-text.ts';
+import { getAppName } from '../../domain/kubernetes/workload.ts';
 import { selectTroubledApps } from '../../state/selectors.ts';
 import { truncate } from '../../text/width.ts';
 import { PaneLines, TitleRule } from '../components/lines.tsx';

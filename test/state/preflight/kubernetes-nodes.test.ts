@@ -44,7 +44,7 @@ function start(list: () => readonly KubernetesMachine[], roles = ['os:admin']): 
   kubernetesNodes = createKubernetesNodePoller({
     cluster: lab.store,
     feed: lab.feed,
-    readKubeconfig: async () => ({ value: 'kubeconfig' }),
+    withKubeconfig: async (work) => ({ value: await work('kubeconfig') }),
     async listMachines(kubeconfig) {
       expect(kubeconfig).toBe('kubeconfig');
       asked += 1;

@@ -3,6 +3,7 @@ import { joinFirst, pluralize } from '../../base/count-text.ts';
 import { minuteMs } from '../../base/duration.ts';
 import { getLastValue } from '../../base/loaded.ts';
 import { getNodeRole } from '../../cluster/nodes/node.ts';
+import { toWorkloadKey } from '../../kubernetes/workload.ts';
 import { hasLoss, type NodeReach, type ProvenLoss } from '../../pod-network/survey.ts';
 import type { ProbedPod } from '../../pod-network/types.ts';
 import { type DiagnosedNode, hasJustBooted } from '../diagnosed-node.ts';
@@ -55,7 +56,7 @@ export const listSteadyPods = (
 ): readonly ProbedPod[] =>
   pods.flatMap(({ id, workload, node, probe, problem, isLeaving, changedAt }) =>
     probe && problem === null && !isLeaving && nodes.has(node) && now - (changedAt ?? 0) >= settleMs
-      ? { name: id, workload: workload ?? `Pod ${id}`, node, probe }
+      ? { name: id, workload: workload ?? toWorkloadKey('Pod', id), node, probe }
       : [],
   );
 

@@ -1,8 +1,8 @@
-import { getAppName } from '../../apps/summary.ts';
 import type { Application, AppPod, AppRecord } from '../../apps/types.ts';
 import { joinFirst } from '../../base/count-text.ts';
 import { minuteMs } from '../../base/duration.ts';
 import { isProblemFinding } from '../../cluster/status/finding-kinds.ts';
+import { getAppName, parseWorkloadKey } from '../../kubernetes/workload.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import type { DoctorFinding } from '../finding.ts';
 import { completeFindings, type FindingDraft } from '../finding.ts';
@@ -26,7 +26,8 @@ function describeShared(apps: readonly Application[]): readonly string[] {
 const isAbout = (finding: DoctorFinding, app: Application): boolean =>
   finding.pods
     ? app.pods.some(({ id }) => finding.pods?.includes(id))
-    : app.key.includes(` ${finding.namespace}/`) || finding.key === `pod:${app.key.split('/')[1]}`;
+    : parseWorkloadKey(app.key).namespace === finding.namespace ||
+      finding.key === `pod:${parseWorkloadKey(app.key).name}`;
 
 /** The scheduler adds at length that evicting other pods would not help. */
 const preemptionPattern = /\. (?:no new claims to deallocate, )?preemption: .*/;

@@ -1,8 +1,8 @@
-import { getAppName } from '../../apps/summary.ts';
 import { joinFirst } from '../../base/count-text.ts';
 import { formatDuration } from '../../base/duration.ts';
 import { listAwaitedWorkloads } from '../../forecast/backups.ts';
 import type { Placement } from '../../forecast/placement.ts';
+import { getAppName } from '../../kubernetes/workload.ts';
 import { infoByAction } from '../kinds.ts';
 import { getCurrentStep } from '../machine/transitions.ts';
 import type { RunState } from '../types.ts';

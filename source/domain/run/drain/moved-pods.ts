@@ -1,8 +1,8 @@
-import { getAppName } from '../../apps/summary.ts';
 import { formatNameList } from '../../base/count-text.ts';
 import { noTemporaryChanges, type TemporaryChanges, withoutChanges } from '../../drain/temporary-changes.ts';
 import type { Comparison } from '../../judge/findings.ts';
 import { getOverallVerdict, listDecisiveDifferences } from '../../judge/findings.ts';
+import { getAppName } from '../../kubernetes/workload.ts';
 import { infoByAction } from '../kinds.ts';
 import { getTaskAt } from '../machine/transitions.ts';
 import { type Statement, toStatements } from '../overview/statement.ts';

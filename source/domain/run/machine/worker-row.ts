@@ -1,7 +1,6 @@
 // In a row, the user confirms the remaining workers at once. The run keeps the question that they saw (`row`), and
 // confirms each later question itself unless it holds something new. Then the row ends, and `rowEnd` says why.
 
-import { getAppName } from '../../apps/summary.ts';
 import { formatNameList } from '../../base/count-text.ts';
 import {
   compareByHarm,
@@ -10,6 +9,7 @@ import {
   drainOutcomes,
   type WorkloadForecast,
 } from '../../forecast/types.ts';
+import { getAppName } from '../../kubernetes/workload.ts';
 import { isWarningSeen } from '../../preflight/warning-keys.ts';
 import { findUnseenWarning, listKeyedWarnings, listWarningKeys } from '../recheck/question-warnings.ts';
 import type { PendingConfirmation, RunEvent, RunPlanNode, RunState, RunTransition } from '../types.ts';

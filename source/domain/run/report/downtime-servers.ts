@@ -1,5 +1,6 @@
 import { secondMs } from '../../base/duration.ts';
 import { type DrainForecast, toServiceKey } from '../../forecast/types.ts';
+import { isOfKind } from '../../kubernetes/workload.ts';
 import type { MissedOutage as Outage } from '../types.ts';
 
 export interface ConfirmedStep {
@@ -37,7 +38,7 @@ export function mapServersByClient(
     for (const outage of own) {
       const { workload } = outage;
       // No forecast has the DaemonSets, although their pods stop with the node.
-      if (evicted.has(workload) || ['DaemonSet ', toServiceKey('')].some((kind) => workload.startsWith(kind))) continue;
+      if (evicted.has(workload) || isOfKind(workload, 'DaemonSet', 'Service')) continue;
       const getDistanceMs = ({ to }: Outage): number => Math.abs(outage.to - to);
       const [server] = servers
         .filter((one) => isDownWith(outage, one))

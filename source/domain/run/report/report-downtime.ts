@@ -2,6 +2,7 @@ import type { Application } from '../../apps/types.ts';
 import { formatNameList } from '../../base/count-text.ts';
 import { formatDuration, minuteMs, secondMs } from '../../base/duration.ts';
 import { compareByHarm, harmWeights, toServiceKey, type WorkloadForecast } from '../../forecast/types.ts';
+import { isOfKind } from '../../kubernetes/workload.ts';
 import type { MissedOutage, RunEventOfType } from '../types.ts';
 import { type DowntimeCause, explainDowntime } from './downtime-advice.ts';
 import { type ConfirmedStep, mapServersByClient } from './downtime-servers.ts';
@@ -13,7 +14,7 @@ import type { TimedEvent } from './report-history.ts';
  */
 export type Availability = 'up' | 'down' | 'unknown';
 
-export const isServiceKey = (key: string): boolean => key.startsWith(toServiceKey(''));
+export const isServiceKey = (key: string): boolean => isOfKind(key, 'Service');
 
 export const listForecastKeys = ({ key, services = [] }: WorkloadForecast): readonly string[] => [
   key,

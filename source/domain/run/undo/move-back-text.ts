@@ -1,6 +1,6 @@
-import { getAppName } from '../../apps/summary.ts';
 import { kubectlLine } from '../../base/command-line.ts';
 import { formatNameList, joinFirst } from '../../base/count-text.ts';
+import { getAppName } from '../../kubernetes/workload.ts';
 import type { RunNodeRef, RunState } from '../types.ts';
 import { forecastMoveBack } from './go-back.ts';
 import { listBlamedNodes, listBlamedSteps, planMoveBack } from './move-back.ts';

@@ -1,6 +1,6 @@
-import { getAppName } from '../../apps/summary.ts';
 import { joinFirst, limitLines } from '../../base/count-text.ts';
 import { type Comparison, type Difference, formatDifferences } from '../../judge/findings.ts';
+import { getAppName } from '../../kubernetes/workload.ts';
 import type { Downtime } from '../report/report-downtime.ts';
 import type { TimedEvent } from '../report/report-history.ts';
 import type { NodeCondition, RunState } from '../types.ts';

@@ -1,10 +1,10 @@
-import { getAppName } from '../../apps/summary.ts';
 import type { Application } from '../../apps/types.ts';
 import { joinFirst } from '../../base/count-text.ts';
 import { toWorkloadSubject } from '../../judge/findings.ts';
 import { toSubject } from '../../judge/signals.ts';
 import type { SignalCount, SignalTally } from '../../judge/tally.ts';
 import type { NetworkCounts } from '../../judge/types.ts';
+import { getAppName } from '../../kubernetes/workload.ts';
 import type { TalosUpgradeStep } from '../../preflight/plan.ts';
 import { isDowngrade } from '../../upgrade/path.ts';
 import { getCurrentStep } from '../machine/transitions.ts';

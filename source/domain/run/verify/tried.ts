@@ -1,4 +1,3 @@
-import { getAppName } from '../../apps/summary.ts';
 import { formatNameList, pluralize } from '../../base/count-text.ts';
 import { formatCoarseDuration } from '../../base/duration.ts';
 import { listPlacementLimits } from '../../forecast/fit.ts';
@@ -8,6 +7,7 @@ import { buildDrainScene } from '../../forecast/scene.ts';
 import { isPodWell } from '../../judge/compare-workloads.ts';
 import { type Assessment, type Comparison, type RunFinding, toWorkloadSubject } from '../../judge/findings.ts';
 import type { WorkloadReading } from '../../judge/types.ts';
+import { getAppName } from '../../kubernetes/workload.ts';
 import { isDowngrade } from '../../upgrade/path.ts';
 import { getCurrentStep } from '../machine/transitions.ts';
 import type {

@@ -1,7 +1,7 @@
-import { getAppName } from '../../apps/summary.ts';
 import { talosctlLine, talosTuiLine } from '../../base/command-line.ts';
 import { formatNameList } from '../../base/count-text.ts';
 import { getLastValue } from '../../base/loaded.ts';
+import { getAppName } from '../../kubernetes/workload.ts';
 import { findPinBlocker, findPinnedEtcd, findStorageMinor } from '../../preflight/etcd-storage.ts';
 import { type CheckResult, makeFinding, makeWarning } from '../../preflight/finding.ts';
 import { checkConfigForOlderTalos } from '../../preflight/older-talos.ts';

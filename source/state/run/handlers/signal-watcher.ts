@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { getAppMuteId, getAppName, getCurrentApps } from '../../../domain/apps/summary.ts';
+import { getAppMuteId, getCurrentApps } from '../../../domain/apps/summary.ts';
 import { minuteMs } from '../../../domain/base/duration.ts';
 import { getLoadError, loadingState } from '../../../domain/base/loaded.ts';
 import { getKubernetesName } from '../../../domain/cluster/inventory/kubernetes-nodes.ts';
@@ -14,6 +14,7 @@ import { SignalRecord } from '../../../domain/judge/record.ts';
 import { toSubject } from '../../../domain/judge/signals.ts';
 import { tallySignals } from '../../../domain/judge/tally.ts';
 import type { WorkloadReading } from '../../../domain/judge/types.ts';
+import { getAppName } from '../../../domain/kubernetes/workload.ts';
 import { prefer } from '../../../domain/pod-network/choose-calls.ts';
 import { getCurrentStep } from '../../../domain/run/machine/transitions.ts';
 import type { RunNodeRef, RunState } from '../../../domain/run/types.ts';

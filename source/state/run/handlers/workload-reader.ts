@@ -2,6 +2,7 @@ import { getCurrentApps } from '../../../domain/apps/summary.ts';
 import { isReadWithin } from '../../../domain/base/freshness.ts';
 import type { AppHistory } from '../../../domain/judge/compare-workloads.ts';
 import type { RecordedPods, WorkloadReading } from '../../../domain/judge/types.ts';
+import { toWorkloadKey } from '../../../domain/kubernetes/workload.ts';
 import type { RunState } from '../../../domain/run/types.ts';
 import type { ReturnedNode } from '../../../domain/run/verify/comparison.ts';
 import { createKubernetesReader } from '../../preflight/call-kubernetes.ts';
@@ -11,7 +12,7 @@ function listDaemonNodes(nodes: readonly ReturnedNode[]): ReadonlyMap<string, re
   const pairs = nodes.flatMap(({ baseline: { items, kubernetesName } }) =>
     items
       .filter(({ kind, problem }) => kind === 'DaemonSet pod' && problem === undefined)
-      .map(({ id }) => [`DaemonSet ${id}`, kubernetesName ?? ''] as const),
+      .map(({ id }) => [toWorkloadKey('DaemonSet', id), kubernetesName ?? ''] as const),
   );
   return new Map([...Map.groupBy(pairs, ([key]) => key)].map(([key, own]) => [key, own.map(([, name]) => name)]));
 }
