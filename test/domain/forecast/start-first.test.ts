@@ -137,6 +137,7 @@ it.each<[string, readonly CoreObject[]]>([
   ],
   ['cannot be scheduled beside the old pod', web(apartFrom(appTerm('web', zone)))],
   ['no quota for one more', [...web(), quota({ pods: '1' }, { pods: '1' })]],
+  ['no quota for one more', [...web(), quota({ services: '1', pods: '1' }, { services: '1', pods: '1' })]],
   ['no quota for one more', [...web(), quota({ 'count/pods': '1' }, { 'count/pods': '1' })]],
   ['no quota for one more', [...web(limited), quota({ 'limits.cpu': '1500m' }, { 'limits.cpu': '1' })]],
   ['no quota for one more', [...web(limited), quota({ 'requests.cpu': '150m' }, { 'requests.cpu': '100m' })]],
@@ -145,6 +146,24 @@ it.each<[string, readonly CoreObject[]]>([
   ['not a Deployment', [podObject('web-0', 'a')]],
 ])('evicts as usual, and gives the reason "%s" (%#)', async (reason, objects) => {
   expect(await forecast(objects)).toBe(`restarts elsewhere: web (${reason})`);
+});
+
+it.each<[string, readonly CoreObject[], string | null]>([
+  [
+    'may also attach to many nodes',
+    shared.map((one) => ({ ...one, spec: { ...one.spec, accessModes: ['ReadWriteOnce', 'ReadOnlyMany'] } })),
+    null,
+  ],
+  ['is unknown', [], 'its volume attaches to one node'],
+])('judges a read-only claim whose volume %s', async (_, volumes, blocker) => {
+  const { pods } = await readWithSurge([...nodes, ...volumes, ...web(mounting(claim, { readOnly: true }))]);
+  expect(pods[0]?.surge?.blocker).toBe(blocker);
+});
+
+it('gives no blocker to a pod that no drain replaces', async () => {
+  const agent = podObject('agent-1', 'a', {}, controlledBy('DaemonSet', 'agent'));
+  const { pods } = await readWithSurge([...nodes, agent, podObject('bare', 'a', {}, { ownerReferences: [] })]);
+  expect(pods.map(({ surge }) => surge)).toEqual([undefined, undefined]);
 });
 
 it('evicts as usual if the pod would have to follow one that has not left yet', async () => {
@@ -259,6 +278,11 @@ describe("a Deployment's own rules", () => {
     spec,
     metadata: { annotations: { 'talos-tui/start-first': value } },
   });
+  const pairWith = (spec: object) => [
+    deploymentObject('web', 2, { spec }),
+    deployedPod('web-1', 'a'),
+    deployedPod('web-2', 'a'),
+  ];
   const restarts = (reason: string) => `restarts elsewhere: web (${reason})`;
   const selecting = (kind: string, matchLabels: object, namespace = 'default') => ({
     kind,
@@ -270,6 +294,13 @@ describe("a Deployment's own rules", () => {
     ['a rollout that may stop its only pod', webWith({ spec: unavailable(1) }), restarts('its rollout stops it first')],
     ['the same as a percentage', webWith({ spec: unavailable('100%') }), restarts('its rollout stops it first')],
     ['a percentage that rounds down to none', webWith({ spec: unavailable('99%') }), first],
+    [
+      'a percentage of several pods that is all of them',
+      pairWith(unavailable('100%')),
+      restarts('its rollout stops it first'),
+    ],
+    ['a percentage that leaves one of them', pairWith(unavailable('99%')), first],
+    ['an annotation about something else', webWith({ metadata: { annotations: { note: 'false' } } }), first],
     ['a yes, with Recreate', webWith(wishing('true', recreate)), first],
     ['a yes in other letters', webWith(wishing(' True', unavailable(1))), first],
     ['a no', webWith(wishing('false')), restarts('its annotation forbids two')],
@@ -320,6 +351,15 @@ describe('a pod without a readiness probe', () => {
     ['only UDP', [unprobed()], [{ port: 53, protocol: 'UDP' }], []],
     ['a probe only in its sidecar', [container({}), unprobed(http)], [{ port: 8080 }], [8080]],
     ['a probe in the container that serves', [unprobed(), container({}, http)], [{ port: 8080 }], undefined],
+    ['a named port that it lacks', [unprobed(http)], [{ port: 80, targetPort: 'web' }], []],
+    [
+      'the second of its ports',
+      [unprobed({ ports: [{ containerPort: 9090 }, ...http.ports] })],
+      [{ port: 8080 }],
+      [8080],
+    ],
+    ['no Service port, and a probe only in its sidecar', [unprobed(), container({})], [], []],
+    ['a probe behind one of two ports', [unprobed(), container({}, http)], [{ port: 9090 }, { port: 8080 }], undefined],
     ['a startup probe', [unprobed({ startupProbe: {} })], [{ port: 80 }], undefined],
   ])('has the right ports to call, with %s', async (_, containers, ports, expected) => {
     const { pods } = await readWithSurge([...nodes, ...web({ containers }), sending(...ports)]);
