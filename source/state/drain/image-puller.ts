@@ -4,6 +4,7 @@ import { formatDuration, minuteMs, secondMs } from '../../domain/base/duration.t
 import { getKubernetesName } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
 import type { AppImagePull, FailedPull } from '../../domain/drain/images.ts';
 import { describeFailedPull, getPullKey, hasRoomForImages } from '../../domain/drain/images.ts';
+import { cacheResults } from '../../domain/forecast/lookup.ts';
 import { getAppName } from '../../domain/kubernetes/workload.ts';
 import { hideSecrets } from '../../domain/logs/secrets.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
@@ -30,6 +31,8 @@ interface PullState {
   isWorthRetry?: boolean;
 }
 
+type ConfigurationReader = (address: string) => Promise<{ readonly imageCollectPercent?: number } | undefined>;
+
 const pullTimeoutMs = 15 * minuteMs;
 const quickFailureMs = 10 * secondMs;
 const maxConcurrentPulls = 6;
@@ -50,16 +53,21 @@ export class AppImagePuller {
     this.#options = options;
   }
 
-  /** Returns why there is no room, or null. It counts the pull as running. */
-  async #reserveRoom(address: string, pull: AppImagePull, running: Set<AppImagePull>): Promise<string | null> {
+  async #read<Name extends 'ephemeral' | 'configuration'>(name: Name, address: string) {
     const { client, feed } = this.#options;
     const { signal } = this.#stopped;
-    const [disks, configurations] = await Promise.all([
-      feed.readFromNodes([address], (nodes, via) => client.read('ephemeral', nodes, via), { signal }),
-      feed.readFromNodes([address], (nodes, via) => client.read('configuration', nodes, via), { signal }),
-    ]);
-    const disk = disks.values.get(address);
-    const configuration = configurations.values.get(address);
+    const { values } = await feed.readFromNodes([address], (nodes, via) => client.read(name, nodes, via), { signal });
+    return values.get(address);
+  }
+
+  /** Returns why there is no room, or null. It counts the pull as running. */
+  async #reserveRoom(
+    address: string,
+    pull: AppImagePull,
+    running: Set<AppImagePull>,
+    readConfiguration: ConfigurationReader,
+  ): Promise<string | null> {
+    const [disk, configuration] = await Promise.all([this.#read('ephemeral', address), readConfiguration(address)]);
     if (!disk || !configuration) return 'its free space is unknown';
     const space = disk.volumes?.find(({ name }) => name === 'CRI') ?? disk;
     if (!hasRoomForImages(space, [pull, ...running], configuration.imageCollectPercent)) return 'its disk is too full';
@@ -67,12 +75,17 @@ export class AppImagePuller {
     return null;
   }
 
-  async #pull(pull: AppImagePull, running: Set<AppImagePull>): Promise<string | null> {
+  async #pull(
+    pull: AppImagePull,
+    running: Set<AppImagePull>,
+    readConfiguration: ConfigurationReader,
+  ): Promise<string | null> {
     const { cluster, client, feed } = this.#options;
     const { signal } = this.#stopped;
+    if (signal.aborted) return 'stopped';
     const { address } = selectNodes(cluster.getState().nodes).find((one) => getKubernetesName(one) === pull.node) ?? {};
     if (address === undefined) return 'it is not in the list of nodes';
-    const problem = await this.#reserveRoom(address, pull, running);
+    const problem = await this.#reserveRoom(address, pull, running, readConfiguration);
     if (problem !== null) return problem;
     const { values, errors } = await feed
       .readFromNodes([address], (_, via) => client.pullImage(address, pull.image, via, 'cri'), {
@@ -83,13 +96,13 @@ export class AppImagePuller {
     return values.has(address) ? null : hideSecrets(errors.get(address)?.message ?? 'talosctl reported nothing');
   }
 
-  #begin(pull: AppImagePull): PullState {
+  #begin(pull: AppImagePull, readConfiguration: ConfigurationReader): PullState {
     const { now } = this.#options;
     const own = this.#nodes.get(pull.node) ?? { limit: pLimit(maxPullsPerNode), running: new Set<AppImagePull>() };
     this.#nodes.set(pull.node, own);
     const run = async (): Promise<void> => {
       const startedAt = now();
-      state.problem = await this.#pull(pull, own.running).catch(explainError);
+      state.problem = await this.#pull(pull, own.running, readConfiguration).catch(explainError);
       state.isWorthRetry = state.problem !== null && now() - startedAt < quickFailureMs;
     };
     const state: PullState = { begunAt: now(), done: own.limit(() => this.#limit(run)) };
@@ -99,9 +112,11 @@ export class AppImagePuller {
   /** Begins those that have not begun, and returns them all. */
   start(pulls: readonly AppImagePull[]): readonly AppImagePull[] {
     if (this.#options.cluster.getState().readOnly) return [];
+    // It is not kept for later pulls, as a run may change it.
+    const readConfiguration = cacheResults((address: string) => this.#read('configuration', address));
     for (const pull of pulls) {
       const known = this.#states.get(getPullKey(pull));
-      if (!known || known.isWorthRetry) this.#states.set(getPullKey(pull), this.#begin(pull));
+      if (!known || known.isWorthRetry) this.#states.set(getPullKey(pull), this.#begin(pull, readConfiguration));
     }
     return pulls;
   }
@@ -140,6 +155,7 @@ export class AppImagePuller {
     warn(`${getAppName(first.workloads[0] ?? '')}: ${describeFailedPull(first)}${more}`);
   }
 
+  /** Ends the running pulls, and begins no more. */
   stop(): void {
     this.#stopped.abort();
   }

@@ -207,6 +207,8 @@ export interface EffectHandlers {
   listMissedOutages(gaps: readonly AvailabilityGap[]): readonly MissedOutage[];
   /** Names the Jobs to wait for before the node goes down. Null if Kubernetes cannot be read. */
   listJobs(node: RunPlanNode, signal: AbortSignal): Promise<readonly string[] | null>;
+  /** Call it as a run begins. Returns a function that ends the pulls of its applications' images. */
+  openImagePulls(): () => void;
   /** Collects the signals that every comparison of this run judges. */
   watchSignals(run: WatchedRun): SignalWatch;
   /** Lists all nodes that are cordoned now, no matter who cordoned them. */

@@ -112,13 +112,14 @@ interface SessionInternals {
   readonly startEffects: (first: RunTransition) => void;
 }
 
-/** Watches for what pauses the run, and for the signals that its comparisons judge. */
+/** Watches for what pauses the run, and for the signals that its comparisons judge. Its image pulls end with this watch. */
 function watchCluster(
   { tools: { handlers }, journal, begunAt, onChange }: RunSessionOptions,
   { state, dispatch }: Pick<EffectContext, 'state' | 'dispatch'>,
   live: LiveRun,
 ): SignalWatch {
   const stopDisturbances = handlers.watchCluster(state, (reasons) => dispatch({ type: 'disturbed', reasons }));
+  const stopPulls = handlers.openImagePulls();
   const signals = handlers.watchSignals({
     getState: state,
     journal: journal.path,
@@ -130,6 +131,7 @@ function watchCluster(
   });
   function stop(): void {
     stopDisturbances();
+    stopPulls();
     signals.stop();
   }
   return {

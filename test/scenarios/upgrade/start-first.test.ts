@@ -4,9 +4,10 @@ import { expect, it } from 'vitest';
 import { homelabApplications } from '../../../source/simulator/applications/homelab.ts';
 import { isCurrentPod } from '../../../source/simulator/applications/schedule.ts';
 import { getWorldAt } from '../../../source/simulator/cluster/world.ts';
+import { createHomelabScenario } from '../../../source/simulator/practice/practice.ts';
 import { appendAction, createActionReader, readScenario } from '../../../source/simulator/practice/practice-folder.ts';
 import { answerPlainly } from '../../helpers/answer-plainly.ts';
-import { openRunPractice } from '../../helpers/run-practice.ts';
+import { openRunPractice, type RunPractice } from '../../helpers/run-practice.ts';
 import { stateOf } from '../../helpers/run-stage.ts';
 
 const applications = homelabApplications.filter(({ id }) =>
@@ -81,6 +82,31 @@ it.each([
     expect(audit).toContain(`"DELETE","/api/v1/namespaces/${pod.replace('/', '/pods/')}`);
   },
 );
+
+async function openQuestionForM1mac(lab: RunPractice) {
+  const terminal = lab.open([...upgrade, '--nodes', 'm1mac', '--plain']);
+  await answerPlainly(terminal, /Type "continue", "exclude"/, 'continue', /Type "continue", "refresh"/);
+  await answerPlainly(terminal, /Type "continue", "refresh"/, 'continue', /Type "start"/);
+  await answerPlainly(terminal, /Type "start"/, 'start', /Type m1mac to upgrade/);
+  return terminal;
+}
+
+it.each([
+  ['pulls no image on nodes whose disks are 83 % full, and says so', 0.17, true],
+  ['pulls images on nodes whose disks are 70 % full', 0.3, false],
+])('%s', async (_, freeShare, isTooFull) => {
+  const nodes = createHomelabScenario(Date.now()).nodes.map((node) => {
+    const { ephemeral } = node.installation;
+    const availableBytes = Math.round(ephemeral.totalBytes * freeShare);
+    return { ...node, installation: { ...node.installation, ephemeral: { ...ephemeral, availableBytes } } };
+  });
+  const lab = await openRunPractice({ scenario: { applications, nodes } });
+  const terminal = await openQuestionForM1mac(lab);
+  await answerPlainly(terminal, /Type m1mac to upgrade/, 'm1mac', /report/);
+  expect((await terminal.waitForExit()).exitCode).toBe(0);
+  expect(/its image is not pulled first on \w+: its disk is too full/.test(terminal.text())).toBe(isTooFull);
+  expect(lab.talosctl.calls().some((call) => call.includes('mosquitto'))).toBe(!isTooFull);
+});
 
 it('shows a pod that a killed drain has left in the header and in each command for its node, and cleans it up with f', async () => {
   const lab = await openRunPractice({ scenario: { applications } });

@@ -41,6 +41,21 @@ it('pulls two images at a time on each node', async () => {
   expect(await open().pullAndWait(pulls)).toEqual([50, undefined]);
 });
 
+it("reads a node's configuration once for the pulls that begin together, and its disk before each", async () => {
+  const { pullAndWait, readsOf } = open();
+  await pullAndWait([pull('a'), pull('b'), pull('c')]);
+  expect([readsOf('configuration').length, readsOf('ephemeral').length]).toEqual([1, 3]);
+  await pullAndWait([pull('d')]);
+  expect(readsOf('configuration')).toHaveLength(2);
+});
+
+it('ends its pulls once it is stopped, and begins none of those that wait', async () => {
+  const { pullAndWait, readsOf, puller } = open();
+  setTimeout(() => puller.stop(), 1000);
+  await pullAndWait([pull('a'), pull('b'), pull('c')]);
+  expect(readsOf('pull').map(({ signal }) => signal?.aborted)).toEqual([true, true]);
+});
+
 it('holds nothing up for a pull that fails, and tries a quick failure again', async () => {
   const { pullAndWait, responses, puller } = open();
   responses.pull = failing({ message: 'not found' });

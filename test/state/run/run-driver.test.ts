@@ -139,6 +139,20 @@ describe('the etcd quorum check', () => {
   });
 });
 
+it.each([
+  ['is aborted', (runner: RunDriver) => runner.choose('abort')],
+  ['is left by a quit', (runner: RunDriver) => void runner.close()],
+])("ends the pulls of the applications' images when the run %s", async (_, end) => {
+  const stop = vi.fn();
+  lab.handlers.openImagePulls = () => stop;
+  const runner = begun();
+  await until(runner, 'confirming');
+  expect(stop).not.toHaveBeenCalled();
+  end(runner);
+  await pass(second);
+  expect(stop).toHaveBeenCalled();
+});
+
 describe('a cordon', () => {
   const address = plan.nodes[0]?.address ?? '';
 

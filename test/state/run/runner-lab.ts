@@ -129,6 +129,7 @@ export function createHandlers(world: World, watches: Set<(reasons: readonly str
     diagnose: async () => ({ cause: null }),
     findStepBlockers: async () => [],
     watchProblems: () => () => {},
+    openImagePulls: () => () => {},
     watchSignals: () => ({ noteRun() {}, stop() {} }),
     watchCluster(_current, onDisturbed) {
       watches.add(onDisturbed);

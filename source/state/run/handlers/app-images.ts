@@ -13,11 +13,18 @@ import { getNodeObjectName } from './cordon.ts';
 /** Pulls the images of a node's applications while the run waits anyway: as it prepares, verifies the node before, and asks. */
 export class RunImagePuller {
   readonly #options: HandlerOptions;
-  readonly #puller: AppImagePuller;
+  #puller: AppImagePuller;
 
   constructor(options: HandlerOptions) {
     this.#options = options;
     this.#puller = new AppImagePuller(options);
+  }
+
+  /** Call it as a run begins. Returns a function that ends that run's pulls. */
+  open(): () => void {
+    const puller = new AppImagePuller(this.#options);
+    this.#puller = puller;
+    return () => puller.stop();
   }
 
   #plan(run: RunState): readonly AppImagePull[] {

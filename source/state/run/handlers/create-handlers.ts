@@ -170,6 +170,7 @@ export function createEffectHandlers(
     installImages: (...rest) => readInstallImages(options, ...rest),
     listJobs: (node, signal) => readAwaitedJobs(options, currentNode(node), signal),
     sampleAvailability: createAvailabilitySampler(options),
+    openImagePulls: () => images.open(),
     watchSignals: (run) => comparer.signals.watch(run),
     listDeletedWorkloads: (...rest) => listDeletedWorkloads(options, ...rest),
     listMissedOutages: (gaps) => listMissedOutages(options, gaps),
