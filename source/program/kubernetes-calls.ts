@@ -66,8 +66,10 @@ export function createKubernetesCalls(transport: Transport, settings?: CallSetti
     },
     moves: {
       isEnabled: startsPodsFirst,
-      read: (kubeconfig, namespaces, limits) =>
-        move(kubeconfig, limits, (moves, api) => moves.readMoves(api, namespaces)),
+      read: (kubeconfig, query, limits) =>
+        move(kubeconfig, limits, async (_, api) =>
+          (await import('../kubernetes/drain/read-moves.ts')).readMoves(api, query),
+        ),
       release: (kubeconfig, pod, limits) => move(kubeconfig, limits, (moves, api) => moves.releasePod(api, pod)),
       restore: (kubeconfig, pod, limits) => move(kubeconfig, limits, (moves, api) => moves.restorePod(api, pod)),
       listReleased: (kubeconfig, node, limits) =>

@@ -1,5 +1,5 @@
 import type { ServiceSlice } from '../apps/types.ts';
-import { forecastDrain } from '../forecast/forecast.ts';
+import { getKeptForecast } from '../forecast/forecast.ts';
 import type { ForecastRequest } from '../forecast/interruptions.ts';
 import { getPlacementLookup } from '../forecast/lookup.ts';
 import type { Placement, PlacementPod } from '../forecast/placement.ts';
@@ -20,7 +20,7 @@ export function toPodToRelease({ name, workload, labels, surge }: PlacementPod):
 /** Lists one pod of each Deployment that starts first, as any strategy with a surge allows one more. */
 export function listPodsToRelease(placement: Placement, node: string): readonly PodToRelease[] {
   const pods = getPlacementLookup(placement).listPodsOn(node);
-  return forecastDrain(placement, node).flatMap(({ key, startsFirst }) => {
+  return getKeptForecast(placement, node).flatMap(({ key, startsFirst }) => {
     const pod = startsFirst && pods.find(({ workload, isTerminating }) => workload === key && !isTerminating);
     return pod ? toPodToRelease(pod) : [];
   });
@@ -68,7 +68,24 @@ export function listPodsToSteer(placement: Placement, node: string, preferred: r
   return leaving.filter(hasFreeNodes).map(({ name }) => name);
 }
 
-/** The namespaces in which pods are moving. */
+/** What a drain waits for. */
+export interface MoveQuery {
+  readonly workloads: readonly string[];
+  /** "NAMESPACE/NAME". Null for all in the workloads' namespaces. */
+  readonly services: readonly string[] | null;
+}
+
+/** @param slices - as they were before the pods were released; undefined if they could not be read */
+export function toRetireQuery(released: readonly ReleasedPod[], slices: Placement['slices']): MoveQuery {
+  const names = new Set(released.map(({ name }) => name));
+  const own = slices?.filter(({ endpoints }) => endpoints.some(({ pod }) => names.has(pod)));
+  return {
+    workloads: released.map(({ workload }) => workload),
+    services: own?.flatMap(({ service }) => service ?? []) ?? null,
+  };
+}
+
+/** At least what the query has named. */
 export interface MoveReading {
   readonly pods: readonly PlacementPod[];
   readonly slices: readonly ServiceSlice[];

@@ -155,6 +155,17 @@ export function forecastDrain(placement: Placement, node: string, away: readonly
   return (withVictims ? refineForPreemption(placement, withVictims, changes, all) : all).toSorted(compareByHarm);
 }
 
+const forecastsByPlacement = new WeakMap<Placement, Map<string, DrainForecast>>();
+
+/** `forecastDrain`, computed once for each reading of the cluster. */
+export function getKeptForecast(placement: Placement, node: string, away: readonly string[] = []): DrainForecast {
+  const known = forecastsByPlacement.get(placement) ?? new Map<string, DrainForecast>();
+  const key = [node, ...away].join(' ');
+  const forecast = known.get(key) ?? forecastDrain(placement, node, away);
+  forecastsByPlacement.set(placement, known.set(key, forecast));
+  return forecast;
+}
+
 /** Whether this unscheduled pod could run on an `away` node if that were back, and is not sure to fit elsewhere. */
 export function isWaitingForNode(placement: Placement, podName: string, away: readonly string[]): boolean {
   const lookup = getPlacementLookup(placement);

@@ -1,6 +1,6 @@
 import { listAwaitedWorkloads } from './backups.ts';
 import { type PastClient, withClients } from './clients.ts';
-import { forecastDrain } from './forecast.ts';
+import { getKeptForecast } from './forecast.ts';
 import type { Placement } from './placement.ts';
 import type { DrainForecast, DrainOutcome, WorkloadForecast } from './types.ts';
 
@@ -75,16 +75,11 @@ export interface ForecastRequest {
   readonly pastClients?: readonly PastClient[];
 }
 
-const forecastsByPlacement = new WeakMap<Placement, Map<string, DrainForecast>>();
-
 /** Returns null if the node's pods are unknown. */
 export function forecastInterruptions(request: ForecastRequest | undefined): readonly Interruption[] | null {
   if (!request?.placement.nodes.some(({ name }) => name === request.node)) return null;
   const { placement, node, away, evicted, isOwnDrain, plannedAt, pastClients } = request;
-  const known = forecastsByPlacement.get(placement) ?? new Map<string, DrainForecast>();
-  const key = [node, ...away].join(' ');
-  const forecast = known.get(key) ?? forecastDrain(placement, node, away);
-  forecastsByPlacement.set(placement, known.set(key, forecast));
+  const forecast = getKeptForecast(placement, node, away);
   const awaited = plannedAt === undefined ? [] : listAwaitedWorkloads(placement, node, plannedAt);
   const complete = withClients(forecast, placement, [node, ...away], pastClients);
   return listInterruptions(complete, evicted, isOwnDrain).filter((one) => !awaited.includes(one.key));

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { MoveReading, PodToRelease } from '../../domain/drain/moves.ts';
+import type { PodToRelease } from '../../domain/drain/moves.ts';
 import type { ReleasedPod } from '../../domain/drain/temporary-changes.ts';
 import {
   isUpcomingDrainTaint,
@@ -9,19 +9,16 @@ import {
 } from '../../domain/kubernetes/drain-marks.ts';
 import { parseWorkloadKey } from '../../domain/kubernetes/workload.ts';
 import { AppError } from '../../text/errors.ts';
-import { parseEndpointSlice } from '../apps/endpoint-slices.ts';
 import { readObject } from '../apps/owners.ts';
-import { getOwnerKey, getReleasedHash } from '../apps/pod-owner.ts';
+import { getReleasedHash } from '../apps/pod-owner.ts';
 import type { KubernetesClient } from '../client/api.ts';
 import { listSchema } from '../client/schemas.ts';
 import { podsListRequest, readResourceList } from '../cluster/read-kubernetes.ts';
-import { toPlacementPod } from '../forecast/placement-pod.ts';
 import { placementPodSchema } from '../forecast/placement-schemas.ts';
-import { deploymentSchema, getDeploymentKey } from '../forecast/surge-rules.ts';
 
 // Every function here throws an AppError without secrets if the API server refuses or does not respond.
 
-function getPath(api: string, resource: string, id: string): string {
+export function getNamespacedPath(api: string, resource: string, id: string): string {
   const [namespace, name] = id.split('/').map(encodeURIComponent);
   return `${api}/namespaces/${namespace}/${resource}${name ? `/${name}` : ''}`;
 }
@@ -38,7 +35,7 @@ export async function releasePod(api: KubernetesClient, pod: PodToRelease, isDry
     annotations: { [releasedHashAnnotation]: pod.hash },
     ownerReferences: [{ apiVersion: 'apps/v1', kind: 'Deployment', name, uid: pod.deploymentUid }],
   };
-  const path = `${getPath('/api/v1', 'pods', pod.name)}${isDryRun ? '?dryRun=All' : ''}`;
+  const path = `${getNamespacedPath('/api/v1', 'pods', pod.name)}${isDryRun ? '?dryRun=All' : ''}`;
   const refusal = await api.tryPatch(path, `the pod ${pod.name}`, { metadata });
   // A pod that has just gone says nothing about the next one.
   return !refusal || (isDryRun && refusal.isMissing) ? null : refusal.error.message;
@@ -46,7 +43,7 @@ export async function releasePod(api: KubernetesClient, pod: PodToRelease, isDry
 
 /** Stops the pod gracefully, as an eviction does, but without asking its disruption budget. */
 export const deletePod = (api: KubernetesClient, pod: string): Promise<void> =>
-  api.remove(getPath('/api/v1', 'pods', pod), `the pod ${pod}`);
+  api.remove(getNamespacedPath('/api/v1', 'pods', pod), `the pod ${pod}`);
 
 const ownedSchema = z.object({
   metadata: placementPodSchema.shape.metadata.extend({
@@ -57,7 +54,7 @@ const ownedSchema = z.object({
 
 /** Gives the pod back to its ReplicaSet, which then deletes one pod: one that is not ready, or else the younger. */
 export async function restorePod(api: KubernetesClient, pod: ReleasedPod): Promise<void> {
-  const path = getPath('/api/v1', 'pods', pod.name);
+  const path = getNamespacedPath('/api/v1', 'pods', pod.name);
   const what = `the pod ${pod.name}`;
   const { namespace, name } = parseWorkloadKey(pod.workload);
   const setName = `${name}-${pod.hash}`;
@@ -66,7 +63,7 @@ export async function restorePod(api: KubernetesClient, pod: ReleasedPod): Promi
   if (!found || found.metadata.deletionTimestamp || !getReleasedHash(found.metadata)) return;
   const set = await readObject(
     api,
-    getPath('/apis/apps/v1', 'replicasets', setId),
+    getNamespacedPath('/apis/apps/v1', 'replicasets', setId),
     `the ReplicaSet ${setId}`,
     ownedSchema,
   );
@@ -127,34 +124,4 @@ export async function setUpcomingDrainTaints(
   const changes = nodes.map((name) => setTaint(api, name, isWanted));
   await Promise.allSettled(changes);
   await Promise.all(changes);
-}
-
-export async function readMoves(api: KubernetesClient, namespaces: readonly string[]): Promise<MoveReading> {
-  async function list<T extends z.ZodType>(
-    group: string,
-    resource: string,
-    item: T,
-    fieldSelector: string | null = null,
-  ) {
-    const lists = namespaces.map((one) =>
-      readResourceList(api, { path: getPath(group, resource, one), resource, fieldSelector, item }),
-    );
-    return (await Promise.all(lists)).flat() as readonly z.output<T>[];
-  }
-  const [pods, deployments, slices] = await Promise.all([
-    list('/api/v1', 'pods', placementPodSchema, podsListRequest.fieldSelector),
-    list('/apis/apps/v1', 'deployments', deploymentSchema),
-    list('/apis/discovery.k8s.io/v1', 'endpointslices', z.unknown().transform(parseEndpointSlice)),
-  ]);
-  const around = { volumes: new Map(), sharedClaims: new Set<string>(), namespaces: null };
-  return {
-    pods: pods.map((pod) => toPlacementPod(pod, getOwnerKey(pod.metadata), around)),
-    slices: slices.filter((slice) => slice !== null),
-    deployments: new Map(
-      deployments.map((one) => [
-        getDeploymentKey(one),
-        { replicas: one.spec.replicas ?? 0, minReadySeconds: one.spec.minReadySeconds ?? 0 },
-      ]),
-    ),
-  };
 }

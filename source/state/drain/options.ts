@@ -1,4 +1,4 @@
-import type { MoveReading, PodToRelease } from '../../domain/drain/moves.ts';
+import type { MoveQuery, MoveReading, PodToRelease } from '../../domain/drain/moves.ts';
 import type { PodPort, PortResponse } from '../../domain/drain/serving.ts';
 import type { PodSelector } from '../../domain/drain/stages.ts';
 import type { ReleasedPod } from '../../domain/drain/temporary-changes.ts';
@@ -11,7 +11,7 @@ import type { KubernetesAccess, KubernetesCall } from '../preflight/call-kuberne
 export interface MoveCalls {
   /** `upgrade.startPodsFirst`. What an earlier drain has left is undone even without it. */
   readonly isEnabled: boolean;
-  readonly read: (kubeconfig: string, namespaces: readonly string[], limits: ApiCallLimits) => Promise<MoveReading>;
+  readonly read: (kubeconfig: string, query: MoveQuery, limits: ApiCallLimits) => Promise<MoveReading>;
   /** Returns the reason if Kubernetes refuses. */
   readonly release: (kubeconfig: string, pod: PodToRelease, limits: ApiCallLimits) => Promise<string | null>;
   readonly restore: (kubeconfig: string, pod: ReleasedPod, limits: ApiCallLimits) => Promise<void>;

@@ -6,8 +6,10 @@ import {
   isStillRunning,
   listPodsToRelease,
   listSiblings,
+  type MoveQuery,
   type MoveReading,
   type PodToRelease,
+  toRetireQuery,
 } from '../../domain/drain/moves.ts';
 import { findPortWait, minServingMs } from '../../domain/drain/serving.ts';
 import type { PodSelector } from '../../domain/drain/stages.ts';
@@ -50,10 +52,6 @@ const maxListedNames = 3;
 const maxCalledPods = 3;
 const turnOffHint = 'to evict without waiting for new pods, set upgrade.startPodsFirst to false';
 
-const listNamespaces = (pods: readonly string[]): readonly string[] => [
-  ...new Set(pods.map((name) => name.slice(0, name.indexOf('/')))),
-];
-
 /**
  * Moves the Deployments of a cordoned node without an outage: a pod is released from its ReplicaSet, and evicted once
  * its successor serves. A method throws an AppError if the drain must stop. Its caller then undoes the changes.
@@ -67,6 +65,7 @@ export class PodReplacer {
   readonly #unprobedPorts = new Map<string, readonly number[]>();
   /** The node's pods of the Deployments that start first, which nothing else should evict yet. */
   replaced: readonly string[] = [];
+  #slices: Placement['slices'];
   #released: readonly ReleasedPod[] = [];
   /** Whether a released pod had a sibling on the node, which may need the same. */
   #hasSiblings = false;
@@ -91,6 +90,7 @@ export class PodReplacer {
       this.#options.readKubernetes,
       signal,
     );
+    this.#slices = placement.slices;
     const here = placement.pods.filter(({ node, isTerminating }) => node === name && !isTerminating);
     const found = findTemporaryChanges({ nodes: [], pods: here }).pods;
     this.#changes.add({ pods: found });
@@ -128,12 +128,11 @@ export class PodReplacer {
     if (rival !== null) throw new AppError('other', rival);
   }
 
-  #readMoves(pods: readonly string[]): Promise<MoveReading> {
+  #readMoves(query: MoveQuery): Promise<MoveReading> {
     const { moves } = this.#options;
-    const namespaces = listNamespaces(pods);
     return callKubernetes(
       this.#options,
-      (kubeconfig, limits) => moves.read(kubeconfig, namespaces, limits),
+      (kubeconfig, limits) => moves.read(kubeconfig, query, limits),
       this.#job.signal,
     );
   }
@@ -142,8 +141,9 @@ export class PodReplacer {
   async awaitScheduled(before: Placement, moved: readonly string[]): Promise<void> {
     const { now } = this.#options;
     const { signal } = this.#job;
+    const workloads = before.pods.flatMap(({ name, workload }) => (moved.includes(name) ? workload : []));
     for (const until = now() + maxScheduleWaitMs; now() < until && !signal.aborted; ) {
-      const reading = await this.#readMoves(moved).catch(asAppErrorOrRethrow);
+      const reading = await this.#readMoves({ workloads, services: [] }).catch(asAppErrorOrRethrow);
       if (!(reading instanceof AppError) && areSuccessorsScheduled(before, reading, moved)) return;
       await abortableDelay(schedulePollMs, signal);
     }
@@ -195,7 +195,7 @@ export class PodReplacer {
 
   /** Evicts the old pods that can go now, each as soon as it can. Returns what the others wait for. */
   async #retireOnce(retirement: Retirement): Promise<readonly string[]> {
-    const reading = await this.#readMoves(this.#released.map(({ name }) => name));
+    const reading = await this.#readMoves(toRetireQuery(this.#released, this.#slices));
     const waits = await Promise.all(this.#released.map((pod) => this.#findWait(pod, reading, retirement)));
     const due = this.#released.filter((_, index) => waits[index] === null).map(({ name }) => name);
     const select: PodSelector = (all) => all.filter(({ namespace, name }) => due.includes(`${namespace}/${name}`));

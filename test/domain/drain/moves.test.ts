@@ -8,6 +8,7 @@ import {
   listPodsToRelease,
   listPodsToSteer,
   type MoveReading,
+  toRetireQuery,
 } from '../../../source/domain/drain/moves.ts';
 import {
   describeTemporaryChanges,
@@ -122,6 +123,15 @@ async function readMoves(
     deployments: new Map([[old.workload, { replicas, minReadySeconds: 0 }]]),
   };
 }
+
+it('asks for the Services that have the old pod, ready or not, or for all if they are unknown', () => {
+  const slices = ['web', 'wiki'].map((id) => ({
+    ...{ id, service: `default/${id}` },
+    endpoints: [{ pod: `default/${id}-1`, node: 'a', isReady: false }],
+  }));
+  expect(toRetireQuery([old], slices)).toEqual({ workloads: [old.workload], services: ['default/web'] });
+  expect(toRetireQuery([old], undefined).services).toBeNull();
+});
 
 const successor = deployedPod('web-2', 'b');
 
