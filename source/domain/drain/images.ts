@@ -1,4 +1,4 @@
-import { forecastDrain } from '../forecast/forecast.ts';
+import { getKeptForecast } from '../forecast/forecast.ts';
 import { getPlacementLookup } from '../forecast/lookup.ts';
 import type { Placement, PlacementNode, PlacementPod } from '../forecast/placement.ts';
 import type { DrainForecast, WorkloadForecast } from '../forecast/types.ts';
@@ -53,7 +53,7 @@ export function planImagePulls(
 ): readonly AppImagePull[] {
   const lookup = getPlacementLookup(placement);
   const restarting = new Set(
-    forecastDrain(placement, drained)
+    getKeptForecast(placement, drained)
       .filter(mayRestartElsewhere)
       .flatMap(({ pods }) => pods.flatMap(({ name, fate }) => (fate === 'moves' || fate === 'unknown' ? name : []))),
   );

@@ -1,4 +1,5 @@
-import { forecastDrain } from '../forecast/forecast.ts';
+import { getKeptForecast } from '../forecast/forecast.ts';
+import { cacheResults } from '../forecast/lookup.ts';
 import { type LabelSelector, matchesLabelSelector } from '../kubernetes/label-selector.ts';
 import type { BlockedEviction, KubernetesReport } from './survey.ts';
 
@@ -81,8 +82,7 @@ const hasStandby = (
     (one) => one.isReady && one.node !== pod.node && !matchesLabelSelector(budget.selector, one.labels),
   );
 
-function wantsAllPods([budget, second]: readonly DisruptionBudget[], neighbours: readonly Pod[]): boolean {
-  if (!budget || second) return false;
+function wantsAllPods(budget: DisruptionBudget, neighbours: readonly Pod[]): boolean {
   const own = neighbours.filter(({ labels }) => matchesLabelSelector(budget.selector, labels));
   return own.every(({ isReady }) => isReady) && own.length === budget.desiredHealthy;
 }
@@ -109,6 +109,9 @@ export function buildDisruptionReport({ nodes, pods, budgets }: KubernetesState)
     pods.filter(({ phase }) => !finishedPodPhases.includes(phase)),
     ({ namespace }) => namespace,
   );
+  const isPermanent = cacheResults((budget: DisruptionBudget) =>
+    wantsAllPods(budget, podsByNamespace.get(budget.namespace) ?? []),
+  );
   for (const pod of evicted) {
     if (pod.node === null) continue;
     evictable.set(pod.node, (evictable.get(pod.node) ?? 0) + 1);
@@ -123,7 +126,7 @@ export function buildDisruptionReport({ nodes, pods, budgets }: KubernetesState)
       budget,
       ...(isIrreversible && { isIrreversible }),
       ...(hasStandby(pod, matching, siblings) && { hasStandby: true }),
-      ...(wantsAllPods(matching, podsByNamespace.get(pod.namespace) ?? []) && { isPermanent: true }),
+      ...(!isIrreversible && matching.every(isPermanent) && { isPermanent: true }),
     });
   }
   const slow = evicted.flatMap(({ node, namespace, name, graceSeconds: seconds }) =>
@@ -144,7 +147,7 @@ export function withoutPassableBudgets(report: KubernetesReport): KubernetesRepo
   if (!placement) return report;
   const passing = new Set(
     [...new Set(blocked.map(({ node }) => node))]
-      .flatMap((node) => forecastDrain(placement, node))
+      .flatMap((node) => getKeptForecast(placement, node))
       .flatMap(({ startsFirst, pods }) => (startsFirst ? pods.map(({ name }) => name) : [])),
   );
   for (const { name, releasedHash } of placement.pods) if (releasedHash) passing.add(name);

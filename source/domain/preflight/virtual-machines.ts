@@ -1,6 +1,6 @@
 import { kubectlLine } from '../base/command-line.ts';
 import { formatNameList } from '../base/count-text.ts';
-import { forecastDrain } from '../forecast/forecast.ts';
+import { getKeptForecast } from '../forecast/forecast.ts';
 import { hasOtherOpenNode, type Pod } from './disruptions.ts';
 import { makeFinding, makeWarning, warnAbout } from './finding.ts';
 import type { Finding, KubernetesReport, VirtualMachine } from './survey.ts';
@@ -41,7 +41,7 @@ export function withVirtualMachines(
   const { placement } = report;
   const staying = new Set(
     [...new Set(instances.map(({ node }) => node))]
-      .flatMap((node) => (placement ? forecastDrain(placement, node) : []))
+      .flatMap((node) => (placement ? getKeptForecast(placement, node) : []))
       .flatMap((workload) => workload.pods.flatMap(({ name, fate }) => (fate === 'stays' ? name : []))),
   );
   const virtualMachines = instances

@@ -54,28 +54,26 @@ export const shouldLeaveCordonToTalos = ({ action }: StepCommand): boolean =>
 export const isRollbackDrained = (plan: RunPlan, task: RunTask): boolean =>
   (task.kind === 'rollback' ? task.drain : undefined) ?? (isDowngrade(plan.step) && !plan.failing?.length);
 
-function isWorthDraining(
-  { plan, at }: RunState,
-  step: StepCommand,
-  report: KubernetesReport,
-  node: string | null,
-): boolean {
+/** Whether anybody drains the node for this step. */
+function isStepDrained({ plan, at }: RunState, step: StepCommand): boolean {
   const task = getTaskAt(plan, at);
   if (step.action === 'apply') return shouldDrainForStep(getKubeUpgrade(task));
-  if (step.action === 'rollback') return isRollbackDrained(plan, task) && canRunDrain(report, node);
-  if (!isDrainedByTalos(step)) return getCommandTraits(step.action, step.command.command).isDrained;
-  return canRunDrain(report, node, isDownAfterTask(task) ? plan.nodes.length : 1);
+  if (step.action === 'rollback') return isRollbackDrained(plan, task);
+  return isDrainedByTalos(step) || getCommandTraits(step.action, step.command.command).isDrained;
 }
 
+const countDownAtOnce = ({ plan, at }: RunState): number =>
+  isDownAfterTask(getTaskAt(plan, at)) ? plan.nodes.length : 1;
+
+const isWorthDraining = (run: RunState, step: StepCommand, report: KubernetesReport, node: string | null): boolean =>
+  isStepDrained(run, step) && (!ignoresFailedDrain(step) || canRunDrain(report, node, countDownAtOnce(run)));
+
 /** A repair does not wait for images, and neither does a cluster that is shut down. */
-export function shouldPullAppImages({ plan, at, action }: RunState): boolean {
-  const task = getTaskAt(plan, at);
+export function shouldPullAppImages(run: RunState): boolean {
+  const { plan, at, action } = run;
   const command = plan.nodes[at]?.command;
-  if (!command || action !== task.kind || plan.failing?.length || (isDownAfterTask(task) && plan.nodes.length > 1))
-    return false;
-  if (action === 'apply') return shouldDrainForStep(getKubeUpgrade(task));
-  if (action === 'rollback') return isRollbackDrained(plan, task);
-  return isDrainedByTalos({ action, command }) || getCommandTraits(action, command.command).isDrained;
+  const isRepair = action !== getTaskAt(plan, at).kind || Boolean(plan.failing?.length);
+  return !!command && !isRepair && countDownAtOnce(run) === 1 && isStepDrained(run, { action, command });
 }
 
 /** Only a drain by talos-tui honours disruption budgets. It needs a ready kubelet, or no pod could be evicted. */

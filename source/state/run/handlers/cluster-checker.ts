@@ -2,7 +2,7 @@ import type { FailedPull } from '../../../domain/drain/images.ts';
 import { withFailedPulls } from '../../../domain/drain/images.ts';
 import { listAwaitedWorkloads } from '../../../domain/forecast/backups.ts';
 import { withClients } from '../../../domain/forecast/clients.ts';
-import { forecastDrain } from '../../../domain/forecast/forecast.ts';
+import { getKeptForecast } from '../../../domain/forecast/forecast.ts';
 import type { Placement } from '../../../domain/forecast/placement.ts';
 import type { DrainForecast } from '../../../domain/forecast/types.ts';
 import { toUnreadFinding } from '../../../domain/judge/findings.ts';
@@ -79,7 +79,7 @@ export function createClusterChecker(
   function forecastNode(run: RunState, placement: Placement, node: RunPlanNode, isWaiting: boolean): DrainForecast {
     const away = getAbsences(currentRun(run), 'end').away.map(getName);
     const awaited = isWaiting && options.jobWaitMs ? listAwaitedWorkloads(placement, getName(node), options.now()) : [];
-    const forecast = forecastDrain(placement, getName(node), away).filter(({ key }) => !awaited.includes(key));
+    const forecast = getKeptForecast(placement, getName(node), away).filter(({ key }) => !awaited.includes(key));
     return withClients(forecast, placement, [getName(node), ...away], listPastClients(surveyStore.getState()));
   }
 
