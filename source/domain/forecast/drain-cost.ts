@@ -9,7 +9,7 @@ import { harmWeights } from './types.ts';
 
 export interface DrainCost {
   readonly points: number;
-  /** E.g. "no outage and 2 pods to move". */
+  /** E.g. "no outage, 2 pods to move". */
   readonly summary: string;
 }
 
@@ -37,6 +37,6 @@ export function estimateDrainCost(placement: Placement, node: string): DrainCost
   const outages = points.filter((one) => one > 0).length;
   return {
     points: points.reduce((sum, one) => sum + one + 1, 0),
-    summary: `${outages === 0 ? 'no outage' : pluralize(outages, 'outage')} and ${pluralize(points.length, 'pod')} to move`,
+    summary: `${outages === 0 ? 'no outage' : pluralize(outages, 'outage')}, ${pluralize(points.length, 'pod')} to move`,
   };
 }

@@ -45,8 +45,8 @@ function sortByCost(nodes: readonly NodeRecord[], costs: ReadonlyMap<string, Dra
     const least = Math.min(...left.map(({ points }) => points));
     const next = left.findIndex(({ points }) => points < least + minSavedPoints);
     return left.splice(next, 1).map(({ node, points, summary }) => {
-      const word = points + minSavedPoints <= most ? 'cheaper' : points >= cheapest + minSavedPoints && 'costlier';
-      return { node, reason: word ? `${word}, with ${summary}` : null };
+      if (points >= cheapest + minSavedPoints) return { node, reason: `${summary}, so it goes later` };
+      return { node, reason: points + minSavedPoints <= most ? `${summary}, so it goes sooner` : null };
     });
   });
 }

@@ -129,9 +129,11 @@ const nodeColumnLayouts: readonly ColumnLayout[] = [
 const standsAt = 6;
 const placeAt = 7;
 
-/** Cuts the text at its first comma if it is too wide. */
-const shortenToFirstClause = (text: string, width: number): string =>
-  displayWidth(text) > width ? (text.split(', ')[0] ?? text) : text;
+/** Drops clauses from the end until the text fits, or only the first is left. */
+function shortenByClause(text: string, width: number): string {
+  const comma = text.lastIndexOf(', ');
+  return displayWidth(text) > width && comma > 0 ? shortenByClause(text.slice(0, comma), width) : text;
+}
 
 function nodeRows(plan: UpgradePlan, width: number): readonly Line[] {
   const names = fitNodeNames(plan.nodes, maxNameWidth);
@@ -161,7 +163,7 @@ function nodeRows(plan: UpgradePlan, width: number): readonly Line[] {
     placed.map((column, index) => {
       const end = index === placed.length - 1 ? '' : ' '.repeat(columnGap);
       const shown =
-        column.at === placeAt ? cells.with(placeAt, shortenToFirstClause(cells[placeAt] ?? '', column.width)) : cells;
+        column.at === placeAt ? cells.with(placeAt, shortenByClause(cells[placeAt] ?? '', column.width)) : cells;
       return span(formatCell(shown, column) + end, column.at === standsAt ? status.tone : tone);
     }),
   );

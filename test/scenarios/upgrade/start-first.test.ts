@@ -54,7 +54,7 @@ it('takes the node of a database with a local volume later, and says why on the 
   const terminal = (await openRunPractice({ scenario: { applications: database } })).open([...upgrade, '--plain']);
   await terminal.waitFor(/Type "continue", "exclude"/);
   expect(terminal.text()).toMatch(
-    /node 1 of 3: m1mac .*cheaper, with no outage.*\nnode 2 of 3: intel .*costlier, with 1 outage/,
+    /node 1 of 3: m1mac .*no outage, .* sooner.*\nnode 2 of 3: intel .*1 outage, .* later/,
   );
 });
 
