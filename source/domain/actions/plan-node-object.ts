@@ -189,7 +189,7 @@ export function planCleanUp(input: PlanInput, name: string): ActionStep {
     instead: pods.map(formatRestoreCommand).join('; ') || kubectlLine('get', 'pods', '-A'),
     does: [
       ...pods.map((pod) => `${pod.name} goes back to its ReplicaSet, or is deleted if a rollout has removed that.`),
-      'A ReplicaSet with a pod too many then deletes one: the one that is not ready, or else the younger.',
+      'The ReplicaSet then deletes its extra pod: one that is not ready, or else the newest.',
     ],
     blocked: [
       ...findPermissionBlockers(input, 'drain'),

@@ -53,8 +53,8 @@ function toFinding(node: string, left: readonly LeftPod[], isMoving: boolean): F
       }
     : {
         ...{ ...common, name: 'released-pod', key: `released-pod:${node}`, severity: 'warning' },
-        text: `an interrupted drain has left ${names} running on ${node}`,
-        next: 'No rollout or scaling reaches such a pod, so it goes on serving its old version. Clean it up; the next run or drain does so too.',
+        text: `a drain left ${names} running on ${node}`,
+        next: 'The drain was interrupted. No rollout or scaling reaches such a pod, so it keeps serving its old version. Clean it up; the next run or drain does so too.',
       };
 }
 
