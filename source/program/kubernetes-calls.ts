@@ -74,7 +74,8 @@ export function createKubernetesCalls(transport: Transport, settings?: CallSetti
       restore: (kubeconfig, pod, limits) => move(kubeconfig, limits, (moves, api) => moves.restorePod(api, pod)),
       listReleased: (kubeconfig, node, limits) =>
         move(kubeconfig, limits, (moves, api) => moves.readReleasedPods(api, node)),
-      deletePod: (kubeconfig, pod, limits) => move(kubeconfig, limits, (moves, api) => moves.deletePod(api, pod)),
+      deletePod: (kubeconfig, pod, uid, limits) =>
+        move(kubeconfig, limits, (moves, api) => moves.deletePod(api, pod, uid)),
       setTaints: (kubeconfig, nodes, isWanted, limits) =>
         move(kubeconfig, limits, (moves, api) => moves.setUpcomingDrainTaints(api, nodes, isWanted)),
       ...(testPodNetwork && {

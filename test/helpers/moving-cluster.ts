@@ -101,7 +101,7 @@ export function createMovingCluster(
           apply(() => {
             pods = pods.filter((pod) => pod.name !== one.name);
           });
-        return chosen.map((one) => ({ pod: `default/${one.name}`, refusal: null }));
+        return chosen.map((one) => ({ pod: `default/${one.name}`, uid: '1', refusal: null }));
       },
       moves: {
         isEnabled: true,

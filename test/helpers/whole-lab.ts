@@ -123,7 +123,7 @@ export async function openWholeLab(
         releases: builtInReleases,
         async evictPods(_, name) {
           if (stuck.length === 0) drained.push(name);
-          return stuck.map((pod) => ({ pod, refusal: 'its disruption budget' }));
+          return stuck.map((pod) => ({ pod, uid: '1', refusal: 'its disruption budget' }));
         },
         async setCordon(_, name, cordoned) {
           const node = talosctl.world().byName.get(name)?.node.address ?? null;

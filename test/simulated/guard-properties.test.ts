@@ -95,9 +95,9 @@ function clusterParts(lab: WholeLab, isBroken: (breakage: Breakage) => boolean, 
     }),
     async evictPods() {
       if (moments.evicted !== undefined) return [];
-      if (isBroken('budget')) return [{ pod: 'default/db-0', refusal: 'its disruption budget' }];
+      if (isBroken('budget')) return [{ pod: 'default/db-0', uid: '1', refusal: 'its disruption budget' }];
       if (isOver('eviction')) moments.evicted = clock();
-      return [{ pod: 'default/db-0', refusal: null }];
+      return [{ pod: 'default/db-0', uid: '1', refusal: null }];
     },
     listDetaching: async () => (isOver('detaching') ? [] : ['media/photos']),
     patienceMs,

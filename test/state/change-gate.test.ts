@@ -96,7 +96,7 @@ describe('a short change', () => {
     const { lab, confirm } = await ask(() => ({ kind: 'drain', address: intel }));
     lab.evictPods.mockImplementation(async () => {
       lab.lease.holder = otherRun();
-      return [{ pod: 'default/web', refusal: 'its budget' }];
+      return [{ pod: 'default/web', uid: '1', refusal: 'its budget' }];
     });
     confirm();
     expect((await lab.until('failed', 15_000)).progress[0]?.text).toContain(heldByOther);

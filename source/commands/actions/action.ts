@@ -1,10 +1,13 @@
-import type { ActionRequest } from '../../domain/actions/types.ts';
+import { forecastForQuestion } from '../../domain/actions/stop-offer.ts';
+import type { ActionRequest, ActionStep } from '../../domain/actions/types.ts';
 import { talosTuiLine } from '../../domain/base/command-line.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
+import { describeInterruptions } from '../../domain/forecast/text.ts';
 import { openActions } from '../../program/actions/actions.ts';
 import { getActionPhase, waitForActionPhase } from '../../program/actions/wait-for-phase.ts';
 import { formatPlannedCommand } from '../../program/command-lines.ts';
 import { findClusterId } from '../../program/run/unfinished-run.ts';
+import { answerStopOffer, getOpenStopOffer } from '../../state/actions/stop-offer.ts';
 import { describeUnfinishedRun } from '../../state/run/find-run.ts';
 import { saveOwnCordons } from '../../state/run/own-cordons.ts';
 import { exitCodes } from '../../text/errors.ts';
@@ -97,20 +100,42 @@ function reportProgress(actions: ActionsSource, { target: { name }, prompter }: 
   };
 }
 
+/** Asks about each pod that a drain can stop instead of evicting it. Returns the reason if the drain is then refused. */
+async function askStopOffers({ prompter, offer }: NodeChangeContext, actions: ActionsSource): Promise<string | null> {
+  for (;;) {
+    const state = await waitForActionPhase(actions, 'confirming', 'failed');
+    const [step] = state.plan.steps;
+    const open = getOpenStopOffer(state);
+    if (!step || !open || !offer) return null;
+    await prompter.print([open.text, ...describeInterruptions(forecastForQuestion(step), step.name)]);
+    const refusal = answerStopOffer(actions, await offer(open.word, open.purpose));
+    if (refusal !== null) return refusal;
+  }
+}
+
+const describeUnaskedOffer = ({ stopOffer }: ActionStep): readonly string[] =>
+  stopOffer ? [`to ${stopOffer.purpose}, run this in a terminal, without --yes`] : [];
+
 /** Previews the checked step. Returns null once it is confirmed, or the exit code if it will not run. */
 async function previewAndConfirm(
-  { setup, confirmPreview }: NodeChangeContext,
+  job: NodeChangeContext,
   actions: ActionsSource,
   warnings: readonly string[],
 ): Promise<number | null> {
+  const { setup, confirmPreview } = job;
   for (;;) {
+    const refusal = await askStopOffers(job, actions);
+    if (refusal !== null) return confirmPreview(blockedPreview(refusal));
     const actionState = await waitForActionPhase(actions, 'confirming', 'failed');
     const [step] = actionState.plan.steps;
     if (!step) throw new Error('a request has a step');
     const isRefused = getActionPhase(actionState) === 'failed' && step.blocked.length === 0;
     const preview = isRefused
       ? blockedPreview(actionState.progress[0]?.text ?? 'it cannot be done')
-      : buildActionPreview(step, (command) => formatPlannedCommand(command, setup.transport.identity), warnings);
+      : buildActionPreview(step, (command) => formatPlannedCommand(command, setup.transport.identity), [
+          ...describeUnaskedOffer(step),
+          ...warnings,
+        ]);
     const exitCode = await confirmPreview(preview);
     // `confirm` fails if the step's check expired while the user was answering, and the loop then checks again.
     if (exitCode !== null || actions.confirm(actionState.ticket, step.word)) return exitCode;

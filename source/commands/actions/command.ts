@@ -151,7 +151,7 @@ export const nodeChangeCommands: readonly AnyCommand[] = [
   defineSchedulingCommand(
     'drain',
     'cordon a node and evict its pods',
-    'Works like kubectl drain --ignore-daemonsets --delete-emptydir-data. Waits until the pods are gone, for up to 5 minutes (upgrade.drainTimeout in config.json).',
+    'Works like kubectl drain --ignore-daemonsets --delete-emptydir-data. Waits until the pods are gone, for up to 5 minutes (upgrade.drainTimeout in config.json). If a disruption budget never allows an eviction, it offers to delete that pod; with --yes it never does.',
   ),
   defineSchedulingCommand('uncordon', 'mark a node as schedulable', 'Works like kubectl uncordon.'),
 ];

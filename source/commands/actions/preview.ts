@@ -149,6 +149,8 @@ export interface NodeChangeContext {
   readonly engine: Engine;
   readonly setup: ClusterSetup;
   readonly prompter: Prompter;
+  /** Resolves with whether the user has typed the word. Null if nobody is asked, as in a script. */
+  readonly offer: ((word: string, purpose: string) => Promise<boolean>) | null;
   /** Sets the lines to print if the program is interrupted. They say what continues and how to check on it. */
   readonly setExitNotice: (words: () => readonly string[]) => void;
   /** Shows the preview. Resolves with null if the change is confirmed, and otherwise with the exit code. */

@@ -12,7 +12,7 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 import { joinPlainLines } from '../shared/dialogue.ts';
 import { openDialogue } from '../shared/open-dialogue.ts';
 import { openStdoutPrinter, printWarning, runWithCluster } from '../shared/print.ts';
-import { createOption } from '../shared/question.ts';
+import { createOption, createQuestion } from '../shared/question.ts';
 import { clusterReadTimeoutMs, findNodesByName, withUnreachableError } from '../shared/read-cluster.ts';
 import { usageError } from '../usage.ts';
 import { runNodeAction } from './action.ts';
@@ -37,7 +37,7 @@ export function openScriptPrompter(shutdown: Shutdown): Prompter {
   };
 }
 
-export function openTerminalPrompter(shutdown: Shutdown): Prompter {
+export function openTerminalPrompter(shutdown: Shutdown): Prompter & Pick<NodeChangeContext, 'offer'> {
   const dialogue = openDialogue(shutdown);
   // This clean-up runs in a later phase than the exit notice, because the notice is printed through the dialogue.
   shutdown.onCleanUp('processes', dialogue.stop);
@@ -55,6 +55,12 @@ export function openTerminalPrompter(shutdown: Shutdown): Prompter {
         options: [],
         other: null,
       });
+    },
+    async offer(word, purpose) {
+      questionCount += 1;
+      const question = createQuestion(`offer ${questionCount}`, [], [createOption('skip')]);
+      const answer = await dialogue.ask({ ...question, typed: { word, prompt: `Type ${word} to ${purpose}` } });
+      return answer.kind === 'typed';
     },
     async request(description, skipLabel) {
       questionCount += 1;
@@ -121,7 +127,9 @@ async function changeNode(
   if (process.stderr.isTTY) printWarning('reading the cluster');
   await waitForAllNodesRead(engine, clusterReadTimeoutMs);
   const target = resolveTarget(request, engine.store.getState());
-  const prompter = yes === null && !dryRun ? openTerminalPrompter(shutdown) : openScriptPrompter(shutdown);
+  const terminal = yes === null && !dryRun ? openTerminalPrompter(shutdown) : null;
+  const prompter = terminal ?? openScriptPrompter(shutdown);
+  const offer = terminal?.offer ?? null;
 
   async function confirmPreview(preview: ChangePreview): Promise<number | null> {
     if (program.json) await openStdoutPrinter(shutdown)(previewJson(change, target, preview));
@@ -142,7 +150,7 @@ async function changeNode(
   const setExitNotice = (words: () => readonly string[]): void => {
     exitNoticeLines = words;
   };
-  const job: NodeChangeContext = { target, engine, setup, prompter, setExitNotice, confirmPreview };
+  const job: NodeChangeContext = { target, engine, setup, prompter, offer, setExitNotice, confirmPreview };
   const exitCode = await (change.kind === 'reboot' ? runNodeReboot(job, change) : runNodeAction(job, change));
   isOver = true;
   return exitCode;

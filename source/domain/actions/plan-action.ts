@@ -62,7 +62,7 @@ function planActionSteps(request: ActionRequest, input: PlanInput): readonly Act
     case 'cordon':
       return [planCordon(input, request.address)];
     case 'drain':
-      return [planDrain(input, request.address)];
+      return [planDrain(input, request.address, request)];
     case 'uncordon':
       return request.addresses.map((address) => planUncordon(input, address, request.includesManualCordons ?? false));
     case 'wipe etcd':

@@ -11,12 +11,14 @@ import { checkSlowPods, listRefusedEvictions } from '../preflight/evictions.ts';
 import { checkUnmovablePods, getKubernetesNodeName } from '../preflight/kubernetes-state.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { describeLostReplicas } from '../preflight/replicas.ts';
+import { describeStoppedPod, listAllStoppablePods } from '../preflight/stop-pods.ts';
 import { checkStorageSystems, warnUncheckedStorage } from '../preflight/storage.ts';
 import type { KubernetesReport } from '../preflight/survey.ts';
 import { checkVirtualMachines, warnUnreadVirtualMachines } from '../preflight/virtual-machines.ts';
 import { stillCheckingMessage, stillReadyMessage } from './dead-machine.ts';
 import { createActionStep, createUnknownNodeStep, findNodeByAddress, findPermissionBlockers } from './plan-helpers.ts';
-import type { ActionStep } from './types.ts';
+import { findStopOffer, listConfirmedPods } from './stop-offer.ts';
+import type { ActionStep, StopAnswers } from './types.ts';
 
 /* Plans the actions on a Kubernetes Node object: cordon, drain, uncordon and delete. */
 
@@ -122,12 +124,16 @@ function listDrainWarnings(
   name: string,
   address: string,
   timeout: number,
+  stopped: readonly string[],
 ): readonly string[] {
+  const stoppedKeys = listAllStoppablePods(report, name).flatMap(({ pod, key }) => (stopped.includes(pod) ? key : []));
   const isNotReady = report.nodes.some((node) => node.name === name && !node.ready);
   const node = { address, kubernetes: name, isDrained: true, drainsItself: false };
   // Storage findings are only warnings, because a drain can be undone and may itself move replicas off the node.
   const dataFindings = [
-    ...checkStorageSystems(report, [node], false),
+    ...checkStorageSystems(report, [node], false).filter(
+      ({ topics }) => !topics?.every(({ id }) => stoppedKeys.includes(id)),
+    ),
     ...warnUncheckedStorage(report, false),
     ...checkVirtualMachines(report, node, false),
     ...warnUnreadVirtualMachines(report),
@@ -135,10 +141,12 @@ function listDrainWarnings(
   ];
   return [
     ...dataFindings.map(({ reason, remedy }) => (remedy === null ? reason : `${reason}; ${remedy}`)),
-    ...listRefusedEvictions(report, name).map(
-      (eviction) =>
-        `disruption budget ${eviction.budget} blocks the eviction of ${eviction.pod} now, so the drain would time out: ${eviction.remedy}`,
-    ),
+    ...listRefusedEvictions(report, name)
+      .filter(({ pod }) => !stopped.includes(pod))
+      .map(
+        (eviction) =>
+          `disruption budget ${eviction.budget} blocks the eviction of ${eviction.pod} now, so the drain would time out: ${eviction.remedy}`,
+      ),
     ...listUnmanagedPods(report, name).map(
       (pod) => `${pod} has no controller, so it is deleted and does not come back`,
     ),
@@ -150,22 +158,24 @@ function listDrainWarnings(
 }
 
 /** Plans the equivalent of `kubectl drain`, which cordons a node and evicts its pods. */
-export function planDrain(input: PlanInput, address: string): ActionStep {
+export function planDrain(input: PlanInput, address: string, answers: StopAnswers = {}): ActionStep {
   const key = `drain ${address}`;
   const node = findNodeByAddress(input, address);
   if (node === null) return createUnknownNodeStep(key, 'drain of', address);
   const name = getKubernetesNodeName(input, { address, name: nodeName(node) });
   const report = getLastValue(input.survey.cluster.kubernetes);
   const force = report && listUnmanagedPods(report, name).length > 0 ? ['--force'] : [];
+  const stopped = listConfirmedPods(answers, report, name);
   return createActionStep({
     key,
     about: address,
     name,
     instead: kubectlLine('drain', name, '--ignore-daemonsets', '--delete-emptydir-data', ...force),
-    does: describeDrainEffects(name, report),
+    does: [...stopped.map(describeStoppedPod), ...describeDrainEffects(name, report)],
+    ...(report && { stopOffer: findStopOffer(answers, report, name) }),
     forecastRequest: requestForecast(input, node, 'all'),
     blocked: findPermissionBlockers(input, 'drain'),
-    warnings: report ? listDrainWarnings(report, name, address, input.choices.drainTimeout) : [],
+    warnings: report ? listDrainWarnings(report, name, address, input.choices.drainTimeout, stopped) : [],
     word: name,
   });
 }

@@ -9,6 +9,21 @@ export interface ServiceTarget {
   readonly service: string;
 }
 
+/** The user's answers to each {@link StopOffer}. */
+export interface StopAnswers {
+  readonly stoppedPods?: readonly string[];
+  readonly keptPods?: readonly string[];
+}
+
+/** Asks whether a drain may stop a pod whose disruption budget never allows an eviction. */
+export interface StopOffer {
+  readonly pod: string;
+  readonly text: string;
+  /** What to type for yes, and what that does. */
+  readonly word: string;
+  readonly purpose: string;
+}
+
 /** A request for a short command that changes one or more targets in turn. */
 export type ActionRequest =
   | { readonly kind: 'service'; readonly verb: ServiceVerb; readonly targets: readonly ServiceTarget[] }
@@ -25,7 +40,8 @@ export type ActionRequest =
   /** Gives the pods that a drain has left on the node with this name back to their ReplicaSets. */
   | { readonly kind: 'clean up'; readonly name: string }
   /** Both use the Kubernetes API, as kubectl does. A drain also cordons the node. */
-  | { readonly kind: 'cordon' | 'drain'; readonly address: string }
+  | { readonly kind: 'cordon'; readonly address: string }
+  | ({ readonly kind: 'drain'; readonly address: string } & StopAnswers)
   /** Removes the cordons that talos-tui runs left behind, or any cordon if `includesManualCordons` is set. */
   | { readonly kind: 'uncordon'; readonly addresses: readonly string[]; readonly includesManualCordons?: boolean }
   /**
@@ -67,6 +83,8 @@ export interface ActionStep {
   readonly does: readonly string[];
   /** Only a drain has one. */
   readonly forecastRequest?: ForecastRequest | undefined;
+  /** A person is asked this before the step's own question. A script is not. */
+  readonly stopOffer?: StopOffer | undefined;
   /** Each entry gives a reason that the step is blocked, and how to fix it. */
   readonly blocked: readonly string[];
   /** These risks do not block the step. */

@@ -1,4 +1,5 @@
 import { isNamedAfterPod } from '../apps/services.ts';
+import { matchesLabelSelector } from '../kubernetes/label-selector.ts';
 import type { PlacementPod } from './placement.ts';
 import type { DrainScene } from './scene.ts';
 
@@ -25,6 +26,16 @@ export function listInterruptedServices(
   return names.length > 0 ? names.toSorted() : null;
 }
 
-/** Whether a budget of these pods alone makes the drain wait for a ready successor before it evicts the last of them. */
-export const isKeptByBudget = ({ lookup }: DrainScene, evicted: readonly PlacementPod[]): boolean =>
-  evicted.flatMap(lookup.listBudgets).some((pods) => pods.length > 1 && pods.every((pod) => evicted.includes(pod)));
+/**
+ * Whether a budget of these pods alone makes the drain wait for a ready successor before it evicts the last of them.
+ * One that wants all of them keeps none running, because they can only be deleted.
+ */
+export function isKeptByBudget({ lookup }: DrainScene, evicted: readonly PlacementPod[]): boolean {
+  const canSpareOne = ({ namespace, labels }: PlacementPod, count: number): boolean =>
+    lookup
+      .listBudgetsIn(namespace)
+      .every(({ selector, desiredHealthy }) => desiredHealthy < count || !matchesLabelSelector(selector, labels));
+  return evicted
+    .flatMap(lookup.listBudgets)
+    .some((pods) => pods.length > 1 && pods.every((pod) => evicted.includes(pod) && canSpareOne(pod, pods.length)));
+}

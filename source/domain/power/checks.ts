@@ -128,11 +128,12 @@ function runSharedRules(
 
 export function listPowerChecks(
   input: PlanInput,
-  { task, addresses, overrides }: PowerRequest,
+  request: PowerRequest,
   going: readonly NodeGoingDown[],
   nodes: readonly PowerNodePlan[],
   gone: readonly NodeTakenDown[],
 ): readonly PowerCheck[] {
+  const { task, addresses, overrides } = request;
   const records = going.map(({ record }) => record);
   const unknown = addresses
     .filter((address) => !input.nodes.some((record) => record.address === address))
@@ -173,7 +174,7 @@ export function listPowerChecks(
     quorum: shared.quorum.findings,
     'api-servers': shared['api-servers'].findings,
     kubernetes: [
-      ...(isTalosctlPending ? [] : down.flatMap((one) => checkPodImpact(input, downTask, one))),
+      ...(isTalosctlPending ? [] : down.flatMap((one) => checkPodImpact(input, request, one))),
       ...all((one) => checkKubeletDrain(input, task, one)),
       ...checkDrainDuration(input, task, going),
       ...checkDrainRoute(input, task, going),

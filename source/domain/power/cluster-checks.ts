@@ -3,17 +3,19 @@ import type { Failure } from '../base/failure.ts';
 import { getLastValue, getLoadError } from '../base/loaded.ts';
 import { nodeName } from '../cluster/nodes/node.ts';
 import type { StoppingControlPlane } from '../preflight/api-servers.ts';
+import { canRunDrain } from '../preflight/drain-mode.ts';
 import { findEtcdBlockers } from '../preflight/etcd.ts';
-import { listRefusedEvictions } from '../preflight/evictions.ts';
+import { listRefusedEvictions, talosRefusalText } from '../preflight/evictions.ts';
 import { makeFinding, makeWarning, warnAbout } from '../preflight/finding.ts';
 import { checkUnmovablePods, filterNodesWithFinding, getKubernetesNodeName } from '../preflight/kubernetes-state.ts';
 import type { PlanInput } from '../preflight/plan.ts';
+import { listStoppablePods, makeStopPodBlocker, type StoppablePod } from '../preflight/stop-pods.ts';
 import type { Finding, KubernetesReport } from '../preflight/survey.ts';
 import { findPermissionBlocker } from '../talos/roles.ts';
-import { isRebootFree, isStoppingApiServer } from './apply.ts';
+import { isRebootFree, isStoppingApiServer, stagedRebootTask } from './apply.ts';
 import { decideDrain, isEtcdMemberLost, isSelfDraining, type NodeGoingDown, type NodeTakenDown } from './going-down.ts';
 import { isDrainedForKubelet } from './outages.ts';
-import { isEphemeralWiped, isSystemDiskWiped, type PowerTask } from './types.ts';
+import { isEphemeralWiped, isSystemDiskWiped, type PowerRequest, type PowerTask } from './types.ts';
 
 /** Turns a warning from the quorum rule into a finding that is worded for this task. */
 export function buildQuorumWarnings(
@@ -45,21 +47,40 @@ export function listStoppingApiServers(
   });
 }
 
+interface DrainTerms {
+  /** What follows an eviction that is still refused. */
+  readonly end: string;
+  readonly stoppable: readonly StoppablePod[];
+}
+
+const timeoutTerms: DrainTerms = { end: 'the drain waits and then times out', stoppable: [] };
+
+/** Only talos-tui's own drain can stop a pod instead. A reset would wipe its data, and the plan of an apply has no override. */
+function getDrainTerms(report: KubernetesReport, request: PowerRequest, own: string): DrainTerms {
+  const { task, addresses, isDrainLeftToTalos } = request;
+  if (isSelfDraining(task) && (isDrainLeftToTalos || !canRunDrain(report, own, addresses.length)))
+    return { end: talosRefusalText, stoppable: [] };
+  const canStop = task.kind === 'shutdown' || (task.kind === 'reboot' && task !== stagedRebootTask);
+  return {
+    end: isSelfDraining(task) ? 'the drain waits, and then the run stops and asks' : timeoutTerms.end,
+    stoppable: canStop ? listStoppablePods(report, own) : [],
+  };
+}
+
 /** Reports what would block the eviction of the node's pods during a drain. */
 function checkDrainBlockers(
   report: KubernetesReport,
-  task: PowerTask,
+  { end, stoppable }: DrainTerms,
   { record: { address }, name }: NodeGoingDown,
   own: string,
 ): readonly Finding[] {
-  const [first] = listRefusedEvictions(report, own);
-  const stuck = checkUnmovablePods(report, { name, address, kubernetes: own });
-  if (!first) return stuck;
-  const end = isSelfDraining(task)
-    ? 'the drain waits, and then the run stops and asks'
-    : 'the drain waits and then times out';
-  const reason = `disruption budget ${first.budget} blocks the eviction of ${first.pod} from ${name}: ${end}`;
-  return [makeWarning(`budget/${first.budget}`, reason, first.remedy, { address }), ...stuck];
+  const first = listRefusedEvictions(report, own).find(({ pod }) => !stoppable.some((one) => one.pod === pod));
+  const reason = `disruption budget ${first?.budget} blocks the eviction of ${first?.pod} from ${name}: ${end}`;
+  return [
+    ...stoppable.map((one) => makeStopPodBlocker(one, { name, address })),
+    ...(first ? warnAbout(address, `budget/${first.budget}`, reason, first.remedy) : []),
+    ...checkUnmovablePods(report, { name, address, kubernetes: own }),
+  ];
 }
 
 /** Reports what would block the drain before a kubelet upgrade, during which the node stays up. */
@@ -68,7 +89,7 @@ export function checkKubeletDrain(input: PlanInput, task: PowerTask, going: Node
   if (!report || !isDrainedForKubelet(input, task, going)) return [];
   return checkDrainBlockers(
     report,
-    task,
+    timeoutTerms,
     going,
     getKubernetesNodeName(input, { ...going, address: going.record.address }),
   );
@@ -81,7 +102,8 @@ function getKubeconfigDenial(input: PlanInput): Failure | null {
 }
 
 /** Reports what happens to the node's pods, and what could not be checked. */
-export function checkPodImpact(input: PlanInput, task: PowerTask, going: NodeGoingDown): readonly Finding[] {
+export function checkPodImpact(input: PlanInput, request: PowerRequest, going: NodeGoingDown): readonly Finding[] {
+  const task = request.task.kind === 'apply' ? stagedRebootTask : request.task;
   const { record, name } = going;
   const warn = (topic: string, reason: string) => warnAbout(record.address, topic, reason, null);
   const drain = decideDrain(input, task, going);
@@ -97,7 +119,7 @@ export function checkPodImpact(input: PlanInput, task: PowerTask, going: NodeGoi
     ...(!drain.isDrained && pods > 0
       ? warn('undrained-pods', `${stopping} with it, and disruption budgets are ignored`)
       : []),
-    ...(drain.isDrained && report ? checkDrainBlockers(report, task, going, own) : []),
+    ...(drain.isDrained && report ? checkDrainBlockers(report, getDrainTerms(report, request, own), going, own) : []),
     ...(error && drain.blocker === null
       ? [buildApiUnreachableFinding(task, going, denied ?? error, drain.isDrained)]
       : []),

@@ -62,6 +62,8 @@ export interface PowerRequest {
   /** The addresses of the marked nodes, without duplicates. */
   readonly addresses: readonly string[];
   readonly overrides: readonly PowerOverride[];
+  /** Set by a run that will not drain first, which a part of its nodes does not show. */
+  readonly isDrainLeftToTalos?: boolean;
 }
 
 export interface PowerNodePlan

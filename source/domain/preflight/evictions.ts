@@ -36,6 +36,9 @@ export function listRefusedEvictions(
     });
 }
 
+/** What becomes of a refused eviction if talos-tui does not drain first (DrainTimeout and Client.Drain in Talos). */
+export const talosRefusalText = 'Talos retries for up to 5 minutes, and then stops the pod with the node';
+
 /** A node that drains itself gives each pod this long, whatever the pod requests (Client.Drain in Talos). */
 const talosDrainGraceSeconds = 60;
 

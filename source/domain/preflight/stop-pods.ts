@@ -42,10 +42,23 @@ export function listStoppablePods(report: KubernetesReport, node: string): reado
   });
 }
 
+/** Also lists the databases whose blocker the storage check has. */
+export function listAllStoppablePods(report: KubernetesReport, node: string): readonly StoppablePod[] {
+  const databases = (report.storage ?? [])
+    .flatMap((one) => ('state' in one ? one.state.hazards : []))
+    .flatMap(({ stoppablePod: pod, budget, key, node: own }) =>
+      own === node && pod && budget ? { pod, budget, key } : [],
+    );
+  return [...listStoppablePods(report, node), ...databases];
+}
+
+export const describeStoppedPod = (pod: string): string =>
+  `${pod} is stopped gracefully, although its disruption budget forbids that.`;
+
 export const makeStopPodBlocker = ({ pod, budget, key }: StoppablePod, { name, address }: NodeLabel): Finding =>
   makeFinding(
     'blocked',
-    `disruption budget ${budget} never allows the eviction of ${pod} from ${name}; with an override, the drain stops that pod gracefully instead`,
+    `disruption budget ${budget} never allows the eviction of ${pod} from ${name}; with an override in the plan, the drain stops that pod gracefully instead`,
     permanentBudgetRemedy,
     { address, key, topics: `budget/${budget}` },
   );

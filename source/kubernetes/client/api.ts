@@ -60,9 +60,10 @@ export interface KubernetesClient {
   /**
    * Deletes one object. A missing object (404) counts as deleted.
    * @param resource - the name used in error messages, e.g. "the node intel"
+   * @param uid - another object of that name (409) stays, and this one counts as deleted
    * @throws AppError, including when the signal aborts; the server may still have accepted the request
    */
-  readonly remove: (path: string, resource: string) => Promise<void>;
+  readonly remove: (path: string, resource: string, uid?: string) => Promise<void>;
   /**
    * Requests an eviction. A missing pod (404) counts as evicted.
    * @param resource - the name used in error messages, e.g. "the pod default/web"
@@ -154,8 +155,10 @@ function createApiClient(
       if (refusal === null) throw toChangeError(resource, response);
       return refusal;
     },
-    async remove(path, resource) {
-      const response = await send('DELETE', path);
+    async remove(path, resource, uid) {
+      const body = uid === undefined ? undefined : { type: 'application/json', value: { preconditions: { uid } } };
+      const response = await send('DELETE', path, body);
+      if (body && response.status === 409) return;
       if (!deleteSuccessStatuses.includes(response.status)) throw toChangeError(resource, response);
     },
   };

@@ -162,14 +162,16 @@ export function createRequester(connection: ApiConnection, limits: ApiRequestOpt
   const base = url.pathname.replace(/\/+$/, '');
 
   function open(method: string, path: string, body?: RequestBody): Promise<http.IncomingMessage> {
+    const text = body && JSON.stringify(body.value);
     const headers = {
       accept: 'application/json',
       'user-agent': limits.userAgent ?? 'talos-tui',
       ...(token !== null && { authorization: `Bearer ${token}` }),
-      ...(body && { 'content-type': body.type }),
+      // Node does not add the length to a DELETE.
+      ...(body && { 'content-type': body.type, 'content-length': Buffer.byteLength(text ?? '') }),
     };
     const to = new URL(base + path, url.origin);
-    return sendRequest(to, { agent, signal, method, headers }, body && JSON.stringify(body.value), limits.onReached);
+    return sendRequest(to, { agent, signal, method, headers }, text, limits.onReached);
   }
 
   async function requestOnce(method: string, path: string, body?: RequestBody): Promise<ApiResponse> {

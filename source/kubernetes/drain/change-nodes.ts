@@ -50,6 +50,7 @@ const evictableSchema = podsListRequest.item.and(
 interface RemainingPod {
   /** The format is `NAMESPACE/NAME`. */
   readonly pod: string;
+  readonly uid: string;
   /** The API server's reason for refusing the eviction, or null if the pod is being stopped. */
   readonly refusal: string | null;
 }
@@ -75,14 +76,14 @@ export function evictPods(
     const pods = await readResourceList(api, { ...podsListRequest, fieldSelector, item: evictableSchema });
     const evictable = select(pods.filter(isEvictedByDrain));
     return Promise.all(
-      evictable.map(async ({ namespace, name, isTerminating }): Promise<RemainingPod> => {
+      evictable.map(async ({ namespace, name, uid, isTerminating }): Promise<RemainingPod> => {
         const pod = `${namespace}/${name}`;
-        if (isTerminating) return { pod, refusal: null };
+        if (isTerminating) return { pod, uid, refusal: null };
         const [encodedNamespace, encodedName] = [namespace, name].map(encodeURIComponent);
         const path = `/api/v1/namespaces/${encodedNamespace}/pods/${encodedName}/eviction`;
         beforeEviction(path);
         const eviction = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { namespace, name } };
-        return { pod, refusal: await api.evict(path, `the pod ${pod}`, eviction) };
+        return { pod, uid, refusal: await api.evict(path, `the pod ${pod}`, eviction) };
       }),
     );
   });

@@ -41,9 +41,12 @@ export async function releasePod(api: KubernetesClient, pod: PodToRelease, isDry
   return !refusal || (isDryRun && refusal.isMissing) ? null : refusal.error.message;
 }
 
-/** Stops the pod gracefully, as an eviction does, but without asking its disruption budget. */
-export const deletePod = (api: KubernetesClient, pod: string): Promise<void> =>
-  api.remove(getNamespacedPath('/api/v1', 'pods', pod), `the pod ${pod}`);
+/**
+ * Stops the pod gracefully, as an eviction does, but without asking its disruption budget.
+ * @param uid - spares a StatefulSet's successor, which has the same name
+ */
+export const deletePod = (api: KubernetesClient, pod: string, uid: string): Promise<void> =>
+  api.remove(getNamespacedPath('/api/v1', 'pods', pod), `the pod ${pod}`, uid);
 
 const ownedSchema = z.object({
   metadata: placementPodSchema.shape.metadata.extend({

@@ -6,6 +6,7 @@ import { isCurrentPod } from './schedule.ts';
 export type ObjectPatch =
   | {
       readonly metadata?: { readonly labels?: Readonly<Record<string, unknown>> };
+      readonly preconditions?: { readonly uid?: unknown };
       readonly spec?: { readonly taints?: unknown; readonly unschedulable?: unknown };
     }
   | null

@@ -99,6 +99,8 @@ interface EvictPodAction {
   readonly node: string;
   /** This has the form `NAMESPACE/NAME`. */
   readonly evictedPod: string;
+  /** Set if it was deleted, which asks no budget. */
+  readonly deletedPod?: string;
 }
 
 /** Records that an application's pod was taken from its ReplicaSet, or given back. */
@@ -172,7 +174,12 @@ export function isFaultAction(action: RecordedAction): action is FaultAction {
 /** Records that a fault started or ended. With `clear`, a null node means every node. */
 export type FaultAction =
   | { readonly at: number; readonly fault: FaultName; readonly node: string | null }
-  | { readonly at: number; readonly clear: FaultName | 'all'; readonly node: string | null };
+  | {
+      readonly at: number;
+      readonly clear: FaultName | 'all';
+      readonly node: string | null;
+      readonly deletedPod?: string;
+    };
 
 /** Describes one control plane's relation to the etcd cluster. */
 export interface EtcdMembership {

@@ -129,7 +129,8 @@ async function handleRequest(
       return isApiAvailable(then) ? list(then) : null;
     });
   }
-  const body = isAuthorized && ['PATCH', 'POST'].includes(request.method ?? '') ? await readRequestBody(request) : '';
+  const body =
+    isAuthorized && ['PATCH', 'POST', 'DELETE'].includes(request.method ?? '') ? await readRequestBody(request) : '';
   const { code, value } = isAuthorized
     ? routeRequest(request, body, world, record)
     : createErrorResponse(401, 'Unauthorized');
@@ -176,7 +177,7 @@ function routeRequest(
   const url = new URL(path ?? '/', 'http://127.0.0.1');
   if (url.pathname.includes('/kube-system/leases')) return handleLease(method, url, world, record);
   if (method === 'PATCH') return handlePatch(url, body, world, record);
-  if (method === 'DELETE') return handleDelete(url.pathname, world, record);
+  if (method === 'DELETE') return handleDelete(url.pathname, body, world, record);
   if (method === 'POST') return handleEviction(url.pathname, world, record);
   const list = Object.hasOwn(objectListersByPath, url.pathname) ? objectListersByPath[url.pathname] : undefined;
   if (method !== 'GET')
@@ -286,13 +287,17 @@ function handleNodeDelete(path: string, world: World, record: RequestContext['re
 }
 
 /** A pod that the `budget` fault protects takes that fault with it. */
-function handleDelete(path: string, world: World, record: RequestContext['record']): ApiResponse {
+function handleDelete(path: string, body: string, world: World, record: RequestContext['record']): ApiResponse {
   if (!path.includes('/pods/')) return handleNodeDelete(path, world, record);
   const id = toPodId(path);
+  const { uid } = parseBody(body)?.preconditions ?? {};
+  const found = readNamespaced(world, path, new URLSearchParams()) as { metadata: { uid?: string } } | undefined;
+  if (found && uid !== undefined && uid !== found.metadata.uid)
+    return createErrorResponse(409, `the UID in the precondition (${uid}) does not match the UID in record`);
   for (const state of world.nodes) {
     const pod = listEvictablePods(world, state).find(({ name }) => name === id);
     if (!pod) continue;
-    const about = { at: world.now, node: state.node.address };
+    const about = { at: world.now, node: state.node.address, deletedPod: id };
     record(pod.isFollowed ? { ...about, evictedPod: id } : { ...about, clear: 'budget' });
     return { code: 200, value: {} };
   }

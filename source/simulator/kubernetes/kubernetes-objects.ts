@@ -170,6 +170,7 @@ function buildPodObject(state: NodeState, fullName: string, app: string, kind: O
     metadata: {
       namespace,
       name,
+      uid: `practice-${name}`,
       labels: { 'app.kubernetes.io/name': app },
       annotations: kind === 'Node' ? { 'kubernetes.io/config.mirror': 'practice' } : {},
       ownerReferences: [{ kind, name: app, controller: true }],

@@ -27,7 +27,7 @@ async function runActionStep(
   const { client, limits } = options;
   if (request.kind === 'delete node') return deleteNodeObject(options, { name: request.name, permit }, signal);
   if (request.kind === 'drain')
-    return cordonAndDrainNode(options, { name: word, address: about, permit }, report, signal);
+    return cordonAndDrainNode(options, { ...request, name: word, address: about, permit }, report, signal);
   if (request.kind === 'clean up') return cleanUpNode(options, { name: request.name, address: about, permit }, signal);
   if (command === null) return { kind: 'refused', text: 'no command fits this node' };
   const via = { endpoint: command.endpoint, timeoutMs: limits.command[request.kind], signal, permit };

@@ -1,4 +1,5 @@
-import type { ActionCommandOutcome, ActionRequest } from '../../domain/actions/types.ts';
+import { listConfirmedPods } from '../../domain/actions/stop-offer.ts';
+import type { ActionCommandOutcome, ActionRequest, StopAnswers } from '../../domain/actions/types.ts';
 import type { FailureKind } from '../../domain/base/failure.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import type { ChangePermit } from '../../domain/cluster/history/change-permit.ts';
@@ -54,12 +55,13 @@ export const setNodeObjectCordon = (...args: Parameters<typeof changeCordon>): P
 
 type PermittedNode = DrainedNodeRef & { readonly permit: ChangePermit };
 
-const getPlacement = ({ surveyStore }: ActionDependencies) =>
-  getLastValue(surveyStore.getState().cluster.kubernetes)?.placement;
+const getReport = ({ surveyStore }: ActionDependencies) => getLastValue(surveyStore.getState().cluster.kubernetes);
+
+const getPlacement = (options: ActionDependencies) => getReport(options)?.placement;
 
 export async function cordonAndDrainNode(
   options: ActionDependencies,
-  node: PermittedNode,
+  node: PermittedNode & StopAnswers,
   report: (text: string) => void,
   signal: AbortSignal,
 ): Promise<ActionCommandOutcome> {
@@ -67,10 +69,11 @@ export async function cordonAndDrainNode(
   if (cordoned.kind !== 'taken') return cordoned;
   const puller = new AppImagePuller(options);
   const placement = getPlacement(options);
+  const stopped = listConfirmedPods(node, getReport(options), node.name);
   const pulls = puller.start(placement ? planImagePulls(placement, node.name) : []);
   const progress = { notify: report, warn: report, signal };
   const problem = await drainNode(options, {
-    ...{ ...node, ...progress, purpose: { kind: 'drain' }, record: createMemoryRecord() },
+    ...{ ...node, ...progress, stopped, purpose: { kind: 'drain' }, record: createMemoryRecord() },
     awaitImages: () => puller.wait(pulls, options.limits.command.drain, progress),
   }).finally(() => puller.stop());
   return problem === null ? { kind: 'taken' } : { kind: 'refused', text: `${problem}; ${node.name} stays cordoned` };

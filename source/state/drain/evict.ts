@@ -62,12 +62,12 @@ async function stopRefusedPods(
 ): Promise<RemainingPods> {
   const { address, stopped = [], signal } = job;
   const due = remaining.filter(({ pod, refusal }) => refusal !== null && stopped.includes(pod));
-  for (const { pod } of due) {
+  for (const { pod, uid } of due) {
     const entry = { node: address, what: ['DELETE', toPodPath(pod)] };
     await changeObject(
       options,
       entry,
-      (kubeconfig, limits) => options.moves.deletePod(kubeconfig, pod, limits),
+      (kubeconfig, limits) => options.moves.deletePod(kubeconfig, pod, uid, limits),
       signal,
     );
   }

@@ -22,7 +22,7 @@ export interface MoveCalls {
     limits: ApiCallLimits,
   ) => Promise<void>;
   readonly listReleased: (kubeconfig: string, node: string, limits: ApiCallLimits) => Promise<readonly string[]>;
-  readonly deletePod: (kubeconfig: string, pod: string, limits: ApiCallLimits) => Promise<void>;
+  readonly deletePod: (kubeconfig: string, pod: string, uid: string, limits: ApiCallLimits) => Promise<void>;
   /** Absent if `upgrade.testPodNetwork` is off. */
   readonly callPorts?: (
     kubeconfig: string,
@@ -42,7 +42,7 @@ export interface DrainCalls {
     limits: ApiCallLimits,
     before: (path: string) => void,
     select?: PodSelector,
-  ) => Promise<readonly { readonly pod: string; readonly refusal: string | null }[]>;
+  ) => Promise<readonly { readonly pod: string; readonly uid: string; readonly refusal: string | null }[]>;
   readonly moves: MoveCalls;
 }
 

@@ -1,9 +1,11 @@
 import { describeStepPurpose } from '../../domain/actions/purpose.ts';
 import { isActionInProgress } from '../../domain/actions/state-machine.ts';
+import { forecastForQuestion } from '../../domain/actions/stop-offer.ts';
 import type { ActionState, ActionStep } from '../../domain/actions/types.ts';
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { formatDuration } from '../../domain/base/duration.ts';
 import { forecastInterruptions } from '../../domain/forecast/interruptions.ts';
+import { answerStopOffer, getOpenStopOffer } from '../../state/actions/stop-offer.ts';
 import { fitToWidth, maxWidth, padEnd, truncateMiddle } from '../../text/width.ts';
 import { clusterTitle, type Screen } from '../core/screen.ts';
 import { getPageViewState } from '../pages/commands.ts';
@@ -92,6 +94,16 @@ function refusedLines(input: StepDetailsContext): readonly Line[] {
   ];
 }
 
+function stopOfferLines({ at: { step }, columns }: StepDetailsContext): readonly Line[] | undefined {
+  const later = 'Nothing changes yet: you confirm the drain itself afterwards.';
+  return (
+    step.stopOffer && [
+      ...bulletLines([step.stopOffer.text], columns, statusGlyphs.warning, 'warning'),
+      ...bulletLines([later], columns, '•', 'plain'),
+    ]
+  );
+}
+
 const detailBuildersByStatus: Readonly<Record<ActionStepStatus, (input: StepDetailsContext) => readonly Line[]>> = {
   waiting: (input) => [
     toLine(' Waiting for its turn. It is checked first, and you confirm it.', 'dim'),
@@ -106,12 +118,13 @@ const detailBuildersByStatus: Readonly<Record<ActionStepStatus, (input: StepDeta
       : progressMessageLines(input, '…', 'plain')),
     ...stepEffectLines(input),
   ],
-  confirming: (input) => [
-    ...warningLines(input),
-    ...stepCommandLines(input, 'Will run'),
-    ...stepEffectLines(input),
-    ...progressMessageLines(input, '•', 'plain'),
-  ],
+  confirming: (input) =>
+    stopOfferLines(input) ?? [
+      ...warningLines(input),
+      ...stepCommandLines(input, 'Will run'),
+      ...stepEffectLines(input),
+      ...progressMessageLines(input, '•', 'plain'),
+    ],
   working: (input) => [
     ...progressMessageLines(input, '…', 'plain'),
     ...stepEffectLines(input),
@@ -180,8 +193,13 @@ function stepRows(steps: readonly StepWithProgress[], now: number): readonly Lin
 
 function getStepQuestion(state: ActionState | null): ConfirmPrompt | null {
   const step = state && getCurrentActionStep(state)?.step;
-  return step ? { word: step.word, purpose: describeStepPurpose(state.plan, step) } : null;
+  return step ? (step.stopOffer ?? { word: step.word, purpose: describeStepPurpose(state.plan, step) }) : null;
 }
+
+const describeOpenField = ({ stopOffer }: ActionStep): string =>
+  stopOffer
+    ? ` Confirm below. To leave the pod running, press Esc, then ${keyLabel('skip', 's')}.`
+    : ' Confirm below, or press Esc twice to cancel.';
 
 /** These lines show the question or the available keys, and never scroll. */
 function promptLines(screen: Screen, state: ActionState, columns: number): readonly Line[] {
@@ -205,7 +223,7 @@ function promptLines(screen: Screen, state: ActionState, columns: number): reado
   const asked = getStepQuestion(state);
   if (!asked || question === null || isHeld) return [toLine(' … preparing the question', 'dim')];
   const isOpen = getPageViewState(screen, 'action').field !== null;
-  if (isSingleStep && isOpen) return [toLine(' Confirm below, or press Esc twice to cancel.')];
+  if (isSingleStep && isOpen) return [toLine(describeOpenField(current.step))];
   const hint = formatConfirmHint(asked, isOpen, 'skip');
   return wrapHanging(' ', isSingleStep ? hint : `${current.step.name}: ${hint}`, columns, 'bold');
 }
@@ -249,13 +267,16 @@ function findDrainToConfirm(screen: Screen): ActionStep | null {
 
 function drainSummaryLines(screen: Screen, columns: number): readonly Line[] {
   const step = findDrainToConfirm(screen);
-  return step ? forecastSummaryLines(forecastInterruptions(step.forecastRequest), step.name, columns) : [];
+  return step ? forecastSummaryLines(forecastForQuestion(step), step.name, columns) : [];
 }
 
 const confirmationField = defineConfirmField('action', {
   ask: (screen) => getStepQuestion(getUnfinishedAction(screen)),
-  confirmed: ({ sources }, { ticket, state }) =>
-    sources.actions.confirm(ticket, state.text) ? null : 'something has changed; checking again',
+  confirmed({ sources: { actions } }, { ticket, state }) {
+    const now = actions.getState();
+    if (now?.ticket === ticket && getOpenStopOffer(now)) return answerStopOffer(actions, true);
+    return actions.confirm(ticket, state.text) ? null : 'something has changed; checking again';
+  },
 });
 
 /** This page shows a running action's steps, confirmation question and results. */

@@ -5,6 +5,7 @@ import { getLastValue } from '../../domain/base/loaded.ts';
 import { createServiceLogSource } from '../../domain/logs/source.ts';
 import { findPermissionBlocker } from '../../domain/talos/roles.ts';
 import { explainUnsupportedVerb, type ServiceVerb } from '../../domain/talos/service-verbs.ts';
+import { answerStopOffer, getOpenStopOffer } from '../../state/actions/stop-offer.ts';
 import { defineKeyAction, type Screen } from '../core/screen.ts';
 import { explainNoServices } from '../core/services.ts';
 import { openPage, openPageField, updatePageView } from '../pages/commands.ts';
@@ -89,7 +90,10 @@ const defineCurrentStepAction = (
       findBlocker(screen, state) ??
       (() => {
         updatePageView(screen, 'action', { cursor: null });
-        screen.sources.actions[operation]();
+        const { actions } = screen.sources;
+        if (!getOpenStopOffer(state)) return actions[operation]();
+        const problem = answerStopOffer(actions, false);
+        if (problem !== null) screen.showNote(problem);
       })
     );
   });
@@ -102,7 +106,7 @@ export const retryStepAction = defineCurrentStepAction('retry', (screen, state) 
 
 export const skipStepAction = defineCurrentStepAction('skip', (_screen, state) => {
   if (isActionInProgress(state)) return 'in progress, so it cannot be skipped';
-  return state.plan.steps.length === 1 ? 'this is the only step; Esc goes back' : null;
+  return state.plan.steps.length === 1 && !getOpenStopOffer(state) ? 'this is the only step; Esc goes back' : null;
 });
 
 export const copyStepCommandAction = defineKeyAction((screen) => {

@@ -83,6 +83,7 @@ describe('the recorded database, whose primary is on intel', () => {
 it.each([
   ['keeps running', 2, 1, 'all'],
   ['restarts elsewhere', 2, 0, 'all'],
+  ['restarts elsewhere', 2, 2, 'all'],
   ['restarts elsewhere', 1, 1, 'all'],
   ['restarts elsewhere', 2, 1, 'owned'],
 ] as const)(

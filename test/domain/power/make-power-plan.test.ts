@@ -336,6 +336,18 @@ describe('a node that drains itself', () => {
       expect(reasons(task, kubernetes)).toEqual([[words, 'add a replica, or wait until the others are Ready']]);
     }
   });
+
+  it('is left to Talos, which ignores a budget in the end, if no node stays up', () => {
+    const kubernetes = ok({
+      nodes: [{ name: 'w-1', cordoned: false, ready: true }],
+      evictable: { 'w-1': 1 },
+      blocked: [{ node: 'w-1', pod: 'default/db-0', budget: 'default/db', isPermanent: true as const }],
+    });
+    expect(reasons(shutdown, kubernetes).map(([reason]) => reason)).toEqual([
+      'disruption budget default/db blocks the eviction of default/db-0 from w-1: Talos retries for up to 5 minutes, and then stops the pod with the node',
+      '1 pod on w-1 cannot run elsewhere: there is no other node',
+    ]);
+  });
 });
 
 describe('a reset', () => {

@@ -53,5 +53,5 @@ it.each([
     json(response, { message: 'not now', details: { causes: [{ reason, message }] } }, code);
   });
   const left = await evictPods(kubeconfigOf({ server: `https://127.0.0.1:${port}` }), 'ryzen', limits, () => {});
-  expect([left, requests.length]).toEqual([[{ pod: 'default/web', refusal: message }], 2]);
+  expect([left, requests.length]).toEqual([[{ pod: 'default/web', uid: '', refusal: message }], 2]);
 });

@@ -35,8 +35,8 @@ it("evicts only this node's drainable pods, and skips terminating ones", async (
     201,
   );
   expect(await done).toEqual([
-    { pod: 'default/web', refusal: null },
-    { pod: 'default/leaving', refusal: null },
+    { pod: 'default/web', uid: '', refusal: null },
+    { pod: 'default/leaving', uid: '', refusal: null },
   ]);
   expect(reported).toEqual([path('web')]);
   const [list = '', ...evictions] = requests;
@@ -50,13 +50,13 @@ it.each([
   [500, 'its words'],
 ])('treats HTTP %i as retryable or as a pod that is already gone', async (code, refusal) => {
   const { done } = await evict([podObject({ name: 'web' })], code);
-  expect(await done).toEqual([{ pod: 'default/web', refusal }]);
+  expect(await done).toEqual([{ pod: 'default/web', uid: '', refusal }]);
 });
 
 it.each([400, 403])('treats HTTP %i from an admission webhook as retryable', async (code) => {
   const refusal = 'admission webhook "mover.example.com" denied the request: the operator moves it';
   const { done } = await evict([podObject({ name: 'web' })], code, refusal);
-  expect(await done).toEqual([{ pod: 'default/web', refusal }]);
+  expect(await done).toEqual([{ pod: 'default/web', uid: '', refusal }]);
 });
 
 it('fails with a permission error when eviction is forbidden', async () => {

@@ -3,7 +3,9 @@ import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { selectEachPodOnce } from '../../../source/domain/drain/stages.ts';
+import { withKubernetesClient } from '../../../source/kubernetes/client/api.ts';
 import { cordonNode, evictPods } from '../../../source/kubernetes/drain/change-nodes.ts';
+import { deletePod } from '../../../source/kubernetes/drain/move-pods.ts';
 import { readKubernetesReport } from '../../../source/kubernetes/forecast/read-report.ts';
 import { defaultActionTimings } from '../../../source/state/actions/options.ts';
 import { evictUntilEmpty } from '../../../source/state/drain/evict.ts';
@@ -207,6 +209,22 @@ describe.skipIf(lacksKubernetes)('with a real API server and real disruption bud
     await stopTerminatingPods(cluster, place);
     expect(await ended).toEqual({ kind: 'taken' });
     expect(await namesOn(place)).toEqual([]);
+  });
+
+  it('deletes a pod despite its budget, but not a successor of the same name', async () => {
+    const place = await newPlace();
+    await addWeb(place, 'db-0');
+    await addBudget(cluster, { namespace: place, name: 'db', healthy: 1 }, one);
+    const readUid = async () => String((await evictPods(cluster.kubeconfig, place, unhurried, () => {}))[0]?.uid);
+    async function isStoppedBy(uid: string): Promise<boolean> {
+      await withKubernetesClient(cluster.kubeconfig, unhurried, (api) => deletePod(api, `${place}/db-0`, uid));
+      return Boolean((await podsOn(cluster, place))[0]?.metadata.deletionTimestamp);
+    }
+    const first = await readUid();
+    expect(await isStoppedBy(first)).toBe(true);
+    await stopTerminatingPods(cluster, place);
+    await addWeb(place, 'db-0');
+    expect(await isStoppedBy(first)).toBe(false);
   });
 
   it('a drain skips static, DaemonSet and completed pods', async () => {

@@ -43,11 +43,12 @@ it('a script can cordon, drain and uncordon a node with --yes and the exact node
 });
 
 it('a reboot continues after Ctrl+C, and rerunning the command watches it to completion', async () => {
-  // The drain is held until the reboot was seen by everybody.
-  const faults = ['upgrade-drain-blocked:m1mac'];
-  const lab = await openRunPractice({ faults, config: { upgrade: { drainTimeout: 3600 } } });
+  const lab = await openRunPractice({ config: { upgrade: { drainTimeout: 3600 } } });
   const terminal = lab.open(['reboot', 'm1mac']);
-  await answerPlainly(terminal, /Type m1mac to reboot it/, 'm1mac', /m1mac: drain: evicting pod/);
+  await answerPlainly(terminal, /Type m1mac to reboot it/, 'm1mac', /checking the cluster once more/);
+  // The drain is held until the reboot was seen by everybody.
+  lab.fault('upgrade-drain-blocked:m1mac');
+  await terminal.waitFor(/m1mac: drain: evicting pod/);
   const busy = await lab.run('reboot', 'intel', '--yes', 'intel');
   expect([busy.exitCode, busy.stdout]).toEqual([1, expect.stringContaining('another talos-tui is rebooting')]);
   terminal.write('\x03');
@@ -63,14 +64,19 @@ it('a reboot continues after Ctrl+C, and rerunning the command watches it to com
 });
 
 it('a blocked reboot starts nothing, and a failed one reports the leftover cordon and exits', async () => {
-  const lab = await openRunPractice({ faults: ['budget:m1mac', 'etcd-behind:ryzen'] });
+  const lab = await openRunPractice({ faults: ['etcd-behind:ryzen'] });
   const blocked = await lab.run('reboot', 'm1mac', '--yes', 'm1mac');
   expect([blocked.exitCode, blocked.stdout]).toEqual([1, expect.stringContaining('blocked: ')]);
   expect(lab.journals()).toEqual([]);
   lab.practice.clearFaults();
+  const failed = lab.open(['reboot', 'm1mac', '--yes', 'm1mac']);
+  // The plan would be blocked by it.
+  await failed.waitFor('checking the cluster once more');
   lab.fault('budget:m1mac');
-  const failed = await lab.run('reboot', 'm1mac', '--yes', 'm1mac');
-  expect([failed.exitCode, failed.stdout]).toEqual([1, expect.stringContaining('left: m1mac stays cordoned')]);
+  expect([(await failed.waitForExit()).exitCode, failed.text()]).toEqual([
+    1,
+    expect.stringContaining('left: m1mac stays cordoned'),
+  ]);
   const uncordoned = await lab.run('uncordon', 'm1mac', '--yes', 'm1mac');
   expect(uncordoned.exitCode).toBe(0);
 });

@@ -245,3 +245,33 @@ it('stops counting an etcd member as soon as talosctl reports that its node goes
   await run.sees(/etcd 2\/3, can lose 0/);
   expect(run.lab.mutating()).toHaveLength(1);
 });
+
+const countDeletedPods = ({ stateFolder }: RunPractice): number =>
+  readFileSync(join(stateFolder, 'audit.jsonl'), 'utf8').match(/"DELETE","[^"]*\/pods\/.*"begun"/g)?.length ?? 0;
+
+it('a shutdown stops a pod that its budget never lets go, once that is overridden', async () => {
+  const run = await openTable({ faults: ['budget:m1mac'] });
+  await openPage(run, 'm1mac', 'X', 'Shut down', /✖/);
+  run.key('n');
+  await run.sees('to override it, press o');
+  await run.choose('o', 'm1mac');
+  await begin(run, 'm1mac');
+  await eventually(() => expect(started(run.lab, 'shutdown')).toHaveLength(1));
+  expect(countDeletedPods(run.lab)).toBe(1);
+});
+
+it.each([
+  ['stops it once that is confirmed', 1, 'the node is drained'],
+  ['leaves it running if that is skipped', 0, 'not drained after'],
+])('a drain asks about a pod that its budget never lets go, and %s', async (_, deleted, end) => {
+  const run = await openTable({ faults: ['budget:m1mac'], config: { upgrade: { drainTimeout: 20 } } });
+  await moveTo(run, /^ ▸ m1mac /);
+  run.key('O');
+  await run.sees('Type delete to stop default/database-m1mac-0 anyway');
+  await run.sees('restarts elsewhere: database-m1mac');
+  if (deleted) await run.confirm('delete');
+  else await run.otherKeys().then(() => run.key('s'));
+  await run.confirm('m1mac');
+  await run.sees(end);
+  expect(countDeletedPods(run.lab)).toBe(deleted);
+});

@@ -65,9 +65,19 @@ it('recommends no retry of a drain until its disruption budget allows it', async
     faults,
   });
   expect(transcript).toMatch(
-    /the disruption budget \S+ does not allow \S+ to stop.*the user repairs.*The run can go on/s,
+    /Fix what blocks "retry": disruption budget \S+ never allows the eviction.*the user repairs.*The run can go on/s,
   );
   expect(choices).toEqual(['retry']);
+});
+
+it('stops a pod in an upgrade from 1.12 once its budget is overridden', async () => {
+  const { transcript, report } = await play({
+    step: 'from 1.12',
+    leftOut: ['ryzen', 'm1mac'],
+    databaseNodes: ['intel'],
+  });
+  expect(transcript).toMatch(/Type intel to override it.*default\/database-intel-0 is stopped gracefully/s);
+  expect(report).toMatch(/^# .*, complete$/m);
 });
 
 it('does not wait for talosctl if a node has lost its etcd member, and advises to replace it', async () => {

@@ -2,9 +2,11 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { withKubernetesClient } from '../../../source/kubernetes/client/api.ts';
 import { listKubernetesMachines } from '../../../source/kubernetes/cluster/read-kubernetes.ts';
 import { readRemovedApiUsage } from '../../../source/kubernetes/cluster/removed-apis.ts';
 import { cordonNode, evictPods } from '../../../source/kubernetes/drain/change-nodes.ts';
+import { deletePod } from '../../../source/kubernetes/drain/move-pods.ts';
 import { readKubernetesReport } from '../../../source/kubernetes/forecast/read-report.ts';
 import { startKubernetesApi } from '../../../source/simulator/kubernetes/kubernetes-api.ts';
 import {
@@ -101,11 +103,13 @@ describe('the Kubernetes API of the practice cluster', () => {
     await cordonNode(kubeconfig, 'intel', true, limits);
     const evict = () => evictPods(kubeconfig, 'intel', limits, () => {});
     const refusal = expect.stringContaining('disruption budget');
-    expect(await evict()).toEqual([
+    expect(await evict()).toMatchObject([
       { pod: expect.stringMatching(/^default\/web-/), refusal: null },
       { pod: 'default/database-intel-0', refusal },
     ]);
-    await expect.poll(evict, { timeout: 60_000 }).toEqual([{ pod: 'default/database-intel-0', refusal }]);
+    await expect
+      .poll(evict, { timeout: 60_000 })
+      .toEqual([{ pod: 'default/database-intel-0', uid: 'practice-database-intel-0', refusal }]);
     practice.clearFaults();
     await cordonNode(kubeconfig, 'intel', true, limits);
     await expect.poll(evict, { timeout: 60_000 }).toEqual([]);
@@ -173,6 +177,23 @@ describe('the Kubernetes API of the practice cluster', () => {
     expect(Object.keys(evictable)).not.toContain('intel');
     practice.clearFaults(parseFault('powered-off:intel'));
     expect((await read()).nodes[1]).toMatchObject({ name: 'intel', cordoned: false });
+  });
+
+  it('deletes a pod only if it has the UID of the precondition', async () => {
+    const { kubeconfig, read } = await open(faults('budget:intel'));
+    const limits = { signal: new AbortController().signal, timeoutMs: 15_000 };
+    const [{ pod = '', uid = '' } = {}] = await evictPods(
+      kubeconfig,
+      'intel',
+      limits,
+      () => {},
+      (pods) => pods.filter(({ controller }) => controller === 'StatefulSet'),
+    );
+    async function isLeftBy(given: string): Promise<boolean> {
+      await withKubernetesClient(kubeconfig, limits, (api) => deletePod(api, pod, given));
+      return (await read()).blocked.some((one) => one.pod === pod);
+    }
+    expect([await isLeftBy('its predecessor'), await isLeftBy(uid)]).toEqual([true, false]);
   });
 
   it('listens on loopback only, and writes an owner-only kubeconfig', async () => {

@@ -29,7 +29,7 @@ async function startLab(rounds: number): Promise<ActionsLab> {
     round += 1;
     if (round > rounds) return [];
     before(path);
-    return [{ pod: 'default/web', refusal }];
+    return [{ pod: 'default/web', uid: '1', refusal }];
   });
   return lab;
 }

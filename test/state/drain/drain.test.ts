@@ -97,12 +97,12 @@ it('gives a successor 15 s if no call shows whether it serves', async () => {
 it('deletes a confirmed pod once its eviction is refused, logs that, and deletes no other', async () => {
   const { options, evictPods, note } = stubHandlers();
   const deletePod = vi.fn().mockResolvedValue(undefined);
-  const pods = ['data/db-0', 'data/other-0'].map((pod) => ({ pod, refusal: 'its budget' }));
+  const pods = ['data/db-0', 'data/other-0'].map((pod) => ({ pod, uid: `uid of ${pod}`, refusal: 'its budget' }));
   evictPods.mockResolvedValueOnce(pods.map((one) => ({ ...one, refusal: null }))).mockResolvedValueOnce(pods);
   const own = { ...options, limits, moves: { ...options.moves, deletePod } };
   const job = { name: 'intel', address: null, permit, record: createMemoryRecord(), notify() {}, warn() {}, signal };
   expect(await finish(drainNode(own, { ...job, purpose: { kind: 'drain' }, stopped: ['data/db-0'] }))).toBeNull();
-  expect(deletePod.mock.calls.map(([, pod]) => pod)).toEqual(['data/db-0']);
+  expect(deletePod.mock.calls.map(([, pod, uid]) => [pod, uid])).toEqual([['data/db-0', 'uid of data/db-0']]);
   expect(note).toHaveBeenCalledWith({
     node: null,
     what: ['DELETE', '/api/v1/namespaces/data/pods/db-0'],

@@ -2,7 +2,7 @@ import { pullFirstText } from '../../drain/images.ts';
 import { hasPodsToReplace } from '../../drain/moves.ts';
 import { canRunDrain, getUpgradeDrainMode } from '../../preflight/drain-mode.ts';
 import { describeDrainWaits } from '../../preflight/drain-waits.ts';
-import { listStoppablePods } from '../../preflight/stop-pods.ts';
+import { describeStoppedPod, listAllStoppablePods } from '../../preflight/stop-pods.ts';
 import type { KubernetesReport } from '../../preflight/survey.ts';
 import { makeKeyedWarning } from '../../preflight/warning-keys.ts';
 import { isDowngrade } from '../../upgrade/path.ts';
@@ -115,10 +115,7 @@ function describeMainWait(
 /** The pods that the user has confirmed, as long as they may still be stopped. */
 function listStoppedPods(run: RunState, report: KubernetesReport, node: string): readonly string[] {
   const keys = [...getActiveOverrides(run.plan), ...listAcceptedBlockers(run)].map(({ key }) => key);
-  const databases = (report.storage ?? [])
-    .flatMap((one) => ('state' in one ? one.state.hazards : []))
-    .flatMap((one) => (one.node === node && one.stoppablePod ? { key: one.key, pod: one.stoppablePod } : []));
-  return [...listStoppablePods(report, node), ...databases].flatMap(({ key, pod }) => (keys.includes(key) ? pod : []));
+  return listAllStoppablePods(report, node).flatMap(({ key, pod }) => (keys.includes(key) ? pod : []));
 }
 
 /** Describes what the user accepts by continuing after a failed drain. */
@@ -151,7 +148,7 @@ export function withDrainFirst(
   const waits = [
     ...describeMainWait(run, step, report, node),
     ...(hasPulls ? [pullFirstText] : []),
-    ...stoppedPods.map((pod) => `${pod} is stopped gracefully, although its disruption budget forbids that.`),
+    ...stoppedPods.map(describeStoppedPod),
   ];
   if (waits.length === 0) return pending;
   // On a retry, the original cordon state counts, because the earlier attempt may have left a cordon.

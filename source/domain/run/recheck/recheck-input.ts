@@ -17,7 +17,10 @@ const checksWaivedOnRetry: readonly CheckId[] = ['stages', 'cordons', 'health', 
 
 /** An operator may move a budgeted pod, so its override holds on any node. The question shows it there as a warning. */
 export const isMovingOverride = ({ check, key }: RunOverride): boolean =>
-  check === 'drain' && ['budget/', stopPodKeyPrefix].some((prefix) => key?.startsWith(prefix));
+  key !== undefined && (key.startsWith(stopPodKeyPrefix) || (check === 'drain' && key.startsWith('budget/')));
+
+export const moveOverridesTo = <T extends RunOverride>(overrides: readonly T[], address: string): readonly T[] =>
+  overrides.map((one) => (isMovingOverride(one) ? { ...one, address } : one));
 
 /** These overrides are implied by a retry. They do not come from the user. */
 export function buildRetryOverrides({ address }: RunPlanNode): readonly UpgradeOverride[] {
@@ -58,11 +61,7 @@ export function narrowInputToNode(run: RunState, turn: CurrentStep, input: PlanI
       leftOut: others.map(({ address }) => address),
       canary: null,
       ...(isDowngrade(step) && turn.task.kind === 'upgrade' && { isInstalling: true }),
-      overrides: [
-        ...choices.overrides.map((one) => (isMovingOverride(one) ? { ...one, address: node.address } : one)),
-        ...repairs,
-        ...drain,
-      ],
+      overrides: [...moveOverridesTo(choices.overrides, node.address), ...repairs, ...drain],
     },
   };
 }

@@ -1,3 +1,4 @@
+import { getLastValue } from '../../base/loaded.ts';
 import { stagedRebootTask } from '../../power/apply.ts';
 import { buildPowerPlan } from '../../power/make-power-plan.ts';
 import type { PowerCheck } from '../../power/types.ts';
@@ -19,7 +20,13 @@ import { captureStateBefore, getCordonState } from './cordons.ts';
 import { listNodesTakenDown } from './etcd.ts';
 import { getActiveOverrides } from './overrides.ts';
 import { toQuestionWarnings } from './question-warnings.ts';
-import { buildRetryOverrides, isMovingOverride, isOwnCordon, narrowInputToNode } from './recheck-input.ts';
+import {
+  buildRetryOverrides,
+  isMovingOverride,
+  isOwnCordon,
+  moveOverridesTo,
+  narrowInputToNode,
+} from './recheck-input.ts';
 import { type RecheckContext, type RecheckResult, type RunCheck, recheckRestart } from './recheck-repair.ts';
 
 /**
@@ -47,12 +54,19 @@ export function recheckStep(
   throw new RangeError(`${action} is not part of an upgrade`);
 }
 
+/** A run that leaves no node up does not drain first, and neither does one whose failed drain is overridden. */
+function isDrainLeftToTalos({ plan, failedDrain }: RunState, { survey }: PlanInput): boolean {
+  const { nodes = [] } = getLastValue(survey.cluster.kubernetes) ?? {};
+  return failedDrain?.isOverridden === true || plan.nodes.length >= nodes.length;
+}
+
 /** Returns the checks of a new plan for all nodes that the run has not finished yet. */
 function checkRemainingNodes(run: RunState, input: PlanInput): readonly RunCheck[] {
   const { nodes, choices, step, task } = run.plan;
   const rest = [...new Set(nodes.slice(run.at).map(({ address }) => address))];
   if (isPowerTask(task)) {
-    return buildPowerPlan(input, { task, addresses: rest, overrides: [] }, listNodesTakenDown(run, input.etcd)).checks;
+    const request = { task, addresses: rest, overrides: [], isDrainLeftToTalos: isDrainLeftToTalos(run, input) };
+    return buildPowerPlan(input, request, listNodesTakenDown(run, input.etcd)).checks;
   }
   const leftOut = input.nodes.map(({ address }) => address).filter((address) => !rest.includes(address));
   const target = { ...choices.target, version: step?.to ?? null };
@@ -155,7 +169,8 @@ function recheckPower(context: StepContext, task: PowerStepTask, action: RunActi
   const request = {
     task: own.kind === 'apply' && action === 'reboot' ? stagedRebootTask : own,
     addresses: [node.address],
-    overrides,
+    overrides: moveOverridesTo(overrides, node.address),
+    isDrainLeftToTalos: isDrainLeftToTalos(run, input),
   };
   const { nodes, checks } = buildPowerPlan(input, request, listNodesTakenDown(run, input.etcd));
   const isLastNow = nodes[0]?.confirmation === 'cluster' && node.confirmation !== 'cluster';

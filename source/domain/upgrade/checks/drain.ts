@@ -8,8 +8,8 @@ import {
   groupReadResults,
 } from '../../preflight/answers.ts';
 import { checkForwardedDrain } from '../../preflight/check-endpoints.ts';
-import { getDrainMode } from '../../preflight/drain-mode.ts';
-import { checkSlowPods, listRefusedEvictions } from '../../preflight/evictions.ts';
+import { canRunDrain, getDrainMode } from '../../preflight/drain-mode.ts';
+import { checkSlowPods, listRefusedEvictions, talosRefusalText } from '../../preflight/evictions.ts';
 import { type CheckResult, makeFinding, makeWarning, warnAbout } from '../../preflight/finding.ts';
 import {
   checkUnmovablePods,
@@ -107,8 +107,8 @@ function warnKubernetesUnreachable(targets: readonly NodePlan[], cause: string):
 
 /**
  * talosctl 1.13 and newer installs before it drains, so after a failed drain any reboot starts the new Talos
- * (docs/dev/talos.md, "Upgrades"). That case blocks. A node with an older Talos only gets a warning, because it is
- * drained first and the run asks the user if that fails.
+ * (docs/dev/talos.md, "Upgrades"). That case blocks. With an older Talos, the run drains first and asks the user if
+ * that fails, so only a pod that can be stopped instead is a blocker.
  */
 function checkBlockedEvictions(
   node: NodePlan,
@@ -117,10 +117,12 @@ function checkBlockedEvictions(
   { choices }: PlanInput,
 ): readonly Finding[] {
   const isByTalosctl = getDrainMode(node) === 'talosctl';
+  const isByRun = getDrainMode(node) === 'node' && canRunDrain(report, kubernetes);
+  const talosEnd = getDrainMode(node) === 'node' && !isByRun ? `; ${talosRefusalText}` : '';
   const end = isByTalosctl
     ? `; the drain would time out after ${choices.drainTimeout} s, with the new Talos installed but not booted`
-    : '';
-  const stoppable = isByTalosctl ? listStoppablePods(report, kubernetes) : [];
+    : talosEnd;
+  const stoppable = isByTalosctl || isByRun ? listStoppablePods(report, kubernetes) : [];
   const others = listRefusedEvictions(report, kubernetes).filter(
     ({ pod }) => !stoppable.some((one) => one.pod === pod),
   );
@@ -174,12 +176,15 @@ function checkNodeDrain(node: NodePlan, input: PlanInput, report: KubernetesRepo
 export function drainCheck(input: PlanInput, draft: PlanDraft): CheckResult {
   const targets = getUpgradeTargets(draft);
   if (targets.length === 0) return { passed: '', findings: [], isNeeded: false };
-  if (input.nodes.length === 1) {
-    const isByItself = targets.some((node) => getDrainMode(node) === 'node');
-    return { passed: isByItself ? singleNodeDrainText : 'only one node, so pods have nowhere to move', findings: [] };
-  }
   const { kubernetes } = input.survey.cluster;
   const report = getLastValue(kubernetes);
+  if (input.nodes.length === 1) {
+    const node = targets.find((one) => getDrainMode(one) === 'node');
+    return {
+      passed: node ? singleNodeDrainText : 'only one node, so pods have nowhere to move',
+      findings: node && report ? checkBlockedEvictions(node, getKubernetesNodeName(input, node), report, input) : [],
+    };
+  }
   const cause =
     getLoadError(kubernetes)?.message ??
     (kubernetes.status === 'loading' ? (input.accessFailure?.message ?? null) : null);

@@ -291,6 +291,7 @@ it.each([true, false])(
 
 it.each([
   ['drain', 'budget/shop/db', true],
+  ['kubernetes', 'stop-pod/shop/db', true],
   ['drain', 'pod/shop/db', false],
   ['drain', undefined, false],
   ['storage', 'budget/shop/db', false],

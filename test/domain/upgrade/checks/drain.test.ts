@@ -128,6 +128,17 @@ it('passes for a single node: there is nothing to drain to', () => {
   });
 });
 
+it('says that an older Talos stops a protected pod anyway if it drains the only node', () => {
+  const blocked = [{ node: 'ryzen', pod: 'data/db-0', budget: 'data/db', isPermanent: true as const }];
+  const kubernetes = ok({ ...report, nodes: nodes.slice(0, 1), blocked });
+  const input = makeInput({ nodes: [homelabNode('ryzen')], survey: surveyWith({}, { kubernetes }) });
+  const own = makeDraft(input, () => ({ command: commandWith('--wait'), from: 'v1.12.11' }));
+  expect(runUpgradeCheck('drain', input, own)).toMatchObject({
+    status: 'warning',
+    summary: expect.stringContaining('Talos retries for up to 5 minutes, and then stops the pod with the node'),
+  });
+});
+
 it('is skipped if there is no node to upgrade', () => {
   const input = makeInput({ survey: surveyWith({}, { kubernetes: loadingState }) });
   expect(

@@ -48,12 +48,12 @@ async function drain(evictPods: HandlerOptions['evictPods'], cordoned = false) {
 }
 
 it('a node stays cordoned for its step once its pods are gone', async () => {
-  const left = [[{ pod: 'default/web-1', refusal: null }], []];
+  const left = [[{ pod: 'default/web-1', uid: '1', refusal: null }], []];
   expect(await drain(async () => left.shift() ?? [])).toEqual({ reason: null, cordons: [true] });
 });
 
 it('a pod that cannot be evicted keeps the step from starting', async () => {
-  const { reason, cordons } = await drain(async () => [{ pod: 'default/db-0', refusal: 'its budget' }]);
+  const { reason, cordons } = await drain(async () => [{ pod: 'default/db-0', uid: '1', refusal: 'its budget' }]);
   expect(reason).toMatch(/not drained after 5 min: .*default\/db-0 cannot be evicted: its budget$/);
   expect(cordons).toEqual([true]);
 });
@@ -86,7 +86,7 @@ describe('a drain with a forecast', () => {
         (select?.(pods) ?? []).map((pod) => {
           steps.push(pod.name);
           Object.assign(pod, { uid: `${pod.uid}1` });
-          return { pod: pod.name, refusal: null };
+          return { pod: pod.name, uid: '1', refusal: null };
         }),
     });
     const begun = lab.begin();

@@ -224,7 +224,7 @@ describe('moving pods back', () => {
     const evict = () =>
       finish(handlers.evict(runPlan(), m1mac, { permit, record: createMemoryRecord(), notify: report }, signal));
     expect(await evict()).toBeNull();
-    evictPods.mockResolvedValue([{ pod: 'shop/db-0', refusal: 'its budget' }]);
+    evictPods.mockResolvedValue([{ pod: 'shop/db-0', uid: '1', refusal: 'its budget' }]);
     expect(await evict()).toMatch(/^m1mac: not drained after 5 min/);
   });
 });
