@@ -1,5 +1,13 @@
 import { isWell, type NodeTruth } from './cluster.ts';
-import { hasHeld, isInterrupted, listRecent, type Moment, type Rules, type StoryRecord } from './record.ts';
+import {
+  hasHeld,
+  hasSamePlan,
+  isInterrupted,
+  listRecent,
+  type Moment,
+  type Rules,
+  type StoryRecord,
+} from './record.ts';
 import { versionsByStep } from './story-cluster.ts';
 
 // Sentences of the pages that say something about the cluster. Each must have been true at some recent look.
@@ -164,7 +172,7 @@ function toScene(record: StoryRecord, now: Moment, moment: Moment, said: Scene['
     );
   };
   const { old, new: next } = versionsByStep[record.story.step];
-  const isFirstRun = record.moments.find(({ run }) => run)?.run?.plan === now.run?.plan;
+  const isFirstRun = hasSamePlan(record.moments.find(({ run }) => run)?.run, now.run);
   const isUpward = record.story.task.startsWith('upgrade') && isFirstRun;
   return node && { said, node, nodes, moment, has, versions: isUpward ? [old, next] : [next, old] };
 }
@@ -200,7 +208,7 @@ export const claimRules: Rules = {
           .map((one) => /^(\S+): from v\S+ to v\S+ after (?:(\d+) min ?)?(?:(\d+) s)?$/.exec(one))
           .find(Boolean) ?? [];
       const answer = record.moments.find(
-        ({ run }) => run?.plan === now.run?.plan && run?.plan.nodes[run.at]?.name === name,
+        ({ run }) => hasSamePlan(run, now.run) && run?.plan.nodes[run.at]?.name === name,
       );
       const realS = (at - Number(answer?.at)) / 1000;
       const saidS = 60 * Number(minutes) + Number(seconds);

@@ -47,7 +47,10 @@ export const openCluster = (story: Story): Promise<RunPractice> =>
   openRunPractice({
     scenario: buildScenario(story),
     pace: pacesBySlowPart[story.slowPart ?? ''] ?? 0.4,
-    faults: story.slowPart === 'API server' ? ['api-server-late:ryzen'] : [],
+    faults: [
+      ...(story.slowPart === 'API server' ? ['api-server-late:ryzen'] : []),
+      ...(story.databaseNodes ?? []).map((node) => `budget:${node}`),
+    ],
     config: { upgrade: { ...waits, ...(story.hasGate && { gateCommand: ['gate'], gateRetries: 0, soak: soakS }) } },
   });
 

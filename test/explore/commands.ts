@@ -2,6 +2,7 @@ import { canary } from '../helpers/canary.ts';
 import { soakS } from './cluster.ts';
 import {
   hasHeld,
+  hasSamePlan,
   isCalm,
   isInterrupted,
   isStopped,
@@ -139,7 +140,7 @@ export const commandRules: Rules = {
     );
     for (const [index, { at, node, moment }] of record.story.hasGate ? changes.entries() : []) {
       const before = changes[index - 1];
-      const isNext = before && before.node.name !== node.name && before.moment.run?.plan === moment.run?.plan;
+      const isNext = before && before.node.name !== node.name && hasSamePlan(before.moment.run, moment.run);
       if (isNext && !record.gatePassedAt.some((one) => one > before.at && one < at)) yield [at, node.name];
     }
   },

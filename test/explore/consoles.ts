@@ -34,7 +34,8 @@ export interface Console {
 export type Command = 'upgrade' | 'downgrade' | 'reboot' | 'Kubernetes upgrade' | 'resume';
 
 const toQuestion = (line = ''): Page['question'] => {
-  const [, word, purpose = ''] = /^ ?Type ((?:go back|take over|all \d+)|[^\s"]+) to ([^:,]*)/.exec(line) ?? [];
+  const [, word, purpose = ''] =
+    /^ ?Type ((?:go back|take over|all \d+)|[^\s"]+)(?: or [^\s"]+)* to ([^:,]*)/.exec(line) ?? [];
   const isOfChoice = !/^(ryzen|intel|m1mac|worker-\d+|y)$/.test(word ?? '') || purpose.startsWith('override');
   return word === undefined ? null : { word, purpose: purpose.trim(), isOfChoice };
 };
@@ -57,6 +58,16 @@ function openScreen(terminal: Terminal, story: Story, command: Command): Console
     if (command === 'reboot')
       await press(...Array(1 + (story.seed % Math.min(2, story.controlPlanes + story.workers))).fill(' '), 'R');
     else await press(':upgrade-k8s', '\r');
+  }
+  async function turnPage(text: string): Promise<boolean> {
+    if (text.includes('▸2 nodes')) await press('3');
+    else if (/▸3 preflight[^\n]*(✔ ready|▲ )/.test(text)) await press('4');
+    else return false;
+    return true;
+  }
+  async function overrideBudget(text: string): Promise<boolean> {
+    await press(text.includes('to override it, press o') && text.includes('never allows') ? 'o' : 'n');
+    return true;
   }
   return {
     terminal,
@@ -85,12 +96,11 @@ function openScreen(terminal: Terminal, story: Story, command: Command): Console
     choose: (key) => press(...(last.some((line) => line.includes('Esc: other keys')) ? ['\x1b'] : []), key),
     async goToRun({ lines }) {
       const text = lines.join('\n');
+      if (story.databaseNodes && /(▸3 preflight|^ Reboot )[^\n]*✖/m.test(text)) return overrideBudget(text);
       if (/NODE +HEALTH/.test(text) && /etcd \d\/\d/.test(text) && !hasLeftLiveView) await leaveLiveView();
       else if (/R start/.test(lines.at(-1) ?? '')) await press('R');
       else if (text.includes('▸1 target') && /▸ +Kubernetes v.* step/.test(text)) await press('\r');
-      else if (text.includes('▸2 nodes')) await press('3');
-      else if (/▸3 preflight[^\n]*(✔ ready|▲ )/.test(text)) await press('4');
-      else return false;
+      else return turnPage(text);
       return true;
     },
     async quit() {
@@ -100,7 +110,7 @@ function openScreen(terminal: Terminal, story: Story, command: Command): Console
   };
 }
 
-function openPlain(terminal: Terminal): Console {
+function openPlain(terminal: Terminal, story: Story): Console {
   let readUpTo = 0;
   let lines: readonly string[] = [];
   let answered: readonly string[] = [];
@@ -138,7 +148,11 @@ function openPlain(terminal: Terminal): Console {
     },
     choose: type,
     async goToRun({ offers }) {
-      const word = ['start', 'continue'].find((one) => offers.includes(one));
+      const hasLine = (start: string): boolean => lines.some((line) => line.startsWith(start));
+      const isOverriding = story.databaseNodes && hasLine('cannot continue');
+      const word = hasLine('Which one do you want to override?')
+        ? offers[0]
+        : (isOverriding ? ['override'] : ['start', 'continue']).find((one) => offers.includes(one));
       if (word) await type(word);
       return word !== undefined;
     },
@@ -153,10 +167,17 @@ export function openConsole(lab: RunPractice, story: Story, command: Command): C
   const isPlain = story.output === 'plain';
   if (command === 'reboot' || command === 'Kubernetes upgrade') {
     if (!isPlain) return openScreen(lab.open([]), story, command);
-    return openPlain(lab.open(command === 'reboot' ? ['reboot', 'ryzen'] : ['upgrade-k8s', '--to', '1.34']));
+    const overrides = (story.databaseNodes ?? []).flatMap((node) => [
+      '--override',
+      `stop-pod/default/database-${node}`,
+    ]);
+    return openPlain(
+      lab.open(command === 'reboot' ? ['reboot', 'ryzen', ...overrides] : ['upgrade-k8s', '--to', '1.34']),
+      story,
+    );
   }
   const to = versionsByStep[story.step][command === 'upgrade' ? 'new' : 'old'];
   const leftOut = story.leftOut.flatMap((name) => ['--leave-out', name]);
   const args = command === 'resume' ? ['upgrade'] : ['upgrade', '--to', to, ...leftOut];
-  return isPlain ? openPlain(lab.open([...args, '--plain'])) : openScreen(lab.open(args), story, command);
+  return isPlain ? openPlain(lab.open([...args, '--plain']), story) : openScreen(lab.open(args), story, command);
 }

@@ -64,6 +64,30 @@ export const drainRules: Rules = {
     }
   },
 
+  *'no pod is deleted without its own confirmation'({ story, actions, moments, getTruth }) {
+    const hasFlags = story.task === 'reboot' && story.output === 'plain';
+    for (const action of actions) {
+      const pod = 'deletedPod' in action && action.deletedPod;
+      if (!pod) continue;
+      const node = getTruth(action.at).nodes.find(({ address }) => address === action.node);
+      const isConfirmed = moments.some(({ at, act, page: { lines, question } }) => {
+        const text = lines.join(' ').replace(/\s+/g, ' ');
+        // `reboot NODE` shows what `--override` has passed above its only question.
+        const isOverride = question?.purpose.startsWith('override') || hasFlags;
+        const isTyped = at < action.at && act?.kind === 'confirms' && act.word === node?.name;
+        return isTyped && isOverride && text.includes(`never allows the eviction of ${pod} `);
+      });
+      if (!isConfirmed) yield [action.at, pod];
+    }
+  },
+
+  *'a pod whose budget is overridden stops before its node goes down'(record) {
+    for (const { at, node } of listReboots(record)) {
+      const isDeleted = record.actions.some((one) => 'deletedPod' in one && one.node === node.address && one.at < at);
+      if (record.story.databaseNodes?.includes(node.name) && isCalm(record, at) && !isDeleted) yield [at, node.name];
+    }
+  },
+
   *'no pod of a DaemonSet is evicted, and none that must not run twice starts first'({ actions }) {
     for (const action of actions) {
       if ('evictedPod' in action && findApplication(action.evictedPod)?.kind === 'DaemonSet')

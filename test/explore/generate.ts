@@ -144,6 +144,18 @@ function generateCluster({ below, pick }: Dice, seed: number, needsRow: boolean)
   };
 }
 
+/** It has its own dice, so the rest of a story is the same with and without them. */
+function generateDatabases(story: Story): Pick<Story, 'databaseNodes'> {
+  const { below, pick } = createDice('databases', story.seed);
+  // The only control plane is not drained.
+  const turns = listTurns(story).slice(story.controlPlanes === 1 ? 1 : 0);
+  const isDrained = turns.length > 0 && (story.task === 'upgrade' || story.task === 'reboot');
+  const hasBudgetFault = story.faults.some((one) => getFaultKind(one).sets.includes('budget'));
+  return isDrained && !hasBudgetFault && below(6) === 0
+    ? { databaseNodes: [...new Set([pick(turns), pick(turns)])] }
+    : {};
+}
+
 export function generateStory(seed: number): Story {
   const dice = createDice('story', seed);
   const { below, pick } = dice;
@@ -159,6 +171,7 @@ export function generateStory(seed: number): Story {
       faults: (first ? [first, ...more] : []).map((kind) => generateFault(dice, cluster, kind)),
     };
     const whims = whim ? [whim, ...Array.from({ length: below(3) }, () => pick(whimNames))] : [];
-    if (isPossible(story)) return { ...story, whims: whims.map((does) => generateWhim(dice, story, does)) };
+    if (isPossible(story))
+      return { ...story, ...generateDatabases(story), whims: whims.map((does) => generateWhim(dice, story, does)) };
   }
 }

@@ -1,6 +1,15 @@
 import { getAppName } from '../../source/domain/kubernetes/workload.ts';
 import { isWell, waits } from './cluster.ts';
-import { hasHeld, isCalm, isInterrupted, listChoices, type Moment, type Rules, type StoryRecord } from './record.ts';
+import {
+  hasHeld,
+  hasSamePlan,
+  isCalm,
+  isInterrupted,
+  listChoices,
+  type Moment,
+  type Rules,
+  type StoryRecord,
+} from './record.ts';
 
 // What the plan and the questions promise.
 
@@ -61,7 +70,7 @@ export const promiseRules: Rules = {
     const last = moments.at(-1) as Moment;
     // Without its only control plane, Kubernetes cannot be asked.
     if (!isCalm(record) || report === null || story.controlPlanes === 1 || moments.some(isInterrupted)) return;
-    const begunAt = moments.find(({ run }) => run?.plan === last.run?.plan)?.at ?? 0;
+    const begunAt = moments.find(({ run }) => hasSamePlan(run, last.run))?.at ?? 0;
     const downtime = report
       .split('\n')
       .filter((line) => /\b(Deployment|StatefulSet) \S+\b.* (about|at least) \d/.test(line));
@@ -76,7 +85,7 @@ export const promiseRules: Rules = {
   *'the report says what the user has accepted, overridden or skipped'(record) {
     const { report, moments } = record;
     const last = moments.at(-1) as Moment;
-    const begunAt = moments.find(({ run }) => run?.plan === last.run?.plan)?.at;
+    const begunAt = moments.find(({ run }) => hasSamePlan(run, last.run))?.at;
     const wordsByChoice: Readonly<Record<string, RegExp>> = {
       accept: /accept/i,
       'accept all': /accept/i,
@@ -89,7 +98,7 @@ export const promiseRules: Rules = {
 
   *'the report has the version that each node ran before'({ report, moments }) {
     const last = moments.at(-1) as Moment;
-    const first = moments.find(({ run }) => run?.plan === last.run?.plan);
+    const first = moments.find(({ run }) => hasSamePlan(run, last.run));
     for (const [line, name, version] of report?.matchAll(/^\| (\S+) \| [\d.]+ \| (v\S+) \|/gm) ?? [])
       if (first?.truth.nodes.find((one) => one.name === name)?.version !== version) yield [last.at, line];
   },
@@ -107,7 +116,7 @@ export const promiseRules: Rules = {
       if (['restarts elsewhere', 'down'].includes(outcome) && !startsFirst && !isKeptByBudget && isPessimistic)
         yield [last.at, `${id}: ${outcome}`];
     }
-    const own = moments.filter(({ run }) => run?.plan === last.run?.plan);
+    const own = moments.filter(({ run }) => hasSamePlan(run, last.run));
     for (const [line, id = '', minutes = 0, seconds = 0] of report.matchAll(
       /^- \w+ (\S+): about (?:(\d+) min ?)?(?:(\d+) s)?(?:;|$)/gm,
     )) {

@@ -58,6 +58,11 @@ export type Rules = Readonly<Record<string, (record: StoryRecord) => Iterable<re
 
 export const isStopped = (run: RunState | null): run is RunState => run?.phase === 'failed' || run?.phase === 'paused';
 
+/** A plan becomes another object when one of its overrides ends, but keeps its nodes. */
+export const hasSamePlan = (one: RunState | null | undefined, other: RunState | null | undefined): boolean =>
+  one?.plan.nodes.length === other?.plan.nodes.length &&
+  (one?.plan.nodes ?? []).every((node, index) => node === other?.plan.nodes[index]);
+
 /** The moments of the last seconds up to this time. */
 export const listRecent = ({ moments }: Pick<StoryRecord, 'moments'>, at: number, seconds: number): readonly Moment[] =>
   moments.filter((one) => one.at <= at && one.at >= at - seconds * 1000);

@@ -45,6 +45,8 @@ export interface StoryCluster {
   readonly slowPart: 'reboots' | 'installations' | 'API server' | null;
   readonly step: keyof typeof versionsByStep;
   readonly leftOut: readonly string[];
+  /** Each of these nodes has a database whose budget never allows an eviction. The user overrides that in the plan. */
+  readonly databaseNodes?: readonly string[];
 }
 
 const controlPlaneNames = ['ryzen', 'intel', 'm1mac'];

@@ -43,6 +43,7 @@ export function describeStory(story: Story): string {
     ...listNodeNames(story).map((name) => (leftOut.includes(name) ? `(${name})` : name)),
     ...applications,
     ...(hasStorage ? ['storage'] : []),
+    ...(story.databaseNodes ?? []).map((node) => `a database on ${node} whose budget is overridden`),
     ...(hasGate ? ['a gate'] : []),
     ...(slowPart ? [`slow ${slowPart}`] : []),
   ];
@@ -56,7 +57,7 @@ export function describeStory(story: Story): string {
 
 /** Whether its faults can happen in its cluster and its task. */
 export const isPossible = (story: Story): boolean =>
-  [...story.leftOut, ...story.faults.flatMap(({ node }) => node ?? [])].every((one) =>
+  [...story.leftOut, ...(story.databaseNodes ?? []), ...story.faults.flatMap(({ node }) => node ?? [])].every((one) =>
     listNodeNames(story).includes(one),
   ) &&
   story.leftOut.length < listNodeNames(story).length &&
@@ -73,6 +74,7 @@ export function listShorterStories(story: Story): readonly Story[] {
     { user: 'follows the advice' },
     { hasStorage: false },
     { hasGate: false },
+    ...(story.databaseNodes ? [{ databaseNodes: story.databaseNodes.slice(1) }] : []),
     { slowPart: null },
     { step: 'within 1.13' },
     { applications: applications.filter((name) => name === 'web') },

@@ -4,6 +4,7 @@ import {
   getStopText,
   hasCrashes,
   hasHeld,
+  hasSamePlan,
   isCalm,
   isInterrupted,
   isWilful,
@@ -120,7 +121,7 @@ export const truthRules: Rules = {
       );
       const isExact = isCalm(record, at) && (moment.run?.phase === 'confirming' || moment.run?.phase === 'ended');
       const count = Number(groups.count);
-      const [earliest] = listRecent(record, at, lagsS.run).filter(({ run }) => run?.plan === moment.run?.plan);
+      const [earliest] = listRecent(record, at, lagsS.run).filter(({ run }) => hasSamePlan(run, moment.run));
       const isStillDone = ({ state }: { readonly state: string }, index: number): boolean =>
         state === 'done' && moment.run?.nodes[index]?.state === 'done';
       const isLow =
@@ -253,7 +254,7 @@ export const truthRules: Rules = {
     const behind =
       target && last.truth.nodes.find(({ name, version }) => version !== target && !story.leftOut.includes(name));
     if (isComplete && behind) yield [last.at, `${behind.name} runs ${behind.version}`];
-    const end = record.moments.find(({ run }) => run?.phase === 'ended' && run.plan === last.run?.plan) ?? last;
+    const end = record.moments.find(({ run }) => run?.phase === 'ended' && hasSamePlan(run, last.run)) ?? last;
     const isBroken = ({ name }: NodeTruth): boolean =>
       hasNodeBeen(record, end.at, lagsS.run, name, (node) => !isWell(node) || node.hasCrashingPods);
     const broken = !record.moments.some(isWilful) && last.truth.nodes.find(isBroken);
@@ -266,7 +267,7 @@ export const truthRules: Rules = {
 
   *'the report has the versions that the nodes run'(record) {
     const end = record.moments.find(
-      ({ run }) => run?.phase === 'ended' && run.plan === record.moments.at(-1)?.run?.plan,
+      ({ run }) => run?.phase === 'ended' && hasSamePlan(run, record.moments.at(-1)?.run),
     );
     for (const [line, name, version] of record.report?.matchAll(/^\| (\S+) \| [\d.]+ \| v\S+ \| (v\S+) \|/gm) ?? [])
       if (
