@@ -1,4 +1,6 @@
+import { getBootTime } from '../../../domain/cluster/status/transitions.ts';
 import { isDownAfterTask } from '../../../domain/run/kinds.ts';
+import { isAwaitingLease } from '../../../domain/run/machine/lease.ts';
 import { getTaskAt } from '../../../domain/run/machine/transitions.ts';
 import { type ClusterObservation, listDisturbances, observeCluster } from '../../../domain/run/recheck/disturbances.ts';
 import { isQuorumLossAccepted } from '../../../domain/run/recheck/etcd.ts';
@@ -106,6 +108,16 @@ function withoutExpectedChanges(observation: ClusterObservation, run: RunState):
   return { ...observation, nodes: Object.fromEntries(nodes), voters };
 }
 
+/** A boot that began while another run held the lease is that run's, even if it is noticed later. */
+function withoutBootsBefore(until: number, observation: ClusterObservation, state: ClusterState): ClusterObservation {
+  const nodes = Object.entries(observation.nodes).map(([address, node]) => {
+    const record = state.nodes.byId[address];
+    const bootedAt = record ? getBootTime(record) : null;
+    return [address, bootedAt !== null && bootedAt < until ? { ...node, bootMarker: null } : node] as const;
+  });
+  return { ...observation, nodes: Object.fromEntries(nodes) };
+}
+
 /**
  * Reports each disturbance once, and again only if it clears and returns. Changes on the active node are ignored,
  * as is an unreachable cluster during that node's step. Continuing after a pause accepts the cluster as it is.
@@ -116,6 +128,7 @@ export function watchForDisturbances(
   current: () => RunState,
   onDisturbed: (reasons: readonly string[]) => void,
 ): () => void {
+  let leaseAwaitedAt = Number.NEGATIVE_INFINITY;
   const observation = (): ClusterObservation => {
     const state = cluster.getState();
     return withoutExpectedChanges(observeCluster(selectNodes(state.nodes), selectEtcd(state)), current());
@@ -147,7 +160,8 @@ export function watchForDisturbances(
     isPaused = state.phase === 'paused';
     lastActive = active;
     baseline = withoutExpectedChanges(baseline, state);
-    const reasons = listDisturbances(baseline, now, active);
+    if (isAwaitingLease(state)) leaseAwaitedAt = Date.now();
+    const reasons = listDisturbances(baseline, withoutBootsBefore(leaseAwaitedAt, now, cluster.getState()), active);
     baseline = getNextBaseline(baseline, now, active);
     const fresh = reasons.filter((reason) => !reported.has(reason));
     reported = new Set(reasons);

@@ -56,6 +56,9 @@ function startWatch(phase: RunPhase = 'checking', task: RunTask = { kind: 'upgra
     go(next: RunPhase, at = state.at) {
       state = { ...state, phase: next, at };
     },
+    awaitLease(holder: RunState['awaitedLease']) {
+      state = { ...state, awaitedLease: holder };
+    },
     /** The user is asked whether it keeps its new configuration. */
     onTrial() {
       state = { ...state, phase: 'confirming', action: 'keep' };
@@ -164,6 +167,22 @@ describe('the cluster watch during a run', () => {
     set('m1mac', booted('after'));
     pass();
     expect(reported).toEqual([expect.stringContaining('m1mac has rebooted')]);
+  });
+
+  it('ignores a boot that began while another run held the lease, and reports the next', () => {
+    const { told: reported, set, pass, awaitLease } = startWatch();
+    const bootNow = () => booted(new Date().toISOString());
+    const duringLease = bootNow();
+    awaitLease({ identity: 'ann@laptop_1', node: 'ryzen', since: 0, until: 0 });
+    set('intel');
+    pass();
+    awaitLease(undefined);
+    set('ryzen', duringLease);
+    pass();
+    expect(reported).toEqual([]);
+    set('ryzen', bootNow());
+    pass();
+    expect(reported).toEqual([expect.stringContaining('ryzen has rebooted')]);
   });
 
   it('ignores changes to a node until it is done, and reports later ones', () => {
