@@ -14,6 +14,7 @@ export const releases: ReleaseTable = {
   date: '2026-08-31',
   // Most recordings are of the withdrawn v1.13.1.
   withdrawn: [],
+  regressions: [],
   // So the Talos defaults are the newest patches of later minors.
   kubernetes: {
     date: '2026-08-31',

@@ -72,6 +72,7 @@ export const mutationGroups = [
     ['domain/preflight/{preparation,drain-mode}', 'domain/run/undo/missing-snapshot'],
     ['domain/run/{undo/missing-snapshot,drain/drain-first}', 'domain/upgrade/{going-back,checks/drain*}'],
   ),
+  group('regressions', ['domain/upgrade/{,checks/}regressions'], ['domain/upgrade/regressions']),
   group('stops', ['domain/run/stop/*'], ['domain/run/{stop/*,choices/offers,undo/go-back}'], 85),
   group(
     'overview',

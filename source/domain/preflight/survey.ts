@@ -46,6 +46,9 @@ export interface MachineConfigSummary {
   readonly virtualAddresses: readonly string[];
   /** Set if kube-proxy runs in `ipvs` mode. The control planes' setting applies to all nodes. */
   readonly usesIpvs?: boolean;
+  /** Set on a control plane if `.cluster.scheduler.config` has profiles, or an integer anywhere. */
+  readonly hasSchedulerProfiles?: true;
+  readonly hasSchedulerIntegers?: true;
   readonly kernelModules?: readonly string[];
   /** The names of the ExtensionServiceConfig documents, if any. */
   readonly serviceConfigs?: readonly string[];

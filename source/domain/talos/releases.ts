@@ -2,6 +2,7 @@ import parse from 'semver/functions/parse.js';
 import { dayMs } from '../base/duration.ts';
 import { builtInKubernetesReleases, type KubernetesReleaseList } from './kubernetes-releases.ts';
 import { compareMinors, getMinorVersion, isFullVersion, isStableVersion } from './minor-versions.ts';
+import { builtInRegressions, type Regression } from './regressions.ts';
 import { compareVersions } from './versions.ts';
 
 /** This range of Talos or Kubernetes minors includes both ends, e.g. "1.31" and "1.36". */
@@ -37,6 +38,8 @@ export interface ReleaseTable {
   readonly releases: readonly TalosRelease[];
   /** Sidero has withdrawn these Talos versions. */
   readonly withdrawn: readonly string[];
+  /** No fetched list has these, so they are always the built-in ones. */
+  readonly regressions: readonly Regression[];
   readonly kubernetes: KubernetesReleaseList;
 }
 
@@ -95,6 +98,7 @@ export const builtInReleases: ReleaseTable = {
   releases: builtInReleaseRows.map(rowToRelease),
   // v1.13.1 broke kernel modules from extensions (siderolabs/talos#13312).
   withdrawn: ['v1.13.1'],
+  regressions: builtInRegressions,
   kubernetes: builtInKubernetesReleases,
 };
 

@@ -51,6 +51,9 @@ function createReleaseCatalogue({ settings: { upgrade }, stateFolder, faults }: 
     get withdrawn() {
       return getState().withdrawn;
     },
+    get regressions() {
+      return getState().regressions;
+    },
     get kubernetes() {
       return getState().kubernetes;
     },

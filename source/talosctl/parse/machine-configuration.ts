@@ -52,6 +52,7 @@ const v1alpha1Schema = z.object({
       controlPlane: z.object({ endpoint: optionalTextSchema, localAPIServerPort: z.number().nullish() }).nullish(),
       etcd: z.object({ image: optionalTextSchema }).nullish(),
       proxy: z.object({ mode: optionalTextSchema }).nullish(),
+      scheduler: z.object({ config: z.record(z.string(), z.unknown()).nullish() }).nullish(),
     })
     .nullish(),
 });
@@ -113,6 +114,21 @@ function extractModulesAndServices(
     ...(serviceConfigs.length > 0 && { serviceConfigs }),
     ...(etcFiles.length > 0 && { etcFiles }),
     ...(userVolumes.length > 0 && { userVolumes }),
+  };
+}
+
+const hasInteger = (value: unknown): boolean =>
+  typeof value === 'object' ? Object.values(value ?? {}).some(hasInteger) : Number.isInteger(value);
+
+/** A worker runs no scheduler, whatever its configuration says. */
+function summarizeScheduler({
+  machine,
+  cluster,
+}: z.infer<typeof v1alpha1Schema>): Pick<MachineConfigSummary, 'hasSchedulerProfiles' | 'hasSchedulerIntegers'> {
+  const config = machine?.type === 'worker' ? null : cluster?.scheduler?.config;
+  return {
+    ...(Array.isArray(config?.profiles) && config.profiles.length > 0 && { hasSchedulerProfiles: true }),
+    ...(hasInteger(config) && { hasSchedulerIntegers: true }),
   };
 }
 
@@ -178,6 +194,7 @@ function summarizeConfiguration(documents: readonly unknown[]): MachineConfigSum
     virtualAddresses: listVirtualAddresses(main, others),
     ...(type ? { kubernetesImages: listImageTags(toUnnamedDocuments(others), role) } : {}),
     ...extractModulesAndServices(main, others),
+    ...summarizeScheduler(main),
     ...findObsoleteContainerd(
       main,
       documents.filter((_, index) => others[index]?.kind === 'CRICustomizationConfig'),

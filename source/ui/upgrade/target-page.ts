@@ -9,6 +9,7 @@ import type { UpgradeTarget } from '../../domain/talos/image-reference.ts';
 import { describeReleaseTableAge, findRelease } from '../../domain/talos/releases.ts';
 import { findPreviousVersion } from '../../domain/upgrade/going-back.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
+import { createRegressionWarnings, listBrokenSubjects, listRegressionHits } from '../../domain/upgrade/regressions.ts';
 import { computePathForNodes, suggestTargets, type TargetSuggestion } from '../../domain/upgrade/targets.ts';
 import { suggestKubernetesVersions } from '../../domain/upgrade-k8s/offers.ts';
 import { selectNodes } from '../../state/selectors.ts';
@@ -50,6 +51,16 @@ export function isReadingVersions(screen: Screen): boolean {
 const listSuggestions = (screen: Screen): readonly TargetSuggestion[] =>
   suggestTargets(getNodeVersions(screen).talos, screen.upgrade.releases, screen.cluster().wantedVersions?.Talos);
 
+const getRegressionInput = (screen: Screen) => ({
+  nodes: selectNodes(screen.cluster().nodes),
+  survey: screen.upgrade.survey.getState(),
+  releases: screen.upgrade.releases,
+});
+
+/** The first suggestion is the folder's, or else the nearest, through which every path leads. It must break nothing. */
+const listSoundSuggestions = (screen: Screen): readonly TargetSuggestion[] =>
+  listSuggestions(screen).filter(({ version }) => listBrokenSubjects(getRegressionInput(screen), version).length === 0);
+
 /** Lists Talos suggestions, the previous version, the chosen target if not among them, Kubernetes versions, and the input rows. */
 export function listTargetRows(screen: Screen): readonly TargetRow[] {
   const { target } = screen.view.getState().upgrade.choices;
@@ -90,7 +101,7 @@ function getRowKey({ target, kubernetes }: TargetRow): string {
 /** This placeholder matches the first Kubernetes row, whose real key is unknown while the versions load. */
 export const firstKubernetesRowKey = 'Kubernetes';
 
-/** Until the user moves the cursor, it is on the chosen target, or on the first Talos row if none is chosen. */
+/** Until the user moves the cursor, it is on the chosen target, or on the recommended one if none is chosen. */
 export function getTargetCursorIndex(screen: Screen): number {
   const { target } = screen.view.getState().upgrade.choices;
   const rows = listTargetRows(screen);
@@ -103,7 +114,9 @@ export function getTargetCursorIndex(screen: Screen): number {
   );
   const chosen = rows.findIndex((row) => isSameTarget(target, row.target));
   const first = rows.findIndex((row) => row.kubernetes === undefined && row.upgradedOn === undefined);
-  return [moved, chosen].find((at) => at >= 0) ?? first;
+  const [sound] = listSoundSuggestions(screen);
+  const recommended = rows.findIndex((row) => row.suggestion?.version === (sound?.version ?? null));
+  return [moved, chosen, recommended].find((at) => at >= 0) ?? first;
 }
 
 export function upgradeTargetText({ version, image }: UpgradeTarget): string {
@@ -122,10 +135,11 @@ function pathSummaryText({ steps, problems }: UpgradePath, { schematics }: Upgra
   return schematics ? 'same version' : 'up to date';
 }
 
-/** The first suggestion is the folder's, or else the nearest, through which every path leads. */
 function suggestionNoteText({ version, note }: TargetSuggestion, screen: Screen): string {
   if (findFailedUpgrade(screen.upgrade.survey.getState(), version)) return `${note}, failed here before`;
-  const all = listSuggestions(screen);
+  const [broken] = listBrokenSubjects(getRegressionInput(screen), version);
+  if (broken) return `${note}, breaks ${broken}`;
+  const all = listSoundSuggestions(screen);
   return version === all[0]?.version ? `${note}, ${all.length > 1 ? 'start here' : 'recommended'}` : note;
 }
 
@@ -226,7 +240,13 @@ function targetDetailLines(screen: Screen, row: TargetRow | undefined, columns: 
   const isReading = selectNodes(screen.cluster().nodes).some(
     (node) => isBeingRead(node, node.facts.version) || isBeingRead(node, node.facts.kubernetesVersion),
   );
-  const problems = path.problems.filter(({ status }) => status === 'blocked' || !isReading);
+  // The checks wait for what is still unknown, and report it.
+  const hits = listRegressionHits({ ...getRegressionInput(screen), target: row.target }, path);
+  const regressions = createRegressionWarnings(
+    hits.filter(({ isCertain }) => isCertain),
+    screen.upgrade.releases,
+  );
+  const problems = [...path.problems, ...regressions].filter(({ status }) => status === 'blocked' || !isReading);
   const image = row.target.image === null ? [] : labelledLines('image', row.target.image, columns);
   const result = findWayBackResult(screen.upgrade.survey.getState(), row.target.version);
   return [

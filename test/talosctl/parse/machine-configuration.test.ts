@@ -164,6 +164,17 @@ name: not-an-address
     }
   });
 
+  it.each([
+    ['controlplane', '{profiles: [{pluginConfig: [{args: {maxSkew: 1}}]}]}', [true, true]],
+    ['controlplane', '{profiles: [{schedulerName: "1", plugins: null}]}', [true, undefined]],
+    ['controlplane', '{profiles: [], parallelism: 8}', [undefined, true]],
+    ['controlplane', '{}', [undefined, undefined]],
+    ['worker', '{profiles: [{percentageOfNodesToScore: 50}]}', [undefined, undefined]],
+  ])('says whether the scheduler of a %s has profiles and integers in %s', (type, config, expected) => {
+    const read = one(quoted(`machine: {type: ${type}}\ncluster: {scheduler: {config: ${config}}}`));
+    expect([read?.hasSchedulerProfiles, read?.hasSchedulerIntegers]).toEqual(expected);
+  });
+
   it('lists the configured extension services, but not their settings', () => {
     const read = one(quoted('kind: ExtensionServiceConfig\nname: tailscale\nenvironment: [TS_AUTHKEY=private]'));
     expect(read).toMatchObject({ serviceConfigs: ['tailscale'] });

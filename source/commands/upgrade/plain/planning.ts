@@ -9,6 +9,7 @@ import {
 } from '../../../domain/preflight/plan.ts';
 import { getUpgradeTargets } from '../../../domain/upgrade/checks/check.ts';
 import { findPreviousVersion } from '../../../domain/upgrade/going-back.ts';
+import { listBrokenSubjects } from '../../../domain/upgrade/regressions.ts';
 import { parseTypedTarget, suggestTargets } from '../../../domain/upgrade/targets.ts';
 import type { ClusterState } from '../../../state/cluster.ts';
 import type { DataSource } from '../../../state/data-source.ts';
@@ -49,9 +50,14 @@ export async function askForTarget(context: PlanningContext, choices: UpgradeCho
   const nodes = selectNodes(cluster.getState().nodes);
   const versions = nodes.map(({ facts }) => getLastValue(facts.version)?.talosVersion ?? null);
   const suggested = suggestTargets(versions, upgrade.releases, await context.readFolderVersion?.());
-  const previous = findPreviousVersion(upgrade.survey.getState(), nodes);
+  const survey = upgrade.survey.getState();
+  const previous = findPreviousVersion(survey, nodes);
+  const listBreaks = (version: string) =>
+    listBrokenSubjects({ nodes, survey, releases: upgrade.releases }, version).map((one) => `breaks ${one}`);
   const options = [
-    ...suggested.map(({ version, note, steps }) => createOption(version, `${note}, ${pluralize(steps, 'step')}`)),
+    ...suggested.map(({ version, note, steps }) =>
+      createOption(version, [note, pluralize(steps, 'step'), ...listBreaks(version)].join(', ')),
+    ),
     ...(previous ? [createOption(previous.version, `go back to what ran until ${previous.day}`)] : []),
   ];
   for (;;) {

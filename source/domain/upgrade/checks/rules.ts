@@ -24,6 +24,7 @@ import { imagePulledCheck, imagesCheck } from './images.ts';
 import { kubernetesCheck, kubernetesRangeCheck } from './kubernetes.ts';
 import { nodesCheck } from './nodes.ts';
 import { quorumCheck } from './quorum.ts';
+import { checkRegressions } from './regressions.ts';
 import { spaceCheck } from './space.ts';
 import { otherUpgradeCheck, stagesCheck } from './stages.ts';
 
@@ -66,12 +67,14 @@ const pathCheck: UpgradeRule = (input, draft) => {
   const { reading } = groupFact(included, input, 'version');
   const kubernetes = groupFact(draft.nodes, input, 'kubernetesVersion');
   const problems = draft.path.problems.filter(({ status }) => status === 'blocked' || kubernetes.reading.length === 0);
+  const regressions = checkRegressions(input, draft);
   // While some versions are still being read, the path may still change.
   const findings =
     reading.length > 0
       ? []
       : [
           ...problems,
+          ...regressions.findings,
           ...warnOfEarlierFailure(input, draft),
           ...warnLaggingExcludedNodes(draft),
           ...checkGoingBack(input, draft),
@@ -80,7 +83,8 @@ const pathCheck: UpgradeRule = (input, draft) => {
   const pending =
     describePendingRead('the version', reading) ??
     describePendingRead('the Kubernetes version', kubernetes.reading) ??
-    describePendingRead('the configuration', listUnreadConfigs(input, draft));
+    describePendingRead('the configuration', listUnreadConfigs(input, draft)) ??
+    regressions.reading;
   return { passed, findings, reading: pending };
 };
 

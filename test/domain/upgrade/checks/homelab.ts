@@ -66,6 +66,7 @@ export function makeInput(rest: Partial<PlanInput> = {}): PlanInput {
       date: '2026-08-31',
       releases: [],
       withdrawn: [],
+      regressions: [],
       kubernetes: { date: '2026-08-31', releases: [] },
     },
     choices: makeChoices(),
