@@ -83,7 +83,7 @@ export async function createPracticeSetup(
       faults: createFaultControls(practice),
       stateFolder,
       practiceFingerprint: practice.fingerprint,
-      recallLoad: () => recallPracticeLoad(readScenario(practice.directory)),
+      recallLoad: () => recallPracticeLoad({ ...readScenario(practice.directory), startedAt: Date.now() }),
       // A folder given by a flag replaces the practice folder. config.json is ignored here, so it cannot set one.
       practiceConfiguration: settings.configDirectory === null ? configuration : null,
       practiceFactory: async (url, _redirects, body) => simulateImageFactory(practice.directory, url, body),

@@ -24,8 +24,11 @@ export function toReleaseAction(
   return node && hash !== undefined ? { at: now, node, releasedPod: id, isReleased: hash === null } : null;
 }
 
-/** Returns null unless the patch sets a node's taints. Any taint stands for that of a drain. */
+export const drainTaintKey = 'talos-tui/upcoming-drain';
+
+/** Returns null unless the patch sets a node's taints. Only that of a drain is kept. */
 export function toTaintAction({ now }: World, node: string, patch: ObjectPatch): RecordedAction | null {
   const taints = patch?.spec?.taints;
-  return Array.isArray(taints) ? { at: now, node, isTainted: taints.length > 0 } : null;
+  if (!Array.isArray(taints)) return null;
+  return { at: now, node, isTainted: taints.some((one) => one?.key === drainTaintKey) };
 }

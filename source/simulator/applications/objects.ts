@@ -1,13 +1,12 @@
+import { findFaultIntervals } from '../cluster/periods.ts';
 import type { NodeState, World } from '../cluster/world-state.ts';
 import { getClaimVolumeName, parseNamespacedName, toKubernetesTimestamp } from '../storage/workloads.ts';
+import { buildAvailableCondition, getCreationTime, podStartMs } from './availability.ts';
 import { getPodCrashLoop, isPodCrashing } from './runtime.ts';
 import { getTemplateHash, isCurrentPod } from './schedule.ts';
 import type { ApplicationPod, SimulatedApplication } from './types.ts';
 
 const gpuResource = 'gpu.intel.com/i915';
-
-/** This is scaled by `pace`. */
-const podStartMs = 2000;
 
 export function getAllocatableDevices({ node, applicationPods }: NodeState): Readonly<Record<string, string>> {
   const hasPlugin = applicationPods.some(({ application }) => application.needs === 'gpu');
@@ -58,13 +57,24 @@ function buildStatus(
     };
   }
   const { name } = parseNamespacedName(pod.application.id);
-  if (isPodCrashing(world, state, pod)) return buildCrashLoopStatus(name, getPodCrashLoop(world, state, pod));
-  const readyAt = Math.max(pod.from, state.bootedAt) + podStartMs * world.scenario.pace;
+  if (isPodCrashing(world, state, pod)) {
+    const faults = findFaultIntervals(world.history, 'tied-app-crashes', state.node.address);
+    const from = Math.max(pod.from, faults.at(-1)?.from ?? 0);
+    return buildCrashLoopStatus(name, getPodCrashLoop(world, state, { from }));
+  }
+  const startedAt = Math.max(pod.from, state.bootedAt);
+  const readyAt = startedAt + podStartMs * world.scenario.pace;
   const status = isNodeReady(state) && readyAt <= world.now ? 'True' : 'False';
   const lastTransitionTime = toKubernetesTimestamp(
     Math.min(Math.max(readyAt, ...state.reachabilityChanges), world.now),
   );
-  return { phase: 'Running', conditions: [{ type: 'Ready', status, lastTransitionTime }] };
+  const boots = findFaultIntervals(world.history, 'booting', state.node.address);
+  const restartCount = boots.filter(({ from }) => from > pod.from).length;
+  return {
+    phase: 'Running',
+    conditions: [{ type: 'Ready', status, lastTransitionTime }],
+    containerStatuses: [{ name, restartCount, state: { running: { startedAt: toKubernetesTimestamp(startedAt) } } }],
+  };
 }
 
 function buildSpec({ id, kind, image, needs, lacksProbe, millicores, megabytes }: SimulatedApplication): object {
@@ -94,7 +104,7 @@ function buildOwnership({ application, isReleased }: ApplicationPod): object {
       ownerReferences: [{ kind: 'Deployment', name, uid: id }],
     };
   return {
-    labels: { ...labels, ...(!kind && { 'pod-template-hash': hash }) },
+    labels: { ...labels, [kind ? 'controller-revision-hash' : 'pod-template-hash']: hash },
     ownerReferences: [
       { kind: kind ?? 'ReplicaSet', name: kind ? name : `${name}-${hash}`, uid: hash, controller: true },
     ],
@@ -107,7 +117,12 @@ export function listApplicationPodObjects(world: World, isNodeReady: ReadinessCh
     const state = world.nodes.find(({ applicationPods }) => applicationPods.includes(pod));
     if (state?.nodeDeleted) return [];
     return {
-      metadata: { ...parseNamespacedName(pod.id), uid: `practice-${pod.serial}`, ...buildOwnership(pod) },
+      metadata: {
+        ...parseNamespacedName(pod.id),
+        uid: `practice-${pod.serial}`,
+        creationTimestamp: toKubernetesTimestamp(pod.createdAt || getCreationTime(world, application)),
+        ...buildOwnership(pod),
+      },
       spec: { nodeName: state?.hostname, ...buildSpec(application) },
       status: buildStatus(world, pod, state, isNodeReady),
     };
@@ -147,7 +162,7 @@ export function listApplicationSlices(world: World, isNodeReady: ReadinessCheck)
     });
 }
 
-function buildOwnerState(application: SimulatedApplication): object {
+function buildOwnerState(world: World, application: SimulatedApplication): object {
   const { kind, homes, strategy } = application;
   const replicas = homes.length;
   if (kind === 'DaemonSet') return { status: { desiredNumberScheduled: replicas } };
@@ -162,30 +177,59 @@ function buildOwnerState(application: SimulatedApplication): object {
       strategy: strategy === 'Recreate' ? { type: strategy } : { type: 'RollingUpdate', rollingUpdate },
       template: { metadata: { labels: buildLabels(application) } },
     },
-    status: { replicas, updatedReplicas: replicas, readyReplicas: replicas },
+    status: {
+      ...{ replicas, updatedReplicas: replicas, readyReplicas: replicas },
+      conditions: [buildAvailableCondition(world, application), buildProgressingCondition(world, application)],
+    },
   };
 }
 
-export const listApplicationReplicaSets = ({ scenario }: World): readonly object[] =>
-  (scenario.applications ?? [])
+/** Returns the application as it was first deployed, and after each update. */
+const listRevisions = ({ applicationPods }: World, first: SimulatedApplication): readonly SimulatedApplication[] =>
+  [first, ...applicationPods.flatMap(({ application }) => (application.id === first.id ? application : []))].filter(
+    (one, index, all) => one !== all[index - 1],
+  );
+
+const getRevisionTimestamp = (world: World, revision: SimulatedApplication): string =>
+  toKubernetesTimestamp(revision.updatedAt ?? getCreationTime(world, revision));
+
+/** Only a rollout changes its `lastUpdateTime`. */
+function buildProgressingCondition(world: World, application: SimulatedApplication): object {
+  const current = listRevisions(world, application).at(-1) ?? application;
+  return {
+    ...{ type: 'Progressing', status: 'True' },
+    reason: current === application ? 'NewReplicaSetAvailable' : 'ReplicaSetUpdated',
+    lastUpdateTime: getRevisionTimestamp(world, current),
+    lastTransitionTime: getRevisionTimestamp(world, application),
+  };
+}
+
+export const listApplicationReplicaSets = (world: World): readonly object[] =>
+  (world.scenario.applications ?? [])
     .filter(({ kind }) => !kind)
+    .flatMap((one) => [...new Set(listRevisions(world, one))])
     .map((one) => ({
-      metadata: { ...parseNamespacedName(`${one.id}-${getTemplateHash(one)}`), uid: getTemplateHash(one) },
+      metadata: {
+        ...parseNamespacedName(`${one.id}-${getTemplateHash(one)}`),
+        uid: getTemplateHash(one),
+        creationTimestamp: getRevisionTimestamp(world, one),
+      },
     }));
 
 /** @param resource - e.g. "deployments" */
-export const listApplicationOwners = ({ scenario }: World, resource: string) =>
-  (scenario.applications ?? [])
+export const listApplicationOwners = (world: World, resource: string) =>
+  (world.scenario.applications ?? [])
     .filter(({ kind = 'Deployment' }) => `${kind.toLowerCase()}s` === resource)
     .map((application) => ({
       metadata: {
         ...parseNamespacedName(application.id),
         uid: application.id,
+        creationTimestamp: toKubernetesTimestamp(getCreationTime(world, application)),
         ...(application.startsFirst !== undefined && {
           annotations: { 'talos-tui/start-first': String(application.startsFirst) },
         }),
       },
-      ...buildOwnerState(application),
+      ...buildOwnerState(world, application),
     }));
 
 const listVolumeUsers = ({ scenario }: World): readonly SimulatedApplication[] =>

@@ -3,7 +3,8 @@ import type { LogGenerator } from '../logs/log-texts.ts';
 import { getBusySeconds } from '../meters/load.ts';
 import { pickBySeed, seededRandom } from '../seeded-random.ts';
 import { minuteMs, secondMs } from '../units.ts';
-import type { ApplicationPod } from './types.ts';
+import { isTiedToNode } from './schedule.ts';
+import type { ApplicationPod, SimulatedApplication } from './types.ts';
 
 export const getApplicationPid = ({ serial }: ApplicationPod): number => 7000 + 61 * serial;
 
@@ -38,9 +39,19 @@ export function isSystemPodCrashing(world: World, state: NodeState, container: s
   return container === 'flannel' && state.has('upgrade-breaks-network') && hasNewTalosVersion(world, state);
 }
 
-/** Pods that cannot move are spared, so the node looks healthy until the next drain sends others to it. */
+/** `upgrade-crashes-apps` spares pods that cannot move, so the node looks healthy until the next drain sends others. */
+export function doesApplicationCrash(
+  application: SimulatedApplication,
+  has: NodeState['has'],
+  isUpgraded: () => boolean,
+): boolean {
+  if (!isTiedToNode(application)) return !application.needs && has('upgrade-crashes-apps') && isUpgraded();
+  if (application.updatedAt !== undefined || has('tied-app-crashes')) return true;
+  return has('upgrade-crashes-tied-app') && isUpgraded();
+}
+
 export const isPodCrashing = (world: World, state: NodeState, { application }: ApplicationPod): boolean =>
-  !application.needs && doApplicationsCrash(world, state);
+  doesApplicationCrash(application, state.has, () => hasNewTalosVersion(world, state));
 
 /** The kubelet's back-off doubles from 10 s up to five minutes. */
 const backOffsMs = [10, 20, 40, 80, 160].map((seconds) => seconds * secondMs);

@@ -1,6 +1,7 @@
 import type { ActiveFault, FaultName } from '../cluster/fault-catalogue.ts';
 import { isFaultActive } from '../cluster/faults.ts';
 import type { NodeState, World } from '../cluster/world-state.ts';
+import { listOutdatedNodes } from '../other-upgrader/state.ts';
 import { pickBySeed, seededRandom } from '../seeded-random.ts';
 import type { ApplicationPod, SimulatedApplication } from './types.ts';
 
@@ -19,18 +20,23 @@ export function generateName(length: number, seed: string): string {
   return name;
 }
 
-export const getTemplateHash = ({ id }: SimulatedApplication): string => generateName(9, id);
+export const getTemplateHash = ({ id, updatedAt }: SimulatedApplication): string =>
+  generateName(9, `${id}${updatedAt ?? ''}`);
+
+export const isTiedToNode = ({ needs, kind }: SimulatedApplication): boolean =>
+  needs !== undefined && kind !== 'DaemonSet';
 
 export const isCurrentPod = ({ to }: ApplicationPod): boolean => to === Number.POSITIVE_INFINITY;
 
 export const listPodsAt = ({ applicationPods }: NodeState, at: number): readonly ApplicationPod[] =>
   applicationPods.filter(({ from, to }) => from <= at && at < to);
 
-function createPod(application: SimulatedApplication, home: string, serial: number): ApplicationPod {
+function createPod(application: SimulatedApplication, home: string, serial: number, createdAt = 0): ApplicationPod {
   const { id, kind, homes } = application;
   const owner = kind ? id : `${id}-${getTemplateHash(application)}`;
   const suffix = kind === 'StatefulSet' ? homes.indexOf(home) : generateName(5, `${id}${serial}`);
-  return { application, id: `${owner}-${suffix}`, serial, hostname: null, home, from: 0, to: Number.POSITIVE_INFINITY };
+  const life = { createdAt, from: 0, to: Number.POSITIVE_INFINITY };
+  return { application, id: `${owner}-${suffix}`, serial, hostname: null, home, ...life };
 }
 
 /** Prefers a node without another replica, and then the one with the fewest pods. */
@@ -42,7 +48,7 @@ function chooseNode({ application, home }: ApplicationPod, open: readonly string
   return open.filter((name) => !application.needs || name === home).toSorted((a, b) => getCost(a) - getCost(b))[0];
 }
 
-const lostFaults: readonly FaultName[] = ['node-down', 'node-blackholed', 'powered-off', 'maintenance'];
+export const lostFaults: readonly FaultName[] = ['node-down', 'node-blackholed', 'powered-off', 'maintenance'];
 
 const unschedulableFaults: readonly FaultName[] = [
   ...lostFaults,
@@ -80,7 +86,7 @@ function applyRelease(pods: ApplicationPod[], id: string, isReleased: boolean, a
   if (!pod || isReleased === Boolean(pod.isReleased)) return;
   pods[pod.serial] = { ...pod, isReleased };
   const youngest = pods.findLast((one) => one.application === pod.application && isCurrentPod(one));
-  if (isReleased) pods.push(createPod(pod.application, pod.home, pods.length));
+  if (isReleased) pods.push(createPod(pod.application, pod.home, pods.length, at));
   else if (youngest) pods[youngest.serial] = { ...youngest, to: at };
 }
 
@@ -92,7 +98,25 @@ function endPods(pods: ApplicationPod[], changes: World['actions'], lost: readon
     evicted.includes(id) || (!application.needs && lost.includes(hostname ?? ''));
   for (const pod of pods.filter(isCurrentPod).filter(isLeaving)) {
     pods[pod.serial] = { ...pod, to: at };
-    if (!pod.isReleased) pods.push(createPod(pod.application, pod.home, pods.length));
+    if (!pod.isReleased) pods.push(createPod(pod.application, pod.home, pods.length, at));
+  }
+}
+
+function install(pods: ApplicationPod[], { applications = [] }: World['scenario'], at: number): void {
+  for (const application of applications.filter(({ createdAt }) => createdAt === at))
+    for (const home of application.homes) pods.push(createPod(application, home, pods.length, at));
+}
+
+/** Rolls out or reverts the image of `tied-app-updated`. */
+function update(pods: ApplicationPod[], scenario: World['scenario'], faults: readonly ActiveFault[], at: number): void {
+  for (const pod of pods.filter((one) => isTiedToNode(one.application) && isCurrentPod(one))) {
+    const address = scenario.nodes.find(({ hostname }) => hostname === pod.home)?.address ?? '';
+    const isUpdated = isFaultActive(faults, 'tied-app-updated', address);
+    if (isUpdated === (pod.application.updatedAt !== undefined)) continue;
+    const first = scenario.applications?.find(({ id }) => id === pod.application.id) ?? pod.application;
+    const image = first.image.replace(/\d+$/, (patch) => String(Number(patch) + 1));
+    pods[pod.serial] = { ...pod, to: at };
+    pods.push(createPod(isUpdated ? { ...first, image, updatedAt: at } : first, pod.home, pods.length, at));
   }
 }
 
@@ -106,11 +130,15 @@ export function scheduleApplications(
   const { scenario, actions, history, now } = past;
   if (!scenario.applications) return [];
   const pods: ApplicationPod[] = scenario.applications
+    .filter(({ createdAt }) => createdAt === undefined)
     .flatMap((application) => application.homes.map((home) => ({ application, home })))
     .map(({ application, home }, serial) => ({ ...createPod(application, home, serial), hostname: home }));
   const changes = actions.filter((one) => one.at <= now && ('evictedPod' in one || 'releasedPod' in one));
   for (const at of new Set([...history, ...changes].map((one) => one.at).toSorted((a, b) => a - b))) {
-    const { open, lost } = classifyNodes(scenario, history.findLast((period) => period.at <= at)?.faults ?? []);
+    const faults = history.findLast((period) => period.at <= at)?.faults ?? [];
+    const { open, lost } = classifyNodes(scenario, faults);
+    install(pods, scenario, at);
+    update(pods, scenario, faults, at);
     endPods(
       pods,
       changes.filter((one) => one.at === at),
@@ -119,7 +147,8 @@ export function scheduleApplications(
     );
     const from = at > scenario.startedAt ? at : 0;
     const pending = pods.filter((one) => isCurrentPod(one) && one.hostname === null);
-    const tainted = pending.length === 0 ? [] : listTaintedNodes(past, at);
+    const tainted =
+      pending.length === 0 ? [] : [...listTaintedNodes(past, at), ...listOutdatedNodes({ actions, now: at })];
     const preferred = open.filter((name) => !tainted.includes(name));
     for (const pod of pending)
       pods[pod.serial] = {

@@ -9,6 +9,10 @@ export interface SimulatedApplication {
   /** The value of the annotation with which its owner decides whether two pods may run. */
   readonly startsFirst?: boolean;
   readonly lacksProbe?: boolean;
+  /** Without this, it is older than the practice cluster. */
+  readonly createdAt?: number;
+  /** When it got the new image that crashes. */
+  readonly updatedAt?: number;
   readonly image: string;
   /** The host names on which its replicas first run. */
   readonly homes: readonly string[];
@@ -31,7 +35,8 @@ export interface ApplicationPod {
   /** Null while the pod is pending. */
   readonly hostname: string | null;
   readonly home: string;
-  /** This is 0 if the pod is older than the practice cluster. */
+  /** This and `from`, when it got its node, are 0 if the pod is older than the practice cluster. */
+  readonly createdAt: number;
   readonly from: number;
   /** It is taken from its ReplicaSet, which has replaced it already. */
   readonly isReleased?: boolean;

@@ -5,12 +5,13 @@ import type {
   PowerDownKind,
   SimulatedConfiguration,
 } from '../bare/life-cycle-actions.ts';
+import type { OtherUpgradeAction } from '../other-upgrader/state.ts';
 import type { ActiveFault, FaultName } from './fault-catalogue.ts';
 
 export type ServiceVerb = 'start' | 'stop' | 'restart';
 
 /** Each action is one line of actions.jsonl. `at` is in ms since the epoch. */
-export type RecordedAction = FaultAction | NodeAction | SchematicAction;
+export type RecordedAction = FaultAction | NodeAction | SchematicAction | OtherUpgradeAction;
 
 export interface SchematicAction {
   readonly at: number;

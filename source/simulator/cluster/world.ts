@@ -4,6 +4,7 @@ import { computeRaftState, getLastRestoreTime, listUnhealthyPeriods } from '../e
 import { listConfigurationStates, withActiveConfiguration } from '../machine/configuration-history.ts';
 import { listServiceTransitions } from '../machine/service-actions.ts';
 import { listServiceRestarts, restartDelaysMs, type ServiceRestart } from '../machine/service-restarts.ts';
+import { withTuppr } from '../other-upgrader/state.ts';
 import { getInstallation } from '../upgrade/effective-installation.ts';
 import { getMachineReleases } from '../upgrade/releases.ts';
 import {
@@ -32,7 +33,7 @@ export function getWorldAt(declared: Scenario, actions: readonly RecordedAction[
 }
 
 function buildWorld(declared: Scenario, actions: readonly RecordedAction[], now: number): World {
-  const scenario = withFormedCluster(declared, actions, now);
+  const scenario = withTuppr(withFormedCluster(declared, actions, now), actions, now);
   const history = buildFaultHistory(scenario, actions, now);
   const faults = history.at(-1)?.faults ?? [];
   // On a node that the user has changed, a crash would look like the result of that change, and hold a run up.

@@ -8,6 +8,8 @@ import type { RecordedAction } from '../cluster/actions.ts';
 import { getWorldAt } from '../cluster/world.ts';
 import type { NodeState, World } from '../cluster/world-state.ts';
 import { isApiServerServing } from '../machine/static-pods.ts';
+import { listTalosUpgrades, readUpgradeJobLog, tupprApi } from '../other-upgrader/objects.ts';
+import { hasTuppr } from '../other-upgrader/state.ts';
 import { appendAction, createActionReader, getPracticePaths, readScenario } from '../practice/practice-folder.ts';
 import { findInstanceStatus, listCustomObjects, listStorageApis } from '../storage/objects.ts';
 import { buildNodeObject, listEvictablePods, objectListersByPath } from './kubernetes-objects.ts';
@@ -198,7 +200,8 @@ function routeRequest(
 }
 
 function buildApiGroupList(world: World): object {
-  const groups = ['policy/v1', 'storage.k8s.io/v1', ...listStorageApis(world)].map((groupVersion) => {
+  const optional = [...listStorageApis(world), ...(hasTuppr(world.scenario) ? [tupprApi] : [])];
+  const groups = ['policy/v1', 'storage.k8s.io/v1', ...optional].map((groupVersion) => {
     const [name, version] = groupVersion.split('/');
     return { name, versions: [{ groupVersion, version }], preferredVersion: { groupVersion, version } };
   });
@@ -237,11 +240,20 @@ function handlePodPatch(path: string, body: string, world: World, record: Reques
   return { code: 200, value: {} };
 }
 
-function readGroupResource({ pathname, searchParams }: URL, world: World): ApiResponse {
-  const value = findInstanceStatus(world, pathname) ?? readNamespaced(world, pathname, searchParams);
-  if (value) return { code: 200, value };
+function readGroupResource(url: URL, world: World): ApiResponse {
+  const { pathname, searchParams } = url;
+  const value =
+    findInstanceStatus(world, pathname) ??
+    readUpgradeJobLog(world, url) ??
+    readNamespaced(world, pathname, searchParams);
+  if (value !== undefined) return { code: 200, value };
   const [, group, version, resource = ''] = /^\/apis\/([^/]+)\/([^/]+)\/([^/]+)$/.exec(pathname) ?? [];
   const api = `${group}/${version}`;
+  if (api === tupprApi && hasTuppr(world.scenario))
+    return {
+      code: 200,
+      value: paginateList(resource === 'talosupgrades' ? listTalosUpgrades(world) : [], searchParams),
+    };
   if (!listStorageApis(world).includes(api))
     return createErrorResponse(404, 'the server could not find the requested resource');
   if (world.faults.some(({ name }) => name === 'storage-forbidden')) {
@@ -339,18 +351,30 @@ function parseUnschedulable(body: string): boolean | null | undefined {
   return requested === null || typeof requested === 'boolean' ? requested : undefined;
 }
 
-/** Filters pods by node name. A selector by phase treats them all as running. */
-function applyFieldSelector(all: readonly object[], query: URLSearchParams): readonly object[] {
+/** Filters pods by node name and phase. A pending pod counts as running. */
+function applyFieldSelector(objects: readonly object[], query: URLSearchParams): readonly object[] {
   const selector = query.get('fieldSelector') ?? '';
-  if (/status\.phase=(?!Running)/.test(selector)) return [];
+  const terms = [...selector.matchAll(/status\.phase(!?)=(\w+)/g)];
+  const all = objects.filter((one) => {
+    const phase = (one as { readonly status?: { readonly phase?: string } }).status?.phase;
+    return terms.every(([, not, wanted]) => (wanted === (phase === 'Pending' ? 'Running' : phase)) === (not === ''));
+  });
   const name = /spec\.nodeName=([^,]+)/.exec(selector)?.[1];
   if (name === undefined) return all;
   return all.filter((one) => (one as { readonly spec: { readonly nodeName?: string } }).spec.nodeName === name);
 }
 
+/** Understands only terms of the form `KEY=VALUE`. */
+function applyLabelSelector(all: readonly object[], query: URLSearchParams): readonly object[] {
+  const terms = [...(query.get('labelSelector') ?? '').matchAll(/(?:^|,)([\w./-]+)=([\w.-]+)/g)];
+  return (all as readonly { readonly metadata: { readonly labels?: Record<string, string> } }[]).filter((one) =>
+    terms.every(([, key = '', value]) => one.metadata.labels?.[key] === value),
+  );
+}
+
 /** Returns one page of the list, with a `continue` token if there are more. */
 function paginateList(objects: readonly object[], query: URLSearchParams, version = 1): object {
-  const all = applyFieldSelector(objects, query);
+  const all = applyFieldSelector(applyLabelSelector(objects, query), query);
   const from = Number(query.get('continue') ?? 0) || 0;
   const to = from + (Number(query.get('limit') ?? 0) || all.length);
   return {

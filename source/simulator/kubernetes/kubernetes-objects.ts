@@ -1,3 +1,4 @@
+import { drainTaintKey } from '../applications/moves.ts';
 import {
   buildCrashLoopStatus,
   getAllocatableDevices,
@@ -12,10 +13,13 @@ import {
 import { getPodCrashLoop, isSystemPodCrashing } from '../applications/runtime.ts';
 import { listTaintedNodes } from '../applications/schedule.ts';
 import { isFaultActive } from '../cluster/faults.ts';
+import { findFaultIntervals } from '../cluster/periods.ts';
 import type { NodeState, World } from '../cluster/world-state.ts';
 import { inventKernelVersion } from '../logs/kernel-log-file.ts';
 import { listSimulatedContainers, type SimulatedContainer } from '../machine/containers.ts';
 import { getSimulatedBootId } from '../machine/kernel.ts';
+import { getTupprLabels, listUpgradeJobPods, tupprNodeKeys } from '../other-upgrader/objects.ts';
+import { listOutdatedNodes } from '../other-upgrader/state.ts';
 import {
   listPersistentVolumes,
   listPodEvictionBlockers,
@@ -24,6 +28,7 @@ import {
   listVolumeAttachments,
   listVolumeClaims,
 } from '../storage/objects.ts';
+import { toKubernetesTimestamp } from '../storage/workloads.ts';
 
 /** A forecast reads these too. */
 const emptyListPaths = [
@@ -42,6 +47,7 @@ export const objectListersByPath: Readonly<Record<string, (world: World) => read
     ...listRegisteredNodes(world).flatMap((state) => listPodObjects(world, state)),
     ...listApplicationPodObjects(world, isNodeReady),
     ...listStoragePods(world),
+    ...listUpgradeJobPods(world),
   ],
   ...Object.fromEntries(
     ['deployments', 'statefulsets', 'daemonsets'].map((resource) => [
@@ -75,21 +81,39 @@ function buildReadyCondition(state: NodeState): object {
   return { type: 'Ready', status: isNodeReady(state) ? 'True' : 'False', lastTransitionTime };
 }
 
+function listTaints(world: World, { hostname, cordoned, node }: NodeState): readonly object[] {
+  const cordonedAt = cordoned ? findFaultIntervals(world.history, 'cordoned', node.address).at(-1)?.from : undefined;
+  const prefersOthers = (key: string, names: readonly string[]) =>
+    names.includes(hostname) ? [{ key, effect: 'PreferNoSchedule' }] : [];
+  return [
+    ...prefersOthers(drainTaintKey, listTaintedNodes(world, world.now)),
+    ...prefersOthers(tupprNodeKeys.outdated, listOutdatedNodes(world)),
+    ...(cordonedAt === undefined
+      ? []
+      : [
+          {
+            key: 'node.kubernetes.io/unschedulable',
+            effect: 'NoSchedule',
+            timeAdded: toKubernetesTimestamp(cordonedAt),
+          },
+        ]),
+  ];
+}
+
 export function buildNodeObject(state: NodeState, world?: World): object {
   const { hostname, cordoned, node } = state;
+  const taints = world ? listTaints(world, state) : [];
   const labels = {
     'kubernetes.io/hostname': hostname,
     ...node.nodeLabels,
+    ...(world && getTupprLabels(world, hostname)),
     ...(node.role === 'controlplane' && { 'node-role.kubernetes.io/control-plane': '' }),
   };
   return {
     metadata: { name: hostname, labels },
     spec: {
       ...(cordoned && { unschedulable: true }),
-      ...(world &&
-        listTaintedNodes(world, world.now).includes(hostname) && {
-          taints: [{ key: 'talos-tui/upcoming-drain', effect: 'PreferNoSchedule' }],
-        }),
+      ...(taints.length > 0 && { taints }),
     },
     status: {
       conditions: [buildReadyCondition(state)],

@@ -6,8 +6,8 @@ interface NamedObject {
   readonly metadata: { readonly namespace?: string; readonly name: string };
 }
 
-/** The other lists that are watched never change. */
-const changingPathPattern = /\/(?:pods|endpointslices|nodes)$/;
+/** The other lists that are watched seldom change, and are compared only when the watch ends. */
+const changingPathPattern = /\/(?:pods|endpointslices|nodes|deployments)$/;
 const minIntervalMs = 2000;
 /** A large cluster is compared less often, so that this takes a hundredth of a core. */
 const pauseFactor = 100;

@@ -14,19 +14,21 @@ const upgradeRebootDelaysMs = { away: 13_000, booting: 30_000, running: 42_000 }
 /** As in the recorded talosctl output, three attempts fail and the fourth reaches the node. */
 const reconnectAttempts = 4;
 
-/** `upgrades` says whether this call (`here`) or an earlier one (`before`) installs a new version. */
-export function buildRebootAction(
-  call: TalosctlCall,
-  state: NodeState,
-  upgrades: 'here' | 'before' | null,
-): RebootAction {
-  const { world } = withCurrentWorld(call);
+/** Says whether this call (`here`) or an earlier one (`before`) installs a new version. */
+type Upgrades = 'here' | 'before' | null;
+
+export const buildRebootAction = (call: TalosctlCall, state: NodeState, upgrades: Upgrades): RebootAction => ({
+  ...createRebootAction(withCurrentWorld(call).world, state, upgrades),
+  at: call.readActionLog().now,
+});
+
+export function createRebootAction(world: World, state: NodeState, upgrades: Upgrades): RebootAction {
   const { pace } = world.scenario;
   const usual = upgrades === 'here' ? upgradeRebootDelaysMs : rebootDelaysMs;
   const times = state.has('overloaded') ? overloadedRebootDelaysMs : usual;
   const paced = (time: number) => Math.round(time * pace);
   return {
-    at: call.readActionLog().now,
+    at: world.now,
     node: state.node.address,
     reboot: getRebootOutcome(world, state, upgrades !== null),
     away: paced(times.away),

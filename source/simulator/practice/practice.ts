@@ -10,6 +10,8 @@ import { buildFaultHistory } from '../cluster/periods.ts';
 import { createHomelabScenario, type Scenario } from '../cluster/scenario.ts';
 import { getWorldAt } from '../cluster/world.ts';
 import { buildConfigurationFiles, getFakeTalosCa } from '../machine/machine-configuration.ts';
+import { createUpgraderDriver, playNight } from '../other-upgrader/driver.ts';
+import { upgradersByFault } from '../other-upgrader/state.ts';
 import { getCertFingerprint } from '../output/checksums.ts';
 import {
   appendAction,
@@ -76,22 +78,27 @@ export function createPracticeCluster(options: {
   neighbours?: readonly Scenario[];
 }): PracticeCluster {
   const faults = options.faults ?? options.scenario?.faults ?? [];
-  const scenario: Scenario = { ...createHomelabScenario(Date.now()), ...options.scenario, faults };
-  for (const fault of faults) resolveFaultOrThrow(scenario, fault);
+  const given: Scenario = { ...createHomelabScenario(Date.now()), ...options.scenario, faults };
+  for (const fault of faults) resolveFaultOrThrow(given, fault);
+  const { scenario, actions } = playNight(given);
   removeStalePracticeFolders();
   const directory = mkdtempSync(join(tmpdir(), practiceFolderPrefix));
   const files = getPracticePaths(directory);
   const write = (path: string, text: string) => writeFileSync(path, text, { mode: 0o600, flag: 'wx' });
   write(files.scenario, JSON.stringify(scenario));
   write(files.actions, '');
+  for (const action of actions) appendAction(directory, action);
   if (!scenario.bare) write(files.talosconfig, buildTalosconfigYaml(scenario, options.neighbours ?? []));
   mkdirSync(files.configuration, { mode: 0o700 });
   for (const [name, text] of buildConfigurationFiles(scenario)) write(join(files.configuration, name), text);
   const readActions = createActionReader(directory);
   const activeFaults = () => buildFaultHistory(scenario, readActions(), Date.now()).at(-1)?.faults ?? [];
+  const upgrader = createUpgraderDriver(directory, scenario);
+  if (faults.some(({ name }) => name in upgradersByFault)) upgrader.wake();
   const applyFault = (fault: Fault) => {
     resolveFaultOrThrow(scenario, fault);
     appendAction(directory, { at: Date.now(), fault: fault.name, node: fault.node });
+    if (fault.name in upgradersByFault) upgrader.wake();
   };
   const clearFaults = (fault?: Fault) =>
     appendAction(directory, { at: Date.now(), clear: fault?.name ?? 'all', node: fault?.node ?? null });
@@ -118,7 +125,10 @@ export function createPracticeCluster(options: {
       if (requested.node === null && existsSync(files.talosconfig))
         utimesSync(files.talosconfig, new Date(), new Date());
     },
-    remove: () => rmSync(directory, { recursive: true, force: true }),
+    remove: () => {
+      upgrader.stop();
+      rmSync(directory, { recursive: true, force: true });
+    },
   };
 }
 

@@ -34,6 +34,8 @@ async function open(options: Parameters<typeof createPracticeCluster>[0] = {}) {
 
 const faults = (...names: readonly string[]) => ({ faults: names.map(parseFault) });
 
+const cordonTaint = { key: 'node.kubernetes.io/unschedulable', value: '', effect: 'NoSchedule' };
+
 describe('the Kubernetes API of the practice cluster', () => {
   it('lists the nodes and one web pod on each that may be evicted', async () => {
     const { read } = await open();
@@ -70,7 +72,7 @@ describe('the Kubernetes API of the practice cluster', () => {
 
   it('reflects cordoned and NotReady nodes, and then blocks evicting web pods', async () => {
     const { practice, read } = await open(faults('cordoned:intel'));
-    expect((await read()).nodes[1]).toEqual({ ...intel, cordoned: true, ready: true });
+    expect((await read()).nodes[1]).toEqual({ ...intel, cordoned: true, taints: [cordonTaint], ready: true });
     practice.applyFault(parseFault('not-ready:intel'));
     practice.applyFault(parseFault('node-down:m1mac'));
     const { nodes, blocked } = await read();
@@ -168,7 +170,7 @@ describe('the Kubernetes API of the practice cluster', () => {
       const headers = { authorization: `Bearer ${token}`, connection: 'close' };
       return (await fetch(`${server}/api/v1/nodes/intel`, { method, headers })).status;
     };
-    expect((await read()).nodes[1]).toEqual({ ...intel, cordoned: true, ready: false });
+    expect((await read()).nodes[1]).toEqual({ ...intel, cordoned: true, taints: [cordonTaint], ready: false });
     expect([await ask('GET'), await ask('DELETE'), await ask('GET'), await ask('DELETE')]).toEqual([
       200, 200, 404, 404,
     ]);

@@ -1,0 +1,87 @@
+import type { SimulatedApplication } from '../applications/types.ts';
+import type { RecordedAction } from '../cluster/actions.ts';
+import type { FaultName } from '../cluster/fault-catalogue.ts';
+import type { Scenario } from '../cluster/scenario.ts';
+import type { World } from '../cluster/world-state.ts';
+
+/** One try of `talosctl upgrade`. With tuppr, it is a pod of the node's Job. */
+export interface UpgradeAttempt {
+  readonly at: number;
+  readonly failure?: { readonly at: number; readonly error: string };
+}
+
+/** How far somebody else's upgrade has come. Nodes are given by their host names. */
+export interface OtherUpgrade {
+  readonly by: 'tuppr' | 'talosctl';
+  readonly version: string;
+  readonly step:
+    | ('checks' | 'checks timed out' | 'unreachable')
+    | ('install' | 'drain' | 'reboot' | 'verify' | 'back-off')
+    | ('completed' | 'failed');
+  /** The first of these is in progress, or next. */
+  readonly remaining: readonly string[];
+  readonly completed: readonly string[];
+  /** The tries on the node in progress. */
+  readonly attempts: readonly UpgradeAttempt[];
+}
+
+/** Records that somebody else's upgrade has reached a step. */
+export interface OtherUpgradeAction {
+  readonly at: number;
+  readonly node: null;
+  readonly otherUpgrade: OtherUpgrade;
+}
+
+export const findOtherUpgrade = ({ actions, now }: Pick<World, 'actions' | 'now'>): OtherUpgradeAction | undefined =>
+  actions.findLast((one): one is OtherUpgradeAction => 'otherUpgrade' in one && one.at <= now);
+
+export const hasEnded = ({ step }: OtherUpgrade): boolean => step === 'completed' || step === 'failed';
+
+export const getCurrentNode = (upgrade: OtherUpgrade): string | undefined =>
+  upgrade.attempts.length > 0 && !hasEnded(upgrade) ? upgrade.remaining[0] : undefined;
+
+/** tuppr taints the nodes that it has yet to upgrade, so evicted pods prefer the others. */
+export function listOutdatedNodes(world: Pick<World, 'actions' | 'now'>): readonly string[] {
+  const upgrade = findOtherUpgrade(world)?.otherUpgrade;
+  return upgrade?.by === 'tuppr' && !hasEnded(upgrade) ? upgrade.remaining : [];
+}
+
+/** Each of these faults starts an upgrade. */
+export const upgradersByFault: Partial<Record<FaultName, OtherUpgrade['by']>> = {
+  'tuppr-upgrades': 'tuppr',
+  'morning-after': 'tuppr',
+  'talosctl-upgrades': 'talosctl',
+};
+
+export const tupprId = 'system-upgrade/tuppr';
+
+export const hasTuppr = ({ applications = [] }: Scenario): boolean => applications.some(({ id }) => id === tupprId);
+
+export const createTuppr = (hostnames: readonly string[]): SimulatedApplication => ({
+  id: tupprId,
+  image: 'ghcr.io/home-operations/tuppr:0.5.0',
+  homes: hostnames.toSorted().slice(0, 1),
+  millicores: 5,
+  megabytes: 48,
+  log: ['@ INFO Reconciling TalosUpgrade name=cluster'],
+});
+
+/** The history of faults is cached by scenario, so each scenario gets only one copy. */
+const scenariosWithTuppr = new WeakMap<Scenario, Scenario>();
+
+/** A fault of tuppr installs it in a cluster that lacks it. */
+export function withTuppr(scenario: Scenario, actions: readonly RecordedAction[], now: number): Scenario {
+  const isInitial = scenario.faults.some(({ name }) => upgradersByFault[name] === 'tuppr');
+  const later = actions.find((one) => 'fault' in one && upgradersByFault[one.fault] === 'tuppr' && one.at <= now);
+  if ((!isInitial && !later) || hasTuppr(scenario)) return scenario;
+  const tuppr = {
+    ...createTuppr(scenario.nodes.map(({ hostname }) => hostname)),
+    ...(later && !isInitial && { createdAt: later.at }),
+  };
+  const result = scenariosWithTuppr.get(scenario) ?? {
+    ...scenario,
+    applications: [...(scenario.applications ?? []), tuppr],
+  };
+  scenariosWithTuppr.set(scenario, result);
+  return result;
+}
