@@ -79,15 +79,11 @@ const findRange = ({ ranges }: Regression, version: string | null) =>
       version !== null && compareVersions(first, version) <= 0 && compareVersions(version, fixed) < 0,
   );
 
-/** A node that is at or past the version of a step skips it. One of unknown version may take any step. */
-function takesStep(running: string | null, step: TalosUpgradeStep, { image, schematics }: UpgradeTarget): boolean {
-  if (running === null) return true;
-  const order = compareVersions(step.to, running);
-  if (order === 0) return image !== null || schematics !== undefined;
-  return order > 0 || isDowngrade(step);
-}
+/** A node that is past the version of an upgrade skips it. One of unknown version may take any step. */
+const takesStep = (running: string | null, step: TalosUpgradeStep): boolean =>
+  running === null || compareVersions(step.to, running) >= 0 || isDowngrade(step);
 
-function findHit(
+function listNodeHits(
   regression: Regression,
   node: NodeRecord,
   { survey, target }: RegressionInput,
@@ -98,8 +94,8 @@ function findHit(
   if (match === false) return [];
   // The range whose fault the node has, or may have, already.
   const current = matchConditions(regression, node, survey, null) === false ? null : findRange(regression, running);
-  const hits = steps.flatMap((step) => {
-    if (step.kind !== 'talos' || !takesStep(running, step, target)) return [];
+  return steps.flatMap((step) => {
+    if (step.kind !== 'talos' || !takesStep(running, step)) return [];
     const hit = { regression, node, version: step.to, isCertain: match === true };
     const range = findRange(regression, step.to);
     if (range) return range === current ? [] : { ...hit, fixed: range.fixed, effect: regression.effect };
@@ -107,13 +103,12 @@ function findHit(
     const isBeforeFault = current && compareVersions(step.to, regression.ranges[0].first) < 0;
     return effect && isBeforeFault ? { ...hit, fixed: current.fixed, effect } : [];
   });
-  return hits.slice(0, 1);
 }
 
-/** Lists, for each regression and node, the first step of the path that brings its fault to the node. */
+/** Lists the steps of the path that bring a fault to a node. */
 export const listRegressionHits = (input: RegressionInput, path: UpgradePath): readonly RegressionHit[] =>
   input.releases.regressions.flatMap((regression) =>
-    input.nodes.flatMap((node) => findHit(regression, node, input, path)),
+    input.nodes.flatMap((node) => listNodeHits(regression, node, input, path)),
   );
 
 /** Names what an upgrade of all nodes to this version is known to break, e.g. "iscsi-tools". */
