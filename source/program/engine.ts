@@ -25,6 +25,7 @@ import type { SurveyStore } from '../state/preflight/survey-store.ts';
 import { type StorageWatch, watchStorage } from '../state/storage/storage-watch.ts';
 import { type ClusterStore, createClusterStore, updateStore } from '../state/store.ts';
 import { applyReloadedTalosconfig, onStreamRestartNeeded } from '../state/talosconfig-reload.ts';
+import type { UpgraderWatch } from '../state/upgraders/upgrader-watch.ts';
 import type { AuditedCall } from '../talosctl/audited-runner.ts';
 import { getMaxCpuWaitMs } from '../talosctl/child-process.ts';
 import type { TalosClient } from '../talosctl/client.ts';
@@ -39,6 +40,7 @@ import { readAllMuted } from './muted-findings.ts';
 import { openSurvey } from './preflight/survey.ts';
 import type { RememberedNodes } from './remembered-nodes.ts';
 import { getInitialNodes, type Transport, withDialer } from './transport.ts';
+import { openUpgraderWatch } from './upgraders/upgraders.ts';
 
 /** Each poll costs only one system call. */
 const filePollIntervalMs = 5000;
@@ -73,6 +75,7 @@ export interface Engine {
   readonly apiServers: ApiServerWatch;
   readonly storage: StorageWatch;
   readonly apps: AppWatch;
+  readonly upgraders: UpgraderWatch;
   readonly client: TalosClient;
   /** Every command that changes something is recorded in this log. */
   readonly audit: AuditLog;
@@ -245,8 +248,7 @@ export function startEngine(options: EngineOptions): Engine {
     route: transport.route,
     muted: readAllMuted(options, initial),
   });
-  const notAfter = () => store.getState().certificateNotAfter;
-  const opened = openTalosClient(transport, settings, notAfter, note);
+  const opened = openTalosClient(transport, settings, () => store.getState().certificateNotAfter, note);
   const { client, stop } = opened;
   const feed = createClusterFeed({
     client,
@@ -288,9 +290,10 @@ export function startEngine(options: EngineOptions): Engine {
     fixedNodes: settings.nodesFrom === 'configuration',
   });
   if (keepUpdated) apiServers.keepUpdated(options.showsHealth ?? false);
-  if (keepUpdated && options.showsHealth) apps.start();
+  const upgraders = openUpgraderWatch(kubernetes, options);
+  if (keepUpdated && options.showsHealth) for (const watch of [apps, upgraders]) watch.start();
   const changeGate = openChangeGate({ transport, stateFolder, surveyStore, kubernetes, note });
-  const stopHooks = [changeGate.stop];
+  const stopHooks = [changeGate.stop, async () => upgraders.stop()];
   const unwatch = transport.link === null ? () => {} : syncJumpHostState(store, transport.link);
   const watch = watchFileChanges(talosconfig.path, () => void reloadTalosconfig(store, feed, settleAgain));
   return {
@@ -304,6 +307,7 @@ export function startEngine(options: EngineOptions): Engine {
     apiServers,
     storage,
     apps,
+    upgraders,
     client,
     audit,
     changeGate,

@@ -1,3 +1,4 @@
+import type { AppCheck } from '../domain/apps/app-checks.ts';
 import type { AppRecord } from '../domain/apps/types.ts';
 import { fullAllowance, type ReadAllowance } from '../domain/base/allowance.ts';
 import type { Failure } from '../domain/base/failure.ts';
@@ -20,6 +21,8 @@ import type { ClusterMeters } from '../domain/meters/meters.ts';
 import type { StorageReading } from '../domain/storage/types.ts';
 import type { PodReport } from '../domain/tabs/pods.ts';
 import type { ReleaseTable } from '../domain/talos/releases.ts';
+import type { Upgrader } from '../domain/upgraders/controller.ts';
+import type { OutsideUpgrade } from '../domain/upgraders/outside-upgrade.ts';
 
 export interface JumpHostConnection {
   /** The destination as it is configured, such as "user@host". */
@@ -67,6 +70,11 @@ export interface ClusterState {
   readonly podReports?: Loaded<readonly PodReport[]>;
   /** The record of applications. It is undefined until the first attempt to read it has ended. */
   readonly apps?: Loaded<AppRecord>;
+  /** How the applications were before and after changes of version, oldest first. */
+  readonly appChecks?: readonly AppCheck[];
+  /** What the controllers in the cluster last said about Talos. */
+  readonly upgraders?: readonly Upgrader[];
+  readonly outsideUpgrade?: OutsideUpgrade | null;
   readonly route?: Route | undefined;
   /** What the configuration folder asks for, if a node is behind it. */
   readonly wantedVersions?: WantedVersions;

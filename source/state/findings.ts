@@ -21,6 +21,7 @@ import { listUnreadStorage } from '../domain/storage/blockers.ts';
 import type { DataDamage } from '../domain/storage/types.ts';
 import { isMemoryFull } from '../domain/tabs/diagnostics.ts';
 import type { PodWarning } from '../domain/tabs/pods.ts';
+import { isTakenDownByOther } from '../domain/upgraders/outside-upgrade.ts';
 import type { ClusterState } from './cluster.ts';
 import {
   memoize,
@@ -77,6 +78,7 @@ export function toDoctorInput(cluster: ClusterState): DiagnosedCluster {
       etcd,
       ...(object && { object }),
       ...(isGivenUp(node, cluster.lastRun) && { isGivenUp: true }),
+      ...(isTakenDownByOther(node, cluster.outsideUpgrade) && { isTakenDownByOther: true }),
     };
   });
   return {
@@ -91,6 +93,8 @@ export function toDoctorInput(cluster: ClusterState): DiagnosedCluster {
     corePodWarnings: listCorePodWarnings(cluster),
     leftPods: selectLeftPods(cluster),
     lastRun: cluster.lastRun,
+    upgraders: cluster.upgraders,
+    outsideUpgrade: cluster.outsideUpgrade,
     storage: cluster.storage ?? loadingState,
     changes: [],
     kubernetesRollback: null,
@@ -123,6 +127,7 @@ const selectLiveDiagnosis = memoize((state: ClusterState): LiveDiagnosis => {
     clock,
     muted,
     state.lastRun,
+    state.outsideUpgrade,
     listCorePodWarnings(state),
     selectLeftPods(state),
   ];

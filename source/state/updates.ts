@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { AppCheck } from '../domain/apps/app-checks.ts';
 import type { Failure } from '../domain/base/failure.ts';
 import { forgetAtBoot, type ReadResult, withResult } from '../domain/base/freshness.ts';
 import { getLastValue, type Loaded, withError, withValue } from '../domain/base/loaded.ts';
@@ -14,6 +15,7 @@ import {
   type TalosService,
 } from '../domain/cluster/nodes/node.ts';
 import { stabilizeMemory, stabilizePercent } from '../domain/cluster/nodes/smoothing.ts';
+import type { VersionChange } from '../domain/cluster/nodes/version-change.ts';
 import { withClockSkew } from '../domain/cluster/status/clocks.ts';
 import type { LastRun } from '../domain/doctor/causes/last-run.ts';
 import { getReadingTerms } from '../talosctl/readings/table.ts';
@@ -192,3 +194,19 @@ export const respondingContact: ContactStatus = { state: 'answering', failures: 
 
 export const applyLastRun = (state: ClusterState, lastRun: LastRun): ClusterState =>
   isDeepStrictEqual(state.lastRun, lastRun) ? state : { ...state, lastRun };
+
+export function applyVersionHistory(
+  state: ClusterState,
+  changes: ReadonlyMap<string, VersionChange | undefined>,
+  appChecks: readonly AppCheck[],
+): ClusterState {
+  const nodes = [...changes].flatMap(([address, versionChange]) => {
+    const node = state.nodes.byId[address];
+    return node && !isDeepStrictEqual(node.versionChange, versionChange) ? { ...node, versionChange } : [];
+  });
+  // The last check's time advances all day, and matters only once another follows it.
+  const withoutTime = (checks: readonly AppCheck[] = []) =>
+    checks.map((one) => (one === checks.at(-1) ? { ...one, until: 0 } : one));
+  const isSame = nodes.length === 0 && isDeepStrictEqual(withoutTime(appChecks), withoutTime(state.appChecks));
+  return isSame ? state : { ...withUpdatedNodes(state, nodes), appChecks };
+}

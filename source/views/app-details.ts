@@ -1,10 +1,10 @@
 import { describeAppTrouble, listAppNodes } from '../domain/apps/summary.ts';
 import type { Application, AppPod, AppService } from '../domain/apps/types.ts';
 import { listAppWarnings } from '../domain/apps/warnings.ts';
+import { formatDayAndTime } from '../domain/base/clock-time.ts';
 import { joinFirst } from '../domain/base/count-text.ts';
 import type { AppListState } from '../state/apps/app-list.ts';
 import type { DetailLine } from './sheet.ts';
-import { formatDayAndTime } from './timeline/format.ts';
 
 const maxHistoryLines = 6;
 const maxWarningLines = 5;

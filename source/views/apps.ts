@@ -4,6 +4,7 @@ import {
   compareByTrouble,
   countAppRestarts,
   describeAppState,
+  formatAppTrouble,
   getAppMuteId,
   getCurrentApps,
   listAppNodes,
@@ -12,6 +13,7 @@ import {
 } from '../domain/apps/summary.ts';
 import type { Application, AppPod, AppRecord } from '../domain/apps/types.ts';
 import { formatMemory } from '../domain/base/bytes.ts';
+import { limitLines } from '../domain/base/count-text.ts';
 import { formatWholeUnit, minuteMs } from '../domain/base/duration.ts';
 import { getLastValue, getLoadError, loadingState } from '../domain/base/loaded.ts';
 import { getAppName } from '../domain/kubernetes/workload.ts';
@@ -96,7 +98,10 @@ function describeStatus({ app, pod }: AppRow, { cluster, now }: Input): readonly
   if (cluster.muted?.includes(getAppMuteId(app.key))) return [`– muted, ${describeAppState(app, now)}`, 'dim'];
   if (app.state === 'up') return describeUpStatus(app);
   if (!app.isTroubled) return [`… ${app.isRollingOut && !app.isFiller ? 'rolling out' : app.reason}`, 'plain'];
-  const lasted = now - app.since < minuteMs ? '' : `${formatWholeUnit(now - app.since)}: `;
+  const since = app.blame?.isProven
+    ? `since ${app.blame.node} got ${app.blame.change.to}`
+    : formatWholeUnit(now - app.since);
+  const lasted = now - app.since < minuteMs && !app.blame?.isProven ? '' : `${since}: `;
   return [`${appGlyphs[app.state]} ${lasted}${app.reason}`, app.state === 'down' ? 'bad' : 'warning'];
 }
 
@@ -178,7 +183,13 @@ export const appsView: ViewDefinition<AppRow, AppListState> & CommandReport<AppL
       ? []
       : [{ label: null, text: apps ? 'No applications.' : 'Reading the pods …', tone: 'dim' }],
   actions: [],
-  head: ({ cluster }) => [summarizeApps(cluster)?.text ?? []].flat(),
+  head: ({ cluster, now }) => [
+    ...[summarizeApps(cluster)?.text ?? []].flat(),
+    ...limitLines(
+      listTroubledApps(cluster).flatMap((app) => (app.blame ? formatAppTrouble(getAppName(app.key), app, now) : [])),
+      5,
+    ),
+  ],
   sections: (input) => (getCurrentApps(input.cluster) ? [appsView.table(input)] : []),
   warnings: (input) => [
     ...describeUnseen(input),

@@ -5,6 +5,7 @@ export const manualPages = [
   'screen',
   'logs',
   'upgrade',
+  'tuppr',
   'maintain',
   'backup',
   'machine-config',

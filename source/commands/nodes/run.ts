@@ -1,4 +1,4 @@
-import { appGlyphs, describeAppTrouble, getCurrentApps, listTroubledApps } from '../../domain/apps/summary.ts';
+import { appGlyphs, formatAppTrouble, getCurrentApps, listTroubledApps } from '../../domain/apps/summary.ts';
 import { talosTuiLine } from '../../domain/base/command-line.ts';
 import { limitLines } from '../../domain/base/count-text.ts';
 import type { Failure } from '../../domain/base/failure.ts';
@@ -9,6 +9,7 @@ import { getAppName } from '../../domain/kubernetes/workload.ts';
 import { clusterStateFromSettings } from '../../program/engine.ts';
 import { markMaintenanceModeOnce } from '../../program/maintenance-mode.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
+import { readUpgrades } from '../../program/timeline/timeline.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import {
   formatProblemWithNode,
@@ -31,7 +32,7 @@ import { applyContactStatuses } from '../../state/updates.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { fitToWidth } from '../../text/width.ts';
-import { formatPercentCell, getNodeCells } from '../../ui/format/cells.ts';
+import { formatPercentCell, getNodeCells, plannedOutageGlyph } from '../../ui/format/cells.ts';
 import { columnSeparatorText, sizeColumnsToContent } from '../../ui/format/columns.ts';
 import { headerTexts } from '../../ui/format/header.ts';
 import { dueReleaseLines } from '../../views/releases.ts';
@@ -79,11 +80,12 @@ export function buildNodesTableOutput(state: ClusterState, now: number): Command
   const { reasons } = selectMachinesVerdict(state);
   const incomplete = selectUncertainListReason(state);
   const data = [
+    ...(state.outsideUpgrade?.text ? [`${plannedOutageGlyph} ${state.outsideUpgrade.text}`] : []),
     ...selectUnavailableData(state).map(({ message }) => `✖ ${message}`),
     ...selectOtherProblems(state).map((one) => `▲ ${formatProblemWithNode(state, one)}`),
     ...limitLines(
       listTroubledApps(state).map(
-        (app) => `${appGlyphs[app.state]} ${getAppName(app.key)}: ${describeAppTrouble(app, now)}`,
+        (app) => `${appGlyphs[app.state]} ${formatAppTrouble(getAppName(app.key), app, now)}`,
       ),
       10,
     ),
@@ -126,6 +128,7 @@ export async function printNodesOnce(program: ProgramOptions, shutdown: Shutdown
     await engine.storage.whenRead();
     // The storage is read only if Kubernetes has responded.
     if (engine.store.getState().storage?.status === 'ok') await engine.apps.read();
+    await readUpgrades(engine, setup);
     await outwaitHealthTimeouts(engine);
     await markMaintenanceModeOnce(engine, setup);
     return engine.store.getState();

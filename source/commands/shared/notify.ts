@@ -5,6 +5,7 @@ import { reportHealthChanges } from '../../state/changes/report-changes.ts';
 import { remindOfUnansweredQuestions } from '../../state/changes/report-questions.ts';
 import { trackUserChanges, type UserChangeTrackerOptions } from '../../state/changes/user-changes.ts';
 import type { ClusterStore } from '../../state/store.ts';
+import { isPlannedByOther } from '../../state/upgraders/planned-work.ts';
 import { type ProgramRunner, runLocalProgram } from '../../talosctl/child-process.ts';
 import { buildNotificationSequence } from '../../terminal/notification.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
@@ -106,6 +107,7 @@ export function startNotifying(options: StartNotifyingOptions, shutdown: Shutdow
       shouldReportNew: false,
       decideReport: (key, change) => {
         if (!isHealthChange(change)) return 'drop';
+        if (isPlannedByOther(cluster.getState(), key)) return 'wait';
         // A user who is typing already sees the change on the screen.
         return own.decideReport(key) ?? (getIdleMs() < userIdleTimeoutMs ? 'drop' : 'tell');
       },

@@ -12,6 +12,7 @@ import { type Engine, startEngine, waitForAllNodesRead } from '../../program/eng
 import { createFieldLocator } from '../../program/preflight/field-places.ts';
 import type { ProgramOptions, UpgradeArgs } from '../../program/program-options.ts';
 import { getReleaseCatalogue } from '../../program/releases/releases.ts';
+import { readUpgrades } from '../../program/timeline/timeline.ts';
 import { buildUpgradeChoices, nodeDiscoveryTimeoutMs } from '../../program/upgrade/choices.ts';
 import { resolveUpgradeTarget } from '../../program/upgrade/target.ts';
 import type { ClusterState } from '../../state/cluster.ts';
@@ -111,6 +112,7 @@ async function readUpgradePlan(
   const stopReporting = process.stderr.isTTY ? reportSlowSurvey(surveyStore, printWarning) : () => {};
   const isSurveyed = await waitForCompleteSurvey(survey, stretchDeadline(engine.store, surveyTimeoutMs));
   stopReporting();
+  await readUpgrades(engine, context.setup);
   if (!isSettled || !isSurveyed) printWarning('some requests timed out');
   const state = store.getState();
   // The target is resolved again, because the release list may have been refreshed during the survey.

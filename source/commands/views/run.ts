@@ -8,6 +8,8 @@ import type { Engine } from '../../program/engine.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import { canTakeBackup } from '../../program/recovery/back-up.ts';
 import { isReadyForRestore } from '../../program/recovery/recovery-context.ts';
+import { readUpgrades } from '../../program/timeline/timeline.ts';
+import { withAllNodes } from '../../program/whole-cluster.ts';
 import { initialAppList } from '../../state/apps/app-list.ts';
 import type { DoctorState } from '../../state/doctor/select-diagnosis.ts';
 import { stretchDeadline } from '../../state/fully-read.ts';
@@ -25,7 +27,7 @@ import type { CommandReport, ReportSection, ViewInput } from '../../views/view.t
 import { runRestoreDryRun } from '../recovery/restore.ts';
 import { runEtcdSnapshot } from '../recovery/snapshot.ts';
 import { type CommandOutput, formatJson, printWarning, runWithCluster } from '../shared/print.ts';
-import { readClusterOnce, readNamedNodes, withAllNodes } from '../shared/read-cluster.ts';
+import { readClusterOnce, readNamedNodes } from '../shared/read-cluster.ts';
 import { hasTerminal } from '../usage.ts';
 import type { ReportName, ReportRequest } from './command.ts';
 
@@ -128,10 +130,10 @@ const reportsByName = {
   apps: {
     report: appsView,
     isWhole: true,
-    read: async (engine: Engine, _: ClusterSetup, { apps }: ReportRequest) => ({
+    read: async (engine: Engine, setup: ClusterSetup, { apps }: ReportRequest) => ({
       ...initialAppList,
       ...apps,
-      usages: await readAppUsages(engine),
+      usages: await readAppUsages(engine).finally(() => readUpgrades(engine, setup)),
     }),
   },
   etcd: { report: etcdView, isWhole: true, read: async () => null },

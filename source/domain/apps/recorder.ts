@@ -223,8 +223,16 @@ export class AppRecorder {
     };
     const app = assessApp(evidence, before, now);
     entry.refusal = app.refusal;
-    return app;
+    return { ...app, ...getOwnerTimes(entry) };
   }
+}
+
+function getOwnerTimes({ owner, custom }: Entry): Pick<Application, 'changedAt' | 'unavailableSince'> {
+  const changedAt = (custom?.owner ?? owner)?.changedAt;
+  return {
+    ...(changedAt && { changedAt }),
+    ...(owner?.unavailableSince && { unavailableSince: owner.unavailableSince }),
+  };
 }
 
 /** Time alone may make it troubled. */

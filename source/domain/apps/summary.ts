@@ -1,7 +1,9 @@
 import { pluralize } from '../base/count-text.ts';
 import { formatWholeUnit, minuteMs } from '../base/duration.ts';
 import type { Loaded } from '../base/loaded.ts';
+import { describeVersionChange } from '../cluster/nodes/version-change.ts';
 import { getAppName, parseWorkloadKey } from '../kubernetes/workload.ts';
+import type { UpgradeBlame } from './types.ts';
 import { type Application, type AppRecord, appStates } from './types.ts';
 
 export const getAppMuteId = (key: string): string => `app ${key}`;
@@ -46,7 +48,14 @@ export function describeAppState({ state, ready, wanted, since }: Application, n
   return `${state === 'short' ? `${ready} of ${wanted} ready` : state}${lasted}`;
 }
 
+/** It follows the application's name. */
+export function describeUpgradeBlame({ node, change, isProven }: UpgradeBlame, now: number): string {
+  const text = describeVersionChange(node, change, now);
+  return isProven ? `has been failing since ${text}` : `was not seen before ${text}, and fails after that`;
+}
+
 export function describeAppTrouble(app: Application, now: number): string {
+  if (app.blame) return `${describeUpgradeBlame(app.blame, now)}: ${app.reason}`;
   const isPlaced = app.pods.some(({ node, problem }) => problem !== null && node !== '');
   return `${describeAppState(app, now)}${isPlaced ? `, on ${app.node}` : ''}: ${app.reason}`;
 }
@@ -67,12 +76,13 @@ export function summarizeApps(
     const text = `${up < counted.length ? `${up} of ` : ''}${total} up`;
     return { text, short: text, isTrouble: false };
   }
-  const count = troubled.filter(({ state }) => (state === 'down') === (worst.state === 'down')).length;
+  const counts = troubled.filter(({ state }) => (state === 'down') === (worst.state === 'down'));
   const glyph = appGlyphs[worst.state];
   const word = worst.state === 'down' ? 'down' : 'degraded';
+  const blame = counts.every((app) => app.blame?.isProven) ? worst.blame : undefined;
   return {
-    text: `${glyph} ${count} of ${total} ${word}`,
-    short: `${glyph} ${pluralize(count, 'app')} ${word}`,
+    text: `${glyph} ${counts.length} of ${total} ${word}${blame ? ` since the upgrade to ${blame.change.to}` : ''}`,
+    short: `${glyph} ${pluralize(counts.length, 'app')} ${word}${blame ? ' since the upgrade' : ''}`,
     isTrouble: true,
   };
 }
@@ -88,8 +98,20 @@ export const appToJson = (app: Application) => ({
   reason: app.reason || null,
   emptyServices: app.emptyServices,
   restarts: countAppRestarts(app),
+  ...(app.blame && {
+    upgrade: {
+      node: app.blame.node,
+      ...app.blame.change,
+      at: new Date(app.blame.change.at).toISOString(),
+      workedBefore: app.blame.isProven,
+    },
+  }),
   nodes: listAppNodes(app),
 });
+
+/** E.g. "apps/web: down for 3 min: CrashLoopBackOff". @param names - of the applications that fail in this way */
+export const formatAppTrouble = (names: string, app: Application, now: number): string =>
+  `${names}${app.blame ? '' : ':'} ${describeAppTrouble(app, now)}`;
 
 export const listAppNodes = ({ pods }: Pick<Application, 'pods'>): readonly string[] =>
   [...new Set(pods.map(({ node }) => node))].filter(Boolean).sort();

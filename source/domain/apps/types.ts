@@ -1,3 +1,4 @@
+import type { VersionChange } from '../cluster/nodes/version-change.ts';
 import type { HttpProbe } from '../kubernetes/pod-request.ts';
 import type { WorkloadKey } from '../kubernetes/workload.ts';
 import type { PodReport, PodWarning } from '../tabs/pods.ts';
@@ -59,6 +60,10 @@ export interface AppOwner {
   readonly isPastDeadline?: true;
   /** Of a DaemonSet: how many of its pods are on nodes that `wanted` does not count. */
   readonly misscheduled?: number;
+  /** When it was created, or its spec was last edited. */
+  readonly changedAt?: number;
+  /** Only a Deployment says so. */
+  readonly unavailableSince?: number;
 }
 
 /** Any other owner of pods, such as an operator's custom resource. These are read, not watched. */
@@ -130,7 +135,15 @@ export interface AppPeriod {
   readonly isDisrupted?: boolean;
 }
 
-export interface Application {
+/** An application has been failing since this node's upgrade. */
+export interface UpgradeBlame {
+  readonly node: string;
+  readonly change: VersionChange;
+  /** False if nothing shows that it worked before. */
+  readonly isProven: boolean;
+}
+
+export interface Application extends Pick<AppOwner, 'changedAt' | 'unavailableSince'> {
   /** "KIND NAMESPACE/NAME" */
   readonly key: string;
   readonly state: (typeof appStates)[number];
@@ -143,6 +156,7 @@ export interface Application {
   readonly node: string;
   /** Worth reporting: more than a rollout, a move or a single restart. If it is `up`, its rollout is stuck. */
   readonly isTroubled: boolean;
+  readonly blame?: UpgradeBlame;
   readonly isRollingOut: boolean;
   /** All that it lacks are pods that wait for spare room, by design. */
   readonly isFiller: boolean;

@@ -79,7 +79,13 @@ export function observeAppHealth(troubled: readonly Application[]): HealthObserv
       troubled.map(({ reason }, index) => `${apps[index]}: ${reason}`),
       3,
     ),
-    short: joinFirst(apps, 2) || null,
+    short:
+      joinFirst(
+        troubled.map(
+          ({ blame }, index) => `${apps[index]}${blame?.isProven ? ` since ${blame.node} got ${blame.change.to}` : ''}`,
+        ),
+        2,
+      ) || null,
     apps,
   };
 }

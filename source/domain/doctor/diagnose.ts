@@ -16,6 +16,8 @@ import { checkBootDefault, checkRemovedNode, checkUpgradeApplied, explainChosenS
 import { type LastRun, withAnnouncedOutages } from './causes/last-run.ts';
 import { withFreshTimeoutsAsNotices, withoutTransientFindings } from './causes/starting.ts';
 import { findUnexplainedProblems } from './causes/unexplained.ts';
+import type { UpgradeSources } from './causes/upgrades.ts';
+import { checkOutsideUpgrade, withUpgradeBlame } from './causes/upgrades.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { runEtcdClusterChecks } from './etcd/etcd-cluster.ts';
 import { foreignEtcdDataKey } from './etcd/etcd-data.ts';
@@ -75,7 +77,7 @@ import { checkServices } from './machine/services.ts';
 import { type SilentMachineSources, withSilentMachinesExplained } from './machine/silent-machines.ts';
 import { checkDiskHealth, checkFileSystems, checkStorageData, checkVolumes } from './machine/storage.ts';
 import { checkUnexpectedStops, findRebootsInEvents } from './machine/unexpected-stops.ts';
-import { withApplications, withKilledPods } from './pods/applications.ts';
+import { isFindingAbout, withApplications, withKilledPods } from './pods/applications.ts';
 import { findFailedJobs, findRepeatedWarnings, findStuckPodProblems } from './pods/stuck-pods.ts';
 import { checkSystemPods } from './pods/system-pods.ts';
 import { withPodObstacles } from './pods/waiting-pods.ts';
@@ -96,7 +98,12 @@ export const runBasicNodeChecks = (diagnosed: DiagnosedNode): readonly DoctorChe
   ...checkClock(diagnosed),
 ];
 
-export interface DiagnosedCluster extends ClusterAccessState, SilentMachineSources, SettingSources, EventSources {
+export interface DiagnosedCluster
+  extends ClusterAccessState,
+    SilentMachineSources,
+    SettingSources,
+    EventSources,
+    UpgradeSources {
   readonly etcd: EtcdSummary;
   readonly apps?: AppRecord | null;
   readonly podNetwork?: PodNetworkTest | undefined;
@@ -212,6 +219,7 @@ export function runClusterChecks(cluster: DiagnosedCluster): readonly DoctorChec
     checkVirtualIp(diagnosedNodes),
     ...checkMissingComponents(diagnosedNodes),
     ...runKubernetesChecks(cluster),
+    ...checkOutsideUpgrade(cluster),
     ...checkPodNetwork(cluster),
     ...checkBusyProcesses(diagnosedNodes),
     ...checkSystemPods(getLastValue(warnings) ?? cluster.corePodWarnings ?? [], diagnosedNodes),
@@ -259,8 +267,15 @@ function collectCurrentFindings(cluster: DiagnosedCluster, found: readonly Docto
   const { diagnosedNodes: nodes, troubledApps = [], warnings, changes, now } = cluster;
   const withApps = withApplications([...withoutUntimelyBootstrap(candidates), ...rest, ...storms], troubledApps, nodes);
   const linked = linkJobTests(withAnnouncedOutages(withPodObstacles(withApps, cluster), cluster), cluster);
+  const blamed = linked.map((one) =>
+    withUpgradeBlame(
+      one,
+      troubledApps.filter((app) => isProblemFinding(one) && isFindingAbout(one, app)),
+      cluster,
+    ),
+  );
   const { starting, left } = withoutTransientFindings(
-    withFailingJobs(linked, nodes, getLastList(warnings), now),
+    withFailingJobs(blamed, nodes, getLastList(warnings), now),
     nodes,
     changes,
   );

@@ -80,6 +80,8 @@ export interface DiagnosedNode {
   readonly changes?: readonly PastChange[];
   /** A run has stopped on it, so it no longer counts as starting. */
   readonly isGivenUp?: boolean;
+  /** A controller or a person upgrades it without this program. */
+  readonly isTakenDownByOther?: boolean;
   /** How an unresponsive machine reacts to a request without credentials, if that has been tried. */
   readonly withoutCredentials?: InsecureProbeResult;
 }

@@ -42,7 +42,7 @@ export interface WorkloadComparisonInput {
   readonly history?: AppHistory | undefined;
 }
 
-interface Scope extends WorkloadComparisonInput {
+interface Scope extends Omit<WorkloadComparisonInput, 'nodes'> {
   readonly reading: WorkloadReading;
   /** The names of the returned nodes, by their names in Kubernetes. */
   readonly returned: ReadonlyMap<string | null, string>;
@@ -221,12 +221,9 @@ function compareAbilities(
   }));
 }
 
-/** A missing replica passes only if the forecast said so, or its owner wants it so. */
-export function compareWorkloads(input: WorkloadComparisonInput, reading: WorkloadReading): readonly RunFinding[] {
-  const returned = new Map(input.nodes.map(({ name, now }) => [now.kubernetesName ?? name, name]));
-  const scope = { ...input, reading, returned };
-  const entries = Object.entries(input.baseline ?? {}).filter(([, before]) => before > 0);
-  const shortfalls = entries.flatMap(([key, before]) => {
+function compareShortfalls(scope: Scope) {
+  const { reading } = scope;
+  const shortfalls = Object.entries(scope.baseline ?? {}).flatMap(([key, before]) => {
     const workload = reading.workloads.get(key) ?? { pods: [] };
     return hasReplicas(key) && workload.pods.filter(isPodWell).length < before
       ? findShortfall(key, before, workload, scope)
@@ -235,11 +232,31 @@ export function compareWorkloads(input: WorkloadComparisonInput, reading: Worklo
   const isDown = ({ key, ready, expected }: Shortfall): boolean =>
     ready === 0 && expected > 0 && !reading.workloads.get(key)?.oldPodOn;
   const down = shortfalls.find((one) => isDown(one) && one.excused > 0)?.key;
+  const findings = shortfalls.map(
+    (one): RunFinding => ({ ...judgeShortfall(one, down, scope), ...(isDown(one) && { isDown: true }) }),
+  );
+  return { findings, down };
+}
+
+/** Compares only the replicas, for an upgrade that no run has recorded. */
+export const compareReplicas = (
+  input: Omit<WorkloadComparisonInput, 'nodes'>,
+  returned: Scope['returned'],
+  reading: WorkloadReading,
+): readonly RunFinding[] => compareShortfalls({ ...input, returned, reading }).findings;
+
+/** A missing replica passes only if the forecast said so, or its owner wants it so. */
+export function compareWorkloads(input: WorkloadComparisonInput, reading: WorkloadReading): readonly RunFinding[] {
+  const returned = new Map(input.nodes.map(({ name, now }) => [now.kubernetesName ?? name, name]));
+  const scope = { ...input, reading, returned };
+  const { findings, down } = compareShortfalls(scope);
   const listKeys = (kind: Subject['kind']) =>
-    entries.flatMap(([key]) => (toWorkloadSubject(key).kind === kind ? key : []));
+    Object.entries(input.baseline ?? {}).flatMap(([key, before]) =>
+      before > 0 && toWorkloadSubject(key).kind === kind ? key : [],
+    );
   return [
     ...input.nodes.flatMap((node) => compareAbilities(node, scope)),
-    ...shortfalls.map((one) => ({ ...judgeShortfall(one, down, scope), ...(isDown(one) && { isDown: true }) })),
+    ...findings,
     ...listKeys('budget').flatMap((key) => compareBudget(key, scope)),
     ...(down ? [] : listKeys('CronJob').flatMap((key) => compareCronJob(key, scope))),
   ];

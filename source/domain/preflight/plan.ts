@@ -1,3 +1,4 @@
+import type { Application } from '../apps/types.ts';
 import type { Failure } from '../base/failure.ts';
 import type { EtcdSummary } from '../cluster/etcd/etcd.ts';
 import type { NodeRecord, NodeRole } from '../cluster/nodes/node.ts';
@@ -75,6 +76,8 @@ export interface PlanInput {
   readonly production: boolean;
   /** Set if a failure prevents every read. */
   readonly accessFailure: Failure | null;
+  /** The applications that have been failing since an upgrade, whoever ran it. */
+  readonly blamedApps?: readonly Application[];
   /** The problems shown in the header. If omitted, only each machine's own problems count. */
   readonly problems?: readonly DoctorFinding[];
   readonly survey: PlanSurvey;

@@ -11,6 +11,7 @@ import type { NodeTaint } from '../forecast/types.ts';
 import type { HealthReport } from '../health/types.ts';
 import type { UncheckedStorage } from '../storage/drivers.ts';
 import type { StorageReading } from '../storage/types.ts';
+import type { UpgradeControllerObject } from '../upgraders/controller.ts';
 import type { ConfigField } from './config-fields.ts';
 import type { DatedFinding } from './dated-findings.ts';
 import type { Topic } from './warning-keys.ts';
@@ -154,17 +155,6 @@ export interface VirtualMachine {
   readonly pods: readonly string[];
   /** `refuses` (it must migrate but cannot) and `no target` (no other node is schedulable) both block the drain. */
   readonly onEviction: 'moves' | 'stops' | 'refuses' | 'no target';
-}
-
-/** This Kubernetes object tells an in-cluster controller to upgrade the cluster. */
-export interface UpgradeControllerObject {
-  readonly program: 'tuppr' | 'system-upgrade-controller';
-  readonly kind: string;
-  readonly name: string;
-  readonly product: 'Talos' | 'Kubernetes';
-  /** The version that the controller installs, or null if the object names none. */
-  readonly version: string | null;
-  readonly isSuspended: boolean;
 }
 
 export interface KubernetesReport {

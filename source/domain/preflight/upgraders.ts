@@ -1,22 +1,32 @@
 import { kubectlLine } from '../base/command-line.ts';
 import { getLastValue } from '../base/loaded.ts';
+import { compareVersions } from '../talos/versions.ts';
+import type { UpgradeControllerObject } from '../upgraders/controller.ts';
+import { adviseRevertInGit, namesVersion } from '../upgraders/controller.ts';
 import { makeWarning } from './finding.ts';
 import type { PlanInput } from './plan.ts';
-import type { Finding, UpgradeControllerObject } from './survey.ts';
+import type { Finding } from './survey.ts';
 
 /** tuppr ignores an object with this annotation, whatever its value. */
 export const tupprSuspendAnnotation = 'tuppr.home-operations.com/suspend';
 
-function getUpgraderRemedy({ program, kind, name }: UpgradeControllerObject): string {
-  const gate = 'to wait for it between nodes, set upgrade.gateCommand';
-  if (program !== 'tuppr') return `${gate}; better, remove that plan first`;
-  return `${gate}; better, suspend it: ${kubectlLine('annotate', kind.toLowerCase(), name, `${tupprSuspendAnnotation}=true`)}`;
+/** Flux removes what kubectl's own field manager has added. */
+const formatSuspendCommand = ({ kind, name }: UpgradeControllerObject): string =>
+  kubectlLine('annotate', '--field-manager=talos-tui', kind.toLowerCase(), name, `${tupprSuspendAnnotation}=true`);
+
+function getUpgraderRemedy(upgrader: UpgradeControllerObject, target: string | null): string {
+  const { program, version } = upgrader;
+  const hold = program === 'tuppr' ? `suspend it: ${formatSuspendCommand(upgrader)}` : 'remove that plan first';
+  const isGoingBack = version !== null && target !== null && compareVersions(target, version) < 0;
+  return isGoingBack
+    ? `${adviseRevertInGit(upgrader, target)}; to go back from here instead, ${hold}`
+    : `to wait for it between nodes, set upgrade.gateCommand; better, ${hold}`;
 }
 
 function checkUpgrader(upgrader: UpgradeControllerObject, target: string | null): readonly Finding[] {
   const { program, kind, name, product, version, isSuspended } = upgrader;
   const label = `${program} (${kind} ${name})`;
-  const isSame = version !== null && version.replace(/^v/, '') === target?.replace(/^v/, '');
+  const isSame = namesVersion(upgrader, target);
   if (isSuspended) {
     const reason = `${label} is suspended, but will install ${product} ${version ?? 'again'} when it is resumed`;
     return isSame
@@ -25,14 +35,14 @@ function checkUpgrader(upgrader: UpgradeControllerObject, target: string | null)
           makeWarning(
             `suspended-upgrader/${kind}/${name}/${version}`,
             reason,
-            'change its version before you resume it',
+            'change its version in Git before you resume it',
           ),
         ];
   }
   const reason = isSame
     ? `${label} also upgrades ${product}, and may work on another node at the same time`
     : `${label} keeps ${product} at ${version ?? 'its own version'}, and may undo this change`;
-  return [makeWarning(`upgrader/${kind}/${name}/${version}`, reason, getUpgraderRemedy(upgrader))];
+  return [makeWarning(`upgrader/${kind}/${name}/${version}`, reason, getUpgraderRemedy(upgrader, target))];
 }
 
 /**

@@ -43,8 +43,9 @@ function getAbsenceOperation(absence: MachineAbsence): string {
   return ours.at(-1)?.kind ?? logged ?? operationByStage[getShutdownStage(absence) ?? ''] ?? 'reboot';
 }
 
-function describeInitiator({ ours, boot }: MachineAbsence): string {
+function describeInitiator({ ours, boot, upgrader }: MachineAbsence): string {
   if (ours.length > 0) return ', by you';
+  if (upgrader !== null) return `, by ${upgrader}`;
   if (boot?.cause !== 'requested') return '';
   return boot.detail === 'Ctrl+Alt+Del' ? ' with Ctrl+Alt+Del' : ' through the Talos API';
 }
@@ -87,7 +88,7 @@ function describePlannedBoot(absence: MachineAbsence, boot: KnownBoot, down: rea
       details: down,
     };
   }
-  const to = boot.version ?? target;
+  const to = boot.version ?? boot.loggedVersion ?? target;
   if (from !== null && to !== null && from !== to)
     return describeRoutineEvent('upgrade', `Talos ${from} → ${to}${by}`, down);
   if (operation === 'upgrade')

@@ -16,6 +16,8 @@ export interface MachineAbsence {
   readonly ours: readonly PastChange[];
   /** The Talos version that the machine ran before, or null if it is unknown. */
   readonly from: string | null;
+  /** The controller that reported this boot as its upgrade. */
+  readonly upgrader: string | null;
   /** True if no earlier boot is known. */
   readonly isFirst: boolean;
 }
@@ -46,6 +48,17 @@ function findCausingChanges(
   // An upgrade may be installed long before the reboot that activates it.
   return recent.some(isCause) ? recent.filter((one) => isCause(one) || one.kind === 'upgrade') : [];
 }
+
+export const getBootedVersion = ({ version, loggedVersion, cause, detail }: KnownBoot): string | null =>
+  version ?? loggedVersion ?? (cause === 'upgrade' ? detail : null);
+
+/** A boot's time moves once the machine's log has been read. */
+const sameBootMs = 15 * minuteMs;
+
+const findUpgrader = (notes: MachineNotes['notes'], boot: KnownBoot): string | null =>
+  filterByKind(notes, 'upgraded').find(
+    ({ at, version }) => version === getBootedVersion(boot) && Math.abs(at - boot.at) < sameBootMs,
+  )?.program ?? null;
 
 /** Finds each time that the machine was down. Those that ended with a boot are listed first. */
 export function findAbsences(
@@ -83,14 +96,23 @@ export function findAbsences(
       downtime: period,
       ours,
       from,
+      upgrader: findUpgrader(notes, boot),
       isFirst: index === 0 && boot.previousEndedAt === null,
     });
-    from = boot.version ?? (boot.cause === 'upgrade' ? boot.detail : from);
+    from = getBootedVersion(boot) ?? (boot.cause === 'upgrade' ? null : from);
   }
   for (const period of unmatched) {
     const before = boots.findLast(({ at }) => at < period.at);
     const ours = findCausingChanges({ boot: null, downtime: period }, own, before?.at ?? 0);
-    absences.push({ machine, boot: null, downtime: period, ours, from: before?.version ?? null, isFirst: false });
+    absences.push({
+      machine,
+      boot: null,
+      downtime: period,
+      ours,
+      from: before?.version ?? null,
+      upgrader: null,
+      isFirst: false,
+    });
   }
   return absences;
 }
@@ -102,5 +124,6 @@ export const getShutdownStage = ({ downtime: period }: MachineAbsence): string |
 /** Our own commands and observations take precedence over the kernel log, whose shutdown lines may have been lost. */
 export const isPlannedAbsence = (absence: MachineAbsence): boolean =>
   absence.ours.length > 0 ||
+  absence.upgrader !== null ||
   getShutdownStage(absence) !== null ||
   !['unexpected', 'unknown'].includes(absence.boot?.cause ?? 'unknown');

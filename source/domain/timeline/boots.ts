@@ -175,6 +175,7 @@ export function parseBoots(text: string): readonly PastBoot[] {
   return logs.map((log, index) => {
     const before = logs[index - 1];
     const reason = determineBootReason(before, log);
+    const loggedVersion = findBootedTalosVersion(log);
     return {
       startedAt: log.startedAt,
       previousEndedAt: before?.lines.findLast(({ at }) => at !== null)?.at ?? null,
@@ -182,6 +183,7 @@ export function parseBoots(text: string): readonly PastBoot[] {
       // An orderly reboot with kexec does not reset the hardware, so the reset reason may be stale.
       hardware: reason.cause === 'unexpected' ? findHardwareResetReason(log) : null,
       memoryKills: findMemoryKills(log.lines),
+      ...(loggedVersion && { loggedVersion }),
     };
   });
 }

@@ -73,6 +73,9 @@ function draftMemoryKillEntries({ machine, notes }: MachineNotes): readonly Entr
   );
 }
 
+/** tuppr writes the new install image into the configuration once the node is back. */
+const imageUpdateMs = 15 * minuteMs;
+
 /** Covers memory kills, new kubelet versions and configuration changes made outside talos-tui. */
 export function draftMachineEntries(own: MachineNotes, { changes, spans }: TimelineContext): readonly EntryDraft[] {
   const { machine, notes } = own;
@@ -88,6 +91,7 @@ export function draftMachineEntries(own: MachineNotes, { changes, spans }: Timel
   );
   const configured = filterByKind(notes, 'configured')
     .filter(({ at }) => !changes.some((one) => isCauseOfConfigUpdate(one, machine.address, at)))
+    .filter(({ at }) => !filterByKind(notes, 'upgraded').some((one) => at > one.at && at - one.at < imageUpdateMs))
     .map(
       (note): EntryDraft => ({
         ...draftChangeEntry('configuration', note.at, 'configuration changed outside talos-tui'),

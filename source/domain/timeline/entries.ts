@@ -42,6 +42,7 @@ import {
   mergeWatchedSpans,
 } from './periods.ts';
 import type { TimelineEntry } from './types.ts';
+import { draftUpgradeResults, toVersionChange } from './upgrades.ts';
 
 export interface TimelineInput {
   readonly notes: readonly TimelineNote[];
@@ -177,7 +178,7 @@ const draftLeaderEntries = (notes: readonly TimelineNote[], { spans }: TimelineC
     },
   }));
 
-const createTimelineContext = ({ notes, changes, now }: TimelineInput): TimelineContext => ({
+export const createTimelineContext = ({ notes, changes, now }: TimelineInput): TimelineContext => ({
   now,
   changes,
   spans: mergeWatchedSpans(filterByKind(notes, 'watch')),
@@ -262,6 +263,10 @@ export function buildTimelineEntries(input: TimelineInput): readonly TimelineEnt
     ...lone,
     ...machines.flatMap((machine) => draftMachineEntries(machine, context)),
     ...draftMemberEntries(notes, context),
+    ...draftUpgradeResults(
+      notes,
+      absences.flatMap((one) => toVersionChange(one) ?? []),
+    ),
     ...draftUnwatchedEntries(context),
   ]).filter((entry) => now - getEntryEnd(entry, now) < maxTimelineAgeMs);
 }

@@ -25,12 +25,13 @@ export function createLogNote(context: MachineHistoryContext, boots: readonly Pa
   const { boot, now } = context;
   const toLocal = (at: number | null) => (at === null ? null : toLocalClock(context, at));
   const recent = boots
-    .map(({ startedAt, previousEndedAt, cause, detail, hardware }) => ({
+    .map(({ startedAt, previousEndedAt, cause, detail, hardware, loggedVersion }) => ({
       startedAt: toLocal(startedAt),
       previousEndedAt: toLocal(previousEndedAt),
       cause,
       detail,
       hardware,
+      ...(loggedVersion && { loggedVersion }),
     }))
     .filter(({ startedAt }, index) => index === boots.length - 1 || now - (startedAt ?? 0) < maxTimelineAgeMs);
   return {

@@ -1,3 +1,4 @@
+import type { AppCheck } from '../apps/app-checks.ts';
 import { dayMs } from '../base/duration.ts';
 import { getNodeIdentity } from '../cluster/nodes/machine.ts';
 import { type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
@@ -89,6 +90,15 @@ export type TimelineNote =
       readonly at: number;
       readonly version: string;
     }
+  /** A controller reported that it upgraded the machine to this version, which it booted at `at`. */
+  | {
+      readonly kind: 'upgraded';
+      readonly machine: MachineSnapshot;
+      readonly at: number;
+      readonly version: string;
+      readonly program: string;
+    }
+  | ({ readonly kind: 'apps' } & AppCheck)
   | { readonly kind: 'configured'; readonly machine: MachineSnapshot; readonly at: number }
   /** The machine was first observed as the etcd leader at `at`. */
   | { readonly kind: 'leader'; readonly machine: MachineSnapshot; readonly at: number }

@@ -24,6 +24,8 @@ export interface PastBoot {
   /** The reset reason that the hardware reports, in plain language, or null if it reports none. */
   readonly hardware: string | null;
   readonly memoryKills: readonly MemoryKill[];
+  /** The Talos version that its log names. Notes of earlier releases lack it. */
+  readonly loggedVersion?: string | undefined;
 }
 
 export type TimelineEntryKind =

@@ -1,6 +1,7 @@
+import { formatDateAndTime } from '../base/clock-time.ts';
 import { getLastValue } from '../base/loaded.ts';
 import { type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
-import { getTalosVersion } from '../cluster/nodes/node-facts.ts';
+import { getLastUpgrade, getTalosVersion } from '../cluster/nodes/node-facts.ts';
 import type { PlacementPod } from '../forecast/placement.ts';
 import { getKubernetesNodeName } from '../preflight/kubernetes-state.ts';
 import { findNextBootChange, findRollbackTarget } from '../preflight/next-boot.ts';
@@ -9,7 +10,8 @@ import { shouldPowercycle } from '../preflight/planned-commands.ts';
 import { getNodeSurvey, type PastNodeUpgrade, type PastVersionChange, type PlanSurvey } from '../preflight/survey.ts';
 import { compareVersions } from '../talos/versions.ts';
 
-// No API of Talos names a node's other installation, so the reports of earlier runs say what going back means for it.
+// No API of Talos names a node's other installation, so the timeline says what it ran before. Only the report of
+// one of our own runs also proves that a rollback is safe.
 
 interface LastUpgrade {
   readonly run: PastVersionChange;
@@ -33,11 +35,13 @@ export function findPreviousVersion(
   survey: PlanSurvey,
   nodes: readonly NodeRecord[],
 ): { readonly version: string; readonly day: string } | null {
-  const found = nodes.flatMap((node) => findLastUpgrade(survey, node) ?? []);
-  const [last] = found.toSorted(
-    (a, b) => b.run.day.localeCompare(a.run.day) || compareVersions(b.own.from, a.own.from),
-  );
-  return last ? { version: last.own.from, day: last.run.day } : null;
+  const found = nodes.flatMap((node) => {
+    const noted = getLastUpgrade(node);
+    const reported = findLastUpgrade(survey, node);
+    if (reported) return { version: reported.own.from, day: reported.run.day };
+    return noted ? { version: noted.from, day: formatDateAndTime(noted.at).slice(0, 10) } : [];
+  });
+  return found.toSorted((a, b) => b.day.localeCompare(a.day) || compareVersions(b.version, a.version))[0] ?? null;
 }
 
 /** The same upgrade, if it started from this version, and the node still runs the schematic that it installed. */
@@ -82,9 +86,9 @@ export function canBootPreviousImage(input: PlanInput, record: NodeRecord, versi
 }
 
 /** The pods that are not ready, of workloads that were before the nodes' last upgrade. */
-function listPodsFailingSinceUpgrade({ survey, nodes }: PlanInput): readonly PlacementPod[] {
+function listPodsFailingSinceUpgrade({ survey, nodes, blamedApps = [] }: PlanInput): readonly PlacementPod[] {
   const runs = new Set(nodes.flatMap((node) => findLastUpgrade(survey, node)?.run ?? []));
-  const working = new Set([...runs].flatMap((run) => run.working));
+  const working = new Set([...[...runs].flatMap((run) => run.working), ...blamedApps.map(({ key }) => key)]);
   const pods = getLastValue(survey.cluster.kubernetes)?.placement?.pods ?? [];
   return pods.filter(({ workload, isReady, isTerminating }) => working.has(workload) && !isReady && !isTerminating);
 }
@@ -96,7 +100,9 @@ export const listFailingSinceUpgrade = (input: PlanInput): readonly string[] => 
 /** The addresses of the nodes on which those pods run. They go back first. */
 export function listBrokenNodes(input: PlanInput): readonly string[] {
   const names = new Set(listPodsFailingSinceUpgrade(input).map(({ node }) => node));
+  // A pod that finds no node has none to point to.
+  const blamed = new Set(input.blamedApps?.map(({ blame }) => blame?.node));
   return input.nodes
     .map((record) => ({ address: record.address, name: nodeName(record) }))
-    .flatMap((node) => (names.has(getKubernetesNodeName(input, node)) ? node.address : []));
+    .flatMap((node) => (names.has(getKubernetesNodeName(input, node)) || blamed.has(node.name) ? node.address : []));
 }

@@ -6,7 +6,7 @@ import { summarizeContainerStates } from '../../domain/tabs/container-status.ts'
 import type { ContainerReport, PodWarning } from '../../domain/tabs/pods.ts';
 import { getReadyTransitionTime, listSchema, oneLineSchema, optionalLineSchema } from '../client/schemas.ts';
 import { findHttpProbe } from '../probes/http-probe.ts';
-import { builtInOwnerApi, countSchema } from './owners.ts';
+import { builtInOwnerApi, countSchema, editTimesSchema, getChangeTime } from './owners.ts';
 import {
   describeUnreadyPod,
   getWorkloadKey,
@@ -178,7 +178,11 @@ export function toAppPod(pod: PodObject, aheadMs: number): AppPod {
 }
 
 const ownerSchema = z.object({
-  metadata: z.object({ namespace: oneLineSchema, name: oneLineSchema, deletionTimestamp: z.string().nullish() }),
+  metadata: editTimesSchema.extend({
+    namespace: oneLineSchema,
+    name: oneLineSchema,
+    deletionTimestamp: z.string().nullish(),
+  }),
   spec: z
     .object({
       replicas: countSchema,
@@ -196,7 +200,15 @@ const ownerSchema = z.object({
       numberMisscheduled: countSchema,
       currentRevision: z.string().nullish(),
       updateRevision: z.string().nullish(),
-      conditions: listSchema(z.object({ type: z.string(), reason: optionalLineSchema, message: optionalLineSchema })),
+      conditions: listSchema(
+        z.object({
+          type: z.string(),
+          status: optionalLineSchema,
+          reason: optionalLineSchema,
+          message: optionalLineSchema,
+          lastTransitionTime: z.string().nullish(),
+        }),
+      ),
     })
     .nullish(),
 });
@@ -215,10 +227,13 @@ function isRollingOut({ spec, status }: z.output<typeof ownerSchema>): boolean {
   );
 }
 
-export function parseAppOwner(kind: string, item: unknown): AppOwner | null {
+export function parseAppOwner(kind: string, item: unknown, aheadMs = 0): AppOwner | null {
   const { data } = ownerSchema.safeParse(item);
   if (!data) return null;
   const { metadata, spec, status } = data;
+  const changedAt = getChangeTime(metadata);
+  const unavailable = status?.conditions.find((one) => one.type === 'Available' && one.status === 'False');
+  const unavailableSince = parseTimestamp(unavailable?.lastTransitionTime);
   return {
     id: formatWorkloadKey({ kind, namespace: metadata.namespace, name: metadata.name }),
     wanted: metadata.deletionTimestamp ? 0 : (spec?.replicas ?? status?.desiredNumberScheduled ?? 0),
@@ -227,5 +242,7 @@ export function parseAppOwner(kind: string, item: unknown): AppOwner | null {
     problem: status?.conditions.find(({ type }) => type === 'ReplicaFailure')?.message ?? null,
     ...(status?.conditions.some(({ reason }) => reason === 'ProgressDeadlineExceeded') && { isPastDeadline: true }),
     ...(status?.numberMisscheduled ? { misscheduled: status.numberMisscheduled } : {}),
+    ...(changedAt > 0 && { changedAt: changedAt - aheadMs }),
+    ...(unavailableSince !== null && { unavailableSince: unavailableSince - aheadMs }),
   };
 }

@@ -81,7 +81,7 @@ export function createAppSource(recorder: AppRecorder) {
       (kind) =>
         new Reflector({
           path: `/apis/apps/v1/${kind.toLowerCase()}s`,
-          parse: (item) => parseAppOwner(kind, item),
+          parse: (item, aheadMs) => parseAppOwner(kind, item, aheadMs),
           put: (owner) => recorder.setOwner(owner.id, owner),
           remove: (id) => recorder.setOwner(id, undefined),
         }),

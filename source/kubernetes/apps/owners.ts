@@ -9,21 +9,18 @@ import { parseJsonOrUndefined } from '../client/status.ts';
 import { discoverApiGroups } from '../cluster/storage-systems.ts';
 
 export const countSchema = z.number().optional().catch(undefined);
+export const editTimesSchema = z.object({
+  creationTimestamp: z.string().nullish(),
+  managedFields: listSchema(
+    z.object({
+      time: z.string().nullish(),
+      subresource: z.string().nullish(),
+      fieldsV1: z.object({ 'f:spec': z.unknown(), 'f:status': z.unknown() }).partial().nullish(),
+    }),
+  ),
+});
 const ownerSchema = z.object({
-  metadata: z
-    .object({
-      deletionTimestamp: z.string().nullish(),
-      generation: countSchema,
-      creationTimestamp: z.string().nullish(),
-      managedFields: listSchema(
-        z.object({
-          time: z.string().nullish(),
-          subresource: z.string().nullish(),
-          fieldsV1: z.object({ 'f:spec': z.unknown(), 'f:status': z.unknown() }).partial().nullish(),
-        }),
-      ),
-    })
-    .nullish(),
+  metadata: editTimesSchema.extend({ deletionTimestamp: z.string().nullish(), generation: countSchema }).nullish(),
   spec: z
     .looseObject({
       replicas: countSchema,
@@ -61,7 +58,7 @@ function isSuspended({ spec, status }: z.output<typeof ownerSchema>): boolean {
  * Controllers write the status and annotations all the time, and autoscalers the scale. A manager has one time for all its
  * fields, so that of one which also writes the status says nothing about the spec.
  */
-function getChangeTime({ metadata }: z.output<typeof ownerSchema>): number {
+export function getChangeTime(metadata: z.output<typeof editTimesSchema> | null | undefined): number {
   const edits =
     metadata?.managedFields.filter(
       ({ subresource, fieldsV1 }) => !subresource && fieldsV1?.['f:spec'] && !fieldsV1['f:status'],
@@ -130,7 +127,7 @@ async function readOwnerFrom(
   return {
     wanted,
     generation: owner.metadata?.generation,
-    changedAt: getChangeTime(owner),
+    changedAt: getChangeTime(owner.metadata),
     ...(status?.conditions.length && { conditions: status.conditions.map(toCondition) }),
     ...(isSuspended(owner) && { isSuspended: true }),
     ...(Number(status?.readyReplicas ?? status?.readyInstances) >= Number(wanted) && { isComplete: true }),

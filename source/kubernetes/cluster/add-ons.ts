@@ -1,11 +1,12 @@
 import * as z from 'zod';
-import type { KubernetesReport, UpgradeControllerObject } from '../../domain/preflight/survey.ts';
-import { tupprSuspendAnnotation } from '../../domain/preflight/upgraders.ts';
+import type { KubernetesReport } from '../../domain/preflight/survey.ts';
 import type { VirtualMachineInstance } from '../../domain/preflight/virtual-machines.ts';
 import type { CsiDriver } from '../../domain/storage/drivers.ts';
+import type { UpgradeControllerObject } from '../../domain/upgraders/controller.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { conditionsSchema, listSchema, optionalLineSchema } from '../client/schemas.ts';
+import { conditionsSchema, optionalLineSchema } from '../client/schemas.ts';
 import { getMessageOrRethrow, isAppErrorOfKind, type VersionsByApiGroup } from './storage-systems.ts';
+import { createTupprSchema, planApi, tupprApi, upgradePlanSchema } from './upgrader-objects.ts';
 
 /** Lists the other software in the cluster that affects a plan. */
 interface AddOns {
@@ -29,7 +30,6 @@ const metadataSchema = z.object({
   namespace: optionalLineSchema,
   name: optionalLineSchema,
   uid: optionalLineSchema,
-  annotations: z.record(z.string(), z.string()).nullish(),
 });
 
 const persistentVolumeSchema = z.object({
@@ -74,65 +74,13 @@ async function readVmInstances(read: ResourceReader): Promise<readonly VirtualMa
   }));
 }
 
-const versionSchema = z.object({ version: optionalLineSchema }).nullish();
-
-/** These fields come from tuppr's api/v1alpha1. */
-const createTupprSchema = (product: UpgradeControllerObject['product']) =>
-  z
-    .object({ metadata: metadataSchema, spec: z.object({ talos: versionSchema, kubernetes: versionSchema }).nullish() })
-    .transform(({ metadata: { name, annotations }, spec }): UpgradeControllerObject[] => [
-      {
-        program: 'tuppr',
-        kind: `${product}Upgrade`,
-        name,
-        product,
-        version: (spec?.talos ?? spec?.kubernetes)?.version || null,
-        isSuspended: Object.hasOwn(annotations ?? {}, tupprSuspendAnnotation),
-      },
-    ]);
-
-/**
- * A system-upgrade-controller plan can run any container, so it only counts if it names Talos or the Talos Node
- * Updater.
- */
-const upgradePlanSchema = z
-  .object({
-    metadata: metadataSchema,
-    spec: z.object({
-      version: optionalLineSchema,
-      secrets: listSchema(z.object({ name: optionalLineSchema, path: optionalLineSchema })),
-      upgrade: z
-        .object({
-          image: optionalLineSchema,
-          command: listSchema(optionalLineSchema),
-          args: listSchema(optionalLineSchema),
-        })
-        .nullish(),
-    }),
-  })
-  .transform(({ metadata: { namespace, name }, spec }): UpgradeControllerObject[] => {
-    const job = JSON.stringify([name, spec.upgrade, spec.secrets]);
-    if (!/talos|\/tnu\b/i.test(job)) return [];
-    return [
-      {
-        program: 'system-upgrade-controller',
-        kind: 'Plan',
-        name: `${namespace}/${name}`,
-        product: job.includes('upgrade-k8s') ? 'Kubernetes' : 'Talos',
-        version: spec.version || null,
-        isSuspended: false,
-      },
-    ];
-  });
-
 async function readUpgradeControllers(read: ResourceReader): Promise<readonly UpgradeControllerObject[]> {
-  const tuppr = 'tuppr.home-operations.com/v1alpha1';
   const upgraders = await Promise.all([
-    read(tuppr, 'talosupgrades', createTupprSchema('Talos')),
-    read(tuppr, 'kubernetesupgrades', createTupprSchema('Kubernetes')),
-    read('upgrade.cattle.io/v1', 'plans', upgradePlanSchema),
+    read(tupprApi, 'talosupgrades', createTupprSchema('Talos')),
+    read(tupprApi, 'kubernetesupgrades', createTupprSchema('Kubernetes')),
+    read(planApi, 'plans', upgradePlanSchema),
   ]);
-  return upgraders.flat(2);
+  return upgraders.flat(2).map(({ object }) => object);
 }
 
 /** Returns null if the cluster lacks the API group. If it lacks only this version, the first served one is used. */

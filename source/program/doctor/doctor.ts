@@ -25,7 +25,7 @@ import { readChangeHistory } from '../history.ts';
 import { createKubernetesCalls } from '../kubernetes-calls.ts';
 import { readAllMuted, readMutedIds, writeMutedIds } from '../muted-findings.ts';
 import { loadClusterIdIntoSurvey } from '../run/unfinished-run.ts';
-import { openTimeline } from '../timeline/timeline.ts';
+import { openTimeline, readUpgrades } from '../timeline/timeline.ts';
 import { withDialer } from '../transport.ts';
 
 /** This timeout covers the kubeconfig and the events together. */
@@ -142,6 +142,7 @@ export function openDoctor(
       loadLastRun(engine, setup);
       return { machineEvents: timeline.listMachineEvents() };
     },
+    readUpgrades: () => readUpgrades(engine, setup, timeline),
     readUnexpectedBoots: timeline.readUnexpectedBoots,
     testPodNetwork: (read, signal) => testPodNetwork(podNetworkOptions, read, signal),
     testJobs: (read, signal) => testJobs({ ...podNetworkOptions, ...createJobCalls(setup) }, read, signal),

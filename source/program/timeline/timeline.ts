@@ -1,3 +1,4 @@
+import { listTroubledApps } from '../../domain/apps/summary.ts';
 import type { Timeline } from '../../domain/timeline/types.ts';
 import { getTimelineFolder } from '../../state/timeline/note-files.ts';
 import { readBootHistory } from '../../state/timeline/read-boots.ts';
@@ -28,3 +29,17 @@ export function openTimeline(
 /** Commands call this after the cluster has been read. It does not mark the timeline as viewed. */
 export const readTimeline = (engine: Engine, setup: ClusterSetup, signal: AbortSignal): Promise<Timeline> =>
   openTimeline(engine, setup).read(signal);
+
+const versionsTimeoutMs = 15_000;
+
+/** Reads who upgrades or has upgraded the nodes, after the applications. Kernel logs are read only for one in trouble. */
+export async function readUpgrades(
+  engine: Engine,
+  setup: ClusterSetup,
+  timeline = openTimeline(engine, setup),
+): Promise<void> {
+  await engine.upgraders.read();
+  const isTroubled = listTroubledApps(engine.store.getState()).length > 0;
+  await timeline.readVersions(isTroubled, AbortSignal.timeout(versionsTimeoutMs));
+  engine.apps.judgeAgain();
+}

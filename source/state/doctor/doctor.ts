@@ -53,6 +53,8 @@ export interface DoctorOptions extends Pick<ReadTabsOptions, 'client' | 'readFro
   readonly readChanges: () => readonly PastChange[];
   /** Reads this program's journals to find out how to revert an upgrade. */
   readonly readRollback: (signal: AbortSignal) => Promise<KubernetesRollback | null>;
+  /** Adds to the cluster's state who upgrades or has upgraded the nodes. */
+  readonly readUpgrades?: () => Promise<void>;
   readonly readUnexpectedBoots?: (since: number, signal: AbortSignal) => Promise<DoctorState['stops']>;
   /** Updates the API servers' status from the first pass. Only `read` needs this, as a live view refreshes it itself. */
   readonly checkApiServers?: (firstPass: Promise<DoctorState['nodes']>) => Promise<void>;
@@ -231,6 +233,7 @@ export function createDoctor(options: DoctorOptions): DoctorController {
     await Promise.all([
       known.then(() => Promise.all([readSecondPass(signal), readLogs(signal)])),
       known.then(async () => readParts(await loadPodNetwork(options, store, signal), signal)),
+      known.then(options.readUpgrades),
       known.then(() => loadJobTests(options, store, signal)),
       booted.then(() => loadUnexpectedStops(options, store, signal)),
     ]);

@@ -29,6 +29,7 @@ const pastBootSchema = z.object({
   cause: z.enum(['requested', 'upgrade', 'power-button', 'failed', 'unexpected', 'unknown']),
   detail: messageSchema.nullable(),
   hardware: textSchema.nullable(),
+  loggedVersion: textSchema.optional(),
 });
 
 const noteSchema = z.discriminatedUnion('kind', [
@@ -65,6 +66,28 @@ const noteSchema = z.discriminatedUnion('kind', [
   }),
   z.object({ kind: z.literal('reset'), machine: machineSchema, at: timestampSchema, hardware: textSchema }),
   z.object({ kind: z.literal('kubelet'), machine: machineSchema, at: timestampSchema, version: textSchema }),
+  z.object({
+    kind: z.literal('upgraded'),
+    machine: machineSchema,
+    at: timestampSchema,
+    version: textSchema,
+    program: textSchema,
+  }),
+  z.object({
+    kind: z.literal('apps'),
+    at: timestampSchema,
+    until: timestampSchema,
+    count: z.number(),
+    failing: z.array(
+      z.object({
+        key: textSchema,
+        version: textSchema.nullable(),
+        since: timestampSchema,
+        changedAt: timestampSchema,
+        isBrief: z.boolean().optional(),
+      }),
+    ),
+  }),
   z.object({ kind: z.literal('configured'), machine: machineSchema, at: timestampSchema }),
   z.object({ kind: z.literal('leader'), machine: machineSchema, at: timestampSchema }),
   z.object({

@@ -6,10 +6,15 @@ import { minuteMs } from '../../domain/base/duration.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { mapChangesToNodes, type PastChange } from '../../domain/cluster/history/history.ts';
 import { hasNewBootMarker } from '../../domain/cluster/nodes/node.ts';
-import { buildTimelineEntries, findUnexpectedBoots, type TimelineInput } from '../../domain/timeline/entries.ts';
+import {
+  buildTimelineEntries,
+  createTimelineContext,
+  findUnexpectedBoots,
+  type TimelineInput,
+} from '../../domain/timeline/entries.ts';
 import type { KnownBoot } from '../../domain/timeline/known-boots.ts';
 import { mapMachineEvents, type NotedEvent } from '../../domain/timeline/machine-events.ts';
-import { filterByKind, withoutPartialWatchNotes } from '../../domain/timeline/notes.ts';
+import { filterByKind, getNoteEndTime, withoutPartialWatchNotes } from '../../domain/timeline/notes.ts';
 import {
   buildBaselineNotes,
   type ProblemTrackingState,
@@ -17,12 +22,15 @@ import {
   trackProblemPeriods,
 } from '../../domain/timeline/observe.ts';
 import type { Timeline } from '../../domain/timeline/types.ts';
+import { mapVersionChanges, noteApps, noteUpgraders } from '../../domain/timeline/upgrades.ts';
 import { selectHealthByKey } from '../changes/report-changes.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectLiveProblems } from '../findings.ts';
 import { isClusterFullyRead } from '../fully-read.ts';
 import { selectEtcd, selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
+import { updateStore } from '../store.ts';
+import { applyVersionHistory } from '../updates.ts';
 import { createHistoryReader, type HistoryReaderOptions } from './history-reader.ts';
 import { openNoteStore } from './note-store.ts';
 
@@ -46,6 +54,8 @@ export interface TimelineRecorder {
   read(signal: AbortSignal): Promise<Timeline>;
   /** Reads any pending logs of machines booted after `since`, then returns their unexpected boots for the doctor. */
   readUnexpectedBoots(since: number, signal: AbortSignal): Promise<ReadonlyMap<string, readonly KnownBoot[]>>;
+  /** Gives the nodes their changes of version, for a command. With `readsLogs`, the machines' own records count too. */
+  readVersions(readsLogs: boolean, signal: AbortSignal): Promise<void>;
   /** What has been noted about each machine, by address. It reads nothing from the machines. */
   listMachineEvents(): ReadonlyMap<string, readonly NotedEvent[]>;
   stop(): void;
@@ -104,6 +114,26 @@ function openRecording(options: TimelineRecorderOptions, store: StoreApi<Timelin
     now: watching?.watch.until ?? now(),
   });
 
+  function publishVersions(): void {
+    const timeline = input();
+    const changes = mapVersionChanges(timeline.notes, timeline.nodes, createTimelineContext(timeline));
+    updateStore(cluster, (state) => applyVersionHistory(state, changes, filterByKind(timeline.notes, 'apps')));
+  }
+
+  /** Returns true if there is news. The time of the last check is no news. */
+  function observeUpgrades(isLive: boolean): boolean {
+    const state = cluster.getState();
+    const hasUpgraded = book.add(noteUpgraders(nodes(), state.upgraders ?? []));
+    const apps = getCurrentApps(state);
+    if (!isLive || !apps || only) return hasUpgraded;
+    const checks = filterByKind(book.all(), 'apps');
+    const notes = noteApps(checks, { nodes: nodes(), apps, upgrade: state.outsideUpgrade, now: now() });
+    book.add(notes);
+    return (
+      hasUpgraded || notes.some((note) => !isDeepStrictEqual(note, { ...checks.at(-1), until: getNoteEndTime(note) }))
+    );
+  }
+
   /** Returns true if anything other than the time has changed. */
   function observe(isLive: boolean): boolean {
     const moment = toTimelineObservation(cluster.getState(), now());
@@ -113,11 +143,15 @@ function openRecording(options: TimelineRecorderOptions, store: StoreApi<Timelin
     watching = next;
     // A CLI command sees only one moment, which says nothing about duration, so it records no periods.
     if (isLive) book.add([{ ...next.watch, ...(only && { only }) }, ...next.open.values(), ...ended]);
-    return book.add(buildBaselineNotes(moment, book.all())) || hasChanged;
+    const hasNewBaseline = book.add(buildBaselineNotes(moment, book.all()));
+    // The check of the applications must know of a new version.
+    if (hasNewBaseline) publishVersions();
+    return observeUpgrades(isLive) || hasNewBaseline || hasChanged;
   }
 
   function publish(isLive: boolean, isReading: boolean): Timeline {
-    observe(isLive);
+    publishVersions();
+    if (observe(isLive)) publishVersions();
     const saveError = book.save();
     const notes = [...known(), ...(isLive ? [] : (watching?.open.values() ?? []))];
     const entries = buildTimelineEntries({ ...input(), notes });
@@ -137,6 +171,7 @@ function openRecording(options: TimelineRecorderOptions, store: StoreApi<Timelin
     input,
     observe,
     publish,
+    publishVersions,
     isLogDue: () => history.isLogDue(nodes()),
     readLogs: (signal: AbortSignal, since?: number) => inTurn(() => history.readLogs(nodes(), signal, since)),
     readRecent: (some: ReadonlySet<string> | null, signal: AbortSignal) =>
@@ -234,7 +269,9 @@ export function createTimelineRecorder(options: TimelineRecorderOptions): Timeli
   let opened: Recording | undefined;
   let live: ReturnType<typeof recordLiveView> | undefined;
   const record = (): Recording => {
-    opened ??= openRecording(options, store);
+    if (opened) return opened;
+    opened = openRecording(options, store);
+    opened.publishVersions();
     return opened;
   };
 
@@ -254,6 +291,11 @@ export function createTimelineRecorder(options: TimelineRecorderOptions): Timeli
       await readLogs(signal);
       await record().readRecent(null, signal);
       return record().publish(false, false);
+    },
+    async readVersions(readsLogs, signal) {
+      await readLogs(signal, readsLogs ? undefined : Number.POSITIVE_INFINITY);
+      record().publishVersions();
+      if (record().observe(live !== undefined)) record().publishVersions();
     },
     listMachineEvents() {
       const { notes, nodes } = record().input();

@@ -1,8 +1,8 @@
 import { Box } from 'ink';
 import type { ReactElement, ReactNode } from 'react';
-import { appGlyphs, describeAppTrouble } from '../../domain/apps/summary.ts';
+import { appGlyphs, describeAppTrouble, formatAppTrouble } from '../../domain/apps/summary.ts';
 import type { Application } from '../../domain/apps/types.ts';
-import { joinFirst, pluralize } from '../../domain/base/count-text.ts';
+import { andMore, pluralize } from '../../domain/base/count-text.ts';
 import { getAppName } from '../../domain/kubernetes/workload.ts';
 import { selectTroubledApps } from '../../state/selectors.ts';
 import { truncate } from '../../text/width.ts';
@@ -12,16 +12,14 @@ import { type Line, toLine, wrapHanging } from '../text/lines.ts';
 
 /** Applications that fail in the same way share an entry. */
 function nowPaneLines(apps: readonly Application[], now: number, columns: number, rows: number): readonly Line[] {
-  const groups = [...Map.groupBy(apps, (app) => describeAppTrouble(app, now))];
-  const entries = groups.map(([text, same]) => {
-    const isDown = same[0]?.state === 'down';
-    const names = joinFirst(
-      same.map(({ key }) => getAppName(key)),
-      1,
-    );
+  const groups = [...Map.groupBy(apps, (app) => describeAppTrouble(app, now)).values()];
+  const entries = groups.flatMap(([first, ...others]) => {
+    if (!first) return [];
+    const isDown = first.state === 'down';
+    const names = getAppName(first.key) + andMore(others.length);
     return {
       glyph: `${appGlyphs[isDown ? 'down' : 'short']} `,
-      text: `${names}: ${text}`,
+      text: formatAppTrouble(names, first, now),
       tone: isDown ? 'blocked' : 'warning',
     } as const;
   });

@@ -19,12 +19,13 @@ import { selectOtherHealthReasons, toDoctorInput } from '../../state/findings.ts
 import { selectLinkLoss } from '../../state/link-loss.ts';
 import type { RunView } from '../../state/run/run-view.ts';
 import { memoize, memoizeStable, selectEtcd, selectNodes, selectNodeVerdict } from '../../state/selectors.ts';
+import { selectPlannedWork } from '../../state/upgraders/planned-work.ts';
 import type { RunSource } from '../core/screen.ts';
 import { useCluster } from '../core/stores.tsx';
 import { plannedOutageGlyph } from '../format/cells.ts';
 import { getRunProgress } from '../pages/run-view.ts';
 
-/** Describes a node that the user has taken down, which is no reason for an alarm. */
+/** Describes a node that is taken down on purpose, which is no reason for an alarm. */
 export interface PlannedOutage {
   readonly address: string;
   /** The activity, e.g. "upgrading". */
@@ -33,6 +34,8 @@ export interface PlannedOutage {
   readonly text: string;
   /** True while a run works on the node. Otherwise it stays down until the user starts it. */
   readonly isInProgress: boolean;
+  /** Somebody else works on it. */
+  readonly isOutside?: true;
 }
 
 const activityLabelsByAction: Readonly<Partial<Record<RunAction, string>>> = {
@@ -79,13 +82,22 @@ const selectStoppedNodes = memoize((state: ClusterState): readonly PlannedOutage
   });
 });
 
+const listOutsideOutages = (state: ClusterState): readonly PlannedOutage[] =>
+  selectPlannedWork(state).map(({ address, node, isUpgrade, endedAt }) => {
+    const activity = endedAt === null ? (isUpgrade ? 'upgrading' : 'rebooting') : 'starting';
+    const own = `${nodeName(node)} is ${activity}${endedAt === null ? '' : ` after its ${isUpgrade ? 'upgrade' : 'reboot'}`}`;
+    const text = (endedAt === null && state.outsideUpgrade?.text) || own;
+    return { address, activity, text, isInProgress: false, isOutside: true };
+  });
+
 const toStableOutages = memoizeStable((outages: readonly PlannedOutage[]) => outages);
 
 /** The node of the run comes first, unless it takes too long. */
 export function listPlannedOutages(state: ClusterState, ofRun: PlannedOutage | null): readonly PlannedOutage[] {
   const node = state.nodes.byId[ofRun?.address ?? ''];
   const current = ofRun && !(node && isRebootOverdue(node, state.clock)) ? [ofRun] : [];
-  return toStableOutages([...current, ...selectStoppedNodes(state).filter((one) => one.address !== ofRun?.address)]);
+  const others = [...selectStoppedNodes(state), ...listOutsideOutages(state)];
+  return toStableOutages([...current, ...others.filter((one) => one.address !== ofRun?.address)]);
 }
 
 export function usePlannedOutages({ subscribe, getState }: RunSource): readonly PlannedOutage[] {
@@ -96,7 +108,8 @@ export function usePlannedOutages({ subscribe, getState }: RunSource): readonly 
 /** Returns what the header says instead of the health, or null if anything else is wrong too. */
 export function describeOnlyPlannedOutages(state: ClusterState, outages: readonly PlannedOutage[]): string | null {
   const [first] = outages;
-  if (!first || selectLinkLoss(state)) return null;
+  const progress = first?.isInProgress ? null : state.outsideUpgrade?.text;
+  if (!(first || progress) || selectLinkLoss(state)) return null;
   const isOnlyPlanned = isOnlyPlannedDown({
     nodes: selectNodes(state.nodes),
     etcd: selectEtcd(state),
@@ -104,9 +117,9 @@ export function describeOnlyPlannedOutages(state: ClusterState, outages: readonl
     isHealthy: (node: NodeRecord) => selectNodeVerdict(node).health === 'healthy',
   });
   // A run watches the storage itself. A machine may stay off for weeks, and must not hide other problems for so long.
-  if (!isOnlyPlanned || (!first.isInProgress && selectOtherHealthReasons(state).length > 0)) return null;
-  const isSingle = first.isInProgress || outages.length === 1;
-  return `${plannedOutageGlyph} ${isSingle ? first.text : `${outages.length} nodes taken down`}`;
+  if (!isOnlyPlanned || (!first?.isInProgress && selectOtherHealthReasons(state).length > 0)) return null;
+  const isSingle = first?.isInProgress || first?.isOutside || outages.length === 1;
+  return `${plannedOutageGlyph} ${progress ?? (isSingle ? first?.text : `${outages.length} nodes taken down`)}`;
 }
 
 /** Returns a notice that replaces the read errors while the user has taken down the only control plane. */

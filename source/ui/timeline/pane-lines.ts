@@ -1,9 +1,9 @@
+import { formatDayAndTime } from '../../domain/base/clock-time.ts';
 import { pluralize } from '../../domain/base/count-text.ts';
 import type { Timeline, TimelineEntry } from '../../domain/timeline/types.ts';
 import { displayWidth, fitToWidth, truncate, wrapWords } from '../../text/width.ts';
 import {
   entrySubjectText,
-  formatDayAndTime,
   formatDayOrTime,
   formatEntryTime,
   isActiveSince,

@@ -1,9 +1,9 @@
+import { formatDayAndTime } from '../../domain/base/clock-time.ts';
 import { hourMs } from '../../domain/base/duration.ts';
 import { nodeName } from '../../domain/cluster/nodes/node.ts';
 import type { TimelineEntry } from '../../domain/timeline/types.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
-import { formatDayAndTime } from '../../views/timeline/format.ts';
 import type { Screen } from '../core/screen.ts';
 import { blankLine, type Line, span } from '../text/lines.ts';
 

@@ -1,19 +1,7 @@
+import { formatDayAndTime } from '../../domain/base/clock-time.ts';
 import { formatNameList } from '../../domain/base/count-text.ts';
 import { dayMs, minuteMs } from '../../domain/base/duration.ts';
-import { formatLogDateTime } from '../../domain/logs/times.ts';
 import type { TimelineEntry } from '../../domain/timeline/types.ts';
-
-const weekdayNames = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat'];
-
-/** Formats the time in the local time zone, e.g. "2026-11-23 04:58". */
-export const formatDateAndTime = (at: number): string => formatLogDateTime(at, 'local').slice(0, 16);
-
-/** Returns "04:58" for today, "Mon 04:58" for the last six days, and "11-23 04:58" before that. */
-export function formatDayAndTime(at: number, now: number): string {
-  const text = formatDateAndTime(at);
-  if (text.slice(0, 10) === formatDateAndTime(now).slice(0, 10)) return text.slice(11);
-  return now - at < 6 * dayMs ? `${weekdayNames[new Date(at).getDay()]} ${text.slice(11)}` : text.slice(5);
-}
 
 /** Returns "04:58" for the last 24 hours, "Mon" for the last six days, and "11-23" before that. */
 export function formatDayOrTime(at: number, now: number): string {

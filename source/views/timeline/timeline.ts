@@ -1,3 +1,4 @@
+import { formatDateAndTime, formatDayAndTime } from '../../domain/base/clock-time.ts';
 import { talosTuiLine } from '../../domain/base/command-line.ts';
 import { pluralize } from '../../domain/base/count-text.ts';
 import type { Timeline, TimelineEntry } from '../../domain/timeline/types.ts';
@@ -5,15 +6,7 @@ import { selectNodes } from '../../state/selectors.ts';
 import { exitCodes } from '../../text/errors.ts';
 import type { DetailLine, SheetRow, SheetSection } from '../sheet.ts';
 import type { CommandReport, ViewDefinition, ViewInput } from '../view.ts';
-import {
-  entrySubjectText,
-  formatDateAndTime,
-  formatDayAndTime,
-  formatEntryTime,
-  isActiveSince,
-  timelineEntryGlyph,
-  timelineEntryText,
-} from './format.ts';
+import { entrySubjectText, formatEntryTime, isActiveSince, timelineEntryGlyph, timelineEntryText } from './format.ts';
 
 type TimelineInput = ViewInput<Timeline>;
 

@@ -30,6 +30,8 @@ export interface PlanningContext {
   readonly refresh: () => void;
   /** The Talos version that the folder asks for, if a node is behind it. */
   readonly readFolderVersion?: () => Promise<string | undefined>;
+  /** Reads what the nodes ran before, and what has been failing since. */
+  readonly readUpgrades?: () => Promise<void>;
 }
 
 /** Returns the index of the chosen option. Keep the options in a fixed order, because numbers also select them. */

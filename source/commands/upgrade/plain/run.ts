@@ -4,6 +4,7 @@ import { describeNextUpgradeStep } from '../../../domain/run/report/report.ts';
 import type { ClusterSetup } from '../../../program/cluster-setup.ts';
 import { openDrift } from '../../../program/drift/drift.ts';
 import type { ProgramOptions, UpgradeArgs } from '../../../program/program-options.ts';
+import { readUpgrades } from '../../../program/timeline/timeline.ts';
 import type { Shutdown } from '../../../terminal/shutdown.ts';
 import { AppError, exitCodes } from '../../../text/errors.ts';
 import { openPlainSession, type PlainSession } from '../../run/plain-session.ts';
@@ -39,6 +40,7 @@ async function upgradeCluster(
     upgrade: opened.upgrade,
     cluster: store,
     refresh: feed.refresh,
+    readUpgrades: () => readUpgrades(engine, setup),
     async readFolderVersion() {
       const { reader } = openDrift(engine, opened.folder);
       await reader.read();

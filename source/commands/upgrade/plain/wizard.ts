@@ -66,6 +66,7 @@ async function confirmAndStartRun(
 
 /** Leads the user from choosing a target to starting the run. Returns true if a run has started. */
 async function runPlanningPages(context: PlanningContext, given: UpgradeChoices): Promise<boolean> {
+  await context.readUpgrades?.();
   let choices = await askForTarget(context, given);
   let page: 'nodes' | 'preflight' | 'commands' = 'nodes';
   while (choices) {

@@ -1,7 +1,9 @@
 import { isSameHostName } from '../../base/address.ts';
 import { getLastValue } from '../../base/loaded.ts';
+import { compareVersions } from '../../talos/versions.ts';
 import { type EtcdSummary, findEtcdMemberId } from '../etcd/etcd.ts';
 import { failureThreshold, getHostname, getNodeRole, type NodeRecord } from './node.ts';
+import type { VersionChange } from './version-change.ts';
 
 /** Returns e.g. "v1.13.1", or null if the version is unknown. */
 export function getTalosVersion(node: NodeRecord): string | null {
@@ -57,4 +59,10 @@ export function listNamesAndAddresses(node: NodeRecord): readonly string[] {
 /** A short host name also matches. */
 export function hasNameOrAddress(node: NodeRecord, name: string): boolean {
   return listNamesAndAddresses(node).some((one) => isSameHostName(one, name));
+}
+
+/** The upgrade that gave the node the version that it runs, or null if none is known. */
+export function getLastUpgrade(node: NodeRecord): VersionChange | null {
+  const change = node.versionChange;
+  return change?.to === getTalosVersion(node) && compareVersions(change.from, change.to) < 0 ? change : null;
 }

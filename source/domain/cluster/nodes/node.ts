@@ -1,6 +1,7 @@
 import type { Failure } from '../../base/failure.ts';
 import type { ReadingValues } from '../../base/freshness.ts';
 import { getLastValue, type Loaded, loadingState } from '../../base/loaded.ts';
+import type { VersionChange } from './version-change.ts';
 
 export type NodeRole = 'controlplane' | 'worker';
 
@@ -207,6 +208,8 @@ export interface NodeRecord {
   readonly idleComponents?: readonly IdleComponent[];
   /** Our own talosctl has told it to go down, which may be newer than anything read from it. */
   readonly isTakenDown?: boolean;
+  /** Its latest, from the timeline. */
+  readonly versionChange?: VersionChange | undefined;
 }
 
 /** Returns null once the node's current name is known. */

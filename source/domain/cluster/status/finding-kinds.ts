@@ -252,6 +252,7 @@ const rulesByName = {
   application: defineKind('apart', 'ignore', 'ignore', 'ignore', {
     causes: [...nodeDownCauses, ...below('pods'), 'pods-unreachable'],
   }),
+  'upgrade-stuck': defineKind('degraded', 'warn', 'ignore', 'ignore'),
   'released-pod': defineKind('degraded', 'warn', 'ignore', 'ignore'),
   cordon: defineKind('notice', 'ignore', 'ignore', 'pause'),
   'drain-leftover': noticeKind,

@@ -3,17 +3,20 @@ import { formatNameList } from '../../base/count-text.ts';
 import { hourMs, minuteMs } from '../../base/duration.ts';
 import { getLastList, getLastValue } from '../../base/loaded.ts';
 import { isCauseOfConfigUpdate, maxStepDurationMs, type PastChange } from '../../cluster/history/history.ts';
+import { getLastUpgrade } from '../../cluster/nodes/node-facts.ts';
 import type { FindingName } from '../../cluster/status/finding-kinds.ts';
 import { getBootTime } from '../../cluster/status/transitions.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import { type DoctorFinding, toLocalClock } from '../finding.ts';
 import { hasRegistryResponded } from './dependence.ts';
+import type { UpgradeSources } from './upgrades.ts';
+import { adviseGoingBack } from './upgrades.ts';
 
 /** A change from the audit log, or an event that only the machine reports. */
 export type RecentChange = (
   | PastChange
   | {
-      readonly kind: 'boot' | 'configured elsewhere';
+      readonly kind: 'boot' | 'configured elsewhere' | 'upgraded elsewhere';
       readonly at: number;
       readonly node: string | null;
       readonly what: string;
@@ -52,13 +55,26 @@ function findExternalChange(
 }
 
 /** A boot that one of our commands caused is part of that change, and is not listed separately. */
-function findUnexplainedBoot({ node }: DiagnosedNode, changes: readonly PastChange[]): readonly RecentChange[] {
+function findUnexplainedBoot(
+  { node }: DiagnosedNode,
+  changes: readonly PastChange[],
+  sources: UpgradeSources,
+): readonly RecentChange[] {
   const at = getBootTime(node);
   if (at === null) return [];
   const isOurs = changes.some(
     (one) => one.node === node.address && one.restarts && one.at < at && at < (one.endedAt ?? one.at) + bootGraceMs,
   );
-  return isOurs ? [] : [{ kind: 'boot', at, node: node.address, what: 'started' }];
+  const boot = isOurs ? [] : [{ kind: 'boot', at, node: node.address, what: 'started' } as const];
+  const upgrade = getLastUpgrade(node);
+  if (!upgrade || upgrade.by === 'you') return boot;
+  const { next, run } = adviseGoingBack(upgrade, sources);
+  const what = `Talos ${upgrade.from} → ${upgrade.to}${upgrade.by === null ? '' : `, by ${upgrade.by}`}`;
+  const undo = `If the new Talos version is the cause, ${next}: ${run}`;
+  return [
+    { kind: 'upgraded elsewhere', at: upgrade.at, node: node.address, what, undo },
+    ...(at - upgrade.at > bootGraceMs ? boot : []),
+  ];
 }
 
 const isTrialApply = (change: PastChange | undefined): boolean =>
@@ -159,6 +175,7 @@ const kindsBeyondChanges: readonly FindingName[] = [
   'events',
   'lost-node',
   'load-balancer',
+  'upgrade-stuck',
 ];
 
 /** A new kernel can cause these, but the machine config cannot. */
@@ -173,11 +190,13 @@ const kindsBeyondSettings: readonly FindingName[] = [
 
 function canExplain({ kind, node }: RecentChange, problem: DoctorFinding): boolean {
   const { name, concerns = [] } = problem;
+  // The judge has compared an application with how it was before.
+  if (kind === 'upgraded elsewhere' && name === 'application') return false;
   if (problem.isFromLoad || kindsBeyondChanges.includes(name)) return false;
   if (problem.node === null && name === 'image-pull' && hasRegistryResponded(problem)) return false;
   // An application that fails on another node, or on several, has a problem of its own.
   if (problem.node === null && name === 'application' && !concerns.includes(node ?? '')) return false;
-  return kind === 'upgrade' || !kindsBeyondSettings.includes(name);
+  return kind === 'upgrade' || kind === 'upgraded elsewhere' || !kindsBeyondSettings.includes(name);
 }
 
 /** Lists the changes to these nodes in the hour before a problem started, newest first. */
@@ -186,6 +205,7 @@ export function listChangesBeforeProblem(
   changes: readonly PastChange[],
   diagnosedNodes: readonly DiagnosedNode[],
   now: number,
+  upgraders?: UpgradeSources['upgraders'],
 ): readonly RecentChange[] {
   const until = cause.since ?? now;
   const isRelevant = (node: string | null): boolean =>
@@ -194,7 +214,10 @@ export function listChangesBeforeProblem(
   const relevant = changes.filter(({ node }) => isRelevant(node));
   const reported = diagnosedNodes
     .filter(({ node }) => isRelevant(node.address))
-    .flatMap((diagnosed) => [...findUnexplainedBoot(diagnosed, relevant), ...findExternalChange(diagnosed, relevant)]);
+    .flatMap((diagnosed) => [
+      ...findUnexplainedBoot(diagnosed, relevant, { upgraders, now }),
+      ...findExternalChange(diagnosed, relevant),
+    ]);
   const recent = [...listAuditedChanges(relevant), ...reported]
     .filter(({ at }) => at <= until + minuteMs && until - at < hourMs)
     .toSorted((a, b) => b.at - a.at);

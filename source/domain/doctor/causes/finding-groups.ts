@@ -8,6 +8,7 @@ import { findPeerLeads, type Suspect } from '../leads/peer-leads.ts';
 import { type CauseWithEffects, mayExplain, withoutRefutedStart } from './causes.ts';
 import { listChangesBeforeProblem, type RecentChange } from './changes-before.ts';
 import { type CheckResults, listRuledOut, type RuledOut } from './ruled-out.ts';
+import type { UpgradeSources } from './upgrades.ts';
 
 type MatchingFindings = readonly [DoctorFinding, ...DoctorFinding[]];
 type NodeNameLookup = (address: string) => string;
@@ -93,9 +94,8 @@ function getDisplayName({ node, object }: DiagnosedNode): string {
   return own === node.address ? (object?.name ?? own) : own;
 }
 
-interface GroupingContext extends CheckResults, SettingSources, EventSources {
+interface GroupingContext extends CheckResults, SettingSources, EventSources, UpgradeSources {
   readonly suspects: readonly Suspect[];
-  readonly now: number;
 }
 
 /** The nodes of a problem, or of its pods. None means that it may concern any. */
@@ -160,6 +160,7 @@ export function buildFindingGroups(
         cluster.changes,
         cluster.diagnosedNodes,
         cluster.now,
+        cluster.upgraders,
       ),
       ruledOut: explained.isCauseUnknown ? listRuledOut(cause, selectNames(hosts), cluster) : null,
       follows: groupMatchingFindings(follows, nameOf).map((all) => ({

@@ -40,7 +40,7 @@ export function isDownForRestart(diagnosed: DiagnosedNode, changes: readonly Pas
       change.at <= since + minuteMs &&
       since - change.at < maxChangeDurationMs,
   );
-  return wasRequested || isGoingDown(node);
+  return wasRequested || isGoingDown(node) || diagnosed.isTakenDownByOther === true;
 }
 
 /** After such a change, a machine stays away until the user switches it on or configures it. */

@@ -92,8 +92,9 @@ function isJustReconfigured(diagnosed: DiagnosedNode, own: readonly DoctorFindin
   return isRecent(at, maxComponentRestartMs, now) && restarted.length > 0 && restarted.every(isCausedByChange);
 }
 
-/** Detects a restart by talos-tui that is still running, which the last stage read may not show yet. */
-const isBeingRestarted = ({ node, now }: DiagnosedNode, changes: readonly PastChange[]): boolean =>
+/** Detects a planned restart that is still running, which the last stage read may not show yet. */
+const isBeingRestarted = ({ node, now, isTakenDownByOther }: DiagnosedNode, changes: readonly PastChange[]): boolean =>
+  isTakenDownByOther === true ||
   changes.some(
     ({ node: of, restarts, endedAt, at }) =>
       of === node.address &&
@@ -135,7 +136,7 @@ function detectTransition(
 const isEffectOfAbsentControlPlane = ({ name, key }: DoctorFinding): boolean =>
   name === 'not-responding' || (name !== 'cni' && notReadyFindingKeys.includes(key));
 
-/** Returns the addresses of the workers that lack nothing but the only control plane, while talos-tui restarts it. */
+/** Returns the addresses of the workers that lack nothing but the only control plane, while that is restarted on purpose. */
 function listWaitingForSoleControlPlane(
   diagnosedNodes: readonly DiagnosedNode[],
   changes: readonly PastChange[],
@@ -149,7 +150,8 @@ function listWaitingForSoleControlPlane(
     restarts &&
     end !== 'failed' &&
     (endedAt === null ? isRecent(at, maxStepDurationMs, now) : isRecent(endedAt, maxBootDurationMs, now));
-  if (!sole || !isTransitioning(sole.address) || !changes.some(isOurs)) return new Set();
+  const isPlanned = changes.some(isOurs) || diagnosedNodes.some((one) => one.node === sole && one.isTakenDownByOther);
+  if (!sole || !isTransitioning(sole.address) || !isPlanned) return new Set();
   const waiting = nodes.filter((node) => node !== sole && isOnlyMissingControlPlane(node, nodes));
   return new Set(waiting.map(({ address }) => address));
 }

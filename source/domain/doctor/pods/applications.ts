@@ -23,7 +23,7 @@ function describeShared(apps: readonly Application[]): readonly string[] {
 }
 
 /** Images, admission and system pods have findings of their own, which name no pods. */
-const isAbout = (finding: DoctorFinding, app: Application): boolean =>
+export const isFindingAbout = (finding: DoctorFinding, app: Application): boolean =>
   finding.pods
     ? app.pods.some(({ id }) => finding.pods?.includes(id))
     : parseWorkloadKey(app.key).namespace === finding.namespace ||
@@ -75,10 +75,10 @@ export function withApplications(
   apps: readonly Application[],
   nodes: readonly DiagnosedNode[],
 ): readonly DoctorFinding[] {
-  const missed = apps.filter((app) => !findings.some((one) => isProblemFinding(one) && isAbout(one, app)));
+  const missed = apps.filter((app) => !findings.some((one) => isProblemFinding(one) && isFindingAbout(one, app)));
   return [...findings, ...completeFindings(missed.map(toFinding))].map((one) => {
     if (!one.pods && one.podHost === undefined) return one;
-    const own = apps.filter((app) => one.pods && isAbout(one, app));
+    const own = apps.filter((app) => one.pods && isFindingAbout(one, app));
     const down = own.filter(({ state }) => state === 'down').map(({ key }) => getAppName(key));
     const more = [
       { label: 'down', text: joinFirst(down, 5) },

@@ -1,0 +1,22 @@
+import { createKubernetesReader, type KubernetesAccess } from '../../state/preflight/call-kubernetes.ts';
+import { createUpgraderWatch, type UpgraderWatch } from '../../state/upgraders/upgrader-watch.ts';
+import type { ClusterSetup } from '../cluster-setup.ts';
+import { readChangeHistory } from '../history.ts';
+import { withDialer } from '../transport.ts';
+
+/** The API server may go down with the node that is being upgraded, and the next attempt should follow soon. */
+const timeoutMs = 10_000;
+
+export const openUpgraderWatch = (
+  kubernetes: KubernetesAccess,
+  setup: Pick<ClusterSetup, 'transport' | 'settings' | 'stateFolder'>,
+): UpgraderWatch =>
+  createUpgraderWatch({
+    cluster: kubernetes.cluster,
+    readKubernetes: createKubernetesReader(kubernetes, { timeoutMs }),
+    async readUpgraders(kubeconfig, controllers, known, limits) {
+      const { readUpgraders } = await import('../../kubernetes/cluster/read-upgraders.ts');
+      return readUpgraders(kubeconfig, controllers, known, withDialer(setup.transport, limits));
+    },
+    readChanges: () => readChangeHistory(setup, kubernetes.cluster.getState()),
+  });

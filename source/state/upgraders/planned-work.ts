@@ -1,0 +1,22 @@
+import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
+import type { WorkedNode } from '../../domain/upgraders/outside-upgrade.ts';
+import type { ClusterState } from '../cluster.ts';
+import { selectProblems } from '../findings.ts';
+import { memoize, selectNodeVerdict } from '../selectors.ts';
+
+/** The nodes that somebody else works on, or that still start after it. One with a real problem is left out. */
+export const selectPlannedWork = memoize(
+  (state: ClusterState): readonly (WorkedNode & { readonly node: NodeRecord })[] =>
+    (state.outsideUpgrade?.nodes ?? []).flatMap((worked) => {
+      const node = state.nodes.byId[worked.address];
+      if (!node || selectProblems(state).some((one) => one.node === worked.address)) return [];
+      return worked.endedAt === null || selectNodeVerdict(node).health !== 'healthy' ? { ...worked, node } : [];
+    }),
+);
+
+/** Whether a change of health is only somebody else's upgrade. @param key - a node's address, or "etcd" */
+export function isPlannedByOther(state: ClusterState, key: string): boolean {
+  const planned = selectPlannedWork(state);
+  if (key !== 'etcd') return planned.some(({ address }) => address === key);
+  return Boolean(state.outsideUpgrade?.nodes.length) && selectProblems(state).length === 0;
+}

@@ -1,0 +1,53 @@
+import { expect, it } from 'vitest';
+import { type AppCheck, checkApps } from '../../../source/domain/apps/app-checks.ts';
+import type { Application } from '../../../source/domain/apps/types.ts';
+import { appKey } from '../../helpers/apps.ts';
+import { crashingPod, minute, oldTalos, troubledApp } from '../../helpers/upgrades.ts';
+
+const zigbee = troubledApp(1, [crashingPod('intel', 1)]);
+
+function check(checks: readonly AppCheck[], apps: readonly Application[], now: number, changed = -10_000): AppCheck {
+  const input = { apps: new Map(apps.map((app) => [app.key, app])), versions: new Map([['intel', oldTalos]]) };
+  return checkApps(checks, { ...input, changedAt: minute(changed), now: minute(now) }) ?? expect.unreachable();
+}
+
+it('notes what fails, where and since when, and keeps that while it goes on failing', () => {
+  const first = check([], [zigbee], 5);
+  expect(first.failing).toEqual([
+    { key: zigbee.key, version: oldTalos, since: minute(1), changedAt: zigbee.changedAt },
+  ]);
+  const restarted = troubledApp(8, [crashingPod('ryzen', 8)], { changedAt: minute(8), isTroubled: false });
+  expect(check([first], [restarted], 9)).toEqual({ ...first, until: minute(9) });
+});
+
+it('takes a rollout or a first crash for no proof that it works, but leaves out what is only being moved', () => {
+  const calm = { ...zigbee, isTroubled: false };
+  const listBrief = (app: Application) => check([], [app], 2).failing.map(({ isBrief }) => isBrief);
+  expect(listBrief(calm)).toEqual([true]);
+  expect(listBrief({ ...calm, state: 'up', isRollingOut: true })).toEqual([true]);
+  expect(listBrief({ ...calm, periods: [{ state: 'down', since: minute(1), isDisrupted: true }] })).toEqual([]);
+  expect(listBrief({ ...calm, isFiller: true })).toEqual([]);
+  expect(listBrief({ ...calm, state: 'up' })).toEqual([]);
+});
+
+it('begins a new check with a new version, and keeps it as the result from five minutes later', () => {
+  const checks: AppCheck[] = [];
+  for (const now of [-60, -1, 1, 4, 5, 6, 60]) {
+    const next = check(checks, [], now, now < 0 ? -10_000 : 0);
+    checks.splice(checks.at(-1)?.at === next.at ? -1 : checks.length, 1, next);
+  }
+  expect(checks.map(({ at, until }) => [at, until])).toEqual(
+    [
+      [-60, -1],
+      [1, 5],
+      [6, 60],
+    ].map((span) => span.map(minute)),
+  );
+});
+
+it('notes nothing while more than 200 applications fail', () => {
+  const apps = (length: number) => new Map(Array.from({ length }, (_, at) => [appKey(`a${at}`), zigbee]));
+  const input = { versions: new Map(), changedAt: 0, now: minute(2) };
+  expect(checkApps([], { ...input, apps: apps(200) })?.count).toBe(200);
+  expect(checkApps([], { ...input, apps: apps(201) })).toBeNull();
+});

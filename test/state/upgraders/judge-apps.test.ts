@@ -1,0 +1,67 @@
+import { expect, it } from 'vitest';
+import type { Application, AppPod } from '../../../source/domain/apps/types.ts';
+import { trackOutsideUpgrade } from '../../../source/domain/upgraders/outside-upgrade.ts';
+import { createAppJudge } from '../../../source/state/apps/judge-apps.ts';
+import { appKey, appPod } from '../../helpers/apps.ts';
+import { clusterOf } from '../../helpers/cluster.ts';
+import { crashingPod, minute, troubledApp, tupprAt, upgradeNodes } from '../../helpers/upgrades.ts';
+
+const nodes = upgradeNodes({ silent: 0, isCordoned: true });
+const input = { nodes, upgraders: [tupprAt({ current: ['intel'] })], isOurs: () => false, now: minute(1) };
+const upgrading = trackOutsideUpgrade(null, input) ?? expect.unreachable();
+const rebooting = clusterOf(nodes, { outsideUpgrade: upgrading });
+const starting = clusterOf(upgradeNodes(), {
+  outsideUpgrade: { ...upgrading, nodes: upgrading.nodes.map((one) => ({ ...one, endedAt: minute(2) })) },
+});
+
+const waitingPod = (node: string, more: Partial<AppPod> = {}) =>
+  appPod('db-1', node, { problem: 'Pending', started: 0, ...more });
+const database = (node = '', since = 0, more: Partial<Application> = {}) =>
+  troubledApp(since, [waitingPod(node)], { key: appKey('db'), ...more });
+const toRecord = (...apps: readonly Application[]) => new Map(apps.map((app) => [app.key, app]));
+const listTroubled = (state: typeof rebooting, ...apps: readonly Application[]) =>
+  [...createAppJudge()(toRecord(...apps), state, minute(3)).values()].flatMap(({ key, isTroubled }) =>
+    isTroubled ? key : [],
+  );
+
+it('raises no alarm for an application that waits for the node, or starts on it afterwards', () => {
+  expect(listTroubled(rebooting, database())).toEqual([]);
+  expect(listTroubled(rebooting, database('intel'))).toEqual([]);
+  expect(listTroubled(starting, database('intel'))).toEqual([]);
+  expect(listTroubled(clusterOf(nodes), database())).toHaveLength(1);
+});
+
+it('raises no alarm for a moved pod that pulls its image, but for one that cannot', () => {
+  const periods = [{ state: 'down', since: minute(0), isDisrupted: true }] as const;
+  const moved = (more: Partial<AppPod>) => troubledApp(0, [waitingPod('ryzen', more)], { periods });
+  expect(listTroubled(rebooting, moved({}))).toEqual([]);
+  expect(listTroubled(rebooting, moved({ message: 'Back-off pulling image' }))).toHaveLength(1);
+  expect(listTroubled(rebooting, moved({ started: 1 }))).toHaveLength(1);
+  expect(listTroubled(rebooting, database('ryzen'))).toHaveLength(1);
+});
+
+it('raises the alarm for a crash on the node that has just come back', () => {
+  expect(listTroubled(starting, troubledApp(2, [crashingPod('intel', 2)]))).toHaveLength(1);
+});
+
+it('excuses what went down after such an application, but not what did before it', () => {
+  const client = (since: number) => troubledApp(since, [crashingPod('ryzen', -500)]);
+  expect(listTroubled(rebooting, database(), client(1))).toEqual([]);
+  expect(listTroubled(rebooting, database('', 0, { isTroubled: false }), client(0))).toEqual([]);
+  expect(listTroubled(rebooting, database(), client(-1))).toEqual([appKey('zigbee')]);
+  expect(listTroubled(rebooting, database('', 0, { state: 'short' }), client(1))).toEqual([appKey('zigbee')]);
+});
+
+it('keeps reporting what was in trouble before the node went down', () => {
+  const judge = createAppJudge();
+  const record = toRecord(database());
+  judge(record, clusterOf(upgradeNodes()), minute(2));
+  expect(judge(record, rebooting, minute(3))).toBe(record);
+  expect(listTroubled(rebooting, database('', -28))).toHaveLength(1);
+});
+
+it('returns the same record while nothing changes', () => {
+  const judge = createAppJudge();
+  const record = toRecord(database());
+  expect(judge(record, rebooting, minute(2))).toBe(judge(record, rebooting, minute(3)));
+});
