@@ -29,7 +29,13 @@ export function upgradeNode(name: Name, parts: NodeParts = {}): NodeRecord {
     name,
     {
       version: { talosVersion: upgraded === undefined ? oldTalos : newTalos, architecture: 'amd64', platform: 'metal' },
-      machineStatus: { stage, ready: true, unmetConditions: [], bootMarker: new Date(bootedAt).toISOString() },
+      machineStatus: {
+        stage,
+        ready: true,
+        unmetConditions: [],
+        changedAt: minute(0),
+        bootMarker: new Date(bootedAt).toISOString(),
+      },
       kubernetes: { name, ready: true, cordoned: isCordoned },
     },
     {
