@@ -21,10 +21,10 @@ interface PodStatus {
 
 export const buildCrashLoopStatus = (
   name: string,
-  { restarts, crashedAt }: ReturnType<typeof getPodCrashLoop>,
+  { since, restarts, crashedAt }: ReturnType<typeof getPodCrashLoop>,
 ): PodStatus => ({
   phase: 'Running',
-  conditions: [{ type: 'Ready', status: 'False' }],
+  conditions: [{ type: 'Ready', status: 'False', lastTransitionTime: toKubernetesTimestamp(since) }],
   containerStatuses: [
     {
       name,
@@ -179,7 +179,7 @@ function buildOwnerState(world: World, application: SimulatedApplication): objec
     },
     status: {
       ...{ replicas, updatedReplicas: replicas, readyReplicas: replicas },
-      conditions: [buildAvailableCondition(world, application), buildProgressingCondition(world, application)],
+      conditions: [buildAvailableCondition(world, application)],
     },
   };
 }
@@ -193,15 +193,9 @@ const listRevisions = ({ applicationPods }: World, first: SimulatedApplication):
 const getRevisionTimestamp = (world: World, revision: SimulatedApplication): string =>
   toKubernetesTimestamp(revision.updatedAt ?? getCreationTime(world, revision));
 
-/** Only a rollout changes its `lastUpdateTime`. */
-function buildProgressingCondition(world: World, application: SimulatedApplication): object {
-  const current = listRevisions(world, application).at(-1) ?? application;
-  return {
-    ...{ type: 'Progressing', status: 'True' },
-    reason: current === application ? 'NewReplicaSetAvailable' : 'ReplicaSetUpdated',
-    lastUpdateTime: getRevisionTimestamp(world, current),
-    lastTransitionTime: getRevisionTimestamp(world, application),
-  };
+function buildManagedFields(world: World, application: SimulatedApplication): readonly object[] {
+  const time = getRevisionTimestamp(world, listRevisions(world, application).at(-1) ?? application);
+  return [{ manager: 'kustomize-controller', operation: 'Apply', time, fieldsV1: { 'f:spec': {} } }];
 }
 
 export const listApplicationReplicaSets = (world: World): readonly object[] =>
@@ -224,6 +218,7 @@ export const listApplicationOwners = (world: World, resource: string) =>
       metadata: {
         ...parseNamespacedName(application.id),
         uid: application.id,
+        managedFields: buildManagedFields(world, application),
         creationTimestamp: toKubernetesTimestamp(getCreationTime(world, application)),
         ...(application.startsFirst !== undefined && {
           annotations: { 'talos-tui/start-first': String(application.startsFirst) },

@@ -1,6 +1,7 @@
 import type { NodeState, World } from '../cluster/world-state.ts';
 import type { LogGenerator } from '../logs/log-texts.ts';
 import { getBusySeconds } from '../meters/load.ts';
+import { tupprId } from '../other-upgrader/state.ts';
 import { pickBySeed, seededRandom } from '../seeded-random.ts';
 import { minuteMs, secondMs } from '../units.ts';
 import { isTiedToNode } from './schedule.ts';
@@ -45,6 +46,7 @@ export function doesApplicationCrash(
   has: NodeState['has'],
   isUpgraded: () => boolean,
 ): boolean {
+  if (application.id === tupprId) return false;
   if (!isTiedToNode(application)) return !application.needs && has('upgrade-crashes-apps') && isUpgraded();
   if (application.updatedAt !== undefined || has('tied-app-crashes')) return true;
   return has('upgrade-crashes-tied-app') && isUpgraded();
@@ -68,8 +70,10 @@ function getCrashLoop(since: number, now: number): { readonly restarts: number; 
   return { restarts: backOffsMs.length + 1 + more, crashedAt: crashedAt + more * maxBackOffMs };
 }
 
-export const getPodCrashLoop = ({ now }: World, state: NodeState, { from }: Pick<ApplicationPod, 'from'>) =>
-  getCrashLoop(Math.max(from, state.bootFinishedAt ?? state.bootedAt), now);
+export function getPodCrashLoop({ now }: World, state: NodeState, { from }: Pick<ApplicationPod, 'from'>) {
+  const since = Math.max(from, state.bootFinishedAt ?? state.bootedAt);
+  return { since, ...getCrashLoop(since, now) };
+}
 
 const crashLog = ['@ FATAL cannot open a socket: operation not permitted'];
 

@@ -29,15 +29,11 @@ export async function startKubernetesApi(directory: string): Promise<SimulatedKu
   const scenario = readScenario(directory);
   const readActions = createActionReader(directory);
   const token = randomBytes(16).toString('hex');
+  // The same array finds the cached history.
+  const readActionsUpTo = (at: number, all = readActions()) =>
+    all.every((one) => one.at <= at) ? all : all.filter((one) => one.at <= at);
   const getContext = (at?: number) => ({
-    world:
-      at === undefined
-        ? getWorldAt(scenario, readActions(), Date.now())
-        : getWorldAt(
-            scenario,
-            readActions().filter((one) => one.at <= at),
-            at,
-          ),
+    world: getWorldAt(scenario, at === undefined ? readActions() : readActionsUpTo(at), at ?? Date.now()),
     token,
     record: (action: RecordedAction) => appendAction(directory, action),
   });

@@ -7,7 +7,7 @@ interface NamedObject {
 }
 
 /** The other lists that are watched seldom change, and are compared only when the watch ends. */
-const changingPathPattern = /\/(?:pods|endpointslices|nodes|deployments)$/;
+const changingPathPattern = /\/(?:pods|endpointslices|nodes|deployments|statefulsets)$/;
 const minIntervalMs = 2000;
 /** A large cluster is compared less often, so that this takes a hundredth of a core. */
 const pauseFactor = 100;
