@@ -17,10 +17,16 @@ export const waits = { steadyTime: 10, podWatchTime: 30, patience: 240, drainTim
 
 export const soakS = 20;
 
+export function buildMachines(size: Pick<Story, 'controlPlanes' | 'workers'>, talosVersion: string): Partial<Scenario> {
+  const planes = createHomelabScenario(Date.now(), talosVersion).nodes.slice(0, size.controlPlanes);
+  const workers = createFleetScenario(3 + size.workers, Date.now()).nodes.slice(3);
+  return {
+    nodes: [...planes, ...workers.map((node) => ({ ...node, talosVersion }))],
+    endpoints: planes.map(({ address }) => address),
+  };
+}
+
 function buildScenario(story: Story): Partial<Scenario> {
-  const talosVersion = versionsByStep[story.step][story.task === 'downgrade' ? 'new' : 'old'];
-  const planes = createHomelabScenario(Date.now(), talosVersion).nodes.slice(0, story.controlPlanes);
-  const workers = createFleetScenario(3 + story.workers, Date.now()).nodes.slice(3);
   const names = listNodeNames(story);
   const applications = story.applications.flatMap((name, index) =>
     storyApplications
@@ -34,8 +40,7 @@ function buildScenario(story: Story): Partial<Scenario> {
       })),
   );
   return {
-    nodes: [...planes, ...workers.map((node) => ({ ...node, talosVersion }))],
-    endpoints: planes.map(({ address }) => address),
+    ...buildMachines(story, versionsByStep[story.step][story.task === 'downgrade' ? 'new' : 'old']),
     applications,
     ...(story.hasStorage && { storage: true }),
   };

@@ -4,7 +4,7 @@ import { isPossible, type Story, type StoryFault, type Whim } from './story.ts';
 import { applicationNames, isRareApplication, listNodeNames } from './story-cluster.ts';
 import type { Stage, StoryTime } from './times.ts';
 
-// Seeds take their first fault and their first whim in turn, and the rest by chance. So any hundred seeds in a row have them all.
+// Seeds take their first fault and their first whim in turn, and the rest by chance. So any 112 seeds in a row have them all.
 
 export function createDice(...seed: readonly (string | number)[]) {
   let rolls = 0;

@@ -5,6 +5,9 @@ import { closeRunPractices } from '../helpers/run-practice.ts';
 import { startSimulation } from '../helpers/simulation/computer.ts';
 import { generateStory } from './generate.ts';
 import type { SearchOrder, SearchResult } from './order.ts';
+import { playOtherStory } from './others/play.ts';
+import { findOtherViolations, formatOtherTranscript } from './others/rules.ts';
+import { describeOtherStory, generateOtherStory, isOtherSeed, type OtherStory } from './others/story.ts';
 import { findViolations, formatTranscript, playStory } from './play.ts';
 import { describeStory, listShorterStories, type Story } from './story.ts';
 
@@ -14,17 +17,24 @@ const order: SearchOrder = JSON.parse(process.env.TALOS_TUI_SEARCH ?? '');
 const { cpuUsage } = process;
 const realNow = Date.now;
 
-async function tryStory(story: Story) {
+type AnyStory = Story | OtherStory;
+
+async function judge(story: AnyStory) {
+  if ('by' in story) {
+    const record = await playOtherStory(story);
+    const violations = findOtherViolations(record);
+    return { violations, transcript: formatOtherTranscript(record, violations) };
+  }
+  const record = await playStory(story);
+  const violations = findViolations(record);
+  return { violations, transcript: formatTranscript(record, violations) };
+}
+
+async function tryStory(story: AnyStory) {
   const stop = startSimulation();
   const startedAt = Date.now();
   try {
-    const record = await playStory(story);
-    const violations = findViolations(record);
-    return {
-      violations,
-      transcript: formatTranscript(record, violations),
-      simulatedS: (Date.now() - startedAt) / 1000,
-    };
+    return { ...(await judge(story)), simulatedS: (Date.now() - startedAt) / 1000 };
   } catch (error) {
     const violations = [{ rule: 'nothing throws', at: Date.now(), text: String(error).split('\n')[0] ?? '' }];
     return { violations, transcript: String((error as Error).stack), simulatedS: (Date.now() - startedAt) / 1000 };
@@ -40,14 +50,14 @@ async function shrink(story: Story, rule: string): Promise<Story> {
   return story;
 }
 
-async function search(name: string, first: Story): Promise<boolean> {
+async function search(name: string, first: AnyStory): Promise<boolean> {
   const cpuBefore = cpuUsage();
   const tried = await tryStory(first);
   const { user, system } = cpuUsage(cpuBefore);
   const rule = tried.violations[0]?.rule;
-  const story = rule && order.shrinks ? await shrink(first, rule) : first;
+  const story = rule && order.shrinks && !('by' in first) ? await shrink(first, rule) : first;
   const { violations, transcript } = story === first ? tried : await tryStory(story);
-  const text = describeStory(story);
+  const text = 'by' in story ? describeOtherStory(story) : describeStory(story);
   writeFileSync(join(order.folder, `${name}.txt`), `${text}\n\n${transcript}\n`);
   if (rule) writeFileSync(join(order.folder, `${name}.json`), `${JSON.stringify(story)}\n`);
   const result: SearchResult = { name, text, violations, cpuS: (user + system) / 1e6, simulatedS: tried.simulatedS };
@@ -74,6 +84,7 @@ it('searches', { timeout: 0 }, async () => {
   const endAt = realNow() + order.minutes * 60_000;
   for (const seed of listSeeds(order)) {
     if (realNow() > endAt) return;
-    if (claim(seed) && !(await search(String(seed), generateStory(seed))) && order.stopsAtFirst) return;
+    const generate = isOtherSeed(seed) ? generateOtherStory : generateStory;
+    if (claim(seed) && !(await search(String(seed), generate(seed))) && order.stopsAtFirst) return;
   }
 });

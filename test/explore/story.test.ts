@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { faultKinds, getFaultKind, tasks } from './faults.ts';
 import { generateStory } from './generate.ts';
+import { generateOtherStory, isOtherSeed, troubles } from './others/story.ts';
 import { listShorterStories } from './story.ts';
 import { listNodeNames } from './story-cluster.ts';
 
@@ -15,6 +16,13 @@ it('reaches every task, every fault and every course', () => {
   expect(new Set(stories.map(({ task }) => task))).toEqual(new Set(tasks));
   expect(new Set(faults.map(({ kind }) => kind))).toEqual(new Set(Object.keys(faultKinds)));
   expect(new Set(faults.map(({ course }) => course)).size).toBe(3);
+});
+
+it('reaches every fault, and every trouble of an upgrade by somebody else, in 112 seeds', () => {
+  const seeds = Array.from({ length: 112 }, (_, index) => 500 + index);
+  const faults = seeds.flatMap((seed) => (isOtherSeed(seed) ? [] : (stories[seed]?.faults[0]?.kind ?? [])));
+  const others = seeds.filter(isOtherSeed).map((seed) => generateOtherStory(seed).trouble);
+  expect(new Set([...faults, ...others])).toEqual(new Set([null, ...Object.keys({ ...faultKinds, ...troubles })]));
 });
 
 it('puts a fault only on a node that exists and into a task that it fits, also in a shorter story', () => {
