@@ -73,7 +73,14 @@ function buildStatus(
   return {
     phase: 'Running',
     conditions: [{ type: 'Ready', status, lastTransitionTime }],
-    containerStatuses: [{ name, restartCount, state: { running: { startedAt: toKubernetesTimestamp(startedAt) } } }],
+    containerStatuses: [
+      {
+        name,
+        ready: status === 'True',
+        restartCount,
+        state: { running: { startedAt: toKubernetesTimestamp(startedAt) } },
+      },
+    ],
   };
 }
 

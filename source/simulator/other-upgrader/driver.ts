@@ -2,19 +2,22 @@ import type { RecordedAction } from '../cluster/actions.ts';
 import type { Scenario } from '../cluster/scenario.ts';
 import { getWorldAt } from '../cluster/world.ts';
 import { appendAction, createActionReader } from '../practice/practice-folder.ts';
-import { hourMs, secondMs } from '../units.ts';
+import { hourMs, minuteMs, secondMs } from '../units.ts';
+import { findOtherUpgrade } from './state.ts';
 import { advanceOtherUpgrade } from './steps.ts';
 
-/** Lets the other upgrader act every second while it has work. It does not keep the process alive. */
+/** Lets the other upgrader act every second, or less often while it is stuck. It does not keep the process alive. */
 export function createUpgraderDriver(directory: string, scenario: Scenario) {
   const readActions = createActionReader(directory);
   let timer: NodeJS.Timeout | undefined;
   const stop = (): void => clearTimeout(timer);
   function wake(): void {
     stop();
-    const actions = advanceOtherUpgrade(getWorldAt(scenario, readActions(), Date.now()));
+    const world = getWorldAt(scenario, readActions(), Date.now());
+    const actions = advanceOtherUpgrade(world);
+    const isStuck = actions?.length === 0 && world.now - (findOtherUpgrade(world)?.at ?? 0) > 2 * minuteMs;
     for (const action of actions ?? []) appendAction(directory, action);
-    if (actions) timer = setTimeout(wake, secondMs).unref();
+    if (actions) timer = setTimeout(wake, (isStuck ? 10 : 1) * secondMs).unref();
   }
   return { wake, stop };
 }

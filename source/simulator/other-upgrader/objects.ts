@@ -146,7 +146,7 @@ export const listUpgradeJobPods = (world: World): readonly object[] =>
       status: {
         phase,
         conditions: [{ type: 'Ready', status: phase === 'Running' ? 'True' : 'False' }],
-        containerStatuses: [{ name: 'upgrade', restartCount: 0, state }],
+        containerStatuses: [{ name: 'upgrade', ready: phase === 'Running', restartCount: 0, state }],
       },
     };
   });
