@@ -44,7 +44,7 @@ export interface OtherRecord {
 }
 
 const lookIntervalMs = 6000;
-const nightMs = 3 * 3_600_000;
+const nightMs = 90 * 60_000;
 
 /** How long the product may take to say what is wrong. */
 export const noticeMs = 120_000;

@@ -43,8 +43,9 @@ const rules: Rules = {
     const calmEnd = getCalmEnd(record);
     for (const look of record.looks)
       if (look.at <= calmEnd && alarmPattern.test(getHeader(look))) yield [look.at, getHeader(look)];
-    if (!Number.isFinite(calmEnd) && record.doctor.exitCode !== 0)
-      yield [Date.now(), `the doctor exits with ${record.doctor.exitCode}`];
+    const { text, exitCode } = record.doctor;
+    if (!Number.isFinite(calmEnd) && (exitCode !== 0 || alarmPattern.test(text)))
+      yield [Date.now(), text.split('\n')[0] ?? ''];
   },
 
   *'a healthy upgrade sends no notification'(record) {
