@@ -27,6 +27,7 @@ interface UpgradedNode {
 
 /** A node's pods are evicted at most this long before its boot. */
 const maxDrainMs = 30 * minuteMs;
+const maxReplacementMs = minuteMs / 2;
 /** What has worked on a version for this long does not fail because of it. */
 const maxOnsetMs = 15 * minuteMs;
 /** An edit this close to an upgrade explains a failure just as well. */
@@ -63,12 +64,17 @@ function findSuspect(app: Application, upgraded: readonly UpgradedNode[], { node
   // A pod that finds no node was evicted for the next boot. That node may have come back without what the pod needs.
   const hasEvicted = ({ node, createdAt }: AppPod, { change }: UpgradedNode): boolean =>
     node === '' && createdAt !== null && createdAt - minuteMs < change.at && change.at - createdAt < maxDrainMs;
-  for (const node of back) {
+  // It may also be waiting for a node that is still away.
+  for (const node of finding.failsOn || away.length === 0 ? back : []) {
     const pod = failing.find((one) => (finding.failsOn ? one.node === node.kubernetesName : hasEvicted(one, node)));
     if (pod) return { node, pod };
   }
   return null;
 }
+
+/** A drain replaces a pod at once, so a Deployment that was unavailable well before that had failed already. */
+const wasDownBeforeDrain = ({ unavailableSince }: Application, { createdAt }: AppPod, change: VersionChange): boolean =>
+  createdAt !== null && createdAt < change.at && (unavailableSince ?? createdAt) < createdAt - maxReplacementMs;
 
 /** A Deployment that has been unavailable without a break dates its own failure. */
 function isDatedByCluster({ unavailableSince: since, pods }: Application, from: number, to: number, now: number) {
@@ -91,7 +97,8 @@ function blameApp(app: Application, upgraded: readonly UpgradedNode[], input: Bl
   const noted = checks.at(-1)?.failing.find(({ key, isBrief }) => key === app.key && !isBrief);
   const since = Math.min(noted?.since ?? now, estimateFailingSince(app, now));
   const before = checks.findLast(({ at, until }) => at < change.at && change.at - until < maxBaselineAgeMs);
-  const hasFailedEarlier = Math.min(app.unavailableSince ?? now, pod.changedAt ?? now) < beganAt;
+  const hasFailedEarlier =
+    Math.min(app.unavailableSince ?? now, pod.changedAt ?? now) < beganAt || wasDownBeforeDrain(app, pod, change);
   if (since > metAt + maxOnsetMs || hasFailedEarlier || (before && hasFailedBefore(before, app.key, change.to)))
     return null;
 

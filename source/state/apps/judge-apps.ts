@@ -9,10 +9,10 @@ import { selectNodes } from '../selectors.ts';
 
 function listWorkedNames({ nodes, outsideUpgrade }: ClusterState): WorkedNames {
   const names = { away: [] as string[], starting: [] as string[] };
-  for (const { address, endedAt } of outsideUpgrade?.nodes ?? []) {
+  for (const { address } of outsideUpgrade?.nodes ?? []) {
     const node = nodes.byId[address];
-    if (node && endedAt !== null) names.starting.push(getKubernetesName(node) ?? '');
-    else if (node && isTakenDownByOther(node, outsideUpgrade)) names.away.push(getKubernetesName(node) ?? '');
+    // talosctl uncordons a node, and its pods start, before the controller says that the work has ended.
+    if (node) names[isTakenDownByOther(node, outsideUpgrade) ? 'away' : 'starting'].push(getKubernetesName(node) ?? '');
   }
   return names;
 }

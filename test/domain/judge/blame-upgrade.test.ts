@@ -48,6 +48,7 @@ describe('an application that ran before', () => {
       ]);
     expect(judged(pending(3))).toBe('m1mac');
     expect(judged(pending(60))).toBe('none');
+    expect(judged(pending(3), { nodes: upgradeNodes({ upgraded: 0 }, { upgraded: 5 }, { silent: 6 }) })).toBe('none');
     expect(judged(pending(-2), { nodes: upgradeNodes({ upgraded: 0, isCordoned: true }) })).toBe('none');
   });
 
@@ -74,7 +75,8 @@ describe('the upgrade is not blamed', () => {
   it.each([
     ['its Deployment', { ...zigbee, unavailableSince: minute(-31) }],
     ['its pod', troubledApp(1, [crashingPod('intel', -31)])],
-  ])('if %s shows that it failed before the first drain', (_, app) => {
+    ['a Deployment that was unavailable before its pod was replaced', { ...zigbee, unavailableSince: minute(-3) }],
+  ])('if %s shows that it failed before the drain', (_, app) => {
     expect(judged(app)).toBe('none');
   });
 

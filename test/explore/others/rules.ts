@@ -1,7 +1,7 @@
 import type { Violation } from '../record.ts';
 import { versionsByStep } from '../story-cluster.ts';
 import { type Look, noticeMs, type OtherRecord } from './play.ts';
-import { getTrouble, listTurns } from './story.ts';
+import { getTrouble, listTurns, type OtherStory } from './story.ts';
 
 type Rules = Readonly<Record<string, (record: OtherRecord) => Iterable<readonly [at: number, text: string]>>>;
 
@@ -37,6 +37,9 @@ function getCalmEnd({ looks }: OtherRecord): number {
   const index = looks.findIndex(({ hasTrouble }) => hasTrouble);
   return index < 0 ? Number.POSITIVE_INFINITY : (looks[index - 1]?.at ?? 0);
 }
+
+/** Unlike a Deployment, a StatefulSet does not say since when it has lacked a pod. */
+const isUndated = ({ tied, looks }: OtherStory): boolean => tied === 'postgres' && looks !== 'all the time';
 
 const rules: Rules = {
   *'a healthy upgrade raises no alarm'(record) {
@@ -78,6 +81,7 @@ const rules: Rules = {
   },
 
   *'the version is blamed only if the fault comes with it'(record) {
+    if (isUndated(record.story) && record.story.trouble === 'loses its application before its turn') return;
     const { old, new: next } = versionsByStep['within 1.13'];
     for (const look of getTrouble(record.story)?.isOfVersion ? [] : record.looks)
       if (headerBlamePattern.test(getHeader(look))) yield [look.at, getHeader(look)];
@@ -94,8 +98,7 @@ const rules: Rules = {
   *'a fault that comes with the version is blamed on it within two minutes'({ story, looks, doctor, once }) {
     const first = looks.find(({ crashes }) => crashes.length > 0);
     const last = looks.at(-1) as Look;
-    // Nothing in the cluster says that a StatefulSet ran before.
-    const isKnowable = story.tied !== 'postgres' || story.looks !== 'only afterwards';
+    const isKnowable = !isUndated(story) || story.looks === 'before and after';
     if (!getTrouble(story)?.isOfVersion || !first || !isKnowable || last.crashes.length === 0) return;
     const blames = (text: string): boolean => unwrap(text).search(blamePattern) >= 0;
     const early = listLooksSince(looks, first.at, first.at + noticeMs);

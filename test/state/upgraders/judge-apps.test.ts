@@ -31,6 +31,12 @@ it('raises no alarm for an application that waits for the node, or starts on it 
   expect(listTroubled(clusterOf(nodes), database())).toHaveLength(1);
 });
 
+it('raises no alarm for one that starts on the uncordoned node before the controller has moved on', () => {
+  const uncordoned = clusterOf(upgradeNodes(), { outsideUpgrade: upgrading });
+  expect(listTroubled(uncordoned, database('intel'))).toEqual([]);
+  expect(listTroubled(uncordoned, troubledApp(2, [crashingPod('intel', 2)]))).toHaveLength(1);
+});
+
 it('raises no alarm for a moved pod that pulls its image, but for one that cannot', () => {
   const periods = [{ state: 'down', since: minute(0), isDisrupted: true }] as const;
   const moved = (more: Partial<AppPod>) => troubledApp(0, [waitingPod('ryzen', more)], { periods });
