@@ -68,6 +68,8 @@ export interface DoctorFinding {
   readonly quotesError?: true;
   /** It is only a symptom. If nothing explains it, the doctor says what it has ruled out. */
   readonly isCauseUnknown?: true;
+  /** Its application has been failing since an upgrade, so no other lead is needed. */
+  readonly isSinceUpgrade?: true;
   /** Marks a crash or a restart loop, which cannot be blamed on a recent start or a lost quorum. */
   readonly hasFailed?: true;
   /** The stored data whose damage this finding shows. */

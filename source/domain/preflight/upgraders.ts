@@ -16,11 +16,10 @@ const formatSuspendCommand = ({ kind, name }: UpgradeControllerObject): string =
 
 function getUpgraderRemedy(upgrader: UpgradeControllerObject, target: string | null): string {
   const { program, version } = upgrader;
+  if (version !== null && target !== null && compareVersions(target, version) < 0)
+    return `${adviseRevertInGit(upgrader, target)}; if you go back from here instead, revert it right afterwards`;
   const hold = program === 'tuppr' ? `suspend it: ${formatSuspendCommand(upgrader)}` : 'remove that plan first';
-  const isGoingBack = version !== null && target !== null && compareVersions(target, version) < 0;
-  return isGoingBack
-    ? `${adviseRevertInGit(upgrader, target)}; to go back from here instead, ${hold}`
-    : `to wait for it between nodes, set upgrade.gateCommand; better, ${hold}`;
+  return `to wait for it between nodes, set upgrade.gateCommand; better, ${hold}`;
 }
 
 function checkUpgrader(upgrader: UpgradeControllerObject, target: string | null): readonly Finding[] {

@@ -2,11 +2,9 @@ import type { Invalidation } from '../../domain/base/freshness.ts';
 import { getLastList, getLastValue } from '../../domain/base/loaded.ts';
 import { type EventNews, inferFactFromNews } from '../../domain/cluster/nodes/event-news.ts';
 import { type FactName, factNames, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
-import { isControlPlane } from '../../domain/cluster/nodes/node-facts.ts';
 import { type NodeEvent, parseEventNews } from '../../talosctl/parse/events.ts';
 import { getReadingTerms } from '../../talosctl/readings/table.ts';
 import type { ClusterState } from '../cluster.ts';
-import { selectNodes } from '../selectors.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
 import { applyReading } from '../updates.ts';
 import type { FactReader } from './arrivals.ts';
@@ -182,13 +180,7 @@ export function createEventReactions(store: ClusterStore, facts: FactReader, bud
     if (!news) newsByNode.delete(address);
     if (!news || !storeNews(address, event.subject, news)) scheduleReads(node, event);
     // etcd also fails its check without quorum. On a struggling cluster, the next poll shows that.
-    else if (event.subject === 'etcd' && store.getState().allowance.early) readEtcdStatuses();
-  }
-
-  /** After an election, the members that are not read again would seem to lag behind. */
-  function readEtcdStatuses(): void {
-    for (const { address } of selectNodes(store.getState().nodes).filter(isControlPlane))
-      atOnce.add(address, ['etcdStatus']);
+    else if (event.subject === 'etcd' && store.getState().allowance.early) atOnce.add(address, ['etcdStatus']);
   }
 
   return {

@@ -26,7 +26,7 @@ import { createEventReactions, type EventReactions } from './event-reactions.ts'
 import { createEventFeed, type EventFeed } from './event-stream.ts';
 import { createFactReader } from './facts.ts';
 import { createLinkWatch, type LinkWatch } from './link-watch.ts';
-import { type ClusterListReader, createClusterListReader, createMembersWatch, watchEtcdList } from './lists.ts';
+import { type ClusterListReader, createClusterListReader, createMembersWatch, watchEtcd } from './lists.ts';
 import { createPollScheduler, createPollTasks, getBudgetScale, type PollIntervals, startCoarseClock } from './polls.ts';
 import { createNodeProber, pollTransitioningNodes } from './probes.ts';
 import { createPreflightRefresher } from './read-now.ts';
@@ -168,7 +168,7 @@ function createFeedComponents(options: FeedOptions): FeedComponents {
     },
   });
   const transitions = pollTransitioningNodes(store, (address) => probeInTurn({ budget, facts, contacts }, address));
-  const unwatchEtcdList = watchEtcdList(store, () => void lists.readInTurn('etcdMembers').then(afterLists));
+  const unwatchEtcd = watchEtcd(store, facts, () => void lists.readInTurn('etcdMembers').then(afterLists));
 
   const readArrived = createArrivalReader({ ...options, arrivals, facts, lists, opening, afterLists });
 
@@ -202,7 +202,7 @@ function createFeedComponents(options: FeedOptions): FeedComponents {
     watchEndpoints: endpointChecker.watch,
     probeNewNodes: afterLists,
     stop() {
-      unwatchEtcdList();
+      unwatchEtcd();
       for (const part of [arrivals, contacts, finder, events, reactions, transitions, budget, link]) part.stop();
     },
   };

@@ -1,12 +1,14 @@
 import { isEtcdNotRunning } from '../../domain/cluster/etcd/bootstrap.ts';
+import { getFreshEtcdStatus } from '../../domain/cluster/etcd/etcd.ts';
 import { getNodeRole, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { NodeFailure, Reading, RequestOptions } from '../../talosctl/reading.ts';
 import { getPollPriority } from '../../talosctl/readings/table.ts';
 import { abortableDelay } from '../pause.ts';
-import { selectEtcd } from '../selectors.ts';
+import { selectEtcd, selectNodes } from '../selectors.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
 import { applyClusterList, type ClusterListName, type ClusterListValue } from '../updates.ts';
+import type { FactReader } from './arrivals.ts';
 import type { CallBudget } from './budget.ts';
 import type { FailoverChannel } from './channel.ts';
 
@@ -177,7 +179,7 @@ export function hasUnhealthyEtcdMember(store: ClusterStore): boolean {
 /**
  * Refreshes the etcd member list when a member joins, leaves or stops responding, or its machine disappears.
  */
-export function watchEtcdList(store: ClusterStore, readList: () => void): () => void {
+function watchEtcdList(store: ClusterStore, readList: () => void): () => void {
   let lastNodes = store.getState().nodes;
   return store.subscribe(({ nodes }) => {
     if (nodes === lastNodes) return;
@@ -192,4 +194,31 @@ export function watchEtcdList(store: ClusterStore, readList: () => void): () => 
     });
     if (hasChanged) readList();
   });
+}
+
+/** After an election, the members that were read before it seem to lag. Each new term has them read again, once. */
+function watchEtcdTerm(store: ClusterStore, facts: Pick<FactReader, 'read'>): () => void {
+  let lastTerm = 0;
+  return store.subscribe(({ nodes, allowance }, before) => {
+    if (nodes === before.nodes) return;
+    const terms = selectNodes(nodes).flatMap((node) => {
+      const term = getFreshEtcdStatus(node)?.raftTerm;
+      return term === undefined ? [] : { address: node.address, term };
+    });
+    const highest = Math.max(0, ...terms.map(({ term }) => term));
+    const behind = highest > lastTerm ? terms.filter(({ term }) => term < highest) : [];
+    lastTerm = highest;
+    if (behind.length > 0 && allowance.early)
+      void facts.read(
+        'etcdStatus',
+        behind.map(({ address }) => address),
+      );
+  });
+}
+
+export function watchEtcd(store: ClusterStore, facts: Pick<FactReader, 'read'>, readList: () => void): () => void {
+  const stops = [watchEtcdList(store, readList), watchEtcdTerm(store, facts)];
+  return () => {
+    for (const stop of stops) stop();
+  };
 }

@@ -1,3 +1,4 @@
+import { listTroubledApps } from '../../domain/apps/summary.ts';
 import { formatAllCount, pluralize } from '../../domain/base/count-text.ts';
 import { failureThreshold, isUnresponsive, type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
 import { getKubernetesVersion, getTalosVersion } from '../../domain/cluster/nodes/node-facts.ts';
@@ -34,6 +35,9 @@ export interface TargetRow {
   /** Only the row that goes back has this. It is the day of the upgrade. */
   readonly upgradedOn?: string;
 }
+
+const countBlamedApps = (screen: Screen): number =>
+  listTroubledApps(screen.cluster()).filter(({ blame }) => blame?.isProven).length;
 
 function isSameTarget(a: UpgradeTarget, b: UpgradeTarget | null): boolean {
   return b !== null && a.version === b.version && a.image === b.image;
@@ -76,10 +80,8 @@ export function listTargetRows(screen: Screen): readonly TargetRow[] {
   const back = previous
     ? [{ target: { version: previous.version, image: null }, suggestion: null, upgradedOn: previous.day }]
     : [];
-  const offered = [
-    ...suggested,
-    ...back.filter((one) => !suggested.some((row) => isSameTarget(one.target, row.target))),
-  ];
+  const added = back.filter((one) => !suggested.some((row) => isSameTarget(one.target, row.target)));
+  const offered = countBlamedApps(screen) > 0 ? [...added, ...suggested] : [...suggested, ...added];
   const isGiven = isTargetSet(target) && !offered.some((row) => isSameTarget(target, row.target));
   return [
     ...offered,
@@ -113,7 +115,8 @@ export function getTargetCursorIndex(screen: Screen): number {
     cursor === firstKubernetesRowKey ? row.kubernetes !== undefined : getRowKey(row) === cursor,
   );
   const chosen = rows.findIndex((row) => isSameTarget(target, row.target));
-  const first = rows.findIndex((row) => row.kubernetes === undefined && row.upgradedOn === undefined);
+  const isBackFirst = countBlamedApps(screen) > 0;
+  const first = rows.findIndex((row) => row.kubernetes === undefined && (isBackFirst || row.upgradedOn === undefined));
   const [sound] = listSoundSuggestions(screen);
   const recommended = rows.findIndex((row) => row.suggestion?.version === (sound?.version ?? null));
   return [moved, chosen, recommended].find((at) => at >= 0) ?? first;
@@ -143,6 +146,11 @@ function suggestionNoteText({ version, note }: TargetSuggestion, screen: Screen)
   return version === all[0]?.version ? `${note}, ${all.length > 1 ? 'start here' : 'recommended'}` : note;
 }
 
+function describeWayBack(day: string, screen: Screen): string {
+  const count = countBlamedApps(screen);
+  return count > 0 ? `${pluralize(count, 'app')} failing since the upgrade` : `ran until ${day}`;
+}
+
 function targetRowCells({ target, suggestion, kubernetes, upgradedOn }: TargetRow, screen: Screen): readonly string[] {
   if (kubernetes === null) return ['another Kubernetes version…'];
   if (kubernetes) return kubernetesTargetCells(screen, kubernetes);
@@ -152,7 +160,7 @@ function targetRowCells({ target, suggestion, kubernetes, upgradedOn }: TargetRo
   return [
     target.image ?? `Talos ${target.version}`,
     upgradedOn ? 'go back' : pathSummaryText(getUpgradePathTo(screen, target), target),
-    suggestion ? suggestionNoteText(suggestion, screen) : upgradedOn ? `ran until ${upgradedOn}` : 'given',
+    suggestion ? suggestionNoteText(suggestion, screen) : upgradedOn ? describeWayBack(upgradedOn, screen) : 'given',
     release?.etcd ? `etcd ${release.etcd}` : '',
     range ? `for Kubernetes ${range.oldest} to ${range.newest}` : '',
   ];

@@ -58,9 +58,9 @@ it.each([
   [null, false],
 ])('a DaemonSet without a count may leave a node with the labels %j: %s', (labels, expected) => {
   const kubernetes = workloadReading(
-    { 'DaemonSet agent': { pods: [], nodeSelector: { gpu: 'yes', os: 'linux' } } },
+    { 'DaemonSet ops/agent': { pods: [], nodeSelector: { gpu: 'yes', os: 'linux' } } },
     { nodes: new Map(labels && [['intel', { kernel: null, labels, devices: {} }]]) },
   );
-  const pod = { kind: 'DaemonSet pod', id: 'agent' } as const;
+  const pod = { kind: 'DaemonSet pod', id: 'ops/agent' } as const;
   expect([kubernetes, null].map((one) => isRemovedOnPurpose(pod, comparedNode(), one))).toEqual([expected, false]);
 });

@@ -41,6 +41,8 @@ export interface EtcdMemberCondition {
   readonly problem?: 'not-started' | 'silent' | 'leaderless' | 'error' | 'electing' | 'lagging';
   /** Its machine responds and its service is up, but the status timed out. That blocks a plan, and is no outage. */
   readonly isSlow?: true;
+  /** It only seems to lag, because its status is older than the others. */
+  readonly isOutdated?: true;
 }
 
 /** The state of etcd as a whole. Counts are null if they could not be read or the role may not read them. */
@@ -227,6 +229,9 @@ function resolveMembers(
 const getJumpHostFailure = (node: NodeRecord | undefined): Failure | null =>
   node && isUnresponsive(node) && node.contact.error?.kind === 'jump-host' ? node.contact.error : null;
 
+const getStatusReadTime = (node?: NodeRecord): number =>
+  node?.facts.etcdStatus.status === 'ok' ? node.facts.etcdStatus.at : 0;
+
 export function summarizeEtcd(nodes: readonly NodeRecord[], listed: Loaded<readonly EtcdMember[]>): EtcdSummary {
   const list = getLastValue(listed);
   const nodesByMember = new Map(nodes.map((node) => [getMemberKey(node, list), node]));
@@ -254,6 +259,7 @@ export function summarizeEtcd(nodes: readonly NodeRecord[], listed: Loaded<reado
   if (cutOff) return { ...unknown, error: cutOff };
 
   const highest = getHighestProgress(statuses);
+  const latestRead = Math.max(...nodes.map(getStatusReadTime));
   const conditions = members.map((member): EtcdMemberCondition => {
     const status = statuses.find(({ memberId }) => memberId === member.id) ?? null;
     const node = nodesByMember.get(member.id);
@@ -265,18 +271,15 @@ export function summarizeEtcd(nodes: readonly NodeRecord[], listed: Loaded<reado
       learner: status?.learner ?? member.learner,
       healthy: diagnosis.reason === null,
       ...diagnosis,
+      ...(diagnosis.problem === 'lagging' && getStatusReadTime(node) < latestRead && { isOutdated: true }),
       ...(node && isMemberSlow(node) && { reason: 'is slow to respond', isSlow: true }),
     };
   });
   const voters = conditions.filter((member) => !member.learner);
   const healthyVoters = voters.filter((member) => member.healthy).length;
   const quorum = computeQuorum(voters.length, healthyVoters);
-  const getReadTime = (node?: NodeRecord): number =>
-    node?.facts.etcdStatus.status === 'ok' ? node.facts.etcdStatus.at : 0;
-  const latestRead = Math.max(...nodes.map(getReadTime));
   const readVoters = voters
-    // A status that is older than the others only seems to lag.
-    .filter(({ id, problem }) => problem !== 'lagging' || getReadTime(nodesByMember.get(id)) === latestRead)
+    .filter(({ isOutdated }) => !isOutdated)
     .flatMap(({ id }) => nodesByMember.get(id) ?? [])
     .filter((node) => !isUnresponsive(node) && !hasStatusTimedOut(node) && !hasFailedOnOurSide(node)).length;
   // A leader implies a quorum, so the other members are up and merely unreachable from here.

@@ -65,7 +65,9 @@ export function isOnlyPlannedDown({ nodes, etcd, planned, isHealthy }: OutageInp
   const voters = etcd.members?.filter(({ learner }) => !learner) ?? [];
   const plannedVoters = nodes.filter((node) => isPlanned(node.address) && getNodeRole(node) !== 'worker').length;
   const isEtcdFine =
-    voters.length <= 1 || (etcd.quorum?.held === true && voters.length - (etcd.healthyVoters ?? 0) <= plannedVoters);
+    voters.length <= 1 ||
+    (etcd.quorum?.held === true &&
+      voters.filter(({ healthy, isOutdated }) => !healthy && !isOutdated).length <= plannedVoters);
   const isKubernetesAway = isPlanned(findAbsentSoleControlPlane(nodes)?.address ?? null);
   const isFine = (node: NodeRecord): boolean =>
     isPlanned(node.address) ||

@@ -191,7 +191,7 @@ const kindsBeyondSettings: readonly FindingName[] = [
 function canExplain({ kind, node }: RecentChange, problem: DoctorFinding): boolean {
   const { name, concerns = [] } = problem;
   // The judge has compared an application with how it was before.
-  if (kind === 'upgraded elsewhere' && name === 'application') return false;
+  if (kind === 'upgraded elsewhere' && (name === 'application' || problem.pods)) return false;
   if (problem.isFromLoad || kindsBeyondChanges.includes(name)) return false;
   if (problem.node === null && name === 'image-pull' && hasRegistryResponded(problem)) return false;
   // An application that fails on another node, or on several, has a problem of its own.
@@ -219,6 +219,7 @@ export function listChangesBeforeProblem(
       ...findExternalChange(diagnosed, relevant),
     ]);
   const recent = [...listAuditedChanges(relevant), ...reported]
+    .filter(({ kind }) => !(cause.isSinceUpgrade && kind === 'upgraded elsewhere'))
     .filter(({ at }) => at <= until + minuteMs && until - at < hourMs)
     .toSorted((a, b) => b.at - a.at);
   // Boots and reboots do not count as the newest change, because they may only bring an older change into effect.

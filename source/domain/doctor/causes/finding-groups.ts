@@ -137,7 +137,7 @@ export function buildFindingGroups(
       ...(same.some(isProblemFinding) || follows.length > 0 ? followErrorToSettings(same[0], cluster) : []),
       ...[...new Set(quotes)].slice(0, maxNoticesQuoted).map((text) => ({ label: 'notice', text })),
       ...cluster.suspects
-        .filter(({ finding }) => finding === same[0])
+        .filter(({ finding }) => finding === same[0] && !finding.isSinceUpgrade)
         .flatMap((one) => findPeerLeads(one, cluster.changes)),
     ];
     const hosts = listHosts(cause, addresses);

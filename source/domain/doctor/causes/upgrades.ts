@@ -25,7 +25,7 @@ export function checkOutsideUpgrade({ outsideUpgrade }: UpgradeSources): readonl
   });
 }
 
-/** A controller would undo a downgrade, so its object comes first. The sentence has no capital and no full stop. */
+/** A controller would undo a downgrade, so its object comes first. The text continues a sentence. */
 export function adviseGoingBack(
   { from, to }: VersionChange,
   { upgraders = [] }: UpgradeSources,
@@ -33,7 +33,7 @@ export function adviseGoingBack(
   const keeper = upgraders.find((one) => namesVersion(one, to));
   return keeper
     ? {
-        next: `${adviseRevertInGit(keeper, from)}. Check that way back first`,
+        next: `${adviseRevertInGit(keeper, from)}. First check that the cluster can go back`,
         run: talosTuiLine('upgrade', '--dry-run', '--to', from),
       }
     : { next: `go back to ${from}`, run: talosTuiLine('upgrade', '--to', from) };
@@ -49,7 +49,11 @@ export function withUpgradeBlame(
   if (!app?.blame) return finding;
   const { isProven, change } = app.blame;
   const text = `${getAppName(app.key)} ${describeUpgradeBlame(app.blame, sources.now)}`;
-  const linked = { ...finding, evidence: [{ label: 'upgrade', text }, ...(finding.evidence ?? [])] };
+  const linked = {
+    ...finding,
+    isSinceUpgrade: true as const,
+    evidence: [{ label: 'upgrade', text }, ...(finding.evidence ?? [])],
+  };
   const { next, run } = adviseGoingBack(change, sources);
   if (!finding.isCauseUnknown)
     return { ...linked, next: `${finding.next} To undo the upgrade instead, ${next}: ${run}` };
