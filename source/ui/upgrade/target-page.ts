@@ -103,7 +103,7 @@ function getRowKey({ target, kubernetes }: TargetRow): string {
 /** This placeholder matches the first Kubernetes row, whose real key is unknown while the versions load. */
 export const firstKubernetesRowKey = 'Kubernetes';
 
-/** Until the user moves the cursor, it is on the chosen target, or on the recommended one if none is chosen. */
+/** Until the user moves the cursor, it is on the chosen target, or else on the first Talos row. That goes back only after a broken upgrade. */
 export function getTargetCursorIndex(screen: Screen): number {
   const { target } = screen.view.getState().upgrade.choices;
   const rows = listTargetRows(screen);
