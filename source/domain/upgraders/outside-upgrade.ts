@@ -69,9 +69,9 @@ function listRemaining(upgrader: Upgrader, nodes: readonly NodeRecord[]): readon
 }
 
 function describeProgress(upgrader: Upgrader, nodes: readonly NodeRecord[], now: number): string {
-  const { phase, current, completed, isPartial, healthChecks, since } = upgrader.progress;
+  const { phase, current, isPartial, healthChecks, since } = upgrader.progress;
   const waiting = listRemaining(upgrader, nodes).length;
-  const total = completed.length > 0 ? completed.length + waiting : nodes.length;
+  const total = nodes.length;
   const count = (done: number, word = ''): string => (isPartial ? '' : `, ${done} of ${total}${word}`);
   const [first] = current;
   if (first !== undefined) {

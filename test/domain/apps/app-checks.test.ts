@@ -51,3 +51,23 @@ it('notes nothing while more than 200 applications fail', () => {
   expect(checkApps([], { ...input, apps: apps(200) })?.count).toBe(200);
   expect(checkApps([], { ...input, apps: apps(201) })).toBeNull();
 });
+
+it('dates a failure by the pods that fail, and not before the last long run', () => {
+  const since = (app: Application) => (check([], [app], 100).failing[0]?.since ?? 0) - minute(0);
+  const unready = crashingPod('intel', 0, { restarts: 0, changedAt: minute(40) });
+  const healthy = crashingPod('ryzen', -500, { problem: null });
+  expect(since(troubledApp(99, [healthy, unready]))).toBe(40 * 60_000);
+  const periods = (until: number) =>
+    [
+      { state: 'up', since: minute(50) },
+      { state: 'down', since: minute(until) },
+    ] as const;
+  expect(since(troubledApp(99, [unready], { periods: periods(59) }))).toBe(40 * 60_000);
+  expect(since(troubledApp(99, [unready], { periods: periods(60) }))).toBe(60 * 60_000);
+});
+
+it('gives an application no date of another, or of its own rollout', () => {
+  const other = { ...zigbee, key: appKey('other') };
+  const earlier = check([], [other, { ...zigbee, isTroubled: false }], 5);
+  expect(check([earlier], [troubledApp(8, [crashingPod('intel', 8)])], 9).failing[0]?.since).toBe(minute(8));
+});

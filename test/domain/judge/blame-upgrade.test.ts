@@ -139,3 +139,45 @@ describe('an application that nobody saw before', () => {
     expect([since(200), since(3, 4)]).toEqual(['intel?', 'intel?']);
   });
 });
+
+describe('with several nodes and applications', () => {
+  it('takes neither the failure of another application, nor a rollout, for its own', () => {
+    const other = { key: appKey('other'), version: oldTalos, changedAt: minute(20) };
+    expect(judged(zigbee, { checks: [check(-900, -480, other), check(20, 30), check(280, 300, other)] })).toBe('intel');
+    expect(judged(zigbee, { checks: [evening, check(280, 300, { isBrief: true, changedAt: minute(20) })] })).toBe(
+      'intel',
+    );
+  });
+
+  it('takes no check from after the upgrade for one from before', () => {
+    expect(judged(zigbee, { checks: [check(280, 300)] })).toBe('intel?');
+  });
+
+  it('follows an application that met the version in the last drain of a slow upgrade', () => {
+    const nodes = upgradeNodes({ upgraded: 0 }, { upgraded: 40 }, { upgraded: 80 });
+    expect(judged(troubledApp(78, [crashingPod('intel', 78)]), { nodes })).toBe('intel');
+    expect(judged(zigbee, { nodes })).toBe('intel');
+  });
+
+  it('names the first node, whatever the order of the list, and passes over pods that are ready or away', () => {
+    const pods = [crashingPod('ryzen', 8), crashingPod('intel', -2, { id: 'apps/zigbee-2' })];
+    expect(judged(troubledApp(1, pods), { nodes: upgraded.toReversed() })).toBe('intel');
+    const half = troubledApp(1, [appPod('zigbee-2', 'ryzen'), crashingPod('intel', -2)]);
+    expect(judged(half, { nodes: upgradeNodes({ upgraded: 0 }) })).toBe('intel');
+  });
+
+  it.each([
+    [-0.5, 'intel'],
+    [0.5, 'intel'],
+    [2, 'none'],
+  ])('holds a pending pod from minute %d against %s', (at, node) => {
+    const pod = appPod('zigbee-1', '', { problem: 'Insufficient', createdAt: minute(at), changedAt: null });
+    const app = troubledApp(at, [pod], { unavailableSince: minute(at) });
+    expect(judged(app, { nodes: upgradeNodes({ upgraded: 0 }), checks: [], now: minute(5) })).toBe(node);
+  });
+
+  it('counts a Deployment as failed before if it was unavailable before its pod was evicted, but not replaced later', () => {
+    const app = (created: number) => troubledApp(1, [crashingPod('intel', created)], { unavailableSince: minute(-4) });
+    expect([judged(app(-2)), judged(app(1))]).toEqual(['none', 'intel']);
+  });
+});

@@ -2,13 +2,20 @@ import { describe, expect, it } from 'vitest';
 import type { FailingApp } from '../../../source/domain/apps/app-checks.ts';
 import { buildTimelineEntries, createTimelineContext } from '../../../source/domain/timeline/entries.ts';
 import { type TimelineNote, toMachineSnapshot } from '../../../source/domain/timeline/notes.ts';
-import { mapVersionChanges, noteApps, noteUpgraders } from '../../../source/domain/timeline/upgrades.ts';
+import {
+  draftUpgradeResults,
+  mapVersionChanges,
+  noteApps,
+  noteUpgraders,
+} from '../../../source/domain/timeline/upgrades.ts';
 import { appKey } from '../../helpers/apps.ts';
 import {
+  crashingPod,
   minute,
   type NodeParts,
   newTalos,
   oldTalos,
+  troubledApp,
   tupprAt,
   upgradeNode,
   upgradeNodes,
@@ -127,4 +134,28 @@ it('checks no application while a node restarts, but beside one that has long be
     noteApps([], { nodes: upgradeNodes(parts), apps: new Map(), upgrade: null, now: minute(1) });
   expect([note({ silent: 0 }), note({ upgraded: 0, stage: 'booting' })]).toEqual([[], []]);
   expect([note({}), note({ silent: -60 })].flat()).toMatchObject([{ kind: 'apps' }, { kind: 'apps' }]);
+});
+
+it('begins a new check of the applications after the latest change of version, with the version that one fails on', () => {
+  const zigbee = troubledApp(6, [crashingPod('m1mac', 6)]);
+  const nodes = upgradeNodes({ upgraded: 0 }, { upgraded: 5 });
+  const last = { at: minute(1), until: minute(2), count: 1, failing: [] };
+  expect(
+    noteApps([last], { nodes, apps: new Map([[zigbee.key, zigbee]]), upgrade: null, now: minute(7) }),
+  ).toMatchObject([{ at: minute(7), failing: [{ version: newTalos }] }]);
+});
+
+it('gives each of two upgrades its own result, as a warning only if something broke', () => {
+  const failing = [{ key: appKey('zigbee'), version: 'v1.13.10', since: 0, changedAt: 0 }];
+  const apps = (at: number) =>
+    ({ kind: 'apps', at: minute(at), until: minute(at + 5), count: 3, failing: [] }) as const;
+  const change = (at: number, to: string) => ({ from: oldTalos, to, at: minute(at), by: null });
+  const changes = [change(100, 'v1.13.10'), change(0, newTalos)];
+  const listResults = (...notes: readonly TimelineNote[]) =>
+    draftUpgradeResults(notes, changes).map(({ at, gravity }) => [at, gravity]);
+  expect(listResults(apps(-60), apps(1), { ...apps(200), failing })).toEqual([
+    [minute(2), 'calm'],
+    [minute(200), 'warning'],
+  ]);
+  expect(listResults(apps(-60), apps(200))).toEqual([[minute(200), 'calm']]);
 });

@@ -182,6 +182,21 @@ describe('a stuck upgrade', () => {
     );
   });
 
+  it('names the budget rather than the Job that it has made fail, and quotes both', () => {
+    const failed = { phase: 'failed', failed: [{ node: 'intel', error: 'Job failed' }] } as const;
+    const tuppr = tupprAt(failed, { cordonedAt: minute(0), blocked: blocked(true), failedJob });
+    const { kind, evidence } = look(6, draining, tuppr)?.hold ?? {};
+    expect([kind, evidence?.map(({ label }) => label)]).toEqual(['budget', ['keeps', 'tuppr', 'Job log', 'Job log']]);
+  });
+
+  it('does not blame health checks for another wait', () => {
+    const healthChecks = ['Ceph'];
+    expect(look(20, upgradeNodes(), tupprAt({ phase: 'waiting', healthChecks }))?.hold?.kind).toBe('no progress');
+    expect(look(20, upgradeNodes(), tupprAt({ phase: 'checking' }))?.hold?.kind).toBe('no progress');
+    expect(look(5, upgradeNodes(), tupprAt({ phase: 'waiting' }))?.text).toBe('tuppr is upgrading, 0 of 3 done');
+    expect(look(5, upgradeNodes(), tupprAt({ healthChecks }))?.text).toBe('tuppr is upgrading, 0 of 3 done');
+  });
+
   it('says at once that tuppr has failed', () => {
     expect(look(0, upgradeNodes(), tupprAt({ phase: 'failed' }))?.hold?.text).toBe("tuppr's upgrade has failed");
   });

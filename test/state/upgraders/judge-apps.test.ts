@@ -50,6 +50,13 @@ it('raises the alarm for a crash on the node that has just come back', () => {
   expect(listTroubled(starting, troubledApp(2, [crashingPod('intel', 2)]))).toHaveLength(1);
 });
 
+it('excuses an application only if all its failing pods wait for the node', () => {
+  const withPod = (pod: AppPod) => troubledApp(0, [waitingPod(''), pod]);
+  expect(listTroubled(rebooting, withPod(appPod('db-2', 'ryzen')))).toEqual([]);
+  expect(listTroubled(rebooting, withPod(crashingPod('ryzen', 0)))).toHaveLength(1);
+  expect(listTroubled(starting, withPod(crashingPod('intel', 0, { isInCrashLoop: false })))).toHaveLength(1);
+});
+
 it('excuses what went down after such an application, but not what did before it', () => {
   const client = (since: number) => troubledApp(since, [crashingPod('ryzen', -500)]);
   expect(listTroubled(rebooting, database(), client(1))).toEqual([]);
