@@ -103,7 +103,7 @@ function getRowKey({ target, kubernetes }: TargetRow): string {
 /** This placeholder matches the first Kubernetes row, whose real key is unknown while the versions load. */
 export const firstKubernetesRowKey = 'Kubernetes';
 
-/** Until the user moves the cursor, it is on the chosen target, or else on the first Talos row. That goes back only after a broken upgrade. */
+/** Until the user moves the cursor, it is on the chosen target, on the way back after a broken upgrade, or on the recommended row. */
 export function getTargetCursorIndex(screen: Screen): number {
   const { target } = screen.view.getState().upgrade.choices;
   const rows = listTargetRows(screen);
@@ -115,11 +115,11 @@ export function getTargetCursorIndex(screen: Screen): number {
     cursor === firstKubernetesRowKey ? row.kubernetes !== undefined : getRowKey(row) === cursor,
   );
   const chosen = rows.findIndex((row) => isSameTarget(target, row.target));
-  const isBackFirst = countBlamedApps(screen) > 0;
-  const first = rows.findIndex((row) => row.kubernetes === undefined && (isBackFirst || row.upgradedOn === undefined));
+  const back = countBlamedApps(screen) > 0 ? rows.findIndex((row) => row.upgradedOn !== undefined) : -1;
+  const first = rows.findIndex((row) => row.kubernetes === undefined && row.upgradedOn === undefined);
   const [sound] = listSoundSuggestions(screen);
   const recommended = rows.findIndex((row) => row.suggestion?.version === (sound?.version ?? null));
-  return [moved, chosen, recommended].find((at) => at >= 0) ?? first;
+  return [moved, chosen, back, recommended].find((at) => at >= 0) ?? first;
 }
 
 export function upgradeTargetText({ version, image }: UpgradeTarget): string {
