@@ -1,8 +1,9 @@
 import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
+import { findAbsentSoleControlPlane, isOnlyMissingControlPlane } from '../../domain/cluster/status/planned-outage.ts';
 import type { WorkedNode } from '../../domain/upgraders/outside-upgrade.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectProblems } from '../findings.ts';
-import { memoize, selectNodeVerdict } from '../selectors.ts';
+import { memoize, selectNodes, selectNodeVerdict } from '../selectors.ts';
 
 /** The nodes that somebody else works on, or that still start after it. One with a real problem is left out. */
 export const selectPlannedWork = memoize(
@@ -16,7 +17,10 @@ export const selectPlannedWork = memoize(
 
 /** Whether a change of health is only somebody else's upgrade. @param key - a node's address, or "etcd" */
 export function isPlannedByOther(state: ClusterState, key: string): boolean {
-  const planned = selectPlannedWork(state);
-  if (key !== 'etcd') return planned.some(({ address }) => address === key);
-  return Boolean(state.outsideUpgrade?.nodes.length) && selectProblems(state).length === 0;
+  if (key === 'etcd') return Boolean(state.outsideUpgrade?.nodes.length) && selectProblems(state).length === 0;
+  const isPlanned = (wanted?: string): boolean => selectPlannedWork(state).some(({ address }) => address === wanted);
+  const nodes = selectNodes(state.nodes);
+  const node = state.nodes.byId[key];
+  if (isPlanned(key)) return true;
+  return !!node && isPlanned(findAbsentSoleControlPlane(nodes)?.address) && isOnlyMissingControlPlane(node, nodes);
 }

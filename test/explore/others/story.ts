@@ -16,6 +16,7 @@ export interface Trouble {
   readonly holds?: true;
   /** What the doctor must name. */
   readonly subject: RegExp;
+  /** Without tuppr, the cluster does not show it. */
   readonly needsTuppr?: true;
 }
 
@@ -30,7 +31,12 @@ export const troubles = {
   'crashes the pods that come to it': { sets: ['upgrade-crashes-apps'], isOfVersion: true, subject: /CrashLoop|crash/ },
   'has an application that failed before': { sets: ['tied-app-crashes'], subject: tied },
   'gets a broken update of its application': { sets: ['tied-app-updated'], step: 'install', subject: tied },
-  'has a budget that blocks its drain': { sets: ['budget'], holds: true, subject: /budget default\/database-/ },
+  'has a budget that blocks its drain': {
+    sets: ['budget'],
+    holds: true,
+    subject: /budget default\/database-/,
+    needsTuppr: true,
+  },
   'has no space to install': { sets: ['upgrade-install-fails'], holds: true, subject: /Job/, needsTuppr: true },
   'does not boot the new version': { sets: ['upgrade-rolls-back'], holds: true, subject: /Job/, needsTuppr: true },
   'waits for a health check': { sets: ['tuppr-check-fails'], holds: true, subject: /health check/, needsTuppr: true },
