@@ -79,7 +79,7 @@ function describeProgress(upgrader: Upgrader, nodes: readonly NodeRecord[], now:
     const names = current.length > 1 ? `${current.length} nodes` : node ? nodeName(node) : first;
     return `${upgrader.program} is upgrading ${names}${count(total - waiting + current.length)}`;
   }
-  const isChecking = phase !== 'working' && healthChecks.length > 0 && now - since > minuteMs;
+  const isChecking = phase !== 'working' && healthChecks.length > 0 && (phase === 'checking' || now - since > minuteMs);
   return `${upgrader.program} ${isChecking ? 'waits for its health checks' : 'is upgrading'}${count(total - waiting, ' done')}`;
 }
 

@@ -163,6 +163,7 @@ describe('a stuck upgrade', () => {
       'tuppr waits for its health checks, 0 of 3 done',
     );
     const checking = tupprAt({ phase: 'checking', healthChecks, message: 'timeout' });
+    expect(look(0, upgradeNodes(), checking)?.text).toContain('waits for its health checks');
     expect(look(1.9, upgradeNodes(), checking)?.hold).toBeNull();
     expect(look(2, upgradeNodes(), checking)?.hold).toMatchObject({
       text: "tuppr's upgrade waits for a health check: Ceph is healthy",
