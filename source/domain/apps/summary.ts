@@ -79,10 +79,11 @@ export function summarizeApps(
   const counts = troubled.filter(({ state }) => (state === 'down') === (worst.state === 'down'));
   const glyph = appGlyphs[worst.state];
   const word = worst.state === 'down' ? 'down' : 'degraded';
-  const blame = counts.every((app) => app.blame?.isProven) ? worst.blame : undefined;
+  const blames = counts.flatMap(({ blame }) => (blame?.isProven ? blame : []));
+  const since = blames[0] ? `${blames.length < counts.length ? `, ${blames.length}` : ''} since the upgrade` : '';
   return {
-    text: `${glyph} ${counts.length} of ${total} ${word}${blame ? ` since the upgrade to ${blame.change.to}` : ''}`,
-    short: `${glyph} ${pluralize(counts.length, 'app')} ${word}${blame ? ' since the upgrade' : ''}`,
+    text: `${glyph} ${counts.length} of ${total} ${word}${since}${blames[0] ? ` to ${blames[0].change.to}` : ''}`,
+    short: `${glyph} ${pluralize(counts.length, 'app')} ${word}${since}`,
     isTrouble: true,
   };
 }

@@ -32,6 +32,7 @@ const maxReplacementMs = minuteMs / 2;
 const maxOnsetMs = 15 * minuteMs;
 /** An edit this close to an upgrade explains a failure just as well. */
 const sameTimeMs = hourMs;
+const bootTimeErrorMs = 10_000;
 const maxBaselineAgeMs = 7 * dayMs;
 
 const toWorkload = ({ pods, wanted }: Application): Workload => ({
@@ -63,7 +64,7 @@ function findSuspect(app: Application, upgraded: readonly UpgradedNode[], { node
     return null;
   // A pod that finds no node was evicted for the next boot. That node may have come back without what the pod needs.
   const hasEvicted = ({ node, createdAt }: AppPod, { change }: UpgradedNode): boolean =>
-    node === '' && createdAt !== null && createdAt - minuteMs < change.at && change.at - createdAt < maxDrainMs;
+    node === '' && createdAt !== null && createdAt - bootTimeErrorMs < change.at && change.at - createdAt < maxDrainMs;
   // It may also be waiting for a node that is still away.
   for (const node of finding.failsOn || away.length === 0 ? back : []) {
     const pod = failing.find((one) => (finding.failsOn ? one.node === node.kubernetesName : hasEvicted(one, node)));

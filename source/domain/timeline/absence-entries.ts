@@ -38,7 +38,8 @@ function getAbsenceOperation(absence: MachineAbsence): string {
   const { ours, boot } = absence;
   // A rollback undoes an upgrade before it, whose boot may have gone unseen.
   if (ours.at(-1)?.kind === 'rollback') return 'rollback';
-  if (boot?.cause === 'upgrade' || ours.some(({ kind }) => kind === 'upgrade')) return 'upgrade';
+  if (boot?.cause === 'upgrade' || absence.upgrader !== null || ours.some(({ kind }) => kind === 'upgrade'))
+    return 'upgrade';
   const logged = boot?.cause === 'requested' ? boot.detail : null;
   return ours.at(-1)?.kind ?? logged ?? operationByStage[getShutdownStage(absence) ?? ''] ?? 'reboot';
 }

@@ -1,5 +1,6 @@
 import { minuteMs } from '../base/duration.ts';
 import { isCauseOfConfigUpdate, type PastChange } from '../cluster/history/history.ts';
+import { tupprImageUpdateMs } from '../upgraders/controller.ts';
 import { describeCompletedOperation } from './absence-entries.ts';
 import { isDisruptiveChange } from './absences.ts';
 import { createInstantEntry, type EntryDraft, type TimelineContext, toEntryNodes } from './drafts.ts';
@@ -73,9 +74,6 @@ function draftMemoryKillEntries({ machine, notes }: MachineNotes): readonly Entr
   );
 }
 
-/** tuppr writes the new install image into the configuration once the node is back. */
-const imageUpdateMs = 15 * minuteMs;
-
 /** Covers memory kills, new kubelet versions and configuration changes made outside talos-tui. */
 export function draftMachineEntries(own: MachineNotes, { changes, spans }: TimelineContext): readonly EntryDraft[] {
   const { machine, notes } = own;
@@ -91,7 +89,7 @@ export function draftMachineEntries(own: MachineNotes, { changes, spans }: Timel
   );
   const configured = filterByKind(notes, 'configured')
     .filter(({ at }) => !changes.some((one) => isCauseOfConfigUpdate(one, machine.address, at)))
-    .filter(({ at }) => !filterByKind(notes, 'upgraded').some((one) => at > one.at && at - one.at < imageUpdateMs))
+    .filter(({ at }) => !filterByKind(notes, 'upgraded').some((one) => at > one.at && at - one.at < tupprImageUpdateMs))
     .map(
       (note): EntryDraft => ({
         ...draftChangeEntry('configuration', note.at, 'configuration changed outside talos-tui'),

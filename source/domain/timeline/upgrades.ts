@@ -8,6 +8,7 @@ import { isUnresponsive, type NodeRecord } from '../cluster/nodes/node.ts';
 import { getTalosVersion } from '../cluster/nodes/node-facts.ts';
 import type { VersionChange } from '../cluster/nodes/version-change.ts';
 import { isRebootOverdue } from '../cluster/status/planned-outage.ts';
+import { getBootTime } from '../cluster/status/transitions.ts';
 import { getAppName } from '../kubernetes/workload.ts';
 import { namesVersion, type Upgrader } from '../upgraders/controller.ts';
 import { isTakenDownByOther, type OutsideUpgrade } from '../upgraders/outside-upgrade.ts';
@@ -17,7 +18,7 @@ import { filterByKind, groupByMachine, type TimelineNote, toMachineSnapshot } fr
 
 export function toVersionChange({ boot, from, ours, upgrader }: MachineAbsence): VersionChange | null {
   const to = boot && getBootedVersion(boot);
-  if (!boot || from === null || to === null || from === to) return null;
+  if (!boot || (from ?? upgrader) === null || to === null || from === to) return null;
   return { from, to, at: boot.at, by: ours.length > 0 ? 'you' : upgrader };
 }
 
@@ -38,20 +39,22 @@ export function mapVersionChanges(
 /** tuppr also lists a node as completed that it found upgraded, so its run must have ended soon after the boot. */
 const maxRunMs = 6 * hourMs;
 
+function hasUpgraded({ progress }: Upgrader, node: NodeRecord, bootedAt: number): boolean {
+  const { current, completed, since, editedAt = Number.POSITIVE_INFINITY } = progress;
+  const name = getKubernetesName(node) ?? '';
+  const isListed = completed.includes(name) && Math.abs(since - bootedAt) < maxRunMs;
+  // Without an earlier boot, only a boot between the object's edit and the end of its run shows an upgrade.
+  return node.versionChange ? isListed || current.includes(name) : isListed && editedAt < bootedAt && bootedAt < since;
+}
+
 /** Notes the changes of version that a controller reports as its own. Its object forgets them with the next. */
 export function noteUpgraders(nodes: readonly NodeRecord[], upgraders: readonly Upgrader[]): readonly TimelineNote[] {
   return nodes.flatMap((node): TimelineNote[] => {
-    const change = node.versionChange;
-    if (!change || change.by !== null) return [];
-    const name = getKubernetesName(node) ?? '';
-    const upgrader = upgraders.find((one) => {
-      const { current, completed, since } = one.progress;
-      const isItsOwn = current.includes(name) || (completed.includes(name) && Math.abs(since - change.at) < maxRunMs);
-      return isItsOwn && namesVersion(one, change.to);
-    });
-    const machine = toMachineSnapshot(node);
+    const { at = getBootTime(node), to: version = getTalosVersion(node), by = null } = node.versionChange ?? {};
+    if (by !== null || at === null || version === null) return [];
+    const upgrader = upgraders.find((one) => namesVersion(one, version) && hasUpgraded(one, node, at));
     return upgrader
-      ? [{ kind: 'upgraded', machine, at: change.at, version: change.to, program: upgrader.program }]
+      ? [{ kind: 'upgraded', machine: toMachineSnapshot(node), at, version, program: upgrader.program }]
       : [];
   });
 }
@@ -105,7 +108,7 @@ export function draftUpgradeResults(
     const text =
       broken.length === 0
         ? `on ${to}, everything that ran before still runs (${pluralize(after.count - after.failing.length, 'app')})`
-        : `not running after the change to ${to}: ${formatNameList(broken.map(({ key }) => getAppName(key)))}`;
+        : `not running after the change to ${to}: ${formatNameList(broken.map(({ key, changedAt }) => `${getAppName(key)}${changedAt > before.until ? ' (also edited)' : ''}`))}`;
     const entry = createInstantEntry(Math.max(after.at, at + minResultAgeMs));
     return [
       {

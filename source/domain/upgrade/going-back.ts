@@ -39,7 +39,7 @@ export function findPreviousVersion(
     const noted = getLastUpgrade(node);
     const reported = findLastUpgrade(survey, node);
     if (reported) return { version: reported.own.from, day: reported.run.day };
-    return noted ? { version: noted.from, day: formatDateAndTime(noted.at).slice(0, 10) } : [];
+    return noted?.from ? { version: noted.from, day: formatDateAndTime(noted.at).slice(0, 10) } : [];
   });
   return found.toSorted((a, b) => b.day.localeCompare(a.day) || compareVersions(b.version, a.version))[0] ?? null;
 }

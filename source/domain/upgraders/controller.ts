@@ -1,4 +1,5 @@
 import type { AppRecord } from '../apps/types.ts';
+import { minuteMs } from '../base/duration.ts';
 import { parseWorkloadKey } from '../kubernetes/workload.ts';
 
 export type UpgraderProgram = 'tuppr' | 'system-upgrade-controller';
@@ -15,6 +16,8 @@ export interface UpgraderProgress {
   readonly failed: readonly { readonly node: string; readonly error: string }[];
   /** When this phase began, as far as the object tells. */
   readonly since: number;
+  /** When its spec was last edited. */
+  readonly editedAt?: number;
   /** When it began to drain the node itself. It uncordons the node between its attempts. */
   readonly drainingSince?: number;
   readonly healthChecks: readonly string[];
@@ -77,3 +80,6 @@ export const adviseRevertInGit = (
   { program, kind, name }: Pick<UpgradeControllerObject, 'program' | 'kind' | 'name'>,
   version: string,
 ): string => `revert it in Git: once ${kind} ${name} names ${version} again, ${program} installs that itself`;
+
+/** tuppr writes the new install image into a node's configuration within this time of its boot. */
+export const tupprImageUpdateMs = 15 * minuteMs;

@@ -78,7 +78,7 @@ function findNodeHold(upgrader: Upgrader, node: NodeRecord, now: number): HoldDr
   return {
     kind: 'job',
     text: `${program}'s upgrade Job failed${error ? `: ${error}` : ''}`,
-    next: `The node still runs its old version. Fix what the error names.${failure ? ` ${program} has given up, and starts again when its object changes.` : ''}`,
+    next: `The node still runs its old version. ${job?.lines.length ? 'Fix what its last lines name.' : `The log of the Job cannot be read, so read that of ${program}.`}${failure ? ` ${program} has given up, and starts again when its object changes.` : ''}`,
     evidence,
   };
 }
@@ -93,7 +93,7 @@ function findClusterHold({ program, progress }: Upgrader, nodes: readonly NodeRe
   if (phase === 'checking' && healthChecks.length > 0) {
     return {
       kind: 'health check',
-      text: `${program}'s upgrade waits for a health check: ${formatNameList(healthChecks)}`,
+      text: `${program}'s upgrade waits for ${healthChecks.length > 1 ? 'one of these health checks' : 'a health check'}: ${formatNameList(healthChecks)}`,
       next: `${program} goes on as soon as all checks pass. Fix what they test, or correct them in Git.`,
       since,
       evidence,

@@ -1,9 +1,12 @@
+import type { AppRecord } from '../apps/types.ts';
 import { minuteMs } from '../base/duration.ts';
 import { getLastValue } from '../base/loaded.ts';
 import { getKubernetesName } from '../cluster/inventory/kubernetes-nodes.ts';
 import { isUnresponsive, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
-import { getTalosVersion } from '../cluster/nodes/node-facts.ts';
+import { getLastUpgrade, getTalosVersion } from '../cluster/nodes/node-facts.ts';
 import { isRebootOverdue } from '../cluster/status/planned-outage.ts';
+import { getBootTime } from '../cluster/status/transitions.ts';
+import { isOfKind } from '../kubernetes/workload.ts';
 import { namesVersion, type Upgrader } from './controller.ts';
 import { findUpgradeHold, type UpgradeHold } from './holds.ts';
 
@@ -31,6 +34,8 @@ export interface OutsideUpgradeInput {
   readonly upgraders: readonly Upgrader[];
   /** Whether this program may have taken the node down. */
   readonly isOurs: (node: NodeRecord) => boolean;
+  /** A cordon may be read too late, but the pods show a drain at once. */
+  readonly apps?: AppRecord | null;
   readonly now: number;
 }
 
@@ -40,21 +45,41 @@ const settleMs = 2 * minuteMs;
 const getStage = ({ facts }: NodeRecord): string | undefined => getLastValue(facts.machineStatus)?.stage;
 export const isNodeCordoned = ({ facts }: NodeRecord): boolean => getLastValue(facts.kubernetes)?.cordoned === true;
 
+const maxDrainMs = 10 * minuteMs;
+
+/** Pods have just been evicted, and only those of DaemonSets are left on the node. */
+function looksDrained(node: NodeRecord, { apps, now }: OutsideUpgradeInput): boolean {
+  const movable = [...(apps?.values() ?? [])].filter(({ key }) => !isOfKind(key, 'DaemonSet'));
+  return (
+    movable.some(({ periods }) => periods.some(({ isDisrupted, since }) => isDisrupted && now - since < maxDrainMs)) &&
+    !movable.some(({ pods }) => pods.some((pod) => pod.node === getKubernetesName(node)))
+  );
+}
+
+const isBootingNewVersion = (node: NodeRecord): boolean =>
+  getStage(node) === 'booting' &&
+  Math.abs((getLastUpgrade(node)?.at ?? 0) - (getBootTime(node) ?? 0)) < minuteMs &&
+  node.versionChange !== undefined;
+
 /** talosctl 1.13 drains a node and asks it to reboot. Before that, the node has a stage of its own. */
-const isTakenDownByHand = (node: NodeRecord): boolean =>
-  getStage(node) === 'upgrading' || (getStage(node) === 'rebooting' && isNodeCordoned(node));
+function findWorkByHand(node: NodeRecord, input: OutsideUpgradeInput): 'upgrade' | 'reboot' | null {
+  if (getStage(node) === 'upgrading' || isBootingNewVersion(node)) return 'upgrade';
+  return getStage(node) === 'rebooting' && (isNodeCordoned(node) || looksDrained(node, input)) ? 'reboot' : null;
+}
 
 function trackNode(
   node: NodeRecord,
   before: WorkedNode | undefined,
   isCurrent: boolean,
-  { isOurs, now }: OutsideUpgradeInput,
+  input: OutsideUpgradeInput,
 ): WorkedNode | null {
+  const { isOurs, now } = input;
+  const byHand = findWorkByHand(node, input);
   const isAway = before?.endedAt === null && (isUnresponsive(node) || getStage(node) !== 'running');
-  const isWorkedOn = isCurrent || isAway || isTakenDownByHand(node);
+  const isWorkedOn = isCurrent || isAway || byHand !== null;
   if (!isWorkedOn && !before) return null;
   if (isRebootOverdue(node, now) || (!isCurrent && !before?.isUpgrade && isOurs(node))) return null;
-  const isUpgrade = isCurrent || before?.isUpgrade === true || getStage(node) === 'upgrading';
+  const isUpgrade = isCurrent || before?.isUpgrade === true || byHand === 'upgrade';
   const endedAt = isWorkedOn ? null : (before?.endedAt ?? now);
   return endedAt !== null && now - endedAt >= settleMs ? null : { address: node.address, isUpgrade, endedAt };
 }

@@ -159,10 +159,11 @@ async function readUpgrader(
   const jobs = hasWork ? await readJobPods(api, controller, object.name) : [];
   const stated = object.program === 'tuppr' ? listed : withJobProgress(listed, jobs);
   const leadMs = Math.round(getClockLead(api) / clockStepMs) * clockStepMs;
-  const { since, drainingSince, current, failed } = stated;
+  const { since, editedAt, drainingSince, current, failed } = stated;
   const progress = {
     ...stated,
     since: since - leadMs,
+    ...(editedAt && { editedAt: editedAt - leadMs }),
     ...(drainingSince && { drainingSince: drainingSince - leadMs }),
   };
   const nodes = hasWork ? [...new Set([...current, ...failed.map(({ node }) => node)])] : [];

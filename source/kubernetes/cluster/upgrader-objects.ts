@@ -105,6 +105,7 @@ function getTupprProgress(listed: TupprObject, isSuspended: boolean): UpgraderPr
     completed: status?.completedNodes ?? [],
     failed: (status?.failedNodes ?? []).map(({ nodeName, lastError }) => ({ node: nodeName, error: lastError })),
     since,
+    editedAt: getEditTime(listed),
     ...(status?.phase === 'Draining' && { drainingSince: since }),
     healthChecks: (spec?.healthChecks ?? []).map(
       ({ kind, name, description }) => description || `${kind} ${name}`.trim(),

@@ -1,7 +1,8 @@
 import { createKubernetesReader, type KubernetesAccess } from '../../state/preflight/call-kubernetes.ts';
 import { createUpgraderWatch, type UpgraderWatch } from '../../state/upgraders/upgrader-watch.ts';
-import type { ClusterSetup } from '../cluster-setup.ts';
+import type { StateSetup } from '../history.ts';
 import { readChangeHistory } from '../history.ts';
+import type { Transport } from '../transport.ts';
 import { withDialer } from '../transport.ts';
 
 /** The API server may go down with the node that is being upgraded, and the next attempt should follow soon. */
@@ -9,7 +10,7 @@ const timeoutMs = 10_000;
 
 export const openUpgraderWatch = (
   kubernetes: KubernetesAccess,
-  setup: Pick<ClusterSetup, 'transport' | 'settings' | 'stateFolder'>,
+  setup: StateSetup & { readonly transport: Transport },
 ): UpgraderWatch =>
   createUpgraderWatch({
     cluster: kubernetes.cluster,

@@ -1,41 +1,53 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Application, AppRecord } from '../../domain/apps/types.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
 import { getKubernetesName } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
+import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { blameUpgrades } from '../../domain/judge/blame-upgrade.ts';
-import { listExcusedApps, type WorkedNames } from '../../domain/upgraders/excused-apps.ts';
+import { isRecovering, listExcusedApps, type WorkedNames } from '../../domain/upgraders/excused-apps.ts';
 import { isTakenDownByOther } from '../../domain/upgraders/outside-upgrade.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectNodes } from '../selectors.ts';
 
 function listWorkedNames({ nodes, outsideUpgrade }: ClusterState): WorkedNames {
-  const names = { away: [] as string[], starting: [] as string[] };
-  for (const { address } of outsideUpgrade?.nodes ?? []) {
-    const node = nodes.byId[address];
-    // talosctl uncordons a node, and its pods start, before the controller says that the work has ended.
-    if (node) names[isTakenDownByOther(node, outsideUpgrade) ? 'away' : 'starting'].push(getKubernetesName(node) ?? '');
-  }
-  return names;
+  const worked = (outsideUpgrade?.nodes ?? []).flatMap(({ address }) => nodes.byId[address] ?? []);
+  // talosctl uncordons a node, and its pods start, before the controller says that the work has ended.
+  const away = worked.filter(
+    (node) => isTakenDownByOther(node, outsideUpgrade) || !getLastValue(node.facts.kubernetes)?.ready,
+  );
+  const toNames = (some: readonly NodeRecord[]) => some.map((node) => getKubernetesName(node) ?? '');
+  return {
+    away: toNames(away),
+    starting: toNames(worked.filter((node) => !away.includes(node))),
+    lastBootAt: Math.max(
+      0,
+      ...selectNodes(nodes).map((node) => (away.includes(node) ? 0 : (node.versionChange?.at ?? 0))),
+    ),
+  };
 }
 
 /** Adds to the record what upgrades mean for the applications in trouble. It returns the same object while nothing changes. */
 export function createAppJudge(): (record: AppRecord, state: ClusterState, now: number) => AppRecord {
   let last: { record: AppRecord; changed: readonly Application[]; result: AppRecord } | undefined;
 
-  function listExcused(record: AppRecord, troubled: readonly Application[], state: ClusterState, now: number) {
-    const names = listWorkedNames(state);
-    if (names.away.length + names.starting.length === 0) return new Set();
-    const fresh = troubled.filter(({ key }) => !last?.result.get(key)?.isTroubled);
-    const waiting = [...record.values()].filter(({ isTroubled, isFiller }) => !isTroubled && !isFiller);
-    return listExcusedApps(fresh, waiting, names, now);
+  /** When each application was last excused, for as long as it is not up. */
+  const excusedAt = new Map<string, number>();
+
+  function noteExcuses(record: AppRecord, state: ClusterState, now: number): void {
+    for (const key of excusedAt.keys()) if ((record.get(key)?.state ?? 'up') === 'up') excusedAt.delete(key);
+    if (!state.outsideUpgrade?.nodes.length) return;
+    const apps = [...record.values()].filter(({ key }) => !last?.result.get(key)?.isTroubled);
+    for (const key of listExcusedApps(apps, listWorkedNames(state), now)) excusedAt.set(key, now);
   }
 
   function listChanged(record: AppRecord, state: ClusterState, now: number): readonly Application[] {
+    noteExcuses(record, state, now);
     const troubled = [...record.values()].filter(({ isTroubled }) => isTroubled);
     if (troubled.length === 0) return [];
-    const excused = listExcused(record, troubled, state, now);
     const blames = blameUpgrades(troubled, { nodes: selectNodes(state.nodes), checks: state.appChecks ?? [], now });
     return troubled.flatMap((app) => {
-      if (excused.has(app.key)) return { ...app, isTroubled: false };
+      const at = excusedAt.get(app.key);
+      if (at !== undefined && isRecovering(app, at, now)) return { ...app, isTroubled: false };
       const blame = blames.get(app.key);
       return blame ? { ...app, blame } : [];
     });

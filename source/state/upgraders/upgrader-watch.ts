@@ -71,7 +71,13 @@ export function createUpgraderWatch(options: UpgraderWatchOptions): UpgraderWatc
     const now = Date.now();
     const { nodes, upgraders = [], outsideUpgrade: before = null } = cluster.getState();
     const current = now - readAt < maxStatusAgeMs ? upgraders : [];
-    const outsideUpgrade = trackOutsideUpgrade(before, { nodes: selectNodes(nodes), upgraders: current, isOurs, now });
+    const outsideUpgrade = trackOutsideUpgrade(before, {
+      nodes: selectNodes(nodes),
+      upgraders: current,
+      apps: getCurrentApps(cluster.getState()),
+      isOurs,
+      now,
+    });
     if (!isDeepStrictEqual(outsideUpgrade, before)) updateStore(cluster, (state) => ({ ...state, outsideUpgrade }));
   }
 

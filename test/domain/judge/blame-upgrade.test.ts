@@ -149,6 +149,16 @@ describe('with several nodes and applications', () => {
     );
   });
 
+  it('counts in the header how many of those in trouble fail since the upgrade', () => {
+    const apps = [
+      { ...zigbee, blame: blame(zigbee) ?? expect.unreachable() },
+      { ...zigbee, key: appKey('other') },
+    ];
+    expect(summarizeApps({ apps: ok(new Map(apps.map((app) => [app.key, app]))) })?.short).toBe(
+      '✖ 2 apps down, 1 since the upgrade',
+    );
+  });
+
   it('takes no check from after the upgrade for one from before', () => {
     expect(judged(zigbee, { checks: [check(280, 300)] })).toBe('intel?');
   });
@@ -168,8 +178,8 @@ describe('with several nodes and applications', () => {
 
   it.each([
     [-0.5, 'intel'],
-    [0.5, 'intel'],
-    [2, 'none'],
+    [0.1, 'intel'],
+    [0.5, 'none'],
   ])('holds a pending pod from minute %d against %s', (at, node) => {
     const pod = appPod('zigbee-1', '', { problem: 'Insufficient', createdAt: minute(at), changedAt: null });
     const app = troubledApp(at, [pod], { unavailableSince: minute(at) });

@@ -76,6 +76,18 @@ describe('a change of version', () => {
     expect(noteUpgraders([intel], [tupprAt({ current: ['intel'] })])).toEqual(notes);
   });
 
+  it('is known from the controller alone if the node booted during its run', () => {
+    const unseen = { ...intel, versionChange: undefined };
+    const note = (edited: number, ended: number) =>
+      noteUpgraders(
+        [unseen],
+        [tupprAt({ phase: 'idle', completed: ['intel'], editedAt: minute(edited), since: minute(ended) })],
+      );
+    expect(findChange(boot(0, newTalos), ...note(-5, 20))).toEqual({ ...change, from: null, by: 'tuppr' });
+    expect(listTexts(boot(0, newTalos), ...note(-5, 20))).toEqual(['Talos upgraded to v1.13.9, by tuppr']);
+    expect([note(5, 20), note(-20, -5)]).toEqual([[], []]);
+  });
+
   it.each([
     ['found the node upgraded the next day', intel, tupprAt({ completed: ['intel'], since: minute(1000) })],
     ['names another version', intel, { ...tupprAt({ completed: ['intel'] }), version: oldTalos }],

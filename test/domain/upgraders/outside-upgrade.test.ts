@@ -91,12 +91,30 @@ describe('an upgrade with plain talosctl', () => {
     expect(look(0, upgradeNodes(rebooting, rebooting))?.text).toBe('2 nodes are being rebooted');
   });
 
-  it.each([
-    { stage: 'rebooting' },
-    { isCordoned: true },
-    { isCordoned: true, silent: 0 },
-    { upgraded: 0, stage: 'booting' },
-  ])('is not assumed for a node that is only %o', (parts) => expect(look(1, upgradeNodes(parts))).toBeNull());
+  it.each([{ stage: 'rebooting' }, { isCordoned: true }, { isCordoned: true, silent: 0 }])(
+    'is not assumed for a node that is only %o',
+    (parts) => expect(look(1, upgradeNodes(parts))).toBeNull(),
+  );
+
+  it('is recognised by the pods if the cordon was not read, or by the new version if nothing else was', () => {
+    const periods = [{ state: 'short', since: minute(0), isDisrupted: true }] as const;
+    const rebootWithPodOn = (node: string, now: number) => {
+      const apps = new Map([['web', troubledApp(0, [appPod('web-1', node)], { periods })]]);
+      return trackOutsideUpgrade(null, {
+        nodes: upgradeNodes({ stage: 'rebooting' }),
+        upgraders: [],
+        apps,
+        isOurs: () => false,
+        now: minute(now),
+      })?.text;
+    };
+    expect([rebootWithPodOn('ryzen', 1), rebootWithPodOn('intel', 1), rebootWithPodOn('ryzen', 10)]).toEqual([
+      'intel is being rebooted',
+      undefined,
+      undefined,
+    ]);
+    expect(look(1, upgradeNodes({ upgraded: 0, stage: 'booting' }))?.text).toBe('intel is being upgraded');
+  });
 
   it('is not assumed for our own run', () => {
     expect(follow(true)(0, upgradeNodes({ stage: 'upgrading' }))).toBeNull();

@@ -65,6 +65,31 @@ it('excuses what went down after such an application, but not what did before it
   expect(listTroubled(rebooting, database('', 0, { state: 'short' }), client(1))).toEqual([appKey('zigbee')]);
 });
 
+it('waits for the back-off of a client after its server is back, until it crashes again', () => {
+  const judge = createAppJudge();
+  const client = (at: number) =>
+    troubledApp(1, [crashingPod('ryzen', -500, { crash: { at: minute(at), reason: '', container: '' } })]);
+  const isTroubled = (at: number, now: number) =>
+    judge(toRecord(client(at)), clusterOf(upgradeNodes()), minute(now)).get(appKey('zigbee'))?.isTroubled;
+  judge(toRecord(database(), client(2)), rebooting, minute(3));
+  expect([isTroubled(2, 8.9), isTroubled(2, 9), isTroubled(4, 5)]).toEqual([false, true, true]);
+});
+
+it('gives a pod without a node a minute after its node is back, also while the next one is away', () => {
+  const judge = createAppJudge();
+  const record = toRecord(troubledApp(0, [waitingPod('', { createdAt: minute(0) })]));
+  const next = upgradeNodes({ upgraded: 2 }, { isCordoned: true });
+  const outsideUpgrade = trackOutsideUpgrade(null, {
+    ...input,
+    nodes: next,
+    upgraders: [tupprAt({ current: ['m1mac'] })],
+  });
+  const isTroubled = (now: number) =>
+    judge(record, clusterOf(next, { outsideUpgrade }), minute(now)).get(appKey('zigbee'))?.isTroubled;
+  judge(record, rebooting, minute(2));
+  expect([isTroubled(2.9), isTroubled(3)]).toEqual([false, true]);
+});
+
 it('keeps reporting what was in trouble before the node went down', () => {
   const judge = createAppJudge();
   const record = toRecord(database());

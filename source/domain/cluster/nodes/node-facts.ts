@@ -64,5 +64,6 @@ export function hasNameOrAddress(node: NodeRecord, name: string): boolean {
 /** The upgrade that gave the node the version that it runs, or null if none is known. */
 export function getLastUpgrade(node: NodeRecord): VersionChange | null {
   const change = node.versionChange;
-  return change?.to === getTalosVersion(node) && compareVersions(change.from, change.to) < 0 ? change : null;
+  if (change?.to !== getTalosVersion(node)) return null;
+  return change.from === null || compareVersions(change.from, change.to) < 0 ? change : null;
 }

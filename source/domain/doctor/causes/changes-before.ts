@@ -6,6 +6,7 @@ import { isCauseOfConfigUpdate, maxStepDurationMs, type PastChange } from '../..
 import { getLastUpgrade } from '../../cluster/nodes/node-facts.ts';
 import type { FindingName } from '../../cluster/status/finding-kinds.ts';
 import { getBootTime } from '../../cluster/status/transitions.ts';
+import { tupprImageUpdateMs } from '../../upgraders/controller.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import { type DoctorFinding, toLocalClock } from '../finding.ts';
 import { hasRegistryResponded } from './dependence.ts';
@@ -38,6 +39,7 @@ function findExternalChange(
 ): readonly RecentChange[] {
   const at = toLocalClock(node, getLastValue(getDetail('configurationAt')));
   if (at === null || at - (getBootTime(node) ?? 0) < bootGraceMs) return [];
+  if (node.versionChange?.by === 'tuppr' && at - node.versionChange.at < tupprImageUpdateMs) return [];
   if (changes.some((change) => isCauseOfConfigUpdate(change, node.address, at))) return [];
   const restarted = getLastList(node.facts.services)
     .filter(({ changedAt }) => changedAt !== null && changedAt > at - 5000 && changedAt - at < minuteMs)
@@ -69,7 +71,7 @@ function findUnexplainedBoot(
   const upgrade = getLastUpgrade(node);
   if (!upgrade || upgrade.by === 'you') return boot;
   const { next, run } = adviseGoingBack(upgrade, sources);
-  const what = `Talos ${upgrade.from} → ${upgrade.to}${upgrade.by === null ? '' : `, by ${upgrade.by}`}`;
+  const what = `Talos ${upgrade.from === null ? 'to' : `${upgrade.from} →`} ${upgrade.to}${upgrade.by === null ? '' : `, by ${upgrade.by}`}`;
   const undo = `If the new Talos version is the cause, ${next}: ${run}`;
   return [
     { kind: 'upgraded elsewhere', at: upgrade.at, node: node.address, what, undo },

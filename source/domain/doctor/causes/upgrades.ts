@@ -31,6 +31,10 @@ export function adviseGoingBack(
   { upgraders = [] }: UpgradeSources,
 ): Required<Pick<Remedy, 'next' | 'run'>> {
   const keeper = upgraders.find((one) => namesVersion(one, to));
+  if (from === null) {
+    const next = 'revert it in Git, whose history has the version from before';
+    return { next, run: talosTuiLine('upgrade', '--dry-run', '--to', 'VERSION') };
+  }
   return keeper
     ? {
         next: `${adviseRevertInGit(keeper, from)}. First check that the cluster can go back`,
