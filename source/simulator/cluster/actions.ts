@@ -5,7 +5,7 @@ import type {
   PowerDownKind,
   SimulatedConfiguration,
 } from '../bare/life-cycle-actions.ts';
-import type { OtherUpgradeAction } from '../other-upgrader/state.ts';
+import type { OtherUpgradeAction } from '../other-upgrader/types.ts';
 import type { ActiveFault, FaultName } from './fault-catalogue.ts';
 
 export type ServiceVerb = 'start' | 'stop' | 'restart';

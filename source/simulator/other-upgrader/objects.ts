@@ -2,8 +2,8 @@ import { generateName } from '../applications/schedule.ts';
 import type { World } from '../cluster/world-state.ts';
 import { toKubernetesTimestamp } from '../storage/workloads.ts';
 import { dayMs } from '../units.ts';
-import { findOtherUpgrade, getCurrentNode, hasEnded, hasTuppr, type OtherUpgrade } from './state.ts';
-import { listUnreachableNodes } from './steps.ts';
+import { findOtherUpgrade, getCurrentNode, hasEnded, hasTuppr, listUnreachableNodes } from './state.ts';
+import type { OtherUpgrade } from './types.ts';
 
 // The fields and messages are those of tuppr 0.5.0.
 

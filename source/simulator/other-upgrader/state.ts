@@ -3,34 +3,7 @@ import type { RecordedAction } from '../cluster/actions.ts';
 import type { FaultName } from '../cluster/fault-catalogue.ts';
 import type { Scenario } from '../cluster/scenario.ts';
 import type { World } from '../cluster/world-state.ts';
-
-/** One try of `talosctl upgrade`. With tuppr, it is a pod of the node's Job. */
-export interface UpgradeAttempt {
-  readonly at: number;
-  readonly failure?: { readonly at: number; readonly error: string };
-}
-
-/** How far somebody else's upgrade has come. Nodes are given by their host names. */
-export interface OtherUpgrade {
-  readonly by: 'tuppr' | 'talosctl';
-  readonly version: string;
-  readonly step:
-    | ('checks' | 'checks timed out' | 'unreachable')
-    | ('install' | 'drain' | 'reboot' | 'verify' | 'back-off')
-    | ('completed' | 'failed');
-  /** The first of these is in progress, or next. */
-  readonly remaining: readonly string[];
-  readonly completed: readonly string[];
-  /** The tries on the node in progress. */
-  readonly attempts: readonly UpgradeAttempt[];
-}
-
-/** Records that somebody else's upgrade has reached a step. */
-export interface OtherUpgradeAction {
-  readonly at: number;
-  readonly node: null;
-  readonly otherUpgrade: OtherUpgrade;
-}
+import type { OtherUpgrade, OtherUpgradeAction } from './types.ts';
 
 export const findOtherUpgrade = ({ actions, now }: Pick<World, 'actions' | 'now'>): OtherUpgradeAction | undefined =>
   actions.findLast((one): one is OtherUpgradeAction => 'otherUpgrade' in one && one.at <= now);
@@ -85,3 +58,6 @@ export function withTuppr(scenario: Scenario, actions: readonly RecordedAction[]
   scenariosWithTuppr.set(scenario, result);
   return result;
 }
+
+export const listUnreachableNodes = ({ byName }: World, { remaining }: OtherUpgrade): readonly string[] =>
+  remaining.filter((name) => byName.get(name)?.reachability !== 'answers');

@@ -4,7 +4,8 @@ import type { NodeState, World } from '../cluster/world-state.ts';
 import { listEvictablePods } from '../kubernetes/kubernetes-objects.ts';
 import { createRebootAction } from '../power/await-reboot.ts';
 import { minuteMs, secondMs } from '../units.ts';
-import { findOtherUpgrade, hasEnded, type OtherUpgrade, tupprId, upgradersByFault } from './state.ts';
+import { findOtherUpgrade, hasEnded, listUnreachableNodes, tupprId, upgradersByFault } from './state.ts';
+import type { OtherUpgrade } from './types.ts';
 
 /** These are scaled by `pace`. */
 const workMs = { install: 10_400, drain: 2000 } as const;
@@ -58,9 +59,6 @@ const check: Step = (context) => {
   if (!isHealthCheckFailing(world, upgrade)) return beginAttempt(context);
   return ageMs < waitsMs.checksTimeout ? [] : moveTo('checks timed out');
 };
-
-export const listUnreachableNodes = ({ byName }: World, { remaining }: OtherUpgrade): readonly string[] =>
-  remaining.filter((name) => byName.get(name)?.reachability !== 'answers');
 
 const isReady = ({ reachability, kubernetesReady, rebooting, kubeletFailed }: NodeState): boolean =>
   reachability === 'answers' && kubernetesReady && !rebooting && !kubeletFailed;

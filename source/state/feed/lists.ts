@@ -8,7 +8,6 @@ import { abortableDelay } from '../pause.ts';
 import { selectEtcd, selectNodes } from '../selectors.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
 import { applyClusterList, type ClusterListName, type ClusterListValue } from '../updates.ts';
-import type { FactReader } from './arrivals.ts';
 import type { CallBudget } from './budget.ts';
 import type { FailoverChannel } from './channel.ts';
 
@@ -196,8 +195,12 @@ function watchEtcdList(store: ClusterStore, readList: () => void): () => void {
   });
 }
 
+interface EtcdStatusReader {
+  read(fact: 'etcdStatus', addresses: readonly string[]): Promise<unknown>;
+}
+
 /** After an election, the members that were read before it seem to lag. Each new term has them read again, once. */
-function watchEtcdTerm(store: ClusterStore, facts: Pick<FactReader, 'read'>): () => void {
+function watchEtcdTerm(store: ClusterStore, facts: EtcdStatusReader): () => void {
   let lastTerm = 0;
   return store.subscribe(({ nodes, allowance }, before) => {
     if (nodes === before.nodes) return;
@@ -216,7 +219,7 @@ function watchEtcdTerm(store: ClusterStore, facts: Pick<FactReader, 'read'>): ()
   });
 }
 
-export function watchEtcd(store: ClusterStore, facts: Pick<FactReader, 'read'>, readList: () => void): () => void {
+export function watchEtcd(store: ClusterStore, facts: EtcdStatusReader, readList: () => void): () => void {
   const stops = [watchEtcdList(store, readList), watchEtcdTerm(store, facts)];
   return () => {
     for (const stop of stops) stop();

@@ -4,12 +4,8 @@ import { isCurrentPod } from '../../../source/simulator/applications/schedule.ts
 import type { SimulatedApplication } from '../../../source/simulator/applications/types.ts';
 import { isClusterWideFault } from '../../../source/simulator/cluster/fault-catalogue.ts';
 import { getWorldAt } from '../../../source/simulator/cluster/world.ts';
-import {
-  createTuppr,
-  findOtherUpgrade,
-  hasEnded,
-  type OtherUpgrade,
-} from '../../../source/simulator/other-upgrader/state.ts';
+import { createTuppr, findOtherUpgrade, hasEnded } from '../../../source/simulator/other-upgrader/state.ts';
+import type { OtherUpgrade } from '../../../source/simulator/other-upgrader/types.ts';
 import { createActionReader, readScenario } from '../../../source/simulator/practice/practice-folder.ts';
 import { pass } from '../../helpers/computer.ts';
 import type { Terminal } from '../../helpers/pty.ts';

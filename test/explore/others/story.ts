@@ -1,5 +1,5 @@
 import type { FaultName } from '../../../source/simulator/cluster/fault-catalogue.ts';
-import type { OtherUpgrade } from '../../../source/simulator/other-upgrader/state.ts';
+import type { OtherUpgrade } from '../../../source/simulator/other-upgrader/types.ts';
 import { createDice } from '../generate.ts';
 import { listNodeNames, type StoryCluster } from '../story-cluster.ts';
 
