@@ -23,7 +23,7 @@ import { openCertificateSource } from './certificate/certificate.ts';
 import type { ClusterSetup } from './cluster-setup.ts';
 import { openContextsSource } from './contexts/contexts.ts';
 import { openConversionSource } from './convert/conversion.ts';
-import { openDoctor, updateMutedFindings } from './doctor/doctor.ts';
+import { collectForReport, openDoctor, updateMutedFindings } from './doctor/doctor.ts';
 import { openDrift } from './drift/drift.ts';
 import type { Engine } from './engine.ts';
 import { getImageFactory, openExtensionsSource } from './extensions/extensions.ts';
@@ -197,6 +197,7 @@ export function openPageSources(
       start: doctor.start,
       stop: doctor.close,
       mute: (id) => updateMutedFindings(doctor, engine, setup, id),
+      collect: (subject) => collectForReport(engine, setup, timeline, subject),
     },
     timeline: {
       getState: timeline.store.getState,

@@ -137,7 +137,8 @@ function pageRowDetails(row: DoctorRow, input: DoctorInput): readonly DetailLine
   const all = row.nodes.join(', ');
   const { fix } = row.finding;
   const press = fix?.action === 'restart' ? ` Press ${keyLabel('fix', 'f')} to restart ${fix.service}.` : '';
-  const details = rowDetails({ ...row, finding: { ...row.finding, next: row.finding.next + press } }, input);
+  const share = row.finding.isCauseUnknown ? ` To ask for help, press ${keyLabel('share', 'I')} for a report.` : '';
+  const details = rowDetails({ ...row, finding: { ...row.finding, next: row.finding.next + press + share } }, input);
   return [...details, ...(all === formatNameList(row.nodes) ? [] : [{ label: 'nodes', text: all }])];
 }
 
@@ -389,6 +390,9 @@ function reportRowDetails(row: DoctorRow, input: DoctorInput): readonly DetailLi
   return [
     ...rowDetails(row, input),
     ...(more === null ? [] : [{ label: 'see more', text: more, kind: 'value' } as const]),
+    ...(row.finding.isCauseUnknown
+      ? [{ label: 'ask for help', text: talosTuiLine('doctor', '--share'), kind: 'value' } as const]
+      : []),
   ];
 }
 

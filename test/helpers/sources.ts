@@ -43,6 +43,7 @@ export function fakeSources(given: Partial<PageSources> = {}): PageSources {
       start: () => {},
       stop: () => {},
       mute: unexpected('mute'),
+      collect: unexpected('collect'),
     },
     extensions: openExtensionsSource({
       url: 'https://factory.talos.dev',

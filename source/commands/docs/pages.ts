@@ -12,6 +12,7 @@ export const manualPages = [
   'deploy',
   'jump-host',
   'troubleshooting',
+  'assistants',
   'privacy',
   'commands',
   'keys',

@@ -20,6 +20,8 @@ export interface ReportRequest {
   readonly isDryRun?: boolean;
   /** If true, the doctor also lists what it checked (`doctor --checks`). */
   readonly listsChecks?: boolean;
+  /** `doctor --share` */
+  readonly isShared?: boolean;
   readonly apps?: Pick<AppListState, 'sort' | 'names'>;
 }
 
@@ -40,7 +42,10 @@ function defineReportCommand(
   };
 }
 
-const doctorOptions = { checks: { type: 'boolean', help: 'list what was checked' } } as const;
+const doctorOptions = {
+  checks: { type: 'boolean', help: 'list what was checked' },
+  share: { type: 'boolean', help: 'print a report to paste into an issue, as Markdown' },
+} as const;
 
 export const doctorCommand = defineReportCommand({
   name: 'doctor',
@@ -49,6 +54,7 @@ export const doctorCommand = defineReportCommand({
   read: (values, words): ReportRequest => ({
     nodes: parseNodeArguments(words),
     ...((values as OptionValues<typeof doctorOptions>).checks && { listsChecks: true }),
+    ...((values as OptionValues<typeof doctorOptions>).share && { isShared: true }),
   }),
   details:
     'Lists the root cause first, and the failures it causes under it. Changes nothing.\nExit codes: 0 no problems; 1 problems found; 2 no node responds.\nSee also: talos-tui docs troubleshooting',

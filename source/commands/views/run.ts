@@ -2,13 +2,13 @@ import { pluralize } from '../../domain/base/count-text.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
 import { readAppUsages } from '../../program/apps/apps-source.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
-import { openDoctor } from '../../program/doctor/doctor.ts';
+import { collectForReport, openDoctor } from '../../program/doctor/doctor.ts';
 import { createFolderOpener, openDrift } from '../../program/drift/drift.ts';
 import type { Engine } from '../../program/engine.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import { canTakeBackup } from '../../program/recovery/back-up.ts';
 import { isReadyForRestore } from '../../program/recovery/recovery-context.ts';
-import { readUpgrades } from '../../program/timeline/timeline.ts';
+import { openTimeline, readUpgrades } from '../../program/timeline/timeline.ts';
 import { withAllNodes } from '../../program/whole-cluster.ts';
 import { initialAppList } from '../../state/apps/app-list.ts';
 import type { DoctorState } from '../../state/doctor/select-diagnosis.ts';
@@ -28,7 +28,7 @@ import { runRestoreDryRun } from '../recovery/restore.ts';
 import { runEtcdSnapshot } from '../recovery/snapshot.ts';
 import { type CommandOutput, formatJson, printWarning, runWithCluster } from '../shared/print.ts';
 import { readClusterOnce, readNamedNodes } from '../shared/read-cluster.ts';
-import { hasTerminal } from '../usage.ts';
+import { hasTerminal, usageError } from '../usage.ts';
 import type { ReportName, ReportRequest } from './command.ts';
 
 /** Text is wrapped to this width. Values are not wrapped, so that they can be copied. */
@@ -118,6 +118,27 @@ async function readDoctorState(engine: Engine, setup: ClusterSetup): Promise<Doc
   return { ...doctor.store.getState(), ownLoadSince: performance.timeOrigin };
 }
 
+/** The exit code is the doctor's. */
+async function printSharedReport(
+  engine: Engine,
+  setup: ClusterSetup,
+  addresses: readonly string[],
+): Promise<CommandOutput> {
+  const { buildSharedReport } = await import('../../views/share/report.ts');
+  const timeline = openTimeline(engine, setup);
+  if (engine.store.getState().kubernetesNodes.status !== 'ok') await engine.kubernetesNodes.read(true);
+  const collected = await collectForReport(engine, setup, timeline, { addresses });
+  const { entries } = await timeline.read(AbortSignal.timeout(doctorTimeoutsMs.min));
+  const input = { cluster: engine.store.getState(), now: Date.now() };
+  printWarning(
+    'read this before you post it: names of nodes and pods remain, and a log may hold a secret of an unknown form',
+  );
+  return {
+    text: buildSharedReport({ ...input, ...collected, timeline: entries }),
+    exitCode: doctorReport.exitCode({ ...input, viewState: collected.read, nodes: addresses }),
+  };
+}
+
 /** A report and a reader for its extra data. If `isWhole`, all nodes are read even if only some are named. */
 interface ReportDefinition<Own> {
   readonly report: CommandReport<Own>;
@@ -141,6 +162,26 @@ const reportsByName = {
   drift: { report: driftView, isWhole: true, read: readDriftState },
 } as const;
 
+async function printReport(
+  { report, read }: ReportDefinition<unknown>,
+  engine: Engine,
+  setup: ClusterSetup,
+  request: ReportRequest & { readonly addresses: readonly string[] },
+  isJson: boolean,
+): Promise<CommandOutput> {
+  if (request.isShared) return printSharedReport(engine, setup, request.nodes?.length ? request.addresses : []);
+  const viewState = await read(engine, setup, request);
+  const input = {
+    cluster: engine.store.getState(),
+    viewState,
+    nodes: request.addresses,
+    now: Date.now(),
+    listsChecks: request.listsChecks === true,
+  };
+  for (const warning of report.warnings?.(input) ?? []) printWarning(warning);
+  return isJson ? buildReportJson(report, input) : buildReportText(report, input, request.part);
+}
+
 /**
  * Reads the cluster and prints a report, or saves an etcd snapshot. Warnings go to standard error.
  * @throws AppError `configuration` if there is no talosconfig
@@ -151,6 +192,8 @@ export async function runReportCommand(
   request: ReportRequest,
   shutdown: Shutdown,
 ): Promise<void> {
+  if (request.isShared && program.json)
+    throw usageError('--share prints Markdown, so it cannot be combined with --json');
   if (request.restore !== undefined && !request.isDryRun && !program.json && hasTerminal()) {
     return (await import('../recovery/guided-restore.ts')).runEtcdRestore(
       program,
@@ -164,19 +207,16 @@ export async function runReportCommand(
       const engine = await readClusterOnce(withAllNodes(setup), shutdown, isReadyForRestore);
       return runRestoreDryRun(engine, setup, request.restore, request.ageIdentity ?? null, program.json);
     }
-    const { report, isWhole, read }: ReportDefinition<unknown> = reportsByName[name] as ReportDefinition<unknown>;
+    const definition = reportsByName[name] as ReportDefinition<unknown>;
     const isEnough = request.snapshot && canTakeBackup;
-    const { engine, nodes } = await readNamedNodes(setup, request.nodes ?? [], shutdown, isWhole, isEnough);
+    const { engine, nodes } = await readNamedNodes(setup, request.nodes ?? [], shutdown, definition.isWhole, isEnough);
     if (request.snapshot) return runEtcdSnapshot(engine, setup, request.snapshot, program.json);
-    const viewState = await read(engine, setup, request);
-    const input = {
-      cluster: engine.store.getState(),
-      viewState,
-      nodes: nodes.map(({ address }) => address),
-      now: Date.now(),
-      listsChecks: request.listsChecks === true,
-    };
-    for (const warning of report.warnings?.(input) ?? []) printWarning(warning);
-    return program.json ? buildReportJson(report, input) : buildReportText(report, input, request.part);
+    return printReport(
+      definition,
+      engine,
+      setup,
+      { ...request, addresses: nodes.map(({ address }) => address) },
+      program.json,
+    );
   });
 }

@@ -6,13 +6,15 @@ import { getKubeUpgrade } from '../../domain/run/machine/transitions.ts';
 import { describeDowngradeOption } from '../../domain/run/report/report.ts';
 import type { PodWarning } from '../../domain/tabs/pods.ts';
 import { createDoctor, type DoctorController, type DoctorOptions } from '../../state/doctor/doctor.ts';
+import type { CollectedReport, ShareSubject } from '../../state/doctor/share-reads.ts';
 import { type JobTestOptions, testJobs } from '../../state/doctor/test-jobs.ts';
 import { testPodNetwork } from '../../state/doctor/test-pod-network.ts';
-import { waitUntilFullyRead } from '../../state/fully-read.ts';
+import { stretchDeadline, waitUntilFullyRead } from '../../state/fully-read.ts';
 import { createKubernetesReader, lendKubeconfig } from '../../state/preflight/call-kubernetes.ts';
 import { selectControlPlanesToTry } from '../../state/preflight/cluster-sources.ts';
 import { findLatestRun, listEndedRuns } from '../../state/run/find-run.ts';
 import { updateStore } from '../../state/store.ts';
+import type { TimelineRecorder } from '../../state/timeline/recorder.ts';
 import { applyLastRun } from '../../state/updates.ts';
 import { runLocalProgram } from '../../talosctl/child-process.ts';
 import { createMaintenanceClient } from '../../talosctl/maintenance.ts';
@@ -164,4 +166,19 @@ export async function updateMutedFindings(
   const muted = readAllMuted(setup, cluster);
   updateStore(store, (state) => ({ ...state, muted }));
   doctor.store.setState({ muted });
+}
+
+const reportTimeoutMs = 60_000;
+
+/** A doctor of its own reads for the report, so that the logs of applications never reach the doctor's page. */
+export async function collectForReport(
+  engine: Engine,
+  setup: ClusterSetup,
+  timeline: TimelineRecorder,
+  subject: ShareSubject,
+): Promise<CollectedReport> {
+  const doctor = openDoctor(engine, setup, timeline);
+  const getDeadline = () => AbortSignal.timeout(stretchDeadline(engine.store, reportTimeoutMs)());
+  await doctor.read(getDeadline());
+  return doctor.collect(subject, getDeadline());
 }

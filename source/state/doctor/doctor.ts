@@ -35,6 +35,8 @@ import {
   selectLacksDevice,
   selectLogsToRead,
 } from './select-diagnosis.ts';
+import type { CollectedReport, ShareSubject } from './share-reads.ts';
+import { collectReport } from './share-reads.ts';
 import { readSilentMachines, type SilentMachineReaders } from './silent-machines.ts';
 
 export interface DoctorController {
@@ -45,6 +47,8 @@ export interface DoctorController {
   close(): void;
   stop(): void;
   read(signal: AbortSignal): Promise<void>;
+  /** After `read`, reads what a report to share adds. */
+  collect(subject: ShareSubject, signal: AbortSignal): Promise<CollectedReport>;
 }
 
 export interface DoctorOptions extends Pick<ReadTabsOptions, 'client' | 'readFromNodes' | 'now'>, SilentMachineReaders {
@@ -251,6 +255,7 @@ export function createDoctor(options: DoctorOptions): DoctorController {
   return {
     store,
     read: (signal) => read(signal, options.checkApiServers),
+    collect: (subject, signal) => collectReport(cluster, store, subject, (parts) => readParts(parts, signal)),
     ...scheduleReadings(options, store, read),
   };
 }

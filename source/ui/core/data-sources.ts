@@ -16,6 +16,7 @@ import type { RenewalState } from '../../state/certificate/renewal.ts';
 import type { ContextListState } from '../../state/contexts/context-list.ts';
 import type { DataSource } from '../../state/data-source.ts';
 import type { DoctorState } from '../../state/doctor/select-diagnosis.ts';
+import type { CollectedReport, ShareSubject } from '../../state/doctor/share-reads.ts';
 import type { ExtensionsDraft } from '../../state/extensions/draft.ts';
 import type { KubeconfigState, KubeconfigWriteResult } from '../../state/kubeconfig/kubeconfig.ts';
 import type { NewestBackup } from '../../state/recovery/backup.ts';
@@ -79,6 +80,8 @@ export interface DoctorSource extends DataSource<DoctorState> {
    * @throws if the change cannot be saved
    */
   mute(id: string | null): Promise<void>;
+  /** Runs the doctor, and reads what a report to share adds. */
+  collect(subject: ShareSubject): Promise<CollectedReport>;
 }
 
 /** Writes files on the user's computer. The methods that write return a sentence about the result or the error. */

@@ -15,7 +15,7 @@ export const tabPages: readonly TabPage[] = tabNames.map((name): TabPage => `nod
 export const toTabPageName = (tab: TabName): TabPage => `node-${tab}`;
 
 /** A tool page opens with one key from the node table, and has its own section in the help. */
-export const toolPageNames = ['kubeconfig', 'support', 'certificate'] as const;
+export const toolPageNames = ['kubeconfig', 'support', 'certificate', 'share'] as const;
 
 export type ToolPageName = (typeof toolPageNames)[number];
 

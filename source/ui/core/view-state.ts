@@ -67,6 +67,8 @@ export interface ViewState {
   readonly kubeconfig: KubeconfigView;
   /** These settings are null until the first support bundle is planned. */
   readonly support: SupportBundleRequest | null;
+  /** The report for an issue, while its page is open. `text` is null until it is ready. */
+  readonly share: { readonly text: string | null; readonly problem?: string } | null;
   /** The addresses of the marked nodes, in the order in which they were marked. */
   readonly marked: readonly string[];
   /** This holds the progress of a running etcd snapshot, or the result of the last one. */
@@ -109,6 +111,7 @@ export const initialViewState: ViewState = {
   power: null,
   kubeconfig: initialKubeconfigView,
   support: null,
+  share: null,
   marked: [],
   etcdSnapshot: null,
   markedServices: [],

@@ -10,7 +10,7 @@ const tableKeysBySection = {
   inspect: ['enter', 'logs', 'health', 'apps', 'timeline', 'etcd', 'compare', 'log-pane', 'contexts'],
   maintain: [
     ...['actions', 'upgrade', 'reboot', 'backup', 'apply', 'edit', 'cordon', 'drain', 'kubeconfig'],
-    ...['extensions', 'support', 'renew-certificate', 'shutdown', 'rollback', 'restore', 'replace', 'reset'],
+    ...['extensions', 'share', 'support', 'renew-certificate', 'shutdown', 'rollback', 'restore', 'replace', 'reset'],
   ],
   general: ['palette', 'filter', 'sort', ' ', 'tab', 'copy', 'faults', 'quit'],
 };

@@ -1,0 +1,138 @@
+import { hasHardwareAddress, isPublicIpv4, isPublicIpv6, parseIpv6Groups } from './addresses.ts';
+import { findPrivateHost } from './domains.ts';
+
+// Each value gets the same stand-in wherever it appears. Addresses of one network stay in one network.
+
+export interface KnownNames {
+  /** Serial numbers and other ids of the hardware, which have no form of their own. */
+  readonly serials: readonly string[];
+  /** The first label of a node's name is kept, so that the reader recognises the node. */
+  readonly nodes: readonly string[];
+}
+
+/** Numbers the values in the order in which they first appear. */
+function createNumbering(): ((value: string) => number) & { readonly values: () => readonly string[] } {
+  const numbers = new Map<string, number>();
+  const getNumber = (value: string): number => {
+    if (!numbers.has(value)) numbers.set(value, numbers.size + 1);
+    return numbers.get(value) ?? 0;
+  };
+  return Object.assign(getNumber, { values: () => [...numbers.keys()] });
+}
+
+const escapePattern = (text: string): string => text.replace(/[^a-z\d]/gi, '\\$&');
+
+/** Replaces the longest values first, in any letter case. */
+function replaceAll(text: string, replacements: ReadonlyMap<string, string>, boundary = String.raw`[a-z\d]`): string {
+  const values = [...replacements.keys()].sort((a, b) => b.length - a.length);
+  if (values.length === 0) return text;
+  const pattern = new RegExp(`(?<!${boundary})(?:${values.map(escapePattern).join('|')})(?!${boundary})`, 'gi');
+  return text.replace(pattern, (found) => replacements.get(found.toLowerCase()) ?? found);
+}
+
+const serialPatterns = [
+  /(?:serial[ _-]?(?:number|no)?|\bs\/n|\bsn|\bww(?:id|n)|product_uuid|system ?uuid)\\?["']? ?[:=] ?\\?["']? ?([\w.:-]{5,80})/gi,
+  /serial (?:number|no\.?) (?:is )?([\w.-]*\d[\w.-]{3,80})/gi,
+  /\b(?:nvme|ata|usb|scsi|mmc|virtio)-[\w.-]{1,120}?_([a-z\d-]{6,60}?)(?:_\d|-0:0)?(?:-part\d+)?(?![\w.:-])/gi,
+  /\b(?:wwn-0x|naa\.|eui\.|scsi-3)([\da-f]{12,64})/gi,
+];
+
+function replaceSerials(text: string, known: readonly string[]): string {
+  const found = serialPatterns.flatMap((pattern) =>
+    [...text.matchAll(pattern)].map(([, value = '']) => value.replace(/[.:]+$/, '')),
+  );
+  // Firmware often has a word in place of a serial number, and a USB controller its PCI address.
+  const serials = [...known, ...found].filter(
+    (one) => one.length >= 5 && /[1-9]|^[A-Z]{8,}$/.test(one) && !/^0000:/.test(one),
+  );
+  const getNumber = createNumbering();
+  const replacements = new Map(serials.map((one) => [one.toLowerCase(), `SERIAL${getNumber(one.toLowerCase())}`]));
+  return replaceAll(text, replacements, String.raw`[a-wyz\d]`);
+}
+
+const macPattern =
+  /(?<![\da-z])[\da-f]{2}([:-])(?:[\da-f]{2}\1){4,}[\da-f]{2}(?![\da-f])|(?<=\b(?:enx|wlx))[\da-f]{12}/gi;
+
+function replaceHardwareAddresses(text: string): string {
+  const getNumber = createNumbering();
+  const toStandIn = (digits: string): string => `020000${getNumber(digits).toString(16).padStart(6, '0')}`;
+  const replaced = text.replace(macPattern, (found, separator: string | undefined) => {
+    const digits = found.replace(/[:-]/g, '').toLowerCase();
+    if (/^(?:0+|f+)$/.test(digits)) return found;
+    return toStandIn(digits).replace(/..(?!$)/g, `$&${separator ?? ''}`);
+  });
+  return replaceAll(replaced, new Map(getNumber.values().map((digits) => [digits, toStandIn(digits)])));
+}
+
+const ipv6Pattern = /(?<![\da-f])(?:[\da-f]{1,4}::?){1,7}(?:[\da-f]{1,4}(?![\da-z]))?/gi;
+
+function replaceIpv6(text: string): string {
+  const getNetwork = createNumbering();
+  const getHost = createNumbering();
+  const replaced = text.replace(ipv6Pattern, (found) => {
+    // A colon may belong to the sentence, and a last group may be a port.
+    const address = [found, found.replace(/:$/, ''), found.replace(/:\d+$/, '')].find(parseIpv6Groups) ?? '';
+    const groups = parseIpv6Groups(address);
+    if (!groups || !(isPublicIpv6(groups) || hasHardwareAddress(groups))) return found;
+    const own = groups
+      .slice(0, 4)
+      .map((group) => group.toString(16))
+      .join(':')
+      .replace(/(?::0)+$/, '');
+    const network = isPublicIpv6(groups) ? `2001:db8:${getNetwork(own)}` : own;
+    const isSmall = groups.slice(4, 7).every((group) => group === 0);
+    const host = isSmall ? (groups[7] ? groups[7].toString(16) : '') : `a:${getHost(groups.slice(4).join())}`;
+    return `${network}::${host}${found.slice(address.length)}`;
+  });
+  return replaced.replace(/(?:[\da-f]\.){8,32}(?=ip6\.arpa)/gi, 'ADDRESS.');
+}
+
+const ipv4Pattern = /(?<![\d]|\d\.|\bv)(\d{1,3}(?:\.\d{1,3}){3})(?!\d|\.\d{1,3}\b(?!\d))(\.in-addr\.arpa)?/g;
+
+function replaceIpv4(text: string): string {
+  const getNetwork = createNumbering();
+  const withDashes = new Map<string, string>();
+  const reverse = (address: string): string => address.split('.').reverse().join('.');
+  const replaced = text.replace(ipv4Pattern, (found, written: string, arpa: string | undefined) => {
+    const address = arpa ? reverse(written) : written;
+    if (!isPublicIpv4(address)) return found;
+    const number = getNetwork(address.replace(/\.\d+$/, ''));
+    const standIn = `198.${18 + (Math.floor(number / 256) % 2)}.${number % 256}.${address.split('.')[3]}`;
+    withDashes.set(address.replaceAll('.', '-'), standIn.replaceAll('.', '-'));
+    return arpa ? reverse(standIn) + arpa : standIn;
+  });
+  // Clouds name a machine after its address.
+  return replaceAll(replaced, withDashes, String.raw`\d`);
+}
+
+const dottedNamePattern = /(?<![\w-])(?:[\w.+-]{1,64}@)?(?:[a-z\d_][\w-]{0,62}\.){1,12}[a-z][a-z\d-]{1,62}(?![\w-])/gi;
+
+function replaceDomains(text: string, nodes: readonly string[]): string {
+  const getDomain = createNumbering();
+  const getHost = createNumbering();
+  const shortNames = nodes.map((name) => name.toLowerCase().split('.')[0] ?? '');
+  const replaced = text.replace(dottedNamePattern, (found, at: number) => {
+    const [name = '', user] = found.split('@').reverse();
+    const host = findPrivateHost(name, user !== undefined || text.slice(Math.max(0, at - 2), at) === '//');
+    if (!host) return found;
+    const [first = ''] = `${host.labels || host.domain}`.split('.');
+    const isNode = shortNames.some((short) => first === short || first.endsWith(`-${short}`));
+    if (isNode && host.labels === '')
+      return `${first}.domain${getDomain(host.domain.slice(first.length))}.example${host.rest}`;
+    const labels = isNode ? `${first}.` : host.labels && `host${getHost(host.labels)}.`;
+    return `${user === undefined ? '' : 'user@'}${labels}domain${getDomain(host.domain)}.example${host.rest}`;
+  });
+  // Certificates and their Secrets are often named after a domain.
+  const domains = getDomain.values().filter((domain) => !domain.startsWith('.'));
+  return replaceAll(
+    replaced,
+    new Map(domains.map((one) => [one.replaceAll('.', '-'), `domain${getDomain(one)}-example`])),
+  );
+}
+
+/** Replaces public addresses, domains, serial numbers and hardware addresses. Pass the whole text at once. */
+export function anonymize(text: string, { serials, nodes }: KnownNames): string {
+  // In a URL or a quoted log, an escape would otherwise join the name that follows it.
+  const plain = text.replace(/%(?:2F|3A|40|2C)/gi, decodeURIComponent).replace(/\\[nrt](?=\w)/g, '$& ');
+  return replaceDomains(replaceIpv4(replaceIpv6(replaceHardwareAddresses(replaceSerials(plain, serials)))), nodes);
+}

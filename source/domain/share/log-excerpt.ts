@@ -1,0 +1,67 @@
+import { minuteMs } from '../base/duration.ts';
+import { formatLogQuote, parseEvidenceLine } from '../doctor/logs/evidence-line.ts';
+import { getPatternKey } from '../logs/pattern-key.ts';
+
+export interface ExcerptOptions {
+  /** When the failure began, by the log's clock, or null if that is unknown. */
+  readonly since: number | null;
+  /** The texts in which the doctor quotes lines. */
+  readonly quotes: readonly string[];
+  readonly now: number;
+  readonly maxLines: number;
+}
+
+const failurePattern =
+  /\b(?:err(?:or)?|fail\w*|panic|fatal|denied|refused|unable|cannot|timed? ?out|oom|killed|down|reset)\b/i;
+const contextLines = { before: 8, after: 4, end: 10 };
+
+/**
+ * Chooses the lines that a reader would ask for: those that the doctor quotes and their context, the end, the errors,
+ * and what happened as the failure began. A line that repeats is given the first and the last time.
+ */
+export function excerptLog(
+  texts: readonly string[],
+  { since, quotes, now, maxLines }: ExcerptOptions,
+): readonly string[] {
+  const all = texts.map((text, index) => {
+    const line = parseEvidenceLine(text, now);
+    const quote = formatLogQuote(line);
+    return { text, index, time: line.time, level: line.level, quote, key: getPatternKey(quote) };
+  });
+  const byKey = Map.groupBy(all, ({ key }) => key);
+  const isFirstOrLast = (line: (typeof all)[number]): boolean =>
+    [0, -1].some((at) => byKey.get(line.key)?.at(at) === line);
+  const lines = all.length <= maxLines ? all : all.filter(isFirstOrLast);
+  const isQuoted = (key: string): boolean =>
+    byKey.get(key)?.some(({ quote }) => quote.length > 10 && quotes.some((one) => one.includes(quote))) === true;
+  const isNearStart = ({ time }: (typeof all)[number]): boolean =>
+    since !== null && time !== null && Math.abs(time - since) < minuteMs;
+  const isFailure = ({ level, quote }: (typeof all)[number]): boolean => level >= 4 || failurePattern.test(quote);
+  const quotedAt = lines.findIndex(({ key }) => isQuoted(key));
+  const firstAt = quotedAt >= 0 ? quotedAt : lines.findIndex((line) => isNearStart(line) && isFailure(line));
+
+  function rank(line: (typeof all)[number], at: number): number {
+    const reasons = [
+      isQuoted(line.key),
+      firstAt >= 0 && at >= firstAt - contextLines.before && at <= firstAt + contextLines.after,
+      at >= lines.length - contextLines.end,
+      isFailure(line),
+      isNearStart(line),
+      true,
+    ];
+    return reasons.indexOf(true);
+  }
+
+  const chosen = lines
+    .map((line, at) => ({ line, rank: rank(line, at) }))
+    .sort((a, b) => a.rank - b.rank || b.line.index - a.line.index)
+    .slice(0, maxLines)
+    .map(({ line }) => line)
+    .sort((a, b) => a.index - b.index);
+  return chosen.flatMap(({ text, index, key }, at) => {
+    const same = byKey.get(key) ?? [];
+    const isCounted = lines !== all && same.length > 2 && same.at(-1)?.index === index;
+    const skipped = index - (chosen[at - 1]?.index ?? -1) - 1;
+    return [...(skipped > 0 ? [`[… ${skipped}]`] : []), isCounted ? `${text} [${same.length} times]` : text];
+  });
+}

@@ -1,0 +1,137 @@
+import { getCurrentApps } from '../../domain/apps/summary.ts';
+import { getLastList } from '../../domain/base/loaded.ts';
+import { getKubernetesName } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
+import { getNodeRole, isUnresponsive, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
+import { isControlPlane } from '../../domain/cluster/nodes/node-facts.ts';
+import { isServiceDown } from '../../domain/cluster/status/health.ts';
+import type { FindingGroup } from '../../domain/doctor/causes/finding-groups.ts';
+import type { DoctorFinding, EvidenceLog } from '../../domain/doctor/finding.ts';
+import { isSafeLogName } from '../../domain/logs/source.ts';
+import type { ClusterState } from '../cluster.ts';
+import { selectNodes, selectNodeVerdict } from '../selectors.ts';
+import type { ClusterStore } from '../store.ts';
+import type { DoctorPartRequest } from './part-requests.ts';
+import type { DoctorStore } from './select-diagnosis.ts';
+import { type DoctorState, selectDiagnosis } from './select-diagnosis.ts';
+
+/** What the user wants to ask about. With neither, it is the whole cluster. */
+export interface ShareSubject {
+  /** The key of one of the doctor's problems. */
+  readonly group?: string | undefined;
+  readonly addresses?: readonly string[];
+}
+
+export interface SharedLog extends Pick<EvidenceLog, 'kind' | 'name'> {
+  readonly address: string;
+}
+
+/** What a report covers. */
+export interface ShareScope {
+  /** The one that was asked about comes first. */
+  readonly groups: readonly FindingGroup[];
+  readonly nodes: readonly NodeRecord[];
+  readonly peers: readonly NodeRecord[];
+  readonly logs: readonly SharedLog[];
+}
+
+const limits = { nodes: 2, peers: 2, logs: 8, podsPerFinding: 2 };
+
+export const listGroupFindings = ({ each, follows }: FindingGroup): readonly DoctorFinding[] => [
+  ...each,
+  ...follows.map(({ finding }) => finding),
+];
+
+/** The doctor itself leaves the logs of applications alone. A report is read by the user before anybody else sees it. */
+function listPodLogs({ pods: ids = [] }: DoctorFinding, cluster: ClusterState): readonly SharedLog[] {
+  const pods = [...(getCurrentApps(cluster)?.values() ?? [])]
+    .flatMap(({ pods }) => pods)
+    .filter(({ id }) => ids.includes(id));
+  return pods.slice(0, limits.podsPerFinding).flatMap(({ id, node, crash, containers, started }) => {
+    const address = selectNodes(cluster.nodes).find((one) => getKubernetesName(one) === node)?.address;
+    const names = crash ? [crash.container] : started > 0 ? containers.slice(0, 2).map(({ name }) => name) : [];
+    return address ? names.map((name) => ({ kind: 'container', name: `${id}:${name}`, address }) as const) : [];
+  });
+}
+
+function listFindingLogs(finding: DoctorFinding, cluster: ClusterState): readonly SharedLog[] {
+  const { node: address, evidenceLogs = [], opens } = finding;
+  const opened =
+    opens && 'log' in opens && opens.log !== 'kernel' ? [{ kind: 'service', name: opens.log } as const] : [];
+  const own = [...evidenceLogs.slice(0, 2), ...opened].flatMap(({ kind, name }) =>
+    address ? { kind, name, address } : [],
+  );
+  return [...own, ...listPodLogs(finding, cluster)];
+}
+
+/** Talos' controllers and the kubelet see most faults of a node, whatever shows them. */
+function listUsualLogs({ address, facts }: NodeRecord): readonly SharedLog[] {
+  const down = getLastList(facts.services)
+    .filter(isServiceDown)
+    .map(({ id }) => id);
+  return [...down.slice(0, 2), 'controller-runtime', 'kubelet'].map((name) => ({ kind: 'service', name, address }));
+}
+
+function selectShareScope(cluster: ClusterState, read: DoctorState, subject: ShareSubject): ShareScope {
+  const { group: key, addresses = [] } = subject;
+  const diagnosis = selectDiagnosis(cluster, read);
+  const isAsked = (one: FindingGroup): boolean =>
+    one.key === key || one.addresses.some((address) => addresses.includes(address));
+  const all = [...diagnosis.groups, ...diagnosis.notices];
+  const groups = [...all.filter(isAsked), ...all.filter((one) => !isAsked(one))];
+  const findings = groups.flatMap(listGroupFindings);
+  const logs = findings.flatMap((one) => listFindingLogs(one, cluster));
+  const everyNode = selectNodes(cluster.nodes);
+  const troubled = findings.flatMap(({ node, concerns = [] }) => node ?? concerns);
+  const named = [...new Set([...addresses, ...troubled, ...logs.map(({ address }) => address)])];
+  const usual = [everyNode.find(isControlPlane), everyNode.find((node) => !isControlPlane(node))];
+  const candidates = named.length > 0 ? named.map((address) => cluster.nodes.byId[address]) : usual;
+  const nodes = candidates.filter((node) => node !== undefined).slice(0, limits.nodes);
+  const isPeer = (node: NodeRecord): boolean =>
+    !named.includes(node.address) && !nodes.includes(node) && selectNodeVerdict(node).health === 'healthy';
+  const isAlike = (node: NodeRecord): number => Number(nodes[0] && getNodeRole(node) === getNodeRole(nodes[0]));
+  const wanted = [...logs, ...nodes.filter((node) => !isUnresponsive(node)).flatMap(listUsualLogs)].filter(({ name }) =>
+    isSafeLogName(name),
+  );
+  return {
+    groups,
+    nodes,
+    peers: everyNode
+      .filter(isPeer)
+      .sort((a, b) => isAlike(b) - isAlike(a))
+      .slice(0, limits.peers),
+    logs: [...new Map(wanted.map((log) => [`${log.address} ${log.name}`, log])).values()].slice(0, limits.logs),
+  };
+}
+
+export const sharedLogParts = { service: 'serviceLog', container: 'containerLog' } as const;
+
+const nodeParts = [
+  ...(['kernelLog', 'systemInformation', 'links', 'addresses', 'routes', 'resolvers'] as const),
+  ...(['disks', 'systemDisk', 'partitions', 'volumes', 'mounts'] as const),
+];
+
+function planShareReads({ nodes, peers, logs }: ShareScope): readonly DoctorPartRequest[] {
+  const isOneOf = (some: readonly { readonly address: string }[]) => (node: NodeRecord) =>
+    some.some(({ address }) => address === node.address);
+  return [
+    ...nodeParts.map((part): DoctorPartRequest => [part, isOneOf(nodes)]),
+    ['settings', isOneOf([...nodes, ...peers])],
+    ...logs.map((log): DoctorPartRequest => [sharedLogParts[log.kind], isOneOf([log]), log.name]),
+  ];
+}
+
+export interface CollectedReport {
+  readonly scope: ShareScope;
+  readonly read: DoctorState;
+}
+
+export async function collectReport(
+  cluster: ClusterStore,
+  doctor: DoctorStore,
+  subject: ShareSubject,
+  readParts: (parts: readonly DoctorPartRequest[]) => Promise<void>,
+): Promise<CollectedReport> {
+  const scope = selectShareScope(cluster.getState(), doctor.getState(), subject);
+  await readParts(planShareReads(scope));
+  return { scope, read: doctor.getState() };
+}

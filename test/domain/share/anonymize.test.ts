@@ -1,0 +1,48 @@
+import { expect, it } from 'vitest';
+import { anonymize } from '../../../source/domain/share/anonymize.ts';
+
+const hide = (text: string): string => anonymize(text, { serials: ['PF3ABCDE9'], nodes: ['cp1.smith.co.uk', 'intel'] });
+
+it.each([
+  ['dial 85.214.7.9:6443 via 85.214.7.1, not 91.1.2.3/24.', 'dial 198.18.1.9:6443 via 198.18.1.1, not 198.18.2.3/24.'],
+  ['85.214.7.9 is ip-85-214-7-9, 9.7.214.85.in-addr.arpa', '198.18.1.9 is ip-198-18-1-9, 9.1.18.198.in-addr.arpa'],
+  ['from 10.2.3.85.in-addr.arpa', 'from 10.1.18.198.in-addr.arpa'],
+  ['[2a01:4f8:c0c:1::1]:443, 2A01:4F8:C0C:1:0:0:0:2: refused', '[2001:db8:1::1]:443, 2001:db8:1::2: refused'],
+  ['addr:2a01:4f8:c0c:1:aa:bb:cc:dd/64 in 2a01:4f8:c0c:1::/64', 'addr:2001:db8:1::a:1/64 in 2001:db8:1::/64'],
+  ['fe80::5054:ff:fe12:3456%eth0', 'fe80::a:1%eth0'],
+  ['52:54:00:AB:34:56, 52-54-00-ab-34-56, enx525400ab3456', '02:00:00:00:00:01, 02-00-00-00-00-01, enx020000000001'],
+  ['mac:52:54:00:ab:34:56: id 525400AB3456', 'mac:02:00:00:00:00:01: id 020000000001'],
+  [
+    'https://nas.smith.co.uk/x, NAS.Smith.co.uk., smith.co.uk',
+    'https://host1.domain1.example/x, host1.domain1.example., domain1.example',
+  ],
+  ['cp1.smith.co.uk runs etcd-cp1.smith.co.uk', 'cp1.domain1.example runs etcd-cp1.domain1.example'],
+  [
+    '*.smith.de, ann@smith.de, smith-de-tls, /certs/smith.de.crt',
+    '*.domain1.example, user@domain1.example, domain1-example-tls, /certs/domain1.example.crt',
+  ],
+  ['A nas.smith.com.apps.svc.cluster.local', 'A host1.domain1.example.apps.svc.cluster.local'],
+  [
+    'smith.duckdns.org, nas.smith.lan, https://smith.sh',
+    'domain1.example, host1.domain2.example, https://domain3.example',
+  ],
+  [String.raw`a\nsmith.com, ?to=https%3A%2F%2Fsmith.com`, String.raw`a\n domain1.example, ?to=https://domain1.example`],
+  ['usb 1-1: SerialNumber: 4C530001, board pf3abcde9', 'usb 1-1: SerialNumber: SERIAL2, board SERIAL1'],
+  ['/dev/disk/by-id/nvme-Samsung_SSD_980_S64DNF0R123456-part2', '/dev/disk/by-id/nvme-Samsung_SSD_980_SERIAL2-part2'],
+  ['wwn-0x5002538e40a1b2c3, eui.0025385b71b07e2f', 'wwn-0xSERIAL2, eui.SERIAL3'],
+])('replaces what is private in %s', (text, expected) => {
+  expect(hide(text)).toBe(expected);
+});
+
+it.each([
+  '192.168.1.5 10.244.0.0/16 172.16.0.1 100.64.0.7 127.0.0.1 169.254.116.108 0.0.0.0 255.255.255.0 224.0.0.18 1.1.1.1',
+  'fd00:1::5 ::1 fe80::1 2027-01-01T20:48:35.123Z 0000:00:1f.6 ff:ff:ff:ff:ff:ff std::vector',
+  'v1.13.9 Linux 6.12.48-talos v2.1.5.1 595.58.03 1.2.3.4.5',
+  'ghcr.io/siderolabs/kubelet registry.k8s.io/pause node.kubernetes.io/unreachable nvidia.com/gpu driver.longhorn.io',
+  'kubelet.go:12 libz.so libz.so.1 run.sh config.yaml k8s.NodeApplyController io.containerd.runc.v2',
+  'machine.network.interfaces machine.network metadata.name net.ipv4.ip_forward net.core.rmem_max cluster.local',
+  'web.apps.svc.cluster.local kubernetes.default.svc db.home.svc.cluster.local',
+  'SerialNumber: 0000:00:14.0, SerialNumber=3, serial: unknown',
+])('leaves %s as it is', (text) => {
+  expect(hide(text)).toBe(text);
+});

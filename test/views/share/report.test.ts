@@ -1,0 +1,83 @@
+import { expect, it } from 'vitest';
+import { createStore } from 'zustand/vanilla';
+import type { TimelineEntry } from '../../../source/domain/timeline/types.ts';
+import { initialDoctorState } from '../../../source/state/doctor/doctor.ts';
+import type { DoctorState } from '../../../source/state/doctor/select-diagnosis.ts';
+import { collectReport } from '../../../source/state/doctor/share-reads.ts';
+import { createClusterStore } from '../../../source/state/store.ts';
+import { getPartKey } from '../../../source/state/tabs/tab-store.ts';
+import { buildSharedReport } from '../../../source/views/share/report.ts';
+import { clusterOf } from '../../helpers/cluster.ts';
+import { homelabNode, ok, readAt } from '../../helpers/nodes.ts';
+import { crashingPod, troubledApp } from '../../helpers/upgrades.ts';
+
+const privateValues = [
+  'hunter2hunter2',
+  '85.214.7.9',
+  '2a01:4f8:c0c:1::7',
+  'smithfamily',
+  '52:54:00:ab:34:56',
+  'PF3ABCDE9',
+];
+/** Each source has all of them, after its own name. */
+const plant = (source: string): string =>
+  `from the ${source}: failed: password=hunter2hunter2 85.214.7.9 2a01:4f8:c0c:1::7 nas.smithfamily.org 52:54:00:ab:34:56 PF3ABCDE9 \u001b[2J\`\`\``;
+
+async function share(addresses: readonly string[] = []) {
+  const kubelet = {
+    id: 'kubelet',
+    state: 'Failed',
+    health: '?',
+    message: plant('service'),
+    changedAt: readAt,
+  } as const;
+  const intel = homelabNode('intel', { hostname: 'intel.smithfamily.org', services: [kubelet] });
+  const zigbee = troubledApp(-5, [crashingPod('intel', -5)], { reason: plant('application') });
+  const cluster = createClusterStore(
+    clusterOf([homelabNode('ryzen'), intel, homelabNode('m1mac')], { apps: ok(new Map([[zigbee.key, zigbee]])) }),
+  );
+  const warning = { namespace: 'apps', object: 'Pod/web', reason: 'Failed', message: plant('event'), at: readAt };
+  const doctor = createStore<DoctorState>()(() => ({ ...initialDoctorState, warnings: ok([warning]) }));
+  const values: Record<string, unknown> = {
+    kernelLog: [plant('kernel')],
+    serviceLog: [plant('service log')],
+    containerLog: [plant('pod')],
+    systemInformation: { manufacturer: 'Lenovo', product: 'M920q', version: null, serial: 'PF3ABCDE9' },
+    settings: [{ kind: 'v1alpha1', name: null, value: { machine: { certSANs: [plant('config')] } } }],
+  };
+  const collected = await collectReport(cluster, doctor, { addresses }, async (requests) => {
+    const all = Object.values(cluster.getState().nodes.byId);
+    const nodes = all.map((node) => {
+      const own = requests.filter(
+        ([part, isRead]) => values[part] && isRead?.(node, { all, read: { address: null, readings: {} } }),
+      );
+      const readings = own.map(([part, , name]) => [
+        getPartKey({ part, args: name ? [name] : [] }),
+        { loaded: ok(values[part]), previous: null },
+      ]);
+      return [
+        node.address,
+        { address: node.address, boot: '2026-11-21T01:00:00Z', readings: Object.fromEntries(readings) },
+      ] as const;
+    });
+    doctor.setState({ nodes: new Map(nodes) });
+  });
+  const timeline = [{ at: readAt, kind: 'boot', nodes: [], text: plant('timeline') } as unknown as TimelineEntry];
+  return buildSharedReport({ ...collected, cluster: cluster.getState(), timeline, stop: [plant('run')], now: readAt });
+}
+
+it('quotes every source, and none of the private values that were planted in them', async () => {
+  const text = await share();
+  for (const source of ['service', 'application', 'event', 'kernel', 'service log', 'pod', 'config', 'timeline', 'run'])
+    expect(text).toContain(
+      `from the ${source}: failed: password=[hidden] 198.18.1.9 2001:db8:1::7 host1.domain1.example 02:00:00:00:00:01 SERIAL1`,
+    );
+  for (const value of [...privateValues, '\u001b']) expect(text).not.toContain(value);
+  expect(text).toContain('### Node intel.domain1.example');
+});
+
+it('is about the node with the problem, or first about the one that was asked for', async () => {
+  const listNodes = (text: string) => [...text.matchAll(/^### Node (\w+)/gm)].map(([, name]) => name);
+  expect(listNodes(await share())).toEqual(['intel']);
+  expect(listNodes(await share([homelabNode('m1mac').address]))).toEqual(['m1mac', 'intel']);
+});
