@@ -235,7 +235,7 @@ support | B | table
 write | w | support
 renew-certificate | N | table services
 confirm | c enter | certificate
-share | I | table doctor run | yields
+share | H | table doctor run | yields
 copy | y | share
 write | w | share
 edit | E | table node-overview node-services node-disks node-processes node-containers node-etcd node-network node-configuration node-files node-images node-diagnostics node-resources node-events node-security

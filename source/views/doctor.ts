@@ -137,7 +137,7 @@ function pageRowDetails(row: DoctorRow, input: DoctorInput): readonly DetailLine
   const all = row.nodes.join(', ');
   const { fix } = row.finding;
   const press = fix?.action === 'restart' ? ` Press ${keyLabel('fix', 'f')} to restart ${fix.service}.` : '';
-  const share = row.finding.isCauseUnknown ? ` To ask for help, press ${keyLabel('share', 'I')} for a report.` : '';
+  const share = row.finding.isCauseUnknown ? ` To ask for help, press ${keyLabel('share', 'H')} for a report.` : '';
   const details = rowDetails({ ...row, finding: { ...row.finding, next: row.finding.next + press + share } }, input);
   return [...details, ...(all === formatNameList(row.nodes) ? [] : [{ label: 'nodes', text: all }])];
 }

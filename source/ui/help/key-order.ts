@@ -10,7 +10,7 @@ const tableKeysBySection = {
   inspect: ['enter', 'logs', 'health', 'apps', 'timeline', 'etcd', 'compare', 'log-pane', 'contexts'],
   maintain: [
     ...['actions', 'upgrade', 'reboot', 'backup', 'apply', 'edit', 'cordon', 'drain', 'kubeconfig'],
-    ...['extensions', 'share', 'support', 'renew-certificate', 'shutdown', 'rollback', 'restore', 'replace', 'reset'],
+    ...['extensions', 'support', 'renew-certificate', 'shutdown', 'rollback', 'restore', 'replace', 'reset'],
   ],
   general: ['palette', 'filter', 'sort', ' ', 'tab', 'copy', 'faults', 'quit'],
 };
@@ -24,7 +24,7 @@ export const isCursorBinding = (binding: KeyBinding): boolean =>
 
 /** People guess these keys or rarely need them, so they are only shown if there is space. */
 const minorBindingIds: readonly string[] = [
-  ...['uncordon-node', 'refresh', 'mark-all', 'reverse', 'escape', 'more-nodes', 'fewer-nodes', 'backtab'],
+  ...['share', 'uncordon-node', 'refresh', 'mark-all', 'reverse', 'escape', 'more-nodes', 'fewer-nodes', 'backtab'],
   ...['help', 'ctrl+c', 'ctrl+z', 'redraw', ...'1234567890', ...movementBindingIds],
 ];
 

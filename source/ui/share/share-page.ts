@@ -92,11 +92,11 @@ function buildShareContent(screen: Screen, columns: number): PageContent {
 const shareBindings: readonly KeyBinding[] = [
   {
     name: 'share',
-    keys: ['I'],
+    keys: ['H'],
     yields: true,
     focus: ['table', 'doctor', 'run'],
     footer: null,
-    description: 'write a report to paste into an issue; sends nothing',
+    description: 'write an issue report; sends nothing',
     searchNames: ['share', 'issue', 'bug report'],
     run: (screen) => void shareSelection(screen),
   },
