@@ -10,7 +10,7 @@ import { explainError } from '../text/file-text.ts';
 import { createFileLocator, type PatchFolder, type SourceLocator, writeClusterValues } from './cluster-values.ts';
 import { type CommandFolder, createCommandFolder } from './command-folder.ts';
 import { explainNoConfigs, type FolderEntries, findCompleteConfigs } from './complete-configs.ts';
-import { findConfigFolder, findDefaultFolder } from './find-folder.ts';
+import { findConfigFolder, findDefaultFolder, listFoldersUpToRepoRoot } from './find-folder.ts';
 import { isToolFolder, readToolFolderConfigs } from './forms/read-form.ts';
 import { listFiles } from './list-files.ts';
 import { applyAdjacentPatches } from './loose-files/adjacent-patches.ts';
@@ -102,20 +102,28 @@ const createFailedFolderReading = (path: string, message: string, hint: string |
   error: { kind: 'configuration', message, hint },
 });
 
-/** Returns true if the folder has machine configurations or the parts to generate them. */
-async function hasConfigurations(
+/** Whether the folder has machine configurations or all that generates them, or only loose patches or templates. */
+async function classifyFolder(
   folder: string,
   readFiles: FileReader,
   signal: AbortSignal,
   levels?: number,
-): Promise<boolean> {
-  if (await isToolFolder(folder, signal)) return true;
+): Promise<'complete' | 'parts' | null> {
+  if (await isToolFolder(folder, signal)) return 'complete';
   const list = await listFiles(folder, yamlFilePattern, signal, levels).catch(() => null);
-  if (list === null || 'problem' in list) return false;
+  if (list === null || 'problem' in list) return null;
   const files = await readFiles(list.files, signal);
-  if (findCompleteConfigs(files).entries.length > 0 || parsePatchFolder(folder, files) !== null) return true;
+  if (findCompleteConfigs(files).entries.length > 0 || parsePatchFolder(folder, files) !== null) return 'complete';
   // Loose patches and templates at the top of a repository do not count, as they could be for anything.
-  return levels === undefined && (findPatchFiles(files).some(isParsedFile) || (await hasTemplates(folder, signal)));
+  if (levels !== undefined) return null;
+  return findPatchFiles(files).some(isParsedFile) || (await hasTemplates(folder, signal)) ? 'parts' : null;
+}
+
+/** Loose patches below a tool's main file, such as talconfig.yaml, are that tool's or are leftovers. */
+async function findToolFolderAbove(folder: string, signal: AbortSignal): Promise<string | null> {
+  for (const level of (await listFoldersUpToRepoRoot(folder)).slice(1))
+    if (await isToolFolder(level, signal)) return level;
+  return null;
 }
 
 /** Returns true if the folder, whatever its name, has patches directly in it or in patches/. */
@@ -133,8 +141,11 @@ async function searchForFolder(
   signal: AbortSignal,
 ): Promise<string | null> {
   if (command) return findDefaultFolder(from);
-  const found = await findConfigFolder(from, (folder, levels) => hasConfigurations(folder, readFiles, signal, levels));
-  return found ?? findConfigFolder(from, (folder) => hasLoosePatches(folder, readFiles, signal));
+  const classify = (folder: string, levels?: number) => classifyFolder(folder, readFiles, signal, levels);
+  const found = await findConfigFolder(from, async (folder, levels) => (await classify(folder, levels)) !== null);
+  if (found === null) return findConfigFolder(from, (folder) => hasLoosePatches(folder, readFiles, signal));
+  const above = await findToolFolderAbove(found, signal);
+  return above !== null && (await classify(found)) === 'parts' ? above : found;
 }
 
 /** Complete configurations next to patches are usually old output of `gen config`. */

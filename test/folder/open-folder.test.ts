@@ -116,6 +116,16 @@ describe('a folder of complete configurations', () => {
     },
   );
 
+  it.each([
+    ['the root if talos/ has only patches', 'machine: {sysctls: {a: "1"}}\n', '.'],
+    ['talos/ if that has a complete configuration', 'machine: {type: controlplane, token: a.b}\n', 'talos'],
+  ])('with talconfig.yaml in the root is %s', async (_, text, name) => {
+    mkdirSync(join(top, '.git'));
+    put('talconfig.yaml', 'clusterName: homelab\nnodes:\n  - {hostname: ryzen, ipAddress: 192.168.1.101}\n');
+    put('talos/controlplane.yaml', text);
+    expect(await readWith(open({ named: null, workingDirectory: top }))).toMatchObject({ path: join(top, name) });
+  });
+
   it('is not looked for outside of the repository', async () => {
     put('controlplane.yaml', 'machine: {type: controlplane, token: a.b}\n');
     mkdirSync(join(top, 'repository/.git'), { recursive: true });
