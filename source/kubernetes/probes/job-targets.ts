@@ -44,7 +44,7 @@ const schemas = {
   }),
   service: z.object({
     metadata: metadataSchema,
-    spec: z.object({ type: optionalLineSchema }).nullish(),
+    spec: z.object({ type: optionalLineSchema, externalIPs: listSchema(z.unknown()) }).nullish(),
     status: z
       .object({ loadBalancer: z.object({ ingress: listSchema(z.unknown()) }).nullish(), conditions: conditionsSchema })
       .nullish(),
@@ -194,10 +194,11 @@ async function readMetalLb(api: KubernetesClient, nodes: readonly Listed<'node'>
   };
 }
 
-const toBalancedService = (api: KubernetesClient, { metadata, status }: Listed<'service'>): BalancedService => ({
+const toBalancedService = (api: KubernetesClient, { metadata, spec, status }: Listed<'service'>): BalancedService => ({
   name: `${metadata.namespace}/${metadata.name}`,
   createdAt: toOurClock(api, metadata.creationTimestamp),
   hasAddress: Boolean(status?.loadBalancer?.ingress.length),
+  ...(spec?.externalIPs.length ? { hasExternalIps: true } : {}),
   pool:
     Object.entries(metadata.annotations).flatMap(([key, pool]) =>
       /^metallb\..*\/ip-allocated-from-pool$/.test(key) ? oneLineSchema.parse(pool) : [],

@@ -10,7 +10,10 @@ export interface BalancedService {
   readonly name: string;
   /** By our clock, or null if it is unknown. */
   readonly createdAt: number | null;
+  /** A load balancer has given it one. */
   readonly hasAddress: boolean;
+  /** It has addresses in `spec.externalIPs`, which need no load balancer. */
+  readonly hasExternalIps?: true;
   /** The pool from which MetalLB has taken its address, if it has. */
   readonly pool: string | null;
   /** What its conditions say, if one is false. */
@@ -42,7 +45,10 @@ const formatServices = (services: readonly BalancedService[]): string =>
   formatNameList(services.map(({ name }) => name));
 
 function findPending(all: readonly BalancedService[], warnings: readonly PodWarning[], now: number): Findings {
-  const pending = all.filter(({ hasAddress, createdAt }) => !hasAddress && now - (createdAt ?? now) >= maxPendingMs);
+  const pending = all.filter(
+    ({ hasAddress, hasExternalIps, createdAt }) =>
+      !hasAddress && !hasExternalIps && now - (createdAt ?? now) >= maxPendingMs,
+  );
   if (pending.length === 0) return null;
   const events = warnings.filter(({ namespace, object }) =>
     pending.some(({ name }) => name === object.replace('Service', namespace)),
@@ -53,9 +59,11 @@ function findPending(all: readonly BalancedService[], warnings: readonly PodWarn
     ...common,
     key: 'load-balancer:pending',
     subject: formatServices(pending),
+    // Many charts ask for a load balancer by default, and their users reach the node port instead.
+    severity: isUnserved ? 'notice' : 'warning',
     text: `no address for the LoadBalancer ${pending.length === 1 ? 'Service' : 'Services'} ${formatServices(pending)}`,
     next: isUnserved
-      ? 'Talos has no load balancer of its own. Install one, such as MetalLB or that of Cilium, and give it a pool of addresses. Or change the type of the Service.'
+      ? 'Talos has no load balancer of its own. Install one, such as MetalLB or that of Cilium, and give it a pool of addresses. Or use the node port of the Service.'
       : 'Check that a pool of your load balancer has a free address, and matches what the Service asks for.',
     since: getEarliestTime(pending.map(({ createdAt }) => createdAt)),
     mayBeOlder: true,

@@ -31,6 +31,18 @@ describe('a Service without an address', () => {
     expect(find([pending(), service('dns')])[0]?.next).toMatch(/^Check that a pool/);
   });
 
+  it('is only a notice if nothing is there to serve it', () => {
+    expect(find([pending()])[0]?.severity).toBe('notice');
+    expect(find([pending(), service('dns')])[0]?.severity).toBe('warning');
+    expect(find([pending({ message: 'no pool matches' })])[0]?.severity).toBe('warning');
+  });
+
+  it('needs none if it has external IPs, which do not show that there is a load balancer', () => {
+    const external = pending({ name: 'apps/ingress', hasExternalIps: true });
+    expect(find([external])).toEqual([]);
+    expect(find([external, pending()])).toMatchObject([{ subject: 'apps/web', severity: 'notice' }]);
+  });
+
   it('quotes its own events and conditions', () => {
     const event = (object: string, message: string) => ({ namespace: 'apps', object, reason: '', message, at: null });
     const warnings = [event('Service/web', 'no available IPs'), event('Service/dns', 'other')];
