@@ -79,6 +79,7 @@ import { checkDiskHealth, checkFileSystems, checkStorageData, checkVolumes } fro
 import { checkUnexpectedStops, findRebootsInEvents } from './machine/unexpected-stops.ts';
 import { isFindingAbout, withApplications, withKilledPods } from './pods/applications.ts';
 import { findFailedJobs, findRepeatedWarnings, findStuckPodProblems } from './pods/stuck-pods.ts';
+import { splitOffSurplus, withoutSurplusPods } from './pods/surplus-pods.ts';
 import { checkSystemPods } from './pods/system-pods.ts';
 import { withPodObstacles } from './pods/waiting-pods.ts';
 import { withFittingRemedies, withSpecificRemedies } from './remedies/remedies.ts';
@@ -158,7 +159,9 @@ function getIndirectEvidence({ object, member, etcd }: DiagnosedNode): NonNullab
 
 function runKubernetesChecks(cluster: DiagnosedCluster): readonly DoctorCheck[] {
   const { diagnosedNodes, machines, changes, now, stops } = cluster;
-  const warnings = mapLoaded(cluster.warnings, (all) => withoutTestedWarnings(all, cluster));
+  const warnings = mapLoaded(cluster.warnings, (all) =>
+    withoutSurplusPods(withoutTestedWarnings(all, cluster), cluster),
+  );
   const objects = getLastList(machines);
   const events = getLastList(warnings);
   const notReady = new Set(objects.filter(({ ready }) => !ready).map(({ name }) => name));
@@ -264,8 +267,13 @@ function collectCurrentFindings(cluster: DiagnosedCluster, found: readonly Docto
   const problems = candidates.filter((one) => isProblemFinding(one) && !isApplicationFinding(one));
   const rest = findUnexplainedProblems({ ...cluster, nodes: cluster.diagnosedNodes.map(({ node }) => node) }, problems);
   const storms = completeFindings(findLogStorms(cluster.diagnosedNodes, [...problems, ...rest]));
-  const { diagnosedNodes: nodes, troubledApps = [], warnings, changes, now } = cluster;
-  const withApps = withApplications([...withoutUntimelyBootstrap(candidates), ...rest, ...storms], troubledApps, nodes);
+  const { diagnosedNodes: nodes, warnings, changes, now } = cluster;
+  const { notices, failing: troubledApps } = splitOffSurplus(cluster.troubledApps ?? [], cluster);
+  const withApps = withApplications(
+    [...withoutUntimelyBootstrap(candidates), ...rest, ...storms, ...notices],
+    troubledApps,
+    nodes,
+  );
   const linked = linkJobTests(withAnnouncedOutages(withPodObstacles(withApps, cluster), cluster), cluster);
   const blamed = linked.map((one) =>
     withUpgradeBlame(

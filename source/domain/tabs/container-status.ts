@@ -40,7 +40,13 @@ export function summarizeContainerStates(
     ...(waiting && { waiting: [waiting.reason, waiting.message].filter(Boolean).join(': ') }),
     ...(running && since !== null && { running: { container: running.containerID ?? '', since } }),
     ...(exit && {
-      lastExit: { container: exit.containerID ?? '', code: exit.exitCode, ...ran, ...startFailure },
+      lastExit: {
+        container: exit.containerID ?? '',
+        code: exit.exitCode,
+        ...ran,
+        ...startFailure,
+        ...(exit.reason === 'OOMKilled' && { isOutOfMemory: true }),
+      },
     }),
   };
 }

@@ -50,6 +50,8 @@ export interface StaticPod {
     readonly container: string;
     readonly code: number;
     readonly ranMs?: number;
+    /** Its reason is OOMKilled. */
+    readonly isOutOfMemory?: true;
     /** Explains why the runtime could not start the container. Such a container has no log. */
     readonly startError?: string;
   };

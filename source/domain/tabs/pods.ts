@@ -118,6 +118,8 @@ export function buildNodePods(
 /** A failing pod, as reported by the kubelet, the Kubernetes API or the container list. */
 export interface PodFailure extends Pick<StaticPod, 'id' | 'restarts' | 'running' | 'lastExit' | 'waiting'> {
   readonly container?: string;
+  /** That container's limit, if it is known to have one. */
+  readonly memoryLimitBytes?: number;
   /** A runtime from a Talos extension, e.g. "kata" or "nvidia". It is missing for the default runtime. */
   readonly runtimeClass?: string;
 }

@@ -55,6 +55,7 @@ function listWarnings(object: PodObject): readonly PodWarning[] {
     const isDone = state?.terminated?.exitCode === 0 && initContainerStatuses.includes(one);
     if (isDone || (isReady && restarts === 0)) return [];
     const { reason = '', message = '' } = state?.waiting ?? {};
+    const memoryLimitBytes = spec?.containers.find((own) => own.name === container)?.resources?.limits?.memory;
     const pod = {
       id: `${namespace}/${name}`,
       container,
@@ -62,6 +63,7 @@ function listWarnings(object: PodObject): readonly PodWarning[] {
       isReady,
       restarts,
       ...summarizeContainerStates([one]),
+      ...(memoryLimitBytes && { memoryLimitBytes }),
       ...(spec?.runtimeClassName && { runtimeClass: spec.runtimeClassName }),
     };
     return [{ ...base, reason, message: `${reason}: ${message}`, at, pod }];

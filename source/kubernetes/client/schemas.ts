@@ -152,6 +152,7 @@ export const machineSchema = z
       ...(taints.length > 0 && { taints: [...new Set(taints)] }),
       ...(spec?.taints.some(isUpcomingDrainTaint) && { hasDrainTaint: true }),
       ...(devices.length > 0 && { devices }),
+      ...((labels.type === 'virtual-kubelet' || taints.includes('virtual-kubelet.io/provider')) && { isVirtual: true }),
     };
   });
 

@@ -109,7 +109,7 @@ describe('health', () => {
         "               → talos-tui nodes",
         "✖ failed       services are up",
         "               ryzen: kubelet failed: exit code 1",
-        "               → No fix is known for this error. Undo any recent change to its settings, then restart the service.",
+        "               → No fix is known for this error. Talos does not try again until you restart the service.",
         "               → talos-tui logs ryzen -s kubelet",
         "✔ passed       etcd members are healthy: 3 members",
         "✔ passed       etcd quorum: 3 healthy, 2 needed: can lose 1",

@@ -37,9 +37,12 @@ describe('pressing f on a problem', () => {
       cluster: clusterOf([...homelabNodes.slice(0, 2), homelabNode('m1mac', { etcdStatus })]),
     });
     expect(begun).toEqual([{ kind: 'defragment', addresses: [addresses.m1mac] }]);
-    const { begun: restart } = await fix({ read: { intel: { staticPods: [] } } });
+    const services = [{ ...waiting, id: 'kubelet', state: 'Failed', message: 'Failed' }];
+    const { begun: restart } = await fix({
+      cluster: clusterOf([homelabNode('ryzen', { services }), ...homelabNodes.slice(1)]),
+    });
     expect(restart).toEqual([
-      { kind: 'service', verb: 'restart', targets: [{ address: addresses.intel, service: 'kubelet' }] },
+      { kind: 'service', verb: 'restart', targets: [{ address: addresses.ryzen, service: 'kubelet' }] },
     ]);
   });
 

@@ -15,6 +15,8 @@ export interface KubernetesMachine {
   readonly taints?: readonly string[];
   /** It has the taint with which a drain makes pods prefer other nodes. */
   readonly hasDrainTaint?: true;
+  /** A virtual kubelet stands behind it, and no machine. */
+  readonly isVirtual?: true;
   /** The devices that it offers to pods, e.g. "nvidia.com/gpu". This is unset if there are none. */
   readonly devices?: readonly string[];
   /** The active conditions such as DiskPressure. This is unset if there are none. */

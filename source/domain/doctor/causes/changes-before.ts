@@ -29,6 +29,8 @@ export type RecentChange = (
 
 const maxChangesShown = 3;
 
+const configUndoAdvice = 'If it worked before this change, apply the previous machine config.';
+
 /** A configuration loaded within this time after a boot is part of the boot, and does not count as a change. */
 const bootGraceMs = 2 * minuteMs;
 
@@ -51,7 +53,7 @@ function findExternalChange(
       at,
       node: node.address,
       what: `machine config changed, not with this talos-tui${then}`,
-      undo: 'If it worked before this change, apply the previous machine config. Talos keeps no copy of it.',
+      undo: `${configUndoAdvice} Talos keeps no copy of it.`,
     },
   ];
 }
@@ -117,8 +119,11 @@ function describeChange(change: PastChange): string {
 
 /** @param next - the next change of the same machine */
 function toRecentChange(change: PastChange, next: PastChange | undefined): RecentChange {
-  const what = `${describeChange(change)}${isTrialApply(change) && !isTrialConfirmation(next, change) ? ' (a trial, not kept)' : ''}`;
+  const isReverted = isTrialApply(change) && !isTrialConfirmation(next, change);
+  const what = `${describeChange(change)}${isReverted ? ' (a trial, not kept)' : ''}`;
   const { kind, end, node } = change;
+  if (kind === 'configure' && end === 'succeeded' && change.mode !== 'staged' && !isReverted)
+    return { ...change, what, undo: configUndoAdvice };
   if (kind !== 'upgrade' || end !== 'succeeded' || node === null || next) return { ...change, what };
   const { version, fromVersion } = change;
   // A version alone cannot name an earlier image of the same version.

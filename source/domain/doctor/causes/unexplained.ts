@@ -9,6 +9,7 @@ import { getNodeRole, isUnresponsive, type NodeRecord } from '../../cluster/node
 import { assessNodeInDetail, hasServiceFailed, isServiceDown } from '../../cluster/status/health.ts';
 import { listEtcdMemberProblems, lostQuorumFields } from '../etcd/etcd.ts';
 import { completeFindings, type DoctorFinding, type Findings } from '../finding.ts';
+import { admitNoCause } from '../remedies/error-cures.ts';
 
 /** The data from which the live view assesses the cluster's health. */
 interface LiveClusterState {
@@ -34,8 +35,7 @@ function findUnexplainedOnNode(node: NodeRecord): Findings {
     name: isUnknown ? 'unknown' : 'unexplained',
     node: node.address,
     text: reasons.map(({ key, short, text }) => (key === 'contact' ? `${short}: ${text}` : text)).join('; '),
-    next: isUnknown ? tryAgainRemedy : 'No cause was found. Check the events of the node.',
-    ...(!isUnknown && { isCauseUnknown: true }),
+    ...(isUnknown ? { next: tryAgainRemedy } : admitNoCause('Check the events of the node.')),
     opens: isUnknown ? { log: 'machined' } : { tab: 'events' },
   };
 }
@@ -87,8 +87,7 @@ function findUnexplainedInEtcd(
     name: 'unexplained',
     key: 'etcd:unexplained',
     text: unreported.map(({ sentence }) => sentence).join('; '),
-    next: 'No cause was found. Check the members, their disks and the network between them.',
-    isCauseUnknown: true,
+    ...admitNoCause('Check the members, their disks and the network between them.'),
     opens: { tab: 'etcd' },
   };
 }
@@ -102,8 +101,7 @@ function findApiOutage(
     concerns: listAddresses(controlPlanes),
   } as const;
   if (controlPlanes.length > 0 && isKubernetesApiDown(nodes, etcd)) {
-    const next = 'Check etcd, and undo the last change to the configuration of the API servers.';
-    return { ...common, severity: 'bad', text: noApiServerMessage, next };
+    return { ...common, severity: 'bad', text: noApiServerMessage, ...admitNoCause('Check etcd and the API servers.') };
   }
   // The list of machines is read rarely, so the doctor's own request may know better.
   const isOwnNewer = warnings.status !== 'loading' && machines.status !== 'loading' && warnings.at > machines.at;

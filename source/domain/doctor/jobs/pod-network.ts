@@ -9,6 +9,7 @@ import type { ProbedPod } from '../../pod-network/types.ts';
 import { type DiagnosedNode, hasJustBooted } from '../diagnosed-node.ts';
 import { createCheck, type DoctorCheck, type FindingDraft } from '../finding.ts';
 import { compareNetworkSetup } from '../leads/network-differences.ts';
+import { admitNoCause } from '../remedies/error-cures.ts';
 
 export const podNetworkCheckName = 'pod network';
 
@@ -128,10 +129,11 @@ function toFinding({
     node: own.node.address,
     severity: 'bad',
     text: texts.join(', and '),
-    next:
-      differences.length > 0
-        ? 'Try the settings of the reachable nodes, one at a time, as a difference may be unrelated. EthernetConfig sets offloads, and NetworkRuleConfig opens ports.'
-        : 'The cause is unknown. Restart its CNI pod, and check that the network between the nodes passes the CNI’s traffic.',
+    ...(differences.length > 0
+      ? {
+          next: 'Try the settings of the reachable nodes, one at a time, as a difference may be unrelated. EthernetConfig sets offloads, and NetworkRuleConfig opens ports.',
+        }
+      : admitNoCause('Check its CNI pod, and that the network between the nodes passes the CNI’s traffic.')),
     opens: { tab: 'network' },
     evidence: [...describeLoss(lostIn.length > 0 ? lostIn : lostOut), ...differences, ...notes],
   };

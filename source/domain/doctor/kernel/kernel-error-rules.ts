@@ -20,8 +20,7 @@ export interface KernelErrorRule {
   readonly next: string;
 }
 
-const kernelRegressionRemedy =
-  'If it began after a Talos upgrade, go back (talos-tui upgrade --to PREVIOUS_VERSION) or try the latest patch release.';
+const kernelRegressionRemedy = 'It may be a bug of this kernel: try another Talos release.';
 
 /** The first matching rule applies. */
 export const kernelErrorRules: readonly KernelErrorRule[] = [

@@ -1,6 +1,7 @@
 import { describeApiServerProblem, getApiServerProblem } from '../../cluster/nodes/api-server.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import { createCheck, type DoctorCheck } from '../finding.ts';
+import { admitNoCause } from '../remedies/error-cures.ts';
 
 /** This equals the key of the static pod's finding, which this more detailed finding replaces. */
 export const apiServerFindingKey = 'static-pod:kube-apiserver';
@@ -19,7 +20,7 @@ export function checkApiServer({ node }: Pick<DiagnosedNode, 'node'>): readonly 
     node: node.address,
     severity: 'bad',
     text: describeApiServerProblem(problem).filter(Boolean).join(': '),
-    next: 'Undo the last change to its configuration. If there was none, check etcd and the memory of the node.',
+    ...admitNoCause('Check etcd and the memory of the node.'),
   } as const;
   return [createCheck('API server', 'containers -k', finding)];
 }

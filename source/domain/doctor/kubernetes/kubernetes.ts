@@ -24,6 +24,7 @@ import {
   toLocalClock,
 } from '../finding.ts';
 import { cleanLogLine, cleanMessage } from '../logs/evidence-line.ts';
+import { admitNoCause } from '../remedies/error-cures.ts';
 
 /** The kubelet logs these errors while no pod network is installed. */
 const missingCniPattern = /cni plugin not initialized|NetworkPluginNotReady/;
@@ -59,9 +60,10 @@ function buildNotReadyFinding(diagnosed: NodeContext): FindingDraft {
     return {
       name: 'kubernetes',
       text: 'not ready in Kubernetes',
-      next: 'Check that the node reaches the API server and has free memory and disk space. Then restart the kubelet.',
       ...common,
-      ...(line !== undefined && describeCutOffKubelet(line, diagnosed)),
+      ...(line === undefined
+        ? admitNoCause('Check that the node reaches the API server and has free memory and disk space.')
+        : describeCutOffKubelet(line, diagnosed)),
     };
   }
   return {
@@ -115,7 +117,7 @@ export function withRollbackRemedy(
   const version = getKubernetesVersion(node);
   // Kubelets are upgraded last, so the static pods may be new while the kubelet still has the old version.
   if (version !== rollback.to && (version !== rollback.from || finding.key === 'service:kubelet')) return finding;
-  const next = `${finding.next} Or go back to the previous Kubernetes version.`;
+  const next = `${finding.next} If it worked before the upgrade, go back to the previous Kubernetes version.`;
   return { ...finding, next, run: talosTuiLine('upgrade-k8s', '--to', rollback.from) };
 }
 

@@ -4,7 +4,8 @@ import { componentNames, controlPlaneComponents } from '../../cluster/nodes/cont
 import { type IdleComponent, isUnresponsive, type NodeRecord } from '../../cluster/nodes/node.ts';
 import { isControlPlane } from '../../cluster/nodes/node-facts.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
-import { buildCheckIfFound, type DoctorCheck, type FindingDraft, type Findings } from '../finding.ts';
+import { buildCheckIfFound, type DoctorCheck, type FindingDraft, type Findings, type Remedy } from '../finding.ts';
+import { admitNoCause } from '../remedies/error-cures.ts';
 
 type ComponentName = IdleComponent['name'];
 
@@ -21,9 +22,9 @@ function getIdleState(node: NodeRecord, name: ComponentName): IdleComponent['sta
   return isUp && !getApiServerProblem(node) ? node.idleComponents?.find((one) => one.name === name)?.state : undefined;
 }
 
-function getRemedy(name: ComponentName): string {
+function getRemedy(name: ComponentName): Remedy {
   const { field, kind } = controlPlaneComponents[name];
-  return `Undo the last change to cluster.${field} or ${kind} in the machine config. If there was none, restart the kubelet.`;
+  return admitNoCause(`Its settings are in cluster.${field} or ${kind} in the machine config.`);
 }
 
 const buildMissingFinding = ({ address }: NodeRecord, name: ComponentName): FindingDraft => ({
@@ -31,8 +32,7 @@ const buildMissingFinding = ({ address }: NodeRecord, name: ComponentName): Find
   key: `static-pod:${name}`,
   node: address,
   text: `${name} is missing`,
-  next: getRemedy(name),
-  isCauseUnknown: true,
+  ...getRemedy(name),
   isAlone: true,
   // The API server runs, so everything below the static pods works.
   causedBy: [],
@@ -50,7 +50,7 @@ function findMissing(name: ComponentName, controlPlanes: readonly NodeRecord[], 
       key: `no-component:${name}`,
       severity: 'bad',
       text: lossByComponent[name],
-      next: getRemedy(name),
+      ...getRemedy(name),
       concerns: controlPlanes.map(({ address }) => address),
       causeKey: `static-pod:${name}`,
     },

@@ -26,9 +26,7 @@ export const findNodeConditionProblems = ({ node, object }: DiagnosedNode): Find
     key: `node-condition:${type}`,
     node: node.address,
     text: `Kubernetes reports ${type}`,
-    ...(remediesByCondition[type]
-      ? { next: remediesByCondition[type] }
-      : admitNoCure('Drain the node and check its disks, then reboot it.')),
+    ...(remediesByCondition[type] ? { next: remediesByCondition[type] } : admitNoCure()),
     opens: { tab: type === 'DiskPressure' ? 'disks' : 'overview' },
     evidenceLogs: [{ kind: 'service', name: 'kubelet' }],
     since,

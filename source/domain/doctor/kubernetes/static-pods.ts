@@ -26,6 +26,7 @@ import {
   isRestartingOften,
   minStableRunMs,
 } from '../pods/pod-failure.ts';
+import { admitNoCause } from '../remedies/error-cures.ts';
 import { apiServerFindingKey, checkApiServer } from './api-server.ts';
 
 /** Returns "kube-apiserver" for "kube-system/kube-apiserver-ryzen", or undefined for other kinds of pod. */
@@ -76,9 +77,7 @@ const noStaticPodsFinding: FindingDraft = {
   name: 'static-pods',
   severity: 'bad',
   text: 'runs no control plane components: it has no static pods',
-  next: 'No cause was found. Undo any recent change to the machine config. Otherwise restart the kubelet, then the machine.',
-  isCauseUnknown: true,
-  fix: { action: 'restart', service: 'kubelet' },
+  ...admitNoCause(),
   opens: { log: 'machined' },
   evidenceLogs: [
     // Without an API server, most kubelet errors are about its absence, so filtered logs are tried first.
@@ -121,11 +120,10 @@ function withApiServerPodDetails(
   );
   const since = 'isReady' in pod && !pod.isReady ? toLocalClock(diagnosed.node, pod.changedAt) : null;
   return {
-    ...finding,
+    ...(hasCrashed ? withRemedy(finding, { next, ...(isCauseUnknown && { isCauseUnknown }) }) : finding),
     ...podFields,
     ...getCrashFailureFields(pod.id, diagnosed),
     since,
-    ...(hasCrashed && { next, ...(isCauseUnknown && { isCauseUnknown }) }),
   };
 }
 

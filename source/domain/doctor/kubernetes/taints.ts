@@ -19,8 +19,15 @@ const maxSetupMs = 10 * minuteMs;
 const lackOfRoomPattern = /untolerated taint|Insufficient |Too many pods|were unschedulable/;
 
 /** @param message - the scheduler's, e.g. "0/3 nodes are available: 1 Insufficient cpu, 2 node(s) had untolerated taint(s)." */
+export const listSchedulerReasons = (message: string): readonly string[] =>
+  /are available: (.*?)(?:\. |\.?$)/.exec(message)?.[1]?.split(/, (?=\d)/) ?? [];
+
+/** Whether it is Ready, and has no taint that should go away. A cordon and each condition come with one. */
+export const isInService = ({ ready, taints = [] }: KubernetesMachine): boolean =>
+  ready && !taints.some((one) => one.startsWith('node.kubernetes.io/') || startupTaintPattern.test(one));
+
 export function isKeptOff(message: string, { taints = [], devices = [] }: KubernetesMachine): boolean {
-  const reasons = /are available: (.*?)(?:\. |\.?$)/.exec(message)?.[1]?.split(/, (?=\d)/) ?? [];
+  const reasons = listSchedulerReasons(message);
   const tainted = reasons.filter((one) => one.includes('untolerated taint'));
   return (
     // Newer schedulers do not name the taint.

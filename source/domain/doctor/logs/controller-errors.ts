@@ -146,9 +146,7 @@ function explainControllerError(last: TalosMessage, diagnosed: DiagnosedNode): P
       ? {
           next: "Check the kernel's reason. If the driver does not support the device, use an image with one that does, or remove the module from the machine config.",
         }
-      : admitNoCure(
-          'If it began with a change to the machine config, undo that. If not, it may be a bug of this Talos release: try its latest patch.',
-        )),
+      : admitNoCure()),
   };
 }
 

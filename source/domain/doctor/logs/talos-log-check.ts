@@ -64,7 +64,7 @@ function findFailedTasks(messages: TalosMessages, diagnosed: DiagnosedNode): Fin
     ...admitNoCure(
       isInstaller
         ? 'Check the installer image and the disk in machine.install before you try again.'
-        : 'If the machine config has changed, undo that. A reboot alone is likely to fail the same way.',
+        : 'A reboot alone is likely to fail the same way.',
     ),
     hasFailed: true,
     ...(isRunning && { isAlone: true }),

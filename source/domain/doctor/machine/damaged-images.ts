@@ -90,7 +90,7 @@ function buildDamageFinding(
 ): DoctorFinding {
   const remedy = getDamageRemedy(own, all);
   const lost = proof.flatMap((one) => findQuote(one, lostLayerPattern) ?? []);
-  const doubt = lost.length > 0 ? '' : ' If you have just changed an image or a mirror, undo that instead.';
+  const doubt = lost.length > 0 ? '' : ' A wrong image or mirror gives the same error.';
   return {
     name: 'image-damaged',
     key: 'images',

@@ -100,10 +100,7 @@ const remediesByCondition: Readonly<Record<string, readonly [next: string, opens
     { tab: 'network' },
   ],
   services: ['Fix these services first.', { tab: 'services' }],
-  staticPods: [
-    'The control plane pods are not ready. Check etcd, and undo the last change to their configuration.',
-    { tab: 'containers' },
-  ],
+  staticPods: ['The control plane pods are not ready. Check them and etcd.', { tab: 'containers' }],
   nodeReady: [
     'Talos does not see the node as Ready in Kubernetes. Check the pod network, and that the node reaches the API server.',
     { log: 'kubelet' },

@@ -1,11 +1,10 @@
 import type { TalosService } from '../../cluster/nodes/node.ts';
-import type { DoctorFinding } from '../finding.ts';
-
-type WaitRemedy = Pick<DoctorFinding, 'next' | 'fix'>;
+import type { Remedy } from '../finding.ts';
+import { admitNoCause } from '../remedies/error-cures.ts';
 
 const upgradeFix = { action: 'upgrade' } as const;
 
-function getMissingFileRemedy(path: string): WaitRemedy {
+function getMissingFileRemedy(path: string): Remedy {
   if (path.startsWith('/dev/virtio-ports/')) {
     return {
       next: `The hypervisor provides ${path}. Enable the guest agent in the settings of the VM, then stop and start the VM. On other machines, use an image without this extension.`,
@@ -21,7 +20,7 @@ function getMissingFileRemedy(path: string): WaitRemedy {
       };
 }
 
-function getDependencyRemedy(id: string, services: readonly TalosService[]): WaitRemedy {
+function getDependencyRemedy(id: string, services: readonly TalosService[]): Remedy {
   if (services.some((one) => one.id === id)) return { next: `It starts once ${id} is up. Check ${id} first.` };
   return id.startsWith('ext-')
     ? { next: `The machine has no service ${id}. Upgrade to an image with that extension.`, fix: upgradeFix }
@@ -46,7 +45,7 @@ const conditionRemedies: readonly (readonly [words: RegExp, next: string])[] = [
 ];
 
 /** Chooses a remedy by what the service is waiting for. A restart would only wait for the same thing. */
-export function getWaitingServiceRemedy({ id, message }: TalosService, services: readonly TalosService[]): WaitRemedy {
+export function getWaitingServiceRemedy({ id, message }: TalosService, services: readonly TalosService[]): Remedy {
   if (message.includes('extension service config')) {
     return {
       next: `Add an ExtensionServiceConfig named ${id.replace(/^ext-/, '')} to the machine config. If you do not need the extension, use an image without it.`,
@@ -58,7 +57,5 @@ export function getWaitingServiceRemedy({ id, message }: TalosService, services:
   if (next !== undefined) return { next };
   if (other !== undefined) return getDependencyRemedy(other, services);
   if (path !== undefined) return getMissingFileRemedy(path);
-  return {
-    next: 'It starts once this condition is met. Undo any recent change to the machine config that concerns it.',
-  };
+  return admitNoCause('It starts once this condition is met.');
 }

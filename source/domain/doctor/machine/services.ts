@@ -24,7 +24,7 @@ import {
 import { findKeyErrorLines } from '../logs/log-errors.ts';
 import type { Recurrence } from '../logs/recurring.ts';
 import { findAccompanyingMessage, formatTalosMessage, listTalosMessages } from '../logs/talos-log.ts';
-import { admitNoCure } from '../remedies/error-cures.ts';
+import { admitNoCause, admitNoCure } from '../remedies/error-cures.ts';
 import {
   findHealthFlapping,
   findRestartLoop,
@@ -119,16 +119,13 @@ function buildExitFinding(service: TalosService, loop: RestartLoop | null): Find
   const code = /^(?:exit (?:code|status) \d+|signal: [a-z]+(?: [a-z]+)?)/.exec(exit)?.[0];
   const wasKilled = /\b(?:137|killed)$/.test(code ?? '');
   const lastLog = omitStackFrame(parseLastLogLine(message, wasKilled));
-  const settings = isExtensionService(id) ? 'its ExtensionServiceConfig' : 'the machine config';
   return {
     name: known?.name ?? (isExtensionService(id) ? 'extension' : 'service'),
     key: `service:${id}`,
     severity: 'bad',
     hasFailed: true,
     text: loop ? `${id} is in a restart loop${code ? `: ${code}` : ''}` : `${id} failed: ${exit}`,
-    ...(known
-      ? { next: known.next }
-      : admitNoCure(`Talos keeps restarting it; undo any recent change to ${settings}.`)),
+    ...(known ? { next: known.next } : admitNoCure('Talos keeps restarting it.')),
     opens: { log: id },
     evidenceLogs: getLastRunLogs(id, exit, wasKilled),
     since: loop?.since ?? changedAt,
@@ -153,22 +150,18 @@ function getDownServiceRemedy(service: TalosService, services: readonly TalosSer
   }
   const isFailed = state === 'Failed';
   // The service was unhealthy before this start, so it may be in a loop whose events have not been read.
-  if (message.startsWith('Started task')) {
-    return {
-      next: 'It has not been healthy since it started. If that lasts, undo the last change to its settings.',
-    };
-  }
+  if (message.startsWith('Started task')) return admitNoCause('It has not been healthy since it started.');
   if (explainUnsupportedVerb(id, 'restart') === null) {
     return {
       ...(isFailed
-        ? admitNoCure('Undo any recent change to its settings, then restart the service.')
-        : { next: 'If no error names a cause, restart the service.' }),
+        ? admitNoCure('Talos does not try again until you restart the service.')
+        : admitNoCause('It runs but is unhealthy, and Talos does not restart it for that.')),
       fix: { action: 'restart', service: id },
     };
   }
   if (isFailed) {
     return {
-      ...admitNoCure('Undo any recent change to its settings, then reboot the node: Talos does not try again.'),
+      ...admitNoCure('Talos does not try again until you reboot the node.'),
       fix: { action: 'reboot' },
     };
   }
@@ -177,7 +170,9 @@ function getDownServiceRemedy(service: TalosService, services: readonly TalosSer
         next: 'Check the other members: etcd is also unhealthy while it has no quorum.',
       }
     : {
-        next: 'Check whether the node lacks memory or waits for a disk. Only a reboot of the node restarts it.',
+        ...admitNoCause(
+          'Check whether the node lacks memory or waits for a disk. Only a reboot of the node restarts it.',
+        ),
         fix: { action: 'reboot' },
       };
 }

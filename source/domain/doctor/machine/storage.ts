@@ -76,7 +76,7 @@ const volumeRemedies: readonly (readonly [RegExp, string])[] = [
   ],
   [
     /encrypt|\b(?:KMS|TPM|kms|tpm|luks2?)\b|unseal/,
-    'Check its key source (KMS or TPM), and undo any change to its encryption settings, the firmware or Secure Boot. Do not wipe it: its data is probably intact.',
+    'Check its key source (KMS or TPM), and that its encryption settings, the firmware and Secure Boot are as when it was encrypted. Do not wipe it: its data is probably intact.',
   ],
   [
     noRoomPattern,

@@ -70,7 +70,7 @@ function findUnexpectedStops({ node, now }: DiagnosedNode, boots: readonly Known
     next: `Check its power supply, cooling and memory.${reasons.length === 0 ? ` ${captureKernelLogHint}` : ''}`,
     ...(isRare && singleStopTemplate),
     ...(recent.some(({ detail }) => detail !== null) && {
-      next: 'Its kernel crashed. If that began after a Talos upgrade, go back (talos-tui upgrade --to PREVIOUS_VERSION) or try the latest patch release. Otherwise test its memory.',
+      next: 'Its kernel crashed. That may be a bug of this kernel: try another Talos release. Otherwise test its memory.',
     }),
     // Once the machine has been up for a while, its stops no longer explain its other problems.
     ...(!isRare && now - last.at < hourMs / 2 ? { hasFailed: true } : { isAlone: true }),

@@ -6,7 +6,7 @@ import { getAppName, parseWorkloadKey } from '../../kubernetes/workload.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import type { DoctorFinding } from '../finding.ts';
 import { completeFindings, type FindingDraft } from '../finding.ts';
-import { getPodCure } from '../remedies/error-cures.ts';
+import { admitNoCause, getPodCure } from '../remedies/error-cures.ts';
 
 const listFailingPods = ({ pods }: Application): readonly AppPod[] => pods.filter(({ problem }) => problem !== null);
 
@@ -32,11 +32,14 @@ export const isFindingAbout = (finding: DoctorFinding, app: Application): boolea
 /** The scheduler adds at length that evicting other pods would not help. */
 const preemptionPattern = /\. (?:no new claims to deallocate, )?preemption: .*/;
 
+const listCrashReasons = ({ pods }: Application): readonly string[] =>
+  pods.flatMap(({ isInCrashLoop, crash }) => (isInCrashLoop && crash ? crash.reason : []));
+
 const toFinding = (app: Application): FindingDraft => ({
   name: 'application',
   key: `application:${app.key}`,
   text: `${getAppName(app.key)} is ${app.state === 'down' ? 'down' : 'degraded'}: ${app.reason.replace(preemptionPattern, '')}`,
-  ...getPodCure(app.reason, { next: 'No cause was found. Read the logs of its pods.', isCauseUnknown: true }),
+  ...getPodCure([app.reason, ...listCrashReasons(app)].join('\n'), admitNoCause('Read the logs of its pods.')),
   isAlone: true,
   // The creation of a running pod says nothing about when it failed.
   since:

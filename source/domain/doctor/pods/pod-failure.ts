@@ -1,3 +1,4 @@
+import { formatMemory } from '../../base/bytes.ts';
 import { pluralize } from '../../base/count-text.ts';
 import { minuteMs } from '../../base/duration.ts';
 import { getLastValue } from '../../base/loaded.ts';
@@ -8,7 +9,7 @@ import type { PodFailure } from '../../tabs/pods.ts';
 import type { NodeContext } from '../diagnosed-node.ts';
 import type { DoctorFinding, EvidenceLog, Remedy } from '../finding.ts';
 import { cleanMessage } from '../logs/evidence-line.ts';
-import { admitNoCure, getPodCure } from '../remedies/error-cures.ts';
+import { admitNoCause, admitNoCure, getPodCure, outOfMemoryCure } from '../remedies/error-cures.ts';
 
 /** A container that has run this long is stable. The kubelet also forgets earlier crashes after this time. */
 export const minStableRunMs = 10 * minuteMs;
@@ -83,9 +84,12 @@ function listPodEvidenceLogs(pod: PodFailure, containers: readonly Container[]):
 const sigkillExitCode = 137;
 
 /** Returns a text such as "exit code 1, 9 restarts". */
-export function describeLastExit({ lastExit, restarts }: PodFailure): string {
-  const code = lastExit && `exit code ${lastExit.code}${lastExit.code === sigkillExitCode ? ' (killed)' : ''}`;
-  return [code, restarts && pluralize(restarts, 'restart')].filter(Boolean).join(', ');
+export function describeLastExit({ lastExit, restarts, memoryLimitBytes }: PodFailure): string {
+  const cause = lastExit?.isOutOfMemory ? ' (OOMKilled)' : lastExit?.code === sigkillExitCode ? ' (killed)' : '';
+  const limit = lastExit?.isOutOfMemory && memoryLimitBytes && `memory limit ${formatMemory(memoryLimitBytes)}`;
+  return [lastExit && `exit code ${lastExit.code}${cause}`, limit, restarts && pluralize(restarts, 'restart')]
+    .filter(Boolean)
+    .join(', ');
 }
 
 /** A program that the kubelet stops, e.g. for a failed liveness probe, may exit with 0. That is not a crash. */
@@ -103,24 +107,23 @@ function getPodRemedy({ waiting, lastExit, running }: PodFailure, hasCrashed: bo
       admitNoCure('Its container cannot start. Check its command, mounts and capabilities.'),
     );
   }
+  if (hasCrashed && lastExit?.isOutOfMemory) return { next: outOfMemoryCure };
   if (hasCrashed && lastExit?.code === sigkillExitCode) {
-    return {
-      next: 'It was killed, usually for lack of memory or by a failed liveness probe. Check its memory limit and the load of the node.',
-    };
+    return admitNoCause(
+      'It was killed, usually for lack of memory or by a failed liveness probe. Check its memory limit and the load of the node.',
+    );
   }
   if (hasCrashed && lastExit?.code === 0) {
-    return {
-      next: 'It exited without an error, often after a failed liveness probe. Check the load of the node, and the events of the pod.',
-    };
+    return admitNoCause(
+      'It exited without an error, often after a failed liveness probe. Check the load of the node, and the events of the pod.',
+    );
   }
-  if (hasCrashed) {
-    return admitNoCure('Undo any recent change to its configuration or version. Restarting it will not help.');
-  }
-  return {
-    next: running
-      ? 'It is running but fails its readiness probe. Check what it connects to, and undo the last change to its configuration.'
-      : 'Check that its volumes and the pod network are ready, and undo the last change to its configuration.',
-  };
+  if (hasCrashed) return admitNoCure('Restarting it will not help.');
+  return admitNoCause(
+    running
+      ? 'It is running but fails its readiness probe. Check what it connects to.'
+      : 'Check that its volumes and the pod network are ready.',
+  );
 }
 
 /** Returns the fields that all pod findings share: the remedy, the last exit and the logs to quote. */

@@ -4,7 +4,7 @@ import { type Findings, getEarliestTime, type Remedy } from '../finding.ts';
 import { getControlPlaneComponent } from '../kubernetes/static-pods.ts';
 import { cleanMessage } from '../logs/evidence-line.ts';
 import { isHarmlessMessage } from '../logs/harmless-messages.ts';
-import { admitNoCure, getPodCure } from '../remedies/error-cures.ts';
+import { admitNoCause, admitNoCure, getPodCure } from '../remedies/error-cures.ts';
 import { describeLastExit, isBetweenCrashes } from './pod-failure.ts';
 import { getWorkloadName, isNodeLevelPod, isPodCrashLooping, isSystemPod, podStartTimeoutMs } from './system-pods.ts';
 
@@ -17,7 +17,7 @@ interface StuckPod {
   readonly node: string;
   readonly state: StuckState;
   readonly since: number | null;
-  /** The reason of the pod's last event. It is empty if the pod has no event. */
+  /** The reason of the pod's last event, or OOMKilled. It is empty if there is neither. */
   readonly reason: string;
   readonly message: string;
   /** Whether the failure may be caused by the machine rather than by the application. */
@@ -93,7 +93,7 @@ function findStuckPods(warnings: readonly PodWarning[], now: number): readonly S
       node: pod?.node ?? held?.node ?? '',
       state,
       since: at,
-      reason: lastEvent?.reason ?? '',
+      reason: lastEvent?.reason ?? (state === 'crashing' && pod?.lastExit?.isOutOfMemory ? 'OOMKilled' : ''),
       message,
       isMachineRelated: isMachineRelated(own, message),
       isApplication: !own.isDaemon && !isSystemPod(id) && !getControlPlaneComponent(id),
@@ -116,18 +116,12 @@ function isClusterProblem(pods: readonly StuckPod[], state: StuckState): boolean
 
 /** For an error of no known class. */
 function getGeneralAdvice({ state, reason, node }: StuckPod, count: number): Remedy {
-  if (hasStarted(state)) {
-    return { next: `No cause was found. Read ${count === 1 ? 'its log' : 'their logs'}.`, isCauseUnknown: true };
-  }
-  if (state === 'stuck in Terminating') {
-    return {
-      next: 'No cause was found. Check its finalizers, and that the storage of its volumes is reachable.',
-      isCauseUnknown: true,
-    };
-  }
-  if (node === '') return admitNoCure('Undo any recent change to the workload.');
-  if (/Volume|Mount/.test(reason)) return admitNoCure("Try restarting the storage driver's pod on the node.");
-  return admitNoCure(`Try restarting ${/SandBox/.test(reason) ? "the CNI's pod" : 'the kubelet'} on the node.`);
+  if (hasStarted(state)) return admitNoCause(`Read ${count === 1 ? 'its log' : 'their logs'}.`);
+  if (state === 'stuck in Terminating')
+    return admitNoCause('Check its finalizers, and that the storage of its volumes is reachable.');
+  if (node === '') return admitNoCure();
+  if (/Volume|Mount/.test(reason)) return admitNoCure("Check the storage driver's pod on the node.");
+  return admitNoCure(/SandBox/.test(reason) ? "Check the CNI's pod on the node." : '');
 }
 
 /** @param host - the node of all these pods, or empty if they share none */
@@ -221,7 +215,7 @@ export function findRepeatedWarnings(warnings: readonly PodWarning[], now: numbe
     text: `Kubernetes keeps warning: ${reason}`,
     ...getPodCure(
       group.map(({ message }) => message).join('\n'),
-      admitNoCure('Check the controller that manages these objects, and undo any recent change to them.'),
+      admitNoCure('Check the controller that manages these objects.'),
     ),
     isAlone: true,
     since: Math.min(...group.map(({ at }) => at ?? now)),

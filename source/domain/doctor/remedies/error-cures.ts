@@ -1,10 +1,15 @@
 import { type DoctorFinding, joinQuotes, type Remedy } from '../finding.ts';
 
-/** The remedy for an error that no rule knows. `findErrorCure` may still know its class. */
-export const admitNoCure = (advice: string): Remedy => ({
-  next: `No fix is known for this error. ${advice}`,
-  isCauseUnknown: true,
-});
+const admit = (text: string, advice: string): Remedy => ({ next: `${text} ${advice}`.trim(), isCauseUnknown: true });
+
+/**
+ * The remedy for an error that no rule knows. `findErrorCure` may still know its class.
+ * @param advice - never a guess, such as to undo a change: `listChangesBeforeProblem` advises that if there was one
+ */
+export const admitNoCure = (advice = ''): Remedy => admit('No fix is known for this error.', advice);
+
+/** The same for a symptom that may have no error. */
+export const admitNoCause = (advice = ''): Remedy => admit('No cause was found.', advice);
 
 /** Where the machine config sets a component's flags, and its configuration file. */
 const placesByComponent: readonly (readonly [component: RegExp, flags: string, file?: string])[] = [
@@ -56,7 +61,16 @@ function findRefusedSetting(key: string, error: string): string | undefined {
 
 type Cures = readonly (readonly [error: RegExp, next: string])[];
 
+export const outOfMemoryCure =
+  'It ran out of memory. Raise its memory limit, or make it use less. If it has no limit, free some memory on its node.';
+
 const podCures: Cures = [
+  [/\bOOMKilled\b/, outOfMemoryCure],
+  // Below /var and /run, this error has other causes: a damaged file system, or a read-only mount in the container.
+  [
+    /mkdir \/(?!var\/|run\/)\S+: read-only file system/,
+    'It mounts a host path that Talos lacks and cannot create. Remove this hostPath volume from the workload, or use a path under /var.',
+  ],
   [
     /(?:configmap|secret|serviceaccount) "[^"]+" not found|couldn't find key/,
     'Create what the error says is missing in this namespace, or correct its name in the workload.',
@@ -135,6 +149,15 @@ const machineCures: Cures = [
   [
     /(?:\/proc\/sys|\/sys)\/[\w./-]+: no such file or directory/,
     'The kernel does not provide this path. Load its module with machine.kernel.modules. If Talos runs in a container, set that up on the host.',
+  ],
+  [
+    /error while loading shared libraries: \S+ cannot open/,
+    'It needs a library that its image lacks. Use another version of the image. For an extension, upgrade or go back to another Talos version.',
+  ],
+  // Webhooks also use the kubelet's port, but not its paths.
+  [
+    /:10250\/(?:metrics|stats|pods)\b.*(?:contain any IP SANs|unknown authority)/,
+    'It rejects the certificates of the kubelets, which are self-signed by default. Set rotate-server-certificates in machine.kubelet.extraArgs and install an approver for their requests, or let it skip the check (metrics-server: --kubelet-insecure-tls).',
   ],
   [/no space left on device/, 'Free some space, or use a larger disk. The disks tab shows what fills it.'],
   [

@@ -36,6 +36,14 @@ it('does not mistake the end of a trial for an external change', () => {
   expect(wordsOf([apply(9, 'try --timeout 300s')], ago(4))).toEqual([`${summary} (a trial, not kept)`]);
 });
 
+it('advises undoing a change of the machine config only if it is in effect', () => {
+  const isAdvised = (changes: readonly PastChange[]) => before(changes).map(({ undo }) => undo !== undefined);
+  expect(isAdvised(step(9))).toEqual([true]);
+  expect(isAdvised([apply(9, 'try --timeout 300s')])).toEqual([false]);
+  expect(isAdvised([apply(9, 'staged')])).toEqual([false]);
+  expect(isAdvised(step(40))).toEqual([false]);
+});
+
 it('detects an external change a minute after one made by talos-tui', () => {
   expect(before(step(9), ago(7)).map(({ kind }) => kind)).toEqual(['configured elsewhere', 'configure']);
 });

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { KubernetesMachine } from '../../../../source/domain/cluster/inventory/kubernetes-nodes.ts';
+import { outOfMemoryCure } from '../../../../source/domain/doctor/remedies/error-cures.ts';
 import { summarizeContainerStates } from '../../../../source/domain/tabs/container-status.ts';
 import type { PodWarning } from '../../../../source/domain/tabs/pods.ts';
 import { machineSchema } from '../../../../source/kubernetes/client/schemas.ts';
@@ -120,6 +121,28 @@ describe('pods', () => {
     const waits = pod('deployer', { id: 'longhorn-system/deployer', running: { container: '', since: 0 } });
     expect(textsOf(refused('longhorn-system'), waits)).toHaveLength(1);
     expect(textsOf(refused('apps'), waits)).toHaveLength(2);
+  });
+
+  const endedWith = (reason: string) => ({
+    restarts: 8,
+    memoryLimitBytes: 128 * 2 ** 20,
+    ...summarizeContainerStates([{ lastState: { terminated: { exitCode: 137, reason } } }]),
+  });
+
+  it.each([{}, { isDaemon: true } as const])('that were OOMKilled have that as their cause (%o)', (more) => {
+    const find = (reason: string) => causesOf({ warnings: ok([{ ...pod('web', endedWith(reason)), ...more }]) })[0];
+    expect(find('OOMKilled')?.next).toBe(outOfMemoryCure);
+    expect(find('OOMKilled')?.evidence?.[0]?.text).toMatch(/OOMKilled.*memory limit 128/);
+    expect(find('OOMKilled')?.isCauseUnknown).toBeUndefined();
+    expect(find('Error')?.isCauseUnknown).toBe(true);
+  });
+
+  it('that were OOMKilled are listed apart from those that crash for another reason', () => {
+    const found = causesOf({ warnings: ok([pod('db', crashes), pod('web', endedWith('OOMKilled'))]) });
+    expect(found.map(({ text }) => text).sort()).toEqual([
+      'pod apps/db on ryzen is crashing',
+      'pod apps/web on ryzen is crashing: OOMKilled',
+    ]);
   });
 
   it('that never started are explained by their status', () => {

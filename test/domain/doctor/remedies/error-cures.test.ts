@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Disk, VolumeStatus } from '../../../../source/domain/cluster/nodes/disks.ts';
 import { completeFinding, type FindingDraft } from '../../../../source/domain/doctor/finding.ts';
-import { findErrorCure } from '../../../../source/domain/doctor/remedies/error-cures.ts';
+import { admitNoCure, findErrorCure, getPodCure } from '../../../../source/domain/doctor/remedies/error-cures.ts';
 import { ago, causesOf } from '../../../helpers/doctor-findings.ts';
 import { ok } from '../../../helpers/nodes.ts';
 
@@ -31,6 +31,8 @@ it.each([
   expect(cure?.includes('Put those settings in')).toBe(hasFile);
 });
 
+const noIpSans = "x509: cannot validate certificate for 10.0.0.1 because it doesn't contain any IP SANs";
+
 const cureFor = (text: string, draft: Partial<FindingDraft>) =>
   findErrorCure(completeFinding({ name: 'service', key: 'service:etcd', text, next: '', ...draft }))?.next;
 
@@ -47,9 +49,29 @@ it.each([
   ['open /proc/sys/net/bridge/bridge-nf-call-iptables: no such file or directory', 'machine.kernel.modules'],
   ['write /var/lib/etcd/member/wal/0.tmp: no space left on device', 'Free some space'],
   ['listen tcp :2379: bind: address already in use', 'another port'],
+  ['error while loading shared libraries: libz.so.1: cannot open shared object file', 'another version'],
+  [`Get "https://10.0.0.1:10250/stats/summary": ${noIpSans}`, 'rotate-server-certificates'],
 ])('gives a cure for "%s" only if no rule knows the cause', (error, cure) => {
   expect(cureFor(error, { isCauseUnknown: true })).toContain(cure);
   expect(cureFor(error, { hasFailed: true })).toBeUndefined();
+});
+
+it.each([
+  'error while loading shared libraries: /lib/libz.so.1: file too short',
+  `Post "https://10.0.0.1:10250/validate": ${noIpSans}`,
+  `Get "https://10.0.0.1:9100/metrics": ${noIpSans}`,
+  'Get "https://10.0.0.1:10250/metrics/resource": remote error: tls: internal error',
+])('has no cure for the similar error "%s"', (error) => {
+  expect(cureFor(error, { isCauseUnknown: true })).toBeUndefined();
+});
+
+it.each([
+  ['/etc/apt', true],
+  ['/var/lib/agent', false],
+  ['/run/containerd/rootfs/data', false],
+])('blames a hostPath volume if %s is read-only: %s', (path, isBlamed) => {
+  const cure = getPodCure(`failed to mkdir "${path}": mkdir ${path}: read-only file system`, admitNoCure());
+  expect([cure.next.includes('hostPath'), !cure.isCauseUnknown]).toEqual([isBlamed, isBlamed]);
 });
 
 it('names no place for a flag of a program that the machine config does not set up', () => {

@@ -103,7 +103,7 @@ describe('suggests rolling back a Kubernetes upgrade only when relevant', () => 
     const lines = linesFor({ ...wanted, kubernetesRollback });
     expect(lines.some((line) => line.endsWith(goBack))).toBe(isNamed);
     const text = lines.join(' ').replace(/\s+/g, ' ');
-    expect(text.includes('Or go back to the previous Kubernetes version.')).toBe(isNamed);
+    expect(text.includes('go back to the previous Kubernetes version.')).toBe(isNamed);
     expect(linesFor(wanted).join(' ')).not.toContain('go back');
   });
 });

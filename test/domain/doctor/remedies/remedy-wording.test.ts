@@ -28,6 +28,17 @@ it('a remedy sends the user only to a log that its finding does not quote', () =
   ]);
 });
 
+it('no remedy advises undoing a change that nobody knows of', () => {
+  expect(texts.filter((text) => /\b(?:undo (?:any|the last|that)|(?:last|recent) change)\b/i.test(text))).toEqual([]);
+});
+
+it('a remedy advises restarting the kubelet only with a reason', () => {
+  expect(texts.filter((text) => /\brestart(?:ing)? the kubelet/i.test(text)).sort()).toEqual([
+    expect.stringContaining('Reserve huge pages'),
+    expect.stringContaining('The API server responds to others'),
+  ]);
+});
+
 it('no remedy just tells the user to fix the error or to look for its cause', () => {
   const emptyPattern = /\bfix (?:what|(?:the|this|that|its) (?:error|problem|cause))|\b(?:look for|find) the cause/i;
   expect(texts.filter((text) => emptyPattern.test(text))).toEqual([]);
