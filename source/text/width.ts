@@ -128,7 +128,7 @@ export function sliceColumns(text: string, start: number, columns: number): Colu
     : { from, to: Math.max(from, to), halfBefore };
 }
 
-export function splitLongWord(word: string, columns: number): readonly string[] {
+function splitLongWord(word: string, columns: number): readonly string[] {
   if (displayWidth(word) <= columns) return [word];
   const parts: string[] = [];
   let part = '';

@@ -2,7 +2,7 @@ import { keyLabel } from '../../domain/base/custom-keys.ts';
 import type { ShareSubject } from '../../state/doctor/share-reads.ts';
 import { getRunOverview } from '../../state/run/run-summary.ts';
 import { explainError } from '../../text/file-text.ts';
-import { splitLongWord } from '../../text/width.ts';
+import { displayWidth } from '../../text/width.ts';
 import { statusGlyphs } from '../../views/check-text.ts';
 import type { DoctorRow } from '../../views/doctor.ts';
 import type { KeyBinding, Screen } from '../core/screen.ts';
@@ -65,7 +65,11 @@ let wrapped = { text: '', columns: 0, lines: [] as readonly Line[] };
 /** Every key press redraws the page, and a report has a thousand lines. */
 function wrapReport(text: string, columns: number): readonly Line[] {
   if (wrapped.text !== text || wrapped.columns !== columns) {
-    const wrapLine = (line: string) => splitLongWord(line, columns - 2).map((part) => toLine(` ${part}`));
+    const wrapLine = (line: string): readonly Line[] => {
+      if (displayWidth(line) <= columns - 2) return [toLine(` ${line}`)];
+      const indent = Math.min(line.length - line.trimStart().length, 20);
+      return wrapHanging(' '.repeat(indent + 1), line.trimStart(), columns, 'plain', indent + 3);
+    };
     wrapped = { text, columns, lines: text.trimEnd().split('\n').flatMap(wrapLine) };
   }
   return wrapped.lines;
