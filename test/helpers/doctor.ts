@@ -1,11 +1,14 @@
 import type { ReadingValues } from '../../source/domain/base/freshness.ts';
+import type { Loaded } from '../../source/domain/base/loaded.ts';
 import type { InsecureProbeResult } from '../../source/domain/cluster/nodes/machine.ts';
+import { getBootTime } from '../../source/domain/cluster/status/transitions.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
 import { initialDoctorState } from '../../source/state/doctor/doctor.ts';
 import type { DoctorState } from '../../source/state/doctor/select-diagnosis.ts';
 import { getPartKey, type TabsState } from '../../source/state/tabs/tab-store.ts';
 import { clusterOf, homelabNodes } from './cluster.ts';
 import { readAt } from './nodes.ts';
+import { withRealBoot } from './real-boot.ts';
 
 export const addresses = { ryzen: '192.168.1.101', intel: '192.168.1.102', m1mac: '192.168.1.103' } as const;
 type Name = keyof typeof addresses;
@@ -29,10 +32,21 @@ const healthy: Partial<ReadingValues> = {
 };
 
 /** A part with an argument is written "containerLog ID". */
-function readOf(address: string, exam: Partial<ReadingValues>): TabsState {
-  const entries = Object.entries({ ...healthy, ...exam }).map(([name, value]) => [
+function readOf(
+  address: string,
+  exam: Partial<ReadingValues>,
+  cluster: ClusterState,
+  unread: Case['unread'],
+): TabsState {
+  const node = cluster.nodes.byId[address];
+  const kernelLog = withRealBoot(exam.kernelLog ?? [], (node && getBootTime(node)) ?? readAt, readAt);
+  const entries = Object.entries({ ...healthy, ...exam, kernelLog }).map(([name, value]) => [
     getPartKey({ part: name.split(' ')[0] as 'links', args: name.split(' ').slice(1) }),
-    { loaded: { status: 'ok', value, at: readAt }, at: readAt, previous: null },
+    {
+      loaded: unread?.[name as keyof ReadingValues] ?? { status: 'ok', value, at: readAt },
+      at: readAt,
+      previous: null,
+    },
   ]);
   return { address, readings: Object.fromEntries(entries) };
 }
@@ -40,6 +54,8 @@ function readOf(address: string, exam: Partial<ReadingValues>): TabsState {
 export interface Case {
   readonly cluster?: ClusterState;
   readonly read?: Partial<Record<Name, Partial<ReadingValues>>>;
+  /** What became of reads that gave no value, on every node. */
+  readonly unread?: Partial<Record<keyof ReadingValues, Loaded<never>>>;
   readonly muted?: readonly string[];
   readonly insecureResponses?: Readonly<Record<string, InsecureProbeResult>>;
   readonly warnings?: DoctorState['warnings'];
@@ -47,10 +63,11 @@ export interface Case {
   readonly kubernetesRollback?: DoctorState['kubernetesRollback'];
 }
 
-/** What the doctor has of the three control planes; all is well but for what is given. */
+/** What the doctor has of the three control planes; all is well but for what is given. Each kernel log begins with a real boot. */
 export function doctorInput({
-  cluster,
+  cluster = clusterOf(homelabNodes),
   read = {},
+  unread,
   muted = [],
   insecureResponses = {},
   warnings,
@@ -58,7 +75,10 @@ export function doctorInput({
   kubernetesRollback = null,
 }: Case) {
   const nodes = new Map(
-    Object.entries(addresses).map(([name, address]) => [address, readOf(address, read[name as Name] ?? {})]),
+    Object.entries(addresses).map(([name, address]) => [
+      address,
+      readOf(address, read[name as Name] ?? {}, cluster, unread),
+    ]),
   );
   const none = { status: 'ok', value: [], at: readAt } as const;
   const state: DoctorState = {
@@ -71,5 +91,5 @@ export function doctorInput({
     muted,
     readAt,
   };
-  return { cluster: cluster ?? clusterOf(homelabNodes), viewState: state };
+  return { cluster, viewState: state };
 }

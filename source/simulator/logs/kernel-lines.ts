@@ -18,7 +18,7 @@ export interface SimulatedLogLine {
 /** `dmesg` and Talos's kernel log file use the same format. */
 export function createDmesgLine(
   at: number,
-  origin: 'kern: info' | 'kern: notice' | 'kern: err' | 'talos',
+  origin: 'kern: info' | 'kern: notice' | 'kern: warning' | 'kern: err' | 'talos',
   message: string,
 ): SimulatedLogLine {
   const time = `[${new Date(at).toISOString()}]`;

@@ -6,6 +6,7 @@ import { pickBySeed } from '../seeded-random.ts';
 import { minuteMs, secondMs } from '../units.ts';
 import { createDmesgLine, type SimulatedLogLine } from './kernel-lines.ts';
 import type { LogGenerator } from './log-texts.ts';
+import { listRecordedBootLines } from './recorded-boot.ts';
 
 /* The kernel log of a healthy machine. It names the same links and disks as the machine's resources. */
 
@@ -61,7 +62,7 @@ export function listKernelEventLines(state: NodeState): readonly SimulatedLogLin
       ...(Number.isFinite(to) ? toLines(to, [`${link}: left promiscuous mode`, `${port} disabled state`], 3) : []),
     ];
   });
-  return [...toLines(state.bootedAt, listBootMessages(state), 137), ...bridgeLines];
+  return [...toLines(state.bootedAt, listBootMessages(state), 137), ...listRecordedBootLines(state), ...bridgeLines];
 }
 
 /** After the boot a healthy kernel is silent, and only Talos writes to its log. */

@@ -111,6 +111,7 @@ const volumeSchema = z.object({
   size: sizeSchema,
   encryptionProvider: optionalTextSchema,
   errorMessage: optionalMessageSchema,
+  parentID: optionalTextSchema,
 });
 
 /** Reads `get volumestatus` (Talos 1.8 and newer). Directories and symbolic links have no location. */
@@ -126,6 +127,7 @@ export const readVolumes: ResourceReader<readonly VolumeStatus[]> = (resources) 
       bytes: parsed.size ?? null,
       encryption: parsed.encryptionProvider,
       error: parsed.errorMessage,
+      ...(parsed.parentID && { parent: parsed.parentID }),
       changedAt: parseTimestamp(metadata.updated),
     };
   });

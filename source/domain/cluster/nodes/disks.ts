@@ -51,6 +51,8 @@ export interface VolumeStatus {
   /** The encryption provider, e.g. "luks2", or null if the volume is unencrypted or still locked. */
   readonly encryption: string | null;
   readonly error: string | null;
+  /** The name of the volume that holds this directory or overlay. */
+  readonly parent?: string;
   /** The time of the last state change by the machine's clock, in ms since the epoch, if known. */
   readonly changedAt?: number | null;
 }

@@ -9,6 +9,7 @@ import type { FindingDraft, Findings, Remedy } from '../finding.ts';
 import { findJobCause, type JobCauses } from '../jobs/job-causes.ts';
 import { quoteKernelErrorsBefore } from '../kernel/kernel.ts';
 import { admitNoCure } from '../remedies/error-cures.ts';
+import { isStillTrue } from './still-true.ts';
 import { findCurrentStreak, formatTalosMessage, type TalosMessage } from './talos-log.ts';
 
 /** These controllers put a part of the machine config into effect. The others only observe or report. */
@@ -208,7 +209,7 @@ function findFailingControllers(messages: readonly TalosMessage[], diagnosed: Di
     // Some controllers log once what they are missing, and then wait silently.
     const last = all.findLast(({ level }) => level !== 1);
     const waits = last && logErrors.includes(last) && last.text !== 'controller failed' && isEssentialController(last);
-    if (!waits || !isNodeWaiting(node) || now - last.at <= 2 * minuteMs) return null;
+    if (!waits || now - last.at <= 2 * minuteMs || !isStillTrue(last, messages, node)) return null;
     return buildControllerFinding(last, last.at, 'reports', diagnosed);
   });
 }

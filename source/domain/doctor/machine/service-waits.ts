@@ -12,7 +12,7 @@ function getMissingFileRemedy(path: string): Remedy {
   }
   return /^\/(?:dev|sys|proc)\//.test(path)
     ? {
-        next: `A driver creates ${path}. Check that the machine has the device and that machine.kernel.modules lists its module. If the image lacks the module, upgrade to one that has it.`,
+        next: `A driver creates ${path}. Check that the machine has the device and that machine.kernel.modules lists its module. If the image lacks the module, upgrade to one that has it. On a machine without the device, use an image without this extension.`,
         fix: upgradeFix,
       }
     : {

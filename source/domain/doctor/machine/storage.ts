@@ -109,8 +109,9 @@ function buildVolumeFinding(volume: VolumeStatus, diagnosed: DiagnosedNode): Fin
   const { name, phase, error, changedAt } = volume;
   const { node } = diagnosed;
   const hasFailed = phase === 'failed' || error !== null;
+  const isBooting = getLastValue(node.facts.machineStatus)?.stage === 'booting';
   // The boot waits for the partitions in `machine.disks`, which are named after their device.
-  const isBlockingBoot = name.startsWith('/dev/') && getLastValue(node.facts.machineStatus)?.stage === 'booting';
+  const isBlockingBoot = name.startsWith('/dev/') && isBooting;
   return {
     name: 'volume',
     key: `volume:${name}`,
@@ -119,8 +120,9 @@ function buildVolumeFinding(volume: VolumeStatus, diagnosed: DiagnosedNode): Fin
     next:
       volumeRemedies.find(([pattern]) => pattern.test(error ?? ''))?.[1] ??
       'Check that its disk is there, that the disk selector matches it, and that it has free space.',
+    ...(lacksRoomForTalos(volume) && { next: getSystemDiskRemedy(name, diagnosed) }),
     // Talos keeps trying, so the status may be much newer than the failure.
-    ...(lacksRoomForTalos(volume) && { next: getSystemDiskRemedy(name, diagnosed), mayBeOlder: true }),
+    ...((lacksRoomForTalos(volume) || (hasFailed && isBooting)) && { mayBeOlder: true }),
     ...(name === 'EPHEMERAL' && corruptVolumePattern.test(error ?? '') && { damaged: 'EPHEMERAL' }),
     ...(!systemVolumeNames.includes(name) && !isBlockingBoot && { isAlone: true }),
     since: toLocalClock(node, changedAt),
@@ -133,6 +135,9 @@ function buildVolumeFinding(volume: VolumeStatus, diagnosed: DiagnosedNode): Fin
 const isClosedOnPurpose = (node: NodeRecord, { phase, error }: VolumeStatus): boolean =>
   phase === 'closed' && error === null && isGoingDown(node);
 
+const isWaitingForParent = ({ phase, error, parent }: VolumeStatus, all: readonly VolumeStatus[]): boolean =>
+  phase === 'waiting' && error === null && all.some((one) => one.name === parent && hasVolumeProblem(one));
+
 export function checkVolumes(diagnosed: DiagnosedNode): DoctorCheck {
   const { node, getDetail } = diagnosed;
   return buildNodeCheck(node, {
@@ -142,6 +147,7 @@ export function checkVolumes(diagnosed: DiagnosedNode): DoctorCheck {
     findings: (volumes) =>
       volumes
         .filter((one) => hasVolumeProblem(one) && !isContainerMetaVolume(node, one) && !isClosedOnPurpose(node, one))
+        .filter((one) => !isWaitingForParent(one, volumes))
         .map((one) => buildVolumeFinding(one, diagnosed)),
     summary: (volumes) => `${pluralize(volumes.length, 'volume')} ready`,
   });

@@ -236,7 +236,7 @@ describe('if no cause is found', () => {
 
   it('the doctor says which parts are fine, and which it has not read', () => {
     const ruledOut = getRuledOut({});
-    expect(ruledOut?.fine.join()).toMatch(/disks and services/);
+    expect(ruledOut?.fine.join()).toMatch(/disks, services and kernel log/);
     expect(ruledOut?.notChecked.join()).toMatch(/own log.*network/);
   });
 

@@ -98,12 +98,6 @@ describe('controllers', () => {
       expect(textsOf(lines, young)).toEqual([]);
     });
   });
-
-  it('quotes a one-off error only while the boot is stalled', () => {
-    const lines = [talos(20, 'no suitable node IP found {"controller": "k8s.NodeIPController"}')];
-    expect(textsOf(lines, booting)[0]).toBe('k8s.NodeIPController reports: no suitable node IP found');
-    expect(textsOf(lines)).toEqual([]);
-  });
 });
 
 describe('tasks', () => {

@@ -117,7 +117,7 @@ describe('damaged images', () => {
         },
       },
     ],
-    ['disk is unknown', { read: { ryzen: unread } }],
+    ['disk is unknown', { read: { ryzen: unread }, unread: { kernelLog: { status: 'loading' } as const } }],
     ['CRI volume', { read: { ryzen: { ...crashing(), volumes: [volume('CRI', '/dev/sda5')] } } }],
   ])('are not wiped: %s', (reason, wanted) => {
     const causes = causesOf({ read: { ryzen: crashing() }, ...wanted });

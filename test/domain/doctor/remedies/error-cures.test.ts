@@ -85,7 +85,9 @@ it.each([
 ])('says why %s does not fit on a disk of %d GiB', (name, size, cure) => {
   const error = 'no disks matched for volume: 1 have not enough space';
   const volumes = [{ name, phase: 'failed', error } as VolumeStatus];
-  const disks = [{ id: 'nvme0n1', path: '/dev/nvme0n1', bytes: size * 2 ** 30 } as Disk];
+  const disks = [
+    { id: 'nvme0n1', madeOf: [] as readonly string[], path: '/dev/nvme0n1', bytes: size * 2 ** 30 } as Disk,
+  ];
   expect(causesOf({ read: { ryzen: { volumes, disks, systemDisk: 'nvme0n1' } } })[0]?.next).toMatch(cure);
 });
 
