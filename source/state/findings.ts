@@ -84,6 +84,7 @@ export function toDoctorInput(cluster: ClusterState): DiagnosedCluster {
   return {
     now: cluster.clock,
     accessFailure: cluster.accessFailure,
+    endpoints: cluster.endpoints,
     certificateNotAfter: cluster.certificateNotAfter,
     diagnosedNodes,
     etcd,

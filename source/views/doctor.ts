@@ -295,10 +295,12 @@ function getDoctorVerdict(input: DoctorInput): ViewVerdict {
   const groups = listFindingGroups(input);
   if (groups.length === 0) {
     if (!isReadingComplete(input)) return { text: 'looking …', severity: 'not known' };
-    const { starting, unreadStorage } = toDiagnosis(input);
-    if (unreadStorage.length > 0)
-      return { text: `cannot read ${formatNameList(unreadStorage)}; no other problem found`, severity: 'not known' };
+    const { starting, unread } = toDiagnosis(input);
     const { length } = starting;
+    if (unread.failed.length > 0)
+      return { text: `cannot read ${formatNameList(unread.failed)}; no other problem found`, severity: 'not known' };
+    if (length === 0 && unread.outOfReach.length > 0)
+      return { text: 'no problem found in what could be read', severity: 'not known' };
     return length === 0
       ? { text: 'nothing is wrong', severity: 'fine' }
       : {
@@ -450,7 +452,7 @@ export const doctorReport: CommandReport<DoctorState> = {
     const isHealthy =
       listFindingGroups(input).length === 0 &&
       isReadingComplete(input) &&
-      toDiagnosis(input).unreadStorage.length === 0;
+      toDiagnosis(input).unread.failed.length === 0;
     return isHealthy ? exitCodes.healthy : exitCodes.notHealthy;
   },
 };

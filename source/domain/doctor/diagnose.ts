@@ -5,7 +5,6 @@ import type { PastChange } from '../cluster/history/history.ts';
 import type { KubernetesMachine } from '../cluster/inventory/kubernetes-nodes.ts';
 import { isUnresponsive, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
 import { type FindingName, isApplicationFinding, isProblemFinding } from '../cluster/status/finding-kinds.ts';
-import { listUnreadStorage } from '../storage/blockers.ts';
 import type { StorageReading } from '../storage/types.ts';
 import type { PodWarning } from '../tabs/pods.ts';
 import type { KnownBoot } from '../timeline/known-boots.ts';
@@ -16,6 +15,7 @@ import { checkBootDefault, checkRemovedNode, checkUpgradeApplied, explainChosenS
 import { type LastRun, withAnnouncedOutages } from './causes/last-run.ts';
 import { withFreshTimeoutsAsNotices, withoutTransientFindings } from './causes/starting.ts';
 import { findUnexplainedProblems } from './causes/unexplained.ts';
+import { listUnreadParts, type UnreadParts } from './causes/unread.ts';
 import type { UpgradeSources } from './causes/upgrades.ts';
 import { checkOutsideUpgrade, withUpgradeBlame } from './causes/upgrades.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
@@ -241,8 +241,7 @@ export interface Diagnosis {
   readonly starting: readonly string[];
   /** These texts describe missing data replicas that a rebuild or a planned restart explains. */
   readonly recovering: readonly string[];
-  /** These storage systems are installed, but could not be read. */
-  readonly unreadStorage: readonly string[];
+  readonly unread: UnreadParts;
   /** By address: whether other nodes reach the node's pods. */
   readonly podReach: ReadonlyMap<string, PodReach>;
   /** The addresses of the nodes whose configurations may give a lead. */
@@ -349,7 +348,7 @@ export function diagnoseCluster(cluster: DiagnosedCluster, muted: readonly strin
     starting: starting.map(nodeName),
     recovering: all.filter(isRecoveringData).map(({ text }) => text),
     podReach: context.podReach,
-    unreadStorage: listUnreadStorage(cluster.storage),
+    unread: listUnreadParts(checks, cluster),
     checks,
   };
 }

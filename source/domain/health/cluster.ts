@@ -20,11 +20,9 @@ const toEtcdReason = (reason: HealthReason): EtcdHealthReason => ({ ...reason, s
 export function assessEtcdInDetail(etcd: EtcdSummary): HealthAssessment<EtcdHealthReason> {
   if (etcd.isPending) return { health: 'unknown', reasons: [] };
   if (!etcd.quorum || !etcd.members) {
-    return etcd.error
-      ? {
-          health: 'unknown',
-          reasons: [toEtcdReason(createHealthReason('unread', 'cannot be read', etcd.error.message))],
-        }
+    const error = etcd.error ?? etcd.unread;
+    return error
+      ? { health: 'unknown', reasons: [toEtcdReason(createHealthReason('unread', 'cannot be read', error.message))] }
       : { health: 'healthy', reasons: [] };
   }
   const few = describeTooFewRead(etcd);

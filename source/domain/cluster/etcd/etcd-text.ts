@@ -94,7 +94,7 @@ export function describeUnknownEtcd(etcd: EtcdSummary): string {
   if (notAllowed) return 'this talosconfig is not allowed to read the etcd status';
   if (isPending) return 'still reading the etcd status';
   const partly = isPartlyRead(etcd) ? 'not every member is on a known node' : null;
-  const reason = error?.message ?? partly;
+  const reason = (error ?? etcd.unread)?.message ?? partly;
   return `the etcd status is unknown${reason === null ? '' : `: ${reason}`}`;
 }
 

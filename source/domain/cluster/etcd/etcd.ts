@@ -62,6 +62,8 @@ export interface EtcdSummary {
   readonly notAllowed: boolean;
   /** The reason why etcd could not be read, if it should have been readable. */
   readonly error: Failure | null;
+  /** Set if `members` is null because a read failed, even if other members have reported. */
+  readonly unread?: Failure;
   /** True while a control plane may still report its first status. */
   readonly isPending: boolean;
   /**
@@ -232,6 +234,18 @@ const getJumpHostFailure = (node: NodeRecord | undefined): Failure | null =>
 const getStatusReadTime = (node?: NodeRecord): number =>
   node?.facts.etcdStatus.status === 'ok' ? node.facts.etcdStatus.at : 0;
 
+const noControlPlaneFailure: Failure = { kind: 'other', message: 'no control plane is known', hint: null };
+
+/** A node whose role could not be read may run etcd too. A refusal by role is reported as `notAllowed`. */
+function findUnreadMember(nodes: readonly NodeRecord[]): Failure | null {
+  const candidates = nodes.filter((node) => getNodeRole(node) !== 'worker');
+  // With `--nodes`, the control planes may be left out on purpose.
+  const isChosen = nodes.every(({ sources }) => sources.includes('configuration'));
+  if (candidates.length === 0) return isChosen ? null : noControlPlaneFailure;
+  const errors = candidates.map((node) => getLoadError(node.facts[getNodeRole(node) ? 'etcdStatus' : 'machineType']));
+  return errors.find((error) => error !== null && error.kind !== 'permission') ?? null;
+}
+
 export function summarizeEtcd(nodes: readonly NodeRecord[], listed: Loaded<readonly EtcdMember[]>): EtcdSummary {
   const list = getLastValue(listed);
   const nodesByMember = new Map(nodes.map((node) => [getMemberKey(node, list), node]));
@@ -254,7 +268,10 @@ export function summarizeEtcd(nodes: readonly NodeRecord[], listed: Loaded<reado
   // A member has no known node only if the user named the nodes and left that one out.
   const isPartial = members?.some((member) => !nodesByMember.has(member.id)) ?? true;
   // If no member reports at all, it is unknown whether etcd has lost its quorum.
-  if (!members || notAllowed || unknown.isPending || isPartial || statuses.length === 0) return unknown;
+  if (!members || notAllowed || unknown.isPending || isPartial || statuses.length === 0) {
+    const unread = findUnreadMember(nodes);
+    return { ...unknown, ...(unread && { unread }) };
+  }
   const cutOff = members.map(({ id }) => getJumpHostFailure(nodesByMember.get(id))).find(Boolean);
   if (cutOff) return { ...unknown, error: cutOff };
 

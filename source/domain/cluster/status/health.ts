@@ -179,10 +179,10 @@ function assessUnresponsiveNode({ contact: { error }, isInMaintenance }: NodeRec
 export function assessNodeInDetail(node: NodeRecord): HealthAssessment {
   const { contact, facts } = node;
   if (isUnresponsive(node)) return assessUnresponsiveNode(node);
-  const status = getLastValue(facts.machineStatus);
-  // The services alone can show that a machine is well, but a refusal of both shows nothing.
-  if (!status && (!isNotAllowed(facts.machineStatus) || isNotAllowed(facts.services))) {
-    const error = contact.error ?? getLoadError(facts.machineStatus);
+  // The services alone can show that a machine is well. A value from before a refusal shows nothing.
+  const evidence = isNotAllowed(facts.machineStatus) ? facts.services : facts.machineStatus;
+  if (getLastValue<unknown>(evidence) === null || isNotAllowed(evidence)) {
+    const error = contact.error ?? getLoadError(evidence);
     return {
       health: 'unknown',
       reasons: [{ key: 'contact', short: 'cannot be read', text: error?.message ?? 'no response yet' }],

@@ -1,15 +1,20 @@
+import { toCanonicalHost } from '../../base/address.ts';
 import { describeCertificateExpiry } from '../../base/age.ts';
+import { talosctlLine } from '../../base/command-line.ts';
+import { formatNameList } from '../../base/count-text.ts';
 import { dayMs } from '../../base/duration.ts';
 import { busyComputerFailure, type Failure, isClientSideFailure, isComputerBusy } from '../../base/failure.ts';
-import { getNodeRole, isUnresponsive, type NodeRecord } from '../../cluster/nodes/node.ts';
+import { getNodeRole, isUnresponsive, type NodeRecord, nodeName } from '../../cluster/nodes/node.ts';
 import { formatConfigNewCommand, formatTalosconfigCommand } from '../../talos/talosconfig.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
-import { createCheck, type DoctorCheck, type FindingDraft } from '../finding.ts';
+import { createCheck, type DoctorCheck, type FindingDraft, type Findings } from '../finding.ts';
 
 export interface ClusterAccessState {
   readonly now: number;
   /** The failure that prevents all reads, or null if something can be read. */
   readonly accessFailure: Failure | null;
+  /** The configured endpoints. */
+  readonly endpoints?: readonly string[];
   /** The expiry time of the talosconfig's certificate in ms since the epoch, or null if unknown. */
   readonly certificateNotAfter: number | null;
 }
@@ -75,7 +80,25 @@ const isExplainedByNodes = ({ kind }: Failure, diagnosedNodes: readonly Diagnose
 
 const silenceKinds: readonly Failure['kind'][] = ['timeout', 'no-route', 'unavailable'];
 
-/** Reports a failure that prevents all reads. */
+/** talos-tui moves on to another endpoint, but talosctl picks any, and so fails now and then. */
+function findWorkerEndpoints(endpoints: readonly string[], diagnosedNodes: readonly DiagnosedNode[]): Findings {
+  const hosts = endpoints.map(toCanonicalHost);
+  const nodes = diagnosedNodes.map(({ node }) => node);
+  const workers = nodes.filter((one) => getNodeRole(one) === 'worker' && hosts.includes(toCanonicalHost(one.address)));
+  // A worker does serve requests about itself.
+  if (workers.length === 0 || nodes.length === 1) return [];
+  return {
+    name: 'access',
+    key: 'access:workers',
+    severity: 'notice',
+    isAlone: true,
+    text: `workers forward no requests, so remove ${formatNameList(workers.map(nodeName))} from the endpoints with talosctl config endpoint`,
+    next: 'Set only control planes as endpoints. Until then, talosctl fails whenever it picks a worker.',
+    run: talosctlLine('config', 'endpoint', 'ADDRESS…'),
+  };
+}
+
+/** Reports a failure that prevents all reads, or else endpoints that cannot work. */
 export function checkClusterAccess(
   { certificateNotAfter, now, ...access }: ClusterAccessState,
   diagnosedNodes: readonly DiagnosedNode[],
@@ -94,5 +117,6 @@ export function checkClusterAccess(
       (isClientSideFailure(failure) ? 'Nothing can be read until this works.' : 'Check the network to the cluster.'),
   });
   const isFound = trouble !== null && !isAlreadyReported && !isExplainedByNodes(trouble, diagnosedNodes);
-  return createCheck('connection to the cluster', 'version', isFound && finding(trouble), { summary: 'open' });
+  const found = trouble ? isFound && finding(trouble) : findWorkerEndpoints(access.endpoints ?? [], diagnosedNodes);
+  return createCheck('connection to the cluster', 'version', found, { summary: 'open' });
 }

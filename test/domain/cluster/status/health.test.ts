@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { loadingState } from '../../../../source/domain/base/loaded.ts';
+import { type Loaded, loadingState, withError } from '../../../../source/domain/base/loaded.ts';
 import { summarizeEtcd } from '../../../../source/domain/cluster/etcd/etcd.ts';
 import { initialContact, type NodeRecord } from '../../../../source/domain/cluster/nodes/node.ts';
 import { withClockSkew } from '../../../../source/domain/cluster/status/clocks.ts';
@@ -154,6 +154,16 @@ describe('the health of a node', () => {
     expect(assessNode(makeNode('a', { services: denied, machineStatus: denied })).health).toBe('unknown');
   });
 
+  it('8: does not rely on values from before a refusal, nor on services that were never read', () => {
+    const { facts } = makeNode('a');
+    const refuse = <T>(loaded: Loaded<T>) =>
+      withError(loaded, { kind: 'permission', message: 'no', hint: null }, readAt);
+    const refused = { machineStatus: refuse(facts.machineStatus), services: refuse(facts.services) };
+    expect(assessNode(makeNode('a', refused)).health).toBe('unknown');
+    const unread = makeNode('a', { machineStatus: denied, services: loadingState }, { contact: failingContact(1) });
+    expect(assessNode(unread).health).toBe('unknown');
+  });
+
   it('9: is healthy even if the node is not in Kubernetes or etcd', () => {
     expect(assessNode(makeNode('a', { kubernetes: null, etcdMemberId: null, etcdStatus: loadingState }))).toEqual(
       healthy,
@@ -277,8 +287,30 @@ describe('the health of the cluster', () => {
     const early = [homelabNode('ryzen'), homelabNode('intel', { etcdStatus: loadingState })];
     const nodes = early.map((node) => ({ name: node.address, verdict: assessNode(node) }));
     expect(assessCluster(nodes, summarizeEtcd(early, loadingState)).health).toBe('unknown');
-    const workers = [makeNode('w', { machineType: 'worker', etcdMemberId: null, etcdStatus: loadingState })];
-    expect(assessEtcd(summarizeEtcd(workers, loadingState))).toEqual(healthy);
+  });
+
+  it('18a: is unknown if no control plane is known, unless the user chose only workers', () => {
+    const facts = { machineType: 'worker', etcdMemberId: null, etcdStatus: loadingState } as const;
+    const assess = (source: 'talosconfig' | 'configuration') =>
+      assessEtcd(summarizeEtcd([makeNode('w', facts, { sources: [source] })], loadingState));
+    expect(assess('talosconfig')).toEqual({
+      health: 'unknown',
+      reasons: ['etcd cannot be read: no control plane is known'],
+    });
+    expect(assess('configuration')).toEqual(healthy);
+  });
+
+  it('18a: is unknown if one member reports, but the list and another status or role cannot be read', () => {
+    const failed = {
+      status: 'failed',
+      at: readAt,
+      error: { kind: 'timeout', message: 'timed out', hint: null },
+    } as const;
+    const assess = (facts: Parameters<typeof homelabNode>[1]) =>
+      assessEtcd(summarizeEtcd([homelabNode('ryzen'), homelabNode('intel', facts)], failed)).health;
+    expect(assess({ etcdStatus: failed })).toBe('unknown');
+    expect(assess({ machineType: failed, etcdStatus: loadingState })).toBe('unknown');
+    expect(assess({})).toBe('healthy');
   });
 
   it('17: is unknown until a node responds', () => {
