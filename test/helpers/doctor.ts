@@ -36,10 +36,11 @@ function readOf(
   address: string,
   exam: Partial<ReadingValues>,
   cluster: ClusterState,
-  unread: Case['unread'],
+  { unread, hasOwnBoot }: Case,
 ): TabsState {
   const node = cluster.nodes.byId[address];
-  const kernelLog = withRealBoot(exam.kernelLog ?? [], (node && getBootTime(node)) ?? readAt, readAt);
+  const own = exam.kernelLog ?? [];
+  const kernelLog = hasOwnBoot ? own : withRealBoot(own, (node && getBootTime(node)) ?? readAt, readAt);
   const entries = Object.entries({ ...healthy, ...exam, kernelLog }).map(([name, value]) => [
     getPartKey({ part: name.split(' ')[0] as 'links', args: name.split(' ').slice(1) }),
     {
@@ -56,6 +57,8 @@ export interface Case {
   readonly read?: Partial<Record<Name, Partial<ReadingValues>>>;
   /** What became of reads that gave no value, on every node. */
   readonly unread?: Partial<Record<keyof ReadingValues, Loaded<never>>>;
+  /** The kernel logs are exactly as given, for tests that compare boots. */
+  readonly hasOwnBoot?: true;
   readonly muted?: readonly string[];
   readonly insecureResponses?: Readonly<Record<string, InsecureProbeResult>>;
   readonly warnings?: DoctorState['warnings'];
@@ -67,17 +70,17 @@ export interface Case {
 export function doctorInput({
   cluster = clusterOf(homelabNodes),
   read = {},
-  unread,
   muted = [],
   insecureResponses = {},
   warnings,
   changes = [],
   kubernetesRollback = null,
+  ...options
 }: Case) {
   const nodes = new Map(
     Object.entries(addresses).map(([name, address]) => [
       address,
-      readOf(address, read[name as Name] ?? {}, cluster, unread),
+      readOf(address, read[name as Name] ?? {}, cluster, options),
     ]),
   );
   const none = { status: 'ok', value: [], at: readAt } as const;

@@ -27,6 +27,7 @@ export function ryzen(details: object = {}, more: Partial<InventorySources> = {}
   const { cluster, viewState } = doctorInput({
     cluster: clusterOf([homelabNode('ryzen', facts)]),
     read: { ryzen: { kernelLog: [], ...details } },
+    hasOwnBoot: true,
   });
   return inventorySources(selectDiagnosedNodes(cluster, viewState)[0] ?? expect.unreachable(), more);
 }
