@@ -122,7 +122,7 @@ function ruledOutDetails({ ruledOut, before }: FindingGroup): readonly DetailLin
 }
 
 function rowDetails({ finding, group, isCause }: DoctorRow, input: DoctorInput): readonly DetailLine[] {
-  const undo = group.before[0]?.undo;
+  const undo = group.before.find((change) => change.undo !== undefined)?.undo;
   return [
     ...(isCause ? [] : [{ label: 'caused by', text: findingSentence({ finding: group.cause, nodes: group.nodes }) }]),
     ...doctorFindingDetails({ ...finding, evidence: listUnquotedEvidence(finding) }, input.now),

@@ -20,6 +20,7 @@ function createNumbering(): ((value: string) => number) & { readonly values: () 
   return Object.assign(getNumber, { values: () => [...numbers.keys()] });
 }
 
+const reverseLabels = (name: string): string => name.split('.').reverse().join('.');
 const escapePattern = (text: string): string => text.replace(/[^a-z\d]/gi, '\\$&');
 
 /** Replaces the longest values first, in any letter case. */
@@ -51,13 +52,16 @@ function replaceSerials(text: string, known: readonly string[]): string {
 }
 
 const macPattern =
-  /(?<![\da-z])[\da-f]{2}([:-])(?:[\da-f]{2}\1){4,}[\da-f]{2}(?![\da-f])|(?<=\b(?:enx|wlx))[\da-f]{12}/gi;
+  /(?<![\da-z])[\da-f]{2}([:-])(?:[\da-f]{2}\1){4,}[\da-f]{2}(?![\da-f])|(?<=\b(?:enx|wlx))[\da-f]{12}|(?<![\w.])(?:[\da-f]{4}\.){2}[\da-f]{4}(?![\w]|\.\w)/gi;
+/** The kernel prints parts of packets this way, and any of the bytes may be an address. */
+const hexDumpPattern = /(?<![\w:.-])(?:[\da-f]{2} {1,2}){5,}[\da-f]{2}(?![\w:.-])/gi;
 
 function replaceHardwareAddresses(text: string): string {
   const getNumber = createNumbering();
   const toStandIn = (digits: string): string => `020000${getNumber(digits).toString(16).padStart(6, '0')}`;
-  const replaced = text.replace(macPattern, (found, separator: string | undefined) => {
-    const digits = found.replace(/[:-]/g, '').toLowerCase();
+  const withoutDumps = text.replace(hexDumpPattern, '[bytes hidden]');
+  const replaced = withoutDumps.replace(macPattern, (found, separator: string | undefined) => {
+    const digits = found.replace(/[:.-]/g, '').toLowerCase();
     if (/^(?:0+|f+)$/.test(digits)) return found;
     return toStandIn(digits).replace(/..(?!$)/g, `$&${separator ?? ''}`);
   });
@@ -92,14 +96,13 @@ const ipv4Pattern = /(?<![\d]|\d\.|\bv)(\d{1,3}(?:\.\d{1,3}){3})(?!\d|\.\d{1,3}\
 function replaceIpv4(text: string): string {
   const getNetwork = createNumbering();
   const withDashes = new Map<string, string>();
-  const reverse = (address: string): string => address.split('.').reverse().join('.');
   const replaced = text.replace(ipv4Pattern, (found, written: string, arpa: string | undefined) => {
-    const address = arpa ? reverse(written) : written;
+    const address = arpa ? reverseLabels(written) : written;
     if (!isPublicIpv4(address)) return found;
     const number = getNetwork(address.replace(/\.\d+$/, ''));
     const standIn = `198.${18 + (Math.floor(number / 256) % 2)}.${number % 256}.${address.split('.')[3]}`;
     withDashes.set(address.replaceAll('.', '-'), standIn.replaceAll('.', '-'));
-    return arpa ? reverse(standIn) + arpa : standIn;
+    return arpa ? reverseLabels(standIn) + arpa : standIn;
   });
   // Clouds name a machine after its address.
   return replaceAll(replaced, withDashes, String.raw`\d`);
@@ -107,11 +110,18 @@ function replaceIpv4(text: string): string {
 
 const dottedNamePattern = /(?<![\w-])(?:[\w.+-]{1,64}@)?(?:[a-z\d_][\w-]{0,62}\.){1,12}[a-z][a-z\d-]{1,62}(?![\w-])/gi;
 
+/** The names of iSCSI and NVMe targets hold a domain backwards. */
+const targetPattern = /^[in]qn\.\d{4}-\d\d\.(.+)/i;
+
 function replaceDomains(text: string, nodes: readonly string[]): string {
   const getDomain = createNumbering();
   const getHost = createNumbering();
   const shortNames = nodes.map((name) => name.toLowerCase().split('.')[0] ?? '');
-  const replaced = text.replace(dottedNamePattern, (found, at: number) => {
+  const replaceTarget = (found: string, backwards: string): string => {
+    const owner = findPrivateHost(reverseLabels(backwards), true);
+    return owner ? `${found.slice(0, -backwards.length)}example.domain${getDomain(owner.domain)}` : found;
+  };
+  const replaceHost = (found: string, at: number): string => {
     const [name = '', user] = found.split('@').reverse();
     const host = findPrivateHost(name, user !== undefined || text.slice(Math.max(0, at - 2), at) === '//');
     if (!host) return found;
@@ -121,6 +131,10 @@ function replaceDomains(text: string, nodes: readonly string[]): string {
       return `${first}.domain${getDomain(host.domain.slice(first.length))}.example${host.rest}`;
     const labels = isNode ? `${first}.` : host.labels && `host${getHost(host.labels)}.`;
     return `${user === undefined ? '' : 'user@'}${labels}domain${getDomain(host.domain)}.example${host.rest}`;
+  };
+  const replaced = text.replace(dottedNamePattern, (found, at: number) => {
+    const backwards = targetPattern.exec(found)?.[1];
+    return backwards ? replaceTarget(found, backwards) : replaceHost(found, at);
   });
   // Certificates and their Secrets are often named after a domain.
   const domains = getDomain.values().filter((domain) => !domain.startsWith('.'));

@@ -7,7 +7,7 @@ const publicDomains = new Set([
   ...['cloudflare.com', 'google.com', 'ntp.org', 'kernel.org', 'uber.org', 'gopkg.in', 'coreos.com', 'helm.sh'],
   ...['cilium.io', 'projectcalico.org', 'cncf.io', 'metallb.io', 'cert-manager.io', 'fluxcd.io', 'argoproj.io'],
   ...['longhorn.io', 'rook.io', 'ceph.com', 'openebs.io', 'cnpg.io', 'kubevirt.io', 'cattle.io', 'coredns.io'],
-  ...['nvidia.com', 'intel.com', 'amd.com', 'home-operations.com'],
+  ...['nvidia.com', 'intel.com', 'amd.com', 'home-operations.com', 'open-iscsi.org', 'nvmexpress.org'],
 ]);
 
 const localSuffixPattern = /^(?:lan|home|local|localdomain|internal|intranet|corp|private|test|example|invalid)$/;
@@ -31,7 +31,8 @@ function findDomain(host: string, isWhole: boolean, isInUrl: boolean): string | 
     allowPrivateDomains: true,
     extractHostname: false,
   });
-  if (domain === null || publicSuffix === null) return null;
+  // Nobody can register a name with an underscore, but the fields of a log have them.
+  if (domain === null || publicSuffix === null || domain.includes('_')) return null;
   const last = publicSuffix.split('.').at(-1) ?? '';
   if (localSuffixPattern.test(last)) return isWhole || host.split('.').length > 2 ? domain : null;
   if (!(isIcann || isPrivate) || (!isInUrl && (fileSuffixPattern.test(last) || settingPattern.test(host)))) return null;

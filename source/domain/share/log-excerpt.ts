@@ -14,6 +14,8 @@ export interface ExcerptOptions {
 const failurePattern =
   /\b(?:err(?:or)?|fail\w*|panic|fatal|denied|refused|unable|cannot|timed? ?out|oom|killed|down|reset)\b/i;
 const contextLines = { before: 8, after: 4, end: 10 };
+/** How often a line may repeat in a log that fits whole. */
+const maxRepeats = 6;
 
 /**
  * Chooses the lines that a reader would ask for: those that the doctor quotes and their context, the end, the errors,
@@ -31,7 +33,9 @@ export function excerptLog(
   const byKey = Map.groupBy(all, ({ key }) => key);
   const isFirstOrLast = (line: (typeof all)[number]): boolean =>
     [0, -1].some((at) => byKey.get(line.key)?.at(at) === line);
-  const lines = all.length <= maxLines ? all : all.filter(isFirstOrLast);
+  const isCollapsed = (key: string): boolean =>
+    (byKey.get(key)?.length ?? 0) > (all.length > maxLines ? 2 : maxRepeats);
+  const lines = all.filter((line) => !isCollapsed(line.key) || isFirstOrLast(line));
   const isQuoted = (key: string): boolean =>
     byKey.get(key)?.some(({ quote }) => quote.length > 10 && quotes.some((one) => one.includes(quote))) === true;
   const isNearStart = ({ time }: (typeof all)[number]): boolean =>
@@ -60,7 +64,7 @@ export function excerptLog(
     .sort((a, b) => a.index - b.index);
   return chosen.flatMap(({ text, index, key }, at) => {
     const same = byKey.get(key) ?? [];
-    const isCounted = lines !== all && same.length > 2 && same.at(-1)?.index === index;
+    const isCounted = isCollapsed(key) && same.at(-1)?.index === index;
     const skipped = index - (chosen[at - 1]?.index ?? -1) - 1;
     return [...(skipped > 0 ? [`[… ${skipped}]`] : []), isCounted ? `${text} [${same.length} times]` : text];
   });

@@ -71,6 +71,9 @@ function listUsualLogs({ address, facts }: NodeRecord): readonly SharedLog[] {
   return [...down.slice(0, 2), 'controller-runtime', 'kubelet'].map((name) => ({ kind: 'service', name, address }));
 }
 
+/** A container is named as `namespace/pod:container`, with or without its id after another colon. */
+const getLogKey = ({ address, name }: SharedLog): string => `${address} ${name.split(':', 2)}`;
+
 function selectShareScope(cluster: ClusterState, read: DoctorState, subject: ShareSubject): ShareScope {
   const { group: key, addresses = [] } = subject;
   const diagnosis = selectDiagnosis(cluster, read);
@@ -99,7 +102,7 @@ function selectShareScope(cluster: ClusterState, read: DoctorState, subject: Sha
       .filter(isPeer)
       .sort((a, b) => isAlike(b) - isAlike(a))
       .slice(0, limits.peers),
-    logs: [...new Map(wanted.map((log) => [`${log.address} ${log.name}`, log])).values()].slice(0, limits.logs),
+    logs: [...Map.groupBy(wanted, getLogKey).values()].flatMap((same) => same.slice(0, 1)).slice(0, limits.logs),
   };
 }
 

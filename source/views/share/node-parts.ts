@@ -102,7 +102,9 @@ function formatSection({ key, title, columns, rows }: SheetSection): readonly st
 /** Certificates are long, and name the cluster. Hidden values get the mark that they have in logs. */
 function shortenValue(_: unknown, value: unknown): unknown {
   if (typeof value !== 'string') return value;
-  return /^(?:LS0tLS1CRUdJTi|-----BEGIN )/.test(value) ? '(certificate)' : value.replace(/●●● hidden.*/, '[hidden]');
+  return /^(?:LS0tLS1CRUdJTi|-----BEGIN )/.test(value)
+    ? '(certificate)'
+    : value.replace(/(?:●●●|\[hidden\]) hidden.*/, '[hidden]');
 }
 
 export function buildNodeDetails(

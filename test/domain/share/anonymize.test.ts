@@ -30,6 +30,9 @@ it.each([
   ['usb 1-1: SerialNumber: 4C530001, board pf3abcde9', 'usb 1-1: SerialNumber: SERIAL2, board SERIAL1'],
   ['/dev/disk/by-id/nvme-Samsung_SSD_980_S64DNF0R123456-part2', '/dev/disk/by-id/nvme-Samsung_SSD_980_SERIAL2-part2'],
   ['wwn-0x5002538e40a1b2c3, eui.0025385b71b07e2f', 'wwn-0xSERIAL2, eui.SERIAL3'],
+  ['ll header: 00000000: ff ff ff ff ff ff 3c ec ef 4a 91 d7 08 00', 'll header: 00000000: [bytes hidden]'],
+  ['3c:ec:ef:4a:91:d7 is 3cec.ef4a.91d7.', '02:00:00:00:00:01 is 020000000001.'],
+  ['smith.de has iqn.2020-01.de.smith.nas:disk1', 'domain1.example has iqn.2020-01.example.domain1:disk1'],
 ])('replaces what is private in %s', (text, expected) => {
   expect(hide(text)).toBe(expected);
 });
@@ -43,6 +46,7 @@ it.each([
   'machine.network.interfaces machine.network metadata.name net.ipv4.ip_forward net.core.rmem_max cluster.local',
   'web.apps.svc.cluster.local kubernetes.default.svc db.home.svc.cluster.local',
   'SerialNumber: 0000:00:14.0, SerialNumber=3, serial: unknown',
+  '"mount_request.id": "STATE" iqn.2019-10.io.longhorn:pvc-1 nqn.2014-08.org.nvmexpress:uuid',
 ])('leaves %s as it is', (text) => {
   expect(hide(text)).toBe(text);
 });

@@ -34,6 +34,10 @@ describe('the excerpt of a log', () => {
     expect(excerpt(['a', 'a', 'a'])).toEqual(['a', 'a', 'a']);
   });
 
+  it('counts a line that fills a short log', () => {
+    expect(excerpt(Array(7).fill('a'))).toEqual(['a', '[… 5]', 'a [7 times]']);
+  });
+
   it('has the quoted line with its context, the errors and the end, in order', () => {
     const lines = filler.with(20, 'mount failed').with(100, 'the disk is not there');
     expect(excerpt(lines, ['kubelet: the disk is not there'])).toEqual([
