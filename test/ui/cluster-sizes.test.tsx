@@ -24,6 +24,7 @@ it.each([
     start: () => {},
     stop: () => {},
     mute: async () => {},
+    collect: () => Promise.reject(new Error('unexpected')),
   };
   const { press, lastFrame } = await renderApp(state, { columns: 200, rows: 60, sources: { doctor } });
   const frames = [lastFrame()];
