@@ -55,9 +55,15 @@ function groupShareableSources(
   return [...groups.values()];
 }
 
+/** Returns 16, or up to 24 if the nodes have more kinds of logs, since each kind needs a process. */
+export function getLogProcessLimit(sources: readonly LogSource[]): number {
+  const kinds = new Set(sources.filter(({ kind }) => kind !== 'container').map(getCommandKey));
+  return Math.min(Math.max(kinds.size, 16), 24);
+}
+
 /**
  * Gives each source its own process, up to `maxProcesses`. Beyond that, the largest groups share a process, and any
- * sources that still do not fit are rejected.
+ * sources that still do not fit are rejected, the blocking ones first.
  * @param isAlone - returns true for a source that would block the others in its process.
  */
 export function planLogProcesses(
@@ -74,7 +80,11 @@ export function planLogProcesses(
     shared.add(group);
     count -= group.length - 1;
   }
-  const all = groups.flatMap((group): LogProcessGroup[] => (shared.has(group) ? [group] : group.map((one) => [one])));
+  const planned = groups.flatMap((group): LogProcessGroup[] =>
+    shared.has(group) ? [group] : group.map((one) => [one]),
+  );
+  const isBlocking = ([first]: LogProcessGroup): number => Number(first !== undefined && isAlone(first));
+  const all = planned.length > maxProcesses ? planned.toSorted((a, b) => isBlocking(a) - isBlocking(b)) : planned;
   const unusable = sources.filter((source) => !hasUsableName(source));
   return {
     children: all.slice(0, maxProcesses),

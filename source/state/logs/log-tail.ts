@@ -2,7 +2,7 @@ import { createStore, type StoreApi } from 'zustand/vanilla';
 import type { LogArchive } from '../../domain/logs/archive.ts';
 import { getLogSourceKey, type LogSource } from '../../domain/logs/source.ts';
 import type { ClusterFeed, FailoverChannel } from '../feed/feed.ts';
-import { type LogProcessGroup, planLogProcesses } from './commands.ts';
+import { getLogProcessLimit, type LogProcessGroup, planLogProcesses } from './commands.ts';
 import { loadEarlierBootLog } from './earlier-boot.ts';
 import { createEarlierLines, type EarlierLinesLoader, type EarlierLinesStatus } from './earlier-lines.ts';
 import { followLogs } from './follower.ts';
@@ -52,7 +52,6 @@ export interface LogTailerOptions {
 /** A log is opened only after this delay, so that moving the cursor through a list does not open every log. */
 const openDebounceMs = 250;
 const storeUpdateIntervalMs = 100;
-const maxLogProcesses = 16;
 
 interface RunningLogProcess {
   readonly abort: AbortController;
@@ -136,7 +135,9 @@ export function createLogTailer(options: LogTailerOptions): LogTailer {
   function reconcile(): void {
     reconcileTimer = null;
     const sources = [...tracks.values()].map(({ source }) => source);
-    const plan = planLogProcesses(sources, maxLogProcesses, (source) => stalling.has(getLogSourceKey(source)));
+    const plan = planLogProcesses(sources, getLogProcessLimit(sources), (source) =>
+      stalling.has(getLogSourceKey(source)),
+    );
     const plannedKeys = new Set(plan.children.map(planKey));
     for (const [key, child] of children) {
       // A log that was closed and reopened in the meantime has a new track, so its process must restart.

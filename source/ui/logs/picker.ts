@@ -27,7 +27,14 @@ function listServiceLogs({ address, facts }: NodeRecord): readonly LogSource[] {
   return services.map(({ id }) => createServiceLogSource(address, id));
 }
 
-/** Offers each service across several nodes, followed by the kernel logs and events of all of them. */
+const listNodeLogs = (node: NodeRecord): readonly LogSource[] => [
+  ...listServiceLogs(node),
+  createKernelLogSource(node.address),
+  createEventLogSource(node.address),
+  ...logsWithoutService.map((log) => createServiceLogSource(node.address, log)),
+];
+
+/** Offers each service across several nodes, followed by their kernel logs, their events, and all of that together. */
 function multiNodeChoices(nodes: readonly NodeRecord[], allLabel = 'all nodes'): readonly LogPickerEntry[] {
   if (nodes.length < 2) return [];
   const controlPlanes = nodes.filter((node) => getNodeRole(node) === 'controlplane').length;
@@ -51,6 +58,7 @@ function multiNodeChoices(nodes: readonly NodeRecord[], allLabel = 'all nodes'):
       allLabel,
       nodes.map(({ address }) => createEventLogSource(address)),
     ),
+    createChoice('all logs', allLabel, nodes.flatMap(listNodeLogs)),
   ];
 }
 
@@ -90,13 +98,11 @@ function sameNameContainerChoices(containers: LogPickerState['containers']): rea
 }
 
 function singleNodeChoices(node: NodeRecord, containers: ContainerListState | undefined): readonly LogPickerEntry[] {
-  const { address } = node;
   const name = nodeName(node);
-  const own = [...listServiceLogs(node), createKernelLogSource(address), createEventLogSource(address)];
-  const more = logsWithoutService.map((log) => createServiceLogSource(address, log));
+  const logs = listNodeLogs(node);
   return [
-    createChoice('all logs', name, [...own, ...more]),
-    ...[...own, ...more].map((source) => createChoice(source.name, name, [source])),
+    createChoice('all logs', name, logs),
+    ...logs.map((source) => createChoice(source.name, name, [source])),
     ...containerChoices(node, containers),
   ];
 }

@@ -6,7 +6,7 @@ import {
   getLogSourceKey,
   type LogSource,
 } from '../../../source/domain/logs/source.ts';
-import { planLogProcesses } from '../../../source/state/logs/commands.ts';
+import { getLogProcessLimit, planLogProcesses } from '../../../source/state/logs/commands.ts';
 
 const node = (index: number) => `10.0.0.${index}`;
 const on = (count: number, log: (address: string) => LogSource) =>
@@ -55,6 +55,22 @@ describe('assigning logs to talosctl processes', () => {
     expect(children).toHaveLength(16);
     expect(refused.map(({ source }) => source.address)).toEqual([16, 17, 18, 19].map(node));
     expect(refused[0]?.error).toBe('too many logs at once: 20 selected, at most 16 possible');
+  });
+
+  const manyLogs = (kinds: number) => Array.from({ length: kinds }, (_, at) => on(3, service(`log-${at}`))).flat();
+
+  it.each([
+    [3, 16],
+    [18, 18],
+    [30, 24],
+  ])('allows %i kinds of logs %i processes', (kinds, limit) => {
+    expect(getLogProcessLimit(manyLogs(kinds))).toBe(limit);
+  });
+
+  it('refuses the logs of a stalling node before those of the others', () => {
+    const sources = manyLogs(16);
+    const stalling = sources.filter(({ address }) => address === node(0));
+    expect(plan(sources, stalling).refused.map(({ source }) => source)).toEqual(stalling);
   });
 
   it('refuses a name that talosctl would take for a flag', () => {

@@ -31,7 +31,7 @@ const named = (all: readonly LogPickerEntry[], label: string): LogPickerEntry =>
 describe('log choices', () => {
   it('list multi-node logs first, then each node’s logs, starting with the selected node', () => {
     const all = labels(choices(homelabNodes, { selected: '192.168.1.102' }));
-    expect(all.slice(0, 10)).toEqual([
+    expect(all.slice(0, 11)).toEqual([
       'the service under the cursor',
       'apid · all nodes',
       'etcd · all control planes',
@@ -39,11 +39,12 @@ describe('log choices', () => {
       'dashboard · all nodes',
       'kernel · all nodes',
       'events · all nodes',
+      'all logs · all nodes',
       'all logs · intel',
       'apid · intel',
       'etcd · intel',
     ]);
-    expect(all.slice(11, 17)).toEqual([
+    expect(all.slice(12, 18)).toEqual([
       'dashboard · intel',
       'kernel · intel',
       'events · intel',
@@ -51,6 +52,12 @@ describe('log choices', () => {
       'Kubernetes containers · intel (↵ lists them)',
       'all logs · ryzen',
     ]);
+  });
+
+  it('have one row for all that the nodes’ own rows follow', () => {
+    const all = choices(homelabNodes);
+    const each = ['ryzen', 'intel', 'm1mac'].flatMap((name) => named(all, `all logs · ${name}`).sources);
+    expect(new Set(named(all, 'all logs · all nodes').sources)).toEqual(new Set(each));
   });
 
   it('omit multi-node logs in a single-node cluster', () => {
@@ -65,6 +72,7 @@ describe('log choices', () => {
       'the service under the cursor',
       'kernel · all nodes',
       'events · all nodes',
+      'all logs · all nodes',
       ...['worker-1', 'worker-2'].flatMap((name) => [
         `all logs · ${name}`,
         `kernel · ${name}`,
@@ -109,7 +117,7 @@ describe('log choices', () => {
       makeNode(`10.0.${index >> 8}.${index & 255}`, { machineType: 'worker', hostname: `worker-${index}` }),
     );
     const all = choices(nodes);
-    expect(all).toHaveLength(1 + 6 + 500 * 9);
+    expect(all).toHaveLength(1 + 7 + 500 * 9);
     expect(named(all, 'kubelet · all nodes').sources).toHaveLength(500);
     expect(labels(filterLogChoices(all, 'worker-499 kubelet'))).toEqual(['kubelet · worker-499']);
   });
