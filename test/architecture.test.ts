@@ -61,7 +61,7 @@ describe('the folders listed on the architecture page', () => {
     const starting = new Set(
       files.filter((file) => importsOf(file).some((name) => /child_process|execa|node-pty/.test(name))).map(topOf),
     );
-    expect([...starting].sort()).toEqual(['export', 'jump', 'run-step', 'talosctl']);
+    expect([...starting].sort()).toEqual(['export', 'jump', 'run-step', 'talosctl', 'terminal']);
   });
 });
 

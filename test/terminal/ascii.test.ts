@@ -17,6 +17,16 @@ it.each([
 });
 
 it.each([
+  [{ TMUX: 'socket' }, '0', false],
+  [{ TMUX: 'socket' }, '1', true],
+  [{ TMUX: 'socket' }, '', true],
+  [{ TMUX: 'socket', LANG: 'C.UTF-8' }, '0', true],
+  [{}, '0', true],
+])('decides from %j, where tmux would answer "%s", that UTF-8 is %s', (environment, answer, expected) => {
+  expect(canShowUtf8(environment, () => answer)).toBe(expected);
+});
+
+it.each([
   ['▸ \x1b[32m●\x1b[0m ▲ ✖ ─…\r\n', '> \x1b[32m*\x1b[0m ! x -~\r\n'],
   ['⠀⣀⣿⠉', " .:'"],
   ['é e\u0301 東京 👨‍👩‍👧 ж', 'e e ???? ?? ?'],
