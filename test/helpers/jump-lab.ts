@@ -1,3 +1,6 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { getUseRecord } from '../../source/program/jump/first-use.ts';
 import { closeJumpServers, openJumpServer } from './jump-server.ts';
 import type { Terminal } from './pty.ts';
 import { closeRunPractices, openRunPractice, type RunPracticeOptions } from './run-practice.ts';
@@ -6,11 +9,20 @@ export const passphrase = 'open sesame';
 export const promptPattern = /Enter passphrase for key[^\n]*\s*$/;
 export const secondPromptPattern = /Logging in to jump again.*\s+Enter passphrase/;
 
-/** A practice cluster behind a real jump host. `open` and `run` go through it. */
-export async function openJumpLab(options: RunPracticeOptions = {}) {
+/** A practice cluster behind a real jump host. `open` and `run` go through it. Unless it is new, it may get the talosconfig. */
+export async function openJumpLab({
+  isNew = false,
+  ...options
+}: RunPracticeOptions & { readonly isNew?: boolean } = {}) {
   const jump = await openJumpServer();
   const lab = await openRunPractice(options);
   jump.install(lab.sandbox);
+  const state = `${lab.sandbox.environment.XDG_STATE_HOME}/talos-tui`;
+  const accepted = getUseRecord(state, { destination: jump.destination, port: null }, 'remote');
+  if (!isNew) {
+    mkdirSync(dirname(accepted), { recursive: true, mode: 0o700 });
+    writeFileSync(accepted, '');
+  }
   return {
     jump,
     lab,

@@ -1,8 +1,13 @@
 import { createHash } from 'node:crypto';
+import { openSync } from 'node:fs';
 import path from 'node:path';
+import { createInterface } from 'node:readline';
+import { ReadStream } from 'node:tty';
 import { createFileAtomically, makePrivateFolder, pathExists } from '../../config/private-file.ts';
 import type { JumpHostSettings } from '../../config/settings.ts';
+import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
+import { hasControllingTerminal } from './log-in.ts';
 
 /** These notices describe each mode's side effects. The screen shows only one line, so the key fact comes first. */
 const noticesByMode = {
@@ -12,27 +17,93 @@ const noticesByMode = {
     `${host} ${hasOneSession ? 'allows only one session (MaxSessions), so talosctl' : 'cannot run talosctl, so it'} runs on this machine and connects through SSH; nothing is copied to the jump host`,
 } as const;
 
-/**
- * Returns a notice the first time a mode is used with a jump host. An empty file records the use.
- * @param isConnected - if false, the use is not recorded, because a command exits before it prints the notice
- */
-export async function takeFirstUseNotices(
+/** An empty file records that a mode was used with a jump host, or that the user has declined the copy. */
+export function getUseRecord(
   stateFolder: string,
-  { destination, port, mode }: JumpHostSettings,
-  isConnected: boolean,
-  hasOneSession = false,
-): Promise<readonly string[]> {
-  const folder = path.join(stateFolder, 'jump-hosts');
+  { destination, port }: Pick<JumpHostSettings, 'destination' | 'port'>,
+  use: JumpHostSettings['mode'] | 'declined',
+): string {
   const host = createHash('sha256')
     .update(JSON.stringify([destination, port]))
     .digest('hex')
     .slice(0, 16);
-  const file = path.join(folder, `${host}-${mode}`);
+  return path.join(stateFolder, 'jump-hosts', `${host}-${use}`);
+}
+
+// If a record cannot be read or written, the notice or the question comes again next time.
+const isRecorded = (file: string): Promise<boolean> => pathExists(file).catch(() => false);
+const record = (file: string): Promise<unknown> =>
+  makePrivateFolder(path.dirname(file))
+    .then(() => createFileAtomically(file, async () => {}))
+    .catch(() => {});
+
+/**
+ * Returns a notice the first time a mode is used with a jump host.
+ * @param isConnected - if false, the use is not recorded, because a command exits before it prints the notice
+ */
+export async function takeFirstUseNotices(
+  stateFolder: string,
+  jumpHost: JumpHostSettings,
+  isConnected: boolean,
+  hasOneSession = false,
+): Promise<readonly string[]> {
+  const file = getUseRecord(stateFolder, jumpHost, jumpHost.mode);
+  if (await isRecorded(file)) return [];
+  if (isConnected) await record(file);
+  return [noticesByMode[jumpHost.mode](sanitizeLine(jumpHost.destination), hasOneSession)];
+}
+
+/** Like ssh, this reads the terminal itself, and leaves our own input alone. Returns null if the input ends. */
+async function askYesOrNo(question: string): Promise<boolean | null> {
+  const input = new ReadStream(openSync('/dev/tty', 'r'));
   try {
-    if (await pathExists(file)) return [];
-    if (isConnected) await makePrivateFolder(folder).then(() => createFileAtomically(file, async () => {}));
-  } catch {
-    // If the use cannot be recorded, the notice is shown again next time.
+    process.stderr.write(`${question} [y/n] `);
+    for await (const line of createInterface({ input, terminal: false })) {
+      if (/^(?:y|yes|n|no)$/i.test(line.trim())) return /^y/i.test(line.trim());
+      process.stderr.write('Type y or n: ');
+    }
+    return null;
+  } finally {
+    input.destroy();
   }
-  return [noticesByMode[mode](sanitizeLine(destination), hasOneSession)];
+}
+
+const canAsk = (): boolean =>
+  [process.stdin, process.stdout, process.stderr].every(({ isTTY }) => isTTY) && hasControllingTerminal();
+
+const formatCopyQuestion = (host: string, canForward: boolean): string =>
+  [
+    `To run talosctl on ${host}, talos-tui needs a copy of your talosconfig there.`,
+    'It stays in a private folder until you disconnect, but root can read it.',
+    ...(canForward ? ['If you say no, talosctl runs on this machine and connects through SSH.'] : []),
+    'Copy it, now and in future?',
+  ].join('\n');
+
+/**
+ * Asks once for each jump host whether the talosconfig may be copied there. Without a terminal it may, unless the user
+ * has declined before.
+ * @param canForward - talosctl is installed here, so there is another way
+ * @throws AppError if it may not be copied, and there is no other way
+ */
+export async function mayCopyTalosconfig(
+  stateFolder: string,
+  jumpHost: JumpHostSettings,
+  canForward: boolean,
+  handOver: <T>(work: () => Promise<T>) => Promise<T>,
+): Promise<boolean> {
+  const host = sanitizeLine(jumpHost.destination);
+  const declined = getUseRecord(stateFolder, jumpHost, 'declined');
+  const accepted = getUseRecord(stateFolder, jumpHost, 'remote');
+  if (!(await isRecorded(declined))) {
+    if ((await isRecorded(accepted)) || !canAsk()) return true;
+    const answer = await handOver(() => askYesOrNo(formatCopyQuestion(host, canForward)));
+    if (answer || (answer === false && canForward)) await record(answer ? accepted : declined);
+    if (answer) return true;
+  }
+  if (canForward) return false;
+  throw new AppError(
+    'jump-host',
+    `your talosconfig was not copied to ${host}`,
+    'install talosctl on this machine, set jumpHost.talosconfig in config.json to a talosconfig on the jump host, or allow the copy with --jump-mode remote',
+  );
 }

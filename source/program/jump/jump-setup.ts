@@ -53,15 +53,13 @@ async function readRemoteTalosconfig(link: SshLink, file: string) {
   );
 }
 
+type RemoteStatus = 'found' | 'one session' | 'missing' | 'no shell' | null;
+
 /**
  * Checks whether the jump host can run this talosctl. Returns null while the host is unreachable.
  * @param canForward - talosctl could run here instead, which is better than a login for each session
  */
-async function checkRemoteTalosctl(
-  link: SshLink,
-  program: string,
-  canForward: boolean,
-): Promise<'found' | 'one session' | 'missing' | 'no shell' | null> {
+async function checkRemoteTalosctl(link: SshLink, program: string, canForward: boolean): Promise<RemoteStatus> {
   if (link.getState().kind !== 'up') return null;
   if (!link.canRunCommands()) return 'no shell';
   const { buildFindProgramCommand } = await import('../../jump/scripts.ts');
@@ -71,6 +69,12 @@ async function checkRemoteTalosctl(
   if (isSessionRefused(stderr)) return 'one session';
   const response = stdout.trim();
   return response === 'found' || response === 'missing' ? response : 'no shell';
+}
+
+/** If neither machine has talosctl, the mode stays `remote`, so that the error names the jump host. */
+function isForwardingNeeded(status: RemoteStatus, { mayForward }: JumpHostSettings, canForward: boolean): boolean {
+  if (status === 'no shell') return mayForward === true;
+  return canForward && (status === 'missing' || status === 'one session');
 }
 
 export interface JumpSetup {
@@ -107,23 +111,28 @@ export async function resolveJumpSetup(
   const canForward = requested.mayForward === true && isInstalled(configured.talosctlPath);
   const remoteStatus =
     requested.mode === 'remote' ? await checkRemoteTalosctl(open, asRequested.talosctlPath, canForward) : null;
-  // If neither machine has talosctl, the mode stays `remote`, so that the error names the jump host.
-  const isUnusable = remoteStatus === 'missing' || remoteStatus === 'one session';
-  const shouldForward = remoteStatus === 'no shell' ? requested.mayForward : canForward && isUnusable;
+  const mustForward = isForwardingNeeded(remoteStatus, requested, canForward);
+  const { mayCopyTalosconfig, takeFirstUseNotices } = await import('./first-use.ts');
+  const askToCopy = () =>
+    mayCopyTalosconfig(getStateFolder(input), requested, canForward, handOver).catch(async (error: unknown) => {
+      await open.close();
+      throw error;
+    });
+  // Whoever has chosen the mode needs no question.
+  const shouldForward = mustForward || (requested.mayForward && !(await askToCopy()));
   const resolveInMode = async (flags: SettingsFlags): Promise<Settings> =>
     withRemoteTalosctl(await settle(shouldForward ? { ...flags, jumpMode: 'forward' } : flags), flags);
   const settings = shouldForward ? await resolveInMode(input.flags) : asRequested;
   const jumpHost = settings.jumpHost ?? requested;
   const { readTalosconfigText } = await import('../../jump/session.ts');
   const { createJumpTransport } = await import('./jump-transport.ts');
-  const { takeFirstUseNotices } = await import('./first-use.ts');
   const { remoteTalosctlMissingFailure } = await import('../../jump/link-runner.ts');
   const isSent = jumpHost.mode === 'remote' && jumpHost.talosconfig === null;
   const send = (path: string): void => open.sendTalosconfig(readTalosconfigText(path));
   if (isSent) send(talosconfig.path);
   const isUp = open.getState().kind === 'up';
   const notes =
-    isSent || shouldForward
+    isSent || mustForward
       ? await takeFirstUseNotices(getStateFolder(input), jumpHost, isUp, remoteStatus === 'one session')
       : [];
   // A warning is added because some commands do not print why their nodes could not be read.

@@ -9,7 +9,7 @@ afterAll(closeJumpLabs);
 
 describe.skipIf(whyNoJumpServer !== null).concurrent('commands through a jump host', () => {
   it('run talosctl there with any names and either talosconfig, and download files despite a greeting', async () => {
-    const { jump, lab, run, restart } = await openJumpLab();
+    const { jump, lab, run, restart } = await openJumpLab({ isNew: true });
     const { sandbox, talosctl, practice } = lab;
     expect((await run('etcd', 'members')).stderr).toContain('your talosconfig is copied to jump:/tmp');
     expect(talosctl.calls()[0]).toMatch(/--talosconfig \/tmp\/talos-tui-\w{16}\/talosconfig/);

@@ -14,6 +14,28 @@ import { whyNoJumpServer } from '../../helpers/jump-server.ts';
 afterAll(closeJumpLabs);
 
 describe.skipIf(whyNoJumpServer !== null).concurrent('the live view through a jump host', () => {
+  it.each([
+    ['y', true],
+    ['n', false],
+  ])('asks once before it copies the talosconfig, and keeps to the answer %s', async (answer, isCopied) => {
+    const { lab, open, run } = await openJumpLab({ isNew: true });
+    const terminal = open();
+    await terminal.waitFor('Copy it, now and in future?');
+    terminal.write('\r');
+    await terminal.waitFor('Type y or n:');
+    expect(lab.talosctl.calls()).toEqual([]);
+    terminal.write(`${answer}\r`);
+    await terminal.waitFor(/through jump/);
+    await until(() => lab.talosctl.calls().length > 0);
+    terminal.write('q');
+    expect((await terminal.waitForExit()).exitCode).toBe(0);
+    await run('etcd', 'members');
+    const calls = lab.talosctl.calls().filter((call) => call.includes('--talosconfig'));
+    expect(new Set(calls.map((call) => /--talosconfig \/tmp\/talos-tui-\w{16}\//.test(call)))).toEqual(
+      new Set([isCopied]),
+    );
+  });
+
   it('leaves nothing on either machine after kill -9, and outlasts a link that breaks or stalls', async () => {
     const { jump, lab } = await openJumpLab();
     async function open() {
