@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import packageJson from '../package.json' with { type: 'json' };
@@ -8,11 +8,14 @@ import { makeDebianPackage } from './release/debian.ts';
 import { formulaFor } from './release/homebrew.ts';
 
 /**
- * `node scripts/release.ts [URL]` writes all files of a release to dist/release. URL is the folder where they will be published; the
+ * `node scripts/release.ts [URL [BUILT]]` writes all files of a release to dist/release. URL is the folder where they will be published; the
  * Homebrew formula needs it. Without one, the formula installs from dist/release, to try it.
+ * BUILT is a folder with the executables of all four platforms. Without it, those for Linux are built here.
  */
 
-const platforms = ['linux-x64', 'linux-arm64'];
+const built = process.argv[3];
+const linuxPlatforms = ['linux-x64', 'linux-arm64'];
+const platforms = built ? [...linuxPlatforms, 'darwin-x64', 'darwin-arm64'] : linuxPlatforms;
 const folder = resolve('dist/release');
 const base = process.argv[2] ?? pathToFileURL(folder).href;
 
@@ -25,11 +28,15 @@ rmSync(folder, { recursive: true, force: true });
 mkdirSync(folder, { recursive: true });
 const pack = ['pack', '--silent', '--pack-destination', folder];
 const archive = execFileSync('npm', pack, { encoding: 'utf8' }).trim().split('\n').at(-1) ?? '';
-execFileSync(process.execPath, ['scripts/build-executable.ts', ...platforms], { stdio: 'inherit' });
+if (!built) execFileSync(process.execPath, ['scripts/build-executable.ts', ...platforms], { stdio: 'inherit' });
 const names = platforms.flatMap((platform) => {
   const executable = `talos-tui-${platform}`;
-  copyFileSync(join('dist', executable), join(folder, executable));
-  return [executable, makeDebianPackage(packageJson, platform, join('dist', executable), folder)];
+  const file = join(folder, executable);
+  copyFileSync(join(built ?? 'dist', executable), file);
+  // A workflow's artifacts lose their mode.
+  chmodSync(file, 0o755);
+  const debian = linuxPlatforms.includes(platform) ? [makeDebianPackage(packageJson, platform, file, folder)] : [];
+  return [executable, ...debian];
 });
 const url = `${base.replace(/\/$/, '')}/${archive}`;
 writeFileSync(join(folder, 'talos-tui.rb'), formulaFor(packageJson, url, sha256(archive)));

@@ -1,0 +1,51 @@
+name: Release
+
+on:
+  push:
+    tags: ['v*']
+
+permissions:
+  contents: read
+
+jobs:
+  build:
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { platform: linux-x64, runner: ubuntu-24.04 }
+          - { platform: linux-arm64, runner: ubuntu-24.04-arm }
+          - { platform: darwin-x64, runner: macos-15-intel }
+          - { platform: darwin-arm64, runner: macos-15 }
+    runs-on: ${{ matrix.runner }}
+    env:
+      FILE: dist/talos-tui-${{ matrix.platform }}
+    steps:
+      - uses: actions/checkout@v4
+      - run: npm ci && npm run build:executable
+      - name: Try the executable on the practice cluster
+        run: |
+          test "v$("$FILE" --version)" = "$GITHUB_REF_NAME"
+          "$FILE" --demo --once
+          "$FILE" doctor --demo
+      - uses: actions/upload-artifact@v4
+        with:
+          name: ${{ matrix.platform }}
+          path: ${{ env.FILE }}
+
+  draft:
+    needs: build
+    runs-on: ubuntu-24.04
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/download-artifact@v4
+        with:
+          path: ${{ runner.temp }}/executables
+          merge-multiple: true
+      - run: npm ci
+      - run: npm run release -- "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/releases/download/$GITHUB_REF_NAME" "$RUNNER_TEMP/executables"
+      - run: gh release create "$GITHUB_REF_NAME" --draft --verify-tag --notes-file CHANGELOG.md dist/release/*
+        env:
+          GH_TOKEN: ${{ github.token }}
