@@ -90,7 +90,7 @@ function findOrigin(streak: Streak, { steps }: RunContext): number | undefined {
 /** Its object has recovered, or its pod was evicted. */
 const hasEnded = ({ at, series: { state } }: RunOccurrence): boolean => state?.isFailing === false && state.at >= at;
 
-/** Until when a streak's source would have repeated it, or 0 if its excuse is enough. */
+/** Returns when the next occurrence is due, or 0 if the run need not wait for one. */
 function getDueAt(streak: Streak, context: RunContext & StreakSources): number {
   const { at, excuse, calmFrom, series } = getLast(streak);
   const { kind, source, state, uptimeMs = 0 } = series;

@@ -5,7 +5,7 @@ import type { RunPlanNode, RunState } from '../types.ts';
 // A downgrade often begins in a broken cluster. What the newer version breaks on the nodes that still run it must not
 // keep them from going back. The final check then waits for everything that worked before the upgrade.
 
-/** A rollback of its own does not know its version. */
+/** A rollback outside a downgrade has no target version, so its two versions are equal. */
 export const isRollbackOfDowngrade = ({ task, fromVersion, toVersion }: RunPlanNode): boolean =>
   task?.kind === 'rollback' && fromVersion !== toVersion;
 
