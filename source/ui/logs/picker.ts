@@ -27,6 +27,9 @@ function listServiceLogs({ address, facts }: NodeRecord): readonly LogSource[] {
   return services.map(({ id }) => createServiceLogSource(address, id));
 }
 
+/** Each node has a dozen logs, and all their streams go through the endpoints. */
+const maxNodesForAllLogs = 50;
+
 const listNodeLogs = (node: NodeRecord): readonly LogSource[] => [
   ...listServiceLogs(node),
   createKernelLogSource(node.address),
@@ -58,7 +61,7 @@ function multiNodeChoices(nodes: readonly NodeRecord[], allLabel = 'all nodes'):
       allLabel,
       nodes.map(({ address }) => createEventLogSource(address)),
     ),
-    createChoice('all logs', allLabel, nodes.flatMap(listNodeLogs)),
+    ...(nodes.length > maxNodesForAllLogs ? [] : [createChoice('all logs', allLabel, nodes.flatMap(listNodeLogs))]),
   ];
 }
 

@@ -112,12 +112,12 @@ describe('log choices', () => {
     expect(filterLogChoices(all, 'nothing')).toEqual([]);
   });
 
-  it('are complete for 500 nodes', () => {
+  it('are complete for 500 nodes, without a row for all their logs at once', () => {
     const nodes = Array.from({ length: 500 }, (_, index) =>
       makeNode(`10.0.${index >> 8}.${index & 255}`, { machineType: 'worker', hostname: `worker-${index}` }),
     );
     const all = choices(nodes);
-    expect(all).toHaveLength(1 + 7 + 500 * 9);
+    expect(all).toHaveLength(1 + 6 + 500 * 9);
     expect(named(all, 'kubelet · all nodes').sources).toHaveLength(500);
     expect(labels(filterLogChoices(all, 'worker-499 kubelet'))).toEqual(['kubelet · worker-499']);
   });
