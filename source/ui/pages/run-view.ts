@@ -9,12 +9,12 @@ export const getChoiceBindingName = (choice: RunUserChoice): string => `run-${ch
 
 export const minWidthForBothLogs = 160;
 
-/** Until the user chooses a log, the kernel's is shown while a node is in progress, and talosctl's after its failure. */
-export function getVisibleRunLog({ log }: RunPageState, view: RunView): RunLogName {
+/** Until the user chooses a log, only a node that is late has one: its kernel log. */
+export function getVisibleRunLog({ log }: RunPageState, view: RunView, isLate = false): RunLogName {
   const run = getRunProgress(view);
   const hasOutput = run !== null && Boolean(getOwnStep(run)?.output.length);
   if (log !== null) return log === 'talosctl' && !hasOutput ? 'kernel' : log;
-  return run?.state.phase === 'working' ? 'kernel' : 'none';
+  return isLate ? 'kernel' : 'none';
 }
 
 /** Returns the run to show, whether this or another talos-tui owns it, or null if there is none. */

@@ -174,10 +174,7 @@ export async function collectRunSupportBundle(screen: Screen): Promise<void> {
 /** Shows the next log, or hides the log after the last one. */
 export function cycleRunLog(screen: Screen): void {
   const page = getUpgradeView(screen).run;
-  const shown =
-    page.log === null && getRunState(screen)?.phase === 'working'
-      ? 'none'
-      : getVisibleRunLog(page, screen.upgrade.run.getState());
+  const shown = getVisibleRunLog(page, screen.upgrade.run.getState());
   const isLast = shown === 'kernel' || screen.layout().needs.columns >= minWidthForBothLogs;
   const isStarted = ['working', 'failed'].includes(getRunState(screen)?.phase ?? '');
   if (shown === 'none') updateRunPageView(screen, { log: isStarted ? 'talosctl' : 'kernel' });

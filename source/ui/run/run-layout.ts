@@ -27,7 +27,7 @@ import { buildScreenOverview } from './overview.ts';
 import { lineBuildersByPhase } from './phase-lines.ts';
 import { layoutQuestion } from './question-lines.ts';
 import { hasSpaceForGaps, type RunBodyInput } from './run-body.ts';
-import { nodeProgressLines } from './step-progress.ts';
+import { isNodeLate, nodeProgressLines } from './step-progress.ts';
 
 interface RunPageBody {
   readonly title: string;
@@ -263,7 +263,8 @@ function arrangePage(screen: Screen, columns: number, pageRows: number, now: num
   const { length } = body.lines;
   const titleRows = Math.min(1, length);
   const questionRows = forecast.length + Number(question !== null);
-  const wantsLog = sheet === null && shouldShowLog(run.state.phase, getVisibleRunLog(page, view));
+  const log = getVisibleRunLog(page, view, isNodeLate(run, now));
+  const wantsLog = sheet === null && shouldShowLog(run.state.phase, log);
   // A log that nobody asked for gets only the rows that are left over.
   const isLogReserved = wantsLog && page.log !== null;
   const below =

@@ -23,6 +23,7 @@ import { wizardStepsLine } from '../upgrade/target-page.ts';
 import { changeHeadings, listChangeRows } from './comparison-lines.ts';
 import { quitDialogLines } from './quit.ts';
 import { layoutRunPage } from './run-layout.ts';
+import { isNodeLate } from './step-progress.ts';
 import { useNow, useRun } from './use-run.ts';
 
 interface PaneSizeProps {
@@ -131,7 +132,8 @@ export function RunPage({
   const view = useRun(screen.upgrade.run);
   const run = getRunProgress(view);
   const now = useNow(screen, run !== null && showsSeconds(run));
-  const shownLog = useView((state) => getVisibleRunLog(state.upgrade.run, view));
+  const isLate = run !== null && isNodeLate(run, now);
+  const shownLog = useView((state) => getVisibleRunLog(state.upgrade.run, view, isLate));
   const steps = wizardStepsLine(screen, columns);
   const layout = layoutRunPage(screen, columns, rows, now);
   const { above, body, top, bodyRows, logRows, forecast, question } = layout;

@@ -9,7 +9,7 @@ import type { RunState } from '../../domain/run/types.ts';
 import { listDoneNodeDurations } from '../../state/run/run-summary.ts';
 import type { RunProgress } from '../../state/run/run-view.ts';
 import { type Line, wrapHanging } from '../text/lines.ts';
-import { foldedPhaseLine, type ProgressPhase, progressLines } from '../text/progress.ts';
+import { foldedPhaseLine, isPhaseSlow, type ProgressPhase, progressLines } from '../text/progress.ts';
 import { hasSpaceForGaps, type RunBodyInput } from './run-body.ts';
 
 /** These are rough times for a small machine with few pods. They only scale the bars and are not timeouts. */
@@ -42,6 +42,15 @@ function toProgressPhase(row: StepRow, { state, turns }: RunProgress): ProgressP
   const staysDown = row.name === 'down' && isDownAfterTask(getTaskAt(state.plan, state.at));
   const isTimed = infoByAction[state.action].takesDown && !staysDown;
   return { ...row, text: null, usualMs: isTimed ? typicalSecondsByStep[row.name] * 1000 : null };
+}
+
+/** A slow drain does not count, because it waits for pods. */
+export function isNodeLate(run: RunProgress, now: number): boolean {
+  if (run.state.phase !== 'working') return false;
+  return (
+    describeMissingNode(run.state, run.milestones, now) !== null ||
+    buildNodeStepRows(run).some((row) => row.name !== 'drain' && isPhaseSlow(toProgressPhase(row, run), now))
+  );
 }
 
 function nameCurrentWait(state: RunState): string | null {

@@ -54,12 +54,15 @@ function progressBarSpans(phase: ProgressPhase, now: number, width: number): rea
   return [span('━'.repeat(full), tonesByState[state]), span('─'.repeat(width - full), 'dim')];
 }
 
+export const isPhaseSlow = (phase: ProgressPhase, now: number): boolean =>
+  phase.state === 'running' && phase.usualMs !== null && (getElapsedMs(phase, now) ?? 0) > 3 * phase.usualMs;
+
 function phaseNoteSpan(phase: ProgressPhase, now: number): Span {
   const { state, usualMs } = phase;
   if (usualMs === null || (state !== 'running' && state !== 'waiting'))
     return span(describeOutcome(phase), tonesByState[state]);
   const typical = formatDuration(usualMs);
-  return (getElapsedMs(phase, now) ?? 0) > 3 * usualMs
+  return isPhaseSlow(phase, now)
     ? span(`slower than the usual ${typical}`, 'warning')
     : span(`usually ${typical}`, 'dim');
 }

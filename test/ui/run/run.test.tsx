@@ -463,6 +463,17 @@ describe('the logs of the run', () => {
     expect(app.logs.at(-1)).toBe('192.168.1.101 kubelet');
   });
 
+  it('stay hidden until the node is late', async () => {
+    const { app } = await open(runViews.working);
+    app.showLines(createKernelLogSource(intel), [
+      '192.168.1.102: kern:    info: [2026-11-23T04:21:07Z]: nvme nvme0: ready',
+    ]);
+    await app.elapse(1000);
+    expect(app.lastFrame()).not.toContain('kernel log');
+    await app.elapse(180_000);
+    expect(app.lastFrame()).toContain('kernel log · intel');
+  });
+
   it('leave out the kernel’s lines about the links of pods', async () => {
     const { app } = await open(runViews.working, 'll');
     const lines = ['nvme nvme0: ready', 'veth1a2b: entered promiscuous mode'];
