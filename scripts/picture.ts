@@ -108,10 +108,7 @@ async function story(terminal: Terminal): Promise<void> {
   const screens = await timeLapse(terminal, /Type m1mac /, 16);
   for (const rows of screens) show('The node installs, drains and reboots (time lapse)', 0.35, rows);
   const halfway = screens[Math.floor(screens.length / 2)] ?? [];
-  save(
-    'upgrade-run.svg',
-    terminalSvg(halfway, 'An upgrade in progress, with its phases and the counts on new and old nodes'),
-  );
+  save('upgrade-run.svg', terminalSvg(halfway, 'An upgrade in progress, with its steps and the output of talosctl'));
   await sleep(2000);
   await terminal.waitFor(/after intel: kernel/);
   show('You see what the upgrade changed before you confirm the next node', 4);

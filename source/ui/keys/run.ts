@@ -106,7 +106,7 @@ const runDetailBindings: readonly KeyBinding[] = [
     description: 'show all causes, choices, workloads and checks, and the whole command',
     unavailable(screen) {
       const run = getRunProgress(screen.upgrade.run.getState());
-      return run && (run.checks.length > 0 || getRunOverview(run).stop) ? null : 'nothing checked yet';
+      return run && (run.checks.length > 0 || run.evidence || getRunOverview(run).stop) ? null : 'nothing checked yet';
     },
     run: (screen) => openPage(screen, 'sheet'),
   },

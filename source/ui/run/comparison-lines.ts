@@ -11,7 +11,7 @@ import { getCurrentStep } from '../../domain/run/machine/transitions.ts';
 import type { RunState } from '../../domain/run/types.ts';
 import { isEmptied } from '../../domain/run/undo/undo-state.ts';
 import { isUnwellAfterBoot } from '../../domain/run/verify/changed-nodes.ts';
-import { hasNewNodes } from '../../domain/run/verify/evidence.ts';
+import { type EvidenceRow, hasNewNodes, isEvidenceNotable } from '../../domain/run/verify/evidence.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { describeLinkLoss, selectLinkLoss } from '../../state/link-loss.ts';
 import { selectMembers, selectNodes, selectNodeVerdict } from '../../state/selectors.ts';
@@ -89,26 +89,27 @@ const evidenceStyles = { success: ['✔', 'passed'], fact: ['·', 'plain'], warn
 const evidenceWidths = { label: 22, count: 12 };
 
 /** The nodes that have the change, beside the others. */
-export function evidenceLines({
-  screen,
-  run,
-  overview: { evidence, outages },
-  columns,
-}: RunBodyInput): readonly Line[] {
+export function evidenceTableLines({ plan: { step } }: RunState, evidence: readonly EvidenceRow[]): readonly Line[] {
   if (evidence.length === 0) return [];
   const formatRow = (label: string, ...counts: readonly string[]): string =>
     padEnd(label, evidenceWidths.label + 3) + counts.map((count) => padStart(count, evidenceWidths.count)).join('');
-  const { step } = run.state.plan;
   const titles = hasNewNodes(step) ? ['new nodes', 'old nodes'] : ['nodes done', 'the others'];
   return [
-    ...(hasSpaceForGaps(screen) ? [blankLine] : []),
     toLine(formatRow(step && step.from !== step.to ? ` on ${step.to} so far` : ' so far', ...titles), 'dim'),
     ...evidence.map(({ role, label, onNew, onOld, note }) => {
       const [glyph, tone] = evidenceStyles[role];
       return [span(formatRow(` ${glyph} ${label}`, onNew, onOld), tone), span(`   ${note}`, 'dim')];
     }),
-    ...bulletLines(outages, columns, statusGlyphs.warning, 'warning'),
   ];
+}
+
+/** What is down, and the table if it has something to say. The details sheet always has the table. */
+export function evidenceLines({ screen, run: { state, evidence }, overview, columns }: RunBodyInput): readonly Line[] {
+  const lines = [
+    ...(evidence && isEvidenceNotable(state.plan, evidence) ? evidenceTableLines(state, overview.evidence) : []),
+    ...bulletLines(overview.outages, columns, statusGlyphs.warning, 'warning'),
+  ];
+  return lines.length > 0 && hasSpaceForGaps(screen) ? [blankLine, ...lines] : lines;
 }
 
 export const changeHeadings = ['NODE', 'WORKLOADS', 'DIFFERENCES'];

@@ -12,6 +12,7 @@ import { getRunProgress } from '../pages/run-view.ts';
 import { fullCommandLines } from '../text/command-lines.ts';
 import { forecastListLines, statementLines } from '../text/forecast-lines.ts';
 import { blankLine, joinParagraphs, type Line, statusGlyphs, toLine, wrapHanging } from '../text/lines.ts';
+import { evidenceTableLines } from './comparison-lines.ts';
 import { offerLines } from './stop-lines.ts';
 
 const withTitle = (title: string, lines: readonly Line[]): readonly Line[] =>
@@ -19,7 +20,7 @@ const withTitle = (title: string, lines: readonly Line[]): readonly Line[] =>
 
 function listDetails(screen: Screen, run: RunProgress, columns: number): readonly (readonly Line[])[] {
   const { state } = run;
-  const { stop, offers } = getRunOverview(run);
+  const { stop, offers, evidence } = getRunOverview(run);
   const command = state.pendingConfirmation?.command;
   const checks = run.checks.flatMap(({ status, title, summary, findings }): readonly Line[] => [
     ...wrapHanging(` ${statusGlyphs[status]} `, `${title}: ${summary}`, columns, status),
@@ -39,6 +40,7 @@ function listDetails(screen: Screen, run: RunProgress, columns: number): readonl
       'With all remaining workers:',
       canConfirmRow(state) ? statementLines(describeChoiceEffects('all workers', state), columns) : [],
     ),
+    evidenceTableLines(state, evidence),
     withTitle('The last checks:', checks),
   ];
 }

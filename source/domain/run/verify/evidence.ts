@@ -99,6 +99,17 @@ export function listEvidenceRows({ watched, network }: RunEvidence): readonly Ev
   ];
 }
 
+/** Whether the changed nodes do worse than the others, or that is unknown. A reboot of one node has nothing to compare. */
+export function isEvidenceNotable({ task, nodes }: RunState['plan'], evidence: RunEvidence): boolean {
+  if (task.kind === 'reboot' && nodes.length === 1) return false;
+  const signals = evidence.watched ? [evidence.watched.crashes, evidence.watched.warnings] : [];
+  return (
+    signals.some(({ onNew, onOld }) => onNew > onOld) ||
+    Boolean(evidence.watched?.apps.crashing?.length) ||
+    listEvidenceRows(evidence).some(({ role }) => role === 'warning')
+  );
+}
+
 type VersionStep = Pick<TalosUpgradeStep, 'from' | 'to'>;
 
 /** Only an upgrade makes nodes new. */
