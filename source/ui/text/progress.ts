@@ -59,12 +59,9 @@ export const isPhaseSlow = (phase: ProgressPhase, now: number): boolean =>
 
 function phaseNoteSpan(phase: ProgressPhase, now: number): Span {
   const { state, usualMs } = phase;
-  if (usualMs === null || (state !== 'running' && state !== 'waiting'))
-    return span(describeOutcome(phase), tonesByState[state]);
-  const typical = formatDuration(usualMs);
-  return isPhaseSlow(phase, now)
-    ? span(`slower than the usual ${typical}`, 'warning')
-    : span(`usually ${typical}`, 'dim');
+  return usualMs !== null && isPhaseSlow(phase, now)
+    ? span(`slower than the usual ${formatDuration(usualMs)}`, 'warning')
+    : span(describeOutcome(phase), tonesByState[state]);
 }
 
 const rowIndentText = '   ';

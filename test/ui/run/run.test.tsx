@@ -405,7 +405,7 @@ describe('the run', () => {
 
   it('advances the elapsed time only for the running step', async () => {
     const { app } = await open(runViews.working);
-    expect(app.lastFrame()).toMatch(/⠋ down .* 27 s {2}usually 1 min/);
+    expect(app.lastFrame()).toMatch(/⠋ down .* 27 s *$/m);
     await app.elapse(1000);
     expect(app.lastFrame()).toMatch(/⠋ down .* 28 s/);
     expect(app.lastFrame()).toMatch(/✔ pull +━+ +8 s/);

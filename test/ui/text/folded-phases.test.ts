@@ -20,8 +20,8 @@ const listNames = (text: string) => names.filter((name) => text.includes(` ${nam
 
 it('names every phase if they fit, then counts those ahead, and then those that are done', () => {
   expect(listNames(fold(phasesAt(4), 200))).toEqual(names);
-  expect(listNames(fold(phasesAt(4), 120))).toEqual(names.slice(0, 5));
-  expect(fold(phasesAt(4), 70)).toMatch(/^ +✔ 4 \w+ +. install 42 s.* 5 more steps$/);
+  expect(listNames(fold(phasesAt(4), 99))).toEqual(names.slice(0, 5));
+  expect(fold(phasesAt(4), 49)).toMatch(/^ +✔ 4 \w+ +. install 42 s.* 5 more steps$/);
 });
 
 it.each([42_000, 761_000])('fits 80 columns with the running phase and its time, after %i ms', (now) => {

@@ -41,7 +41,7 @@ it('a bar is never full before its phase is done, and a slow phase says so', () 
     usualMs: 60_000,
   };
   const at = (now: number): string => progressLines([drain], now, 80, 5).map(lineToText).join();
-  expect(at(30_000)).toMatch(/ ━{10}─{10} +30 s {2}usually 1 min/);
+  expect(at(30_000)).toMatch(/ ━{10}─{10} +30 s *$/);
   expect(at(600_000)).toMatch(/━─ +10 min {2}slower than the usual 1 min/);
 });
 
