@@ -33,6 +33,20 @@ export function forecastSummaryLines(
   return [...harmful, ...fitLines(false, Math.min(2, maxSummaryLines - harmful.length))];
 }
 
+/** Names every workload once, with a line for each outcome. Users notice nothing of the `rest`. */
+export function splitForecastLines(
+  all: readonly Interruption[] | null,
+  node: string,
+  columns: number,
+): { readonly noticed: readonly Line[]; readonly rest: readonly Line[] } {
+  const groups = groupInterruptions(all, node);
+  const toLines = (isNoticed: boolean): readonly Line[] =>
+    groups
+      .filter((group) => group.isNoticed === isNoticed)
+      .flatMap((group) => wrapSummary(formatInterruptionGroup(group, all ?? [], Infinity), group.isHarmful, columns));
+  return { noticed: toLines(true), rest: toLines(false) };
+}
+
 /** Lists every workload under its outcome. */
 export const forecastListLines = (
   all: readonly Interruption[] | null,

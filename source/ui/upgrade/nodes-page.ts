@@ -25,7 +25,7 @@ import {
 } from '../pages/plan-lines.ts';
 import { type ColumnLayout, columnGap, formatCell, layoutColumns } from '../text/columns.ts';
 import { dimFlagsAndHashes } from '../text/command-lines.ts';
-import { forecastRestLines, forecastSummaryLines } from '../text/forecast-lines.ts';
+import { splitForecastLines } from '../text/forecast-lines.ts';
 import { joinParagraphs, type Line, labelledLines, span, statusGlyphs, wrapHanging } from '../text/lines.ts';
 import { kubernetesNodesContent } from './kubernetes/plan-pages.ts';
 import { getKubernetesPlan } from './kubernetes/planned-upgrade.ts';
@@ -81,12 +81,8 @@ function nodeDetailLines(screen: Screen, node: NodePlan, columns: number): reado
     ...(node.part === 'upgrade' ? nodeTurnLines(node, columns) : []),
     ...(node.part === 'upgrade' || node.place === null ? [] : wrapHanging(' ', node.place, columns)),
   ];
-  const forecast = forecastInterruptions(node.forecastRequest);
-  return joinParagraphs([
-    [...problems, ...forecastSummaryLines(forecast, node.name, columns)],
-    facts,
-    forecastRestLines(forecast, node.name, columns),
-  ]);
+  const { noticed, rest } = splitForecastLines(forecastInterruptions(node.forecastRequest), node.name, columns);
+  return joinParagraphs([[...problems, ...noticed], facts, rest]);
 }
 
 /** Abbreviates the image to the start of its schematic id and the installer's name. */
