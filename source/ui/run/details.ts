@@ -1,3 +1,4 @@
+import { describeTemporaryChanges, noTemporaryChanges } from '../../domain/drain/temporary-changes.ts';
 import { listPendingInterruptions } from '../../domain/run/drain/pending-forecast.ts';
 import { describeChoiceEffects, describeStepQuestion } from '../../domain/run/machine/dialogue.ts';
 import { getCurrentStep } from '../../domain/run/machine/transitions.ts';
@@ -31,6 +32,10 @@ function listDetails(screen: Screen, run: RunProgress, columns: number): readonl
     statementLines([...toStatements('problem', stop?.causes ?? []), ...(stop?.notes ?? [])], columns),
     withTitle('What you can do, after Esc:', stop ? offerLines(screen, offers, columns, () => true) : []),
     withTitle('Command:', command ? fullCommandLines(screen.upgrade.shown(command), columns) : []),
+    withTitle(
+      'Temporary changes:',
+      statementLines(toStatements('fact', describeTemporaryChanges(state.temporary ?? noTemporaryChanges)), columns),
+    ),
     forecastListLines(listPendingInterruptions(state), getCurrentStep(state)?.node.name ?? '', columns),
     statementLines(
       describeStepQuestion(state).filter(({ role }) => role === 'warning'),

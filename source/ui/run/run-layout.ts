@@ -10,6 +10,7 @@ import { getRunConfirmationText } from '../../domain/run/overview/run-text.ts';
 import type { Statement } from '../../domain/run/overview/statement.ts';
 import { describeRunLeftovers } from '../../domain/run/recheck/leftovers.ts';
 import type { RunAction, RunPhase, RunState } from '../../domain/run/types.ts';
+import { describeUndoneChanges } from '../../domain/run/undo/move-back-text.ts';
 import { isMovingBack } from '../../domain/run/undo/undo-state.ts';
 import { getOwnStep } from '../../state/run/run-summary.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
@@ -119,8 +120,11 @@ function buildChoiceConfirmBody(screen: Screen, columns: number, isBrief: boolea
   if (!field || !isRunChoice(field.kind) || !run) return null;
   const { state } = run;
   const { label, does } = describeRunChoice(field.kind, state, getOwnStep(run)?.reported ?? null);
+  // A move undoes the temporary changes itself, so the user needs no commands for that.
+  const undone = field.kind === 'move back' ? describeUndoneChanges(state) : [];
+  const remaining = undone.length > 0 ? { ...state, temporary: undefined } : state;
   // The description of the choice already has some of these sentences.
-  const left = (['end talosctl', 'uncordon'].includes(field.kind) ? [] : describeRunLeftovers(state)).filter(
+  const left = (['end talosctl', 'uncordon'].includes(field.kind) ? [] : describeRunLeftovers(remaining)).filter(
     (text) => !does.includes(text),
   );
   return {
@@ -128,6 +132,9 @@ function buildChoiceConfirmBody(screen: Screen, columns: number, isBrief: boolea
     lines: [
       ...wrapHanging(' ', does, columns, 'warning'),
       ...statementLines(describeChoiceEffects(field.kind, state, isBrief ? 2 : Infinity), columns),
+      ...undone.flatMap((text) =>
+        wrapHanging(' · ', `${text} For the commands, press Esc, then ${keyLabel('details', 'd')}.`, columns),
+      ),
       ...left.flatMap((text) => wrapHanging(' · ', `now: ${text}`, columns)),
       ...(isBrief && field.kind === 'all workers'
         ? [toLine(` To list all applications, press Esc twice, then ${keyLabel('details', 'd')}.`, 'dim')]

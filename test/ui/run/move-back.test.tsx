@@ -1,4 +1,4 @@
-import { afterEach, it } from 'vitest';
+import { afterEach, expect, it } from 'vitest';
 import { type Drive, exit, upgraded } from '../../domain/run/run-lab.ts';
 import { renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
@@ -7,6 +7,7 @@ import { unmountAllFrames } from '../../helpers/render.tsx';
 import { fakeRun, progressOf } from '../../helpers/runs.ts';
 import { choices, fakeUpgrade, planFor } from '../../helpers/upgrade.ts';
 import { ranTo, toQuestion } from './phases.ts';
+import { openRunPage } from './run-page-lab.tsx';
 
 afterEach(unmountAllFrames);
 
@@ -61,6 +62,19 @@ function askWithNotes(run: Drive): void {
   run.send({ type: 'compared', comparison: { workloads: { back: 9, total: 9 }, differences } });
   run.toQuestion();
 }
+
+it('counts the pods that a move relabels, and has the commands in the details', async () => {
+  const pods = ['a', 'b', 'c'].map(
+    (id) => ({ name: `shop/web-${id}`, workload: 'Deployment shop/web', hash: '5d8f' }) as const,
+  );
+  const { app } = await openRunPage({ ...ranTo(stop), temporary: { pods, nodes: [] } }, { rows: 50 });
+  await app.press('m');
+  expect(app.lastFrame()).toContain('relabels 3 old pods');
+  expect(app.lastFrame()).not.toContain('kubectl label');
+  await app.press('\u001b');
+  await app.press('d');
+  expect(app.lastFrame()).toContain('pod-template-hash=5d8f');
+});
 
 it.each([
   ['when a question has notes', askWithNotes, ''],

@@ -1,5 +1,6 @@
 import { kubectlLine } from '../../base/command-line.ts';
-import { formatNameList, joinFirst } from '../../base/count-text.ts';
+import { formatNameList, joinFirst, pluralize } from '../../base/count-text.ts';
+import { hasTemporaryChanges } from '../../drain/temporary-changes.ts';
 import { getAppName } from '../../kubernetes/workload.ts';
 import type { RunNodeRef, RunState } from '../types.ts';
 import { forecastMoveBack } from './go-back.ts';
@@ -31,6 +32,17 @@ export function describeMoveBack(state: RunState): string {
   const { leaves } = forecastMoveBack(state);
   const limit = leaves.length > 0 ? ` That does not help ${joinFirst(leaves, maxNames)}, which cannot move.` : '';
   return `Drains ${from ? formatNodes(from) : 'the upgraded node'}, so that old nodes take the pods.${limit}`;
+}
+
+/** One sentence about the temporary changes of a drain, which a move undoes first. */
+export function describeUndoneChanges({ temporary }: RunState): readonly string[] {
+  if (!hasTemporaryChanges(temporary)) return [];
+  const { pods, nodes } = temporary;
+  const parts = [
+    ...(pods.length > 0 ? [`relabels ${pluralize(pods.length, 'old pod')} so that no second copy runs`] : []),
+    ...(nodes.length > 0 ? [`removes the run’s taint from ${joinFirst(nodes, maxNames)}`] : []),
+  ];
+  return [`Also ${parts.join(', and ')}.`];
 }
 
 /** What the confirmation shows. */
