@@ -29,11 +29,20 @@ describe('the header', () => {
     expect(talosIn(withdrawn, 80, true)).toBe('Talos v1.13.1');
   });
 
-  it('gives up the newer version before the word "unsupported"', () => {
+  it('points an unsupported release to a newer one, without a warning', () => {
     const unsupported = { ...behind, releases: { ...builtInReleases, withdrawn: [] } };
-    const texts = Array.from({ length: 29 }, (_, at) => talosIn(unsupported, 72 + at));
-    expect(texts).toContain('Talos v1.13.1 unsupported');
-    expect(talosIn(unsupported, 200)).toMatch(/unsupported ↑ v/);
+    expect(talosIn(unsupported, 200)).toMatch(/^Talos v1.13.1 ↑ v[\d.]+$/);
+  });
+
+  it('keeps its words whatever the latency of the jump host', () => {
+    const words = (latency: string, columns: number) =>
+      fitHeaderParts(
+        [...selectHeader(behind).parts, { kind: 'jump host', side: 'left', text: 'through jump', latency }],
+        columns,
+      ).map(({ text }) => text.replace(/\d+ ms/, 'N ms'));
+    for (let columns = 60; columns <= 200; columns += 1)
+      expect(words(', 1200 ms', columns)).toEqual(words(', 9 ms', columns));
+    expect(words(', 9 ms', 200)).toContain('through jump, N ms');
   });
 
   it('shows the arrow alone if the newer version does not fit', () => {

@@ -69,6 +69,8 @@ interface HeaderPart {
   readonly marks?: readonly string[];
   /** A warning has a colour, and its shortest suffix gets space together with its text. */
   readonly isWarning?: boolean;
+  /** Follows the text if there is room. It always takes the same space, so that its changes move nothing else. */
+  readonly latency?: string;
 }
 
 export interface HeaderContent {
@@ -120,7 +122,10 @@ function versionParts(
     return [
       { ...part, text: `${name} ${oldest}`, marks: [`↑ ${wanted} in the folder`, `↑ ${wanted}`], isWarning: true },
     ];
-  const badges = due ? listReleaseBadgeVariants(due) : [];
+  // The doctor and the upgrade wizard explain the end of support. Here, the arrow is enough.
+  const badges = due
+    ? listReleaseBadgeVariants(due).filter((one) => due.notices[0] !== 'unsupported' || one.startsWith('↑'))
+    : [];
   // If there is no room for the newer version, the arrow alone says that there is one.
   const marks = badges.at(-1)?.startsWith('↑') ? [...badges, '↑'] : badges;
   return [{ ...part, text: `${name} ${oldest}`, marks, isWarning: due?.notices[0] === 'withdrawn' }];
@@ -202,8 +207,8 @@ function healthParts(state: ClusterState, health: Health): HeaderPart[] {
 /** Shows e.g. "through kim@host, 23 ms". An unreachable jump host gets a part with a higher priority. */
 function jumpHostParts({ destination, state }: JumpHostConnection): HeaderPart[] {
   if (state.kind !== 'up') return optionalPart('link lost', 'right', '… jump host');
-  const time = state.roundTripMs === null ? '' : `, ${state.roundTripMs} ms`;
-  return optionalPart('jump host', 'left', `through ${destination}${time}`, `through ${destination}`);
+  const latency = state.roundTripMs === null ? '' : `, ${state.roundTripMs} ms`;
+  return [{ kind: 'jump host', side: 'left', text: `through ${destination}`, latency }];
 }
 
 function appParts(state: ClusterState): readonly HeaderPart[] {
@@ -247,7 +252,9 @@ function buildHeaderParts(state: ClusterState, isConnecting: boolean, health: He
 
 /** Returns the texts of the untruncated header: "homelab", "3 nodes", …, "● healthy". */
 export function headerTexts(state: ClusterState): readonly string[] {
-  return buildHeaderParts(state, false, selectClusterVerdict(state).health).map(({ text }) => text);
+  return buildHeaderParts(state, false, selectClusterVerdict(state).health).map(
+    ({ text, latency = '' }) => text + latency,
+  );
 }
 
 export const selectHeader: (state: ClusterState) => HeaderContent = memoizeStable((state) => {
@@ -268,6 +275,7 @@ export const separatorByHeaderSide: Readonly<Record<HeaderSide, string>> = { lef
 const totalMarginWidth = 4;
 /** This many columns are reserved for the cluster name first. A longer name gets more if space is left over. */
 const minNameWidth = 16;
+const latencyWidth = ', 9999 ms'.length;
 
 export type FittedHeaderPart = Pick<HeaderPart, 'kind' | 'side' | 'text' | 'isWarning'>;
 
@@ -286,6 +294,14 @@ function addFittingSuffixes(
     texts.set(kind, marked);
     return free - displayWidth(marked);
   }, freeWidth);
+}
+
+/** Adds the jump host's latency to `texts` if it fits, and returns the width left. */
+function addLatency(parts: readonly HeaderPart[], texts: Map<HeaderPart['kind'], string>, freeWidth: number): number {
+  const part = parts.find(({ latency }) => latency !== undefined);
+  if (!part || !texts.has(part.kind) || freeWidth < latencyWidth) return freeWidth;
+  texts.set(part.kind, part.text + truncate(part.latency ?? '', latencyWidth));
+  return freeWidth - latencyWidth;
 }
 
 /** Returns the parts that fit into `columns`, chosen by priority and listed in display order. */
@@ -308,7 +324,7 @@ export function fitHeaderParts(parts: readonly HeaderPart[], columns: number): r
     if (one.kind === 'name' || one.kind === 'health') tryAdd(one, truncate(text, freeWidth));
   };
   for (const kind of partKindsByPriority) {
-    if (kind === 'endpoint') freeWidth = addFittingSuffixes(parts, texts, freeWidth);
+    if (kind === 'endpoint') freeWidth = addFittingSuffixes(parts, texts, addLatency(parts, texts, freeWidth));
     const one = parts.find((candidate) => candidate.kind === kind);
     // Without its jump host, an endpoint such as 127.0.0.1 would mislead.
     const isAlone = kind === 'endpoint' && !texts.has('jump host') && parts.some((part) => part.kind === 'jump host');
