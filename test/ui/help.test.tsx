@@ -1,7 +1,6 @@
 import { afterEach, expect, it } from 'vitest';
 import { displayWidth } from '../../source/text/width.ts';
 import { pageNames } from '../../source/ui/core/page-names.ts';
-import { isMinorBinding, sortByUsage } from '../../source/ui/help/key-order.ts';
 import { pageKeysHelpLines } from '../../source/ui/help/page-keys.ts';
 import { lineToText } from '../../source/ui/text/lines.ts';
 import { shortenDescription } from '../../source/ui/text/shorten-description.ts';
@@ -14,7 +13,8 @@ afterEach(unmountAllFrames);
 it('opens with the most used keys, and lists all keys when a is pressed', async () => {
   const { press, lastFrame } = await renderApp(clusterOf(homelabNodes), { columns: 80, rows: 24 });
   await press('?');
-  expect(lastFrame()).toMatch(/^ inspect +maintain\n {2}↵ +open the selected node +a +list all actions/m);
+  expect(lastFrame()).toMatch(/^ inspect *\n {2}↵ +open the selected node.*^ {2}a +list all actions/ms);
+  expect(lastFrame()).not.toContain('reset (wipe)');
   expect(lastFrame()).not.toMatch(/1–\d+ of|…/);
   await press('a');
   expect(lastFrame()).toMatch(/─ all keys.*1–20 of/s);
@@ -22,7 +22,7 @@ it('opens with the most used keys, and lists all keys when a is pressed', async 
   expect(lastFrame()).toContain('─ keys of this page');
 });
 
-it('fits 80 by 24 on every page, with all keys but the minor ones', async () => {
+it('fits 80 by 24 on every page, with about a dozen keys at most', async () => {
   const { screen } = await renderApp(clusterOf(homelabNodes));
   // Whether a key is available depends on a page that is really open.
   const bindings = screen.bindings.filter((one) => !one.practice).map(({ unavailable: _, ...rest }) => rest);
@@ -36,17 +36,9 @@ it('fits 80 by 24 on every page, with all keys but the minor ones', async () => 
     const lines = pageKeysHelpLines({ ...screen, view, bindings }, 80, 20).map(lineToText);
     expect(lines.length, place).toBeLessThanOrEqual(20);
     expect(Math.max(...lines.map(displayWidth)), place).toBeLessThanOrEqual(80);
-    const missing = sortByUsage(bindings, place)
-      .filter((one) => !isMinorBinding(one))
-      .map(
-        ({ description }) =>
-          description
-            .split(/[;:,(]/)[0]
-            ?.slice(0, 20)
-            .trim() ?? '',
-      )
-      .filter((start) => !lines.some((line) => line.includes(start)));
-    expect(missing, place).toEqual([]);
+    const keyCount = lines.filter((line) => /^ {2}[^ ●]/.test(line)).length;
+    expect(keyCount, place).toBeGreaterThan(0);
+    expect(keyCount, place).toBeLessThanOrEqual(13);
   }
 });
 

@@ -22,13 +22,13 @@ const movementBindingIds: readonly string[] = ['down', 'up', 'page-down', 'page-
 export const isCursorBinding = (binding: KeyBinding): boolean =>
   movementBindingIds.includes(getBindingId(binding)) && binding.footer === null;
 
-/** People guess these keys or rarely need them, so they are only shown if there is space. */
+/** People guess these keys or rarely need them, so only the list of all keys shows them. */
 const minorBindingIds: readonly string[] = [
   ...['share', 'uncordon-node', 'refresh', 'mark-all', 'reverse', 'escape', 'more-nodes', 'fewer-nodes', 'backtab'],
   ...['help', 'ctrl+c', 'ctrl+z', 'redraw', ...'1234567890', ...movementBindingIds],
 ];
 
-export const isMinorBinding = (binding: KeyBinding): boolean =>
+const isMinorBinding = (binding: KeyBinding): boolean =>
   minorBindingIds.includes(getBindingId(binding)) &&
   (binding.footer === null || getKeyGroups(binding).includes('everywhere'));
 
@@ -57,3 +57,22 @@ export const sortByUsage = (bindings: readonly KeyBinding[], currentFocus: Keybo
   bindings
     .filter(({ focus }) => focus.includes(currentFocus))
     .sort((one, other) => getUsageRank(currentFocus, one) - getUsageRank(currentFocus, other));
+
+/** The node table has too many keys for one glance. The actions page and the palette lead to the others. */
+const firstTableKeys: readonly string[] = [
+  ...['enter', 'logs', 'health', 'apps', 'timeline', 'etcd', 'actions', 'upgrade', 'reboot'],
+  ...['palette', 'filter', 'sort', 'faults', 'quit'],
+];
+const maxFirstKeys = 12;
+
+/** Picks about a dozen of the sorted keys for the first page of the help. Keys that work now are preferred. */
+export function pickFirstKeys(
+  sorted: readonly KeyBinding[],
+  currentFocus: KeyboardFocus,
+  isAvailable: (binding: KeyBinding) => boolean,
+): readonly KeyBinding[] {
+  if (currentFocus === 'table') return sorted.filter((binding) => firstTableKeys.includes(getBindingId(binding)));
+  const major = sorted.filter((binding) => !isMinorBinding(binding));
+  const picked = [...major.filter(isAvailable), ...major.filter((one) => !isAvailable(one))].slice(0, maxFirstKeys);
+  return major.filter((binding) => picked.includes(binding));
+}

@@ -6,7 +6,7 @@ import { healthGlyphs } from '../format/cells.ts';
 import { blankLine, type Line, lineToText, span, toLine } from '../text/lines.ts';
 import { shortenDescription } from '../text/shorten-description.ts';
 import { keyGroupByFocus } from './key-groups.ts';
-import { getHelpSection, type HelpSection, isCursorBinding, isMinorBinding, sortByUsage } from './key-order.ts';
+import { getHelpSection, type HelpSection, isCursorBinding, pickFirstKeys, sortByUsage } from './key-order.ts';
 
 /** An entry is a binding, a section heading, or null for the gap between two sections. */
 type HelpEntry = KeyBinding | string | null;
@@ -84,18 +84,16 @@ function helpColumnLines(screen: Screen, cells: readonly HelpEntry[], columns: n
   });
 }
 
-/** Lists the keys of the page underneath the help, most used first, in at most `rows` rows. */
+/** Lists the main keys of the page underneath the help, most used first, in at most `rows` rows. */
 export function pageKeysHelpLines(screen: Screen, columns: number, rows: number): readonly Line[] {
   const focus = getFocus({ ...screen.view.getState(), dialog: 'none' });
-  const keys = sortByUsage(screen.bindings, focus).filter(
+  const all = sortByUsage(screen.bindings, focus).filter(
     (binding) => binding.keys.length > 0 && !isCursorBinding(binding) && (!binding.practice || screen.faults !== null),
   );
+  const keys = pickFirstKeys(all, focus, (binding) => !binding.unavailable?.(screen));
   const hasLegend = focus === 'table' && rows >= 20;
   const capacity = hasLegend ? rows - 1 : rows;
-  const needed = buildHelpEntries(
-    keys.filter((binding) => !isMinorBinding(binding)),
-    focus,
-  ).length;
+  const needed = buildHelpEntries(keys, focus).length;
   const count = columns >= minTwoColumnWidth || (needed > capacity && columns >= 70) ? 2 : 1;
   const width = Math.min(Math.floor((columns - 1) / count), 100);
   const [left = [], right = []] = fitKeysIntoColumns(keys, focus, count, capacity).map((cells) =>
