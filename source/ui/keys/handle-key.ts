@@ -18,6 +18,7 @@ import { handleQueryKey, pasteIntoQuery } from '../logs/sources-commands.ts';
 import { updatePageView } from '../pages/commands.ts';
 import type { FieldDefinition } from '../pages/page.ts';
 import { getActivePageField, movePageCursor } from '../router/content.ts';
+import { isMeantForRun } from './after-escape.ts';
 import { findBinding } from './keymap.ts';
 
 /** The text field at the bottom of the screen. At most one is open at a time, across all pages. */
@@ -159,6 +160,17 @@ function handleUnboundKey(key: KeyName, focus: KeyboardFocus, screen: Screen): v
     screen.showNote(`${formatKey(key)} does nothing here; press ${keyLabel('help', '?')} for the keys`);
 }
 
+function deliverKey(key: KeyName, screen: Screen, isAlone: boolean): void {
+  const field = getActiveField(screen);
+  const focus = getFocus(screen.view.getState());
+  const binding = findBinding(key, focus, screen.bindings);
+  const isStray = isMeantForRun(key, focus, screen);
+  if (field && isHandledByField(field, key)) field.press(key, isAlone);
+  else if (isStray) screen.showNote(`Esc left the run, so ${formatKey(key)} was ignored`);
+  else if (binding) runBinding(key, binding, screen);
+  else handleUnboundKey(key, focus, screen);
+}
+
 /**
  * On a slow link or a busy computer, Escape and the next key arrive together, and those are the bytes of Alt with that
  * key. The excluded characters start or end a longer sequence, such as a terminal's late response.
@@ -185,9 +197,7 @@ export function handleKey(key: KeyName, screen: Screen, isAlone = true): void {
     for (const one of ['escape', key.replace('alt+', '')]) handleKey(one, screen, false);
     return;
   }
-  if (field && isHandledByField(field, key)) field.press(key, isAlone);
-  else if (binding) runBinding(key, binding, screen);
-  else handleUnboundKey(key, focus, screen);
+  deliverKey(key, screen, isAlone);
 }
 
 /** Pasted text never acts as keys: it goes into an open text field or is ignored. */
