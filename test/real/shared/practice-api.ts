@@ -46,7 +46,12 @@ async function session(kubeconfig: string) {
   const left = await evictPods(kubeconfig, 'intel', unhurried, () => {});
   await deleteNode(kubeconfig, 'm1mac', unhurried);
   const remaining = await listNodes(kubeconfig, unhurried);
-  const lists = [report.nodes, cordoned, left, remaining].map((list) => byJson<object>(list));
+  // The controller manager taints a cordoned Node, and none runs here. Each server makes its own uids.
+  const nodes = [report.nodes, cordoned, remaining].map((list) =>
+    list.map((node) => (node.cordoned ? { ...node, taints: null } : node)),
+  );
+  const pods = left.map(({ uid, ...pod }) => ({ ...pod, hasUid: Boolean(uid) }));
+  const lists = [...nodes, pods].map((list) => byJson<object>(list));
   return { ...report, nodes: null, placement: null, lists };
 }
 
