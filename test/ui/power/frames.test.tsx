@@ -93,7 +93,7 @@ const others: Readonly<Record<string, Case>> = {
     parts: withoutQuorum,
   },
   'a configuration of the folder': { keys: ['A'], marked: [m1mac] },
-  'a worker': { keys: ['W'], nodes: workers(1) },
+  'a worker': { keys: ['W'], nodes: [...workers(1), homelabNode('ryzen')], marked: ['10.0.1.1'] },
   'the only control plane': {
     keys: ['W', ...type('jjjjjjj')],
     nodes: [homelabNode('ryzen')],
