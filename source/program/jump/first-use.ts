@@ -73,7 +73,7 @@ const canAsk = (): boolean =>
 
 const formatCopyQuestion = (host: string, canForward: boolean): string =>
   [
-    `To run talosctl on ${host}, talos-tui needs a copy of your talosconfig there.`,
+    `The talosctl on ${host} needs a copy of your talosconfig.`,
     'It stays in a private folder until you disconnect, but root can read it.',
     ...(canForward ? ['If you say no, talosctl runs on this machine and connects through SSH.'] : []),
     'Copy it, now and in future?',
