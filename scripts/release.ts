@@ -10,7 +10,7 @@ import { formulaFor } from './release/homebrew.ts';
 /**
  * `node scripts/release.ts [URL [BUILT]]` writes all files of a release to dist/release. URL is the folder where they will be published; the
  * Homebrew formula needs it. Without one, the formula installs from dist/release, to try it.
- * BUILT is a folder with the executables of all four platforms. Without it, those for Linux are built here.
+ * BUILT is a folder with the executables of all four platforms, and LICENSE-node.txt. Without it, those for Linux are built here.
  */
 
 const built = process.argv[3];
@@ -28,7 +28,8 @@ rmSync(folder, { recursive: true, force: true });
 mkdirSync(folder, { recursive: true });
 const pack = ['pack', '--silent', '--pack-destination', folder];
 const archive = execFileSync('npm', pack, { encoding: 'utf8' }).trim().split('\n').at(-1) ?? '';
-if (!built) execFileSync(process.execPath, ['scripts/build-executable.ts', ...platforms], { stdio: 'inherit' });
+if (built) copyFileSync(join(built, 'LICENSE-node.txt'), 'dist/LICENSE-node.txt');
+else execFileSync(process.execPath, ['scripts/build-executable.ts', ...platforms], { stdio: 'inherit' });
 const names = platforms.flatMap((platform) => {
   const executable = `talos-tui-${platform}`;
   const file = join(folder, executable);

@@ -32,6 +32,11 @@ jobs:
         with:
           name: ${{ matrix.platform }}
           path: ${{ env.FILE }}
+      - if: matrix.platform == 'linux-x64'
+        uses: actions/upload-artifact@v4
+        with:
+          name: license
+          path: dist/LICENSE-node.txt
 
   draft:
     needs: build
