@@ -108,7 +108,7 @@ function describeDrainEffects(name: string, report: KubernetesReport | null): re
     `Kubernetes starts no new pods on ${name}.`,
     ...evicted,
     ...(hasPodsToReplace(report?.placement, name)
-      ? ['Where two may run, the old pod is relabeled, so that its new one starts first.']
+      ? ['If an application can run an extra pod, its old pod is relabeled so that the new one starts first.']
       : []),
     ...listReleasedPods(report?.placement, name).map(
       (pod) => `${pod.name}, which an interrupted drain has left, is evicted too.`,

@@ -41,7 +41,7 @@ export function describeStartFirst(
     ?.forecastRequest?.placement;
   return placement?.pods.some(({ surge }) => surge?.blocker === null)
     ? [
-        'Where two may run, new pods start before old ones leave. For that, drains briefly relabel pods and taint nodes (upgrade.startPodsFirst).',
+        'If an application can run an extra pod, its new pod starts before the old one is evicted. For that, drains briefly relabel pods and taint nodes (upgrade.startPodsFirst).',
       ]
     : [];
 }
