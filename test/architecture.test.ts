@@ -102,6 +102,16 @@ it('there are no import cycles between files, even for types', () => {
   expect(inCircles(new Map(files.map((file) => [file, staticImports(file)])))).toEqual([]);
 });
 
+it('only one file calls the Kubernetes API', () => {
+  const isCall = (name: string): boolean =>
+    /^kubernetes\/(?!kubeconfig\/|client\/(proxy|tunnel|requests)\.ts)/.test(name);
+  const callers = files.filter(
+    (file) =>
+      topOf(file) !== 'kubernetes' && importsOf(file).some((name) => isCall(normalize(join(dirname(file), name)))),
+  );
+  expect(callers).toEqual(['program/kubernetes-calls.ts']);
+});
+
 it('the feed has one entry point, except for the two files that read before or without a feed', () => {
   const isInner = (file: string): boolean => dirname(file) === 'state/feed' && file !== 'state/feed/feed.ts';
   const users = files.filter((file) => dirname(file) !== 'state/feed' && staticImports(file).some(isInner));

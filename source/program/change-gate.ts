@@ -8,8 +8,9 @@ import { type ChangeGate, type ChangeGateOptions, createChangeGate } from '../st
 import type { KubernetesAccess } from '../state/preflight/call-kubernetes.ts';
 import { callKubernetes } from '../state/preflight/call-kubernetes.ts';
 import type { SurveyStore } from '../state/preflight/survey-store.ts';
+import { createKubernetesCalls } from './kubernetes-calls.ts';
 import { saveForNextStart } from './remembered-file.ts';
-import { type Transport, withDialer } from './transport.ts';
+import type { Transport } from './transport.ts';
 
 /**
  * The name is stored, because a laptop's host name changes with its network. The hash is not: the folder's inode tells
@@ -53,12 +54,10 @@ export const openChangeGate = ({
     getIdentity: createLeaseIdentity(stateFolder),
     hasApiFailed: () => getLoadError(surveyStore.getState().cluster.kubernetes) !== null,
     note,
-    async requestLease(request, limits) {
-      const { requestLease } = await import('../kubernetes/cluster/lease.ts');
-      return callKubernetes(
+    requestLease: (request, limits) =>
+      callKubernetes(
         kubernetes,
-        (kubeconfig) => requestLease(kubeconfig, request, withDialer(transport, limits)),
+        (kubeconfig) => createKubernetesCalls(transport).requestLease(kubeconfig, request, limits),
         limits.signal,
-      );
-    },
+      ),
   });

@@ -15,11 +15,8 @@ import { createLogStore, createLogTailer, type LogStore, type LogTailer } from '
 import type { KubernetesAccess } from '../state/preflight/call-kubernetes.ts';
 import { lendKubeconfig } from '../state/preflight/call-kubernetes.ts';
 import { selectControlPlanesToTry } from '../state/preflight/cluster-sources.ts';
-import {
-  createKubernetesNodePoller,
-  type KubernetesNodePoller,
-  type NodePollerOptions,
-} from '../state/preflight/kubernetes-nodes.ts';
+import type { KubeconfigLender } from '../state/preflight/kept-kubeconfig.ts';
+import { createKubernetesNodePoller, type KubernetesNodePoller } from '../state/preflight/kubernetes-nodes.ts';
 import type { SurveyReader } from '../state/preflight/survey.ts';
 import type { SurveyStore } from '../state/preflight/survey-store.ts';
 import { type StorageWatch, watchStorage } from '../state/storage/storage-watch.ts';
@@ -39,7 +36,7 @@ import { createKubernetesCalls, type KubernetesCalls } from './kubernetes-calls.
 import { readAllMuted } from './muted-findings.ts';
 import { openSurvey } from './preflight/survey.ts';
 import type { RememberedNodes } from './remembered-nodes.ts';
-import { getInitialNodes, type Transport, withDialer } from './transport.ts';
+import { getInitialNodes, type Transport } from './transport.ts';
 import { openUpgraderWatch } from './upgraders/upgraders.ts';
 
 /** Each poll costs only one system call. */
@@ -170,36 +167,33 @@ function syncJumpHostState(store: ClusterStore, { getState, subscribe, sshTarget
   return subscribe(show);
 }
 
-/** Imported lazily, because TLS and HTTP are not needed earlier. */
-const importKubernetesReader = () => import('../kubernetes/cluster/read-kubernetes.ts');
-
 /** Storage is only read once Kubernetes has responded, so this timeout is acceptable even for a one-time report. */
 const storageTimeoutMs = 10_000;
 
-/** Storage is read with the kubeconfig of a request that Kubernetes has just responded to. */
-function openStorageWatch(store: ClusterStore, { transport, settings, showsHealth, readsStorage }: EngineOptions) {
+/** Returns the storage watch, and two calls that start a read of the storage when Kubernetes responds to them. */
+function openStorageWatch(
+  store: ClusterStore,
+  withKubeconfig: KubeconfigLender,
+  { transport, settings, showsHealth, readsStorage }: EngineOptions,
+) {
   const calls = createKubernetesCalls(transport);
-  const storage = watchStorage(store, calls.readStorage);
-  const readStorage = (kubeconfig: string): void => {
-    if (showsHealth || readsStorage) void storage.read(kubeconfig, stretchDeadline(store, storageTimeoutMs)());
+  const storage = watchStorage(store, withKubeconfig, calls.readStorage);
+  const readStorage = (): void => {
+    if (showsHealth || readsStorage) void storage.read(stretchDeadline(store, storageTimeoutMs)());
   };
-  const requestReadyz: KubernetesCalls['requestReadyz'] = async (kubeconfig, ...rest) => {
-    const response = await calls.requestReadyz(kubeconfig, ...rest);
-    // Storage is normally read after listing the Node objects, but that is skipped if the user named the nodes.
-    if (settings.nodesFrom === 'configuration' && response.kind === 'serving') readStorage(kubeconfig);
-    return response;
-  };
-  return { storage, readStorage, requestReadyz };
-}
-
-const createMachineLister =
-  (transport: Transport, onListed: (kubeconfig: string) => void): NodePollerOptions['listMachines'] =>
-  async (kubeconfig, limits) => {
-    const { listKubernetesMachines } = await importKubernetesReader();
-    const machines = await listKubernetesMachines(kubeconfig, withDialer(transport, limits));
-    onListed(kubeconfig);
+  const listMachines: KubernetesCalls['listMachines'] = async (...args) => {
+    const machines = await calls.listMachines(...args);
+    readStorage();
     return machines;
   };
+  const requestReadyz: KubernetesCalls['requestReadyz'] = async (...args) => {
+    const response = await calls.requestReadyz(...args);
+    // The Node objects are not listed if the user named the nodes.
+    if (settings.nodesFrom === 'configuration' && response.kind === 'serving') readStorage();
+    return response;
+  };
+  return { storage, listMachines, requestReadyz };
+}
 
 /**
  * An API server that has lost etcd takes 2 s to say so. A one-time report gets a shorter timeout, because behind a
@@ -266,12 +260,12 @@ export function startEngine(options: EngineOptions): Engine {
   const { survey, surveyStore, apps } = openSurvey({ ...options, opened, cluster: store, channel: feed });
   const kubernetes = { survey, cluster: store, client };
   const withKubeconfig = lendKubeconfig(kubernetes);
-  const { storage, readStorage, requestReadyz } = openStorageWatch(store, options);
+  const { storage, listMachines, requestReadyz } = openStorageWatch(store, withKubeconfig, options);
   const kubernetesNodes = createKubernetesNodePoller({
     cluster: store,
     feed,
     withKubeconfig,
-    listMachines: createMachineLister(transport, readStorage),
+    listMachines,
     fixedNodes: settings.nodesFrom === 'configuration',
     isSnapshot: !keepUpdated,
   });

@@ -1,100 +1,161 @@
 import type { Settings } from '../config/settings.ts';
+import type { ContainerHistory } from '../domain/logs/exited.ts';
+import type { PodWarning } from '../domain/tabs/pods.ts';
 import type { KubernetesClient } from '../kubernetes/client/api.ts';
+import type { ApiRequestOptions } from '../kubernetes/client/requests.ts';
+import type { requestLease } from '../kubernetes/cluster/lease.ts';
+import type { readRemovedApiUsage } from '../kubernetes/cluster/removed-apis.ts';
 import type { ReleaseRehearsal } from '../kubernetes/drain/rehearse-releases.ts';
 import type { ActionDependencies } from '../state/actions/options.ts';
+import type { AppWatchOptions } from '../state/apps/app-watch.ts';
 import type { ApiCallLimits } from '../state/call-limits.ts';
+import type { JobTestOptions } from '../state/doctor/test-jobs.ts';
+import type { MoveCalls } from '../state/drain/options.ts';
+import type { KubernetesCall } from '../state/preflight/call-kubernetes.ts';
+import type { NodePollerOptions } from '../state/preflight/kubernetes-nodes.ts';
 import type { HandlerOptions } from '../state/run/effect-handlers.ts';
-import { type Transport, withDialer } from './transport.ts';
+import type { UpgraderWatchOptions } from '../state/upgraders/upgrader-watch.ts';
+import type { Transport } from './transport.ts';
 
-export type KubernetesCalls = Pick<ActionDependencies, 'listNodes' | 'deleteNode' | 'readKubernetes' | 'moves'> &
-  Pick<
-    HandlerOptions,
-    | 'setCordon'
-    | 'evictPods'
-    | 'listDetaching'
-    | 'listNamespaces'
-    | 'readStorage'
-    | 'readWorkloads'
-    | 'requestReadyz'
-    | 'readCordons'
-    | 'reachPods'
-  >;
+// Every call to the Kubernetes API is made here. Each imports its module lazily, because TLS and HTTP are slow to load.
 
-// These modules are imported lazily, because TLS and HTTP are not needed before the first call.
-const importChanges = () => import('../kubernetes/drain/change-nodes.ts');
-const importReader = () => import('../kubernetes/cluster/read-kubernetes.ts');
-const importVolumes = () => import('../kubernetes/drain/attached-volumes.ts');
-const importWorkloads = () => import('../kubernetes/apps/workloads.ts');
-const importMoves = () => import('../kubernetes/drain/move-pods.ts');
-const importProbes = () => import('../kubernetes/probes/reach-pods.ts');
-const importLease = () => import('../kubernetes/cluster/lease.ts');
-const importReadyz = () => import('../kubernetes/probes/readyz.ts');
+export interface KubernetesCalls
+  extends Pick<ActionDependencies, 'listNodes' | 'deleteNode' | 'readKubernetes' | 'moves'>,
+    Pick<HandlerOptions, 'setCordon' | 'evictPods' | 'listDetaching' | 'readCordons'>,
+    Pick<HandlerOptions, 'listNamespaces' | 'readStorage' | 'readWorkloads' | 'requestReadyz' | 'reachPods'>,
+    Pick<JobTestOptions, 'readJobTargets' | 'callTargets'>,
+    Pick<NodePollerOptions, 'listMachines'>,
+    Pick<UpgraderWatchOptions, 'readUpgraders'> {
+  readonly openAppSource: AppWatchOptions['openSource'];
+  readonly readWarningEvents: KubernetesCall<readonly PodWarning[]>;
+  /** @param pod - "NAMESPACE/NAME"; without it, all pods are read */
+  readonly readContainerHistories: (
+    kubeconfig: string,
+    limits: ApiCallLimits,
+    pod?: string,
+  ) => Promise<readonly ContainerHistory[]>;
+  readonly readRemovedApiUsage: typeof readRemovedApiUsage;
+  readonly requestLease: typeof requestLease;
+}
+
+const load = {
+  appSource: () => import('../kubernetes/apps/app-source.ts'),
+  client: () => import('../kubernetes/client/api.ts'),
+  cluster: () => import('../kubernetes/cluster/read-kubernetes.ts'),
+  containers: () => import('../kubernetes/apps/container-history.ts'),
+  jobCalls: () => import('../kubernetes/probes/call-targets.ts'),
+  jobTargets: () => import('../kubernetes/probes/job-targets.ts'),
+  lease: () => import('../kubernetes/cluster/lease.ts'),
+  moveReader: () => import('../kubernetes/drain/read-moves.ts'),
+  moves: () => import('../kubernetes/drain/move-pods.ts'),
+  namespaces: () => import('../kubernetes/apps/namespaces.ts'),
+  nodes: () => import('../kubernetes/drain/change-nodes.ts'),
+  probes: () => import('../kubernetes/probes/reach-pods.ts'),
+  readyz: () => import('../kubernetes/probes/readyz.ts'),
+  rehearsals: () => import('../kubernetes/drain/rehearse-releases.ts'),
+  removedApis: () => import('../kubernetes/cluster/removed-apis.ts'),
+  report: () => import('../kubernetes/forecast/read-report.ts'),
+  upgraders: () => import('../kubernetes/cluster/read-upgraders.ts'),
+  volumes: () => import('../kubernetes/drain/attached-volumes.ts'),
+  warnings: () => import('../kubernetes/apps/list-warnings.ts'),
+  workloads: () => import('../kubernetes/apps/workloads.ts'),
+};
 
 type CallSettings = Pick<Settings, 'readOnly'> & {
   readonly upgrade: Pick<Settings['upgrade'], 'startPodsFirst' | 'testPodNetwork'>;
 };
 
-/** Returns the calls to the Kubernetes API, which go through the jump host if there is one. A drain needs the settings. */
-export function createKubernetesCalls(transport: Transport, settings?: CallSettings): KubernetesCalls {
-  const { startPodsFirst: startsPodsFirst = false, testPodNetwork = false } = settings?.upgrade ?? {};
-  const dialed = <L extends object>(limits: L) => withDialer(transport, limits);
-  let rehearsal: ReleaseRehearsal | undefined;
+/** Adds the way through the jump host to a call's limits, if there is one. */
+type Router = <L extends object>(limits: L) => L & Pick<ApiRequestOptions, 'dial'>;
 
+function createMoveCalls(routed: Router, settings: CallSettings | undefined): MoveCalls {
   async function move<T>(
     kubeconfig: string,
     limits: ApiCallLimits,
-    work: (moves: Awaited<ReturnType<typeof importMoves>>, api: KubernetesClient) => Promise<T>,
+    work: (moves: Awaited<ReturnType<typeof load.moves>>, api: KubernetesClient) => Promise<T>,
   ): Promise<T> {
-    const [moves, { withKubernetesClient }] = await Promise.all([importMoves(), import('../kubernetes/client/api.ts')]);
-    return withKubernetesClient(kubeconfig, dialed(limits), (api) => work(moves, api));
+    const [moves, { withKubernetesClient }] = await Promise.all([load.moves(), load.client()]);
+    return withKubernetesClient(kubeconfig, routed(limits), (api) => work(moves, api));
   }
 
   return {
-    listNodes: async (kubeconfig, limits) => (await importChanges()).listNodes(kubeconfig, dialed(limits)),
-    deleteNode: async (kubeconfig, name, limits) =>
-      (await importChanges()).deleteNode(kubeconfig, name, dialed(limits)),
+    isEnabled: settings?.upgrade.startPodsFirst ?? false,
+    read: (kubeconfig, query, limits) =>
+      move(kubeconfig, limits, async (_, api) => (await load.moveReader()).readMoves(api, query)),
+    release: (kubeconfig, pod, limits) => move(kubeconfig, limits, (moves, api) => moves.releasePod(api, pod)),
+    restore: (kubeconfig, pod, limits) => move(kubeconfig, limits, (moves, api) => moves.restorePod(api, pod)),
+    listReleased: (kubeconfig, node, limits) =>
+      move(kubeconfig, limits, (moves, api) => moves.readReleasedPods(api, node)),
+    deletePod: (kubeconfig, pod, uid, limits) =>
+      move(kubeconfig, limits, (moves, api) => moves.deletePod(api, pod, uid)),
+    setTaints: (kubeconfig, nodes, isWanted, limits) =>
+      move(kubeconfig, limits, (moves, api) => moves.setUpcomingDrainTaints(api, nodes, isWanted)),
+    ...(settings?.upgrade.testPodNetwork && {
+      callPorts: async (kubeconfig, ports, limits) =>
+        (await load.probes()).callPodPorts(kubeconfig, ports, routed(limits)),
+    }),
+  };
+}
+
+/** Returns the calls to the Kubernetes API. Only those of a drain and its forecast need the settings. */
+export function createKubernetesCalls({ dial }: Transport, settings?: CallSettings): KubernetesCalls {
+  const routed: Router = (limits) => (dial === null ? limits : { ...limits, dial });
+  const moves = createMoveCalls(routed, settings);
+  let rehearsal: ReleaseRehearsal | undefined;
+
+  return {
+    moves,
+    listNodes: async (kubeconfig, limits) => (await load.nodes()).listNodes(kubeconfig, routed(limits)),
+    deleteNode: async (kubeconfig, name, limits) => (await load.nodes()).deleteNode(kubeconfig, name, routed(limits)),
     setCordon: async (kubeconfig, name, isCordoned, limits) =>
-      (await importChanges()).cordonNode(kubeconfig, name, isCordoned, dialed(limits)),
+      (await load.nodes()).cordonNode(kubeconfig, name, isCordoned, routed(limits)),
     evictPods: async (kubeconfig, name, limits, ...rest) =>
-      (await importChanges()).evictPods(kubeconfig, name, dialed(limits), ...rest),
+      (await load.nodes()).evictPods(kubeconfig, name, routed(limits), ...rest),
+    listDetaching: async (kubeconfig, name, limits) =>
+      (await load.volumes()).listDetachingVolumes(kubeconfig, name, routed(limits)),
     async readKubernetes(kubeconfig, limits) {
-      const { readKubernetesReport } = await import('../kubernetes/forecast/read-report.ts');
-      const rehearsals = await import('../kubernetes/drain/rehearse-releases.ts');
+      const { readKubernetesReport } = await load.report();
+      const rehearsals = await load.rehearsals();
       // A read-only session sends nothing but GET, not even a dry run.
       if (!settings?.readOnly) rehearsal ??= new rehearsals.ReleaseRehearsal();
-      return readKubernetesReport(kubeconfig, dialed(limits), { startsPodsFirst, ...(rehearsal && { rehearsal }) });
+      const options = { startsPodsFirst: moves.isEnabled, ...(rehearsal && { rehearsal }) };
+      return readKubernetesReport(kubeconfig, routed(limits), options);
     },
-    moves: {
-      isEnabled: startsPodsFirst,
-      read: (kubeconfig, query, limits) =>
-        move(kubeconfig, limits, async (_, api) =>
-          (await import('../kubernetes/drain/read-moves.ts')).readMoves(api, query),
-        ),
-      release: (kubeconfig, pod, limits) => move(kubeconfig, limits, (moves, api) => moves.releasePod(api, pod)),
-      restore: (kubeconfig, pod, limits) => move(kubeconfig, limits, (moves, api) => moves.restorePod(api, pod)),
-      listReleased: (kubeconfig, node, limits) =>
-        move(kubeconfig, limits, (moves, api) => moves.readReleasedPods(api, node)),
-      deletePod: (kubeconfig, pod, uid, limits) =>
-        move(kubeconfig, limits, (moves, api) => moves.deletePod(api, pod, uid)),
-      setTaints: (kubeconfig, nodes, isWanted, limits) =>
-        move(kubeconfig, limits, (moves, api) => moves.setUpcomingDrainTaints(api, nodes, isWanted)),
-      ...(testPodNetwork && {
-        callPorts: async (kubeconfig, ports, limits) =>
-          (await importProbes()).callPodPorts(kubeconfig, ports, dialed(limits)),
-      }),
-    },
-    readStorage: async (kubeconfig, limits) => (await importReader()).readStorageSystems(kubeconfig, dialed(limits)),
-    listDetaching: async (kubeconfig, name, limits) =>
-      (await importVolumes()).listDetachingVolumes(kubeconfig, name, dialed(limits)),
-    listNamespaces: async (kubeconfig, limits) =>
-      (await import('../kubernetes/apps/namespaces.ts')).listActiveNamespaces(kubeconfig, dialed(limits)),
-    readWorkloads: async (kubeconfig, baseline, daemonNodes, limits, ...rest) =>
-      (await importWorkloads()).readWorkloads(kubeconfig, baseline, daemonNodes, dialed(limits), ...rest),
-    reachPods: async (kubeconfig, pods, limits) => (await importProbes()).reachPods(kubeconfig, pods, dialed(limits)),
-    readCordons: async (kubeconfig, nodes, limits) =>
-      (await importLease()).readCordons(kubeconfig, nodes, dialed(limits)),
 
+    listMachines: async (kubeconfig, limits) =>
+      (await load.cluster()).listKubernetesMachines(kubeconfig, routed(limits)),
+    readStorage: async (kubeconfig, limits) => (await load.cluster()).readStorageSystems(kubeconfig, routed(limits)),
+    readCordons: async (kubeconfig, nodes, limits) =>
+      (await load.lease()).readCordons(kubeconfig, nodes, routed(limits)),
+    requestLease: async (kubeconfig, request, limits) =>
+      (await load.lease()).requestLease(kubeconfig, request, routed(limits)),
+    readRemovedApiUsage: async (kubeconfig, minors, resources, limits) =>
+      (await load.removedApis()).readRemovedApiUsage(kubeconfig, minors, resources, routed(limits)),
+    readUpgraders: async (kubeconfig, controllers, known, limits) =>
+      (await load.upgraders()).readUpgraders(kubeconfig, controllers, known, routed(limits)),
+
+    async openAppSource(recorder) {
+      const { list, watch, forgetVersions } = (await load.appSource()).createAppSource(recorder);
+      return {
+        forgetVersions,
+        list: (kubeconfig, limits) => list(kubeconfig, routed(limits)),
+        watch: (kubeconfig, limits, events) => watch(kubeconfig, routed(limits), events),
+      };
+    },
+    listNamespaces: async (kubeconfig, limits) =>
+      (await load.namespaces()).listActiveNamespaces(kubeconfig, routed(limits)),
+    readWorkloads: async (kubeconfig, baseline, daemonNodes, limits, ...rest) =>
+      (await load.workloads()).readWorkloads(kubeconfig, baseline, daemonNodes, routed(limits), ...rest),
+    readWarningEvents: async (kubeconfig, limits) =>
+      (await load.warnings()).readWarningEvents(kubeconfig, routed(limits)),
+    readContainerHistories: async (kubeconfig, limits, pod) =>
+      (await load.containers()).readContainerHistories(kubeconfig, routed(limits), pod),
+
+    reachPods: async (kubeconfig, pods, limits) => (await load.probes()).reachPods(kubeconfig, pods, routed(limits)),
+    readJobTargets: async (kubeconfig, limits) => (await load.jobTargets()).readJobTargets(kubeconfig, routed(limits)),
+    callTargets: async (kubeconfig, targets, limits) =>
+      (await load.jobCalls()).callTargets(kubeconfig, targets, routed(limits)),
     requestReadyz: async (kubeconfig, server, limits) =>
-      (await importReadyz()).checkReadyz(kubeconfig, server, dialed(limits)),
+      (await load.readyz()).checkReadyz(kubeconfig, server, routed(limits)),
   };
 }

@@ -11,9 +11,10 @@ import { abortableDelay } from '../state/pause.ts';
 import { createTalosClient, type TalosClient } from '../talosctl/client.ts';
 import type { Reading, RequestOptions } from '../talosctl/reading.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
+import { createKubernetesCalls } from './kubernetes-calls.ts';
 import { findClosestName, formatNodeList, pickNodeByName } from './node-names.ts';
 import type { RememberedNodes } from './remembered-nodes.ts';
-import { type Transport, withDialer } from './transport.ts';
+import type { Transport } from './transport.ts';
 
 /** The next endpoint is tried in parallel after this long without a response. */
 const nextEndpointDelayMs = 700;
@@ -62,6 +63,7 @@ async function readFromAnyNode<T>(
   return first;
 }
 
+/** Names are resolved before the engine starts, so it cannot lend its kubeconfig yet. */
 const readAnyKubeconfig = async (client: TalosClient, context: NameLookupContext): Promise<string | null> =>
   context.settings.roles?.includes('os:admin') === false
     ? null
@@ -73,9 +75,10 @@ async function readKubernetesMachines(
 ): Promise<readonly KubernetesMachine[] | null> {
   const kubeconfig = await readAnyKubeconfig(client, context);
   if (kubeconfig === null) return null;
-  const { listKubernetesMachines } = await import('../kubernetes/cluster/read-kubernetes.ts');
   const limits = { signal: AbortSignal.timeout(requestTimeoutMs), timeoutMs: requestTimeoutMs };
-  return listKubernetesMachines(kubeconfig, withDialer(context.transport, limits)).catch(() => null);
+  return createKubernetesCalls(context.transport)
+    .listMachines(kubeconfig, limits)
+    .catch(() => null);
 }
 
 /** Returns null if Kubernetes cannot be read. */
@@ -85,9 +88,10 @@ export async function readKubernetesContainers(
 ): Promise<readonly ContainerHistory[] | null> {
   const kubeconfig = await readAnyKubeconfig(client, context);
   if (kubeconfig === null) return null;
-  const { readContainerHistories } = await import('../kubernetes/apps/container-history.ts');
   const limits = { signal: AbortSignal.timeout(podListTimeoutMs), timeoutMs: podListTimeoutMs };
-  return readContainerHistories(kubeconfig, withDialer(context.transport, limits)).catch(() => null);
+  return createKubernetesCalls(context.transport)
+    .readContainerHistories(kubeconfig, limits)
+    .catch(() => null);
 }
 
 /** A machine's name in this computer's DNS may differ from its own host name. */

@@ -7,7 +7,6 @@ import {
   createLocalTransport,
   getInitialNodes,
   openLocalTransport,
-  withDialer,
   withOmniSignIn,
 } from '../../source/program/transport.ts';
 import { rawOutputEnvironment } from '../../source/talosctl/early-child.ts';
@@ -89,10 +88,8 @@ it('starts with the nodes of the talosconfig, or else with each endpoint once', 
 });
 
 it('gives Kubernetes requests a dialer only if the talosconfig has a proxy', async () => {
-  const limits = { timeoutMs: 1 };
-  expect(withDialer(await openWith({}), limits)).toEqual(limits);
-  const proxied = await openWith({}, { 'proxy-url': 'http://file:2' });
-  expect(withDialer(proxied, limits)).toEqual({ timeoutMs: 1, dial: expect.any(Function) });
+  expect((await openWith({})).dial).toBeNull();
+  expect((await openWith({}, { 'proxy-url': 'http://file:2' })).dial).toEqual(expect.any(Function));
 });
 
 it.each(['HTTPS_PROXY', 'https_proxy'])('names the proxy in %s as its route', async (setIn) => {

@@ -5,6 +5,7 @@ import { getCurrentApps } from '../../source/domain/apps/summary.ts';
 import { SignalRecord } from '../../source/domain/judge/record.ts';
 import { createAppSource } from '../../source/kubernetes/apps/app-source.ts';
 import { AppWatch } from '../../source/state/apps/app-watch.ts';
+import { createKubeconfigLender } from '../../source/state/preflight/kept-kubeconfig.ts';
 import { createClusterStore } from '../../source/state/store.ts';
 import { listen } from '../helpers/api-server.ts';
 import { clusterOf } from '../helpers/cluster.ts';
@@ -44,8 +45,10 @@ async function openRecord(kubernetes: RealKubernetes) {
   const cluster = createClusterStore(clusterOf([makeNode('127.0.0.1')]));
   const watch = new AppWatch({
     cluster,
-    readKubeconfig: async () => ({ value: kubernetes.kubeconfig.replace(kubernetes.access.url, link.url) }),
-    doubtKubeconfig() {},
+    withKubeconfig: createKubeconfigLender(
+      async () => ({ value: kubernetes.kubeconfig.replace(kubernetes.access.url, link.url) }),
+      () => {},
+    ),
     getApiServerPort: () => ownServer.port,
     openSource: async (recorder) => createAppSource(recorder),
   });

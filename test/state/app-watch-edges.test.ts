@@ -6,6 +6,7 @@ import { getKubernetesName } from '../../source/domain/cluster/inventory/kuberne
 import type { NodeRecord } from '../../source/domain/cluster/nodes/node.ts';
 import { AppWatch, type AppWatchOptions } from '../../source/state/apps/app-watch.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
+import { createKubeconfigLender } from '../../source/state/preflight/kept-kubeconfig.ts';
 import { createClusterStore } from '../../source/state/store.ts';
 import { AppError } from '../../source/text/errors.ts';
 import { appKey, appPod } from '../helpers/apps.ts';
@@ -29,8 +30,7 @@ function openWatch(changes: Partial<ClusterState> = {}, options: Partial<AppWatc
   const doubtKubeconfig = vi.fn();
   const watch = new AppWatch({
     cluster,
-    readKubeconfig: async () => ({ value: '' }),
-    doubtKubeconfig,
+    withKubeconfig: createKubeconfigLender(async () => ({ value: '' }), doubtKubeconfig),
     getApiServerPort: () => 6443,
     async openSource(recorder) {
       async function list(_: string, limits: (typeof server.requests)[number]) {
@@ -87,7 +87,7 @@ describe('a read without a watch', () => {
   it('asks nothing without os:admin, or without a kubeconfig', async () => {
     const reader = openWatch({ roles: ['os:reader'] });
     expect((await reader.watch.read())?.kind).toBe('permission');
-    const without = openWatch({}, { readKubeconfig: async () => ({ problem: refused }) });
+    const without = openWatch({}, { withKubeconfig: async () => ({ problem: refused }) });
     expect(await without.watch.read()).toEqual(refused);
     expect([...reader.server.requests, ...without.server.requests]).toEqual([]);
   });

@@ -2,6 +2,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { getCurrentApps } from '../../source/domain/apps/summary.ts';
 import { getKubernetesName } from '../../source/domain/cluster/inventory/kubernetes-nodes.ts';
 import { AppWatch } from '../../source/state/apps/app-watch.ts';
+import { createKubeconfigLender } from '../../source/state/preflight/kept-kubeconfig.ts';
 import { createClusterStore } from '../../source/state/store.ts';
 import { AppError } from '../../source/text/errors.ts';
 import { appKey, appPod } from '../helpers/apps.ts';
@@ -16,8 +17,10 @@ async function startWatch() {
   const server = { isUp: true, asked: [] as (string | undefined)[], heard() {}, expire() {} };
   const watch = new AppWatch({
     cluster,
-    readKubeconfig: async () => ({ value: '' }),
-    doubtKubeconfig() {},
+    withKubeconfig: createKubeconfigLender(
+      async () => ({ value: '' }),
+      () => {},
+    ),
     getApiServerPort: () => 6443,
     openSource: async (recorder) => ({
       ...source,

@@ -20,7 +20,7 @@ import {
 } from './requests.ts';
 import { getStatusCauseMessage, getStatusMessage, isAdmissionDenial, parseJsonOrUndefined } from './status.ts';
 
-export type { ApiRequestOptions, Dialer } from './requests.ts';
+export type { ApiRequestOptions } from './requests.ts';
 
 export interface KubernetesClient {
   readonly connection: ApiConnection;

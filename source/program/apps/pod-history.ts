@@ -1,7 +1,8 @@
 import type { ContainerHistory } from '../../domain/logs/exited.ts';
 import { callKubernetes } from '../../state/preflight/call-kubernetes.ts';
 import type { Engine } from '../engine.ts';
-import { type Transport, withDialer } from '../transport.ts';
+import { createKubernetesCalls } from '../kubernetes-calls.ts';
+import type { Transport } from '../transport.ts';
 
 const timeoutMs = 10_000;
 
@@ -9,13 +10,11 @@ const timeoutMs = 10_000;
 export type PodHistoryReader = (pod: string) => Promise<readonly ContainerHistory[]>;
 
 export function createPodHistoryReader({ kubernetes }: Engine, transport: Transport): PodHistoryReader {
-  return async (pod) => {
-    const signal = AbortSignal.timeout(timeoutMs);
-    const { readContainerHistories } = await import('../../kubernetes/apps/container-history.ts');
-    return callKubernetes(
+  const { readContainerHistories } = createKubernetesCalls(transport);
+  return (pod) =>
+    callKubernetes(
       kubernetes,
-      (kubeconfig, limits) => readContainerHistories(kubeconfig, withDialer(transport, limits), pod),
-      signal,
+      (kubeconfig, limits) => readContainerHistories(kubeconfig, limits, pod),
+      AbortSignal.timeout(timeoutMs),
     ).catch(() => []);
-  };
 }

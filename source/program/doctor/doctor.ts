@@ -7,10 +7,10 @@ import { describeDowngradeOption } from '../../domain/run/report/report.ts';
 import type { PodWarning } from '../../domain/tabs/pods.ts';
 import { createDoctor, type DoctorController, type DoctorOptions } from '../../state/doctor/doctor.ts';
 import type { CollectedReport, ShareSubject } from '../../state/doctor/share-reads.ts';
-import { type JobTestOptions, testJobs } from '../../state/doctor/test-jobs.ts';
+import { testJobs } from '../../state/doctor/test-jobs.ts';
 import { testPodNetwork } from '../../state/doctor/test-pod-network.ts';
 import { stretchDeadline, waitUntilFullyRead } from '../../state/fully-read.ts';
-import { createKubernetesReader, lendKubeconfig } from '../../state/preflight/call-kubernetes.ts';
+import { createKubernetesReader } from '../../state/preflight/call-kubernetes.ts';
 import { selectControlPlanesToTry } from '../../state/preflight/cluster-sources.ts';
 import { findLatestRun, listEndedRuns } from '../../state/run/find-run.ts';
 import { updateStore } from '../../state/store.ts';
@@ -18,7 +18,6 @@ import type { TimelineRecorder } from '../../state/timeline/recorder.ts';
 import { applyLastRun } from '../../state/updates.ts';
 import { runLocalProgram } from '../../talosctl/child-process.ts';
 import { createMaintenanceClient } from '../../talosctl/maintenance.ts';
-import { AppError } from '../../text/errors.ts';
 import { listPodWarnings } from '../apps/app-watch.ts';
 import type { ClusterSetup } from '../cluster-setup.ts';
 import { readFolderSettings, readPlannedMachines } from '../drift/drift.ts';
@@ -28,7 +27,6 @@ import { createKubernetesCalls } from '../kubernetes-calls.ts';
 import { readAllMuted, readMutedIds, writeMutedIds } from '../muted-findings.ts';
 import { loadClusterIdIntoSurvey } from '../run/unfinished-run.ts';
 import { openTimeline, readUpgrades } from '../timeline/timeline.ts';
-import { withDialer } from '../transport.ts';
 
 /** This timeout covers the kubeconfig and the events together. */
 const kubernetesTimeoutMs = 10_000;
@@ -37,17 +35,6 @@ const withFolderTimeout = (signal: AbortSignal): AbortSignal => AbortSignal.any(
 
 /** A machine that is running responds much sooner than this. */
 const directProbeTimeoutMs = 5000;
-
-const createJobCalls = ({ transport }: ClusterSetup): Pick<JobTestOptions, 'readJobTargets' | 'callTargets'> => ({
-  readJobTargets: async (kubeconfig, limits) =>
-    (await import('../../kubernetes/probes/job-targets.ts')).readJobTargets(kubeconfig, withDialer(transport, limits)),
-  callTargets: async (kubeconfig, targets, limits) =>
-    (await import('../../kubernetes/probes/call-targets.ts')).callTargets(
-      kubeconfig,
-      targets,
-      withDialer(transport, limits),
-    ),
-});
 
 /** The run may belong to another talos-tui on this computer. */
 function loadLastRun({ store }: Engine, { stateFolder }: ClusterSetup): void {
@@ -66,19 +53,13 @@ export function openBasicDoctor(
   const { store: cluster, client, feed, surveyStore, storage, beforeStop } = engine;
   const maintenance = createMaintenanceClient(program, runLocalProgram);
 
-  /** This also reads the storage systems, using the same kubeconfig. */
+  /** This also reads the storage systems. */
   async function readWarnings(signal: AbortSignal): Promise<readonly PodWarning[]> {
     // Just after startup, it is not yet known which node can provide the kubeconfig.
     await waitUntilFullyRead(cluster, kubernetesTimeoutMs, (state) => selectControlPlanesToTry(state) !== null);
-    const warnings = await lendKubeconfig(engine.kubernetes)((kubeconfig) => {
-      const systems = storage.read(kubeconfig, kubernetesTimeoutMs);
-      const limits = withDialer(transport, { signal, timeoutMs: kubernetesTimeoutMs });
-      return listPodWarnings(engine.apps, kubeconfig, limits).finally(() => systems);
-    }, signal);
-    if ('value' in warnings) return warnings.value;
-    const error = new AppError(warnings.problem.kind, warnings.problem.message);
-    if (!signal.aborted) storage.fail(error.toFailure());
-    throw error;
+    const systems = storage.read(kubernetesTimeoutMs);
+    const parts = { ...engine.kubernetes, apps: engine.apps, transport };
+    return listPodWarnings(parts, { signal, timeoutMs: kubernetesTimeoutMs }).finally(() => systems);
   }
 
   async function readRollback(): Promise<KubernetesRollback | null> {
@@ -127,7 +108,7 @@ export function openDoctor(
   setup: ClusterSetup,
   timeline = openTimeline(engine, setup),
 ): DoctorController {
-  const { requestReadyz, reachPods } = createKubernetesCalls(setup.transport);
+  const { requestReadyz, reachPods, readJobTargets, callTargets } = createKubernetesCalls(setup.transport);
   const podNetworkOptions = {
     cluster: engine.store,
     client: engine.client,
@@ -147,7 +128,7 @@ export function openDoctor(
     readUpgrades: () => readUpgrades(engine, setup, timeline),
     readUnexpectedBoots: timeline.readUnexpectedBoots,
     testPodNetwork: (read, signal) => testPodNetwork(podNetworkOptions, read, signal),
-    testJobs: (read, signal) => testJobs({ ...podNetworkOptions, ...createJobCalls(setup) }, read, signal),
+    testJobs: (read, signal) => testJobs({ ...podNetworkOptions, readJobTargets, callTargets }, read, signal),
   });
 }
 

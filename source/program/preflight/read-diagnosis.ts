@@ -6,13 +6,11 @@ import { createDoctor, type DoctorController } from '../../state/doctor/doctor.t
 import { selectDoctorOnlyProblems } from '../../state/doctor/select-diagnosis.ts';
 import { stretchDeadline, waitUntilFullyRead } from '../../state/fully-read.ts';
 import { runWithTimeout } from '../../state/pause.ts';
-import { lendKubeconfig } from '../../state/preflight/call-kubernetes.ts';
 import type { SurveyReader, SurveyReaderOptions } from '../../state/preflight/survey.ts';
 import type { ClusterStore } from '../../state/store.ts';
-import { AppError } from '../../text/errors.ts';
 import { listPodWarnings } from '../apps/app-watch.ts';
 import { readChangeHistory } from '../history.ts';
-import { type Transport, withDialer } from '../transport.ts';
+import type { Transport } from '../transport.ts';
 
 interface DiagnosisOptions extends Pick<SurveyReaderOptions, 'cluster' | 'client' | 'channel'> {
   readonly survey: SurveyReader;
@@ -33,21 +31,13 @@ const kubernetesTimeoutMs = 10_000;
 export function createDiagnosisReader(
   options: DiagnosisOptions,
 ): (signal: AbortSignal) => Promise<readonly DoctorFinding[]> {
-  const { cluster, client, channel, transport } = options;
+  const { cluster, client, channel } = options;
   const doctor = createDoctor({
     cluster,
     client,
     readFromNodes: channel.readFromNodes,
     probe: async () => 'silent',
-    async readWarnings(until) {
-      const limits = withDialer(transport, { signal: until, timeoutMs: kubernetesTimeoutMs });
-      const warnings = await lendKubeconfig(options)(
-        (kubeconfig) => listPodWarnings(options.apps, kubeconfig, limits),
-        until,
-      );
-      if ('problem' in warnings) throw new AppError(warnings.problem.kind, warnings.problem.message);
-      return warnings.value;
-    },
+    readWarnings: (signal) => listPodWarnings(options, { signal, timeoutMs: kubernetesTimeoutMs }),
     readChanges: () => readChangeHistory(options, cluster.getState()),
     readRollback: async () => null,
     muted: [],

@@ -18,7 +18,6 @@ import type { ClusterSetup } from '../cluster-setup.ts';
 import { createFolderOpener, createRunningClusterAccess } from '../drift/drift.ts';
 import type { Engine } from '../engine.ts';
 import { createKubernetesCalls } from '../kubernetes-calls.ts';
-import { withDialer } from '../transport.ts';
 
 type MinorVersionPair = readonly [from: string, to: string];
 
@@ -32,8 +31,8 @@ async function checkRemovedApisInUse(
   signal: AbortSignal,
 ): Promise<readonly Finding[]> {
   try {
-    const { readRemovedApiUsage } = await import('../../kubernetes/cluster/removed-apis.ts');
-    const limits = withDialer(transport, { signal, timeoutMs: metricsTimeoutMs });
+    const { readRemovedApiUsage } = createKubernetesCalls(transport);
+    const limits = { signal, timeoutMs: metricsTimeoutMs };
     const { requested, lost } = await callKubernetes(
       kubernetes,
       (kubeconfig) => readRemovedApiUsage(kubeconfig, minors, listRemovedApis(...minors), limits),

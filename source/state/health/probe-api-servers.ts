@@ -4,7 +4,7 @@ import type { TalosClient } from '../../talosctl/client.ts';
 import { defaultApiServerPort } from '../../talosctl/run-client.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
 import { readApiServerPorts } from '../preflight/api-ports.ts';
-import type { KubeconfigLender } from '../preflight/call-kubernetes.ts';
+import type { KubeconfigLender } from '../preflight/kept-kubeconfig.ts';
 
 export interface ApiServerProberOptions {
   readonly client: Pick<TalosClient, 'read'>;

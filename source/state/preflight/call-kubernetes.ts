@@ -1,12 +1,12 @@
 import type { FailureKind } from '../../domain/base/failure.ts';
-import type { ReadResult } from '../../domain/base/freshness.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { AppError, asAppErrorOrRethrow } from '../../text/errors.ts';
 import type { ApiCallLimits } from '../call-limits.ts';
 import type { ClusterStore } from '../store.ts';
-import { fetchAdminKubeconfig, type SurveyReader } from './survey.ts';
-
-// A call gets the admin kubeconfig here. The live view's watches and a plan's survey hold on to theirs for many calls.
+import { selectControlPlanesToTry } from './cluster-sources.ts';
+import type { KubeconfigLender } from './kept-kubeconfig.ts';
+import { createKubeconfigLender } from './kept-kubeconfig.ts';
+import type { SurveyReader } from './survey.ts';
 
 export interface KubernetesAccess {
   readonly survey: Pick<SurveyReader, 'readKubeconfig' | 'doubtKubeconfig' | 'programVersion'>;
@@ -19,25 +19,13 @@ export type KubernetesCall<T> = (kubeconfig: string, limits: ApiCallLimits) => P
 
 const minTimeoutMs = 20_000;
 
-/** Returns the work's result, or the reason why there is no kubeconfig. The work's errors are thrown. */
-export type KubeconfigLender = <T>(
-  work: (kubeconfig: string) => Promise<T>,
-  signal: AbortSignal,
-) => Promise<ReadResult<T>>;
-
-/** After a failure, the next call gets a new kubeconfig, as the certificate or the endpoint may have changed. */
-export const lendKubeconfig =
-  ({ survey, cluster }: Pick<KubernetesAccess, 'survey' | 'cluster'>): KubeconfigLender =>
-  async (work, signal) => {
-    const kubeconfig = await fetchAdminKubeconfig(survey, cluster, signal);
-    if ('problem' in kubeconfig) return kubeconfig;
-    try {
-      return { value: await work(kubeconfig.value) };
-    } catch (error) {
-      if (!signal.aborted) survey.doubtKubeconfig();
-      throw error;
-    }
-  };
+/** Lends the admin kubeconfig, which comes from a control plane that is running. */
+export const lendKubeconfig = ({ survey, cluster }: Pick<KubernetesAccess, 'survey' | 'cluster'>): KubeconfigLender =>
+  createKubeconfigLender(async (signal) => {
+    // The command for getting the kubeconfig depends on the version of talosctl.
+    await survey.programVersion(signal);
+    return survey.readKubeconfig(selectControlPlanesToTry(cluster.getState()) ?? [], signal);
+  }, survey.doubtKubeconfig);
 
 /**
  * Gives the call the admin kubeconfig, and a time limit that grows on a slow cluster.

@@ -16,6 +16,7 @@ import type { FailoverChannel } from '../feed/feed.ts';
 import { selectNodes } from '../selectors.ts';
 import { updateStore } from '../store.ts';
 import type { KeptKubeconfig } from './kept-kubeconfig.ts';
+import { createKubeconfigLender } from './kept-kubeconfig.ts';
 import { type SurveyStore, withTalosctlVersion } from './survey-store.ts';
 
 /** Any control plane can provide this data, so they are tried in turn until one does. */
@@ -137,17 +138,12 @@ export function createClusterFactSources(options: ClusterFactSourcesOptions) {
     controlPlanes: readonly string[],
     kept: KeptKubeconfig,
   ): Promise<ReadResult<KubernetesReport>> {
-    const kubeconfig = await kept.read(controlPlanes, signal);
-    if ('problem' in kubeconfig) return kubeconfig;
+    const lend = createKubeconfigLender(() => kept.read(controlPlanes, signal), kept.doubt);
+    const read = (kubeconfig: string) =>
+      readKubernetes(kubeconfig, { signal, timeoutMs: Math.max(kubernetesTimeoutMs, client.pace.patienceMs()) });
     try {
-      return {
-        value: await readKubernetes(kubeconfig.value, {
-          signal,
-          timeoutMs: Math.max(kubernetesTimeoutMs, client.pace.patienceMs()),
-        }),
-      };
+      return await lend(read, signal);
     } catch (error) {
-      kept.doubt();
       if (error instanceof AppError) return { problem: error.toFailure() };
       // The error was caused by cancelling the read.
       if (signal.aborted) return { problem: noControlPlaneFailure };

@@ -64,3 +64,23 @@ export function keepKubeconfig(fetchKubeconfig: KeptKubeconfig['read']): KeptKub
     },
   };
 }
+
+/** Returns the work's result, or the reason why there is no kubeconfig. The work's errors are thrown. */
+export type KubeconfigLender = <T>(
+  work: (kubeconfig: string) => Promise<T>,
+  signal: AbortSignal,
+) => Promise<ReadResult<T>>;
+
+/** After a failure, the next call gets a new kubeconfig, as the certificate or the endpoint may have changed. */
+export const createKubeconfigLender =
+  (read: (signal: AbortSignal) => Promise<ReadResult<string>>, doubt: KeptKubeconfig['doubt']): KubeconfigLender =>
+  async (work, signal) => {
+    const kubeconfig = await read(signal);
+    if ('problem' in kubeconfig) return kubeconfig;
+    try {
+      return { value: await work(kubeconfig.value) };
+    } catch (error) {
+      if (!signal.aborted) doubt();
+      throw error;
+    }
+  };

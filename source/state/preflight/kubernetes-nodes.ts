@@ -10,8 +10,8 @@ import type { ClusterFeed } from '../feed/feed.ts';
 import { waitUntilFullyRead } from '../fully-read.ts';
 import { selectNodes } from '../selectors.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
-import type { KubeconfigLender } from './call-kubernetes.ts';
 import { explainNoControlPlane } from './cluster-sources.ts';
+import type { KubeconfigLender } from './kept-kubeconfig.ts';
 
 /** Adds the nodes that Kubernetes knows but Talos discovery does not list. */
 export interface KubernetesNodePoller {

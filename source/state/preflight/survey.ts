@@ -14,7 +14,6 @@ import { type ApiServerReader, createClusterSurveyReader, createCoalescingJob } 
 import {
   createClusterFactSources,
   type KubernetesReportReader,
-  selectControlPlanesToTry,
   type TalosctlVersionReader,
 } from './cluster-sources.ts';
 import { type KeptKubeconfig, keepKubeconfig } from './kept-kubeconfig.ts';
@@ -282,15 +281,4 @@ export async function waitForCompleteSurvey(
     (await runWithTimeout(deadlineMs, new AbortController().signal, () => reader.whenComplete().then(() => reader))) !==
     null
   );
-}
-
-/** Reads the admin kubeconfig from a control plane that is currently running. */
-export async function fetchAdminKubeconfig(
-  survey: Pick<SurveyReader, 'readKubeconfig' | 'programVersion'>,
-  cluster: ClusterStore,
-  signal: AbortSignal,
-): Promise<ReadResult<string>> {
-  // The command for getting the kubeconfig depends on the version of talosctl.
-  await survey.programVersion(signal);
-  return survey.readKubeconfig(selectControlPlanesToTry(cluster.getState()) ?? [], signal);
 }

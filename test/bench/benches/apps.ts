@@ -9,6 +9,7 @@ import { runInNewContext } from 'node:vm';
 import { createAppSource } from '../../../source/kubernetes/apps/app-source.ts';
 import { buildKubeconfig } from '../../../source/simulator/kubernetes/kubernetes-api.ts';
 import { AppWatch } from '../../../source/state/apps/app-watch.ts';
+import { createKubeconfigLender } from '../../../source/state/preflight/kept-kubeconfig.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import { headerTexts } from '../../../source/ui/format/header.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
@@ -101,8 +102,10 @@ export async function apps(): Promise<readonly Figure[]> {
   const value = buildKubeconfig('bench', `http://127.0.0.1:${port}`, 'token');
   const watch = new AppWatch({
     cluster,
-    readKubeconfig: async () => ({ value }),
-    doubtKubeconfig() {},
+    withKubeconfig: createKubeconfigLender(
+      async () => ({ value }),
+      () => {},
+    ),
     getApiServerPort: () => port,
     openSource: async (recorder) => createAppSource(recorder),
   });

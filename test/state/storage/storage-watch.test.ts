@@ -1,11 +1,13 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { StorageReading } from '../../../source/domain/storage/types.ts';
 import { selectUnavailableData } from '../../../source/state/findings.ts';
+import { lendKubeconfig } from '../../../source/state/preflight/call-kubernetes.ts';
 import { watchStorage } from '../../../source/state/storage/storage-watch.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import { AppError } from '../../../source/text/errors.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { damageOf, longhornWith } from '../../helpers/damages.ts';
+import { accessTo } from '../../helpers/kubernetes-access.ts';
 
 beforeEach(() => vi.useFakeTimers());
 afterEach(() => vi.useRealTimers());
@@ -15,8 +17,8 @@ const minutes = (count: number) => vi.advanceTimersByTimeAsync(count * 60_000);
 async function start(first: readonly StorageReading[]) {
   const store = createClusterStore(clusterOf(homelabNodes));
   const read = vi.fn(async (_kubeconfig: string) => first);
-  const watch = watchStorage(store, read);
-  void watch.read('kubeconfig', 1000);
+  const watch = watchStorage(store, lendKubeconfig(accessTo('kubeconfig')), read);
+  void watch.read(1000);
   await watch.whenRead();
   return { read, watch, unavailable: () => selectUnavailableData(store.getState()), store };
 }
