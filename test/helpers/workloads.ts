@@ -1,6 +1,6 @@
 import type { Placement } from '../../source/domain/forecast/placement.ts';
 import type { Workload, WorkloadPod, WorkloadReading } from '../../source/domain/judge/types.ts';
-import type { WorkloadKey } from '../../source/domain/kubernetes/workload.ts';
+import { parseWorkloadKey } from '../../source/domain/kubernetes/workload.ts';
 
 export const podOn = (
   node: string | null,
@@ -35,7 +35,7 @@ export function placementWithPending(
     ...{
       name: 'shop/pod-1',
       namespace: 'shop',
-      workload: workload as WorkloadKey,
+      workload: parseWorkloadKey(workload),
       node: null,
       labels: {},
       doubt: null,

@@ -128,7 +128,7 @@ describe.skipIf(lacksKubernetes)('the forecast of a drain, under the real schedu
       return (after.get(name)?.spec.nodeName ?? node) === node ? 'stays' : 'moves';
     };
     const getOutcome = (key: string): DrainOutcome => {
-      const own = placement.pods.filter(({ workload }) => workload === key);
+      const own = placement.pods.filter(({ workload }) => workload.key === key);
       if (own.some(({ name, isReady }) => isReady && after.get(name)?.metadata.uid === before.get(name)?.metadata.uid))
         return 'keeps running';
       const all = own.map(({ name }) => getFate(name));

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import type { PlacementPod } from '../../source/domain/forecast/placement.ts';
+import { parseWorkloadKey } from '../../source/domain/kubernetes/workload.ts';
 import { attendRun } from '../helpers/attended-run.ts';
 import { nodeObject, podObject, readPlacementOf } from '../helpers/scheduling.ts';
 import { simulatedStart } from '../helpers/whole-lab.ts';
@@ -11,7 +12,7 @@ async function upgradeBeside(job: Partial<PlacementPod>) {
     ...read,
     pods: read.pods.map((one) => ({
       ...one,
-      workload: 'Job apps/backup' as const,
+      workload: parseWorkloadKey('Job apps/backup'),
       hasClaims: true,
       createdAt: simulatedStart,
       ...job,
@@ -52,7 +53,7 @@ it.each(['ends', 'is skipped'])('goes on at once when the Job %s', async (what) 
   expect(await countMinutes()).toBe(0);
 });
 
-it.each([{ hasClaims: false, workload: 'Job apps/report' as const }, { node: 'ryzen' }, { createdAt: 0 }])(
+it.each([{ hasClaims: false, workload: parseWorkloadKey('Job apps/report') }, { node: 'ryzen' }, { createdAt: 0 }])(
   'does not wait for a Job with %j',
   async (job) => {
     const { said, countMinutes } = await upgradeBeside(job);

@@ -2,7 +2,6 @@ import { getKeptForecast } from '../forecast/forecast.ts';
 import { getPlacementLookup } from '../forecast/lookup.ts';
 import type { Placement, PlacementNode, PlacementPod } from '../forecast/placement.ts';
 import type { DrainForecast, WorkloadForecast } from '../forecast/types.ts';
-import { isOfKind } from '../kubernetes/workload.ts';
 import { formatImage, parseImage } from '../talos/image-reference.ts';
 
 // A pod that must restart is down while its new node pulls its images. So they are pulled while it still runs.
@@ -74,11 +73,11 @@ export function planImagePulls(
   const needs = lookup
     .listPodsOn(drained)
     // A Job is awaited, and an agent that its operator pins goes nowhere else.
-    .filter((pod) => restarting.has(pod.name) && !pod.hasPullSecret && !pod.isPinned && !isOfKind(pod.workload, 'Job'))
+    .filter((pod) => restarting.has(pod.name) && !pod.hasPullSecret && !pod.isPinned && pod.workload.kind !== 'Job')
     .flatMap((pod) =>
       listTargets(pod).flatMap((node) =>
         listImages(pod).flatMap((image) =>
-          has(node, image) ? [] : { node: node.name, image, workload: pod.workload },
+          has(node, image) ? [] : { node: node.name, image, workload: pod.workload.key },
         ),
       ),
     );

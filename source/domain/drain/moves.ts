@@ -4,7 +4,8 @@ import type { ForecastRequest } from '../forecast/interruptions.ts';
 import { getPlacementLookup } from '../forecast/lookup.ts';
 import type { Placement, PlacementPod } from '../forecast/placement.ts';
 import { templateHashLabel } from '../kubernetes/drain-marks.ts';
-import { isOfKind } from '../kubernetes/workload.ts';
+import type { WorkloadRef } from '../kubernetes/workload.ts';
+import { parseWorkloadKey } from '../kubernetes/workload.ts';
 import type { ReleasedPod } from './temporary-changes.ts';
 
 export interface PodToRelease extends ReleasedPod {
@@ -14,14 +15,16 @@ export interface PodToRelease extends ReleasedPod {
 /** Returns nothing for a pod that cannot be released. */
 export function toPodToRelease({ name, workload, labels, surge }: PlacementPod): readonly PodToRelease[] {
   const hash = labels[templateHashLabel];
-  return hash && surge?.deploymentUid ? [{ name, workload, hash, deploymentUid: surge.deploymentUid }] : [];
+  return hash && surge?.deploymentUid
+    ? [{ name, workload: workload.key, hash, deploymentUid: surge.deploymentUid }]
+    : [];
 }
 
 /** Lists one pod of each Deployment that starts first, as any strategy with a surge allows one more. */
 export function listPodsToRelease(placement: Placement, node: string): readonly PodToRelease[] {
   const pods = getPlacementLookup(placement).listPodsOn(node);
   return getKeptForecast(placement, node).flatMap(({ key, startsFirst }) => {
-    const pod = startsFirst && pods.find(({ workload, isTerminating }) => workload === key && !isTerminating);
+    const pod = startsFirst && pods.find(({ workload, isTerminating }) => workload.key === key && !isTerminating);
     return pod ? toPodToRelease(pod) : [];
   });
 }
@@ -55,10 +58,10 @@ export function listPodsToSteer(placement: Placement, node: string, preferred: r
   // A drain waits for each one's successor, which a Job may not start.
   const leaving = lookup
     .listPodsOn(node)
-    .filter((pod) => pod.hasOwner && !pod.isDaemon && !pod.isTerminating && !isOfKind(pod.workload, 'Job'));
+    .filter((pod) => pod.hasOwner && !pod.isDaemon && !pod.isTerminating && pod.workload.kind !== 'Job');
   const isPreferred = new Set(preferred);
   function hasFreeNodes(pod: PlacementPod): boolean {
-    const replicas = (lookup.podsByWorkload.get(pod.workload) ?? []).filter(({ isTerminating }) => !isTerminating);
+    const replicas = (lookup.podsByWorkload.get(pod.workload.key) ?? []).filter(({ isTerminating }) => !isTerminating);
     const taken = new Set(replicas.map((one) => one.node));
     const free = lookup
       .listRoomy(pod)
@@ -70,7 +73,7 @@ export function listPodsToSteer(placement: Placement, node: string, preferred: r
 
 /** What a drain waits for. */
 export interface MoveQuery {
-  readonly workloads: readonly string[];
+  readonly workloads: readonly WorkloadRef[];
   /** "NAMESPACE/NAME". Null for all in the workloads' namespaces. */
   readonly services: readonly string[] | null;
 }
@@ -80,7 +83,7 @@ export function toRetireQuery(released: readonly ReleasedPod[], slices: Placemen
   const names = new Set(released.map(({ name }) => name));
   const own = slices?.filter(({ endpoints }) => endpoints.some(({ pod }) => names.has(pod)));
   return {
-    workloads: released.map(({ workload }) => workload),
+    workloads: released.map(({ workload }) => parseWorkloadKey(workload)),
     services: own?.flatMap(({ service }) => service ?? []) ?? null,
   };
 }
@@ -89,18 +92,18 @@ export function toRetireQuery(released: readonly ReleasedPod[], slices: Placemen
 export interface MoveReading {
   readonly pods: readonly PlacementPod[];
   readonly slices: readonly ServiceSlice[];
-  /** By "Deployment NAMESPACE/NAME". */
+  /** By their workload keys. */
   readonly deployments: ReadonlyMap<string, { readonly replicas: number; readonly minReadySeconds: number }>;
 }
 
 const countPlaced = (pods: readonly PlacementPod[], key: string, from: string): number =>
-  pods.filter(({ workload, node, isTerminating }) => workload === key && node && node !== from && !isTerminating)
+  pods.filter(({ workload, node, isTerminating }) => workload.key === key && node && node !== from && !isTerminating)
     .length;
 
 /** Whether the scheduler has found a node for the successor of each of these pods. */
 export function areSuccessorsScheduled(before: Placement, now: MoveReading, moved: readonly string[]): boolean {
   const pods = before.pods.filter(({ name }) => moved.includes(name));
-  return [...Map.groupBy(pods, ({ workload }) => workload)].every(([key, own]) => {
+  return [...Map.groupBy(pods, ({ workload }) => workload.key)].every(([key, own]) => {
     const from = own[0]?.node ?? '';
     return countPlaced(now.pods, key, from) >= countPlaced(before.pods, key, from) + own.length;
   });
@@ -113,7 +116,7 @@ export const isStillRunning = ({ pods }: MoveReading, { name }: ReleasedPod): bo
 export const listSiblings = ({ pods }: MoveReading, old: ReleasedPod): readonly PlacementPod[] =>
   pods.filter(
     ({ name, workload, isTerminating, releasedHash }) =>
-      workload === old.workload && name !== old.name && !isTerminating && !releasedHash,
+      workload.key === old.workload && name !== old.name && !isTerminating && !releasedHash,
   );
 
 /** Says why the old pod must stay, or returns null if its Deployment is complete without it. */

@@ -6,7 +6,7 @@ import { isUpcomingDrainTaint, templateHashLabel, upcomingDrainTaint } from '../
 export interface ReleasedPod {
   /** "NAMESPACE/NAME" */
   readonly name: string;
-  /** "Deployment NAMESPACE/NAME" */
+  /** Its Deployment's key, because journals store this. */
   readonly workload: string;
   readonly hash: string;
 }
@@ -35,7 +35,7 @@ export function withChanges(all: TemporaryChanges, some: Partial<TemporaryChange
 /** What the cluster shows, whoever has left it. */
 export const findTemporaryChanges = (placement: Placement | undefined): TemporaryChanges => ({
   pods: (placement?.pods ?? []).flatMap(({ name, workload, releasedHash, isTerminating }) =>
-    releasedHash && !isTerminating ? { name, workload, hash: releasedHash } : [],
+    releasedHash && !isTerminating ? { name, workload: workload.key, hash: releasedHash } : [],
   ),
   nodes: (placement?.nodes ?? []).flatMap(({ name, taints }) => (taints.some(isUpcomingDrainTaint) ? name : [])),
 });

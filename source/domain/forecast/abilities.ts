@@ -55,7 +55,7 @@ export function listLostAbilities(placement: Placement, node: string, before: No
   const found = placement.pods
     .filter((pod) => pod.hasOwner && !pod.isDaemon && !pod.isTerminating)
     .filter((pod) => passesFilters(listNodeFilters(pod), earlier))
-    .flatMap((pod) => listCauses(pod, earlier, now).map((cause) => ({ ...cause, workload: pod.workload })));
+    .flatMap((pod) => listCauses(pod, earlier, now).map((cause) => ({ ...cause, workload: pod.workload.key })));
   return [...Map.groupBy(found, ({ cause }) => cause)].map(([cause, same]) => ({
     cause,
     reason: [...new Set(same.map(({ reason }) => reason))].join(', '),

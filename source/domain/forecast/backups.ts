@@ -1,5 +1,4 @@
 import { hourMs } from '../base/duration.ts';
-import { parseWorkloadKey } from '../kubernetes/workload.ts';
 import type { Placement, PlacementPod } from './placement.ts';
 
 // Which pods a run waits for before it drains their node.
@@ -23,7 +22,7 @@ const isNfsMover = ({ labels, hasNfsVolume }: PlacementPod): boolean =>
   hasNfsVolume === true && labels['app.kubernetes.io/managed-by'] === 'kopiur';
 
 export function mayBeBackup(pod: PlacementPod): boolean {
-  const { kind, name } = parseWorkloadKey(pod.workload);
+  const { kind, name } = pod.workload;
   if (kind !== 'Job') return moverOwnerPattern.test(kind);
   return !isListener(pod) && (pod.hasClaims || isNfsMover(pod) || backupNamePattern.test(name));
 }
@@ -40,10 +39,11 @@ export function listAwaitedWorkloads({ nodes, pods }: Placement, node: string, n
   if (!nodes.some(({ name, isReady }) => name === node && isReady)) return [];
   const servers = pods.filter((pod) => pod.node === node && isVeleroServer(pod)).map(({ namespace }) => namespace);
   const isTied = (pod: PlacementPod): boolean =>
-    pod.node === node ||
-    (moverOwnerPattern.test(parseWorkloadKey(pod.workload).kind) && servers.includes(pod.namespace));
+    pod.node === node || (moverOwnerPattern.test(pod.workload.kind) && servers.includes(pod.namespace));
   const own = pods.filter((pod) => isTied(pod) && mayBeBackup(pod) && !pod.isTerminating);
   return [
-    ...new Set(own.filter(({ createdAt }) => now - (createdAt ?? now) < maxJobAgeMs).map(({ workload }) => workload)),
+    ...new Set(
+      own.filter(({ createdAt }) => now - (createdAt ?? now) < maxJobAgeMs).map(({ workload }) => workload.key),
+    ),
   ];
 }

@@ -1,4 +1,3 @@
-import { isOfKind } from '../kubernetes/workload.ts';
 import { getPlacementLookup } from './lookup.ts';
 import type { Placement } from './placement.ts';
 import { type DrainForecast, toServiceKey, type WorkloadForecast } from './types.ts';
@@ -17,8 +16,8 @@ function getCallers(placement: Placement): ReadonlyMap<string, ReadonlySet<strin
   if (known) return known;
   const callers = new Map<string, Set<string>>();
   for (const { workload, calledServices = [], isTerminating } of placement.pods) {
-    if (isTerminating || isOfKind(workload, 'Job')) continue;
-    for (const service of calledServices) callers.set(service, (callers.get(service) ?? new Set()).add(workload));
+    if (isTerminating || workload.kind === 'Job') continue;
+    for (const service of calledServices) callers.set(service, (callers.get(service) ?? new Set()).add(workload.key));
   }
   callersByPlacement.set(placement, callers);
   return callers;

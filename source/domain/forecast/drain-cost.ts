@@ -1,5 +1,4 @@
 import { pluralize } from '../base/count-text.ts';
-import { isOfKind } from '../kubernetes/workload.ts';
 import type { PlacementLookup } from './lookup.ts';
 import { getPlacementLookup } from './lookup.ts';
 import type { Placement, PlacementPod } from './placement.ts';
@@ -17,10 +16,10 @@ export interface DrainCost {
 const outagePoints = { restart: 2, withVolume: 5, untilReboot: 10 } as const;
 
 function getOutagePoints(lookup: PlacementLookup, pod: PlacementPod): number {
-  const replicas = lookup.podsByWorkload.get(pod.workload) ?? [];
+  const replicas = lookup.podsByWorkload.get(pod.workload.key) ?? [];
   const isFirstHere = replicas.find(({ node }) => node === pod.node) === pod;
   const isServedElsewhere = replicas.some(({ node, isReady }) => isReady && node !== pod.node);
-  if (!isFirstHere || isServedElsewhere || pod.weight === harmWeights.storageDaemon || isOfKind(pod.workload, 'Job'))
+  if (!isFirstHere || isServedElsewhere || pod.weight === harmWeights.storageDaemon || pod.workload.kind === 'Job')
     return 0;
   if (!pod.hasOwner || lookup.getAdmitting(pod).size < 2) return outagePoints.untilReboot;
   if (pod.surge?.blocker === null) return 0;

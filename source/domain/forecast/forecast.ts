@@ -80,7 +80,7 @@ function forecastWorkloads(scene: DrainScene, node: string, areVictimsKnown: boo
     const doubt = byPod.get(pod)?.fate === 'moves' && findSuccessorDoubt(scene, pod, (one) => byPod.get(one)?.fate);
     if (doubt) byPod.set(pod, unknown(doubt));
   }
-  return [...Map.groupBy(byPod, ([{ workload }]) => workload)].map(([key, pods]) => {
+  return [...Map.groupBy(byPod, ([{ workload }]) => workload.key)].map(([key, pods]) => {
     const verdicts = pods.map(([{ name }, verdict]) => ({ name, ...verdict }));
     const outcome = getOutcome(
       scene,
@@ -128,8 +128,8 @@ function refineForPreemption(
         changes.away,
       )
     : [];
-  const isInvolved = (key: string): boolean => (contenders ?? victims).some(({ workload }) => workload === key);
-  const elsewhere = [...new Set(victims.map(({ workload }) => workload))].filter(
+  const isInvolved = (key: string): boolean => (contenders ?? victims).some(({ workload }) => workload.key === key);
+  const elsewhere = [...new Set(victims.map(({ workload }) => workload.key))].filter(
     (key) => isInvolved(key) && !all.some((one) => one.key === key),
   );
   return [

@@ -122,7 +122,7 @@ function buildLookup({ nodes, pods, slices = [], budgets = [] }: Placement) {
     nodesByName,
     listPodsOn,
     select,
-    podsByWorkload: Map.groupBy<string, PlacementPod>(pods, ({ workload }) => workload),
+    podsByWorkload: Map.groupBy<string, PlacementPod>(pods, ({ workload }) => workload.key),
     terminating: pods.filter(({ isTerminating }) => isTerminating),
     minPriority: pods.reduce((min, { priority }) => Math.min(min, priority), Infinity),
     listAvoided: mapAvoidedPods(pods, select),

@@ -1,6 +1,6 @@
 import type { ServiceSlice } from '../apps/types.ts';
 import type { LabelRequirement, LabelSelector } from '../kubernetes/label-selector.ts';
-import type { WorkloadKey } from '../kubernetes/workload.ts';
+import type { WorkloadRef } from '../kubernetes/workload.ts';
 import type { NodeTaint, NodeTraits, SurgeBlocker } from './types.ts';
 
 export interface PlacementNode extends NodeTraits {
@@ -47,8 +47,7 @@ export interface PlacementPod {
   /** "NAMESPACE/NAME". */
   readonly name: string;
   readonly namespace: string;
-  /** "KIND NAMESPACE/NAME". A pod without an owner has the kind Pod. */
-  readonly workload: WorkloadKey;
+  readonly workload: WorkloadRef;
   /** Null until it is scheduled. */
   readonly node: string | null;
   readonly labels: NodeTraits['labels'];

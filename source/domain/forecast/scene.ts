@@ -1,4 +1,3 @@
-import { isOfKind } from '../kubernetes/workload.ts';
 import { cacheResults, type PlacementLookup, sumRequests } from './lookup.ts';
 import { canTolerate, cordonTaint, isOutageTaint, notReadyTaint } from './node-rules.ts';
 import type { PlacementNode, PlacementPod } from './placement.ts';
@@ -32,7 +31,7 @@ function findMovingPods(lookup: PlacementLookup, down: ReadonlySet<string | null
   // A Deployment has already replaced a pod that is terminating or released. Other owners wait until it is gone.
   const replaced = [...unsettled].filter(
     ({ hasOwner, isTerminating, releasedHash, workload }) =>
-      hasOwner && !releasedHash && !(isTerminating && isOfKind(workload, 'Deployment')),
+      hasOwner && !releasedHash && !(isTerminating && workload.kind === 'Deployment'),
   );
   return {
     /** These pods may leave their nodes. */

@@ -18,10 +18,10 @@ export function findSuccessorDoubt(
   const willServe = (one: PlacementPod): boolean =>
     one.isReady && (!down.has(one.node) || (one !== pod && getFate(one) === 'moves'));
   const lower =
-    pod.isOrdered && listPods(pod.workload).find((one) => getOrdinal(one) < getOrdinal(pod) && !willServe(one));
+    pod.isOrdered && listPods(pod.workload.key).find((one) => getOrdinal(one) < getOrdinal(pod) && !willServe(one));
   if (lower) return `waits for ${lower.name.split('/')[1]}`;
   const isLost = (workload: string): boolean => !listPods(workload).some(willServe);
   const isAnyLost = (): boolean =>
-    lookup.listPodsOn(drained ?? '').some((one) => getFate(one) === 'stays' && isLost(one.workload));
+    lookup.listPodsOn(drained ?? '').some((one) => getFate(one) === 'stays' && isLost(one.workload.key));
   return pod.webhooks?.some((servers) => servers?.every(isLost) ?? isAnyLost()) ? 'its webhook may be down' : null;
 }

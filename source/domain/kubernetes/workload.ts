@@ -1,15 +1,23 @@
+/** A workload in a journal, or as the key of a map: "KIND NAMESPACE/NAME". Only this file builds or reads one. */
+export type WorkloadKey = `${string} ${string}/${string}`;
+
 export interface WorkloadRef {
   /** A pod without an owner has the kind Pod. */
   readonly kind: string;
   readonly namespace: string;
   readonly name: string;
+  readonly key: WorkloadKey;
 }
 
-/** A workload as the key of a map, and in journals: "KIND NAMESPACE/NAME". Only this file builds or reads one. */
-export type WorkloadKey = `${string} ${string}/${string}`;
-
-export const formatWorkloadKey = ({ kind, namespace, name }: WorkloadRef): WorkloadKey =>
+export const formatWorkloadKey = ({ kind, namespace, name }: Omit<WorkloadRef, 'key'>): WorkloadKey =>
   `${kind} ${namespace}/${name}`;
+
+export const toWorkloadRef = (kind: string, namespace: string, name: string): WorkloadRef => ({
+  kind,
+  namespace,
+  name,
+  key: formatWorkloadKey({ kind, namespace, name }),
+});
 
 /** @param id - "NAMESPACE/NAME" */
 export function toWorkloadKey(kind: string, id: string): WorkloadKey {
@@ -20,7 +28,7 @@ export function toWorkloadKey(kind: string, id: string): WorkloadKey {
 export function parseWorkloadKey(key: string): WorkloadRef {
   const space = key.indexOf(' ');
   const slash = key.indexOf('/');
-  return { kind: key.slice(0, space), namespace: key.slice(space + 1, slash), name: key.slice(slash + 1) };
+  return toWorkloadRef(key.slice(0, space), key.slice(space + 1, slash), key.slice(slash + 1));
 }
 
 export const isOfKind = (key: string, ...kinds: readonly string[]): boolean =>

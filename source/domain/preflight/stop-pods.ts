@@ -37,8 +37,8 @@ export function listStoppablePods(report: KubernetesReport, node: string): reado
     const own = lookup.listPodsOn(node).find(({ name }) => name === pod);
     if (!own || !isPermanent || hasStandby || healing.includes(budget) || !isSafeToStop(own, lookup)) return [];
     // A workload's only pod has another name once it has moved.
-    const isOnly = lookup.podsByWorkload.get(own.workload)?.length === 1;
-    return { pod, budget, key: stopPodKeyPrefix + (isOnly ? getAppName(own.workload) : pod) };
+    const isOnly = lookup.podsByWorkload.get(own.workload.key)?.length === 1;
+    return { pod, budget, key: stopPodKeyPrefix + (isOnly ? getAppName(own.workload.key) : pod) };
   });
 }
 

@@ -90,11 +90,11 @@ function listPodsFailingSinceUpgrade({ survey, nodes, blamedApps = [] }: PlanInp
   const runs = new Set(nodes.flatMap((node) => findLastUpgrade(survey, node)?.run ?? []));
   const working = new Set([...[...runs].flatMap((run) => run.working), ...blamedApps.map(({ key }) => key)]);
   const pods = getLastValue(survey.cluster.kubernetes)?.placement?.pods ?? [];
-  return pods.filter(({ workload, isReady, isTerminating }) => working.has(workload) && !isReady && !isTerminating);
+  return pods.filter(({ workload, isReady, isTerminating }) => working.has(workload.key) && !isReady && !isTerminating);
 }
 
 export const listFailingSinceUpgrade = (input: PlanInput): readonly string[] => [
-  ...new Set(listPodsFailingSinceUpgrade(input).map(({ workload }) => workload)),
+  ...new Set(listPodsFailingSinceUpgrade(input).map(({ workload }) => workload.key)),
 ];
 
 /** The addresses of the nodes on which those pods run. They go back first. */

@@ -4,7 +4,7 @@ import type { WorkloadKey } from '../../domain/kubernetes/workload.ts';
 import { sanitizeMessage } from '../../text/sanitize.ts';
 import { conditionsSchema, listSchema, oneLineSchema, optionalLineSchema, quantitySchema } from '../client/schemas.ts';
 import { probeFields } from '../probes/http-probe.ts';
-import { findOwner, getOwnerKey } from './pod-owner.ts';
+import { findOwner, getPodWorkload } from './pod-owner.ts';
 
 const messageSchema = z
   .string()
@@ -96,7 +96,7 @@ export function getWorkloadKey({ metadata, spec }: PodObject): WorkloadKey | nul
   if (!owner || ['Job', 'Node'].includes(owner.kind)) return null;
   // A virtual machine's pod never restarts, but is meant to stay.
   if ((spec?.restartPolicy ?? 'Always') !== 'Always' && owner.kind !== 'VirtualMachineInstance') return null;
-  return getOwnerKey(metadata);
+  return getPodWorkload(metadata)?.key ?? null;
 }
 
 /** Init containers come first, because while one is failing, the others only report that the pod is initialising. */

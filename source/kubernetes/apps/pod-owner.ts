@@ -1,6 +1,6 @@
 import { releasedHashAnnotation, templateHashLabel } from '../../domain/kubernetes/drain-marks.ts';
-import type { WorkloadKey } from '../../domain/kubernetes/workload.ts';
-import { formatWorkloadKey } from '../../domain/kubernetes/workload.ts';
+import type { WorkloadRef } from '../../domain/kubernetes/workload.ts';
+import { toWorkloadRef } from '../../domain/kubernetes/workload.ts';
 
 type Optional<Key extends string> = { readonly [Name in Key]?: string | null | undefined } | null | undefined;
 
@@ -39,12 +39,12 @@ interface OwnedMetadata extends MarkedMetadata {
 }
 
 /** The pod's owner, or that one's Deployment. Null if it has none. */
-export function getOwnerKey(metadata: OwnedMetadata): WorkloadKey | null {
+export function getPodWorkload(metadata: OwnedMetadata): WorkloadRef | null {
   const { namespace, labels } = metadata;
   const owner = findOwner(metadata);
   if (!owner) return null;
   const hash = `-${labels?.[templateHashLabel]}`;
   if (owner.kind === 'ReplicaSet' && owner.name.endsWith(hash))
-    return formatWorkloadKey({ kind: 'Deployment', namespace, name: owner.name.slice(0, -hash.length) });
-  return formatWorkloadKey({ kind: owner.kind, namespace, name: owner.name });
+    return toWorkloadRef('Deployment', namespace, owner.name.slice(0, -hash.length));
+  return toWorkloadRef(owner.kind, namespace, owner.name);
 }

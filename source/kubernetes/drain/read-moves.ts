@@ -1,9 +1,8 @@
 import * as z from 'zod';
 import type { MoveQuery, MoveReading } from '../../domain/drain/moves.ts';
 import { templateHashLabel } from '../../domain/kubernetes/drain-marks.ts';
-import { parseWorkloadKey } from '../../domain/kubernetes/workload.ts';
+import type { WorkloadRef } from '../../domain/kubernetes/workload.ts';
 import { parseEndpointSlice } from '../apps/endpoint-slices.ts';
-import { getOwnerKey } from '../apps/pod-owner.ts';
 import type { KubernetesClient } from '../client/api.ts';
 import { podsListRequest, readResourceList } from '../cluster/read-kubernetes.ts';
 import { toPlacementPod } from '../forecast/placement-pod.ts';
@@ -34,16 +33,15 @@ function mergeSelectors(all: readonly Readonly<Record<string, string>>[]): strin
 }
 
 /** A list fails if its API is missing, whereas a GET would look as if the Deployment were deleted. */
-async function readDeployment(api: KubernetesClient, key: string) {
-  const { kind, namespace, name } = parseWorkloadKey(key);
+async function readDeployment(api: KubernetesClient, { kind, namespace, name, key }: WorkloadRef) {
   if (kind !== 'Deployment') return undefined;
   const path = getNamespacedPath('/apis/apps/v1', 'deployments', namespace);
   const list = { path, resource: 'deployments', fieldSelector: `metadata.name=${name}`, item: selectingSchema };
   return (await readResourceList(api, list)).find((one) => getDeploymentKey(one) === key);
 }
 
-async function readWorkloads(api: KubernetesClient, namespace: string, keys: readonly string[]) {
-  const deployments = await Promise.all(keys.map((key) => readDeployment(api, key)));
+async function readWorkloads(api: KubernetesClient, namespace: string, workloads: readonly WorkloadRef[]) {
+  const deployments = await Promise.all(workloads.map((workload) => readDeployment(api, workload)));
   const labelSelector = mergeSelectors(deployments.map((one) => one?.spec.selector?.matchLabels ?? {}));
   const path = getNamespacedPath('/api/v1', 'pods', namespace);
   const list = { ...podsListRequest, path, item: placementPodSchema, ...(labelSelector && { labelSelector }) };
@@ -64,14 +62,15 @@ async function readSlices(api: KubernetesClient, namespace: string, services: Mo
 
 /** @throws AppError without secrets if the API server refuses or does not respond */
 export async function readMoves(api: KubernetesClient, { workloads, services }: MoveQuery): Promise<MoveReading> {
-  const namespaces = [...Map.groupBy(new Set(workloads), (key) => parseWorkloadKey(key).namespace)];
+  const distinct = new Map(workloads.map((workload) => [workload.key, workload])).values();
+  const namespaces = [...Map.groupBy(distinct, ({ namespace }) => namespace)];
   const [found, slices] = await Promise.all([
-    Promise.all(namespaces.map(([namespace, keys]) => readWorkloads(api, namespace, keys))),
+    Promise.all(namespaces.map(([namespace, own]) => readWorkloads(api, namespace, own))),
     Promise.all(namespaces.map(([namespace]) => readSlices(api, namespace, services))),
   ]);
   const around = { volumes: new Map(), sharedClaims: new Set<string>(), namespaces: null };
   return {
-    pods: found.flatMap(({ pods }) => pods).map((pod) => toPlacementPod(pod, getOwnerKey(pod.metadata), around)),
+    pods: found.flatMap(({ pods }) => pods).map((pod) => toPlacementPod(pod, around)),
     slices: slices.flat().filter((slice) => slice !== null),
     deployments: new Map(
       found

@@ -19,8 +19,8 @@ export class ReleaseRehearsal {
   /** Gives a blocker to the pods that are refused. One without a response has none, and is tried again next time. */
   async apply(kubeconfig: string, placement: Placement, limits: ApiRequestOptions): Promise<Placement> {
     const candidates = placement.pods.filter(({ surge, isTerminating }) => surge?.blocker === null && !isTerminating);
-    const isLarge = new Set(candidates.map(({ workload }) => workload)).size > maxTrials;
-    const getKey = (pod: PlacementPod): string => (isLarge ? pod.namespace : pod.workload);
+    const isLarge = new Set(candidates.map(({ workload }) => workload.key)).size > maxTrials;
+    const getKey = (pod: PlacementPod): string => (isLarge ? pod.namespace : pod.workload.key);
     const known = new Map([...this.#known].filter(([, { at }]) => Date.now() - at < maxAgeMs));
     this.#known = known;
     const due = [...Map.groupBy(candidates, getKey)].filter(([key]) => !known.has(key)).slice(0, maxTrials);

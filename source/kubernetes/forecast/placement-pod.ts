@@ -1,9 +1,8 @@
 import { parseTimestamp } from '../../domain/base/age.ts';
 import type { NodeTerms, PlacementPod, PodTerm, SpreadRule } from '../../domain/forecast/placement.ts';
 import { type LabelRequirement, matchesLabelSelector } from '../../domain/kubernetes/label-selector.ts';
-import type { WorkloadKey } from '../../domain/kubernetes/workload.ts';
-import { toWorkloadKey } from '../../domain/kubernetes/workload.ts';
-import { findOwner, getReleasedHash } from '../apps/pod-owner.ts';
+import { toWorkloadRef } from '../../domain/kubernetes/workload.ts';
+import { findOwner, getPodWorkload, getReleasedHash } from '../apps/pod-owner.ts';
 import type { ListedNamespace, ListedPlacementPod, ListedPodTerm, ListedVolume } from './placement-schemas.ts';
 
 export interface PodSurroundings {
@@ -170,13 +169,10 @@ function describeImagesAndData(spec: Spec, claims: readonly string[]): Partial<P
   };
 }
 
-export function toPlacementPod(
-  pod: ListedPlacementPod,
-  owner: WorkloadKey | null,
-  around: PodSurroundings,
-): PlacementPod {
+export function toPlacementPod(pod: ListedPlacementPod, around: PodSurroundings): PlacementPod {
   const { metadata, spec, status } = pod;
   const { namespace, labels } = metadata;
+  const owner = getPodWorkload(metadata);
   const name = `${namespace}/${metadata.name}`;
   const releasedHash = getReleasedHash(metadata);
   const kind = releasedHash ? 'ReplicaSet' : (findOwner(metadata)?.kind ?? 'Pod');
@@ -193,7 +189,7 @@ export function toPlacementPod(
     name,
     namespace,
     labels,
-    workload: owner ?? toWorkloadKey('Pod', name),
+    workload: owner ?? toWorkloadRef('Pod', namespace, metadata.name),
     node: spec.nodeName || null,
     isReady: status?.conditions ?? false,
     isTerminating: Boolean(metadata.deletionTimestamp),

@@ -2,7 +2,6 @@ import * as z from 'zod';
 import { createServiceResolver } from '../../domain/forecast/host-names.ts';
 import type { Placement, PlacementPod } from '../../domain/forecast/placement.ts';
 import { endpointSlicesPath, parseEndpointSlice } from '../apps/endpoint-slices.ts';
-import { getOwnerKey } from '../apps/pod-owner.ts';
 import type { KubernetesClient } from '../client/api.ts';
 import { nodesListRequest, podsListRequest, readResourceList } from '../cluster/read-kubernetes.ts';
 import { listClaimNames, needsNamespaceLabels, type PodSurroundings, toPlacementPod } from './placement-pod.ts';
@@ -84,7 +83,7 @@ export async function readPodsAndNodes<P extends z.ZodType, N extends z.ZodType>
     .map(([, pod]) => pod)
     .filter(({ status }) => !['Succeeded', 'Failed'].includes(status?.phase ?? ''));
   const around = await readSurroundings(api, unfinished);
-  const placed = new Map(unfinished.map((pod) => [toPlacementPod(pod, getOwnerKey(pod.metadata), around), pod]));
+  const placed = new Map(unfinished.map((pod) => [toPlacementPod(pod, around), pod]));
   const [addRules, slices] = forecast
     ? await Promise.all([readSuccessorRules(api, placed, around, forecast), readSlices(api)])
     : [];

@@ -190,7 +190,7 @@ export async function readSuccessorRules(
         one.namespace === service?.namespace &&
         matchesLabelSelector({ matchLabels, matchExpressions: [] }, one.labels),
     );
-    return [...new Set(own.map(({ workload }) => workload))];
+    return [...new Set(own.map(({ workload }) => workload.key))];
   }
   const served = guards.map((webhook) => ({ ...webhook, servers: listServers(webhook) }));
   const labelsByNamespace = new Map(namespaces.map(({ name, labels }) => [name, labels]));
@@ -209,7 +209,7 @@ export async function readSuccessorRules(
       canSurge &&
       assessSurge(pod, listed, {
         volumes,
-        deployment: deploymentsByKey.get(pod.workload),
+        deployment: deploymentsByKey.get(pod.workload.key),
         services: own.map(({ spec }) => spec),
         adopters: adoptersByNamespace.get(pod.namespace)?.flatMap(({ spec }) => spec?.selector ?? []) ?? [],
         quotas: quotasByNamespace.get(pod.namespace)?.flatMap(({ status }) => status ?? []) ?? [],
@@ -229,7 +229,7 @@ export async function readSuccessorRules(
       doubt: refusal ?? pod.doubt,
       ...(weight && { weight }),
       ...(surge && { surge }),
-      ...(ordered.has(pod.workload) && { isOrdered: true }),
+      ...(ordered.has(pod.workload.key) && { isOrdered: true }),
       ...(webhooks.length > 0 && { webhooks }),
     };
   };

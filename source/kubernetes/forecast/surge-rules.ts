@@ -4,7 +4,7 @@ import type { SurgeBlocker } from '../../domain/forecast/types.ts';
 import { startFirstAnnotation, templateHashLabel } from '../../domain/kubernetes/drain-marks.ts';
 import type { LabelSelector } from '../../domain/kubernetes/label-selector.ts';
 import { matchesLabelSelector } from '../../domain/kubernetes/label-selector.ts';
-import { formatWorkloadKey, parseWorkloadKey } from '../../domain/kubernetes/workload.ts';
+import { formatWorkloadKey } from '../../domain/kubernetes/workload.ts';
 import { countSchema } from '../apps/owners.ts';
 import { oneLineSchema, stringRecordSchema } from '../client/schemas.ts';
 import { getAmount, type PodSurroundings } from './placement-pod.ts';
@@ -199,7 +199,7 @@ export function assessSurge(
   sources: SurgeSources,
 ): PodSurge | undefined {
   const { deployment } = sources;
-  const { kind } = parseWorkloadKey(pod.workload);
+  const { kind } = pod.workload;
   if (kind !== 'Deployment')
     return pod.hasOwner && !pod.isDaemon ? { blocker: kind === 'StatefulSet' ? kind : 'not a Deployment' } : undefined;
   if (!deployment?.metadata.uid || !deployment.spec.strategy) return undefined;

@@ -101,7 +101,7 @@ export class PodReplacer {
       (pod) => !accepted.includes(pod.workload) && !this.#tried.has(pod.name),
     );
     const workloads = new Set([...due, ...found].map(({ workload }) => workload));
-    this.replaced = here.flatMap((pod) => (workloads.has(pod.workload) ? pod.name : []));
+    this.replaced = here.flatMap((pod) => (workloads.has(pod.workload.key) ? pod.name : []));
     this.#hasSiblings = this.replaced.length > workloads.size;
     return { placement, due };
   }

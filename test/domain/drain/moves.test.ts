@@ -17,6 +17,7 @@ import {
   withoutChanges,
 } from '../../../source/domain/drain/temporary-changes.ts';
 import { upcomingDrainTaint } from '../../../source/domain/kubernetes/drain-marks.ts';
+import { parseWorkloadKey } from '../../../source/domain/kubernetes/workload.ts';
 import { withoutPassableBudgets } from '../../../source/domain/preflight/disruptions.ts';
 import {
   type CoreObject,
@@ -129,7 +130,10 @@ it('asks for the Services that have the old pod, ready or not, or for all if the
     ...{ id, service: `default/${id}` },
     endpoints: [{ pod: `default/${id}-1`, node: 'a', isReady: false }],
   }));
-  expect(toRetireQuery([old], slices)).toEqual({ workloads: [old.workload], services: ['default/web'] });
+  expect(toRetireQuery([old], slices)).toEqual({
+    workloads: [parseWorkloadKey(old.workload)],
+    services: ['default/web'],
+  });
   expect(toRetireQuery([old], undefined).services).toBeNull();
 });
 

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { getLastValue, type Loaded } from '../../../source/domain/base/loaded.ts';
 import { getNodeRole, type NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
+import { parseWorkloadKey } from '../../../source/domain/kubernetes/workload.ts';
 import { buildPowerPlan } from '../../../source/domain/power/make-power-plan.ts';
 import { checkRollbackBoot } from '../../../source/domain/power/rollback.ts';
 import { getDrainMode } from '../../../source/domain/preflight/drain-mode.ts';
@@ -134,10 +135,10 @@ it('names what has failed since the upgrade, and takes its node back first', () 
   const input = inputFor('v1.13.3');
   const report = getLastValue(input.survey.cluster.kubernetes) ?? expect.unreachable();
   const pods = [
-    { workload: 'Deployment shop/web', node: 'ryzen', isReady: false, isTerminating: false },
-    { workload: 'Deployment shop/web', node: 'intel', isReady: true, isTerminating: false },
-    { workload: 'Deployment shop/web', node: 'intel', isReady: false, isTerminating: true },
-    { workload: 'Deployment shop/never', node: 'm1mac', isReady: false, isTerminating: false },
+    { workload: parseWorkloadKey('Deployment shop/web'), node: 'ryzen', isReady: false, isTerminating: false },
+    { workload: parseWorkloadKey('Deployment shop/web'), node: 'intel', isReady: true, isTerminating: false },
+    { workload: parseWorkloadKey('Deployment shop/web'), node: 'intel', isReady: false, isTerminating: true },
+    { workload: parseWorkloadKey('Deployment shop/never'), node: 'm1mac', isReady: false, isTerminating: false },
   ];
   const kubernetes = ok({ ...report, placement: { pods } as never });
   const broken = { ...input, survey: { ...input.survey, cluster: { ...input.survey.cluster, kubernetes } } };

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { getOwnerKey } from '../../../source/kubernetes/apps/pod-owner.ts';
+import { getPodWorkload } from '../../../source/kubernetes/apps/pod-owner.ts';
 
 const labels = { 'pod-template-hash': '5d8f' };
 const owner = (kind: string, name: string, controller = true) => ({ kind, name, controller });
@@ -17,5 +17,5 @@ it.each([
   ],
   [null, { ownerReferences: [owner('Deployment', 'web', false)] }],
 ])('names %s as the owner of a pod (%#)', (key, metadata) => {
-  expect(getOwnerKey({ namespace: 'apps', ...metadata })).toBe(key);
+  expect(getPodWorkload({ namespace: 'apps', ...metadata })?.key ?? null).toBe(key);
 });

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import type { MoveQuery } from '../../../source/domain/drain/moves.ts';
+import { parseWorkloadKey } from '../../../source/domain/kubernetes/workload.ts';
 import type { KubernetesClient } from '../../../source/kubernetes/client/api.ts';
 import { readMoves } from '../../../source/kubernetes/drain/read-moves.ts';
 import { deploymentObject } from '../../helpers/scheduling.ts';
@@ -27,7 +28,7 @@ const key = (name: string) => `Deployment default/${name}`;
 
 it('asks only for the Deployment, its pods and its Services', async () => {
   const services = ['default/web', 'default/web-lb', 'other/wiki'];
-  expect(await listSelectors({ workloads: [key('web'), key('web')], services })).toEqual({
+  expect(await listSelectors({ workloads: [key('web'), key('web')].map(parseWorkloadKey), services })).toEqual({
     deployments: ['metadata.name=web'],
     pods: ['app in (web),tier in (front)'],
     endpointslices: ['kubernetes.io/service-name in (web,web-lb)'],
@@ -40,12 +41,16 @@ it.each([
   ['no label if a Deployment is gone', key('gone'), null],
   ['no label for another kind of owner', 'StatefulSet default/wiki', null],
 ])("lists a namespace's pods once, by %s", async (_, other, selector) => {
-  expect((await listSelectors({ workloads: [key('web'), other], services: [] })).pods).toEqual([selector]);
+  expect((await listSelectors({ workloads: [key('web'), other].map(parseWorkloadKey), services: [] })).pods).toEqual([
+    selector,
+  ]);
 });
 
 it.each([
   ['no EndpointSlices for pods without a Service', [], undefined],
   ['all EndpointSlices of the namespace if the Services are unknown', null, [null]],
 ])('lists %s', async (_, services, selectors) => {
-  expect((await listSelectors({ workloads: [key('web')], services })).endpointslices).toEqual(selectors);
+  expect((await listSelectors({ workloads: [key('web')].map(parseWorkloadKey), services })).endpointslices).toEqual(
+    selectors,
+  );
 });

@@ -44,7 +44,7 @@ it.each([
   ['StatefulSet default/web-abc', controlledBy('StatefulSet', 'web-abc')],
   ['Pod default/web', { ownerReferences: [{ kind: 'ConfigMap', name: 'web' }] }],
 ])('names the workload %s', async (key, owner) => {
-  expect((await readPod({}, { labels: { 'pod-template-hash': 'abc' }, ...owner }))?.workload).toBe(key);
+  expect((await readPod({}, { labels: { 'pod-template-hash': 'abc' }, ...owner }))?.workload.key).toBe(key);
 });
 
 it.each<[object, boolean, string[]]>([

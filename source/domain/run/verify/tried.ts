@@ -83,7 +83,7 @@ function listFittingWorkloads(placement: Placement, drained: string, targets: re
     scene.mayLand(pod, node) &&
     listPlacementLimits(scene, pod).every(({ mayPass, getSlack }) => mayPass(node) && getSlack(node) >= 0);
   const pods = lookup.listPodsOn(drained).filter((pod) => isFreeToMove(pod) && targets.some((node) => fits(pod, node)));
-  return [...new Set(pods.map(({ workload }) => workload))];
+  return [...new Set(pods.map(({ workload }) => workload.key))];
 }
 
 /**

@@ -43,7 +43,7 @@ function afterFirstNode() {
 async function read(objects: readonly CoreObject[]) {
   const missing = ['m1mac', 'intel', 'ryzen'].filter((name) => !objects.some(({ metadata }) => metadata.name === name));
   const placement = await readPlacementOf([...missing.map((name) => nodeObject(name)), ...objects]);
-  const workloads = [...Map.groupBy(placement.pods, ({ workload }) => workload)].map(
+  const workloads = [...Map.groupBy(placement.pods, ({ workload }) => workload.key)].map(
     ([key, pods]) => [key, { pods: pods.map(({ node }) => podOn(node)) }] as const,
   );
   return workloadReading(Object.fromEntries(workloads), { placement });
