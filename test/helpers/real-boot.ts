@@ -29,3 +29,19 @@ export function withRealBoot(lines: readonly string[], bootedAt: number, now: nu
   // The doctor parses the same array only once.
   return lines.length === 0 ? boot : [...boot, ...lines];
 }
+
+/** These lines describe only the recording's virtual machine: its memory map, firmware tables, devices and kernel options. */
+const virtualMachinePattern =
+  /\[(?:mem|io) +0x|QEMU|BOCHS|EDK II|^efi: |e820|^(?:pci|pci_bus|virtio\w+|scsi|sr) |^(?:scsi host|cdrom|CPU topo|smpboot|On node)|_pfn|nr_cpu_ids|CPUs=|^Unknown kernel command|selinux=0|disabled on command|^(?:mitigations|Spec\w+|ITS|MDS)\b|CPU (?:family|model)|^x86\/CPU|MHz processor|Refined TSC|BogoMIPS|setting system clock|^DMI: Memory|^Built 1 zone|^ ?vda: |microarchitecture|secureboot/;
+/** A configuration was applied while the machine booted, which the doctor would take for a change. */
+const applyPattern = /apply config request|configuration persisted/;
+
+/** Returns what source/simulator/logs/recorded-boot.json must hold: "MS LEVEL TEXT". Every warning of the kernel stays. */
+export const listPracticeBootLines = (): readonly string[] =>
+  recordedBoot.flatMap((line) => {
+    const [, facility, level, time = '', text = ''] = /^(\w+): +(\w+): \[(.+?)\]: (.*)/.exec(line) ?? [];
+    const isWarning = facility === 'kern' && level === 'warning';
+    if (!facility || applyPattern.test(text) || (virtualMachinePattern.test(text) && !isWarning)) return [];
+    const rest = facility === 'kern' ? `${level} ${text.trim()}` : text.replace('[talos]', 'talos');
+    return `${Date.parse(time) - start} ${rest}`;
+  });

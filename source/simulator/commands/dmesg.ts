@@ -42,7 +42,8 @@ export function createLogCutFault(call: TalosctlCall): LogCutFault {
   };
 }
 
-const kernelBufferMessages = 400;
+/** The boot has about 500, and stays in the buffer for weeks. */
+const kernelBufferMessages = 2000;
 
 /** Simulates `dmesg [-f] [--tail]`. `--tail` prints only new messages, and node errors are printed last. */
 export async function simulateDmesg(call: TalosctlCall): Promise<number> {

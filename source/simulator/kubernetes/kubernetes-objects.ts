@@ -15,9 +15,8 @@ import { listTaintedNodes } from '../applications/schedule.ts';
 import { isFaultActive } from '../cluster/faults.ts';
 import { findFaultIntervals } from '../cluster/periods.ts';
 import type { NodeState, World } from '../cluster/world-state.ts';
-import { inventKernelVersion } from '../logs/kernel-log-file.ts';
 import { listSimulatedContainers, type SimulatedContainer } from '../machine/containers.ts';
-import { getSimulatedBootId } from '../machine/kernel.ts';
+import { getSimulatedBootId, inventKernelVersion } from '../machine/kernel.ts';
 import { getTupprLabels, listUpgradeJobPods, tupprNodeKeys } from '../other-upgrader/objects.ts';
 import { listOutdatedNodes } from '../other-upgrader/state.ts';
 import {

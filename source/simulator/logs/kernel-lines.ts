@@ -15,12 +15,10 @@ export interface SimulatedLogLine {
   readonly text: string;
 }
 
+export type DmesgOrigin = `kern: ${'debug' | 'info' | 'notice' | 'warning' | 'err'}` | 'talos';
+
 /** `dmesg` and Talos's kernel log file use the same format. */
-export function createDmesgLine(
-  at: number,
-  origin: 'kern: info' | 'kern: notice' | 'kern: warning' | 'kern: err' | 'talos',
-  message: string,
-): SimulatedLogLine {
+export function createDmesgLine(at: number, origin: DmesgOrigin, message: string): SimulatedLogLine {
   const time = `[${new Date(at).toISOString()}]`;
   if (origin === 'talos') return { at, text: `user: warning: ${time}: [talos] ${message}` };
   return { at, text: `kern: ${origin.slice('kern: '.length).padStart(7)}: ${time}: ${message}` };

@@ -2,6 +2,7 @@ import type { FaultName } from '../cluster/fault-catalogue.ts';
 import { findFaultIntervals } from '../cluster/periods.ts';
 import type { SimulatedNode } from '../cluster/scenario.ts';
 import type { NodeState, World } from '../cluster/world-state.ts';
+import { inventKernelVersion } from '../machine/kernel.ts';
 import { dayMs } from '../units.ts';
 import { getMachineReleases } from '../upgrade/releases.ts';
 import { buildOomKillLogLines, createDmesgLine, type SimulatedLogLine } from './kernel-lines.ts';
@@ -97,7 +98,3 @@ export function buildKernelLogFile(world: World, state: NodeState): string {
   });
   return lines.map(({ text }) => text).join('\n');
 }
-
-/** Each Talos patch release gets another kernel, so that an upgrade has something to compare. */
-export const inventKernelVersion = (talosVersion: string): string =>
-  `6.18.${26 + Number.parseInt(talosVersion.split('.')[2] ?? '0', 10)}-talos`;

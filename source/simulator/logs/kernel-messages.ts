@@ -3,7 +3,7 @@ import { getPartitionDevice, listSystemPartitions } from '../machine/disks.ts';
 import { getSystemInformation } from '../machine/hardware.ts';
 import { getUplinkName, getVethName, listHostLinks } from '../machine/network-links.ts';
 import { pickBySeed } from '../seeded-random.ts';
-import { minuteMs, secondMs } from '../units.ts';
+import { hourMs, minuteMs, secondMs } from '../units.ts';
 import { createDmesgLine, type SimulatedLogLine } from './kernel-lines.ts';
 import type { LogGenerator } from './log-texts.ts';
 import { listRecordedBootLines } from './recorded-boot.ts';
@@ -19,23 +19,15 @@ function listDiskMessages({ installed, node }: NodeState): readonly string[] {
       .filter((disk) => disk.startsWith('sd'))
       .map((disk, at) => `sd ${at}:0:0:0: [${disk}] Attached SCSI disk`),
     `${systemDisk}: ${partitions.join(' ')}`,
-    ...partitions
-      .slice(-2)
-      .map((device, at) => (installed.encryptionKey ? `dm-${at}` : device))
-      .flatMap((device) => [`XFS (${device}): Mounting V5 Filesystem`, `XFS (${device}): Ending clean mount`]),
   ];
 }
 
-function listBootMessages(state: NodeState): readonly string[] {
-  const { cores, memoryMegabytes, extensions } = state.node;
+/** These take the place of the devices in the recorded boot. */
+function listHardwareMessages(state: NodeState): readonly string[] {
+  const { extensions } = state.node;
   const { manufacturer, productName } = getSystemInformation(state);
   return [
     `DMI: ${manufacturer} ${productName}`,
-    `smp: Brought up 1 node, ${cores} CPUs`,
-    `Memory: ${memoryMegabytes * 1000}K/${memoryMegabytes * 1024}K available`,
-    'SELinux:  Initializing.',
-    'NET: Registered PF_INET6 protocol family',
-    'Run /init as init process',
     ...(extensions.some(({ name }) => name === 'i915')
       ? ['[drm] Initialized i915 1.6.0 for 0000:00:02.0 on minor 0']
       : []),
@@ -51,7 +43,7 @@ const toLines = (at: number, messages: readonly string[], gapMs: number): readon
   messages.map((message, index) => createDmesgLine(at + (index + 1) * gapMs, 'kern: info', message));
 
 /** Returns the lines of the boot, and those of the bridge as pods come and go. */
-export function listKernelEventLines(state: NodeState): readonly SimulatedLogLine[] {
+export function listKernelEventLines(world: World, state: NodeState): readonly SimulatedLogLine[] {
   const bridgeLines = state.applicationPods.flatMap(({ id, from, to }, index) => {
     const start = Math.max(from, state.bootedAt + 12 * secondMs + 310 * index);
     if (to <= start) return [];
@@ -62,7 +54,11 @@ export function listKernelEventLines(state: NodeState): readonly SimulatedLogLin
       ...(Number.isFinite(to) ? toLines(to, [`${link}: left promiscuous mode`, `${port} disabled state`], 3) : []),
     ];
   });
-  return [...toLines(state.bootedAt, listBootMessages(state), 137), ...listRecordedBootLines(state), ...bridgeLines];
+  return [
+    ...listRecordedBootLines(world, state),
+    ...toLines(state.bootedAt, listHardwareMessages(state), 137),
+    ...bridgeLines,
+  ];
 }
 
 /** After the boot a healthy kernel is silent, and only Talos writes to its log. */
@@ -84,6 +80,8 @@ const quietLogGenerator: LogGenerator = {
   },
 };
 
-/** A cluster without applications writes often enough to fill the kernel's buffer, as in the recordings. */
+/** A cluster without applications has lately written as often as in the recordings, but not enough to push out its boot. */
 export const getKernelLogGenerator = ({ scenario }: World): LogGenerator =>
-  scenario.applications ? quietLogGenerator : { ...quietLogGenerator, every: 80 * secondMs, spread: minuteMs };
+  scenario.applications
+    ? quietLogGenerator
+    : { ...quietLogGenerator, every: 80 * secondMs, spread: minuteMs, since: scenario.startedAt - 9 * hourMs };

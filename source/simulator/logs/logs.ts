@@ -107,7 +107,7 @@ export function getSimulatedKernelLog(world: World, state: NodeState): ServiceLo
   const text = `user: warning: [${new Date(at).toISOString()}]: [talos] task unmountPodMounts (1/1): starting`;
   const kills = buildOomKillLogLines(world, state).filter((line) => line.at > state.bootedAt);
   return mergeLogSources(
-    [...listKernelEventLines(state), ...kills, ...(state.has('reboot-hangs') ? [{ at, text }] : [])],
+    [...listKernelEventLines(world, state), ...kills, ...(state.has('reboot-hangs') ? [{ at, text }] : [])],
     [routineSeries(world, state, 'kernel', getKernelLogGenerator(world))],
   );
 }

@@ -1,46 +1,88 @@
-import type { NodeState } from '../cluster/world-state.ts';
-import { getUplinkName } from '../machine/network-links.ts';
-import { createDmesgLine, type SimulatedLogLine } from './kernel-lines.ts';
+import type { NodeState, World } from '../cluster/world-state.ts';
+import { getPartitionDevice, listSystemPartitions } from '../machine/disks.ts';
+import { getSystemInformation } from '../machine/hardware.ts';
+import { formatProcCmdline, inventKernelVersion } from '../machine/kernel.ts';
+import { getGatewayAddress, getUplinkName } from '../machine/network-links.ts';
+import { createDmesgLine, type DmesgOrigin, type SimulatedLogLine } from './kernel-lines.ts';
+import recordedLines from './recorded-boot.json' with { type: 'json' };
 
-type Origin = Parameters<typeof createDmesgLine>[1];
+// The kernel log of a real boot that went well (test/fixtures/real-vm/worker-boot-dmesg.txt.gz), with its harmless
+// errors. Each line is "MS LEVEL TEXT". Lines about the devices of that virtual machine are left out.
 
-const says = (controller: string, message: string, fields = ''): readonly [Origin, string] => [
-  'talos',
-  `${message} {"component": "controller-runtime", "controller": "${controller}"${fields}}`,
-];
+/** The recorded boot took 104 s. A simulated one is ten times as fast. */
+const speedUp = 10;
 
-const assigns = (address: string, link: string) =>
-  says('network.AddressSpecController', 'assigned address', `, "address": "${address}", "link": "${link}"`);
+type Replacement = readonly [recorded: RegExp, own: string];
 
-const healthCheckError = 'Health check failed: rpc error: code = DeadlineExceeded desc = context deadline exceeded';
+/** The recorded disk is vda, and its partitions 2 to 4 are META, STATE and EPHEMERAL. */
+function listDiskReplacements({ installed }: NodeState): readonly Replacement[] {
+  const partitions = listSystemPartitions(installed).slice(-3);
+  const devices = partitions.flatMap((partition, at): readonly Replacement[] => {
+    const device = getPartitionDevice(installed, partition);
+    return [
+      [new RegExp(`(?<=XFS \\()vda${at + 2}`), installed.encryptionKey ? `dm-${at - 1}` : device],
+      [new RegExp(`(?<=/dev/)vda${at + 2}`), device],
+    ];
+  });
+  // The node's own disk may be vda too, with higher numbers, so the last partition is replaced first.
+  return [
+    ...devices.toReversed(),
+    [/(?<=\/dev\/)vda(?=")/, installed.systemDisk],
+    [/(?<=disk size is )\d+/, String(Math.floor((partitions.at(-1)?.bytes ?? 0) / 2 ** 20))],
+  ];
+}
 
-/**
- * The warnings and errors of a real boot that went well, in their order, and the addresses that arrived between them
- * (test/fixtures/real-vm/worker-boot-dmesg.txt.gz). Its other lines describe hardware that the simulated machines lack.
- */
-export const listRecordedBootMessages = (address: string, link: string): readonly (readonly [Origin, string])[] => [
-  ['kern: info', 'tsc: Fast TSC calibration failed'],
-  ['kern: warning', 'tsc: Unable to calibrate against PIT'],
-  ['kern: warning', 'sr 0:0:0:0: Power-on or device reset occurred'],
-  [
-    'kern: warning',
-    'device-mapper: core: CONFIG_IMA_DISABLE_HTABLE is disabled. Duplicate IMA measurements will not be recorded in the IMA log.',
-  ],
-  ['talos', 'TPM device is not available, skipping PCR extension'],
-  assigns('127.0.0.1/8', 'lo'),
-  ['talos', `service[containerd](Running): ${healthCheckError}`],
-  ['talos', 'service[containerd](Running): Health check successful'],
-  assigns('169.254.116.108/32', 'lo'),
-  says(
-    'k8s.NodeIPController',
-    'no suitable node IP found, please make sure .machine.kubelet.nodeIP filters and pod/service subnets are set up correctly',
-  ),
-  assigns(`${address}/24`, link),
-  ['talos', `service[cri](Running): ${healthCheckError} while waiting for connections to become ready`],
-  ['talos', 'service[cri](Running): Health check successful'],
-];
+/** Each node keeps its own names, versions and hardware. */
+function listReplacements(world: World, state: NodeState): readonly Replacement[] {
+  const { node } = state;
+  const { cores, memoryMegabytes } = node;
+  return [
+    [/(?<=^Linux version ).*/, `${inventKernelVersion(node.talosVersion)} (root@buildkitsandbox) #1 SMP`],
+    [/(?<=[Cc]ommand line: ).*/, formatProcCmdline(world, state)],
+    [/(?<=booting Talos ).*/, node.talosVersion],
+    [/(?<=kubelet:)v[\d.]+/, node.kubernetesVersion],
+    [/(?<=\[initramfs\] CPU: ).*/, `${getSystemInformation(state).processor}, ${cores} core(s)`],
+    [/(?<=Brought up 1 node, ).*/, `${cores} CPUs`],
+    [/(?<=^Memory: ).*/, `${memoryMegabytes * 1000}K/${memoryMegabytes * 1024}K available`],
+    [/(?<=memory size is )\d+/, String(memoryMegabytes)],
+    [/(?<=extension schematic ).*/, node.schematic ?? ''],
+    [/(?<="node_id": ")\w+/, node.nodeId],
+    [/(?<="hostname": ")vm-2/, node.hostname],
+    [/(?<=TimeServerSpecController", "addresses": \[")10\.77\.0\.1/, 'time.cloudflare.com'],
+    [/10\.77\.0\.12/, node.address],
+    [/10\.77\.0\.1\b/, getGatewayAddress(state)],
+    [/enp0s4/, getUplinkName(state)],
+    ...listDiskReplacements(state),
+  ];
+}
 
-export const listRecordedBootLines = (state: NodeState): readonly SimulatedLogLine[] =>
-  listRecordedBootMessages(state.node.address, getUplinkName(state)).map(([origin, message], index) =>
-    createDmesgLine(state.bootedAt + 500 + index * 290, origin, message),
-  );
+const x86Pattern = /^x86|BIOS-|APIC|tsc|TSC|hpet|HPET|MTRR|i8042|serio|\.\.TIMER|NX \(/;
+/** A node that is still booting has not come this far. */
+const endOfBootPattern = /service\[kubelet\]\(Running\): Health check successful/;
+
+function buildLines({ node, bootedAt, booting }: NodeState, replacements: readonly Replacement[]) {
+  const end = booting ? recordedLines.findIndex((line) => endOfBootPattern.test(line)) : undefined;
+  let at = bootedAt;
+  return recordedLines.slice(0, end).flatMap((line) => {
+    const [, ms, level, recorded = ''] = /^(\d+) (\w+) (.*)/.exec(line) ?? [];
+    if (node.architecture !== 'amd64' && x86Pattern.test(recorded)) return [];
+    if (node.schematic === null && recorded.includes('extension schematic')) return [];
+    // The kernel's clock steps back when it is calibrated.
+    at = Math.max(at, bootedAt + Math.floor(Number(ms) / speedUp));
+    const text = replacements.reduce((done, [pattern, own]) => done.replace(pattern, () => own), recorded);
+    return createDmesgLine(at, (level === 'talos' ? level : `kern: ${level}`) as DmesgOrigin, text);
+  });
+}
+
+/** A log that is followed is built again several times a second. */
+const linesByBoot = new Map<string, readonly SimulatedLogLine[]>();
+const maxKeptBoots = 200;
+
+export function listRecordedBootLines(world: World, state: NodeState): readonly SimulatedLogLine[] {
+  const replacements = listReplacements(world, state);
+  const key = JSON.stringify([state.bootedAt, state.booting, replacements.map(([, own]) => own)]);
+  const lines = linesByBoot.get(key) ?? buildLines(state, replacements);
+  if (linesByBoot.size >= maxKeptBoots) linesByBoot.clear();
+  linesByBoot.set(key, lines);
+  return lines;
+}

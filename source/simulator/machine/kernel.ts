@@ -119,3 +119,7 @@ export function getSimulatedMemoryUsage(state: NodeState, now: number): MemoryUs
     available,
   };
 }
+
+/** Each Talos patch release gets another kernel, so that an upgrade has something to compare. */
+export const inventKernelVersion = (talosVersion: string): string =>
+  `6.18.${26 + Number.parseInt(talosVersion.split('.')[2] ?? '0', 10)}-talos`;

@@ -32,6 +32,10 @@ export const getUplinkName = (state: NodeState): string => {
   return second === undefined ? (first?.name ?? '') : 'bond0';
 };
 
+/** In the fleet scenario (10.64.x.x), the address .1 belongs to a node, so the gateway is .254. */
+export const getGatewayAddress = ({ node: { address } }: NodeState): string =>
+  address.replace(/\d+$/, address.startsWith('10.64.') ? '254' : '1');
+
 /** About one machine in 24 has the second cable of its bond unplugged. */
 const isCableUnplugged = ({ node }: NodeState, at: number): boolean =>
   at === 1 && seededRandom(node.address, 'cable') % 24 === 0;

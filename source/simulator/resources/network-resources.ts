@@ -1,6 +1,6 @@
 import type { SimulatedLink } from '../cluster/scenario.ts';
 import type { NodeState, World } from '../cluster/world-state.ts';
-import { getUplinkName, listSimulatedLinks } from '../machine/network-links.ts';
+import { getGatewayAddress, getUplinkName, listSimulatedLinks } from '../machine/network-links.ts';
 import { seededRandom } from '../seeded-random.ts';
 import { hourMs, minuteMs } from '../units.ts';
 import {
@@ -144,10 +144,6 @@ function buildAddressStatus(
   const spec = { address, family, flags, linkIndex, linkName, priority: 0, scope };
   return buildUnchangedResource(state, `${linkName}/${address}`, spec);
 }
-
-/** In the fleet scenario (10.64.x.x), the address .1 belongs to a node, so the gateway is .254. */
-const getGatewayAddress = ({ node: { address } }: NodeState): string =>
-  address.replace(/\d+$/, address.startsWith('10.64.') ? '254' : '1');
 
 interface SimulatedRoute {
   readonly dst: string;

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { VolumeStatus } from '../../../source/domain/cluster/nodes/disks.ts';
 import type { TalosService } from '../../../source/domain/cluster/nodes/node.ts';
-import { listRecordedBootMessages } from '../../../source/simulator/logs/recorded-boot.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { ago, causesOf, iso, noticesOf, talos } from '../../helpers/doctor-findings.ts';
 import { homelabNode } from '../../helpers/nodes.ts';
@@ -22,14 +21,6 @@ function isReported(line: string | null, ...services: readonly TalosService[]): 
 
 it('a real boot gives neither a problem nor a notice', () => {
   expect([...causesOf({}), ...noticesOf({})]).toEqual([]);
-});
-
-it('the practice cluster logs lines of the recorded boot, in their order', () => {
-  const places = listRecordedBootMessages('10.77.0.12', 'enp0s4').map(([origin, text]) =>
-    recordedBoot.findIndex((line) => line.endsWith(origin === 'talos' ? `[talos] ${text}` : text)),
-  );
-  expect(places).not.toContain(-1);
-  expect(places).toEqual(places.toSorted((a, b) => a - b));
 });
 
 describe('an error that a controller logged once', () => {

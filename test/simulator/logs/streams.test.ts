@@ -275,7 +275,8 @@ describe('talosctl logs', () => {
     const { stdout, stderr, exitCode } = await simulate('dmesg -n 192.168.1.101,192.168.1.103', {
       actions: [on('node-down', 'm1mac', start)],
     });
-    expect(stdout.split('\n')).toHaveLength(401);
+    expect(stdout).toContain('Linux version');
+    expect(stdout).toBe((await simulate('dmesg -n 192.168.1.101')).stdout);
     expect([stderr, exitCode]).toEqual([`1 error occurred:\n ${noRoute}\n`, 1]);
   });
 

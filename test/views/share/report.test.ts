@@ -9,6 +9,7 @@ import { getPartKey } from '../../../source/state/tabs/tab-store.ts';
 import { buildSharedReport } from '../../../source/views/share/report.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { homelabNode, ok, readAt } from '../../helpers/nodes.ts';
+import { withRealBoot } from '../../helpers/real-boot.ts';
 import { crashingPod, troubledApp } from '../../helpers/upgrades.ts';
 
 const privateValues = [
@@ -39,7 +40,7 @@ async function share(addresses: readonly string[] = []) {
   const warning = { namespace: 'apps', object: 'Pod/web', reason: 'Failed', message: plant('event'), at: readAt };
   const doctor = createStore<DoctorState>()(() => ({ ...initialDoctorState, warnings: ok([warning]) }));
   const values: Record<string, unknown> = {
-    kernelLog: [plant('kernel')],
+    kernelLog: withRealBoot([plant('kernel')], readAt, readAt),
     serviceLog: [plant('service log')],
     containerLog: [plant('pod')],
     systemInformation: { manufacturer: 'Lenovo', product: 'M920q', version: null, serial: 'PF3ABCDE9' },

@@ -2,12 +2,14 @@ import { describe, expect, it } from 'vitest';
 import type { ReadingValues } from '../../../../source/domain/base/freshness.ts';
 import { getLastValue, loadingState } from '../../../../source/domain/base/loaded.ts';
 import type { NodeRecord, TalosService } from '../../../../source/domain/cluster/nodes/node.ts';
+import { getBootTime } from '../../../../source/domain/cluster/status/transitions.ts';
 import type { DiagnosedNode, ServiceHistory } from '../../../../source/domain/doctor/diagnosed-node.ts';
 import { checkMachineStage } from '../../../../source/domain/doctor/machine/machine.ts';
 import { listServicesToInspect } from '../../../../source/domain/doctor/machine/service-loop.ts';
 import { checkServices } from '../../../../source/domain/doctor/machine/services.ts';
 import { doctorReadings } from '../../../../source/talosctl/readings/doctor.ts';
 import { homelabNode, readAt } from '../../../helpers/nodes.ts';
+import { withRealBoot } from '../../../helpers/real-boot.ts';
 import { readRecordings } from '../../../helpers/recordings.ts';
 
 const ago = (seconds: number): number => readAt - seconds * 1000;
@@ -15,8 +17,9 @@ const talos = (seconds: number, text: string): string =>
   `user: warning: [${new Date(ago(seconds)).toISOString()}]: [talos] ${text}`;
 
 function machine(node: NodeRecord, read: Partial<ReadingValues> = {}, now = readAt) {
+  const all = { ...read, kernelLog: withRealBoot(read.kernelLog ?? [], getBootTime(node) ?? readAt, readAt) };
   const exam = (part: keyof ReadingValues) =>
-    read[part] ? { status: 'ok', value: read[part], at: readAt } : loadingState;
+    all[part] ? { status: 'ok', value: all[part], at: readAt } : loadingState;
   return { node, now, getDetail: exam as DiagnosedNode['getDetail'] };
 }
 
