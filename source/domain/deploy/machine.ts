@@ -10,6 +10,10 @@ export interface PciCard {
   readonly kind: string;
   readonly vendor: string;
   readonly product: string;
+  /** E.g. "0000:03:00.0". */
+  readonly address?: string;
+  /** Missing if no driver has taken the device, and always before Talos 1.11. */
+  readonly driver?: string;
 }
 
 /** The image that a machine was booted from. A null field is unknown. */

@@ -58,6 +58,8 @@ export interface DoctorFinding {
   readonly isAlone?: true;
   /** It has stopped happening, and has left no damage. */
   readonly isOver?: true;
+  /** It is a notice only because no reading confirms the log. A run still stops if it is new since the reboot. */
+  readonly isUnconfirmed?: true;
   /** No machine has responded at all. */
   readonly isSilence?: true;
   /** The network link that it is about. */
@@ -80,7 +82,7 @@ export interface DoctorFinding {
   readonly podHost?: string;
   readonly cannotBeMuted?: true;
   /** The severity in the ID under which it is muted, if that differs from its own. */
-  readonly mutedAs?: 'notice';
+  readonly mutedAs?: 'notice' | 'warning';
   /** The key of a finding that its error shows to be its cause, whatever their kinds. */
   readonly causeKey?: string;
   /** Only these kinds can be its cause, however mild they are. */

@@ -110,7 +110,7 @@ function readKernelAndFindings(diagnosed: DiagnosedNode, muted: readonly string[
   const checks = runChecks(diagnosed);
   const findings = checks.flatMap(({ command, findings: all }) =>
     all
-      .filter((one) => stopsRun(one) && isProblemFinding(one))
+      .filter((one) => stopsRun(one) && (isProblemFinding(one) || one.isUnconfirmed))
       .map((one) => ({ ...toFindingItem(one, bootEnd), source: command, isMuted: isFindingMuted(one, muted) })),
   );
   const warnings = messages.filter(({ level }) => level >= levelNames.indexOf('warning'));

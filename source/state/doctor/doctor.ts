@@ -202,9 +202,9 @@ export function createDoctor(options: DoctorOptions): DoctorController {
     const unhealthy = new Set(
       groups.flatMap(({ addresses, follows }) => [addresses, ...follows.map((one) => one.addresses)]).flat(),
     );
-    const requests = planSecondPass(selectDiagnosedNodes(cluster.getState(), store.getState()), unhealthy);
+    const diagnosedNodes = selectDiagnosedNodes(cluster.getState(), store.getState());
     const lacksDevice = selectLacksDevice(cluster.getState(), store.getState());
-    await readParts([...requests, ['cards', () => lacksDevice]], signal);
+    await readParts(planSecondPass(diagnosedNodes, unhealthy, lacksDevice), signal);
     if (signal.aborted || !collectFindings(checks).some(isComponentFinding)) return;
     store.setState({ kubernetesRollback: await options.readRollback(signal) });
   }

@@ -4,6 +4,7 @@ import { isContainerNode, isUnresponsive, type NodeRecord } from '../../domain/c
 import { isControlPlane } from '../../domain/cluster/nodes/node-facts.ts';
 import { listSymptoms } from '../../domain/cluster/status/health.ts';
 import type { DiagnosedNode } from '../../domain/doctor/diagnosed-node.ts';
+import { hasFailedDriver } from '../../domain/doctor/kernel/failed-drivers.ts';
 import { hasKernelDiskErrors } from '../../domain/doctor/kernel/kernel-disks.ts';
 import { type LogToRead, maxEvidenceLogs } from '../../domain/doctor/logs/evidence-logs.ts';
 import { isMachinedBusy } from '../../domain/doctor/machine/busy-processes.ts';
@@ -129,6 +130,7 @@ export const planFirstPass = (nodes: readonly NodeRecord[], now: number): readon
 export const planSecondPass = (
   diagnosedNodes: readonly DiagnosedNode[],
   unhealthy: ReadonlySet<string>,
+  lacksDevice: boolean,
 ): readonly DoctorPartRequest[] => [
   ...unhealthyNodeRequests.map(
     ([part, shouldRead = () => true, argument]): DoctorPartRequest => [
@@ -142,6 +144,7 @@ export const planSecondPass = (
   ['serviceLog', only(diagnosedNodes.filter(isMachinedBusy).map(({ node }) => node.address)), 'controller-runtime'],
   // This makes a machine query its time server, so it only runs on nodes that report an unsynchronised clock.
   ['timeCheck', (_, { read }) => getLastValue(getPartReading(read, 'timeStatus').loaded)?.synced === false],
+  ['cards', (_, { read }) => lacksDevice || hasFailedDriver(getLastList(getPartReading(read, 'kernelLog').loaded))],
   ...listDefaultEntryRequests(diagnosedNodes, unhealthy),
 ];
 

@@ -104,12 +104,14 @@ const pciDeviceSchema = z.object({
   subclass: textOrEmptySchema,
   vendor: textOrEmptySchema,
   product: textOrEmptySchema,
+  driver: textOrEmptySchema,
 });
 
 export const readPciDevices: ResourceReader<readonly PciCard[]> = (resources) =>
   resources.map((resource) => {
-    const { class: kind, subclass, vendor, product } = pciDeviceSchema.parse(resource.spec);
-    return { kind: kind || subclass, vendor, product };
+    const { class: kind, subclass, vendor, product, driver } = pciDeviceSchema.parse(resource.spec);
+    const address = textSchema.parse(resource.metadata.id);
+    return { kind: kind || subclass, vendor, product, address, ...(driver !== '' && { driver }) };
   });
 
 /** Go prints a time as "2026-11-23 05:02:59.291100497 +0000 UTC", without trailing zeros in the fraction. */

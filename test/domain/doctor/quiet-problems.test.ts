@@ -248,36 +248,6 @@ describe('a running system pod', () => {
   });
 });
 
-describe('a driver that failed during boot', () => {
-  const booted = (driver: string) => {
-    const said = (level: string, text: string) => `kern: ${level}: [${iso(900)}]: ${text}`;
-    const kernelLog = [
-      said('notice', 'Linux version 6.18.5-talos'),
-      said('warning', `${driver} 0000:04:00.0: Direct firmware load for a.bin failed with error -2`),
-      said('err', `${driver} 0000:04:00.0: probe with driver ${driver} failed with error -2`),
-    ];
-    return causesOf({ read: { ryzen: { kernelLog } } });
-  };
-
-  it('is reported with its missing firmware, unless servers do not need it', () => {
-    expect(booted('amdgpu')).toMatchObject([
-      { name: 'driver', evidence: [{ text: expect.stringContaining('a.bin') }, {}] },
-    ]);
-    expect(booted('iwlwifi')).toEqual([]);
-  });
-
-  it('is reported if it declares its GPU wedged', () => {
-    const text = 'i915 0000:00:02.0: [drm] *ERROR* GT0: Failed to initialize GPU, declaring it wedged!';
-    const kernelLog = [`kern: err: [${iso(900)}]: ${text}`];
-    expect(causesOf({ read: { ryzen: { kernelLog } } })).toMatchObject([{ key: 'driver:i915' }]);
-  });
-
-  it('is reported if it does not recognize the device', () => {
-    const kernelLog = [`kern: err: [${iso(900)}]: r8169 0000:06:00.0: error -ENODEV: unknown chip XID 688`];
-    expect(causesOf({ read: { ryzen: { kernelLog } } })).toMatchObject([{ key: 'driver:r8169' }]);
-  });
-});
-
 it('a closed volume is a problem unless the node is rebooting', () => {
   const keysAt = (stage: string) => {
     const machineStatus = { stage, ready: true, unmetConditions: [], bootMarker: iso(900) };

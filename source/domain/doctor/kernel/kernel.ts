@@ -5,6 +5,7 @@ import { hasStopped } from '../causes/bystanders.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import { buildNodeCheck, type DoctorCheck, type FindingDraft, type Findings } from '../finding.ts';
 import { isHarmlessMessage } from '../logs/harmless-messages.ts';
+import { findFailedDrivers } from './failed-drivers.ts';
 import { findKernelDiskProblems, isDiskMessage } from './kernel-disks.ts';
 import { type KernelErrorRule, kernelErrorRules } from './kernel-error-rules.ts';
 import {
@@ -206,41 +207,6 @@ function findMessageStorms(patterns: Iterable<readonly KernelMessage[]>, diagnos
     ...kernelEvidence(storms.flat(), diagnosed),
   };
 }
-
-/** This captures the driver and the address of a PCI device. */
-const pciDevicePattern = /^([\w-]+):? (\w{4}:\w\w:\w\w\.\d): /;
-/** `dev_err_probe` prints "error -ENODEV: " before the reason. */
-const driverFailurePattern = /[Ff]atal error|probe (?:with driver \S+ )?failed|: error -E[A-Z]+: |declaring it wedged/;
-/** These drivers fail on many healthy machines, which need none of them. */
-const optionalDriverPattern =
-  /^(?:snd_|iwl|mei|i801|piix4|ccp|shpchp|pcieport|intel|proc_thermal|lpc_|skx_|serial|nouveau)/;
-
-const groupFailuresByDriver = memoizeByLog((messages: readonly KernelMessage[]) => {
-  const failures = messages.filter(
-    ({ text, level }) => level >= error && pciDevicePattern.test(text) && driverFailurePattern.test(text),
-  );
-  return Map.groupBy(failures, ({ text }) => pciDevicePattern.exec(text)?.[1] ?? '');
-});
-
-/** A device whose driver gave up stays unusable until the next boot, while everything else looks healthy. */
-const findFailedDrivers = (messages: readonly KernelMessage[], diagnosed: DiagnosedNode): Findings =>
-  [...groupFailuresByDriver(messages)]
-    .filter(([driver]) => !optionalDriverPattern.test(driver))
-    .map(([driver, failures]) => {
-      const own = messages.filter(({ text, level }) => level >= warning && text.startsWith(`${driver} `));
-      const firmware = own.filter(({ text }) => text.includes('Direct firmware load for'));
-      return {
-        name: 'driver',
-        key: `driver:${driver}`,
-        isAlone: true,
-        text: `the ${driver} driver could not start its device${firmware.length > 0 ? ': firmware is missing' : ''}`,
-        next:
-          firmware.length > 0
-            ? 'Upgrade to an image with the system extension that has this firmware. If you do not need the device, mute this problem.'
-            : 'Check the device and its BIOS settings. If you do not need the device, mute this problem.',
-        ...kernelEvidence(own, diagnosed, [...firmware.slice(0, 1), ...failures]),
-      };
-    });
 
 function findKernelProblems(lines: readonly string[], diagnosed: DiagnosedNode): Findings {
   const messages = parseKernelMessages(lines);
