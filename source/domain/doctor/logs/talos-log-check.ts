@@ -182,11 +182,12 @@ function findRepeatedErrors(messages: TalosMessages, diagnosed: DiagnosedNode): 
       severity: 'notice',
       text: `Talos keeps logging an error: ${cleanTalosError(streak.last.text)}`,
       evidence: streak.last.error === '' ? [] : messageToEvidence(streak.last),
-      next: 'No fix is known for this error. The lines around it in the log may say more.',
       isAlone: true,
       ...getLogLinkFields(diagnosed),
       since: streak.since,
-      ...(streak.last.text === 'error serving dns request' && dnsFailureFields),
+      ...(streak.last.text === 'error serving dns request'
+        ? dnsFailureFields
+        : admitNoCure('The lines around it in the log may say more.')),
     };
   });
 }

@@ -114,7 +114,7 @@ export const withFittingRemedies: FindingPass = (findings, nodes) =>
       : 'Why it takes no effect is unknown. Check that its value and host fit the error, then the controller-runtime log.';
     return {
       ...finding,
-      ...(failing && { causeKey: failing.key }),
+      ...(failing ? { causeKey: failing.key } : { isCauseUnknown: true }),
       next: `The machine config already has a setting for this (${finding.advises}). ${advice}`,
     };
   });

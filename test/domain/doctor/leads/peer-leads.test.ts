@@ -131,3 +131,11 @@ it('does not advise a CA that is there, but blames the controller that fails to 
     next: expect.stringContaining('already has'),
   });
 });
+
+it('admits that the cause is unknown if the advised setting is there, and its controller works', () => {
+  const pull = { ...finding, advises: 'registry CA', next: 'Add its CA.' } as const;
+  const controller = { ...finding, name: 'controller', key: 'controller:files.CRIRegistryConfigController' } as const;
+  const nodes = [diagnose('intel', { machine: { registries: { config: { hub: { tls: { ca: 'YQ==' } } } } } })];
+  expect(withFittingRemedies([pull], nodes)[0]?.isCauseUnknown).toBe(true);
+  expect(withFittingRemedies([pull, controller], nodes)[0]?.isCauseUnknown).toBeUndefined();
+});

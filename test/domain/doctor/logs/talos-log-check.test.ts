@@ -130,6 +130,12 @@ describe('tasks', () => {
     expect(controller?.cause.subject).toContain('cannot open /var/x0');
   });
 
+  it('admits that it knows no cause for a repeating error, unless it has a remedy', () => {
+    const isUnknown = (text: string) => findingsIn(repeated(10, 0, text)).map(({ cause }) => cause.isCauseUnknown);
+    expect(isUnknown('failed promoting member: not in sync')).toEqual([true]);
+    expect(isUnknown('error serving dns request')).toEqual([undefined]);
+  });
+
   it('reports any other error that keeps repeating', () => {
     expect(textsOf(repeated(10, 0, 'failed promoting member: not in sync'))).toEqual([
       'Talos keeps logging an error: failed promoting member: not in sync',
