@@ -53,6 +53,8 @@ function getStuckState(warning: PodWarning, now: number): StuckState | null {
   if (failure !== 'crashing' && (at === null || now - at < podStartTimeoutMs)) return null;
   if (failure) return isNodeLevelPod(warning) ? null : failure;
   if (held) return `stuck in ${held.state}`;
+  // If its container has an error of its own, the finding about the system pod quotes it.
+  if (isNodeLevelPod(warning) && reason !== '' && reason !== 'ContainerCreating') return null;
   return pod && !pod.lastExit && pod.waiting && reason !== 'PodInitializing' ? 'stuck starting' : null;
 }
 

@@ -29,6 +29,14 @@ describe('pods', () => {
     expect(upFor(2)).toEqual([]);
   });
 
+  it('of a DaemonSet whose container cannot be created are listed once', () => {
+    const waiting = 'CreateContainerError: failed to mkdir "/etc/apt": read-only file system';
+    const stuck = (name: string) => ({ ...pod(name, { waiting }), reason: 'CreateContainerError' });
+    const textsFor = (warning: PodWarning) => causesOf({ warnings: ok([warning]) }).map(({ text }) => text);
+    expect(textsFor({ ...stuck('agent-x7k2p'), isDaemon: true })).toEqual(['agent is not ready']);
+    expect(textsFor(stuck('web'))).toEqual(['pod apps/web on ryzen is stuck starting']);
+  });
+
   it('that crash are listed before those that are only not ready', () => {
     const waits = pod('web', { running: { container: '', since: ago(20) } });
     expect(causesOf({ warnings: ok([waits, pod('db', crashes)]) })[0]?.text).toContain('apps/db');
