@@ -1,3 +1,4 @@
+import { escapePattern } from '../base/escape-pattern.ts';
 import { hasHardwareAddress, isPublicIpv4, isPublicIpv6, parseIpv6Groups } from './addresses.ts';
 import { findPrivateHost } from './domains.ts';
 
@@ -21,7 +22,6 @@ function createNumbering(): ((value: string) => number) & { readonly values: () 
 }
 
 const reverseLabels = (name: string): string => name.split('.').reverse().join('.');
-const escapePattern = (text: string): string => text.replace(/[^a-z\d]/gi, '\\$&');
 
 /** Replaces the longest values first, in any letter case. */
 function replaceAll(text: string, replacements: ReadonlyMap<string, string>, boundary = String.raw`[a-z\d]`): string {

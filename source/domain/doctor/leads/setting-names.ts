@@ -1,3 +1,4 @@
+import { escapePattern } from '../../base/escape-pattern.ts';
 import type { ConfigDifference, ConfigDocument, ConfigDocuments, KeyPathSegment } from '../../drift/difference.ts';
 import type { FolderLocation } from '../../drift/drift-state.ts';
 import { memoizeByLog } from '../kernel/kernel-log.ts';
@@ -67,6 +68,6 @@ export const listNamedSettings = memoizeByLog((documents: ConfigDocuments): read
 
 /** Whether the text has the whole name. A flag may have its dashes, and a path may go on. */
 export function mentions(text: string, name: string): boolean {
-  const escaped = name.replace(/[^\w]/g, '\\$&');
+  const escaped = escapePattern(name);
   return text.includes(name) && new RegExp(String.raw`(?<![\w.])(?<!\w-)${escaped}(?![\w-]|\.\w)`).test(text);
 }
