@@ -60,8 +60,9 @@ const secretNamePattern = new RegExp(
 
 const maxInspectedChars = 120;
 const unquotedValuePattern = new RegExp(String.raw`(?:(?![&;,][\w.-]{1,40}[=:]|</)${unquotedCharSource})*`, 'y');
+/** A value may be hidden already: by us, or with the mark of `tabs/secrets.ts`. */
 const nonSecretValuePattern =
-  /^(?:$|\[hidden|[{<]|(?:bearer|basic|token) \[hidden|(?:true|false|null|nil|none|bearer|basic|\*+)$)/i;
+  /^(?:$|\[hidden|●●●(?:$| hidden)|[{<]|(?:bearer|basic|token) \[hidden|(?:true|false|null|nil|none|bearer|basic|\*+)$)/i;
 const pathOrObjectPattern = /^(?:\/[a-z]+\/[a-z\d_./-]+|[a-z-]+\/[a-z][a-z\d]*[.-][a-z\d.-]+)$/;
 /** These words start an error message, as in "invalid token: expired". */
 const errorWordPattern =

@@ -99,13 +99,9 @@ function formatSection({ key, title, columns, rows }: SheetSection): readonly st
   return [`# ${title ?? key}`, ...limitLines(table, 25)];
 }
 
-/** Certificates are long, and name the cluster. Hidden values get the mark that they have in logs. */
-function shortenValue(_: unknown, value: unknown): unknown {
-  if (typeof value !== 'string') return value;
-  return /^(?:LS0tLS1CRUdJTi|-----BEGIN )/.test(value)
-    ? '(certificate)'
-    : value.replace(/(?:●●●|\[hidden\]) hidden.*/, '[hidden]');
-}
+/** Certificates are long, and name the cluster. */
+const shortenCertificate = (_: unknown, value: unknown): unknown =>
+  typeof value === 'string' && /^(?:LS0tLS1CRUdJTi|-----BEGIN )/.test(value) ? '(certificate)' : value;
 
 export function buildNodeDetails(
   { node, getDetail }: DiagnosedNode,
@@ -125,7 +121,7 @@ export function buildNodeDetails(
   const tables = [networkTab, disksTab].flatMap((tab) => tab.sheet(input).sections.flatMap(formatSection));
   const settings = describeRead(getDetail('settings'), (documents) =>
     documents
-      .map(({ value }) => YAML.stringify(value, shortenValue, { lineWidth: 0 }))
+      .map(({ value }) => YAML.stringify(value, shortenCertificate, { lineWidth: 0 }))
       .join('---\n')
       .trimEnd()
       .split('\n'),

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { hideSecrets } from '../../../source/domain/logs/secrets.ts';
+import { hiddenSecretText } from '../../../source/domain/tabs/secrets.ts';
 
 const random = 'q7Zk2LpX9vRt4NwB8yHs3JdF6gMc1VaE';
 
@@ -110,6 +111,12 @@ describe('hiding secrets', () => {
   });
 
   it.each(ordinary)('keeps %s', (text) => expect(hideSecrets(text)).toBe(text));
+
+  it.each(['token: ', 'DB_PASSWORD=', '--secret '])('keeps the mark of a hidden setting after "%s"', (name) => {
+    for (const value of [hiddenSecretText, `"${hiddenSecretText}: unknown field"`])
+      expect(hideSecrets(name + value)).toBe(name + value);
+    expect(hideSecrets(`${name}●●●hunter2`)).toBe(`${name}[hidden]`);
+  });
 
   it('keeps JSON valid', () => {
     expect(JSON.parse(hideSecrets('{"password":1234,"a":1}'))).toEqual({ password: '[hidden]', a: 1 });
