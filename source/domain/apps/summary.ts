@@ -1,8 +1,10 @@
 import { pluralize } from '../base/count-text.ts';
 import { formatWholeUnit, minuteMs } from '../base/duration.ts';
-import type { Loaded } from '../base/loaded.ts';
+import { getLastList, type Loaded } from '../base/loaded.ts';
+import type { KubernetesMachine } from '../cluster/inventory/kubernetes-nodes.ts';
 import { describeVersionChange } from '../cluster/nodes/version-change.ts';
 import { getAppName, parseWorkloadKey } from '../kubernetes/workload.ts';
+import { lacksOnlySurplus } from './surplus.ts';
 import type { UpgradeBlame } from './types.ts';
 import { type Application, type AppRecord, appStates } from './types.ts';
 
@@ -18,6 +20,7 @@ export const compareByTrouble = (a: Application, b: Application): number =>
 
 interface AppSources {
   readonly apps?: Loaded<AppRecord> | undefined;
+  readonly kubernetesNodes?: Loaded<readonly KubernetesMachine[]> | undefined;
   readonly muted?: readonly string[] | undefined;
 }
 
@@ -26,8 +29,7 @@ export const getCurrentApps = ({ apps }: AppSources): AppRecord | null => (apps?
 
 const troubledByRecord = new WeakMap<AppRecord, readonly Application[]>();
 
-/** The worst come first, and muted ones are left out. */
-export function listTroubledApps(sources: AppSources): readonly Application[] {
+function listReportedApps(sources: AppSources): readonly Application[] {
   const record = getCurrentApps(sources);
   if (!record) return [];
   const all =
@@ -35,6 +37,16 @@ export function listTroubledApps(sources: AppSources): readonly Application[] {
   troubledByRecord.set(record, all);
   return all.filter(({ key }) => !sources.muted?.includes(getAppMuteId(key)));
 }
+
+const isCalm = (app: Application, { kubernetesNodes }: AppSources): boolean =>
+  kubernetesNodes !== undefined && lacksOnlySurplus(app, getLastList(kubernetesNodes));
+
+/** The worst come first. Muted ones are left out, and so are those that lack only surplus pods. */
+export const listTroubledApps = (sources: AppSources): readonly Application[] =>
+  listReportedApps(sources).filter((app) => !isCalm(app, sources));
+
+export const listAppsWithSurplus = (sources: AppSources): readonly Application[] =>
+  listReportedApps(sources).filter((app) => isCalm(app, sources));
 
 /** For an application in trouble. */
 export const appGlyphs = { up: '▲', short: '▲', down: '✖' } as const;

@@ -79,7 +79,7 @@ import { checkDiskHealth, checkFileSystems, checkStorageData, checkVolumes } fro
 import { checkUnexpectedStops, findRebootsInEvents } from './machine/unexpected-stops.ts';
 import { isFindingAbout, withApplications, withKilledPods } from './pods/applications.ts';
 import { findFailedJobs, findRepeatedWarnings, findStuckPodProblems } from './pods/stuck-pods.ts';
-import { splitOffSurplus, withoutSurplusPods } from './pods/surplus-pods.ts';
+import { listSurplusNotices, withoutSurplusPods } from './pods/surplus-pods.ts';
 import { checkSystemPods } from './pods/system-pods.ts';
 import { withPodObstacles } from './pods/waiting-pods.ts';
 import { withFittingRemedies, withSpecificRemedies } from './remedies/remedies.ts';
@@ -114,6 +114,7 @@ export interface DiagnosedCluster
   readonly corePodWarnings?: readonly PodWarning[];
   readonly leftPods?: readonly LeftPod[];
   readonly troubledApps?: readonly Application[];
+  readonly appsWithSurplus?: readonly Application[];
   readonly etcdMembers: readonly EtcdMember[];
   readonly machines: Loaded<readonly KubernetesMachine[]>;
   readonly warnings: Loaded<readonly PodWarning[]>;
@@ -266,8 +267,8 @@ function collectCurrentFindings(cluster: DiagnosedCluster, found: readonly Docto
   const problems = candidates.filter((one) => isProblemFinding(one) && !isApplicationFinding(one));
   const rest = findUnexplainedProblems({ ...cluster, nodes: cluster.diagnosedNodes.map(({ node }) => node) }, problems);
   const storms = completeFindings(findLogStorms(cluster.diagnosedNodes, [...problems, ...rest]));
-  const { diagnosedNodes: nodes, warnings, changes, now } = cluster;
-  const { notices, failing: troubledApps } = splitOffSurplus(cluster.troubledApps ?? [], cluster);
+  const { diagnosedNodes: nodes, warnings, changes, now, troubledApps = [] } = cluster;
+  const notices = listSurplusNotices(cluster.appsWithSurplus ?? [], getLastList(cluster.machines));
   const withApps = withApplications(
     [...withoutUntimelyBootstrap(candidates), ...rest, ...storms, ...notices],
     troubledApps,

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { StoreApi } from 'zustand/vanilla';
-import { getCurrentApps, listTroubledApps } from '../../domain/apps/summary.ts';
+import { getCurrentApps, listAppsWithSurplus, listTroubledApps } from '../../domain/apps/summary.ts';
 import { getLastList, type Loaded } from '../../domain/base/loaded.ts';
 import { mapChangesToNodes, type PastChange } from '../../domain/cluster/history/history.ts';
 import type { InsecureProbeResult } from '../../domain/cluster/nodes/machine.ts';
@@ -104,6 +104,7 @@ function computeDiagnosis(cluster: ClusterState, read: DoctorState): Diagnosis {
       machineEvents: read.machineEvents,
       folderSettings: read.folderSettings,
       troubledApps: listTroubledApps(cluster),
+      appsWithSurplus: listAppsWithSurplus(cluster),
     },
     muted,
   );

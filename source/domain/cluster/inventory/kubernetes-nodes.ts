@@ -27,6 +27,13 @@ export interface KubernetesMachine {
   }[];
 }
 
+/** A new Node has such a taint until an agent has set it up. */
+export const startupTaintPattern = /\/(?:uninitialized|unregistered|agent-not-ready)$/;
+
+/** Whether it is Ready, and has no taint that should go away. A cordon and each condition come with one. */
+export const isInService = ({ ready, taints = [] }: KubernetesMachine): boolean =>
+  ready && !taints.some((one) => one.startsWith('node.kubernetes.io/') || startupTaintPattern.test(one));
+
 export function getKubernetesName(node: NodeRecord): string | null {
   return getLastValue(node.facts.kubernetes)?.name ?? getHostname(node);
 }

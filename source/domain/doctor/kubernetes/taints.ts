@@ -1,15 +1,14 @@
 import { kubectlLine } from '../../base/command-line.ts';
 import { minuteMs } from '../../base/duration.ts';
-import type { KubernetesMachine } from '../../cluster/inventory/kubernetes-nodes.ts';
+import { type KubernetesMachine, startupTaintPattern } from '../../cluster/inventory/kubernetes-nodes.ts';
 import { isUnresponsive } from '../../cluster/nodes/node.ts';
+import { listSchedulerReasons } from '../../kubernetes/scheduler.ts';
 import { type DiagnosedNode, hasJustBooted } from '../diagnosed-node.ts';
 import { type DoctorFinding, type FindingDraft, withRemedy } from '../finding.ts';
 import { listLackingDevices } from './unoffered-devices.ts';
 
 const cloudTaint = 'node.cloudprovider.kubernetes.io/uninitialized';
 
-/** A new Node has such a taint until an agent has set it up. */
-const startupTaintPattern = /\/(?:uninitialized|unregistered|agent-not-ready)$/;
 /** These come with the node's role, its conditions, a cordon or its removal by an autoscaler. */
 const expectedTaintPattern =
   /^node-role\.kubernetes\.io\/(?:control-plane|master)$|^node\.kubernetes\.io\/|^ToBeDeletedByClusterAutoscaler$|^karpenter\.sh\/disrupt/;
@@ -17,14 +16,6 @@ const maxSetupMs = 10 * minuteMs;
 
 /** With any other reason, such as a selector or a volume, a pod may not fit without the taint either. */
 const lackOfRoomPattern = /untolerated taint|Insufficient |Too many pods|were unschedulable/;
-
-/** @param message - the scheduler's, e.g. "0/3 nodes are available: 1 Insufficient cpu, 2 node(s) had untolerated taint(s)." */
-export const listSchedulerReasons = (message: string): readonly string[] =>
-  /are available: (.*?)(?:\. |\.?$)/.exec(message)?.[1]?.split(/, (?=\d)/) ?? [];
-
-/** Whether it is Ready, and has no taint that should go away. A cordon and each condition come with one. */
-export const isInService = ({ ready, taints = [] }: KubernetesMachine): boolean =>
-  ready && !taints.some((one) => one.startsWith('node.kubernetes.io/') || startupTaintPattern.test(one));
 
 export function isKeptOff(message: string, { taints = [], devices = [] }: KubernetesMachine): boolean {
   const reasons = listSchedulerReasons(message);

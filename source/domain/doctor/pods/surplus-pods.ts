@@ -1,45 +1,15 @@
-import type { Application, AppPod, AppRecord } from '../../apps/types.ts';
+import { isDaemonSetApp, listPendingReasons, listSurplusPods } from '../../apps/surplus.ts';
+import type { Application, AppRecord } from '../../apps/types.ts';
 import { formatNameList } from '../../base/count-text.ts';
 import { getLastList, type Loaded } from '../../base/loaded.ts';
 import type { KubernetesMachine } from '../../cluster/inventory/kubernetes-nodes.ts';
-import { getAppName, isOfKind } from '../../kubernetes/workload.ts';
+import { getAppName } from '../../kubernetes/workload.ts';
 import type { PodWarning } from '../../tabs/pods.ts';
 import { completeFindings, type DoctorFinding, type FindingDraft, getEarliestTime } from '../finding.ts';
-import { isInService, listSchedulerReasons } from '../kubernetes/taints.ts';
-
-// Pods that can never run in this cluster, and that their application does without. They are notices.
 
 interface SurplusSources {
   readonly machines: Loaded<readonly KubernetesMachine[]>;
   readonly apps?: AppRecord | null;
-}
-
-/** The scheduler's reasons for a node that has a replica already. */
-const keptApartPattern = /anti-affinity rules|topology spread constraints|didn't have free ports/;
-/** Its reasons for a node that is not meant for the pod. */
-const otherNodePattern = /untolerated taint|Pod's node affinity/;
-
-const listPendingReasons = ({ warnings }: AppPod): readonly string[] =>
-  listSchedulerReasons(warnings.find(({ held }) => held?.state === 'Pending')?.message ?? '');
-
-function isKeptApart(pod: AppPod): boolean {
-  const reasons = listPendingReasons(pod).filter((one) => !otherNodePattern.test(one));
-  return reasons.length > 0 && reasons.every((one) => keptApartPattern.test(one));
-}
-
-/** While a node is away, its return is the cure. With more pods than are wanted, a rollout is stuck. */
-function listSurplusReplicas(app: Application, machines: readonly KubernetesMachine[]): readonly AppPod[] {
-  if (app.state !== 'short' || app.pods.length > app.wanted) return [];
-  return machines.length > 0 && machines.every(isInService) ? app.pods.filter(isKeptApart) : [];
-}
-
-const isDaemonSet = ({ key }: Application): boolean => isOfKind(key, 'DaemonSet');
-
-function listSurplusPods(app: Application, machines: readonly KubernetesMachine[]): readonly AppPod[] {
-  if (!isDaemonSet(app)) return listSurplusReplicas(app, machines);
-  return app.pods.filter(
-    ({ node, problem }) => problem !== null && machines.some(({ name, isVirtual }) => isVirtual && name === node),
-  );
 }
 
 /** Leaves out what Kubernetes says about surplus pods. */
@@ -73,23 +43,14 @@ function buildVirtualNodeNotice(apps: readonly Application[], machines: readonly
   };
 }
 
-/** Returns notices for the applications that lack only surplus pods, and the applications that really fail. */
-export function splitOffSurplus(
-  troubled: readonly Application[],
-  sources: SurplusSources,
-): { readonly notices: readonly DoctorFinding[]; readonly failing: readonly Application[] } {
-  const machines = getLastList(sources.machines);
-  function lacksOnlySurplus(app: Application): boolean {
-    const count = listSurplusPods(app, machines).length;
-    return app.state === 'short' && app.ready + count >= Math.max(app.wanted, app.pods.length);
-  }
-  const calm = troubled.filter(lacksOnlySurplus);
-  const daemonSets = calm.filter(isDaemonSet);
-  return {
-    notices: completeFindings([
-      calm.filter((app) => !isDaemonSet(app)).map(buildReplicaNotice),
-      daemonSets.length > 0 && buildVirtualNodeNotice(daemonSets, machines),
-    ]),
-    failing: troubled.filter((app) => !calm.includes(app)),
-  };
+/** @param apps - those that lack only surplus pods */
+export function listSurplusNotices(
+  apps: readonly Application[],
+  machines: readonly KubernetesMachine[],
+): readonly DoctorFinding[] {
+  const daemonSets = apps.filter(isDaemonSetApp);
+  return completeFindings([
+    apps.filter((app) => !isDaemonSetApp(app)).map(buildReplicaNotice),
+    daemonSets.length > 0 && buildVirtualNodeNotice(daemonSets, machines),
+  ]);
 }

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { listAppsWithSurplus, listTroubledApps, summarizeApps } from '../../../../source/domain/apps/summary.ts';
 import type { AppPod } from '../../../../source/domain/apps/types.ts';
 import type { KubernetesMachine } from '../../../../source/domain/cluster/inventory/kubernetes-nodes.ts';
-import { splitOffSurplus, withoutSurplusPods } from '../../../../source/domain/doctor/pods/surplus-pods.ts';
+import { listSurplusNotices, withoutSurplusPods } from '../../../../source/domain/doctor/pods/surplus-pods.ts';
 import { machineSchema } from '../../../../source/kubernetes/client/schemas.ts';
 import { appPod, crashLoop, openRecorder } from '../../../helpers/apps.ts';
 import { ok } from '../../../helpers/nodes.ts';
@@ -16,9 +17,13 @@ const machine = (name: string, labels = {}, ...taints: string[]): KubernetesMach
 function judge(pods: readonly AppPod[], machines: readonly KubernetesMachine[], wanted = pods.length) {
   const { recorder, at } = openRecorder(...pods);
   const id = pods[0]?.workload ?? expect.unreachable();
-  recorder.setOwner(id, { id, wanted, isRollingOut: false, problem: null });
+  const isRollingOut = pods.length > wanted;
+  recorder.setOwner(id, { id, wanted, isRollingOut, problem: null, ...(isRollingOut && { isPastDeadline: true }) });
   const sources = { apps: at(3600), machines: ok(machines) };
-  const { notices, failing } = splitOffSurplus([...sources.apps.values()], sources);
+  const state = { apps: ok(sources.apps), kubernetesNodes: sources.machines };
+  const notices = listSurplusNotices(listAppsWithSurplus(state), machines);
+  const failing = listTroubledApps(state);
+  expect(summarizeApps(state)?.isTrouble, 'the header agrees with the doctor').toBe(notices.length === 0);
   const warnings = withoutSurplusPods(
     pods.flatMap((one) => one.warnings),
     sources,
