@@ -34,6 +34,8 @@ export interface KubernetesCalls
     limits: ApiCallLimits,
     pod?: string,
   ) => Promise<readonly ContainerHistory[]>;
+  /** Returns the whole object, which may hold secrets. @param pod - "NAMESPACE/NAME" */
+  readonly readPod: (kubeconfig: string, pod: string, limits: ApiCallLimits) => Promise<unknown>;
   readonly readRemovedApiUsage: typeof readRemovedApiUsage;
   readonly requestLease: typeof requestLease;
 }
@@ -150,6 +152,12 @@ export function createKubernetesCalls({ dial }: Transport, settings?: CallSettin
       (await load.warnings()).readWarningEvents(kubeconfig, routed(limits)),
     readContainerHistories: async (kubeconfig, limits, pod) =>
       (await load.containers()).readContainerHistories(kubeconfig, routed(limits), pod),
+    async readPod(kubeconfig, pod, limits) {
+      const [namespace, name] = pod.split('/').map(encodeURIComponent);
+      return (await load.client()).withKubernetesClient(kubeconfig, routed(limits), (api) =>
+        api.get(`/api/v1/namespaces/${namespace}/pods/${name}`, `the pod ${pod}`),
+      );
+    },
 
     reachPods: async (kubeconfig, pods, limits) => (await load.probes()).reachPods(kubeconfig, pods, routed(limits)),
     readJobTargets: async (kubeconfig, limits) => (await load.jobTargets()).readJobTargets(kubeconfig, routed(limits)),

@@ -6,7 +6,7 @@ import { getKubeUpgrade } from '../../domain/run/machine/transitions.ts';
 import { describeDowngradeOption } from '../../domain/run/report/report.ts';
 import type { PodWarning } from '../../domain/tabs/pods.ts';
 import { createDoctor, type DoctorController, type DoctorOptions } from '../../state/doctor/doctor.ts';
-import type { CollectedReport, ShareSubject } from '../../state/doctor/share-reads.ts';
+import type { CollectedReport, PodSpecReader, ShareSubject } from '../../state/doctor/share-reads.ts';
 import { testJobs } from '../../state/doctor/test-jobs.ts';
 import { testPodNetwork } from '../../state/doctor/test-pod-network.ts';
 import { stretchDeadline, waitUntilFullyRead } from '../../state/fully-read.ts';
@@ -161,5 +161,12 @@ export async function collectForReport(
   const doctor = openDoctor(engine, setup, timeline);
   const getDeadline = () => AbortSignal.timeout(stretchDeadline(engine.store, reportTimeoutMs)());
   await doctor.read(getDeadline());
-  return doctor.collect(subject, getDeadline());
+  const signal = getDeadline();
+  const readKubernetes = createKubernetesReader(engine.kubernetes, { timeoutMs: kubernetesTimeoutMs });
+  const { readPod } = createKubernetesCalls(setup.transport);
+  const { parsePodSpec } = await import('./pod-spec.ts');
+  const notPod = { problem: 'Kubernetes did not respond with a pod' };
+  const readSpec: PodSpecReader = (id) =>
+    readKubernetes(async (kubeconfig, limits) => parsePodSpec(await readPod(kubeconfig, id, limits)) ?? notPod, signal);
+  return doctor.collect(subject, readSpec, signal);
 }

@@ -35,7 +35,7 @@ import {
   selectLacksDevice,
   selectLogsToRead,
 } from './select-diagnosis.ts';
-import type { CollectedReport, ShareSubject } from './share-reads.ts';
+import type { CollectedReport, PodSpecReader, ShareSubject } from './share-reads.ts';
 import { collectReport } from './share-reads.ts';
 import { readSilentMachines, type SilentMachineReaders } from './silent-machines.ts';
 
@@ -48,7 +48,7 @@ export interface DoctorController {
   stop(): void;
   read(signal: AbortSignal): Promise<void>;
   /** After `read`, reads what a report to share adds. */
-  collect(subject: ShareSubject, signal: AbortSignal): Promise<CollectedReport>;
+  collect(subject: ShareSubject, readPodSpec: PodSpecReader, signal: AbortSignal): Promise<CollectedReport>;
 }
 
 export interface DoctorOptions extends Pick<ReadTabsOptions, 'client' | 'readFromNodes' | 'now'>, SilentMachineReaders {
@@ -255,7 +255,8 @@ export function createDoctor(options: DoctorOptions): DoctorController {
   return {
     store,
     read: (signal) => read(signal, options.checkApiServers),
-    collect: (subject, signal) => collectReport(cluster, store, subject, (parts) => readParts(parts, signal)),
+    collect: (subject, readPodSpec, signal) =>
+      collectReport(cluster, store, subject, (parts) => readParts(parts, signal), readPodSpec),
     ...scheduleReadings(options, store, read),
   };
 }

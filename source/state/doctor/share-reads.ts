@@ -1,4 +1,5 @@
-import { getCurrentApps } from '../../domain/apps/summary.ts';
+import { getCurrentApps, listTroubledApps } from '../../domain/apps/summary.ts';
+import type { AppPod } from '../../domain/apps/types.ts';
 import { getLastList } from '../../domain/base/loaded.ts';
 import { getKubernetesName } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
 import { getNodeRole, isUnresponsive, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
@@ -6,7 +7,9 @@ import { isControlPlane } from '../../domain/cluster/nodes/node-facts.ts';
 import { isServiceDown } from '../../domain/cluster/status/health.ts';
 import type { FindingGroup } from '../../domain/doctor/causes/finding-groups.ts';
 import type { DoctorFinding, EvidenceLog } from '../../domain/doctor/finding.ts';
+import { isFindingAbout } from '../../domain/doctor/pods/applications.ts';
 import { isSafeLogName } from '../../domain/logs/source.ts';
+import { findNamedAgent, type PodSpecFacts } from '../../domain/share/pods.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectNodes, selectNodeVerdict } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
@@ -32,25 +35,48 @@ export interface ShareScope {
   readonly nodes: readonly NodeRecord[];
   readonly peers: readonly NodeRecord[];
   readonly logs: readonly SharedLog[];
+  /** Failing pods as NAMESPACE/NAME, each of another application. */
+  readonly pods: readonly string[];
 }
 
-const limits = { nodes: 2, peers: 2, logs: 8, podsPerFinding: 2 };
+const limits = { nodes: 2, peers: 2, logs: 8, podsPerFinding: 2, podSpecs: 3, agentContainers: 3 };
 
 export const listGroupFindings = ({ each, follows }: FindingGroup): readonly DoctorFinding[] => [
   ...each,
   ...follows.map(({ finding }) => finding),
 ];
 
+const listAllPods = (cluster: ClusterState): readonly AppPod[] =>
+  [...(getCurrentApps(cluster)?.values() ?? [])].flatMap(({ pods }) => pods);
+
+/** A finding about a system pod or an image names no pods, only their application. */
+function listFindingPods(finding: DoctorFinding, cluster: ClusterState): readonly AppPod[] {
+  const { pods: ids } = finding;
+  if (ids) return listAllPods(cluster).filter(({ id }) => ids.includes(id));
+  return listTroubledApps(cluster)
+    .filter((app) => isFindingAbout(finding, app))
+    .flatMap(({ pods }) => pods.filter(({ problem }) => problem !== null));
+}
+
+function toContainerLogs({ id, node }: AppPod, names: readonly string[], cluster: ClusterState): readonly SharedLog[] {
+  const address = selectNodes(cluster.nodes).find((one) => getKubernetesName(one) === node)?.address;
+  return address ? names.map((name) => ({ kind: 'container', name: `${id}:${name}`, address })) : [];
+}
+
+const listContainerNames = ({ containers, started }: AppPod, max: number): readonly string[] =>
+  started > 0 ? containers.slice(0, max).map(({ name }) => name) : [];
+
 /** The doctor itself leaves the logs of applications alone. A report is read by the user before anybody else sees it. */
-function listPodLogs({ pods: ids = [] }: DoctorFinding, cluster: ClusterState): readonly SharedLog[] {
-  const pods = [...(getCurrentApps(cluster)?.values() ?? [])]
-    .flatMap(({ pods }) => pods)
-    .filter(({ id }) => ids.includes(id));
-  return pods.slice(0, limits.podsPerFinding).flatMap(({ id, node, crash, containers, started }) => {
-    const address = selectNodes(cluster.nodes).find((one) => getKubernetesName(one) === node)?.address;
-    const names = crash ? [crash.container] : started > 0 ? containers.slice(0, 2).map(({ name }) => name) : [];
-    return address ? names.map((name) => ({ kind: 'container', name: `${id}:${name}`, address }) as const) : [];
-  });
+const listPodLogs = (finding: DoctorFinding, cluster: ClusterState): readonly SharedLog[] =>
+  (finding.pods ? listFindingPods(finding, cluster) : [])
+    .slice(0, limits.podsPerFinding)
+    .flatMap((pod) => toContainerLogs(pod, pod.crash ? [pod.crash.container] : listContainerNames(pod, 2), cluster));
+
+/** If a pod gets no network or no volume, the reason is in the log of the agent that should provide it. */
+function listAgentLogs(pod: AppPod, cluster: ClusterState, { warnings }: DoctorState): readonly SharedLog[] {
+  const events = getLastList(warnings).filter(({ namespace, object }) => object.replace('Pod', namespace) === pod.id);
+  const agent = findNamedAgent(pod, [pod.problem ?? '', ...events.map(({ message }) => message)], listAllPods(cluster));
+  return agent ? toContainerLogs(agent, listContainerNames(agent, limits.agentContainers), cluster) : [];
 }
 
 function listFindingLogs(finding: DoctorFinding, cluster: ClusterState): readonly SharedLog[] {
@@ -82,7 +108,16 @@ function selectShareScope(cluster: ClusterState, read: DoctorState, subject: Sha
   const all = [...diagnosis.groups, ...diagnosis.notices];
   const groups = [...all.filter(isAsked), ...all.filter((one) => !isAsked(one))];
   const findings = groups.flatMap(listGroupFindings);
-  const logs = findings.flatMap((one) => listFindingLogs(one, cluster));
+  const failing = findings.flatMap((one) => listFindingPods(one, cluster));
+  const pods = [...Map.groupBy(failing, ({ workload }) => workload).values()]
+    .flatMap((same) => same.slice(0, 1))
+    .slice(0, limits.podSpecs);
+  const logs = findings.flatMap((finding) => [
+    ...listFindingLogs(finding, cluster),
+    ...listFindingPods(finding, cluster).flatMap((pod) =>
+      pods.includes(pod) ? listAgentLogs(pod, cluster, read) : [],
+    ),
+  ]);
   const everyNode = selectNodes(cluster.nodes);
   const troubled = findings.flatMap(({ node, concerns = [] }) => node ?? concerns);
   const named = [...new Set([...addresses, ...troubled, ...logs.map(({ address }) => address)])];
@@ -103,6 +138,7 @@ function selectShareScope(cluster: ClusterState, read: DoctorState, subject: Sha
       .sort((a, b) => isAlike(b) - isAlike(a))
       .slice(0, limits.peers),
     logs: [...Map.groupBy(wanted, getLogKey).values()].flatMap((same) => same.slice(0, 1)).slice(0, limits.logs),
+    pods: pods.map(({ id }) => id),
   };
 }
 
@@ -123,9 +159,17 @@ function planShareReads({ nodes, peers, logs }: ShareScope): readonly DoctorPart
   ];
 }
 
+export interface SharedPodSpec {
+  readonly id: string;
+  readonly spec: PodSpecFacts | { readonly problem: string };
+}
+
+export type PodSpecReader = (id: string) => Promise<SharedPodSpec['spec']>;
+
 export interface CollectedReport {
   readonly scope: ShareScope;
   readonly read: DoctorState;
+  readonly podSpecs: readonly SharedPodSpec[];
 }
 
 export async function collectReport(
@@ -133,8 +177,12 @@ export async function collectReport(
   doctor: DoctorStore,
   subject: ShareSubject,
   readParts: (parts: readonly DoctorPartRequest[]) => Promise<void>,
+  readPodSpec: PodSpecReader,
 ): Promise<CollectedReport> {
   const scope = selectShareScope(cluster.getState(), doctor.getState(), subject);
-  await readParts(planShareReads(scope));
-  return { scope, read: doctor.getState() };
+  const [podSpecs] = await Promise.all([
+    Promise.all(scope.pods.map(async (id) => ({ id, spec: await readPodSpec(id) }))),
+    readParts(planShareReads(scope)),
+  ]);
+  return { scope, read: doctor.getState(), podSpecs };
 }

@@ -1,9 +1,10 @@
 import { formatAppTrouble, listTroubledApps } from '../../domain/apps/summary.ts';
 import { formatUtcDateTime } from '../../domain/base/age.ts';
 import { formatNameList, limitLines } from '../../domain/base/count-text.ts';
-import { dayMs } from '../../domain/base/duration.ts';
+import { dayMs, minuteMs } from '../../domain/base/duration.ts';
 import { getLastList, type Loaded } from '../../domain/base/loaded.ts';
 import { nodeName } from '../../domain/cluster/nodes/node.ts';
+import type { RecentChange } from '../../domain/doctor/causes/changes-before.ts';
 import type { FindingGroup } from '../../domain/doctor/causes/finding-groups.ts';
 import type { DiagnosedNode } from '../../domain/doctor/diagnosed-node.ts';
 import { type DoctorFinding, joinQuotes, listEvidence } from '../../domain/doctor/finding.ts';
@@ -12,20 +13,19 @@ import { hideSecrets } from '../../domain/logs/secrets.ts';
 import { anonymize } from '../../domain/share/anonymize.ts';
 import { excerptLog } from '../../domain/share/log-excerpt.ts';
 import { formatMarkdownReport, type ReportPart } from '../../domain/share/markdown.ts';
-import type { TimelineEntry } from '../../domain/timeline/types.ts';
+import type { TimelineEntry, TimelineEntryKind } from '../../domain/timeline/types.ts';
 import type { ClusterState } from '../../state/cluster.ts';
-import { type DoctorState, selectDiagnosedNodes, selectDiagnosis } from '../../state/doctor/select-diagnosis.ts';
-import { listGroupFindings, type ShareScope, sharedLogParts } from '../../state/doctor/share-reads.ts';
+import { selectDiagnosedNodes, selectDiagnosis } from '../../state/doctor/select-diagnosis.ts';
+import { type CollectedReport, listGroupFindings, sharedLogParts } from '../../state/doctor/share-reads.ts';
 import { selectNodeNameLookup, selectNodes } from '../../state/selectors.ts';
 import { emptyTabsState } from '../../state/tabs/tab-store.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
 import { entrySubjectText, timelineEntryText } from '../timeline/format.ts';
 import { buildNodeDetails, buildNodeSummary, describeRead, listNodeTable, listSerials } from './node-parts.ts';
+import { buildPodSpecPart } from './pod-parts.ts';
 
-export interface SharedReportInput {
+export interface SharedReportInput extends CollectedReport {
   readonly cluster: ClusterState;
-  readonly read: DoctorState;
-  readonly scope: ShareScope;
   /** Oldest first. */
   readonly timeline: readonly TimelineEntry[];
   /** Why a run has stopped. */
@@ -76,17 +76,33 @@ function listFailures({ cluster, read, scope, now }: SharedReportInput): readonl
   ];
 }
 
+/** The doctor and the timeline date the same boot a little differently. */
+const sameEventMs = 2 * minuteMs;
+
+const entryKindsByChange: Partial<Record<RecentChange['kind'], readonly TimelineEntryKind[]>> = {
+  boot: ['boot', 'outage', 'upgrade'],
+  reboot: ['boot'],
+  upgrade: ['upgrade'],
+  'upgraded elsewhere': ['upgrade'],
+};
+
+const isEntryFor = (change: RecentChange, { kind, nodes, at, endedAt }: TimelineEntry): boolean =>
+  entryKindsByChange[change.kind]?.includes(kind) === true &&
+  (change.node === null || nodes.some(({ address }) => address === change.node)) &&
+  change.at > at - sameEventMs &&
+  change.at < (endedAt ?? at) + sameEventMs;
+
 function listChanges({ cluster, scope, timeline, now }: SharedReportInput): readonly string[] {
   const getName = selectNodeNameLookup(cluster);
+  const entries = timeline.filter(({ at, kind }) => now - at < 7 * dayMs && kind !== 'unwatched');
   const before = scope.groups
     .flatMap((group) => group.before)
+    .filter((change) => !entries.some((entry) => isEntryFor(change, entry)))
     .map(({ at, node, what }) => ({ at, text: `${node === null ? '' : `${getName(node)}: `}${what}` }));
-  const noted = timeline
-    .filter(({ at, kind }) => now - at < 7 * dayMs && kind !== 'unwatched')
-    .map((entry) => ({
-      at: entry.at,
-      text: [entrySubjectText(entry), timelineEntryText(entry)].filter(Boolean).join(': '),
-    }));
+  const noted = entries.map((entry) => ({
+    at: entry.at,
+    text: [entrySubjectText(entry), timelineEntryText(entry)].filter(Boolean).join(': '),
+  }));
   const lines = [...before, ...noted]
     .sort((a, b) => a.at - b.at)
     .map(({ at, text }) => `${formatUtcDateTime(at)}  ${text}`);
@@ -145,6 +161,7 @@ function listReportParts(input: SharedReportInput, diagnosed: readonly Diagnosed
     ...nodes.map((one) => buildNodeSummary(one, peers)),
     { title: 'What happened before', lines: listChanges(input) },
     { title: 'Warnings from Kubernetes', lines: listWarnings(input), isFolded: true },
+    ...input.podSpecs.map(buildPodSpecPart),
     ...scope.logs.flatMap(({ kind, name, address }) =>
       find(address).map((one) => buildLogPart(one, name, one.getDetail(sharedLogParts[kind], name), input)),
     ),

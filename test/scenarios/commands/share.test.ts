@@ -1,3 +1,5 @@
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { openLab } from '../../helpers/lab.ts';
 import { quit } from '../../helpers/live-view.ts';
@@ -41,4 +43,41 @@ it('H on a stopped upgrade begins the report with the reason for the stop', asyn
   await driven.choose('x', 'abort');
   await driven.sees('ended early');
   await driven.quit();
+});
+
+/** The screen is tall enough for the whole report, which it only wraps. */
+async function openReport() {
+  const lab = openLab({ faults: ['service-failed:intel'] });
+  const terminal = lab.view({ columns: 200, rows: 700 });
+  await terminal.waitFor(/1 degraded/);
+  terminal.write('H');
+  await terminal.waitFor(/Read it before you post it[\s\S]*machine config, without secrets/);
+  const [shown = ''] = /Collected by talos-tui[\s\S]*<\/details>/.exec(terminal.text()) ?? [];
+  return { terminal, shown, home: lab.sandbox.environment.HOME ?? '' };
+}
+
+const withoutSpaces = (text: string): string => text.replace(/\s/g, '');
+
+it('y copies exactly the report that is shown', async () => {
+  const { terminal, shown } = await openReport();
+  const listCopies = () => terminal.raw().split('\x1b]52;c;').slice(1);
+  expect(listCopies()).toEqual([]);
+  terminal.write('y');
+  await terminal.waitFor(/copied \d+ lines/);
+  const copies = listCopies().map((rest) => Buffer.from(rest.split('\x07')[0] ?? '', 'base64').toString());
+  expect(copies.map(withoutSpaces)).toEqual([withoutSpaces(shown)]);
+  expect(copies[0]).toMatch(/^problem: intel: kubelet /m);
+});
+
+it('w saves exactly the report that is shown, for the user alone', async () => {
+  const { terminal, shown, home } = await openReport();
+  terminal.write('w');
+  await terminal.waitFor(/write the report to: .*talos-report.*\.md/);
+  expect(readdirSync(home).filter((name) => name.endsWith('.md'))).toEqual([]);
+  terminal.write('\x15~/report.md\r');
+  await terminal.waitFor(/saved \d+ lines to ~\/report\.md/);
+  const saved = readFileSync(join(home, 'report.md'), 'utf8');
+  expect(withoutSpaces(saved)).toBe(withoutSpaces(shown));
+  expect(saved).toMatch(/^problem: intel: kubelet /m);
+  expect(statSync(join(home, 'report.md')).mode & 0o777).toBe(0o600);
 });

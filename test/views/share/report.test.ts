@@ -1,12 +1,16 @@
 import { expect, it } from 'vitest';
 import { createStore } from 'zustand/vanilla';
+import { getLastValue } from '../../../source/domain/base/loaded.ts';
+import { hiddenSecretText } from '../../../source/domain/tabs/secrets.ts';
 import type { TimelineEntry } from '../../../source/domain/timeline/types.ts';
+import { parsePodSpec } from '../../../source/program/doctor/pod-spec.ts';
 import { initialDoctorState } from '../../../source/state/doctor/doctor.ts';
 import type { DoctorState } from '../../../source/state/doctor/select-diagnosis.ts';
 import { collectReport } from '../../../source/state/doctor/share-reads.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import { getPartKey } from '../../../source/state/tabs/tab-store.ts';
 import { buildSharedReport } from '../../../source/views/share/report.ts';
+import { appPod } from '../../helpers/apps.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { homelabNode, ok, readAt } from '../../helpers/nodes.ts';
 import { withRealBoot } from '../../helpers/real-boot.ts';
@@ -24,52 +28,101 @@ const privateValues = [
 const plant = (source: string): string =>
   `from the ${source}: failed: password=hunter2hunter2 85.214.7.9 2a01:4f8:c0c:1::7 nas.smithfamily.org 52:54:00:ab:34:56 PF3ABCDE9 \u001b[2J\`\`\``;
 
-async function share(addresses: readonly string[] = []) {
+const podSpec =
+  parsePodSpec({
+    spec: {
+      nodeSelector: { site: plant('selector') },
+      containers: [
+        {
+          image: plant('image'),
+          livenessProbe: { httpGet: { path: plant('probe'), port: 80 } },
+          volumeMounts: [{ name: 'a', mountPath: '/a' }],
+        },
+      ],
+      volumes: [{ name: 'a', hostPath: { path: plant('mount') } }],
+    },
+  }) ?? expect.unreachable();
+
+const bootedAt = readAt - 600_000;
+
+async function share(addresses: readonly string[] = [], entries: readonly Partial<TimelineEntry>[] = []) {
   const kubelet = {
     id: 'kubelet',
     state: 'Failed',
     health: '?',
     message: plant('service'),
-    changedAt: readAt,
+    changedAt: bootedAt + 60_000,
   } as const;
-  const intel = homelabNode('intel', { hostname: 'intel.smithfamily.org', services: [kubelet] });
+  const machineStatus = {
+    stage: 'running',
+    ready: true,
+    unmetConditions: [],
+    bootMarker: new Date(bootedAt).toISOString(),
+  };
+  const intel = homelabNode('intel', { hostname: 'intel.smithfamily.org', services: [kubelet], machineStatus });
   const zigbee = troubledApp(-5, [crashingPod('intel', -5)], { reason: plant('application') });
+  const containers = [{ name: 'agent' }] as never;
+  const cilium = appPod('', 'intel', {
+    id: 'kube-system/cilium-x7k2p',
+    workload: 'DaemonSet kube-system/cilium',
+    containers,
+  });
+  const cni = troubledApp(-5, [cilium], { key: 'DaemonSet kube-system/cilium', state: 'up', isTroubled: false });
   const cluster = createClusterStore(
-    clusterOf([homelabNode('ryzen'), intel, homelabNode('m1mac')], { apps: ok(new Map([[zigbee.key, zigbee]])) }),
+    clusterOf([homelabNode('ryzen'), intel, homelabNode('m1mac')], {
+      apps: ok(new Map([zigbee, cni].map((app) => [app.key, app]))),
+    }),
   );
   const warning = { namespace: 'apps', object: 'Pod/web', reason: 'Failed', message: plant('event'), at: readAt };
-  const doctor = createStore<DoctorState>()(() => ({ ...initialDoctorState, warnings: ok([warning]) }));
+  const sandbox = { ...warning, object: 'Pod/zigbee-1', message: 'plugin type="cilium-cni" failed (add)' };
+  const doctor = createStore<DoctorState>()(() => ({ ...initialDoctorState, warnings: ok([warning, sandbox]) }));
   const values: Record<string, unknown> = {
-    kernelLog: withRealBoot([plant('kernel')], readAt, readAt),
+    kernelLog: withRealBoot([plant('kernel')], bootedAt, readAt),
     serviceLog: [plant('service log')],
     containerLog: [plant('pod')],
+    'kube-system/cilium-x7k2p:agent': [plant('agent')],
     systemInformation: { manufacturer: 'Lenovo', product: 'M920q', version: null, serial: 'PF3ABCDE9' },
-    settings: [{ kind: 'v1alpha1', name: null, value: { machine: { certSANs: [plant('config')] } } }],
+    settings: [
+      { kind: 'v1alpha1', name: null, value: { machine: { certSANs: [plant('config')], token: hiddenSecretText } } },
+    ],
   };
-  const collected = await collectReport(cluster, doctor, { addresses }, async (requests) => {
-    const all = Object.values(cluster.getState().nodes.byId);
-    const nodes = all.map((node) => {
-      const own = requests.filter(
-        ([part, isRead]) => values[part] && isRead?.(node, { all, read: { address: null, readings: {} } }),
-      );
-      const readings = own.map(([part, , name]) => [
-        getPartKey({ part, args: name ? [name] : [] }),
-        { loaded: ok(values[part]), previous: null },
-      ]);
-      return [
-        node.address,
-        { address: node.address, boot: '2026-11-21T01:00:00Z', readings: Object.fromEntries(readings) },
-      ] as const;
-    });
-    doctor.setState({ nodes: new Map(nodes) });
-  });
-  const timeline = [{ at: readAt, kind: 'boot', nodes: [], text: plant('timeline') } as unknown as TimelineEntry];
+  const collected = await collectReport(
+    cluster,
+    doctor,
+    { addresses },
+    async (requests) => {
+      const all = Object.values(cluster.getState().nodes.byId);
+      const nodes = all.map((node) => {
+        const own = requests.filter(
+          ([part, isRead]) => values[part] && isRead?.(node, { all, read: { address: null, readings: {} } }),
+        );
+        const readings = own.map(([part, , name]) => [
+          getPartKey({ part, args: name ? [name] : [] }),
+          { loaded: ok(values[name ?? ''] ?? values[part]), previous: null },
+        ]);
+        return [
+          node.address,
+          {
+            address: node.address,
+            boot: getLastValue(node.facts.machineStatus)?.bootMarker,
+            readings: Object.fromEntries(readings),
+          },
+        ] as const;
+      });
+      doctor.setState({ nodes: new Map(nodes) as DoctorState['nodes'] });
+    },
+    async () => podSpec,
+  );
+  const timeline = [...entries, { at: readAt, kind: 'boot', nodes: [], text: plant('timeline') }] as TimelineEntry[];
   return buildSharedReport({ ...collected, cluster: cluster.getState(), timeline, stop: [plant('run')], now: readAt });
 }
 
 it('quotes every source, and none of the private values that were planted in them', async () => {
   const text = await share();
-  for (const source of ['service', 'application', 'event', 'kernel', 'service log', 'pod', 'config', 'timeline', 'run'])
+  for (const source of [
+    ...['service', 'application', 'event', 'kernel', 'service log', 'pod', 'agent', 'config', 'timeline', 'run'],
+    ...['selector', 'image', 'probe', 'mount'],
+  ])
     expect(text).toContain(
       `from the ${source}: failed: password=[hidden] 198.18.1.9 2001:db8:1::7 host1.domain1.example 02:00:00:00:00:01 SERIAL1`,
     );
@@ -81,4 +134,19 @@ it('is about the node with the problem, or first about the one that was asked fo
   const listNodes = (text: string) => [...text.matchAll(/^### Node (\w+)/gm)].map(([, name]) => name);
   expect(listNodes(await share())).toEqual(['intel']);
   expect(listNodes(await share([homelabNode('m1mac').address]))).toEqual(['m1mac', 'intel']);
+});
+
+it('does not hide a hidden setting again', async () => {
+  expect(await share()).toContain(`token: ${hiddenSecretText}\n`);
+});
+
+it('lists a boot once, whether the timeline has it or only the doctor', async () => {
+  const boot = (name: 'intel' | 'ryzen', at: number) =>
+    ({ kind: 'boot', at, nodes: [{ name, address: homelabNode(name).address }], text: 'rebooted' }) as const;
+  const listBoots = async (...entries: readonly Partial<TimelineEntry>[]) =>
+    (await share([], entries)).match(/(?<=: )(?:started|rebooted)$/gm)?.toSorted();
+  expect(await listBoots()).toEqual(['started']);
+  expect(await listBoots(boot('intel', bootedAt - 20_000))).toEqual(['rebooted']);
+  expect(await listBoots(boot('ryzen', bootedAt))).toEqual(['rebooted', 'started']);
+  expect(await listBoots(boot('intel', bootedAt - 3_600_000))).toEqual(['rebooted', 'started']);
 });

@@ -1,0 +1,97 @@
+import * as z from 'zod';
+import type { PodSpecFacts } from '../../domain/share/pods.ts';
+import { sanitizeLine } from '../../text/sanitize.ts';
+
+// These schemas name every value that is kept, so a new field of Kubernetes cannot reach a report.
+
+const lineSchema = z.string().transform(sanitizeLine);
+
+const entriesSchema = z
+  .record(lineSchema, lineSchema)
+  .nullish()
+  .transform((entries) => entries ?? {});
+
+const targetSchema = z
+  .object({ port: z.union([z.number(), lineSchema]), path: lineSchema.default('') })
+  .transform(({ port, path }) => `${path.replace(/\?.*/, '')} port ${port}`.trim())
+  .nullish();
+
+const timeFields = ['initialDelaySeconds', 'periodSeconds', 'timeoutSeconds', 'failureThreshold'] as const;
+
+const probeSchema = z
+  .object({
+    httpGet: targetSchema,
+    tcpSocket: targetSchema,
+    grpc: targetSchema,
+    initialDelaySeconds: z.number().nullish(),
+    periodSeconds: z.number().nullish(),
+    timeoutSeconds: z.number().nullish(),
+    failureThreshold: z.number().nullish(),
+  })
+  .transform((probe) => {
+    const kind = (['httpGet', 'tcpSocket', 'grpc'] as const).find((one) => probe[one]);
+    const times = timeFields.flatMap((name) => (probe[name] ? `${name} ${probe[name]}` : []));
+    return [kind ? `${kind} ${probe[kind]}` : 'exec', ...times].join(', ');
+  })
+  .nullish();
+
+const containerSchema = z.object({
+  name: lineSchema.default(''),
+  image: lineSchema.default(''),
+  resources: z.object({ requests: entriesSchema, limits: entriesSchema }).nullish(),
+  startupProbe: probeSchema,
+  livenessProbe: probeSchema,
+  readinessProbe: probeSchema,
+  volumeMounts: z
+    .array(z.object({ name: lineSchema, mountPath: lineSchema, readOnly: z.boolean().nullish() }))
+    .default([]),
+});
+
+/** Beside its name, a volume has one field, which is named after its kind. */
+const volumeSchema = z
+  .looseObject({
+    name: lineSchema,
+    hostPath: z.object({ path: lineSchema }).optional(),
+    persistentVolumeClaim: z.object({ claimName: lineSchema }).optional(),
+    csi: z.object({ driver: lineSchema }).optional(),
+  })
+  .transform(({ name, ...source }) => {
+    const detail = source.hostPath?.path ?? source.persistentVolumeClaim?.claimName ?? source.csi?.driver ?? '';
+    return [name, `${lineSchema.parse(Object.keys(source)[0] ?? 'emptyDir')} ${detail}`.trim()] as const;
+  });
+
+const podSchema = z.object({
+  spec: z.object({
+    nodeSelector: entriesSchema,
+    hostNetwork: z.boolean().nullish(),
+    runtimeClassName: lineSchema.default(''),
+    initContainers: z.array(containerSchema).default([]),
+    containers: z.array(containerSchema).default([]),
+    volumes: z.array(volumeSchema).default([]),
+  }),
+});
+
+/** Returns null if the object is no pod. */
+export function parsePodSpec(object: unknown): PodSpecFacts | null {
+  const { spec } = podSchema.safeParse(object).data ?? {};
+  if (!spec) return null;
+  const volumes = new Map(spec.volumes);
+  return {
+    nodeSelector: spec.nodeSelector,
+    isOnHostNetwork: spec.hostNetwork === true,
+    runtimeClass: spec.runtimeClassName,
+    containers: [...spec.initContainers, ...spec.containers].map((one) => ({
+      name: one.name,
+      isInit: spec.initContainers.includes(one),
+      image: one.image,
+      requests: one.resources?.requests ?? {},
+      limits: one.resources?.limits ?? {},
+      probes: (['startup', 'liveness', 'readiness'] as const).flatMap((kind) =>
+        one[`${kind}Probe`] ? `${kind}: ${one[`${kind}Probe`]}` : [],
+      ),
+      mounts: one.volumeMounts.map(
+        ({ name, mountPath, readOnly }) => `${mountPath}: ${volumes.get(name) ?? '?'}${readOnly ? ', read-only' : ''}`,
+      ),
+    })),
+  };
+}

@@ -1,0 +1,36 @@
+import { limitLines } from '../../domain/base/count-text.ts';
+import type { ReportPart } from '../../domain/share/markdown.ts';
+import type { PodSpecFacts } from '../../domain/share/pods.ts';
+import type { SharedPodSpec } from '../../state/doctor/share-reads.ts';
+
+const maxMounts = 15;
+
+function listEntries(label: string, entries: Readonly<Record<string, string>>): readonly string[] {
+  const pairs = Object.entries(entries).map(([name, value]) => `${name}=${value}`);
+  return pairs.length === 0 ? [] : [`${label}: ${pairs.join(', ')}`];
+}
+
+const describeSpec = ({ nodeSelector, isOnHostNetwork, runtimeClass, containers }: PodSpecFacts): readonly string[] => [
+  ...listEntries('node selector', nodeSelector),
+  ...(isOnHostNetwork ? ['in the host network'] : []),
+  ...(runtimeClass ? [`runtime class: ${runtimeClass}`] : []),
+  ...containers.flatMap(({ name, isInit, image, requests, limits, probes, mounts }) => [
+    `${isInit ? 'init ' : ''}container ${name}`,
+    ...[
+      `image: ${image}`,
+      ...listEntries('requests', requests),
+      ...listEntries('limits', limits),
+      ...probes,
+      ...limitLines(
+        mounts.map((mount) => `mounts ${mount}`),
+        maxMounts,
+      ),
+    ].map((line) => `  ${line}`),
+  ]),
+];
+
+export const buildPodSpecPart = ({ id, spec }: SharedPodSpec): ReportPart => ({
+  title: `Pod ${id}: spec, without commands and variables`,
+  lines: 'problem' in spec ? [`not read: ${spec.problem}`] : describeSpec(spec),
+  isFolded: true,
+});
