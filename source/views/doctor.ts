@@ -21,7 +21,6 @@ import {
 import { jobTestsCheckName } from '../domain/doctor/jobs/job-tests.ts';
 import { podNetworkCheckName } from '../domain/doctor/jobs/pod-network.ts';
 import { isSettingQuote } from '../domain/doctor/leads/error-settings.ts';
-import { listReleaseBadgeVariants, shouldShowNotice } from '../domain/releases/notices.ts';
 import { type DoctorState, selectDiagnosis } from '../state/doctor/select-diagnosis.ts';
 import { selectClusterVerdict } from '../state/findings.ts';
 import { selectReleaseNotices } from '../state/release-notices.ts';
@@ -30,7 +29,7 @@ import { exitCodes } from '../text/errors.ts';
 import { truncate } from '../text/width.ts';
 import { getFindingStyle, getMostSevereStyle } from './finding-styles.ts';
 import { withoutRpcWrapping } from './format.ts';
-import { dueReleaseLines, upgradeKeyHint } from './releases.ts';
+import { dueReleaseLines, summarizeDueReleases, upgradeKeyHint } from './releases.ts';
 import type { DetailLine, SheetColumn, SheetRow, SheetSection } from './sheet.ts';
 import { describeStorage, listStorageDetails } from './storage.ts';
 import { doctorFindingDetails } from './tabs/diagnostics-tab.ts';
@@ -225,14 +224,9 @@ function countMutedFindings(input: DoctorInput): Diagnosis['muted'] {
   return counts;
 }
 
-/** Lists the versions that are due for an upgrade. `isShort` uses one line, to leave space for problems. */
-function dueReleaseDetails({ cluster }: DoctorInput, isShort: boolean): readonly DetailLine[] {
-  const due = selectReleaseNotices(cluster).filter(shouldShowNotice);
-  if (due.length === 0) return [];
-  const short = due.map((one) => `${one.product} ${one.version} ${listReleaseBadgeVariants(one)[0]}`);
-  return isShort
-    ? [{ label: 'notice', text: formatNameList(short), tone: 'dim' }]
-    : [...due.map(({ text }) => ({ label: 'notice', text })), { label: 'what to do', text: upgradeKeyHint() }];
+function dueReleaseDetails({ cluster }: DoctorInput): readonly DetailLine[] {
+  const text = summarizeDueReleases(selectReleaseNotices(cluster));
+  return text === '' ? [] : [{ label: 'notice', text, tone: 'dim' }];
 }
 
 /** Returns the names of the checks that got any data, and the number of nodes. */
@@ -271,13 +265,13 @@ function caveatDetails(input: DoctorInput): readonly DetailLine[] {
 
 function allClearDetails(input: DoctorInput): readonly DetailLine[] {
   const { nodes, names } = getCheckCoverage(input);
-  const notes = [...dueReleaseDetails(input, false), ...caveatDetails(input)];
+  const list = talosTuiLine('doctor', '--checks');
   return [
-    ...notes,
-    ...(notes.length === 0 ? [] : [{ label: null, text: '' }]),
-    { label: 'checked', text: nodes },
-    { label: null, text: names.join('\n'), kind: 'names', tone: 'dim' },
+    { label: 'checked', text: `${nodes}, ${pluralize(names.length, 'check')} (${list} lists them)` },
     ...pendingCheckDetails(input),
+    ...describeStorage(input.cluster.storage ?? loadingState),
+    ...caveatDetails(input),
+    ...dueReleaseDetails(input).flatMap((notice) => [notice, { ...notice, text: upgradeKeyHint() }]),
   ];
 }
 
@@ -349,10 +343,10 @@ export const doctorView: ViewDefinition<DoctorRow, DoctorState> = {
       : [
           ...listStorageDetails(input.cluster.storage ?? loadingState),
           ...caveatDetails(input),
-          ...dueReleaseDetails(input, true),
+          ...dueReleaseDetails(input),
         ],
   none: 'nothing is wrong',
-  waiting: (input) => [...describeStorage(input.cluster.storage ?? loadingState), ...allClearDetails(input)],
+  waiting: allClearDetails,
   actions: [],
 };
 

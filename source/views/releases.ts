@@ -1,7 +1,7 @@
 import { talosTuiLine } from '../domain/base/command-line.ts';
 import { keyLabel } from '../domain/base/custom-keys.ts';
 import { type ReleaseNotice, shouldShowNotice } from '../domain/releases/notices.ts';
-import { formatPatchesBehind } from '../domain/releases/version-lag.ts';
+import { describeEndOfSupport, formatPatchesBehind } from '../domain/releases/version-lag.ts';
 
 export const upgradeCommandText = ({ product }: ReleaseNotice): string =>
   talosTuiLine(product === 'Talos' ? 'upgrade' : 'upgrade-k8s');
@@ -9,12 +9,25 @@ export const upgradeCommandText = ({ product }: ReleaseNotice): string =>
 export const upgradeKeyHint = (): string => `press ${keyLabel('upgrade', 'u')} to plan an upgrade`;
 
 function shortNoticeText(notice: ReleaseNotice): string {
-  const { product, version, notices } = notice;
-  if (notices[0] === 'withdrawn') return `${product} ${version} was withdrawn`;
-  return `${product} ${version} is ${notices[0] === 'unsupported' ? 'unsupported' : formatPatchesBehind(notice)}`;
+  const { product, version, minor, notices } = notice;
+  if (notices[0] === 'unsupported') return describeEndOfSupport(`${product} ${minor}`);
+  return `${product} ${version} ${notices[0] === 'withdrawn' ? 'was withdrawn' : `is ${formatPatchesBehind(notice)}`}`;
+}
+
+/** Sums up the notices in one sentence, which is empty if none is due. */
+export function summarizeDueReleases(all: readonly ReleaseNotice[]): string {
+  const { ended = [], others = [] } = Object.groupBy(all.filter(shouldShowNotice), ({ notices }) =>
+    notices[0] === 'unsupported' ? 'ended' : 'others',
+  );
+  const minors = [...new Set(ended.map(({ product, minor }) => `${product} ${minor}`))].join(' and ');
+  return [...others.map(shortNoticeText), ...(minors === '' ? [] : [describeEndOfSupport(minors)])].join('; ');
 }
 
 export const dueReleaseLines = (all: readonly ReleaseNotice[], isFull = false): readonly string[] =>
   all
     .filter(shouldShowNotice)
     .map((one) => `notice: ${isFull ? one.text : shortNoticeText(one)}; run: ${upgradeCommandText(one)}`);
+
+/** A list of nodes mentions only missing patches and withdrawn releases. The end of support is left to the doctor. */
+export const duePatchLines = (all: readonly ReleaseNotice[]): readonly string[] =>
+  dueReleaseLines(all.map((one) => ({ ...one, notices: one.notices.filter((kind) => kind !== 'unsupported') })));

@@ -31,9 +31,9 @@ export interface DetailLine {
   readonly tone?: SheetTone;
   /**
    * A `value` comes from a file and is not rewrapped; a list shows only its first lines. A `command` is meant to be
-   * copied. `names` has one short name per line, which the screen lays out in columns.
+   * copied.
    */
-  readonly kind?: 'value' | 'command' | 'names';
+  readonly kind?: 'value' | 'command';
 }
 
 /** A value with more than `maxLines` lines is truncated, and ends with a line that gives the total. */

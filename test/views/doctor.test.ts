@@ -25,10 +25,8 @@ describe('the doctor page', () => {
     expect(doctorView.verdict(input)).toEqual({ text: 'nothing is wrong', severity: 'fine' });
     expect(doctorView.rows(input)).toEqual([]);
     expect(doctorView.waiting(input)).toMatchObject([
+      { label: 'checked', text: expect.stringMatching(/^3 nodes, \d+ checks .*doctor --checks/) },
       { label: 'not checked', text: expect.stringContaining('logs of applications') },
-      { text: '' },
-      { label: 'checked', text: '3 nodes' },
-      { kind: 'names', text: expect.stringMatching(/^services$/m) },
     ]);
   });
 

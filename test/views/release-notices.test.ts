@@ -1,10 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { buildNodesJsonOutput, buildNodesTableOutput } from '../../source/commands/nodes/run.ts';
 import { buildReportText } from '../../source/commands/views/run.ts';
+import { listReleaseBadgeVariants } from '../../source/domain/releases/notices.ts';
 import { builtInReleases } from '../../source/domain/talos/releases.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
+import { selectReleaseNotices } from '../../source/state/release-notices.ts';
 import { fitHeaderParts, practiceHeaderPart, selectHeader } from '../../source/ui/format/header.ts';
 import { doctorReport, doctorView } from '../../source/views/doctor.ts';
+import { duePatchLines, summarizeDueReleases } from '../../source/views/releases.ts';
 import { securityTab } from '../../source/views/tabs/security-tab.ts';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
 import { doctorInput } from '../helpers/doctor.ts';
@@ -100,7 +103,20 @@ describe('a withdrawn release', () => {
 
   it('appears on the doctor page with the upgrade key', () => {
     const texts = doctorView.waiting(inputOf(withdrawn)).map(({ text }) => text);
-    expect(texts).toEqual(expect.arrayContaining([`Talos ${sentence}`, 'press u to plan an upgrade']));
+    expect(texts).toEqual(expect.arrayContaining(['Talos v1.13.1 was withdrawn', 'press u to plan an upgrade']));
+  });
+
+  it('leaves the end of support to the doctor, and only an arrow to the header', () => {
+    const [notice = expect.unreachable()] = selectReleaseNotices(withdrawn);
+    const ended = { ...notice, newest: 'v1.14.2', notices: ['unsupported', 'behind'] } as const;
+    const kubernetes = { ...ended, product: 'Kubernetes', minor: '1.34' } as const;
+    expect(summarizeDueReleases([ended, kubernetes])).toBe(
+      'community support has ended for Talos 1.13 and Kubernetes 1.34',
+    );
+    expect(duePatchLines([ended])).toEqual([expect.stringContaining('v1.13.1 is at least 8 patches behind')]);
+    expect(duePatchLines([{ ...ended, notices: ['unsupported'] }])).toEqual([]);
+    expect(listReleaseBadgeVariants(ended)).toEqual(['↑ v1.14.2', '↑']);
+    expect(listReleaseBadgeVariants({ ...ended, newest: null })).toEqual([]);
   });
 
   it('appears only as a count when muted', () => {

@@ -31,19 +31,17 @@ export function buildReleaseNotice(behind: VersionLag, muted: readonly string[])
 
 export const shouldShowNotice = ({ notices }: ReleaseNotice): boolean => notices.length > 0;
 
-/** Returns the texts that may follow the version, longest first, from "unsupported ↑ v1.14.8" down to "↑ v1.14.8". */
+/** Returns the texts that may follow the version in the header, longest first, e.g. "↑ v1.14.8" and "↑". */
 export function listReleaseBadgeVariants({
-  notices,
+  notices: [fact],
   version,
   patches,
   latest,
   newest,
 }: ReleaseNotice): readonly string[] {
-  const [fact] = notices;
-  if (fact === undefined) return [];
-  // An unsupported minor is pointed to the newest release, because no patch would make it supported again.
+  // After the end of support, the arrow points to the newest release, because no patch would bring support back.
   const target = patches > 0 && fact !== 'unsupported' ? latest : newest;
-  if (target === null || target === version) return [fact];
-  if (fact === 'withdrawn') return [`${fact} ↑ ${target}`, fact];
-  return [...(fact === 'behind' ? [] : [`${fact} ↑ ${target}`, fact]), `↑ ${target}`];
+  const arrows = fact === undefined || target === null || target === version ? [] : [`↑ ${target}`, '↑'];
+  if (fact !== 'withdrawn') return arrows;
+  return arrows.length === 0 ? [fact] : [`${fact} ↑ ${target}`, fact];
 }

@@ -105,12 +105,15 @@ export function formatPatchesBehind({ patches, isAtLeast }: VersionLag): string 
   return `${isAtLeast ? 'at least ' : ''}${patches} ${patches === 1 ? 'patch' : 'patches'} behind`;
 }
 
-/** Returns e.g. "Talos v1.13.1 was withdrawn and is 13 patches behind v1.13.14; 1.13 is no longer supported". */
+/** A bare "unsupported" would read as if talos-tui could not handle these versions. */
+export const describeEndOfSupport = (minors: string): string => `community support has ended for ${minors}`;
+
+/** Returns e.g. "Talos v1.13.1 was withdrawn and is 13 patches behind v1.13.14", and whether its support has ended. */
 export function describeVersionLag(lag: VersionLag): string {
   const { product, version, minor, latest, isWithdrawn, isUnsupported } = lag;
   const patches = formatPatchesBehind(lag);
   const facts = [...(isWithdrawn ? ['was withdrawn'] : []), ...(patches ? [`is ${patches} ${latest}`] : [])];
-  const support = isUnsupported ? `; ${minor} is no longer supported` : '';
+  const support = isUnsupported ? `; ${describeEndOfSupport(minor)}` : '';
   return `${product} ${version} ${facts.join(' and ') || 'has no known newer patch'}${support}`;
 }
 

@@ -1,5 +1,5 @@
 import { keyLabel } from '../../domain/base/custom-keys.ts';
-import { displayWidth, fitToWidth } from '../../text/width.ts';
+import { displayWidth } from '../../text/width.ts';
 import {
   type DetailLine,
   type SheetRow,
@@ -83,20 +83,6 @@ function buildSectionLines(
 /** Labels get at most this width, which leaves most of the line for the text. */
 const maxLabelWidth = 24;
 
-/** Arranges names in columns that are read downwards, using as few lines as possible. */
-function layoutNamesInColumns(names: readonly string[], maxWidth: number, height = 1): readonly string[] {
-  const lists = [...Map.groupBy(names, (_, at) => Math.floor(at / height)).values()];
-  const widths = lists.map((list) => Math.max(...list.map(displayWidth)) + columnGap);
-  if (lists.length > 1 && widths.reduce((sum, one) => sum + one) > maxWidth)
-    return layoutNamesInColumns(names, maxWidth, height + 1);
-  return Array.from({ length: height }, (_, row) =>
-    lists
-      .map((list, at) => fitToWidth(list[row] ?? '', widths[at] ?? 0))
-      .join('')
-      .trimEnd(),
-  );
-}
-
 /** @param maxLines - the most lines of a value to show; `d` shows all of them */
 export function sheetDetailLines(
   detail: DetailLine,
@@ -106,12 +92,6 @@ export function sheetDetailLines(
 ): readonly Line[] {
   const { label, text, kind, tone = 'plain' } = detail;
   if (kind === 'command') return fullCommandLines(text, columns);
-  if (kind === 'names') {
-    const indent = ' '.repeat(width + 2);
-    return layoutNamesInColumns(text.split('\n'), columns - indent.length).map((row) => [
-      span(indent + row, tonesBySheetTone[tone]),
-    ]);
-  }
   if (label === null) {
     // Continuation lines align with the text, not with its glyph or indentation.
     const [mark = ''] = /^ *([✔▲✖…→+-] )?/.exec(text) ?? [];

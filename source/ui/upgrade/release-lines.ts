@@ -1,4 +1,5 @@
 import type { UpgradePath } from '../../domain/preflight/plan.ts';
+import { describeEndOfSupport } from '../../domain/releases/version-lag.ts';
 import { getMinorVersion } from '../../domain/talos/minor-versions.ts';
 import { findRelease, type ReleaseTable, type TalosRelease } from '../../domain/talos/releases.ts';
 import { blankLine, type Line, labelledLines } from '../text/lines.ts';
@@ -28,7 +29,7 @@ export function releaseLines(
   const from = talos[0]?.from;
   const to = talos.at(-1)?.to;
   if (!from || !to || from === to) return [];
-  const why = `Talos ${getMinorVersion(to)} is no longer supported, but the way to a newer minor leads through its latest patch.`;
+  const why = `${describeEndOfSupport(`Talos ${getMinorVersion(to)}`)}; install its latest patch first, then a newer minor`;
   return [
     blankLine,
     ...(isUnsupported ? labelledLines('why', why, columns) : []),

@@ -32,8 +32,8 @@ it.each([
   ['v1.13.8', 'Talos v1.13.8 is at least 1 patch behind v1.13.9', true],
   ['v1.13.9', 'Talos v1.13.9 has no known newer patch', false],
   ['v1.13.20', 'Talos v1.13.20 has no known newer patch', false],
-  ['v1.12.11', 'Talos v1.12.11 has no known newer patch; 1.12 is no longer supported', true],
-  ['v1.2.0', 'Talos v1.2.0 has no known newer patch; 1.2 is no longer supported', true],
+  ['v1.12.11', 'Talos v1.12.11 has no known newer patch; community support has ended for 1.12', true],
+  ['v1.2.0', 'Talos v1.2.0 has no known newer patch; community support has ended for 1.2', true],
   ['v1.14.0-rc.1', 'Talos v1.14.0-rc.1 has no known newer patch', false],
 ])('says how far Talos %s is behind', (version, text, is) => {
   const behind = getTalosVersionLag(version, table, now);

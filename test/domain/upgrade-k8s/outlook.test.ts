@@ -9,7 +9,7 @@ const lines = (talos: (string | null)[], ...kubernetes: (string | null)[]) =>
 
 it('says which version runs, and which minors the oldest Talos allows', () => {
   expect(lines(['v1.14.0', 'v1.13.1'], 'v1.34.1', 'v1.34.1')).toEqual([
-    'Kubernetes v1.34.1 is at least 11 patches behind v1.34.12; 1.34 is no longer supported (built-in list of 2026-09-15)',
+    'Kubernetes v1.34.1 is at least 11 patches behind v1.34.12; community support has ended for 1.34 (built-in list of 2026-09-15)',
     'Newer minors for --to: 1.35 (v1.35.9), 1.36 (v1.36.6)',
     'After a Talos upgrade: 1.37 (v1.37.4), 1.38 (v1.38.0)',
   ]);

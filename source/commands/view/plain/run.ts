@@ -15,7 +15,7 @@ import { selectIncompleteListReason } from '../../../state/selectors.ts';
 import type { Shutdown } from '../../../terminal/shutdown.ts';
 import { exitCodes } from '../../../text/errors.ts';
 import { headerTexts } from '../../../ui/format/header.ts';
-import { dueReleaseLines } from '../../../views/releases.ts';
+import { duePatchLines } from '../../../views/releases.ts';
 import { joinPlainLines } from '../../shared/dialogue.ts';
 import { loadCommandSetup, openStdoutPrinter, printWarning } from '../../shared/print.ts';
 import { clusterReadTimeoutMs } from '../../shared/read-cluster.ts';
@@ -58,7 +58,7 @@ export function clusterSummaryLines(state: ClusterState): readonly string[] {
     ...unhealthyLines(observations),
     ...dataAvailabilityLines(null, state),
     ...selectOtherProblems(state).map((one) => formatProblemWithNode(state, one)),
-    ...dueReleaseLines(selectReleaseNotices(state)),
+    ...duePatchLines(selectReleaseNotices(state)),
     ...(incomplete === null ? [] : [`nodes may be missing: ${incomplete}`]),
     'Changes follow. Ctrl+C quits.',
   ];
