@@ -6,21 +6,18 @@ import { findBinding } from './keymap.ts';
 /** A key that follows Escape within this time was chosen before the user saw the next page. */
 const afterEscapeMs = 1000;
 
-const escapedRunAt = new WeakMap<Screen['view'], number>();
+const lastEscapes = new WeakMap<Screen['view'], { readonly at: number; readonly focus: KeyboardFocus }>();
 
 /**
- * On a run, Escape closes a question's field, but without one it leaves the page. The run's capital letters start
- * other changes elsewhere, so one that follows at once must be ignored. Call this for every key.
+ * Escape closes a page's field, but without one it leaves the page. Capital letters start changes, and often another
+ * one on the next page, so such a letter must be ignored if it follows at once. Call this for every key.
  */
-export function isMeantForRun(
-  key: KeyName,
-  focus: KeyboardFocus,
-  { view, bindings, now }: Pick<Screen, 'view' | 'bindings' | 'now'>,
-): boolean {
-  const escapedAt = escapedRunAt.get(view);
-  escapedRunAt.delete(view);
-  if (key === 'escape' && focus === 'run') escapedRunAt.set(view, now());
-  if (escapedAt === undefined || now() - escapedAt >= afterEscapeMs || !/^[A-Z]$/.test(key)) return false;
-  const meant = findBinding(key, 'run', bindings);
-  return meant ? meant.name !== findBinding(key, focus, bindings)?.name : false;
+export function isMeantForClosedPage(key: KeyName, focus: KeyboardFocus, { view, bindings, now }: Screen): boolean {
+  const last = lastEscapes.get(view);
+  lastEscapes.delete(view);
+  if (key === 'escape') lastEscapes.set(view, { at: now(), focus });
+  if (!last || now() - last.at >= afterEscapeMs || !/^[A-Z]$/.test(key)) return false;
+  const meant = findBinding(key, last.focus, bindings);
+  const found = findBinding(key, focus, bindings);
+  return meant !== undefined && found !== undefined && meant.name !== found.name;
 }

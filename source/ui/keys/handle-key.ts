@@ -18,7 +18,7 @@ import { handleQueryKey, pasteIntoQuery } from '../logs/sources-commands.ts';
 import { updatePageView } from '../pages/commands.ts';
 import type { FieldDefinition } from '../pages/page.ts';
 import { getActivePageField, movePageCursor } from '../router/content.ts';
-import { isMeantForRun } from './after-escape.ts';
+import { isMeantForClosedPage } from './after-escape.ts';
 import { findBinding } from './keymap.ts';
 
 /** The text field at the bottom of the screen. At most one is open at a time, across all pages. */
@@ -160,13 +160,16 @@ function handleUnboundKey(key: KeyName, focus: KeyboardFocus, screen: Screen): v
     screen.showNote(`${formatKey(key)} does nothing here; press ${keyLabel('help', '?')} for the keys`);
 }
 
-function deliverKey(key: KeyName, screen: Screen, isAlone: boolean): void {
-  const field = getActiveField(screen);
-  const focus = getFocus(screen.view.getState());
-  const binding = findBinding(key, focus, screen.bindings);
-  const isStray = isMeantForRun(key, focus, screen);
+interface KeyReceivers {
+  readonly field: ActiveField | null;
+  readonly focus: KeyboardFocus;
+  readonly binding: KeyBinding | undefined;
+}
+
+function deliverKey(key: KeyName, { field, focus, binding }: KeyReceivers, screen: Screen, isAlone: boolean): void {
+  const isStray = isMeantForClosedPage(key, focus, screen);
   if (field && isHandledByField(field, key)) field.press(key, isAlone);
-  else if (isStray) screen.showNote(`Esc left the run, so ${formatKey(key)} was ignored`);
+  else if (isStray) screen.showNote(`Esc left the page, so ${formatKey(key)} was ignored; press it again to use it`);
   else if (binding) runBinding(key, binding, screen);
   else handleUnboundKey(key, focus, screen);
 }
@@ -197,7 +200,7 @@ export function handleKey(key: KeyName, screen: Screen, isAlone = true): void {
     for (const one of ['escape', key.replace('alt+', '')]) handleKey(one, screen, false);
     return;
   }
-  deliverKey(key, screen, isAlone);
+  deliverKey(key, { field, focus, binding }, screen, isAlone);
 }
 
 /** Pasted text never acts as keys: it goes into an open text field or is ignored. */

@@ -85,7 +85,11 @@ const runPageBindings: readonly KeyBinding[] = [
     run: toggleRunPause,
   },
   ...runUserChoices.map(createChoiceBinding),
-  { ...createChoiceBinding('rollback'), name: formerRollbackBindingName, description: 'another name of run-rollback' },
+  {
+    ...createChoiceBinding('rollback'),
+    name: formerRollbackBindingName,
+    description: 'roll the node back; config.json accepts this name for run-rollback too',
+  },
 ];
 
 const runDetailBindings: readonly KeyBinding[] = [
