@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { globSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { isProcessRunning } from '../source/simulator/practice/practice-folder.ts';
 
 /**
  * Builds for `npm start` and `npm run demo`, if anything has changed. A running talos-tui loads parts of dist/ as it
@@ -11,16 +12,8 @@ const marks = 'dist/running';
 /** A build deletes this file first and writes it after the programs, so an interrupted one does not count. */
 const builtAt = statSync('dist/manual.js', { throwIfNoEntry: false })?.mtimeMs;
 
-function isRunning(pid: number): boolean {
-  try {
-    return process.kill(pid, 0);
-  } catch {
-    return false;
-  }
-}
-
 function listRunning(): readonly string[] {
-  for (const pid of readdirSync(marks)) if (!isRunning(Number(pid))) rmSync(join(marks, pid), { force: true });
+  for (const pid of readdirSync(marks)) if (!isProcessRunning(Number(pid))) rmSync(join(marks, pid), { force: true });
   return readdirSync(marks);
 }
 

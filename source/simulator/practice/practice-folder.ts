@@ -138,7 +138,7 @@ const folderNamePattern = /^talos-tui-practice-(\d+)-/;
 /** The prefix contains the owner's PID, so that a later start can find abandoned folders. */
 export const practiceFolderPrefix = `talos-tui-practice-${process.pid}-`;
 
-function isProcessRunning(pid: number): boolean {
+export function isProcessRunning(pid: number): boolean {
   try {
     return process.kill(pid, 0);
   } catch (error) {
