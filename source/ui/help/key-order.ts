@@ -24,7 +24,18 @@ export const isCursorBinding = (binding: KeyBinding): boolean =>
 
 /** People guess these keys or rarely need them, so only the list of all keys shows them. */
 const minorBindingIds: readonly string[] = [
-  ...['share', 'uncordon-node', 'refresh', 'mark-all', 'reverse', 'escape', 'more-nodes', 'fewer-nodes', 'backtab'],
+  ...[
+    'share',
+    'snapshot',
+    'uncordon-node',
+    'refresh',
+    'mark-all',
+    'reverse',
+    'escape',
+    'more-nodes',
+    'fewer-nodes',
+    'backtab',
+  ],
   ...['help', 'ctrl+c', 'ctrl+z', 'redraw', ...'1234567890', ...movementBindingIds],
 ];
 

@@ -53,7 +53,9 @@ export const snapshotBinding: KeyBinding = {
   name: 'snapshot',
   keys: ['s'],
   focus: ['etcd', 'node-etcd'],
-  footer: 'snapshot',
+  footer: null,
+  // The etcd page offers the backup instead, which does the same and more.
+  footerNow: (screen) => (getTopPage(screen) === 'etcd' ? null : 'snapshot'),
   description: 'save an etcd snapshot to a file and verify it',
   searchNames: ['snapshot', 'etcd snapshot'],
   unavailable: findSnapshotBlocker,

@@ -9,7 +9,6 @@ import { defineFilterField, getPageViewState } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { getFilteredViewTable, getViewInput, getViewRowAtCursor } from '../pages/view-table.ts';
 import { cursorIndentSpan, getSectionLines, getTableWidth, sheetDetailLines } from '../tabs/sheet-lines.ts';
-import { fullCommandLines } from '../text/command-lines.ts';
 import { keyHintLines } from '../text/key-lines.ts';
 import { blankLine, type Line, span, type Tone, wrapHanging } from '../text/lines.ts';
 import { previewViewAction } from './commands.ts';
@@ -71,13 +70,8 @@ function actionPreviewLines(screen: Screen, name: ViewName, columns: number): re
     .flatMap((same) => same.slice(0, 1))
     .flatMap(({ key, words, plan }) => {
       const [step, ...others] = plan?.steps ?? [];
-      if (others.length > 0) {
-        return keyHintLines(key, `${words} · ${others.length + 1} steps; you confirm each`, columns);
-      }
-      return [
-        ...keyHintLines(key, [words, step?.does[0]].filter(Boolean).join(' · '), columns),
-        ...(step?.command ? fullCommandLines(screen.upgrade.shown(step.command), columns) : []),
-      ];
+      const effect = others.length > 0 ? `${others.length + 1} steps; you confirm each` : step?.does[0];
+      return keyHintLines(key, [words, effect].filter(Boolean).join(' · '), columns);
     });
   return [...plans, ...reasons];
 }
