@@ -5,6 +5,7 @@ import { getNodeRole, type NodeRecord } from '../cluster/nodes/node.ts';
 import { findLeaderAddress, getTalosVersion } from '../cluster/nodes/node-facts.ts';
 import { findSoleServingAddress } from '../preflight/api-servers.ts';
 import { describeAvailability, requestRunForecast } from '../preflight/availability.ts';
+import { findRollbackTarget } from '../preflight/next-boot.ts';
 import { estimateDrainCosts, orderNodes } from '../preflight/order.ts';
 import type { CheckStatus, PlanInput } from '../preflight/plan.ts';
 import { chooseTalosctl, planCommandOnNode, shouldPowercycle } from '../preflight/planned-commands.ts';
@@ -121,6 +122,7 @@ function buildPowerNode(input: PlanInput, task: PowerTask, going: NodeGoingDown,
     name,
     role,
     version: getTalosVersion(record),
+    ...(task.kind === 'rollback' && { rollbackVersion: findRollbackTarget(input, record)?.version }),
     command: buildNodeCommand(input, task, going),
     place,
     does: describeNodeEffects(input, task, going),

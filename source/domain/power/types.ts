@@ -70,6 +70,8 @@ export interface PowerNodePlan
   extends Pick<NodePlan, 'address' | 'name' | 'role' | 'place' | 'meanwhile' | 'forecastRequest'> {
   /** The running Talos version, or null if it is unknown. */
   readonly version: string | null;
+  /** The version that a rollback is expected to boot, if that is known. */
+  readonly rollbackVersion?: string | undefined;
   /** Null if no endpoint reaches the node. */
   readonly command: PlannedCommand | null;
   /** Each sentence describes one effect: what is wiped, the node's final state, or the impact on etcd. */

@@ -17,7 +17,7 @@ import {
 } from '../pages/plan-lines.ts';
 import { checkSentenceLines, foldedRowText } from '../text/check-lines.ts';
 import { dimFlagsAndHashes, fullCommandLines } from '../text/command-lines.ts';
-import { forecastRestLines, forecastSummaryLines } from '../text/forecast-lines.ts';
+import { splitForecastLines } from '../text/forecast-lines.ts';
 import { joinParagraphs, type Line, labelledLines, span, statusGlyphs, wrapHanging } from '../text/lines.ts';
 import { findFolderUpgradeTarget, findPowerStartBlocker, handlePowerPageClose, submitPowerOption } from './commands.ts';
 import { getPowerPageData, type PowerPageData } from './plan.ts';
@@ -32,14 +32,13 @@ function taskExplanationLines(
   const { sentences, isIrreversible } = explainPowerTask(request.task, capabilities, request.addresses.length > 1);
   const [only] = plan.nodes.length === 1 ? plan.nodes : [];
   const { command, name = '', forecastRequest } = only ?? {};
-  const forecast = forecastInterruptions(forecastRequest);
+  const { noticed, rest } = splitForecastLines(forecastInterruptions(forecastRequest), name, columns);
   return joinParagraphs([
     sentences.flatMap((sentence, index) =>
       wrapHanging(' ', sentence, columns, isIrreversible && index === 0 ? 'warning' : 'plain'),
     ),
-    forecastSummaryLines(forecast, name, columns),
+    [...noticed, ...rest],
     command ? fullCommandLines(screen.upgrade.shown(command), columns) : [],
-    forecastRestLines(forecast, name, columns),
   ]);
 }
 
@@ -49,16 +48,16 @@ const explainMissingCommand = ({ does }: PowerNodePlan): string =>
 
 function nodeDetailLines(screen: Screen, plan: PowerPlan, node: PowerNodePlan, columns: number): readonly Line[] {
   const { address, command, does } = node;
-  const forecast = forecastInterruptions(node.forecastRequest);
+  const { noticed, rest } = splitForecastLines(forecastInterruptions(node.forecastRequest), node.name, columns);
   return [
     ...listNodeFindings(plan, address).flatMap((one) => findingLines({ ...one, canOverride: false }, null, columns)),
-    ...forecastSummaryLines(forecast, node.name, columns),
+    ...noticed,
     ...labelledListLines('does', does, columns),
     ...(command
       ? labelledLines('command', screen.upgrade.shown(command), columns).map(dimFlagsAndHashes)
       : labelledLines('command', explainMissingCommand(node), columns, 'dim')),
     ...nodeTurnLines(node, columns),
-    ...forecastRestLines(forecast, node.name, columns),
+    ...rest,
   ];
 }
 

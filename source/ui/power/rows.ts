@@ -58,6 +58,9 @@ function describeNodeChanges(plan: PowerPlan, { address, does }: PowerNodePlan):
   return isBlocked ? '' : `${statusGlyphs.reading} reading`;
 }
 
+const rollbackVersionsText = ({ version, rollbackVersion }: PowerNodePlan): string =>
+  `${version ?? 'unknown'} → ${rollbackVersion ?? 'unknown version'}`;
+
 function nodeRows({ plan, request }: PowerPageData, columns: number): readonly PowerRow[] {
   // Only an apply lists changes per node. Other tasks do much the same to every node, as the first row describes.
   const isApply = request.task.kind === 'apply';
@@ -75,6 +78,7 @@ function nodeRows({ plan, request }: PowerPageData, columns: number): readonly P
       node,
       line: [
         span(`${order}${columnSeparator}${fitToWidth(names[index] ?? '', width)}${columnSeparator}${role}`),
+        ...(request.task.kind === 'rollback' ? [span(`${rollbackVersionsText(node)}${columnSeparator}`)] : []),
         // With a single node, the checks below give the same information.
         ...(nodes.length === 1 ? [] : findingCountLine(plan, node.address)),
         span(isApply ? describeNodeChanges(plan, node) : (node.place ?? ''), 'dim'),

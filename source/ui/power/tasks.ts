@@ -1,3 +1,4 @@
+import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { formatTrialDuration } from '../../domain/base/duration.ts';
 import {
   type ApplyTask,
@@ -143,11 +144,11 @@ export function explainPowerTask(task: PowerTask, abilities: PowerCapabilities, 
       };
     case 'rollback':
       return {
-        short: 'boots the other installation on its disk',
+        short: 'boots the other installation on its disk, without a drain',
         isIrreversible: false,
         sentences: [
-          'The node boots the other of its two Talos installations. Configuration and data are kept.',
-          'After an upgrade, that is the older one. A second rollback goes forward again. With only one installation, Talos refuses.',
+          'The node boots the other of its two Talos installations: after an upgrade, the older one. Configuration and data are kept.',
+          `To undo a whole upgrade with drains, press ${keyLabel('upgrade', 'u')} in the node list instead, and choose the older version.`,
           ...(abilities.hasControlPlane
             ? [
                 'The run saves an etcd snapshot first. An older etcd minor does not start once all members have run a newer one.',

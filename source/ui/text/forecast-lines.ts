@@ -63,10 +63,6 @@ export const forecastListLines = (
     }),
   ]);
 
-/** The list for the end of a pane that has the summary. It is empty if there is only one workload to name. */
-export const forecastRestLines: typeof forecastListLines = (all, node, columns) =>
-  all?.length === 1 && !all[0]?.clients ? [] : forecastListLines(all, node, columns);
-
 const stylesByRole = {
   problem: ['✖', 'blocked'],
   warning: ['▲', 'warning'],
