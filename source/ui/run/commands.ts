@@ -16,7 +16,13 @@ import { buildTimestampedFileName } from '../format/file-name.ts';
 import { getPageViewState, openPageField, updatePageView } from '../pages/commands.ts';
 import type { ConfirmPrompt } from '../pages/confirm-field.ts';
 import { getActiveRunNode, getRunProgress, getVisibleRunLog, minWidthForBothLogs } from '../pages/run-view.ts';
-import { findReadOnlyBlocker, getUpgradeView, goToWizardPage, updateUpgradeView } from '../pages/upgrade-view.ts';
+import {
+  findReadOnlyBlocker,
+  getUpgradeView,
+  goToWizardPage,
+  updateUpgradeChoices,
+  updateUpgradeView,
+} from '../pages/upgrade-view.ts';
 
 export function updateRunPageView(screen: Screen, change: Partial<RunPageState>): void {
   updateUpgradeView(screen, { run: { ...getUpgradeView(screen).run, ...change } });
@@ -183,6 +189,9 @@ export function cycleRunLog(screen: Screen): void {
 
 /** Closes a finished run, so that a new plan is possible. */
 export function dismissRun(screen: Screen): void {
+  // A target that the nodes have reached would hide the next recommendation.
+  if (screen.plan().verdict === 'nothing to do')
+    updateUpgradeChoices(screen, { target: { version: null, image: null } });
   screen.upgrade.run.dismiss();
   goToWizardPage(screen, 'target');
 }

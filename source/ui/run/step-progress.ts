@@ -102,7 +102,9 @@ export function nodeProgressLines({ screen, run, now, columns }: RunBodyInput, s
   const isInComparison =
     listDecisiveDifferences(state.comparison).length > 0 &&
     reasons.length <= (observation?.workloads?.problems.length ?? 0);
-  const missing = rows.find(({ name, state: how }) => name === 'verify' && how !== 'done')?.text ?? null;
+  const verify = rows.find(({ name, state: how }) => name === 'verify' && how !== 'done');
+  // While a node boots on time, it is normal that nothing works yet.
+  const missing = verify && (verify.state !== 'waiting' || isNodeLate(run, now)) ? verify.text : null;
   const away = describeWaitTime(run, now);
   const advice = describeMissingNode(state, milestones, now);
   const notes = [

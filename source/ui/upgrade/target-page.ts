@@ -160,7 +160,11 @@ function targetRowCells({ target, suggestion, kubernetes, upgradedOn }: TargetRo
   return [
     target.image ?? `Talos ${target.version}`,
     upgradedOn ? 'go back' : pathSummaryText(getUpgradePathTo(screen, target), target),
-    suggestion ? suggestionNoteText(suggestion, screen) : upgradedOn ? describeWayBack(upgradedOn, screen) : 'given',
+    suggestion
+      ? suggestionNoteText(suggestion, screen)
+      : upgradedOn
+        ? describeWayBack(upgradedOn, screen)
+        : 'your choice',
     release?.etcd ? `etcd ${release.etcd}` : '',
     range ? `for Kubernetes ${range.oldest} to ${range.newest}` : '',
   ];

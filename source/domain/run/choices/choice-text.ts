@@ -20,7 +20,10 @@ const isStepDone = (progress: ReportedProgress, name: ProgressStepName): boolean
 function describeClientDrivenStop(name: string, progress: ReportedProgress): string {
   if (hasStepStarted(progress, 'reboot')) {
     const cordon = hasStepStarted(progress, 'drain') ? '; it stays cordoned until you uncordon it' : '';
-    return `${name} is rebooting or about to, and continues on its own${cordon}.`;
+    const reboot = isStepDone(progress, 'down')
+      ? 'has already rebooted'
+      : 'is rebooting or about to, and continues on its own';
+    return `${name} ${reboot}${cordon}.`;
   }
   if (isStepDone(progress, 'install')) {
     const cordon = hasStepStarted(progress, 'drain') ? ' It stays cordoned, without its evicted pods.' : '';

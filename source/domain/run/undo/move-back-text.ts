@@ -54,16 +54,12 @@ export function listMoveBackEffects(state: RunState): readonly string[] {
     .filter(({ node }) => from.includes(node))
     .flatMap(({ nodeState }) => nodeState.before?.forecast ?? [])
     .filter(({ outcome }) => outcome === 'down');
+  const names = pinned.map(({ key }) => getAppName(key));
   return [
-    ...(uncordon.length > 0 ? [`Uncordons ${formatNodes(uncordon)}, if the run has cordoned it.`] : []),
-    `Leaves ${formatNodes(from)} cordoned. Nothing reboots.`,
+    `Nothing reboots. ${formatNodes(from)} ${from.length === 1 ? 'stays' : 'stay'} cordoned.`,
     'Respects disruption budgets, and evicts no pod without a controller.',
-    pinned.length > 0
-      ? `Cannot move: ${joinFirst(
-          pinned.map(({ key }) => getAppName(key)),
-          maxNames,
-        )}. If it works there, it keeps running.`
-      : 'A pod that cannot move keeps running if it works.',
+    ...(names.length > 0 ? [`Cannot move ${joinFirst(names, maxNames)}, which no other node can run.`] : []),
+    ...(uncordon.length > 0 ? [`Undoes any cordon that this run has left on ${formatNodes(uncordon)}.`] : []),
     ...(others.length > 0
       ? [`Cordons ${formatNodes(others)} meanwhile, so that no pod moves to an upgraded node.`]
       : []),
