@@ -37,7 +37,7 @@ const listNodeLogs = (node: NodeRecord): readonly LogSource[] => [
   ...logsWithoutService.map((log) => createServiceLogSource(node.address, log)),
 ];
 
-/** Offers each service across several nodes, followed by their kernel logs, their events, and all of that together. */
+/** Offers all logs of several nodes together, then each service, their kernel logs and their events. */
 function multiNodeChoices(nodes: readonly NodeRecord[], allLabel = 'all nodes'): readonly LogPickerEntry[] {
   if (nodes.length < 2) return [];
   const controlPlanes = nodes.filter((node) => getNodeRole(node) === 'controlplane').length;
@@ -50,6 +50,7 @@ function multiNodeChoices(nodes: readonly NodeRecord[], allLabel = 'all nodes'):
       return createChoice(name, isEtcd ? 'all control planes' : nodesLabel, sources);
     });
   return [
+    ...(nodes.length > maxNodesForAllLogs ? [] : [createChoice('all logs', allLabel, nodes.flatMap(listNodeLogs))]),
     ...services,
     createChoice(
       'kernel',
@@ -61,7 +62,6 @@ function multiNodeChoices(nodes: readonly NodeRecord[], allLabel = 'all nodes'):
       allLabel,
       nodes.map(({ address }) => createEventLogSource(address)),
     ),
-    ...(nodes.length > maxNodesForAllLogs ? [] : [createChoice('all logs', allLabel, nodes.flatMap(listNodeLogs))]),
   ];
 }
 
@@ -110,7 +110,7 @@ function singleNodeChoices(node: NodeRecord, containers: ContainerListState | un
   ];
 }
 
-export const selectedServiceChoice = createChoice('the service under the cursor', '', []);
+export const selectedServiceChoice = createChoice('the selected service', '', []);
 
 /** Lists the marked nodes' choices, then those across all nodes, then each node's, the selected node first. */
 export function listLogChoices(

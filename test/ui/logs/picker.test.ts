@@ -32,14 +32,14 @@ describe('log choices', () => {
   it('list multi-node logs first, then each node’s logs, starting with the selected node', () => {
     const all = labels(choices(homelabNodes, { selected: '192.168.1.102' }));
     expect(all.slice(0, 11)).toEqual([
-      'the service under the cursor',
+      'the selected service',
+      'all logs · all nodes',
       'apid · all nodes',
       'etcd · all control planes',
       'kubelet · all nodes',
       'dashboard · all nodes',
       'kernel · all nodes',
       'events · all nodes',
-      'all logs · all nodes',
       'all logs · intel',
       'apid · intel',
       'etcd · intel',
@@ -69,10 +69,10 @@ describe('log choices', () => {
       makeNode(address, { machineType: 'worker', services: loadingState, hostname: `worker-${address.at(-1)}` }),
     );
     expect(labels(choices(workers))).toEqual([
-      'the service under the cursor',
+      'the selected service',
+      'all logs · all nodes',
       'kernel · all nodes',
       'events · all nodes',
-      'all logs · all nodes',
       ...['worker-1', 'worker-2'].flatMap((name) => [
         `all logs · ${name}`,
         `kernel · ${name}`,
