@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { ActionPlan } from '../domain/actions/types.ts';
 import { listTroubledApps } from '../domain/apps/summary.ts';
 import type { Application } from '../domain/apps/types.ts';
-import { formatOutageAge, formatStaleAge } from '../domain/base/age.ts';
+import { formatStaleAge } from '../domain/base/age.ts';
 import {
   getLastList,
   getLastValue,
@@ -135,12 +135,15 @@ export const selectKubernetesVersions = memoize((nodes: ClusterState['nodes']) =
   listDistinctVersions(selectNodes(nodes).map((node) => getLastValue(node.facts.kubernetesVersion))),
 );
 
-/** Returns the age of each stale node's data as text, such as "5 min", by address. */
+/**
+ * Returns the age of each stale node's data as text, such as "5 min", by address. While the link is lost, all are
+ * stale, and the texts are empty because the notice gives the age.
+ */
 export const selectStaleNodeAges: (state: ClusterState) => Readonly<Record<string, string>> = memoizeStable(
   ({ answeredAt, clock, linkOutage }) =>
     Object.fromEntries(
       Object.entries(answeredAt).flatMap(([address, at]) => {
-        const late = linkOutage ? formatOutageAge(linkOutage.checkedAt - at) : formatStaleAge(at, clock);
+        const late = linkOutage ? '' : formatStaleAge(at, clock);
         return late === null ? [] : [[address, late]];
       }),
     ),

@@ -35,7 +35,7 @@ import { fitToWidth } from '../../text/width.ts';
 import { formatPercentCell, getNodeCells, plannedOutageGlyph } from '../../ui/format/cells.ts';
 import { columnSeparatorText, sizeColumnsToContent } from '../../ui/format/columns.ts';
 import { headerTexts } from '../../ui/format/header.ts';
-import { dueReleaseLines } from '../../views/releases.ts';
+import { duePatchLines } from '../../views/releases.ts';
 import { type CommandOutput, loadCommandSetup, openStdoutPrinter } from '../shared/print.ts';
 import { readClusterOnce } from '../shared/read-cluster.ts';
 
@@ -67,7 +67,8 @@ export function buildNodesTableOutput(state: ClusterState, now: number): Command
   };
   const rows = selectNodes(withDiagnosedRows(state).nodes).map((node) => {
     const cpu = getLastValue(node.facts.cpu);
-    return { ...getNodeCells(node, cellContext), cpu: formatPercentCell(cpu && getCpuPercentSinceBoot(cpu)) };
+    const { isOld: _, ...cells } = getNodeCells(node, cellContext);
+    return { ...cells, cpu: formatPercentCell(cpu && getCpuPercentSinceBoot(cpu)) };
   });
   const placed = sizeColumnsToContent(rows).map((column) =>
     column.name === 'cpu' ? { ...column, title: cpuColumnTitle, width: cpuColumnTitle.length } : column,
@@ -91,7 +92,7 @@ export function buildNodesTableOutput(state: ClusterState, now: number): Command
     ),
     ...describeUnknownStorage(selectStorage(state)).map((reason) => `○ ${reason}`),
   ];
-  const due = dueReleaseLines(selectReleaseNotices(state));
+  const due = duePatchLines(selectReleaseNotices(state));
   const exitCode = getExitCode(state, now);
   const unchecked = `not checked: logs, disks, ${getCurrentApps(state) ? '' : 'pods, '}DNS, image pulls; run: ${talosTuiLine('doctor')}`;
   const lines = [

@@ -29,7 +29,7 @@ import { findRunningActionBlocker, startAction } from '../actions/commands.ts';
 import { showPodLogs } from '../apps/apps-page.ts';
 import { findRenewalBlocker, openCertificatePage } from '../certificate/certificate-page.ts';
 import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
-import { closeAllPages, openPage } from '../pages/commands.ts';
+import { closeAllPages, openPage, updatePageView } from '../pages/commands.ts';
 import { updateUpgradeChoices, updateUpgradeView } from '../pages/upgrade-view.ts';
 import { getViewNodeAtCursor, getViewRowAtCursor } from '../pages/view-table.ts';
 import { findPowerPageBlocker, openPowerPageFor } from '../power/commands.ts';
@@ -118,6 +118,18 @@ const getSelectedFinding = (screen: Screen) => getSelectedRow(screen)?.finding;
 /** For a finding about the whole cluster, this is the node selected in the table. */
 const getFindingNode = (screen: Screen): string | null => getViewNodeAtCursor(screen, 'doctor') ?? screen.selectedId();
 
+/** Returns the pod that a finding is about, as NAMESPACE/NAME. A static pod is named after its node. */
+function getFindingPod({ key, pods, evidenceLogs }: DoctorFinding, node: string): string | undefined {
+  const [kind, component] = key.split(':');
+  const logged = evidenceLogs?.find((log) => log.kind === 'container')?.name.split(':')[0];
+  return pods?.[0] ?? logged ?? (kind === 'static-pod' ? `kube-system/${component}-${node}` : undefined);
+}
+
+function selectFindingPod(screen: Screen, finding: DoctorFinding, address: string): void {
+  const pod = getFindingPod(finding, screen.nodeName(address));
+  if (pod) updatePageView(screen, 'node-containers', { cursor: `pod:${pod}`, filter: '' });
+}
+
 /** Opens the tab, log or resource that shows more about the finding. */
 function openFindingDetails(screen: Screen): void {
   const finding = getSelectedFinding(screen);
@@ -140,6 +152,7 @@ function openFindingDetails(screen: Screen): void {
   } else {
     if ('type' in opens) updateTabChoices(screen, 'resources', { type: opens.type, id: opens.id, isWatched: false });
     openNodeScreen(screen, address, 'tab' in opens ? opens.tab : 'resources');
+    selectFindingPod(screen, finding, address);
   }
 }
 

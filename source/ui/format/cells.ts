@@ -149,7 +149,9 @@ export interface NodeCells {
   readonly uptime: string;
   /** The image that the node was installed from. */
   readonly image: string;
-  /** The age of the row's data if it is stale or from an earlier session, and is empty if it is current. */
+  /** True if the row's data is stale or from an earlier session. */
+  readonly isOld: boolean;
+  /** The age of old data. It is empty if a notice gives it. */
   readonly age: string;
   /** The node's drift from the configuration folder. It is empty if there is no folder. */
   readonly config: string;
@@ -166,7 +168,7 @@ function imageCellText({ schematic, list }: NodeExtensions): string {
 }
 
 interface NodeOnlyCells {
-  readonly cells: Omit<NodeCells, 'etcd' | 'uptime' | 'age' | 'config'>;
+  readonly cells: Omit<NodeCells, 'etcd' | 'uptime' | 'isOld' | 'age' | 'config'>;
   /** This is also null if the machine is not responding, because it may be down. */
   readonly bootedAt: number | null;
 }
@@ -219,11 +221,12 @@ export function getNodeCells(
   const up = formatUptime(bootedAt, clock) ?? unknownCellText;
   const remembered = getCachedNodeInfo(node);
   const age = late[node.address] ?? (remembered === null ? '' : formatTimeSince(remembered.at, clock));
+  const isOld = node.address in late || remembered !== null;
   const config = !configs?.texts ? '' : (configs.texts[node.address] ?? unknownCellText);
   const last = cellCache.get(node);
   const isSame = last?.etcd === etcd && last.uptime === up && last.age === age && last.config === config;
-  if (isSame) return last;
-  const next = { ...cells, etcd, uptime: up, age, config };
+  if (isSame && last.isOld === isOld) return last;
+  const next = { ...cells, etcd, uptime: up, isOld, age, config };
   cellCache.set(node, next);
   return next;
 }

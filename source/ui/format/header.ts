@@ -48,6 +48,7 @@ const partKindsByPriority = [
   'read-only',
   'etcd',
   'other health',
+  'apps',
   'nodes',
   'role',
   'talos',
@@ -55,7 +56,6 @@ const partKindsByPriority = [
   'kubernetes',
   'context',
   'jump host',
-  'apps',
   'endpoint',
 ] as const;
 
@@ -122,23 +122,21 @@ function versionParts(
     return [
       { ...part, text: `${name} ${oldest}`, marks: [`↑ ${wanted} in the folder`, `↑ ${wanted}`], isWarning: true },
     ];
-  // The doctor and the upgrade wizard explain the end of support. Here, the arrow is enough.
-  const badges = due
-    ? listReleaseBadgeVariants(due).filter((one) => due.notices[0] !== 'unsupported' || one.startsWith('↑'))
-    : [];
-  // If there is no room for the newer version, the arrow alone says that there is one.
-  const marks = badges.at(-1)?.startsWith('↑') ? [...badges, '↑'] : badges;
+  const marks = due ? listReleaseBadgeVariants(due) : [];
   return [{ ...part, text: `${name} ${oldest}`, marks, isWarning: due?.notices[0] === 'withdrawn' }];
 }
 
 /** "etcd 3/3, can lose 1" gives the healthy voters, all voters, and how many more may fail. */
-function etcdParts(etcd: EtcdSummary, doubt: EtcdDoubt | null): HeaderPart[] {
+function etcdParts(state: ClusterState): HeaderPart[] {
+  const etcd = selectEtcd(state);
   if (etcd.notAllowed) return optionalPart('etcd', 'right', 'etcd: not allowed');
   if (etcd.isPending) return optionalPart('etcd', 'right', etcd.memberCount === null ? null : 'etcd: loading');
   if (!etcd.quorum || !etcd.members) return optionalPart('etcd', 'right', etcd.error && 'etcd: not responding');
   // Without the member list, the counts are a guess.
   if (!etcd.quorum.held && etcd.list !== 'read') return optionalPart('etcd', 'right', 'etcd: no quorum');
-  return etcdCountParts(etcd, etcd.quorum, etcd.members.filter((member) => !member.learner).length, doubt);
+  const voters = etcd.members.filter((member) => !member.learner).length;
+  if (etcd.quorum.held && selectLinkLoss(state)) return optionalPart('etcd', 'right', `etcd ?/${voters}`);
+  return etcdCountParts(etcd, etcd.quorum, voters, selectEtcdDoubt(state));
 }
 
 function etcdCountParts(
@@ -225,7 +223,8 @@ function buildHeaderParts(state: ClusterState, isConnecting: boolean, health: He
   const count = state.nodes.ids.length;
   const name = getLastValue(state.clusterName) ?? state.context;
   const loss = selectLinkLoss(state);
-  const late = loss?.age ?? selectClusterDataAge(state);
+  // After a loss, the notice gives the age on every page.
+  const late = loss ? null : selectClusterDataAge(state);
   const expiry = describeExpiry(state.certificateNotAfter, state.clock);
   const endpoint = state.endpoint && `via ${state.endpoint}${selectIsVirtualEndpoint(state) ? ' (virtual)' : ''}`;
   const { jump } = state;
@@ -246,7 +245,7 @@ function buildHeaderParts(state: ClusterState, isConnecting: boolean, health: He
     ...optionalPart('lateness', 'right', late && `data ${late} old`),
     ...(isConnecting
       ? optionalPart('health', 'right', 'connecting')
-      : [...appParts(state), ...etcdParts(selectEtcd(state), selectEtcdDoubt(state)), ...healthParts(state, health)]),
+      : [...appParts(state), ...etcdParts(state), ...healthParts(state, health)]),
   ];
 }
 

@@ -11,10 +11,7 @@ import { getHelpSection, type HelpSection, isCursorBinding, pickFirstKeys, sortB
 /** An entry is a binding, a section heading, or null for the gap between two sections. */
 type HelpEntry = KeyBinding | string | null;
 
-const sectionOrder: readonly HelpSection[] = ['own', 'inspect', 'general', 'maintain'];
-
-/** From this width on, two columns have space for full descriptions. */
-const minTwoColumnWidth = 160;
+const sectionOrder: readonly HelpSection[] = ['own', 'inspect', 'maintain', 'general'];
 
 const healthLegendLine: Line = [
   span(`  ${healthGlyphs.healthy}`, 'passed'),
@@ -42,11 +39,7 @@ function splitIntoColumns(
 ): readonly (readonly HelpEntry[])[] | null {
   if (count === 1) return cells.length <= rows ? [cells] : null;
   const gap = cells.lastIndexOf(null);
-  const second = cells.length - gap - 1;
-  // A short last section would leave its column nearly empty.
-  if (gap > 0 && second * 2 >= gap) {
-    return Math.max(gap, second) <= rows ? [cells.slice(0, gap), cells.slice(gap + 1)] : null;
-  }
+  if (gap > 0 && Math.max(gap, cells.length - gap - 1) <= rows) return [cells.slice(0, gap), cells.slice(gap + 1)];
   const half = Math.ceil(cells.length / 2);
   // A heading stays with its first key.
   const at = typeof cells[half - 1] === 'string' ? half - 1 : half;
@@ -94,7 +87,7 @@ export function pageKeysHelpLines(screen: Screen, columns: number, rows: number)
   const hasLegend = focus === 'table' && rows >= 20;
   const capacity = hasLegend ? rows - 1 : rows;
   const needed = buildHelpEntries(keys, focus).length;
-  const count = columns >= minTwoColumnWidth || (needed > capacity && columns >= 70) ? 2 : 1;
+  const count = needed > capacity && columns >= 70 ? 2 : 1;
   const width = Math.min(Math.floor((columns - 1) / count), 100);
   const [left = [], right = []] = fitKeysIntoColumns(keys, focus, count, capacity).map((cells) =>
     helpColumnLines(screen, cells, width),

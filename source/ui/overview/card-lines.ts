@@ -182,7 +182,7 @@ function healthyServicesLine({ node, cells, planned, columns }: CardInput): Line
   const up = (services ?? []).filter((service) => classifyServiceStatus(service) === 'up');
   // The problem line above this one already says why the node is not responding, and since when.
   const isSilent = contactProblemText(node) !== null && (node.contact.state !== 'waiting' || services === null);
-  if (isSilent || (services !== null && cells.age !== '')) {
+  if (isSilent || (services !== null && cells.isOld)) {
     return [label, span(services ? `last known: ${up.length} healthy` : 'unknown', 'dim')];
   }
   const notice = getServicesNotice(node);

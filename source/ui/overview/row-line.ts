@@ -57,8 +57,8 @@ function healthCell({ node, cells, placed, planned }: NodeRowInput, width: numbe
   const outage = planned.find(({ address }) => address === node.address);
   if (outage) return cell(`${plannedOutageGlyph} ${outage.activity}`, 'accent');
   const { health } = selectNodeVerdict(node);
-  if (health === 'healthy' && cells.age !== '' && !getCachedNodeInfo(node)) {
-    return cell(`${healthGlyphs.unknown} as of ${cells.age} ago`, 'warning');
+  if (health === 'healthy' && cells.isOld && !getCachedNodeInfo(node)) {
+    return cell(`${healthGlyphs.unknown} ${cells.age === '' ? 'was healthy' : `as of ${cells.age} ago`}`, 'warning');
   }
   const isCordoned = getLastValue(node.facts.kubernetes)?.cordoned === true;
   if (health === 'healthy' && isCordoned && !placed.some(({ name }) => name === 'kubernetes')) {
@@ -125,7 +125,7 @@ function buildCell(input: NodeRowInput, { name, width, align }: NodeColumn, tone
 
 /** Returns the cells after the name. Adjacent spans of one colour are merged, as many spans slow down scrolling. */
 export function nodeRowLine(input: NodeRowInput): Line {
-  const isStale = isUnresponsive(input.node) || input.cells.age !== '';
+  const isStale = isUnresponsive(input.node) || input.cells.isOld;
   const line: Span[] = [];
   for (const column of input.placed.slice(1)) {
     for (const [index, { text, tone }] of buildCell(input, column, isStale ? 'dim' : 'plain').entries()) {

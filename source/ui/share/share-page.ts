@@ -101,7 +101,7 @@ const shareBindings: readonly KeyBinding[] = [
     focus: ['table', 'doctor', 'run'],
     footer: null,
     description: 'write an issue report; sends nothing',
-    searchNames: ['share', 'issue', 'bug report'],
+    searchNames: ['share', 'issue', 'bug report', 'export', 'redact', 'screenshot'],
     run: (screen) => void shareSelection(screen),
   },
   {

@@ -56,14 +56,14 @@ describe.skipIf(whyNoJumpServer !== null).concurrent('the live view through a ju
     jump.stop();
     await terminal.waitFor(/✖ jump host lost .*○ unknown/);
     await terminal.waitFor(/✖ .*jump host jump.*: retrying in \d+ s/);
-    expect(terminal.text()).toMatch(/m1mac .*○ as of .* ago/);
+    expect(terminal.text()).toMatch(/m1mac .*○ was healthy/);
     lab.fault('cordoned:intel');
     await jump.start();
     await terminal.waitFor(/through jump.*● healthy[\s\S]*intel .*cordoned/);
     await terminal.waitFor(/kubelet log · following/);
 
     jump.freeze();
-    const lostPattern = /✖ jump host lost +data .* old .*etcd \?\/3.*○ unknown[\s\S]*m1mac .*○ as of .* ago/;
+    const lostPattern = /✖ jump host lost .*etcd \?\/3.*○ unknown[\s\S]*m1mac .*○ was healthy[\s\S]*data .* old/;
     // The manual promises this time.
     await terminal.waitFor(lostPattern, { timeoutMs: 30_000 });
     await jump.start();

@@ -70,7 +70,7 @@ describe('a direct link', () => {
     await watchFor(seconds);
     getDelayMs = () => forever;
     await pass(30);
-    expect(header()).toMatch(/✖ link lost \| data \d0 s old \| etcd( \?\/3|: not responding).* \| ○ unknown$/);
+    expect(header()).toMatch(/✖ link lost \| etcd( \?\/3|: not responding).* \| ○ unknown$/);
     await pass(120);
     expect(notice()).toMatch(/^✖ link lost, data 2 min old/);
     getDelayMs = () => 50;
