@@ -18,6 +18,8 @@ export function isMeantForClosedPage(key: KeyName, focus: KeyboardFocus, { view,
   if (key === 'escape') lastEscapes.set(view, { at: now(), focus });
   if (!last || now() - last.at >= afterEscapeMs || !/^[A-Z]$/.test(key)) return false;
   const meant = findBinding(key, last.focus, bindings);
+  // A letter that would only have closed the page, as Escape did, is meant for the next one.
+  if (!meant || meant.keys.includes('escape')) return false;
   const found = findBinding(key, focus, bindings);
-  return meant !== undefined && found !== undefined && meant.name !== found.name;
+  return found !== undefined && found.name !== meant.name;
 }
