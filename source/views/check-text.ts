@@ -54,7 +54,7 @@ export function checkCountsText(checks: readonly CheckResult[], readingLabel = '
     [warnings, warnings === 1 ? 'warning' : 'warnings'],
     [countChecks(checks, 'blocked'), 'blocked'],
     [countChecks(checks, 'reading'), readingLabel],
-    [deferred, 'left to the run'],
+    [deferred, 'checked later'],
     [countChecks(checks, 'skipped'), 'skipped'],
     [listOverriddenFindings(checks).length, 'overridden'],
   ] as const;

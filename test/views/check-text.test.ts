@@ -33,8 +33,8 @@ it('counts an overridden blocker as a warning, and omits counts of zero', () => 
   expect(checkCountsText(checks, 'unknown')).toBe('1 passed, 1 warning, 1 unknown, 1 overridden');
 });
 
-it('counts a check deferred to the run as left to the run, not as passed', () => {
+it('counts a check deferred to the run as checked later, not as passed', () => {
   const passed = buildCheck({ ...draft, findings: [] }, []);
   const deferred = { ...passed, notes: [makeWarning('not-pulled-yet', 'not pulled yet', null)] };
-  expect(checkCountsText([passed, deferred])).toBe('1 passed, 1 left to the run');
+  expect(checkCountsText([passed, deferred])).toBe('1 passed, 1 checked later');
 });

@@ -85,7 +85,7 @@ describe('a dry run on recordings', () => {
       talosctl upgrade --image factory.talos.dev/metal-installer-secureboot/b8e8fbbe…:v1.13.14 --progress plain --drain=false -e OTHER -n 192.168.1.101 --talosconfig FILE --context homelab
 
       The run should take 11 to 20 min, plus the time for your answers.
-      ✔ ready: 17 passed, 5 warnings, 1 left to the run
+      ✔ ready: 17 passed, 5 warnings, 1 checked later
       "
     `);
   });
@@ -126,7 +126,7 @@ describe('a dry run on recordings', () => {
       talosctl upgrade --image factory.talos.dev/installer-secureboot/b8e8fbbe…:v1.9.6 --wait --timeout 30m -e OTHER -n 192.168.1.101 --talosconfig FILE --context homelab
 
       The run should take 11 to 20 min, plus the time for your answers.
-      ✔ ready for step 1 of 5: 17 passed, 5 warnings, 1 left to the run; then plan the next 4 steps
+      ✔ ready for step 1 of 5: 17 passed, 5 warnings, 1 checked later; then plan the next 4 steps
       "
     `);
   });
@@ -172,7 +172,7 @@ describe('a dry run on recordings', () => {
       talosctl upgrade --image factory.talos.dev/installer-secureboot/b8e8fbbe…:v1.6.8 --preserve --wait --timeout 30m -e OTHER -n 192.168.1.101 --talosconfig FILE --context homelab
 
       The run should take 11 to 20 min, plus the time for your answers.
-      ✔ ready for step 1 of 10: 15 passed, 7 warnings, 1 left to the run; then plan the next 9 steps
+      ✔ ready for step 1 of 10: 15 passed, 7 warnings, 1 checked later; then plan the next 9 steps
       "
     `);
   });
@@ -219,7 +219,7 @@ describe('a dry run on the practice clusters', () => {
       talosctl upgrade --image factory.talos.dev/metal-installer/b8e8fbbe…:v1.13.14 --progress plain --drain=false -e OTHER -n 192.168.1.101 --talosconfig FILE --context homelab
 
       The run should take 11 to 20 min, plus the time for your answers.
-      ✔ ready: 17 passed, 5 warnings, 1 left to the run
+      ✔ ready: 17 passed, 5 warnings, 1 checked later
       "
     `);
     expect(lastLine(ended)).toMatch(/^✔ ready: \d+ passed/);

@@ -16,6 +16,7 @@ it('the first page goes back after a finished upgrade, and names the version as 
   run.lab.fault('upgrade-crashes-apps:intel');
   run.key('n');
   await run.sees(/Talos v1\.13\.1 +go back +ran until/);
+  await run.sees('no target yet');
   await run.quit();
   const { stdout } = await run.lab.run('upgrade', '--to', 'v1.13.1', '--dry-run');
   expect(stdout).toMatch(/intel .* v1\.13\.3 → v1\.13\.1 +boots its previous installation/);

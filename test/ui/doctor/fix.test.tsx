@@ -29,6 +29,15 @@ const waiting = {
   changedAt: readAt - 3_600_000,
 } as const;
 
+it('Enter on a restarting API server opens the containers at its pod', async () => {
+  const ryzen = homelabNode('ryzen', {}, { apiServer: { kind: 'restarting', exitCode: 1 } });
+  const { cluster, viewState } = doctorInput({ cluster: clusterOf([ryzen, ...homelabNodes.slice(1)]) });
+  const app = await renderApp(cluster, { sources: { doctor: { ...fakeSources().doctor, getState: () => viewState } } });
+  await app.press('h');
+  await app.press('\r');
+  expect(app.screen.view.getState().pageViews['node-containers']?.cursor).toMatch(/^pod:kube-system\/kube-apiserver-/);
+});
+
 describe('pressing f on a problem', () => {
   it('starts the matching action for the affected nodes', async () => {
     const status = etcdStatusOf('m1mac');
