@@ -144,6 +144,7 @@ export const mutationGroups = [
   glue('other upgraders', ['domain/upgraders/excused-apps'], ['state/upgraders/judge-apps']),
   glue('other upgraders', ['domain/timeline/upgrades'], ['domain/timeline/upgrades']),
   group('spellings', ['domain/drift/{spellings,renamed-fields}'], ['domain/drift/compare']),
+  group('report to share', ['domain/share/{anonymize,addresses,domains}'], ['domain/share/anonymize']),
   glue('remedies', ['domain/doctor/remedies/error-cures'], ['domain/doctor/remedies/error-cures']),
   glue('loading of a run', ['state/run/late-driver'], ['state/run/late-driver']),
   glue('watch', ['kubernetes/client/reflector'], ['kubernetes/client/reflector']),

@@ -33,6 +33,16 @@ it.each([
   ['ll header: 00000000: ff ff ff ff ff ff 3c ec ef 4a 91 d7 08 00', 'll header: 00000000: [bytes hidden]'],
   ['3c:ec:ef:4a:91:d7 is 3cec.ef4a.91d7.', '02:00:00:00:00:01 is 020000000001.'],
   ['smith.de has iqn.2020-01.de.smith.nas:disk1', 'domain1.example has iqn.2020-01.example.domain1:disk1'],
+  ['2000::1 3fff::1', '2001:db8:1::1 2001:db8:2::1'],
+  ['2a01:4f8:1:2:0:0:77:1 and 2a01:4f8:1:3:0:0:77:1', '2001:db8:1::a:1 and 2001:db8:2::a:1'],
+  ['2a01:4f8:1:2:3:4:5::', '2001:db8:1::a:1'],
+  ['dial 2a01:4f8:1:2:3:4:5:6:443', 'dial 2001:db8:1::a:1:443'],
+  ['serial: AB123, serial: AB123-XY9', 'serial: SERIAL2, serial: SERIAL3'],
+  ['ann@smith.sh, iqn.2020-01.sh.jones:a', 'user@domain1.example, iqn.2020-01.example.domain2:a'],
+  ['intel.lan and cp1.lan', 'intel.domain1.example and cp1.domain1.example'],
+  ['/certs/nas.smith.lan.crt', '/certs/host1.domain1.example.crt'],
+  ['nas.smith.home.arpa', 'host1.domain1.example'],
+  ['cloud.smith.photography', 'host1.domain1.example'],
 ])('replaces what is private in %s', (text, expected) => {
   expect(hide(text)).toBe(expected);
 });
@@ -47,6 +57,23 @@ it.each([
   'web.apps.svc.cluster.local kubernetes.default.svc db.home.svc.cluster.local',
   'SerialNumber: 0000:00:14.0, SerialNumber=3, serial: unknown',
   '"mount_request.id": "STATE" iqn.2019-10.io.longhorn:pvc-1 nqn.2014-08.org.nvmexpress:uuid',
+  '172.31.255.1 100.127.0.1 300.1.2.3 85.1.2.256',
+  '4000::1 fd00::ff:1:2 fd00::1:fe00:2 2a01:4f8 2a01::1::2',
+  'serial: A123',
+  'time.cloudflare.com io.cilium.k8s agent.cilium.io',
+  'config.local.yaml app.photography.enabled https://libz.so.internal-build',
 ])('leaves %s as it is', (text) => {
   expect(hide(text)).toBe(text);
+});
+
+it.each(['172.15.0.1', '172.32.0.1', '173.16.0.1', '100.63.0.1', '100.128.0.1', '101.64.0.1', '223.0.0.1'])(
+  'replaces %s, which lies just outside a private range',
+  (address) => expect(hide(address)).toBe('198.18.1.1'),
+);
+
+it('gives each of 500 networks a stand-in of its own', () => {
+  const addresses = Array.from({ length: 500 }, (_, at) => `85.${Math.floor(at / 250)}.${at % 250}.1`);
+  const standIns = hide(addresses.join(' ')).split(' ');
+  expect(new Set(standIns).size).toBe(500);
+  expect(standIns.filter((one) => !/^198\.1[89]\./.test(one))).toEqual([]);
 });
