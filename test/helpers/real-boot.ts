@@ -32,7 +32,7 @@ export function withRealBoot(lines: readonly string[], bootedAt: number, now: nu
 
 /** These lines describe only the recording's virtual machine: its memory map, firmware tables, devices and kernel options. */
 const virtualMachinePattern =
-  /\[(?:mem|io) +0x|QEMU|BOCHS|EDK II|^efi: |e820|^(?:pci|pci_bus|virtio\w+|scsi|sr) |^(?:scsi host|cdrom|CPU topo|smpboot|On node)|_pfn|nr_cpu_ids|CPUs=|^Unknown kernel command|selinux=0|disabled on command|^(?:mitigations|Spec\w+|ITS|MDS)\b|CPU (?:family|model)|^x86\/CPU|MHz processor|Refined TSC|BogoMIPS|setting system clock|^DMI: Memory|^Built 1 zone|^ ?vda: |microarchitecture|secureboot/;
+  /\[(?:mem|io) +0x|QEMU|BOCHS|EDK II|^efi: |e820|^(?:pci|pci_bus|virtio\w+|scsi|sr) |^(?:scsi host|cdrom|CPU topo|smpboot|On node)|_pfn|nr_cpu_ids|CPUs=|^Unknown kernel command|^ *selinux=0|disabled on command|^(?:mitigations|Spec\w+|ITS|MDS)\b|CPU (?:family|model)|^x86\/CPU|MHz processor|Refined TSC|BogoMIPS|setting system clock|^DMI: Memory|^Built 1 zone|^ ?vda: |microarchitecture|secureboot/;
 /** A configuration was applied while the machine booted, which the doctor would take for a change. */
 const applyPattern = /apply config request|configuration persisted/;
 

@@ -65,11 +65,11 @@ function buildLines({ node, bootedAt, booting }: NodeState, replacements: readon
   let at = bootedAt;
   return recordedLines.slice(0, end).flatMap((line) => {
     const [, ms, level, recorded = ''] = /^(\d+) (\w+) (.*)/.exec(line) ?? [];
-    if (node.architecture !== 'amd64' && x86Pattern.test(recorded)) return [];
     if (node.schematic === null && recorded.includes('extension schematic')) return [];
     // The kernel's clock steps back when it is calibrated.
     at = Math.max(at, bootedAt + Math.floor(Number(ms) / speedUp));
     const text = replacements.reduce((done, [pattern, own]) => done.replace(pattern, () => own), recorded);
+    if (node.architecture !== 'amd64' && level !== 'talos' && x86Pattern.test(text)) return [];
     return createDmesgLine(at, (level === 'talos' ? level : `kern: ${level}`) as DmesgOrigin, text);
   });
 }

@@ -22,6 +22,7 @@ it.each(nodes)('$hostname logs the whole boot with its own names and versions, e
     `"address": "${node.address}/24"`,
     `kubelet:${node.kubernetesVersion}: starting`,
     `"parentLocation": "/dev/${node.installation.systemDisk}"`,
+    'Kernel command line: talos.platform=metal console=tty0',
     'no suitable node IP found',
     'boot sequence: done',
   ])
