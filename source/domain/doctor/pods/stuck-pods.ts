@@ -6,7 +6,14 @@ import { cleanMessage } from '../logs/evidence-line.ts';
 import { isHarmlessMessage } from '../logs/harmless-messages.ts';
 import { admitNoCause, admitNoCure, getPodCure } from '../remedies/error-cures.ts';
 import { describeLastExit, isBetweenCrashes } from './pod-failure.ts';
-import { getWorkloadName, isNodeLevelPod, isPodCrashLooping, isSystemPod, podStartTimeoutMs } from './system-pods.ts';
+import {
+  getWorkloadName,
+  isNodeLevelPod,
+  isPlatformFailure,
+  isPodCrashLooping,
+  isSystemPod,
+  podStartTimeoutMs,
+} from './system-pods.ts';
 
 type StuckState = 'crashing' | 'not ready' | 'stuck starting' | 'stuck in Pending' | 'stuck in Terminating';
 
@@ -102,11 +109,6 @@ function findStuckPods(warnings: readonly PodWarning[], now: number): readonly S
     };
   });
 }
-
-/** An application cannot cause these failures, except by naming a missing ConfigMap or Secret. */
-const isPlatformFailure = ({ reason, message }: Pick<StuckPod, 'reason' | 'message'>): boolean =>
-  /^Failed(?:CreatePodSandBox|CreatePodContainer|AttachVolume|Mount|MapVolume|KillPod)$/.test(reason) &&
-  !/(?:configmap|secret) "/.test(message);
 
 function isClusterProblem(pods: readonly StuckPod[], state: StuckState): boolean {
   const workloads = new Set(pods.map(({ id }) => getWorkloadName(id).replace(/-\d+$/, ''))).size;

@@ -54,6 +54,15 @@ interface FailingPod {
 export const isPodCrashLooping = ({ restarts, lastExit }: PodFailure): boolean =>
   (restarts ?? 0) >= 3 && (lastExit?.ranMs ?? 0) < minStableRunMs;
 
+/** An application cannot cause these failures, except by naming a missing ConfigMap or Secret. */
+export const isPlatformFailure = ({ reason, message }: Pick<PodWarning, 'reason' | 'message'>): boolean =>
+  /^Failed(?:CreatePodSandBox|CreatePodContainer|AttachVolume|Mount|MapVolume|KillPod)$/.test(reason) &&
+  !/(?:configmap|secret) "/.test(message);
+
+/** A pod that gets no sandbox or volume has a finding already. Only a system pod needs its own, as it may cause more. */
+const isListedAsStuck = ({ id, lastExit }: PodFailure, event: PodWarning | undefined): boolean =>
+  event !== undefined && isPlatformFailure(event) && !lastExit && !isSystemPod(id);
+
 function toFailingPods(
   { pod, at, reason, namespace, object }: PodWarning,
   all: readonly PodWarning[],
@@ -73,6 +82,7 @@ function toFailingPods(
   const event = /^(?:ContainerCreating|PodInitializing)$/.test(reason) ? all.findLast(isAbout) : undefined;
   // Without a sandbox or volume failure, the pod is just waiting for an init container.
   if (reason === 'PodInitializing' && !event?.reason.startsWith('Failed')) return [];
+  if (isListedAsStuck(pod, event)) return [];
   return [{ pod, hasCrashed, since: isReady ? null : at, event: event?.message }];
 }
 

@@ -37,6 +37,18 @@ describe('pods', () => {
     expect(textsFor(stuck('web'))).toEqual(['pod apps/web on ryzen is stuck starting']);
   });
 
+  it('of a DaemonSet that get no volume are listed once, unless the fault is their own', () => {
+    const waits = { ...pod('agent-x7k2p', { waiting: 'ContainerCreating' }), reason: 'ContainerCreating' };
+    const textsFor = (message: string) => {
+      const event = { ...about('agent-x7k2p'), reason: 'FailedMount', message, at: ago(20), lastAt: ago(1) };
+      return causesOf({ warnings: ok([{ ...waits, isDaemon: true }, event]) }).map(({ text }) => text);
+    };
+    expect(textsFor('driver name driver.longhorn.io not found')).toEqual([
+      'pod apps/agent-x7k2p on ryzen is stuck starting: FailedMount',
+    ]);
+    expect(textsFor('secret "login" not found')).toEqual(['agent is not ready']);
+  });
+
   it('that crash are listed before those that are only not ready', () => {
     const waits = pod('web', { running: { container: '', since: ago(20) } });
     expect(causesOf({ warnings: ok([waits, pod('db', crashes)]) })[0]?.text).toContain('apps/db');
