@@ -1,4 +1,4 @@
-import { globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { type BuildOptions, build, type Plugin, transform } from 'esbuild';
 import { manualPages } from '../source/commands/docs/pages.ts';
 import { forNode, joinStages } from './join-stages.ts';
@@ -86,6 +86,8 @@ const options = {
 
 // Executables and packages for a release stay.
 for (const file of globSync('dist/*.js')) rmSync(file);
+// See prepare-start.ts.
+mkdirSync('dist/running', { recursive: true });
 const { metafile } = await build({
   ...options,
   entryPoints: [{ in: 'source/cli.ts', out: 'talos-tui' }],

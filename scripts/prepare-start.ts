@@ -1,11 +1,11 @@
 import { execFileSync } from 'node:child_process';
-import { globSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { globSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { isProcessRunning } from '../source/simulator/practice/practice-folder.ts';
 
 /**
  * Builds for `npm start` and `npm run demo`, if anything has changed. A running talos-tui loads parts of dist/ as it
- * needs them, so a build could stop its upgrade. Each start therefore leaves a mark, and no build replaces files in use.
+ * needs them, so a build could stop its upgrade. It therefore leaves a mark (bin/mark-running.cjs).
  */
 
 const marks = 'dist/running';
@@ -33,5 +33,3 @@ if (builtAt === undefined || hasChangedSince(builtAt)) {
       `Starting the last build, because another talos-tui uses it (process ${running.join(', ')}). Quit that one to get your changes.`,
     );
 }
-// The parent is npm's shell, which lives as long as the program.
-writeFileSync(join(marks, String(process.ppid)), '');
