@@ -226,9 +226,9 @@ function selectUnreadStorageReasons({
 }
 
 /** Returns one sentence for each problem that is not about the machines or etcd. */
-export const selectOtherHealthReasons = (state: ClusterState, except?: DoctorFinding['name']): readonly string[] => [
+export const selectOtherHealthReasons = (state: ClusterState): readonly string[] => [
   ...selectUnavailableData(state).map(({ message }) => message),
-  ...selectOtherProblems(state).flatMap((one) => (one.name === except ? [] : formatProblemWithNode(state, one))),
+  ...selectOtherProblems(state).map((one) => formatProblemWithNode(state, one)),
   ...selectUnreadStorageReasons(state),
 ];
 

@@ -1,6 +1,5 @@
 import { afterEach, expect, it } from 'vitest';
 import type { AppPod } from '../../source/domain/apps/types.ts';
-import { pickClusterNotice } from '../../source/ui/components/notice.tsx';
 import { renderApp } from '../helpers/app.tsx';
 import { appPod, openRecorder } from '../helpers/apps.ts';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
@@ -25,12 +24,6 @@ it('gives the age of the data once while the link is lost, and calls no node hea
 it('counts the applications in the header at 80 columns', async () => {
   const app = await renderApp(withPods(appPod('web-1', 'ryzen')), { columns: 80, rows: 24 });
   expect(app.lastFrame().split('\n')[0]).toMatch(/1 app up +etcd 3\/3, can lose 1 +● healthy/);
-});
-
-it('warns of a released pod, unless a run is taking a node down', () => {
-  const cluster = withPods({ ...appPod('web-1', 'ryzen'), releasedHash: '5d8f' }, appPod('web-2', 'intel'));
-  expect(pickClusterNotice(cluster, [], null)).toContain('a drain left');
-  expect(pickClusterNotice(cluster, [], null, null, 'order', true)).toBeNull();
 });
 
 it('keeps each group of the help in one column on a wide screen', async () => {

@@ -47,11 +47,10 @@ function unhealthyNodeNotice({ nodes }: ClusterState, hiddenBy: HiddenNodeCause)
 }
 
 /** An unhealthy node that is off-screen comes first, unless data is unavailable. */
-function otherProblemNotice(state: ClusterState, hiddenBy: HiddenNodeCause, isPlanned: boolean): string | null {
-  const unhealthy = isPlanned || selectUnavailableData(state).length > 0 ? null : unhealthyNodeNotice(state, hiddenBy);
+function otherProblemNotice(state: ClusterState, hiddenBy: HiddenNodeCause): string | null {
+  const unhealthy = selectUnavailableData(state).length > 0 ? null : unhealthyNodeNotice(state, hiddenBy);
   if (unhealthy !== null) return unhealthy;
-  // The run's own drain releases pods, which look forgotten until the live view has read the cordon.
-  const [first, ...others] = selectOtherHealthReasons(state, isPlanned ? 'released-pod' : undefined);
+  const [first, ...others] = selectOtherHealthReasons(state);
   if (!first) return null;
   return `▲ ${first}${andMore(others.length, ', ')}`;
 }
@@ -102,7 +101,7 @@ export function pickClusterNotice(
   if (unfinished !== null) return `▲ ${unfinished}`;
   const reasons = listEtcdReasons(selectEtcd(state));
   if (reasons.length > 0 && !isPlanned) return `▲ ${reasons.join(' · ')}`;
-  const unhealthy = otherProblemNotice(state, hiddenBy, isPlanned);
+  const unhealthy = otherProblemNotice(state, isPlanned ? null : hiddenBy);
   if (unhealthy !== null) return unhealthy;
   return warnings[0] ? `! ${warnings[0]}` : tipNotice(state);
 }

@@ -8,6 +8,8 @@ import { buildCheckIfFound, type DoctorCheck, type FindingDraft } from '../findi
 
 /** A drain waits at most this long for a successor that is ready, unless a budget holds the old pod. */
 const maxOverlapMs = maxPortWaitMs + 30 * secondMs;
+/** Cordons are polled, by default every 30 s, whereas pods are watched. */
+const maxCordonDelayMs = 60 * secondMs;
 
 export interface LeftPod {
   readonly pod: AppPod;
@@ -28,8 +30,9 @@ const isStillNeeded = ({ pod, others }: LeftPod): boolean =>
 
 /** A drain that is in progress looks the same, but its node is cordoned, and its successor has only just started. */
 function mayBeMoving(left: LeftPod, cordoned: readonly string[], now: number): boolean {
-  const isNew = ({ changedAt, createdAt }: AppPod): boolean => now - (changedAt ?? createdAt ?? now) < maxOverlapMs;
-  return isStillNeeded(left) || (cordoned.includes(left.pod.node ?? '') && left.others.some(isNew));
+  const limitMs = cordoned.includes(left.pod.node ?? '') ? maxOverlapMs : maxCordonDelayMs;
+  const isNew = ({ changedAt, createdAt }: AppPod): boolean => now - (changedAt ?? createdAt ?? now) < limitMs;
+  return isStillNeeded(left) || left.others.some(isNew);
 }
 
 /** The label gives the pod back only to a ReplicaSet that still exists. */

@@ -21,8 +21,8 @@ function find(pods: readonly object[], cordoned: readonly string[] = [], taint =
 }
 
 it.each([
-  ['its node is no longer cordoned', [successor()], []],
-  ['another node is cordoned', [successor()], ['intel']],
+  ['its node is no longer cordoned', [successor({ changedAt: now - 60_000 })], []],
+  ['another node is cordoned', [successor({ changedAt: now - 60_000 })], ['intel']],
   ['its successor has been ready for two minutes', [successor({ changedAt: now - 120_000 })], ['ryzen']],
   ['its Deployment has no replica left', [], ['ryzen']],
 ])('calls a released pod a problem, with a fix, if %s', (_, others, cordoned) => {
@@ -33,6 +33,7 @@ it.each([
 
 it.each([
   ['its successor is not ready', starting, []],
+  ['its successor is so new that the cordon may be unread', successor({ changedAt: now - 59_000 }), []],
   ['its node is cordoned and its successor has just become ready', successor({ changedAt: now - 119_000 }), ['ryzen']],
 ])('gives only a notice while %s', (_, other, cordoned) => {
   expect(find([released, other], cordoned)).toMatchObject([{ name: 'drain-leftover', severity: 'notice' }]);
