@@ -1,6 +1,7 @@
 import type { Settings } from '../config/settings.ts';
 import type { ContainerHistory } from '../domain/logs/exited.ts';
 import type { PodWarning } from '../domain/tabs/pods.ts';
+import type { readPodSpec } from '../kubernetes/apps/pod-spec.ts';
 import type { KubernetesClient } from '../kubernetes/client/api.ts';
 import type { ApiRequestOptions } from '../kubernetes/client/requests.ts';
 import type { requestLease } from '../kubernetes/cluster/lease.ts';
@@ -34,8 +35,7 @@ export interface KubernetesCalls
     limits: ApiCallLimits,
     pod?: string,
   ) => Promise<readonly ContainerHistory[]>;
-  /** Returns the whole object, which may hold secrets. @param pod - "NAMESPACE/NAME" */
-  readonly readPod: (kubeconfig: string, pod: string, limits: ApiCallLimits) => Promise<unknown>;
+  readonly readPodSpec: typeof readPodSpec;
   readonly readRemovedApiUsage: typeof readRemovedApiUsage;
   readonly requestLease: typeof requestLease;
 }
@@ -52,6 +52,7 @@ const load = {
   moves: () => import('../kubernetes/drain/move-pods.ts'),
   namespaces: () => import('../kubernetes/apps/namespaces.ts'),
   nodes: () => import('../kubernetes/drain/change-nodes.ts'),
+  podSpec: () => import('../kubernetes/apps/pod-spec.ts'),
   probes: () => import('../kubernetes/probes/reach-pods.ts'),
   readyz: () => import('../kubernetes/probes/readyz.ts'),
   rehearsals: () => import('../kubernetes/drain/rehearse-releases.ts'),
@@ -152,12 +153,7 @@ export function createKubernetesCalls({ dial }: Transport, settings?: CallSettin
       (await load.warnings()).readWarningEvents(kubeconfig, routed(limits)),
     readContainerHistories: async (kubeconfig, limits, pod) =>
       (await load.containers()).readContainerHistories(kubeconfig, routed(limits), pod),
-    async readPod(kubeconfig, pod, limits) {
-      const [namespace, name] = pod.split('/').map(encodeURIComponent);
-      return (await load.client()).withKubernetesClient(kubeconfig, routed(limits), (api) =>
-        api.get(`/api/v1/namespaces/${namespace}/pods/${name}`, `the pod ${pod}`),
-      );
-    },
+    readPodSpec: async (kubeconfig, pod, limits) => (await load.podSpec()).readPodSpec(kubeconfig, pod, routed(limits)),
 
     reachPods: async (kubeconfig, pods, limits) => (await load.probes()).reachPods(kubeconfig, pods, routed(limits)),
     readJobTargets: async (kubeconfig, limits) => (await load.jobTargets()).readJobTargets(kubeconfig, routed(limits)),

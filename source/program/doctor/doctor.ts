@@ -163,10 +163,9 @@ export async function collectForReport(
   await doctor.read(getDeadline());
   const signal = getDeadline();
   const readKubernetes = createKubernetesReader(engine.kubernetes, { timeoutMs: kubernetesTimeoutMs });
-  const { readPod } = createKubernetesCalls(setup.transport);
-  const { parsePodSpec } = await import('./pod-spec.ts');
+  const { readPodSpec } = createKubernetesCalls(setup.transport);
   const notPod = { problem: 'Kubernetes did not respond with a pod' };
   const readSpec: PodSpecReader = (id) =>
-    readKubernetes(async (kubeconfig, limits) => parsePodSpec(await readPod(kubeconfig, id, limits)) ?? notPod, signal);
+    readKubernetes(async (kubeconfig, limits) => (await readPodSpec(kubeconfig, id, limits)) ?? notPod, signal);
   return doctor.collect(subject, readSpec, signal);
 }

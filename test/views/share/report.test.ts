@@ -3,7 +3,7 @@ import { createStore } from 'zustand/vanilla';
 import { getLastValue } from '../../../source/domain/base/loaded.ts';
 import { hiddenSecretText } from '../../../source/domain/tabs/secrets.ts';
 import type { TimelineEntry } from '../../../source/domain/timeline/types.ts';
-import { parsePodSpec } from '../../../source/program/doctor/pod-spec.ts';
+import { parsePodSpec } from '../../../source/kubernetes/apps/pod-spec.ts';
 import { initialDoctorState } from '../../../source/state/doctor/doctor.ts';
 import type { DoctorState } from '../../../source/state/doctor/select-diagnosis.ts';
 import { collectReport } from '../../../source/state/doctor/share-reads.ts';

@@ -204,10 +204,10 @@ describe('the check of the cluster', () => {
   });
 
   it.each([
-    [0, ['web']],
-    [1, ['down', 'unknown', 'web']],
+    [0, ['Deployment shop/web']],
+    [1, ['down', 'unknown', 'Deployment shop/web']],
   ])('after %i attempts forecasts %j', async (starts, keys) => {
-    const { nodes, pods } = placementWithPending('web', ['m1mac', 'intel']);
+    const { nodes, pods } = placementWithPending('Deployment shop/web', ['m1mac', 'intel']);
     const placement = { nodes, pods: pods.map((pod) => ({ ...pod, node: 'm1mac', isReady: true })) };
     const earlier = (outcome: 'down' | 'unknown' | 'keeps running', key: string = outcome) => ({
       key,
@@ -215,7 +215,12 @@ describe('the check of the cluster', () => {
       reason: null,
       pods: [],
     });
-    const forecast = [earlier('down'), earlier('unknown'), earlier('keeps running'), earlier('down', 'web')];
+    const forecast = [
+      earlier('down'),
+      earlier('unknown'),
+      earlier('keeps running'),
+      earlier('down', 'Deployment shop/web'),
+    ];
     const { found } = await complete({ placement }, runOf([{ starts, before: { ...before, forecast } }]));
     expect(found?.before.forecast?.map(({ key }) => key)).toEqual(keys);
   });

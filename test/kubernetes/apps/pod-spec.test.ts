@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { parsePodSpec } from '../../../source/program/doctor/pod-spec.ts';
+import { parsePodSpec } from '../../../source/kubernetes/apps/pod-spec.ts';
 import { buildPodSpecPart } from '../../../source/views/share/pod-parts.ts';
 
 /** It has no form that `hideSecrets` would know. */
