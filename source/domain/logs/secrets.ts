@@ -20,6 +20,11 @@ const secretPatterns: readonly RegExp[] = [
   /(:\/\/)[^\s"/]{1,2000}(?=@(?!sha\d{3}:))/g,
   // Matches credentials without a URL scheme, as in a database address.
   /(:)(?<=(?:^|[\s"'=(])[\w.-]{1,60}:)[^\s"/:@]{1,200}(?=@(?:tcp\(|[a-z][\w-]{0,60}[.:/](?<!sha\d{3}:)|\d{1,3}\.\d))/g,
+  /(:)(?<=(?:^|[\s"'=(])[\w.-]{1,60}:)[^\s"]{1,200}(?=@(?:tcp|unix)\()/g,
+  // These clients take a password after a short flag. Any other's counts if it looks random.
+  /(\b(?:redis|valkey|keydb)-cli\b[^"\n]{0,200}? -a ['"]?|\bsshpass -p ?['"]?|\b(?:mysql|mariadb)[\w-]{0,8} [^"\n]{0,200}?(?<= )-p['"]?)[^\s"'\\]+/g,
+  /( -[apPw] ['"]?)(?=[^\s"'/]{0,60}[a-z][A-Z\d])(?=[^\s"'/]{0,60}[A-Z])[\w!@#%^*+.~-]{8,200}(?![^\s"'\\])/g,
+  /(\/bot)\d{6,12}:[\w-]{20,}/g,
   /( -(?:u|-user) [a-z][\w.@-]{0,60}:)[^\s"'\\]+/g,
   /((?:[?&]|&amp;|\\u0026)[\w.-]{0,40}?(?:token|secret|passw|key|auth|credential|sig|hmac)[\w-]{0,40}=)[^\s"'&\\]+/gi,
   /(hooks\.slack\.com\/services\/|discord\.com\/api\/webhooks\/)[\w/-]+/g,
@@ -169,7 +174,7 @@ function hideNamedValues(text: string): string {
 
 /** Every detectable secret contains or follows one of these. Most lines have none, and cost only this search. */
 const secretPrefilterPattern = new RegExp(
-  String.raw`[@?&…]|pass|pwd|psk|token|secret|credential|auth|key|signature|session|bearer|basic|cookie|-u(?:ser)? |hooks|-begin|\.[a-z\d]{16}|[a-z\d+/]{20}|\\u0026|${tokenPrefixSource}`,
+  String.raw`[@?&…]|pass|pwd|psk|token|secret|credential|auth|key|signature|session|bearer|basic|cookie|-u(?:ser)? | -[apw]|/bot\d|hooks|-begin|\.[a-z\d]{16}|[a-z\d+/]{20}|\\u0026|${tokenPrefixSource}`,
   'i',
 );
 

@@ -1,6 +1,6 @@
 import { escapePattern } from '../base/escape-pattern.ts';
 import { hasHardwareAddress, isPublicIpv4, isPublicIpv6, parseIpv6Groups } from './addresses.ts';
-import { findPrivateHost } from './domains.ts';
+import { findPrivateHost, listOwnerNames } from './domains.ts';
 
 // Each value gets the same stand-in wherever it appears. Addresses of one network stay in one network.
 
@@ -9,6 +9,8 @@ export interface KnownNames {
   readonly serials: readonly string[];
   /** The first label of a node's name is kept, so that the reader recognises the node. */
   readonly nodes: readonly string[];
+  /** The cluster's own host names and search domains. */
+  readonly hosts: readonly string[];
 }
 
 /** Numbers the values in the order in which they first appear. */
@@ -32,7 +34,7 @@ function replaceAll(text: string, replacements: ReadonlyMap<string, string>, bou
 }
 
 const serialPatterns = [
-  /(?:serial[ _-]?(?:number|no)?|\bs\/n|\bsn|\bww(?:id|n)|product_uuid|system ?uuid)\\?["']? ?[:=] ?\\?["']? ?([\w.:-]{5,80})/gi,
+  /(?:serial[ _-]?(?:number|no)?|\bs\/n|\bsn|\bww(?:id|n)|product_uuid|system ?uuid|[?&]uuid)\\?["']? ?[:=] ?\\?["']? ?([\w.:-]{5,80})/gi,
   /serial (?:number|no\.?) (?:is )?([\w.-]*\d[\w.-]{3,80})/gi,
   /\b(?:nvme|ata|usb|scsi|mmc|virtio)-[\w.-]{1,120}?_([a-z\d-]{6,60}?)(?:_\d|-0:0)?(?:-part\d+)?(?![\w.:-])/gi,
   /\b(?:wwn-0x|naa\.|eui\.|scsi-3)([\da-f]{12,64})/gi,
@@ -44,7 +46,7 @@ function replaceSerials(text: string, known: readonly string[]): string {
   );
   // Firmware often has a word in place of a serial number, and a USB controller its PCI address.
   const serials = [...known, ...found].filter(
-    (one) => one.length >= 5 && /[1-9]|^[A-Z]{8,}$/.test(one) && !/^0000:/.test(one),
+    (one) => one.length >= 5 && /[1-9]|^(?!UNKNOWN|DEFAULT|INVALID)[A-Z]{7,}$/.test(one) && !/^0000:/.test(one),
   );
   const getNumber = createNumbering();
   const replacements = new Map(serials.map((one) => [one.toLowerCase(), `SERIAL${getNumber(one.toLowerCase())}`]));
@@ -56,7 +58,7 @@ const macPattern =
 /** The kernel prints parts of packets this way, and any of the bytes may be an address. */
 const hexDumpPattern = /(?<![\w:.-])(?:[\da-f]{2} {1,2}){5,}[\da-f]{2}(?![\w:.-])/gi;
 
-function replaceHardwareAddresses(text: string): string {
+function replaceHardwareAddresses(text: string, nodes: readonly string[]): string {
   const getNumber = createNumbering();
   const toStandIn = (digits: string): string => `020000${getNumber(digits).toString(16).padStart(6, '0')}`;
   const withoutDumps = text.replace(hexDumpPattern, '[bytes hidden]');
@@ -65,7 +67,9 @@ function replaceHardwareAddresses(text: string): string {
     if (/^(?:0+|f+)$/.test(digits)) return found;
     return toStandIn(digits).replace(/..(?!$)/g, `$&${separator ?? ''}`);
   });
-  return replaceAll(replaced, new Map(getNumber.values().map((digits) => [digits, toStandIn(digits)])));
+  // Machines that boot from the network are often named after their address.
+  const inNames = nodes.flatMap((name) => name.toLowerCase().match(/(?<![\da-z])[\da-f]{12}(?![\da-z])/g) ?? []);
+  return replaceAll(replaced, new Map([...getNumber.values(), ...inNames].map((one) => [one, toStandIn(one)])));
 }
 
 const ipv6Pattern = /(?<![\da-f])(?:[\da-f]{1,4}::?){1,7}(?:[\da-f]{1,4}(?![\da-z]))?/gi;
@@ -93,18 +97,23 @@ function replaceIpv6(text: string): string {
 
 const ipv4Pattern = /(?<![\d]|\d\.|\bv)(\d{1,3}(?:\.\d{1,3}){3})(?!\d|\.\d{1,3}\b(?!\d))(\.in-addr\.arpa)?/g;
 
-function replaceIpv4(text: string): string {
+function replaceIpv4(text: string, nodes: readonly string[]): string {
   const getNetwork = createNumbering();
   const withDashes = new Map<string, string>();
-  const replaced = text.replace(ipv4Pattern, (found, written: string, arpa: string | undefined) => {
-    const address = arpa ? reverseLabels(written) : written;
-    if (!isPublicIpv4(address)) return found;
+  function getStandIn(address: string): string {
     const number = getNetwork(address.replace(/\.\d+$/, ''));
     const standIn = `198.${18 + (Math.floor(number / 256) % 2)}.${number % 256}.${address.split('.')[3]}`;
     withDashes.set(address.replaceAll('.', '-'), standIn.replaceAll('.', '-'));
-    return arpa ? reverseLabels(standIn) + arpa : standIn;
+    return standIn;
+  }
+  const replaced = text.replace(ipv4Pattern, (found, written: string, arpa: string | undefined) => {
+    const address = arpa ? reverseLabels(written) : written;
+    if (!isPublicIpv4(address)) return found;
+    return arpa ? reverseLabels(getStandIn(address)) + arpa : getStandIn(address);
   });
   // Clouds name a machine after its address.
+  const inNames = nodes.flatMap((name) => name.match(/(?<![\da-z])\d{1,3}(?:-\d{1,3}){3}(?![\da-z]|-\d)/gi) ?? []);
+  for (const address of inNames.map((one) => one.replaceAll('-', '.')).filter(isPublicIpv4)) getStandIn(address);
   return replaceAll(replaced, withDashes, String.raw`\d`);
 }
 
@@ -113,7 +122,7 @@ const dottedNamePattern = /(?<![\w-])(?:[\w.+-]{1,64}@)?(?:[a-z\d_][\w-]{0,62}\.
 /** The names of iSCSI and NVMe targets hold a domain backwards. */
 const targetPattern = /^[in]qn\.\d{4}-\d\d\.(.+)/i;
 
-function replaceDomains(text: string, nodes: readonly string[]): string {
+function replaceDomains(text: string, { nodes, hosts }: KnownNames): string {
   const getDomain = createNumbering();
   const getHost = createNumbering();
   const shortNames = nodes.map((name) => name.toLowerCase().split('.')[0] ?? '');
@@ -123,7 +132,8 @@ function replaceDomains(text: string, nodes: readonly string[]): string {
   };
   const replaceHost = (found: string, at: number): string => {
     const [name = '', user] = found.split('@').reverse();
-    const host = findPrivateHost(name, user !== undefined || text.slice(Math.max(0, at - 2), at) === '//');
+    const isInUrl = text.slice(Math.max(0, at - 2), at) === '//' || text[at + found.length] === '/';
+    const host = findPrivateHost(name, user !== undefined || isInUrl);
     if (!host) return found;
     const [first = ''] = `${host.labels || host.domain}`.split('.');
     const isNode = shortNames.some((short) => first === short || first.endsWith(`-${short}`));
@@ -136,17 +146,23 @@ function replaceDomains(text: string, nodes: readonly string[]): string {
     const backwards = targetPattern.exec(found)?.[1];
     return backwards ? replaceTarget(found, backwards) : replaceHost(found, at);
   });
-  // Certificates and their Secrets are often named after a domain.
-  const domains = getDomain.values().filter((domain) => !domain.startsWith('.'));
-  return replaceAll(
-    replaced,
-    new Map(domains.map((one) => [one.replaceAll('.', '-'), `domain${getDomain(one)}-example`])),
-  );
+  const own = [...nodes, ...hosts].flatMap((name) => findPrivateHost(name, true)?.domain ?? []);
+  const domains = [...getDomain.values(), ...own].filter((domain) => !domain.startsWith('.'));
+  // Once a domain is known, it is also replaced where it did not look like one. Certificates are often named after it.
+  const replacements = new Map([
+    ...domains.flatMap((one) => [
+      [one, `domain${getDomain(one)}.example`] as const,
+      [one.replaceAll('.', '-'), `domain${getDomain(one)}-example`] as const,
+    ]),
+    ...own.flatMap((one) => listOwnerNames(one).map((name) => [name, `domain${getDomain(one)}`] as const)),
+  ]);
+  return replaceAll(replaced, replacements);
 }
 
 /** Replaces public addresses, domains, serial numbers and hardware addresses. Pass the whole text at once. */
-export function anonymize(text: string, { serials, nodes }: KnownNames): string {
+export function anonymize(text: string, known: KnownNames): string {
   // In a URL or a quoted log, an escape would otherwise join the name that follows it.
   const plain = text.replace(/%(?:2F|3A|40|2C)/gi, decodeURIComponent).replace(/\\[nrt](?=\w)/g, '$& ');
-  return replaceDomains(replaceIpv4(replaceIpv6(replaceHardwareAddresses(replaceSerials(plain, serials)))), nodes);
+  const withoutHardware = replaceHardwareAddresses(replaceSerials(plain, known.serials), known.nodes);
+  return replaceDomains(replaceIpv4(replaceIpv6(withoutHardware), known.nodes), known);
 }

@@ -120,7 +120,9 @@ function selectShareScope(cluster: ClusterState, read: DoctorState, subject: Sha
   ]);
   const everyNode = selectNodes(cluster.nodes);
   const troubled = findings.flatMap(({ node, concerns = [] }) => node ?? concerns);
-  const named = [...new Set([...addresses, ...troubled, ...logs.map(({ address }) => address)])];
+  // Each problem gets a node before any gets two, as a later one may be the cause.
+  const firsts = groups.flatMap(({ cause }) => (cause.severity === 'notice' ? [] : (cause.node ?? [])));
+  const named = [...new Set([...addresses, ...firsts, ...troubled, ...logs.map(({ address }) => address)])];
   const usual = [everyNode.find(isControlPlane), everyNode.find((node) => !isControlPlane(node))];
   const candidates = named.length > 0 ? named.map((address) => cluster.nodes.byId[address]) : usual;
   const nodes = candidates.filter((node) => node !== undefined).slice(0, limits.nodes);

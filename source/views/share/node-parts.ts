@@ -141,3 +141,15 @@ export const listSerials = ({ getDetail }: DiagnosedNode): readonly string[] =>
     getLastValue(getDetail('systemInformation'))?.serial,
     ...getLastList(getDetail('disks')).map(({ serial }) => serial),
   ].filter((serial) => serial != null);
+
+function listHostSettings(value: unknown, isHost = false): readonly string[] {
+  if (typeof value === 'string') return isHost ? [value] : [];
+  return Object.entries(value ?? {}).flatMap(([key, one]) =>
+    listHostSettings(one, isHost || /SANs$|^searchDomains$|^hostname$/.test(key)),
+  );
+}
+
+export const listOwnHosts = ({ getDetail }: DiagnosedNode): readonly string[] => [
+  ...listHostSettings(getLastList(getDetail('settings')).map(({ value }) => value)),
+  ...(getLastValue(getDetail('resolvers'))?.searchDomains ?? []),
+];

@@ -3,6 +3,7 @@ import { formatUtcDateTime } from '../../domain/base/age.ts';
 import { formatNameList, limitLines } from '../../domain/base/count-text.ts';
 import { dayMs, minuteMs } from '../../domain/base/duration.ts';
 import { getLastList, type Loaded } from '../../domain/base/loaded.ts';
+import { getKubernetesName } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
 import { nodeName } from '../../domain/cluster/nodes/node.ts';
 import type { RecentChange } from '../../domain/doctor/causes/changes-before.ts';
 import type { FindingGroup } from '../../domain/doctor/causes/finding-groups.ts';
@@ -21,7 +22,14 @@ import { selectNodeNameLookup, selectNodes } from '../../state/selectors.ts';
 import { emptyTabsState } from '../../state/tabs/tab-store.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
 import { entrySubjectText, timelineEntryText } from '../timeline/format.ts';
-import { buildNodeDetails, buildNodeSummary, describeRead, listNodeTable, listSerials } from './node-parts.ts';
+import {
+  buildNodeDetails,
+  buildNodeSummary,
+  describeRead,
+  listNodeTable,
+  listOwnHosts,
+  listSerials,
+} from './node-parts.ts';
 import { buildPodSpecPart } from './pod-parts.ts';
 
 export interface SharedReportInput extends CollectedReport {
@@ -179,13 +187,17 @@ export function buildSharedReport(input: SharedReportInput): string {
   const parts = listReportParts(input, diagnosed).filter(({ lines }) => lines.length > 0);
   const clean = (text: string): string => sanitizeText(text).split('\n').map(hideSecrets).join('\n');
   const texts = parts.map(({ title, lines }) => clean([title.replaceAll('\n', ' '), ...lines].join('\n')));
-  const known = { serials: diagnosed.flatMap(listSerials), nodes: diagnosed.map(({ node }) => nodeName(node)) };
+  const known = {
+    serials: diagnosed.flatMap(listSerials),
+    nodes: diagnosed.flatMap(({ node }) => [nodeName(node), getKubernetesName(node) ?? '']),
+    hosts: diagnosed.flatMap(listOwnHosts),
+  };
   const safe = anonymize(texts.join(separator), known)
     .split(separator)
     .map((text, at): ReportPart => {
       const [title = '', ...lines] = text.split('\n');
       return { ...parts[at], title, lines };
     });
-  const intro = `Collected by talos-tui at ${formatUtcDateTime(input.now)}. Secrets are hidden. Public addresses (now 198.18.x.x and 2001:db8::), domains, serial numbers and hardware addresses are replaced, each always by the same stand-in. In logs, \`[… 12]\` stands for 12 lines that are left out.`;
+  const intro = `Collected by talos-tui at ${formatUtcDateTime(input.now)}. Secrets of a known form are hidden. Public addresses (now 198.18.x.x and 2001:db8::), domains, serial numbers and hardware addresses are replaced, each always by the same stand-in. In logs, \`[… 12]\` stands for 12 lines that are left out.`;
   return formatMarkdownReport(intro, safe);
 }

@@ -28,6 +28,11 @@ const withSecrets = [
   'agent --token «hunter» --verbose -password «hunter»',
   'args ["--api-key","«hunter»"]',
   'curl -u bob:«hunter» https://r',
+  'dsn: app:«7p!9t@WMw»@tcp(db:3306)/app',
+  '+ redis-cli -h redis -a «hunter» ping',
+  '+ mysqladmin -u root -p«hunter» ping; sshpass -p «hunter» ssh nas',
+  '+ mosquitto_pub -u bob -P «FUfenvmPhizEu6» -t a',
+  'post https://api.telegram.org/bot«6234933471:AAhunterhunterhunterhunter»/getMe',
   String.raw`{"password":"«a\"b»","auth":"«Ym9iOng=»","user":"bob"}`,
   String.raw`msg="bad {\"clientSecret\": \"«a\\\"b»\"}" level=error`,
   String.raw`(last log "user: bob\npassword: «hunter»\nport: 1")`,
@@ -65,6 +70,7 @@ const withSecrets = [
 
 const ordinary = [
   'token expired',
+  '+ mkdir -p /var/myApp2 && ssh -p 2222 nas && cp -a backup2027 b && mysql -h db -P 3306 --protocol=tcp',
   'invalid bearer token: expired',
   'invalid token: malformed',
   '[invalid bearer token, service account token has expired]',

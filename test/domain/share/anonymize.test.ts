@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
 import { anonymize } from '../../../source/domain/share/anonymize.ts';
 
-const hide = (text: string): string => anonymize(text, { serials: ['PF3ABCDE9'], nodes: ['cp1.smith.co.uk', 'intel'] });
+const hide = (text: string): string =>
+  anonymize(text, { serials: ['PF3ABCDE9'], nodes: ['cp1.smith.co.uk', 'intel'], hosts: [] });
 
 it.each([
   ['dial 85.214.7.9:6443 via 85.214.7.1, not 91.1.2.3/24.', 'dial 198.18.1.9:6443 via 198.18.1.1, not 198.18.2.3/24.'],
@@ -76,4 +77,38 @@ it('gives each of 500 networks a stand-in of its own', () => {
   const standIns = hide(addresses.join(' ')).split(' ');
   expect(new Set(standIns).size).toBe(500);
   expect(standIns.filter((one) => !/^198\.1[89]\./.test(one))).toEqual([]);
+});
+
+it.each([
+  ['talos.nowak.pl, nowak.pl', 'host1.domain1.example, domain1.example'],
+  ['talos.jones.net and status.jones.systems', 'host1.domain1.example and host2.domain2.example'],
+  ['nas.horvat.rs: horvat.rs', 'host1.domain1.example: domain1.example'],
+  ['horvat.rs/asset: a', 'domain1.example/asset: a'],
+  ['nas.jones.dev has cloud.jones.dev-tls', 'host1.domain1.example has cloud.domain1.example-tls'],
+  ['?uuid=9558ba85-22d5-4fe5-ba14-a96f4367a76b&serial=KQQODBN', '?uuid=SERIAL2&serial=SERIAL3'],
+])('replaces %s, though it looks like a file, a setting or a word', (text, expected) => {
+  expect(hide(text)).toBe(expected);
+});
+
+it.each(['java.net.ConnectException', 'serial: UNKNOWN', 'volume uuid=9558ba85-22d5', 'spec.template.metadata.name'])(
+  'leaves %s, which names nobody',
+  (text) => expect(hide(text)).toBe(text),
+);
+
+it.each([
+  ['static-159-69-208-181', 'static-198-18-1-181'],
+  ['talos-48210BA0A3C0', 'talos-020000000001'],
+  ['ip-10-0-1-7', 'ip-10-0-1-7'],
+  ['talos-a3c-x7k', 'talos-a3c-x7k'],
+])('calls the node %s %s, although its address appears nowhere else', (name, expected) => {
+  expect(anonymize(`etcd-${name} runs`, { serials: [], nodes: [name], hosts: [] })).toBe(`etcd-${expected} runs`);
+});
+
+it.each([
+  ['k8s.horvat.rs', 'horvat.rs horvat-cp1 github.com/Horvat/ops', 'domain1.example domain1-cp1 github.com/domain1/ops'],
+  ['k8s.home-cluster.net', 'home-cluster is up', 'home-cluster is up'],
+  ['k8s.etcd.me', 'etcd is up', 'etcd is up'],
+  ['ghcr.io', 'ghcr.io horvat', 'ghcr.io horvat'],
+])("with the cluster's own host %s, turns %s into %s", (host, text, expected) => {
+  expect(anonymize(text, { serials: [], nodes: [], hosts: [host] })).toBe(expected);
 });

@@ -23,10 +23,11 @@ const privateValues = [
   'smithfamily',
   '52:54:00:ab:34:56',
   'PF3ABCDE9',
+  'horvat',
 ];
 /** Each source has all of them, after its own name. */
 const plant = (source: string): string =>
-  `from the ${source}: failed: password=hunter2hunter2 85.214.7.9 2a01:4f8:c0c:1::7 nas.smithfamily.org 52:54:00:ab:34:56 PF3ABCDE9 \u001b[2J\`\`\``;
+  `from the ${source}: failed: password=hunter2hunter2 85.214.7.9 2a01:4f8:c0c:1::7 nas.smithfamily.org 52:54:00:ab:34:56 PF3ABCDE9 horvat \u001b[2J\`\`\``;
 
 const podSpec =
   parsePodSpec({
@@ -83,7 +84,11 @@ async function share(addresses: readonly string[] = [], entries: readonly Partia
     'kube-system/cilium-x7k2p:agent': [plant('agent')],
     systemInformation: { manufacturer: 'Lenovo', product: 'M920q', version: null, serial: 'PF3ABCDE9' },
     settings: [
-      { kind: 'v1alpha1', name: null, value: { machine: { certSANs: [plant('config')], token: hiddenSecretText } } },
+      {
+        kind: 'v1alpha1',
+        name: null,
+        value: { machine: { certSANs: [plant('config'), 'horvat.rs'], token: hiddenSecretText } },
+      },
     ],
   };
   const collected = await collectReport(
