@@ -92,7 +92,9 @@ export function summarizeApps(
   const glyph = appGlyphs[worst.state];
   const word = worst.state === 'down' ? 'down' : 'degraded';
   const blames = counts.flatMap(({ blame }) => (blame?.isProven ? blame : []));
-  const since = blames[0] ? `${blames.length < counts.length ? `, ${blames.length}` : ''} since the upgrade` : '';
+  const since = blames[0]
+    ? `${blames.length < counts.length ? `, at least ${blames.length}` : ''} since the upgrade`
+    : '';
   return {
     text: `${glyph} ${counts.length} of ${total} ${word}${since}${blames[0] ? ` to ${blames[0].change.to}` : ''}`,
     short: `${glyph} ${pluralize(counts.length, 'app')} ${word}${since}`,

@@ -1,4 +1,4 @@
-import { joinFirst } from '../base/count-text.ts';
+import { joinFirst, pluralize } from '../base/count-text.ts';
 import { getAppName, parseWorkloadKey } from '../kubernetes/workload.ts';
 import { itemKinds, type NetworkCounts } from './types.ts';
 
@@ -126,7 +126,11 @@ export const formatDifference = (
   about: string | null = null,
 ): string => (node === null || node === about ? text : `${node}: ${text}`);
 
-/** Returns e.g. "kernel 6.18.5 → 6.18.9 · 41 of 42 applications up", and the differences that this leaves out. */
+/** A total would differ from the header's, which also counts what was down before, or runs only on other nodes. */
+const describeReturn = (missing: number): string =>
+  missing === 0 ? 'applications run as before' : `${pluralize(missing, 'application')} not back`;
+
+/** Returns e.g. "kernel 6.18.5 → 6.18.9 · 1 application not back", and the differences that this leaves out. */
 export function summarizeComparison<T extends Pick<Difference, 'subject' | 'text'>>({
   workloads,
   differences,
@@ -134,7 +138,7 @@ export function summarizeComparison<T extends Pick<Difference, 'subject' | 'text
   const details = differences.filter(({ subject }) => subject.kind !== 'kernel');
   const parts = [
     ...differences.filter((one) => !details.includes(one)).map(({ text }) => text),
-    workloads ? `${workloads.back} of ${workloads.total} applications up` : 'applications not compared',
+    workloads ? describeReturn(workloads.total - workloads.back) : 'applications not compared',
     ...(details.length === 0 ? ['nothing else changed'] : []),
   ];
   return { summary: parts.join(' · '), details };

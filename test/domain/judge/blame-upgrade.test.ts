@@ -155,7 +155,7 @@ describe('with several nodes and applications', () => {
       { ...zigbee, key: appKey('other') },
     ];
     expect(summarizeApps({ apps: ok(new Map(apps.map((app) => [app.key, app]))) })?.short).toBe(
-      '✖ 2 apps down, 1 since the upgrade',
+      '✖ 2 apps down, at least 1 since the upgrade',
     );
   });
 

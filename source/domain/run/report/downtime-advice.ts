@@ -1,6 +1,8 @@
+import { formatNameList } from '../../base/count-text.ts';
 import { getShownReason } from '../../forecast/text.ts';
 import type { SurgeBlocker, WorkloadForecast } from '../../forecast/types.ts';
 import { startFirstAnnotation, templateHashLabel } from '../../kubernetes/drain-marks.ts';
+import { getAppName } from '../../kubernetes/workload.ts';
 
 const annotate = `if two copies may run, annotate its Deployment with ${startFirstAnnotation}: "true"`;
 
@@ -28,15 +30,25 @@ export interface DowntimeCause {
 
 const addReplica = 'run a second replica on another node';
 
-/** @param forecasts - what was forecast for the workload before each drain that took place */
-export function explainDowntime(forecasts: readonly WorkloadForecast[]): DowntimeCause {
+/**
+ * @param forecasts - what was forecast for the workload before each drain that took place
+ * @param downWith - the keys of the workloads that it has failed with
+ */
+export function explainDowntime(
+  forecasts: readonly WorkloadForecast[],
+  downWith: readonly string[] = [],
+): DowntimeCause {
   const [worst] = forecasts.filter(
     ({ outcome, startsFirst, isKeptByBudget }) => outcome !== 'keeps running' && !startsFirst && !isKeptByBudget,
   );
+  if (!worst && downWith.length > 0) {
+    const servers = formatNameList(downWith.map(getAppName));
+    return { cause: `it went down with ${servers}, which it probably needs`, advice: `keep ${servers} up` };
+  }
   if (!worst && forecasts.some(({ startsFirst, caveat }) => startsFirst && caveat))
     return { cause: 'nothing showed whether its new pod was serving', advice: 'give it a readiness probe' };
   if (!worst)
-    return { cause: 'no drain evicted its last pod', advice: 'check its logs for what it needs, and keep that up' };
+    return { cause: 'it failed although a pod of it kept running', advice: 'look in its log for what it was missing' };
   const { outcome, blocker } = worst;
   const reason = getShownReason(worst);
   const why = reason === null ? '' : ` (${reason})`;

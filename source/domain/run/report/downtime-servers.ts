@@ -1,5 +1,5 @@
 import { secondMs } from '../../base/duration.ts';
-import { type DrainForecast, toServiceKey } from '../../forecast/types.ts';
+import { type DrainForecast, toServiceKey, type WorkloadForecast } from '../../forecast/types.ts';
 import { isOfKind } from '../../kubernetes/workload.ts';
 import type { MissedOutage as Outage } from '../types.ts';
 
@@ -11,10 +11,13 @@ export interface ConfirmedStep {
 /** A server's probe may notice later than its client's. */
 const probeLagMs = 10 * secondMs;
 
+const isInterrupted = ({ outcome, startsFirst }: WorkloadForecast): boolean =>
+  outcome !== 'keeps running' && !startsFirst;
+
 /** The workloads and Services that the step was going to interrupt, and that others can depend on. */
 const listServers = (forecast: DrainForecast): readonly string[] =>
-  forecast.flatMap(({ key, outcome, services = [], weight = 0 }) =>
-    outcome !== 'keeps running' && weight > 0 ? key : services.map(toServiceKey),
+  forecast.flatMap((one) =>
+    isInterrupted(one) && (one.weight ?? 0) > 0 ? one.key : (one.services ?? []).map(toServiceKey),
   );
 
 const isDownWith = (client: Outage, server: Outage): boolean =>
@@ -34,7 +37,7 @@ export function mapServersByClient(
     if (!step) continue;
     const serverKeys = new Set(listServers(step.forecast));
     const servers = own.filter(({ workload }) => serverKeys.has(workload));
-    const evicted = new Set(step.forecast.flatMap(({ key, outcome }) => (outcome === 'keeps running' ? [] : key)));
+    const evicted = new Set(step.forecast.filter(isInterrupted).map(({ key }) => key));
     for (const outage of own) {
       const { workload } = outage;
       // No forecast has the DaemonSets, although their pods stop with the node.

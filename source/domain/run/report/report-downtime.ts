@@ -170,7 +170,7 @@ export function measureDowntime(entries: readonly TimedEvent[], endedAt: number)
       return {
         workload,
         seconds,
-        ...(isExplained && explainDowntime(forecastsByKey.get(workload) ?? [])),
+        ...(isExplained && explainDowntime(forecastsByKey.get(workload) ?? [], downWith)),
         unknownSeconds: Math.ceil(totalMs.unknown / secondMs),
         last: changes.at(-1)?.status ?? 'unknown',
         ...(downWith && { downWith }),

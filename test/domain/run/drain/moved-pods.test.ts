@@ -140,9 +140,9 @@ it.each<[Partial<WorkloadForecast>, RegExp, RegExp]>([
   [{}, /a new one ran$/, /second replica/],
   [{ outcome: 'down', reason: 'local volume' }, /could not move \(local volume\)$/, /other nodes too/],
   [{ outcome: 'lost' }, /no owner/, /Deployment/],
-  [{ startsFirst: true }, /no drain/, /what it needs/],
-  [{ isKeptByBudget: true }, /no drain/, /what it needs/],
-  [{ outcome: 'keeps running' }, /no drain/, /what it needs/],
+  [{ startsFirst: true }, /kept running/, /what it was missing/],
+  [{ isKeptByBudget: true }, /kept running/, /what it was missing/],
+  [{ outcome: 'keeps running' }, /kept running/, /what it was missing/],
 ])('the report explains the outage of a workload with the forecast %j', (more, cause, advice) => {
   expect(explainDowntime([forecast(more)])).toEqual({
     cause: expect.stringMatching(cause),

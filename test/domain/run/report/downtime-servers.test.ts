@@ -34,6 +34,12 @@ it('blames no server for an application that the drain evicted, or for a DaemonS
   expect(findServers([db, workloadWith('wiki', 'restarts elsewhere')], ...outages)).toEqual({});
 });
 
+it('blames a server for an application whose new pod started first, but never that application itself', () => {
+  const first = { ...workloadWith('wiki', 'restarts elsewhere'), startsFirst: true, weight: harmWeights.hasService };
+  expect(findServers([db, first], outage(db.key, 30, 100), outage(wiki, 40, 150))).toEqual({ [wiki]: [db.key] });
+  expect(findServers([first], outage(wiki, 40, 150))).toEqual({});
+});
+
 it('blames no workload that serves nothing', () => {
   expect(findServers([workloadWith('db', 'down')], outage(db.key, 30, 100), outage(wiki, 40, 150))).toEqual({});
 });
@@ -66,4 +72,5 @@ it('names the server in the report, also if Kubernetes did not respond for a whi
   expect(all.flatMap(({ workload, downWith }) => (downWith ? { workload, downWith } : []))).toEqual([
     { workload: wiki, downWith: [db.key] },
   ]);
+  expect(all.find(({ workload }) => workload === wiki)?.cause).toMatch(/^it went down with apps\/db/);
 });

@@ -202,7 +202,7 @@ it.each([
   [comparisonOf(difference('fine', 'kernel')), ['kernel · applications not compared · nothing else changed']],
   [
     { ...comparisonOf(difference('worse', 'a', null), difference('fine', 'b')), workloads: { back: 1, total: 2 } },
-    ['1 of 2 applications up', 'worse: a', 'b'],
+    ['1 application not back', 'worse: a', 'b'],
   ],
 ])('the report of %j says %j', (comparison, lines) => {
   expect(describeComparison(toReportComparison(comparison).comparison, 'intel')).toEqual(lines);
