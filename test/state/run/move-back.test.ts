@@ -39,7 +39,7 @@ it('moves the pods back, and takes no node down until the blamed one is uncordon
   const pending = { choice: 'move back', stateKey: getRunStateKey(stateIn(program), 'move back') } as const;
   expect(getRunQuestion(program.runner.getState(), pending, String)?.question).toMatchObject({
     typed: { word: 'move' },
-    text: expect.arrayContaining([expect.stringContaining('Leaves intel cordoned')]),
+    text: expect.arrayContaining([expect.stringContaining('intel stays cordoned')]),
   });
   program.runner.choose('move back');
   const moved = await runToEnd(lab, program);
