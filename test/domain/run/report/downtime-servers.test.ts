@@ -74,3 +74,22 @@ it('names the server in the report, also if Kubernetes did not respond for a whi
   ]);
   expect(all.find(({ workload }) => workload === wiki)?.cause).toMatch(/^it went down with apps\/db/);
 });
+
+it.each([
+  ['failed 10 s before it', 20, 150],
+  ['failed as it came back', 100, 150],
+  ['came back 10 s before it', 40, 90],
+])('allows for the delay of probes if the client %s', (_, from, to) => {
+  expect(findServers([db], outage(db.key, 30, 100), outage(wiki, from, to))).toEqual({ [wiki]: [db.key] });
+});
+
+it('blames a server for an application that was to keep running', () => {
+  const forecast = [db, workloadWith('wiki', 'keeps running')];
+  expect(findServers(forecast, outage(db.key, 30, 100), outage(wiki, 40, 150))).toEqual({ [wiki]: [db.key] });
+});
+
+it('blames nothing for outages that began before the first step', () => {
+  const outages = [outage(db.key, 30, 100), outage(wiki, 40, 150)];
+  expect(mapServersByClient(outages, [{ at: 41_000, forecast: [db] }]).size).toBe(0);
+  expect(mapServersByClient(outages, [{ at: 30_000, forecast: [db] }]).size).toBe(1);
+});
