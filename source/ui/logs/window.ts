@@ -89,6 +89,8 @@ export function scrollToCursor(
 
 const maxFreeRowsAfterScroll = 8;
 
+const isFirstLine = (order: LogSequence, line: LinePosition): boolean => order.before(line, 1).length === 0;
+
 /**
  * Creates the window of a followed log. New lines fill the free rows at the bottom. When none are left, the log scrolls
  * by several rows at once, so a slow terminal redraws less often and the text stays still for reading. After a burst of
@@ -100,6 +102,8 @@ export function createFollowWindow(archive: LogArchive) {
     readonly order: LogSequence;
     readonly top: LinePosition;
     readonly last: LinePosition;
+    /** True if the window began at the first line. A filter that is still scanning may find earlier ones. */
+    readonly isAtStart: boolean;
   } | null = null;
 
   function scrollToEnd(
@@ -110,7 +114,7 @@ export function createFollowWindow(archive: LogArchive) {
     const top = findTopLine(order, null, rows - free, heightOf);
     const { places: filled } = fillWindowFromTop(order, top, rows, heightOf);
     const last = filled.at(-1);
-    before = top && last ? { key, order, top, last } : null;
+    before = top && last ? { key, order, top, last, isAtStart: isFirstLine(order, top) } : null;
     return filled;
   }
 
@@ -118,6 +122,7 @@ export function createFollowWindow(archive: LogArchive) {
     const { rows, heightOf, key } = size;
     const known = before?.key === key && before.order === order ? before : null;
     if (!known || !archive.rings.includes(known.top.ring)) return scrollToEnd(order, size, 0);
+    if (known.isAtStart && !isFirstLine(order, known.top)) return scrollToEnd(order, size, 0);
     const { places: filled, isFull } = fillWindowFromTop(order, known.top, rows, heightOf);
     const last = filled.at(-1);
     if (!isFull && last) {

@@ -142,6 +142,21 @@ describe('the window of a followed log', () => {
     expect(numbers(follow.places(createFullSequence(archive), windowSize(20)))[0]).toBe(81);
   });
 
+  it('fills its free rows with the earlier lines that a filter finds later', () => {
+    const { archive, order } = logOf(9);
+    let firstFound = 8;
+    const isFound = ({ line }: LinePosition) => line >= firstFound;
+    const scanning: typeof order = {
+      ...order,
+      before: (from, count) => order.before(from, count).filter(isFound),
+      after: (from, count) => order.after(from, 9).filter(isFound).slice(0, count),
+    };
+    const follow = createFollowWindow(archive);
+    expect(numbers(follow.places(scanning, windowSize(20)))).toEqual([8]);
+    firstFound = 0;
+    expect(numbers(follow.places(scanning, windowSize(20)))).toHaveLength(9);
+  });
+
   it('is full when more lines arrive than one scroll step makes room for', () => {
     const { archive, order } = logOf(10);
     const follow = createFollowWindow(archive);
