@@ -512,17 +512,21 @@ describe('the log picker', () => {
     await app.press('aetcd ryz\r');
     expect(picked(app)).toEqual(['192.168.1.101 etcd']);
     await app.press('a');
-    await app.press(`kernel intel\t${clear}kubelet m1\t\r`);
+    await app.press(`etcd ryz\t${clear}kernel intel\t${clear}kubelet m1\t\r`);
     expect(picked(app)).toEqual(['192.168.1.101 etcd', '192.168.1.102 kernel', '192.168.1.103 kubelet']);
     expect(app.logs.at(-1)).toBe('192.168.1.101 etcd, 192.168.1.102 kernel, 192.168.1.103 kubelet');
-    // Looked at, and nothing done.
-    await app.press('a\r');
-    expect(picked(app)).toHaveLength(3);
     await app.press('a\t');
     await app.press(escapeKey);
     expect(picked(app)).toHaveLength(3);
     await app.press('a\t\r');
     expect(picked(app)).toBeNull();
+  });
+
+  it('reopens without marks, and names the selected service', async () => {
+    const app = await openLog(3);
+    await app.press('aall logs\ra');
+    expect(app.screen.view.getState().picker.chosen).toEqual([]);
+    expect(app.lastFrame()).toMatch(/the selected service +\w+ on ryzen/);
   });
 
   it('ignores Enter when nothing matches', async () => {

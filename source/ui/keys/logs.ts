@@ -38,7 +38,7 @@ import {
   showPickedLogs,
   toggleAtCursor,
 } from '../logs/sources-commands.ts';
-import { returnFromLog } from '../tabs/commands.ts';
+import { returnFromLog, showTabLog } from '../tabs/commands.ts';
 import { logPatternBindings } from './log-patterns.ts';
 import { getPageStepSize } from './move.ts';
 
@@ -389,7 +389,7 @@ const logPickerBindings: readonly KeyBinding[] = [
     focus: ['sources'],
     footer: 'show',
     description: 'show the marked logs, or the one under the cursor',
-    run: showPickedLogs,
+    run: (screen) => showPickedLogs(screen, showTabLog),
   },
   {
     keys: [' '],

@@ -6,11 +6,13 @@ import { LineText, TitleRule } from '../components/lines.tsx';
 import { ClickableRows } from '../components/mouse-areas.tsx';
 import { TextField } from '../components/text-field.tsx';
 import type { LogPickerEntry } from '../core/log-view.ts';
-import type { PageProps } from '../core/screen.ts';
+import type { PageProps, Screen } from '../core/screen.ts';
+import { getServiceCursorIndex } from '../core/services.ts';
 import { useCluster, useView } from '../core/stores.tsx';
+import { getSelectedService } from '../core/view-state.ts';
 import { getRowsAroundCursor } from '../format/layout.ts';
 import { type Line, span } from '../text/lines.ts';
-import { getChoiceCheckState } from './picker.ts';
+import { getChoiceCheckState, selectedServiceChoice } from './picker.ts';
 
 export interface LogPickerPageProps extends PageProps {
   readonly colours: boolean;
@@ -42,6 +44,14 @@ function choiceLabelLine({ name, place, sources }: LogPickerEntry, nameWidth: nu
   const rest = place === '' ? '' : `  ${place}${count}`;
   const availableWidth = Math.min(nameWidth, Math.max(minNameWidth, columns - displayWidth(rest)));
   return [span(truncateMiddle(name, availableWidth).padEnd(availableWidth)), span(rest, 'dim')];
+}
+
+/** The name is only shown. If the search knew it, this row would come before the log that the user typed. */
+function nameSelectedService(screen: Screen): LogPickerEntry {
+  const address = screen.selectedId() ?? undefined;
+  const services = screen.shownServices();
+  const service = services[getServiceCursorIndex(services, getSelectedService(screen.view.getState(), address))];
+  return { ...selectedServiceChoice, place: address && service ? `${service.id} on ${screen.nodeName(address)}` : '' };
 }
 
 /** Decides what fits into this many rows. The field and one line of the list take priority. */
@@ -84,7 +94,11 @@ export function LogPickerPage({ screen, columns, rows, colours }: LogPickerPageP
           const box = `${isCursor ? ' ▸ ' : '   '}${getCheckboxText(one, chosen)} `;
           const line = [
             span(box, getChoiceCheckState(one, chosen) === 'none' ? 'dim' : 'accent'),
-            ...choiceLabelLine(one, nameWidth, availableWidth),
+            ...choiceLabelLine(
+              one === selectedServiceChoice ? nameSelectedService(screen) : one,
+              nameWidth,
+              availableWidth,
+            ),
           ];
           return (
             // biome-ignore lint/suspicious/noArrayIndexKey: by place, as in the log: a text changes, no row moves.

@@ -1,4 +1,4 @@
-import { getLogSourceKey } from '../../domain/logs/source.ts';
+import type { LogSource } from '../../domain/logs/source.ts';
 import type { ContainerListState, LogPickerState } from '../core/log-view.ts';
 import type { Screen } from '../core/screen.ts';
 import type { KeyName } from '../input/keys.ts';
@@ -10,12 +10,11 @@ function updatePicker(screen: Screen, change: Partial<LogPickerState>): void {
   screen.view.setState(({ picker }) => ({ picker: { ...picker, ...change } }));
 }
 
-/** The picker opens with the previous selection. */
+/** The picker opens without marks, so that Enter shows only what the user chooses now. */
 export function openLogPicker(screen: Screen): void {
-  const chosen = screen.view.getState().log.picked ?? [];
   screen.view.setState({ dialog: 'sources' });
   // Containers change, so the list from last time may be outdated.
-  updatePicker(screen, { query: createTextField(''), cursor: 0, chosen, containers: {} });
+  updatePicker(screen, { query: createTextField(''), cursor: 0, chosen: [], containers: {} });
   preloadContainers(screen);
 }
 
@@ -71,22 +70,21 @@ export function toggleAtCursor(screen: Screen): void {
   }
 }
 
-/** Shows the selected logs, or those under the cursor if none are selected. */
-export function showPickedLogs(screen: Screen): void {
-  const { cursor, chosen, query } = screen.view.getState().picker;
+/** Shows the marked logs, or those under the cursor if none are marked. */
+export function showPickedLogs(
+  screen: Screen,
+  showOverPage: (screen: Screen, logs: readonly LogSource[]) => void,
+): void {
+  const { cursor, chosen } = screen.view.getState().picker;
   const choice = screen.choices()[cursor];
-  const before = screen.view.getState().log.picked ?? [];
-  const isUntouched = chosen.map(getLogSourceKey).join('\n') === before.map(getLogSourceKey).join('\n');
-  // Enter without changes keeps the selection. Enter after typing a name selects only that entry.
-  const keepsSelection = isUntouched && chosen.length > 0 && cursor === 0 && query.text === '';
-  const shouldPickOne = isUntouched && !keepsSelection;
-  if (shouldPickOne && !choice) return;
-  if (shouldPickOne && choice?.containersOf) {
+  if (chosen.length === 0 && choice?.containersOf) {
     toggleAtCursor(screen);
     return;
   }
-  const picked = shouldPickOne && choice ? choice.sources : chosen;
+  const picked = chosen.length > 0 ? chosen : choice?.sources;
+  if (!picked) return;
   screen.view.setState({ dialog: 'none', pane: 'log' });
+  if (screen.view.getState().pages.length > 0) showOverPage(screen, picked);
   updateLogView(screen, { picked: picked.length > 0 ? picked : null, isFull: true });
 }
 
