@@ -331,6 +331,7 @@ top | g home | table services log logs line dialog faults rehearsal actions acti
 bottom | G end | table services line dialog faults rehearsal actions action power doctor apps timeline etcd drift extensions contexts recovery-plan recovery kubeconfig support certificate share manifests patterns palette target plan preflight commands run report sheet pull node-overview node-services node-disks node-processes node-containers node-etcd node-network node-configuration node-files node-images node-diagnostics node-resources node-events node-security deploy-machines deploy-choices deploy-files deploy-run
 log-pane | l | table services
 logs | L | table services
+node-logs | L | node-overview node-disks node-processes node-network node-configuration node-files node-images node-diagnostics node-resources node-events node-security | yields
 - | tab | table services log
 - | backtab | table services log
 more-nodes | + = | table services log

@@ -155,7 +155,7 @@ function getNodeBusyReason({ upgrade }: UpgradeServices, address: string): strin
   const { plan, at } = view.run.state;
   const node = plan.nodes[at];
   return node?.address === address
-    ? `the ${infoByAction[getTaskAt(plan, at).kind].noun} of ${node.name} is in progress; press ${keyLabel('upgrade', 'u')} to see it`
+    ? `the ${infoByAction[getTaskAt(plan, at).kind].noun} of ${node.name} is in progress; press ${keyLabel('upgrade', 'u')} in the live view to see it`
     : null;
 }
 

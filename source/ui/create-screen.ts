@@ -32,6 +32,7 @@ import {
   createViewStore,
   getCursorIndex,
   getFocus,
+  isOverviewFocused,
   type KeyboardFocus,
   type ViewState,
   type ViewStore,
@@ -290,7 +291,7 @@ export function createScreen(options: ScreenOptions): Screen {
   const unfinished = createRunNoticeGetter({
     run: upgrade.run,
     clusterId: () => getLastValue(upgrade.survey.getState().cluster.clusterId),
-    hasKey: () => getFocus(view.getState()) === 'table',
+    hasKey: () => isOverviewFocused(view.getState()),
     now,
   });
   const notice = deploy ? () => null : createNoticeReader(options, view, unfinished);

@@ -62,6 +62,31 @@ describe('a footer message', () => {
   });
 });
 
+describe('a key of the node table', () => {
+  it.each([
+    ['services', '\t'],
+    ['log', 'l'],
+  ])('also works in the %s pane', async (_, toPane) => {
+    const { press, screen } = await renderApp(homelab);
+    await press(`${toPane}u`);
+    expect(screen.view.getState().pages).toEqual(['target']);
+  });
+
+  it('gives way to the pane’s own key, and Space in the log marks no node', async () => {
+    const { press, screen } = await renderApp(homelab);
+    await press('le ');
+    expect(screen.view.getState()).toMatchObject({ pane: 'log', pages: [], marked: [] });
+  });
+});
+
+it('L on a node’s tab chooses logs, and Escape returns from them to the tab', async () => {
+  const { press, screen } = await renderApp(homelab);
+  await press('\r3Lkernel ryz\r');
+  expect(screen.view.getState()).toMatchObject({ pages: [], log: { isFull: true, picked: [{ name: 'kernel' }] } });
+  await press(escapeKey);
+  expect(screen.view.getState().pages).toEqual(['node-disks']);
+});
+
 describe('the help', () => {
   it('lists the current page’s keys before those of other pages', async () => {
     const { press, lastFrame } = await renderApp(homelab, { rows: 400 });

@@ -1,6 +1,7 @@
 import { formatKey, keyLabel } from '../../domain/base/custom-keys.ts';
 import { isLoginNeeded } from '../../state/cluster.ts';
 import { runActionByKey } from '../actions/actions-page.ts';
+import { focusPane } from '../core/commands.ts';
 import type { FieldState } from '../core/page-states.ts';
 import type { KeyBinding, Screen } from '../core/screen.ts';
 import { getFocus, type KeyboardFocus } from '../core/view-state.ts';
@@ -146,7 +147,9 @@ const isReconnectKey = (key: KeyName, { cluster, bindings }: Screen): boolean =>
   (cluster().jump?.state.kind === 'lost' || cluster().linkOutage !== undefined) &&
   findBinding(key, 'table', bindings)?.name === 'refresh';
 
-function runBinding(key: KeyName, binding: KeyBinding, screen: Screen): void {
+function runBinding(key: KeyName, binding: KeyBinding, focus: KeyboardFocus, screen: Screen): void {
+  // A key that is borrowed from the table acts on its nodes, and its hints name the table's keys.
+  if (!binding.focus.includes(focus)) focusPane(screen, 'table');
   const reason = binding.unavailable?.(screen) ?? null;
   if (reason === null) binding.run(screen);
   // People press Escape just to be safe, so it needs no message.
@@ -170,7 +173,7 @@ function deliverKey(key: KeyName, { field, focus, binding }: KeyReceivers, scree
   const isStray = isMeantForClosedPage(key, focus, screen);
   if (field && isHandledByField(field, key)) field.press(key, isAlone);
   else if (isStray) screen.showNote(`Esc left the page, so ${formatKey(key)} was ignored; press it again to use it`);
-  else if (binding) runBinding(key, binding, screen);
+  else if (binding) runBinding(key, binding, focus, screen);
   else handleUnboundKey(key, focus, screen);
 }
 

@@ -58,6 +58,9 @@ const defineOpenFaultsAction = (getNode: (screen: Screen) => string | null | und
     return address === null ? 'no nodes to show' : () => openFaultsDialog(screen, address);
   });
 
+const isBound = (key: KeyName, page: KeyboardFocus, bindings: readonly KeyBinding[]): boolean =>
+  bindings.some(({ focus, keys }) => focus.includes(page) && keys.includes(key));
+
 const coreBindings: readonly KeyBinding[] = [
   {
     name: 'filter',
@@ -212,6 +215,15 @@ const coreBindings: readonly KeyBinding[] = [
     footer: 'choose logs',
     description: 'choose logs: services, kernel, events or containers',
     searchNames: ['logs', 'log', 'dmesg', 'kernel', 'tail'],
+    run: openLogPicker,
+  },
+  {
+    name: 'node-logs',
+    keys: ['L'],
+    focus: tabPages.filter((page) => !isBound('L', page, [...nodeScreenBindings, ...viewBindings])),
+    yields: true,
+    footer: null,
+    description: 'choose logs: services, kernel, events or containers',
     run: openLogPicker,
   },
   {
@@ -377,15 +389,12 @@ const explicitBindings: readonly KeyBinding[] = [
   ...coreBindings,
 ];
 
-const hasEnterBinding = (page: KeyboardFocus): boolean =>
-  explicitBindings.some(({ focus, keys }) => focus.includes(page) && keys.includes('enter'));
-
 export const defaultBindings: readonly KeyBinding[] = [
   ...explicitBindings,
   {
     keys: ['enter'],
     // Pages that change something are excluded, because users should not learn to try Enter there.
-    focus: [...tabPages, ...viewNames].filter((page) => !hasEnterBinding(page)),
+    focus: [...tabPages, ...viewNames].filter((page) => !isBound('enter', page, explicitBindings)),
     footer: null,
     description: 'toggle the selected row’s details',
     yields: true,
@@ -401,5 +410,11 @@ export function findBinding(
 ): KeyBinding | undefined {
   // In the log picker, letters are typed as text.
   if (focus === 'sources' && isTextKey(key)) return undefined;
-  return candidates.find((binding) => binding.focus.includes(focus) && binding.keys.includes(key));
+  const findIn = (place: KeyboardFocus) =>
+    candidates.find((binding) => binding.focus.includes(place) && binding.keys.includes(key));
+  const own = findIn(focus);
+  if (own || !paneFocuses.includes(focus)) return own;
+  // The other panes borrow the table's actions. Space has no name: in a log, it must not mark a node.
+  const borrowed = findIn('table');
+  return borrowed?.name && borrowed.name !== 'log-pane' ? borrowed : undefined;
 }

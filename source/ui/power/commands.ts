@@ -21,7 +21,9 @@ function describeExistingRun(screen: Screen): string | null {
   const view = screen.upgrade.run.getState();
   if (view.kind === 'broken') return view.text;
   if (view.kind === 'theirs' && getRunProgress(view)?.state.phase !== 'ended') return view.text;
-  return isOwnRunInProgress(view) ? `a run is in progress; press ${keyLabel('upgrade', 'u')} to see it` : null;
+  return isOwnRunInProgress(view)
+    ? `a run is in progress; press ${keyLabel('upgrade', 'u')} in the live view to see it`
+    : null;
 }
 
 export function findPowerPageBlocker(screen: Screen, kind: PowerKind): string | null {

@@ -157,7 +157,7 @@ describe('the power page', () => {
   it('does not open while a run is in progress, here or in another session', async () => {
     const run = progressOf(underWay);
     const ours = await open('R', { run: { kind: 'ours', run } });
-    expect(footer(ours.app)).toBe(' R: a run is in progress; press u to see it');
+    expect(footer(ours.app)).toBe(' R: a run is in progress; press u in the live view to see it');
     const text = 'ada@box has the cluster since 05:00';
     const theirs = await open('R', { run: { kind: 'theirs', text, run: null } });
     expect(footer(theirs.app)).toBe(` R: ${text}`);
@@ -472,7 +472,7 @@ describe('starting the run', () => {
     const { app, run, power } = await open('R');
     run.store.setState({ kind: 'ours', run: progressOf(underWay) }, true);
     await app.press('R');
-    expect(footer(app)).toBe(' R: a run is in progress; press u to see it');
+    expect(footer(app)).toBe(' R: a run is in progress; press u in the live view to see it');
     run.store.setState({ kind: 'none' }, true);
     app.show(clusterOf(homelabNodes, { readOnly: true }));
     await app.press('R');
