@@ -67,6 +67,7 @@ export function openUpgradeServices(
     start() {
       // The first page needs it, even if the survey is already running or no node responds.
       survey.refreshPast();
+      if (!isInProgress()) survey.forgetPods();
       survey.start();
     },
     stop() {

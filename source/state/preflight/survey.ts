@@ -1,7 +1,7 @@
 import pLimit from 'p-limit';
 import { minuteMs } from '../../domain/base/duration.ts';
 import type { ReadResult } from '../../domain/base/freshness.ts';
-import { getLastValue } from '../../domain/base/loaded.ts';
+import { getLastValue, loadingState } from '../../domain/base/loaded.ts';
 import type { DoctorFinding } from '../../domain/doctor/finding.ts';
 import { dateFinding } from '../../domain/preflight/dated-findings.ts';
 import type { RecordedHistory } from '../../domain/preflight/survey.ts';
@@ -106,6 +106,8 @@ export interface SurveyReader {
   readFresh(isHealthKept?: boolean): Promise<void>;
   /** Reads only these facts again, and resolves when that has finished. */
   readAgain(facts: readonly ClusterFactName[]): Promise<void>;
+  /** Forgets what Kubernetes reported, and reads it again if the survey runs. Old pods would mislead a new plan. */
+  forgetPods(): void;
   /** Reads what talos-tui has recorded about the cluster again. It asks no node, and also works while stopped. */
   refreshPast(): void;
   /** Pulls the images on their nodes. This is refused if the cluster is read-only. */
@@ -243,6 +245,11 @@ export function createSurveyReader(options: SurveyReaderOptions): SurveyReader {
     async readAgain(facts) {
       start();
       await session?.readAgain(facts);
+    },
+    forgetPods() {
+      if (options.survey.getState().cluster.kubernetes.status === 'loading') return;
+      updateStore(options.survey, (state) => ({ ...state, cluster: { ...state.cluster, kubernetes: loadingState } }));
+      void session?.readAgain(['kubernetes']);
     },
     refreshPast() {
       const past = options.readPast?.();
