@@ -34,7 +34,7 @@ export interface EtcdMemberView {
   readonly status: EtcdStatus | null;
   /** The epoch milliseconds when the member stopped responding, or null if it responds or the time is unknown. */
   readonly silentSince: number | null;
-  /** The number of Raft entries behind the most advanced member, or null without a current status. */
+  /** The number of Raft entries behind the leader (without one, the most advanced member), or null without a current status. */
   readonly lag: number | null;
   /** The member's own alarms, e.g. "NOSPACE". */
   readonly alarms: readonly string[];
@@ -46,7 +46,7 @@ interface MemberContext {
   readonly summary: EtcdSummary;
   readonly members: readonly EtcdMember[];
   /** Only the members with a current status are counted. */
-  readonly maxRaftIndex: number;
+  readonly newestRaftIndex: number;
 }
 
 const getRaftIndex = ({ raftIndex, raftAppliedIndex }: EtcdStatus): number => raftIndex ?? raftAppliedIndex;
@@ -158,11 +158,18 @@ function buildMemberView(
     label,
     status,
     silentSince: getSilentSince(node),
-    lag: fresh && Math.max(0, context.maxRaftIndex - getRaftIndex(fresh)),
+    lag: fresh && Math.max(0, context.newestRaftIndex - getRaftIndex(fresh)),
     alarms: raised.filter(({ memberId }) => memberId === id).map(({ alarm }) => alarm),
     peerHosts: member?.hosts ?? (node ? [toCanonicalHost(node.address)] : []),
     clientHosts: member?.clientHosts ?? [],
   };
+}
+
+/** Members are read at different moments, so one may seem to be ahead of its leader. That of an old term may lag. */
+function getNewestRaftIndex(statuses: readonly EtcdStatus[], { leaderId }: EtcdSummary): number {
+  const leader = statuses.find(({ memberId }) => memberId === leaderId);
+  const isCurrent = leader && statuses.every(({ raftTerm }) => raftTerm <= leader.raftTerm);
+  return Math.max(0, ...(isCurrent ? [leader] : statuses).map(getRaftIndex));
 }
 
 /** Detects a silent machine that etcd no longer expects, e.g. one that was replaced but is still listed as a node. */
@@ -180,7 +187,7 @@ export function buildMemberViews(
 ): readonly EtcdMemberView[] {
   const members = getLastList(listed);
   const statuses = nodes.map(getFreshEtcdStatus).filter((status) => status !== null);
-  const context: MemberContext = { summary, members, maxRaftIndex: Math.max(0, ...statuses.map(getRaftIndex)) };
+  const context: MemberContext = { summary, members, newestRaftIndex: getNewestRaftIndex(statuses, summary) };
   const views = new Map<string, EtcdMemberView>();
   for (const node of nodes) {
     const id = findEtcdMemberId(node, members);

@@ -140,13 +140,25 @@ describe('the members of etcd', () => {
     expect(views([...homelabNodes, twice])).toHaveLength(3);
   });
 
-  it('have their lag measured against the highest current raft index', () => {
+  it('have their lag measured against the leader', () => {
     const shown = views([
       member('ryzen', { raftIndex: 1_284_300 }),
       member('intel', { raftIndex: 1_284_250 }),
       member('m1mac', { raftIndex: null, raftAppliedIndex: 1_284_249 }),
     ]);
     expect(shown.map(({ lag }) => lag)).toEqual([0, 50, 51]);
+  });
+
+  it.each([
+    ['only seem to be ahead of their leader, which was read earlier', 8, [0, 0, 0]],
+    ['are ahead of the leader of an old term', 9, [12, 0, 12]],
+  ])('%s', (_, raftTerm, lags) => {
+    const shown = views([
+      member('ryzen', { raftTerm: 8, raftIndex: 100 }),
+      member('intel', { raftTerm, raftIndex: 112 }),
+      member('m1mac', { raftTerm: 8, raftIndex: 100 }),
+    ]);
+    expect(shown.map(({ lag }) => lag)).toEqual(lags);
   });
 
   it('show their own alarms, whichever member reports them', () => {
