@@ -14,8 +14,9 @@ function formatDetailsTitle(content: ListPageContent, rows: string, details: str
   return [content.title, part, details].filter(Boolean).join(' · ');
 }
 
-function formatVisibleRange(from: number, to: number, total: number): string {
-  return from === 0 && to === total ? '' : `${from + 1}–${to} of ${total}`;
+function formatVisibleRange(from: number, to: number, total: number, lineNumbers: readonly number[] = []): string {
+  const numberOf = (row: number): number => lineNumbers[row - 1] ?? row;
+  return from === 0 && to === total ? '' : `${numberOf(from + 1)}–${numberOf(to)} of ${numberOf(total)}`;
 }
 
 interface ListPageProps {
@@ -40,7 +41,7 @@ export function ListPage({ content, first, last = [], field, scrolled, columns, 
   const from = isText ? Math.min(scrolled, Math.max(0, content.details.length - layout.details)) : 0;
   const to = Math.min(content.details.length, from + layout.details);
   const moreHint = isText
-    ? formatVisibleRange(from, to, content.details.length)
+    ? formatVisibleRange(from, to, content.details.length, content.lineNumbers)
     : to < content.details.length
       ? `${keyLabel('details', 'd')}: the rest`
       : '';

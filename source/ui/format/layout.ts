@@ -281,6 +281,8 @@ export interface ListPageContent {
   /** Shown between the list and the details of the selected row. */
   readonly title: string;
   readonly details: readonly Line[];
+  /** If the details are a file's wrapped lines, the number of the line that each belongs to. */
+  readonly lineNumbers?: readonly number[];
   /** Each row's title and details. A tall page also shows those of the following rows, as far as they fit. */
   readonly describeRow?: (index: number) => DetailSection | null;
 }

@@ -60,19 +60,21 @@ const getReport = ({ view }: Screen): string => view.getState().share?.text ?? '
 const findUnreadyBlocker = (screen: Screen): string | null =>
   getReport(screen) === '' ? 'the report is not ready' : null;
 
-let wrapped = { text: '', columns: 0, lines: [] as readonly Line[] };
+let wrapped = { text: '', columns: 0, details: [] as readonly Line[], lineNumbers: [] as readonly number[] };
 
 /** Every key press redraws the page, and a report has a thousand lines. */
-function wrapReport(text: string, columns: number): readonly Line[] {
+function wrapReport(text: string, columns: number): Pick<PageContent, 'details' | 'lineNumbers'> {
   if (wrapped.text !== text || wrapped.columns !== columns) {
     const wrapLine = (line: string): readonly Line[] => {
       if (displayWidth(line) <= columns - 2) return [toLine(` ${line}`)];
       const indent = Math.min(line.length - line.trimStart().length, 20);
       return wrapHanging(' '.repeat(indent + 1), line.trimStart(), columns, 'plain', indent + 3);
     };
-    wrapped = { text, columns, lines: text.trimEnd().split('\n').flatMap(wrapLine) };
+    const lines = text.trimEnd().split('\n').map(wrapLine);
+    const lineNumbers = lines.flatMap((rows, index) => rows.map(() => index + 1));
+    wrapped = { text, columns, details: lines.flat(), lineNumbers };
   }
-  return wrapped.lines;
+  return { details: wrapped.details, lineNumbers: wrapped.lineNumbers };
 }
 
 function buildShareContent(screen: Screen, columns: number): PageContent {
@@ -89,7 +91,7 @@ function buildShareContent(screen: Screen, columns: number): PageContent {
     rows: [],
     keys: [],
     title: 'Markdown',
-    details: text === null ? [] : wrapReport(text, columns),
+    ...(text === null ? { details: [] } : wrapReport(text, columns)),
   };
 }
 
