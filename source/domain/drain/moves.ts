@@ -44,7 +44,7 @@ export function describeStartFirst(
     ?.forecastRequest?.placement;
   return placement?.pods.some(({ surge }) => surge?.blocker === null)
     ? [
-        'If an application can run an extra pod, its new pod starts before the old one is evicted. For that, drains briefly relabel pods and taint nodes (upgrade.startPodsFirst).',
+        'Applications stay up if they can, because their new pods start first. This needs temporary pod labels and node taints.',
       ]
     : [];
 }

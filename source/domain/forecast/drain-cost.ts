@@ -8,7 +8,7 @@ import { harmWeights } from './types.ts';
 
 export interface DrainCost {
   readonly points: number;
-  /** E.g. "no outage, 2 pods to move". */
+  /** E.g. "evicts 2 pods, interrupts no app". */
   readonly summary: string;
 }
 
@@ -36,6 +36,6 @@ export function estimateDrainCost(placement: Placement, node: string): DrainCost
   const outages = points.filter((one) => one > 0).length;
   return {
     points: points.reduce((sum, one) => sum + one + 1, 0),
-    summary: `${outages === 0 ? 'no outage' : pluralize(outages, 'outage')}, ${pluralize(points.length, 'pod')} to move`,
+    summary: `evicts ${pluralize(points.length, 'pod')}, interrupts ${outages === 0 ? 'no app' : pluralize(outages, 'app')}`,
   };
 }

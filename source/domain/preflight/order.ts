@@ -45,8 +45,8 @@ function sortByCost(nodes: readonly NodeRecord[], costs: ReadonlyMap<string, Dra
     const least = Math.min(...left.map(({ points }) => points));
     const next = left.findIndex(({ points }) => points < least + minSavedPoints);
     return left.splice(next, 1).map(({ node, points, summary }) => {
-      if (points >= cheapest + minSavedPoints) return { node, reason: `${summary}, so it goes later` };
-      return { node, reason: points + minSavedPoints <= most ? `${summary}, so it goes sooner` : null };
+      if (points >= cheapest + minSavedPoints) return { node, reason: `goes later, as it disrupts more: ${summary}` };
+      return { node, reason: points + minSavedPoints <= most ? `goes sooner, as it disrupts less: ${summary}` : null };
     });
   });
 }

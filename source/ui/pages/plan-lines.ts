@@ -120,10 +120,8 @@ export function findVerdictBlocker(verdict: UpgradePlan['verdict']): string | nu
 
 function readyText(plan: AnyPlan): string {
   if (!('path' in plan)) return 'ready';
-  const { step, nodes, path } = plan;
-  if (isDowngrade(step)) {
-    return `ready to downgrade ${pluralize(nodes.filter(({ part }) => part === 'upgrade').length, 'node')}`;
-  }
+  const { step, path } = plan;
+  if (isDowngrade(step)) return 'ready to downgrade';
   return path.steps.length > 1 ? `ready for step 1 of ${path.steps.length}` : 'ready';
 }
 
@@ -174,7 +172,7 @@ export function labelledListLines(label: string, sentences: readonly string[], c
 /** What stays up while a node is down, why it has its place in the order, and how it is confirmed. */
 export const nodeTurnLines = ({ meanwhile, place, confirmation }: NodePlan | PowerNodePlan, columns: number) => [
   ...labelledListLines('while down', meanwhile, columns),
-  ...(place === null ? [] : labelledLines('place', place, columns)),
+  ...(place === null ? [] : labelledLines('note', place, columns)),
   ...labelledLines(
     'to confirm',
     confirmationHints[confirmation],

@@ -106,15 +106,13 @@ function betweenNodesLines(input: RunBodyInput): readonly Line[] {
   const awaited = getAwaitedBlockers(run.state);
   const next = getCurrentStep(run.state)?.node.name;
   // A talos-tui that only watches the run reads its journal, which has no live progress.
-  const summary =
-    awaited.length > 0 && !run.activity
-      ? wrapHanging(' … ', summarizeBlockers(awaited), columns)
-      : activityLines(input);
+  const blockers = awaited.length > 0 ? wrapHanging(' … ', summarizeBlockers(awaited), columns) : [];
+  const isAsked = !input.overview.row && !run.state.row;
   return [
     ...liveComparisonLines(input),
-    ...summary,
+    ...(run.activity ? activityLines(input) : blockers),
     ...bulletLines(listDistinctRemedies(awaited), columns, '→', 'plain'),
-    ...(input.overview.row || run.state.row ? [] : [toLine(` After this wait, you are asked about ${next}.`, 'dim')]),
+    ...(isAsked ? [toLine(` Nothing happens to ${next} until you confirm.`, 'dim')] : []),
     ...choiceLines(input, ['override']),
     ...evidenceLines(input),
   ];

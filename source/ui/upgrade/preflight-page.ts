@@ -146,7 +146,10 @@ export function preflightContent(screen: Screen, columns: number): PageContent {
   const check = getCheckAtCursor(screen);
   const pulls = 'path' in plan ? pullSummaryText(plan, screen.upgrade.survey.getState()) : null;
   const all: readonly RunCheck[] = plan.checks;
-  const own = listUnfoldedChecks(all);
+  // The details show the selected check's findings in full, so its row does not repeat them.
+  const own = listUnfoldedChecks(all).map((one) =>
+    one.id === check?.id && one.findings.length > 0 ? { ...one, summary: '' } : one,
+  );
   const folded = all.filter(isCheckFolded);
   return {
     head: [toLine(` ${checkCountsText(all)}`, 'bold'), ...(pulls === null ? [] : [toLine(` ${pulls}`)])],

@@ -34,9 +34,9 @@ export function usedPercentCell(fileSystem: FileSystem): string {
   return `${fullness === null ? '' : `${styleByFullness[fullness].glyph} `}${usedPercentText(fileSystem)}`;
 }
 
-/** Returns e.g. "/var", or "/var +12" if there are twelve more mount points. */
+/** Returns e.g. "/var", or "/var and 12 more". */
 export function mountPointsText([first = unknownText, ...more]: readonly string[]): string {
-  return more.length === 0 ? shortenHashes(first) : `${shortenHashes(first)} +${more.length}`;
+  return joinFirst([shortenHashes(first), ...more], 1);
 }
 
 export const freeSpaceText = ({ totalBytes, availableBytes }: FileSystem): string =>

@@ -89,16 +89,20 @@ describe('the cheapest node', () => {
 
   it("goes first among those of its role, and etcd's leader stays last however cheap it is", () => {
     expect(orderBy({ c1: 0, c2: 20, c3: 15, w1: 9, w2: 1 })).toEqual([
-      ...['c3: 15 points, so it goes sooner', 'c2: 20 points, so it goes later', `c1: ${last}`],
-      ...['w2: 1 points, so it goes sooner', 'w1: 9 points, so it goes later'],
+      ...[
+        'c3: goes sooner, as it disrupts less: 15 points',
+        'c2: goes later, as it disrupts more: 20 points',
+        `c1: ${last}`,
+      ],
+      ...['w2: goes sooner, as it disrupts less: 1 points', 'w1: goes later, as it disrupts more: 9 points'],
     ]);
   });
 
   it('says why even if it was listed first', () => {
     expect(orderBy({ w1: 0, w2: 3, w3: 5 })).toEqual([
-      'w1: 0 points, so it goes sooner',
+      'w1: goes sooner, as it disrupts less: 0 points',
       'w2',
-      'w3: 5 points, so it goes later',
+      'w3: goes later, as it disrupts more: 5 points',
     ]);
   });
 

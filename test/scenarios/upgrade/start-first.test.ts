@@ -22,7 +22,7 @@ it.each([
   const lab = await openRunPractice({ scenario: { applications }, config: { upgrade: { startPodsFirst } } });
   const { stdout } = await lab.run(...upgrade, '--dry-run');
   for (const line of lines) expect(stdout).toContain(line);
-  expect(stdout.includes('upgrade.startPodsFirst')).toBe(startPodsFirst);
+  expect(stdout.includes('temporary pod labels and node taints')).toBe(startPodsFirst);
 });
 
 it('stops with nothing down if a new pod crashes on the new version, and moving back only takes it away', async () => {
@@ -53,8 +53,8 @@ it('takes the node of a database with a local volume later, and says why on the 
   );
   const terminal = (await openRunPractice({ scenario: { applications: database } })).open([...upgrade, '--plain']);
   await terminal.waitFor(/Type "continue", "exclude"/);
-  expect(terminal.text()).toMatch(
-    /node 1 of 3: m1mac .*no outage, .* sooner.*\nnode 2 of 3: intel .*1 outage, .* later/,
+  expect(terminal.text().replaceAll('\n', '')).toMatch(
+    /node 1 of 3: m1mac .*sooner.*interrupts no app.*node 2 of 3: intel .*later.*interrupts 1 app/,
   );
 });
 

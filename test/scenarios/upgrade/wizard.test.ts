@@ -161,8 +161,8 @@ describe('the upgrade wizard under different conditions', () => {
   it('blocks and unblocks as the cluster state changes', async () => {
     const { lab, terminal } = await openPreflight();
     for (const [fault, check] of [
-      ['not-ready:intel', /✖ blocked {2}Kubernetes nodes {2}intel is not Ready/],
-      ['etcd-alarm:m1mac', /✖ blocked {2}etcd .*NOSPACE/],
+      ['not-ready:intel', /✖ blocked {2}Kubernetes nodes[\s\S]*✖ blocked: intel is not Ready/],
+      ['etcd-alarm:m1mac', /✖ blocked {2}etcd\s[\s\S]*✖ blocked: .*NOSPACE/],
     ] as const) {
       lab.fault(fault);
       await terminal.waitFor(check);
@@ -171,12 +171,12 @@ describe('the upgrade wizard under different conditions', () => {
     }
     lab.fault('disk-full:intel');
     terminal.write('r');
-    await terminal.waitFor(/✖ blocked {2}Space .*intel/);
+    await terminal.waitFor(/✖ blocked {2}Space[\s\S]*✖ blocked: .*intel/);
     lab.practice.clearFaults();
     terminal.write('r');
     await when(terminal, verdict, '✔ ready');
     lab.fault('node-refused:m1mac');
-    await terminal.waitFor(/✖ blocked {2}Nodes .*m1mac/);
+    await terminal.waitFor(/✖ blocked {2}Nodes[\s\S]*✖ blocked: .*m1mac/);
     terminal.write('\x03');
     await terminal.waitForExit();
     await expectNothingLeft(lab, terminal);

@@ -97,7 +97,7 @@ describe('waiting for storage', () => {
   it('shows the reason, and is overridden by typing the node name', async () => {
     const { app, run } = await open({ kind: 'ours', run: progressOf(state) });
     expect(app.lastFrame()).toMatch(
-      /Vault is rebuilding a\s+→ add a disk\s+After this wait, you are asked about m1mac\.\s+o {2}stop waiting/,
+      /Vault is rebuilding a\s+→ add a disk\s+Nothing happens to m1mac until you confirm\.\s+o {2}stop waiting/,
     );
     await type(app, 'ooverride\r');
     expect(reported(run)).toEqual([]);

@@ -8,7 +8,7 @@ const planTo = (version: string) => buildUpgradePlan(makeInput({ choices: { targ
 
 it('labels a plan to an older version as a downgrade', () => {
   const plan = planTo('v1.13.0');
-  expect(shortVerdictLabel(plan).text).toBe('✔ ready to downgrade 3 nodes');
+  expect(shortVerdictLabel(plan).text).toBe('✔ ready to downgrade');
   expect(upgradePathLines(plan.path, 80).map(lineToText)).toEqual([' 1  Talos v1.13.1 → v1.13.0: a downgrade']);
   expect(shortVerdictLabel(planTo('v1.13.9')).text).toBe('✔ ready');
 });

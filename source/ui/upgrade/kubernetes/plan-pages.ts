@@ -92,7 +92,7 @@ function nodeDetailLines(
       findingLines({ ...one, canOverride: false }, null, columns),
     ),
     ...images,
-    ...(node.place === null ? [] : labelledLines('place', node.place, columns, 'plain', width)),
+    ...(node.place === null ? [] : labelledLines('note', node.place, columns, 'plain', width)),
     ...labelledLines('to confirm', confirmHint, columns, 'dim', width),
   ];
 }
