@@ -1,4 +1,4 @@
-import { formatTimeSince } from '../domain/base/age.ts';
+import { formatExactTimeSince } from '../domain/base/age.ts';
 import { talosTuiLine } from '../domain/base/command-line.ts';
 import { formatNameList, pluralize } from '../domain/base/count-text.ts';
 import { keyLabel } from '../domain/base/custom-keys.ts';
@@ -82,14 +82,14 @@ const findingSentence = ({ finding, nodes }: Pick<DoctorRow, 'finding' | 'nodes'
   nodes.length === 0 ? finding.text : `${formatNameList(nodes)}: ${finding.text}`;
 
 const findingAgeText = ({ since }: DoctorFinding, now: number): string =>
-  since == null ? '' : formatTimeSince(since, now);
+  since == null ? '' : formatExactTimeSince(since, now);
 
 /** Returns e.g. "2 h ago: ryzen started" or "2 h ago: ryzen, API server to v1.34.5". */
 function changeText(change: RecentChange, input: DoctorInput): string {
   const { at, node, what, kind } = change;
   const hasFailed = 'end' in change && change.end === 'failed';
   const nodePrefix = node === null ? '' : `${selectNodeNameLookup(input.cluster)(node)}${kind === 'boot' ? ' ' : ', '}`;
-  return `${formatTimeSince(at, input.now)} ago: ${nodePrefix}${what}${hasFailed ? ' (failed)' : ''}`;
+  return `${formatExactTimeSince(at, input.now)} ago: ${nodePrefix}${what}${hasFailed ? ' (failed)' : ''}`;
 }
 
 const changeToJson = (change: RecentChange) => ({

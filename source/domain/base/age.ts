@@ -99,6 +99,10 @@ export function formatTimeSince(at: number | null, now: number): string {
   return formatWholeUnit(age);
 }
 
+/** The same with every minute, for times that are compared with each other. */
+export const formatExactTimeSince = (at: number, now: number): string =>
+  now - at >= minuteMs && now - at < hourMs ? `${Math.floor((now - at) / minuteMs)} min` : formatTimeSince(at, now);
+
 export function formatUtcDateTime(at: number): string {
   return `${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
 }

@@ -1,5 +1,5 @@
 import type { NodeRecord } from '../cluster/nodes/node.ts';
-import { listKnownBoots } from './known-boots.ts';
+import { type KnownBoot, listKnownBoots } from './known-boots.ts';
 import { filterByKind, groupByMachine, type TimelineNote } from './notes.ts';
 import type { BootCause } from './types.ts';
 
@@ -21,6 +21,9 @@ const textsByBootCause: Readonly<Record<BootCause, string>> = {
   unexpected: 'booted without a clean shutdown',
   unknown: 'booted',
 };
+
+const describeBoot = ({ cause, detail }: KnownBoot): string =>
+  cause === 'requested' && detail === 'rollback' ? 'booted after a rollback' : textsByBootCause[cause];
 
 const restartsByStage: Readonly<Record<string, string>> = {
   rebooting: 'began to reboot',
@@ -46,7 +49,7 @@ function listOwnEvents(notes: readonly TimelineNote[]): readonly NotedEvent[] {
     }),
   );
   const boots = listKnownBoots(notes).map(
-    ({ at, cause }): NotedEvent => ({ at, kind: 'boot', text: textsByBootCause[cause] }),
+    (boot): NotedEvent => ({ at: boot.at, kind: 'boot', text: describeBoot(boot) }),
   );
   return [...periods, ...kills, ...boots].sort((a, b) => a.at - b.at);
 }

@@ -8,7 +8,7 @@ import { getMachineReleases } from '../upgrade/releases.ts';
 import { buildOomKillLogLines, createDmesgLine, type SimulatedLogLine } from './kernel-lines.ts';
 import { getSimulatedKernelLog } from './logs.ts';
 
-type ShutdownCause = 'reboot' | 'shutdown' | 'reset' | 'crash';
+type ShutdownCause = 'reboot' | 'rollback' | 'shutdown' | 'reset' | 'crash';
 
 interface BootRecord {
   readonly at: number;
@@ -50,7 +50,14 @@ function listBootsDuringScenario({ history, actions }: World, node: SimulatedNod
           .map(({ from }) => ({ shutdownCause: cause, at: from })),
     );
     const past = history.filter((period) => period.at <= at);
-    return { at, version: getMachineReleases(node, actions, past, at).running.talosVersion, after };
+    const isRollback = actions.some(
+      (one) => 'install' in one && one.install === null && one.node === node.address && one.at === after.at,
+    );
+    return {
+      at,
+      version: getMachineReleases(node, actions, past, at).running.talosVersion,
+      after: isRollback ? { ...after, shutdownCause: 'rollback' } : after,
+    };
   });
 }
 
@@ -61,8 +68,8 @@ function buildShutdownLogLines({
   if (cause === 'crash') return [createDmesgLine(at, 'kern: info', 'cni0: port 3(veth1a2b) entered forwarding state')];
   const request = cause === 'reset' ? 'reset request received. actorID' : `${cause} via API received. actor id`;
   return [
-    `${request}: 6f1d2c9e-8a47-4358-a40c-7a1e5f2936b0`,
-    `${cause} sequence: 10 phase(s)`,
+    cause === 'rollback' ? 'rollback via API received' : `${request}: 6f1d2c9e-8a47-4358-a40c-7a1e5f2936b0`,
+    `${cause === 'rollback' ? 'reboot' : cause} sequence: 10 phase(s)`,
     'phase cleanup (1/10): 1 tasks(s)',
     'task stopAllPods (1/1): starting',
   ].map((message) => createDmesgLine(at, 'talos', message));

@@ -1,4 +1,4 @@
-import { formatTimeSince } from '../../domain/base/age.ts';
+import { formatExactTimeSince } from '../../domain/base/age.ts';
 import { pluralize } from '../../domain/base/count-text.ts';
 import { isUnresponsive } from '../../domain/cluster/nodes/node.ts';
 import { runBasicNodeChecks } from '../../domain/doctor/diagnose.ts';
@@ -81,7 +81,7 @@ export const doctorFindingDetails = (
       kind: 'value',
     }),
   ),
-  ...(since == null ? [] : [{ label: 'since', text: `${formatTimeSince(since, now)} ago` }]),
+  ...(since == null ? [] : [{ label: 'since', text: `${formatExactTimeSince(since, now)} ago` }]),
   ...listEvidence(finding),
   ...(finding.command === undefined
     ? []

@@ -35,12 +35,14 @@ const pauseFactor = 10;
 /** Returns the latest series of exits, newest first. It reaches back to the last start on request, or a long pause. */
 function listLatestExits(events: ServiceEvents): readonly { readonly at: number; readonly message: string }[] {
   const started = events.findIndex(({ state }) => state === 'Starting');
-  const exits = (started < 0 ? events : events.slice(0, started))
-    .filter(isUnexpectedExit)
-    .flatMap(({ at, message }) => (at === null ? [] : { at, message }));
+  const own = started < 0 ? events : events.slice(0, started);
+  const exits = own.filter(isUnexpectedExit).flatMap(({ at, message }) => (at === null ? [] : { at, message }));
+  const starts = own.flatMap(({ at, message }) => (at !== null && message.startsWith('Started task') ? at : []));
+  // Events may be missing between two exits, so the service is known to have run only since its start.
+  const getUptimeMs = (from: number, to: number): number => to - (starts.find((at) => at > from && at <= to) ?? from);
   const usualGapMs = exits.length < minLoopExits ? maxExitGapMs : getMedianGapMs(exits.slice(0, 6).map(({ at }) => at));
   const maxGapMs = Math.min(maxExitGapMs, Math.max(2 * minuteMs, pauseFactor * usualGapMs));
-  const end = exits.findIndex(({ at }, index) => (exits[index - 1]?.at ?? at) - at > maxGapMs);
+  const end = exits.findIndex(({ at }, index) => getUptimeMs(at, exits[index - 1]?.at ?? at) > maxGapMs);
   return end < 0 ? exits : exits.slice(0, end);
 }
 

@@ -206,6 +206,14 @@ describe('a restart loop', () => {
     expect(getStart(exits(0, 0.1, 0.2, 0.3, 0.4, 12, 12.1, 12.2))).toBe(ago(0.4));
   });
 
+  it.each([
+    ['goes on through missing events', 0.5, 12],
+    ['begins anew if the service has run in between', 11.9, 0.4],
+  ])('%s', (_, startedAgo, since) => {
+    const start = { state: 'Running', message: 'Started task kubelet (PID 7)', at: ago(startedAgo) };
+    expect(getStart([...exits(0, 0.1, 0.2, 0.3, 0.4), start, ...exits(12)])).toBe(ago(since));
+  });
+
   it('begins anew after a start on request', () => {
     const start = { state: 'Starting', message: 'Starting service', at: ago(0.25) };
     expect(getStart([...exits(0, 0.1, 0.2), start, ...exits(0.3, 0.4)])).toBe(ago(0.2));
