@@ -1,3 +1,4 @@
+import { talosTuiLine } from '../../domain/base/command-line.ts';
 import { joinFirst, pluralize } from '../../domain/base/count-text.ts';
 import { formatDuration } from '../../domain/base/duration.ts';
 import type { RunStop } from '../../domain/run/choices/stop-text.ts';
@@ -178,6 +179,9 @@ function stopLines(run: RunProgress, isUnattended: boolean): readonly string[] {
       .map(({ node, status }) => `${node.name}: ${status}`),
     ...failedNodeLines(run, stop),
     ...stop.notes.map(({ role, text }) => (role === 'advice' ? `what to do: ${text}` : text)),
+    ...(stop.nodeToInspect
+      ? [`what to do: run ${talosTuiLine('doctor')}, and ${talosTuiLine('logs', stop.nodeToInspect)}`]
+      : []),
     ...(isPaused || isUnattended ? [] : [describeRunPhase(run.state)]),
   ];
 }

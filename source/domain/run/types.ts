@@ -168,6 +168,15 @@ export type MoveBack = {
 export interface GoBack {
   readonly status: 'rolling back' | 'needs installation' | 'downgrade chosen';
   readonly plan?: GoBackPlan | undefined;
+  /** The fault was still there after the last rollback, so that is not what may end it. */
+  readonly hasFaultStayed?: true;
+}
+
+interface Undo {
+  readonly pods?: MoveBack | undefined;
+  readonly nodes?: GoBack | undefined;
+  /** The key of the doctor's cause when a rollback was chosen. */
+  readonly causeKey?: string;
 }
 
 /** The version that a node leaves, and the one that it goes to. They are equal if a step changes none. */
@@ -261,7 +270,7 @@ export interface RunState {
   /** What a drain has changed, or is about to change, and has not surely undone. */
   readonly temporary?: TemporaryChanges | undefined;
   /** Missing until the user chooses to move pods back, or to go back. */
-  readonly undo?: { readonly pods?: MoveBack | undefined; readonly nodes?: GoBack | undefined } | undefined;
+  readonly undo?: Undo | undefined;
   /** Set while another run holds the cluster's lease. */
   readonly awaitedLease?: LeaseHolder | undefined;
   readonly leaseTakenFrom?: LeaseHolder | undefined;

@@ -11,6 +11,7 @@ import { findChosenStop } from '../../domain/doctor/causes/history.ts';
 import { getUnresponsiveSince } from '../../domain/doctor/diagnosed-node.ts';
 import { isGoingDown } from '../../domain/doctor/machine/machine.ts';
 import { infoByAction } from '../../domain/run/kinds.ts';
+import { getTaskAt } from '../../domain/run/machine/transitions.ts';
 import type { RunAction, RunState } from '../../domain/run/types.ts';
 import { maxDetectionDelayMs } from '../../domain/timeline/absences.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
@@ -59,7 +60,9 @@ export const selectRunOutage = memoizeStable((view: RunView): PlannedOutage | nu
   const node = plan.nodes[at];
   if (!node || !infoByAction[action].takesDown) return null;
   const activity = describeActivity(state);
-  const count = plan.nodes.length > 1 ? `, ${at + 1} of ${plan.nodes.length}` : '';
+  // A stop's rollback is none of the plan's steps.
+  const isPlanned = action !== 'rollback' || getTaskAt(plan, at).kind === 'rollback';
+  const count = isPlanned && plan.nodes.length > 1 ? `, ${at + 1} of ${plan.nodes.length}` : '';
   return { address: node.address, activity, text: `${activity} ${node.name}${count}`, isInProgress: true };
 });
 

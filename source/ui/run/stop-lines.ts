@@ -55,6 +55,11 @@ function describeHidden(causes: number, offers: number): string {
   return parts.length === 0 ? '' : `show ${parts.join(' and ')}`;
 }
 
+function describeInspection(screen: Screen): string {
+  const [log, share] = ['run-log', 'share'].map((name) => getActionKey(screen, name));
+  return `Press ${log} for the log, ${share} for a report to paste, or Esc and ${keyLabel('health', 'h')} for the doctor.`;
+}
+
 /** One cause, and at most three choices. The details sheet has the rest. */
 export function stopLines({
   screen,
@@ -75,8 +80,9 @@ export function stopLines({
     choices.length === 0 ? 0 : offers.filter(({ isInSight }) => !isInSight).length,
   );
   const crashed = findPodWithCrashLog(screen, run);
+  const inspection = toStatements('advice', stop.nodeToInspect ? [describeInspection(screen)] : []);
   return joinParagraphs([
-    statementLines([...toStatements('problem', stop.causes.slice(0, 1)), ...stop.notes], columns),
+    statementLines([...toStatements('problem', stop.causes.slice(0, 1)), ...stop.notes, ...inspection], columns),
     choices.length === 0 ? [] : [toLine(' What you can do:', 'bold'), ...choices],
     [
       ...(crashed ? [keyLine(getActionKey(screen, 'run-crash-log'), `show the crash log of ${crashed.id}`)] : []),

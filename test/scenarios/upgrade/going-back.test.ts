@@ -79,3 +79,45 @@ it("a stop's rollback names the file and line of a field that the old Talos does
   expect(lab.talosctl.calls().filter((call) => call.startsWith('rollback'))).toEqual([]);
   await run.quit();
 });
+
+it('a rollback that leaves the kubelet in its restart loop stops as early as the upgrade, and clears the version', async () => {
+  const run = await driveRun({
+    args: ['upgrade', '--to', 'v1.13.3', '--nodes', 'intel,m1mac'],
+    faults: ['upgrade-not-ready-after:intel'],
+    scenario: { hasVaryingLoad: true },
+    config: { upgrade: { patience: 40 } },
+    terminal: { columns: 80, rows: 24 },
+  });
+  await run.begin();
+  await run.confirm('intel');
+  await run.sees('Then you can roll back.');
+  await run.sees('w  watch intel again');
+  await run.choose('E', 'end');
+  await run.sees('Z  roll intel back to v1.13.1  (recommended)');
+  run.key('Z');
+  await run.confirm('intel');
+  const confirmedAt = Date.now();
+  await run.sees(/◆ rolling back intel *\n/);
+  await run.sees(/intel .* being rolled back/);
+  await run.sees('The rollback did not help: intel: kubelet');
+  expect(Date.now() - confirmedAt).toBeLessThan(90_000);
+  await run.sees('so v1.13.3 is probably not the cause');
+  await run.sees(/intel .* rolled back, and still fails/);
+  await run.sees('H for a report to paste');
+  await run.sees('The run keeps watching');
+  await pass(210_000);
+  run.key('\x1b');
+  await run.sees('h doctor');
+  run.key('h');
+  await run.sees('intel booted after a rollback');
+  await run.sees(/since +[34] min ago/);
+  run.key('\x1b');
+  await run.sees('u open run');
+  run.key('u');
+  run.lab.practice.clearFaults();
+  await run.sees('x  abort the run  (recommended)');
+  await run.choose('x', 'abort');
+  await run.sees('what stopped the run: intel: kubelet');
+  await run.sees(/result +all \d+ applications work again, but the rollback alone did not/);
+  await run.quit();
+});

@@ -68,6 +68,8 @@ const canMoveBack = (state: RunState): boolean => planMoveBack(state) !== null;
 const canRollBack = (state: RunState): boolean => planGoBack(state) !== null;
 const canGoBack: FromStep<boolean> = (state, turn) =>
   isStopped(state) && (isAtRest(turn) || needsDowngrade(state)) && getGoBackCommand(state) !== null;
+const canRollBackAfterTalosctl = (state: RunState): boolean =>
+  state.step !== null && canRollBack({ ...state, step: { ...state.step, end: { kind: 'unknown' } } });
 /** Otherwise the user overrides the wait for the storage. */
 const overridesDrain = ({ phase }: RunState): boolean => phase === 'failed';
 
@@ -97,7 +99,7 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
     help: 'go on once the node is well, and wait for it until then; starts nothing',
     offered: { stopped: isWorthCheckingAgain, 'stopped while talosctl runs': true },
     unavailable: 'no failed node to wait for',
-    label: (_state, turn) => (hasReachedTarget(turn) ? 'go on' : `wait for ${turn.node.name} again`),
+    label: (_state, turn) => (hasReachedTarget(turn) ? 'go on' : `watch ${turn.node.name} again`),
     does: (_state, { node }) => `Changes nothing. The run goes on once ${node.name} is verified.`,
   },
   'end talosctl': {
@@ -107,7 +109,8 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
     offered: { working: ({ step }) => step?.end === null, 'stopped while talosctl runs': true },
     unavailable: 'no talosctl is running',
     label: () => 'end talosctl',
-    does: (state, _turn, progress) => `Stops the running talosctl. ${describeStoppingTalosctl(state, progress)}`,
+    does: (state, _turn, progress) =>
+      `Stops the running talosctl. ${describeStoppingTalosctl(state, progress)}${canRollBackAfterTalosctl(state) ? ' Then you can roll back.' : ''}`,
     prompt: () => ({ word: 'end', purpose: 'stop talosctl' }),
   },
   'stop waiting': {

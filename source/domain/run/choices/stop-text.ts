@@ -11,7 +11,7 @@ import { getCurrentStep, isBackAtVerifiedNode, isStopped } from '../machine/tran
 import { describeStepCondition, isBackOnOldVersion } from '../overview/condition-text.ts';
 import { type Statement, toStatements } from '../overview/statement.ts';
 import type { NodeCondition, RunNodeRef, RunState } from '../types.ts';
-import { assessMoveBack, assessRollback } from '../undo/go-back-text.ts';
+import { assessMoveBack, assessRollback, isRestored } from '../undo/go-back-text.ts';
 import {
   hasJustMovedBack,
   isAfterMoveBack,
@@ -38,6 +38,8 @@ export interface RunStop {
   readonly causes: readonly string[];
   /** The state of the node, and what the choices cannot do. */
   readonly notes: readonly Statement[];
+  /** Going back has not helped, so a person must find the cause on this node. */
+  readonly nodeToInspect?: string | undefined;
 }
 
 /** Each error includes its remedy, if one is known. */
@@ -272,11 +274,11 @@ function describeGoBackResult(state: RunState, { node }: CurrentStep, endedAt: n
   if (!result) return null;
   return {
     headline: {
-      role: result.isLikelyCause ? 'success' : 'problem',
+      role: isRestored(state) ? 'success' : 'problem',
       text: `Rolled back to ${formatOldSystem(node)}: ${result.text}.`,
     },
     nodes: [node.name],
-    brief: `${node.name} is rolled back${result.isLikelyCause ? '' : ', but a problem remains'}`,
+    brief: `${node.name} is rolled back${isRestored(state) ? '' : ', but a problem remains'}`,
     causes: formatDifferences(listCausesFirst(state)),
   };
 }

@@ -13,6 +13,7 @@ import type {
   StepVerdict,
 } from '../types.ts';
 import { continueGoingBack } from '../undo/go-back.ts';
+import { withLastingFault } from '../undo/lasting-fault.ts';
 import { getGoBackPlan, isEmptied, withGoBack, withoutEmptied } from '../undo/undo-state.ts';
 import { createPendingVerdict, hasRebooted, isLeftCordoned, isSuccessfulExit } from '../verify/health.ts';
 import { withObservedVersion } from './direction.ts';
@@ -136,7 +137,7 @@ function handleObservation(state: RunState, observation: NodeObservation, curren
   const uncordoned =
     observation.cordoned === false && nodeState.observation?.cordoned !== false ? [current.node.address] : [];
   const updated = { ...withoutEmptied(state, uncordoned), step: isEndless ? { ...noted, isTrialOver: true } : noted };
-  const next = withNodeState(withObservedComparison(updated, observation), {
+  const observed = withNodeState(withObservedComparison(updated, observation), {
     observation,
     direction: withObservedVersion(current, observation.version),
     condition,
@@ -144,6 +145,7 @@ function handleObservation(state: RunState, observation: NodeObservation, curren
     needsReboot,
     ...(condition === 'installed, not rebooted' && { installed: 'yes' }),
   });
+  const next = withLastingFault(observed);
   if (state.phase === 'failed') return withoutEffects(withLateRecovery(next, nodeState.condition));
   return (
     (isRolledBack(current, observation) && continueGoingBack(next)) ||
@@ -182,7 +184,7 @@ function withLateRecovery(state: RunState, before: NodeCondition): RunState {
   const plan = getGoBackPlan(state);
   const hasRecovered = before !== 'rolled back' && getCurrentStep(state)?.nodeState.condition === 'rolled back';
   return plan && hasRecovered
-    ? withGoBack(state, { status: 'rolling back', plan: { ...plan, since: undefined } })
+    ? withGoBack(state, { ...state.undo?.nodes, status: 'rolling back', plan: { ...plan, since: undefined } })
     : state;
 }
 

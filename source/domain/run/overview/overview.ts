@@ -12,6 +12,7 @@ import { getCurrentStep, hasRunSucceeded, isAwaitingRollback } from '../machine/
 import { describeRunLeftovers } from '../recheck/leftovers.ts';
 import { describeDiagnosedStop } from '../stop/advice.ts';
 import type { RunNodeRef, RunNodeState, RunState } from '../types.ts';
+import { hasSameCauseAfterRollback } from '../undo/lasting-fault.ts';
 import { describeNodeFault, isAboutPods, isBlameElsewhere } from '../undo/move-back.ts';
 import { describeOutages, type EvidenceRow, listEvidenceRows, type RunEvidence } from '../verify/evidence.ts';
 import { estimateTimeLeft, formatEstimate, type RunTimes } from './estimate.ts';
@@ -114,6 +115,7 @@ function findFault(
   const live = (isStopped && nodeProblems?.get(node.address)) || null;
   if (!hasStarted) return live;
   if (mark === 'done') return describeNodeFault(state, node) ?? live;
+  if (at === state.at && hasSameCauseAfterRollback(state)) return 'rolled back, and still fails';
   // In any other condition, the node's own failure explains its pods.
   const isAtRest = at === state.at && (state.phase === 'failed' || state.phase === 'ended');
   const isExplained = !isAtRest || state.nodes[at]?.condition !== 'not well' || hasOwnFault(state);

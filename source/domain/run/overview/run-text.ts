@@ -38,6 +38,7 @@ import type {
 import { isBlameElsewhere } from '../undo/move-back.ts';
 import { formatBlamedNodes } from '../undo/move-back-text.ts';
 import { isMovingBack } from '../undo/undo-state.ts';
+import { hasRebooted, isSuccessfulExit } from '../verify/health.ts';
 import { describeStepCondition, getNodeConditionLabel } from './condition-text.ts';
 
 /** Returns e.g. "exited with code 143". */
@@ -212,11 +213,21 @@ export function describeRunNode(state: RunState, index: number, isBrief = false)
   return getRunUnit(plan.nodes) === 'step' ? `${getStepLabel(getTaskAt(plan, index), plan)}: ${text}` : text;
 }
 
+/** `talosctl rollback` exits at once, so only the node shows when its services are up again. */
+function isRollbackInProgress({ step, nodes, at }: RunState): boolean {
+  if (step?.action !== 'rollback' || !isSuccessfulExit(step.end)) return false;
+  const { before, observation } = nodes[at] ?? {};
+  const hasBooted = before && observation?.stage === 'running' && hasRebooted(before, observation);
+  return !hasBooted || observation.servicesDown?.length !== 0;
+}
+
 function describeCurrentStep(state: RunState, isBrief: boolean): string {
   const { phase, step, plan } = state;
   if (isBrief && phase === 'between' && isAwaitingStorage(state)) return 'waiting for storage';
   if (!isBrief || phase !== 'working' || !step) return describeRunPhase(state);
-  return step.end === null ? `being ${getActionParticiple(step.action, plan)}` : 'being verified';
+  return step.end === null || isRollbackInProgress(state)
+    ? `being ${getActionParticiple(step.action, plan)}`
+    : 'being verified';
 }
 
 function describeStepStatus(state: RunState, index: number, isBrief: boolean): string {

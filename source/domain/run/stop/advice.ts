@@ -5,6 +5,7 @@ import { getActionNoun } from '../kinds.ts';
 import { getCurrentStep } from '../machine/transitions.ts';
 import { type Statement, toStatements } from '../overview/statement.ts';
 import type { NodeCondition, OfferedChoice, RunState, StopCause, StopDiagnosis } from '../types.ts';
+import { describeUselessRollback } from '../undo/go-back-text.ts';
 import { listStoppingDifferences } from '../undo/move-back.ts';
 import { formatCause, formatCrash, needsDiagnosis, pendingDiagnosis } from './diagnosis.ts';
 import { isGoingOn } from './remedies.ts';
@@ -39,12 +40,18 @@ function withCause(stop: RunStop, state: RunState, cause: StopCause): RunStop {
     return { ...stop, notes: [...also, ...stop.notes] };
   }
   const brief = `stopped: ${formatCause(cause)}`;
+  const useless = describeUselessRollback(state);
+  const lead = useless === null ? 'Stopped' : 'The rollback did not help';
   return {
     ...stop,
-    headline: { role: 'problem', text: `Stopped: ${formatCause(cause).replace(/\.$/, '')}.` },
+    headline: { role: 'problem', text: `${lead}: ${formatCause(cause).replace(/\.$/, '')}.` },
     nodes: cause.nodes,
     brief,
     causes: [...quote, ...stop.causes],
+    ...(useless !== null && {
+      notes: [{ role: 'fact', text: useless }, ...stop.notes],
+      nodeToInspect: getCurrentStep(state)?.node.name,
+    }),
   };
 }
 

@@ -2,6 +2,7 @@ import { formatNameList } from '../../base/count-text.ts';
 import { secondMs } from '../../base/duration.ts';
 import { getPatternKey } from '../../logs/pattern-key.ts';
 import type { RunEvent, RunEventOfType, RunState, RunTransition, StopCause, StopDiagnosis } from '../types.ts';
+import { withLastingFault } from '../undo/lasting-fault.ts';
 import { hasJustMovedBack, listStoppingDifferences } from '../undo/move-back.ts';
 
 /** A fault that comes and goes stays away for less than this. */
@@ -21,7 +22,7 @@ export const isSameStop = (before: RunState, now: RunState): boolean =>
 export const pendingDiagnosis: StopDiagnosis = { cause: null, remedy: null, status: 'checking', blockers: [] };
 
 export const withDiagnosed = (state: RunState, { ticket, diagnosis }: RunEventOfType<'diagnosed'>): RunState =>
-  needsDiagnosis(state) && ticket === state.ticket ? { ...state, diagnosis } : state;
+  needsDiagnosis(state) && ticket === state.ticket ? withLastingFault({ ...state, diagnosis }) : state;
 
 /** A diagnosis ends with its stop. After a resume or a choice, only what cannot be read again is kept. */
 export function withCurrentDiagnosis(before: RunState, event: RunEvent, next: RunTransition): RunTransition {

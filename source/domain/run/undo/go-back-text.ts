@@ -10,6 +10,7 @@ import { formatNewSystem, formatOldSystem } from '../machine/installation.ts';
 import { getCurrentStep, isRunComplete } from '../machine/transitions.ts';
 import type { RunState } from '../types.ts';
 import { planGoBack } from './go-back.ts';
+import { hasSameCauseAfterRollback } from './lasting-fault.ts';
 import { hasJustMovedBack, listBlamedNodes } from './move-back.ts';
 import { getGoBackPlan } from './undo-state.ts';
 
@@ -95,9 +96,11 @@ interface Evidence {
   /** The nodes that still run that version. */
   readonly left: readonly string[];
   readonly tookMs: number | null;
+  /** Going back has not ended the fault. */
+  readonly hasFaultStayed?: boolean | undefined;
 }
 
-function conclude({ outcome, version, left, tookMs }: Evidence): UndoResult | null {
+function conclude({ outcome, version, left, tookMs, hasFaultStayed }: Evidence): UndoResult | null {
   if (!outcome) return null;
   const { total, failing } = outcome;
   if (failing !== null) {
@@ -108,6 +111,10 @@ function conclude({ outcome, version, left, tookMs }: Evidence): UndoResult | nu
     return { version, isLikelyCause: false, text: `${failing}, ${why}` };
   }
   const works = total === 1 ? 'the only application works' : `${formatAllCount(total, 'application')} work`;
+  if (hasFaultStayed) {
+    const text = `${works} again, but the rollback alone did not help, so ${version} may not be the cause`;
+    return { version, isLikelyCause: false, text };
+  }
   const after = tookMs === null ? '' : ` after ${formatCoarseDuration(tookMs)}`;
   return { version, isLikelyCause: true, text: `${works} again${after}, so ${version} is the likely cause` };
 }
@@ -128,7 +135,24 @@ export function assessRollback(state: RunState, endedAt: number | null): UndoRes
     version: formatNewSystem(turn.node),
     left: listNodesOnTarget(state),
     tookMs: endedAt === null || plan.since === undefined ? null : endedAt - plan.since,
+    hasFaultStayed: state.undo?.nodes?.hasFaultStayed,
   });
+}
+
+/** Whether all that worked before the run does so again, for whatever reason. */
+export const isRestored = (state: RunState): boolean =>
+  toOutcome(getCurrentStep(state)?.nodeState.observation?.workloads?.comparison)?.failing === null;
+
+/** Says what it means that a rollback has not changed the doctor's cause. Null if it has. */
+export function describeUselessRollback(state: RunState): string | null {
+  const node = getCurrentStep(state)?.node;
+  if (!node || !hasSameCauseAfterRollback(state)) return null;
+  const same = `It fails on ${formatOldSystem(node)} too`;
+  const version = formatNewSystem(node);
+  const left = listNodesOnTarget(state);
+  return left.length > 0
+    ? `${same}, but ${formatNameList(left)} still ${left.length === 1 ? 'runs' : 'run'} ${version}.`
+    : `${same}, so ${version} is probably not the cause.`;
 }
 
 /** The same after the pods have moved back. */

@@ -11,6 +11,8 @@ import {
   withNodeState,
 } from '../machine/transitions.ts';
 import type { GoBackPlan, MovedApps, NodeCondition, RunState, RunTransition } from '../types.ts';
+import { listServiceProblems } from '../verify/health.ts';
+import { withCauseToUndo } from './lasting-fault.ts';
 import {
   listBlamedSteps,
   listBlamedUpgradedBefore,
@@ -109,7 +111,8 @@ function turnToStep(state: RunState, at: number): RunTransition {
 /** Journals before version 10 have no plan. Their choice was about one node, and must replay as it ran. */
 export function beginGoingBack(state: RunState, plan: GoBackPlan | undefined): RunTransition {
   const [at = state.at, ...steps] = (plan ?? planGoBack(state))?.steps ?? [];
-  return turnToStep(plan ? withGoBack(state, { status: 'rolling back', plan: { ...plan, steps } }) : state, at);
+  if (!plan) return turnToStep(state, at);
+  return turnToStep(withGoBack(withCauseToUndo(state), { status: 'rolling back', plan: { ...plan, steps } }), at);
 }
 
 /**
@@ -130,10 +133,18 @@ export function continueGoingBack(state: RunState): RunTransition | null {
 /** The kubelet waits up to five minutes before it restarts a container that keeps crashing. */
 const longestBackOffMs = 6 * minuteMs;
 
-/** A client that crashed without its server must have had its next start before the version is cleared. */
+function hasServiceDown(state: RunState): boolean {
+  const { before, observation } = getCurrentStep(state)?.nodeState ?? {};
+  return Boolean(before && observation && listServiceProblems(before, observation)?.length);
+}
+
+/**
+ * A client that crashed without its server must have had its next start before the version is cleared. Talos restarts
+ * its own services without a back-off, so those get no more time than after an upgrade.
+ */
 export function getPatienceMs(state: RunState, patienceMs: number): number {
   const goBack = getGoBackPlan(state);
-  const isLastRollback = goBack?.hasFault && goBack.reserve.length === 0;
+  const isLastRollback = goBack?.hasFault && goBack.reserve.length === 0 && !hasServiceDown(state);
   const isEndOfDowngrade = state.plan.failing?.length && state.finalProblems !== undefined;
   return isLastRollback || isEndOfDowngrade ? Math.max(patienceMs, longestBackOffMs) : patienceMs;
 }

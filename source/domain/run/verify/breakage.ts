@@ -3,7 +3,9 @@ import { type Comparison, type Difference, formatDifferences } from '../../judge
 import { getAppName } from '../../kubernetes/workload.ts';
 import type { Downtime } from '../report/report-downtime.ts';
 import type { TimedEvent } from '../report/report-history.ts';
-import type { NodeCondition, RunState } from '../types.ts';
+import { formatCause } from '../stop/diagnosis.ts';
+import { isGoingOn, isUndoing } from '../stop/remedies.ts';
+import type { NodeCondition, RunState, StopCause } from '../types.ts';
 
 /** A node in one of these conditions has tried the new version, and failed with it. */
 const brokenConditions: readonly NodeCondition[] = ['not well', 'rolled back', 'does not answer'];
@@ -11,6 +13,27 @@ const brokenConditions: readonly NodeCondition[] = ['not well', 'rolled back', '
 function getComparison({ event }: TimedEvent): Comparison | undefined {
   if (event.type === 'compared') return event.comparison;
   return event.type === 'observed' ? event.observation.workloads?.comparison : undefined;
+}
+
+const isStopLeft = ({ event }: TimedEvent): boolean =>
+  event.type === 'continued' ||
+  (event.type === 'chosen' && (isGoingOn(event.choice) || event.choice === 'accept' || event.choice === 'accept all'));
+
+/** The doctor's cause of the stop that the entry at `index` belongs to, as it was before anything was undone. */
+function findCause(entries: readonly TimedEvent[], index: number): StopCause | undefined {
+  const ofStop = entries.slice(entries.slice(0, index).findLastIndex(isStopLeft) + 1);
+  const undoneAt = ofStop.findIndex(({ event }) => event.type === 'chosen' && isUndoing(event.choice));
+  return (undoneAt < 0 ? ofStop : ofStop.slice(0, undoneAt))
+    .flatMap(({ event }) => (event.type === 'diagnosed' && event.diagnosis.cause) || [])
+    .at(-1);
+}
+
+/** The pods that belong to a broken node only follow from that. */
+function describeBreakage(differences: readonly Difference[], cause: StopCause | undefined): readonly string[] {
+  if (!cause) return formatDifferences(differences);
+  const isEffect = ({ node, subject }: Difference): boolean =>
+    cause.nodes.includes(node ?? '') && ['DaemonSet pod', 'static pod'].includes(subject.kind);
+  return [formatCause(cause), ...formatDifferences(differences.filter((one) => !isEffect(one)))];
 }
 
 /**
@@ -25,16 +48,17 @@ export function listBreakages(
   if (state.outcome !== 'aborted') return [];
   const isBreakage = ({ verdict, key, subject }: Difference): boolean =>
     verdict !== 'fine' && subject.kind !== 'unread' && !state.acceptedDifferences?.some((one) => one.key === key);
-  const last = entries
-    .filter(({ at }) => at > lastSuccessAt)
-    .map((entry) => getComparison(entry)?.differences.filter(isBreakage) ?? [])
-    .findLast((all) => all.some(({ verdict }) => verdict === 'worse'));
-  if (last) return formatDifferences(last);
-  return state.nodes.flatMap(({ state: how, condition, reasons }, index) =>
-    how === 'failed' && brokenConditions.includes(condition)
-      ? `${state.plan.nodes[index]?.name}: ${reasons[0] ?? condition}`
-      : [],
-  );
+  const recent = entries.filter(({ at }) => at > lastSuccessAt);
+  const breakages = recent.map((entry) => getComparison(entry)?.differences.filter(isBreakage) ?? []);
+  const last = breakages.findLastIndex((all) => all.some(({ verdict }) => verdict === 'worse'));
+  if (last >= 0) return describeBreakage(breakages[last] ?? [], findCause(recent, last));
+  const cause = findCause(recent, recent.length);
+  return state.nodes.flatMap(({ state: how, condition, reasons }, index) => {
+    const name = state.plan.nodes[index]?.name ?? '';
+    if (how !== 'failed' || !brokenConditions.includes(condition)) return [];
+    const isDiagnosed = condition === 'not well' && cause?.nodes.includes(name);
+    return `${name}: ${isDiagnosed ? cause?.text : (reasons[0] ?? condition)}`;
+  });
 }
 
 /** A summary and a report begin with these lines. */

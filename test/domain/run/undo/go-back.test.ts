@@ -24,6 +24,8 @@ import { listEmptied, withGoBack } from '../../../../source/domain/run/undo/undo
 import { journalEntrySchema } from '../../../../source/state/run/journal-schema.ts';
 import {
   afterFirstNode,
+  causeOn,
+  diagnosed,
   failedIn,
   failingOn,
   finishNode,
@@ -156,12 +158,67 @@ it('goes on with the other upgraded nodes while something fails, and then doubts
   });
 });
 
-it('gives no duration if things recover only after the verdict', () => {
+it('does not blame the version if things recover only after the verdict', () => {
   const run = stopAtGate(afterFirstNode(workersPlan(2)), client);
   run.choose('rollback');
   rollBack(run, toObservation('broken', [client]));
   run.see(toObservation('steady'));
-  expect(describeStop(run.state()).text).toContain('work again, so');
+  expect(describeStop(run.state())).toMatchObject({
+    role: 'success',
+    text: `Rolled back to ${oldVersion}: all 16 applications work again, but the rollback alone did not help, so ${newVersion} may not be the cause.`,
+  });
+});
+
+it('blames the version if things recover after the user has stopped waiting', () => {
+  const run = stopAtGate(afterFirstNode(workersPlan(2)), client);
+  run.choose('rollback');
+  rollBack(run, toObservation('starting', [{ ...client, verdict: 'settling' }]));
+  run.choose('stop waiting');
+  run.see(toObservation('steady'));
+  expect(describeStop(run.state()).text).toContain(`work again, so ${newVersion} is the likely cause`);
+});
+
+const withoutKubelet = (observation: NodeObservation): NodeObservation => ({
+  ...observation,
+  servicesDown: ['kubelet'],
+});
+
+it('gives a kubelet the patience of an upgrade, and the pods their back-off once it has started', () => {
+  const run = stopAtGate(afterFirstNode(workersPlan(2)), client);
+  const starting = toObservation('starting', [{ ...client, verdict: 'settling' }]);
+  const getProgress = () => [getPatienceMs(run.state(), 60_000) / 60_000, overviewOf(run.state()).nodes[0]?.status];
+  run.choose('rollback');
+  rollBack(run, withoutKubelet(starting));
+  expect(getProgress()).toEqual([1, 'being rolled back']);
+  run.see(starting);
+  expect(getProgress()).toEqual([6, 'being verified']);
+});
+
+it.each([
+  [
+    'the same cause',
+    1,
+    'service:kubelet',
+    `It fails on ${oldVersion} too, so ${newVersion} is probably not the cause.`,
+  ],
+  [
+    'the same cause beside a new node',
+    2,
+    'service:kubelet',
+    `It fails on ${oldVersion} too, but w0 still runs ${newVersion}.`,
+  ],
+  ['another cause', 1, 'service:etcd', null],
+])('says whether a rollback has helped if the doctor finds %s', (_, count, key, text) => {
+  const name = `w${count - 1}`;
+  const run = count === 1 ? stopAtGate(afterFirstNode(workersPlan(2)), failingOn(name)) : stopAfterTwo(failingOn(name));
+  const diagnosis = { cause: causeOn(name), remedy: 'rollback', status: 'ready', blockers: [] } as const;
+  run.send({ type: 'diagnosed', ticket: run.state().ticket, diagnosis });
+  run.choose('rollback');
+  rollBack(run, withoutKubelet(toObservation('broken', [failingOn(name)])));
+  const { stop } = overviewOf(diagnosed(run.state(), { cause: causeOn(name, { key }) }));
+  expect(stop?.headline.text).toBe(`${text ? 'The rollback did not help' : 'Stopped'}: ${name}: kubelet failed.`);
+  expect(stop?.nodeToInspect).toBe(text ? name : undefined);
+  if (text) expect(stop?.notes[0]?.text).toBe(text);
 });
 
 it('proves nothing while the applications cannot be read', () => {
