@@ -93,7 +93,7 @@ function dbSizeText(status: EtcdStatus): string | null {
 
 function raftStatusText({ raftTerm, raftIndex, raftAppliedIndex }: EtcdStatus, lag: number | null): string {
   const index = raftIndex === null ? '' : `, index ${raftIndex}`;
-  const behind = !lag ? '' : `, ${lag} behind the most advanced member`;
+  const behind = !lag ? '' : `, ${lag} behind`;
   return `term ${raftTerm}${index}, applied ${raftAppliedIndex}${behind}`;
 }
 

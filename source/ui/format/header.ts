@@ -53,9 +53,9 @@ const partKindsByPriority = [
   'role',
   'talos',
   'unreached',
+  'jump host',
   'kubernetes',
   'context',
-  'jump host',
   'endpoint',
 ] as const;
 
