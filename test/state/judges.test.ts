@@ -133,8 +133,16 @@ const faults: readonly Fault[] = [
       },
     }),
   },
-  { kind: 'driver', getDetail: { ...kernel('amdgpu 0000:03:00.0: amdgpu: Fatal error during GPU init'),
- cards: [{ kind: '', vendor: '', product: '', address: '0000:01:00.0', driver: 'nvme' }, { kind: '', vendor: '', product: '', address: '0000:03:00.0' }] } },
+  {
+    kind: 'driver',
+    getDetail: {
+      ...kernel('amdgpu 0000:03:00.0: amdgpu: Fatal error during GPU init'),
+      cards: [
+        { kind: '', vendor: '', product: '', address: '0000:01:00.0', driver: 'nvme' },
+        { kind: '', vendor: '', product: '', address: '0000:03:00.0' },
+      ],
+    },
+  },
   { kind: 'disk', getDetail: kernel('I/O error, dev sda, sector 263176 op 0x1:(WRITE)') },
   { kind: 'file-system', getDetail: kernel('XFS (sda1): Filesystem has been shut down') },
   { kind: 'network-card', getDetail: kernel('igc 0000:01:00.0 enp1s0: NIC Link is Down', 4) },

@@ -38,18 +38,18 @@ const unconfirmedFields = { severity: 'notice', mutedAs: 'warning', isUnconfirme
 /** A device whose driver gave up stays unusable until the next boot, while everything else looks healthy. */
 export const findFailedDrivers = (messages: readonly KernelMessage[], diagnosed: DiagnosedNode): Findings =>
   groupFailuresByDriver(messages).map(([driver, failures]) => {
-      const own = messages.filter(({ text, level }) => level >= warning && text.startsWith(`${driver} `));
-      const firmware = own.filter(({ text }) => text.includes('Direct firmware load for'));
-      return {
-        name: 'driver',
-        key: `driver:${driver}`,
-        isAlone: true,
-        ...(!isLeftWithoutDriver(failures, diagnosed) && unconfirmedFields),
-        text: `the ${driver} driver could not start its device${firmware.length > 0 ? ': firmware is missing' : ''}`,
-        next:
-          firmware.length > 0
-            ? 'Upgrade to an image with the system extension that has this firmware. If you do not need the device, mute this.'
-            : 'Check the device and its BIOS settings. If you do not need the device, mute this.',
-        ...kernelEvidence(own, diagnosed, [...firmware.slice(0, 1), ...failures]),
-      };
-    });
+    const own = messages.filter(({ text, level }) => level >= warning && text.startsWith(`${driver} `));
+    const firmware = own.filter(({ text }) => text.includes('Direct firmware load for'));
+    return {
+      name: 'driver',
+      key: `driver:${driver}`,
+      isAlone: true,
+      ...(!isLeftWithoutDriver(failures, diagnosed) && unconfirmedFields),
+      text: `the ${driver} driver could not start its device${firmware.length > 0 ? ': firmware is missing' : ''}`,
+      next:
+        firmware.length > 0
+          ? 'Upgrade to an image with the system extension that has this firmware. If you do not need the device, mute this.'
+          : 'Check the device and its BIOS settings. If you do not need the device, mute this.',
+      ...kernelEvidence(own, diagnosed, [...firmware.slice(0, 1), ...failures]),
+    };
+  });
