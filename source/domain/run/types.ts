@@ -285,6 +285,8 @@ export interface RunState {
   readonly reasons: readonly string[];
   /** Missing outside a stop, and until its first result. */
   readonly diagnosis?: StopDiagnosis | undefined;
+  /** A choice clears the diagnosis, and the user may choose again before the next one. */
+  readonly lastCauseKey?: string;
   /** Null until the run has ended. */
   readonly outcome: 'complete' | 'aborted' | null;
 }

@@ -21,8 +21,10 @@ export const isSameStop = (before: RunState, now: RunState): boolean =>
 
 export const pendingDiagnosis: StopDiagnosis = { cause: null, remedy: null, status: 'checking', blockers: [] };
 
-export const withDiagnosed = (state: RunState, { ticket, diagnosis }: RunEventOfType<'diagnosed'>): RunState =>
-  needsDiagnosis(state) && ticket === state.ticket ? withLastingFault({ ...state, diagnosis }) : state;
+export function withDiagnosed(state: RunState, { ticket, diagnosis }: RunEventOfType<'diagnosed'>): RunState {
+  if (!needsDiagnosis(state) || ticket !== state.ticket) return state;
+  return withLastingFault({ ...state, diagnosis, ...(diagnosis.cause && { lastCauseKey: diagnosis.cause.key }) });
+}
 
 /** A diagnosis ends with its stop. After a resume or a choice, only what cannot be read again is kept. */
 export function withCurrentDiagnosis(before: RunState, event: RunEvent, next: RunTransition): RunTransition {

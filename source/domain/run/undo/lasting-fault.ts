@@ -9,7 +9,7 @@ import { withGoBack } from './undo-state.ts';
 
 /** Call it when the user chooses a rollback. */
 export function withCauseToUndo(state: RunState): RunState {
-  const causeKey = state.diagnosis?.cause?.key;
+  const causeKey = state.diagnosis?.cause?.key ?? state.lastCauseKey;
   return causeKey === undefined ? state : { ...state, undo: { ...state.undo, causeKey } };
 }
 

@@ -5,6 +5,7 @@ import type { CurrentStep } from '../../../../source/domain/run/kinds/kind.ts';
 import { getStepDirection } from '../../../../source/domain/run/machine/direction.ts';
 import { getCurrentStep, withNodeState } from '../../../../source/domain/run/machine/transitions.ts';
 import { describeDowngradeOption } from '../../../../source/domain/run/report/report.ts';
+import { pendingDiagnosis } from '../../../../source/domain/run/stop/diagnosis.ts';
 import type { NodeObservation, RunState, WorkloadReport } from '../../../../source/domain/run/types.ts';
 import {
   isRollbackOfDowngrade,
@@ -219,6 +220,15 @@ it.each([
   expect(stop?.headline.text).toBe(`${text ? 'The rollback did not help' : 'Stopped'}: ${name}: kubelet failed.`);
   expect(stop?.nodeToInspect).toBe(text ? name : undefined);
   if (text) expect(stop?.notes[0]?.text).toBe(text);
+});
+
+it('knows the cause again after a rollback that was chosen while the stop was being diagnosed anew', () => {
+  const run = stopAtGate(afterFirstNode(workersPlan(2)), failingOn('w0'));
+  for (const cause of [causeOn('w0'), null])
+    run.send({ type: 'diagnosed', ticket: run.state().ticket, diagnosis: { ...pendingDiagnosis, cause } });
+  run.choose('rollback');
+  rollBack(run, withoutKubelet(toObservation('broken', [failingOn('w0')])));
+  expect(overviewOf(diagnosed(run.state(), { cause: causeOn('w0') })).stop?.nodeToInspect).toBe('w0');
 });
 
 it('proves nothing while the applications cannot be read', () => {
