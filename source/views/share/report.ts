@@ -61,7 +61,7 @@ function describeGroup({ cause, nodes, follows, ruledOut }: FindingGroup, at: nu
     `${cause.severity === 'notice' ? 'notice' : 'problem'}: ${first}`,
     ...evidence,
     ...effects,
-    ...(ruledOut?.fine.length ? [`  fine: ${ruledOut.fine.join('; ')}`] : []),
+    ...(ruledOut?.fine.length ? [`  no known fault in: ${ruledOut.fine.join('; ')}`] : []),
     ...(cause.isCauseUnknown ? ['  the doctor found no cause'] : []),
   ];
 }
