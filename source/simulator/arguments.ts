@@ -90,6 +90,8 @@ export interface CommandLine {
   readonly timeout: number | null;
   /** Makes `upgrade` use the old API. */
   readonly legacy: boolean;
+  /** With `--no-reboot`, `upgrade` neither drains nor reboots. The old API ignores it. */
+  readonly installsOnly: boolean;
   /** Makes `netstat` include listening sockets. */
   readonly all: boolean;
   /** Makes `netstat` show which program owns each socket. */
@@ -183,6 +185,7 @@ const switchKeysByFlag: Readonly<Record<string, string>> = {
   '--wait=true': 'wait',
   '--wait=false': 'no-wait',
   '--legacy': 'legacy',
+  '--no-reboot': 'install-only',
   '--all': 'all',
   '--programs': 'programs',
   ...powerSwitchKeysByFlag,
@@ -259,6 +262,7 @@ export function parseTalosctlArguments(argv: readonly string[]): CommandLine | {
     wait: choice('wait'),
     timeout: parseGoDuration(durations.timeout),
     legacy: values.has('legacy'),
+    installsOnly: values.has('install-only'),
     all: values.has('all'),
     programs: values.has('programs'),
     depth: last('depth') === null ? null : Number(last('depth')),

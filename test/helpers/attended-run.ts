@@ -13,6 +13,8 @@ import { applyRun, isReported, openWholeLab, stateIn, talosRun, type WholeLab } 
 export interface AttendOptions {
   readonly faults?: readonly string[];
   readonly scenario?: Partial<Scenario>;
+  /** The default is 1.13.3, which cannot install without rebooting. */
+  readonly talosctl?: Scenario['talosctlVersion'];
   /** The pods on each node that a drain would evict. */
   readonly evictable?: Record<string, number>;
   readonly handlers?: Parameters<WholeLab['open']>[0];
@@ -22,9 +24,9 @@ export interface AttendOptions {
 export async function attendRun(
   task: PowerTask | 'upgrade',
   names: readonly string[],
-  { faults = [], scenario, handlers, evictable }: AttendOptions = {},
+  { faults = [], scenario, talosctl, handlers, evictable }: AttendOptions = {},
 ) {
-  const lab = await openWholeLab(scenario, evictable);
+  const lab = await openWholeLab({ ...scenario, ...(talosctl && { talosctlVersion: talosctl }) }, evictable);
   const getNode = (name: string) => lab.runner.world().byName.get(name) ?? expect.unreachable(name);
   function fault(text: string): void {
     const { name, node } = parseFault(text);

@@ -27,6 +27,8 @@ export interface LabView extends Omit<TerminalOptions, 'args' | 'command' | 'cwd
 export interface LabOptions {
   readonly faults?: readonly string[];
   readonly scenario?: Partial<Scenario>;
+  /** The default is 1.13.3, which cannot install without rebooting. */
+  readonly talosctl?: Scenario['talosctlVersion'];
   /** Seconds, as in config.json. */
   readonly poll?: Readonly<Record<string, number>>;
 }
@@ -39,10 +41,14 @@ const labs: Lab[] = [];
 export function openLab({
   faults = [],
   scenario = {},
+  talosctl: talosctlVersion,
   poll = isSimulated() ? {} : realTimePoll,
 }: LabOptions = {}): Lab {
   const sandbox = openSandbox();
-  const practice = createPracticeCluster({ faults: faults.map(parseFault), scenario });
+  const practice = createPracticeCluster({
+    faults: faults.map(parseFault),
+    scenario: { ...scenario, ...(talosctlVersion && { talosctlVersion }) },
+  });
   const talosctl = installSimulator(sandbox, practice.directory);
   sandbox.configure({ poll, talosconfig: practice.talosconfigPath, talosctl: { path: talosctl.path } });
   const lab: Lab = {

@@ -51,6 +51,8 @@ export interface RunPractice {
 export interface RunPracticeOptions {
   readonly faults?: readonly string[];
   readonly scenario?: Partial<Scenario>;
+  /** The default is 1.13.3, which cannot install without rebooting. */
+  readonly talosctl?: Scenario['talosctlVersion'];
   /** How long upgrades take: 1 is two minutes a node. The default is a tenth of that. */
   readonly pace?: number;
   /** What config.json says. */
@@ -70,7 +72,13 @@ const size = { columns: 120, rows: 40 };
 export async function openRunPractice(options: RunPracticeOptions = {}): Promise<RunPractice> {
   const { faults = [], pace = 0.1, config = {} } = options;
   const sandbox = openSandbox();
-  const scenario = { ...createHomelabScenario(Date.now()), hasVaryingLoad: false, ...options.scenario, pace };
+  const scenario = {
+    ...createHomelabScenario(Date.now()),
+    hasVaryingLoad: false,
+    ...options.scenario,
+    ...(options.talosctl && { talosctlVersion: options.talosctl }),
+    pace,
+  };
   const practice = createPracticeCluster({ faults: faults.map(parseFault), scenario });
   const api = await startKubernetesApi(practice.directory);
   const talosctl = installSimulator(sandbox, practice.directory);

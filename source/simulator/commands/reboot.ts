@@ -12,9 +12,10 @@ import { isTalosctlAtLeast } from '../cluster/scenario.ts';
 import type { NodeState } from '../cluster/world-state.ts';
 import { buildRebootSequenceLines, buildTaskLines, listShutdownTasks } from '../logs/shutdown-lines.ts';
 import { waitForNodeDown, withTruncatedOutput } from '../power/await-down.ts';
-import { buildRebootAction, waitForReboot } from '../power/await-reboot.ts';
+import { buildRebootAction, recordUpgradeReboot, waitForReboot } from '../power/await-reboot.ts';
 import { drainFromClient, recordSelfDrain, shutdownDurationsMs, uncordonFromClient } from '../upgrade/drain.ts';
 import { formatOlderServerWarning } from '../upgrade/older-servers.ts';
+import { hasUnbootedInstallation } from '../upgrade/releases.ts';
 
 /** Simulates `reboot` of one node. talosctl 1.13 drains first with `--drain`. It waits unless `--wait=false`. */
 export async function simulateReboot(originalCall: TalosctlCall): Promise<number> {
@@ -47,10 +48,12 @@ type RebootResult = Awaited<ReturnType<typeof waitForReboot>> | 'not waited for'
 
 async function performReboot(call: TalosctlCall, target: string, state: NodeState): Promise<RebootResult> {
   const isWaiting = call.line.wait !== false;
-  const action = buildRebootAction(call, state, null);
+  const isUpgrade = hasUnbootedInstallation(state.node, call.readActionLog().actions);
+  const action = buildRebootAction(call, state, isUpgrade ? 'before' : null);
   const powerCycle = call.line.power.mode !== 'default';
   if (!isFaultActive(call.world.faults, 'reboot-fails', state.node.address)) {
-    call.record(action);
+    if (isUpgrade) recordUpgradeReboot(call, action);
+    else call.record(action);
     return isWaiting ? waitForReboot(call, target, action, { upgrades: false, powerCycle }) : 'not waited for';
   }
   const { at, node, away: durationMs } = action;

@@ -10,7 +10,7 @@ import {
 } from '../call.ts';
 import { isFaultActive } from '../cluster/faults.ts';
 import { keepMachineBusy, overloadedInstallerLineMs, overloadedPullMs } from '../cluster/overload.ts';
-import { isTalosctlAtLeast, parseMinorVersion } from '../cluster/scenario.ts';
+import { isTalosctlAtLeast, parseMinorVersion, type Scenario } from '../cluster/scenario.ts';
 import type { NodeState } from '../cluster/world-state.ts';
 import { signalMessage } from '../logs/stream.ts';
 import { withTruncatedOutput } from '../power/await-down.ts';
@@ -30,6 +30,8 @@ const stepDurationsMs = { pull: 4000, line: 800 } as const;
  */
 export async function simulateUpgrade(originalCall: TalosctlCall): Promise<number> {
   const call = withTruncatedOutput(originalCall);
+  if (call.line.installsOnly && !hasNoRebootFlag(call.world.scenario))
+    return failCall(call, 'unknown flag: --no-reboot');
   const state = await connectToSingleNode(call, 'upgrade');
   if (!state) return 1;
   const target = getTargetNodes(call)[0] ?? '';
@@ -46,6 +48,10 @@ export async function simulateUpgrade(originalCall: TalosctlCall): Promise<numbe
     return failCall(call, `error pulling upgrade image: error from node ${target}: ${state.problem}`);
   return upgradeFromClient(call, target, state, image);
 }
+
+/** The flag was added in talosctl 1.13.7. */
+const hasNoRebootFlag = (scenario: Scenario) =>
+  scenario.talosctlVersion === '1.13.9' || isTalosctlAtLeast(14, scenario);
 
 const needsLegacyUpgrade = ({ node }: NodeState) => parseMinorVersion(node.talosVersion) < 13;
 
@@ -70,6 +76,11 @@ async function upgradeFromClient(call: TalosctlCall, target: string, state: Node
   if (installed === 'failed') {
     return failCall(call, `error during upgrade: node ${target}: upgrade failed with exit code 1`);
   }
+  if (call.line.installsOnly) return 0;
+  return rebootFromClient(call, target, state);
+}
+
+async function rebootFromClient(call: TalosctlCall, target: string, state: NodeState): Promise<number> {
   const drains = call.line.drain !== false;
   if (drains && !(await drainFromClient(call, state))) return 1;
   call.stderr(formatOlderServerWarning(call, [target]));

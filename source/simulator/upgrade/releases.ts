@@ -41,6 +41,12 @@ export const hasRunningInstaller = (
   now: number,
 ): boolean => actions.some((one) => 'startedAt' in one && one.node === address && one.startedAt <= now && now < one.at);
 
+/** Returns whether the node's next reboot is its first since an installer ran, and so completes an upgrade. */
+export function hasUnbootedInstallation({ address }: SimulatedNode, actions: readonly RecordedAction[]): boolean {
+  const last = actions.findLast((one) => one.node === address && ('install' in one || 'reboot' in one));
+  return last !== undefined && 'startedAt' in last;
+}
+
 function applyInstall(
   releases: MachineReleases,
   { install }: InstallAction,

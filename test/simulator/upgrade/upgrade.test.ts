@@ -326,3 +326,40 @@ describe('other operations that change the cluster', () => {
     expect(run).toMatchObject({ exitCode: 1, actions: [] });
   });
 });
+
+describe('a simulated upgrade with --no-reboot', () => {
+  const newer = { ...scenario, talosctlVersion: '1.13.9' } as const;
+  const install = upgrade(m1mac, '--no-reboot');
+
+  it.each(['1.13.9', '1.14.0-rc.1'] as const)('only installs with talosctl %s', async (talosctlVersion) => {
+    const run = await simulateOverTime(install, { scenario: { ...scenario, talosctlVersion } });
+    expect(run.exitCode).toBe(0);
+    expect(left(run)).toMatchObject({
+      cordoned: false,
+      releases: { running: { talosVersion: 'v1.13.1' }, next: { talosVersion: 'v1.13.3' } },
+    });
+  });
+
+  it('is refused by talosctl 1.13.3', async () => {
+    expect(await simulate(install)).toMatchObject({ exitCode: 1, stderr: 'unknown flag: --no-reboot\n' });
+  });
+
+  it('still reboots with the old API', async () => {
+    const run = await simulateOverTime(`${install} --legacy`, { scenario: newer });
+    expect(left(run).node.talosVersion).toBe('v1.13.3');
+  });
+
+  it.each([
+    ['grub', m1mac],
+    ['upgrade-rolls-back', m1mac],
+    ['upgrade-panics', m1mac],
+    ['upgrade-not-ready-after', m1mac],
+    ['upgrade-other-dies', ryzen],
+  ] as const)('ends like the single call after a reboot, with the fault %s', async (name, node) => {
+    const faulty = { ...newer, faults: [{ name, node }] };
+    const single = await simulateOverTime(upgrade(m1mac), { scenario: faulty });
+    const { actions, now } = await simulateOverTime(install, { scenario: faulty });
+    const split = await simulateOverTime(`reboot --drain -n ${m1mac}`, { scenario: faulty, actions, now });
+    expect([split.exitCode, split.actions]).toEqual([single.exitCode, single.actions]);
+  });
+});
