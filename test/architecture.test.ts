@@ -121,7 +121,7 @@ it('the feed has one entry point, except for the two files that read before or w
 /** Each sender here asks for a `ChangePermit`, only reads, or is an exception that docs/dev/safety.md lists. */
 it.each([
   ['issue a permit', /as (?:ChangePermit|Clearance|ClearedStep|GateTurn)\b|permit: .* as /, ['state/change-gate.ts']],
-  ['start a supervised talosctl', /(?<!function )\bstartStep\(/, ['state/run/step-handler.ts']],
+  ['start a supervised talosctl', /(?<!function )\bstartStep\(/, ['state/run/step-process.ts']],
   [
     'evict or delete a pod, or delete a Node',
     /(?<!function )\b(?:evictPods|deleteNode|deletePod)\(/,

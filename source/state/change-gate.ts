@@ -12,7 +12,7 @@ import type { LeaseHolder } from '../domain/run/types.ts';
 import { explainError } from '../text/file-text.ts';
 import type { AuditEntry } from './audit.ts';
 import type { ApiCallLimits } from './call-limits.ts';
-import { abortableDelay, runWithTimeout } from './pause.ts';
+import { abortableDelay, detectSleep, runWithTimeout } from './pause.ts';
 
 export interface GatedChange {
   /** What the lease is held for, e.g. "intel" or "kubelet on intel". */
@@ -61,8 +61,11 @@ export interface ChangeGateOptions {
 }
 
 const renewIntervalMs = 5000;
-/** Longer checks may have waited for a lost link or a sleeping computer, so they run once more. */
+/** Longer checks may have waited for a lost link, so they run once more. */
 const maxCheckMs = 60_000;
+const maxCheckRounds = 4;
+/** A lease that was taken or renewed within this time is not renewed again for a check. */
+const maxLeaseAgeMs = 1000;
 const timeoutsMs = { usual: 15_000, apiDown: 3000, release: 5000 };
 
 type LeaseSender = (action: LeaseRequest['action'], signal: AbortSignal) => Promise<LeaseReading>;
@@ -89,22 +92,28 @@ function startTurn(send: LeaseSender, warning: string | null, firstRenewalMs: nu
   const ended = new AbortController();
   const { signal } = ended;
   let lostTo: LeaseHolder | null = null;
+  let heldAt = Date.now();
   let leaving: Promise<unknown> | undefined;
   const findRival = (): string | null => lostTo && describeLeaseHolder(lostTo);
 
   async function hold(): Promise<void> {
+    const requestedAt = Date.now();
     const reading = await send('hold', signal);
-    if ('holder' in reading) lostTo = reading.holder;
+    if (!('holder' in reading)) return;
+    lostTo = reading.holder;
+    heldAt = requestedAt;
   }
-
   async function findBlocker(recheck: () => Promise<string | null>): Promise<string | null> {
-    const startedAt = Date.now();
-    const problem = await recheck();
-    if (problem !== null || signal.aborted || Date.now() - startedAt <= maxCheckMs) return problem;
-    await hold();
-    return recheck();
+    for (let round = 0; round < maxCheckRounds; round++) {
+      const startedAt = Date.now();
+      const isRenewalDue = round > 0 || (warning === null && startedAt - heldAt > maxLeaseAgeMs);
+      const { result, hasSlept } = await detectSleep(() => (isRenewalDue ? hold().then(recheck) : recheck()));
+      const isOld = result === null && round === 0 && Date.now() - startedAt > maxCheckMs;
+      // A sleep makes a good reading old, and a request time out.
+      if (signal.aborted || !(hasSlept || isOld)) return result;
+    }
+    return 'this computer stood still during each check, so none is fresh';
   }
-
   async function renew(): Promise<void> {
     await abortableDelay(firstRenewalMs, signal);
     for (; !signal.aborted; await abortableDelay(renewIntervalMs, signal)) await hold();

@@ -86,3 +86,21 @@ export function createStartTimer(ms: number, callback: (startedAt: number) => vo
     stop: (): void => clearTimeout(timer),
   };
 }
+
+const heartbeatMs = 1000;
+/** A busy computer delays a timer too, but not for this long. */
+const minSleepMs = 5000;
+
+/** Tells whether this process stood still during the work, as in a sleep or after Ctrl+Z. */
+export async function detectSleep<T>(work: () => Promise<T>): Promise<{ result: T; hasSlept: boolean }> {
+  let beatAt = Date.now();
+  let hasSlept = false;
+  function beat(): void {
+    hasSlept ||= Date.now() - beatAt > minSleepMs;
+    beatAt = Date.now();
+  }
+  const timer = setInterval(beat, heartbeatMs);
+  const result = await work().finally(() => clearInterval(timer));
+  beat();
+  return { result, hasSlept };
+}

@@ -55,7 +55,7 @@ export async function attendRun(
         turn &&
         program.runner.confirm(run.ticket, getConfirmationWord(turn.node, plan))
       )
-        confirmations++;
+        confirmations += run.pendingConfirmation?.command.parts ? 2 : 1;
       return false;
     }, String(isSo));
   }

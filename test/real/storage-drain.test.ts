@@ -14,6 +14,7 @@ import { createClusterStore } from '../../source/state/store.ts';
 import { createReadPace } from '../../source/talosctl/read-pace.ts';
 import { foundAt, runNode, runPlan } from '../domain/run/run-lab.ts';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
+import { withoutInstall } from '../helpers/drain-callbacks.ts';
 import { permit } from '../helpers/gate.ts';
 import { noMoves } from '../helpers/moves.ts';
 import { homelabNode } from '../helpers/nodes.ts';
@@ -90,6 +91,7 @@ async function startDrain(command = byTalosctl) {
     notify: (words: string) => said.push(words),
     warn: (words: string) => warnings.push(words),
     blocker: async () => null,
+    ...withoutInstall,
     awaitMoved: async () => null,
     awaitImages: async () => {},
   };

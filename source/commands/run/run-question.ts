@@ -1,6 +1,7 @@
 import { describeInterruptions } from '../../domain/forecast/text.ts';
 import { listDecisiveDifferences } from '../../domain/judge/findings.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
+import { listCalls } from '../../domain/preflight/split-upgrade.ts';
 import {
   describeRunChoice,
   getChoicePrompt,
@@ -117,7 +118,7 @@ function buildStepConfirmation({ state, checks }: RunProgress, formatCommand: Co
     ...describeRowEnd(state),
     ...(checks.length === 0 ? [] : [`Before ${name} ${change}: checks: ${checkCountsText(checks, 'unknown')}.`]),
     ...describeStepQuestion(state).map(formatStatement),
-    `Will run: ${formatCommand(pendingConfirmation.command)}`,
+    ...listCalls(pendingConfirmation.command).map((call) => `Will run: ${formatCommand(call)}`),
     confirm.scope,
     ...describeInterruptions(listPendingInterruptions(state), name, maxNamesInQuestion),
     ...(rowWord ? describeRowOffer(state, rowWord) : []),

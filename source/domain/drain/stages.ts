@@ -87,7 +87,12 @@ export type DrainStage =
   /** Waits until the pods are gone. The lingering ones need only have begun to stop. */
   | { readonly kind: 'evict'; readonly evicted: PodGroup; readonly lingering: readonly string[] }
   /** Waits until all pods that have moved are well. */
-  | { readonly kind: 'judge' };
+  | { readonly kind: 'judge' }
+  | { readonly kind: 'begin install' | 'await install' }
+  /** Asks whether the node may still go down, so that no pod is stopped in vain. */
+  | { readonly kind: 'check' };
+
+export type InstallMoment = 'at once' | 'once judged';
 
 export type DrainPurpose =
   | { readonly kind: 'drain' }
@@ -98,8 +103,10 @@ export type DrainPurpose =
       readonly order: DrainOrder;
       /** These may outlast a drain, which must fail before anything is installed. */
       readonly slow: readonly string[];
-      /** talosctl installs first, and its drain then waits for the pods that are still stopping. */
+      /** talosctl drains too, and waits for the pods that are still stopping. */
       readonly isFinishedByTalosctl: boolean;
+      /** Set if the installation is a call of its own. */
+      readonly install?: InstallMoment | undefined;
     };
 
 const evict = (evicted: PodGroup, lingering: readonly string[] = []): DrainStage => ({
@@ -108,19 +115,27 @@ const evict = (evicted: PodGroup, lingering: readonly string[] = []): DrainStage
   lingering,
 });
 
+const startFirst = (evicted: PodGroup, lingering: readonly string[] = []): readonly DrainStage[] => [
+  { kind: 'start first', evicted, lingering },
+  { kind: 'retire' },
+];
+
 /**
  * The stages that empty a cordoned node with the least harm.
  * @param replaced - the node's pods of the Deployments that start first
  */
 export function planDrainStages(purpose: DrainPurpose, replaced: readonly string[]): readonly DrainStage[] {
-  const startFirst = (evicted: PodGroup, lingering: readonly string[] = []): readonly DrainStage[] => [
-    { kind: 'start first', evicted, lingering },
-    { kind: 'retire' },
-  ];
   if (purpose.kind === 'drain')
     return [...(replaced.length > 0 ? startFirst({ only: [] }) : []), { kind: 'await images' }, evict({ except: [] })];
   if (purpose.kind === 'move back')
     return [...startFirst({ except: [...purpose.kept, ...replaced] }), evict({ except: purpose.kept })];
+  return planStepStages(purpose, replaced);
+}
+
+function planStepStages(
+  purpose: Extract<DrainPurpose, { readonly kind: 'step' }>,
+  replaced: readonly string[],
+): readonly DrainStage[] {
   const { spare, stateless, last, deferrable } = purpose.order;
   // Nothing needs these gone before the node goes down, so they stop while the drain goes on.
   const lingering = [...replaced, ...stateless].filter((pod) => !purpose.slow.includes(pod));
@@ -128,11 +143,18 @@ export function planDrainStages(purpose: DrainPurpose, replaced: readonly string
   const rest = purpose.isFinishedByTalosctl
     ? last.filter((pod) => !deferrable.includes(pod))
     : [...last, ...stateless, ...replaced];
+  const isEarly = purpose.install === 'at once' && purpose.slow.length === 0;
+  const install: readonly DrainStage[] = isEarly
+    ? [{ kind: 'await install' }]
+    : [{ kind: 'begin install' }, { kind: 'await install' }, { kind: 'judge' }];
+  const check: readonly DrainStage[] = purpose.install ? [{ kind: 'check' }] : [];
   return [
+    ...(isEarly ? [{ kind: 'begin install' } as const] : []),
     ...(first.length + replaced.length > 0 ? startFirst({ only: first }, lingering) : []),
     { kind: 'await images' },
     evict({ except: last }, lingering),
     { kind: 'judge' },
-    ...(rest.length > 0 ? [evict({ only: rest })] : []),
+    ...(purpose.install ? install : []),
+    ...(rest.length > 0 ? [...check, evict({ only: rest })] : []),
   ];
 }

@@ -150,6 +150,8 @@ export interface PlannedCommand {
   readonly command: readonly string[];
   readonly endpoint: string;
   readonly node: string;
+  /** If set, these two calls run instead of `command`. They do the same, but leave room for a check between them. */
+  readonly parts?: { readonly install: readonly string[]; readonly reboot: readonly string[] } | undefined;
 }
 
 export interface NodePlan {

@@ -14,6 +14,7 @@ import type {
   UpgradePath,
 } from './plan.ts';
 import { needsSnapshot } from './preparation.ts';
+import { getCall, listCalls, splitUpgrade } from './split-upgrade.ts';
 import { getNodeSurvey, type TalosctlProgram } from './survey.ts';
 
 /**
@@ -174,12 +175,13 @@ export function planUpgradeCommand(
     isStaged: isBlindToItsNode(node),
   });
   const mode = shouldPowercycle(input, node) ? ['--reboot-mode', 'powercycle'] : [];
-  return command && planCommandOnNode(input, node, [...command, ...mode]);
+  const planned = command && planCommandOnNode(input, node, [...command, ...mode]);
+  return planned && splitUpgrade(planned, nodeVersion, getLastValue(program.version));
 }
 
 /** The pull uses the same endpoint and talosctl as the upgrade. */
 function planPullCommand({ command, image }: NodePlan): PlannedCommand | null {
-  return command && image?.image ? { ...command, command: buildImagePullArgs(image.image) } : null;
+  return command && image?.image ? { ...getCall(command, 'install'), command: buildImagePullArgs(image.image) } : null;
 }
 
 /** Uses a control plane with a healthy etcd member, or returns null. `name` becomes part of the file name. */
@@ -249,7 +251,7 @@ export function planUpgradeSteps(
     ...upgrading.flatMap((node, index): readonly PlannedStep[] => {
       const last = upgrading[index - 1];
       const title = `${index + 1} of ${upgrading.length}: ${node.name}`;
-      const own = { title, commands: [node.command].filter(isCommand) };
+      const own = { title, commands: node.command ? listCalls(node.command) : [] };
       return last ? [planHealthGateStep(input, node, last, gate), own] : [own];
     }),
   ];

@@ -143,6 +143,10 @@ export interface StepAttempt {
   readonly isEndChosen?: boolean | undefined;
   /** If true, talosctl disappeared during the drain, so nothing has requested the reboot. */
   readonly isLostInDrain?: boolean | undefined;
+  /** Set once the first of the command's two parts may have started. `isStarted` and `end` are about the second. */
+  readonly install?: Pick<StepAttempt, 'end' | 'installed'> | undefined;
+  /** Why the step has ended with that installation. It was `interrupted` if talos-tui was closed. */
+  readonly withheldReboot?: 'refused' | 'interrupted' | undefined;
   /** This earlier state is restored if the command turns out never to have run. */
   readonly prior: { readonly step: StepAttempt | null; readonly node: RunNodeState };
 }

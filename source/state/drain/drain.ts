@@ -23,6 +23,8 @@ export interface DrainJob extends ReplacerJob {
   readonly keepsUnmanaged?: boolean;
   /** By their names in Kubernetes: the nodes that have the new version, those that pods should go to, and those that are drained next. */
   readonly nodes?: { readonly [Group in 'changed' | 'preferred' | 'avoided']: readonly string[] };
+  /** The stages that belong to a run's step. Each returns the reason the drain must not go on, or null. */
+  readonly stepStages?: Readonly<Record<'begin install' | 'await install' | 'check', () => Promise<string | null>>>;
   readonly awaitImages?: () => Promise<void>;
   /** Waits for the pods that have moved so far. Returns the reason the drain must not go on, or null. */
   readonly awaitMoved?: (isAll: boolean, onWait?: (comparison: Comparison) => void) => Promise<string | null>;
@@ -166,6 +168,8 @@ class Drain {
         return this.#move(stage, []);
       case 'judge':
         return this.#awaitMoved(true);
+      default:
+        return this.#job.stepStages?.[stage.kind]() ?? null;
     }
   }
 

@@ -21,7 +21,7 @@ function describeLeftoverStep(stateFolder: string, clusterId: string, steps: Ste
   for (const { file, state } of listEndedRuns(stateFolder, clusterId)) {
     const { step } = state;
     if (!step || step.end !== null) continue;
-    const folder = getStepFolder(file, step.ticket);
+    const folder = getStepFolder(file, step.ticket, step.install?.end === null);
     const stepState = steps.settleStep(folder);
     if (stepState.kind !== 'running') continue;
     const { child } = stepState;

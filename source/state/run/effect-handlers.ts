@@ -61,6 +61,9 @@ export interface DrainCallbacks {
   readonly blocker: () => Promise<string | null>;
   /** Waits for the pods that have moved so far. Returns the reason the drain must not go on, or null. */
   readonly awaitMoved: NonNullable<DrainJob['awaitMoved']>;
+  readonly stepStages: NonNullable<DrainJob['stepStages']>;
+  /** Keeps work until talosctl has started. The work returns its problem, or null. */
+  readonly afterStart: (work: (signal: AbortSignal) => Promise<string | null>) => void;
 }
 
 export interface StepCheckResult extends RecheckResult {

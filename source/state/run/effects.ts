@@ -91,7 +91,7 @@ export function createEffectRunner(context: EffectContext): EffectRunner {
         case 'grace':
           return startGracePeriod(context, effect);
         case 'end step':
-          return guard.cancel() || drain.cancel() ? undefined : endStep(context, effect);
+          return endStep(context, effect, guard.cancel() || drain.cancel());
         case 'cordon':
         case 'uncordon':
           return setCordon(context, effect, () => watching.begin({ ...effect, type: 'watch' }, state()));
@@ -225,7 +225,7 @@ function runStep(
     if ('problem' in clearance) return stepHandler.refuse(target, clearance.problem);
     if (lease.warning !== null) context.showMessage(lease.warning);
     const cleared = { ...target, ...clearance };
-    await (shouldDrainBeforeStep(state())
+    await (shouldDrainBeforeStep(state()) || step.command.parts
       ? drain.start(cleared, findMismatch, signal)
       : stepHandler.start(cleared, signal));
   };
@@ -247,9 +247,11 @@ function runStep(
 function endStep(
   { tasks, stepHandler, state, showMessage }: EffectContext,
   { address, ticket }: EffectOfType<'end step'>,
+  isStartCancelled: boolean,
 ): void {
   const { step } = state();
-  if (step?.ticket !== ticket) return;
+  // An installation may run beside what was cancelled.
+  if (step?.ticket !== ticket || (isStartCancelled && step.install?.end !== null)) return;
   const node = getCurrentRunNode(state(), address);
   tasks.begin(
     'end step',

@@ -1,4 +1,5 @@
 import { hideSecrets } from '../../domain/logs/secrets.ts';
+import { isBeforeReboot, joinProgress } from '../../domain/run/machine/installation.ts';
 import { getCommandTraits, type ReportedProgress } from '../../domain/run/machine/progress.ts';
 import type { StepAttempt } from '../../domain/run/types.ts';
 import type { StepState } from '../../run-step/step-state.ts';
@@ -48,6 +49,9 @@ function createOutputBuffer(): OutputBuffer {
 export interface FollowStepOptions {
   readonly folder: string;
   readonly step: StepAttempt;
+  readonly isInstallation?: boolean;
+  /** What was followed before. If that is this step's installation, its progress and output come first. */
+  readonly earlier?: FollowedStep | null | undefined;
   readonly address: string;
   /** The time at which the step started, in ms. */
   readonly startedAt: number;
@@ -64,9 +68,13 @@ export interface StepFollower {
 }
 
 /** A step's folder is next to the journal of its run. */
-export function getStepFolder(journal: string, ticket: number): string {
-  return `${journal.replace(/\.jsonl$/, '')}.steps/${ticket}`;
+export function getStepFolder(journal: string, ticket: number, isInstallation = false): string {
+  return `${journal.replace(/\.jsonl$/, '')}.steps/${ticket}${isInstallation ? '-install' : ''}`;
 }
+
+/** Whether the last talosctl that the step has started is its installation. */
+export const isAtInstallation = (step: StepAttempt): boolean =>
+  isBeforeReboot(step) || step.withheldReboot !== undefined;
 
 /** If following starts later than this after the step began, the time of reading is not the time of printing. */
 const maxLiveOutputAgeMs = 2000;
@@ -84,13 +92,19 @@ function withoutReplayedTimes(reported: ReportedProgress, caughtUpAt: number): R
 
 /** Reads a step's output from the start, without affecting the step. */
 export function followStepOutput(options: FollowStepOptions): StepFollower {
-  const { step, address, startedAt, now, onChange } = options;
-  const progress = createUpgradeProgressParser(getCommandTraits(step.action, step.command.command), startedAt);
+  const { step, address, startedAt, now, onChange, isInstallation } = options;
+  const isReboot = step.command.parts !== undefined && !isInstallation;
+  const earlier = isReboot && options.earlier?.ticket === step.ticket ? options.earlier : undefined;
+  const progress = createUpgradeProgressParser(
+    getCommandTraits(isReboot ? 'reboot' : step.action, step.command.command),
+    startedAt,
+  );
+  const getProgress = () => (isReboot ? joinProgress(earlier?.reported, progress.progress()) : progress.progress());
   const output = createOutputBuffer();
   const followedAt = now();
   const caughtUpAt = followedAt - startedAt > maxLiveOutputAgeMs ? followedAt + maxLiveOutputAgeMs : null;
   const reported = (): ReportedProgress => {
-    const all = progress.progress();
+    const all = getProgress();
     return caughtUpAt === null ? all : withoutReplayedTimes(all, caughtUpAt);
   };
   let endedAt: number | null = null;
@@ -110,14 +124,15 @@ export function followStepOutput(options: FollowStepOptions): StepFollower {
       progress.end(endedAt);
       output.end();
       changed();
-      options.onExit(state, progress.progress());
+      options.onExit(state, getProgress());
     },
   });
   const buildView = (): FollowedStep => ({
     ticket: step.ticket,
     address,
     reported: reported(),
-    output: output.lines(),
+    output: [...(earlier?.output ?? []), ...output.lines()],
+    ...(isInstallation && { isInstallation }),
     startedAt,
     endedAt,
   });

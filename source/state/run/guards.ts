@@ -1,6 +1,7 @@
 import type { Clearance } from '../../domain/cluster/history/change-permit.ts';
 import type { Comparison } from '../../domain/judge/findings.ts';
 import { findBlockersAfterDrain, findLastCopyBlockers, findNodeBlockers } from '../../domain/run/drain/storage-wait.ts';
+import { findRebootBlocker } from '../../domain/run/machine/installation.ts';
 import { findStartDisturbance, getCurrentStep, shouldAwaitStorage } from '../../domain/run/machine/transitions.ts';
 import { getNextQuorumRound, getStopOpportunity, type QuorumRound } from '../../domain/run/recheck/etcd.ts';
 import type { RunState } from '../../domain/run/types.ts';
@@ -13,7 +14,7 @@ import { readRunStorage } from './await-storage.ts';
 import { type EffectContext, isStepActive } from './effect-context.ts';
 import type { QuorumCheckResult, StatusReporter } from './effect-handlers.ts';
 import type { LeaseKeeper } from './lease-keeper.ts';
-import type { StepTarget } from './step-handler.ts';
+import type { StepTarget } from './step-process.ts';
 
 // - Quorum, the API servers and the storage are read together: after the confirmation, after the wait for backups,
 //   and after the drain and the detaching. While talosctl can still be stopped, they are polled. The last good
@@ -173,7 +174,7 @@ async function watchRunningStep(
 
   /** @param isUrgent - does not wait for the installer: the drain after it may be too short to catch, and its cordon would alarm another run */
   function getStoppability(isUrgent = false) {
-    if (isStopped || isStepOver(state(), target, signal)) return 'no';
+    if (isStopped || isStepOver(state(), target, signal) || stepHandler.followed()?.isInstallation) return 'no';
     const followed = stepHandler.followed();
     const isEmpty = getCurrentStep(state())?.nodeState.before?.isDrainedFirst === true;
     return getStopOpportunity(followed?.ticket === target.step.ticket ? followed.reported : null, isEmpty || isUrgent);
@@ -208,14 +209,27 @@ async function watchRunningStep(
 /** Busy control planes are read this many times less often, so that they can recover. */
 const busyIntervalFactor = 4;
 
+async function findInstalledNodeBlocker(
+  { tools, state }: EffectContext,
+  { node }: StepTarget,
+  signal: AbortSignal,
+): Promise<string | null> {
+  const turn = getCurrentStep(state());
+  if (!turn || !state().step?.install) return null;
+  const blocker = findRebootBlocker(turn, await tools.handlers.observe(state(), node, signal));
+  return blocker ?? (state().phase === 'working' ? null : 'the step has run out of time');
+}
+
 /** `retryMs` is null if waiting cannot help. */
 async function assessStart(context: EffectContext, target: StepTarget, isDrained: boolean, signal: AbortSignal) {
   const { handlers, limits } = context.tools;
   // Everything is read at once, so that no result is older than the slowest read.
-  const [members, [server, data]] = await Promise.all([
+  const [own, members, [server, data]] = await Promise.all([
+    findInstalledNodeBlocker(context, target, signal),
     readQuorum(context, target, signal),
     findServerAndDataBlockers(context, target, isDrained, signal),
   ]);
+  if (own !== null) return { reason: own, retryMs: null };
   const peers = handlers.assessPeers(target.node, target.step.action);
   const reason = members.blocker ?? server ?? peers.blocker ?? findStartDisturbance(context.state());
   const mayDataSettle = data === null || (isDrained && data.certainty === 'likely');

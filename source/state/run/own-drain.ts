@@ -1,21 +1,25 @@
 import { ignoresFailedDrain, shouldLeaveCordonToTalos } from '../../domain/run/drain/drain-first.ts';
+import { hasInstalled } from '../../domain/run/machine/installation.ts';
 import { getCurrentStep, shouldDrainForKubelet } from '../../domain/run/machine/transitions.ts';
 import type { RunState } from '../../domain/run/types.ts';
 import { explainError } from '../../text/file-text.ts';
+import { raceWithAbort } from '../pause.ts';
 import { createJournalRecord, undoTemporaryChanges } from './drain-record.ts';
 import { type EffectContext, isStepActive } from './effect-context.ts';
 import type { DrainCallbacks } from './effect-handlers.ts';
 import type { OutageGuard } from './guards.ts';
-import type { ClearedStep, StepTarget } from './step-handler.ts';
+import { findTargetMismatch } from './guards.ts';
+import { abortedMessage } from './handlers/read.ts';
+import type { ClearedStep, StepTarget } from './step-process.ts';
 
 /** Returns true if the run itself drains the node before it starts talosctl for the current step. */
 export const shouldDrainBeforeStep = (state: RunState): boolean =>
   getCurrentStep(state)?.nodeState.before?.isDrainedFirst === true ||
   (state.step?.action === 'apply' && shouldDrainForKubelet(state));
 
-/** Performs the run's own drain, between the confirmation and the start of talosctl. */
+/** Drains and installs, between the confirmation and the start of the command that takes the node down. */
 export interface DrainController {
-  /** Drains the node, which takes minutes, then rechecks for blockers and starts or refuses the step. */
+  /** Takes minutes, then rechecks for blockers and starts or refuses the step. */
   readonly start: (
     target: ClearedStep,
     findBlocker: () => Promise<string | null>,
@@ -23,7 +27,7 @@ export interface DrainController {
   ) => Promise<void>;
   /** Adds an `undo` to the step, which removes our cordon and our temporary changes if talosctl never starts. */
   readonly withUndo: (target: StepTarget, signal: AbortSignal) => StepTarget;
-  /** Cancels the drain because the user stopped the step. Returns false if no drain is running. */
+  /** Cancels that work because the user stopped the step. Returns false if there is none. */
   readonly cancel: () => boolean;
   /** Resolves once no drain is running and, if the step did not start, its node has been uncordoned. */
   readonly settled: () => Promise<void>;
@@ -35,11 +39,108 @@ interface StepRefusal {
   readonly isDrainFailed?: boolean;
 }
 
+type DrainHooks = Pick<DrainCallbacks, 'warn' | 'afterStart'>;
+
+/** Resolves when the installation has ended, with the reason why no reboot may follow, or null. */
+async function install(
+  { state, dispatch, stepHandler }: EffectContext,
+  target: ClearedStep,
+  signal: AbortSignal,
+): Promise<string | null> {
+  if (signal.aborted) return abortedMessage;
+  dispatch({ type: 'install started', address: target.node.address, ticket: target.step.ticket });
+  if (!state().step?.install) return 'the journal cannot be written';
+  const problem = await raceWithAbort(stepHandler.install(target), signal);
+  return signal.aborted ? abortedMessage : (problem ?? null);
+}
+
+const findMissingInstallation = ({ step }: RunState): string | null =>
+  step?.command.parts && !(step.install && hasInstalled(step.install))
+    ? 'the journal does not show a finished installation'
+    : null;
+
+async function installOnly(
+  context: EffectContext,
+  target: ClearedStep,
+  signal: AbortSignal,
+): Promise<StepRefusal | null> {
+  const reason = await install(context, target, signal);
+  return reason === null ? null : { reason };
+}
+
+/** A failed installation, or a risk to the last copy of some data, ends the drain at once. */
+async function drain(
+  context: EffectContext,
+  guard: OutageGuard,
+  target: ClearedStep,
+  hooks: DrainHooks,
+  until: AbortSignal,
+): Promise<StepRefusal | null> {
+  const { notify, done } = context.reporter(until);
+  const over = new AbortController();
+  const signal = AbortSignal.any([until, over.signal]);
+  const found: { objection: string | null } = { objection: null };
+  function object(reason: string | null): string | null {
+    if (!signal.aborted) found.objection ??= reason;
+    return reason;
+  }
+  function interrupt(reason: string | null): string | null {
+    if (object(reason) !== null) over.abort();
+    return reason;
+  }
+  const watching = guard.watchDrain(signal).then(interrupt);
+  let installing: Promise<string | null> = Promise.resolve(null);
+  const callbacks: DrainCallbacks = {
+    ...hooks,
+    permit: target.permit,
+    record: createJournalRecord(context),
+    notify,
+    blocker: () => guard.mayStart(target, false, signal).then(object),
+    awaitMoved: (isAll, onWait) =>
+      guard.awaitSettled(target, isAll ? 'drained' : 'draining', signal, onWait).then(object),
+    stepStages: {
+      async 'begin install'() {
+        const mismatch = await findTargetMismatch(context, target, signal);
+        const clearance = mismatch === null ? await guard.clear(target, true, signal) : { problem: mismatch };
+        if ('problem' in clearance) return object(clearance.problem);
+        installing = install(context, { ...target, ...clearance }, signal).then(interrupt);
+        return null;
+      },
+      'await install'() {
+        done();
+        return installing;
+      },
+      check: () => guard.mayStart(target, true, signal).then(object),
+    },
+  };
+  const problem = await context.tools.handlers
+    .drain(context.state(), target.node, callbacks, signal)
+    .catch(explainError);
+  over.abort();
+  await watching;
+  done();
+  if (found.objection !== null) return { reason: found.objection };
+  return problem === null ? null : { reason: problem, isDrainFailed: ignoresFailedDrain(target.step) };
+}
+
+function runBesideTalosctl(
+  { tasks, state, showMessage }: EffectContext,
+  { step }: StepTarget,
+  work: (signal: AbortSignal) => Promise<string | null>,
+): void {
+  const isRunning = (run: RunState): boolean =>
+    isStepActive(run, step.ticket) && run.step?.isStarted === true && run.step.end === null;
+  if (!isRunning(state())) return;
+  tasks.begin('drain', isRunning, async (signal) => {
+    const problem = await work(signal).catch(explainError);
+    if (problem !== null && !signal.aborted) showMessage(problem);
+  });
+}
+
 export function createDrainController(context: EffectContext, guard: OutageGuard): DrainController {
-  const { tools, tasks, stepHandler, state, reporter, showMessage } = context;
+  const { tools, tasks, stepHandler, state, showMessage } = context;
   const { handlers } = tools;
-  const record = createJournalRecord(context);
-  let draining: AbortController | null = null;
+  let preparing: AbortController | null = null;
   let starting = Promise.resolve();
 
   /** A cordon that an administrator set before the step is left in place. */
@@ -56,41 +157,23 @@ export function createDrainController(context: EffectContext, guard: OutageGuard
   });
 
   /** Returns the reason the step must not start, or null. */
-  async function drain(target: ClearedStep, warn: (problem: string) => void): Promise<StepRefusal | null> {
+  async function prepare(target: ClearedStep, hooks: DrainHooks): Promise<StepRefusal | null> {
     const stop = new AbortController();
-    const ended = Promise.withResolvers<string | null>();
+    const ended = Promise.withResolvers<StepRefusal | null>();
     const isNeeded = (now: RunState): boolean => isStepActive(now, target.step.ticket);
-    const found: { objection: string | null } = { objection: null };
-    draining = stop;
+    preparing = stop;
     tasks.begin('drain', isNeeded, async (taskSignal) => {
-      const { notify, done } = reporter(taskSignal);
-      const over = new AbortController();
-      const signal = AbortSignal.any([taskSignal, stop.signal, over.signal]);
-      const watching = guard.watchDrain(signal).then((reason) => {
-        found.objection ??= reason;
-        if (reason !== null) over.abort();
-      });
-      const object = (reason: string | null): string | null => {
-        found.objection ??= reason;
-        return reason;
-      };
-      const blocker = () => guard.mayStart(target, false, signal).then(object);
-      const awaitMoved: DrainCallbacks['awaitMoved'] = (isAll, onWait) =>
-        guard.awaitSettled(target, isAll ? 'drained' : 'draining', signal, onWait).then(object);
-      const problem = await handlers
-        .drain(state(), target.node, { permit: target.permit, record, notify, warn, blocker, awaitMoved }, signal)
-        .catch(explainError);
-      over.abort();
-      await watching;
-      ended.resolve(problem);
-      done();
+      const signal = AbortSignal.any([taskSignal, stop.signal]);
+      ended.resolve(
+        await (shouldDrainBeforeStep(state())
+          ? drain(context, guard, target, hooks, signal)
+          : installOnly(context, target, signal)),
+      );
     });
-    const problem = await ended.promise;
-    draining = null;
+    const refusal = await ended.promise;
+    preparing = null;
     if (stop.signal.aborted) return { reason: 'you stopped it before talosctl was started' };
-    if (!isNeeded(state())) return { reason: 'the run has ended' };
-    if (found.objection !== null) return { reason: found.objection };
-    return problem === null ? null : { reason: problem, isDrainFailed: ignoresFailedDrain(target.step) };
+    return isNeeded(state()) ? refusal : { reason: 'the run has ended' };
   }
 
   /** Removes our cordon, because Talos sets its own within seconds. Returns a reason not to start, or null. */
@@ -104,16 +187,23 @@ export function createDrainController(context: EffectContext, guard: OutageGuard
   const start: DrainController['start'] = async (target, findBlocker, signal) => {
     const warnings: string[] = [];
     const warn = (problem: string) => warnings.push(problem);
-    const refused = await drain(target, warn);
+    const deferred: Parameters<DrainHooks['afterStart']>[0][] = [];
+    const isDrained = shouldDrainBeforeStep(state());
+    const undoable = isDrained ? withUndo(target, signal) : target;
+    const refused = await prepare(target, { warn, afterStart: (work) => deferred.push(work) });
     if (signal.aborted) return;
-    const reason = refused?.reason ?? (await findBlocker()) ?? (await handOver(target, warn, signal));
-    const clearance = reason === null ? await guard.clear(target, true, signal) : { problem: reason };
+    const reason =
+      refused?.reason ??
+      findMissingInstallation(state()) ??
+      (await findBlocker()) ??
+      (await handOver(target, warn, signal));
+    const clearance = reason === null ? await guard.clear(target, isDrained, signal) : { problem: reason };
     // If the program stops here, the resumed run will see that this step never started.
     if (signal.aborted) return;
-    if ('problem' in clearance)
-      return stepHandler.refuse(withUndo(target, signal), clearance.problem, refused?.isDrainFailed);
+    if ('problem' in clearance) return stepHandler.refuse(undoable, clearance.problem, refused?.isDrainFailed);
     if (warnings.length > 0) showMessage(warnings.join('; '));
-    await stepHandler.start({ ...withUndo(target, signal), ...clearance }, signal);
+    await stepHandler.start({ ...undoable, ...clearance }, signal);
+    for (const work of deferred) runBesideTalosctl(context, target, work);
   };
 
   return {
@@ -123,8 +213,8 @@ export function createDrainController(context: EffectContext, guard: OutageGuard
     },
     withUndo,
     cancel() {
-      draining?.abort();
-      return draining !== null;
+      preparing?.abort();
+      return preparing !== null;
     },
     settled: () => starting,
   };

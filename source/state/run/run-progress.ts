@@ -59,7 +59,7 @@ export function advanceTracker(track: RunTracker, { at, event }: TimedEvent, sta
       state,
       at,
     ),
-    stepAt: isStep || event.type === 'started' ? at : track.stepAt,
+    stepAt: isStep || event.type === 'started' || event.type === 'install started' ? at : track.stepAt,
     appliedAt: getNextAppliedAt(track, { at, event }, state),
     endedAt: track.endedAt ?? (state.phase === 'ended' ? at : null),
   };

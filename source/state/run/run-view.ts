@@ -16,6 +16,8 @@ export interface RunActivity {
 
 /** Holds the progress and output of the talosctl step that was started last. */
 export interface FollowedStep {
+  /** Set while this is the first of a command's two parts, which cannot reboot. */
+  readonly isInstallation?: true;
   readonly ticket: number;
   readonly address: string;
   readonly reported: ReportedProgress;

@@ -1,81 +1,31 @@
-import path from 'node:path';
-import type { ChangePermit } from '../../domain/cluster/history/change-permit.ts';
 import { auditOutcomes } from '../../domain/cluster/history/history.ts';
-import { getActionDirection } from '../../domain/run/machine/direction.ts';
-import {
-  inferInstallStatus,
-  interpretExit,
-  isInterruptedInDrain,
-  type ReportedProgress,
-} from '../../domain/run/machine/progress.ts';
-import { summarizeConfigChange } from '../../domain/run/report/change-summary.ts';
-import type { RunEvent, RunPlan, RunPlanNode, StepAttempt, TalosctlExit } from '../../domain/run/types.ts';
+import { hasInstalled, isBeforeReboot } from '../../domain/run/machine/installation.ts';
+import { interpretExit, isInterruptedInDrain, type ReportedProgress } from '../../domain/run/machine/progress.ts';
+import type { RunEvent, RunPlan, TalosctlExit } from '../../domain/run/types.ts';
 import type { StepState } from '../../run-step/step-state.ts';
-import { openPrivateInput } from '../../talosctl/private-file.ts';
 import { explainError, explainErrorMessage } from '../../text/file-text.ts';
 import { abortableDelay } from '../pause.ts';
-import { followStepOutput, getStepFolder, type StepFollower } from './followed-step.ts';
+import { followStepOutput, getStepFolder, isAtInstallation, type StepFollower } from './followed-step.ts';
 import type { RunDependencies } from './run-tools.ts';
 import type { FollowedStep } from './run-view.ts';
+import {
+  type ClearedStep,
+  createStepAuditLog,
+  explainStartFailure,
+  launchStep,
+  recordExit,
+  type StepAuditLog,
+  type StepTarget,
+  stopTalosctl,
+} from './step-process.ts';
 
-/** jump/carry-step.ts keeps trying. */
-const pendingStopText = 'talosctl may still be running: the stop is sent again until the jump host gets it';
-
-interface StepAuditLog {
-  /** @throws AppError if the entry cannot be logged, in which case the step must not run */
-  readonly before: (target: StepTarget, outcome: string) => void;
-  /** Never throws, because the outcome has happened anyway and the journal records it too. */
-  readonly after: (target: StepTarget, outcome: string) => void;
-}
-
-const describeStepEnd = (end: TalosctlExit): string =>
-  end.kind === 'code' ? auditOutcomes.exited(end.code) : 'its result is unknown';
-
-function createStepAuditLog({ audit, handlers }: RunDependencies, plan: RunPlan): StepAuditLog {
-  const before: StepAuditLog['before'] = (target, outcome) => {
-    const { program, endpoint, node, command } = target.step.command;
-    const what = [program, '-e', endpoint, '-n', node, ...command];
-    const { action } = target.step;
-    const task = target.node.task ?? plan.task;
-    const summary = summarizeConfigChange(task, handlers.changedPaths(target.node));
-    const { from, to } = getActionDirection({ node: target.node, task }, action);
-    const hasVersions = action === 'upgrade' || (action === 'rollback' && from !== to);
-    const details = {
-      ...(summary !== undefined && { summary }),
-      ...(hasVersions && { fromVersion: from, toVersion: to }),
-    };
-    audit.note({ cluster: plan.clusterName, node, what, ...details, outcome });
-  };
-  return {
-    before,
-    after(target, outcome) {
-      try {
-        before(target, outcome);
-      } catch {
-        // The journal records the outcome too.
-      }
-    },
-  };
-}
-
-export interface StepTarget {
-  readonly step: StepAttempt;
-  readonly node: RunPlanNode;
-  /** When the step started, in ms, or null if it is about to start. */
-  readonly startedAt: number | null;
-  /** Reverts the preparations for a step that never starts. Returns an error message, or null on success. */
-  readonly undo?: () => Promise<string | null>;
-}
-
-export interface ClearedStep extends StepTarget {
-  readonly permit: ChangePermit;
-}
-
-/** Controls the single talosctl process that changes a node. */
+/** Controls the talosctl process that changes a node. Only one runs at a time. */
 export interface StepHandler {
   /** Starts talosctl under a supervisor. It is called once per ticket, after the confirmation is recorded. */
   readonly start: (target: ClearedStep, signal: AbortSignal) => Promise<void>;
-  /** Records that the step must not start after all. */
+  /** Runs the first of a command's two parts to its end. Returns why the reboot must not follow, or null. */
+  readonly install: (target: ClearedStep) => Promise<string | null>;
+  /** Records that the step must not start after all. If it is installing, the record waits for that. */
   readonly refuse: (target: StepTarget, reason: string, isDrainFailed?: boolean) => Promise<void>;
   /** Reattaches to a step of an earlier talos-tui. It never starts anything. */
   readonly attach: (target: StepTarget, signal: AbortSignal) => Promise<void>;
@@ -119,12 +69,16 @@ function createOutputFollower(
 ) {
   const { steps, now } = tools;
   let following: StepFollower | null = null;
+  let isStopped = false;
   return {
     follow(target: StepTarget, onExit: (state: StepState, reportedTicket: ReportedProgress) => void): void {
+      if (isStopped) return;
       following?.stop();
-      const { step, node } = target;
+      const { step, node, isInstallation = false } = target;
       following = followStepOutput({
-        folder: getStepFolder(journal, step.ticket),
+        folder: getStepFolder(journal, step.ticket, isInstallation),
+        isInstallation,
+        earlier: following?.step(),
         step,
         address: node.address,
         startedAt: target.startedAt ?? now(),
@@ -140,15 +94,11 @@ function createOutputFollower(
       onChange();
     },
     followed: (): FollowedStep | null => following?.step() ?? null,
-    stop: (): void => following?.stop(),
+    stop(): void {
+      isStopped = true;
+      following?.stop();
+    },
   };
-}
-
-/** A file error names the folder, because "the disk is full" could be mistaken for the node's disk. */
-function explainStartFailure(error: unknown, journal: string): string {
-  const { code, syscall } = error as NodeJS.ErrnoException;
-  const isFileError = typeof code === 'string' && syscall?.startsWith('spawn') !== true;
-  return isFileError ? `${path.dirname(journal)} cannot be written: ${explainError(error)}` : explainError(error);
 }
 
 /** A trial's timeout runs from talosctl's exit, which may have happened while no talos-tui was running. */
@@ -158,40 +108,56 @@ function getTimeSinceExit({ steps, now }: RunDependencies, folder: string): { re
   return ago > lateExitThresholdMs ? { ago } : {};
 }
 
-/** @throws Error if the configuration to be sent is not available */
-async function launchStep(
-  { stepCommandOf, steps, handlers }: RunDependencies,
-  target: ClearedStep,
-  folder: string,
-): Promise<StepState> {
-  const command = stepCommandOf(target.step.command);
-  if (!command.hasInput) return steps.startStep(folder, command);
-  const text = handlers.configurationFor(target.node);
-  const input = text === null ? null : openPrivateInput(text);
-  if (input === null) throw new Error('the new configuration could not be handed to talosctl');
-  try {
-    return await steps.startStep(folder, command, input.descriptor);
-  } finally {
-    input.close();
+/** Runs or follows the first of a command's two parts. Each result says why the reboot must not follow, or is null. */
+function createInstaller(
+  { tools, journal, dispatch }: StepHandlerOptions,
+  auditLog: StepAuditLog,
+  output: ReturnType<typeof createOutputFollower>,
+) {
+  const results = new Map<number, Promise<string | null>>();
+  const hasRun = new Set<number>();
+  const follow = (target: StepTarget) =>
+    new Promise<string | null>((resolve) =>
+      output.follow(target, (state, reported) => {
+        if (state.kind === 'not started') return resolve(explainErrorMessage(state.reason));
+        const end = state.kind === 'ended' ? interpretExit(reported, state.end) : ({ kind: 'unknown' } as const);
+        const exit = recordExit(auditLog, target, end, reported);
+        hasRun.add(exit.ticket);
+        dispatch({ type: 'install ended', ...exit });
+        resolve(hasInstalled(exit) ? null : 'talosctl has not finished the installation');
+      }),
+    );
+  async function start(target: ClearedStep): Promise<string | null> {
+    try {
+      auditLog.before(target, auditOutcomes.begun);
+      await launchStep(tools, target, getStepFolder(journal, target.step.ticket, true));
+    } catch (error) {
+      return explainStartFailure(error, journal);
+    }
+    return follow(target);
   }
-}
-
-/** Returns why talosctl may still be running, or null. */
-async function stopTalosctl(
-  tools: StepHandlerOptions['tools'],
-  auditLog: ReturnType<typeof createStepAuditLog>,
-  target: StepTarget,
-  folder: string,
-): Promise<string | null> {
-  try {
-    auditLog.before(target, 'to be ended, as chosen');
-    const state = await tools.steps.endStep(folder);
-    if (state.kind === 'running' && tools.stepCommandOf(target.step.command).isElsewhere) return pendingStopText;
-    const isLeft = state.kind === 'running' || state.kind === 'waiting';
-    return isLeft ? 'talosctl could not be stopped: its process cannot be reached from here' : null;
-  } catch (error) {
-    return `talosctl was not stopped: ${explainError(error)}`;
-  }
+  return {
+    start(target: ClearedStep): Promise<string | null> {
+      const result = start({ ...target, isInstallation: true });
+      results.set(target.step.ticket, result);
+      return result;
+    },
+    /** Returns whether its talosctl still runs. @throws any file system error */
+    attach(target: StepTarget): boolean {
+      const { ticket, install } = target.step;
+      if (!isBeforeReboot(target.step)) return false;
+      const state = tools.steps.settleStep(getStepFolder(journal, ticket, true));
+      if (install?.end) output.follow({ ...target, isInstallation: true }, () => undefined);
+      else results.set(ticket, follow({ ...target, isInstallation: true }));
+      return state.kind === 'running';
+    },
+    /** Calls `next` once the step is not installing, with whether it has run an installation. */
+    after({ step }: StepTarget, next: (hasRun: boolean) => void): void {
+      const result = results.get(step.ticket);
+      if (result) void result.then(() => next(hasRun.has(step.ticket)));
+      else next(Boolean(step.install?.end));
+    },
+  };
 }
 
 export function createStepHandler(options: StepHandlerOptions): StepHandler {
@@ -201,16 +167,17 @@ export function createStepHandler(options: StepHandlerOptions): StepHandler {
   let running: number | null = null;
   const reportSequence = createSequenceReporter(dispatch);
   const output = createOutputFollower(options, reportSequence);
+  const installer = createInstaller(options, auditLog, output);
   let isClosed = false;
 
-  const getFolder = ({ step }: StepTarget): string => getStepFolder(journal, step.ticket);
+  const getFolder = ({ step, isInstallation }: StepTarget): string =>
+    getStepFolder(journal, step.ticket, isInstallation);
 
   /** The undo comes first, so that a resumed run repeats it if the program is killed meanwhile. */
   async function notStarted(target: StepTarget, cause: string, isDrainFailed = false): Promise<void> {
     const undoError = target.undo ? await target.undo() : null;
     if (target.undo && isClosed) return;
     const reason = undoError === null ? cause : `${cause}; ${undoError}`;
-    auditLog.after(target, auditOutcomes.notStarted(reason));
     const about = { address: target.node.address, ticket: target.step.ticket };
     const isInterrupted = target.startedAt !== null && undoError === null;
     const marks = {
@@ -218,26 +185,19 @@ export function createStepHandler(options: StepHandlerOptions): StepHandler {
       ...(isDrainFailed && { isDrainFailed }),
       ...(undoError !== null && { isUndoFailed: true }),
     };
-    dispatch({ type: 'not started', ...about, reason, ...marks });
+    installer.after(target, (hasRun) => {
+      auditLog.after({ ...target, isInstallation: !hasRun }, auditOutcomes.notStarted(reason));
+      dispatch({ type: 'not started', ...about, reason, ...marks });
+    });
   }
 
   function ended(target: StepTarget, end: TalosctlExit, reportedTicket: ReportedProgress): void {
     reportSequence(target, reportedTicket);
-    const { ticket, action, command } = target.step;
-    const installed = inferInstallStatus(reportedTicket, action, end);
-    const outcome = describeStepEnd(end);
-    auditLog.after(target, action === 'upgrade' && installed === 'no' ? auditOutcomes.notInstalled(outcome) : outcome);
-    const isLost = isInterruptedInDrain(reportedTicket, end) && !tools.stepCommandOf(command).isElsewhere;
-    // Only an upgrade's errors are recorded, because those of other commands may quote a machine configuration.
-    const errors = action === 'upgrade' ? reportedTicket.problems.map(({ message }) => message) : [];
+    const isLost = isInterruptedInDrain(reportedTicket, end) && !tools.stepCommandOf(target.step.command).isElsewhere;
     dispatch({
       type: 'step ended',
-      address: target.node.address,
-      ticket,
-      end,
-      installed,
+      ...recordExit(auditLog, target, end, reportedTicket),
       ...(isLost && { isLostInDrain: true }),
-      ...(errors.length > 0 && { errors }),
       ...getTimeSinceExit(tools, getFolder(target)),
     });
   }
@@ -269,7 +229,9 @@ export function createStepHandler(options: StepHandlerOptions): StepHandler {
   async function settle(target: StepTarget, signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       try {
-        adoptStep(target, steps.settleStep(getFolder(target)), false);
+        const state = steps.settleStep(getFolder(target));
+        if (state.kind === 'not started' && installer.attach(target)) running = target.step.ticket;
+        adoptStep(target, state, false);
         return options.onFailure(null);
       } catch (error) {
         options.onFailure(`cannot read the state of talosctl: ${explainError(error)}`);
@@ -292,10 +254,14 @@ export function createStepHandler(options: StepHandlerOptions): StepHandler {
       }
       adoptStep(target, state, true);
     },
+    install: installer.start,
     refuse: notStarted,
     attach: settle,
-    show: (target) => output.follow(target, () => undefined),
-    end: (target) => stopTalosctl(tools, auditLog, target, getFolder(target)),
+    show: (target) => output.follow({ ...target, isInstallation: isAtInstallation(target.step) }, () => undefined),
+    end(target) {
+      const current = { ...target, isInstallation: target.step.install?.end === null };
+      return stopTalosctl(tools, auditLog, current, getFolder(current));
+    },
     followed: output.followed,
     isRunning: (ticket) => running === ticket,
     close() {

@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { getCurrentStep } from '../../domain/run/machine/transitions.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
-import { followStepOutput, getStepFolder, type StepFollower } from './followed-step.ts';
+import { followStepOutput, getStepFolder, isAtInstallation, type StepFollower } from './followed-step.ts';
 import { readJournal } from './journal.ts';
 import { getReportPaths } from './report-files.ts';
 import { createLiveRun, type LiveRun, type RunTracker, toRunProgress } from './run-progress.ts';
@@ -47,26 +47,34 @@ export function createRunViewer({ tools, journal, onChange, takeOver }: RunViewe
   const { steps, now, limits } = tools;
   let live: LiveRun | null = null;
   let size: number | null = null;
-  let following: { readonly ticket: number; readonly output: StepFollower } | null = null;
+  let following: { readonly folder: string; readonly output: StepFollower } | null = null;
   let polls = 0;
 
   /** Only a started step is followed, because its folder may not exist before that. */
   function follow({ state, stepAt }: RunTracker): void {
     const { step } = state;
     const address = getCurrentStep(state)?.node.address;
-    if (!step?.isStarted || address === undefined || following?.ticket === step.ticket) return;
+    if (!(step?.isStarted || step?.install) || address === undefined) return;
+    const isInstallation = isAtInstallation(step);
+    const folder = getStepFolder(journal, step.ticket, isInstallation);
+    if (following?.folder === folder) return;
     following?.output.stop();
     const output = followStepOutput({
-      folder: getStepFolder(journal, step.ticket),
+      folder,
+      isInstallation,
+      earlier: following?.output.step(),
       step,
       address,
       startedAt: stepAt ?? now(),
       follow: steps.followStep,
       now,
       onChange,
-      onExit: () => undefined,
+      // An installation is journaled just before its folder is made.
+      onExit({ kind }) {
+        if (kind === 'not started' && isInstallation) following = null;
+      },
     });
-    following = { ticket: step.ticket, output };
+    following = { folder, output };
   }
 
   function readAgain(): void {

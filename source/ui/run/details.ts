@@ -1,4 +1,5 @@
 import { describeTemporaryChanges, noTemporaryChanges } from '../../domain/drain/temporary-changes.ts';
+import { listCalls } from '../../domain/preflight/split-upgrade.ts';
 import { listPendingInterruptions } from '../../domain/run/drain/pending-forecast.ts';
 import { describeChoiceEffects, describeStepQuestion } from '../../domain/run/machine/dialogue.ts';
 import { getCurrentStep } from '../../domain/run/machine/transitions.ts';
@@ -31,7 +32,10 @@ function listDetails(screen: Screen, run: RunProgress, columns: number): readonl
   return [
     statementLines([...toStatements('problem', stop?.causes ?? []), ...(stop?.notes ?? [])], columns),
     withTitle('What you can do, after Esc:', stop ? offerLines(screen, offers, columns, () => true) : []),
-    withTitle('Command:', command ? fullCommandLines(screen.upgrade.shown(command), columns) : []),
+    withTitle(
+      'Command:',
+      command ? listCalls(command).flatMap((call) => fullCommandLines(screen.upgrade.shown(call), columns)) : [],
+    ),
     withTitle(
       'Temporary changes:',
       statementLines(toStatements('fact', describeTemporaryChanges(state.temporary ?? noTemporaryChanges)), columns),

@@ -1,4 +1,5 @@
 import { formatBytes } from '../../domain/base/bytes.ts';
+import { listCalls } from '../../domain/preflight/split-upgrade.ts';
 import { getChoicePrompt } from '../../domain/run/choices/choices.ts';
 import { infoByAction } from '../../domain/run/kinds.ts';
 import { describeRowExtras, describeStepQuestion, shortenRepeatedCommand } from '../../domain/run/machine/dialogue.ts';
@@ -38,10 +39,13 @@ function pendingCommandLines({ screen, run: { state }, columns }: RunBodyInput):
   const short = shortenRepeatedCommand(state);
   if (short)
     return [toLine(` Command${short.sameAs ? `, as for ${short.sameAs}` : ''}:`, 'dim'), toLine(`   ${short.text}`)];
-  const command = screen.upgrade.shown(state.pendingConfirmation.command);
-  return hasSpaceForGaps(screen)
-    ? [toLine(' Command:', 'dim'), ...fullCommandLines(command, columns)]
-    : wrapHanging(' ', `Command: ${command}`, columns, 'plain', 3).map(dimFlagsAndHashes);
+  return listCalls(state.pendingConfirmation.command).flatMap((call, index) => {
+    const label = index === 0 ? 'Command:' : 'Then, after new checks:';
+    const command = screen.upgrade.shown(call);
+    return hasSpaceForGaps(screen)
+      ? [toLine(` ${label}`, 'dim'), ...fullCommandLines(command, columns)]
+      : wrapHanging(' ', `${label} ${command}`, columns, 'plain', 3).map(dimFlagsAndHashes);
+  });
 }
 
 /** What the user must see to confirm all remaining workers with one word. */

@@ -58,7 +58,7 @@ function nameCurrentWait(state: RunState): string | null {
   if (state.phase !== 'working' || state.step?.isStarted !== false) return null;
   if (state.isAwaitingJobs) return 'jobs';
   if (state.podWatch === 'running') return 'watch';
-  return isRunDrainingNode(state) ? 'move pods' : null;
+  return isRunDrainingNode(state) && state.step.install?.end !== null ? 'move pods' : null;
 }
 
 /** The run's own waits come before talosctl's phases. */

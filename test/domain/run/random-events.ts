@@ -175,6 +175,10 @@ export function eventOf(draw: Draw, state: RunState, past: readonly RunEvent[]):
     case 'continued':
     case 'resumed':
       return { type };
+    case 'install started':
+      return { type, address, ticket };
+    case 'install ended':
+      return { type, address, ticket, end: { kind: 'unknown' }, installed: draw.installed };
     default:
       return stepEvent(type, draw, { address, ticket: draw.ticket ?? state.step?.ticket ?? ticket });
   }

@@ -4,6 +4,7 @@ import { getEvictionRemedy } from '../../preflight/disruptions.ts';
 import type { BlockedEviction } from '../../preflight/survey.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
 import { getActionNoun, getRunUnit, infoByAction, stepDefinitionByKind } from '../kinds.ts';
+import { isBeforeReboot } from '../machine/installation.ts';
 import type { PendingEviction, ProgressStepName, ReportedProgress } from '../machine/progress.ts';
 import { getCurrentStep } from '../machine/transitions.ts';
 import { getConditionLabel } from '../overview/condition-text.ts';
@@ -45,6 +46,8 @@ export function describeStoppingTalosctl(state: RunState, progress: ReportedProg
   const { name } = turn.node;
   if (turn.nodeState.condition === stepDefinitionByKind[turn.task.kind].wanted)
     return `${name} is already done; only talosctl hangs.`;
+  if (isBeforeReboot(step))
+    return `${name} does not reboot. If its installer has started, its next boot starts the new system.`;
   if (isRunDrainingNode(state)) return `It has not started yet, so this stops the drain and uncordons ${name}.`;
   if (progress === null) {
     return `Its progress is unknown: ${name} may stay cordoned, be installed but not rebooted, or still be in progress.`;

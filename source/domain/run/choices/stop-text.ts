@@ -5,7 +5,7 @@ import { formatDifferences } from '../../judge/findings.ts';
 import { describeServingPods } from '../drain/moved-pods.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
 import { getActionNoun, getActionParticiple, infoByAction, stepDefinitionByKind } from '../kinds.ts';
-import { formatOldSystem } from '../machine/installation.ts';
+import { formatOldSystem, isBeforeReboot } from '../machine/installation.ts';
 import type { ReportedProgress } from '../machine/progress.ts';
 import { getCurrentStep, isBackAtVerifiedNode, isStopped } from '../machine/transitions.ts';
 import { describeStepCondition, isBackOnOldVersion } from '../overview/condition-text.ts';
@@ -262,7 +262,7 @@ function describeRunningTalosctl(
   { step }: RunState,
   { node, nodeState: { before, observation } }: CurrentStep,
 ): readonly Statement[] {
-  if (step?.end !== null || !infoByAction[step.action].takesDown) return [];
+  if (step?.end !== null || isBeforeReboot(step) || !infoByAction[step.action].takesDown) return [];
   return before && observation && hasRebooted(before, observation)
     ? toStatements('fact', [`talosctl still waits for ${node.name}. That is harmless: it reboots nothing more.`])
     : toStatements('warning', [`talosctl is still running, and may still take ${node.name} down.`]);

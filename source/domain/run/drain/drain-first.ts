@@ -1,5 +1,6 @@
 import { pullFirstText } from '../../drain/images.ts';
 import { hasPodsToReplace } from '../../drain/moves.ts';
+import type { InstallMoment } from '../../drain/stages.ts';
 import { canRunDrain, getUpgradeDrainMode } from '../../preflight/drain-mode.ts';
 import { describeDrainWaits } from '../../preflight/drain-waits.ts';
 import { describeStoppedPod, listAllStoppablePods } from '../../preflight/stop-pods.ts';
@@ -41,9 +42,23 @@ export function isDrainedByTalos({ action, command }: StepCommand): boolean {
 /** Whether the command takes the node down whatever becomes of its pods, so that only our own drain protects them. */
 export const ignoresFailedDrain = (step: StepCommand): boolean => step.action === 'rollback' || isDrainedByTalos(step);
 
-/** Whether talosctl installs the new version before its own drain, so that what cannot move may run until then. */
-export function isDrainedAfterInstall({ action, command }: StepCommand): boolean {
-  return action === 'upgrade' && getUpgradeDrainMode(command.command) === 'talosctl';
+/**
+ * The command of an upgrade that drains what is left, reboots and uncordons, all without talos-tui. Pods with nowhere to
+ * go are left to it, so that a closed terminal cannot leave them down.
+ */
+export function getLastDrainer(run: RunState): 'upgrade' | 'reboot' | null {
+  const { step, plan, at } = run;
+  if (!step || getTaskAt(plan, at).kind !== 'upgrade' || getUpgradeDrainMode(step.command.command) !== 'talosctl')
+    return null;
+  return step.action === 'upgrade' && !step.command.parts ? 'upgrade' : 'reboot';
+}
+
+/** Only the first node installs beside its drain. On any other, that drain's pods must first pass on the new version. */
+export function getInstallMoment(run: RunState): InstallMoment | undefined {
+  if (!run.step?.command.parts) return undefined;
+  const isFirst =
+    !run.plan.upgradedBefore?.length && run.nodes.every(({ starts }, at) => starts === 0 || at === run.at);
+  return isFirst ? 'at once' : 'once judged';
 }
 
 /** Talos removes only its own cordon. One set by talos-tui would remain when the machine is started again. */

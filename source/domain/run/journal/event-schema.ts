@@ -69,6 +69,13 @@ const temporaryChangesSchema = schemaOf<TemporaryChanges>()(
 const ticketFields = { ticket: z.int() };
 const nodeEventFields = { ...ticketFields, address: z.string() };
 
+const exitFields = {
+  end: stepEndSchema,
+  installed: z.enum(['yes', 'no', 'not known']),
+  /** talosctl reported these errors during an upgrade. */
+  errors: z.array(z.string()).optional(),
+};
+
 export const eventSchema = z.discriminatedUnion('type', [
   /** The snapshot was taken and the images were pulled, unless `problems` says otherwise. */
   z.object({
@@ -100,6 +107,9 @@ export const eventSchema = z.discriminatedUnion('type', [
   }),
   /** The user typed something. Only the exact confirmation text counts. */
   z.object({ type: z.literal('confirmed'), typed: z.string(), ...nodeEventFields }),
+  /** Written before the first of a command's two parts starts. The events of the step are then about its reboot. */
+  z.object({ type: z.literal('install started'), ...nodeEventFields }),
+  z.object({ type: z.literal('install ended'), ...exitFields, ...nodeEventFields }),
   z.object({ type: z.literal('started'), ...nodeEventFields }),
   /** The command certainly never ran, because the supervisor failed to start it or was itself never started. */
   z.object({
@@ -116,14 +126,11 @@ export const eventSchema = z.discriminatedUnion('type', [
   /** `installed` is inferred from the full output. It is also `no` if the server refused the request or rollback. */
   z.object({
     type: z.literal('step ended'),
-    end: stepEndSchema,
-    installed: z.enum(['yes', 'no', 'not known']),
+    ...exitFields,
     /** The command ended this many ms ago. This is set only if no program was watching at the time. */
     ago: z.number().optional(),
     /** If true, talosctl disappeared while it was draining the node. */
     isLostInDrain: z.boolean().optional(),
-    /** talosctl reported these errors during an upgrade. */
-    errors: z.array(z.string()).optional(),
     ...nodeEventFields,
   }),
   z.object({ type: z.literal('sequence done'), ...nodeEventFields }),

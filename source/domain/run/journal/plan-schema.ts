@@ -7,7 +7,13 @@ import { kubernetesParts } from '../../upgrade-k8s/pods.ts';
 import { nullableSchemas, schemaOf, textsSchema } from './fields.ts';
 
 export const commandSchema = schemaOf<PlannedCommand>()(
-  z.object({ program: z.string(), command: textsSchema, endpoint: z.string(), node: z.string() }),
+  z.object({
+    program: z.string(),
+    command: textsSchema,
+    endpoint: z.string(),
+    node: z.string(),
+    parts: z.object({ install: textsSchema, reboot: textsSchema }).optional(),
+  }),
 );
 
 const upgradeStepSchema = schemaOf<TalosUpgradeStep>()(

@@ -3,6 +3,7 @@ import { listInterruptions } from '../../forecast/interruptions.ts';
 import { describeInterruptions } from '../../forecast/text.ts';
 import { formatDifference, listDecisiveDifferences } from '../../judge/findings.ts';
 import type { PlannedCommand, UpgradePlan } from '../../preflight/plan.ts';
+import { getCall } from '../../preflight/split-upgrade.ts';
 import { type Statement, toStatements } from '../overview/statement.ts';
 import type { RunState, RunUserChoice } from '../types.ts';
 import { listMoveBackEffects } from '../undo/move-back-text.ts';
@@ -80,14 +81,16 @@ export function shortenRepeatedCommand(
   const shortImage = same
     ? `…${image.slice(image.lastIndexOf(':'))}`
     : (isRegistryKnown ? image.replace(/^[^/]*\//, '…/') : image).replace(/([0-9a-f]{8})[0-9a-f]{56}/, '$1…');
-  return { text: `talosctl upgrade --image ${shortImage} … -n ${command.node}`, sameAs: same?.name ?? null };
+  const reboot = command.parts ? ', then reboot' : '';
+  return { text: `talosctl upgrade --image ${shortImage} … -n ${command.node}${reboot}`, sameAs: same?.name ?? null };
 }
 
 /** The steps of a plan, each with what stays up meanwhile. A step lacks commands if an image or endpoint is missing. */
 export const describePlannedSteps = ({ steps, nodes }: UpgradePlan, format: (command: PlannedCommand) => string) =>
   steps.map(({ title, commands }) => {
     const down = nodes.filter(
-      ({ command, meanwhile }) => command && commands.includes(command) && meanwhile.length > 0,
+      ({ command, meanwhile }) =>
+        command && commands.some((one) => one.command === getCall(command, 'reboot').command) && meanwhile.length > 0,
     );
     const notes = down.map(({ name, meanwhile }) => `while ${name} is down: ${meanwhile.join('; ')}`);
     return {

@@ -1,8 +1,9 @@
 import { canInstallWithoutReboot } from '../../cluster/history/installations.ts';
 import { getBootEntryVersion } from '../../talos/boot-entries.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
-import type { InstallStatus, NodeObservation, RunPlanNode, StateBeforeStep } from '../types.ts';
-import { getOtherBootVersion } from '../verify/health.ts';
+import type { InstallStatus, NodeObservation, RunPlanNode, StateBeforeStep, StepAttempt } from '../types.ts';
+import { getOtherBootVersion, hasRebooted, isSuccessfulExit } from '../verify/health.ts';
+import type { ProgressStep, ReportedProgress } from './progress.ts';
 
 /*
  * Talos finishes an installation without talosctl. A second one before the reboot replaces the running image, which is
@@ -50,3 +51,33 @@ export const formatOldSystem = ({ fromVersion, toVersion }: VersionChange): stri
 
 export const formatNewSystem = ({ fromVersion, toVersion }: VersionChange): string =>
   fromVersion === toVersion ? 'the new image' : toVersion;
+
+/** Whether the step has begun to install, and nothing has been started that would reboot the node. */
+export const isBeforeReboot = (step: StepAttempt | null): boolean => step?.install !== undefined && !step.isStarted;
+
+/** The exit code is unknown if the supervisor was killed, but the installer's own result is in the output. */
+export const hasInstalled = ({ end, installed }: Pick<StepAttempt, 'end' | 'installed'>): boolean =>
+  installed === 'yes' && (end?.kind === 'unknown' || isSuccessfulExit(end));
+
+/** Somebody else may have rebooted the node since its check. It must not go down a second time. */
+export function findRebootBlocker({ node, nodeState: { before } }: CurrentStep, now: NodeObservation): string | null {
+  if (before && hasRebooted(before, now)) return `${node.name} has been rebooted by somebody else`;
+  return now.stage === null || now.stage === 'running' || now.stage === 'booting'
+    ? null
+    : `${node.name} is ${now.stage}`;
+}
+
+/** Joins the reports of a command's two parts. `install` is missing if an earlier talos-tui has followed it. */
+export function joinProgress(install: ReportedProgress | undefined, reboot: ReportedProgress): ReportedProgress {
+  const done = (['pull', 'install'] as const).map(
+    (name): ProgressStep =>
+      install?.steps.find((step) => step.name === name) ?? {
+        name,
+        state: 'done',
+        text: null,
+        startedAt: null,
+        endedAt: null,
+      },
+  );
+  return { ...reboot, steps: [...done, ...reboot.steps] };
+}

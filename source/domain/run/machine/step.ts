@@ -17,6 +17,7 @@ import { withLastingFault } from '../undo/lasting-fault.ts';
 import { getGoBackPlan, isEmptied, withGoBack, withoutEmptied } from '../undo/undo-state.ts';
 import { createPendingVerdict, hasRebooted, isLeftCordoned, isSuccessfulExit } from '../verify/health.ts';
 import { withObservedVersion } from './direction.ts';
+import { hasInstalled } from './installation.ts';
 import {
   failCurrentNode,
   getCurrentStep,
@@ -33,7 +34,15 @@ interface ActiveStep extends CurrentStep {
 }
 
 export type StepEvent = RunEventOfType<
-  'started' | 'not started' | 'step ended' | 'sequence done' | 'observed' | 'time is up' | 'cordon failed'
+  | 'install started'
+  | 'install ended'
+  | 'started'
+  | 'not started'
+  | 'step ended'
+  | 'sequence done'
+  | 'observed'
+  | 'time is up'
+  | 'cordon failed'
 >;
 
 /** Late events and events of other steps are ignored. */
@@ -45,6 +54,10 @@ export function advanceStep(state: RunState, event: StepEvent): RunTransition {
     return withoutEffects(state);
   const current = { ...turn, step };
   switch (event.type) {
+    case 'install started':
+      return withoutEffects({ ...state, step: { ...step, install: { end: null, installed: 'not known' } } });
+    case 'install ended':
+      return withoutEffects({ ...state, step: { ...step, install: { end: event.end, installed: event.installed } } });
     case 'started':
       return withoutEffects({
         ...state,
@@ -52,7 +65,7 @@ export function advanceStep(state: RunState, event: StepEvent): RunTransition {
         ...(state.comparison && { comparison: undefined }),
       });
     case 'not started':
-      return handleNotStarted(state, event, current);
+      return endWithoutReboot(state, event, current) ?? handleNotStarted(state, event, current);
     case 'step ended':
       return handleStepEnded(state, event, current);
     case 'sequence done':
@@ -65,6 +78,22 @@ export function advanceStep(state: RunState, event: StepEvent): RunTransition {
       // If the node has reached its goal, the cordon has already been restored and the failure is obsolete.
       return withoutEffects(isGoalReached(current) ? state : failCurrentNode(state, [event.reason]));
   }
+}
+
+/** An installation cannot be taken back, so its end becomes the step's. Returns null if there was none. */
+function endWithoutReboot(
+  state: RunState,
+  event: RunEventOfType<'not started'>,
+  current: ActiveStep,
+): RunTransition | null {
+  const { step } = current;
+  if (!step.install?.end || step.isStarted) return null;
+  const { end, installed } = step.install;
+  // Otherwise talosctl's own error is the cause, or nothing has gone wrong.
+  const reasons = hasInstalled(step.install) && !event.isInterrupted && !step.isEndChosen ? [event.reason] : null;
+  const noted = reasons && (state.phase === 'failed' ? { reasons } : { pauseWanted: reasons, disturbances: reasons });
+  const withheldReboot = event.isInterrupted && !step.isEndChosen ? 'interrupted' : 'refused';
+  return handleStepEnded({ ...state, ...noted }, { end, installed }, { ...current, step: { ...step, withheldReboot } });
 }
 
 /** Restores the state from before the step. The confirmation is used up, so the next start needs a new one. */
@@ -98,7 +127,7 @@ function handleNotStarted(
 /** The verdict needs a new observation, because earlier data may predate the node's last change. */
 function handleStepEnded(
   state: RunState,
-  { end, installed, isLostInDrain }: RunEventOfType<'step ended'>,
+  { end, installed, isLostInDrain }: Omit<RunEventOfType<'step ended'>, 'type' | 'ticket' | 'address'>,
   { node, nodeState, step }: ActiveStep,
 ): RunTransition {
   if (step.end !== null) return withoutEffects(state);
@@ -169,8 +198,16 @@ function concludeObservation(
   if (condition === 'reverted' && step.isRevertChosen) return moveToNextStep(next, { state: 'skipped' });
   // After a drain without a reboot, the step fails only once uncordoned, because a CLI command exits on failure.
   const isDrainWasted = isDrainedWithoutReboot(current, verdict, observation);
-  if (!isDone && verdict.isFinal && !isDrainWasted) return withoutEffects(failCurrentNode(next));
+  if (!isDone && verdict.isFinal && !isDrainWasted) return stopAtNode(next, step, condition);
   return { state: next, effects: getObservationEffects(next, current, verdict, observation) };
+}
+
+/** Nothing has gone wrong if talos-tui was closed before the reboot, so that is checked and asked for at once. */
+function stopAtNode(state: RunState, step: StepAttempt, condition: NodeCondition): RunTransition {
+  const isRebootDue =
+    step.withheldReboot === 'interrupted' && condition === 'installed, not rebooted' && !state.pauseWanted;
+  const stopped = failCurrentNode(state);
+  return isRebootDue ? goToNextPhase({ ...stopped, action: 'reboot' }) : withoutEffects(stopped);
 }
 
 /** Whether the node itself is well after its rollback, whatever its pods do. */
@@ -221,7 +258,10 @@ function isCordonFromFailedUpgrade(state: RunState, { node, step }: ActiveStep):
 /** Whether the run cordoned the node but talosctl failed before the reboot, e.g. during the installation. */
 function isDrainedWithoutReboot(current: ActiveStep, verdict: StepVerdict, now: NodeObservation): boolean {
   const { nodeState, step } = current;
-  const hasFailed = step.isLostInDrain === true || (step.end?.kind === 'code' && !isSuccessfulExit(step.end));
+  const hasFailed =
+    step.withheldReboot !== undefined ||
+    step.isLostInDrain === true ||
+    (step.end?.kind === 'code' && !isSuccessfulExit(step.end));
   const isCordonLeft = nodeState.before?.isDrainedFirst === true && isLeftCordoned(nodeState.before, now);
   return hasFailed && isCordonLeft && now.stage === 'running' && isCommandNotApplied(current, verdict, now);
 }

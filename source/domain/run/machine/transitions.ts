@@ -158,10 +158,14 @@ export function resumeWatchingNode(state: RunState, reasons: readonly string[] =
 export const getStepDisturbances = ({ pauseWanted, disturbances }: RunState): readonly string[] =>
   pauseWanted ? disturbances : [];
 
+/** Whether the action is the reboot that the run has held back. The node is not broken, so this is no urgent repair. */
+export const isFinishingUpgrade = ({ action, step }: RunState): boolean =>
+  action === 'reboot' && (step?.withheldReboot ?? step?.prior.step?.withheldReboot) !== undefined;
+
 /** What has happened to another node since the confirmation keeps this one up. A repair does not wait for other nodes. */
 export function findStartDisturbance(state: RunState): string | null {
   const isPlanned = state.action === getCurrentStep(state)?.task.kind && state.action !== 'apply';
-  return (isPlanned && getStepDisturbances(state).join('; ')) || null;
+  return ((isPlanned || isFinishingUpgrade(state)) && getStepDisturbances(state).join('; ')) || null;
 }
 
 /** The node keeps its present condition. By default, the step's disturbances are given as the reasons. */

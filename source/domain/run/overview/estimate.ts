@@ -93,7 +93,7 @@ export function addTurnTime(turn: TurnTimes, { phase, podWatch, step }: RunState
   const { beforeMs = 0, watchMs = 0, changeMs = 0 } = turn;
   if (ms <= 0) return turn;
   if (phase === 'working' && podWatch === 'running') return { ...turn, watchMs: watchMs + ms };
-  if (phase === 'working' && step?.isStarted) return { ...turn, changeMs: changeMs + ms };
+  if (phase === 'working' && (step?.isStarted || step?.install)) return { ...turn, changeMs: changeMs + ms };
   const isBefore = turn.startedAt === null && (phase === 'between' || phase === 'checking');
   return isBefore ? { ...turn, beforeMs: beforeMs + ms } : turn;
 }

@@ -1,7 +1,7 @@
 import { kubectlLine, talosctlLine } from '../../base/command-line.ts';
 import { describeTemporaryChanges, noTemporaryChanges } from '../../drain/temporary-changes.ts';
 import { isDownAfterTask } from '../kinds.ts';
-import { isDrainPlanned } from '../machine/installation.ts';
+import { formatNewSystem, isBeforeReboot, isDrainPlanned } from '../machine/installation.ts';
 import { getCurrentStep, getTaskAt } from '../machine/transitions.ts';
 import type { RunNodeState, RunPlanNode, RunState } from '../types.ts';
 import { isEmptied, listEmptied } from '../undo/undo-state.ts';
@@ -53,6 +53,14 @@ function describeRunningStep(state: RunState): readonly string[] {
   if (!step || !turn) return [];
   const { name } = turn.node;
   const talosctl = `talosctl ${step.action} of ${name}`;
+  if (isBeforeReboot(step)) {
+    const system = formatNewSystem(turn.node);
+    const status = step.install?.installed === 'yes' ? `has installed ${system}` : `goes on installing ${system}`;
+    return [
+      `${name} ${status}, and does not reboot by itself; its next boot starts ${system}`,
+      ...(isRunDrainingNode(state) ? [`if ${name} stays cordoned: ${kubectlLine('uncordon', name)}`] : []),
+    ];
+  }
   if (isRunDrainingNode(state)) {
     const uncordonCommand = kubectlLine('uncordon', name);
     return [`the drain stops, unless ${talosctl} has just started; if the node stays cordoned: ${uncordonCommand}`];

@@ -1,6 +1,6 @@
 import type { CurrentStep } from '../kinds/kind.ts';
 import { infoByAction } from '../kinds.ts';
-import { getCurrentStep, isInFinalCheck } from '../machine/transitions.ts';
+import { getCurrentStep, isFinishingUpgrade, isInFinalCheck, isStopped } from '../machine/transitions.ts';
 import { describeStepCondition } from '../overview/condition-text.ts';
 import { isGoingOn } from '../stop/remedies.ts';
 import type { RunNodeState, RunPlanNode, RunState, StepAttempt } from '../types.ts';
@@ -50,7 +50,7 @@ function describeTalosctlStatus(talosctl: string, { ticket }: StepAttempt, { ste
     return [`${talosctl} was never started`, reasons.join('; ')].filter(Boolean).join(': ');
   }
   if (step.end === null) {
-    return step.isStarted ? `${talosctl} was still running` : `unknown whether ${talosctl} is running`;
+    return step.isStarted || step.install ? `${talosctl} was still running` : `unknown whether ${talosctl} is running`;
   }
   return step.end.kind === 'code' ? `${talosctl} exited with code ${step.end.code}` : `unknown how ${talosctl} exited`;
 }
@@ -79,6 +79,8 @@ function describeNodeChange(
 /** The text says explicitly if nothing was started, to reassure the user. */
 function describeHowRunContinues(before: RunState, now: RunState): readonly string[] {
   const name = now.plan.nodes[now.at]?.name ?? '';
+  if (isFinishingUpgrade(now) && !isStopped(now) && now.phase !== 'working')
+    return [`${name} reboots only after new checks and your confirmation`];
   switch (now.phase) {
     case 'preparing':
       return [

@@ -1,7 +1,9 @@
 import type { PlannedCommand } from '../../preflight/plan.ts';
+import { getCall } from '../../preflight/split-upgrade.ts';
 import { summarizeBlockers } from '../../storage/blockers.ts';
 import { runChoices } from '../choices/choices.ts';
 import { infoByAction } from '../kinds.ts';
+import { isBeforeReboot } from '../machine/installation.ts';
 import { initRunState, replayRunEvent } from '../machine/state-machine.ts';
 import { getCurrentStep } from '../machine/transitions.ts';
 import { describeRunPhase } from '../overview/run-text.ts';
@@ -96,7 +98,7 @@ function toCommandRecord(transition: StateTransition, asked: PendingConfirmation
     at: before.at,
     action,
     direction,
-    command,
+    command: getCall(command, 'install'),
     confirmedAt: transition.at,
     typed: event.typed,
     does: asked?.does ?? [],
@@ -109,10 +111,29 @@ function toCommandRecord(transition: StateTransition, asked: PendingConfirmation
   };
 }
 
-function getCommandUpdate({ at, event }: StateTransition): Partial<CommandRecord> {
-  if (event.type === 'started') return { startedAt: at };
-  if (event.type === 'step ended') return { endedAt: at, end: event.end, installed: event.installed };
-  return event.type === 'not started' ? { neverStarted: event.reason } : {};
+function getCommandUpdate({ at, event, after }: StateTransition): Partial<CommandRecord> {
+  if (event.type === 'started' || event.type === 'install started') return { startedAt: at };
+  if (event.type === 'step ended' || event.type === 'install ended')
+    return { endedAt: at, end: event.end, installed: event.installed };
+  return event.type === 'not started' && after.step?.ticket !== event.ticket ? { neverStarted: event.reason } : {};
+}
+
+/** The second part of a command gets a record of its own, once it is known to have started. */
+function withRebootRecord(
+  commands: readonly CommandRecord[],
+  { before, after: { step } }: StateTransition,
+): readonly CommandRecord[] {
+  const install = commands.at(-1);
+  if (
+    !install ||
+    !isBeforeReboot(before.step) ||
+    !step?.isStarted ||
+    step.ticket !== install.ticket ||
+    step.withheldReboot
+  )
+    return commands;
+  const unfinished = { does: [], warnings: [], startedAt: null, endedAt: null, end: null };
+  return [...commands, { ...install, ...unfinished, action: 'reboot', command: getCall(step.command, 'reboot') }];
 }
 
 function applyTransition(commands: readonly CommandRecord[], transition: StateTransition): readonly CommandRecord[] {
@@ -121,7 +142,9 @@ function applyTransition(commands: readonly CommandRecord[], transition: StateTr
   const { event } = transition;
   const ticket = 'ticket' in event && 'address' in event ? event.ticket : null;
   const change = getCommandUpdate(transition);
-  return commands.map((one) => (one.ticket === ticket ? { ...one, ...change } : one));
+  const all = withRebootRecord(commands, transition);
+  const last = all.findLast((one) => one.ticket === ticket);
+  return all.map((one) => (one === last ? { ...one, ...change } : one));
 }
 
 const isStepOver = (state: string | undefined): boolean =>
@@ -154,6 +177,9 @@ function describeNewFindings(before: StopDiagnosis | undefined, { cause, crash }
   return parts.length === 0 ? null : parts.join('; ');
 }
 
+const nameNextCall = ({ step }: RunState): string =>
+  step?.install?.end ? 'reboot' : infoByAction[step?.action ?? 'upgrade'].noun;
+
 /** Returns null if the event is already covered by the command records or reflects no decision. */
 function describeIncident({ event, before, after }: StateTransition): string | null {
   const name = getCurrentStep(before)?.node.name ?? 'the run';
@@ -168,7 +194,8 @@ function describeIncident({ event, before, after }: StateTransition): string | n
     case 'chosen':
       return `${describeChoice(event.choice, name, after)}, as chosen`;
     case 'not started':
-      return `talosctl ${infoByAction[before.step?.action ?? 'upgrade'].noun} of ${name} was not started: ${event.reason}`;
+      return `talosctl ${nameNextCall(before)} of ${name} was not started: ${event.reason}`;
+    case 'install ended':
     case 'step ended':
       return event.errors ? `${name}: talosctl reported: ${event.errors.join('; ')}` : null;
     case 'time is up':

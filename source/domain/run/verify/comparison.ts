@@ -11,7 +11,14 @@ import {
 } from '../../judge/findings.ts';
 import type { NodeBaseline } from '../../judge/types.ts';
 import { infoByAction, isDownAfterTask } from '../kinds.ts';
-import { getCurrentStep, getTaskAt, goToNextPhase, isStopped, resumeWatchingNode } from '../machine/transitions.ts';
+import {
+  getCurrentStep,
+  getTaskAt,
+  goToNextPhase,
+  isFinishingUpgrade,
+  isStopped,
+  resumeWatchingNode,
+} from '../machine/transitions.ts';
 import type {
   ExcusedItem,
   RunNodeRef,
@@ -92,7 +99,7 @@ const listNodesKeptAway = ({ plan, nodes }: RunState): readonly RunPlanNode[] =>
 export function isComparisonDue(run: RunState, moment: ComparisonMoment): boolean {
   if (moment === 'end') return true;
   const earlierStarts = (getCurrentStep(run)?.nodeState.starts ?? 0) - (moment === 'check' ? 0 : 1);
-  const isRepair = earlierStarts > 0 && getCurrentStep(run)?.task.kind !== 'apply';
+  const isRepair = earlierStarts > 0 && getCurrentStep(run)?.task.kind !== 'apply' && !isFinishingUpgrade(run);
   const hasHistory = isDuringDrain(moment)
     ? hasNodeToTry(run) || Boolean(run.temporary?.pods.length)
     : run.nodes.slice(0, run.at).some(({ starts }) => starts > 0) || isPodWatchDue(run, moment);

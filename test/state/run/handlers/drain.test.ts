@@ -3,6 +3,7 @@ import type { RunPlanNode, StepAttempt } from '../../../../source/domain/run/typ
 import { createMemoryRecord } from '../../../../source/state/drain/change-keeper.ts';
 import type { HandlerOptions } from '../../../../source/state/run/effect-handlers.ts';
 import { before } from '../../../domain/run/run-lab.ts';
+import { withoutInstall } from '../../../helpers/drain-callbacks.ts';
 import { permit } from '../../../helpers/gate.ts';
 import { passUntil, startHandlerLab } from '../../../helpers/handler-lab.ts';
 
@@ -38,6 +39,7 @@ async function drain(evictPods: HandlerOptions['evictPods'], cordoned = false) {
         notify: lab.notify,
         warn: () => {},
         blocker: async () => null,
+        ...withoutInstall,
         awaitMoved: async () => null,
       },
       new AbortController().signal,
@@ -106,6 +108,7 @@ describe('a drain with a forecast', () => {
       notify: lab.notify,
       warn: () => {},
       blocker: async () => null,
+      ...withoutInstall,
       awaitMoved,
     };
     const reason = await passUntil(lab.handlers.drain(state, node, callbacks, new AbortController().signal), 1000);

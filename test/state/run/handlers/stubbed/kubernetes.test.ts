@@ -10,6 +10,7 @@ import { abortedMessage } from '../../../../../source/state/run/handlers/read.ts
 import { AppError } from '../../../../../source/text/errors.ts';
 import { before, runPlan } from '../../../../domain/run/run-lab.ts';
 import { homelabNodes } from '../../../../helpers/cluster.ts';
+import { withoutInstall } from '../../../../helpers/drain-callbacks.ts';
 import { permit } from '../../../../helpers/gate.ts';
 import { denied, failingContact, homelabNode, ok, readAt } from '../../../../helpers/nodes.ts';
 import { type InputOptions, quietKubernetes, talosctl } from '../../../../helpers/plans.ts';
@@ -78,6 +79,7 @@ describe('a drain', () => {
       notify: vi.fn(),
       warn: vi.fn(),
       blocker: vi.fn().mockResolvedValue(null),
+      ...withoutInstall,
       awaitMoved: vi.fn().mockResolvedValue(null),
     };
     const drain = (own: StateBeforeStep | null = { ...before, isDrainedFirst: true }, until = signal) =>

@@ -1,0 +1,46 @@
+import { compareVersions } from '../talos/versions.ts';
+import { getUpgradeDrainMode } from './drain-mode.ts';
+import type { PlannedCommand } from './plan.ts';
+
+// One talosctl call that installs and then reboots can only be raced. With two, no reboot comes unless we start it.
+
+const isAtLeast = (version: string, first: string): boolean => compareVersions(version, first) >= 0;
+
+/** The flag came with 1.14.0-beta.0, and was backported. */
+const hasNoRebootFlag = (talosctl: string): boolean =>
+  isAtLeast(talosctl, 'v1.14.0-beta.0') || (isAtLeast(talosctl, 'v1.13.7') && !isAtLeast(talosctl, 'v1.14.0-0'));
+
+/** For an older node, talosctl falls back to the legacy API, which ignores the flag and reboots (its upgrade.go). */
+const hasLifecycleApi = (node: string): boolean => isAtLeast(node, 'v1.13.0-beta.0');
+
+/** Adds the `parts` to an upgrade, if both versions allow that. */
+export function splitUpgrade(
+  planned: PlannedCommand,
+  nodeVersion: string,
+  talosctlVersion: string | null,
+): PlannedCommand {
+  const { command } = planned;
+  const canSplit = talosctlVersion !== null && hasNoRebootFlag(talosctlVersion) && hasLifecycleApi(nodeVersion);
+  if (!canSplit || getUpgradeDrainMode(command) === 'node') return planned;
+  function copy(flag: string, ...as: readonly string[]): readonly string[] {
+    const at = command.indexOf(flag);
+    return at < 0 ? [] : [...as, ...command.slice(at + 1, at + 2)];
+  }
+  const progress = ['--progress', 'plain'];
+  const install = ['upgrade', ...copy('--image', '--image'), '--no-reboot', ...progress];
+  const reboot = [
+    'reboot',
+    ...copy('--reboot-mode', '--mode'),
+    ...progress,
+    ...copy('--drain-timeout', '--drain', '--drain-timeout'),
+  ];
+  return { ...planned, parts: { install, reboot } };
+}
+
+/** A command without parts is its own only call. */
+export const getCall = ({ parts, ...whole }: PlannedCommand, part: 'install' | 'reboot'): PlannedCommand =>
+  parts ? { ...whole, command: parts[part] } : whole;
+
+/** The talosctl calls that run for a command, in order. */
+export const listCalls = (command: PlannedCommand): readonly PlannedCommand[] =>
+  command.parts ? [getCall(command, 'install'), getCall(command, 'reboot')] : [command];
