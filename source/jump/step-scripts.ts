@@ -116,16 +116,11 @@ const stopStepScript = `
 [ -s "$1/pid" ] || sleep 1
 [ -e "$1/exit" ] && exit 0
 p=$(cat "$1/pid")
-kill -TERM "$p" 2>/dev/null || kill -TERM "\${p#-}" || exit 1
-for i in 1 2 3 4 5; do
-  sleep 1
-  kill -0 "$p" 2>/dev/null || exit 0
-done
-kill -KILL "$p"`;
+kill -KILL "$p" 2>/dev/null || kill -KILL "\${p#-}"`;
 
 /**
  * The command kills the program but not its supervisor. If the program has its own process group, its children are
- * killed too.
+ * killed too. run-step/end-step.ts explains why SIGTERM would not do.
  */
 export const buildStopStepCommand = (step: string): string => buildScriptCommand(stopStepScript, [getStepFolder(step)]);
 

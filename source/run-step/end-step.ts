@@ -1,14 +1,22 @@
+import { writeFileSync } from 'node:fs';
 import { tryReadJson } from './durable-files.ts';
 import { getProcessStatus } from './process-identity.ts';
 import { findWriterPids, getStepFiles, readStepState, type StepCommand, type StepState } from './step-state.ts';
 
-/** talosctl gets this long to exit after SIGTERM. It is then killed, because a hung process may never exit. */
-const killDelayMs = 5000;
 /** After SIGKILL, this is how long to wait for the process to end and for the supervisor to record that. */
 const exitTimeoutMs = 5000;
 /** This applies if talosctl runs on a jump host and is killed there (jump/step-scripts.ts). */
 const remoteExitTimeoutMs = 12_000;
 const pollIntervalMs = 50;
+
+/** The file is empty and not synced, so that a full or slow disk does not delay the stop. */
+function recordStop(folder: string): void {
+  try {
+    writeFileSync(getStepFiles(folder).stopped, '', { mode: 0o600 });
+  } catch {
+    // The stop matters more than its record.
+  }
+}
 
 /** Signals talosctl and all its children. Returns false if there is no process to signal. */
 function signalStep(folder: string, name: 'SIGTERM' | 'SIGKILL'): boolean {
@@ -18,6 +26,7 @@ function signalStep(folder: string, name: 'SIGTERM' | 'SIGKILL'): boolean {
   // The PID is checked just before signalling, as PIDs are reused. Negated, it addresses talosctl's process group.
   const isAlive = child !== null && getProcessStatus(child) === 'alive';
   const pids = isAlive ? [-child.pid] : findWriterPids(getStepFiles(folder).stdout);
+  if (pids.length > 0) recordStop(folder);
   for (const pid of pids) {
     try {
       process.kill(pid, name);
@@ -47,9 +56,9 @@ function waitForStepEnd(folder: string, timeoutMs: number): Promise<StepState> {
  * @returns the resulting state, which is still `running` if the process is out of reach, e.g. on another machine
  */
 export async function terminateStep(folder: string): Promise<StepState> {
-  if (!signalStep(folder, 'SIGTERM')) return readStepState(folder);
   const { isElsewhere: isRemote = false } = (tryReadJson(getStepFiles(folder).begun) as StepCommand | null) ?? {};
-  const state = await waitForStepEnd(folder, isRemote ? remoteExitTimeoutMs : killDelayMs);
-  if (isRemote || state.kind !== 'running' || !signalStep(folder, 'SIGKILL')) return state;
-  return waitForStepEnd(folder, exitTimeoutMs);
+  // talosctl 1.13 may take an installation that SIGTERM cancels for finished, and reboot the node in the middle of it.
+  // Only the relay gets SIGTERM, which makes it kill talosctl on the jump host.
+  if (!signalStep(folder, isRemote ? 'SIGTERM' : 'SIGKILL')) return readStepState(folder);
+  return waitForStepEnd(folder, isRemote ? remoteExitTimeoutMs : exitTimeoutMs);
 }

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readlinkSync, realpathSync, statSync } from 'node:fs';
 import path from 'node:path';
-import type { TalosctlExit } from '../domain/run/types.ts';
+import type { RecordedExit } from '../domain/run/machine/progress.ts';
 import { moveFile, tryReadJson } from './durable-files.ts';
 import { getProcessStatus, type ProcessIdentity, parseProcessIdentity } from './process-identity.ts';
 
@@ -37,6 +37,8 @@ export interface StepFiles {
   /** Holds talosctl's process identity. */
   readonly child: string;
   readonly exit: string;
+  /** Exists once talos-tui has sent its signal. */
+  readonly stopped: string;
   readonly stdout: string;
   readonly stderr: string;
   /** Holds errors of the supervisor itself. */
@@ -52,6 +54,7 @@ export function getStepFiles(folder: string): StepFiles {
     supervisor: at('supervisor.json'),
     child: at('child.json'),
     exit: at('exit.json'),
+    stopped: at('stopped'),
     stdout: at('stdout'),
     stderr: at('stderr'),
     supervisorErrors: at('supervisor.log'),
@@ -65,15 +68,24 @@ export type StepState =
   /** `child` is null if its PID has not been recorded yet, or never will be. */
   | { readonly kind: 'running'; readonly child: ProcessIdentity | null }
   /** An `unknown` end means that talosctl is not running and left no record. Only the cluster shows the result. */
-  | { readonly kind: 'ended'; readonly end: TalosctlExit }
+  | { readonly kind: 'ended'; readonly end: RecordedExit }
   /** The step has definitely never run, and never will. */
   | { readonly kind: 'not started'; readonly reason: string };
+
+/** 128 + SIGKILL */
+const killedExitCode = 137;
+
+/** With any other exit code, talosctl had ended before our signal reached it. */
+function toEndedState(files: StepFiles, end: RecordedExit): StepState {
+  const isStopped = (end.kind === 'unknown' || end.code === killedExitCode) && existsSync(files.stopped);
+  return { kind: 'ended', end: isStopped ? { ...end, isStopped } : end };
+}
 
 /** Returns null if the supervisor's record is missing or invalid. */
 function readExitRecord(files: StepFiles): StepState | null {
   const exit = tryReadJson(files.exit) as Partial<StepExit> | null;
   if (exit?.kind === 'code' && Number.isInteger(exit.code)) {
-    return { kind: 'ended', end: { kind: 'code', code: Number(exit.code) } };
+    return toEndedState(files, { kind: 'code', code: Number(exit.code) });
   }
   if (exit?.kind === 'not started') return { kind: 'not started', reason: String(exit.reason) };
   return null;
@@ -125,7 +137,7 @@ export function readStepState(folder: string): StepState {
   const child = parseProcessIdentity(tryReadJson(files.child));
   if (isRunning(files, child)) return { kind: 'running', child };
   // The step may have ended since the first check.
-  return readExitRecord(files) ?? { kind: 'ended', end: { kind: 'unknown' } };
+  return readExitRecord(files) ?? toEndedState(files, { kind: 'unknown' });
 }
 
 /**

@@ -71,10 +71,18 @@ it.concurrent('prints each output of a step once if the connection breaks before
   context.expect({ stdout, stderr, code }).toEqual({ stdout: 'result\n', stderr: 'progress\n', code: 3 });
 });
 
-it.concurrent('passes a stop on to a local talosctl, and waits for its exit code', async (context) => {
-  const script = 'trap "exit 5" TERM; echo started; while kill -0 $PPID; do sleep 0.1; done';
-  const { relay } = startRelay('', ['sh', '-c', script, '-e', '127.0.0.1'], context, 'forward');
-  await once(relay.stdout, 'data');
-  relay.kill('SIGTERM');
-  context.expect(await once(relay, 'exit')).toEqual([5, null]);
-});
+it.concurrent.for(['forward', 'remote'] as const)(
+  'kills talosctl at a stop, without a SIGTERM: %s',
+  async (mode, context) => {
+    const script = 'trap "exit 5" TERM; echo started; while kill -0 $PPID; do sleep 0.1; done';
+    const { relay } = startRelay(
+      '#!/bin/sh\nfor line; do :; done\nexec sh -c "$line"',
+      ['sh', '-c', script, '-e', '127.0.0.1'],
+      context,
+      mode,
+    );
+    await once(relay.stdout, 'data');
+    relay.kill('SIGTERM');
+    context.expect(await once(relay, 'exit')).toEqual([137, null]);
+  },
+);

@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { terminateStep } from '../../source/run-step/end-step.ts';
 import { getProcessIdentity } from '../../source/run-step/process-identity.ts';
@@ -9,8 +9,8 @@ import { openStepLab, type StepLab } from '../helpers/step-lab.ts';
 let lab: StepLab;
 afterEach(() => lab.remove());
 
-async function begin(environment?: Readonly<Record<string, string>>): Promise<void> {
-  lab = openStepLab(environment);
+async function begin(): Promise<void> {
+  lab = openStepLab();
   await startStep(lab.folder, lab.command);
   await lab.untilWaiting();
 }
@@ -23,14 +23,31 @@ async function killSupervisorAndTalosctl(): Promise<void> {
 const unknown = { kind: 'ended', end: { kind: 'unknown' } };
 
 describe('terminateStep', () => {
-  it('terminates talosctl, and returns the exit code recorded by the supervisor', async () => {
+  it('kills talosctl without a SIGTERM, and records for a resume that the signal was ours', async () => {
     await begin();
-    expect(await terminateStep(lab.folder)).toEqual({ kind: 'ended', end: { kind: 'code', code: 143 } });
+    const stopped = { kind: 'ended', end: { kind: 'code', code: 137, isStopped: true } };
+    expect(await terminateStep(lab.folder)).toEqual(stopped);
+    expect(withdrawPendingStep(lab.folder)).toEqual(stopped);
   });
 
-  it('kills a talosctl that ignores SIGTERM', async () => {
-    await begin({ STUBBORN: 'yes' });
+  it("does not claim somebody else's kill", async () => {
+    await begin();
+    process.kill(lab.identity('child').pid, 'SIGKILL');
+    await lab.untilState('ended');
     expect(await terminateStep(lab.folder)).toEqual({ kind: 'ended', end: { kind: 'code', code: 137 } });
+  });
+
+  it('does not claim an exit that came before the signal', async () => {
+    await begin();
+    writeFileSync(getStepFiles(lab.folder).stopped, '');
+    lab.letGo();
+    expect(await lab.untilState('ended')).toEqual({ kind: 'ended', end: { kind: 'code', code: 7 } });
+  });
+
+  it('kills talosctl even if that cannot be recorded', async () => {
+    await begin();
+    mkdirSync(getStepFiles(lab.folder).stopped);
+    expect(await terminateStep(lab.folder)).toMatchObject({ end: { code: 137 } });
   });
 
   it('never kills the local proxy of a jump host talosctl, which would keep running unobserved', async () => {
@@ -47,7 +64,7 @@ describe('terminateStep', () => {
   it('terminates a talosctl whose supervisor has died', async () => {
     await begin();
     process.kill(lab.identity('supervisor').pid, 'SIGKILL');
-    expect(await terminateStep(lab.folder)).toEqual(unknown);
+    expect(await terminateStep(lab.folder)).toEqual({ kind: 'ended', end: { kind: 'unknown', isStopped: true } });
   });
 
   it('does nothing if the step has already ended', async () => {

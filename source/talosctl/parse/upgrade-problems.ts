@@ -19,6 +19,7 @@ interface RawProblem {
 export interface UpgradeProblemCollector {
   /** `wasBegun` is false if the node has not been touched yet. */
   add(kind: ReportedProblemKind, text: string, wasBegun: boolean): void;
+  has(kind: ReportedProblemKind): boolean;
   /** Appends a continuation line to the error that was added last. */
   appendContinuation(text: string): void;
   all(): readonly ReportedProblem[];
@@ -44,6 +45,17 @@ export function classifyUpgradeProblem(text: string): ReportedProblemKind {
   const matched = problemKindRules.find(([pattern]) => pattern.test(text));
   if (matched) return matched[1];
   return classifyFailure(text).connection ? 'connection' : 'other';
+}
+
+/**
+ * A signal fails whatever talosctl does next. A drain then reports "global timeout reached", or fails before it has
+ * begun. Only the installer's own failure and a cordon that is left are still news.
+ */
+export function isCausedBySignal(text: string, isSignalled: boolean): boolean {
+  const kind = classifyUpgradeProblem(text);
+  return isSignalled
+    ? kind !== 'install' && kind !== 'uncordon'
+    : kind === 'drain' && text.includes('context canceled');
 }
 
 /** An old boot partition may have been sized for smaller images (siderolabs/talos#12551). */
@@ -91,10 +103,6 @@ function formatImageError(text: string): string {
   return image === undefined ? unwrapErrorText(text) : `cannot pull ${image}: ${reason}`;
 }
 
-/** If talosctl was killed during the drain, the error says nothing about the pods. */
-const isInterruptedDrain = ({ kind, text }: RawProblem): boolean =>
-  kind === 'drain' && text.includes('context canceled');
-
 /**
  * kubectl's drain (k8s.io/kubectl, pkg/drain/drain.go) names pods as `error when evicting pods/"web" -n "default": …`
  * or `error when waiting for pod "web" in namespace "default" to terminate: …`. One line may contain several.
@@ -120,7 +128,6 @@ function describeDrainTimeout(text: string): string | null {
 
 function formatProblemMessage(recorded: RawProblem): string {
   const { kind, text } = recorded;
-  if (isInterruptedDrain(recorded)) return 'it was killed while draining the node';
   if (kind === 'configuration') return text.slice(0, maxRefusalLength);
   const installer = installerFailurePattern.exec(text)?.[1];
   if (installer !== undefined) return `the installer failed: ${installer}`.slice(0, maxMessageLength);
@@ -130,7 +137,6 @@ function formatProblemMessage(recorded: RawProblem): string {
 
 function getProblemHint(recorded: RawProblem): string | null {
   const { kind, text } = recorded;
-  if (isInterruptedDrain(recorded)) return getHintsByKind().aborted;
   if (/no space left on device/.test(text)) return getBootSpaceHint();
   if (isInstallerFailure(text)) return kernelLogHint;
   return kind === 'connection' ? classifyFailure(text).hint : getHintsByKind()[kind];
@@ -147,6 +153,7 @@ export function createProblemCollector(): UpgradeProblemCollector {
         recorded.push({ kind, text, wasBegun });
       }
     },
+    has: (kind) => recorded.some((known) => known.kind === kind),
     appendContinuation(text) {
       const last = recorded.at(-1);
       if (last) recorded[recorded.length - 1] = { ...last, text: `${last.text} ${text}`.slice(0, maxErrorTextLength) };

@@ -3,7 +3,12 @@ import { sanitizeMessage } from '../../text/sanitize.ts';
 import { createClientLineHandlers, createNodeLineHandlers } from './upgrade-handlers.ts';
 import { createInstallerOutputFilter } from './upgrade-installer.ts';
 import { parseInstallerLine, parseUpgradeLine, type UpgradeLine } from './upgrade-lines.ts';
-import { classifyUpgradeProblem, createEvictionTracker, createProblemCollector } from './upgrade-problems.ts';
+import {
+  classifyUpgradeProblem,
+  createEvictionTracker,
+  createProblemCollector,
+  isCausedBySignal,
+} from './upgrade-problems.ts';
 import {
   addUpgradeProblem,
   createUpgradeStepTracker,
@@ -37,6 +42,9 @@ function createGeneralLineHandlers(
   state: UpgradeParserState,
   startedAt: number,
 ): UpgradeLineHandlers<'legacy' | 'aborted' | 'error'> {
+  function aborted(): void {
+    state.problems.add('aborted', 'stopped by a signal', hasTouchedNode(state));
+  }
   return {
     legacy() {
       // talosctl prints this line before it touches the node, so a later match must be other output and is ignored.
@@ -44,10 +52,9 @@ function createGeneralLineHandlers(
       state.generation = 'legacy';
       state.steps = createUpgradeStepTracker({ ...state.command, generation: 'legacy' }, startedAt);
     },
-    aborted() {
-      state.problems.add('aborted', 'stopped by a signal', hasTouchedNode(state));
-    },
+    aborted,
     error({ text }, at) {
+      if (isCausedBySignal(text, state.problems.has('aborted'))) return aborted();
       const isRepeated = /upgrade failed with exit code/.test(text) && state.steps.hasEnded('install');
       if (!isRepeated) addUpgradeProblem(state, text);
       failStepForError(state, text, at);

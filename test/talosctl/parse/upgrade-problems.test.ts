@@ -3,6 +3,7 @@ import {
   classifyUpgradeProblem,
   createEvictionTracker,
   createProblemCollector,
+  isCausedBySignal,
 } from '../../../source/talosctl/parse/upgrade-problems.ts';
 
 const problemOf = (text: string, wasBegun = false) => {
@@ -70,12 +71,18 @@ describe('an error of talosctl', () => {
     expect(problemOf('locked')?.hint).toBeNull();
   });
 
-  it('blames no pod if talosctl was ended while it drained the node', () => {
-    const ended =
-      'error draining node "m1": [error when evicting pods/"web" -n "default": client rate limiter Wait returned an error: context canceled]';
-    const problem = problemOf(ended);
-    expect(problem).toMatchObject({ kind: 'drain', message: 'it was killed while draining the node' });
-    expect(problem?.hint).toContain('left cordoned');
+  it.each([
+    [
+      'error draining node "m1": error when evicting pods/"web" -n "default": global timeout reached: 5m0s',
+      true,
+      false,
+    ],
+    ['error creating Kubernetes client for drain: context canceled', true, true],
+    ['failed to pull image: context canceled', true, false],
+    ['error uncordoning node "m1": nodes "m1" not found', false, false],
+    ['upgrade failed with exit code 1', false, false],
+  ])('%s is put down to a reported signal: %s, and to an unreported one: %s', (text, ...expected) => {
+    expect([isCausedBySignal(text, true), isCausedBySignal(text, false)]).toEqual(expected);
   });
 
   it('is deduplicated, truncated, and joined with its continuation line', () => {

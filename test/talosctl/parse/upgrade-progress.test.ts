@@ -156,11 +156,8 @@ describe.each([
   [
     'v1.13.3',
     'upgrade-killed-in-drain',
-    `pull done, install done, drain failed, ${ahead}, uncordon waiting`,
-    [
-      { kind: 'aborted', isRefusal: false },
-      { kind: 'drain', isRefusal: false },
-    ],
+    `pull done, install done, drain not seen, ${ahead}, uncordon waiting`,
+    [{ kind: 'aborted', isRefusal: false }],
   ],
   [
     'v1.13.3',
@@ -261,14 +258,14 @@ describe('a drain that does not end', () => {
 
   it.each([
     ['upgrade-drain-blocked', /would exceed context deadline$/],
-    ['upgrade-killed-in-drain', /^global timeout reached: 5m0s$/],
+    ['upgrade-killed-in-drain', null],
   ])('names the pod in %s', (scenario, reason) => {
     expect(toldBy('v1.13.3', scenario, 'upgrade').evictions).toEqual([
       {
         namespace: 'default',
         name: 'web-6d4cf56db6-00002',
         since: 1000,
-        reason: expect.stringMatching(reason),
+        reason: reason && expect.stringMatching(reason),
       },
     ]);
   });
@@ -288,7 +285,7 @@ describe('a drain that does not end', () => {
     const progress = reported(
       upgrade,
       ...lines(`${node}: pulled image i`, `${node}: upgrade completed`, 'm1: cordoning node'),
-      ...lines('m1: uncordoning node', 'm1: node uncordoned', 'error draining node "m1": context canceled'),
+      ...lines('m1: uncordoning node', 'm1: node uncordoned', 'error draining node "m1": context deadline exceeded'),
     );
     expect(statesOf(progress)).toBe(`pull done, install done, drain failed, ${ahead}, uncordon done`);
   });

@@ -152,9 +152,23 @@ export function inferInstallStatus(progress: ReportedProgress, action: RunAction
     : inferClientInstallStatus(progress, install, end);
 }
 
-/** A talosctl that a signal stops while it waits for the node exits with 0, which is no success. */
-export const interpretExit = ({ problems }: ReportedProgress, end: TalosctlExit): TalosctlExit =>
-  isSuccessfulExit(end) && problems.some(({ kind }) => kind === 'aborted') ? { kind: 'unknown' } : end;
+/** `isStopped` means that talos-tui has killed talosctl. */
+export type RecordedExit = TalosctlExit & { readonly isStopped?: boolean | undefined };
+
+/** Whether talosctl was still pulling, installing or draining, so that the node stays up without it. */
+function isNodeStayingUp(progress: ReportedProgress): boolean {
+  const hasOwnWork = progress.generation === 'client-driven' && progress.steps.length > 0;
+  return hasOwnWork && (getStepState(progress, 'reboot') ?? 'waiting') === 'waiting';
+}
+
+/**
+ * If a signal stops talosctl after its request, the node may still carry that out, so the exit code says nothing. After
+ * somebody else's SIGTERM, it is even 0.
+ */
+export function interpretExit(progress: ReportedProgress, end: RecordedExit): RecordedExit {
+  if (end.isStopped) return isNodeStayingUp(progress) ? end : { kind: 'unknown', isStopped: true };
+  return isSuccessfulExit(end) && progress.problems.some(({ kind }) => kind === 'aborted') ? { kind: 'unknown' } : end;
+}
 
 /** Whether talosctl disappeared during the drain. It has not requested the reboot, and nothing else will. */
 export function isInterruptedInDrain({ generation, steps }: ReportedProgress, end: TalosctlExit): boolean {

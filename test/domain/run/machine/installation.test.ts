@@ -39,6 +39,17 @@ describe('a talosctl that is cut off', () => {
     expect(inferInstallStatus(parse(`${text}\n`), 'upgrade', exit(1))).toBe(status);
   });
 
+  it('by our kill leaves the result open only if it may have requested the reboot', () => {
+    const killed = { ...exit(137), isStopped: true };
+    const open = { kind: 'unknown', isStopped: true };
+    expect(interpretExit(parse(''), killed)).toEqual(killed);
+    expect(interpretExit(parse('10.77.0.14: upgrade completed\n'), killed)).toEqual(open);
+    for (const action of ['upgrade', 'reboot', 'shutdown', 'apply'] as const) {
+      const drivenByNode = createUpgradeProgressParser(getCommandTraits(action, []), 0).progress();
+      expect(interpretExit(drivenByNode, killed)).toEqual(open);
+    }
+  });
+
   it('has not succeeded, although it exits with 0', () => {
     expect(interpretExit(parse(signal), exit(0))).toEqual({ kind: 'unknown' });
     expect(interpretExit(parse(signal), exit(1))).toEqual(exit(1));
