@@ -14,12 +14,14 @@ import type { ActionPlan, ActionRequest, ActionStep } from '../../domain/actions
 import { toCanonicalHost } from '../../domain/base/address.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { describeReleasedPods } from '../../domain/drain/temporary-changes.ts';
+import { describeUnknownInstaller, findInstallerBlocker } from '../../domain/preflight/running-installer.ts';
 import type { KubernetesReport } from '../../domain/preflight/survey.ts';
 import { assessLease } from '../../domain/run/machine/lease.ts';
 import type { RequestOptions } from '../../talosctl/reading.ts';
 import type { GatedChange } from '../change-gate.ts';
 import { resolveTarget } from '../find-machine.ts';
 import { createKubernetesReader } from '../preflight/call-kubernetes.ts';
+import { readInstallerStatus } from '../preflight/read-installer.ts';
 import { findStaleEtcdListBlocker, refreshLiveData } from '../preflight/read-live.ts';
 import { withClusterFact } from '../preflight/survey-store.ts';
 import { selectMembers, selectNodes } from '../selectors.ts';
@@ -165,6 +167,20 @@ async function warnOfReleasedPods(
   return 'problem' in pods ? [] : describeReleasedPods(pods);
 }
 
+/** A wipe restarts the machine. */
+async function checkInstallerBeforeWipe(
+  options: ActionDependencies,
+  address: string,
+  name: string,
+  signal: AbortSignal,
+): Promise<BlockersAndWarnings> {
+  const status = await readInstallerStatus(options, address, true, signal);
+  return {
+    blocked: [findInstallerBlocker(status, name, true) ?? []].flat(),
+    warnings: status.kind === 'unknown' ? [describeUnknownInstaller(name, status.reason)] : [],
+  };
+}
+
 async function runLiveChecks(
   options: ActionDependencies,
   { request, step, signal, notify }: StepCheckInput,
@@ -173,7 +189,8 @@ async function runLiveChecks(
   const unread = await refreshLiveData(options, signal);
   if (unread !== null) return withoutWarnings([unread]);
   // The etcd checks are skipped for these actions, which must work without quorum, when members cannot be listed.
-  if (['service', 'wipe etcd', 'restore etcd'].includes(request.kind)) return withoutWarnings([]);
+  if (request.kind === 'wipe etcd') return checkInstallerBeforeWipe(options, request.address, step.word, signal);
+  if (['service', 'restore etcd'].includes(request.kind)) return withoutWarnings([]);
   // The etcd checks are skipped for actions that only change a Node object.
   if (!isNodeObjectAction(request)) {
     const unlisted = [findStaleEtcdListBlocker(options)].filter((reason) => reason !== null);

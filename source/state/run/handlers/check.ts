@@ -1,6 +1,10 @@
-import { canInstallWithoutReboot } from '../../../domain/cluster/history/installations.ts';
 import { hasQuotedField } from '../../../domain/preflight/older-talos.ts';
 import type { PlannedCommand } from '../../../domain/preflight/plan.ts';
+import {
+  describeUnknownInstaller,
+  findInstallerBlocker,
+  type InstallerStatus,
+} from '../../../domain/preflight/running-installer.ts';
 import { getNodeSurvey, type PlanSurvey, surveyReadings } from '../../../domain/preflight/survey.ts';
 import { makeKeyedWarning } from '../../../domain/preflight/warning-keys.ts';
 import { infoByAction } from '../../../domain/run/kinds.ts';
@@ -16,6 +20,7 @@ import { getReadingTerms } from '../../../talosctl/readings/table.ts';
 import { toReadResults } from '../../batches.ts';
 import { resolveTarget, verifyMachineIdentity } from '../../find-machine.ts';
 import { raceWithAbort } from '../../pause.ts';
+import { readInstallerStatus } from '../../preflight/read-installer.ts';
 import { findStaleEtcdListBlocker, refreshLiveData } from '../../preflight/read-live.ts';
 import { withNodeFact } from '../../preflight/survey-store.ts';
 import { selectNodes } from '../../selectors.ts';
@@ -64,20 +69,26 @@ async function readGuardedValues(
   return null;
 }
 
-/** The installer of an earlier talosctl may still run. Only when it has exited does the default boot entry show it. */
-async function isInstallerRunning(
-  { feed, client }: HandlerOptions,
-  { address, image, fromVersion }: RunPlanNode,
-  signal: AbortSignal,
-): Promise<boolean> {
-  if (image === null || !canInstallWithoutReboot(fromVersion)) return false;
-  const result = await raceWithAbort(feed.request(address, client.readOne('isInstalling')), signal);
-  return result?.values.get(address) === true;
-}
-
 /** Whether the action is the upgrade or downgrade that was planned for the node. */
 const changesVersion = (node: RunPlanNode, action: RunAction): boolean =>
   action === 'upgrade' || isRollbackOfDowngrade(node);
+
+export async function checkInstaller(
+  options: HandlerOptions,
+  node: RunPlanNode,
+  action: RunAction,
+  signal: AbortSignal,
+): Promise<InstallerStatus & { readonly blocker: string | null }> {
+  if (!infoByAction[action].takesDown) return { kind: 'none', blocker: null };
+  const mayBeRepair = action !== 'upgrade';
+  const status = await readInstallerStatus(options, node.address, mayBeRepair, signal);
+  return { ...status, blocker: findInstallerBlocker(status, node.name, mayBeRepair) };
+}
+
+const listInstallerWarnings = (status: InstallerStatus, { address, name }: RunPlanNode) =>
+  status.kind === 'unknown'
+    ? [makeKeyedWarning('installer-unknown', address, describeUnknownInstaller(name, status.reason))]
+    : [];
 
 /** Reads the data needed to check a step. Returns an error message, or null on success. */
 async function readCheckData(
@@ -130,8 +141,9 @@ export async function runStepCheck(
   const known = selectNodes(options.cluster.getState().nodes);
   const state = withCurrentAddresses(initialState, known);
   const node = withCurrentAddress(planned, known);
-  if (await isInstallerRunning(options, node, signal))
-    return toBlockedResult(`an installer is running on ${node.name}; continue once it has finished`);
+  // The installer is read first, because the default boot entry is final only once that has exited.
+  const installer = await checkInstaller(options, node, action, signal);
+  if (installer.kind === 'running' && installer.blocker !== null) return toBlockedResult(installer.blocker);
   const readGuarded = () => readGuardedValues(options, node, signal);
   const [boot, unread] = await Promise.all([
     readBootId(options, node, signal),
@@ -148,6 +160,7 @@ export async function runStepCheck(
     const isBlocking = memberListError !== null && isMemberListRequired(state, node, input.etcd);
     const blocked = isBlocking ? [...rechecked.blocked, memberListError] : rechecked.blocked;
     const warnings = [
+      ...listInstallerWarnings(installer, node),
       ...(memberListError !== null && !isBlocking ? [makeKeyedWarning('members-stale', null, memberListError)] : []),
       ...('id' in boot
         ? []
@@ -167,7 +180,9 @@ export async function runStepCheck(
   const first = await check();
   const isQuoting = first.quotesField || hasQuotedField(first.checks);
   const result = isQuoting ? await options.locateFields().then(check) : first;
-  return blocker === null ? result : { ...result, blocked: [...result.blocked, blocker] };
+  // Any other blocker explains better why the node cannot be read.
+  const last = blocker ?? (result.blocked.length === 0 ? installer.blocker : null);
+  return last === null ? result : { ...result, blocked: [...result.blocked, last] };
 }
 
 /** Returns the result with a command that can reach only this machine. */

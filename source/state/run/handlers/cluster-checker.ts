@@ -26,6 +26,7 @@ import { selectEtcd, selectNodes } from '../../selectors.ts';
 import type { ControlPlaneReader } from '../../upgrade-k8s/control-plane-reader.ts';
 import type { EffectHandlers, HandlerOptions, StepCheckResult } from '../effect-handlers.ts';
 import type { RunImagePuller } from './app-images.ts';
+import { checkInstaller } from './check.ts';
 import type { Comparer } from './comparer.ts';
 import { findKubernetesNodeName, getNodeObjectName } from './cordon.ts';
 import { getCurrentPlanInput, refreshClusterFacts } from './read.ts';
@@ -57,6 +58,11 @@ function withDrain(
   return onlyCopies.length === 0 ? drained : { ...drained, before: { ...drained.before, onlyCopies } };
 }
 
+function getPlacement({ surveyStore }: HandlerOptions): Placement | undefined {
+  const { kubernetes } = surveyStore.getState().cluster;
+  return kubernetes.status === 'ok' ? kubernetes.value.placement : undefined;
+}
+
 export function createClusterChecker(
   options: HandlerOptions,
   planes: ControlPlaneReader,
@@ -67,11 +73,6 @@ export function createClusterChecker(
   const currentRun = (run: RunState): RunState => withCurrentAddresses(run, selectNodes(cluster.getState().nodes));
   const currentNode = (node: RunPlanNode): RunPlanNode =>
     withCurrentAddress(node, selectNodes(cluster.getState().nodes));
-
-  function getPlacement(): Placement | undefined {
-    const { kubernetes } = surveyStore.getState().cluster;
-    return kubernetes.status === 'ok' ? kubernetes.value.placement : undefined;
-  }
 
   const getName = (node: RunPlanNode): string => getNodeObjectName(options, node);
 
@@ -88,7 +89,7 @@ export function createClusterChecker(
     const run = currentRun(planned);
     const later = listRowWorkers(run).slice(1);
     if (later.length === 0 || isCoveredByRow(planned, found)) return found;
-    const placement = getPlacement();
+    const placement = getPlacement(options);
     const ahead = placement && mergeForecasts(later.flatMap((one) => forecastNode(run, placement, one, true)));
     return {
       ...found,
@@ -103,7 +104,7 @@ export function createClusterChecker(
     found: PendingConfirmation,
     failed: readonly FailedPull[],
   ): PendingConfirmation {
-    const placement = getPlacement();
+    const placement = getPlacement(options);
     if (!placement) return found;
     const forecast = withFailedPulls(forecastNode(run, placement, node, mayAwaitJobs(run, 0)), failed);
     const jobs =
@@ -145,9 +146,14 @@ export function createClusterChecker(
       if (upgrade && action === 'apply' && node.role !== 'worker') {
         return findApiRestartBlocker(upgrade, await planes.readAll(signal), currentNode(node));
       }
-      if (!isStepStoppingApiServer(run, node)) return null;
-      const servers = await planes.readServers(signal, run.step?.isStarted);
-      return findApiServerBlocker(currentRun(run), currentNode(node), selectEtcd(cluster.getState()), servers);
+      const [servers, installer] = await Promise.all([
+        isStepStoppingApiServer(run, node) ? planes.readServers(signal, run.step?.isStarted) : null,
+        // Once talosctl runs, the installer is its own.
+        run.step?.isStarted ? null : checkInstaller(options, currentNode(node), action, signal),
+      ]);
+      const server =
+        servers && findApiServerBlocker(currentRun(run), currentNode(node), selectEtcd(cluster.getState()), servers);
+      return server ?? installer?.blocker ?? null;
     },
     async compare(run, moment, isFresh, signal) {
       const comparison = await comparer.compare(currentRun(run), moment, isFresh, signal);

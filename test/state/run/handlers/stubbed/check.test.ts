@@ -67,19 +67,6 @@ describe('the check of a step', () => {
   });
 
   it.each([
-    [m1mac, true],
-    [{ ...m1mac, image: null }, false],
-    [{ ...m1mac, fromVersion: 'v1.12.6' }, false],
-  ])('blocks for a running installer if there can be one', async (node, isBlocked) => {
-    const lab = stubHandlers();
-    lab.responses.isInstalling = true;
-    const blocked = [expect.stringContaining('an installer is running')];
-    expect(await check(lab, 'reboot', node)).toMatchObject(
-      isBlocked ? { blocked, found: null, checks: [] } : { blocked: [] },
-    );
-  });
-
-  it.each([
     ['reboot', m1mac, ['kubernetes', 'apiServers'], 1],
     ['reboot', worker, ['kubernetes'], 1],
     ['apply', m1mac, ['apiServers'], 0],
@@ -261,7 +248,7 @@ describe('the check of the cluster', () => {
     const { handlers, reads } = stubHandlers({}, state);
     for (const _ of [1, 2])
       await handlers.findRestartBlocker(runOf([{}], { step: stepOf({ isStarted }) }), m1mac, 'upgrade', signal);
-    expect(reads.at(-1)).toMatchObject({ maxAgeMs });
+    expect(reads.findLast(({ name }) => name !== 'isInstalling')).toMatchObject({ maxAgeMs });
   });
 
   it('reads all nodes at the end, and does not pass if it cannot', async () => {
