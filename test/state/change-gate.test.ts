@@ -102,6 +102,30 @@ describe('a short change', () => {
     expect((await lab.until('failed', 15_000)).progress[0]?.text).toContain(heldByOther);
   });
 
+  it.each([
+    ['a short stall', [3000], [null, 'quorum'], { result: 'sent' }],
+    ['a sleep in which the quorum is lost', [20_000], [null, 'quorum'], { problem: 'quorum' }],
+    ['a sleep that makes a read time out', [20_000], ['timeout', null], { result: 'sent' }],
+    ['a sleep in every check', Array(9).fill(20_000), [], { problem: expect.stringContaining('stood still') }],
+  ])('trusts only a check without a sleep, after %s', async (_, sleeps, results, outcome) => {
+    let round = 0;
+    async function recheck() {
+      vi.setSystemTime(Date.now() + (sleeps[round] ?? 0));
+      return results[round++] ?? null;
+    }
+    expect(await passGate(openGate(), { ...change, recheck }, never)).toEqual(outcome);
+  });
+
+  it('reads the lease again before a check, in case it was taken during a sleep', async () => {
+    const api: LeaseApi = { holder: null };
+    const turn = await openGate(api).enter(change, never);
+    if ('problem' in turn) expect.unreachable();
+    vi.setSystemTime(Date.now() + 600_000);
+    api.holder = otherRun();
+    expect(await turn.clear(change.recheck)).toEqual({ problem: expect.stringContaining(heldByOther) });
+    turn.abandon();
+  });
+
   it('goes on under the lease of a run on the same computer, and leaves it there', async () => {
     const holder = { ...otherRun(), identity: 'admin@desktop_1' };
     const api = { holder };

@@ -106,6 +106,26 @@ describe('the stages', () => {
     );
   });
 
+  it.each([
+    ['at once', [], 'begin install, start first, retire, await images, evict, judge, await install, check, evict'],
+    [
+      'at once',
+      ['slow'],
+      'start first, retire, await images, evict, judge, begin install, await install, judge, check, evict',
+    ],
+    [
+      'once judged',
+      [],
+      'start first, retire, await images, evict, judge, begin install, await install, judge, check, evict',
+    ],
+  ] as const)('install %s with the slow pods %j, and always before the last pods stop', (install, slow, kinds) => {
+    expect(
+      planDrainStages({ ...step, install, slow }, ['wiki'])
+        .map(({ kind }) => kind)
+        .join(', '),
+    ).toBe(kinds);
+  });
+
   it('leave out what has no pods', () => {
     const list = (spare: string[], replaced: string[]) =>
       planDrainStages({ ...step, order: { ...pods, spare, last: [] } }, replaced).map(({ kind }) => kind);

@@ -8,6 +8,7 @@ import {
   buildUpgradeArgs,
   healthArgs,
 } from '../../../source/domain/preflight/planned-commands.ts';
+import { listCalls, splitUpgrade } from '../../../source/domain/preflight/split-upgrade.ts';
 import { buildConfigNewArgs } from '../../../source/domain/talos/talosconfig.ts';
 import { buildManifestsCommand } from '../../../source/domain/upgrade-k8s/images.ts';
 import { buildLogCommand } from '../../../source/state/logs/commands.ts';
@@ -40,7 +41,11 @@ function listUpgrades(talosctlVersion: string): Lines {
     { drain: { timeoutSeconds: 300 } },
     { isLegacyForced: true },
   ];
-  return changes.map((change) => buildUpgradeArgs({ ...input, ...change }) ?? []);
+  return changes.flatMap((change) => {
+    const own = { ...input, ...change };
+    const planned = { program: 'talosctl', endpoint: '', node: '', command: buildUpgradeArgs(own) ?? [] };
+    return listCalls(splitUpgrade(planned, own.nodeVersion, talosctlVersion)).map(({ command }) => command);
+  });
 }
 
 function listManifestUpdates(): Lines {
