@@ -40,6 +40,7 @@ it('starts no reboot if another member dies during the installation, and finishe
   run.fault('node-refused:m1mac');
   expect([await run.stop(), run.started()]).toEqual([['failed', 'installed, not rebooted'], ['upgrade']]);
   expect(run.state().reasons.join()).toContain('m1mac');
+  expect(run.progress()?.step?.reported.steps.find(({ name }) => name === 'drain')?.state).toBe('waiting');
   run.lab.runner.clear('node-refused', run.getNode('m1mac').node.address);
   await vi.advanceTimersByTimeAsync(120_000);
   await run.choose('reboot');

@@ -22,17 +22,17 @@ export function splitUpgrade(
   const { command } = planned;
   const canSplit = talosctlVersion !== null && hasNoRebootFlag(talosctlVersion) && hasLifecycleApi(nodeVersion);
   if (!canSplit || getUpgradeDrainMode(command) === 'node') return planned;
-  function copy(flag: string, ...as: readonly string[]): readonly string[] {
-    const at = command.indexOf(flag);
-    return at < 0 ? [] : [...as, ...command.slice(at + 1, at + 2)];
-  }
+  const getValue = (flag: string) => (command.includes(flag) ? command[command.indexOf(flag) + 1] : undefined);
+  const image = getValue('--image') ?? '';
+  const mode = getValue('--reboot-mode');
+  const timeout = getValue('--drain-timeout');
   const progress = ['--progress', 'plain'];
-  const install = ['upgrade', ...copy('--image', '--image'), '--no-reboot', ...progress];
+  const install = ['upgrade', '--image', image, '--no-reboot', ...progress];
   const reboot = [
     'reboot',
-    ...copy('--reboot-mode', '--mode'),
+    ...(mode ? ['--mode', mode] : []),
     ...progress,
-    ...copy('--drain-timeout', '--drain', '--drain-timeout'),
+    ...(timeout ? ['--drain', '--drain-timeout', timeout] : []),
   ];
   return { ...planned, parts: { install, reboot } };
 }

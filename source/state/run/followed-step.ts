@@ -1,5 +1,5 @@
 import { hideSecrets } from '../../domain/logs/secrets.ts';
-import { isBeforeReboot, joinProgress } from '../../domain/run/machine/installation.ts';
+import { isBeforeReboot, joinProgress, withRebootAhead } from '../../domain/run/machine/installation.ts';
 import { getCommandTraits, type ReportedProgress } from '../../domain/run/machine/progress.ts';
 import type { StepAttempt } from '../../domain/run/types.ts';
 import type { StepState } from '../../run-step/step-state.ts';
@@ -99,7 +99,10 @@ export function followStepOutput(options: FollowStepOptions): StepFollower {
     getCommandTraits(isReboot ? 'reboot' : step.action, step.command.command),
     startedAt,
   );
-  const getProgress = () => (isReboot ? joinProgress(earlier?.reported, progress.progress()) : progress.progress());
+  function getProgress(): ReportedProgress {
+    if (isReboot) return joinProgress(earlier?.reported, progress.progress());
+    return isInstallation ? withRebootAhead(progress.progress()) : progress.progress();
+  }
   const output = createOutputBuffer();
   const followedAt = now();
   const caughtUpAt = followedAt - startedAt > maxLiveOutputAgeMs ? followedAt + maxLiveOutputAgeMs : null;

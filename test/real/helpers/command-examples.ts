@@ -113,7 +113,7 @@ export const localCommands = split(
 
 export const flagsWithoutExample = [
   // The builders give these only to talosctl 1.13 or newer.
-  ...['--drain', '--drain-timeout', '--legacy', '--no-encryption', '--progress'],
+  ...['--drain', '--drain-timeout', '--legacy', '--no-encryption', '--no-reboot', '--progress'],
   // This one is for sops.
   '--decrypt',
 ];

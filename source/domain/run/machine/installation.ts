@@ -81,3 +81,13 @@ export function joinProgress(install: ReportedProgress | undefined, reboot: Repo
   );
   return { ...reboot, steps: [...done, ...reboot.steps] };
 }
+
+/** After "upgrade completed" the parser expects the next step, which a call with `--no-reboot` never takes. */
+export const withRebootAhead = (install: ReportedProgress): ReportedProgress => ({
+  ...install,
+  steps: install.steps.map((step) =>
+    step.name === 'pull' || step.name === 'install'
+      ? step
+      : { name: step.name, state: 'waiting', text: null, startedAt: null, endedAt: null },
+  ),
+});
