@@ -2,15 +2,18 @@ import pLimit, { type LimitFunction } from 'p-limit';
 import { joinFirst, pluralize } from '../../domain/base/count-text.ts';
 import { formatDuration, minuteMs, secondMs } from '../../domain/base/duration.ts';
 import { getKubernetesName } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
+import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
+import { parseTalosLog } from '../../domain/doctor/logs/talos-log.ts';
 import type { AppImagePull, FailedPull } from '../../domain/drain/images.ts';
 import { describeFailedPull, getPullKey, hasRoomForImages } from '../../domain/drain/images.ts';
+import { findStuckPullReason, isDiskIdle, pullCheckIntervalMs } from '../../domain/drain/stuck-pull.ts';
 import { cacheResults } from '../../domain/forecast/lookup.ts';
 import { getAppName } from '../../domain/kubernetes/workload.ts';
 import { hideSecrets } from '../../domain/logs/secrets.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { explainError } from '../../text/file-text.ts';
 import type { ClusterFeed } from '../feed/feed.ts';
-import { runWithTimeout } from '../pause.ts';
+import { abortableDelay, runWithTimeout } from '../pause.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 import type { ReplacerJob } from './pod-replacer.ts';
@@ -35,6 +38,8 @@ type ConfigurationReader = (address: string) => Promise<{ readonly imageCollectP
 
 const pullTimeoutMs = 15 * minuteMs;
 const quickFailureMs = 10 * secondMs;
+/** The times in a kernel log drift from the node's clock. */
+const clockMarginMs = 5 * minuteMs;
 const maxConcurrentPulls = 6;
 /** As many as the kubelet would pull for a pod with a sidecar. */
 const maxPullsPerNode = 2;
@@ -53,26 +58,46 @@ export class AppImagePuller {
     this.#options = options;
   }
 
-  async #read<Name extends 'ephemeral' | 'configuration'>(name: Name, address: string) {
+  async #read<Name extends 'ephemeral' | 'configuration' | 'kernelLog'>(name: Name, address: string) {
     const { client, feed } = this.#options;
     const { signal } = this.#stopped;
     const { values } = await feed.readFromNodes([address], (nodes, via) => client.read(name, nodes, via), { signal });
     return values.get(address);
   }
 
-  /** Returns why there is no room, or null. It counts the pull as running. */
-  async #reserveRoom(
-    address: string,
-    pull: AppImagePull,
-    running: Set<AppImagePull>,
-    readConfiguration: ConfigurationReader,
-  ): Promise<string | null> {
-    const [disk, configuration] = await Promise.all([this.#read('ephemeral', address), readConfiguration(address)]);
-    if (!disk || !configuration) return 'its free space is unknown';
-    const space = disk.volumes?.find(({ name }) => name === 'CRI') ?? disk;
-    if (!hasRoomForImages(space, [pull, ...running], configuration.imageCollectPercent)) return 'its disk is too full';
-    running.add(pull);
-    return null;
+  async #readImageDisk(address: string) {
+    const disk = await this.#read('ephemeral', address);
+    return disk?.volumes?.find(({ name }) => name === 'CRI') ?? disk;
+  }
+
+  async #readMessages({ address, clockDifferenceMs }: NodeRecord, since: number): Promise<readonly string[]> {
+    const messages = parseTalosLog((await this.#read('kernelLog', address)) ?? []);
+    return messages.flatMap(({ at, text }) => (at - clockDifferenceMs >= since ? text : []));
+  }
+
+  /** Resolves with the reason once the pull is stuck. A reading that fails ends no pull. */
+  async #waitUntilStuck(node: NodeRecord, image: string, availableBytes: number, signal: AbortSignal): Promise<string> {
+    const since = this.#options.now() - clockMarginMs;
+    const freeBytes: (number | null)[] = [availableBytes];
+    while (true) {
+      await abortableDelay(pullCheckIntervalMs, signal);
+      if (signal.aborted) return 'stopped';
+      const disk = await this.#readImageDisk(node.address).catch(() => null);
+      freeBytes.push(disk?.availableBytes ?? null);
+      const messages = isDiskIdle(freeBytes) ? await this.#readMessages(node, since).catch(() => []) : [];
+      const reason = findStuckPullReason(image, freeBytes, messages);
+      if (reason !== null) return reason;
+    }
+  }
+
+  async #download(address: string, image: string, signal: AbortSignal): Promise<string | null> {
+    const { client, feed } = this.#options;
+    const { values, errors } = await feed.readFromNodes(
+      [address],
+      (_, via) => client.pullImage(address, image, via, 'cri'),
+      { signal, timeoutMs: pullTimeoutMs },
+    );
+    return values.has(address) ? null : (errors.get(address)?.message ?? 'talosctl reported nothing');
   }
 
   async #pull(
@@ -80,20 +105,28 @@ export class AppImagePuller {
     running: Set<AppImagePull>,
     readConfiguration: ConfigurationReader,
   ): Promise<string | null> {
-    const { cluster, client, feed } = this.#options;
-    const { signal } = this.#stopped;
-    if (signal.aborted) return 'stopped';
-    const { address } = selectNodes(cluster.getState().nodes).find((one) => getKubernetesName(one) === pull.node) ?? {};
-    if (address === undefined) return 'it is not in the list of nodes';
-    const problem = await this.#reserveRoom(address, pull, running, readConfiguration);
-    if (problem !== null) return problem;
-    const { values, errors } = await feed
-      .readFromNodes([address], (_, via) => client.pullImage(address, pull.image, via, 'cri'), {
-        signal,
-        timeoutMs: pullTimeoutMs,
-      })
-      .finally(() => running.delete(pull));
-    return values.has(address) ? null : hideSecrets(errors.get(address)?.message ?? 'talosctl reported nothing');
+    if (this.#stopped.signal.aborted) return 'stopped';
+    const node = selectNodes(this.#options.cluster.getState().nodes).find(
+      (one) => getKubernetesName(one) === pull.node,
+    );
+    if (!node) return 'it is not in the list of nodes';
+    const { address } = node;
+    const [disk, configuration] = await Promise.all([this.#readImageDisk(address), readConfiguration(address)]);
+    if (!disk || !configuration) return 'its free space is unknown';
+    if (!hasRoomForImages(disk, [pull, ...running], configuration.imageCollectPercent)) return 'its disk is too full';
+    const ended = new AbortController();
+    const signal = AbortSignal.any([this.#stopped.signal, ended.signal]);
+    running.add(pull);
+    try {
+      const problem = await Promise.race([
+        this.#download(address, pull.image, signal),
+        this.#waitUntilStuck(node, pull.image, disk.availableBytes, signal),
+      ]);
+      return problem && hideSecrets(problem);
+    } finally {
+      ended.abort();
+      running.delete(pull);
+    }
   }
 
   #begin(pull: AppImagePull, readConfiguration: ConfigurationReader): PullState {

@@ -18,9 +18,9 @@ function open(usedGib = 10, readOnly = false) {
   const puller = new AppImagePuller(lab.options);
   const progress = { notify: vi.fn(), warn: vi.fn(), signal };
   /** Returns the seconds that it took, and the warning. */
-  async function pullAndWait(pulls = [pull()]) {
+  async function pullAndWait(pulls = [pull()], timeoutMs = 60_000) {
     const from = Date.now();
-    const ms = await finish(puller.wait(puller.start(pulls), 60_000, progress).then(() => Date.now() - from));
+    const ms = await finish(puller.wait(puller.start(pulls), timeoutMs, progress).then(() => Date.now() - from));
     return [ms / 1000, progress.warn.mock.lastCall?.[0]];
   }
   return { ...lab, ...progress, puller, pullAndWait };
@@ -42,7 +42,8 @@ it('pulls two images at a time on each node', async () => {
 });
 
 it("reads a node's configuration once for the pulls that begin together, and its disk before each", async () => {
-  const { pullAndWait, readsOf } = open();
+  const { pullAndWait, readsOf, responses } = open();
+  responses.pull = true;
   await pullAndWait([pull('a'), pull('b'), pull('c')]);
   expect([readsOf('configuration').length, readsOf('ephemeral').length]).toEqual([1, 3]);
   await pullAndWait([pull('d')]);
@@ -69,11 +70,13 @@ it('holds nothing up for a pull that fails, and tries a quick failure again', as
 });
 
 it('waits only once for a pull that hangs', async () => {
-  const { pullAndWait, responses } = open();
+  const { puller, responses, notify, warn } = open();
   responses.pull = () => new Promise(() => {});
-  expect([await pullAndWait(), await pullAndWait()]).toEqual(
-    [60, 0].map((seconds) => [seconds, expect.stringContaining('not done after 1 min')]),
-  );
+  const from = Date.now();
+  const wait = () =>
+    puller.wait(puller.start([pull()]), 60_000, { notify, warn, signal }).then(() => Date.now() - from);
+  expect(await finish(wait().then(wait))).toBe(60_000);
+  expect(warn.mock.calls).toEqual(Array(2).fill([expect.stringContaining('not done after 1 min')]));
 });
 
 it('counts the pulls that are running against the free space', async () => {
@@ -97,4 +100,39 @@ it.each([
 it('pulls nothing in a read-only session', async () => {
   const { pullAndWait, takeReads } = open(10, true);
   expect([await pullAndWait(), takeReads()]).toEqual([[0, undefined], []]);
+});
+
+const refusal = (name: string, ageMs = 0): string =>
+  `user: warning: [${new Date(Date.now() - ageMs).toISOString()}]: [talos] retrying error: failed to pull image "${pull(name).image}": 429 Too Many Requests`;
+
+it.each([
+  ['names the refusal', () => [refusal('a'), refusal('b')], 15, '429 Too Many Requests'],
+  ['names another image', () => [refusal('other')], 90, 'no progress'],
+  ['names an old refusal', () => [refusal('a', 3_600_000)], 90, 'no progress'],
+  ['cannot be read', () => failing(), 90, 'no progress'],
+])('ends pulls that write nothing, and begins the next, if the log %s', async (_, log, seconds, reason) => {
+  const { pullAndWait, responses, readsOf, puller } = open();
+  responses.kernelLog = log();
+  responses.pull = () => (readsOf('pull').length > 2 ? true : new Promise(() => {}));
+  const pulls = [pull('a'), pull('b'), pull('good')];
+  expect(await pullAndWait(pulls, 300_000)).toEqual([seconds, expect.stringContaining(reason)]);
+  expect(puller.listFailed(pulls)).toMatchObject(pulls.slice(0, 2));
+  expect(readsOf('pull')[0]?.signal?.aborted).toBe(true);
+  expect((await pullAndWait(pulls))[0]).toBe(0);
+});
+
+it.each([
+  ['fills the disk after an error', ['wiki'], (reads: number) => reads * 1e7],
+  ['shows on the disk only once a minute', [], (reads: number) => Math.floor(reads / 4) * 1e7],
+  ['runs while other files are deleted', [], (reads: number) => reads * -1e7],
+  ['cannot be observed', ['wiki'], (reads: number) => (reads > 1 ? null : 0)],
+])('waits for a slow pull that %s', async (_, refused, getWritten) => {
+  const { pullAndWait, responses, readsOf } = open();
+  responses.kernelLog = refused.map((name) => refusal(name));
+  responses.pull = () => abortableDelay(250_000);
+  responses.ephemeral = () => {
+    const written = getWritten(readsOf('ephemeral').length);
+    return written === null ? failing() : { totalBytes: 100 * gib, availableBytes: 90 * gib - written };
+  };
+  expect(await pullAndWait([pull()], 300_000)).toEqual([250, undefined]);
 });

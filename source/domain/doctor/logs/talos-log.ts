@@ -44,7 +44,7 @@ const isContinuedEntry = (last: TalosMessage, at: number | null): boolean =>
   last.controller === null && (at ?? last.at) - last.at < sameEntryWindowMs && /:\s*$|occurred:/.test(last.text);
 
 /** The returned times are still by the machine's clock. */
-const parseTalosLog = memoizeByLog((lines: readonly string[]): readonly TalosMessage[] => {
+export const parseTalosLog = memoizeByLog((lines: readonly string[]): readonly TalosMessage[] => {
   const messages: TalosMessage[] = [];
   for (const line of lines) {
     const [, level, controllerText] = controllerLinePattern.exec(line) ?? [];
