@@ -1,18 +1,10 @@
-import { kubectlLine } from '../base/command-line.ts';
 import { getLastValue } from '../base/loaded.ts';
 import { compareVersions } from '../talos/versions.ts';
 import type { UpgradeControllerObject } from '../upgraders/controller.ts';
-import { adviseRevertInGit, namesVersion } from '../upgraders/controller.ts';
+import { adviseRevertInGit, formatSuspendCommand, namesVersion } from '../upgraders/controller.ts';
 import { makeWarning } from './finding.ts';
 import type { PlanInput } from './plan.ts';
 import type { Finding } from './survey.ts';
-
-/** tuppr ignores an object with this annotation, whatever its value. */
-export const tupprSuspendAnnotation = 'tuppr.home-operations.com/suspend';
-
-/** Flux removes what kubectl's own field manager has added. */
-const formatSuspendCommand = ({ kind, name }: UpgradeControllerObject): string =>
-  kubectlLine('annotate', '--field-manager=talos-tui', kind.toLowerCase(), name, `${tupprSuspendAnnotation}=true`);
 
 function getUpgraderRemedy(upgrader: UpgradeControllerObject, target: string | null): string {
   const { program, version } = upgrader;

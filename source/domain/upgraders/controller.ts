@@ -1,4 +1,5 @@
 import type { AppRecord } from '../apps/types.ts';
+import { kubectlLine } from '../base/command-line.ts';
 import { minuteMs } from '../base/duration.ts';
 import { parseWorkloadKey } from '../kubernetes/workload.ts';
 
@@ -34,6 +35,8 @@ export interface UpgradeControllerObject {
   /** The version that the controller installs, or null if the object names none. */
   readonly version: string | null;
   readonly isSuspended: boolean;
+  /** tuppr is in the middle of an upgrade. It refuses a new spec while it works on a node (ValidateUpdateInProgress). */
+  readonly isBusy?: true;
 }
 
 /** What holds up the work on one node. */
@@ -42,7 +45,7 @@ export interface NodeObstacles {
   readonly node: string;
   /** Null if it is not cordoned, or the time is unknown. */
   readonly cordonedAt: number | null;
-  /** The pods that their disruption budgets keep on it. `isPermanent`: the budget wants all of its pods. */
+  /** The pods that their disruption budgets keep on it. `isPermanent`: waiting does not help. */
   readonly blocked: readonly { readonly pod: string; readonly budget: string; readonly isPermanent: boolean }[];
   /** The latest pod of its upgrade Job that has failed. */
   readonly failedJob?: { readonly pod: string; readonly lines: readonly string[] };
@@ -75,11 +78,22 @@ export function findRunningUpgraders(apps: AppRecord): readonly RunningUpgrader[
 export const namesVersion = ({ version }: Pick<UpgradeControllerObject, 'version'>, other: string | null): boolean =>
   version !== null && version.replace(/^v/, '') === other?.replace(/^v/, '');
 
+/** tuppr ignores an object with this annotation, whatever its value. */
+export const tupprSuspendAnnotation = 'tuppr.home-operations.com/suspend';
+
+/** Flux removes what kubectl's own field manager has added. */
+export const formatSuspendCommand = ({ kind, name }: UpgradeControllerObject): string =>
+  kubectlLine('annotate', '--field-manager=talos-tui', kind.toLowerCase(), name, `${tupprSuspendAnnotation}=true`);
+
 /** Flux and Argo CD restore the object from Git, and the controller then upgrades again. */
-export const adviseRevertInGit = (
-  { program, kind, name }: Pick<UpgradeControllerObject, 'program' | 'kind' | 'name'>,
-  version: string,
-): string => `revert it in Git: once ${kind} ${name} names ${version} again, ${program} installs that itself`;
+export function adviseRevertInGit(upgrader: UpgradeControllerObject, version: string): string {
+  const { program, kind, name, isSuspended, isBusy } = upgrader;
+  const resume = isSuspended || isBusy ? ` and you remove the annotation ${tupprSuspendAnnotation}` : '';
+  const revert = `revert it in Git: once ${kind} ${name} names ${version} again${resume}, ${program} installs that itself`;
+  return isBusy && !isSuspended
+    ? `suspend ${program}, which refuses a revert while it works (${formatSuspendCommand(upgrader)}). Let its running Job finish, then ${revert}`
+    : revert;
+}
 
 /** tuppr writes the new install image into a node's configuration within this time of its boot. */
 export const tupprImageUpdateMs = 15 * minuteMs;

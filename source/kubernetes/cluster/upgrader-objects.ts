@@ -1,7 +1,10 @@
 import * as z from 'zod';
 import { parseTimestamp } from '../../domain/base/age.ts';
-import { tupprSuspendAnnotation } from '../../domain/preflight/upgraders.ts';
-import type { UpgradeControllerObject, UpgraderProgress } from '../../domain/upgraders/controller.ts';
+import {
+  tupprSuspendAnnotation,
+  type UpgradeControllerObject,
+  type UpgraderProgress,
+} from '../../domain/upgraders/controller.ts';
 import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
 import { conditionsSchema, listSchema, oneLineSchema, optionalLineSchema } from '../client/schemas.ts';
 
@@ -85,9 +88,12 @@ function getEditTime({ metadata: { creationTimestamp, managedFields } }: TupprOb
 
 function getTupprPhase(listed: TupprObject, isSuspended: boolean): Pick<UpgraderProgress, 'phase' | 'since'> {
   const { status } = listed;
-  const reason = status?.conditions.find(({ type }) => type === 'Progressing')?.reason ?? '';
+  const progressing = status?.conditions.find(({ type }) => type === 'Progressing');
+  const reason = progressing?.reason ?? '';
   const stated = phasesOfTuppr[status?.phase ?? ''] ?? 'idle';
-  const statedAt = status?.completedAt ?? status?.startedAt ?? status?.lastUpdated;
+  // startedAt includes the health checks. The condition is true only during the work on a node.
+  const workingSince = progressing?.status === 'True' ? parseTimestamp(progressing.lastTransitionTime) : null;
+  const statedAt = workingSince ?? status?.completedAt ?? status?.startedAt ?? status?.lastUpdated;
   return {
     phase: stated === 'waiting' && (isSuspended || restingReasons.includes(reason)) ? 'idle' : stated,
     since: statedAt && !retriedReasons.includes(reason) ? statedAt : getEditTime(listed),
@@ -119,10 +125,20 @@ export const createTupprSchema = (product: UpgradeControllerObject['product']) =
     const { metadata, spec } = listed;
     const isSuspended = Object.hasOwn(metadata.annotations ?? {}, tupprSuspendAnnotation);
     const version = (spec?.talos ?? spec?.kubernetes)?.version || null;
+    const progress = getTupprProgress(listed, isSuspended);
+    const isBusy = progress.phase !== 'idle' && progress.phase !== 'failed';
     return [
       {
-        object: { program: 'tuppr', kind: `${product}Upgrade`, name: metadata.name, product, version, isSuspended },
-        progress: getTupprProgress(listed, isSuspended),
+        object: {
+          program: 'tuppr',
+          kind: `${product}Upgrade`,
+          name: metadata.name,
+          product,
+          version,
+          isSuspended,
+          ...(isBusy && { isBusy }),
+        },
+        progress,
       },
     ];
   });
@@ -145,7 +161,7 @@ export const upgradePlanSchema = z
         })
         .nullish(),
     }),
-    status: z.object({ applying: listSchema(oneLineSchema) }).nullish(),
+    status: z.object({ applying: listSchema(oneLineSchema), latestVersion: optionalLineSchema }).nullish(),
   })
   .transform(({ metadata: { namespace, name }, spec, status }): ListedUpgrader[] => {
     const job = JSON.stringify([name, spec.upgrade, spec.secrets]);
@@ -158,7 +174,8 @@ export const upgradePlanSchema = z
           kind: 'Plan',
           name: `${namespace}/${name}`,
           product: job.includes('upgrade-k8s') ? 'Kubernetes' : 'Talos',
-          version: spec.version || null,
+          // A plan that follows a channel has its version only in its status.
+          version: spec.version || status?.latestVersion || null,
           isSuspended: false,
         },
         // Its Jobs tell the rest.

@@ -1,7 +1,13 @@
 import { expect, it } from 'vitest';
-import type { Upgrader, UpgraderProgram } from '../../../source/domain/upgraders/controller.ts';
+import {
+  adviseRevertInGit,
+  formatSuspendCommand,
+  tupprSuspendAnnotation,
+  type Upgrader,
+  type UpgraderProgram,
+} from '../../../source/domain/upgraders/controller.ts';
 import { readUpgraders } from '../../../source/kubernetes/cluster/read-upgraders.ts';
-import { createTupprSchema } from '../../../source/kubernetes/cluster/upgrader-objects.ts';
+import { createTupprSchema, upgradePlanSchema } from '../../../source/kubernetes/cluster/upgrader-objects.ts';
 import { kubeconfigOf, openApiServer } from '../../helpers/api-server.ts';
 import { apiObject, kubeBudget, kubePod } from '../../helpers/storage-objects.ts';
 import { status } from '../lab.ts';
@@ -20,6 +26,7 @@ const pending = (reason: string) => ({
   phase: 'Pending',
   conditions: [{ type: 'Progressing', status: 'False', reason }],
 });
+const progressing = (status: string) => [{ type: 'Progressing', status, lastTransitionTime: night }];
 const parse = (object: object) => createTupprSchema('Talos').parse(object)[0]?.progress;
 
 it.each([
@@ -29,6 +36,9 @@ it.each([
   [pending('Pending'), 'waiting', night],
   [pending('WaitingForImage'), 'waiting', noon],
   [{ phase: 'HealthChecking', startedAt: noon }, 'checking', noon],
+  [{ phase: 'HealthChecking', startedAt: noon, conditions: progressing('False') }, 'checking', noon],
+  [{ phase: 'Upgrading', startedAt: noon, conditions: progressing('True') }, 'working', night],
+  [{ phase: 'Upgrading', startedAt: noon }, 'working', noon],
   [{ phase: 'Rebooting' }, 'working', night],
   [{ phase: 'Failed', completedAt: noon }, 'failed', noon],
 ])('reads the status %j as %s since %s', (state, phase, since) => {
@@ -129,4 +139,28 @@ it('takes a Plan to be at work only once its Job has a pod', async () => {
     (await read('system-upgrade-controller', byPath)).upgraders[0]?.progress;
   expect(await getProgress(waiting)).toMatchObject({ phase: 'idle', current: [] });
   expect(await getProgress(started)).toMatchObject({ phase: 'working', current: ['intel'] });
+});
+
+it.each([
+  ['Upgrading', {}, true, true],
+  ['Upgrading', { [tupprSuspendAnnotation]: 'true' }, false, true],
+  ['Completed', {}, false, false],
+  ['Failed', {}, false, false],
+])(
+  'for a revert in the phase %s with %j, advises to suspend: %s, and to resume: %s',
+  (phase, annotations, ...wanted) => {
+    const [{ object } = expect.unreachable()] = createTupprSchema('Talos').parse(tuppr({ phase }, annotations));
+    const advice = adviseRevertInGit(object, 'v1.13.3');
+    expect([formatSuspendCommand(object), 'remove the annotation'].map((text) => advice.includes(text))).toEqual(
+      wanted,
+    );
+  },
+);
+
+it.each([
+  [{}, 'v1.13.9'],
+  [{ version: 'v1.13.3' }, 'v1.13.3'],
+])('a Plan with the spec %j installs %s', (spec, version) => {
+  const plan = { metadata: { name: 'talos' }, spec, status: { latestVersion: 'v1.13.9' } };
+  expect(upgradePlanSchema.parse(plan)[0]?.object.version).toBe(version);
 });
