@@ -24,7 +24,7 @@ export function findStopOffer(answers: StopAnswers, report: KubernetesReport, no
   return (
     next && {
       pod: next.pod,
-      text: `Disruption budget ${next.budget} never allows the eviction of ${next.pod}. The drain can delete that pod instead, which stops it just as gracefully.`,
+      text: `Disruption budget ${next.budget} never allows the eviction of ${next.pod}. The drain can delete that pod instead, which stops it just as gracefully.${next.stopNote ? ` It ${next.stopNote}.` : ''}`,
       word: 'delete',
       purpose: `stop ${next.pod} anyway`,
     }

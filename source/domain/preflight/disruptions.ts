@@ -25,6 +25,8 @@ export interface Pod {
 export interface DisruptionBudget {
   readonly namespace: string;
   readonly name: string;
+  /** The kind of object that owns it. It is set if an operator manages the budget. */
+  readonly ownerKind?: string;
   /** A null selector matches no pod. */
   readonly selector: LabelSelector | null;
   /** This many pods may be evicted now. */
@@ -84,18 +86,30 @@ const hasStandby = (
 
 function wantsAllPods(budget: DisruptionBudget, neighbours: readonly Pod[]): boolean {
   const own = neighbours.filter(({ labels }) => matchesLabelSelector(budget.selector, labels));
-  return own.every(({ isReady }) => isReady) && own.length === budget.desiredHealthy;
+  if (own.length !== budget.desiredHealthy) return false;
+  // A standby that is still catching up is outside its leader's budget.
+  const keys = new Set(own.map(getSiblingKey));
+  return neighbours.every((one) => one.isReady || !keys.has(getSiblingKey(one)));
 }
 
 export const permanentBudgetRemedy = 'add a replica, or relax the budget';
 
-export function getEvictionRemedy({ isIrreversible = false, hasStandby, isPermanent }: BlockedEviction): string {
+export function getEvictionRemedy({
+  isIrreversible = false,
+  hasStandby,
+  isPermanent,
+  ownerKind,
+}: BlockedEviction): string {
   if (hasStandby) return 'its operator may move its role to another pod after the cordon; if not, do that yourself';
+  if (ownerKind)
+    return `wait for the operator that manages this budget; if it stays, check the status of its ${ownerKind}`;
   if (isPermanent) return permanentBudgetRemedy;
   return isIrreversible
     ? 'delete all but one of these budgets: Kubernetes never evicts a pod with several'
     : 'add a replica, or wait until the others are Ready';
 }
+
+const pickOwner = ({ ownerKind }: DisruptionBudget) => (ownerKind ? { ownerKind } : {});
 
 /** Reports what a drain of each node would evict and which evictions are blocked. Unscheduled pods are ignored. */
 export function buildDisruptionReport({ nodes, pods, budgets }: KubernetesState): KubernetesReport {
@@ -117,14 +131,15 @@ export function buildDisruptionReport({ nodes, pods, budgets }: KubernetesState)
     evictable.set(pod.node, (evictable.get(pod.node) ?? 0) + 1);
     if (pod.controller === null) unmanaged.push({ node: pod.node, pod: `${pod.namespace}/${pod.name}` });
     const matching = findBlockingBudgets(pod, byNamespace.get(pod.namespace) ?? []);
-    if (matching.length === 0) continue;
+    const [first] = matching;
+    if (!first) continue;
     const budget = matching.map(({ namespace, name }) => `${namespace}/${name}`).join(' and ');
     const isIrreversible = matching.length > 1;
     blocked.push({
       node: pod.node,
       pod: `${pod.namespace}/${pod.name}`,
       budget,
-      ...(isIrreversible && { isIrreversible }),
+      ...(isIrreversible ? { isIrreversible } : pickOwner(first)),
       ...(hasStandby(pod, matching, siblings) && { hasStandby: true }),
       ...(!isIrreversible && matching.every(isPermanent) && { isPermanent: true }),
     });

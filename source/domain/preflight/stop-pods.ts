@@ -7,7 +7,7 @@ import type { NodeLabel } from './answers.ts';
 import { permanentBudgetRemedy } from './disruptions.ts';
 import { listRefusedEvictions } from './evictions.ts';
 import { makeFinding } from './finding.ts';
-import type { Finding, KubernetesReport } from './survey.ts';
+import type { BlockedEviction, Finding, KubernetesReport } from './survey.ts';
 
 // A budget that wants all of its pods never allows an eviction. The user may let the drain delete such a pod instead,
 // which stops it just as gracefully. That is an override, with a key for each pod.
@@ -18,6 +18,8 @@ export interface StoppablePod {
   readonly pod: string;
   readonly budget: string;
   readonly key: string;
+  /** What its clients notice while it stops. */
+  readonly stopNote?: string | undefined;
 }
 
 /** Its successor finds its data, which is nobody else's. */
@@ -26,16 +28,46 @@ function isSafeToStop(pod: PlacementPod, lookup: PlacementLookup): boolean {
   return pod.hasOwner && !pod.hasOnlyScratchData && !mayLeaveData && pod.weight !== harmWeights.storageDaemon;
 }
 
+/**
+ * - `wait`: the budget may allow the eviction later.
+ * - `keep`: it never will, but stopping the pod is not known to be safe.
+ * - `may stop`: it never will, and the user may have the pod deleted.
+ */
+export type PodStopVerdict = 'wait' | 'keep' | 'may stop';
+
+/** Longhorn and Rook manage the budgets of these pods, whether or not those name an owner. */
+const storageDaemonPattern = /\/(?:instance-manager|rook-ceph)-/;
+
+/** Decides for plans, drains and the doctor. What the caller has not read never counts for stopping the pod. */
+export function decidePodStop(
+  { pod, node, budget, isPermanent, hasStandby, ownerKind }: BlockedEviction,
+  { placement, storage = [] }: Pick<KubernetesReport, 'placement' | 'storage'> = {},
+): PodStopVerdict {
+  const systems = storage.flatMap((one) => ('state' in one ? one.state : []));
+  const hazards = systems.flatMap((one) => one.hazards);
+  if (hazards.some((one) => one.stoppablePod === pod && one.budget === budget)) return 'may stop';
+  const mayBeManaged =
+    ownerKind !== undefined ||
+    storageDaemonPattern.test(pod) ||
+    systems.length < storage.length ||
+    systems.some(
+      ({ liftedBudgets, healingBudgets }) => liftedBudgets.includes(budget) || healingBudgets.includes(budget),
+    );
+  if (!isPermanent || hasStandby || mayBeManaged) return 'wait';
+  if (!placement) return 'keep';
+  const lookup = getPlacementLookup(placement);
+  const own = lookup.listPodsOn(node).find(({ name }) => name === pod);
+  return own && isSafeToStop(own, lookup) ? 'may stop' : 'keep';
+}
+
 /** @param node - its name in Kubernetes */
 export function listStoppablePods(report: KubernetesReport, node: string): readonly StoppablePod[] {
-  const { placement, storage = [] } = report;
-  // The budget may be that of a storage system.
-  if (!placement || storage.some((one) => !('state' in one))) return [];
-  const healing = storage.flatMap((one) => ('state' in one ? one.state.healingBudgets : []));
-  const lookup = getPlacementLookup(placement);
-  return listRefusedEvictions(report, node).flatMap(({ pod, budget, isPermanent, hasStandby }) => {
+  if (!report.placement) return [];
+  const lookup = getPlacementLookup(report.placement);
+  return listRefusedEvictions(report, node).flatMap((eviction) => {
+    const { pod, budget } = eviction;
     const own = lookup.listPodsOn(node).find(({ name }) => name === pod);
-    if (!own || !isPermanent || hasStandby || healing.includes(budget) || !isSafeToStop(own, lookup)) return [];
+    if (!own || decidePodStop(eviction, report) !== 'may stop') return [];
     // A workload's only pod has another name once it has moved.
     const isOnly = lookup.podsByWorkload.get(own.workload.key)?.length === 1;
     return { pod, budget, key: stopPodKeyPrefix + (isOnly ? getAppName(own.workload.key) : pod) };
@@ -46,9 +78,12 @@ export function listStoppablePods(report: KubernetesReport, node: string): reado
 export function listAllStoppablePods(report: KubernetesReport, node: string): readonly StoppablePod[] {
   const databases = (report.storage ?? [])
     .flatMap((one) => ('state' in one ? one.state.hazards : []))
-    .flatMap(({ stoppablePod: pod, budget, key, node: own }) =>
-      own === node && pod && budget ? { pod, budget, key } : [],
-    );
+    .flatMap(({ stoppablePod: pod, budget, key, stopNote, node: own }) => {
+      if (own !== node || !pod || !budget) return [];
+      // The pod may have a second budget, which the storage check does not know.
+      const eviction = report.blocked.find((one) => one.pod === pod) ?? { node, pod, budget };
+      return decidePodStop(eviction, report) === 'may stop' ? { pod, budget, key, stopNote } : [];
+    });
   return [...listStoppablePods(report, node), ...databases];
 }
 

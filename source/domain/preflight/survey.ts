@@ -141,7 +141,9 @@ export interface BlockedEviction {
   readonly isIrreversible?: boolean;
   /** The budget protects a role, such as a leader's, that a ready sibling on another node could take. */
   readonly hasStandby?: true;
-  /** All pods of the budget are ready, and it wants them all, so waiting will not help. */
+  /** The kind of object for which an operator manages the budget, e.g. "Elasticsearch". */
+  readonly ownerKind?: string;
+  /** The budget wants all its pods, and they and their siblings are ready. Only its operator could still relax it. */
   readonly isPermanent?: true;
 }
 

@@ -46,6 +46,8 @@ export interface NodeHazard extends StorageIssue {
   readonly budget: string | null;
   /** If the user overrides the hazard, the drain deletes this pod (NAMESPACE/NAME), whose data is on a volume. */
   readonly stoppablePod?: string;
+  /** What that pod does while it stops, as the predicate of a sentence. */
+  readonly stopNote?: string;
 }
 
 /** Describes a copy of data that wiping the node would destroy. */

@@ -1,4 +1,4 @@
-import { kubectlLine } from '../base/command-line.ts';
+import { kubectlLine, talosTuiLine } from '../base/command-line.ts';
 import { formatNameList } from '../base/count-text.ts';
 import { minuteMs, secondMs } from '../base/duration.ts';
 import { getLastValue } from '../base/loaded.ts';
@@ -32,7 +32,12 @@ const phaseLimitsMs = { checking: 2 * minuteMs, waiting: 15 * minuteMs, working:
 
 type HoldDraft = Pick<UpgradeHold, 'kind' | 'text' | 'next'> & Partial<UpgradeHold>;
 
-function findBudgetHold({ program, progress }: Upgrader, obstacles: NodeObstacles, now: number): HoldDraft | null {
+function findBudgetHold(
+  { program, progress }: Upgrader,
+  obstacles: NodeObstacles,
+  address: string,
+  now: number,
+): HoldDraft | null {
   const since = progress.drainingSince ?? obstacles.cordonedAt;
   if (since === null) return null;
   const late = obstacles.blocked.filter(
@@ -41,12 +46,14 @@ function findBudgetHold({ program, progress }: Upgrader, obstacles: NodeObstacle
   const [first] = late;
   if (!first) return null;
   const budgets = formatNameList([...new Set(late.map(({ budget }) => budget))]);
+  const advice = first.isPermanent
+    ? 'The budget wants all of its pods, so waiting does not help. Add a replica or relax the budget.'
+    : 'The budget allows no eviction now. Find out why its other pods are not ready, or what its operator waits for.';
   return {
     kind: 'budget',
     text: `disruption budget ${budgets} blocks ${program}'s drain`,
-    next: first.isPermanent
-      ? 'The budget wants all of its pods, so waiting does not help. Add a replica or relax the budget. Deleting the pod stops it gracefully, and lets the drain go on.'
-      : 'The budget allows no eviction now. Find out why its other pods are not ready, or what its operator waits for.',
+    // Only a plan reads the pod's volumes and its storage system, so only a plan may offer to stop it.
+    next: `${advice} To check the pod and its data, run: ${talosTuiLine('drain', address, '--dry-run')}`,
     run: kubectlLine('get', 'poddisruptionbudgets', '-n', first.budget.split('/')[0] ?? ''),
     since,
     evidence: [{ label: 'keeps', text: formatNameList(late.map(({ pod }) => pod)) }],
@@ -65,7 +72,7 @@ function findNodeHold(upgrader: Upgrader, node: NodeRecord, now: number): HoldDr
   const obstacles = upgrader.obstacles.find((one) => one.node === name);
   const failure = progress.failed.find((one) => one.node === name);
   if (!(obstacles || failure) || !isLeftOnOldVersion(node, upgrader)) return null;
-  const budget = obstacles && findBudgetHold(upgrader, obstacles, now);
+  const budget = obstacles && findBudgetHold(upgrader, obstacles, node.address, now);
   const job = obstacles?.failedJob;
   if (!failure && !job) return budget ?? null;
   const evidence = [

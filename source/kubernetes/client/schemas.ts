@@ -219,15 +219,16 @@ const countSchema = z
 /** Parses one item of `GET /apis/policy/v1/poddisruptionbudgets`. */
 export const budgetSchema = z
   .object({
-    metadata: z.object({ namespace: oneLineSchema, name: oneLineSchema }),
+    metadata: z.object({ namespace: oneLineSchema, name: oneLineSchema, ownerReferences: ownerReferencesSchema }),
     spec: z.object({ selector: selectorSchema.nullish(), unhealthyPodEvictionPolicy: z.string().nullish() }).nullish(),
     status: z
       .object({ disruptionsAllowed: countSchema, currentHealthy: countSchema, desiredHealthy: countSchema })
       .nullish(),
   })
   .transform(
-    ({ metadata, spec, status }): DisruptionBudget => ({
-      ...metadata,
+    ({ metadata: { ownerReferences, ...names }, spec, status }): DisruptionBudget => ({
+      ...names,
+      ...(ownerReferences[0] && { ownerKind: ownerReferences[0].kind }),
       selector: spec?.selector ?? null,
       disruptionsAllowed: status?.disruptionsAllowed ?? 0,
       currentHealthy: status?.currentHealthy ?? 0,

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { parseTimestamp } from '../../domain/base/age.ts';
 import { buildDisruptionReport } from '../../domain/preflight/disruptions.ts';
+import { decidePodStop } from '../../domain/preflight/stop-pods.ts';
 import type { NodeObstacles, RunningUpgrader, Upgrader, UpgraderProgram } from '../../domain/upgraders/controller.ts';
 import { asAppErrorOrRethrow } from '../../text/errors.ts';
 import { readObject } from '../apps/owners.ts';
@@ -105,11 +106,10 @@ async function readBlockedPods(api: KubernetesClient, node: string): Promise<Nod
   const namespaces = new Set(listBlocked(own).map(({ pod }) => encodeURIComponent(pod.split('/')[0] ?? '')));
   const lists = [...namespaces].map((one) => ({ ...podsListRequest, path: `/api/v1/namespaces/${one}/pods` }));
   const pods = (await Promise.all(lists.map((list) => readResourceList(api, list)))).flat();
-  return listBlocked(pods).map(({ pod, budget, isPermanent = false, hasStandby }) => ({
-    pod,
-    budget,
-    // An operator lifts such a budget once the pod has handed over its role or its volumes.
-    isPermanent: isPermanent && !hasStandby && !/^(?:instance-manager|rook-ceph)-/.test(pod.split('/')[1] ?? ''),
+  return listBlocked(pods).map((one) => ({
+    pod: one.pod,
+    budget: one.budget,
+    isPermanent: decidePodStop(one) !== 'wait',
   }));
 }
 

@@ -1,7 +1,9 @@
 import { expect, it } from 'vitest';
+import { findStopOffer } from '../../../source/domain/actions/stop-offer.ts';
 import { buildDisruptionReport } from '../../../source/domain/preflight/disruptions.ts';
-import { listStoppablePods } from '../../../source/domain/preflight/stop-pods.ts';
+import { decidePodStop, listAllStoppablePods, listStoppablePods } from '../../../source/domain/preflight/stop-pods.ts';
 import type { KubernetesReport } from '../../../source/domain/preflight/survey.ts';
+import { emptyStorageState } from '../../../source/domain/storage/systems/system.ts';
 import { budgetSchema, podSchema } from '../../../source/kubernetes/client/schemas.ts';
 import {
   claiming,
@@ -22,11 +24,12 @@ async function listKeys(
   pods: readonly ReturnType<typeof podObject>[],
   more: Partial<KubernetesReport> = {},
   budgetNames = ['db'],
+  ownerReferences: readonly object[] = [],
 ) {
   const currentHealthy = pods.filter(({ spec, metadata }) => spec.nodeName && metadata.labels.app === 'db').length;
   const budgets = budgetNames.map((name) =>
     budgetSchema.parse({
-      metadata: { namespace: pods[0]?.metadata.namespace, name },
+      metadata: { namespace: pods[0]?.metadata.namespace, name, ownerReferences },
       spec: { selector: { matchLabels: { app: 'db' } } },
       status: { currentHealthy, desiredHealthy: currentHealthy },
     }),
@@ -59,6 +62,10 @@ it.each([
     'has a standby that can take its role',
     [database(), podObject('db-1', 'b', {}, { ...owned, labels: { app: 'standby' } })],
   ],
+  [
+    'has a standby that is not ready yet',
+    [database(), podObject('db-1', null, {}, { ...owned, labels: { app: 'standby' } })],
+  ],
 ])('never offers it for a pod that %s', async (_, pods) => {
   expect(await listKeys(pods)).toEqual([]);
 });
@@ -82,4 +89,28 @@ it("never offers it for a storage system's daemon", async () => {
     ['stop-pod/storage/db'],
     [],
   ]);
+});
+
+it('offers it while the pod of another workload is not ready', async () => {
+  expect(await listKeys([database(), podObject('web-1', null, {}, { labels: { app: 'web' } })])).toHaveLength(1);
+});
+
+it.each([true, false])('never offers it if an operator owns the budget, as its controller: %s', async (controller) => {
+  expect(await listKeys([database()], {}, ['db'], [{ kind: 'Elasticsearch', controller }])).toEqual([]);
+});
+
+const held = { node: 'a', pod: 'db/pg-1', budget: 'db/pg-primary', isPermanent: true } as const;
+
+it('lets no pod stop whose data has not been read', () => {
+  expect([decidePodStop(held), decidePodStop({ ...held, ownerKind: 'Cluster' })]).toEqual(['keep', 'wait']);
+});
+
+it('offers it if a known operator never lifts its budget, unless the pod has a second one', () => {
+  const hazards = [{ ...held, key: 'one-instance', status: 'blocked', stoppablePod: held.pod, stopNote: 'waits' }];
+  const storage = [{ state: { ...emptyStorageState, hazards } }];
+  const reportOf = (eviction: object) => ({ blocked: [eviction], storage }) as unknown as KubernetesReport;
+  expect(findStopOffer({}, reportOf({ ...held, ownerKind: 'Cluster' }), 'a')?.text).toContain('It waits.');
+  expect(
+    listAllStoppablePods(reportOf({ node: 'a', pod: held.pod, budget: 'db/pg-primary and db/mine' }), 'a'),
+  ).toEqual([]);
 });

@@ -41,8 +41,8 @@ export class ObjectField {
     return typeof value === 'string' ? value : this.#expected('a string');
   }
 
-  number(): number {
-    const value = this.#value ?? 0;
+  number(fallback = 0): number {
+    const value = this.#value ?? fallback;
     return typeof value === 'number' ? value : this.#expected('a number');
   }
 

@@ -1,6 +1,8 @@
 import { getObjectNames, type ObjectField } from './field.ts';
 import { type CoreObjects, isPodServing, type ParsedObjects } from './system.ts';
 
+const defaultSmartShutdownSeconds = 180;
+
 function parseCluster(object: ObjectField) {
   const annotation = (name: string) => object.at('metadata.annotations').key(`cnpg.io/${name}`).text();
   const window = object.at('spec.nodeMaintenanceWindow');
@@ -12,6 +14,7 @@ function parseCluster(object: ObjectField) {
   return {
     ...getObjectNames(object),
     wanted,
+    smartShutdownSeconds: object.at('spec.smartShutdownTimeout').number(defaultSmartShutdownSeconds),
     // These conditions follow the operator's `reconcilePodDisruptionBudget`.
     guardsPrimary: hasBudgets && !(waitsForNode && wanted === 1),
     guardsReplicas: hasBudgets && !waitsForNode && wanted >= 3,

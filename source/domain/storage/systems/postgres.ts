@@ -23,6 +23,10 @@ type DrainBlocker = readonly [kind: string, why: string, remedy: string];
 const disableBudgetsRemedy = 'set spec.enablePDB to false';
 const moveInstanceRemedy = `move an instance to another node, or ${disableBudgetsRemedy}`;
 
+/** A deleted primary begins with PostgreSQL's smart shutdown (instance_manager.md in CloudNativePG). */
+const describeShutdown = ({ smartShutdownSeconds }: PostgresDatabase): string =>
+  `refuses new clients at once, and waits up to ${smartShutdownSeconds} s for the others`;
+
 function findFenceBlocker(database: PostgresDatabase): DrainBlocker | null {
   const names = listFencedNames(database);
   return names.length === 0 ? null : ['fenced', `has a fence on ${formatNameList(names)}`, liftFenceRemedy];
@@ -42,7 +46,7 @@ function findPrimaryBlocker(
     return [
       'one-instance',
       'has only one instance',
-      `add a second instance, ${disableBudgetsRemedy}, or override this: the drain then stops it gracefully`,
+      `add a second instance, ${disableBudgetsRemedy}, or override this: the drain then stops it gracefully. It ${describeShutdown(database)}`,
     ];
   if (database.isPaused) {
     return ['paused', 'is not being reconciled', 'remove its annotation cnpg.io/reconciliationLoop'];
@@ -96,7 +100,10 @@ function findDrainHazard(database: PostgresDatabase, node: string, cordoned: Rea
     budget: primaryBlocker ? `${id}-primary` : id,
     message: `CloudNativePG will block the drain of ${node}: the database ${id} ${reason}`,
     remedy,
-    ...(kind === 'one-instance' && { stoppablePod: `${database.namespace}/${primary}` }),
+    ...(kind === 'one-instance' && {
+      stoppablePod: `${database.namespace}/${primary}`,
+      stopNote: describeShutdown(database),
+    }),
   };
 }
 

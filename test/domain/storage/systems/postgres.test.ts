@@ -79,7 +79,8 @@ it('a single-instance database blocks the drain, and a remedy is suggested', () 
   expect(stateOf(postgresCluster(one)).hazards[0]).toMatchObject({
     budget: 'data/shop-primary',
     message: 'CloudNativePG will block the drain of ryzen: the database data/shop has only one instance',
-    remedy: 'add a second instance, set spec.enablePDB to false, or override this: the drain then stops it gracefully',
+    remedy:
+      'add a second instance, set spec.enablePDB to false, or override this: the drain then stops it gracefully. It refuses new clients at once, and waits up to 180 s for the others',
     stoppablePod: 'data/shop-1',
   });
 });
@@ -105,4 +106,9 @@ it('a running backup keeps the node of its instance busy', () => {
     });
   const { busy } = stateOf(postgresCluster(), backup('running'), backup('completed'));
   expect(busy).toMatchObject([{ node: 'intel', subject: 'data/shop' }]);
+});
+
+it.each([0, 20])("announces a single instance's own shutdown time of %i s", (smartShutdownTimeout) => {
+  const [hazard] = stateOf(postgresCluster({ ...one, spec: { smartShutdownTimeout } })).hazards;
+  expect(hazard?.stopNote).toContain(` ${smartShutdownTimeout} s`);
 });
