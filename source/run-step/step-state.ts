@@ -16,6 +16,8 @@ export interface StepCommand {
   readonly hasInput?: boolean;
   /** If true, the command only relays a program on another machine. Killing the relay would leave that one running. */
   readonly isElsewhere?: boolean;
+  /** If true, the supervisor keeps this computer awake while the command runs. */
+  readonly shouldKeepAwake?: boolean;
 }
 
 /** The supervisor writes this result when talosctl ends. */

@@ -2,6 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, existsSync, openSync, writeSync } from 'node:fs';
 import { constants } from 'node:os';
 import { moveFile, reserveJsonFile, tryReadJson, writeJsonAtomically } from './durable-files.ts';
+import { keepAwake } from './keep-awake.ts';
 import { getProcessIdentity } from './process-identity.ts';
 import { getStepFiles, type StepCommand, type StepExit } from './step-state.ts';
 
@@ -78,6 +79,7 @@ function runAndRecordExit(
   });
   child.on('exit', (code, signal) => end(toStepExit(code, signal)));
   for (const descriptor of outputs) closeSync(descriptor);
+  if (command.shouldKeepAwake) child.on('exit', keepAwake());
 }
 
 function supervise(folder: string): void {

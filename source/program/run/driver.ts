@@ -43,8 +43,11 @@ export function openRunDriver(
   return createRunDriver({
     stateFolder,
     handlers,
-    stepCommandOf: ({ program, command, endpoint, node }) =>
-      transport.step(program, command, { endpoint, nodes: [node] }),
+    stepCommandOf: ({ program, command, endpoint, node }) => {
+      const step = transport.step(program, command, { endpoint, nodes: [node] });
+      // A talosctl on the jump host does not need this computer, and its relay may wait for the link without end.
+      return transport.isPractice || step.isElsewhere ? step : { ...step, shouldKeepAwake: true };
+    },
     audit,
     limits: {
       patience: patienceMs,

@@ -22,6 +22,7 @@ import type { ClusterSetup } from '../cluster-setup.ts';
 import type { FolderOpener } from '../drift/drift.ts';
 import type { Engine } from '../engine.ts';
 import { watchCordons } from '../watch-cordons.ts';
+import { stayAwakeDuringSteps } from './stay-awake.ts';
 import { createUnfinishedRunCheck, createUnfinishedRunOpener } from './unfinished-run.ts';
 
 export interface OpenRunOptions {
@@ -155,6 +156,7 @@ export function openRun(options: OpenRunOptions): RunServices {
     shareLastRun(engine, runner),
     configurations.follow(runner),
     watchCordons(engine, runner, stateFolder),
+    ...(setup.transport.isPractice ? [] : [stayAwakeDuringSteps(runner)]),
   ];
   engine.beforeStop(async () => {
     for (const stop of stops) stop();
