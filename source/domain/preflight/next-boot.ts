@@ -2,6 +2,7 @@ import { talosctlLine, talosTuiLine } from '../base/command-line.ts';
 import { getLastValue } from '../base/loaded.ts';
 import { mapChangesToNodes } from '../cluster/history/history.ts';
 import {
+  awaitsFirstBoot,
   type DiskInstallations,
   inferInstallations,
   type NextBootVersion,
@@ -48,7 +49,8 @@ export function findRollbackTarget(
   if (running === null) return null;
   if (defaultVersion !== null && defaultVersion !== running) return { version: running, isRead: true };
   const { other, upgrade } = getRecordedInstallations(input, record);
-  // After an upgrade that has not booted, it is unknown which installation is the default.
+  if (defaultVersion === null && upgrade && awaitsFirstBoot(upgrade)) return { version: running, isRead: false };
+  // After any other upgrade that has not booted, it is unknown which installation is the default.
   return other === null || (upgrade !== null && defaultVersion === null) ? null : { version: other, isRead: false };
 }
 

@@ -1,5 +1,5 @@
 import { minuteMs } from '../base/duration.ts';
-import { isCauseOfConfigUpdate, type PastChange } from '../cluster/history/history.ts';
+import { isCauseOfConfigUpdate, mergeUpgradeReboots, type PastChange } from '../cluster/history/history.ts';
 import { tupprImageUpdateMs } from '../upgraders/controller.ts';
 import { describeCompletedOperation } from './absence-entries.ts';
 import { isDisruptiveChange } from './absences.ts';
@@ -157,7 +157,8 @@ function describeCommand(one: PastChange): CommandDescription {
     case 'restore':
       return ['etcd', 'etcd restored from a snapshot, by you'];
     case 'upgrade':
-      return one.restarts ? ['upgrade', `Talos upgraded${formatVersionSuffix(one.version)}, by you`] : null;
+      if (!one.restarts) return ['upgrade', `Talos ${one.version ?? 'image'} installed for the next boot, by you`];
+      return ['upgrade', `Talos upgraded${formatVersionSuffix(one.version)}, by you`];
     case 'install':
       // No boot of the installed system is known, so the installation may have failed.
       return ['boot', 'installation started, by you'];
@@ -172,7 +173,7 @@ export function draftCommandEntries(
   machines: readonly MachineSnapshot[],
 ): readonly EntryDraft[] {
   const names = new Map(machines.map(({ address, name }) => [address, name]));
-  return changes.flatMap((one): EntryDraft[] => {
+  return mergeUpgradeReboots(changes).flatMap((one): EntryDraft[] => {
     const [kind, text] = describeCommand(one) ?? [];
     if (kind === undefined || text === undefined) return [];
     const { node, at } = one;

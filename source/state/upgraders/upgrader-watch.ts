@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { getCurrentApps } from '../../domain/apps/summary.ts';
 import { minuteMs, secondMs } from '../../domain/base/duration.ts';
-import { mapChangesToNodes, type PastChange } from '../../domain/cluster/history/history.ts';
+import { isInstallationOnly, mapChangesToNodes, type PastChange } from '../../domain/cluster/history/history.ts';
 import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { findRunningUpgraders, type RunningUpgrader, type Upgrader } from '../../domain/upgraders/controller.ts';
 import { isNodeCordoned, trackOutsideUpgrade } from '../../domain/upgraders/outside-upgrade.ts';
@@ -62,7 +62,9 @@ export function createUpgraderWatch(options: UpgraderWatchOptions): UpgraderWatc
     const now = Date.now();
     if (node.isTakenDown || now < (ownUntil.get(node.address) ?? 0)) return true;
     if (cluster.getState().outsideUpgrade?.nodes.some(({ address }) => address === node.address)) return false;
-    const own = mapChangesToNodes(readChanges(), [node]).findLast((one) => one.node === node.address && one.restarts);
+    const own = mapChangesToNodes(readChanges(), [node]).findLast(
+      (one) => one.node === node.address && (one.restarts || isInstallationOnly(one)),
+    );
     ownUntil.set(node.address, (own?.at ?? 0) + ownChangeMs);
     return now < (ownUntil.get(node.address) ?? 0);
   }

@@ -1,5 +1,5 @@
 import { toCanonicalHost } from '../../base/address.ts';
-import { minuteMs } from '../../base/duration.ts';
+import { hourMs, minuteMs } from '../../base/duration.ts';
 import { templateHashLabel, upcomingDrainTaint } from '../../kubernetes/drain-marks.ts';
 import { findSchematicId, parseImage } from '../../talos/image-reference.ts';
 import { getNodeIdentity } from '../nodes/machine.ts';
@@ -14,7 +14,10 @@ export type AuditedOperation =
       readonly schematic?: string;
       readonly fromVersion?: string;
       readonly isNotInstalled?: true;
+      /** For an upgrade that only installed: the last reboot that was to start its image. */
+      readonly reboot?: ChangeResult;
     }
+  | { readonly kind: 'reboot'; readonly finishesUpgrade?: true }
   /** The versions are known only if the rollback was a step of a run that changes them. */
   | { readonly kind: 'rollback'; readonly version?: string; readonly fromVersion?: string }
   /** With `keepsConfiguration`, the machine rejoins without needing a new configuration. */
@@ -35,25 +38,29 @@ export type AuditedOperation =
   | { readonly kind: 'service'; readonly service: string; readonly verb: string }
   /** `install` applies a machine's first configuration. */
   | {
-      readonly kind: 'reboot' | 'shutdown' | 'install' | 'manifests' | 'restore' | 'other';
+      readonly kind: 'shutdown' | 'install' | 'manifests' | 'restore' | 'other';
     };
 
-export type PastChange = AuditedOperation & {
+interface ChangeResult {
   /** The start and the end are in epoch milliseconds. The end is null if none was recorded. */
   readonly at: number;
   readonly endedAt: number | null;
   readonly end: 'succeeded' | 'failed' | 'unknown';
-  /** The node's address, or null if the change concerns no single node. */
-  readonly node: string | null;
-  /** The machine's node ID and its cluster's key. They are null in old audit lines, or if unknown at the time. */
-  readonly machine: string | null;
-  readonly clusterKey: string | null;
-  /** Whether the machine restarts. If `waits` is true, the command only succeeds once it is back. */
-  readonly restarts: boolean;
-  readonly waits: boolean;
-  /** This text is for display only, e.g. "upgrade --image …" or "cordoned". */
-  readonly what: string;
-};
+}
+
+export type PastChange = AuditedOperation &
+  ChangeResult & {
+    /** The node's address, or null if the change concerns no single node. */
+    readonly node: string | null;
+    /** The machine's node ID and its cluster's key. They are null in old audit lines, or if unknown at the time. */
+    readonly machine: string | null;
+    readonly clusterKey: string | null;
+    /** Whether the machine restarts. If `waits` is true, the command only succeeds once it is back. */
+    readonly restarts: boolean;
+    readonly waits: boolean;
+    /** This text is for display only, e.g. "upgrade --image …" or "cordoned". */
+    readonly what: string;
+  };
 
 export interface AuditLine {
   readonly at: number;
@@ -204,10 +211,11 @@ function parseKubernetesRequest([method, path = '', body = '']: readonly string[
 function parseCommand(line: AuditLine): ParsedOperation {
   const args = line.what.slice(1).filter((word, at, all) => !isAddressFlag(word) && !isAddressFlag(all[at - 1]));
   const operation = parseOperation(args, line);
+  const restarts = isRestart(operation, args);
   return {
     ...operation,
-    restarts: isRestart(operation, args),
-    waits: (operation.kind === 'upgrade' || operation.kind === 'reboot') && !args.includes('--wait=false'),
+    restarts,
+    waits: restarts && (operation.kind === 'upgrade' || operation.kind === 'reboot') && !args.includes('--wait=false'),
     what: `${args.join(' ')}${line.member === undefined ? '' : ` (${line.member})`}`,
   };
 }
@@ -234,6 +242,42 @@ function filterClusterLines(lines: readonly AuditLine[], { clusterKey, names }: 
 const isTemporaryChange = ({ what: [method, , change = ''] }: AuditLine): boolean =>
   method === 'PATCH' && [templateHashLabel, upcomingDrainTaint.key].some((key) => change.startsWith(key));
 
+/** `upgrade --no-reboot` restarts nothing. If it has succeeded, its image awaits the next boot. */
+export const isInstallationOnly = ({ kind, restarts }: PastChange): boolean => kind === 'upgrade' && !restarts;
+
+export const isUpgradeReboot = (change: PastChange): boolean =>
+  change.kind === 'reboot' && change.finishesUpgrade === true;
+
+/** After this long, the machine has probably booted the image without us. */
+const maxRebootDelayMs = 24 * hourMs;
+
+/** Links each installation with the reboots that follow it, up to the first that succeeded. */
+function linkUpgradeReboots(changes: readonly PastChange[]): readonly PastChange[] {
+  const linked = [...changes];
+  const waiting = new Map<string | null, number>();
+  for (const [index, change] of changes.entries()) {
+    const { node, at, endedAt, end } = change;
+    const upgradeIndex = waiting.get(node) ?? -1;
+    const upgrade = changes[upgradeIndex];
+    if (change.kind === 'reboot' && upgrade?.kind === 'upgrade' && at - upgrade.at < maxRebootDelayMs) {
+      linked[upgradeIndex] = { ...upgrade, reboot: { at, endedAt, end } };
+      linked[index] = { ...change, finishesUpgrade: true };
+    }
+    if (end !== 'succeeded') continue;
+    if (isInstallationOnly(change)) waiting.set(node, index);
+    else if (change.restarts || ['shutdown', 'reset'].includes(change.kind)) waiting.delete(node);
+  }
+  return linked;
+}
+
+/** For the user, an installation and its reboot are one upgrade, which has the time and the result of the reboot. */
+export const mergeUpgradeReboots = (changes: readonly PastChange[]): readonly PastChange[] =>
+  changes
+    .filter((one) => !isUpgradeReboot(one))
+    .map((one) =>
+      one.kind === 'upgrade' && one.reboot ? { ...one, ...one.reboot, restarts: true, waits: true } : one,
+    );
+
 /** Returns the changes of one cluster with their outcomes, oldest first. */
 export function listPastChanges(lines: readonly AuditLine[], cluster: ClusterSelector): readonly PastChange[] {
   const changes: PastChange[] = [];
@@ -250,7 +294,7 @@ export function listPastChanges(lines: readonly AuditLine[], cluster: ClusterSel
       changes.push({ ...parsed, at, endedAt: null, end: 'unknown', node, machine, clusterKey });
     } else if (change && !isLaterRefusal(change, line)) changes[index] = withOutcome(change, line);
   }
-  return changes;
+  return linkUpgradeReboots(changes);
 }
 
 /** Returns a function that finds a machine by its listed address or by any other address that it has. */

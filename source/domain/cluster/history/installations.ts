@@ -2,7 +2,7 @@ import { hourMs } from '../../base/duration.ts';
 import { getBootEntryVersion } from '../../talos/boot-entries.ts';
 import { hasFeature } from '../../talos/talos-features.ts';
 import { compareVersions } from '../../talos/versions.ts';
-import type { PastChange } from './history.ts';
+import { isInstallationOnly, type PastChange } from './history.ts';
 
 /*
  * A disk holds up to two installations of Talos, and the boot loader's default is one of them. A rollback makes the other one
@@ -29,6 +29,8 @@ export interface UnbootedUpgrade {
   readonly version: string;
   readonly at: number;
   readonly end: PastChange['end'];
+  /** The installation has succeeded, and has left the reboot to a later command. */
+  readonly isInstalled?: true;
   /** The times at which the machine has booted since. */
   readonly boots: readonly number[];
 }
@@ -55,7 +57,12 @@ function replayUpgrade(state: ReplayState, change: Extract<PastChange, { readonl
   if (change.isNotInstalled) return { ...state, other };
   // If the previous upgrade was never observed to boot, only the audit log may know the running version.
   const running = state.upgrade && state.upgrade.end !== 'failed' ? null : state.running;
-  return { running: running ?? fromVersion, other, upgrade: version === null ? null : { version, at, end, boots: [] } };
+  const installed = end === 'succeeded' && isInstallationOnly(change) && { isInstalled: true as const };
+  return {
+    running: running ?? fromVersion,
+    other,
+    upgrade: version === null ? null : { version, at, end, ...installed, boots: [] },
+  };
 }
 
 function replayChange(state: ReplayState, change: PastChange): ReplayState {
@@ -118,9 +125,13 @@ export interface NextBootVersion {
 }
 
 /** Checks that the machine has booted exactly once since the upgrade. A second boot shows that the default works. */
-function isFirstBootAfter({ at, end, boots: [first, second] }: UnbootedUpgrade): boolean {
-  return first !== undefined && second === undefined && first - at < (end === 'failed' ? hourMs : 24 * hourMs);
+function isFirstBootAfter({ at, end, isInstalled, boots: [first, second] }: UnbootedUpgrade): boolean {
+  if (first === undefined || second !== undefined) return false;
+  return isInstalled === true || first - at < (end === 'failed' ? hourMs : 24 * hourMs);
 }
+
+export const awaitsFirstBoot = ({ isInstalled, boots }: UnbootedUpgrade): boolean =>
+  isInstalled === true && boots.length === 0;
 
 /** `defaultVersion` comes from `identifyDefaultEntry`, and is null if it is unknown. */
 export function predictNextBoot(
@@ -129,6 +140,7 @@ export function predictNextBoot(
   { upgrade }: DiskInstallations,
 ): NextBootVersion | null {
   if (defaultVersion === null) {
+    if (upgrade && awaitsFirstBoot(upgrade)) return { version: upgrade.version, state: 'installed' };
     if (upgrade?.boots.length === 0 && upgrade.end !== 'succeeded' && canInstallWithoutReboot(running))
       return { version: upgrade.version, state: 'perhaps installed' };
     const isUnresolved = upgrade !== null && compareVersions(upgrade.version, running) > 0 && isFirstBootAfter(upgrade);

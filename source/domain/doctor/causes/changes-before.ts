@@ -2,7 +2,12 @@ import { talosctlLine, talosTuiLine } from '../../base/command-line.ts';
 import { formatNameList } from '../../base/count-text.ts';
 import { hourMs, minuteMs } from '../../base/duration.ts';
 import { getLastList, getLastValue } from '../../base/loaded.ts';
-import { isCauseOfConfigUpdate, maxStepDurationMs, type PastChange } from '../../cluster/history/history.ts';
+import {
+  isCauseOfConfigUpdate,
+  maxStepDurationMs,
+  mergeUpgradeReboots,
+  type PastChange,
+} from '../../cluster/history/history.ts';
 import { getLastUpgrade } from '../../cluster/nodes/node-facts.ts';
 import type { FindingName } from '../../cluster/status/finding-kinds.ts';
 import { getBootTime } from '../../cluster/status/transitions.ts';
@@ -107,6 +112,8 @@ function describeChange(change: PastChange): string {
     case 'configure':
       return `${change.summary ?? 'machine config changed'}${change.mode === 'staged' ? ' (staged)' : ''}`;
     case 'upgrade':
+      if (!change.restarts)
+        return change.version === null ? 'installation of Talos' : `installation of Talos ${change.version}`;
       return change.version === null ? 'Talos upgraded' : `Talos to ${change.version}`;
     case 'reset':
       return change.keepsConfiguration ? 'reset, keeping its machine config' : 'reset';
@@ -124,7 +131,8 @@ function toRecentChange(change: PastChange, next: PastChange | undefined): Recen
   const { kind, end, node } = change;
   if (kind === 'configure' && end === 'succeeded' && change.mode !== 'staged' && !isReverted)
     return { ...change, what, undo: configUndoAdvice };
-  if (kind !== 'upgrade' || end !== 'succeeded' || node === null || next) return { ...change, what };
+  if (kind !== 'upgrade' || !change.restarts || end !== 'succeeded' || node === null || next)
+    return { ...change, what };
   const { version, fromVersion } = change;
   // A version alone cannot name an earlier image of the same version.
   const command =
@@ -140,7 +148,7 @@ const drainStepKinds: readonly PastChange['kind'][] = ['read', 'evict', 'cordon'
 const listAuditedChanges = (changes: readonly PastChange[]): readonly RecentChange[] =>
   [
     ...Map.groupBy(
-      changes.filter(({ kind }) => !drainStepKinds.includes(kind)),
+      mergeUpgradeReboots(changes).filter(({ kind }) => !drainStepKinds.includes(kind)),
       ({ node }) => node,
     ).values(),
   ].flatMap((own) =>

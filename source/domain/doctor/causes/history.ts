@@ -2,7 +2,7 @@ import { toCanonicalHost } from '../../base/address.ts';
 import { talosctlLine } from '../../base/command-line.ts';
 import { hourMs, minuteMs } from '../../base/duration.ts';
 import { getLastValue } from '../../base/loaded.ts';
-import type { PastChange } from '../../cluster/history/history.ts';
+import { mergeUpgradeReboots, type PastChange } from '../../cluster/history/history.ts';
 import { inferInstallations, type NextBootVersion, predictNextBoot } from '../../cluster/history/installations.ts';
 import { getNodeIdentity } from '../../cluster/nodes/machine.ts';
 import { isUnresponsive, nodeName } from '../../cluster/nodes/node.ts';
@@ -126,7 +126,7 @@ const hasRebootedSince = (upgrade: PastChange | undefined, bootAt: number | null
 export function checkUpgradeApplied({ node }: DiagnosedNode, own: readonly PastChange[]): DoctorCheck {
   const version = getLastValue(node.facts.version)?.talosVersion ?? null;
   const startedAt = getBootTime(node);
-  const last = own.findLast(isVersionChange);
+  const last = mergeUpgradeReboots(own).findLast(isVersionChange);
   const target = last?.kind === 'upgrade' ? last.version : null;
   // Without a matching ID, the machine may have been reinstalled since.
   const isSameMachine = last?.machine != null && last.machine === getNodeIdentity(node);

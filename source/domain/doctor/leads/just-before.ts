@@ -1,6 +1,6 @@
 import { formatCoarseDuration, minuteMs } from '../../base/duration.ts';
 import { getLastList, getLastValue } from '../../base/loaded.ts';
-import { maxStepDurationMs, type PastChange } from '../../cluster/history/history.ts';
+import { isUpgradeReboot, maxStepDurationMs, type PastChange } from '../../cluster/history/history.ts';
 import { nodeName } from '../../cluster/nodes/node.ts';
 import { isServiceDown } from '../../cluster/status/health.ts';
 import { getBootTime, maxBootDurationMs } from '../../cluster/status/transitions.ts';
@@ -69,7 +69,7 @@ function findOpenRestart({ node, now }: DiagnosedNode, since: number | null, sou
   const stage = isGoingDown(node) && getLastValue(node.facts.machineStatus)?.stage;
   const ours = sources.changes
     .filter((one) => one.node === node.address && one.restarts && !(one.waits && one.end === 'succeeded'))
-    .map(({ at, kind }) => toLeavingEvent(kind === 'upgrade' ? 'upgrading' : 'rebooting', at));
+    .map((one) => toLeavingEvent(one.kind === 'upgrade' || isUpgradeReboot(one) ? 'upgrading' : 'rebooting', one.at));
   const last = [...ours, ...(sources.machineEvents?.get(node.address) ?? [])]
     .filter(({ kind }) => kind !== 'other')
     .sort((a, b) => a.at - b.at)

@@ -3,7 +3,7 @@ import { talosTuiLine } from '../../base/command-line.ts';
 import { pluralize } from '../../base/count-text.ts';
 import { hourMs, minuteMs } from '../../base/duration.ts';
 import { getLastValue } from '../../base/loaded.ts';
-import type { PastChange } from '../../cluster/history/history.ts';
+import { isInstallationOnly, type PastChange } from '../../cluster/history/history.ts';
 import { getKubernetesName } from '../../cluster/inventory/kubernetes-nodes.ts';
 import type { PodWarning } from '../../tabs/pods.ts';
 import { captureKernelLogHint, failedBootHint } from '../../timeline/absence-entries.ts';
@@ -106,7 +106,7 @@ export function findRebootsInEvents(
   // The message contains the boot ID, so it identifies the boot.
   const boots = new Map(events.map(({ message, at }) => [message, at ?? 0]));
   const times = [...boots.values()].filter((at) => now - at < hourMs);
-  const ours = changes.filter((one) => one.node === node.address && now - one.at < hourMs);
+  const ours = changes.filter((one) => one.node === node.address && now - one.at < hourMs && !isInstallationOnly(one));
   const others = times.length - ours.length;
   const last = Math.max(...times);
   const base = { ...rebootFindingFields, node: node.address, since: Math.min(...times) };
