@@ -149,7 +149,9 @@ export function createClusterChecker(
       const [servers, installer] = await Promise.all([
         isStepStoppingApiServer(run, node) ? planes.readServers(signal, run.step?.isStarted) : null,
         // Once talosctl runs, the installer is its own.
-        run.step?.isStarted ? null : checkInstaller(options, currentNode(node), action, signal),
+        run.step?.isStarted || run.step?.install?.end === null
+          ? null
+          : checkInstaller(options, currentNode(node), action, signal),
       ]);
       const server =
         servers && findApiServerBlocker(currentRun(run), currentNode(node), selectEtcd(cluster.getState()), servers);

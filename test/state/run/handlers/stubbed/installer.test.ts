@@ -82,3 +82,12 @@ it.each([
   });
   expect((await finish(checked)).step.blocked).toEqual(['planned', ...blockers]);
 });
+
+it.each([
+  [null, null],
+  [{ kind: 'code', code: 0 }, running],
+] as const)("the installer is the step's own only until its installation ends: %j", async (end, blocker) => {
+  const step = stepOf({ isStarted: false, install: { end, installed: 'not known' } });
+  const { handlers } = withInstaller(true);
+  expect(await finish(handlers.findRestartBlocker(runOf([{}], { step }), m1mac, 'upgrade', signal))).toEqual(blocker);
+});
