@@ -17,3 +17,8 @@ export function readChangeHistory(
   const names = [settings.context, getLastValue(clusterName)].filter((name) => name !== null);
   return readAuditedChanges(stateFolder, { clusterKey: settings.talosconfig?.clusterKey ?? null, names });
 }
+
+export const withChangeHistory = (setup: StateSetup, state: ClusterState): ClusterState => ({
+  ...state,
+  pastChanges: readChangeHistory(setup, state),
+});

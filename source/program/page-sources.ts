@@ -175,9 +175,9 @@ export function openPageSources(
       engine.store.setState({ wantedVersions });
   });
   const stopRows = keepRowsDiagnosed(engine.store);
-  const stopChanges = keepPastChanges(engine.store, opened.upgrade.run, () =>
-    readChangeHistory(setup, engine.store.getState()),
-  );
+  const readChanges = () => readChangeHistory(setup, engine.store.getState());
+  engine.store.setState({ pastChanges: readChanges() });
+  const stopChanges = keepPastChanges(engine.store, opened.upgrade.run, readChanges);
   engine.beforeStop(async () => {
     stop();
     stopRows();

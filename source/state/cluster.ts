@@ -86,7 +86,7 @@ export interface ClusterState {
   readonly muted?: readonly string[];
   /** The problems that only the doctor detects. This is undefined until it has run. */
   readonly diagnosed?: readonly DoctorFinding[];
-  /** The changes that were made with this program, oldest first. Only the live view has them. */
+  /** The changes that were made with this program, oldest first. Only the live view and `--once` have them. */
   readonly pastChanges?: readonly PastChange[];
   /** Undefined until a run is opened, or the doctor has read its journal. */
   readonly lastRun?: LastRun;

@@ -15,7 +15,7 @@ import { selectNodeNameLookup, selectNodes } from '../state/selectors.ts';
 import { tryOpenActionConfirm } from './actions/commands.ts';
 import { pruneNodeMarks } from './actions/marks.ts';
 import { certificateExpiryNotice, withRenewKeyHint } from './certificate/certificate-page.ts';
-import { noticeLines, pickClusterNotice } from './components/notice.tsx';
+import { listPendingBootNotices, noticeLines, pickClusterNotice } from './components/notice.tsx';
 import type { PageSources } from './core/data-sources.ts';
 import { deployPageNames } from './core/page-names.ts';
 import type {
@@ -265,8 +265,8 @@ function createNoticeReader(
   return (state) => {
     const focus = getFocus(view.getState());
     const expiring = certificateExpiryNotice(state, focus);
-    const all = expiring === null ? warnings : [expiring, ...warnings];
     const outages = listPlannedOutages(state, selectRunOutage(upgrade.run.getState()));
+    const all = [...listPendingBootNotices(state, outages), ...(expiring === null ? [] : [expiring]), ...warnings];
     const restore = getRestoreNotice(sources.recovery.getState().session);
     const isClientSide = state.accessFailure !== null && isClientSideFailure(state.accessFailure);
     const outageText = getSoleControlPlaneNotice(state, outages) ?? (restore && !isClientSide ? `▲ ${restore}` : null);

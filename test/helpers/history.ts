@@ -21,7 +21,7 @@ export const succeeded = { outcome: 'exit code 0' };
 export const installOnly = 'upgrade --image ghcr.io/siderolabs/installer:v1.13.9 --no-reboot --progress plain';
 
 /** What the audit log yields for several talosctl commands, which may belong together. */
-export function pastChanges(...commands: readonly Readonly<Parameters<typeof pastChange>>[]): readonly PastChange[] {
+export function pastChanges(...commands: Readonly<Parameters<typeof pastChange>>[]): readonly PastChange[] {
   const lines = commands.flatMap(([at, node, command, more = {}]) => {
     const what = ['talosctl', ...command.split(' ')];
     const begun = { at, cluster: 'homelab', clusterKey: 'ca', node, what, ...more, outcome: 'begun' };

@@ -3,10 +3,12 @@ import { talosTuiLine } from '../../domain/base/command-line.ts';
 import { limitLines } from '../../domain/base/count-text.ts';
 import type { Failure } from '../../domain/base/failure.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
+import { describePendingBoot } from '../../domain/cluster/history/pending-boots.ts';
 import { getCpuPercentSinceBoot } from '../../domain/cluster/nodes/cpu.ts';
 import { describeUnknownStorage } from '../../domain/health/storage-checks.ts';
 import { getAppName } from '../../domain/kubernetes/workload.ts';
 import { clusterStateFromSettings } from '../../program/engine.ts';
+import { withChangeHistory } from '../../program/history.ts';
 import { markMaintenanceModeOnce } from '../../program/maintenance-mode.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import { readUpgrades } from '../../program/timeline/timeline.ts';
@@ -19,6 +21,7 @@ import {
 } from '../../state/findings.ts';
 import { outwaitHealthTimeouts } from '../../state/health/outwait-timeouts.ts';
 import { buildJsonSnapshot, hasNoNodeData } from '../../state/json-snapshot.ts';
+import { selectPendingBoots } from '../../state/pending-boots.ts';
 import { selectReleaseNotices } from '../../state/release-notices.ts';
 import {
   selectEtcd,
@@ -84,6 +87,7 @@ export function buildNodesTableOutput(state: ClusterState, now: number): Command
     ...(state.outsideUpgrade?.text ? [`${plannedOutageGlyph} ${state.outsideUpgrade.text}`] : []),
     ...selectUnavailableData(state).map(({ message }) => `✖ ${message}`),
     ...selectOtherProblems(state).map((one) => `▲ ${formatProblemWithNode(state, one)}`),
+    ...selectPendingBoots(state).map((one) => `! ${describePendingBoot(one)}`),
     ...limitLines(
       listTroubledApps(state).map(
         (app) => `${appGlyphs[app.state]} ${formatAppTrouble(getAppName(app.key), app, now)}`,
@@ -132,7 +136,7 @@ export async function printNodesOnce(program: ProgramOptions, shutdown: Shutdown
     await readUpgrades(engine, setup);
     await outwaitHealthTimeouts(engine);
     await markMaintenanceModeOnce(engine, setup);
-    return engine.store.getState();
+    return withChangeHistory(setup, engine.store.getState());
   };
   const state = missing ? markTalosctlMissing(clusterStateFromSettings(setup.settings), missing) : await read();
   const { text, exitCode } = (program.json ? buildNodesJsonOutput : buildNodesTableOutput)(state, Date.now());

@@ -1,3 +1,4 @@
 /** This module re-exports the drawing code, so that it is loaded with a single import. */
-export { formatExitMessage } from '../../ui/run/quit.ts';
+
 export { startScreen } from '../../ui/start.tsx';
+export { formatViewExitMessage } from './exit-message.ts';

@@ -189,7 +189,7 @@ async function showCluster(
     syncReleasesToStore,
   } = await import('./sources.ts');
   await endLoadingStage();
-  const { startScreen, formatExitMessage } = await import('./screen.ts');
+  const { startScreen, formatViewExitMessage } = await import('./screen.ts');
   await endLoadingStage();
   const opened = openUpgradeServices(engine, setup, first !== null && 'upgrade' in first ? first.upgrade : null);
   const { upgrade, warnings } = opened;
@@ -234,7 +234,10 @@ async function showCluster(
     },
     onQuit() {
       // A practice cluster and its run end with the program, so there is nothing to report.
-      const message = setup.faults === null ? formatExitMessage(upgrade.run, sources.recovery) : null;
+      const message =
+        setup.faults === null
+          ? formatViewExitMessage(setup, engine.store.getState(), upgrade.run, sources.recovery)
+          : null;
       shutdown.begin({ kind: 'quit', exitCode: exitCodes.healthy, message });
     },
     onCrash: (error) => shutdown.begin({ kind: 'bug', error }),

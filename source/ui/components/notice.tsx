@@ -3,11 +3,13 @@ import type { ReactElement } from 'react';
 import { andMore } from '../../domain/base/count-text.ts';
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import type { EtcdSummary } from '../../domain/cluster/etcd/etcd.ts';
+import { describePendingBoot } from '../../domain/cluster/history/pending-boots.ts';
 import { nodeName } from '../../domain/cluster/nodes/node.ts';
 import { assessEtcd } from '../../domain/health/cluster.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectOtherHealthReasons, selectUnavailableData } from '../../state/findings.ts';
 import { describeLinkLoss, selectLinkLoss } from '../../state/link-loss.ts';
+import { selectPendingBoots } from '../../state/pending-boots.ts';
 import {
   selectEtcd,
   selectIncompleteListReason,
@@ -69,6 +71,17 @@ function linkLossNotice(state: ClusterState): string | null {
   return link.retryInSeconds === null
     ? `${start}: press ${keyLabel('refresh', 'r')} to log in · ${message}${remedy}`
     : `${start} · ${message}: retrying in ${link.retryInSeconds} s${remedy}`;
+}
+
+/** @param planned - the nodes that are being worked on, whose reboot is about to follow */
+export function listPendingBootNotices(
+  state: ClusterState,
+  planned: readonly { readonly address: string }[],
+): readonly string[] {
+  const [first, ...others] = selectPendingBoots(state).filter(
+    (one) => !planned.some(({ address }) => address === one.address),
+  );
+  return first ? [`${describePendingBoot(first)}${andMore(others.length, ', ')}`] : [];
 }
 
 function tipNotice(state: ClusterState): string | null {

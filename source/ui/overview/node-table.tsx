@@ -3,6 +3,7 @@ import { memo, type ReactElement, useEffect, useMemo, useRef, useSyncExternalSto
 import { getCachedNodeInfo } from '../../domain/cluster/nodes/node.ts';
 import type { VisibleMeters } from '../../domain/meters/meters.ts';
 import { selectMeters } from '../../state/meters/select-meters.ts';
+import { selectPendingBoots } from '../../state/pending-boots.ts';
 import { displayWidth, fitToWidth, truncate } from '../../text/width.ts';
 import { Spans } from '../components/lines.tsx';
 import { ClickableRows } from '../components/mouse-areas.tsx';
@@ -136,6 +137,7 @@ export function NodeTable({
   const content = useCluster((state) => buildTableContent(state, { filter, sort }, columns, driftState));
   const { shown, cells, placed, configs } = content;
   const meters = useCluster(selectMeters);
+  const pendingBoots = useCluster(selectPendingBoots);
   const heights = useMemo(() => shown.map(() => 1), [shown]);
   const markedSet = useMemo(() => new Set(marked), [marked]);
   const previousTop = useRef(0);
@@ -167,7 +169,7 @@ export function NodeTable({
             <NodeRow
               key={node.address}
               name={fitToWidth(row.name, placed[0]?.width ?? 0)}
-              line={nodeRowLine({ node, cells: row, placed, meters, planned, cpuTop })}
+              line={nodeRowLine({ node, cells: row, placed, meters, planned, pendingBoots, cpuTop })}
               selected={top + offset === cursor}
               focused={focused && top + offset === cursor}
               marked={markedSet.has(node.address)}

@@ -1,4 +1,5 @@
 import { getLastValue } from '../../domain/base/loaded.ts';
+import type { PendingBoot } from '../../domain/cluster/history/pending-boots.ts';
 import { getCachedNodeInfo, isUnresponsive, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { getMemoryPercent } from '../../domain/cluster/nodes/smoothing.ts';
 import { assessNodeInDetail } from '../../domain/cluster/status/health.ts';
@@ -31,6 +32,7 @@ export interface NodeRowInput {
   readonly placed: readonly NodeColumn[];
   readonly meters: ClusterMeters;
   readonly planned: readonly PlannedOutage[];
+  readonly pendingBoots?: readonly PendingBoot[];
   /** The percentage that fills the CPU graph, from `chooseTableCpuTop`. */
   readonly cpuTop: number;
 }
@@ -52,7 +54,13 @@ export function chooseTableCpuTop(
   return Math.max(50, chooseGraphMaximum(values));
 }
 
-function healthCell({ node, cells, placed, planned }: NodeRowInput, width: number): Span {
+function formatPendingBoot({ version, isCertain }: PendingBoot, width: number): string {
+  const image = `${version ?? 'new image'}${isCertain ? '' : '?'}`;
+  const text = `${healthGlyphs.healthy} next boot: ${image}`;
+  return displayWidth(text) <= width ? text : `${healthGlyphs.healthy} next: ${image}`;
+}
+
+function healthCell({ node, cells, placed, planned, pendingBoots }: NodeRowInput, width: number): Span {
   const cell = (text: string, tone: Tone): Span => span(fitToWidth(text, width), tone);
   const outage = planned.find(({ address }) => address === node.address);
   if (outage) return cell(`${plannedOutageGlyph} ${outage.activity}`, 'accent');
@@ -60,6 +68,8 @@ function healthCell({ node, cells, placed, planned }: NodeRowInput, width: numbe
   if (health === 'healthy' && cells.isOld && !getCachedNodeInfo(node)) {
     return cell(`${healthGlyphs.unknown} ${cells.age === '' ? 'was healthy' : `as of ${cells.age} ago`}`, 'warning');
   }
+  const pending = health === 'healthy' && pendingBoots?.find(({ address }) => address === node.address);
+  if (pending) return cell(formatPendingBoot(pending, width), 'warning');
   const isCordoned = getLastValue(node.facts.kubernetes)?.cordoned === true;
   if (health === 'healthy' && isCordoned && !placed.some(({ name }) => name === 'kubernetes')) {
     return cell(`${cells.health} cordoned`, 'warning');

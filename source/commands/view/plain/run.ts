@@ -1,7 +1,9 @@
 import { getLastValue } from '../../../domain/base/loaded.ts';
+import { describePendingBoot } from '../../../domain/cluster/history/pending-boots.ts';
 import { getStorageReadProblem } from '../../../domain/storage/blockers.ts';
 import type { ClusterSetup } from '../../../program/cluster-setup.ts';
 import { type Engine, startEngine } from '../../../program/engine.ts';
+import { withChangeHistory } from '../../../program/history.ts';
 import { keepMaintenanceModeMarked } from '../../../program/maintenance-mode.ts';
 import type { ProgramOptions } from '../../../program/program-options.ts';
 import { syncReleasesToStore } from '../../../program/releases/sync-releases.ts';
@@ -10,6 +12,7 @@ import { reportHealthChanges, selectHealthByKey } from '../../../state/changes/r
 import type { ClusterState } from '../../../state/cluster.ts';
 import { formatProblemWithNode, selectOtherProblems, selectUnavailableData } from '../../../state/findings.ts';
 import { waitUntilFullyRead } from '../../../state/fully-read.ts';
+import { selectPendingBoots } from '../../../state/pending-boots.ts';
 import { selectReleaseNotices } from '../../../state/release-notices.ts';
 import { selectIncompleteListReason } from '../../../state/selectors.ts';
 import type { Shutdown } from '../../../terminal/shutdown.ts';
@@ -58,6 +61,7 @@ export function clusterSummaryLines(state: ClusterState): readonly string[] {
     ...unhealthyLines(observations),
     ...dataAvailabilityLines(null, state),
     ...selectOtherProblems(state).map((one) => formatProblemWithNode(state, one)),
+    ...selectPendingBoots(state).map(describePendingBoot),
     ...duePatchLines(selectReleaseNotices(state)),
     ...(incomplete === null ? [] : [`nodes may be missing: ${incomplete}`]),
     'Changes follow. Ctrl+C quits.',
@@ -108,7 +112,7 @@ export async function runPlainLiveView(program: ProgramOptions, shutdown: Shutdo
   keepMaintenanceModeMarked(engine, setup);
   await printLines([`connecting to ${getLastValue(store.getState().clusterName) ?? store.getState().context}`]);
   if (!(await waitUntilFullyRead(store, clusterReadTimeoutMs, isHealthKnown))) printWarning('some requests timed out');
-  void printLines(clusterSummaryLines(store.getState()));
+  void printLines(clusterSummaryLines(withChangeHistory(setup, store.getState())));
   const stop = reportHealthChanges({
     cluster: store,
     steadyMs: minChangeAgeMs,

@@ -107,14 +107,17 @@ const textsByKind: Partial<Record<PastChange['kind'], string>> = {
   restore: 'etcd restored from a snapshot',
 };
 
+function describeUpgrade({ version, restarts }: Extract<PastChange, { readonly kind: 'upgrade' }>): string {
+  if (!restarts) return version === null ? 'installation of Talos' : `installation of Talos ${version}`;
+  return version === null ? 'Talos upgraded' : `Talos to ${version}`;
+}
+
 function describeChange(change: PastChange): string {
   switch (change.kind) {
     case 'configure':
       return `${change.summary ?? 'machine config changed'}${change.mode === 'staged' ? ' (staged)' : ''}`;
     case 'upgrade':
-      if (!change.restarts)
-        return change.version === null ? 'installation of Talos' : `installation of Talos ${change.version}`;
-      return change.version === null ? 'Talos upgraded' : `Talos to ${change.version}`;
+      return describeUpgrade(change);
     case 'reset':
       return change.keepsConfiguration ? 'reset, keeping its machine config' : 'reset';
     case 'remove member':
