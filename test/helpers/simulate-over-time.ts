@@ -55,7 +55,8 @@ export async function simulateOverTime(command: string, lab: Lab): Promise<Run> 
     ),
     pause: pass,
     wait: async (milliseconds) => {
-      await pass(milliseconds);
+      // No signal shortens this wait.
+      if (!(await pass(milliseconds))) now += milliseconds;
     },
     hasTalosconfig: () => true,
     talosconfigOf: () => 'talosconfig',

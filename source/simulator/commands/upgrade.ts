@@ -69,6 +69,11 @@ async function upgradeFromClient(call: TalosctlCall, target: string, state: Node
   call.record({ at: call.readActionLog().now, image, namespace: 'system', node: address });
   call.stderr(`${target}: pulled image ${image}@${getFakeImageDigest(image)}\n`);
   const installed = await runInstaller(call, target, state, image);
+  if (installed === 'ended' && losesSignal(call)) {
+    call.stderr(signalMessage);
+    const pause = (milliseconds: number) => call.wait(milliseconds).then(() => true);
+    return rebootFromClient({ ...call, pause }, target, state);
+  }
   if (installed === 'ended') {
     const cause = 'rpc error: code = Canceled desc = context canceled';
     return failCall(call, `${signalMessage}error during upgrade: error from node ${target}: ${cause}`);
@@ -79,6 +84,16 @@ async function upgradeFromClient(call: TalosctlCall, target: string, state: Node
   if (call.line.installsOnly) return 0;
   return rebootFromClient(call, target, state);
 }
+
+/**
+ * talosctl 1.13 may take a cancelled installation for a finished one. A drain then fails, but the reboot has a new
+ * context. The real one does so about every second time, and this one always. The fault `half` sends no signal.
+ */
+const losesSignal = ({ line, world: { scenario, faults } }: TalosctlCall): boolean =>
+  line.drain === false &&
+  !line.installsOnly &&
+  !isTalosctlAtLeast(14, scenario) &&
+  faults.every(({ name }) => name !== 'half');
 
 async function rebootFromClient(call: TalosctlCall, target: string, state: NodeState): Promise<number> {
   const drains = call.line.drain !== false;
@@ -133,14 +148,15 @@ async function runInstaller(
     () => withTimestamp(isUki ? `copying ${kernel}` : `copying /usr/install/${node.architecture}/vmlinuz to /boot/A`),
     () => withTimestamp(isUki ? 'updating EFI variables' : 'executing: grub-install'),
   ];
-  const isGoing = () =>
-    has('overloaded')
-      ? keepMachineBusy(call, node.address, overloadedInstallerLineMs)
-      : pauseScaled(call, stepDurationsMs.line);
   const { now, faults, scenario } = withCurrentWorld(call).world;
   const fails = isFaultActive(faults, 'upgrade-install-fails', node.address);
   const lineMs = Math.floor((has('overloaded') ? overloadedInstallerLineMs : stepDurationsMs.line) * scenario.pace);
   const at = now + lineMs * (checks.length + writes.length);
+  function isGoing(): Promise<boolean> {
+    if (has('overloaded')) return keepMachineBusy(call, node.address, overloadedInstallerLineMs);
+    // If talosctl's computer has slept through the installation, the remaining lines come at once.
+    return pauseScaled(call, call.readActionLog().now > at + stepDurationsMs.line ? 0 : stepDurationsMs.line);
+  }
   if (!fails) call.record({ at, node: node.address, install: image, startedAt: now });
   for (const line of checks) {
     if (!(await isGoing())) return 'ended';

@@ -109,6 +109,32 @@ describe('the node state after talosctl is killed mid-upgrade', () => {
     },
   );
 
+  it.each([
+    ['1.13.3', '--drain=false', 'SIGTERM', true],
+    ['1.13.9', '--drain=false', 'SIGTERM', true],
+    ['1.13.3', '--drain=false', 'SIGKILL', false],
+    ['1.13.9', '--drain=false --no-reboot', 'SIGTERM', false],
+    ['1.14.0-rc.1', '--drain=false', 'SIGTERM', false],
+  ] as const)(
+    'talosctl %s %s reboots after %s in the installer: %s',
+    async (talosctlVersion, flags, signal, reboots) => {
+      const lab = { scenario: { ...scenario, talosctlVersion }, endAfter: /probing/, signal };
+      const { actions } = await simulateOverTime(upgrade(m1mac, flags), lab);
+      expect(actions.some((one) => 'reboot' in one)).toBe(reboots);
+    },
+  );
+
+  it('lists the installer after SIGKILL, until it has finished', async () => {
+    const { actions, now } = await simulateOverTime(upgrade(m1mac), {
+      scenario,
+      endAfter: /probing/,
+      signal: 'SIGKILL',
+    });
+    const isListed = async (at: number) =>
+      (await simulate(`get servicepids -n ${m1mac}`, { actions, now: at })).stdout.includes('installer');
+    expect([await isListed(now), await isListed(now + later)]).toEqual([true, false]);
+  });
+
   it('a reboot activates the installed version, and a rollback reverts it', async () => {
     const killed = await simulateOverTime(upgrade(m1mac), { scenario, endAfter: /evicting pod/ });
     const reboot = await simulateOverTime(`reboot -n ${m1mac} --progress plain`, { scenario, ...killed });
