@@ -5,7 +5,7 @@ import type { Sandbox } from '../sandbox.ts';
 import { spawnChild } from './child-process.ts';
 import { runNode } from './node.ts';
 import { createProcess, type Program } from './process.ts';
-import { System } from './system.ts';
+import { type SleepingSystem, System } from './system.ts';
 import { practiceTalosctl } from './talosctl.ts';
 import { openPty } from './terminal.ts';
 
@@ -53,6 +53,12 @@ export function startSimulation(): () => void {
     Math.random = random;
     process.cpuUsage = cpuUsage;
   };
+}
+
+/** From now on, all programs stand still for this long. The test and its practice cluster go on. */
+export function suspendComputer(ms: number, on: SleepingSystem): void {
+  if (!current) throw new Error('only a simulated computer can sleep');
+  current.suspend(ms, on);
 }
 
 /** Puts a program into the sandbox's PATH. @returns its path */

@@ -10,15 +10,29 @@ class Socket extends Duplex {
   /** Null once the other end is gone. */
   peer: Socket | null = null;
 
-  constructor() {
+  /** The process that has connected. It gets nothing while the computer sleeps. */
+  readonly #owner: SimulatedProcess | undefined;
+  readonly #unread: (Buffer | null)[] = [];
+
+  constructor(owner?: SimulatedProcess) {
     super({ allowHalfOpen: false });
+    this.#owner = owner;
+  }
+
+  receive(bytes: Buffer | null): void {
+    const read = (): void => {
+      for (const one of this.#unread.splice(0)) this.push(one);
+    };
+    this.#unread.push(bytes);
+    if (this.#owner) this.#owner.whenAwake(read);
+    else read();
   }
 
   override _read(): void {}
 
   override _write(bytes: Buffer, _: string, done: () => void): void {
     process.nextTick(() => {
-      this.peer?.push(bytes);
+      this.peer?.receive(bytes);
       done();
     });
   }
@@ -39,7 +53,7 @@ class Socket extends Duplex {
     this.peer = null;
     if (!peer) return;
     peer.peer = null;
-    peer.push(null);
+    peer.receive(null);
   }
 
   resetAndDestroy(): void {
@@ -64,6 +78,7 @@ interface Target {
 /** While it exists, every HTTP server listens in memory, whether the test or a program has started it. */
 export class Network {
   readonly #servers = new Map<number, http.Server>();
+  readonly #accepted = new Set<Socket>();
   readonly #replaced: object;
 
   constructor() {
@@ -83,6 +98,11 @@ export class Network {
       },
     };
     Object.assign(http.Server.prototype, this.#replaced);
+  }
+
+  /** The servers give up on all their clients. */
+  dropConnections(): void {
+    for (const socket of this.#accepted) socket.destroy();
   }
 
   stop(): void {
@@ -117,7 +137,7 @@ export class Network {
   }
 
   #connect(owner: SimulatedProcess, { host, port }: Target): Socket {
-    const near = new Socket();
+    const near = new Socket(owner);
     const server = this.#servers.get(Number(port));
     if (!server) {
       const error = systemError('ECONNREFUSED', 'connect', { address: host, port });
@@ -129,6 +149,8 @@ export class Network {
     far.peer = near;
     const forget = owner.onExit(() => near.disconnect());
     near.once('close', forget);
+    this.#accepted.add(far);
+    far.once('close', () => this.#accepted.delete(far));
     server.emit('connection', far);
     owner.schedule(() => near.emit('connect'));
     return near;

@@ -57,12 +57,17 @@ export function createProcess(clock: Clock, options: ProcessOptions) {
   const timers = new Set<NodeJS.Timeout>();
   const exitListeners = new Set<(exit: ProcessExit) => void>();
   let isRunning = true;
+  /** What waits for the computer to wake; null while it is awake. */
+  let held: Set<() => unknown> | null = null;
+  /** For how long the timers have stood still so far. */
+  let stoppedMs = 0;
 
   /** Runs code of this process before time moves on, unless the process has ended by then. */
   function schedule(run: () => unknown): void {
     clock.enqueue(() => {
       try {
-        if (isRunning) run();
+        if (held) held.add(run);
+        else if (isRunning) run();
       } catch (error) {
         if (!events.emit('uncaughtException', error)) throw error;
       }
@@ -70,10 +75,16 @@ export function createProcess(clock: Clock, options: ProcessOptions) {
   }
 
   function startTimer(isRepeated: boolean, callback: () => void, ms = 1): NodeJS.Timeout {
-    const fire = (): void =>
-      schedule(() => {
-        if (isRepeated ? timers.has(timer) : timers.delete(timer)) callback();
-      });
+    let countedMs = stoppedMs;
+    function run(): void {
+      if (isRepeated ? timers.has(timer) : timers.delete(timer)) callback();
+    }
+    function fire(): void {
+      if (!isRepeated && countedMs < stoppedMs) setTimeout(fire, stoppedMs - countedMs);
+      else if (held) held.add(run);
+      else schedule(run);
+      countedMs = stoppedMs;
+    }
     // Node.js waits for at least a millisecond.
     const timer = (isRepeated ? setInterval : setTimeout)(fire, Math.max(1, ms));
     if (isRunning) timers.add(timer);
@@ -85,6 +96,16 @@ export function createProcess(clock: Clock, options: ProcessOptions) {
     if (timer && timers.delete(timer)) clearTimeout(timer);
   }
 
+  function suspend(ms: number, stopsTimers: boolean): void {
+    const waiting = new Set<() => unknown>();
+    held = waiting;
+    if (stopsTimers) stoppedMs += ms;
+    setTimeout(() => {
+      held = null;
+      for (const run of waiting) schedule(run);
+    }, ms);
+  }
+
   function end(exit: ProcessExit): void {
     if (!isRunning) return;
     isRunning = false;
@@ -94,7 +115,8 @@ export function createProcess(clock: Clock, options: ProcessOptions) {
 
   return {
     ...options,
-    ...{ events, handles, schedule, startTimer, clearTimer },
+    ...{ events, handles, schedule, startTimer, clearTimer, suspend },
+    whenAwake: (run: () => unknown): void => void (held ? held.add(run) : run()),
     isRunning: () => isRunning,
     hasWork: () => [...timers, ...handles].some((handle) => handle.hasRef()),
     sleep: (ms: number) => new Promise<void>((resolve) => startTimer(false, resolve, ms)),

@@ -9,6 +9,11 @@ import { createProcess, type ProcessOptions, type Program, type SimulatedProcess
 const firstPid = 5_000_000;
 /** How long a program takes to start. */
 const startMs = 50;
+/** A server closes the connection of a client that has been silent for this long. */
+const keepAliveMs = 60_000;
+
+/** The timers of Node.js count the time of a sleep on macOS, but not on Linux. */
+export type SleepingSystem = 'Linux' | 'macOS';
 
 /** The simulated computer of one scenario: its clock, network, programs and processes. Its files are real. */
 export class System {
@@ -73,6 +78,12 @@ export class System {
     const process = this.processes.get(Math.abs(pid));
     process?.signal(signal);
     return process !== undefined;
+  }
+
+  /** Only the timers of Node.js may stop, because those of the simulated talosctl stand for the cluster's work. */
+  suspend(ms: number, on: SleepingSystem): void {
+    for (const one of this.processes.values()) one.suspend(ms, on === 'Linux' && one.file === process.execPath);
+    if (ms > keepAliveMs) setTimeout(() => this.network.dropConnections(), keepAliveMs);
   }
 
   stop(): void {
