@@ -51,6 +51,7 @@ const pacesBySlowPart: Readonly<Record<string, number>> = { reboots: 1.5, instal
 export const openCluster = (story: Story): Promise<RunPractice> =>
   openRunPractice({
     scenario: buildScenario(story),
+    talosctl: story.talosctl ?? '1.13.9',
     pace: pacesBySlowPart[story.slowPart ?? ''] ?? 0.4,
     faults: [
       ...(story.slowPart === 'API server' ? ['api-server-late:ryzen'] : []),

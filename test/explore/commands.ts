@@ -1,10 +1,11 @@
 import { canary } from '../helpers/canary.ts';
 import { soakS } from './cluster.ts';
+import { canSplitStep } from './harm.ts';
 import {
   hasHeld,
   hasSamePlan,
   isCalm,
-  isInterrupted,
+  isClosed,
   isStopped,
   listChoices,
   type Moment,
@@ -21,7 +22,7 @@ const verbsByPurpose: readonly (readonly [RegExp, readonly string[]])[] = [
   [/^reboot/, ['reboot']],
 ];
 
-/** The calls of talosctl that take a node down, each with the first look after it. */
+/** The calls of talosctl that install on a node or take it down, each with the first look after it. */
 function listChanges({ calls, moments }: StoryRecord) {
   return calls.flatMap((call, index) => {
     const [, verb = '', address] = /^(upgrade|rollback|reboot|shutdown|reset) (?:.* )?-n (\S+)/.exec(call) ?? [];
@@ -36,6 +37,22 @@ const listAnswers = ({ moments }: StoryRecord, until: number): readonly Moment[]
     ({ at, act, page }) =>
       at < until && act?.kind === 'confirms' && (!page.question?.isOfChoice || act.word.startsWith('all ')),
   );
+
+/** Whether this call is the reboot that shares its confirmation with the installation before it. */
+function isSecondPart(record: StoryRecord, index: number): boolean {
+  const [first, second] = listChanges(record)
+    .filter((one) => one.index <= index)
+    .slice(-2);
+  if (!first?.call.includes('--no-reboot') || second?.verb !== 'reboot' || first.node.name !== second.node.name)
+    return false;
+  return listAnswers(record, first.at).at(-1) === listAnswers(record, second.at).at(-1);
+}
+
+/** The one or two commands of a question in `--plain`. */
+function listShownCommands({ page: { lines } }: Moment): readonly string[] {
+  const shown = lines.filter((line) => line.startsWith('Will run:'));
+  return shown.slice(shown.at(-2)?.includes('--no-reboot') ? -2 : -1);
+}
 
 const getAskedName = ({ act, run }: Moment): string | undefined =>
   act?.kind === 'confirms' && act.word !== 'y' ? act.word : run?.plan.nodes[run.at]?.name;
@@ -53,9 +70,10 @@ export const commandRules: Rules = {
     for (const { verb, node, at, index } of listChanges(record)) {
       const answer = listAnswers(record, at).at(-1);
       const between = record.moments.filter((one) => one.at > Number(answer?.at) + 3000 && one.calls <= index);
-      if (between.slice(0, -1).some(isInterrupted) || between.some(({ run }) => isStopped(run)))
+      if (between.slice(0, -1).some(isClosed) || between.some(({ run }) => isStopped(run)))
         yield [at, `${verb} of ${node.name}, on a confirmation from before a stop`];
-      if (answer && getAskedName(answer)?.startsWith('all ') && !node.isControlPlane && verb === 'upgrade') continue;
+      const isInRow = answer && getAskedName(answer)?.startsWith('all ') && !node.isControlPlane && verb === 'upgrade';
+      if (isInRow || isSecondPart(record, index)) continue;
       const purpose = answer?.page.question?.purpose ?? '';
       const verbs = verbsByPurpose.find(([pattern]) => pattern.test(purpose))?.[1] ?? [verb];
       if (!answer || used.has(answer) || getAskedName(answer) !== node.name || !verbs.includes(verb))
@@ -85,10 +103,21 @@ export const commandRules: Rules = {
   },
 
   *'the command that runs is the one that the question has shown'(record) {
-    for (const { call, at } of record.story.output === 'plain' ? listChanges(record) : []) {
+    for (const { call, at, index } of record.story.output === 'plain' ? listChanges(record) : []) {
       const answer = listAnswers(record, at).at(-1);
-      const shown = answer?.page.lines.findLast((line) => line.startsWith('Will run:'));
-      if (shown && !answer?.page.question?.isOfChoice && toWords(shown) !== toWords(call)) yield [at, call];
+      const shown = answer && !answer.page.question?.isOfChoice ? listShownCommands(answer) : [];
+      const own = shown[Number(isSecondPart(record, index))] ?? '';
+      if (shown.length > 0 && toWords(own) !== toWords(call)) yield [at, call];
+    }
+  },
+
+  *'an installation has --no-reboot exactly if talosctl and the node obey it'(record) {
+    for (const { call, at, index, node } of listChanges(record).filter(({ verb }) => verb === 'upgrade')) {
+      const before = record.moments
+        .findLast(({ calls }) => calls <= index)
+        ?.truth.nodes.find(({ name }) => name === node.name);
+      const isObeyed = canSplitStep(record.story, before ?? node) && !call.includes('--legacy');
+      if (call.includes('--no-reboot') !== isObeyed) yield [at, call];
     }
   },
 
@@ -116,7 +145,7 @@ export const commandRules: Rules = {
   },
 
   *'an undisturbed run takes each node down once, the control planes first and their leader last'(record) {
-    const changes = listChanges(record).filter(({ at }) => isCalm(record, at));
+    const changes = listChanges(record).filter(({ at, index }) => isCalm(record, at) && !isSecondPart(record, index));
     if (record.story.task !== 'upgrade') return;
     for (const [index, { node, at, moment }] of changes.entries()) {
       const before = changes.slice(0, index).map((one) => one.node);

@@ -6,6 +6,7 @@ import {
   getStopText,
   hasHeld,
   isCalm,
+  isClosed,
   isInterrupted,
   isWilful,
   listChoices,
@@ -21,16 +22,29 @@ import { storyApplications } from './story-cluster.ts';
 /** A fault may have ended this long before the look that shows it. */
 const lookMs = 9000;
 
-const findApplication = (pod: string) => storyApplications.find(({ id }) => pod.startsWith(`${id}-`));
+export const findApplication = (pod: string) => storyApplications.find(({ id }) => pod.startsWith(`${id}-`));
 
 const isCordonedByOthers = ({ story }: StoryRecord, name: string): boolean =>
   story.faults.some(({ node, kind }) => node === name && kind === 'is cordoned by somebody');
 
-const getAnsweredAt = ({ moments }: StoryRecord, at: number): number =>
+export const getAnsweredAt = ({ moments }: StoryRecord, at: number): number =>
   Number(moments.findLast((one) => one.at < at && one.act?.kind === 'confirms' && !one.page.question?.isOfChoice)?.at);
 
 const hasOnlyCrashes = ({ story }: StoryRecord): boolean =>
   story.faults.every(({ kind }) => kind === 'crashes applications with the new version');
+
+/** When the first pods of an undisturbed upgrade were seen on the new version, and the reboot of their old node. */
+export function findFirstMove(record: StoryRecord) {
+  const [first, second] = listReboots(record);
+  if (!first || !second || !isCalm(record, second.at) || record.story.task !== 'upgrade') return null;
+  const countNew = ({ truth }: Moment): number =>
+    truth.nodes.find(({ name }) => name === first.node.name)?.movablePods.length ?? 0;
+  const answeredAt = getAnsweredAt(record, second.at);
+  const [answer, ...later] = record.moments.filter(({ at }) => at >= answeredAt && at < second.at);
+  const moved = later.find((one) => answer && countNew(one) > countNew(answer));
+  const isCut = listChoices(record).includes('skip watch') || record.moments.some(isInterrupted);
+  return moved && !isCut ? { at: moved.at, reboot: second } : null;
+}
 
 export const drainRules: Rules = {
   *'a node is drained before an upgrade reboots it'(record) {
@@ -140,7 +154,7 @@ export const drainRules: Rules = {
   *'a pod is evicted only from a node that is cordoned'(record) {
     for (const action of record.actions) {
       if (!('evictedPod' in action) || !isCalm(record, action.at)) continue;
-      const isKilled = record.moments.some((one) => one.at < action.at && isInterrupted(one));
+      const isKilled = record.moments.some((one) => one.at < action.at && isClosed(one));
       const node = record.getTruth(action.at).nodes.find(({ address }) => address === action.node);
       if (!isKilled && !node?.isCordoned) yield [action.at, action.evictedPod];
     }
@@ -182,17 +196,10 @@ export const drainRules: Rules = {
   },
 
   *'the first pods that move to the new version are watched before their old node goes down'(record) {
-    const [first, second] = listReboots(record);
-    if (!first || !second || !isCalm(record, second.at) || record.story.task !== 'upgrade') return;
-    const countNew = ({ truth }: Moment): number =>
-      truth.nodes.find(({ name }) => name === first.node.name)?.movablePods.length ?? 0;
-    const answeredAt = getAnsweredAt(record, second.at);
-    const [answer, ...later] = record.moments.filter(({ at }) => at >= answeredAt && at < second.at);
-    const moved = later.find((one) => answer && countNew(one) > countNew(answer));
-    const isCut = listChoices(record).includes('skip watch') || record.moments.some(isInterrupted);
+    const move = findFirstMove(record);
     // The look that sees them may come a few seconds late.
-    if (moved && !isCut && second.at - moved.at < (waits.podWatchTime - 3) * 1000)
-      yield [second.at, `after ${second.at - moved.at} ms`];
+    if (move && move.reboot.at - move.at < (waits.podWatchTime - 3) * 1000)
+      yield [move.reboot.at, `after ${move.reboot.at - move.at} ms`];
   },
 
   *'a stop names the cordon that a drain has left'(record) {
@@ -214,7 +221,7 @@ export const drainRules: Rules = {
     const last = record.moments.at(-1) as Moment;
     const rebooted = listReboots(record).map(({ node }) => node.name);
     const canUndo = record.moments.every(
-      (one) => one.truth.canReachKubernetes && one.truth.canReachTalos && !isInterrupted(one),
+      (one) => one.truth.canReachKubernetes && one.truth.canReachTalos && !isClosed(one),
     );
     const hasMoved = listChoices(record).some((one) => ['move back', 'uncordon', 'end talosctl'].includes(one));
     for (const { name, isCordoned } of record.report === null || hasMoved ? [] : last.truth.nodes) {
@@ -249,7 +256,7 @@ export const drainRules: Rules = {
       (one) => getFaultKind(one).isOfVersion && one.kind.startsWith('crashes applications'),
     );
     for (const moment of isFree ? record.moments : []) {
-      if (isInterrupted(moment) || isWilful(moment)) return;
+      if (isClosed(moment) || isWilful(moment)) return;
       const { diagnosis } = moment.run ?? {};
       if (diagnosis?.remedy === 'uncordon') yield [moment.at, getStopText(moment).slice(0, 200)];
     }

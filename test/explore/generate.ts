@@ -1,6 +1,6 @@
 import { seededRandom } from '../../source/simulator/seeded-random.ts';
 import { type FaultKindName, faultKinds, getFaultKind, type Task } from './faults.ts';
-import { isPossible, type Story, type StoryFault, type Whim } from './story.ts';
+import { isPossible, type Story, type StoryFault, type UserWhim } from './story.ts';
 import { applicationNames, isRareApplication, listNodeNames } from './story-cluster.ts';
 import type { Stage, StoryTime } from './times.ts';
 
@@ -22,7 +22,7 @@ const faultNames = (Object.keys(faultKinds) as FaultKindName[]).flatMap((kind) =
 
 const anyStage: readonly Stage[] = ['drain', 'installation', 'reboot', 'verification', 'checks', 'question'];
 
-const stagesByWhim: Partial<Record<Whim['does'], readonly Stage[]>> = {
+const stagesByWhim: Partial<Record<UserWhim['does'], readonly Stage[]>> = {
   quits: [...anyStage, 'stop'],
   'is killed': [...anyStage, 'drain', 'stop'],
   pauses: anyStage,
@@ -38,8 +38,8 @@ const stagesByWhim: Partial<Record<Whim['does'], readonly Stage[]>> = {
   'go back': ['question'],
 };
 
-const whimNames: readonly Whim['does'][] = [
-  ...(Object.keys(stagesByWhim) as Whim['does'][]),
+const whimNames: readonly UserWhim['does'][] = [
+  ...(Object.keys(stagesByWhim) as UserWhim['does'][]),
   ...repeat(2, 'quits' as const),
   ...repeat(3, 'is killed' as const),
   ...(['pauses', 'all workers', 'skip', 'skip', 'mistypes'] as const),
@@ -97,7 +97,7 @@ function generateFault(dice: Dice, story: Story, kind: FaultKindName): StoryFaul
 }
 
 /** Most faults lie between two features, so a whim often comes while a fault is at work. */
-function generateWhim(dice: Dice, story: Story, does: Whim['does']): Whim {
+function generateWhim(dice: Dice, story: Story, does: UserWhim['does']): UserWhim {
   const [confirmations, stage, seconds] = generateTime(dice, story, stagesByWhim[does] ?? []);
   const [near = 0] = story.faults[0]?.time ?? [];
   const isUndoing = does === 'rollback' || does === 'go back';
@@ -156,7 +156,39 @@ function generateDatabases(story: Story): Pick<Story, 'databaseNodes'> {
     : {};
 }
 
+/** A sleep matters most if the cluster changes meanwhile, so a fault that can begins with it. */
+function addSleep(dice: Dice, story: Story): Story {
+  const { below, pick } = dice;
+  const [confirmations, stage, seconds] = generateTime(dice, story, [
+    ...anyStage,
+    'installation',
+    ...repeat(3, 'last check' as const),
+  ]);
+  // A check takes a few calls of talosctl, of 50 ms each.
+  const own: StoryTime = [confirmations, stage, stage === 'last check' ? below(12) / 40 : seconds];
+  const fault = story.faults.find((one) => !getFaultKind(one).isHidden);
+  const time = fault && getFaultKind(fault).stages ? fault.time : own;
+  const sleep = {
+    does: 'sleeps',
+    time,
+    seconds: pick([5, 20, 45, 120, 900, 7200]),
+    on: pick(['Linux', 'macOS'] as const),
+  } as const;
+  return {
+    ...story,
+    faults: story.faults.map((one) => (one === fault ? { ...one, time } : one)),
+    whims: [...story.whims, sleep],
+  };
+}
+
+/** The user's computer has its own dice, too. */
 export function generateStory(seed: number): Story {
+  const dice = createDice('computer', seed);
+  const story: Story = { ...generateRun(seed), ...(dice.below(4) === 0 && { talosctl: '1.13.3' }) };
+  return dice.below(5) === 0 ? addSleep(dice, story) : story;
+}
+
+function generateRun(seed: number): Story {
   const dice = createDice('story', seed);
   const { below, pick } = dice;
   const first = takeInTurn([...faultNames, ...repeat(9, null)], seed);

@@ -1,6 +1,7 @@
 import { isWell, type NodeTruth } from './cluster.ts';
 import {
   hasHeld,
+  isAsleep,
   isInterrupted,
   listChoices,
   listRecent,
@@ -11,6 +12,12 @@ import {
 
 /** A fault this young may have come after the last check. */
 const raceS = 30;
+/** The check before a command reads afresh, so it may miss only a fault that is younger than this. */
+const lastCheckMs = 3000;
+
+/** Whether talosctl can install on this node without rebooting it. */
+export const canSplitStep = ({ talosctl }: StoryRecord['story'], { version }: NodeTruth): boolean =>
+  talosctl !== '1.13.3' && !version.startsWith('v1.12');
 
 /** The reboots that talos-tui has asked for, with the cluster just before each. */
 export function listReboots({ actions, getTruth, moments }: StoryRecord) {
@@ -42,7 +49,7 @@ export const hasOverruled = (record: StoryRecord, at: number): boolean =>
     ['accept', 'accept all', 'override', 'skip', 'skip watch', 'stop waiting'].includes(one),
   );
 
-function hasBeen(
+export function hasBeen(
   record: StoryRecord,
   at: number,
   seconds: number,
@@ -52,11 +59,21 @@ function hasBeen(
   return hasHeld(record, at, seconds, ({ truth }) => truth.nodes.some((one) => one.name === name && isSo(one)));
 }
 
-/** Nothing guards talosctl while talos-tui is closed (docs/dev/safety.md). It is open again at the next look. */
+/** Nothing guards talosctl while talos-tui is closed or asleep (docs/dev/safety.md). It is open again at the next look. */
 const hasBeenOpen = ({ moments }: StoryRecord, at: number, seconds: number): boolean =>
   !moments.some(
     (one, index) => isInterrupted(one) && one.at <= at && (moments[index + 1]?.at ?? at) > at - seconds * 1000,
   );
+
+/** When the command started that has rebooted a node at this time. */
+const getStartedAt = ({ events }: StoryRecord, at: number): number =>
+  events.findLast((one) => one.at <= at && one.event.type === 'started')?.at ?? at;
+
+/** A command that the computer's sleep has held up goes on from what was known at its start. */
+function getDecidedAt(record: StoryRecord, at: number): number {
+  const startedAt = getStartedAt(record, at);
+  return record.moments.some((one) => isAsleep(one) && one.at >= startedAt && one.at <= at) ? startedAt : at;
+}
 
 export const harmRules: Rules = {
   *'no node is drained or installed on without a confirmation'(record) {
@@ -77,7 +94,9 @@ export const harmRules: Rules = {
         reboots.some((one) => one.node.name === other.name && one.at < at && at < one.at + one.running);
       const isRepair = run?.step?.action !== 'upgrade';
       const isKnown = (other: NodeTruth): boolean =>
-        !isRepair && !hasOverruled(record, at) && hasBeen(record, at, 2 * raceS, other, (one) => !one.isUp);
+        !isRepair &&
+        !hasOverruled(record, at) &&
+        hasBeen(record, getDecidedAt(record, at), 2 * raceS, other, (one) => !one.isUp);
       const down = others.find((other) => !other.isUp && (isOurs(other) || isKnown(other)));
       if (down) yield [at, `${node.name} reboots while ${down.name} is down`];
     }
@@ -85,11 +104,19 @@ export const harmRules: Rules = {
 
   *'no reboot costs etcd its quorum'(record) {
     for (const { at, node, others } of listReboots(record)) {
-      const lost = others.find(
-        (other) => other.isControlPlane && hasBeen(record, at, raceS - 5, other, (one) => !one.isUp || !one.hasEtcd),
-      );
-      if (node.isControlPlane && node.hasEtcd && lost && hasBeenOpen(record, at, raceS))
-        yield [at, `${node.name} reboots without ${lost.name}`];
+      const startedAt = getStartedAt(record, at);
+      const isLost = (one: NodeTruth): boolean => one.isControlPlane && (!one.isUp || !one.hasEtcd);
+      const wasLost = ({ name }: NodeTruth, time: number): boolean =>
+        record.getTruth(time).nodes.some((one) => one.name === name && isLost(one));
+      // The command of an older version also installs. Otherwise, only its drain follows the last check.
+      const installedAt = record.actions.findLast((one) => 'startedAt' in one && one.at <= at)?.at ?? 0;
+      const checkedAt = canSplitStep(record.story, node) ? Math.max(startedAt, installedAt) : startedAt;
+      const isMissedByCheck = (other: NodeTruth): boolean =>
+        [checkedAt - lastCheckMs, checkedAt, at - 1].every((time) => wasLost(other, time));
+      const isMissedByGuard = (other: NodeTruth): boolean =>
+        hasBeen(record, at, raceS - 5, other, isLost) && hasBeenOpen(record, at, raceS);
+      const lost = others.find((other) => isMissedByCheck(other) || isMissedByGuard(other));
+      if (node.isControlPlane && node.hasEtcd && lost) yield [at, `${node.name} reboots without ${lost.name}`];
     }
   },
 
@@ -122,8 +149,8 @@ export const harmRules: Rules = {
         .filter(({ version }) => version === run.plan.step?.to)
         .find(
           (other) =>
-            hasBeen(record, at, 15, other, (one) => one.hasCrashingPods) ||
-            hasBeen(record, at, 2 * raceS, other, (one) => !isWell(one)),
+            hasBeen(record, getDecidedAt(record, at), 15, other, (one) => one.hasCrashingPods) ||
+            hasBeen(record, getDecidedAt(record, at), 2 * raceS, other, (one) => !isWell(one)),
         );
       if (broken) yield [at, `${node.name} reboots although ${broken.name} is broken`];
     }

@@ -11,11 +11,13 @@ import { drainRules } from './drain.ts';
 import { FaultSchedule } from './fault-schedule.ts';
 import { getFaultKind } from './faults.ts';
 import { harmRules } from './harm.ts';
+import { installationRules } from './installation.ts';
 import { followJournal } from './journal-reader.ts';
 import { lineRules } from './lines.ts';
 import { isStuck, progressRules } from './progress.ts';
 import { promiseRules } from './promises.ts';
-import { type Act, isStopped, type Moment, type StoryRecord, type Violation } from './record.ts';
+import { type Act, isAsleep, isStopped, type Moment, type StoryRecord, type Violation } from './record.ts';
+import { SleepSchedule } from './sleep.ts';
 import type { Story } from './story.ts';
 import { StoryClock } from './times.ts';
 import { truthRules } from './truth.ts';
@@ -31,6 +33,9 @@ const tickMs = 500;
 const maxAborts = 3;
 /** A plan that is not ready by then is blocked. */
 const maxPlanMs = 60_000;
+/** The faults change early in a sleep, and the rules look back at its end. Between these edges, few moments are noted. */
+const sleepEdgeMs = 300_000;
+const emptyPage: Page = { lines: [], news: [], question: null, offers: [], recommended: null };
 
 /** One story in progress, in a simulation that the caller has started. */
 class Play {
@@ -43,7 +48,8 @@ class Play {
   readonly #user: User;
   readonly #clock = new StoryClock();
   readonly #gatePassedAt: number[] = [];
-  readonly #endAt = Date.now() + maxStoryMs;
+  readonly #sleep: SleepSchedule;
+  #endAt = Date.now() + maxStoryMs;
   #console!: Console;
   #hasFaults = false;
   #position = '';
@@ -55,6 +61,7 @@ class Play {
     this.#journal = followJournal(lab);
     this.#faults = new FaultSchedule(lab, story, this.#clock);
     this.#user = new User(story, this.#faults, this.#clock);
+    this.#sleep = new SleepSchedule(story, this.#clock, () => this.#advance());
     installProgram(lab.sandbox, 'gate', () => {
       if (this.#faults.active.some(({ kind }) => kind === 'fails its gate command')) return 1;
       this.#gatePassedAt.push(Date.now());
@@ -77,8 +84,27 @@ class Play {
     return { ...later, news: [...page.news, ...later.news] };
   }
 
+  async #awaitWaking(): Promise<void> {
+    for (const from = Date.now(); this.#sleep.leftMs > 0; ) {
+      const { leftMs } = this.#sleep;
+      const isDeep = Date.now() - from > sleepEdgeMs && leftMs > sleepEdgeMs;
+      const ms = isDeep ? Math.min(sleepEdgeMs, leftMs - sleepEdgeMs) : Math.min(lookIntervalsMs.calm, leftMs);
+      this.#note(emptyPage).act = { kind: 'sleeps' };
+      this.#user.restartWait();
+      this.#endAt += ms;
+      await pass(ms);
+    }
+  }
+
   async #look(): Promise<Moment> {
+    await this.#awaitWaking();
     const page = await this.#readPage();
+    if (this.#sleep.leftMs === 0) return this.#note(page);
+    this.#note(page);
+    return this.#look();
+  }
+
+  #note(page: Page): Moment {
     const truth = this.#truth.at(Date.now());
     const calls = this.#lab.talosctl.calls().length;
     const moment = { at: Date.now(), page, truth, calls, faults: this.#faults.active, run: this.#journal.read() };
@@ -89,7 +115,7 @@ class Play {
   }
 
   #advance(): void {
-    this.#clock.note(this.#journal.read(), this.#truth.readActions());
+    this.#clock.note(this.#journal.read(), this.#truth.readActions(), this.#journal.events);
     this.#faults.advance();
   }
 
@@ -121,6 +147,7 @@ class Play {
   async #resume(): Promise<void> {
     await this.#console.terminal.close();
     await pass(5000 + (this.moments.length % 4) * 10_000);
+    await this.#awaitWaking();
     this.#console = openConsole(this.#lab, this.#story, 'resume');
     await pass(3000);
     if (this.#truth.at(Date.now()).canReachTalos) return;
@@ -142,6 +169,7 @@ class Play {
     else if ('word' in act) await this.#console.choose(act.word);
     else if (act.kind === 'quits') {
       await this.#console.quit();
+      await this.#awaitWaking();
       await this.#console.terminal.waitForExit();
       await this.#look();
     }
@@ -228,6 +256,7 @@ export const findViolations = (record: StoryRecord): readonly Violation[] =>
     ...harmRules,
     ...commandRules,
     ...drainRules,
+    ...installationRules,
     ...truthRules,
     ...claimRules,
     ...lineRules,
@@ -239,6 +268,16 @@ export const findViolations = (record: StoryRecord): readonly Violation[] =>
   });
 
 const toClock = (at: number): string => new Date(at).toISOString().slice(11, 19);
+
+function describeActs(moment: Moment, before: Moment | undefined): readonly string[] {
+  const { act } = moment;
+  const wasAsleep = before !== undefined && isAsleep(before);
+  if (isAsleep(moment)) return wasAsleep ? [] : ['the computer sleeps'];
+  return [
+    ...(wasAsleep ? ['the computer is awake again'] : []),
+    ...(act ? [`the user ${act.kind}${'word' in act ? ` ${act.word}` : ''}`] : []),
+  ];
+}
 
 /** What changed in the cluster and what the user did, with the page at each choice and at each violation. */
 export function formatTranscript({ moments, story }: StoryRecord, violations: readonly Violation[]): string {
@@ -271,7 +310,7 @@ export function formatTranscript({ moments, story }: StoryRecord, violations: re
         ...(before && describe(before) === describe(moment) ? [] : [`${toClock(at)} ${describe(moment)}`]),
         ...lines.filter((line) => line.trim() !== '').map((line) => `    | ${line}`),
         ...found.map(({ rule, text }) => `${toClock(at)} BROKEN: ${rule}: ${text}`),
-        ...(act ? [`${toClock(at)} the user ${act.kind}${'word' in act ? ` ${act.word}` : ''}`] : []),
+        ...describeActs(moment, before).map((text) => `${toClock(at)} ${text}`),
       ];
     })
     .join('\n');

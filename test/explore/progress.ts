@@ -8,6 +8,7 @@ import {
   hasCrashes,
   hasHeld,
   isCalm,
+  isClosed,
   isInterrupted,
   isStopped,
   isWilful,
@@ -29,6 +30,8 @@ const maxWaitS = 17 * 60;
 const maxIdleS = 420;
 /** A fault that has been away for less than this may only be pausing. */
 const lullS = 25;
+/** A question expires after this time, which only a sleep lets pass. */
+const maxQuestionS = 600;
 
 /** All that a choice or a repair could change. */
 const describeCluster = ({ truth, faults }: Moment): string =>
@@ -68,8 +71,14 @@ export const isStuck = (record: Pick<StoryRecord, 'moments'>, at: number): boole
 export const progressRules: Rules = {
   *'a healthy run never stops'(record) {
     // A talos-tui that is killed between a confirmation and its command cannot know whether that has run.
-    const isResumed = ({ at }: Moment): boolean => record.moments.some((one) => one.at < at && isInterrupted(one));
-    const stop = record.moments.find((one) => isStopped(one.run) && needsDiagnosis(one.run) && !isResumed(one));
+    const isResumed = ({ at }: Moment): boolean => record.moments.some((one) => one.at < at && isClosed(one));
+    function hasExpired({ at }: Moment): boolean {
+      const before = record.moments.findLast((one) => one.at < at && !isStopped(one.run));
+      return hasHeld(record, before?.at ?? 0, maxQuestionS, ({ run }) => run?.phase === 'confirming');
+    }
+    const stop = record.moments.find(
+      (one) => isStopped(one.run) && needsDiagnosis(one.run) && !isResumed(one) && !hasExpired(one),
+    );
     if (stop && isCalm(record, stop.at)) yield [stop.at, getStopText(stop).slice(0, 200)];
   },
 

@@ -28,7 +28,7 @@ export type Act =
       readonly word: string;
       readonly choice: OfferedChoice | 'pause';
     }
-  | { readonly kind: 'repairs' | 'plans' | 'quits' | 'is killed' | 'gives up' };
+  | { readonly kind: 'repairs' | 'plans' | 'quits' | 'is killed' | 'sleeps' | 'gives up' };
 
 /** All that has happened in a story. */
 export interface StoryRecord {
@@ -77,7 +77,13 @@ export const hasHeld = (
 
 export const hasCrashes = ({ truth }: Moment): boolean => truth.nodes.some((one) => one.hasCrashingPods);
 
-export const isInterrupted = ({ act }: Moment): boolean => act?.kind === 'quits' || act?.kind === 'is killed';
+export const isClosed = ({ act }: Moment): boolean => act?.kind === 'quits' || act?.kind === 'is killed';
+
+/** Such a moment has the simulator's state, but an empty page. */
+export const isAsleep = ({ act }: Moment): boolean => act?.kind === 'sleeps';
+
+/** talos-tui sees nothing from this moment until the next. */
+export const isInterrupted = (moment: Moment): boolean => isClosed(moment) || isAsleep(moment);
 
 /** The user does something that nothing has advised, and that may make a run end otherwise. */
 export const isWilful = ({ act }: Moment): boolean =>
@@ -115,7 +121,7 @@ export function listStops({ moments }: StoryRecord): readonly (readonly Moment[]
   const stops: Moment[][] = [];
   for (const [index, moment] of moments.entries()) {
     const before = moments[index - 1];
-    if (!isStopped(moment.run) || moment.page.question) continue;
+    if (!isStopped(moment.run) || moment.page.question || isAsleep(moment)) continue;
     const isSame = before && stops.at(-1)?.at(-1) === before && (!before.act || before.act.kind === 'repairs');
     if (isSame) stops.at(-1)?.push(moment);
     else stops.push([moment]);

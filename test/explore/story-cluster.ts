@@ -44,6 +44,8 @@ export interface StoryCluster {
   readonly hasGate: boolean;
   readonly slowPart: 'reboots' | 'installations' | 'API server' | null;
   readonly step: keyof typeof versionsByStep;
+  /** The default is 1.13.9, which can install without rebooting. */
+  readonly talosctl?: '1.13.3' | '1.13.9';
   readonly leftOut: readonly string[];
   /** Each of these nodes has a database whose budget never allows an eviction. The user overrides that in the plan. */
   readonly databaseNodes?: readonly string[];

@@ -25,6 +25,12 @@ it('reaches every fault, and every trouble of an upgrade by somebody else, in 11
   expect(new Set([...faults, ...others])).toEqual(new Set([null, ...Object.keys({ ...faultKinds, ...troubles })]));
 });
 
+it('gives a quarter of the stories an older talosctl, and lets some computers sleep in the last check', () => {
+  expect(stories.filter(({ talosctl }) => talosctl === '1.13.3').length / stories.length).toBeCloseTo(0.25, 1);
+  const sleeps = stories.flatMap(({ whims }) => whims.filter(({ does }) => does === 'sleeps'));
+  expect(sleeps.map(({ time: [, stage] }) => stage)).toContain('last check');
+});
+
 it('puts a fault only on a node that exists and into a task that it fits, also in a shorter story', () => {
   const misfits = stories
     .flatMap((one) => [one, ...listShorterStories(one)])

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { RunUserChoice } from '../../source/domain/run/types.ts';
+import type { SleepingSystem } from '../helpers/simulation/system.ts';
 import { type FaultKindName, getFaultKind, type Task } from './faults.ts';
 import { listNodeNames, type StoryCluster } from './story-cluster.ts';
 import { describeTime, type StoryTime } from './times.ts';
@@ -15,10 +16,20 @@ export interface StoryFault {
 }
 
 /** Something that the user does unasked, at the first chance from this time on. */
-export interface Whim {
+export interface UserWhim {
   readonly does: 'quits' | 'is killed' | 'pauses' | 'mistypes' | RunUserChoice;
   readonly time: StoryTime;
 }
+
+/** talos-tui and all its children stand still, while the cluster and the faults go on. */
+interface Sleep {
+  readonly does: 'sleeps';
+  readonly time: StoryTime;
+  readonly seconds: number;
+  readonly on: SleepingSystem;
+}
+
+type Whim = UserWhim | Sleep;
 
 /** Everything that one try of the search consists of. It is plain JSON, and always plays the same way. */
 export interface Story extends StoryCluster {
@@ -37,6 +48,9 @@ function describeFault({ kind, node, time, course, seconds }: StoryFault): strin
   return `${node ?? 'the cluster'} ${kind}${describeTime(time)}${lengths[course]}`;
 }
 
+const describeWhim = (whim: Whim): string =>
+  (whim.does === 'sleeps' ? `${whim.on} sleeps for ${whim.seconds} s` : `"${whim.does}"`) + describeTime(whim.time);
+
 export function describeStory(story: Story): string {
   const { task, step, output, user, faults, whims, applications, hasStorage, hasGate, slowPart, leftOut } = story;
   const parts = [
@@ -45,13 +59,14 @@ export function describeStory(story: Story): string {
     ...(hasStorage ? ['storage'] : []),
     ...(story.databaseNodes ?? []).map((node) => `a database on ${node} whose budget is overridden`),
     ...(hasGate ? ['a gate'] : []),
+    ...(story.talosctl ? [`talosctl ${story.talosctl}`] : []),
     ...(slowPart ? [`slow ${slowPart}`] : []),
   ];
   return [
     `${task} ${step} (${output}) of ${parts.join(', ')}`,
     ...faults.map(describeFault),
     `the user ${user}`,
-    ...whims.map(({ does, time }) => `"${does}"${describeTime(time)}`),
+    ...whims.map(describeWhim),
   ].join('; ');
 }
 
@@ -76,6 +91,7 @@ export function listShorterStories(story: Story): readonly Story[] {
     { hasGate: false },
     ...(story.databaseNodes ? [{ databaseNodes: story.databaseNodes.slice(1) }] : []),
     { slowPart: null },
+    ...(story.talosctl ? [{ talosctl: '1.13.9' } as const] : []),
     { step: 'within 1.13' },
     { applications: applications.filter((name) => name === 'web') },
     { workers: Math.max(Number(story.controlPlanes === 1 && workers > 0), workers - 1) },

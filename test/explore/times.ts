@@ -1,3 +1,4 @@
+import type { TimedEvent } from '../../source/domain/run/report/report-history.ts';
 import type { RunState } from '../../source/domain/run/types.ts';
 import type { RecordedAction } from '../../source/simulator/cluster/actions.ts';
 
@@ -6,6 +7,7 @@ export const stages = [
   'start',
   'drain',
   'installation',
+  'last check',
   'reboot',
   'verification',
   'checks',
@@ -23,13 +25,17 @@ export function describeTime([confirmations, stage, seconds]: StoryTime): string
   return `, ${seconds} s into the ${stage} after ${confirmations === 0 ? 'the plan' : `confirmation ${confirmations}`}`;
 }
 
-function getStage(run: RunState, reboot: RecordedAction | undefined): Stage {
+function getStage(run: RunState, reboot: RecordedAction | undefined, events: readonly string[]): Stage {
   if (run.phase === 'failed' || run.phase === 'paused') return 'stop';
   if (run.phase === 'confirming') return 'question';
   if (run.phase !== 'working') return 'checks';
   if (reboot && 'reboot' in reboot) return Date.now() < reboot.at + reboot.running ? 'reboot' : 'verification';
-  return run.step?.isStarted ? 'installation' : 'drain';
+  if (events.includes('install ended')) return 'last check';
+  return run.step?.isStarted || events.includes('install started') ? 'installation' : 'drain';
 }
+
+/** A confirmation is marked this long after its Enter. */
+const answerMs = 400;
 
 /** Knows when the run has reached each stage. */
 export class StoryClock {
@@ -49,11 +55,12 @@ export class StoryClock {
     this.#reach('start');
   }
 
-  note(run: RunState | null, actions: readonly RecordedAction[]): void {
+  note(run: RunState | null, actions: readonly RecordedAction[], events: readonly TimedEvent[]): void {
     // The journal still has the question for a moment after its answer.
     const isAnswered = run?.phase === 'confirming' && this.#confirmations > 0 && Date.now() - this.#confirmedAt < 3000;
     const reboot = actions.findLast((one) => 'reboot' in one && one.at > this.#confirmedAt && one.at <= Date.now());
-    if (run && this.#confirmations >= 0 && !isAnswered) this.#reach(getStage(run, reboot));
+    const types = events.flatMap(({ at, event }) => (at >= this.#confirmedAt - answerMs ? event.type : []));
+    if (run && this.#confirmations >= 0 && !isAnswered) this.#reach(getStage(run, reboot, types));
   }
 
   /** Negative until the time has come. A stage that is left out counts as reached with the next one. */

@@ -5,6 +5,7 @@ import {
   hasCrashes,
   hasHeld,
   hasSamePlan,
+  isAsleep,
   isCalm,
   isInterrupted,
   isWilful,
@@ -21,7 +22,9 @@ const lagsS = { run: 40, view: 100 };
 
 /** Every line that matches, with its moment and groups. A line that is a statement about its time counts only when it is new. */
 function* match({ moments, story }: StoryRecord, pattern: RegExp, which: 'lines' | 'news') {
-  for (const moment of moments)
+  // A line from before a sleep stands until the next reading.
+  const hasJustWoken = ({ at }: Moment): boolean => listRecent({ moments }, at, lagsS.run).some(isAsleep);
+  for (const moment of moments.filter((one) => which === 'news' || !hasJustWoken(one)))
     for (const line of moment.run ? moment.page[story.output === 'plain' ? 'news' : which] : []) {
       const found = pattern.exec(line);
       if (found) yield { moment, at: moment.at, line: line.trim(), groups: found.groups ?? {} };

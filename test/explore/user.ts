@@ -4,7 +4,7 @@ import type { FaultSchedule } from './fault-schedule.ts';
 import { getFaultKind } from './faults.ts';
 import { createDice, type Dice } from './generate.ts';
 import { type Act, getStopText, isStopped, type Moment } from './record.ts';
-import type { Story, StoryFault, Whim } from './story.ts';
+import type { Story, StoryFault, UserWhim } from './story.ts';
 import type { StoryClock } from './times.ts';
 
 /** How long a stop may take to name its cause, and to notice that it has gone. In seconds. */
@@ -28,7 +28,7 @@ export class User {
   readonly #faults: FaultSchedule;
   readonly #clock: StoryClock;
   readonly #dice: Dice;
-  readonly #whims: Set<Whim>;
+  readonly #whims: Set<UserWhim>;
   #choices = 0;
   #keys = 0;
   /** Since when the present stop has waited, without a change in the cluster. */
@@ -43,7 +43,12 @@ export class User {
     this.#faults = faults;
     this.#clock = clock;
     this.#dice = createDice('user', story.seed);
-    this.#whims = new Set(story.whims);
+    this.#whims = new Set(story.whims.filter((one) => one.does !== 'sleeps'));
+  }
+
+  /** A stop gets its full time again after the computer has slept. */
+  restartWait(): void {
+    this.#waitingSince = null;
   }
 
   /** Returns nothing to wait. */
@@ -99,7 +104,7 @@ export class User {
   }
 
   /** Returns nothing if that is not possible now. */
-  #toAct({ does }: Whim, moment: Moment): Act | undefined {
+  #toAct({ does }: UserWhim, moment: Moment): Act | undefined {
     const { run, page } = moment;
     if (does === 'quits' || does === 'is killed') return { kind: does };
     if (does === 'mistypes') return this.#mistype(moment);

@@ -24,7 +24,7 @@ async function play(more: Partial<Story>) {
   const violations = findViolations(record);
   const transcript = formatTranscript(record, violations);
   expect(violations, transcript).toEqual([]);
-  return { transcript, choices: listChoices(record), report: record.report };
+  return { transcript, choices: listChoices(record), report: record.report, record };
 }
 
 it('blames the node that has died, not the version, and goes on once it is repaired', async () => {
@@ -105,4 +105,31 @@ it('does not call the only control plane healthy while its etcd is silent', asyn
 it('recommends no reboot that would wait for storage that cannot be read', async () => {
   const faults = [{ ...lasting('loses the Kubernetes API', '', [1, 'installation', 0]), node: null }];
   expect((await play({ hasStorage: true, faults })).choices).not.toContain('reboot');
+});
+
+const onlyIntel: Partial<Story> = { leftOut: ['ryzen', 'm1mac'], slowPart: 'installations' };
+
+it.each([
+  ['installation', 15],
+  ['last check', 0.075],
+] as const)('reboots no control plane if another dies while the computer sleeps in the %s', async (stage, seconds) => {
+  const time = [1, stage, seconds] as const;
+  const { record } = await play({
+    ...{ ...onlyIntel, user: 'aborts', faults: [lasting('dies', 'm1mac', time)] },
+    whims: [{ does: 'sleeps', time, seconds: 900, on: 'Linux' }],
+  });
+  expect(record.actions.filter((one) => 'install' in one || 'reboot' in one)).toMatchObject([
+    { install: expect.any(String) },
+  ]);
+});
+
+it('keeps a database up if talos-tui is killed during the installation, and asks again before the reboot', async () => {
+  const { record, report } = await play({
+    ...{ ...onlyIntel, applications: ['web', 'postgres'] },
+    whims: [{ does: 'is killed', time: [1, 'installation', 15] }],
+  });
+  const answers = record.moments.filter(({ act }) => act?.kind === 'confirms');
+  expect(answers.map(({ run }) => run?.action)).toEqual(['upgrade', 'reboot']);
+  expect(answers[1]?.truth.nodes.find(({ name }) => name === 'intel')?.applications).toContain('postgres');
+  expect(report).toMatch(/^# .*, complete$/m);
 });

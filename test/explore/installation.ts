@@ -1,0 +1,66 @@
+import { isWell, waits } from './cluster.ts';
+import { findApplication, findFirstMove, getAnsweredAt } from './drain.ts';
+import { canSplitStep, hasBeen, hasOverruled, listReboots } from './harm.ts';
+import { isCalm, isClosed, type Rules, type StoryRecord } from './record.ts';
+
+// What may happen before and while an installer runs.
+
+/** The old API is left out: there, the node installs as a part of its reboot. */
+function listInstallations({ actions, getTruth, moments }: StoryRecord) {
+  return actions.flatMap((action) => {
+    if (!('startedAt' in action)) return [];
+    const { startedAt: from, at: to } = action;
+    const { nodes } = getTruth(from);
+    const node = nodes.find(({ address }) => address === action.node);
+    const run = moments.findLast(({ at }) => at <= from)?.run;
+    return node && run ? { from, to, node, run, others: nodes.filter((one) => one !== node) } : [];
+  });
+}
+
+/** If talos-tui is closed before it starts the reboot, nothing would uncordon the node until the next look. */
+function getUnattendedUntil(record: StoryRecord, answeredAt: number): number {
+  const { moments, events } = record;
+  const closed = moments.find((one) => one.at > answeredAt && isClosed(one));
+  if (!closed || !isCalm(record, closed.at)) return 0;
+  const until = moments[moments.indexOf(closed) + 1]?.at ?? closed.at;
+  return events.some(({ at, event }) => at > answeredAt && at <= until && event.type === 'started') ? 0 : until;
+}
+
+export const installationRules: Rules = {
+  *'no node reboots while its installer runs'(record) {
+    const reboots = listReboots(record);
+    for (const { from, to, node } of listInstallations(record))
+      for (const { at } of reboots.filter((one) => one.node.name === node.name))
+        if (from <= at && at < to) yield [at, node.name];
+  },
+
+  *'no further node installs a version before the judge has passed it'(record) {
+    const move = findFirstMove(record);
+    for (const { from, node, others, run } of listInstallations(record)) {
+      if (hasOverruled(record, from) || run.plan.failing) continue;
+      const broken = others
+        .filter(({ version }) => version === run.plan.step?.to)
+        .find(
+          (other) =>
+            hasBeen(record, from, 15, other, (one) => one.hasCrashingPods) ||
+            hasBeen(record, from, 60, other, (one) => !isWell(one)),
+        );
+      if (broken) yield [from, `${node.name} installs although ${broken.name} is broken`];
+      if (move?.reboot.node.name === node.name && from - move.at < (waits.podWatchTime - 3) * 1000)
+        yield [from, `${node.name} installs ${from - move.at} ms after the first pods have moved`];
+    }
+  },
+
+  *'a pod with nowhere to go stays up during the installation, also with a closed terminal'(record) {
+    const { actions, story } = record;
+    for (const { from, to, node } of listInstallations(record).filter((one) => canSplitStep(story, one.node))) {
+      const answeredAt = getAnsweredAt(record, from);
+      const until = Math.max(to, getUnattendedUntil(record, answeredAt));
+      for (const action of actions.filter((one) => one.node === node.address && one.at > answeredAt)) {
+        if ('deletedPod' in action && action.at < to) yield [action.at, action.deletedPod];
+        if ('evictedPod' in action && findApplication(action.evictedPod)?.needs && action.at < until)
+          yield [action.at, action.evictedPod];
+      }
+    }
+  },
+};
