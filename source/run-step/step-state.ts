@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readlinkSync, realpathSync, statSync } from 'node:fs';
 import path from 'node:path';
-import type { RecordedExit } from '../domain/run/machine/progress.ts';
+import type { TalosctlExit } from '../domain/run/types.ts';
 import { moveFile, tryReadJson } from './durable-files.ts';
 import { getProcessStatus, type ProcessIdentity, parseProcessIdentity } from './process-identity.ts';
 
@@ -70,7 +70,7 @@ export type StepState =
   /** `child` is null if its PID has not been recorded yet, or never will be. */
   | { readonly kind: 'running'; readonly child: ProcessIdentity | null }
   /** An `unknown` end means that talosctl is not running and left no record. Only the cluster shows the result. */
-  | { readonly kind: 'ended'; readonly end: RecordedExit }
+  | { readonly kind: 'ended'; readonly end: TalosctlExit }
   /** The step has definitely never run, and never will. */
   | { readonly kind: 'not started'; readonly reason: string };
 
@@ -78,7 +78,7 @@ export type StepState =
 const killedExitCode = 137;
 
 /** With any other exit code, talosctl had ended before our signal reached it. */
-function toEndedState(files: StepFiles, end: RecordedExit): StepState {
+function toEndedState(files: StepFiles, end: TalosctlExit): StepState {
   const isStopped = (end.kind === 'unknown' || end.code === killedExitCode) && existsSync(files.stopped);
   return { kind: 'ended', end: isStopped ? { ...end, isStopped } : end };
 }

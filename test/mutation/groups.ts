@@ -41,6 +41,7 @@ export const mutationGroups = [
       'domain/storage/systems/postgres-recordings',
     ],
   ),
+  group('installing apart', ['domain/preflight/split-upgrade'], ['domain/preflight/split-upgrade']),
   group(
     'choice of repairs',
     ['domain/run/{choices/{choices,choice-rules},machine/{confirmation,installation},kinds/upgrade}'],

@@ -109,3 +109,9 @@ it('installs beside the drain on the first node, and only after the pods have mo
   await run.until(() => run.started().length === 3);
   expect(cluster.listNodesOf('photos')).toEqual([expect.stringMatching(/intel|ryzen/)]);
 });
+
+it('does not count a sleep of two hours against the node', async () => {
+  const run = await untilInstalling(await upgrade());
+  vi.setSystemTime(Date.now() + 7_200_000);
+  expect(await run.stop()).toEqual(['ended', 'upgraded']);
+});

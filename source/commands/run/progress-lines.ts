@@ -109,6 +109,7 @@ function headerLinesForRun({ state, journal, meanwhile }: RunProgress): readonly
 }
 
 function describeProcessEnd(end: TalosctlExit): string {
+  if (end.isStopped) return 'exited because talos-tui stopped it';
   return end.kind === 'code' ? `exited with code ${end.code}` : 'is gone; result unknown';
 }
 

@@ -147,7 +147,7 @@ export interface EffectHandlers {
   ): Promise<string | null>;
   /**
    * Rechecks all API servers, because a confirmation or a drain takes minutes. Returns a reason if this node's API
-   * server must stay up.
+   * server must stay up, or an installer runs on it.
    */
   findRestartBlocker(
     state: RunState,

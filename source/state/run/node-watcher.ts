@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { getCurrentStep } from '../../domain/run/machine/transitions.ts';
 import type { NodeObservation, RunState } from '../../domain/run/types.ts';
+import { detectSleep } from '../pause.ts';
 import { type EffectContext, type EffectOfType, getCurrentRunNode, isStepActive } from './effect-context.ts';
 
 interface RunNodeWatcher {
@@ -50,6 +51,17 @@ export function createRunNodeWatcher(context: EffectContext): RunNodeWatcher {
     return hasEnded && answers && at - changedAt >= limits.quiet;
   }
 
+  /** talosctl stands still during a sleep too, so the node then gets its full time again. */
+  function conclude(observation: NodeObservation, effect: EffectOfType<'watch'>, hasSlept: boolean): void {
+    const { address, ticket } = effect;
+    if (hasSlept) {
+      waited = { ticket, since: now() };
+      changedAt = now();
+    }
+    recordObservation(observation, effect);
+    if (isTimeUp(observation)) dispatch({ type: 'time is up', address, ticket });
+  }
+
   /** Polls slow down while nothing changes, since events and talosctl's exit end the wait. A trial has no time for that. */
   function getIntervalMs(): number {
     if (state().phase !== 'working') return handlers.stretchInterval(limits.observeFailed);
@@ -86,12 +98,11 @@ export function createRunNodeWatcher(context: EffectContext): RunNodeWatcher {
       const node = getCurrentRunNode(state(), address);
       const isNeeded = (run: RunState): boolean => isStepActive(run, ticket);
       tasks.begin('watch', isNeeded, async (signal) => {
-        while (!signal.aborted) {
-          const observation = await handlers.observe(state(), node, signal);
-          if (signal.aborted) return;
-          recordObservation(observation, effect);
-          if (isTimeUp(observation)) dispatch({ type: 'time is up', address, ticket });
-          if (!signal.aborted) await waitForNextPoll(signal);
+        const observe = () => handlers.observe(state(), node, signal);
+        const observeLater = () => waitForNextPoll(signal).then(() => (signal.aborted ? null : observe()));
+        for (let next: typeof observeLater = observe; !signal.aborted; next = observeLater) {
+          const { result: observation, hasSlept } = await detectSleep(next);
+          if (observation && !signal.aborted) conclude(observation, effect, hasSlept);
         }
       });
     },

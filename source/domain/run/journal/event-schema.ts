@@ -9,9 +9,10 @@ import { diagnosisSchema } from './diagnosis-schema.ts';
 import { nullableSchemas, schemaOf, textsSchema } from './fields.ts';
 import { comparisonSchema, confirmationSchema, observationSchema } from './reading-schemas.ts';
 
+/** `isStopped` means that talos-tui has killed talosctl. */
 const stepEndSchema = z.discriminatedUnion('kind', [
-  z.object({ kind: z.literal('code'), code: z.int() }),
-  z.object({ kind: z.literal('unknown') }),
+  z.object({ kind: z.literal('code'), code: z.int(), isStopped: z.boolean().optional() }),
+  z.object({ kind: z.literal('unknown'), isStopped: z.boolean().optional() }),
 ]);
 
 /** Before version 10, the rollback of an earlier node was a choice of its own. */

@@ -152,9 +152,6 @@ export function inferInstallStatus(progress: ReportedProgress, action: RunAction
     : inferClientInstallStatus(progress, install, end);
 }
 
-/** `isStopped` means that talos-tui has killed talosctl. */
-export type RecordedExit = TalosctlExit & { readonly isStopped?: boolean | undefined };
-
 /** Whether talosctl was still pulling, installing or draining, so that the node stays up without it. */
 function isNodeStayingUp(progress: ReportedProgress): boolean {
   const hasOwnWork = progress.generation === 'client-driven' && progress.steps.length > 0;
@@ -165,7 +162,7 @@ function isNodeStayingUp(progress: ReportedProgress): boolean {
  * If a signal stops talosctl after its request, the node may still carry that out, so the exit code says nothing. After
  * somebody else's SIGTERM, it is even 0.
  */
-export function interpretExit(progress: ReportedProgress, end: RecordedExit): RecordedExit {
+export function interpretExit(progress: ReportedProgress, end: TalosctlExit): TalosctlExit {
   if (end.isStopped) return isNodeStayingUp(progress) ? end : { kind: 'unknown', isStopped: true };
   return isSuccessfulExit(end) && progress.problems.some(({ kind }) => kind === 'aborted') ? { kind: 'unknown' } : end;
 }

@@ -18,6 +18,7 @@ import { getGoBackPlan, isEmptied, withGoBack, withoutEmptied } from '../undo/un
 import { createPendingVerdict, hasRebooted, isLeftCordoned, isSuccessfulExit } from '../verify/health.ts';
 import { withObservedVersion } from './direction.ts';
 import { hasInstalled } from './installation.ts';
+import { getCommandTraits } from './progress.ts';
 import {
   failCurrentNode,
   getCurrentStep,
@@ -245,9 +246,15 @@ function getObservationEffects(
   ];
 }
 
-const isCordonFromOwnDrain = ({ task, nodeState }: ActiveStep, condition: NodeCondition): boolean =>
+/** A talosctl that we have killed cannot lift the cordon of its drain. */
+function isDrainerStopped({ end, action, command }: StepAttempt): boolean {
+  const { generation, isDrained } = getCommandTraits(action, command.command);
+  return end?.isStopped === true && generation === 'client-driven' && isDrained;
+}
+
+const isCordonFromOwnDrain = ({ task, nodeState, step }: ActiveStep, condition: NodeCondition): boolean =>
   condition === 'left cordoned' &&
-  (shouldDrainForStep(getKubeUpgrade(task)) || nodeState.before?.isDrainedFirst === true);
+  (shouldDrainForStep(getKubeUpgrade(task)) || nodeState.before?.isDrainedFirst === true || isDrainerStopped(step));
 
 /** A node that was verified had no cordon then, so a later one is an administrator's, unless its pods were moved back. */
 function isCordonFromFailedUpgrade(state: RunState, { node, step }: ActiveStep): boolean {
@@ -262,7 +269,9 @@ function isDrainedWithoutReboot(current: ActiveStep, verdict: StepVerdict, now: 
     step.withheldReboot !== undefined ||
     step.isLostInDrain === true ||
     (step.end?.kind === 'code' && !isSuccessfulExit(step.end));
-  const isCordonLeft = nodeState.before?.isDrainedFirst === true && isLeftCordoned(nodeState.before, now);
+  // A user who ends a stuck drain keeps the cordon, because the reboot then goes past that drain.
+  const isOurs = nodeState.before?.isDrainedFirst === true || (isDrainerStopped(step) && !step.isEndChosen);
+  const isCordonLeft = isOurs && isLeftCordoned(nodeState.before, now);
   return hasFailed && isCordonLeft && now.stage === 'running' && isCommandNotApplied(current, verdict, now);
 }
 

@@ -43,6 +43,7 @@ import { describeStepCondition, getNodeConditionLabel } from './condition-text.t
 
 /** Returns e.g. "exited with code 143". */
 function describeTalosctlExit(end: TalosctlExit): string {
+  if (end.isStopped) return 'was stopped by talos-tui';
   if (end.kind === 'unknown') return 'disappeared';
   return end.code === 0 ? 'is done' : `exited with code ${end.code}`;
 }

@@ -52,6 +52,7 @@ function describeTalosctlStatus(talosctl: string, { ticket }: StepAttempt, { ste
   if (step.end === null) {
     return step.isStarted || step.install ? `${talosctl} was still running` : `unknown whether ${talosctl} is running`;
   }
+  if (step.end.isStopped) return `${talosctl} was stopped by talos-tui`;
   return step.end.kind === 'code' ? `${talosctl} exited with code ${step.end.code}` : `unknown how ${talosctl} exited`;
 }
 

@@ -1,8 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import { describeRunChoice, listAvailableChoices } from '../../../../source/domain/run/choices/choices.ts';
-import { resolveInstallStatus } from '../../../../source/domain/run/machine/installation.ts';
+import {
+  findRebootBlocker,
+  hasInstalled,
+  isBeforeReboot,
+  joinProgress,
+  resolveInstallStatus,
+  withRebootAhead,
+} from '../../../../source/domain/run/machine/installation.ts';
 import { getCommandTraits, inferInstallStatus, interpretExit } from '../../../../source/domain/run/machine/progress.ts';
 import { advanceRun, replayRunEvent } from '../../../../source/domain/run/machine/state-machine.ts';
+import { getCurrentStep } from '../../../../source/domain/run/machine/transitions.ts';
 import { describeStepCondition } from '../../../../source/domain/run/overview/condition-text.ts';
 import type { InstallStatus, NodeObservation, RunPlanNode } from '../../../../source/domain/run/types.ts';
 import { createUpgradeProgressParser } from '../../../../source/talosctl/parse/upgrade-progress.ts';
@@ -136,5 +144,59 @@ describe('the repair of an interrupted installation', () => {
   ])('planned with %j, cordoned %s: %s', (flags, cordoned, text) => {
     const command = { program: 'talosctl', command: ['upgrade', ...flags], endpoint: '', node: '' };
     expect(describeRunChoice('reboot', interrupted({ cordoned }, { command }).state()).does).toContain(text);
+  });
+});
+
+describe('an installation apart from its reboot', () => {
+  const lost = { kind: 'unknown' } as const;
+
+  it.each([
+    [exit(0), 'yes', true],
+    [lost, 'yes', true],
+    [exit(1), 'yes', false],
+    [null, 'yes', false],
+    [exit(0), 'not known', false],
+  ] as const)('that ends with %j and "%s" may be followed by the reboot: %s', (end, installed, may) => {
+    expect(hasInstalled({ end, installed })).toBe(may);
+  });
+
+  it.each<[string, NodeObservation, string | null]>([
+    ['runs as before', unchanged, null],
+    ['is stuck booting', { ...unchanged, stage: 'booting' }, null],
+    ['has an unknown stage', { ...unchanged, stage: null }, null],
+    ['is going down', { ...unchanged, stage: 'rebooting' }, 'is rebooting'],
+    ['has booted since', rolledBack, 'rebooted by somebody else'],
+  ])('decides on the reboot of a node that %s', (_, now, blocker) => {
+    const turn = getCurrentStep(working().state()) ?? expect.unreachable();
+    expect(findRebootBlocker(turn, now)).toEqual(blocker && expect.stringContaining(blocker));
+  });
+
+  it('lasts from its start until that of the reboot', () => {
+    const step = working().state().step ?? expect.unreachable();
+    const install = { end: null, installed: 'not known' } as const;
+    const steps = [
+      null,
+      { ...step, isStarted: false },
+      { ...step, install, isStarted: false },
+      { ...step, install, isStarted: true },
+    ];
+    expect(steps.map(isBeforeReboot)).toEqual([false, false, true, false]);
+  });
+
+  it('shows the steps of both calls as one list', () => {
+    const open = (action: 'upgrade' | 'reboot') =>
+      createUpgradeProgressParser(getCommandTraits(action, ['--drain']), 0);
+    const parser = open('upgrade');
+    parser.push('stderr', '10.0.0.1: pulled image a@sha256:59c0\n10.0.0.1: upgrade completed\n', 5);
+    const install = withRebootAhead(parser.progress());
+    const list = ({ steps }: typeof install) =>
+      steps.slice(0, 3).map(({ name, state, endedAt }) => `${name} ${state} ${endedAt}`);
+    expect(list(install)).toEqual(['pull done 5', 'install done 5', 'drain waiting null']);
+    expect(list(joinProgress(install, open('reboot').progress()))).toEqual([
+      'pull done 5',
+      'install done 5',
+      'drain running null',
+    ]);
+    expect(list(joinProgress(undefined, open('reboot').progress()))[1]).toBe('install done null');
   });
 });
