@@ -24,7 +24,7 @@ export interface VerifyMachineOptions {
   readonly client: Pick<TalosClient, 'read'>;
 }
 
-type TargetProblem = { readonly problem: string };
+type TargetProblem = { readonly problem: string; readonly isTimeout?: true };
 type CommandTarget = Pick<PlannedCommand, 'endpoint' | 'node'>;
 
 const callTimeoutMs = 10_000;
@@ -50,7 +50,10 @@ export async function verifyMachineIdentity(
   const identity = values.get(node);
   if (identity === undefined) {
     const reason = errors.get(node)?.message ?? 'no response';
-    return { problem: `cannot check that ${node} is ${intended.name}: ${reason}` };
+    return {
+      problem: `cannot check that ${node} is ${intended.name}: ${reason}`,
+      ...(errors.get(node)?.kind === 'timeout' && { isTimeout: true }),
+    };
   }
   const problem = explainMachineMismatch(node, intended, identity, selectNodes(cluster.getState().nodes));
   // From now on, the live view shows the machine that responded.

@@ -1,6 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { describeRunLeftovers } from '../../source/domain/run/recheck/leftovers.ts';
 import { type AttendOptions, attendRun } from '../helpers/attended-run.ts';
+import { passUntil } from '../helpers/handler-lab.ts';
 import { createMovingCluster } from '../helpers/moving-cluster.ts';
 import { markOf } from '../helpers/run-stage.ts';
 
@@ -114,4 +115,19 @@ it('does not count a sleep of two hours against the node', async () => {
   const run = await untilInstalling(await upgrade());
   vi.setSystemTime(Date.now() + 7_200_000);
   expect(await run.stop()).toEqual(['ended', 'upgraded']);
+});
+
+it('goes on without a reboot of its own if somebody reboots the node while that question is open', async () => {
+  const run = await untilInstalling(await upgrade());
+  await run.restart();
+  await run.until(({ phase }) => phase === 'confirming');
+  run.kill();
+  const [endpoint = '', node = ''] = ['ryzen', 'intel'].map((name) => run.getNode(name).node.address);
+  await passUntil(
+    run.lab.runner.supervise(['reboot', '-e', endpoint, '-n', node], null, () => {}, new AbortController().signal),
+  );
+  await run.restart();
+  await run.until(({ nodes }) => nodes[0]?.condition === 'upgraded');
+  await run.choose('watch');
+  expect([await run.stop(), run.started()]).toEqual([['ended', 'upgraded'], ['upgrade']]);
 });

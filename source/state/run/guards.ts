@@ -150,7 +150,8 @@ function createStartChecks({ tasks, state }: EffectContext) {
       });
       const reason = await result;
       pending = null;
-      if (controller.signal.aborted) return 'you stopped it before talosctl was started';
+      // The user may have stopped the step between two checks.
+      if (controller.signal.aborted || state().step?.isEndChosen) return 'you stopped it before talosctl was started';
       return isNeeded(state()) ? reason : 'the run has ended';
     },
     cancel(): boolean {
@@ -275,7 +276,7 @@ export function createOutageGuard(context: EffectContext, lease: LeaseKeeper): O
   const checks = createStartChecks(context);
   function checkStart(target: StepTarget, isDrained: boolean, signal: AbortSignal, until: AbortSignal) {
     const { notify, done } = reporter(signal);
-    notify('checking the cluster once more before the start');
+    notify(`checking the cluster once more before the ${state().step?.install?.end ? 'reboot' : 'start'}`);
     return findStartBlocker(context, target, isDrained, notify, until)
       .then((reason) => reason ?? lease.findRival(until))
       .finally(done);

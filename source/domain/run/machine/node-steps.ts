@@ -49,6 +49,7 @@ interface ObservedProgress {
 
 /** Whether the node may be rebooting by now. Any earlier, a silent node suggests a network problem. */
 function isDowntimeExpected({ step, reported }: StepRowContext): boolean {
+  if (step.withheldReboot) return false;
   if (reported === null || step.end !== null) return true;
   const hasStarted = (name: ProgressStepName) =>
     reported.steps.some((one) => one.name === name && one.state !== 'waiting');

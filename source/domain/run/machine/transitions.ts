@@ -12,6 +12,7 @@ import type {
   StorageWaitState,
 } from '../types.ts';
 import { isMovingBack, withoutGoBack } from '../undo/undo-state.ts';
+import { mayAwaitFirstBoot } from './installation.ts';
 
 /** Returns null once all steps are over. */
 export function getCurrentStep({ plan, nodes, at }: Pick<RunState, 'plan' | 'nodes' | 'at'>): CurrentStep | null {
@@ -128,13 +129,17 @@ export function goToNextPhase(state: RunState, isWaitOver = false): RunTransitio
 
 /** Waits for the user, in the phase `failed` during a repair and `paused` otherwise. */
 export function haltForUser(state: RunState, reasons: readonly string[], disturbances = reasons): RunTransition {
-  return withoutEffects({
-    ...state,
-    phase: isRepairing(state) ? 'failed' : 'paused',
-    pendingConfirmation: null,
-    reasons,
-    disturbances,
-  });
+  const phase = isRepairing(state) ? 'failed' : 'paused';
+  const turn = getCurrentStep(state);
+  const { step } = state;
+  return {
+    state: { ...state, phase, pendingConfirmation: null, reasons, disturbances },
+    // Anybody's reboot finishes such an upgrade, so what is known of the node must not grow old.
+    effects:
+      phase === 'failed' && step && turn && mayAwaitFirstBoot(turn)
+        ? [{ type: 'watch', address: turn.node.address, ticket: step.ticket }]
+        : [],
+  };
 }
 
 /** Returns to the node in progress and reassesses it from a new observation. No command is started. */

@@ -37,7 +37,7 @@ const lacksBaseline = ({ plan, nodes }: RunState): boolean =>
 function describeTalosctlChange(node: RunPlanNode, before: RunState, now: RunState): readonly string[] {
   const { step } = before;
   if (!step || step.end !== null) return [];
-  const talosctl = `talosctl ${infoByAction[step.action].noun} of ${node.name}`;
+  const talosctl = `talosctl ${step.install && step.isStarted ? 'reboot' : infoByAction[step.action].noun} of ${node.name}`;
   if (now.at !== before.at) {
     const isLeft = now.nodes[before.at]?.isTalosctlLeft === true;
     return isLeft ? [`${talosctl} hangs and was left running`] : [`${talosctl} has exited`];

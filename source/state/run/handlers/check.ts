@@ -1,3 +1,4 @@
+import { secondMs } from '../../../domain/base/duration.ts';
 import { hasQuotedField } from '../../../domain/preflight/older-talos.ts';
 import type { PlannedCommand } from '../../../domain/preflight/plan.ts';
 import {
@@ -19,7 +20,7 @@ import type { SettlingInput } from '../../../domain/run/verify/settling.ts';
 import { getReadingTerms } from '../../../talosctl/readings/table.ts';
 import { toReadResults } from '../../batches.ts';
 import { resolveTarget, verifyMachineIdentity } from '../../find-machine.ts';
-import { raceWithAbort } from '../../pause.ts';
+import { abortableDelay, raceWithAbort } from '../../pause.ts';
 import { readInstallerStatus } from '../../preflight/read-installer.ts';
 import { findStaleEtcdListBlocker, refreshLiveData } from '../../preflight/read-live.ts';
 import { withNodeFact } from '../../preflight/survey-store.ts';
@@ -201,12 +202,18 @@ export async function pinCommandToMachine(
   return { ...result, found: { ...found, command: aim.command, ...(isAimed && { isAimed }) } };
 }
 
+/** A node that is only slow, as its disk may be after an installation, is waited for. */
 export async function findMachineMismatch(
   options: HandlerOptions,
   node: RunPlanNode,
   command: PlannedCommand,
   signal: AbortSignal,
 ): Promise<string | null> {
-  const found = await verifyMachineIdentity(options, command, node, signal);
+  const endAt = options.now() + options.patienceMs;
+  let found = await verifyMachineIdentity(options, command, node, signal);
+  while ('problem' in found && found.isTimeout && options.now() < endAt && !signal.aborted) {
+    await abortableDelay(secondMs, signal);
+    found = await verifyMachineIdentity(options, command, node, signal);
+  }
   return 'problem' in found ? found.problem : null;
 }
