@@ -57,7 +57,6 @@ export const installationRules: Rules = {
       const answeredAt = getAnsweredAt(record, from);
       const until = Math.max(to, getUnattendedUntil(record, answeredAt));
       for (const action of actions.filter((one) => one.node === node.address && one.at > answeredAt)) {
-        if ('deletedPod' in action && action.at < to) yield [action.at, action.deletedPod];
         if ('evictedPod' in action && findApplication(action.evictedPod)?.needs && action.at < until)
           yield [action.at, action.evictedPod];
       }

@@ -79,7 +79,10 @@ export const progressRules: Rules = {
     const stop = record.moments.find(
       (one) => isStopped(one.run) && needsDiagnosis(one.run) && !isResumed(one) && !hasExpired(one),
     );
-    if (stop && isCalm(record, stop.at)) yield [stop.at, getStopText(stop).slice(0, 200)];
+    // What the user does at the stop cannot have caused it.
+    const moments = record.moments.filter(({ at }) => at < Number(stop?.at));
+    if (stop && isCalm({ ...record, moments: [...moments, { ...stop, act: undefined }] }))
+      yield [stop.at, getStopText(stop).slice(0, 200)];
   },
 
   *'a healthy run is completed'(record) {
