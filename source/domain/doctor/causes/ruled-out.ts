@@ -42,6 +42,12 @@ function assessPart(commands: readonly string[], checks: readonly DoctorCheck[])
   return isRead ? 'fine' : 'unread';
 }
 
+/** @param checks - those of one node */
+const formatParts = (state: 'fine' | 'unread', checks: readonly DoctorCheck[]): string =>
+  new Intl.ListFormat('en-GB').format(
+    Object.entries(commandsByPart).flatMap(([name, commands]) => (assessPart(commands, checks) === state ? name : [])),
+  );
+
 export interface CheckResults {
   readonly checks: readonly DoctorCheck[];
   /** The key is the node's address. */
@@ -54,11 +60,12 @@ export function listRuledOut(
   hosts: ReadonlyMap<string, string>,
   { checks, podReach }: CheckResults,
 ): RuledOut {
-  const own = checks.filter(({ node }) => node !== undefined && hosts.has(node));
-  const parts = Map.groupBy(Object.entries(commandsByPart), ([, commands]) => assessPart(commands, own));
+  const checksByNode = Map.groupBy(checks, ({ node }) => node);
   const describe = (state: 'fine' | 'unread'): readonly string[] => {
-    const names = parts.get(state)?.map(([name]) => name);
-    return names ? [`the ${new Intl.ListFormat('en-GB').format(names)} of ${formatNameList([...hosts.values()])}`] : [];
+    const hostsByParts = Map.groupBy(hosts, ([address]) => formatParts(state, checksByNode.get(address) ?? []));
+    return [...hostsByParts].flatMap(([parts, own]) =>
+      parts === '' ? [] : `the ${parts} of ${formatNameList(own.map(([, name]) => name))}`,
+    );
   };
   if (!finding.pods) return { fine: describe('fine'), notChecked: describe('unread') };
   const describeReach = (reach: PodReach): readonly string[] => {

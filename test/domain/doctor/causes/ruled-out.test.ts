@@ -15,6 +15,15 @@ const ruleOut = (checks: readonly DoctorCheck[], finding = problem, reach: PodRe
   listRuledOut(finding, new Map([['a', 'intel']]), { checks, podReach: new Map([['a', reach]]) });
 
 describe('a problem without a cause', () => {
+  it('rules nothing out on a node that was not read, whatever the others show', () => {
+    const hosts = new Map(Object.entries({ a: 'ryzen', b: 'intel', c: 'm1mac' }));
+    const checks = [...allRead, ...commands.map((one) => check(one, { node: 'c' }))];
+    expect(listRuledOut(problem, hosts, { checks, podReach: new Map() })).toEqual({
+      fine: ['the network, disks, memory, services and kernel log of ryzen, m1mac'],
+      notChecked: ['the network, disks, memory, services and kernel log of intel'],
+    });
+  });
+
   it('names the parts of its node that were read and are fine', () => {
     expect(ruleOut(allRead)).toEqual({
       fine: ['the network, disks, memory, services and kernel log of intel'],
