@@ -112,7 +112,7 @@ type LiveDiagnosis = ReturnType<typeof findProblems>;
 
 let cached: { readonly from: readonly unknown[]; readonly diagnosis: LiveDiagnosis } | null = null;
 
-const selectLiveDiagnosis = memoize((state: ClusterState): LiveDiagnosis => {
+export const selectLiveDiagnosis = memoize((state: ClusterState): LiveDiagnosis => {
   // The result is cached: the rules are slow with many nodes, and most state changes are only load and timing data.
   const { etcdMembers, kubernetesNodes, storage, accessFailure, certificateNotAfter, clock, muted } = state;
   const nodes = selectNodes(state.nodes).map(toProblemCacheKey);
@@ -157,7 +157,7 @@ export function filterDoctorOnlyProblems(
 }
 
 /** Returns every known problem. The header, `health`, the diagnostics tab and the plans all derive from this list. */
-export const selectProblems = memoize((state: ClusterState): readonly DoctorFinding[] =>
+export const selectFindings = memoize((state: ClusterState): readonly DoctorFinding[] =>
   [...filterDoctorOnlyProblems(state, state.diagnosed ?? []), ...listLiveFindings(state)].filter(
     (one) => getImpliedHealth(one) !== 'healthy',
   ),
@@ -165,7 +165,7 @@ export const selectProblems = memoize((state: ClusterState): readonly DoctorFind
 
 /** Returns the user data that storage reported as unavailable at the last read, unless that finding is muted. */
 export const selectUnavailableData = (state: ClusterState): readonly DataDamage[] =>
-  selectProblems(state).some(({ name }) => name === 'data-unavailable')
+  selectFindings(state).some(({ name }) => name === 'data-unavailable')
     ? listUnavailableData(state.storage ?? loadingState)
     : [];
 
@@ -205,7 +205,7 @@ export const selectOtherProblems = memoize((state: ClusterState): readonly Docto
     const record = node === null ? undefined : state.nodes.byId[node];
     return (record ? selectOwnVerdict(record) : selectMachinesVerdict(state)).health !== 'healthy';
   };
-  return selectProblems(state).filter(
+  return selectFindings(state).filter(
     (one) => one.name !== 'data-unavailable' && one.name !== 'unknown' && !isShown(one),
   );
 });
@@ -235,7 +235,7 @@ export const selectOtherHealthReasons = (state: ClusterState): readonly string[]
 /** Says why machines look unhealthy although the doctor finds no problem: they are starting, or it is muted. */
 export const selectExcuse = memoize((state: ClusterState): { kind: 'starting' | 'muted'; count: number } | null => {
   const { health } = selectMachinesVerdict(state);
-  if (health === 'healthy' || health === 'unknown' || selectProblems(state).length > 0) return null;
+  if (health === 'healthy' || health === 'unknown' || selectFindings(state).length > 0) return null;
   const { starting, muted } = selectLiveDiagnosis(state);
   const waiting = starting.filter((node) => selectOwnVerdict(node).health !== 'healthy');
   if (waiting.length > 0) return { kind: 'starting', count: waiting.length };
@@ -251,7 +251,7 @@ export const selectClusterVerdict = memoize((state: ClusterState): HealthVerdict
     selectExcuse(state)?.kind === 'muted' ? { health: 'healthy', reasons: [] } : selectMachinesVerdict(state);
   const others = selectOtherHealthReasons(state);
   // The rows know whether a node is only unreachable from here, and etcd's summary whether a member is only slow.
-  const problems = (machines.health === 'unknown' ? selectOtherProblems : selectProblems)(state).filter(
+  const problems = (machines.health === 'unknown' ? selectOtherProblems : selectFindings)(state).filter(
     ({ name }) => name !== 'unknown',
   );
   const healths = [

@@ -30,7 +30,7 @@ import {
   selectDiagnosedNodes,
   selectDiagnosis,
 } from '../../source/state/doctor/select-diagnosis.ts';
-import { selectClusterVerdict, selectLiveProblems, selectProblems } from '../../source/state/findings.ts';
+import { selectClusterVerdict, selectFindings, selectLiveProblems } from '../../source/state/findings.ts';
 import { listOtherProblemChecks, selectTalosChecks } from '../../source/state/health/select-checks.ts';
 import { getMemberCondition } from '../../source/state/run/handlers/etcd-members.ts';
 import { selectEtcd, selectNodes } from '../../source/state/selectors.ts';
@@ -187,7 +187,7 @@ const recordOf = (cluster: ClusterState, name: Name) => cluster.nodes.byId[addre
 /** What the upgrade, and a reboot of another node, say about this node. */
 function plans({ cluster }: Examined, name: Name) {
   const nodes = selectNodes(cluster.nodes);
-  const base = makeInput({ nodes, problems: selectProblems(cluster) });
+  const base = makeInput({ nodes, problems: selectFindings(cluster) });
   const report = getLastValue(base.survey.cluster.kubernetes) ?? expect.unreachable();
   const apiServers = ok(
     nodes.map(
@@ -353,7 +353,7 @@ describe('the header and the exit code of the doctor', () => {
       }),
     };
     const now = examined({ intel: extension, m1mac: joining }, { muted: ['extension'] });
-    expect(selectProblems(now.cluster)).toEqual([]);
+    expect(selectFindings(now.cluster)).toEqual([]);
     expect(selectClusterVerdict(now.cluster).health).toBe('degraded');
   });
 

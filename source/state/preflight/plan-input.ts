@@ -8,7 +8,7 @@ import type { PlanSurvey } from '../../domain/preflight/survey.ts';
 import { withoutOwnCordons } from '../../domain/run/recheck/cordons.ts';
 import type { ReleaseTable } from '../../domain/talos/releases.ts';
 import type { ClusterState } from '../cluster.ts';
-import { selectProblems } from '../findings.ts';
+import { selectFindings } from '../findings.ts';
 import { selectEtcd, selectNodes } from '../selectors.ts';
 import { applyContactStatuses } from '../updates.ts';
 
@@ -56,7 +56,7 @@ export function buildPlanInput(
     accessFailure: cluster.accessFailure,
     problems: [
       ...new Map(
-        [...listLastingFindings(survey.diagnosed ?? [], state.nodes.byId, now), ...selectProblems(state)].map((one) => [
+        [...listLastingFindings(survey.diagnosed ?? [], state.nodes.byId, now), ...selectFindings(state)].map((one) => [
           `${one.key} ${one.node}`,
           one,
         ]),

@@ -14,7 +14,7 @@ import {
   listRemedyCommands,
 } from '../../domain/doctor/finding.ts';
 import { checkApiServer } from '../../domain/doctor/kubernetes/api-server.ts';
-import { selectProblems } from '../../state/findings.ts';
+import { selectFindings } from '../../state/findings.ts';
 import { selectEtcd, selectMembers } from '../../state/selectors.ts';
 import { statusGlyphs } from '../check-text.ts';
 import { getFindingStyle, getMostSevereStyle } from '../finding-styles.ts';
@@ -40,7 +40,7 @@ const listNodeChecks = ({ node, cluster, now, read }: TabInput): readonly Doctor
 function listAllChecks(input: TabInput): readonly DoctorCheck[] {
   const checks = listNodeChecks(input);
   const known = new Set(collectFindings(checks).map(({ key }) => key));
-  const findings = selectProblems(input.cluster).filter(
+  const findings = selectFindings(input.cluster).filter(
     ({ node, key, name }) => node === input.node.address && !known.has(key) && name !== 'unknown',
   );
   return [...checks, ...buildCheckIfFound('doctor', '', findings)];

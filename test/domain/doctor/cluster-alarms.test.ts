@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
-import { selectClusterVerdict, selectProblems } from '../../../source/state/findings.ts';
+import { selectClusterVerdict, selectFindings } from '../../../source/state/findings.ts';
 import { parseErrorsCell } from '../../../source/talosctl/parse/etcd.ts';
 import { etcdView } from '../../../source/views/etcd.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
@@ -38,6 +38,6 @@ it('does not call the cluster degraded if a listed member is only slow', () => {
   const etcd = { id: 'etcd', state: 'Running', health: '?', message: '', changedAt: readAt - 3_600_000 } as const;
   const intel = homelabNode('intel', { services: [etcd], etcdStatus: { status: 'failed', at: readAt, error } });
   const { cluster } = doctorInput({ cluster: clusterOf([member('ryzen'), intel, member('m1mac')]) });
-  expect(selectProblems(cluster).map(({ name }) => name)).toEqual(['etcd-member']);
+  expect(selectFindings(cluster).map(({ name }) => name)).toEqual(['etcd-member']);
   expect(selectClusterVerdict(cluster).health).not.toBe('degraded');
 });

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { ReadyzResult } from '../../../source/domain/upgrade-k8s/serving.ts';
-import { selectClusterVerdict, selectProblems } from '../../../source/state/findings.ts';
+import { selectClusterVerdict, selectFindings } from '../../../source/state/findings.ts';
 import { waitUntilFullyRead } from '../../../source/state/fully-read.ts';
 import { watchApiServers } from '../../../source/state/health/api-servers.ts';
 import { selectMachinesVerdict } from '../../../source/state/selectors.ts';
@@ -74,7 +74,7 @@ describe('the API servers', () => {
     await vi.advanceTimersByTimeAsync(10_000);
     expect(probeApiServers).toHaveBeenCalledOnce();
     expect(selectMachinesVerdict(lab.store.getState()).health).toBe('healthy');
-    expect(selectProblems(lab.store.getState())).toMatchObject([{ name: 'api-down', node: null, severity: 'warning' }]);
+    expect(selectFindings(lab.store.getState())).toMatchObject([{ name: 'api-down', node: null, severity: 'warning' }]);
   });
 
   it.each<[Watched, string]>([

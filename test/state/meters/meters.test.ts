@@ -7,7 +7,7 @@ import {
 } from '../../../source/domain/meters/meters.ts';
 import { outageMark, unmeasuredMark } from '../../../source/domain/meters/series.ts';
 import { createFleetScenario } from '../../../source/simulator/cluster/clusters.ts';
-import { selectProblems, withDiagnosedRows } from '../../../source/state/findings.ts';
+import { selectFindings, withDiagnosedRows } from '../../../source/state/findings.ts';
 import { startAttentionTracker } from '../../../source/state/meters/attention.ts';
 import { GaugeReader } from '../../../source/state/meters/gauge-reader.ts';
 import { startLoadSampler } from '../../../source/state/meters/load-sampler.ts';
@@ -129,7 +129,7 @@ describe('the gauges', () => {
     const lab = start();
     lab.runner.fault({ name: 'disk-full', node: intel });
     await pass(6000);
-    expect(selectProblems(lab.state())).toMatchObject([{ name: 'disk-full', node: intel }]);
+    expect(selectFindings(lab.state())).toMatchObject([{ name: 'disk-full', node: intel }]);
   });
 
   it('keep reading a full disk of a large cluster off the screen, until it has space again', async () => {
@@ -137,7 +137,7 @@ describe('the gauges', () => {
     const rows = scenario.nodes.map(({ address }) => address);
     const [first = '', full = ''] = rows;
     const lab = start({ scenario, nodes: rows, endpoints: rows.slice(0, 3) });
-    const problems = () => selectProblems(lab.state()).map(({ name, node }) => [name, node]);
+    const problems = () => selectFindings(lab.state()).map(({ name, node }) => [name, node]);
     lab.runner.fault({ name: 'disk-full', node: full });
     lab.want({ rows, card: first });
     await pass(6000);
@@ -153,11 +153,11 @@ describe('the gauges', () => {
     const lab = start();
     lab.runner.fault({ name: 'name-servers-down', node: intel });
     await pass(9000);
-    expect(selectProblems(lab.state())).toMatchObject([{ name: 'dns', node: intel }]);
+    expect(selectFindings(lab.state())).toMatchObject([{ name: 'dns', node: intel }]);
     expect(withDiagnosedRows(lab.state()).nodes.byId[intel]?.diagnosed?.health).toBe('degraded');
     lab.runner.clear();
     await pass(2 * minute);
-    expect(selectProblems(lab.state())).toEqual([]);
+    expect(selectFindings(lab.state())).toEqual([]);
   });
 
   it('find a node without DNS in a larger cluster, even off the screen', async () => {
@@ -166,14 +166,14 @@ describe('the gauges', () => {
     const lab = start({ scenario, nodes: rows, endpoints: rows.slice(0, 3) });
     lab.runner.fault({ name: 'name-servers-down', node: rows[9] ?? '' });
     await pass(12_000);
-    expect(selectProblems(lab.state())).toMatchObject([{ name: 'dns', node: rows[9] }]);
+    expect(selectFindings(lab.state())).toMatchObject([{ name: 'dns', node: rows[9] }]);
   });
 
   it('raise no alarm for name servers that are silent at one read only', async () => {
     const lab = start();
     const seen = new Set<string>();
     lab.store.subscribe((state) => {
-      for (const { name } of selectProblems(state)) seen.add(name);
+      for (const { name } of selectFindings(state)) seen.add(name);
     });
     const reads = () => lab.runner.calls.filter(({ text }) => text.includes('dnsupstreams')).length;
     lab.runner.fault({ name: 'name-servers-down', node: intel });

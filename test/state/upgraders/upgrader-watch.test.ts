@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import type { PastChange } from '../../../source/domain/cluster/history/history.ts';
-import { selectProblems } from '../../../source/state/findings.ts';
+import { selectFindings } from '../../../source/state/findings.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import { isPlannedByOther } from '../../../source/state/upgraders/planned-work.ts';
 import { createUpgraderWatch } from '../../../source/state/upgraders/upgrader-watch.ts';
@@ -91,5 +91,5 @@ it('makes a stuck upgrade a problem of its node', async () => {
   await show({ isCordoned: true });
   await vi.advanceTimersByTimeAsync(90_000);
   expect(await show({ isCordoned: true })).toBeNull();
-  expect(selectProblems(cluster.getState())).toMatchObject([{ name: 'upgrade-stuck', node: intel }]);
+  expect(selectFindings(cluster.getState())).toMatchObject([{ name: 'upgrade-stuck', node: intel }]);
 });

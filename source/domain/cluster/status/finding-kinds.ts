@@ -34,6 +34,8 @@ type FindingTrait =
   | 'indirect'
   /** As an effect, it only repeats that something else is down. */
   | 'echo'
+  /** A machine's or etcd's own status shows it too, and rows prefer those words. */
+  | 'self-reported'
   /** A node shows it when its pod network fails. */
   | 'pod network'
   /** The kernel may log it once at every boot. Disk and link errors repeat, so they show even in a wrapped log. */
@@ -75,14 +77,17 @@ const below = (rung: keyof typeof ladder) => Object.values(ladder).slice(0, Obje
 
 /** Causes are listed before their effects. The names are those used by `doctor.muted` in config.json. */
 const rulesByName = {
-  talosconfig: defineKind('unknown', 'guard', 'ignore', 'ignore', { traits: ['lasting'] }),
-  access: defineKind('unknown', 'guard', 'wait', 'ignore'),
-  'other-secrets': defineKind('unhealthy', 'guard', 'wait', 'pause', { causes: accessCauses }),
-  maintenance: defineKind('degraded', 'guard', 'wait', 'pause', { causes: accessCauses }),
-  stuck: defineKind('degraded', 'guard', 'wait', 'pause', { traits: ['dated'] }),
-  'etcd-leftover': defineKind('degraded', 'guard', 'ignore', 'ignore'),
+  talosconfig: defineKind('unknown', 'guard', 'ignore', 'ignore', { traits: ['self-reported', 'lasting'] }),
+  access: defineKind('unknown', 'guard', 'wait', 'ignore', { traits: ['self-reported'] }),
+  'other-secrets': defineKind('unhealthy', 'guard', 'wait', 'pause', {
+    causes: accessCauses,
+    traits: ['self-reported'],
+  }),
+  maintenance: defineKind('degraded', 'guard', 'wait', 'pause', { causes: accessCauses, traits: ['self-reported'] }),
+  stuck: defineKind('degraded', 'guard', 'wait', 'pause', { traits: ['self-reported', 'dated'] }),
+  'etcd-leftover': defineKind('degraded', 'guard', 'ignore', 'ignore', { traits: ['self-reported'] }),
   'not-responding': defineKind('unhealthy', 'guard', 'wait', 'pause', {
-    traits: ['dated'],
+    traits: ['self-reported', 'dated'],
     causes: [...accessCauses, 'stuck', 'etcd-leftover'],
   }),
   reboots: defineKind('degraded', 'warn', 'ignore', 'pause', { traits: ['lasting'] }),
@@ -93,7 +98,7 @@ const rulesByName = {
   'network-card': defineKind('degraded', 'warn', 'stop', 'ignore', { traits: ['incident'] }),
   'address-overlap': defineKind('degraded', 'warn', 'ignore', 'ignore'),
   route: defineKind('degraded', 'warn', 'ignore', 'ignore', { causes: ladder.link, normalWhile: 'booting' }),
-  clock: defineKind('degraded', 'warn', 'ignore', 'ignore', { causes: below('time') }),
+  clock: defineKind('degraded', 'warn', 'ignore', 'ignore', { causes: below('time'), traits: ['self-reported'] }),
   'disk-full': defineKind('degraded', 'warn', 'ignore', 'ignore', { traits: ['lasting'] }),
   volume: defineKind('degraded', 'warn', 'stop', 'ignore', { causes: ['stuck', ...diskCauses, 'disk-full'] }),
   link: defineKind('degraded', 'warn', 'stop', 'ignore', { causes: ['network-card'], traits: ['lasting'] }),
@@ -126,14 +131,19 @@ const rulesByName = {
   extension: defineKind('degraded', 'warn', 'wait', 'ignore', {
     causes: ['stuck', ...below('etcd')],
     normalWhile: 'booting',
+    traits: ['self-reported'],
   }),
   'boot-default': defineKind('degraded', 'guard', 'ignore', 'ignore'),
   'old-version': defineKind('degraded', 'ignore', 'wait', 'ignore'),
   service: defineKind('degraded', 'warn', 'wait', 'ignore', {
     causes: ['stuck', ...below('etcd'), 'bootstrap', ...etcdFaultCauses, 'etcd-quorum', 'etcd-slow'],
     normalWhile: 'reconfigured',
+    traits: ['self-reported'],
   }),
-  bootstrap: defineKind('unhealthy', 'guard', 'wait', 'ignore', { causes: ['clock', 'image-pull'] }),
+  bootstrap: defineKind('unhealthy', 'guard', 'wait', 'ignore', {
+    causes: ['clock', 'image-pull'],
+    traits: ['self-reported'],
+  }),
   'etcd-slow': defineKind('degraded', 'warn', 'ignore', 'ignore', {
     causes: [...hardwareCauses, 'disk-full', 'memory'],
   }),
@@ -141,13 +151,16 @@ const rulesByName = {
   'etcd-join': defineKind('degraded', 'guard', 'wait', 'ignore', {
     causes: [...below('kubelet'), ...etcdFaultCauses, 'bootstrap', 'etcd-quorum', 'etcd-join'],
     normalWhile: 'joining',
+    traits: ['self-reported'],
   }),
   'etcd-member': defineKind('degraded', 'guard', 'wait', 'pause', {
     causes: [...below('kubelet'), ...etcdFaultCauses, 'service', 'etcd-quorum', ...nodeDownCauses, 'etcd-slow'],
     normalWhile: 'joining',
+    traits: ['self-reported'],
   }),
   'etcd-quorum': defineKind('unhealthy', 'guard', 'wait', 'pause', {
     causes: [...nodeDownCauses, ...below('control plane')],
+    traits: ['self-reported'],
   }),
   'virtual-ip': defineKind('unhealthy', 'warn', 'ignore', 'ignore', {
     traits: ['indirect'],
@@ -165,9 +178,10 @@ const rulesByName = {
   'static-pods': defineKind('degraded', 'warn', 'wait', 'ignore', {
     causes: ['stuck', ...below('control plane'), 'etcd-slow'],
     normalWhile: 'reconfigured',
+    traits: ['self-reported'],
   }),
   'api-down': defineKind('unhealthy', 'guard', 'ignore', 'ignore', {
-    traits: ['indirect', 'echo'],
+    traits: ['self-reported', 'indirect', 'echo'],
     causes: [...ladder.etcd, 'static-pods', 'virtual-ip', 'service', ...nodeDownCauses, 'unknown'],
   }),
   'no-component': defineKind('unhealthy', 'warn', 'ignore', 'ignore', { traits: ['indirect'] }),
@@ -187,7 +201,7 @@ const rulesByName = {
     normalWhile: 'booting',
   }),
   cni: defineKind('degraded', 'guard', 'wait', 'ignore', {
-    traits: ['pod network'],
+    traits: ['self-reported', 'pod network'],
     causes: [...below('conditions'), 'network-pod'],
     normalWhile: 'joining',
   }),
@@ -202,6 +216,7 @@ const rulesByName = {
       'kubespan',
     ],
     normalWhile: 'reconfigured',
+    traits: ['self-reported'],
   }),
   'pods-unreachable': defineKind('degraded', 'warn', 'ignore', 'ignore', {
     causes: [...below('names'), 'kubespan', 'network-pod', 'cni'],
@@ -216,13 +231,14 @@ const rulesByName = {
     normalWhile: 'booting',
   }),
   condition: defineKind('degraded', 'block', 'wait', 'ignore', {
-    traits: ['echo', 'pod network'],
+    traits: ['self-reported', 'echo', 'pod network'],
     causes: ['stuck', 'setting', ...below('pods'), 'stage'],
     normalWhile: 'reconfigured',
   }),
   stage: defineKind('degraded', 'block', 'wait', 'ignore', {
     causes: below('pods'),
     normalWhile: 'reconfigured',
+    traits: ['self-reported'],
   }),
   diagnostic: defineKind('degraded', 'warn', 'ignore', 'ignore', { causes: ['clock', 'dns'] }),
   driver: defineKind('degraded', 'warn', 'stop', 'ignore', { traits: ['logged once'] }),
@@ -235,7 +251,7 @@ const rulesByName = {
   'two-nodes': defineKind('degraded', 'guard', 'ignore', 'ignore', { traits: ['lasting'] }),
   taint: defineKind('degraded', 'ignore', 'ignore', 'ignore', { causes: ['two-nodes', 'network-pod', 'cni'] }),
   device: defineKind('degraded', 'ignore', 'ignore', 'ignore', { causes: ['driver'] }),
-  'lost-node': defineKind('degraded', 'guard', 'ignore', 'ignore'),
+  'lost-node': defineKind('degraded', 'guard', 'ignore', 'ignore', { traits: ['self-reported'] }),
   'pod-security': defineKind('degraded', 'ignore', 'ignore', 'ignore', { traits: ['lasting'] }),
   // This kind has no causes, so that neither a muted cause nor a restart hides it.
   'data-unavailable': defineKind('unhealthy', 'guard', 'ignore', 'ignore'),
@@ -248,7 +264,7 @@ const rulesByName = {
     causes: [...nodeDownCauses, ...below('control plane')],
     normalWhile: 'booting',
   }),
-  unexplained: defineKind('degraded', 'guard', 'wait', 'ignore'),
+  unexplained: defineKind('degraded', 'guard', 'wait', 'ignore', { traits: ['self-reported'] }),
   application: defineKind('apart', 'ignore', 'ignore', 'ignore', {
     causes: [...nodeDownCauses, ...below('pods'), 'pods-unreachable'],
   }),

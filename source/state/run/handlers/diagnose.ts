@@ -6,7 +6,7 @@ import { findRootCause } from '../../../domain/run/stop/root-cause.ts';
 import { listStoppingDifferences } from '../../../domain/run/undo/move-back.ts';
 import type { ClusterState } from '../../cluster.ts';
 import { selectDiagnosis } from '../../doctor/select-diagnosis.ts';
-import { selectProblems } from '../../findings.ts';
+import { selectFindings } from '../../findings.ts';
 import { stretchInterval } from '../../fully-read.ts';
 import { selectNodes } from '../../selectors.ts';
 import type { EffectHandlers, HandlerOptions } from '../effect-handlers.ts';
@@ -16,7 +16,7 @@ import type { CrashLogs } from './crash-logs.ts';
 const maxReadingAgeMs = minuteMs;
 
 const listProblemKeys = (cluster: ClusterState): readonly string[] => [
-  ...selectProblems(cluster).map(({ key, node }) => `${key} ${node}`),
+  ...selectFindings(cluster).map(({ key, node }) => `${key} ${node}`),
   ...(getCurrentApps(cluster) ? [] : ['apps']),
 ];
 

@@ -3,7 +3,7 @@ import { withError } from '../../../../source/domain/base/loaded.ts';
 import { summarizeEtcd } from '../../../../source/domain/cluster/etcd/etcd.ts';
 import type { NodeRecord } from '../../../../source/domain/cluster/nodes/node.ts';
 import { listDisturbances, observeCluster } from '../../../../source/domain/run/recheck/disturbances.ts';
-import { selectProblems } from '../../../../source/state/findings.ts';
+import { selectFindings } from '../../../../source/state/findings.ts';
 import { clusterOf, homelabNodes } from '../../../helpers/cluster.ts';
 import { crashedService, timedOutService, timeoutFailure, unmetStatus } from '../../../helpers/flaps.ts';
 import { etcdStatusOf, type FactOverrides, homelabMembers, homelabNode, ok, readAt } from '../../../helpers/nodes.ts';
@@ -28,5 +28,5 @@ it.each([
 ])('a health check that %s', (_, service, keys) => {
   const machineStatus = { ...unmetStatus('services', 'cri not healthy'), bootMarker: '2026-11-21T01:00:00Z' };
   const state = clusterOf(withRyzen({ machineStatus, services: [service] }));
-  expect(selectProblems(state).map(({ key }) => key)).toEqual(keys);
+  expect(selectFindings(state).map(({ key }) => key)).toEqual(keys);
 });

@@ -1,0 +1,77 @@
+import type { DoctorFinding, Remedy } from '../../doctor/finding.ts';
+import { getWorstHealth, type Health, type HealthReason, type HealthVerdict } from './health.ts';
+
+export type ProblemSubject =
+  | { readonly kind: 'node'; readonly address: string; readonly name: string }
+  | { readonly kind: 'app'; readonly name: string }
+  | { readonly kind: 'etcd' | 'storage' | 'link' | 'cluster' };
+
+export type ProblemSeverity = Exclude<Health, 'healthy'>;
+
+/** Its texts omit the name of its node or application. */
+export interface ProblemPart extends HealthReason {
+  readonly subject: ProblemSubject;
+  readonly severity: ProblemSeverity;
+  /** What the doctor's rules say about it, if anything. */
+  readonly finding?: DoctorFinding;
+}
+
+/** One way in which a problem shows: a reason in a row, a card or a snapshot. */
+export interface Symptom extends ProblemPart {
+  /**
+   * A `node`, `etcd` and the `api` servers report about themselves, and a `member` repeats etcd's report in its node's
+   * row. `data` is unavailable, a `rule` is one of the doctor's, and `unread` storage is unknown.
+   */
+  readonly origin: 'etcd' | 'api' | 'node' | 'member' | 'data' | 'rule' | 'unread';
+  /** The address of the node that it is about, also for an etcd member. */
+  readonly address: string | null;
+  /** Its place among the reasons of the cluster. */
+  readonly rank: number;
+}
+
+/** Why a problem is no alarm. An `unconfirmed` one is still loading, or too fresh for the doctor's rules. */
+export type ProblemExcuse = 'planned' | 'starting' | 'muted' | 'unconfirmed';
+
+/** One fault, with all that it causes. Its key is unique, and lasts while only details change. */
+export interface ClusterProblem extends ProblemPart {
+  /** In ms since the epoch, or null if it is unknown. */
+  readonly since: number | null;
+  readonly evidence: NonNullable<DoctorFinding['evidence']>;
+  readonly remedy: Pick<Remedy, 'next' | 'run' | 'fix'> | null;
+  /** Each has the key that it would have as a problem of its own. */
+  readonly effects: readonly ProblemPart[];
+  readonly symptoms: readonly Symptom[];
+  /** Applications as NAMESPACE/NAME, and a sentence for each piece of unavailable data. */
+  readonly takesDown: { readonly apps: readonly string[]; readonly data: readonly string[] };
+  readonly excuse: ProblemExcuse | null;
+}
+
+/** Returns e.g. "intel: memory is nearly full". */
+export const formatWithSubject = ({ subject, text }: Pick<ProblemPart, 'subject' | 'text'>): string =>
+  'name' in subject ? `${subject.name}: ${text}` : text;
+
+export const collectSymptoms = (problems: readonly ClusterProblem[]): readonly Symptom[] =>
+  problems.flatMap(({ symptoms }) => symptoms).sort((a, b) => a.rank - b.rank);
+
+const getWorstSeverity = (parts: readonly ProblemPart[]): Health =>
+  getWorstHealth(['healthy', ...parts.map(({ severity }) => severity)]);
+
+export interface NodeVerdict extends HealthVerdict {
+  /** The reasons with their keys. */
+  readonly details: readonly HealthReason[];
+}
+
+/** A node that was not read has a symptom that says so. A muted problem stays in its node's row. */
+export const toNodeVerdict = (symptoms: readonly Symptom[]): NodeVerdict => ({
+  health: getWorstSeverity(symptoms),
+  reasons: symptoms.map(({ text }) => text),
+  details: symptoms.map(({ key, short, text }) => ({ key, short, text })),
+});
+
+/** Applications are judged apart. Planned work and a starting machine count, so that scripts can wait for them. */
+export function toClusterVerdict(problems: readonly ClusterProblem[]): HealthVerdict {
+  const counted = problems.filter(({ subject, excuse }) => subject.kind !== 'app' && excuse !== 'muted');
+  const symptoms = collectSymptoms(counted).filter(({ origin }) => origin !== 'member');
+  const reasons = symptoms.length > 0 ? symptoms : counted;
+  return { health: getWorstSeverity(counted), reasons: reasons.map(formatWithSubject) };
+}

@@ -1,0 +1,196 @@
+import { appTroubleLabels } from '../apps/summary.ts';
+import type { Application } from '../apps/types.ts';
+import { getKubernetesName } from '../cluster/inventory/kubernetes-nodes.ts';
+import { type FindingName, getImpliedHealth, hasTrait } from '../cluster/status/finding-kinds.ts';
+import { createHealthReason, getHealthSeverity } from '../cluster/status/health.ts';
+import type {
+  ClusterProblem,
+  ProblemExcuse,
+  ProblemPart,
+  ProblemSeverity,
+  Symptom,
+} from '../cluster/status/problems.ts';
+import type { CauseWithEffects } from '../doctor/causes/causes.ts';
+import { isAwaitingResponse } from '../doctor/causes/unexplained.ts';
+import { type DoctorFinding, isPermanentFailure, listEvidence } from '../doctor/finding.ts';
+import { isFindingAbout } from '../doctor/pods/applications.ts';
+import { getAppName } from '../kubernetes/workload.ts';
+import { isSelfReported, listClusterSymptoms, type SymptomSources, toProblemPart } from './symptoms.ts';
+
+export interface ProblemSources extends SymptomSources {
+  /** What the doctor's rules have found, most urgent first. */
+  readonly chains: readonly CauseWithEffects[];
+  readonly muted: readonly DoctorFinding[];
+  /** These two hold addresses. Null stands for the cluster, while its only control plane is taken down. */
+  readonly planned: ReadonlySet<string | null>;
+  readonly starting: ReadonlySet<string | null>;
+  /** The applications that are down or in trouble. */
+  readonly apps: readonly Application[];
+  /** Describes the lost link, if it is lost. */
+  readonly linkLoss: string | null;
+}
+
+const noDetails = {
+  since: null,
+  evidence: [],
+  remedy: null,
+  effects: [],
+  symptoms: [],
+  takesDown: { apps: [], data: [] },
+  excuse: null,
+} as const;
+
+const affectsHealth = (finding: DoctorFinding): boolean => getImpliedHealth(finding) !== 'healthy';
+
+const listFindings = ({ cause, follows }: CauseWithEffects) => [cause, ...follows].filter(affectsHealth);
+
+const compareWorstFirst = (a: ProblemPart, b: ProblemPart): number =>
+  getHealthSeverity(b.severity) - getHealthSeverity(a.severity);
+
+const getWorst = (parts: readonly ProblemPart[]): ProblemSeverity =>
+  parts.toSorted(compareWorstFirst)[0]?.severity ?? 'unknown';
+
+const isMutedOn = (address: string | null, { muted }: ProblemSources): boolean =>
+  muted.some(({ node }) => node === address);
+
+/** Returns the finding that a symptom belongs to. */
+function findOwner(
+  { finding, origin, address, key }: Symptom,
+  byNode: ReadonlyMap<string | null, readonly DoctorFinding[]>,
+  sources: ProblemSources,
+): DoctorFinding | undefined {
+  if (finding || origin === 'unread') return finding;
+  const near = byNode.get(address) ?? [];
+  if (origin === 'data') return near.find(({ name }) => name === 'data-unavailable');
+  if (origin === 'api') return near.find(({ name }) => name === 'api-down');
+  const ofEtcd = byNode.get(null)?.find((one) => toProblemPart(one, sources).subject.kind === 'etcd');
+  if (address === null) return ofEtcd;
+  // The key "service kubelet Failed" belongs to the finding "service:kubelet".
+  const findingKey = key.split(' ', 2).join(':');
+  const exact = near.find((one) => (origin === 'etcd' ? one.name.startsWith('etcd-') : one.key === findingKey));
+  if (exact || isMutedOn(address, sources)) return exact;
+  const alike = near.find(({ name }) => name === 'unknown' || hasTrait(name, 'self-reported'));
+  return alike ?? (origin === 'etcd' ? ofEtcd : undefined);
+}
+
+/** With one of these, a node runs no pods, or none that can be reached. */
+const kindsThatStopPods: readonly FindingName[] = ['not-responding', 'maintenance', 'kubernetes', 'cni', 'network-pod'];
+
+function isHostOf(app: Application, address: string | null, { nodes }: ProblemSources): boolean {
+  const node = nodes.get(address ?? '')?.node;
+  return node !== undefined && getKubernetesName(node) === app.node;
+}
+
+const explainsApp = (finding: DoctorFinding, app: Application, sources: ProblemSources): boolean =>
+  isFindingAbout(finding, app) || (kindsThatStopPods.includes(finding.name) && isHostOf(app, finding.node, sources));
+
+const toAppPart = ({ key, state, reason }: Application): ProblemPart => ({
+  ...createHealthReason(`app ${key}`, appTroubleLabels[state], reason || null),
+  subject: { kind: 'app', name: getAppName(key) },
+  severity: state === 'down' ? 'unhealthy' : 'degraded',
+});
+
+const listDownApps = (apps: readonly Application[]): readonly string[] =>
+  apps.flatMap(({ key, state }) => (state === 'down' ? getAppName(key) : []));
+
+/** Planned work explains that a machine is away or not ready, but neither a crash nor a full disk. */
+const isPlanned = (cause: DoctorFinding, { planned }: ProblemSources): boolean =>
+  planned.has(cause.node) &&
+  (cause.name === 'unknown' || hasTrait(cause.name, 'self-reported')) &&
+  !isPermanentFailure(cause);
+
+function toProblem(
+  { cause, follows }: CauseWithEffects,
+  symptoms: readonly Symptom[],
+  apps: readonly Application[],
+  isBlind: boolean,
+  sources: ProblemSources,
+): ClusterProblem {
+  const head = toProblemPart(cause, sources);
+  const effects = follows.filter(affectsHealth).map((one) => toProblemPart(one, sources));
+  const { next, run, fix, since = null } = cause;
+  return {
+    ...head,
+    // Only the symptoms tell whether a node is just unreachable from here, or a member just slow.
+    severity: getWorst(isBlind ? symptoms : [head, ...effects, ...symptoms]),
+    since,
+    evidence: listEvidence(cause),
+    remedy: { next, ...(run && { run }), ...(fix && { fix }) },
+    effects: [...effects, ...apps.map(toAppPart)],
+    symptoms,
+    takesDown: { apps: listDownApps(apps), data: symptoms.flatMap((one) => (one.origin === 'data' ? one.text : [])) },
+    excuse: isPlanned(cause, sources) ? 'planned' : null,
+  };
+}
+
+/** A mute also hides effects elsewhere. It is their only explanation once nothing starts or loads. */
+const canMuteExplain = ({ muted, starting, isCheckingApi, etcd, nodes }: ProblemSources): boolean =>
+  muted.length > 0 &&
+  starting.size === 0 &&
+  !isCheckingApi &&
+  !etcd.isPending &&
+  ![...nodes.values()].some(({ node }) => isAwaitingResponse(node));
+
+/** Symptoms without a finding make one problem for each node or other subject. */
+function listUnclaimed(symptoms: readonly Symptom[], isMuted: boolean, sources: ProblemSources): ClusterProblem[] {
+  function getExcuse({ origin, address }: Symptom): ProblemExcuse | null {
+    if (origin === 'unread') return null;
+    if (isMuted) return 'muted';
+    if (sources.planned.has(address)) return 'planned';
+    return sources.starting.has(address) ? 'starting' : 'unconfirmed';
+  }
+  return [...Map.groupBy(symptoms, ({ address, origin }) => address ?? origin)].flatMap(([id, own]) => {
+    const head = own.find(({ origin }) => origin === 'node') ?? own[0];
+    if (!head) return [];
+    const { subject, short, text } = head;
+    const severity = getWorst(own);
+    return {
+      ...noDetails,
+      key: `${id} status`,
+      subject,
+      short,
+      text,
+      severity,
+      symptoms: own,
+      excuse: getExcuse(head),
+    };
+  });
+}
+
+const toAppProblem = (app: Application, sources: ProblemSources): ClusterProblem => ({
+  ...noDetails,
+  ...toAppPart(app),
+  since: app.state === 'up' ? null : app.since,
+  takesDown: { apps: listDownApps([app]), data: [] },
+  excuse: [...sources.planned].some((address) => isHostOf(app, address, sources)) ? 'planned' : null,
+});
+
+const toLinkProblem = (text: string): ClusterProblem => ({
+  ...noDetails,
+  ...createHealthReason('link', text),
+  subject: { kind: 'link' },
+  severity: 'unknown',
+});
+
+/** Lists one problem for each fault: a lost link, then the cluster's, worst first, then those of applications. */
+export function listProblems(sources: ProblemSources): readonly ClusterProblem[] {
+  const chains = sources.chains.filter((chain) => listFindings(chain).length > 0);
+  const findings = chains.flatMap(listFindings);
+  const byNode = Map.groupBy(findings, ({ node }) => node);
+  const all = listClusterSymptoms(findings, sources);
+  const own = all.filter(isSelfReported);
+  const isBlind = own.length > 0 && getWorst(own) === 'unknown';
+  const symptoms = Map.groupBy(all, (one) => findOwner(one, byNode, sources));
+  const apps = Map.groupBy(sources.apps, (app) => findings.find((one) => explainsApp(one, app, sources)));
+  const found = chains.map((chain) => {
+    const collect = <T>(owned: ReadonlyMap<unknown, readonly T[]>) =>
+      listFindings(chain).flatMap((one) => owned.get(one) ?? []);
+    return toProblem(chain, collect(symptoms), collect(apps), isBlind, sources);
+  });
+  const unclaimed = listUnclaimed(symptoms.get(undefined) ?? [], !isBlind && canMuteExplain(sources), sources);
+  return [
+    ...(sources.linkLoss === null ? [] : [toLinkProblem(sources.linkLoss)]),
+    ...[...found, ...unclaimed].sort(compareWorstFirst),
+    ...(apps.get(undefined) ?? []).filter(({ isTroubled }) => isTroubled).map((app) => toAppProblem(app, sources)),
+  ];
+}

@@ -1,0 +1,112 @@
+import type { EtcdSummary } from '../cluster/etcd/etcd.ts';
+import { isKubernetesApiDown, noApiServerMessage } from '../cluster/nodes/api-server.ts';
+import { type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
+import { getImpliedHealth, hasTrait } from '../cluster/status/finding-kinds.ts';
+import { createHealthReason, type HealthAssessment } from '../cluster/status/health.ts';
+import type { ProblemPart, ProblemSubject, Symptom } from '../cluster/status/problems.ts';
+import { listEtcdMemberProblems } from '../doctor/etcd/etcd.ts';
+import type { DoctorFinding } from '../doctor/finding.ts';
+import { assessEtcdInDetail } from './cluster.ts';
+
+export interface SymptomSources {
+  /** By address, each with what it says about itself. */
+  readonly nodes: ReadonlyMap<string, { readonly node: NodeRecord; readonly own: HealthAssessment }>;
+  readonly etcd: EtcdSummary;
+  readonly isCheckingApi: boolean;
+  /** These two are sentences. */
+  readonly unavailableData: readonly string[];
+  readonly unreadStorage: readonly string[];
+}
+
+type Draft = Omit<Symptom, 'rank'>;
+
+export function toNodeSubject(address: string, { nodes }: SymptomSources): ProblemSubject {
+  const node = nodes.get(address)?.node;
+  return { kind: 'node', address, name: node ? nodeName(node) : address };
+}
+
+function getSubject({ name, key, node }: DoctorFinding, sources: SymptomSources): ProblemSubject {
+  if (node !== null) return toNodeSubject(node, sources);
+  if (name === 'access') return { kind: 'link' };
+  if (name === 'storage' || name.startsWith('data-')) return { kind: 'storage' };
+  return { kind: name === 'bootstrap' || name.startsWith('etcd-') || key.startsWith('etcd:') ? 'etcd' : 'cluster' };
+}
+
+export function toProblemPart(finding: DoctorFinding, sources: SymptomSources): ProblemPart {
+  const { key, node, subject, text } = finding;
+  const health = getImpliedHealth(finding);
+  return {
+    key: [node, key, subject].filter(Boolean).join(' '),
+    subject: getSubject(finding, sources),
+    // A notice is listed only as the cause of a problem.
+    severity: health === 'healthy' ? 'degraded' : health,
+    short: text.split(': ', 1).join(''),
+    text,
+    finding,
+  };
+}
+
+const createSymptom = (origin: Symptom['origin'], severity: Symptom['severity'], text: string): Draft => ({
+  ...createHealthReason(origin, text),
+  subject: { kind: origin === 'api' ? 'cluster' : origin === 'etcd' ? 'etcd' : 'storage' },
+  address: null,
+  origin,
+  severity,
+});
+
+function listEtcdSymptoms(etcd: EtcdSummary): readonly Draft[] {
+  const { health, reasons } = assessEtcdInDetail(etcd);
+  if (health === 'healthy') return [];
+  const addresses = new Map(listEtcdMemberProblems(etcd).map(({ reason, member }) => [reason.key, member.address]));
+  return reasons.map(({ key, sentence }) => ({
+    ...createSymptom('etcd', health, sentence),
+    key,
+    address: addresses.get(key) ?? null,
+  }));
+}
+
+/** Lists what the nodes, etcd and the API servers say about themselves. */
+function listOwnSymptoms(sources: SymptomSources): readonly Draft[] {
+  const { etcd, isCheckingApi } = sources;
+  const nodes = [...sources.nodes.values()];
+  if (nodes.length === 0) return [createSymptom('api', 'unknown', 'no node is known')];
+  const ofNodes = nodes.flatMap(({ node: { address }, own: { health, reasons } }): readonly Draft[] => {
+    if (health === 'healthy') return [];
+    const subject = toNodeSubject(address, sources);
+    return reasons.map((reason) => ({ ...reason, subject, address, origin: 'node', severity: health }));
+  });
+  // What is known of etcd and the API servers came from those nodes.
+  if (nodes.every(({ own }) => own.health === 'unknown')) return ofNodes;
+  const records = nodes.map(({ node }) => node);
+  const ofApi = isKubernetesApiDown(records, etcd) ? [createSymptom('api', 'unhealthy', noApiServerMessage)] : [];
+  const all = [...listEtcdSymptoms(etcd), ...ofApi, ...ofNodes];
+  if (all.length > 0) return all;
+  if (etcd.isPending) return [createSymptom('etcd', 'unknown', 'etcd: still loading')];
+  return isCheckingApi ? [createSymptom('api', 'unknown', 'API servers: still loading')] : [];
+}
+
+export const isSelfReported = ({ origin }: Pick<Symptom, 'origin'>): boolean =>
+  origin === 'node' || origin === 'etcd' || origin === 'api';
+
+/** Lists each reason once: a finding adds a symptom unless it repeats what its subject says about itself. */
+export function listClusterSymptoms(findings: readonly DoctorFinding[], sources: SymptomSources): readonly Symptom[] {
+  const own = listOwnSymptoms(sources);
+  const memberKinds = new Set<string>(listEtcdMemberProblems(sources.etcd).map(({ name }) => name));
+  const memberSeverity = assessEtcdInDetail(sources.etcd).health === 'unknown' ? 'unknown' : 'degraded';
+  const ofRules = findings.flatMap((finding): readonly Draft[] => {
+    const { name, node } = finding;
+    if (name === 'data-unavailable' || name === 'unknown') return [];
+    const health = sources.nodes.get(node ?? '')?.own.health;
+    const part = { ...toProblemPart(finding, sources), address: node };
+    if (memberKinds.has(name))
+      return health === 'healthy' ? [{ ...part, severity: memberSeverity, origin: 'member' }] : [];
+    const hasOwnReport = health ? health !== 'healthy' : own.length > 0;
+    return hasOwnReport && hasTrait(name, 'self-reported') ? [] : [{ ...part, origin: 'rule' }];
+  });
+  return [
+    ...own,
+    ...sources.unavailableData.map((text) => createSymptom('data', 'unhealthy', text)),
+    ...ofRules,
+    ...sources.unreadStorage.map((text) => createSymptom('unread', 'unknown', text)),
+  ].map((one, rank) => ({ ...one, rank }));
+}

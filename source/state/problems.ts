@@ -1,0 +1,119 @@
+import { getAppMuteId, getCurrentApps, listTroubledApps } from '../domain/apps/summary.ts';
+import type { Application, AppRecord } from '../domain/apps/types.ts';
+import { getLoadError, loadingState } from '../domain/base/loaded.ts';
+import type { NodeRecord } from '../domain/cluster/nodes/node.ts';
+import { assessNodeInDetail, type HealthVerdict } from '../domain/cluster/status/health.ts';
+import {
+  type ClusterProblem,
+  collectSymptoms,
+  formatWithSubject,
+  type NodeVerdict,
+  type Symptom,
+  toClusterVerdict,
+  toNodeVerdict,
+} from '../domain/cluster/status/problems.ts';
+import { groupByRootCause } from '../domain/doctor/causes/causes.ts';
+import { listProblems } from '../domain/health/list-problems.ts';
+import { describeUnknownStorage } from '../domain/health/storage-checks.ts';
+import { listUnreadStorage } from '../domain/storage/blockers.ts';
+import type { ClusterState } from './cluster.ts';
+import { filterDoctorOnlyProblems, selectLiveDiagnosis, selectUnavailableData } from './findings.ts';
+import { describeLinkLoss, selectLinkLoss } from './link-loss.ts';
+import { selectPlannedAddresses } from './planned-nodes.ts';
+import { memoize, memoizeStable, selectEtcd, selectNodes } from './selectors.ts';
+
+const withOwnReport = memoize((node: NodeRecord) => ({ node, own: assessNodeInDetail(node) }));
+
+const selectOwnReports = memoize(
+  (nodes: ClusterState['nodes']) => new Map(selectNodes(nodes).map((node) => [node.address, withOwnReport(node)])),
+);
+
+/** A Kubernetes API that this computer never reaches is no reason, because many users have only the Talos API. */
+function selectUnreadStorageReasons({
+  storage = loadingState,
+  isKubernetesSlow,
+  kubernetesNodes,
+}: ClusterState): readonly string[] {
+  const isLate = kubernetesNodes.status === 'ok' && getLoadError(storage)?.kind === 'timeout';
+  if (isLate || listUnreadStorage(storage).length > 0) return describeUnknownStorage(storage);
+  return isKubernetesSlow ? ['Kubernetes is slow to respond, so its nodes and storage are unknown'] : [];
+}
+
+const listBrieflyDown = memoize((apps: AppRecord) =>
+  [...apps.values()].filter(({ state, isTroubled, isFiller }) => state === 'down' && !isTroubled && !isFiller),
+);
+
+function selectFailingApps(state: ClusterState): readonly Application[] {
+  const apps = getCurrentApps(state);
+  const down = apps ? listBrieflyDown(apps).filter(({ key }) => !state.muted?.includes(getAppMuteId(key))) : [];
+  return [...listTroubledApps(state), ...down];
+}
+
+/** What the doctor's page has read may be the cause, or an effect, of what the live view sees. */
+function selectChains(state: ClusterState) {
+  const { problems } = selectLiveDiagnosis(state);
+  const more = filterDoctorOnlyProblems(state, state.diagnosed ?? []);
+  if (more.length === 0) return problems;
+  return groupByRootCause([...more, ...problems.flatMap(({ cause, follows }) => [cause, ...follows])]);
+}
+
+/** The one list that everything reports from. It keeps its identity while nothing in it changes. */
+export const selectProblems = memoizeStable((state: ClusterState): readonly ClusterProblem[] => {
+  const { starting, muted } = selectLiveDiagnosis(state);
+  const loss = selectLinkLoss(state);
+  return listProblems({
+    nodes: selectOwnReports(state.nodes),
+    etcd: selectEtcd(state),
+    isCheckingApi: state.isCheckingApi === true,
+    unavailableData: selectUnavailableData(state).map(({ message }) => message),
+    unreadStorage: selectUnreadStorageReasons(state),
+    chains: selectChains(state),
+    muted,
+    planned: selectPlannedAddresses(state),
+    starting: new Set(starting.map(({ address }) => address)),
+    apps: selectFailingApps(state),
+    linkLoss: loss && describeLinkLoss(loss),
+  });
+});
+
+const getSymptoms = memoize(collectSymptoms);
+
+export const selectSymptoms = (state: ClusterState, ...origins: readonly Symptom['origin'][]): readonly Symptom[] =>
+  getSymptoms(selectProblems(state)).filter(({ origin }) => origins.includes(origin));
+
+/** Returns one sentence for each symptom that the machines and etcd do not report themselves. */
+export const selectOtherHealthReasons = (state: ClusterState): readonly string[] =>
+  selectSymptoms(state, 'data', 'rule', 'unread').map(formatWithSubject);
+
+export type VerdictLookup = (address: string) => NodeVerdict;
+
+const healthyVerdict = toNodeVerdict([]);
+const unlistedVerdict: NodeVerdict = { ...healthyVerdict, health: 'unknown' };
+
+const createVerdictLookup = memoize((problems: readonly ClusterProblem[]): VerdictLookup => {
+  const ofNodes = getSymptoms(problems).filter(({ subject }) => subject.kind === 'node');
+  const byAddress = Map.groupBy(ofNodes, ({ address }) => address);
+  const verdicts = new Map([...byAddress].map(([address, own]) => [address, toNodeVerdict(own)]));
+  return (address) => verdicts.get(address) ?? healthyVerdict;
+});
+
+/** For the listed nodes. The same function is returned until a problem changes. */
+export const selectVerdictLookup = (state: ClusterState): VerdictLookup => createVerdictLookup(selectProblems(state));
+
+/** While the link is lost, this is the last known verdict; see `withLinkLoss`. */
+export const selectNodeVerdict = (state: ClusterState, address: string): NodeVerdict =>
+  address in state.nodes.byId ? selectVerdictLookup(state)(address) : unlistedVerdict;
+
+const getClusterVerdict = memoize(toClusterVerdict);
+
+export const selectClusterVerdict = (state: ClusterState): HealthVerdict => getClusterVerdict(selectProblems(state));
+
+/** Says why machines look unhealthy although the doctor finds no problem: they are starting, or it is muted. */
+export const selectExcuse = memoize((state: ClusterState): { kind: 'starting' | 'muted'; count: number } | null => {
+  const problems = selectProblems(state).filter(({ subject }) => subject.kind !== 'app');
+  if (problems.some(({ finding }) => finding) || problems.every(({ severity }) => severity === 'unknown')) return null;
+  const { starting, muted } = selectLiveDiagnosis(state);
+  const count = starting.filter(({ address }) => selectNodeVerdict(state, address).health !== 'healthy').length;
+  if (count > 0) return { kind: 'starting', count };
+  return problems.some(({ excuse }) => excuse === 'muted') ? { kind: 'muted', count: muted.length } : null;
+});
