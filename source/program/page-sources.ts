@@ -4,7 +4,6 @@ import { findWantedVersions } from '../domain/drift/drift-state.ts';
 import { infoByAction } from '../domain/run/kinds.ts';
 import { getTaskAt } from '../domain/run/machine/transitions.ts';
 import type { NodeCondition } from '../domain/run/types.ts';
-import { keepRowsDiagnosed } from '../state/findings.ts';
 import type { NewestBackup } from '../state/recovery/backup.ts';
 import { keepPastChanges } from '../state/run/keep-past-changes.ts';
 import type { RunView } from '../state/run/run-view.ts';
@@ -174,13 +173,11 @@ export function openPageSources(
     if (!isDeepStrictEqual(wantedVersions, engine.store.getState().wantedVersions ?? {}))
       engine.store.setState({ wantedVersions });
   });
-  const stopRows = keepRowsDiagnosed(engine.store);
   const readChanges = () => readChangeHistory(setup, engine.store.getState());
   engine.store.setState({ pastChanges: readChanges() });
   const stopChanges = keepPastChanges(engine.store, opened.upgrade.run, readChanges);
   engine.beforeStop(async () => {
     stop();
-    stopRows();
     stopChanges();
     stopVersions();
   });

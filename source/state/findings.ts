@@ -2,22 +2,18 @@ import { isDeepStrictEqual } from 'node:util';
 import { getCurrentApps, listTroubledApps } from '../domain/apps/summary.ts';
 import { toCanonicalHost } from '../domain/base/address.ts';
 import type { ReadingName } from '../domain/base/freshness.ts';
-import { getLastList, getLoadError, type Loaded, loadingState } from '../domain/base/loaded.ts';
+import { getLastList, type Loaded, loadingState } from '../domain/base/loaded.ts';
 import type { NodeRecord } from '../domain/cluster/nodes/node.ts';
-import { type FindingName, getImpliedHealth } from '../domain/cluster/status/finding-kinds.ts';
-import { getWorstHealth, type HealthVerdict } from '../domain/cluster/status/health.ts';
+import { getImpliedHealth } from '../domain/cluster/status/finding-kinds.ts';
 import type { CauseWithEffects } from '../domain/doctor/causes/causes.ts';
 import { isGivenUp } from '../domain/doctor/causes/last-run.ts';
-import { isAwaitingResponse } from '../domain/doctor/causes/unexplained.ts';
 import { type DiagnosedCluster, findProblems } from '../domain/doctor/diagnose.ts';
 import type { DiagnosedNode } from '../domain/doctor/diagnosed-node.ts';
-import { listEtcdMemberProblems } from '../domain/doctor/etcd/etcd.ts';
 import type { DoctorFinding } from '../domain/doctor/finding.ts';
 import type { LeftPod } from '../domain/doctor/kubernetes/drain-leftovers.ts';
 import { listLeftPods } from '../domain/doctor/kubernetes/drain-leftovers.ts';
 import { isCorePod } from '../domain/doctor/pods/system-pods.ts';
-import { describeUnknownStorage, listUnavailableData } from '../domain/health/storage-checks.ts';
-import { listUnreadStorage } from '../domain/storage/blockers.ts';
+import { listUnavailableData } from '../domain/health/storage-checks.ts';
 import type { DataDamage } from '../domain/storage/types.ts';
 import { isMemoryFull } from '../domain/tabs/diagnostics.ts';
 import type { PodWarning } from '../domain/tabs/pods.ts';
@@ -27,16 +23,10 @@ import {
   memoize,
   selectEtcd,
   selectFullDisk,
-  selectMachinesVerdict,
   selectMembers,
-  selectNodeNameLookup,
   selectNodes,
-  selectOwnVerdict,
   selectSilentNameServers,
-  withLinkLoss,
 } from './selectors.ts';
-import { type ClusterStore, updateStore } from './store.ts';
-import { withUpdatedNodes } from './updates.ts';
 
 /** The gauges that show a problem, as the readings that the doctor would make. */
 function selectGaugeReadings(state: ClusterState, address: string): Partial<Record<ReadingName, unknown>> {
@@ -105,7 +95,7 @@ export function toDoctorInput(cluster: ClusterState): DiagnosedCluster {
 /** Drops a node's changing CPU and memory samples. The rules only need to know if memory is full or a read failed. */
 const toProblemCacheKey = memoize(({ facts: { cpu, memory, ...facts }, ...node }: NodeRecord) => {
   const isFine = memory.status === 'ok' && !isMemoryFull(memory.value.usedBytes, memory.value.totalBytes);
-  return [{ ...node, cpuPercent: null, shown: null, diagnosed: null }, facts, cpu.status, isFine || memory];
+  return [{ ...node, cpuPercent: null, shown: null }, facts, cpu.status, isFine || memory];
 });
 
 type LiveDiagnosis = ReturnType<typeof findProblems>;
@@ -156,7 +146,7 @@ export function filterDoctorOnlyProblems(
   return problems.filter((one) => !live.has(getFindingKey(one)));
 }
 
-/** Returns every known problem. The header, `health`, the diagnostics tab and the plans all derive from this list. */
+/** Returns the findings that affect health, ungrouped, for checks. Reports read `selectProblems` instead. */
 export const selectFindings = memoize((state: ClusterState): readonly DoctorFinding[] =>
   [...filterDoctorOnlyProblems(state, state.diagnosed ?? []), ...listLiveFindings(state)].filter(
     (one) => getImpliedHealth(one) !== 'healthy',
@@ -168,126 +158,3 @@ export const selectUnavailableData = (state: ClusterState): readonly DataDamage[
   selectFindings(state).some(({ name }) => name === 'data-unavailable')
     ? listUnavailableData(state.storage ?? loadingState)
     : [];
-
-/** The kinds that a node's row or etcd's summary describes in its own words. */
-const kindsInRows: readonly FindingName[] = [
-  ...([
-    'access',
-    'talosconfig',
-    'other-secrets',
-    'maintenance',
-    'stuck',
-    'not-responding',
-    'etcd-leftover',
-    'lost-node',
-    'clock',
-  ] as const),
-  ...([
-    'service',
-    'extension',
-    'static-pods',
-    'api-down',
-    'cni',
-    'kubernetes',
-    'condition',
-    'stage',
-    'unexplained',
-  ] as const),
-  ...(['bootstrap', 'etcd-join', 'etcd-member', 'etcd-quorum'] as const),
-];
-
-/** Returns the problems that the node rows, the etcd summary and the unavailable data do not already show. */
-export const selectOtherProblems = memoize((state: ClusterState): readonly DoctorFinding[] => {
-  const etcdProblemNames = new Set<string>(listEtcdMemberProblems(selectEtcd(state)).map(({ name }) => name));
-  const isShown = ({ name, node }: DoctorFinding): boolean => {
-    if (etcdProblemNames.has(name)) return true;
-    if (!kindsInRows.includes(name)) return false;
-    const record = node === null ? undefined : state.nodes.byId[node];
-    return (record ? selectOwnVerdict(record) : selectMachinesVerdict(state)).health !== 'healthy';
-  };
-  return selectFindings(state).filter(
-    (one) => one.name !== 'data-unavailable' && one.name !== 'unknown' && !isShown(one),
-  );
-});
-
-/** Returns text such as "intel: memory is nearly full". */
-export const formatProblemWithNode = (state: ClusterState, { node, text }: DoctorFinding): string =>
-  node === null ? text : `${selectNodeNameLookup(state)(node)}: ${text}`;
-
-/** A Kubernetes API that this computer never reaches is no reason, because many users have only the Talos API. */
-function selectUnreadStorageReasons({
-  storage = loadingState,
-  isKubernetesSlow,
-  kubernetesNodes,
-}: ClusterState): readonly string[] {
-  const isLate = kubernetesNodes.status === 'ok' && getLoadError(storage)?.kind === 'timeout';
-  if (isLate || listUnreadStorage(storage).length > 0) return describeUnknownStorage(storage);
-  return isKubernetesSlow ? ['Kubernetes is slow to respond, so its nodes and storage are unknown'] : [];
-}
-
-/** Returns one sentence for each problem that is not about the machines or etcd. */
-export const selectOtherHealthReasons = (state: ClusterState): readonly string[] => [
-  ...selectUnavailableData(state).map(({ message }) => message),
-  ...selectOtherProblems(state).map((one) => formatProblemWithNode(state, one)),
-  ...selectUnreadStorageReasons(state),
-];
-
-/** Says why machines look unhealthy although the doctor finds no problem: they are starting, or it is muted. */
-export const selectExcuse = memoize((state: ClusterState): { kind: 'starting' | 'muted'; count: number } | null => {
-  const { health } = selectMachinesVerdict(state);
-  if (health === 'healthy' || health === 'unknown' || selectFindings(state).length > 0) return null;
-  const { starting, muted } = selectLiveDiagnosis(state);
-  const waiting = starting.filter((node) => selectOwnVerdict(node).health !== 'healthy');
-  if (waiting.length > 0) return { kind: 'starting', count: waiting.length };
-  const isLoading =
-    state.isCheckingApi || selectEtcd(state).isPending || selectNodes(state.nodes).some(isAwaitingResponse);
-  // A starting machine may look healthy while its etcd member is still joining, which no mute excuses.
-  return muted.length === 0 || starting.length > 0 || isLoading ? null : { kind: 'muted', count: muted.length };
-});
-
-/** A cluster with a starting machine is not healthy yet, so that scripts can wait for it. */
-export const selectClusterVerdict = memoize((state: ClusterState): HealthVerdict => {
-  const machines: HealthVerdict =
-    selectExcuse(state)?.kind === 'muted' ? { health: 'healthy', reasons: [] } : selectMachinesVerdict(state);
-  const others = selectOtherHealthReasons(state);
-  // The rows know whether a node is only unreachable from here, and etcd's summary whether a member is only slow.
-  const problems = (machines.health === 'unknown' ? selectOtherProblems : selectFindings)(state).filter(
-    ({ name }) => name !== 'unknown',
-  );
-  const healths = [
-    machines.health,
-    ...selectUnavailableData(state).map(() => 'unhealthy' as const),
-    ...problems.map(getImpliedHealth),
-    ...selectUnreadStorageReasons(state).map(() => 'unknown' as const),
-  ];
-  return withLinkLoss(state, { health: getWorstHealth(healths), reasons: [...machines.reasons, ...others] });
-});
-
-/** Puts each problem into its node's row, so that rows, header and doctor agree. */
-export function withDiagnosedRows(state: ClusterState): ClusterState {
-  const byNode = Map.groupBy(selectOtherProblems(state), ({ node }) => node);
-  const changed = selectNodes(state.nodes).flatMap((node) => {
-    const own = byNode.get(node.address);
-    const diagnosed = own && {
-      health: getWorstHealth(own.map(getImpliedHealth)),
-      reasons: own.map(({ text }) => text),
-    };
-    return isDeepStrictEqual(diagnosed, node.diagnosed) ? [] : [{ ...node, diagnosed }];
-  });
-  return withUpdatedNodes(state, changed);
-}
-
-/** The rules are too slow for every response of a large cluster. Returns a function that stops it. */
-export function keepRowsDiagnosed(store: ClusterStore): () => void {
-  let timer: NodeJS.Timeout | undefined;
-  const stop = store.subscribe(() => {
-    timer ??= setTimeout(() => {
-      updateStore(store, withDiagnosedRows);
-      timer = undefined;
-    }, 250);
-  });
-  return () => {
-    stop();
-    clearTimeout(timer);
-  };
-}

@@ -2,14 +2,14 @@ import { getLastList } from '../domain/base/loaded.ts';
 import type { NodeRecord } from '../domain/cluster/nodes/node.ts';
 import { countServices } from '../domain/cluster/status/health.ts';
 import { waitForState } from './pause.ts';
-import { selectNodes, selectNodeVerdict } from './selectors.ts';
+import { selectNodes, selectOwnVerdict } from './selectors.ts';
 import type { ClusterStore } from './store.ts';
 
 /** A slow node must not delay the screen. */
 const maxWaitMs = 100;
 
 const isJudged = (node: NodeRecord): boolean =>
-  node.facts.services.status === 'ok' && selectNodeVerdict(node).health !== 'unknown';
+  node.facts.services.status === 'ok' && selectOwnVerdict(node).health !== 'unknown';
 
 /** Returns what the first responses prove, to be shown while the screen's code loads. */
 export async function awaitFirstVerdicts(store: ClusterStore) {
@@ -18,7 +18,7 @@ export async function awaitFirstVerdicts(store: ClusterStore) {
     selectNodes(store.getState().nodes)
       .filter(isJudged)
       .map((node) => {
-        const { health, reasons } = selectNodeVerdict(node);
+        const { health, reasons } = selectOwnVerdict(node);
         const { up, total } = countServices(getLastList(node.facts.services));
         return [node.address, { health, text: reasons[0] ?? health, services: `${up}/${total}` }];
       }),

@@ -16,13 +16,12 @@ import type { ReleaseNotice } from '../domain/releases/notices.ts';
 import { getStorageReadProblem } from '../domain/storage/blockers.ts';
 import type { DataDamage } from '../domain/storage/types.ts';
 import type { ClusterState } from './cluster.ts';
-import { selectClusterVerdict } from './findings.ts';
+import { selectClusterVerdict, selectNodeVerdict } from './problems.ts';
 import { selectReleaseNotices } from './release-notices.ts';
 import {
   selectEtcd,
   selectKubernetesVersions,
   selectNodes,
-  selectNodeVerdict,
   selectTalosVersions,
   selectUncertainListReason,
 } from './selectors.ts';
@@ -55,6 +54,8 @@ export interface ClusterSnapshot {
   readonly reasons: readonly string[];
   /** The reason nodes may be missing from the list, or null if nothing suggests that. */
   readonly incomplete: string | null;
+  /** What only the doctor reads. `health` says nothing about it. */
+  readonly notChecked: readonly string[];
   readonly releases: readonly ReleaseNotice[];
   /** Null if Kubernetes could not be read. */
   readonly storage: readonly StorageSnapshot[] | null;
@@ -153,12 +154,14 @@ function buildNodeSnapshot(node: NodeRecord, state: ClusterState, now: number): 
   const kubernetes = getLastValue(facts.kubernetes);
   const memory = getLastValue(facts.memory);
   const cpu = getLastValue(facts.cpu);
+  const { health, reasons } = selectNodeVerdict(state, node.address);
   const answeredAt = state.answeredAt[node.address];
   return {
     address: node.address,
     hostname: getLastValue(facts.hostname) ?? node.announced.hostname,
     role: getNodeRole(node),
-    ...selectNodeVerdict(node),
+    health,
+    reasons,
     stage: status?.stage ?? null,
     ready: status?.ready ?? null,
     talosVersion: version?.talosVersion ?? null,
@@ -204,6 +207,14 @@ function buildStorageSnapshot({ storage }: ClusterState): ClusterSnapshot['stora
   });
 }
 
+export const listUncheckedParts = (state: ClusterState): readonly string[] => [
+  'logs',
+  'disks',
+  ...(getCurrentApps(state) ? [] : ['pods']),
+  'DNS',
+  'image pulls',
+];
+
 function buildClusterSnapshot(state: ClusterState): ClusterSnapshot {
   const etcd = selectEtcd(state);
   const list = getLastValue(state.etcdMembers);
@@ -217,6 +228,7 @@ function buildClusterSnapshot(state: ClusterState): ClusterSnapshot {
     kubernetesVersions: selectKubernetesVersions(state.nodes),
     ...selectClusterVerdict(state),
     incomplete: selectUncertainListReason(state),
+    notChecked: listUncheckedParts(state),
     releases: selectReleaseNotices(state),
     storage: buildStorageSnapshot(state),
     etcd: {

@@ -17,10 +17,8 @@ import { buildMemberViews, type EtcdMemberView } from '../domain/cluster/etcd/et
 import { explainIncompleteList, explainUncertainList } from '../domain/cluster/inventory/incomplete-list.ts';
 import type { MembershipLists } from '../domain/cluster/inventory/kubernetes-nodes.ts';
 import { isNonNodeEndpoint } from '../domain/cluster/inventory/own-endpoint.ts';
-import { isKubernetesApiDown } from '../domain/cluster/nodes/api-server.ts';
 import { type NodeRecord, nodeName } from '../domain/cluster/nodes/node.ts';
 import { assessNode, type HealthVerdict } from '../domain/cluster/status/health.ts';
-import { assessCluster } from '../domain/health/cluster.ts';
 import { type DiskMeter, emptyMeters, getNodeMeters } from '../domain/meters/meters.ts';
 import type { RemovalRequest, ReplacementObservation } from '../domain/recovery/replacement.ts';
 import type { StorageReading } from '../domain/storage/types.ts';
@@ -68,10 +66,6 @@ export function selectNodeNameLookup({ nodes }: ClusterState): (address: string)
 /** What the node says about itself. The doctor's rules start from this. */
 export const selectOwnVerdict: (node: NodeRecord) => HealthVerdict = memoize(assessNode);
 
-/** What is shown: a node that calls itself healthy is not, if the doctor's rules disagree. */
-export const selectNodeVerdict = (node: NodeRecord): HealthVerdict =>
-  (selectOwnVerdict(node).health === 'healthy' && node.diagnosed) || selectOwnVerdict(node);
-
 /** While the link is lost, what was healthy is unknown. Known problems stay. */
 export function withLinkLoss(state: ClusterState, verdict: HealthVerdict): HealthVerdict {
   const loss = verdict.health === 'healthy' ? selectLinkLoss(state) : null;
@@ -97,28 +91,10 @@ export const selectEtcdDoubt: (state: ClusterState) => EtcdDoubt | null = memoiz
   }),
 );
 
-const memoizedClusterVerdict = memoize((nodes: ClusterState['nodes']) =>
-  memoize((etcd: EtcdSummary) =>
-    assessCluster(
-      selectNodes(nodes).map((node) => ({ name: nodeName(node), verdict: selectOwnVerdict(node) })),
-      etcd,
-      isKubernetesApiDown(selectNodes(nodes), etcd),
-    ),
-  ),
-);
-
-const stillCheckingVerdict: HealthVerdict = { health: 'unknown', reasons: ['API servers: still loading'] };
-
 /** Storage is read only after the Node objects are listed, so it inherits their error, unless access was denied. */
 export function selectStorage({ storage, kubernetesNodes }: ClusterState): Loaded<readonly StorageReading[]> {
   const error = getLoadError(kubernetesNodes);
   return storage ?? (error && error.kind !== 'permission' ? withError(loadingState, error, 0) : loadingState);
-}
-
-/** Assesses the machines, etcd and the API servers. findings.ts adds the other problems. */
-export function selectMachinesVerdict(state: ClusterState): HealthVerdict {
-  const verdict = memoizedClusterVerdict(state.nodes)(selectEtcd(state));
-  return state.isCheckingApi && verdict.health === 'healthy' ? stillCheckingVerdict : verdict;
 }
 
 function listDistinctVersions(versions: readonly (string | null)[]): readonly string[] {

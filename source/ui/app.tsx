@@ -65,7 +65,7 @@ function useLayout(columns: number, rows: number, noticeLines: number): ScreenLa
   const filter = useView((view) => view.filter);
   const sort = useView((view) => view.sort);
   const isTyping = useView((view) => view.filterField !== null);
-  const nodes = useCluster((state) => countDesiredTableRows(state.nodes, { filter, sort }, isTyping));
+  const nodes = useCluster((state) => countDesiredTableRows(state, { filter, sort }, isTyping));
   const hasOnlyGauges = useCluster((state) => !hasGraphHistory(selectMeters(state)));
   return layoutScreen({
     hasOnlyGauges,

@@ -172,7 +172,7 @@ function createLayoutReader({ cluster, size, view, notice }: LayoutReaderOptions
       columns,
       rows,
       noticeLines: noticeLines(notice(state), columns).length,
-      nodes: countDesiredTableRows(state.nodes, { filter, sort }, filterField !== null),
+      nodes: countDesiredTableRows(state, { filter, sort }, filterField !== null),
       tableShare,
       pane,
       isLogFull: log.isFull,
@@ -295,7 +295,7 @@ export function createScreen(options: ScreenOptions): Screen {
     now,
   });
   const notice = deploy ? () => null : createNoticeReader(options, view, unfinished);
-  const shown = () => selectVisibleNodes(cluster.getState().nodes, view.getState());
+  const shown = () => selectVisibleNodes(cluster.getState(), view.getState());
   const shownIds = () => selectNodeAddresses(shown());
   const selectedNode = () => shown()[getCursorIndex(shownIds(), view.getState().selected)];
 

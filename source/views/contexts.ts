@@ -1,13 +1,11 @@
 import { describeCertificateExpiry, formatRemainingValidity } from '../domain/base/age.ts';
 import { formatNameList, limitLines } from '../domain/base/count-text.ts';
 import { nodeName } from '../domain/cluster/nodes/node.ts';
-import { assessNodeInDetail } from '../domain/cluster/status/health.ts';
 import type { ContextCheck, ContextEntry } from '../domain/contexts/types.ts';
-import { assessEtcd } from '../domain/health/cluster.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import type { ContextListState } from '../state/contexts/context-list.ts';
-import { selectClusterVerdict, selectOtherHealthReasons } from '../state/findings.ts';
-import { selectEtcd, selectNodes, selectTalosVersions } from '../state/selectors.ts';
+import { selectClusterVerdict, selectNodeVerdict, selectSymptoms } from '../state/problems.ts';
+import { selectNodes, selectTalosVersions } from '../state/selectors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { unknownText } from './format.ts';
 import type { DetailLine, SheetRow, SheetTone } from './sheet.ts';
@@ -19,11 +17,13 @@ const maxListedNodes = 20;
 /** Lists the problems of etcd and the whole cluster, then the first problem of each node, in short form. */
 function listClusterProblems(cluster: ClusterState): readonly string[] {
   const nodeProblems = selectNodes(cluster.nodes).flatMap((node) => {
-    const [first] = assessNodeInDetail(node).reasons;
+    const [first] = selectNodeVerdict(cluster, node.address).details;
     return first ? `${nodeName(node)}: ${first.short}` : [];
   });
-  const others = selectOtherHealthReasons(cluster);
-  const known = [...assessEtcd(selectEtcd(cluster)).reasons, ...others, ...nodeProblems];
+  const others = selectSymptoms(cluster, 'etcd', 'data', 'rule', 'unread').filter(
+    ({ subject }) => subject.kind !== 'node',
+  );
+  const known = [...others.map(({ text }) => text), ...nodeProblems];
   const all = known.length > 0 ? known : selectClusterVerdict(cluster).reasons;
   return limitLines(all, maxListedReasons);
 }

@@ -22,7 +22,7 @@ import { jobTestsCheckName } from '../domain/doctor/jobs/job-tests.ts';
 import { podNetworkCheckName } from '../domain/doctor/jobs/pod-network.ts';
 import { isSettingQuote } from '../domain/doctor/leads/error-settings.ts';
 import { type DoctorState, selectDiagnosis } from '../state/doctor/select-diagnosis.ts';
-import { selectClusterVerdict } from '../state/findings.ts';
+import { selectClusterVerdict } from '../state/problems.ts';
 import { selectReleaseNotices } from '../state/release-notices.ts';
 import { selectEtcd, selectNodeNameLookup, selectNodes } from '../state/selectors.ts';
 import { exitCodes } from '../text/errors.ts';

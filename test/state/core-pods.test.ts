@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Application } from '../../source/domain/apps/types.ts';
-import { selectClusterVerdict } from '../../source/state/findings.ts';
+import { selectClusterVerdict } from '../../source/state/problems.ts';
 import { appPod, crashLoop } from '../helpers/apps.ts';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
 import { ago } from '../helpers/doctor-findings.ts';

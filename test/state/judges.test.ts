@@ -30,8 +30,9 @@ import {
   selectDiagnosedNodes,
   selectDiagnosis,
 } from '../../source/state/doctor/select-diagnosis.ts';
-import { selectClusterVerdict, selectFindings, selectLiveProblems } from '../../source/state/findings.ts';
+import { selectFindings, selectLiveProblems } from '../../source/state/findings.ts';
 import { listOtherProblemChecks, selectTalosChecks } from '../../source/state/health/select-checks.ts';
+import { selectClusterVerdict } from '../../source/state/problems.ts';
 import { getMemberCondition } from '../../source/state/run/handlers/etcd-members.ts';
 import { selectEtcd, selectNodes } from '../../source/state/selectors.ts';
 import { headerTexts } from '../../source/ui/format/header.ts';

@@ -3,7 +3,7 @@ import { describeTooFewRead } from '../../source/domain/cluster/etcd/etcd.ts';
 import { isUnresponsive } from '../../source/domain/cluster/nodes/node.ts';
 import { getServerWarning } from '../../source/domain/kubeconfig/messages.ts';
 import { createHomelabScenario } from '../../source/simulator/practice/practice.ts';
-import { selectClusterVerdict } from '../../source/state/findings.ts';
+import { selectClusterVerdict } from '../../source/state/problems.ts';
 import { selectEtcd, selectMemberLists, selectNodes } from '../../source/state/selectors.ts';
 import { applyReading } from '../../source/state/updates.ts';
 import { toTerminationFailure } from '../../source/talosctl/runner.ts';

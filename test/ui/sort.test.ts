@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { NodeRecord } from '../../source/domain/cluster/nodes/node.ts';
+import { selectVerdictLookup } from '../../source/state/problems.ts';
 import {
   cycleSortColumn,
   describeSort,
@@ -25,7 +26,9 @@ const booted = (bootMarker: string | null) =>
 const version = (talosVersion: string) => ({ version: { talosVersion, architecture: null, platform: null } }) as const;
 
 function orderOf(nodes: readonly NodeRecord[], column: SortColumn): readonly string[] {
-  return [false, true].map((reversed) => selectNodeAddresses(sortNodes(nodes, { column, reversed })).join(' '));
+  return [false, true].map((reversed) =>
+    selectNodeAddresses(sortNodes(nodes, { column, reversed }, selectVerdictLookup(clusterOf(nodes)))).join(' '),
+  );
 }
 
 describe('sorting the table', () => {
@@ -96,11 +99,11 @@ describe('the sort order', () => {
   });
 
   it('is memoized for the same nodes, filter and sort', () => {
-    const { nodes } = clusterOf([node('b'), node('a')]);
+    const state = clusterOf([node('b'), node('a')]);
     const sort: NodeSort = { column: 'name', reversed: false };
-    const shown = selectVisibleNodes(nodes, { filter: '', sort });
-    expect(selectVisibleNodes(nodes, { filter: '', sort })).toBe(shown);
-    expect(selectNodeAddresses(selectVisibleNodes(nodes, { filter: 'b', sort }))).toEqual(['b']);
-    expect(selectNodeAddresses(selectVisibleNodes(nodes, { filter: '', sort: reverseSort(sort) }))).toEqual(['b', 'a']);
+    const shown = selectVisibleNodes(state, { filter: '', sort });
+    expect(selectVisibleNodes(state, { filter: '', sort })).toBe(shown);
+    expect(selectNodeAddresses(selectVisibleNodes(state, { filter: 'b', sort }))).toEqual(['b']);
+    expect(selectNodeAddresses(selectVisibleNodes(state, { filter: '', sort: reverseSort(sort) }))).toEqual(['b', 'a']);
   });
 });

@@ -1,10 +1,11 @@
-import { appGlyphs, formatAppTrouble, getCurrentApps, listTroubledApps } from '../../domain/apps/summary.ts';
+import { appGlyphs, formatAppTrouble, listTroubledApps } from '../../domain/apps/summary.ts';
 import { talosTuiLine } from '../../domain/base/command-line.ts';
 import { limitLines } from '../../domain/base/count-text.ts';
 import type { Failure } from '../../domain/base/failure.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { describePendingBoot } from '../../domain/cluster/history/pending-boots.ts';
 import { getCpuPercentSinceBoot } from '../../domain/cluster/nodes/cpu.ts';
+import { formatWithSubject } from '../../domain/cluster/status/problems.ts';
 import { describeUnknownStorage } from '../../domain/health/storage-checks.ts';
 import { getAppName } from '../../domain/kubernetes/workload.ts';
 import { clusterStateFromSettings } from '../../program/engine.ts';
@@ -13,19 +14,13 @@ import { markMaintenanceModeOnce } from '../../program/maintenance-mode.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import { readUpgrades } from '../../program/timeline/timeline.ts';
 import type { ClusterState } from '../../state/cluster.ts';
-import {
-  formatProblemWithNode,
-  selectOtherProblems,
-  selectUnavailableData,
-  withDiagnosedRows,
-} from '../../state/findings.ts';
 import { outwaitHealthTimeouts } from '../../state/health/outwait-timeouts.ts';
-import { buildJsonSnapshot, hasNoNodeData } from '../../state/json-snapshot.ts';
+import { buildJsonSnapshot, hasNoNodeData, listUncheckedParts } from '../../state/json-snapshot.ts';
 import { selectPendingBoots } from '../../state/pending-boots.ts';
+import { selectSymptoms, selectVerdictLookup } from '../../state/problems.ts';
 import { selectReleaseNotices } from '../../state/release-notices.ts';
 import {
   selectEtcd,
-  selectMachinesVerdict,
   selectNodes,
   selectStaleNodeAges,
   selectStorage,
@@ -54,7 +49,7 @@ function getExitCode(state: ClusterState, now: number): number {
 /** Builds the object for `--json`, which is documented in docs/dev/json.md. */
 export function buildNodesJsonOutput(state: ClusterState, now: number): CommandOutput {
   return {
-    text: `${JSON.stringify(buildJsonSnapshot(withDiagnosedRows(state), now), null, 2)}\n`,
+    text: `${JSON.stringify(buildJsonSnapshot(state, now), null, 2)}\n`,
     exitCode: getExitCode(state, now),
   };
 }
@@ -67,10 +62,11 @@ export function buildNodesTableOutput(state: ClusterState, now: number): Command
     clock: now,
     late: selectStaleNodeAges(state),
     configs: null,
+    getVerdict: selectVerdictLookup(state),
   };
-  const rows = selectNodes(withDiagnosedRows(state).nodes).map((node) => {
+  const rows = selectNodes(state.nodes).map((node) => {
     const cpu = getLastValue(node.facts.cpu);
-    const { isOld: _, ...cells } = getNodeCells(node, cellContext);
+    const { isOld: _, verdict: _verdict, ...cells } = getNodeCells(node, cellContext);
     return { ...cells, cpu: formatPercentCell(cpu && getCpuPercentSinceBoot(cpu)) };
   });
   const placed = sizeColumnsToContent(rows).map((column) =>
@@ -81,12 +77,12 @@ export function buildNodesTableOutput(state: ClusterState, now: number): Command
       .map((column) => fitToWidth(cell(column), column.width, column.align))
       .join(columnSeparatorText)
       .trimEnd();
-  const { reasons } = selectMachinesVerdict(state);
+  const reasons = selectSymptoms(state, 'etcd', 'api', 'node').map(formatWithSubject);
   const incomplete = selectUncertainListReason(state);
   const data = [
     ...(state.outsideUpgrade?.text ? [`${plannedOutageGlyph} ${state.outsideUpgrade.text}`] : []),
-    ...selectUnavailableData(state).map(({ message }) => `✖ ${message}`),
-    ...selectOtherProblems(state).map((one) => `▲ ${formatProblemWithNode(state, one)}`),
+    ...selectSymptoms(state, 'data').map(({ text }) => `✖ ${text}`),
+    ...selectSymptoms(state, 'rule').map((one) => `▲ ${formatWithSubject(one)}`),
     ...selectPendingBoots(state).map((one) => `! ${describePendingBoot(one)}`),
     ...limitLines(
       listTroubledApps(state).map(
@@ -98,7 +94,7 @@ export function buildNodesTableOutput(state: ClusterState, now: number): Command
   ];
   const due = duePatchLines(selectReleaseNotices(state));
   const exitCode = getExitCode(state, now);
-  const unchecked = `not checked: logs, disks, ${getCurrentApps(state) ? '' : 'pods, '}DNS, image pulls; run: ${talosTuiLine('doctor')}`;
+  const unchecked = `not checked: ${listUncheckedParts(state).join(', ')}; run: ${talosTuiLine('doctor')}`;
   const lines = [
     headerTexts(state).join(' · '),
     '',
@@ -108,7 +104,7 @@ export function buildNodesTableOutput(state: ClusterState, now: number): Command
     ...(data.length > 0 ? ['', ...data] : []),
     ...(incomplete === null ? [] : ['', `The node list may be incomplete: ${incomplete}.`]),
     ...(state.accessFailure?.hint ? [`→ ${state.accessFailure.hint}`] : []),
-    ...(exitCode === exitCodes.healthy ? ['', unchecked] : []),
+    ...(exitCode === exitCodes.nothingRead ? [] : ['', unchecked]),
     ...(due.length > 0 ? ['', ...due] : []),
   ];
   return { text: `${lines.join('\n')}\n`, exitCode };

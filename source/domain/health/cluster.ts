@@ -1,8 +1,6 @@
 import { describeTooFewRead, type EtcdSummary } from '../cluster/etcd/etcd.ts';
-import { noApiServerMessage } from '../cluster/nodes/api-server.ts';
 import {
   createHealthReason,
-  getWorstHealth,
   type HealthAssessment,
   type HealthReason,
   type HealthVerdict,
@@ -41,25 +39,4 @@ export function assessEtcdInDetail(etcd: EtcdSummary): HealthAssessment<EtcdHeal
 export function assessEtcd(etcd: EtcdSummary): HealthVerdict {
   const { health, reasons } = assessEtcdInDetail(etcd);
   return { health, reasons: reasons.map(({ sentence }) => sentence) };
-}
-
-/** The cluster is only as healthy as its worst node, etcd and the Kubernetes API. */
-export function assessCluster(
-  nodes: readonly { readonly name: string; readonly verdict: HealthVerdict }[],
-  etcd: EtcdSummary,
-  hasNoApi = false,
-): HealthVerdict {
-  const own = assessEtcd(etcd);
-  const healths = nodes.map((node) => node.verdict.health);
-  if (healths.every((health) => health === 'unknown')) {
-    return { health: 'unknown', reasons: nodes.flatMap(formatNodeReasons) };
-  }
-  return {
-    health: hasNoApi ? 'unhealthy' : getWorstHealth([...healths, own.health]),
-    reasons: [...own.reasons, ...(hasNoApi ? [noApiServerMessage] : []), ...nodes.flatMap(formatNodeReasons)],
-  };
-}
-
-function formatNodeReasons({ name, verdict }: { readonly name: string; readonly verdict: HealthVerdict }): string[] {
-  return verdict.reasons.map((reason) => `${name}: ${reason}`);
 }

@@ -18,12 +18,13 @@ import type { NamedSetting } from '../../domain/doctor/leads/setting-names.ts';
 import { type LogToRead, planLogReads } from '../../domain/doctor/logs/evidence-logs.ts';
 import { listStormLogsToRead } from '../../domain/doctor/logs/log-storm.ts';
 import type { PlannedMachine } from '../../domain/doctor/machine/planned-machines.ts';
+import { assessEtcd } from '../../domain/health/cluster.ts';
 import type { PodWarning } from '../../domain/tabs/pods.ts';
 import type { KnownBoot } from '../../domain/timeline/known-boots.ts';
 import type { NotedEvent } from '../../domain/timeline/machine-events.ts';
 import type { ClusterState } from '../cluster.ts';
 import { filterDoctorOnlyProblems, toDoctorInput } from '../findings.ts';
-import { memoize, selectMachinesVerdict, selectNodes } from '../selectors.ts';
+import { memoize, selectEtcd, selectNodes, selectOwnVerdict } from '../selectors.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
 import { emptyTabsState, forCurrentBoot, getPartReading, type TabsState } from '../tabs/tab-store.ts';
 
@@ -147,6 +148,11 @@ export const selectDoctorOnlyProblems = (cluster: ClusterState, read: DoctorStat
     selectDiagnosis(cluster, read).problems.filter((one) => !isApplicationFinding(one)),
   );
 
+const listOwnReports = (state: ClusterState) => [
+  assessEtcd(selectEtcd(state)),
+  ...selectNodes(state.nodes).map(selectOwnVerdict),
+];
+
 /**
  * Copies the problems that only the doctor detects into the cluster state, so that the header agrees with the
  * doctor's page. The returned function stops copying and removes the problems, which would otherwise go stale.
@@ -164,7 +170,7 @@ export function publishDoctorProblems(cluster: ClusterStore, doctor: DoctorStore
     // Most problems also depend on the live view, and one that has cleared there must not stay in the header.
     cluster.subscribe((now, before) => {
       if (!now.diagnosed?.length || now.diagnosed !== before.diagnosed) return;
-      const isSame = isDeepStrictEqual(selectMachinesVerdict(now), selectMachinesVerdict(before));
+      const isSame = isDeepStrictEqual(listOwnReports(now), listOwnReports(before));
       if (!isSame || now.clock !== before.clock) publish();
     }),
   ];

@@ -11,7 +11,8 @@ import { isFindingAbout } from '../../domain/doctor/pods/applications.ts';
 import { isSafeLogName } from '../../domain/logs/source.ts';
 import { findNamedAgent, type PodSpecFacts } from '../../domain/share/pods.ts';
 import type { ClusterState } from '../cluster.ts';
-import { selectNodes, selectNodeVerdict } from '../selectors.ts';
+import { selectNodeVerdict } from '../problems.ts';
+import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 import type { DoctorPartRequest } from './part-requests.ts';
 import type { DoctorStore } from './select-diagnosis.ts';
@@ -127,7 +128,9 @@ function selectShareScope(cluster: ClusterState, read: DoctorState, subject: Sha
   const candidates = named.length > 0 ? named.map((address) => cluster.nodes.byId[address]) : usual;
   const nodes = candidates.filter((node) => node !== undefined).slice(0, limits.nodes);
   const isPeer = (node: NodeRecord): boolean =>
-    !named.includes(node.address) && !nodes.includes(node) && selectNodeVerdict(node).health === 'healthy';
+    !named.includes(node.address) &&
+    !nodes.includes(node) &&
+    selectNodeVerdict(cluster, node.address).health === 'healthy';
   const isAlike = (node: NodeRecord): number => Number(nodes[0] && getNodeRole(node) === getNodeRole(nodes[0]));
   const wanted = [...logs, ...nodes.filter((node) => !isUnresponsive(node)).flatMap(listUsualLogs)].filter(({ name }) =>
     isSafeLogName(name),

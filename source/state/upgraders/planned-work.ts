@@ -3,7 +3,7 @@ import { findAbsentSoleControlPlane, isOnlyMissingControlPlane } from '../../dom
 import type { WorkedNode } from '../../domain/upgraders/outside-upgrade.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectFindings } from '../findings.ts';
-import { memoize, selectNodes, selectNodeVerdict } from '../selectors.ts';
+import { memoize, selectNodes, selectOwnVerdict } from '../selectors.ts';
 
 /** The nodes that somebody else works on, or that still start after it. One with a real problem is left out. */
 export const selectPlannedWork = memoize(
@@ -11,7 +11,7 @@ export const selectPlannedWork = memoize(
     (state.outsideUpgrade?.nodes ?? []).flatMap((worked) => {
       const node = state.nodes.byId[worked.address];
       if (!node || selectFindings(state).some((one) => one.node === worked.address)) return [];
-      return worked.endedAt === null || selectNodeVerdict(node).health !== 'healthy' ? { ...worked, node } : [];
+      return worked.endedAt === null || selectOwnVerdict(node).health !== 'healthy' ? { ...worked, node } : [];
     }),
 );
 

@@ -2,21 +2,13 @@ import { Text } from 'ink';
 import type { ReactElement } from 'react';
 import { andMore } from '../../domain/base/count-text.ts';
 import { keyLabel } from '../../domain/base/custom-keys.ts';
-import type { EtcdSummary } from '../../domain/cluster/etcd/etcd.ts';
 import { describePendingBoot } from '../../domain/cluster/history/pending-boots.ts';
 import { nodeName } from '../../domain/cluster/nodes/node.ts';
-import { assessEtcd } from '../../domain/health/cluster.ts';
 import type { ClusterState } from '../../state/cluster.ts';
-import { selectOtherHealthReasons, selectUnavailableData } from '../../state/findings.ts';
 import { describeLinkLoss, selectLinkLoss } from '../../state/link-loss.ts';
 import { selectPendingBoots } from '../../state/pending-boots.ts';
-import {
-  selectEtcd,
-  selectIncompleteListReason,
-  selectIsVirtualEndpoint,
-  selectNodes,
-  selectNodeVerdict,
-} from '../../state/selectors.ts';
+import { selectNodeVerdict, selectOtherHealthReasons, selectSymptoms } from '../../state/problems.ts';
+import { selectEtcd, selectIncompleteListReason, selectIsVirtualEndpoint, selectNodes } from '../../state/selectors.ts';
 import { truncate, wrapWords } from '../../text/width.ts';
 import { stylesByTone } from '../core/theme.ts';
 import { plannedOutageGlyph } from '../format/cells.ts';
@@ -29,8 +21,9 @@ const errorGlyph = '✖';
 const isErrorNotice = (notice: string): boolean => notice.startsWith(errorGlyph);
 
 /** Without quorum, the unhealthy members are only named, because their individual reasons would not fit on one line. */
-function listEtcdReasons(etcd: EtcdSummary): readonly string[] {
-  const { reasons } = assessEtcd(etcd);
+function listEtcdReasons(state: ClusterState): readonly string[] {
+  const etcd = selectEtcd(state);
+  const reasons = etcd.isPending ? [] : selectSymptoms(state, 'etcd').map(({ text }) => text);
   const unhealthy = (etcd.members ?? []).filter(({ healthy }) => !healthy).map(({ name }) => name);
   if (etcd.quorum?.held !== false || unhealthy.length < 2) return reasons;
   return [...reasons.slice(0, 1), `unhealthy members: ${unhealthy.join(', ')}`];
@@ -39,9 +32,11 @@ function listEtcdReasons(etcd: EtcdSummary): readonly string[] {
 /** Says why an unhealthy node may be off-screen. Null means that none is hidden, or that the table lacks the focus. */
 type HiddenNodeCause = 'order' | 'filter' | null;
 
-function unhealthyNodeNotice({ nodes }: ClusterState, hiddenBy: HiddenNodeCause): string | null {
-  if (hiddenBy === null || nodes.ids.length <= offScreenNodeThreshold) return null;
-  const unhealthy = selectNodes(nodes).filter((node) => selectNodeVerdict(node).health === 'unhealthy');
+function unhealthyNodeNotice(state: ClusterState, hiddenBy: HiddenNodeCause): string | null {
+  if (hiddenBy === null || state.nodes.ids.length <= offScreenNodeThreshold) return null;
+  const unhealthy = selectNodes(state.nodes).filter(
+    (node) => selectNodeVerdict(state, node.address).health === 'unhealthy',
+  );
   const [first, ...others] = unhealthy;
   if (!first) return null;
   const remedy = hiddenBy === 'order' ? ` → press ${keyLabel('sort', 's')} to sort by health` : '';
@@ -50,7 +45,7 @@ function unhealthyNodeNotice({ nodes }: ClusterState, hiddenBy: HiddenNodeCause)
 
 /** An unhealthy node that is off-screen comes first, unless data is unavailable. */
 function otherProblemNotice(state: ClusterState, hiddenBy: HiddenNodeCause): string | null {
-  const unhealthy = selectUnavailableData(state).length > 0 ? null : unhealthyNodeNotice(state, hiddenBy);
+  const unhealthy = selectSymptoms(state, 'data').length > 0 ? null : unhealthyNodeNotice(state, hiddenBy);
   if (unhealthy !== null) return unhealthy;
   const [first, ...others] = selectOtherHealthReasons(state);
   if (!first) return null;
@@ -112,7 +107,7 @@ export function pickClusterNotice(
   if (failure) return `${errorGlyph} ${failure.message}${failure.hint ? ` → ${failure.hint}` : ''}`;
   // The run comes first, because other problems may be a result of it.
   if (unfinished !== null) return `▲ ${unfinished}`;
-  const reasons = listEtcdReasons(selectEtcd(state));
+  const reasons = listEtcdReasons(state);
   if (reasons.length > 0 && !isPlanned) return `▲ ${reasons.join(' · ')}`;
   const unhealthy = otherProblemNotice(state, isPlanned ? null : hiddenBy);
   if (unhealthy !== null) return unhealthy;

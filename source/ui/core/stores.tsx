@@ -58,11 +58,10 @@ export function useView<T>(select: (state: ViewState) => T): T {
 
 /** Returns undefined if the table is empty. */
 export function useSelectedNode(): NodeRecord | undefined {
-  const nodes = useCluster((state) => state.nodes);
   const filter = useView((view) => view.filter);
   const sort = useView((view) => view.sort);
   const selected = useView((view) => view.selected);
-  const shown = selectVisibleNodes(nodes, { filter, sort });
+  const shown = useCluster((state) => selectVisibleNodes(state, { filter, sort }));
   return shown[getCursorIndex(selectNodeAddresses(shown), selected)];
 }
 

@@ -14,9 +14,11 @@ import {
 } from '../../domain/cluster/nodes/node.ts';
 import { getMemoryPercent } from '../../domain/cluster/nodes/smoothing.ts';
 import { countServices, type Health } from '../../domain/cluster/status/health.ts';
+import type { NodeVerdict } from '../../domain/cluster/status/problems.ts';
 import { type DriftState, formatComparison, type NodeComparison } from '../../domain/drift/drift-state.ts';
 import type { NodeLabel } from '../../domain/preflight/answers.ts';
-import { memoize, selectNodeVerdict } from '../../state/selectors.ts';
+import type { VerdictLookup } from '../../state/problems.ts';
+import { memoize } from '../../state/selectors.ts';
 import { truncateMiddle } from '../../text/width.ts';
 
 interface DriftTexts {
@@ -91,8 +93,7 @@ function contactFailureText({ contact, isInMaintenance }: NodeRecord): string {
 }
 
 /** Returns the health state, or the most severe reason if there is a problem. */
-export function healthText(node: NodeRecord): string {
-  const { health, reasons } = selectNodeVerdict(node);
+export function healthText(node: NodeRecord, { health, reasons }: NodeVerdict): string {
   if (node.contact.failures >= failureThreshold) return contactFailureText(node);
   // A single failure proves nothing yet.
   if (node.contact.state === 'failing' && reasons.length === 0) return 'retrying';
@@ -119,6 +120,8 @@ function etcdCellText(node: NodeRecord, etcd: EtcdSummary, list: readonly EtcdMe
   if (!id) return unknownCellText;
   if (isNotAllowed(node.facts.etcdStatus)) return 'not allowed';
   const member = etcd.members?.find((candidate) => candidate.id === id);
+  // A node remembers its ID after its member was removed.
+  if (list && !list.some((one) => one.id === id)) return unknownCellText;
   const label = etcd.leaderId === id ? 'leader' : member?.learner ? 'learner' : 'member';
   const alarm = etcd.alarms?.find((candidate) => candidate.memberId === id);
   if (alarm) return `${label} ${alarm.alarm}`;
@@ -138,6 +141,7 @@ export interface NodeCells {
   readonly address: string;
   readonly role: string;
   readonly health: string;
+  readonly verdict: NodeVerdict;
   readonly stage: string;
   readonly talos: string;
   readonly kubernetesVersion: string;
@@ -168,7 +172,7 @@ function imageCellText({ schematic, list }: NodeExtensions): string {
 }
 
 interface NodeOnlyCells {
-  readonly cells: Omit<NodeCells, 'etcd' | 'uptime' | 'isOld' | 'age' | 'config'>;
+  readonly cells: Omit<NodeCells, 'health' | 'verdict' | 'etcd' | 'uptime' | 'isOld' | 'age' | 'config'>;
   /** This is also null if the machine is not responding, because it may be down. */
   readonly bootedAt: number | null;
 }
@@ -181,7 +185,6 @@ const getNodeOnlyCells = memoize((node: NodeRecord): NodeOnlyCells => {
     name: getHostname(node) ?? node.remembered?.hostname ?? node.address,
     address: node.address,
     role: roleText(getNodeRole(node) ?? getCachedNodeInfo(node)?.role ?? null),
-    health: `${healthGlyphs[selectNodeVerdict(node).health]} ${healthText(node)}`,
     stage: formatLoadedValue(facts.machineStatus, (status) => status.stage),
     talos: formatLoadedValue(facts.version, (version) => version.talosVersion),
     kubernetesVersion: formatLoadedValue(facts.kubernetesVersion, (version) => version ?? unknownCellText),
@@ -198,6 +201,7 @@ const getNodeOnlyCells = memoize((node: NodeRecord): NodeOnlyCells => {
 });
 
 export interface NodeCellsContext {
+  readonly getVerdict: VerdictLookup;
   readonly etcd: EtcdSummary;
   /** The etcd members are needed for nodes that have not reported their member ID. */
   readonly members: readonly EtcdMember[] | null;
@@ -214,7 +218,7 @@ const cellCache = new WeakMap<NodeRecord, NodeCells>();
 /** Returns the same object as long as the row's texts do not change. */
 export function getNodeCells(
   node: NodeRecord,
-  { etcd: summary, members, clock, late, configs }: NodeCellsContext,
+  { etcd: summary, members, clock, late, configs, getVerdict }: NodeCellsContext,
 ): NodeCells {
   const { cells, bootedAt } = getNodeOnlyCells(node);
   const etcd = etcdCellText(node, summary, members);
@@ -225,8 +229,10 @@ export function getNodeCells(
   const config = !configs?.texts ? '' : (configs.texts[node.address] ?? unknownCellText);
   const last = cellCache.get(node);
   const isSame = last?.etcd === etcd && last.uptime === up && last.age === age && last.config === config;
-  if (isSame && last.isOld === isOld) return last;
-  const next = { ...cells, etcd, uptime: up, isOld, age, config };
+  const verdict = getVerdict(node.address);
+  if (isSame && last.isOld === isOld && last.verdict === verdict) return last;
+  const health = `${healthGlyphs[verdict.health]} ${healthText(node, verdict)}`;
+  const next = { ...cells, health, verdict, etcd, uptime: up, isOld, age, config };
   cellCache.set(node, next);
   return next;
 }

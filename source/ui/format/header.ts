@@ -9,8 +9,8 @@ import type { Health } from '../../domain/cluster/status/health.ts';
 import { listReleaseBadgeVariants, type ReleaseNotice, shouldShowNotice } from '../../domain/releases/notices.ts';
 import { compareVersions } from '../../domain/talos/versions.ts';
 import type { ClusterState, JumpHostConnection } from '../../state/cluster.ts';
-import { selectClusterVerdict, selectExcuse } from '../../state/findings.ts';
 import { selectLinkLoss } from '../../state/link-loss.ts';
+import { selectClusterVerdict, selectExcuse, selectNodeVerdict, selectSymptoms } from '../../state/problems.ts';
 import { selectReleaseNotices } from '../../state/release-notices.ts';
 import {
   memoizeStable,
@@ -19,9 +19,7 @@ import {
   selectEtcdDoubt,
   selectIsVirtualEndpoint,
   selectKubernetesVersions,
-  selectMachinesVerdict,
   selectNodes,
-  selectNodeVerdict,
   selectTalosVersions,
 } from '../../state/selectors.ts';
 import { displayWidth, truncate } from '../../text/width.ts';
@@ -162,7 +160,7 @@ function describeUnknownPart(state: ClusterState): string | null {
   const etcd = selectEtcd(state);
   if (etcd.isPending) return 'waiting for etcd';
   if (state.isCheckingApi || state.isKubernetesSlow) return 'waiting for Kubernetes';
-  if (selectMachinesVerdict(state).health === 'healthy') return 'storage unknown';
+  if (selectSymptoms(state, 'etcd', 'api', 'node').length === 0) return 'storage unknown';
   return etcd.quorum || etcd.error || state.nodes.ids.length === 0 ? null : 'etcd unknown';
 }
 
@@ -186,7 +184,7 @@ function healthParts(state: ClusterState, health: Health): HeaderPart[] {
     return optionalPart('health', 'right', `${healthGlyphs.healthy} nodes healthy`);
   const counts = new Map<Health, number>();
   for (const node of selectNodes(state.nodes)) {
-    const nodeHealth = selectNodeVerdict(node).health;
+    const nodeHealth = selectNodeVerdict(state, node.address).health;
     counts.set(nodeHealth, (counts.get(nodeHealth) ?? 0) + 1);
   }
   const count = (kind: Health): string =>

@@ -5,8 +5,11 @@ import type { NodeInventory } from '../../domain/cluster/inventory/inventory.ts'
 import { getBootMarker, getHostname, getNodeRole, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { getMemoryPercent } from '../../domain/cluster/nodes/smoothing.ts';
 import { getHealthSeverity } from '../../domain/cluster/status/health.ts';
+import type { NodeVerdict } from '../../domain/cluster/status/problems.ts';
 import { compareVersions } from '../../domain/talos/versions.ts';
-import { memoize, selectNodes, selectNodeVerdict } from '../../state/selectors.ts';
+import type { ClusterState } from '../../state/cluster.ts';
+import { selectVerdictLookup, type VerdictLookup } from '../../state/problems.ts';
+import { memoize, selectNodes } from '../../state/selectors.ts';
 import { parseRowFilter } from '../../text/row-filter.ts';
 import { healthText, roleText } from './cells.ts';
 
@@ -26,19 +29,23 @@ interface SortRule {
   readonly text: string;
   /** True if the largest (or most severe) value comes first by default. */
   readonly largestFirst: boolean;
-  readonly order: (nodes: readonly NodeRecord[], descending: boolean) => readonly NodeRecord[];
+  readonly order: (
+    nodes: readonly NodeRecord[],
+    descending: boolean,
+    getVerdict: VerdictLookup,
+  ) => readonly NodeRecord[];
 }
 
 function createSortRule<K>(
   text: string,
   first: 'largest' | 'smallest',
-  keyOf: (node: NodeRecord) => K | null,
+  keyOf: (node: NodeRecord, getVerdict: VerdictLookup) => K | null,
   compare: (a: K, b: K) => number,
 ): SortRule {
   return {
     text,
     largestFirst: first === 'largest',
-    order: (nodes, descending) => sortByKey(nodes, keyOf, compare, descending),
+    order: (nodes, descending, getVerdict) => sortByKey(nodes, (node) => keyOf(node, getVerdict), compare, descending),
   };
 }
 
@@ -59,7 +66,7 @@ const sortRulesByColumn: Readonly<Record<SortColumn, SortRule>> = {
   health: createSortRule(
     'by health',
     'largest',
-    (node) => getHealthSeverity(selectNodeVerdict(node).health),
+    (node, getVerdict) => getHealthSeverity(getVerdict(node.address).health),
     compareNumbers,
   ),
   name: createSortRule('by name', 'smallest', (node) => getHostname(node) ?? node.address, compareNames),
@@ -107,9 +114,13 @@ export function getSortArrow({ column, reversed }: NodeSort): string {
   return sortRulesByColumn[column].largestFirst !== reversed ? '▼' : '▲';
 }
 
-export function sortNodes(nodes: readonly NodeRecord[], { column, reversed }: NodeSort): readonly NodeRecord[] {
+export function sortNodes(
+  nodes: readonly NodeRecord[],
+  { column, reversed }: NodeSort,
+  getVerdict: VerdictLookup,
+): readonly NodeRecord[] {
   const { order, largestFirst } = sortRulesByColumn[column];
-  return order(nodes, largestFirst !== reversed);
+  return order(nodes, largestFirst !== reversed, getVerdict);
 }
 
 export interface FilterAndSort {
@@ -117,26 +128,33 @@ export interface FilterAndSort {
   readonly sort: NodeSort;
 }
 
-const getSearchableTexts = memoize((node: NodeRecord): readonly [text: string, remarks: string] => {
-  const { health, reasons } = selectNodeVerdict(node);
-  const words = [getHostname(node) ?? '', node.address, roleText(getNodeRole(node)), health];
-  return [words.join(' ').toLowerCase(), [healthText(node), ...reasons].join(' ').toLowerCase()];
-});
+const getSearchableTexts = memoize((node: NodeRecord) =>
+  memoize((verdict: NodeVerdict): readonly [text: string, remarks: string] => {
+    const { health, reasons } = verdict;
+    const words = [getHostname(node) ?? '', node.address, roleText(getNodeRole(node)), health];
+    return [words.join(' ').toLowerCase(), [healthText(node, verdict), ...reasons].join(' ').toLowerCase()];
+  }),
+);
 
-function filterNodes(nodes: readonly NodeRecord[], filter: string): readonly NodeRecord[] {
+function filterNodes(nodes: readonly NodeRecord[], filter: string, getVerdict: VerdictLookup): readonly NodeRecord[] {
   const matches = parseRowFilter(filter);
-  return matches ? nodes.filter((node) => matches(...getSearchableTexts(node))) : nodes;
+  return matches ? nodes.filter((node) => matches(...getSearchableTexts(node)(getVerdict(node.address)))) : nodes;
 }
 
 /** The last result is cached because every key press reads it again, usually unchanged. */
-const visibleNodesCache = new WeakMap<NodeInventory, FilterAndSort & { readonly shown: readonly NodeRecord[] }>();
+const visibleNodesCache = new WeakMap<
+  NodeInventory,
+  FilterAndSort & { readonly getVerdict: VerdictLookup; readonly shown: readonly NodeRecord[] }
+>();
 
 /** Returns the table's nodes in order. */
-export function selectVisibleNodes(nodes: NodeInventory, { filter, sort }: FilterAndSort): readonly NodeRecord[] {
+export function selectVisibleNodes(state: ClusterState, { filter, sort }: FilterAndSort): readonly NodeRecord[] {
+  const { nodes } = state;
+  const getVerdict = selectVerdictLookup(state);
   const last = visibleNodesCache.get(nodes);
-  if (last?.filter === filter && last.sort === sort) return last.shown;
-  const shown = sortNodes(filterNodes(selectNodes(nodes), filter), sort);
-  visibleNodesCache.set(nodes, { filter, sort, shown });
+  if (last?.filter === filter && last.sort === sort && last.getVerdict === getVerdict) return last.shown;
+  const shown = sortNodes(filterNodes(selectNodes(nodes), filter, getVerdict), sort, getVerdict);
+  visibleNodesCache.set(nodes, { filter, sort, getVerdict, shown });
   return shown;
 }
 
@@ -144,10 +162,10 @@ export function selectVisibleNodes(nodes: NodeInventory, { filter, sort }: Filte
 const tableGrowthStep = 5;
 
 /** While the user types a filter, the table keeps space for all nodes. */
-export function countDesiredTableRows(nodes: NodeInventory, choice: FilterAndSort, isTyping: boolean): number {
-  if (choice.filter === '' || isTyping) return nodes.ids.length;
-  const steps = Math.max(1, Math.ceil(selectVisibleNodes(nodes, choice).length / tableGrowthStep));
-  return Math.min(nodes.ids.length, steps * tableGrowthStep);
+export function countDesiredTableRows(state: ClusterState, choice: FilterAndSort, isTyping: boolean): number {
+  if (choice.filter === '' || isTyping) return state.nodes.ids.length;
+  const steps = Math.max(1, Math.ceil(selectVisibleNodes(state, choice).length / tableGrowthStep));
+  return Math.min(state.nodes.ids.length, steps * tableGrowthStep);
 }
 
 /** Returns the same array for the same list of nodes. */

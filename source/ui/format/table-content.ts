@@ -2,6 +2,7 @@ import { getLastValue } from '../../domain/base/loaded.ts';
 import { getHostname, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
 import type { ClusterState } from '../../state/cluster.ts';
+import { selectVerdictLookup } from '../../state/problems.ts';
 import { memoizeStable, selectEtcd, selectNodes, selectStaleNodeAges } from '../../state/selectors.ts';
 import { maxWidth } from '../../text/width.ts';
 import {
@@ -96,19 +97,27 @@ export function buildTableContent(
   drift: DriftState,
 ): TableContent {
   const { sort } = choice;
-  const shown = selectVisibleNodes(state.nodes, choice);
+  const shown = selectVisibleNodes(state, choice);
   const etcd = selectEtcd(state);
   const members = getLastValue(state.etcdMembers);
   const late = selectStaleNodeAges(state);
   const { clock } = state;
+  const getVerdict = selectVerdictLookup(state);
   const configs = selectDriftTexts(drift);
   const isSameLayout =
     cachedTable?.content.shown === shown && cachedTable.columns === columns && cachedTable.sort === sort;
   const isSame =
     isSameLayout && cachedTable?.etcd === etcd && cachedTable.members === members && cachedTable.configs === configs;
-  if (cachedTable && isSame && cachedTable.clock === clock && cachedTable.late === late) return cachedTable.content;
+  if (
+    cachedTable &&
+    isSame &&
+    cachedTable.clock === clock &&
+    cachedTable.late === late &&
+    cachedTable.getVerdict === getVerdict
+  )
+    return cachedTable.content;
 
-  const context = { etcd, members, clock, late, configs };
+  const context = { etcd, members, clock, late, configs, getVerdict };
   const fullCells = shown.map((node) => getNodeCells(node, context));
   if (
     cachedTable &&

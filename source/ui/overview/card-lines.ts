@@ -2,10 +2,9 @@ import { formatBytes, formatMemory } from '../../domain/base/bytes.ts';
 import { andMore } from '../../domain/base/count-text.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { isUnresponsive, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
-import { assessNodeInDetail, type HealthReason } from '../../domain/cluster/status/health.ts';
+import type { HealthReason } from '../../domain/cluster/status/health.ts';
 import { staticPodNames } from '../../domain/logs/source.ts';
 import { type ClusterMeters, getNodeMeters, hasGraphHistory } from '../../domain/meters/meters.ts';
-import { selectNodeVerdict } from '../../state/selectors.ts';
 import { displayWidth, fitToWidth, joinToFit, truncate, truncateMiddle, wrapWords } from '../../text/width.ts';
 import { contactProblemText } from '../../views/format.ts';
 import { classifyServiceStatus, getServicesNotice } from '../core/services.ts';
@@ -158,11 +157,10 @@ function formatHealthReason({ key, text }: HealthReason): string {
 }
 
 /** Explains why the node is unhealthy in at most `rows` lines. Each service that is not up gets its own line. */
-function problemLines({ node, planned, columns }: CardInput, rows: number): readonly Line[] {
+function problemLines({ node, cells: { verdict }, planned, columns }: CardInput, rows: number): readonly Line[] {
   const outage = planned.find(({ address }) => address === node.address);
   if (outage) return [toLine(`${plannedOutageGlyph} ${outage.text}`, 'accent')];
-  const verdict = selectNodeVerdict(node);
-  const own = verdict === node.diagnosed ? verdict.reasons : assessNodeInDetail(node).reasons.map(formatHealthReason);
+  const own = verdict.details.map(formatHealthReason);
   const contact = contactProblemText(node);
   const reasons = contact === null ? own : [contact, ...(verdict.health === 'degraded' ? own : [])];
   // A node that only responds slowly still counts as healthy, so its problem line uses the style for "unknown".

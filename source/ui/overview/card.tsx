@@ -3,6 +3,7 @@ import { memo, type ReactElement } from 'react';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { nodeName } from '../../domain/cluster/nodes/node.ts';
 import { selectMeters } from '../../state/meters/select-meters.ts';
+import { selectVerdictLookup } from '../../state/problems.ts';
 import { selectEtcd, selectStaleNodeAges } from '../../state/selectors.ts';
 import { PaneLines, TitleRule } from '../components/lines.tsx';
 import { useMouseArea } from '../components/mouse-areas.tsx';
@@ -24,12 +25,13 @@ export const NodeCard = memo(function NodeCard({ columns, rows, planned, hasStri
   const node = useSelectedNode();
   const meters = useCluster(selectMeters);
   const etcd = useCluster(selectEtcd);
+  const getVerdict = useCluster(selectVerdictLookup);
   const late = useCluster(selectStaleNodeAges);
   const pauseReason = useCluster((state) => state.allowance.reason);
   const clock = useCluster((state) => state.clock);
   const members = useCluster((state) => getLastValue(state.etcdMembers));
   const area = useMouseArea({ pane: 'services', targetAt: () => null, wheelSteps: () => 0 });
-  const cells = node && getNodeCells(node, { etcd, members, clock, late, configs: null });
+  const cells = node && getNodeCells(node, { etcd, members, clock, late, configs: null, getVerdict });
   const lines =
     node && cells
       ? nodeCardLines({ node, cells, meters, planned, hasStrip, pauseReason, columns: columns - 2, rows: rows - 1 })

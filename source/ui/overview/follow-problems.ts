@@ -3,17 +3,15 @@ import { getNodeRole, isUnresponsive, type NodeRecord } from '../../domain/clust
 import { getHealthSeverity } from '../../domain/cluster/status/health.ts';
 import { createServiceLogSource, type LogSource } from '../../domain/logs/source.ts';
 import type { ClusterState } from '../../state/cluster.ts';
-import { selectNodeVerdict } from '../../state/selectors.ts';
+import { selectNodeVerdict } from '../../state/problems.ts';
 import { getCursorIndex, getFocus, type ViewState, type ViewStore } from '../core/view-state.ts';
 import { selectNodeAddresses, selectVisibleNodes } from '../format/node-rows.ts';
 import { isBrokenService } from '../logs/warnings-view.ts';
 
-/** Returns 0 unless the node is known to have a problem. */
-const getProblemSeverity = (node: NodeRecord): number =>
-  Math.max(0, getHealthSeverity(selectNodeVerdict(node).health) - getHealthSeverity('unknown'));
-
 /** Returns the selected node unless another one is worse, or null if no node has a problem. */
-function findWorstNode(shown: readonly NodeRecord[], selected: string | null): NodeRecord | null {
+function findWorstNode(state: ClusterState, shown: readonly NodeRecord[], selected: string | null): NodeRecord | null {
+  const getProblemSeverity = ({ address }: NodeRecord): number =>
+    Math.max(0, getHealthSeverity(selectNodeVerdict(state, address).health) - getHealthSeverity('unknown'));
   const current = shown[getCursorIndex(selectNodeAddresses(shown), selected)];
   const worst = current && shown.reduce((a, b) => (getProblemSeverity(b) > getProblemSeverity(a) ? b : a), current);
   return worst && getProblemSeverity(worst) > 0 ? worst : null;
@@ -61,8 +59,8 @@ export function createProblemFollower(view: ViewStore, cluster: () => ClusterSta
   function follow(): void {
     const viewState = view.getState();
     if (hasUserSelected || isUserBusy(viewState)) return;
-    const shown = selectVisibleNodes(cluster().nodes, viewState);
-    const worst = findWorstNode(shown, viewState.selected);
+    const shown = selectVisibleNodes(cluster(), viewState);
+    const worst = findWorstNode(cluster(), shown, viewState.selected);
     peerLog = null;
     if (!worst) return;
     // If the node's own log is already open, its last lines before the outage are more useful than a peer's etcd log.

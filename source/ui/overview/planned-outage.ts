@@ -1,25 +1,21 @@
 import { useSyncExternalStore } from 'react';
 import { isClientSideFailure } from '../../domain/base/failure.ts';
-import { mapChangesToNodes } from '../../domain/cluster/history/history.ts';
-import { isUnresponsive, type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
+import { type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
 import {
   findAbsentSoleControlPlane,
   isOnlyPlannedDown,
   isRebootOverdue,
 } from '../../domain/cluster/status/planned-outage.ts';
-import { findChosenStop } from '../../domain/doctor/causes/history.ts';
-import { getUnresponsiveSince } from '../../domain/doctor/diagnosed-node.ts';
-import { isGoingDown } from '../../domain/doctor/machine/machine.ts';
 import { infoByAction } from '../../domain/run/kinds.ts';
 import { getTaskAt } from '../../domain/run/machine/transitions.ts';
 import type { RunAction, RunState } from '../../domain/run/types.ts';
-import { maxDetectionDelayMs } from '../../domain/timeline/absences.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
 import type { ClusterState } from '../../state/cluster.ts';
-import { selectOtherHealthReasons, toDoctorInput } from '../../state/findings.ts';
 import { selectLinkLoss } from '../../state/link-loss.ts';
+import { selectTakenDownNodes } from '../../state/planned-nodes.ts';
+import { selectNodeVerdict, selectOtherHealthReasons } from '../../state/problems.ts';
 import type { RunView } from '../../state/run/run-view.ts';
-import { memoize, memoizeStable, selectEtcd, selectNodes, selectNodeVerdict } from '../../state/selectors.ts';
+import { memoizeStable, selectEtcd, selectNodes } from '../../state/selectors.ts';
 import { selectPlannedWork } from '../../state/upgraders/planned-work.ts';
 import type { RunSource } from '../core/screen.ts';
 import { useCluster } from '../core/stores.tsx';
@@ -66,24 +62,12 @@ export const selectRunOutage = memoizeStable((view: RunView): PlannedOutage | nu
   return { address: node.address, activity, text: `${activity} ${node.name}${count}`, isInProgress: true };
 });
 
-/** The live view shows a machine's last stage until it has noticed the silence. */
-const mayBeStopped = (node: NodeRecord): boolean => isUnresponsive(node) || isGoingDown(node);
-
-/** A machine counts only if it is known to have gone down right after the command. It may have run since. */
-const selectStoppedNodes = memoize((state: ClusterState): readonly PlannedOutage[] => {
-  const nodes = selectNodes(state.nodes);
-  if (!state.pastChanges?.length || !nodes.some(mayBeStopped)) return [];
-  const changes = mapChangesToNodes(state.pastChanges, nodes);
-  return toDoctorInput(state).diagnosedNodes.flatMap((diagnosed) => {
-    const { node } = diagnosed;
-    const stop = mayBeStopped(node) ? findChosenStop(diagnosed, changes) : null;
-    if (!stop) return [];
-    const hasJustStopped = stop.end === 'succeeded' && state.clock - (stop.endedAt ?? 0) < maxDetectionDelayMs;
-    if (isUnresponsive(node) ? getUnresponsiveSince(diagnosed) === null : !hasJustStopped) return [];
-    const activity = stop.kind === 'reset' ? 'reset' : 'shut down';
-    return { address: node.address, activity, text: `${nodeName(node)} was ${activity}`, isInProgress: false };
-  });
-});
+const listStoppedNodes = (state: ClusterState): readonly PlannedOutage[] =>
+  selectTakenDownNodes(state).flatMap(({ node, how }) =>
+    how === 'restarted'
+      ? []
+      : { address: node.address, activity: how, text: `${nodeName(node)} was ${how}`, isInProgress: false },
+  );
 
 const listOutsideOutages = (state: ClusterState): readonly PlannedOutage[] =>
   selectPlannedWork(state).map(({ address, node, isUpgrade, endedAt }) => {
@@ -99,7 +83,7 @@ const toStableOutages = memoizeStable((outages: readonly PlannedOutage[]) => out
 export function listPlannedOutages(state: ClusterState, ofRun: PlannedOutage | null): readonly PlannedOutage[] {
   const node = state.nodes.byId[ofRun?.address ?? ''];
   const current = ofRun && !(node && isRebootOverdue(node, state.clock)) ? [ofRun] : [];
-  const others = [...selectStoppedNodes(state), ...listOutsideOutages(state)];
+  const others = [...listStoppedNodes(state), ...listOutsideOutages(state)];
   return toStableOutages([...current, ...others.filter((one) => one.address !== ofRun?.address)]);
 }
 
@@ -117,7 +101,7 @@ export function describeOnlyPlannedOutages(state: ClusterState, outages: readonl
     nodes: selectNodes(state.nodes),
     etcd: selectEtcd(state),
     planned: outages.map(({ address }) => address),
-    isHealthy: (node: NodeRecord) => selectNodeVerdict(node).health === 'healthy',
+    isHealthy: (node: NodeRecord) => selectNodeVerdict(state, node.address).health === 'healthy',
   });
   // A run watches the storage itself. A machine may stay off for weeks, and must not hide other problems for so long.
   if (!isOnlyPlanned || (!first?.isInProgress && selectOtherHealthReasons(state).length > 0)) return null;

@@ -2,9 +2,7 @@ import { getLastValue } from '../../domain/base/loaded.ts';
 import type { PendingBoot } from '../../domain/cluster/history/pending-boots.ts';
 import { getCachedNodeInfo, isUnresponsive, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { getMemoryPercent } from '../../domain/cluster/nodes/smoothing.ts';
-import { assessNodeInDetail } from '../../domain/cluster/status/health.ts';
 import { buildLoadGraph, type ClusterMeters, getDisplayedCpu, getNodeMeters } from '../../domain/meters/meters.ts';
-import { selectNodeVerdict } from '../../state/selectors.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
 import { healthTones } from '../core/theme.ts';
 import {
@@ -64,7 +62,7 @@ function healthCell({ node, cells, placed, planned, pendingBoots }: NodeRowInput
   const cell = (text: string, tone: Tone): Span => span(fitToWidth(text, width), tone);
   const outage = planned.find(({ address }) => address === node.address);
   if (outage) return cell(`${plannedOutageGlyph} ${outage.activity}`, 'accent');
-  const { health } = selectNodeVerdict(node);
+  const { health, details } = cells.verdict;
   if (health === 'healthy' && cells.isOld && !getCachedNodeInfo(node)) {
     return cell(`${healthGlyphs.unknown} ${cells.age === '' ? 'was healthy' : `as of ${cells.age} ago`}`, 'warning');
   }
@@ -74,7 +72,7 @@ function healthCell({ node, cells, placed, planned, pendingBoots }: NodeRowInput
   if (health === 'healthy' && isCordoned && !placed.some(({ name }) => name === 'kubernetes')) {
     return cell(`${cells.health} cordoned`, 'warning');
   }
-  const isShortened = displayWidth(cells.health) > width && assessNodeInDetail(node).reasons[0]?.key === 'kubernetes';
+  const isShortened = displayWidth(cells.health) > width && details[0]?.key === 'kubernetes';
   return cell(isShortened ? `${healthGlyphs[health]} NotReady` : cells.health, healthTones[health]);
 }
 

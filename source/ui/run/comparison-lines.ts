@@ -14,7 +14,8 @@ import { isUnwellAfterBoot } from '../../domain/run/verify/changed-nodes.ts';
 import { type EvidenceRow, hasNewNodes, isEvidenceNotable } from '../../domain/run/verify/evidence.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { describeLinkLoss, selectLinkLoss } from '../../state/link-loss.ts';
-import { selectMembers, selectNodes, selectNodeVerdict } from '../../state/selectors.ts';
+import { selectNodeVerdict } from '../../state/problems.ts';
+import { selectNodes } from '../../state/selectors.ts';
 import { padEnd, padStart } from '../../text/width.ts';
 import { statusGlyphs } from '../../views/check-text.ts';
 import { blankLine, bulletLines, type Line, span, toLine, wrapHanging } from '../text/lines.ts';
@@ -67,14 +68,7 @@ export function describeOtherNodes(cluster: ClusterState, state: RunState): stri
   const others = selectNodes(cluster.nodes).filter(({ address }) => address !== getCurrentStep(state)?.node.address);
   const loss = selectLinkLoss(cluster);
   if (loss && others.length > 0) return `unknown (${describeLinkLoss(loss)})`;
-  const members = new Map(selectMembers(cluster).map((one) => [one.address, one]));
-  const findProblem = (node: NodeRecord): string | undefined => {
-    const { health, reasons } = selectNodeVerdict(node);
-    const member = members.get(node.address);
-    // A node's own verdict leaves its etcd member to the etcd column, which this line lacks.
-    const isMemberUnwell = member && (member.health === 'unhealthy' || member.silentSince !== null);
-    return health !== 'healthy' ? reasons[0] : isMemberUnwell ? `its etcd ${member.reason}` : undefined;
-  };
+  const findProblem = ({ address }: NodeRecord): string | undefined => selectNodeVerdict(cluster, address).reasons[0];
   const healthy = others.filter((node) => findProblem(node) === undefined);
   const unwell = others.flatMap((node) => (healthy.includes(node) ? [] : `${nodeName(node)}: ${findProblem(node)}`));
   return [

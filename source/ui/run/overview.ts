@@ -5,9 +5,9 @@ import { buildRunOverview, type RunOverview } from '../../domain/run/overview/ov
 import type { RunState } from '../../domain/run/types.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectLinkLoss } from '../../state/link-loss.ts';
+import { selectNodeVerdict } from '../../state/problems.ts';
 import { toRunFacts } from '../../state/run/run-summary.ts';
 import type { RunProgress } from '../../state/run/run-view.ts';
-import { selectNodeVerdict } from '../../state/selectors.ts';
 import type { Screen } from '../core/screen.ts';
 
 /** Without a link every node looks unhealthy, and a node that the run has shut down is meant to. */
@@ -18,7 +18,7 @@ function listNodeProblems(cluster: ClusterState, { plan, nodes }: RunState): Rea
   return new Map(
     plan.nodes.flatMap(({ address }) => {
       const node = cluster.nodes.byId[address];
-      const verdict = node && !keptDown.has(address) ? selectNodeVerdict(node) : null;
+      const verdict = node && !keptDown.has(address) ? selectNodeVerdict(cluster, node.address) : null;
       if (!node || verdict?.health !== 'unhealthy') return [];
       return [[address, isUnresponsive(node) ? 'not responding' : (verdict.reasons[0] ?? verdict.health)]];
     }),

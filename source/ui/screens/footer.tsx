@@ -1,7 +1,7 @@
 import { Box, Text } from 'ink';
 import type { ReactElement } from 'react';
 import { formatKey } from '../../domain/base/custom-keys.ts';
-import { selectClusterVerdict } from '../../state/findings.ts';
+import { selectClusterVerdict } from '../../state/problems.ts';
 import { displayWidth, truncate } from '../../text/width.ts';
 import { Spans } from '../components/lines.tsx';
 import { findTextTarget, useMouseArea } from '../components/mouse-areas.tsx';

@@ -11,7 +11,7 @@ import type { DiagnosedNode } from '../../domain/doctor/diagnosed-node.ts';
 import { listPeerDifferences } from '../../domain/doctor/leads/peer-differences.ts';
 import type { ReportPart } from '../../domain/share/markdown.ts';
 import type { ClusterState } from '../../state/cluster.ts';
-import { selectNodeVerdict } from '../../state/selectors.ts';
+import { selectNodeVerdict } from '../../state/problems.ts';
 import { getPartReading, type TabsState } from '../../state/tabs/tab-store.ts';
 import { formatPlainTable } from '../../text/width.ts';
 import type { SheetSection } from '../sheet.ts';
@@ -22,8 +22,12 @@ import { initialTabChoices, type TabInput } from '../tabs/tab.ts';
 const maxListedNodes = 12;
 
 /** In a large cluster, the nodes of the report and the unhealthy ones stand for the rest. */
-export function listNodeTable(all: readonly NodeRecord[], first: readonly NodeRecord[]): readonly string[] {
-  const unhealthy = all.filter((node) => selectNodeVerdict(node).health !== 'healthy');
+export function listNodeTable(
+  cluster: ClusterState,
+  all: readonly NodeRecord[],
+  first: readonly NodeRecord[],
+): readonly string[] {
+  const unhealthy = all.filter((node) => selectNodeVerdict(cluster, node.address).health !== 'healthy');
   const rows = [...new Set([...first, ...unhealthy, ...all])].map((node) => {
     const { talosVersion = '?', platform, architecture } = getLastValue(node.facts.version) ?? {};
     const kubelet = getKubernetesVersion(node);
@@ -31,7 +35,7 @@ export function listNodeTable(all: readonly NodeRecord[], first: readonly NodeRe
       nodeName(node),
       node.address,
       getNodeRole(node),
-      selectNodeVerdict(node).health,
+      selectNodeVerdict(cluster, node.address).health,
       talosVersion,
       kubelet,
       platform,

@@ -162,6 +162,7 @@ function listReportParts(input: SharedReportInput, diagnosed: readonly Diagnosed
     {
       title: 'Cluster',
       lines: listNodeTable(
+        input.cluster,
         selectNodes(cluster.nodes),
         nodes.map(({ node }) => node),
       ),

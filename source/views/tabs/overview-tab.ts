@@ -16,7 +16,8 @@ import { isServiceDown } from '../../domain/cluster/status/health.ts';
 import type { DeviceRate, NetworkLink } from '../../domain/tabs/network.ts';
 import { computeDeviceRates, isLinkUp, isVirtualLink, sortAddresses, sortLinks } from '../../domain/tabs/network.ts';
 import type { ClusterState } from '../../state/cluster.ts';
-import { selectNodeVerdict, withLinkLoss } from '../../state/selectors.ts';
+import { selectNodeVerdict } from '../../state/problems.ts';
+import { withLinkLoss } from '../../state/selectors.ts';
 import {
   byteRateText,
   contactProblemText,
@@ -49,7 +50,7 @@ const glyphByHealth = { healthy: '●', degraded: '▲', unhealthy: '✖', unkno
 
 /** Shows the node's health with one reason per row, problems first. */
 function healthRows(node: NodeRecord, cluster: ClusterState): readonly SheetRow[] {
-  const { health, reasons } = withLinkLoss(cluster, selectNodeVerdict(node));
+  const { health, reasons } = withLinkLoss(cluster, selectNodeVerdict(cluster, node.address));
   const contact = contactProblemText(node);
   const cordoned = getLastValue(node.facts.kubernetes)?.cordoned === true;
   const words = contact === null ? reasons : [contact];
@@ -304,7 +305,7 @@ export const overviewTab: TabDefinition = {
     ['get', 'extensions'],
   ],
   sheet: (input) => ({
-    summary: `${input.node.address}, ${withLinkLoss(input.cluster, selectNodeVerdict(input.node)).health}`,
+    summary: `${input.node.address}, ${withLinkLoss(input.cluster, selectNodeVerdict(input.cluster, input.node.address)).health}`,
     sections: [stateSection(input), loadSection(input), linksSection(input), hardwareSection(input)],
     notes: [],
   }),

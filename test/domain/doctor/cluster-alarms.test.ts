@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
-import { selectClusterVerdict, selectFindings } from '../../../source/state/findings.ts';
+import { selectFindings } from '../../../source/state/findings.ts';
+import { selectClusterVerdict } from '../../../source/state/problems.ts';
 import { parseErrorsCell } from '../../../source/talosctl/parse/etcd.ts';
 import { etcdView } from '../../../source/views/etcd.ts';
 import { clusterOf } from '../../helpers/cluster.ts';

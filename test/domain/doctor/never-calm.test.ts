@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { MachineStatus, NodeRecord, TalosService } from '../../../source/domain/cluster/nodes/node.ts';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
-import { selectClusterVerdict } from '../../../source/state/findings.ts';
+import { selectClusterVerdict } from '../../../source/state/problems.ts';
 import { selectEtcd } from '../../../source/state/selectors.ts';
 import { doctorReport } from '../../../source/views/doctor.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';

@@ -2,7 +2,7 @@ import { afterEach, expect, it, vi } from 'vitest';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import { createDoctor, type DoctorOptions } from '../../../source/state/doctor/doctor.ts';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
-import { selectClusterVerdict } from '../../../source/state/findings.ts';
+import { selectClusterVerdict } from '../../../source/state/problems.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import { getPartReading } from '../../../source/state/tabs/tab-store.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { selectClusterVerdict } from '../../../source/state/findings.ts';
+import { selectClusterVerdict } from '../../../source/state/problems.ts';
 import { selectEtcd, selectNodes } from '../../../source/state/selectors.ts';
 import { type Addresses, createAddresses } from '../../helpers/addresses.ts';
 import { addresses as all, type FeedLab, type FeedLabOptions, startLab } from '../../helpers/feed-lab.ts';

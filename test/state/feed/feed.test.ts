@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { getLastValue } from '../../../source/domain/base/loaded.ts';
 import { createHomelabScenario, type Fault } from '../../../source/simulator/practice/practice.ts';
-import { selectClusterVerdict } from '../../../source/state/findings.ts';
 import { isClusterFullyRead } from '../../../source/state/fully-read.ts';
-import { selectEtcd, selectNodeVerdict } from '../../../source/state/selectors.ts';
+import { selectClusterVerdict, selectNodeVerdict } from '../../../source/state/problems.ts';
+import { selectEtcd } from '../../../source/state/selectors.ts';
 import type { CallResult, RunnerCall } from '../../../source/talosctl/runner.ts';
 import { addresses, type FeedLab, standardPoll, startLab } from '../../helpers/feed-lab.ts';
 
@@ -138,7 +138,7 @@ describe.each([
     await pass(18 * second);
     expect(contact(m1mac).failures).toBeGreaterThanOrEqual(2);
     expect(contact(m1mac).error?.kind).toBe(kind);
-    expect(selectNodeVerdict(lab.node(m1mac)).health).toBe('unhealthy');
+    expect(selectNodeVerdict(lab.store.getState(), m1mac).health).toBe('unhealthy');
     expect(selectEtcd(lab.state()).quorum).toEqual({ needed: 2, held: true, tolerates: 0 });
     lab.runner.clear();
     await pass(20 * second);
@@ -156,7 +156,7 @@ describe('a node that goes down later', () => {
       lab.runner.fault(on(fault, ryzen));
       await pass(25 * second);
       expect(getLastValue(lab.node(ryzen).facts.version)?.talosVersion).toBe('v1.13.1');
-      expect(selectNodeVerdict(lab.node(ryzen)).health).toBe('unhealthy');
+      expect(selectNodeVerdict(lab.store.getState(), ryzen).health).toBe('unhealthy');
       const before = Date.now();
       await pass(30 * second);
       for (const address of [intel, m1mac]) {
@@ -198,7 +198,7 @@ describe('a node that goes down later', () => {
       .slice(before)
       .filter(({ text }) => text.startsWith(`version --json -n ${intel} -e `));
     expect(versions).toHaveLength(1);
-    expect(selectNodeVerdict(lab.node(intel))).toMatchObject({ health: 'degraded' });
+    expect(selectNodeVerdict(lab.store.getState(), intel)).toMatchObject({ health: 'degraded' });
   });
 });
 
@@ -306,7 +306,7 @@ describe('losing access to the cluster', () => {
     const etcd = selectEtcd(lab.state());
     expect(etcd).toMatchObject({ quorum: null, healthyVoters: null, alarms: null });
     for (const address of addresses) {
-      expect(['unhealthy', 'unknown']).toContain(selectNodeVerdict(lab.node(address)).health);
+      expect(['unhealthy', 'unknown']).toContain(selectNodeVerdict(lab.store.getState(), address).health);
     }
     expect(lab.state().accessFailure).not.toBeNull();
     expect(selectClusterVerdict(lab.state()).reasons.join()).not.toContain('quorum');
@@ -321,7 +321,7 @@ describe('losing access to the cluster', () => {
     await pass(10 * second);
     broke = true;
     await pass(minute);
-    expect(selectNodeVerdict(lab.node(ryzen)).health).toBe('unknown');
+    expect(selectNodeVerdict(lab.store.getState(), ryzen).health).toBe('unknown');
     expect(getLastValue(lab.node(ryzen).facts.services)).toHaveLength(11);
   });
 });

@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { ReadyzResult } from '../../../source/domain/upgrade-k8s/serving.ts';
-import { selectClusterVerdict, selectFindings } from '../../../source/state/findings.ts';
+import { selectFindings } from '../../../source/state/findings.ts';
 import { waitUntilFullyRead } from '../../../source/state/fully-read.ts';
 import { watchApiServers } from '../../../source/state/health/api-servers.ts';
-import { selectMachinesVerdict } from '../../../source/state/selectors.ts';
+import { selectClusterVerdict, selectSymptoms } from '../../../source/state/problems.ts';
 import { createTalosClient, type TalosClient } from '../../../source/talosctl/client.ts';
 import { startLab } from '../../helpers/feed-lab.ts';
 
@@ -73,7 +73,7 @@ describe('the API servers', () => {
     lab.feed.saveKubernetesNodes(refused);
     await vi.advanceTimersByTimeAsync(10_000);
     expect(probeApiServers).toHaveBeenCalledOnce();
-    expect(selectMachinesVerdict(lab.store.getState()).health).toBe('healthy');
+    expect(selectSymptoms(lab.store.getState(), 'etcd', 'api', 'node')).toEqual([]);
     expect(selectFindings(lab.store.getState())).toMatchObject([{ name: 'api-down', node: null, severity: 'warning' }]);
   });
 

@@ -7,12 +7,13 @@ import {
 } from '../../../source/domain/meters/meters.ts';
 import { outageMark, unmeasuredMark } from '../../../source/domain/meters/series.ts';
 import { createFleetScenario } from '../../../source/simulator/cluster/clusters.ts';
-import { selectFindings, withDiagnosedRows } from '../../../source/state/findings.ts';
+import { selectFindings } from '../../../source/state/findings.ts';
 import { startAttentionTracker } from '../../../source/state/meters/attention.ts';
 import { GaugeReader } from '../../../source/state/meters/gauge-reader.ts';
 import { startLoadSampler } from '../../../source/state/meters/load-sampler.ts';
 import { startMeterRecorder } from '../../../source/state/meters/meter-recorder.ts';
 import { selectMeters } from '../../../source/state/meters/select-meters.ts';
+import { selectNodeVerdict } from '../../../source/state/problems.ts';
 import { createTalosClient } from '../../../source/talosctl/client.ts';
 import { addresses, type FeedLabOptions, standardPoll, startLab } from '../../helpers/feed-lab.ts';
 
@@ -154,7 +155,7 @@ describe('the gauges', () => {
     lab.runner.fault({ name: 'name-servers-down', node: intel });
     await pass(9000);
     expect(selectFindings(lab.state())).toMatchObject([{ name: 'dns', node: intel }]);
-    expect(withDiagnosedRows(lab.state()).nodes.byId[intel]?.diagnosed?.health).toBe('degraded');
+    expect(selectNodeVerdict(lab.state(), intel).health).toBe('degraded');
     lab.runner.clear();
     await pass(2 * minute);
     expect(selectFindings(lab.state())).toEqual([]);

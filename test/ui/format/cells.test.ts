@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { loadingState } from '../../../source/domain/base/loaded.ts';
 import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
+import { selectVerdictLookup } from '../../../source/state/problems.ts';
 import { selectEtcd } from '../../../source/state/selectors.ts';
 import { getNodeCells } from '../../../source/ui/format/cells.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
@@ -8,7 +9,14 @@ import { denied, failingContact, homelabMembers, homelabNode, makeNode, readAt }
 
 const etcd = selectEtcd(clusterOf(homelabNodes));
 const cellsOf = (node: NodeRecord, late: Readonly<Record<string, string>> = {}, clock = readAt) =>
-  getNodeCells(node, { etcd, members: homelabMembers, clock, late, configs: null });
+  getNodeCells(node, {
+    etcd,
+    members: homelabMembers,
+    clock,
+    late,
+    configs: null,
+    getVerdict: selectVerdictLookup(clusterOf([node])),
+  });
 
 const machineStatus = (bootMarker: string | null) =>
   ({ stage: 'running', ready: true, unmetConditions: [], bootMarker }) as const;

@@ -1,5 +1,6 @@
 import { getLastValue } from '../../../domain/base/loaded.ts';
 import { describePendingBoot } from '../../../domain/cluster/history/pending-boots.ts';
+import { formatWithSubject } from '../../../domain/cluster/status/problems.ts';
 import { getStorageReadProblem } from '../../../domain/storage/blockers.ts';
 import type { ClusterSetup } from '../../../program/cluster-setup.ts';
 import { type Engine, startEngine } from '../../../program/engine.ts';
@@ -10,9 +11,10 @@ import { syncReleasesToStore } from '../../../program/releases/sync-releases.ts'
 import { openTimeline } from '../../../program/timeline/timeline.ts';
 import { reportHealthChanges, selectHealthByKey } from '../../../state/changes/report-changes.ts';
 import type { ClusterState } from '../../../state/cluster.ts';
-import { formatProblemWithNode, selectOtherProblems, selectUnavailableData } from '../../../state/findings.ts';
+import { selectUnavailableData } from '../../../state/findings.ts';
 import { waitUntilFullyRead } from '../../../state/fully-read.ts';
 import { selectPendingBoots } from '../../../state/pending-boots.ts';
+import { selectSymptoms } from '../../../state/problems.ts';
 import { selectReleaseNotices } from '../../../state/release-notices.ts';
 import { selectIncompleteListReason } from '../../../state/selectors.ts';
 import type { Shutdown } from '../../../terminal/shutdown.ts';
@@ -60,7 +62,7 @@ export function clusterSummaryLines(state: ClusterState): readonly string[] {
     headerTexts(state).join(', '),
     ...unhealthyLines(observations),
     ...dataAvailabilityLines(null, state),
-    ...selectOtherProblems(state).map((one) => formatProblemWithNode(state, one)),
+    ...selectSymptoms(state, 'rule').map((one) => formatWithSubject(one)),
     ...selectPendingBoots(state).map(describePendingBoot),
     ...duePatchLines(selectReleaseNotices(state)),
     ...(incomplete === null ? [] : [`nodes may be missing: ${incomplete}`]),

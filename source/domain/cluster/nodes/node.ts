@@ -176,10 +176,6 @@ export interface IdleComponent {
 export interface NodeRecord {
   /** It refuses the talosconfig, but responds without one. */
   readonly isInMaintenance?: boolean;
-  /** Problems that its own status does not show, such as a full disk. */
-  readonly diagnosed?:
-    | { readonly health: 'healthy' | 'unknown' | 'degraded' | 'unhealthy'; readonly reasons: readonly string[] }
-    | undefined;
   /** The address as passed to `-n`. It is the node's key everywhere. */
   readonly address: string;
   readonly sources: readonly NodeSource[];

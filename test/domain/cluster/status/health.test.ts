@@ -9,7 +9,9 @@ import {
   formatLastEvent,
   getWorstHealth,
 } from '../../../../source/domain/cluster/status/health.ts';
-import { assessCluster, assessEtcd } from '../../../../source/domain/health/cluster.ts';
+import { assessEtcd } from '../../../../source/domain/health/cluster.ts';
+import { selectClusterVerdict } from '../../../../source/state/problems.ts';
+import { clusterOf } from '../../../helpers/cluster.ts';
 import {
   denied,
   etcdStatusOf,
@@ -192,18 +194,14 @@ const etcdOf = (nodes: typeof three) => summarizeEtcd(nodes, ok(homelabMembers))
 
 describe('the health of the cluster', () => {
   it('10: is healthy when all nodes and etcd are healthy', () => {
-    const nodes = three.map((node) => ({ name: node.address, verdict: assessNode(node) }));
-    expect(assessCluster(nodes, etcdOf(three))).toEqual(healthy);
+    expect(selectClusterVerdict(clusterOf(three))).toEqual(healthy);
   });
 
   it('11: is that of its worst node', () => {
-    const nodes = [
-      { name: 'ryzen', verdict: { health: 'healthy', reasons: [] } },
-      { name: 'm1mac', verdict: { health: 'unhealthy', reasons: ['no route to host'] } },
-    ] as const;
-    expect(assessCluster(nodes, etcdOf(three))).toEqual({
+    const worker = makeNode('w1', { hostname: 'w1', machineType: 'worker' }, { contact: failingContact(3) });
+    expect(selectClusterVerdict(clusterOf([...three, worker]))).toEqual({
       health: 'unhealthy',
-      reasons: ['m1mac: no route to host'],
+      reasons: [`w1: ${worker.contact.error?.message}`],
     });
   });
 
@@ -285,8 +283,7 @@ describe('the health of the cluster', () => {
 
   it("17: is unknown while a control plane's etcd status is loading", () => {
     const early = [homelabNode('ryzen'), homelabNode('intel', { etcdStatus: loadingState })];
-    const nodes = early.map((node) => ({ name: node.address, verdict: assessNode(node) }));
-    expect(assessCluster(nodes, summarizeEtcd(early, loadingState)).health).toBe('unknown');
+    expect(selectClusterVerdict(clusterOf(early, { etcdMembers: loadingState })).health).toBe('unknown');
   });
 
   it('18a: is unknown if no control plane is known, unless the user chose only workers', () => {
@@ -314,8 +311,8 @@ describe('the health of the cluster', () => {
   });
 
   it('17: is unknown until a node responds', () => {
-    const nodes = [{ name: 'a', verdict: { health: 'unknown', reasons: ['no response yet'] } }] as const;
-    expect(assessCluster(nodes, summarizeEtcd([], loadingState)).health).toBe('unknown');
+    const node = makeNode('a', { machineStatus: loadingState, services: loadingState }, { contact: initialContact });
+    expect(selectClusterVerdict(clusterOf([node], { etcdMembers: loadingState })).health).toBe('unknown');
   });
 });
 

@@ -6,8 +6,8 @@ import { groupByRootCause } from '../../../../source/domain/doctor/causes/causes
 import type { NetworkRoute } from '../../../../source/domain/tabs/network.ts';
 import type { ClusterState } from '../../../../source/state/cluster.ts';
 import { selectDiagnosis } from '../../../../source/state/doctor/select-diagnosis.ts';
-import { withDiagnosedRows } from '../../../../source/state/findings.ts';
-import { selectNodes, selectNodeVerdict } from '../../../../source/state/selectors.ts';
+import { selectNodeVerdict } from '../../../../source/state/problems.ts';
+import { selectNodes } from '../../../../source/state/selectors.ts';
 import { appKey, appPod } from '../../../helpers/apps.ts';
 import { clusterOf, homelabNodes } from '../../../helpers/cluster.ts';
 import { addresses, type Case, doctorInput } from '../../../helpers/doctor.ts';
@@ -74,15 +74,14 @@ it.each([
 });
 
 it('shows a problem in the row of its node, until it ends or is muted', () => {
-  const shown = withDiagnosedRows(underPressure('DiskPressure'));
+  const shown = underPressure('DiskPressure');
   const listRows = (state: ClusterState) =>
-    selectNodes(withDiagnosedRows(state).nodes)
-      .map((node) => selectNodeVerdict(node).health)
+    selectNodes(state.nodes)
+      .map((node) => selectNodeVerdict(state, node.address).health)
       .join();
   expect([shown, { ...shown, muted: ['node-condition'] }, { ...shown, kubernetesNodes: ok([]) }].map(listRows)).toEqual(
     ['degraded,healthy,healthy', 'healthy,healthy,healthy', 'healthy,healthy,healthy'],
   );
-  expect(withDiagnosedRows(shown)).toBe(shown);
 });
 
 it('reports an application that is down without any event, and what its pods share', () => {

@@ -20,7 +20,7 @@ import type { PodWarning } from '../../../../source/domain/tabs/pods.ts';
 import { machineSchema } from '../../../../source/kubernetes/client/schemas.ts';
 import type { ClusterState } from '../../../../source/state/cluster.ts';
 import { selectDiagnosis, selectLacksDevice } from '../../../../source/state/doctor/select-diagnosis.ts';
-import { selectClusterVerdict } from '../../../../source/state/findings.ts';
+import { selectClusterVerdict } from '../../../../source/state/problems.ts';
 import { clusterOf, homelabNodes } from '../../../helpers/cluster.ts';
 import { addresses, type Case, doctorInput } from '../../../helpers/doctor.ts';
 import { ago, causesOf, every, iso, talos } from '../../../helpers/doctor-findings.ts';
