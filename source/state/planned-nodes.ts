@@ -11,8 +11,8 @@ import { isGoingDown } from '../domain/doctor/machine/machine.ts';
 import { maxDetectionDelayMs } from '../domain/timeline/absences.ts';
 import type { ClusterState } from './cluster.ts';
 import { toDoctorInput } from './findings.ts';
+import { selectPlannedWork } from './planned-work.ts';
 import { memoize, selectNodes } from './selectors.ts';
-import { selectPlannedWork } from './upgraders/planned-work.ts';
 
 /** The live view shows a machine's last stage until it has noticed the silence. */
 const mayBeStopped = (node: NodeRecord): boolean => isUnresponsive(node) || isGoingDown(node);

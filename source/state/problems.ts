@@ -3,6 +3,8 @@ import type { Application, AppRecord } from '../domain/apps/types.ts';
 import { getLoadError, loadingState } from '../domain/base/loaded.ts';
 import type { NodeRecord } from '../domain/cluster/nodes/node.ts';
 import { assessNodeInDetail, type HealthVerdict } from '../domain/cluster/status/health.ts';
+import { groupByRootCause } from '../domain/doctor/causes/causes.ts';
+import { listProblems, type ProblemSources } from '../domain/health/list-problems.ts';
 import {
   type ClusterProblem,
   collectSymptoms,
@@ -11,9 +13,7 @@ import {
   type Symptom,
   toClusterVerdict,
   toNodeVerdict,
-} from '../domain/cluster/status/problems.ts';
-import { groupByRootCause } from '../domain/doctor/causes/causes.ts';
-import { listProblems } from '../domain/health/list-problems.ts';
+} from '../domain/health/problems.ts';
 import { describeUnknownStorage } from '../domain/health/storage-checks.ts';
 import { listUnreadStorage } from '../domain/storage/blockers.ts';
 import type { ClusterState } from './cluster.ts';
@@ -57,15 +57,14 @@ function selectChains(state: ClusterState) {
   return groupByRootCause([...more, ...problems.flatMap(({ cause, follows }) => [cause, ...follows])]);
 }
 
-/** The one list that everything reports from. It keeps its identity while nothing in it changes. */
-export const selectProblems = memoizeStable((state: ClusterState): readonly ClusterProblem[] => {
+export function toProblemSources(state: ClusterState): ProblemSources {
   const { starting, muted } = selectLiveDiagnosis(state);
   const loss = selectLinkLoss(state);
-  return listProblems({
+  return {
     nodes: selectOwnReports(state.nodes),
     etcd: selectEtcd(state),
     isCheckingApi: state.isCheckingApi === true,
-    unavailableData: selectUnavailableData(state).map(({ message }) => message),
+    unavailableData: selectUnavailableData(state),
     unreadStorage: selectUnreadStorageReasons(state),
     chains: selectChains(state),
     muted,
@@ -73,8 +72,11 @@ export const selectProblems = memoizeStable((state: ClusterState): readonly Clus
     starting: new Set(starting.map(({ address }) => address)),
     apps: selectFailingApps(state),
     linkLoss: loss && describeLinkLoss(loss),
-  });
-});
+  };
+}
+
+/** The one list that everything reports from. It keeps its identity while nothing in it changes. */
+export const selectProblems = memoizeStable((state: ClusterState) => listProblems(toProblemSources(state)));
 
 const getSymptoms = memoize(collectSymptoms);
 

@@ -31,6 +31,7 @@ export const mutationGroups = [
     ['domain/run/machine/lease', 'state/change-gate', 'state/run/lease-keeper'],
     ['domain/run/machine/lease', 'state/gate-turn', 'state/run/lease-keeper'],
   ),
+  group('problems', ['domain/health/list-problems'], ['state/problems'], 85),
   group('guards', ['state/run/{guards,question-expiry}'], ['state/run/guards']),
   group(
     'last replicas',

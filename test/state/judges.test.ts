@@ -394,7 +394,7 @@ describe('the header and the exit code of the doctor', () => {
 
   it.each([
     [84, '● healthy', 0],
-    [97, '▲ degraded', 1],
+    [97, '▲ 1 degraded', 1],
   ])('agree on /var at %i %%, which the gauge shows', (usedPercent, ...expected) => {
     const mounts = [{ device: '/dev/sda4', place: '/var', totalBytes: 1e11, availableBytes: 3e9, usedPercent }];
     const meters = withGauges(emptyMeters, addresses.intel, { disk: toDiskMeter(mounts) });

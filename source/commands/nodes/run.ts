@@ -5,7 +5,7 @@ import type { Failure } from '../../domain/base/failure.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { describePendingBoot } from '../../domain/cluster/history/pending-boots.ts';
 import { getCpuPercentSinceBoot } from '../../domain/cluster/nodes/cpu.ts';
-import { formatWithSubject } from '../../domain/cluster/status/problems.ts';
+import { formatWithSubject } from '../../domain/health/problems.ts';
 import { describeUnknownStorage } from '../../domain/health/storage-checks.ts';
 import { getAppName } from '../../domain/kubernetes/workload.ts';
 import { clusterStateFromSettings } from '../../program/engine.ts';

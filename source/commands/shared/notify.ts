@@ -4,8 +4,8 @@ import { describeHealthChanges, isHealthChange } from '../../domain/changes/heal
 import { reportHealthChanges } from '../../state/changes/report-changes.ts';
 import { remindOfUnansweredQuestions } from '../../state/changes/report-questions.ts';
 import { trackUserChanges, type UserChangeTrackerOptions } from '../../state/changes/user-changes.ts';
+import { isPlannedByOther } from '../../state/planned-work.ts';
 import type { ClusterStore } from '../../state/store.ts';
-import { isPlannedByOther } from '../../state/upgraders/planned-work.ts';
 import { type ProgramRunner, runLocalProgram } from '../../talosctl/child-process.ts';
 import { buildNotificationSequence } from '../../terminal/notification.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';

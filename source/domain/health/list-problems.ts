@@ -3,18 +3,12 @@ import type { Application } from '../apps/types.ts';
 import { getKubernetesName } from '../cluster/inventory/kubernetes-nodes.ts';
 import { type FindingName, getImpliedHealth, hasTrait } from '../cluster/status/finding-kinds.ts';
 import { createHealthReason, getHealthSeverity } from '../cluster/status/health.ts';
-import type {
-  ClusterProblem,
-  ProblemExcuse,
-  ProblemPart,
-  ProblemSeverity,
-  Symptom,
-} from '../cluster/status/problems.ts';
 import type { CauseWithEffects } from '../doctor/causes/causes.ts';
 import { isAwaitingResponse } from '../doctor/causes/unexplained.ts';
 import { type DoctorFinding, isPermanentFailure, listEvidence } from '../doctor/finding.ts';
 import { isFindingAbout } from '../doctor/pods/applications.ts';
 import { getAppName } from '../kubernetes/workload.ts';
+import type { ClusterProblem, ProblemExcuse, ProblemPart, ProblemSeverity, Symptom } from './problems.ts';
 import { isSelfReported, listClusterSymptoms, type SymptomSources, toProblemPart } from './symptoms.ts';
 
 export interface ProblemSources extends SymptomSources {
@@ -61,16 +55,17 @@ function findOwner(
 ): DoctorFinding | undefined {
   if (finding || origin === 'unread') return finding;
   const near = byNode.get(address) ?? [];
-  if (origin === 'data') return near.find(({ name }) => name === 'data-unavailable');
+  if (origin === 'data')
+    return near.find((one) => one.key === key) ?? near.find(({ name }) => name === 'data-unavailable');
   if (origin === 'api') return near.find(({ name }) => name === 'api-down');
   const ofEtcd = byNode.get(null)?.find((one) => toProblemPart(one, sources).subject.kind === 'etcd');
   if (address === null) return ofEtcd;
   // The key "service kubelet Failed" belongs to the finding "service:kubelet".
   const findingKey = key.split(' ', 2).join(':');
-  const exact = near.find((one) => (origin === 'etcd' ? one.name.startsWith('etcd-') : one.key === findingKey));
+  const exact = near.find((one) => (origin !== 'node' ? one.name.startsWith('etcd-') : one.key === findingKey));
   if (exact || isMutedOn(address, sources)) return exact;
   const alike = near.find(({ name }) => name === 'unknown' || hasTrait(name, 'self-reported'));
-  return alike ?? (origin === 'etcd' ? ofEtcd : undefined);
+  return alike ?? (origin !== 'node' ? ofEtcd : undefined);
 }
 
 /** With one of these, a node runs no pods, or none that can be reached. */
@@ -84,8 +79,9 @@ function isHostOf(app: Application, address: string | null, { nodes }: ProblemSo
 const explainsApp = (finding: DoctorFinding, app: Application, sources: ProblemSources): boolean =>
   isFindingAbout(finding, app) || (kindsThatStopPods.includes(finding.name) && isHostOf(app, finding.node, sources));
 
-const toAppPart = ({ key, state, reason }: Application): ProblemPart => ({
+const toAppPart = ({ key, state, reason, blame }: Application): ProblemPart => ({
   ...createHealthReason(`app ${key}`, appTroubleLabels[state], reason || null),
+  ...(blame?.isProven && { short: `${appTroubleLabels[state]} since ${blame.node} got ${blame.change.to}` }),
   subject: { kind: 'app', name: getAppName(key) },
   severity: state === 'down' ? 'unhealthy' : 'degraded',
 });
@@ -172,6 +168,9 @@ const toLinkProblem = (text: string): ClusterProblem => ({
   severity: 'unknown',
 });
 
+/** The doctor also calls unknown what the health leaves out on purpose (docs/dev/health.md, row 16). */
+const isShown = ({ finding, symptoms }: ClusterProblem): boolean => finding?.name !== 'unknown' || symptoms.length > 0;
+
 /** Lists one problem for each fault: a lost link, then the cluster's, worst first, then those of applications. */
 export function listProblems(sources: ProblemSources): readonly ClusterProblem[] {
   const chains = sources.chains.filter((chain) => listFindings(chain).length > 0);
@@ -190,7 +189,7 @@ export function listProblems(sources: ProblemSources): readonly ClusterProblem[]
   const unclaimed = listUnclaimed(symptoms.get(undefined) ?? [], !isBlind && canMuteExplain(sources), sources);
   return [
     ...(sources.linkLoss === null ? [] : [toLinkProblem(sources.linkLoss)]),
-    ...[...found, ...unclaimed].sort(compareWorstFirst),
+    ...[...found.filter(isShown), ...unclaimed].sort(compareWorstFirst),
     ...(apps.get(undefined) ?? []).filter(({ isTroubled }) => isTroubled).map((app) => toAppProblem(app, sources)),
   ];
 }

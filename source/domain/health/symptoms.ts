@@ -3,18 +3,17 @@ import { isKubernetesApiDown, noApiServerMessage } from '../cluster/nodes/api-se
 import { type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
 import { getImpliedHealth, hasTrait } from '../cluster/status/finding-kinds.ts';
 import { createHealthReason, type HealthAssessment } from '../cluster/status/health.ts';
-import type { ProblemPart, ProblemSubject, Symptom } from '../cluster/status/problems.ts';
 import { listEtcdMemberProblems } from '../doctor/etcd/etcd.ts';
 import type { DoctorFinding } from '../doctor/finding.ts';
 import { assessEtcdInDetail } from './cluster.ts';
+import type { ProblemPart, ProblemSubject, Symptom } from './problems.ts';
 
 export interface SymptomSources {
   /** By address, each with what it says about itself. */
   readonly nodes: ReadonlyMap<string, { readonly node: NodeRecord; readonly own: HealthAssessment }>;
   readonly etcd: EtcdSummary;
   readonly isCheckingApi: boolean;
-  /** These two are sentences. */
-  readonly unavailableData: readonly string[];
+  readonly unavailableData: readonly { readonly key: string; readonly message: string }[];
   readonly unreadStorage: readonly string[];
 }
 
@@ -85,28 +84,44 @@ function listOwnSymptoms(sources: SymptomSources): readonly Draft[] {
   return isCheckingApi ? [createSymptom('api', 'unknown', 'API servers: still loading')] : [];
 }
 
+/** Repeats a member's problem for a node that calls itself healthy. A status from before an election proves nothing. */
+function listMemberSymptoms(sources: SymptomSources): readonly Draft[] {
+  const { etcd, nodes } = sources;
+  if (etcd.isPending) return [];
+  const severity = assessEtcdInDetail(etcd).health === 'unknown' ? 'unknown' : 'degraded';
+  return listEtcdMemberProblems(etcd).flatMap(({ member: { id, address }, wording, reason: { key } }) => {
+    const isOutdated = etcd.members?.some((one) => one.id === id && one.isOutdated);
+    if (address === null || isOutdated || nodes.get(address)?.own.health !== 'healthy') return [];
+    return {
+      ...createSymptom('member', severity, `etcd ${wording}`),
+      key,
+      address,
+      subject: toNodeSubject(address, sources),
+    };
+  });
+}
+
 export const isSelfReported = ({ origin }: Pick<Symptom, 'origin'>): boolean =>
   origin === 'node' || origin === 'etcd' || origin === 'api';
 
 /** Lists each reason once: a finding adds a symptom unless it repeats what its subject says about itself. */
 export function listClusterSymptoms(findings: readonly DoctorFinding[], sources: SymptomSources): readonly Symptom[] {
   const own = listOwnSymptoms(sources);
-  const memberKinds = new Set<string>(listEtcdMemberProblems(sources.etcd).map(({ name }) => name));
-  const memberSeverity = assessEtcdInDetail(sources.etcd).health === 'unknown' ? 'unknown' : 'degraded';
+  const members = listEtcdMemberProblems(sources.etcd);
   const ofRules = findings.flatMap((finding): readonly Draft[] => {
     const { name, node } = finding;
     if (name === 'data-unavailable' || name === 'unknown') return [];
     const health = sources.nodes.get(node ?? '')?.own.health;
     const part = { ...toProblemPart(finding, sources), address: node };
-    if (memberKinds.has(name))
-      return health === 'healthy' ? [{ ...part, severity: memberSeverity, origin: 'member' }] : [];
+    if (members.some((one) => one.name === name && (node === null || one.member.address === node))) return [];
     const hasOwnReport = health ? health !== 'healthy' : own.length > 0;
     return hasOwnReport && hasTrait(name, 'self-reported') ? [] : [{ ...part, origin: 'rule' }];
   });
   return [
     ...own,
-    ...sources.unavailableData.map((text) => createSymptom('data', 'unhealthy', text)),
+    ...sources.unavailableData.map(({ key, message }) => ({ ...createSymptom('data', 'unhealthy', message), key })),
     ...ofRules,
+    ...listMemberSymptoms(sources),
     ...sources.unreadStorage.map((text) => createSymptom('unread', 'unknown', text)),
   ].map((one, rank) => ({ ...one, rank }));
 }

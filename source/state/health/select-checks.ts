@@ -1,5 +1,5 @@
-import { formatWithSubject } from '../../domain/cluster/status/problems.ts';
 import { formatRemedyClause } from '../../domain/doctor/finding.ts';
+import { formatWithSubject } from '../../domain/health/problems.ts';
 import { checkTalosHealth } from '../../domain/health/talos-checks.ts';
 import { createHealthCheck, type HealthCheck, healthFinding } from '../../domain/health/types.ts';
 import type { ClusterState } from '../cluster.ts';

@@ -14,8 +14,8 @@ import {
 } from '../../domain/cluster/nodes/node.ts';
 import { getMemoryPercent } from '../../domain/cluster/nodes/smoothing.ts';
 import { countServices, type Health } from '../../domain/cluster/status/health.ts';
-import type { NodeVerdict } from '../../domain/cluster/status/problems.ts';
 import { type DriftState, formatComparison, type NodeComparison } from '../../domain/drift/drift-state.ts';
+import type { NodeVerdict } from '../../domain/health/problems.ts';
 import type { NodeLabel } from '../../domain/preflight/answers.ts';
 import type { VerdictLookup } from '../../state/problems.ts';
 import { memoize } from '../../state/selectors.ts';

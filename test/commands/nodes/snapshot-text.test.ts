@@ -29,6 +29,8 @@ describe('the nodes snapshot', () => {
       m1mac  192.168.1.103  control plane  ● healthy                  running  v1.13.1  v1.34.1     b8e8fbbe  not allowed  member  Ready                         10 %  25 %  2 d
 
       intel: not ready in Kubernetes
+
+      not checked: logs, disks, pods, DNS, image pulls; run: talos-tui doctor
       ",
       }
     `);

@@ -45,12 +45,12 @@ describe('--once', () => {
     const { exitCode, stdout, stderr } = await runProgram(replaying('v1.13.3/degraded'), ['--once']);
     expect({ exitCode, stderr }).toEqual({ exitCode: 1, stderr: '' });
     expect(withoutUptime(stdout)).toMatchInlineSnapshot(`
-      "homelab · 3 nodes · Talos v1.13.1 · Kubernetes v1.34.1 · via 127.0.0.1 · etcd 2/2 + 1 learner, can lose 0, alarm NOSPACE · ▲ 1 degraded
+      "homelab · 3 nodes · Talos v1.13.1 · Kubernetes v1.34.1 · via 127.0.0.1 · etcd 2/2 + 1 learner, can lose 0, alarm NOSPACE · ▲ 3 degraded
 
-      NODE   ADDRESS        ROLE           HEALTH            STAGE    TALOS    KUBERNETES  IMAGE     SERVICES  ETCD            K8S              CPU SINCE BOOT   MEM
-      ryzen  192.168.1.101  control plane  ▲ kubelet failed  running  v1.13.1  v1.34.1     b8e8fbbe     10/11  leader          Ready                       6 %  34 %
-      intel  192.168.1.102  control plane  ● healthy         running  v1.13.1  v1.34.1     613e1592     11/11  member NOSPACE  Ready, cordoned            11 %  35 %
-      m1mac  192.168.1.103  control plane  ● healthy         running  v1.13.1  v1.34.1     ce4c9805     11/11  learner         Ready                      16 %  37 %
+      NODE   ADDRESS        ROLE           HEALTH                STAGE    TALOS    KUBERNETES  IMAGE     SERVICES  ETCD            K8S              CPU SINCE BOOT   MEM
+      ryzen  192.168.1.101  control plane  ▲ kubelet failed      running  v1.13.1  v1.34.1     b8e8fbbe     10/11  leader          Ready                       6 %  34 %
+      intel  192.168.1.102  control plane  ▲ etcd alarm NOSPACE  running  v1.13.1  v1.34.1     613e1592     11/11  member NOSPACE  Ready, cordoned            11 %  35 %
+      m1mac  192.168.1.103  control plane  ▲ etcd is a learner   running  v1.13.1  v1.34.1     ce4c9805     11/11  learner         Ready                      16 %  37 %
 
       etcd alarm NOSPACE on intel
       etcd member m1mac is a learner
@@ -60,6 +60,8 @@ describe('--once', () => {
       ○ the state of the storage is unknown: the Kubernetes API at 127.0.0.1:6443 refused the connection
 
       The node list may be incomplete: Talos discovery lists no workers, and the Kubernetes nodes cannot be read.
+
+      not checked: logs, disks, pods, DNS, image pulls; run: talos-tui doctor
 
       notice: Talos v1.13.1
       notice: Kubernetes v1.34.1

@@ -98,6 +98,7 @@ describe.each(versions)('--json on the recordings of $talosctl', (version) => {
       reasons: [],
       // The recordings have no Kubernetes API.
       incomplete: 'Talos discovery lists no workers, and the Kubernetes nodes cannot be read',
+      notChecked: ['logs', 'disks', 'pods', 'DNS', 'image pulls'],
       releases: [
         expect.objectContaining({ product: 'Talos', version: talosVersion, isAtLeast: true }),
         expect.objectContaining({ product: 'Kubernetes', version: kubernetesVersion, isAtLeast: true }),
@@ -176,11 +177,11 @@ describe.each(versions)('--json on the recordings of $talosctl', (version) => {
     });
     expect(intel).toMatchObject({
       // A cordon alone is no illness, and the alarm is the cluster's.
-      health: 'healthy',
+      health: 'degraded',
       kubernetes: { name: 'intel', ready: true, cordoned: true },
       etcd: { leader: false, learner: false, alarms: ['NOSPACE'] },
     });
-    expect(m1mac).toMatchObject({ health: 'healthy', etcd: { leader: false, learner: true, alarms: [] } });
+    expect(m1mac).toMatchObject({ health: 'degraded', etcd: { leader: false, learner: true, alarms: [] } });
     expect(snapshot.errors).toEqual([]);
   });
 
@@ -228,7 +229,7 @@ describe.each(versions)('--json on the recordings of $talosctl', (version) => {
       etcd: { members: 3, healthy: 0, learners: 0, quorum: 2, tolerates: 0, leader: null },
     });
     expect(snapshot.cluster.reasons).toContain('etcd has no quorum');
-    expect(nodeAt(snapshot, '192.168.1.101')).toMatchObject({ health: 'healthy', etcd: { leader: null } });
+    expect(nodeAt(snapshot, '192.168.1.101')).toMatchObject({ health: 'degraded', etcd: { leader: null } });
     expect(snapshot.errors.map(({ kind, node }) => `${kind} ${node}`)).toEqual([
       'no-route 192.168.1.102',
       'no-route 192.168.1.103',

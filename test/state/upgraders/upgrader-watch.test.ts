@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import type { PastChange } from '../../../source/domain/cluster/history/history.ts';
 import { selectFindings } from '../../../source/state/findings.ts';
+import { isPlannedByOther } from '../../../source/state/planned-work.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
-import { isPlannedByOther } from '../../../source/state/upgraders/planned-work.ts';
 import { createUpgraderWatch } from '../../../source/state/upgraders/upgrader-watch.ts';
 import { describeOnlyPlannedOutages, listPlannedOutages } from '../../../source/ui/overview/planned-outage.ts';
 import { appKey, appPod } from '../../helpers/apps.ts';

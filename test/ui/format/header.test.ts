@@ -104,7 +104,7 @@ describe('the header', () => {
       alarms: [{ memberId: memberId('intel'), alarm: 'NOSPACE' }],
     };
     const alarm = clusterOf([homelabNode('ryzen'), homelabNode('intel', { etcdStatus }), homelabNode('m1mac')]);
-    expect(parts(alarm).slice(-2)).toEqual(['etcd 3/3, can lose 1, alarm NOSPACE', '▲ degraded']);
+    expect(parts(alarm).slice(-2)).toEqual(['etcd 3/3, can lose 1, alarm NOSPACE', '▲ 1 degraded']);
   });
 
   it('stays the same object while its text is unchanged', () => {

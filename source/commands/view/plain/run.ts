@@ -1,6 +1,6 @@
 import { getLastValue } from '../../../domain/base/loaded.ts';
 import { describePendingBoot } from '../../../domain/cluster/history/pending-boots.ts';
-import { formatWithSubject } from '../../../domain/cluster/status/problems.ts';
+import { formatWithSubject } from '../../../domain/health/problems.ts';
 import { getStorageReadProblem } from '../../../domain/storage/blockers.ts';
 import type { ClusterSetup } from '../../../program/cluster-setup.ts';
 import { type Engine, startEngine } from '../../../program/engine.ts';

@@ -1,5 +1,5 @@
-import type { DoctorFinding, Remedy } from '../../doctor/finding.ts';
-import { getWorstHealth, type Health, type HealthReason, type HealthVerdict } from './health.ts';
+import { getWorstHealth, type Health, type HealthReason, type HealthVerdict } from '../cluster/status/health.ts';
+import type { DoctorFinding, Remedy } from '../doctor/finding.ts';
 
 export type ProblemSubject =
   | { readonly kind: 'node'; readonly address: string; readonly name: string }

@@ -1,9 +1,9 @@
-import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
-import { findAbsentSoleControlPlane, isOnlyMissingControlPlane } from '../../domain/cluster/status/planned-outage.ts';
-import type { WorkedNode } from '../../domain/upgraders/outside-upgrade.ts';
-import type { ClusterState } from '../cluster.ts';
-import { selectFindings } from '../findings.ts';
-import { memoize, selectNodes, selectOwnVerdict } from '../selectors.ts';
+import type { NodeRecord } from '../domain/cluster/nodes/node.ts';
+import { findAbsentSoleControlPlane, isOnlyMissingControlPlane } from '../domain/cluster/status/planned-outage.ts';
+import type { WorkedNode } from '../domain/upgraders/outside-upgrade.ts';
+import type { ClusterState } from './cluster.ts';
+import { selectFindings } from './findings.ts';
+import { memoize, selectNodes, selectOwnVerdict } from './selectors.ts';
 
 /** The nodes that somebody else works on, or that still start after it. One with a real problem is left out. */
 export const selectPlannedWork = memoize(

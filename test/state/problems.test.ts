@@ -1,0 +1,166 @@
+import { describe, expect, it } from 'vitest';
+import { buildNodesTableOutput } from '../../source/commands/nodes/run.ts';
+import type { Application } from '../../source/domain/apps/types.ts';
+import { loadingState } from '../../source/domain/base/loaded.ts';
+import type { NodeRecord } from '../../source/domain/cluster/nodes/node.ts';
+import { completeFinding, type FindingDraft } from '../../source/domain/doctor/finding.ts';
+import { listProblems, type ProblemSources } from '../../source/domain/health/list-problems.ts';
+import {
+  selectClusterVerdict,
+  selectNodeVerdict,
+  selectProblems,
+  toProblemSources,
+} from '../../source/state/problems.ts';
+import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
+import { addresses } from '../helpers/doctor.ts';
+import { ago } from '../helpers/doctor-findings.ts';
+import { etcdStatusOf, failingContact, homelabMembers, homelabNode, ok, readAt } from '../helpers/nodes.ts';
+
+const { intel, ryzen } = addresses;
+const withIntel = (node: NodeRecord) => clusterOf(homelabNodes.map((one) => (one.address === intel ? node : one)));
+const noStatus = { status: 'failed', at: readAt, error: { kind: 'refused', message: 'refused', hint: null } } as const;
+const failed = (id: string) =>
+  ({ id, state: 'Failed', health: '?', message: 'exit code 1', changedAt: ago(60) }) as const;
+
+const healthy = clusterOf(homelabNodes);
+const silent = withIntel({ ...homelabNode('intel', { etcdStatus: noStatus }), contact: failingContact(3) });
+const crashed = withIntel(homelabNode('intel', { services: [failed('kubelet')] }));
+const full = withIntel(homelabNode('intel', { memory: { usedBytes: 99e8, totalBytes: 1e10 } }));
+const learning = withIntel(homelabNode('intel', { etcdStatus: { ...etcdStatusOf('intel'), learner: true } }));
+
+const list = (state = healthy, more: Partial<ProblemSources> = {}) =>
+  listProblems({ ...toProblemSources({ ...state }), ...more });
+const finding = (name: FindingDraft['name'], more: Partial<FindingDraft> = {}) =>
+  completeFinding({ name, text: name, next: '', ...more });
+const chainOf = (...args: Parameters<typeof finding>) => ({ cause: finding(...args), follows: [] });
+const app = (name: string, node: string, more: Partial<Application> = {}) =>
+  ({
+    key: `Deployment apps/${name}`,
+    node,
+    state: 'down',
+    since: 5,
+    reason: 'no pod',
+    isTroubled: true,
+    pods: [],
+    ...more,
+  }) as Application;
+
+describe('one fault is one problem', () => {
+  it('finds none in a healthy cluster, and knows nothing of an unlisted node', () => {
+    expect(selectProblems(healthy)).toEqual([]);
+    expect([intel, 'other'].map((one) => selectNodeVerdict(healthy, one).health)).toEqual(['healthy', 'unknown']);
+  });
+
+  it('puts the etcd member and the applications under their silent node', () => {
+    const apps = [app('db', 'intel', { isTroubled: false }), app('web', 'intel', { state: 'short' })];
+    expect(list(silent, { apps })).toMatchObject([
+      {
+        subject: { kind: 'node', address: intel, name: 'intel' },
+        severity: 'unhealthy',
+        excuse: null,
+        remedy: { next: expect.any(String) },
+        effects: [{ severity: 'unhealthy', text: 'down: no pod' }, { severity: 'degraded' }],
+        symptoms: [{ origin: 'etcd' }, { origin: 'node' }],
+        takesDown: { apps: ['apps/db'], data: [] },
+      },
+    ]);
+  });
+
+  it('lists other applications apart, once they are in trouble', () => {
+    const apps = [app('db', 'ryzen'), app('new', 'ryzen', { isTroubled: false })];
+    expect(list(silent, { apps }).slice(1)).toMatchObject([
+      { since: 5, takesDown: { apps: ['apps/db'] }, excuse: null },
+    ]);
+    expect(list(full, { apps: [app('db', 'intel')] })).toHaveLength(2);
+  });
+
+  it('keeps two failed services apart', () => {
+    const state = withIntel(homelabNode('intel', { services: [failed('ext-a'), failed('ext-b')] }));
+    expect(list(state).map(({ symptoms }) => symptoms.map(({ short }) => short))).toEqual([
+      ['ext-a failed'],
+      ['ext-b failed'],
+    ]);
+  });
+
+  it('gives each volume its own data, with the link first and then the worst', () => {
+    const unavailableData = ['a', 'b'].map((key) => ({ key, message: `${key} is faulted` }));
+    const chains = [
+      chainOf('storage'),
+      ...unavailableData.map(({ key }) => chainOf('data-unavailable', { key })),
+      chainOf('cordon'),
+    ];
+    expect(
+      list(healthy, { chains, unavailableData, unreadStorage: ['?'], linkLoss: 'link lost' }).map((one) => [
+        one.key,
+        one.excuse,
+        ...one.takesDown.data,
+      ]),
+    ).toEqual([
+      ['link', null],
+      ['a', null, 'a is faulted'],
+      ['b', null, 'b is faulted'],
+      ['storage', null],
+      ['unread status', null],
+    ]);
+  });
+
+  it('keeps its identity while only the load changes', () => {
+    const nodes = {
+      ...crashed.nodes,
+      byId: { ...crashed.nodes.byId, [ryzen]: { ...homelabNode('ryzen'), cpuPercent: 77 } },
+    };
+    expect(selectProblems({ ...crashed })).toBe(selectProblems({ ...crashed, nodes }));
+  });
+});
+
+describe('excuses', () => {
+  const planned = new Set([intel]);
+  const hidden = { chains: [], muted: [finding('service', { node: intel })] };
+  const loading = clusterOf([
+    homelabNode('ryzen', { services: loadingState }),
+    homelabNode('intel', { services: [failed('kubelet')] }),
+    homelabNode('m1mac'),
+  ]);
+  it.each([
+    ['a planned absence', silent, { planned }, 'planned'],
+    ['work on another node', silent, { planned: new Set([ryzen]) }, null],
+    ['a crash during planned work', crashed, { planned }, null],
+    ['full memory during planned work', full, { planned }, null],
+    [
+      'an application on a planned node',
+      healthy,
+      { planned: new Set([null, intel]), apps: [app('db', 'intel')] },
+      'planned',
+    ],
+    ['an outside upgrade', silent, { chains: [], planned }, 'planned'],
+    ['a symptom without a finding', crashed, { chains: [] }, 'unconfirmed'],
+    ['a mute', crashed, hidden, 'muted'],
+    ['a start beside a mute', crashed, { ...hidden, starting: planned }, 'starting'],
+    ['a mute while the API servers load', crashed, { ...hidden, isCheckingApi: true }, 'unconfirmed'],
+    ['a mute while a node loads', loading, hidden, 'unconfirmed'],
+  ])('%s', (_, state, more, excuse) => {
+    expect(list(state, more)[0]?.excuse).toBe(excuse);
+  });
+
+  it('leaves a muted problem in its row only', () => {
+    const state = { ...crashed, muted: ['service'] };
+    expect([selectNodeVerdict(state, intel).health, selectClusterVerdict(state).health]).toEqual([
+      'degraded',
+      'healthy',
+    ]);
+  });
+});
+
+describe('an etcd member', () => {
+  it('degrades its node, and is named once for the cluster', () => {
+    expect(selectNodeVerdict(learning, intel)).toMatchObject({ health: 'degraded', reasons: ['etcd is a learner'] });
+    expect(selectClusterVerdict(learning).reasons).toEqual(['etcd member intel is a learner']);
+    expect(selectProblems(learning)).toHaveLength(1);
+  });
+
+  it('is not shown as one after its removal', () => {
+    const etcdMembers = ok(homelabMembers.filter(({ hostname }) => hostname !== 'intel'));
+    const { text } = buildNodesTableOutput({ ...healthy, etcdMembers }, readAt);
+    expect([/^intel .* member /m.test(text), /^m1mac .* member /m.test(text)]).toEqual([false, true]);
+  });
+});
