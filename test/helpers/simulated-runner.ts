@@ -59,19 +59,22 @@ export interface SimulatedRunnerOptions {
   /** What it saves is on the disk; else it is nowhere. */
   readonly writesFiles?: boolean;
   readonly kubeconfig?: () => string;
+  /** Replaces the runner's own record of what has happened, e.g. with that of a practice folder. */
+  readonly readActions?: () => readonly RecordedAction[];
 }
 
 /** The practice cluster in this process, on whatever clock the test has: made for fake timers. */
 export function simulatedRunner(
   changes: Partial<Scenario> = {},
-  { cutAfter = () => null, writesFiles = false, kubeconfig = () => 'kind: Config\n' }: SimulatedRunnerOptions = {},
+  { cutAfter = () => null, writesFiles = false, kubeconfig = () => 'kind: Config\n', readActions }: SimulatedRunnerOptions = {},
 ): SimulatedRunner {
   const scenario = { ...createHomelabScenario(Date.now()), ...changes };
   let actions: readonly RecordedAction[] = [];
   const calls: SimulatedRunner['calls'] = [];
 
   const stopping = new AbortController();
-  const readActionLog = () => ({ actions, now: Date.now() });
+  const getActions = readActions ?? (() => actions);
+  const readActionLog = () => ({ actions: getActions(), now: Date.now() });
   const record = (action: RecordedAction): void => {
     actions = [...actions, action];
   };
@@ -149,7 +152,7 @@ export function simulatedRunner(
       await pause(latencyMs, signal);
       const exitCode = await executeTalosctl(argv, {
         scenario,
-        readActionLog: createActionObserver(() => actions, Date.now),
+        readActionLog: createActionObserver(getActions, Date.now),
         hasTalosconfig: () => true,
         talosconfigOf: () => 'talosconfig',
         kubeconfig,
@@ -187,12 +190,12 @@ export function simulatedRunner(
     clear: (clear = 'all', node = null) => {
       actions = [...actions, { at: Date.now(), clear, node }];
     },
-    world: () => getWorldAt(scenario, actions, Date.now()),
+    world: () => getWorldAt(scenario, getActions(), Date.now()),
     supervise(argv, input, onStderr, killed) {
       const signal = killed ? AbortSignal.any([killed, stopping.signal]) : stopping.signal;
       return executeTalosctl(argv, {
         scenario,
-        readActionLog: createActionObserver(() => actions, Date.now),
+        readActionLog: createActionObserver(getActions, Date.now),
         hasTalosconfig: () => true,
         talosconfigOf: () => 'talosconfig',
         kubeconfig,

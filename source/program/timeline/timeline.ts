@@ -5,12 +5,12 @@ import { readBootHistory } from '../../state/timeline/read-boots.ts';
 import { createTimelineRecorder, type TimelineRecorder } from '../../state/timeline/recorder.ts';
 import type { ClusterSetup } from '../cluster-setup.ts';
 import type { Engine } from '../engine.ts';
-import { readChangeHistory } from '../history.ts';
+import { readChangeHistory, type StateSetup } from '../history.ts';
 
 /** The recorder stops when the engine does. */
 export function openTimeline(
   { store: cluster, client, feed, beforeStop }: Engine,
-  setup: ClusterSetup,
+  setup: StateSetup,
 ): TimelineRecorder {
   const recorder = createTimelineRecorder({
     cluster,

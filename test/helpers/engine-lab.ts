@@ -1,0 +1,71 @@
+import { readFileSync } from 'node:fs';
+import type { Duplex } from 'node:stream';
+import { onTestFinished, vi } from 'vitest';
+import { resolveSettings } from '../../source/config/resolve.ts';
+import type { ClusterSetup } from '../../source/program/cluster-setup.ts';
+import { startEngine } from '../../source/program/engine.ts';
+import { createLocalTransport } from '../../source/program/transport.ts';
+import { startKubernetesApi } from '../../source/simulator/kubernetes/kubernetes-api.ts';
+import { createPracticeCluster, type Scenario } from '../../source/simulator/practice/practice.ts';
+import {
+  createActionReader,
+  getPracticePaths,
+  readScenario,
+} from '../../source/simulator/practice/practice-folder.ts';
+import { simulatedRunner } from './simulated-runner.ts';
+import { Clock } from './simulation/clock.ts';
+import { Network } from './simulation/network.ts';
+import { createProcess } from './simulation/process.ts';
+// The engine loads these when it needs them, which would take real time.
+import '../../source/kubernetes/apps/app-source.ts';
+import '../../source/kubernetes/cluster/read-kubernetes.ts';
+import '../../source/kubernetes/cluster/read-upgraders.ts';
+import '../../source/kubernetes/probes/readyz.ts';
+
+/** The live view's engine on a practice cluster with its Kubernetes API: in memory, in simulated time, without a screen. */
+export async function openEngineLab(scenario: Partial<Scenario>) {
+  const clock = new Clock(Date.UTC(2026, 11, 21, 12), () => {});
+  const network = new Network();
+  vi.spyOn(Math, 'random').mockReturnValue(0.5);
+  // The practice cluster paces its watches by CPU time. This makes it ten seconds.
+  vi.spyOn(process, 'cpuUsage').mockReturnValue({ user: 100_000, system: 0 });
+  const practice = createPracticeCluster({ scenario: { hasVaryingLoad: false, pace: 0.1, ...scenario } });
+  const { directory } = practice;
+  const api = await startKubernetesApi(directory);
+  const settings = await resolveSettings({
+    environment: {},
+    workingDirectory: directory,
+    homeDirectory: directory,
+    flags: { talosconfig: practice.talosconfigPath },
+    practice: true,
+  });
+  const runner = simulatedRunner(readScenario(directory), {
+    kubeconfig: () => readFileSync(getPracticePaths(directory).kubeconfig, 'utf8'),
+    readActions: createActionReader(directory),
+  });
+  const owner = createProcess(clock, { pid: 1, file: 'test', args: [], cwd: directory, env: {}, descriptors: [] });
+  const { connect } = network.createModules(owner).net as { connect(port: number): Duplex };
+  const setup = {
+    settings,
+    stateFolder: directory,
+    transport: {
+      ...createLocalTransport(settings, { file: 'talosctl', leadingArguments: [], environment: {} }),
+      open: (_) => runner,
+      dial: (to) => connect(Number(to.split(':').at(-1))),
+      isPractice: true,
+    },
+    settleAgain: async () => settings,
+    beforeKubernetes: async () => {},
+  } satisfies Partial<ClusterSetup>;
+  const engine = startEngine({ ...setup, keepUpdated: true, showsHealth: true });
+  onTestFinished(async () => {
+    await clock.wait(engine.stop());
+    api.stop();
+    network.stop();
+    practice.remove();
+    clock.stop();
+    vi.restoreAllMocks();
+  });
+  const pass = (ms: number) => clock.wait(new Promise((resolve) => setTimeout(resolve, ms)));
+  return { engine, setup, practice, pass };
+}
