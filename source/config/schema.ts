@@ -249,7 +249,7 @@ const notifySchema = z.strictObject({
   health: z
     .boolean()
     .default(true)
-    .describe('Notify when the health of a node or of etcd has changed for more than a few seconds.'),
+    .describe('Notify when a problem has lasted for more than a few seconds, and when it is over.'),
   questions: z.boolean().default(true).describe('Notify when an upgrade or another run waits for your answer.'),
   pause: buildSecondsSchema(0, secondsPerDay, 60, 'Minimum seconds between health notifications.'),
 });

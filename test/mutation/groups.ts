@@ -26,6 +26,7 @@ export const mutationGroups = [
       'domain/run/recheck/etcd',
     ],
   ),
+  group('news', ['domain/changes/news'], ['domain/changes/news']),
   group(
     'Lease',
     ['domain/run/machine/lease', 'state/change-gate', 'state/run/lease-keeper'],

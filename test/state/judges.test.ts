@@ -32,7 +32,7 @@ import {
 } from '../../source/state/doctor/select-diagnosis.ts';
 import { selectFindings, selectLiveProblems } from '../../source/state/findings.ts';
 import { listOtherProblemChecks, selectTalosChecks } from '../../source/state/health/select-checks.ts';
-import { selectClusterVerdict } from '../../source/state/problems.ts';
+import { selectClusterVerdict, selectProblems } from '../../source/state/problems.ts';
 import { getMemberCondition } from '../../source/state/run/handlers/etcd-members.ts';
 import { selectEtcd, selectNodes } from '../../source/state/selectors.ts';
 import { headerTexts } from '../../source/ui/format/header.ts';
@@ -427,14 +427,13 @@ it.each(faults.flatMap((fault) => (fault.kind ? [[fault.kind, fault] as const] :
       expect(plans(now, 'intel').upgrade.map(({ status }) => status)).not.toContain('blocked');
     if (fault.getDetail || fault.insecureResponse) return;
     const { cluster } = now;
-    const causes = selectLiveProblems(cluster).map(({ cause }) => cause);
     const moment = {
       at: readAt,
       nodes: selectNodes(cluster.nodes),
       etcd: selectEtcd(cluster),
       members: null,
       problem: null,
-      causes,
+      problems: selectProblems(cluster),
     };
     expect(trackProblemPeriods(null, moment).watching.open.size, 'timeline').toBeGreaterThan(0);
   },

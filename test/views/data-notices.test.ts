@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import { buildNodesJsonOutput, buildNodesTableOutput } from '../../source/commands/nodes/run.ts';
-import { dataAvailabilityLines } from '../../source/commands/view/plain/run.ts';
 import { buildReportText } from '../../source/commands/views/run.ts';
 import { loadingState, withError } from '../../source/domain/base/loaded.ts';
 import type { NodeRecord } from '../../source/domain/cluster/nodes/node.ts';
@@ -145,13 +144,5 @@ describe('the live view and snapshots', () => {
     expect(storageIn(withStorage(unreadable))).toEqual([{ ...unreadable, damages: null }]);
     expect(storageIn({ ...cluster, storage: ok([]) })).toEqual([]);
     expect(storageIn(clusterOf(homelabNodes))).toBeNull();
-  });
-
-  it('print a line per change, but do not report an unreadable system as recovered', () => {
-    const well = withStorage(longhornWith());
-    expect(dataAvailabilityLines(well, cluster)).toEqual([faulted.message]);
-    expect(dataAvailabilityLines(cluster, cluster)).toEqual([]);
-    expect(dataAvailabilityLines(cluster, well)).toEqual(['media/photos: no longer unavailable']);
-    expect(dataAvailabilityLines(cluster, withStorage(unreadable))).toEqual([]);
   });
 });

@@ -1,15 +1,14 @@
 import type { NotifySettings } from '../../config/settings.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
-import { describeHealthChanges, isHealthChange } from '../../domain/changes/health-observations.ts';
-import { reportHealthChanges } from '../../state/changes/report-changes.ts';
+import { reportNews } from '../../state/changes/report-news.ts';
 import { remindOfUnansweredQuestions } from '../../state/changes/report-questions.ts';
 import { trackUserChanges, type UserChangeTrackerOptions } from '../../state/changes/user-changes.ts';
-import { isPlannedByOther } from '../../state/planned-work.ts';
 import type { ClusterStore } from '../../state/store.ts';
 import { type ProgramRunner, runLocalProgram } from '../../talosctl/child-process.ts';
 import { buildNotificationSequence } from '../../terminal/notification.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { truncate } from '../../text/width.ts';
+import { describeNews } from '../../views/news.ts';
 
 export interface NotifierOptions {
   readonly settings: Pick<NotifySettings, 'bell' | 'desktop' | 'command'>;
@@ -72,6 +71,7 @@ export const userIdleTimeoutMs = 15_000;
 const minHealthChangeAgeMs = 15_000;
 /** Changes are batched, because nodes that go down together are noticed within seconds of each other. */
 const healthBatchWindowMs = 5000;
+const maxFirstReadMs = 60_000;
 
 /** Sends notifications while the user is away, until the program ends. */
 export function startNotifying(options: StartNotifyingOptions, shutdown: Shutdown): void {
@@ -99,19 +99,20 @@ export function startNotifying(options: StartNotifyingOptions, shutdown: Shutdow
     );
   if (settings.health) {
     const own = trackUserChanges({ run, actions, now: Date.now });
-    const stopChanges = reportHealthChanges({
+    const stopChanges = reportNews({
       cluster,
       steadyMs: minHealthChangeAgeMs,
       gatherMs: healthBatchWindowMs,
       pauseMs: settings.pause,
-      shouldReportNew: false,
-      decideReport: (key, change) => {
-        if (!isHealthChange(change)) return 'drop';
-        if (isPlannedByOther(cluster.getState(), key)) return 'wait';
+      firstReadMs: maxFirstReadMs,
+      decideReport: ({ problem: { subject, takesDown } }) => {
+        const address = subject.kind === 'node' ? subject.address : null;
+        // No work of the user's is meant to make data unavailable.
+        const decision = takesDown.data.length > 0 ? null : own.decideReport(address);
         // A user who is typing already sees the change on the screen.
-        return own.decideReport(key) ?? (getIdleMs() < userIdleTimeoutMs ? 'drop' : 'tell');
+        return decision ?? (getIdleMs() < userIdleTimeoutMs ? 'drop' : 'tell');
       },
-      notify: (changes) => notifyAboutCluster(describeHealthChanges(changes)),
+      notify: (news, problems) => notifyAboutCluster(describeNews(news, problems)),
     });
     stops.push(own.stop, stopChanges);
   }

@@ -1,11 +1,13 @@
 import { appTroubleLabels } from '../apps/summary.ts';
 import type { Application } from '../apps/types.ts';
+import { getLastList } from '../base/loaded.ts';
 import { getKubernetesName } from '../cluster/inventory/kubernetes-nodes.ts';
 import { type FindingName, getImpliedHealth, hasTrait } from '../cluster/status/finding-kinds.ts';
 import { createHealthReason, getHealthSeverity } from '../cluster/status/health.ts';
 import type { CauseWithEffects } from '../doctor/causes/causes.ts';
 import { isAwaitingResponse } from '../doctor/causes/unexplained.ts';
 import { type DoctorFinding, isPermanentFailure, listEvidence } from '../doctor/finding.ts';
+import { isGoingDown } from '../doctor/machine/machine.ts';
 import { isFindingAbout } from '../doctor/pods/applications.ts';
 import { getAppName } from '../kubernetes/workload.ts';
 import type { ClusterProblem, ProblemExcuse, ProblemPart, ProblemSeverity, Symptom } from './problems.ts';
@@ -161,6 +163,22 @@ const toAppProblem = (app: Application, sources: ProblemSources): ClusterProblem
   excuse: [...sources.planned].some((address) => isHostOf(app, address, sources)) ? 'planned' : null,
 });
 
+/** A machine that boots or goes down has no working kubelet, long before Kubernetes calls it NotReady. */
+function stopsPodsOf({ symptoms }: ClusterProblem, app: Application, sources: ProblemSources): boolean {
+  const address = symptoms.find((one) => one.origin === 'node' && isHostOf(app, one.address, sources))?.address;
+  const node = sources.nodes.get(address ?? '')?.node;
+  if (!node) return false;
+  return (
+    isGoingDown(node) || !getLastList(node.facts.services).some(({ id, health }) => id === 'kubelet' && health === 'OK')
+  );
+}
+
+const withAppEffects = (problem: ClusterProblem, apps: readonly Application[] = []): ClusterProblem => ({
+  ...problem,
+  effects: [...problem.effects, ...apps.map(toAppPart)],
+  takesDown: { ...problem.takesDown, apps: [...problem.takesDown.apps, ...listDownApps(apps)] },
+});
+
 const toLinkProblem = (text: string): ClusterProblem => ({
   ...noDetails,
   ...createHealthReason('link', text),
@@ -187,9 +205,13 @@ export function listProblems(sources: ProblemSources): readonly ClusterProblem[]
     return toProblem(chain, collect(symptoms), collect(apps), isBlind, sources);
   });
   const unclaimed = listUnclaimed(symptoms.get(undefined) ?? [], !isBlind && canMuteExplain(sources), sources);
+  const ofCluster = [...found.filter(isShown), ...unclaimed].sort(compareWorstFirst);
+  const otherApps = Map.groupBy(apps.get(undefined) ?? [], (app) =>
+    ofCluster.find((one) => stopsPodsOf(one, app, sources)),
+  );
   return [
     ...(sources.linkLoss === null ? [] : [toLinkProblem(sources.linkLoss)]),
-    ...[...found.filter(isShown), ...unclaimed].sort(compareWorstFirst),
-    ...(apps.get(undefined) ?? []).filter(({ isTroubled }) => isTroubled).map((app) => toAppProblem(app, sources)),
+    ...ofCluster.map((one) => withAppEffects(one, otherApps.get(one))),
+    ...(otherApps.get(undefined) ?? []).filter(({ isTroubled }) => isTroubled).map((app) => toAppProblem(app, sources)),
   ];
 }

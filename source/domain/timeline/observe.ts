@@ -7,8 +7,9 @@ import { getKubernetesName } from '../cluster/inventory/kubernetes-nodes.ts';
 import { getBootMarker, isUnresponsive, type NodeRecord } from '../cluster/nodes/node.ts';
 import { findLeaderAddress, getKubernetesVersion, getTalosVersion } from '../cluster/nodes/node-facts.ts';
 import type { FindingName } from '../cluster/status/finding-kinds.ts';
-import { assessNodeInDetail, formatLastEvent, hasServiceFailed } from '../cluster/status/health.ts';
+import { formatLastEvent, hasServiceFailed } from '../cluster/status/health.ts';
 import { getBootTime, maxBootDurationMs } from '../cluster/status/transitions.ts';
+import type { ClusterProblem } from '../health/problems.ts';
 import { getAppName } from '../kubernetes/workload.ts';
 import { filterByKind, groupByMachine, type NoteOfKind, type TimelineNote, toMachineSnapshot } from './notes.ts';
 
@@ -20,8 +21,9 @@ export interface TimelineObservation {
   readonly members: readonly EtcdMember[] | null;
   /** Set only if nothing at all can be read, and gives the reason. */
   readonly problem: Failure | null;
-  /** The root causes among the problems in the live view. */
-  readonly causes?: readonly RootCause[];
+  readonly problems: readonly ClusterProblem[];
+  /** These are known only while the doctor's page is open, so neither their start nor their end is seen. */
+  readonly doctorOnly?: readonly RootCause[];
   /** Those in trouble, or null while they are not seen. */
   readonly apps?: readonly Application[] | null;
 }
@@ -104,8 +106,6 @@ const excludedFindingNames: readonly FindingName[] = [
   'unknown',
   'unexplained',
   'not-responding',
-  'stuck',
-  'etcd-member',
   'etcd-quorum',
 ];
 
@@ -117,6 +117,11 @@ const findProblemConditions = (
   causes
     .filter(({ name }) => !excludedFindingNames.includes(name))
     .filter(({ key, node }) => !noted.some((one) => one.machine?.address === node && key === `service:${one.subject}`))
+    .filter(
+      ({ name, node }) =>
+        name !== 'etcd-member' ||
+        !noted.some((one) => one.what === 'member' && (node === null || one.machine?.address === node)),
+    )
     .map(({ key, node, text }) => {
       const record = nodes.find(({ address }) => address === node);
       return { machine: record ? toMachineSnapshot(record) : null, what: 'problem', subject: key, reason: text };
@@ -125,11 +130,18 @@ const findProblemConditions = (
 /** This topic records that the machine has been healthy during its current boot. */
 const getHealthyTopic = (node: NodeRecord): string => `healthy ${node.address} ${getBootMarker(node)}`;
 
+const listCauses = ({ problems, doctorOnly = [] }: TimelineObservation): readonly RootCause[] =>
+  problems.flatMap((problem) =>
+    [problem, ...problem.effects]
+      .flatMap(({ finding }) => finding ?? [])
+      .filter(({ key, node }) => !doctorOnly.some((one) => one.key === key && one.node === node))
+      .slice(0, 1),
+  );
+
 /** Adds NotReady as a cause if the node was already healthy in this boot. The doctor would ignore it soon after a boot. */
-function withNotReadyCauses(
-  { nodes, causes = [] }: TimelineObservation,
-  known: ReadonlySet<string>,
-): readonly RootCause[] {
+function withNotReadyCauses(observation: TimelineObservation, known: ReadonlySet<string>): readonly RootCause[] {
+  const { nodes } = observation;
+  const causes = listCauses(observation);
   const unreadyAgain = nodes
     .filter((node) => known.has(getHealthyTopic(node)) && getLastValue(node.facts.kubernetes)?.ready === false)
     .filter(({ facts }) => getLastValue(facts.machineStatus)?.stage === 'running')
@@ -156,7 +168,7 @@ function findClusterConditions(
   return [
     ...nodeConditions,
     ...members,
-    ...findProblemConditions(causes, nodes, nodeConditions),
+    ...findProblemConditions(causes, nodes, [...nodeConditions, ...members]),
     ...(etcd.quorum?.held === false ? [quorum] : []),
   ];
 }
@@ -192,8 +204,10 @@ export function trackProblemPeriods(
     .filter((node) => observation.problem === null && !isResponding(node) && !isUnresponsive(node))
     .flatMap(({ address }) => [`contact ${address}`, `services ${address}`])
     .filter((topic) => before?.known.has(topic));
+  const symptoms = observation.problems.flatMap((one) => one.symptoms);
+  const troubled = new Set(symptoms.flatMap(({ origin, address }) => (origin === 'node' ? address : [])));
   const healthy = observation.nodes
-    .filter((node) => before?.known.has(getHealthyTopic(node)) || assessNodeInDetail(node).health === 'healthy')
+    .filter((node) => before?.known.has(getHealthyTopic(node)) || !troubled.has(node.address))
     .map(getHealthyTopic);
   const conditions = [
     ...findClusterConditions(observation, withNotReadyCauses(observation, new Set(healthy))),

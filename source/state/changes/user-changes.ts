@@ -4,7 +4,7 @@ import { isDownAfterTask } from '../../domain/run/kinds.ts';
 import { getCurrentStep } from '../../domain/run/machine/transitions.ts';
 import type { DataSource } from '../data-source.ts';
 import type { RunView } from '../run/run-view.ts';
-import type { ReportDecision } from './report-changes.ts';
+import type { ReportDecision } from './report-news.ts';
 
 export interface UserChangeTrackerOptions {
   /** Null if runs are not available. */
@@ -40,7 +40,7 @@ function listActionOperations(state: ActionState | null): readonly NodeOperation
 
 /**
  * Tracks the changes that the user caused here, such as reboots, upgrades and service restarts. The returned function
- * takes a node's address or "etcd", and returns null if the user did not cause the change.
+ * takes a node's address, or null for anything else, and returns null if the user did not cause the change.
  */
 export function trackUserChanges({ run, actions, now }: UserChangeTrackerOptions) {
   const affected = new Map<string, AffectedNode>();
@@ -59,11 +59,9 @@ export function trackUserChanges({ run, actions, now }: UserChangeTrackerOptions
 
   const isRecent = ({ endedAt }: AffectedNode): boolean => endedAt === null || now() - endedAt < recoveryGraceMs;
   return {
-    decideReport(key: string): Exclude<ReportDecision, 'tell'> | null {
+    decideReport(address: string | null): Exclude<ReportDecision, 'tell'> | null {
       const own =
-        key === 'etcd' || key === 'apps'
-          ? [...affected.values()]
-          : [affected.get(key)].filter((one) => one !== undefined);
+        address === null ? [...affected.values()] : [affected.get(address)].filter((one) => one !== undefined);
       const recent = own.filter(isRecent);
       if (recent.length === 0) return null;
       return recent.some(({ staysDown }) => staysDown) ? 'drop' : 'wait';

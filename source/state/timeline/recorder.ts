@@ -3,9 +3,7 @@ import pLimit from 'p-limit';
 import { createStore, type StoreApi } from 'zustand/vanilla';
 import { getCurrentApps, listTroubledApps } from '../../domain/apps/summary.ts';
 import { minuteMs } from '../../domain/base/duration.ts';
-import { getLastValue } from '../../domain/base/loaded.ts';
 import { mapChangesToNodes, type PastChange } from '../../domain/cluster/history/history.ts';
-import { hasNewBootMarker } from '../../domain/cluster/nodes/node.ts';
 import {
   buildTimelineEntries,
   createTimelineContext,
@@ -23,16 +21,16 @@ import {
 } from '../../domain/timeline/observe.ts';
 import type { Timeline } from '../../domain/timeline/types.ts';
 import { mapVersionChanges, noteApps, noteUpgraders } from '../../domain/timeline/upgrades.ts';
-import { selectHealthByKey } from '../changes/report-changes.ts';
 import type { ClusterState } from '../cluster.ts';
-import { selectLiveProblems } from '../findings.ts';
 import { isClusterFullyRead } from '../fully-read.ts';
+import { selectProblems } from '../problems.ts';
 import { selectEtcd, selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 import { updateStore } from '../store.ts';
 import { applyVersionHistory } from '../updates.ts';
 import { createHistoryReader, type HistoryReaderOptions } from './history-reader.ts';
 import { openNoteStore } from './note-store.ts';
+import { findNodesWorthReading, trackHealthChanges } from './read-hints.ts';
 
 export interface TimelineRecorderOptions extends HistoryReaderOptions {
   readonly cluster: ClusterStore;
@@ -74,27 +72,9 @@ const toTimelineObservation = (state: ClusterState, at: number): TimelineObserva
   members: state.etcdMembers.status === 'ok' ? state.etcdMembers.value : null,
   problem: state.accessFailure,
   apps: getCurrentApps(state) && listTroubledApps(state),
-  causes: selectLiveProblems(state).map(({ cause }) => cause),
+  problems: selectProblems(state),
+  doctorOnly: state.diagnosed ?? [],
 });
-
-/**
- * Returns the addresses of nodes that may have had an out-of-memory kill or a new configuration. Polling would start
- * many processes, so a change of health, a boot or a drop in used memory is taken as a hint.
- */
-function findNodesWorthReading(state: ClusterState, before: ClusterState): readonly string[] {
-  if (state.nodes === before.nodes) return [];
-  const current = selectHealthByKey(state);
-  const earlier = selectHealthByKey(before);
-  return state.nodes.ids.filter((address) => {
-    const old = before.nodes.byId[address];
-    const node = state.nodes.byId[address];
-    const [then, memory] = [old, node].map((one) => one && getLastValue(one.facts.memory));
-    const hasFreed = then && memory && then.usedBytes - memory.usedBytes > memory.totalBytes / 10;
-    return (
-      hasFreed || hasNewBootMarker(old, node) || current.get(address)?.healthKey !== earlier.get(address)?.healthKey
-    );
-  });
-}
 
 function openRecording(options: TimelineRecorderOptions, store: StoreApi<Timeline>) {
   const { cluster, now, only } = options;
@@ -185,6 +165,7 @@ type Recording = ReturnType<typeof openRecording>;
 function recordLiveView({ cluster, now }: TimelineRecorderOptions, record: () => Recording) {
   const running = new AbortController();
   const startedAt = now();
+  const listChangedNodes = trackHealthChanges();
   let timer: NodeJS.Timeout | undefined;
   /** The current boot's history should be read from these addresses, or from all nodes if this is null. */
   let pending: Set<string> | null = null;
@@ -222,9 +203,14 @@ function recordLiveView({ cluster, now }: TimelineRecorderOptions, record: () =>
     } else if (record().isLogDue()) void readHistory(new Set());
   }
 
+  function readSoon(addresses: readonly string[]): void {
+    for (const address of addresses) pending?.add(address);
+  }
+
   function tick(): void {
     timer = undefined;
     const state = cluster.getState();
+    readSoon(listChangedNodes(state));
     const isDue = Math.abs(now() - (publishedAt ?? 0)) >= minuteMs - tickDelayMs;
     const shouldGiveUp = isReading && !isRequesting && state.accessFailure !== null;
     if (shouldGiveUp) isReading = false;
@@ -246,7 +232,7 @@ function recordLiveView({ cluster, now }: TimelineRecorderOptions, record: () =>
 
   const unsubscribe = cluster.subscribe((state, before) => {
     if (state.refreshed !== before.refreshed) refresh();
-    if (pending !== null) for (const address of findNodesWorthReading(state, before)) pending.add(address);
+    if (pending !== null) readSoon(findNodesWorthReading(state, before));
     scheduleTick();
   });
   scheduleTick();

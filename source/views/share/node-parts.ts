@@ -11,7 +11,8 @@ import type { DiagnosedNode } from '../../domain/doctor/diagnosed-node.ts';
 import { listPeerDifferences } from '../../domain/doctor/leads/peer-differences.ts';
 import type { ReportPart } from '../../domain/share/markdown.ts';
 import type { ClusterState } from '../../state/cluster.ts';
-import { selectNodeVerdict } from '../../state/problems.ts';
+import { selectVerdictLookup } from '../../state/problems.ts';
+import { selectNodes } from '../../state/selectors.ts';
 import { getPartReading, type TabsState } from '../../state/tabs/tab-store.ts';
 import { formatPlainTable } from '../../text/width.ts';
 import type { SheetSection } from '../sheet.ts';
@@ -22,12 +23,10 @@ import { initialTabChoices, type TabInput } from '../tabs/tab.ts';
 const maxListedNodes = 12;
 
 /** In a large cluster, the nodes of the report and the unhealthy ones stand for the rest. */
-export function listNodeTable(
-  cluster: ClusterState,
-  all: readonly NodeRecord[],
-  first: readonly NodeRecord[],
-): readonly string[] {
-  const unhealthy = all.filter((node) => selectNodeVerdict(cluster, node.address).health !== 'healthy');
+export function listNodeTable(cluster: ClusterState, first: readonly NodeRecord[]): readonly string[] {
+  const all = selectNodes(cluster.nodes);
+  const getVerdict = selectVerdictLookup(cluster);
+  const unhealthy = all.filter(({ address }) => getVerdict(address).health !== 'healthy');
   const rows = [...new Set([...first, ...unhealthy, ...all])].map((node) => {
     const { talosVersion = '?', platform, architecture } = getLastValue(node.facts.version) ?? {};
     const kubelet = getKubernetesVersion(node);
@@ -35,7 +34,7 @@ export function listNodeTable(
       nodeName(node),
       node.address,
       getNodeRole(node),
-      selectNodeVerdict(cluster, node.address).health,
+      getVerdict(node.address).health,
       talosVersion,
       kubelet,
       platform,

@@ -16,9 +16,13 @@ import { excerptLog } from '../../domain/share/log-excerpt.ts';
 import { formatMarkdownReport, type ReportPart } from '../../domain/share/markdown.ts';
 import type { TimelineEntry, TimelineEntryKind } from '../../domain/timeline/types.ts';
 import type { ClusterState } from '../../state/cluster.ts';
-import { selectDiagnosedNodes, selectDiagnosis } from '../../state/doctor/select-diagnosis.ts';
+import {
+  selectDiagnosedNodes,
+  selectDiagnosis,
+  selectDoctorOnlyProblems,
+} from '../../state/doctor/select-diagnosis.ts';
 import { type CollectedReport, listGroupFindings, sharedLogParts } from '../../state/doctor/share-reads.ts';
-import { selectNodeNameLookup, selectNodes } from '../../state/selectors.ts';
+import { selectNodeNameLookup } from '../../state/selectors.ts';
 import { emptyTabsState } from '../../state/tabs/tab-store.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
 import { entrySubjectText, timelineEntryText } from '../timeline/format.ts';
@@ -162,8 +166,7 @@ function listReportParts(input: SharedReportInput, diagnosed: readonly Diagnosed
     {
       title: 'Cluster',
       lines: listNodeTable(
-        input.cluster,
-        selectNodes(cluster.nodes),
+        { ...cluster, diagnosed: selectDoctorOnlyProblems(cluster, read) },
         nodes.map(({ node }) => node),
       ),
     },

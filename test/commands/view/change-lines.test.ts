@@ -1,52 +1,53 @@
-import { describe, expect, it } from 'vitest';
-import { healthChangeLines, unhealthyLines } from '../../../source/commands/view/plain/change-lines.ts';
-import { type HealthObservation, observeNodeHealth } from '../../../source/domain/changes/health-observations.ts';
-import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
-import { type FactOverrides, failingContact, makeNode } from '../../helpers/nodes.ts';
+import { expect, it } from 'vitest';
+import { newsLines, nodeChangeLines, problemLines } from '../../../source/commands/view/plain/change-lines.ts';
+import { compareNodes } from '../../../source/domain/changes/node-changes.ts';
+import { describeNews } from '../../../source/views/news.ts';
+import { homelabNode } from '../../helpers/nodes.ts';
+import { problemOn } from '../../helpers/problems.ts';
 
-const since = Date.parse('2026-11-23T18:41:30Z');
+const at = Date.parse('2026-11-23T18:41:30Z');
+const problem = problemOn('intel', 'dns', { takesDown: { apps: ['shop/db'], data: [] } });
 
-function lookOf(hostname: string, facts: FactOverrides = {}, rest: Partial<NodeRecord> = {}): HealthObservation {
-  const node = makeNode('10.0.0.1', { hostname, ...facts }, rest);
-  const look = observeNodeHealth(node);
-  if (!look) throw new Error(`nothing is known of ${hostname}`);
-  return look;
-}
-
-const well = lookOf('intel');
-const down = (name: string) => lookOf(name, {}, { contact: failingContact(2) });
-const kubernetes = { name: 'intel', ready: true };
-
-describe('a change', () => {
-  it.each([
-    ['intel: unhealthy since 18:41: dial tcp 192.168.1.103:50000: connect: no route to host', well, down('intel')],
-    ['intel: healthy since 18:41', down('intel'), well],
-    ['intel: healthy since 18:41', null, well],
-    ['intel: no longer listed since 18:41', well, null],
-    ['intel: cordoned since 18:41', well, lookOf('intel', { kubernetes: { ...kubernetes, cordoned: true } })],
-  ])('is printed as: %s', (line, before, now) => {
-    expect(healthChangeLines([{ before, now, since }])).toEqual([line]);
-  });
-
-  it('reports both health and version after an upgrade', () => {
-    const version = { talosVersion: 'v1.13.9', architecture: null, platform: null };
-    expect(healthChangeLines([{ before: down('intel'), now: lookOf('intel', { version }), since }])).toEqual([
-      'intel: healthy since 18:41',
-      'intel: Talos v1.13.9 since 18:41, was v1.13.1',
-    ]);
-  });
+it.each([
+  [
+    'began',
+    [problem],
+    'intel: degraded since 18:41: dns: its error; down: shop/db',
+    'degraded: intel (dns); down: shop/db',
+  ],
+  ['ended', [problemOn('ryzen', 'clock')], 'intel: healthy since 18:41', 'healthy again: intel'],
+  ['ended', [problemOn('intel', 'clock')], 'intel: resolved since 18:41: dns', 'resolved: intel (dns)'],
+] as const)('words a problem that %s', (kind, left, line, notification) => {
+  expect(newsLines([{ kind, problem, at }], left)).toEqual([line]);
+  expect(describeNews([{ kind, problem, at }], left)).toBe(notification);
 });
 
 it('groups many changes of the same kind into one line', () => {
   const names = Array.from({ length: 40 }, (_, index) => `w${index + 1}`);
-  const changes = names.map((name) => ({ before: lookOf(name), now: down(name), since }));
-  expect(healthChangeLines(changes)).toEqual([
-    `${names.slice(0, 30).join(', ')} and 10 more: unhealthy since 18:41: not responding`,
+  const news = names.map((name) => ({ kind: 'began', problem: problemOn(name, 'dns'), at }) as const);
+  expect(newsLines(news, [])).toEqual([`${names.slice(0, 30).join(', ')} and 10 more: degraded since 18:41: dns`]);
+  expect(describeNews(news, [])).toBe('40 degraded: w1, w2, w3 and 37 more (dns)');
+});
+
+it('the summary says why a problem is no alarm', () => {
+  expect(problemLines([problemOn('intel', 'stage', { excuse: 'starting' })])).toEqual([
+    'intel: degraded (starting): stage: its error',
   ]);
 });
 
-it('the summary lists only nodes that are not healthy', () => {
-  expect(unhealthyLines([well, down('m1mac')])).toEqual([
-    'm1mac: unhealthy: dial tcp 192.168.1.103:50000: connect: no route to host',
-  ]);
+const intel = homelabNode('intel');
+const version = { talosVersion: 'v1.13.9', architecture: null, platform: null };
+
+it.each([
+  [['ryzen: listed since 18:41'], [intel, homelabNode('ryzen')]],
+  [['intel: no longer listed since 18:41'], []],
+  [
+    ['intel: cordoned since 18:41'],
+    [homelabNode('intel', { kubernetes: { name: 'intel', ready: true, cordoned: true } })],
+  ],
+  [['intel: Talos v1.13.9 since 18:41, was v1.13.1'], [homelabNode('intel', { version })]],
+  [[], [{ ...intel, address: '10.0.0.7' }]],
+])('prints a change that is no problem: %j', (lines, nodes) => {
+  const { changes } = compareNodes(compareNodes([], [intel], {}).known, nodes, { [intel.address]: '10.0.0.7' });
+  expect(nodeChangeLines(changes, at)).toEqual(lines);
 });

@@ -3,7 +3,6 @@ import { buildReportText } from '../../../source/commands/views/run.ts';
 import { AppRecorder } from '../../../source/domain/apps/recorder.ts';
 import { getAppMuteId, listTroubledApps } from '../../../source/domain/apps/summary.ts';
 import { withError } from '../../../source/domain/base/loaded.ts';
-import { isHealthChange, observeAppHealth } from '../../../source/domain/changes/health-observations.ts';
 import { buildTimelineEntries } from '../../../source/domain/timeline/entries.ts';
 import { trackProblemPeriods } from '../../../source/domain/timeline/observe.ts';
 import { type AppListState, initialAppList } from '../../../source/state/apps/app-list.ts';
@@ -136,6 +135,7 @@ describe('an application that is down', () => {
       etcd: selectEtcd(cluster),
       members: null,
       problem: null,
+      problems: [],
       apps,
     });
     const entries = buildTimelineEntries({
@@ -145,18 +145,6 @@ describe('an application that is down', () => {
       now: readAt,
     });
     expect(entries).toMatchObject([{ text: expect.stringContaining('apps/db down'), nodes: [{ name: 'intel' }] }]);
-  });
-
-  it('is news, also beside another one', () => {
-    const two = [
-      ...openRecorder(appPod('db-1', 'intel', crashLoop), { ...web, ...crashLoop })
-        .at(0)
-        .values(),
-    ];
-    const before = observeAppHealth(two.slice(1));
-    const now = observeAppHealth(two);
-    expect(isHealthChange({ before, now, since: 0 })).toBe(true);
-    expect(isHealthChange({ before: now, now: before, since: 0 })).toBe(false);
   });
 });
 

@@ -6,7 +6,7 @@ import {
   type ProblemTrackingState,
   trackProblemPeriods,
 } from '../../../source/domain/timeline/observe.ts';
-import { selectLiveProblems } from '../../../source/state/findings.ts';
+import { selectProblems } from '../../../source/state/problems.ts';
 import { selectEtcd, selectNodes } from '../../../source/state/selectors.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { iso } from '../../helpers/doctor-findings.ts';
@@ -23,13 +23,12 @@ function entriesAfter(minutes: number, ...readiness: boolean[]): readonly string
       kubernetes: { name: 'ryzen', ready, cordoned: false },
     });
     const state = clusterOf([ryzen, ...homelabNodes.slice(1)]);
-    const causes = selectLiveProblems(state).map(({ cause }) => cause);
     const moment = {
       nodes: selectNodes(state.nodes),
       etcd: selectEtcd(state),
       members: null,
       problem: null,
-      causes,
+      problems: selectProblems(state),
     };
     const next = trackProblemPeriods(watching, { ...moment, at: readAt + index * 30_000 });
     watching = next.watching;
@@ -52,7 +51,7 @@ it('ignores NotReady during boot, but not after the node was healthy', () => {
 
 it('notes the etcd leader once, even if another one was noted before the clock was set back', () => {
   const state = clusterOf(homelabNodes);
-  const moment = { nodes: homelabNodes, etcd: selectEtcd(state), members: null, problem: null };
+  const moment = { nodes: homelabNodes, etcd: selectEtcd(state), members: null, problem: null, problems: [] };
   const machine = { id: null, name: 'other', address: '192.168.1.9' };
   const future: TimelineNote = { kind: 'leader', machine, at: readAt + 7_200_000 };
   const first = buildBaselineNotes({ ...moment, at: readAt }, [future]);

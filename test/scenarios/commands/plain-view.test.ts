@@ -9,8 +9,9 @@ it('--plain prints a summary, then each change once, with no escape sequences', 
     /^homelab, 3 nodes, .*, healthy(?: nodes, Kubernetes not reached)?\nnotice: Talos v1\.13\.1 was withdrawn[\s\S]*^Changes follow/m,
   );
   lab.fault('node-down:m1mac');
-  await terminal.waitFor(/^m1mac: unhealthy since \d\d:\d\d: .*no route to host$/m);
-  await terminal.waitFor(/^etcd: degraded since \d\d:\d\d: member m1mac .*$/m);
+  await terminal.waitFor(/^m1mac: unhealthy since \d\d:\d\d: .*no route to host, etcd member m1mac /m);
+  lab.fault('disk-full:intel');
+  await terminal.waitFor(/^intel: degraded since \d\d:\d\d: .*\/var/m);
   terminal.write('\x03');
   expect(await terminal.waitForExit()).toMatchObject({ exitCode: 130 });
   expect(terminal.text().match(/m1mac: unhealthy/g)).toHaveLength(1);

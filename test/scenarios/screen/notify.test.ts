@@ -31,11 +31,9 @@ it('a node going down triggers one terminal notification and one notify.command 
   });
   const terminal = await loseNode(lab, { bell: true, desktop: 'osc9', command: ['notify-me', '{text}'] });
   await pass(10 * 60_000);
-  const news = ['unhealthy: m1mac (not responding)', 'degraded: etcd ('];
   const count = (text: string, part: string): number => text.split(part).length - 1;
-  for (const one of news) expect(count(reported.join('\n'), one)).toBe(1);
+  expect(reported).toEqual(['Talos homelab: unhealthy: m1mac (not responding)']);
   for (const line of reported) {
-    expect(line).toMatch(/^Talos homelab: /);
     await terminal.waitFor((one) => count(one.raw(), `\x1b]9;${line}\x07\x07`) === 1);
   }
   await quit(terminal);

@@ -27,18 +27,18 @@ describe('a user action on a node', () => {
     expect(own.decideReport(m1mac)).toBeNull();
     show(started);
     clock.now = 600_000;
-    expect([m1mac, 'etcd', intel].map(own.decideReport)).toEqual(['wait', 'wait', null]);
+    expect([m1mac, null, intel].map(own.decideReport)).toEqual(['wait', 'wait', null]);
     show({ ...started, at: 1 });
     clock.now += 59_000;
     expect(own.decideReport(m1mac)).toBe('wait');
     clock.now += 1000;
-    expect([m1mac, 'etcd'].map(own.decideReport)).toEqual([null, null]);
+    expect([m1mac, null].map(own.decideReport)).toEqual([null, null]);
   });
 
   it('drops those change reports if it is a shutdown', () => {
     const { own, started, show } = openLab({ kind: 'shutdown', force: false, overrides: [] });
     show(started);
-    expect([m1mac, 'etcd', intel].map(own.decideReport)).toEqual(['drop', 'drop', null]);
+    expect([m1mac, null, intel].map(own.decideReport)).toEqual(['drop', 'drop', null]);
   });
 
   it('also defers change reports if it is a service restart', () => {

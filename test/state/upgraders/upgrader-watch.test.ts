@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import type { PastChange } from '../../../source/domain/cluster/history/history.ts';
 import { selectFindings } from '../../../source/state/findings.ts';
-import { isPlannedByOther } from '../../../source/state/planned-work.ts';
+import { selectProblems } from '../../../source/state/problems.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import { createUpgraderWatch } from '../../../source/state/upgraders/upgrader-watch.ts';
 import { describeOnlyPlannedOutages, listPlannedOutages } from '../../../source/ui/overview/planned-outage.ts';
@@ -72,7 +72,7 @@ it('reads at once after a cordon, and keeps the plan while the API is away with 
   expect(await show({ isCordoned: true })).toBe('◆ tuppr is upgrading intel, 1 of 3');
   server.isDown = true;
   expect(await show({ isCordoned: true, silent: 0 })).toBe('◆ tuppr is upgrading intel, 1 of 3');
-  expect([intel, 'etcd', m1mac].map((key) => isPlannedByOther(cluster.getState(), key))).toEqual([true, true, false]);
+  expect(selectProblems(cluster.getState()).map(({ excuse }) => excuse)).toEqual(['planned']);
   await vi.advanceTimersByTimeAsync(16 * 60_000);
   expect(cluster.getState().outsideUpgrade).toBeNull();
 });
@@ -81,7 +81,7 @@ it('raises the alarm if another node fails meanwhile', async () => {
   const { server, show, cluster } = await watchCluster('tuppr');
   server.tuppr = tupprAt({ current: ['intel'] });
   expect(await show({ isCordoned: true }, { silent: 0 })).toBeNull();
-  expect(['etcd', m1mac].some((key) => isPlannedByOther(cluster.getState(), key))).toBe(false);
+  expect(selectProblems(cluster.getState())).toMatchObject([{ subject: { address: m1mac }, excuse: null }]);
 });
 
 it('makes a stuck upgrade a problem of its node', async () => {

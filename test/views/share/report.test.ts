@@ -46,7 +46,11 @@ const podSpec =
 
 const bootedAt = readAt - 600_000;
 
-async function share(addresses: readonly string[] = [], entries: readonly Partial<TimelineEntry>[] = []) {
+async function share(
+  addresses: readonly string[] = [],
+  entries: readonly Partial<TimelineEntry>[] = [],
+  kernel: readonly string[] = [],
+) {
   const kubelet = {
     id: 'kubelet',
     state: 'Failed',
@@ -78,7 +82,7 @@ async function share(addresses: readonly string[] = [], entries: readonly Partia
   const sandbox = { ...warning, object: 'Pod/zigbee-1', message: 'plugin type="cilium-cni" failed (add)' };
   const doctor = createStore<DoctorState>()(() => ({ ...initialDoctorState, warnings: ok([warning, sandbox]) }));
   const values: Record<string, unknown> = {
-    kernelLog: withRealBoot([plant('kernel')], bootedAt, readAt),
+    kernelLog: [...withRealBoot([plant('kernel')], bootedAt, readAt), ...kernel],
     serviceLog: [plant('service log')],
     containerLog: [plant('pod')],
     'kube-system/cilium-x7k2p:agent': [plant('agent')],
@@ -139,6 +143,13 @@ it('is about the node with the problem, or first about the one that was asked fo
   const listNodes = (text: string) => [...text.matchAll(/^### Node (\w+)/gm)].map(([, name]) => name);
   expect(listNodes(await share())).toEqual(['intel']);
   expect(listNodes(await share([homelabNode('m1mac').address]))).toEqual(['m1mac', 'intel']);
+});
+
+it('does not call a node healthy on which only the doctor finds a problem', async () => {
+  const { address } = homelabNode('m1mac');
+  const error = `kern: err: [${new Date(readAt).toISOString()}]: XFS (sda1): Filesystem has been shut down`;
+  expect(await share([address])).toMatch(/^m1mac .* healthy /m);
+  expect(await share([address], [], [error])).toMatch(/^m1mac .* unhealthy /m);
 });
 
 it('does not hide a hidden setting again', async () => {

@@ -1,6 +1,9 @@
 import { formatClockTime } from '../../../domain/base/clock-time.ts';
 import { joinFirst } from '../../../domain/base/count-text.ts';
-import type { HealthObservation, NoticedChange } from '../../../domain/changes/health-observations.ts';
+import { getSubjectName, hasSameSubject, type News } from '../../../domain/changes/news.ts';
+import type { NodeChange } from '../../../domain/changes/node-changes.ts';
+import { type ClusterProblem, formatWithSubject } from '../../../domain/health/problems.ts';
+import { getNewsLabel } from '../../../views/news.ts';
 
 interface SubjectMessage {
   readonly name: string;
@@ -12,55 +15,61 @@ const maxDetailedLines = 10;
 const maxReasonsPerLine = 3;
 const maxNamesPerLine = 30;
 
-/** `since` is a suffix such as " since 18:41". */
-function describeHealth({ health, reasons, short }: HealthObservation, since: string, isShort: boolean): string {
-  const reasonText = isShort ? short : reasons.length === 0 ? null : joinFirst(reasons, maxReasonsPerLine);
-  return `${health}${since}${reasonText === null ? '' : `: ${reasonText}`}`;
-}
-
-function describeCordonChange(before: HealthObservation, now: HealthObservation): string | null {
-  if (before.isCordoned === now.isCordoned || now.isCordoned === null) return null;
-  return now.isCordoned ? 'cordoned' : 'no longer cordoned';
-}
-
-/** One change may produce several messages, e.g. a new version and that the node is healthy again. */
-function describeChange({ before, now, since }: NoticedChange, isShort: boolean): readonly SubjectMessage[] {
-  const start = ` since ${formatClockTime(since)}`;
-  if (!now) return before ? [{ name: before.name, text: `no longer listed${start}` }] : [];
-  const { name, version } = now;
-  if (!before) return [{ name, text: describeHealth(now, start, isShort) }];
-  const hasNewVersion = version !== null && before.version !== null && version !== before.version;
-  const cordon = describeCordonChange(before, now);
-  const others = [
-    ...(hasNewVersion ? [`Talos ${version}${start}, was ${before.version}`] : []),
-    ...(cordon === null ? [] : [`${cordon}${start}`]),
+/** Gives what the subject itself shows, then what shows elsewhere, then the applications that are down. */
+function describeProblem(problem: ClusterProblem, isShort: boolean): string {
+  if (isShort) return problem.short;
+  const { subject, symptoms, takesDown } = problem;
+  const own = symptoms.filter((one) => hasSameSubject(one, problem));
+  const repeatsEtcd = own.some(({ origin }) => origin === 'member');
+  const reasons = [
+    ...(own.length > 0 ? own : [problem]).map(({ text }) => text),
+    ...symptoms.filter((one) => !own.includes(one) && !(repeatsEtcd && one.origin === 'etcd')).map(formatWithSubject),
   ];
-  const words = before.healthKey !== now.healthKey ? [describeHealth(now, start, isShort), ...others] : others;
-  return words.map((text) => ({ name, text }));
+  const down = subject.kind === 'app' ? '' : joinFirst(takesDown.apps, maxReasonsPerLine);
+  return `${joinFirst([...new Set(reasons)], maxReasonsPerLine)}${down && `; down: ${down}`}`;
 }
 
 function mergeIdenticalMessages(lines: readonly SubjectMessage[]): readonly string[] {
   const namesBy = Map.groupBy(lines, ({ text }) => text);
   return [...namesBy].map(([text, own]) => {
-    const names = joinFirst(
-      own.map(({ name }) => name),
-      maxNamesPerLine,
-    );
+    const names = joinFirst([...new Set(own.map(({ name }) => name))], maxNamesPerLine);
     return `${names}: ${text}`;
   });
 }
 
-/** Returns one line per change, with the node, what changed and since when. */
-export function healthChangeLines(changes: readonly NoticedChange[]): readonly string[] {
-  const isShort = changes.length > maxDetailedLines;
-  return mergeIdenticalMessages(changes.flatMap((change) => describeChange(change, isShort)));
-}
+/** Returns one line for each problem that began or ended, with its subject and since when. */
+export const newsLines = (news: readonly News[], problems: readonly ClusterProblem[]): readonly string[] =>
+  mergeIdenticalMessages(
+    news.map((one) => {
+      const label = getNewsLabel(one, problems);
+      const isShort = one.kind === 'ended' || news.length > maxDetailedLines;
+      const reason = label === 'healthy' ? '' : `: ${describeProblem(one.problem, isShort)}`;
+      return { name: getSubjectName(one.problem), text: `${label} since ${formatClockTime(one.at)}${reason}` };
+    }),
+  );
 
-/** Lists everything that is currently not healthy. */
-export function unhealthyLines(observations: readonly HealthObservation[]): readonly string[] {
-  const unhealthy = observations.filter(({ health }) => health !== 'healthy');
-  const isShort = unhealthy.length > maxDetailedLines;
+export const problemLines = (problems: readonly ClusterProblem[]): readonly string[] =>
+  mergeIdenticalMessages(
+    problems.map((one) => ({
+      name: getSubjectName(one),
+      text: `${one.severity}${one.excuse ? ` (${one.excuse})` : ''}: ${describeProblem(one, problems.length > maxDetailedLines)}`,
+    })),
+  );
+
+const nodeChangeLabels = {
+  added: 'listed',
+  removed: 'no longer listed',
+  cordoned: 'cordoned',
+  uncordoned: 'no longer cordoned',
+};
+
+export function nodeChangeLines(changes: readonly NodeChange[], at: number): readonly string[] {
+  const since = `since ${formatClockTime(at)}`;
   return mergeIdenticalMessages(
-    unhealthy.map((observation) => ({ name: observation.name, text: describeHealth(observation, '', isShort) })),
+    changes.map((one) => ({
+      name: one.name,
+      text:
+        one.kind === 'version' ? `Talos ${one.to} ${since}, was ${one.from}` : `${nodeChangeLabels[one.kind]} ${since}`,
+    })),
   );
 }

@@ -1,11 +1,12 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { loadingState } from '../../../source/domain/base/loaded.ts';
-import type { NoticedChange } from '../../../source/domain/changes/health-observations.ts';
+import { getSubjectName, type News } from '../../../source/domain/changes/news.ts';
 import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
-import { type ChangeReporterOptions, reportHealthChanges } from '../../../source/state/changes/report-changes.ts';
+import { completeFinding } from '../../../source/domain/doctor/finding.ts';
+import { type NewsReporterOptions, reportNews } from '../../../source/state/changes/report-news.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
-import { failingContact, homelabNode, makeNode } from '../../helpers/nodes.ts';
+import { damageOf, longhornWith } from '../../helpers/damages.ts';
+import { failingContact, homelabNode, ok } from '../../helpers/nodes.ts';
 
 beforeEach(() => vi.useFakeTimers({ now: 1_000_000 }));
 afterEach(() => vi.useRealTimers());
@@ -13,15 +14,15 @@ afterEach(() => vi.useRealTimers());
 const [ryzen, intel, m1mac] = homelabNodes;
 const down = (node: NodeRecord): NodeRecord => ({ ...node, contact: failingContact(2) });
 
-function openLab(options: Partial<ChangeReporterOptions> = {}) {
+function openLab(options: Partial<NewsReporterOptions> = {}) {
   const cluster = createClusterStore(clusterOf(homelabNodes));
-  const reported: (readonly NoticedChange[])[] = [];
-  const stop = reportHealthChanges({
+  const reported: (readonly News[])[] = [];
+  const stop = reportNews({
     cluster,
     steadyMs: 10_000,
     gatherMs: 2000,
     pauseMs: 60_000,
-    shouldReportNew: true,
+    firstReadMs: 0,
     decideReport: () => 'tell',
     notify: (changes) => reported.push(changes),
     ...options,
@@ -30,8 +31,8 @@ function openLab(options: Partial<ChangeReporterOptions> = {}) {
     cluster,
     stop,
     show: (...nodes: readonly NodeRecord[]) => cluster.setState(clusterOf(nodes)),
-    /** What was told each time, as "intel unhealthy". */
-    told: () => reported.map((changes) => changes.map(({ now, before }) => `${(now ?? before)?.name} ${now?.health}`)),
+    /** What was told each time, as "intel began". */
+    told: () => reported.map((changes) => changes.map(({ kind, problem }) => `${getSubjectName(problem)} ${kind}`)),
     changes: () => reported.flat(),
   };
 }
@@ -45,8 +46,8 @@ describe('cluster changes', () => {
     vi.advanceTimersByTime(10_000);
     expect(reported()).toEqual([]);
     vi.advanceTimersByTime(1000);
-    expect(reported()).toEqual([['intel unhealthy', 'm1mac unhealthy', 'etcd unhealthy']]);
-    expect(changes()[0]?.since).toBe(1_000_000);
+    expect(reported()).toEqual([['intel began', 'm1mac began', 'etcd began']]);
+    expect(changes()[0]?.at).toBe(1_000_500);
   });
 
   it('are not reported if they revert quickly', () => {
@@ -62,14 +63,14 @@ describe('cluster changes', () => {
   it('are reported at most once a minute, with the latest state', () => {
     const { show, told: reported } = openLab();
     show(down(ryzen), intel, m1mac);
-    vi.advanceTimersByTime(12_000);
+    vi.advanceTimersByTime(12_500);
     show(down(ryzen), down(intel), m1mac);
     vi.advanceTimersByTime(30_000);
     show(down(ryzen), intel, down(m1mac));
     vi.advanceTimersByTime(29_000);
     expect(reported()).toHaveLength(1);
     vi.advanceTimersByTime(1000);
-    expect(reported()[1]).toEqual(['m1mac unhealthy', 'etcd unhealthy']);
+    expect(reported()[1]).toEqual(['m1mac began', 'etcd began']);
   });
 
   it('can be deferred or dropped', () => {
@@ -84,36 +85,57 @@ describe('cluster changes', () => {
     vi.advanceTimersByTime(100_000);
     expect(reported()).toEqual([]);
     show(...homelabNodes);
-    vi.advanceTimersByTime(12_000);
-    expect(reported()).toEqual([['intel healthy', 'etcd healthy']]);
+    vi.advanceTimersByTime(12_500);
+    expect(reported()).toEqual([['intel ended']]);
   });
 
-  it('include added and removed nodes', () => {
-    const { show, changes } = openLab({ pauseMs: 0 });
-    const worker = makeNode('10.0.0.9', {
-      hostname: 'w9',
-      machineType: 'worker',
-      etcdMemberId: null,
-      etcdStatus: loadingState,
-    });
-    show(...homelabNodes, worker);
-    vi.advanceTimersByTime(12_000);
-    expect(changes()).toMatchObject([{ before: null, now: { name: 'w9' } }]);
-    show(...homelabNodes);
-    vi.advanceTimersByTime(12_000);
-    expect(changes()[1]).toMatchObject({ before: { name: 'w9' }, now: null });
+  it('do not end a problem while the link is lost', () => {
+    const { cluster, show, told } = openLab();
+    show(ryzen, down(intel), m1mac);
     vi.advanceTimersByTime(100_000);
-    expect(changes()).toHaveLength(2);
+    const accessFailure = { kind: 'refused', message: 'refused', hint: null } as const;
+    cluster.setState(clusterOf(homelabNodes.map(down), { accessFailure }));
+    vi.advanceTimersByTime(100_000);
+    show(ryzen, down(intel), m1mac);
+    vi.advanceTimersByTime(100_000);
+    expect(told()).toEqual([['intel began'], ['link began'], ['link ended']]);
   });
 
-  it("exclude a new node's initial state if shouldReportNew is false", () => {
-    const { show, told: reported } = openLab({ shouldReportNew: false });
-    const worker = makeNode('10.0.0.9', { hostname: 'w9', machineType: 'worker', etcdMemberId: null });
-    show(...homelabNodes, worker);
-    vi.advanceTimersByTime(3000);
-    show(...homelabNodes, down(worker));
+  it('include each unavailable volume, which does not recover by being unreadable', () => {
+    const { cluster, told } = openLab();
+    const photos = damageOf('media/photos', 'unavailable');
+    const db = damageOf('shop/db', 'unavailable');
+    const unreadable = { id: 'longhorn', title: 'Longhorn', problem: 'forbidden' };
+    for (const system of [longhornWith(photos), longhornWith(photos, db), unreadable]) {
+      cluster.setState({ storage: ok([system]) });
+      vi.advanceTimersByTime(100_000);
+    }
+    expect(told()).toEqual([['storage began'], ['storage began'], ['storage began']]);
+  });
+
+  it.each([
+    ['is muted', { muted: ['not-responding'] }],
+    ['has left the cluster', { nodes: clusterOf([ryzen, m1mac]).nodes }],
+  ])('do not call a node recovered that %s', (_, change) => {
+    const { cluster, show, told } = openLab();
+    show(ryzen, down(intel), m1mac);
     vi.advanceTimersByTime(100_000);
-    expect(reported()).toEqual([['w9 unhealthy']]);
+    cluster.setState(change);
+    vi.advanceTimersByTime(100_000);
+    expect(
+      told()
+        .flat()
+        .filter((one) => one.startsWith('intel')),
+    ).toEqual(['intel began']);
+  });
+
+  it('do not end a problem when the doctor stops looking at it', () => {
+    const { cluster, told } = openLab();
+    for (const diagnosed of [[completeFinding({ name: 'disk', text: 'I/O errors', next: '' }, intel.address)], []]) {
+      cluster.setState({ diagnosed });
+      vi.advanceTimersByTime(100_000);
+    }
+    expect(told()).toEqual([['intel began']]);
   });
 
   it('exclude a machine moving to a new address', () => {

@@ -1,0 +1,148 @@
+import { describe, expect, it } from 'vitest';
+import {
+  type Absence,
+  getNews,
+  type Incident,
+  markReported,
+  trackIncidents,
+} from '../../../source/domain/changes/news.ts';
+import type { ClusterProblem } from '../../../source/domain/health/problems.ts';
+import { problemOn } from '../../helpers/problems.ts';
+
+const steadyMs = 15_000;
+const disk = problemOn('intel', 'disk-full');
+const service = problemOn('intel', 'service');
+const notReady = problemOn('intel', 'kubernetes');
+const down = problemOn('intel', 'not-responding', { severity: 'unhealthy' });
+const other = problemOn('ryzen', 'service');
+const causing = (cause: ClusterProblem, ...effects: ClusterProblem[]) => ({ ...cause, effects });
+
+type Phase = readonly [seconds: number, problems: readonly ClusterProblem[], absence?: Absence];
+
+/** Looks every five seconds. Returns news such as "15 +intel service", with the second of its report. */
+function play(...phases: readonly Phase[]): string {
+  const told: string[] = [];
+  let incidents: readonly Incident[] = [];
+  let at = 0;
+  for (const [seconds, problems, absence = 'over'] of [...phases, [700, []] as Phase]) {
+    for (const end = at + seconds * 1000; at < end; at += 5000) {
+      incidents = trackIncidents(incidents, { at, problems, explainAbsence: () => absence }, steadyMs).map((one) => {
+        const news = getNews(one, steadyMs);
+        if (!news || news.dueAt > at) return one;
+        told.push(`${at / 1000} ${news.kind === 'began' ? '+' : '-'}${news.problem.key}`);
+        return markReported(one);
+      });
+    }
+  }
+  expect(incidents).toEqual([]);
+  return told.join(', ').replaceAll('intel ', '');
+}
+
+const repeat = (times: number, ...phases: readonly Phase[]) => Array.from({ length: times }, () => phases).flat();
+
+describe('one fault', () => {
+  it('is news when it begins and when it ends', () => {
+    expect(play([60, [causing(disk, service, other)]])).toBe('15 +disk-full, 75 -disk-full');
+  });
+
+  it('may show an effect before its cause', () => {
+    expect(play([10, [service]], [50, [causing(disk, service)]])).toBe('15 +disk-full, 75 -disk-full');
+    expect(play([30, [service]], [30, [causing(disk, service)]])).toBe('15 +service, 75 -service');
+    expect(play([30, [service]], [5, [other, service]], [25, [causing(down, service, other)]])).toBe(
+      '15 +service, 75 -not-responding',
+    );
+  });
+
+  it('lasts as long as its effects', () => {
+    expect(play([30, [causing(disk, service, other)]], [30, [service, other]], [30, [other]])).toBe(
+      '15 +disk-full, 105 -disk-full',
+    );
+  });
+
+  it('lasts while its machine recovers', () => {
+    const starting = { ...notReady, excuse: 'starting' } as const;
+    expect(play([30, [down]], [60, [starting, { ...other, excuse: 'muted' }]], [30, [notReady]])).toBe(
+      '15 +not-responding, 135 -not-responding',
+    );
+  });
+
+  it('is news again if it gets worse much later, and stays so', () => {
+    const worse = causing(down, service);
+    expect(play([120, [service]], [30, [worse]])).toBe('15 +service, 135 +not-responding, 165 -not-responding');
+    expect(play([120, [service]], [10, [worse]], [20, [service]])).toBe('15 +service, 165 -service');
+  });
+
+  it('does not end while it cannot be read, or by being muted', () => {
+    expect(play([30, [disk]], [900, [], 'unread'], [30, [disk]])).toBe('15 +disk-full, 975 -disk-full');
+    expect(play([30, [disk]], [30, [], 'dismissed'])).toBe('15 +disk-full');
+  });
+
+  it('ends although its node has a muted problem, or another node starts', () => {
+    expect(
+      play(
+        [30, [disk]],
+        [
+          90,
+          [
+            { ...service, excuse: 'muted' },
+            { ...other, excuse: 'starting' },
+          ],
+        ],
+      ),
+    ).toBe('15 +disk-full, 45 -disk-full');
+  });
+});
+
+describe('a second fault is news of its own', () => {
+  it.each([other, disk, notReady])('beside the first: $key', (second) => {
+    const key = second.key.replace('intel ', '');
+    expect(play([30, [service]], [30, [second, service]], [30, [service]])).toBe(
+      `15 +service, 45 +${key}, 75 -${key}, 105 -service`,
+    );
+  });
+
+  it.each([
+    [service, other],
+    [service, disk],
+    [disk, service],
+    [service, down],
+  ])('right after the first: %#', (first, second) => {
+    expect(play([30, [first]], [30, [second]]).match(/\+/g)).toHaveLength(2);
+  });
+
+  it('if both have the same effect', () => {
+    expect(play([30, [causing(disk, notReady)]], [30, [causing(other, notReady), disk]])).toContain(
+      '45 +ryzen service',
+    );
+  });
+
+  it('if it was an effect of one that is over', () => {
+    expect(play([30, [causing(down, service)]], [60, []], [30, [service]])).toContain('105 +service, 135 -service');
+  });
+});
+
+describe('no news comes from', () => {
+  it.each(['planned', 'starting', 'muted', 'unconfirmed'] as const)('a problem that is %s', (excuse) => {
+    expect(play([600, [{ ...down, excuse }]])).toBe('');
+  });
+
+  it('brief problems', () => {
+    expect(play(...repeat(5, [10, [service]], [15, [], 'unread']))).toBe('');
+  });
+});
+
+describe('a check that flaps', () => {
+  it('within seconds is one fault', () => {
+    expect(play(...repeat(20, [5, [service]], [5, []]))).toBe('20 +service, 210 -service');
+  });
+
+  it('within minutes ends only once it stays away', () => {
+    expect(play(...repeat(10, [40, [service]], [60, []]))).toBe(
+      '15 +service, 55 -service, 115 +service, 1060 -service',
+    );
+  });
+
+  it('is forgotten after ten minutes', () => {
+    expect(play(...repeat(2, [30, [service]], [600, []]))).toContain('645 +service, 675 -service');
+  });
+});
