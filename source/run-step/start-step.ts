@@ -7,6 +7,8 @@ import { getStepFiles, readStepState, type StepCommand, type StepFiles, type Ste
 
 /** The step's directory is polled until the supervisor has started. */
 const pollIntervalMs = 20;
+/** The supervisor starts within a second, unless the computer sleeps. */
+const maxStartDelayMs = 15_000;
 
 /** The supervisor is next to this bundle, or in the source of a checkout without a build. */
 function getSupervisorPath(): string {
@@ -79,7 +81,7 @@ function hasStartResult(files: StepFiles): boolean {
  */
 export async function startStep(folder: string, command: StepCommand, input: number | null = null): Promise<StepState> {
   const { secretEnvironment, ...stored } = command;
-  const files = createStepFolder(folder, stored);
+  const files = createStepFolder(folder, { startBy: Date.now() + maxStartDelayMs, ...stored });
   const { promise, resolve } = Promise.withResolvers<StepState>();
   const timer = setInterval(() => {
     if (hasStartResult(files)) settle(readStepState(folder));

@@ -12,6 +12,8 @@ export interface StepCommand {
   readonly environment: Readonly<Record<string, string>>;
   /** These may hold a password, so they are not stored: the supervisor inherits them. */
   readonly secretEnvironment?: Readonly<Record<string, string>>;
+  /** After this time, in ms since the epoch, its checks are too old and it must not start. */
+  readonly startBy?: number;
   /** If true, the command reads an unnamed file on descriptor 3, whose content must not be saved in a folder. */
   readonly hasInput?: boolean;
   /** If true, the command only relays a program on another machine. Killing the relay would leave that one running. */

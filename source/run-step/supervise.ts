@@ -48,6 +48,7 @@ function toStepExit(code: number | null, signal: NodeJS.Signals | null): StepExi
 }
 
 function spawnTalosctl(command: StepCommand, stdout: number, stderr: number): ChildProcess {
+  if (Date.now() > (command.startBy ?? Infinity)) throw new Error('this computer stood still after the last check');
   return spawn(command.file, command.arguments, {
     // talosctl gets its own session, so that signals to the supervisor's group do not reach it.
     detached: true,

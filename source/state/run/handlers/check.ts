@@ -209,8 +209,9 @@ export async function findMachineMismatch(
   command: PlannedCommand,
   signal: AbortSignal,
 ): Promise<string | null> {
-  const endAt = options.now() + options.patienceMs;
   let found = await verifyMachineIdentity(options, command, node, signal);
+  // The patience begins here, because a sleep may have caused the first timeout.
+  const endAt = options.now() + options.patienceMs;
   while ('problem' in found && found.isTimeout && options.now() < endAt && !signal.aborted) {
     await abortableDelay(secondMs, signal);
     found = await verifyMachineIdentity(options, command, node, signal);
