@@ -40,7 +40,12 @@ it('starts no reboot if another member dies during the installation, and finishe
   const run = await untilInstalling(await upgrade());
   run.fault('node-refused:m1mac');
   expect([await run.stop(), run.started()]).toEqual([['failed', 'installed, not rebooted'], ['upgrade']]);
-  expect(run.state().reasons.join()).toContain('m1mac');
+  expect(
+    run
+      .state()
+      .reasons.map(({ text }) => text)
+      .join(),
+  ).toContain('m1mac');
   expect(run.progress()?.step?.reported.steps.find(({ name }) => name === 'drain')?.state).toBe('waiting');
   run.lab.runner.clear('node-refused', run.getNode('m1mac').node.address);
   await vi.advanceTimersByTimeAsync(120_000);

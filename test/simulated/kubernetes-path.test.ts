@@ -115,7 +115,8 @@ it('each known step failure is diagnosed and can be recovered from', async () =>
   for (const [name, words] of failures) {
     lab.runner.fault({ name, node });
     expect(runner.begin(plan)).toBeNull();
-    const { phase, reasons } = await runToEnd(lab, program);
+    const { phase, reasons: all } = await runToEnd(lab, program);
+    const reasons = all.map(({ text }) => text);
     expect([phase, reasons.join('; ')], name).toEqual(['paused', expect.stringMatching(words)]);
     runner.choose('abort');
     lab.runner.clear(name, node);
@@ -125,7 +126,7 @@ it('each known step failure is diagnosed and can be recovered from', async () =>
 
   await tryElsewhere(lab, node);
   expect(runner.begin(plan)).toBeNull();
-  const { reasons } = await runToEnd(lab, program);
+  const reasons = (await runToEnd(lab, program)).reasons.map(({ text }) => text);
   expect(reasons).toEqual([expect.stringMatching(/another configuration is on trial: wait until it reverts/)]);
   runner.choose('abort');
   await lab.until(() => isReported(program), 'reported');

@@ -70,7 +70,9 @@ it('a confirmed step does not start if another API server has gone down since it
   const first = await upgrade(lab, program);
   await lab.until(() => stateIn(program).phase === 'confirming', 'asked');
   isDown = true;
-  expect((await runToEnd(lab, program)).reasons).toEqual([expect.stringMatching(/^this step restarts the API server/)]);
+  expect((await runToEnd(lab, program)).reasons.map(({ text }) => text)).toEqual([
+    expect.stringMatching(/^this step restarts the API server/),
+  ]);
   expect(applied(lab)).toEqual([]);
 });
 

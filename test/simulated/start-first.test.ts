@@ -107,7 +107,12 @@ it('a drain stops, and keeps the old pod, if the new one never joins its Service
     moves: { ...calls.moves, read: async (...args) => ({ ...(await calls.moves.read(...args)), slices }) },
   }));
   expect(await run.stop()).toEqual(['failed', 'untouched', 'untouched', 'untouched']);
-  expect(run.state().reasons.join()).toContain('default/wiki (not in the Service default/wiki yet)');
+  expect(
+    run
+      .state()
+      .reasons.map(({ text }) => text)
+      .join(),
+  ).toContain('default/wiki (not in the Service default/wiki yet)');
   expect([cluster.listLeftovers(), cluster.listNodesOf('wiki'), run.getNode('intel').cordoned]).toEqual([
     [],
     ['intel'],

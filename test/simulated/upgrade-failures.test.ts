@@ -48,7 +48,9 @@ it('does not verify a node whose etcd member is lost during the reboot', async (
 it('pauses if another node dies, and does not verify one that returns unhealthy', async () => {
   const run = await attendRun('upgrade', ['intel', 'ryzen'], { faults: ['upgrade-other-dies:m1mac'] });
   expect(await run.stop()).toEqual(['paused', 'upgraded', 'untouched']);
-  expect(run.state().reasons).toContainEqual(expect.stringContaining('m1mac stopped responding'));
+  expect(run.state().reasons.map(({ text }) => text)).toContainEqual(
+    expect.stringContaining('m1mac stopped responding'),
+  );
   run.lab.runner.clear();
   run.fault('upgrade-not-ready-after:ryzen');
   await run.until(() => selectEtcd(run.lab.state()).healthyVoters === 3);

@@ -9,6 +9,7 @@ import type { StorageBlocker } from '../storage/blockers.ts';
 import type { runUserChoices } from './choices/choice-words.ts';
 import type { eventSchema } from './journal/event-schema.ts';
 import type { planSchema } from './journal/plan-schema.ts';
+import type { StopReason } from './stop/reasons.ts';
 
 // What a journal stores gets its type from the schemas in `journal`, which also describe the fields.
 
@@ -104,6 +105,8 @@ export interface StepVerdict {
   readonly condition: NodeCondition;
   /** Each sentence says what is missing or wrong. The list is empty for `upgraded`. */
   readonly reasons: readonly string[];
+  /** Those of the reasons that are not the judge's. It is missing if none is. */
+  readonly ownReasons?: readonly string[];
   /** Set if the previous configuration is back but the node has not recovered. */
   readonly needsReboot?: true;
   /** False if waiting may still change the verdict. */
@@ -214,7 +217,8 @@ export interface RunNodeState {
   readonly direction: Direction;
   readonly condition: NodeCondition;
   readonly reasons: readonly string[];
-  /** This is copied from the node's last verdict. */
+  /** These two are copied from the node's last verdict. */
+  readonly ownReasons?: readonly string[] | undefined;
   readonly needsReboot?: true | undefined;
   /** The node's state before the current attempt. Its cordon and etcd member date from before the first attempt. */
   readonly before: StateBeforeStep | null;
@@ -282,15 +286,13 @@ export interface RunState {
   /** The problems found by the final check. This is missing until the last step is over. */
   readonly finalProblems?: readonly string[] | undefined;
   /** If set, the run pauses for these reasons once the node in progress has its verdict. */
-  readonly pauseWanted: readonly string[] | null;
+  readonly pauseWanted: readonly StopReason[] | null;
   /** The reasons for a current or pending pause that the user did not request. */
-  readonly disturbances: readonly string[];
+  readonly disturbances: readonly StopReason[];
   /** These explain why the run is paused, refused a choice or ended early, and what state that left. */
-  readonly reasons: readonly string[];
+  readonly reasons: readonly StopReason[];
   /** Missing outside a stop, and until its first result. */
   readonly diagnosis?: StopDiagnosis | undefined;
-  /** A choice clears the diagnosis, and the user may choose again before the next one. */
-  readonly lastCauseKey?: string;
   /** Null until the run has ended. */
   readonly outcome: 'complete' | 'aborted' | null;
 }

@@ -222,7 +222,10 @@ export interface EffectHandlers {
    * Calls back with the reasons if quorum or health is lost for a reason other than the current node, or if somebody
    * else starts an upgrade. Returns a function that ends the watch.
    */
-  watchCluster(current: () => RunState, onDisturbed: (reasons: readonly string[]) => void): () => void;
+  watchCluster(
+    current: () => RunState,
+    onDisturbed: (reasons: RunEventOfType<'disturbed'>['reasons']) => void,
+  ): () => void;
 }
 
 export interface HandlerOptions extends DrainCalls {

@@ -172,6 +172,7 @@ async function runCheckEffect(
     ...(uncordoned.length > 0 && { uncordoned }),
     ...(isStorageFound && { isStorageFound }),
     ...(needsInstall && { needsInstall }),
+    ...(cordons.length === 0 && worse.length > 0 && { isByJudge: true }),
     ...(baseline && { baseline }),
     ...(owners && { owners }),
     ...(network && { network }),
@@ -222,7 +223,8 @@ function runStep(
     const clearance = reason === null ? await guard.clear(target, false, signal) : { problem: reason };
     // If the program stops here, the resumed run will see that this step never started.
     if (signal.aborted) return;
-    if ('problem' in clearance) return stepHandler.refuse(target, clearance.problem);
+    if ('problem' in clearance)
+      return stepHandler.refuse(target, clearance.problem, { isByJudge: guard.hasJudgeRefused(target) });
     if (lease.warning !== null) context.showMessage(lease.warning);
     const cleared = { ...target, ...clearance };
     await (shouldDrainBeforeStep(state()) || step.command.parts

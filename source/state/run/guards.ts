@@ -57,6 +57,7 @@ export interface OutageGuard {
     signal: AbortSignal,
     onWait?: (comparison: Comparison) => void,
   ) => Promise<string | null>;
+  readonly hasJudgeRefused: (target: StepTarget) => boolean;
   /** Cancels the check because the user stopped the step before it started. Returns false if none is running. */
   readonly cancel: () => boolean;
   /** Resolves with a reason if the drain would evict the last good copy of data, or with null on abort. */
@@ -274,6 +275,7 @@ export function createOutageGuard(context: EffectContext, lease: LeaseKeeper): O
   const { tools, state, reporter } = context;
   const { limits } = tools;
   const checks = createStartChecks(context);
+  let refusedTicket: number | null = null;
   function checkStart(target: StepTarget, isDrained: boolean, signal: AbortSignal, until: AbortSignal) {
     const { notify, done } = reporter(signal);
     notify(`checking the cluster once more before the ${state().step?.install?.end ? 'reboot' : 'start'}`);
@@ -295,11 +297,12 @@ export function createOutageGuard(context: EffectContext, lease: LeaseKeeper): O
       return problem === null ? clearance : { problem };
     },
     awaitSettled: (target, moment, signal, onWait) =>
-      checks.run(
-        target,
-        signal,
-        async (until) => (await awaitSettled(context, moment, until, onWait)).join('; ') || null,
-      ),
+      checks.run(target, signal, async (until) => {
+        const reasons = await awaitSettled(context, moment, until, onWait);
+        if (reasons.length > 0 && !until.aborted) refusedTicket = target.step.ticket;
+        return reasons.join('; ') || null;
+      }),
+    hasJudgeRefused: ({ step }) => step.ticket === refusedTicket,
     takeLease: (target, signal) => checks.run(target, signal, (until) => lease.take(until)),
     cancel: checks.cancel,
     async watchDrain(signal) {

@@ -200,7 +200,11 @@ export function createDrainController(context: EffectContext, guard: OutageGuard
     const clearance = reason === null ? await guard.clear(target, isDrained, signal) : { problem: reason };
     // If the program stops here, the resumed run will see that this step never started.
     if (signal.aborted) return;
-    if ('problem' in clearance) return stepHandler.refuse(undoable, clearance.problem, refused?.isDrainFailed);
+    if ('problem' in clearance)
+      return stepHandler.refuse(undoable, clearance.problem, {
+        isDrainFailed: refused?.isDrainFailed,
+        isByJudge: guard.hasJudgeRefused(target),
+      });
     if (warnings.length > 0) showMessage(warnings.join('; '));
     await stepHandler.start({ ...undoable, ...clearance }, signal);
     for (const work of deferred) runBesideTalosctl(context, target, work);

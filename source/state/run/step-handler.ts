@@ -1,7 +1,7 @@
 import { auditOutcomes } from '../../domain/cluster/history/history.ts';
 import { hasInstalled, isBeforeReboot } from '../../domain/run/machine/installation.ts';
 import { interpretExit, isInterruptedInDrain, type ReportedProgress } from '../../domain/run/machine/progress.ts';
-import type { RunEvent, RunPlan, TalosctlExit } from '../../domain/run/types.ts';
+import type { RunEvent, RunEventOfType, RunPlan, TalosctlExit } from '../../domain/run/types.ts';
 import type { StepState } from '../../run-step/step-state.ts';
 import { explainError, explainErrorMessage } from '../../text/file-text.ts';
 import { abortableDelay } from '../pause.ts';
@@ -19,6 +19,8 @@ import {
   stopTalosctl,
 } from './step-process.ts';
 
+type RefusalOrigin = Pick<RunEventOfType<'not started'>, 'isDrainFailed' | 'isByJudge'>;
+
 /** Controls the talosctl process that changes a node. Only one runs at a time. */
 export interface StepHandler {
   /** Starts talosctl under a supervisor. It is called once per ticket, after the confirmation is recorded. */
@@ -26,7 +28,7 @@ export interface StepHandler {
   /** Runs the first of a command's two parts to its end. Returns why the reboot must not follow, or null. */
   readonly install: (target: ClearedStep) => Promise<string | null>;
   /** Records that the step must not start after all. If it is installing, the record waits for that. */
-  readonly refuse: (target: StepTarget, reason: string, isDrainFailed?: boolean) => Promise<void>;
+  readonly refuse: (target: StepTarget, reason: string, origin?: RefusalOrigin) => Promise<void>;
   /** Reattaches to a step of an earlier talos-tui. It never starts anything. */
   readonly attach: (target: StepTarget, signal: AbortSignal) => Promise<void>;
   /** Only shows the output of a step that is already known to have ended. */
@@ -174,7 +176,11 @@ export function createStepHandler(options: StepHandlerOptions): StepHandler {
     getStepFolder(journal, step.ticket, isInstallation);
 
   /** The undo comes first, so that a resumed run repeats it if the program is killed meanwhile. */
-  async function notStarted(target: StepTarget, cause: string, isDrainFailed = false): Promise<void> {
+  async function notStarted(
+    target: StepTarget,
+    cause: string,
+    { isDrainFailed, isByJudge }: RefusalOrigin = {},
+  ): Promise<void> {
     const undoError = target.undo ? await target.undo() : null;
     if (target.undo && isClosed) return;
     const reason = undoError === null ? cause : `${cause}; ${undoError}`;
@@ -183,7 +189,7 @@ export function createStepHandler(options: StepHandlerOptions): StepHandler {
     const marks = {
       ...(isInterrupted && { isInterrupted }),
       ...(isDrainFailed && { isDrainFailed }),
-      ...(undoError !== null && { isUndoFailed: true }),
+      ...(undoError === null ? isByJudge && { isByJudge } : { isUndoFailed: true }),
     };
     installer.after(target, (hasRun) => {
       auditLog.after({ ...target, isInstallation: !hasRun }, auditOutcomes.notStarted(reason));

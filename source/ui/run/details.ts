@@ -30,7 +30,10 @@ function listDetails(screen: Screen, run: RunProgress, columns: number): readonl
     ...(findings.length > 0 ? [blankLine] : []),
   ]);
   return [
-    statementLines([...toStatements('problem', stop?.causes ?? []), ...(stop?.notes ?? [])], columns),
+    statementLines(
+      [...toStatements('problem', stop?.causes ?? []), ...(stop?.notes ?? []), ...(stop?.outlook ?? [])],
+      columns,
+    ),
     withTitle('What you can do, after Esc:', stop ? offerLines(screen, offers, columns, () => true) : []),
     withTitle(
       'Command:',

@@ -3,10 +3,11 @@ import { joinFirst } from '../../domain/base/count-text.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { listDecisiveDifferences } from '../../domain/judge/findings.ts';
 import { describeDrainDelay, filterSlowEvictions } from '../../domain/run/choices/choice-text.ts';
-import { listTalosctlErrors } from '../../domain/run/choices/stop-text.ts';
 import { getAwaitedBlockers, listDistinctRemedies } from '../../domain/run/drain/storage-wait.ts';
 import { getCurrentStep, isInFinalCheck } from '../../domain/run/machine/transitions.ts';
 import { describeRunPhase } from '../../domain/run/overview/run-text.ts';
+import { listTalosctlErrors } from '../../domain/run/stop/classify.ts';
+import { listReasonTexts } from '../../domain/run/stop/reasons.ts';
 import type { OfferedChoice, RunPhase } from '../../domain/run/types.ts';
 import { isMovingBack } from '../../domain/run/undo/undo-state.ts';
 import { summarizeBlockers } from '../../domain/storage/blockers.ts';
@@ -83,7 +84,7 @@ function workingLines(input: RunBodyInput): readonly Line[] {
     ...bulletLines(pods, columns, '▲', 'warning'),
     ...bulletLines(options, columns, '→', 'plain'),
     ...bulletLines(getCurrentStep(state)?.nodeState.observation?.lacks ?? [], columns, '· waiting:', 'plain'),
-    ...bulletLines(state.pauseWanted ?? [], columns, '▲ pauses after this node:', 'warning'),
+    ...bulletLines(listReasonTexts(state.pauseWanted ?? []), columns, '▲ pauses after this node:', 'warning'),
     ...(others === '' ? [] : wrapHanging(' other nodes: ', others, columns, 'dim')),
     ...evidenceLines(input),
   ];

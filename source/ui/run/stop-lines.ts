@@ -82,7 +82,10 @@ export function stopLines({
   const crashed = findPodWithCrashLog(screen, run);
   const inspection = toStatements('advice', stop.nodeToInspect ? [describeInspection(screen)] : []);
   return joinParagraphs([
-    statementLines([...toStatements('problem', stop.causes.slice(0, 1)), ...stop.notes, ...inspection], columns),
+    statementLines(
+      [...toStatements('problem', stop.causes.slice(0, 1)), ...stop.notes, ...stop.outlook, ...inspection],
+      columns,
+    ),
     choices.length === 0 ? [] : [toLine(' What you can do:', 'bold'), ...choices],
     [
       ...(crashed ? [keyLine(getActionKey(screen, 'run-crash-log'), `show the crash log of ${crashed.id}`)] : []),

@@ -37,7 +37,9 @@ export function withFirstDiagnosis(state: RunState, reported: ReportedProgress |
   if (state.diagnosis) return state;
   const found = diagnosed(state, {}, reported);
   const isHeld = isGoingOn(found.diagnosis?.remedy ?? null) && state.nodes[state.at]?.starts === 0;
-  return isHeld ? diagnosed(state, { status: 'blocked', blockers: state.reasons }, reported) : found;
+  return isHeld
+    ? diagnosed(state, { status: 'blocked', blockers: state.reasons.map(({ text }) => text) }, reported)
+    : found;
 }
 
 export const overviewOf = (state: RunState, facts: Partial<RunFacts> = {}, now = 0): RunOverview =>
@@ -88,7 +90,10 @@ export const failingOn = (name: string, more: Partial<Difference> = {}): Differe
 /** The comparison between two nodes finds these differences. */
 export function stopAtGate(run: Drive, ...differences: readonly Difference[]): Drive {
   run.send({ type: 'compared', comparison: { workloads: null, differences } });
-  run.send({ type: 'gate failed', reason: differences.map(({ text }) => text).join('; '), ticket: run.state().ticket });
+  run.send({ type: 'gate passed', ticket: run.state().ticket });
+  const { ticket, plan, at } = run.state();
+  const blocked = differences.map(({ text }) => text);
+  run.send({ type: 'checked', blocked, isByJudge: true, found: null, ticket, address: plan.nodes[at]?.address ?? '' });
   return run;
 }
 

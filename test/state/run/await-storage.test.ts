@@ -83,7 +83,7 @@ describe('the wait for storage between two nodes', () => {
   it('pauses if nothing changes for half an hour, and waits again when it is continued', async () => {
     const runner = await afterFirst(vault({ damages: [degraded('a')] }));
     await seconds(1800);
-    expect(stateOf(runner).reasons).toEqual(['no progress for 30 min: Vault is rebuilding a']);
+    expect(stateOf(runner).reasons.map(({ text }) => text)).toEqual(['no progress for 30 min: Vault is rebuilding a']);
     runner.resume();
     await seconds(10);
     expect(listAvailableChoices(stateOf(runner))).toEqual(['override', 'abort']);
@@ -117,7 +117,7 @@ describe('an override', () => {
     await until(runner, 'confirming');
     reported = vault({ damages: [degraded('a')], hazards: [lastCopy('b', 'intel'), lastCopy('c', 'pi')] });
     attend(runner);
-    const { reasons } = await until(runner, 'failed');
+    const reasons = (await until(runner, 'failed')).reasons.map(({ text }) => text);
     expect(reasons).toEqual(['the storage changed after the check: intel has the last replica of b']);
     expect(lab.world.started).toHaveLength(1);
   });

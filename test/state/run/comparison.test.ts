@@ -67,7 +67,9 @@ it('stops before the next reboot when an evicted pod does not start on the upgra
   const { state, first, second, sinceUpgrade } = await upgrade('StatefulSet shop/db', (now) => [
     now.drained.includes(now.second) ? podOn(now.first, 'FailedMount') : podOn(now.second),
   ]);
-  expect([...state.reasons, ...(state.nodes[1]?.reasons ?? [])].join()).toContain(`on ${first}: FailedMount`);
+  expect([...state.reasons.map(({ text }) => text), ...(state.nodes[1]?.reasons ?? [])].join()).toContain(
+    `on ${first}: FailedMount`,
+  );
   expect(sinceUpgrade(second)).toBeNull();
 });
 

@@ -48,6 +48,6 @@ it("does not ask about a node while somebody else's installer runs on it", async
   runner.pause();
   lab.runner.record({ at: Date.now() + 600_000, startedAt: Date.now(), node: intel, install: 'installer:v1.13.3' });
   runner.resume();
-  const { reasons } = await runToEnd(lab, program);
+  const reasons = (await runToEnd(lab, program)).reasons.map(({ text }) => text);
   expect(reasons).toEqual([expect.stringContaining('an installer is running on intel')]);
 });

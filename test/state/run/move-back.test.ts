@@ -46,7 +46,9 @@ it('moves the pods back, and takes no node down until the blamed one is uncordon
   expect([lab.drained.at(-1), isCordoned('intel'), isCordoned('m1mac')]).toEqual(['intel', true, false]);
   expect(describeRunLeftovers(moved)).toEqual([expect.stringContaining('uncordon intel')]);
   program.runner.choose('retry');
-  expect((await runToEnd(lab, program)).reasons).toEqual(['no further node goes down while intel is cordoned']);
+  expect((await runToEnd(lab, program)).reasons.map(({ text }) => text)).toEqual([
+    'no further node goes down while intel is cordoned',
+  ]);
   world.isFixed = true;
   lab.runner.clear('cordoned', plan.nodes[0]?.address ?? null);
   program.runner.choose('retry');
@@ -65,21 +67,27 @@ it('remembers the cordon of an interrupted move, and holds to a budget when it i
   await lab.until(() => again.runner.getState().kind === 'ours' && stateIn(again).phase === 'failed', 'resumed');
   expect(describeRunLeftovers(stateIn(again))).toEqual([expect.stringContaining('uncordon intel')]);
   again.runner.choose('move back');
-  expect((await runToEnd(lab, again)).reasons).toEqual([expect.stringContaining('its disruption budget')]);
+  expect((await runToEnd(lab, again)).reasons.map(({ text }) => text)).toEqual([
+    expect.stringContaining('its disruption budget'),
+  ]);
 });
 
 it('does not take its own cordon for a disturbance during a long drain', async () => {
   const { lab, program } = await stopRun();
   lab.stuck.push('shop/db-0');
   program.runner.choose('move back');
-  expect((await runToEnd(lab, program)).reasons).toEqual([expect.stringContaining('not drained after')]);
+  expect((await runToEnd(lab, program)).reasons.map(({ text }) => text)).toEqual([
+    expect.stringContaining('not drained after'),
+  ]);
 });
 
 it('moves nothing while another computer has the lease', async () => {
   const { lab, lease, program, isCordoned } = await stopRun();
   lease.holder = otherRun();
   program.runner.choose('move back');
-  expect((await runToEnd(lab, program)).reasons).toEqual([expect.stringContaining(heldByOther)]);
+  expect((await runToEnd(lab, program)).reasons.map(({ text }) => text)).toEqual([
+    expect.stringContaining(heldByOther),
+  ]);
   expect([lab.drained.at(-1), isCordoned('intel')]).toEqual(['m1mac', false]);
 });
 

@@ -86,7 +86,7 @@ it.each([
 ])('uncordons the node if %s', async (_, fault) => {
   const runner = await draining();
   fault();
-  expect((await until(runner, 'failed')).reasons).toEqual(['no']);
+  expect((await until(runner, 'failed')).reasons.map(({ text }) => text)).toEqual(['no']);
   expect(deeds).toEqual(['drain', 'uncordon']);
 });
 

@@ -57,7 +57,7 @@ it("pauses and starts nothing if the node's preflight check blocks", async () =>
   lab.handlers.check = async () => ({ blocked: ['etcd would have no quorum'], found: null, checks: [] });
   const runner = lab.open();
   runner.begin(powerPlan(shutdown));
-  const { reasons } = await until(runner, 'paused');
+  const reasons = (await until(runner, 'paused')).reasons.map(({ text }) => text);
   expect(reasons).toEqual(['etcd would have no quorum']);
   expect(lab.world.started).toEqual([]);
 });
@@ -306,7 +306,7 @@ describe('a node that is drained for its new kubelet', () => {
     expect(runner.begin(stepsPlan([['m1mac', task]]))).toBeNull();
     const { ticket } = await until(runner, 'confirming');
     expect(runner.confirm(ticket, 'm1mac')).toBe(true);
-    expect((await until(runner, 'failed')).reasons).toEqual(['another machine']);
+    expect((await until(runner, 'failed')).reasons.map(({ text }) => text)).toEqual(['another machine']);
     expect(lab.world.started).toEqual([]);
     return lab.handlers.calls.filter((call) => /drain|cordon/.test(call));
   }

@@ -5,6 +5,7 @@ import { describeUnfinishedRun } from '../../../source/state/run/find-run.ts';
 import { listOwnCordons, saveOwnCordons } from '../../../source/state/run/own-cordons.ts';
 import type { RunDriver } from '../../../source/state/run/run-driver.ts';
 import { rolledBack, silent, unchanged, upgraded } from '../../domain/run/run-lab.ts';
+import { saying } from '../../helpers/reasons.ts';
 import { attendToEnd, beginning, clusterId, type Lab, openLab, plan, runOf, stateOf, until } from './runner-lab.ts';
 import { exited } from './step-world.ts';
 
@@ -44,7 +45,7 @@ describe('the etcd quorum check', () => {
     const runner = await confirmed();
     await pass(second);
     expect(lab.world.started).toEqual([]);
-    expect(stateOf(runner)).toMatchObject({ phase: 'failed', step: null, reasons: [blocker] });
+    expect(stateOf(runner)).toMatchObject({ phase: 'failed', step: null, reasons: saying(blocker) });
     lab.handlers.checkQuorum = async () => ({ blocker: null, hasResponse: true });
     runner.choose('retry');
     const { ticket } = await until(runner, 'confirming');
@@ -73,7 +74,7 @@ describe('the etcd quorum check', () => {
     const runner = await confirmed();
     await pass(6 * minute);
     expect(lab.world.started).toEqual([]);
-    expect(stateOf(runner)).toMatchObject({ phase: 'failed', reasons: [blocker] });
+    expect(stateOf(runner)).toMatchObject({ phase: 'failed', reasons: saying(blocker) });
   });
 
   it.each(['abort', 'end talosctl'] as const)('is canceled by "%s"', async (choice) => {
@@ -118,7 +119,7 @@ describe('the etcd quorum check', () => {
     expect(lab.world.ended).toHaveLength(1);
     expect(stateOf(runner)).toMatchObject({
       phase: 'failed',
-      reasons: [`talosctl was stopped before the reboot: ${blocker}`],
+      reasons: saying(`talosctl was stopped before the reboot: ${blocker}`),
       nodes: [{ condition: 'installed, not rebooted' }, {}, {}],
     });
   });
@@ -243,7 +244,7 @@ describe('a run', () => {
     expect(runner.confirm(ticket, 'm1mac')).toBe(true);
     await until(runner, 'failed');
     expect(lab.world.started).toEqual([]);
-    expect(stateOf(runner).reasons).toEqual([moved]);
+    expect(stateOf(runner).reasons.map(({ text }) => text)).toEqual([moved]);
   });
 
   it('requires a new check if the prompt has been open for more than 10 min', async () => {
@@ -253,7 +254,7 @@ describe('a run', () => {
     expect(stateOf(runner)).toMatchObject({ phase: 'confirming', ticket });
     await pass(minute);
     const old = 'm1mac was checked more than 10 min ago and must be checked again';
-    expect(stateOf(runner)).toMatchObject({ phase: 'paused', reasons: [old] });
+    expect(stateOf(runner)).toMatchObject({ phase: 'paused', reasons: saying(old) });
     expect(runner.confirm(ticket, 'm1mac')).toBe(false);
     runner.resume();
     const again = await until(runner, 'confirming');
@@ -367,7 +368,7 @@ describe('a run', () => {
     await until(runner, 'checking');
     runner.pause();
     await pass(minute);
-    expect(stateOf(runner)).toMatchObject({ phase: 'paused', reasons: ['paused by you'] });
+    expect(stateOf(runner)).toMatchObject({ phase: 'paused', reasons: saying('paused by you') });
     expect(typesOf()).not.toContain('checked');
     runner.resume();
     await until(runner, 'confirming');
@@ -377,7 +378,7 @@ describe('a run', () => {
     const runner = begun();
     await until(runner, 'confirming');
     lab.disturb(['etcd 1/3']);
-    expect(stateOf(runner)).toMatchObject({ phase: 'paused', reasons: ['etcd 1/3'] });
+    expect(stateOf(runner)).toMatchObject({ phase: 'paused', reasons: saying('etcd 1/3') });
     runner.choose('abort');
     await pass(second);
     expect(stateOf(runner).outcome).toBe('aborted');
@@ -390,7 +391,7 @@ describe('a run', () => {
       throw new Error('a bug');
     };
     const runner = begun();
-    expect(await until(runner, 'paused')).toMatchObject({ reasons: ['a bug'] });
+    expect(await until(runner, 'paused')).toMatchObject({ reasons: saying('a bug') });
   });
 
   it('can be dismissed only after it has ended, and then another can begin', async () => {
@@ -438,7 +439,7 @@ describe('a step', () => {
   it('is not started if the audit log cannot be written', async () => {
     mkdirSync(`${lab.folder}/audit.jsonl`);
     const runner = await confirmed();
-    const { reasons } = await until(runner, 'failed');
+    const reasons = (await until(runner, 'failed')).reasons.map(({ text }) => text);
     expect(reasons[0]).toContain('the audit log');
     expect(lab.world.started).toEqual([]);
   });
@@ -450,14 +451,14 @@ describe('a step', () => {
         syscall: 'mkdir',
       });
     };
-    const { reasons } = await until(await confirmed(), 'failed');
+    const reasons = (await until(await confirmed(), 'failed')).reasons.map(({ text }) => text);
     expect(reasons).toEqual([`${lab.folder}/runs cannot be written: the disk is full`]);
   });
 
   it('reports why it could not start, and needs a new confirmation to retry', async () => {
     lab.world.refuse = () => 'no such program';
     const runner = await confirmed();
-    expect(await until(runner, 'failed')).toMatchObject({ reasons: ['no such program'], step: null });
+    expect(await until(runner, 'failed')).toMatchObject({ reasons: saying('no such program'), step: null });
     lab.world.refuse = () => null;
     runner.choose('retry');
     const { ticket } = await until(runner, 'confirming');
@@ -654,6 +655,6 @@ describe('watching a node', () => {
       step.state = exited(0);
     };
     const runner = await confirmed();
-    expect((await until(runner, 'failed')).reasons).toEqual(['no true of m1mac']);
+    expect((await until(runner, 'failed')).reasons.map(({ text }) => text)).toEqual(['no true of m1mac']);
   });
 });

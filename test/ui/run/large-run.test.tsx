@@ -5,6 +5,7 @@ import type { RunView } from '../../../source/state/run/run-view.ts';
 import { type Drive, exit, foundAt, rolledBack, runNode, upgraded } from '../../domain/run/run-lab.ts';
 import { renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
+import { byCheck } from '../../helpers/reasons.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
 import { askedFor, fakeRun, homelabPlan, progressOf } from '../../helpers/runs.ts';
 import { choices, fakeUpgrade, planFor } from '../../helpers/upgrade.ts';
@@ -86,7 +87,12 @@ function endedRun() {
 it.each([
   ['the question', () => progressOf(afterFirst(() => {})), [], 'Type y to upgrade'],
   ['the question for all workers', () => progressOf(afterFirst(() => {})), ['a', 'l', 'l', '\r'], 'Type all 299'],
-  ['a failure', () => progressOf({ ...afterFirst((run) => upgrade(run, rolledBack)), reasons }), [], '(recommended)'],
+  [
+    'a failure',
+    () => progressOf({ ...afterFirst((run) => upgrade(run, rolledBack)), reasons: byCheck(...reasons) }),
+    [],
+    '(recommended)',
+  ],
   ['a pause', () => progressOf(afterFirst((run) => run.send({ type: 'disturbed', reasons }))), [], 'abort the run'],
   ['the summary', endedRun, [], 'read the full report'],
 ])('%s fits 80×24 with 300 nodes and 100 workloads', async (_, create, typed, end) => {

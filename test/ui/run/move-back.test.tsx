@@ -38,7 +38,13 @@ function stop(run: Drive): void {
     },
   ] as const;
   run.send({ type: 'compared', comparison: { workloads: null, differences } });
-  run.send({ type: 'not started', reason: text, address: '192.168.1.102', ticket: run.state().ticket });
+  run.send({
+    type: 'not started',
+    reason: text,
+    isByJudge: true,
+    address: '192.168.1.102',
+    ticket: run.state().ticket,
+  });
 }
 
 function move(run: Drive): void {

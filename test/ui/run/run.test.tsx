@@ -9,6 +9,7 @@ import { type AppFrame, renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { inSource } from '../../helpers/in-source.ts';
 import { failingContact, homelabNode, readAt } from '../../helpers/nodes.ts';
+import { byCheck } from '../../helpers/reasons.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
 import { askedFor, type FakeRun, fakeRun, homelabPlan, progressOf } from '../../helpers/runs.ts';
 import { check, checksWith, choices, fakeUpgrade, finding, planFor } from '../../helpers/upgrade.ts';
@@ -545,7 +546,7 @@ describe('a node that has failed', () => {
       } as const,
     ];
     const step = { ...view.run.step, reported: { ...view.run.step.reported, problems } };
-    const state = { ...run.state, reasons: ['ryzen stopped responding'] };
+    const state = { ...run.state, reasons: byCheck('ryzen stopped responding') };
     const { app } = await open({ ...view, run: { ...run, step, state } });
     expect(app.lastFrame()).toContain('✖ ryzen stopped responding');
     await app.press('d');

@@ -1,30 +1,25 @@
 import { formatClockTime } from '../../base/clock-time.ts';
-import { formatNameList } from '../../base/count-text.ts';
-import type { Difference, Subject } from '../../judge/findings.ts';
-import { formatDifferences } from '../../judge/findings.ts';
+import { formatNameList, joinFirst } from '../../base/count-text.ts';
+import type { Difference } from '../../judge/findings.ts';
 import { describeServingPods } from '../drain/moved-pods.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
-import { getActionNoun, getActionParticiple, infoByAction, stepDefinitionByKind } from '../kinds.ts';
+import { getActionNoun, getActionParticiple, infoByAction } from '../kinds.ts';
 import { formatOldSystem, isBeforeReboot } from '../machine/installation.ts';
 import type { ReportedProgress } from '../machine/progress.ts';
-import { getCurrentStep, isBackAtVerifiedNode, isStopped } from '../machine/transitions.ts';
+import { getCurrentStep } from '../machine/transitions.ts';
 import { describeStepCondition, isBackOnOldVersion } from '../overview/condition-text.ts';
 import { type Statement, toStatements } from '../overview/statement.ts';
+import { adviseOnStop } from '../stop/advice.ts';
+import { classifyStop, isPassingAgain, type Stop } from '../stop/classify.ts';
+import { formatCause, formatCrash, pendingDiagnosis } from '../stop/diagnosis.ts';
+import { listReasonTexts } from '../stop/reasons.ts';
 import type { NodeCondition, RunNodeRef, RunState } from '../types.ts';
-import { assessMoveBack, assessRollback, isRestored } from '../undo/go-back-text.ts';
-import {
-  hasJustMovedBack,
-  isAfterMoveBack,
-  isBlameElsewhere,
-  isUnread,
-  listBlamedNodes,
-  listStoppingDifferences,
-} from '../undo/move-back.ts';
+import { assessMoveBack, assessRollback, describeUselessRollback } from '../undo/go-back-text.ts';
+import { hasSameCauseAfterRollback } from '../undo/lasting-fault.ts';
+import { hasJustMovedBack, isUnread, listBlamedNodes, listStoppingDifferences } from '../undo/move-back.ts';
 import { describeBlame, formatBlamedNodes } from '../undo/move-back-text.ts';
-import { listFailureReasons } from '../verify/comparison.ts';
-import { hasRebooted, listServiceProblems } from '../verify/health.ts';
+import { hasRebooted } from '../verify/health.ts';
 import { adviseOnUntried, isStoppedAsUntried } from '../verify/tried.ts';
-import { isRolledBackByUser } from './choice-rules.ts';
 
 /** Why a run waits for the user. */
 export interface RunStop {
@@ -38,15 +33,13 @@ export interface RunStop {
   readonly causes: readonly string[];
   /** The state of the node, and what the choices cannot do. */
   readonly notes: readonly Statement[];
+  /** What a person must do, and what the run does meanwhile. */
+  readonly outlook: readonly Statement[];
   /** Going back has not helped, so a person must find the cause on this node. */
   readonly nodeToInspect?: string | undefined;
 }
 
-/** Each error includes its remedy, if one is known. */
-export const listTalosctlErrors = (problems: ReportedProgress['problems'] = []): readonly string[] =>
-  problems.map(({ message, hint }) => `talosctl: ${message}${hint === null ? '' : ` (${hint})`}`);
-
-type StopText = Pick<RunStop, 'headline' | 'nodes' | 'brief'> & Partial<Pick<RunStop, 'causes' | 'notes'>>;
+type StopText = Pick<RunStop, 'headline' | 'nodes' | 'brief'>;
 
 const stopBecause = (clause: string, nodes: readonly RunNodeRef[] = []): StopText => ({
   headline: { role: 'problem', text: `Stopped: ${clause}.` },
@@ -66,40 +59,15 @@ function describeRollback({ node, nodeState }: CurrentStep): StopText {
   };
 }
 
-function describeMovedPods(state: RunState): StopText {
+function describeMovedPods(state: RunState, { isProblem }: Stop): StopText {
   const left = `pods have left ${formatBlamedNodes(state)}`;
-  const causes = formatDifferences(listCausesFirst(state));
-  if (!hasJustMovedBack(state))
-    return { ...stopBecause(`the ${left}, but a problem remains`, listBlamedNodes(state)), causes };
+  if (!hasJustMovedBack(state)) return stopBecause(`the ${left}, but a problem remains`, listBlamedNodes(state));
   const result = assessMoveBack(state);
   return {
-    headline: {
-      role: result?.isLikelyCause === false ? 'problem' : 'success',
-      text: `The ${left}${result ? `: ${result.text}` : ''}.`,
-    },
+    headline: { role: isProblem ? 'problem' : 'success', text: `The ${left}${result ? `: ${result.text}` : ''}.` },
     nodes: listBlamedNodes(state).map(({ name }) => name),
     brief: `the ${left}`,
-    notes: result ? [] : toStatements('advice', ['Check that they start on the old nodes. The run stays stopped.']),
   };
-}
-
-/** Returns null unless the run waits because of something that the user chose, and that has worked. */
-function describeChosenStop(state: RunState, turn: CurrentStep): StopText | null {
-  const { node, nodeState } = turn;
-  if (isAfterMoveBack(state)) return describeMovedPods(state);
-  if (state.phase === 'paused') {
-    const text = 'Paused. No node goes down until you continue.';
-    const isByUser = state.disturbances.length === 0;
-    return isByUser && listStoppingDifferences(state).length === 0
-      ? { headline: { role: 'fact', text }, nodes: [], brief: 'paused' }
-      : null;
-  }
-  // A later check has blocked, or something else has happened meanwhile.
-  if (state.reasons.length > 0) return null;
-  if (isRolledBackByUser(state, turn)) return describeRollback(turn);
-  if (!state.step?.isRevertChosen || nodeState.condition !== 'reverted' || nodeState.needsReboot) return null;
-  const text = `${node.name} has its previous configuration again`;
-  return { headline: { role: 'success', text: `${text}.` }, nodes: [node.name], brief: text };
 }
 
 /** Says what fails, where, and since when. */
@@ -154,108 +122,66 @@ function describeFailedNode(state: RunState, { node, nodeState, task }: CurrentS
   return clauses[nodeState.condition] ?? `${step} did not have the planned result`;
 }
 
-/** In these conditions talosctl has given up, so its error is the cause. In others it may only be a consequence. */
-const abandonedConditions: readonly NodeCondition[] = ['untouched', 'installed, not rebooted', 'perhaps installed'];
-/** The headline does not say all that the heading of these says. */
-const detailedConditions: readonly NodeCondition[] = ['rolled back', 'on trial, without an end'];
-const maxReasons = 3;
-const basicKinds: readonly Subject['kind'][] = ['disk', 'volume', 'link', 'module', 'device', 'service', 'log'];
-
-/** If the first error is the stop's cause, its remedy is advice of its own. Other remedies stay beside their errors. */
-function describeTalosctlErrors(reported: ReportedProgress | null, isCause: boolean) {
-  const [first, ...later] = reported?.problems ?? [];
-  if (!isCause || !first?.hint) return { errors: listTalosctlErrors(reported?.problems), advice: [] };
-  return {
-    errors: listTalosctlErrors([{ ...first, hint: null }, ...later]),
-    advice: toStatements('advice', [first.hint]),
-  };
+function describeKind(stop: Stop, state: RunState, turn: CurrentStep, endedAt: number | null): StopText {
+  const { node, task } = turn;
+  const { name } = node;
+  const say = (role: Statement['role'], text: string, brief = text): StopText => ({
+    headline: { role, text: `${text}.` },
+    nodes: [name],
+    brief,
+  });
+  const before = `before ${name} ${infoByAction[state.action].takesDown ? 'goes down' : 'is changed'}`;
+  switch (stop.kind) {
+    case 'paused':
+      return { ...say('fact', 'Paused. No node goes down until you continue', 'paused'), nodes: [] };
+    case 'pods moved back':
+      return describeMovedPods(state, stop);
+    case 'rolled back':
+      return describeRollback(turn);
+    case 'went back': {
+      const text = `Rolled back to ${formatOldSystem(node)}: ${assessRollback(state, endedAt)?.text}`;
+      return stop.isProblem
+        ? say('problem', text, `${name} is rolled back, but a problem remains`)
+        : say('success', text, `${name} is rolled back`);
+    }
+    case 'reverted':
+      return say('success', `${name} has its previous configuration again`);
+    case 'talosctl ended':
+      return say('fact', `You stopped talosctl: ${describeFailedNode(state, turn)}`, `talosctl was stopped on ${name}`);
+    case 'worse':
+      return describeWorseCluster(state, turn);
+    case 'held':
+      return say('problem', `Stopped ${before}`, `stopped ${before}`);
+    case 'rollback held':
+      return stopBecause(`the rollback of ${name} cannot start`, [node]);
+    case 'interrupted':
+      return stopBecause(`the ${getActionNoun(state.action, state.plan)} of ${name} cannot go on`, [node]);
+    case 'node failed':
+      return stopBecause(describeFailedNode(state, turn), [node]);
+    case 'done late':
+      return say('success', `${name} is ${getActionParticiple(task.kind, state.plan)} now`);
+  }
 }
 
-function describeNodeStop(state: RunState, turn: CurrentStep, reported: ReportedProgress | null): StopText {
-  const { condition, reasons } = turn.nodeState;
-  const { heading, explanation } = describeStepCondition(state, state.at, reported?.isPostCheckPassed);
-  const halts = listFailureReasons(state);
-  const own = condition === 'left cordoned' ? [] : reasons.filter((one) => !halts.includes(one));
-  const joined = own.length > 0 ? [own.slice(0, maxReasons).join('; '), ...own.slice(maxReasons)] : [];
-  const seen = detailedConditions.includes(condition) ? [heading, ...joined] : joined;
-  const clause = describeFailedNode(state, turn);
-  const isAbandoned = abandonedConditions.includes(condition);
-  const notes = toStatements('fact', explanation === '' ? [] : [explanation]);
-  if (state.step?.isEndChosen && (isAbandoned || condition === 'left cordoned' || condition === 'on its way')) {
-    const headline = { role: 'fact', text: `You stopped talosctl: ${clause}.` } as const;
-    return {
-      headline,
-      nodes: [turn.node.name],
-      brief: `talosctl was stopped on ${turn.node.name}`,
-      causes: halts,
-      notes,
-    };
+function describeLead(stop: Stop, state: RunState, turn: CurrentStep, endedAt: number | null): StopText {
+  const { cause, status } = state.diagnosis ?? pendingDiagnosis;
+  if (stop.lead === 'doctor' && cause) {
+    const lead = hasSameCauseAfterRollback(state) ? 'The rollback did not help' : 'Stopped';
+    const text = `${lead}: ${formatCause(cause).replace(/\.$/, '')}.`;
+    return { headline: { role: 'problem', text }, nodes: cause.nodes, brief: `stopped: ${formatCause(cause)}` };
   }
-  const isCause = halts.length === 0 && (isAbandoned || seen.length === 0);
-  const { errors, advice } = describeTalosctlErrors(reported, isCause);
-  const causes = isAbandoned ? [...errors, ...seen] : [...seen, ...errors];
-  if (halts.length === 0) {
-    const open = condition === 'on its way' ? ['The wait for it has ended, but it may still finish.'] : [];
-    return { ...stopBecause(clause, [turn.node]), causes, notes: [...advice, ...notes, ...toStatements('fact', open)] };
-  }
-  // Something outside the node has interrupted its step, or blocks its repair.
-  const step = `the ${getActionNoun(state.action, state.plan)} of ${turn.node.name} cannot go on`;
-  return {
-    ...stopBecause(step, [turn.node]),
-    causes: [...halts, ...causes],
-    notes: [...toStatements('fact', [`${clause}.`]), ...notes],
-  };
-}
-
-/** What a node's pods need comes before the pods, even if the run would still have waited for it. */
-function listCausesFirst(state: RunState): readonly Difference[] {
-  const stopping = listStoppingDifferences(state);
-  const isBasic = ({ subject, node, verdict }: Difference): boolean =>
-    verdict !== 'fine' && stopping.some((one) => one.node === node) && basicKinds.includes(subject.kind);
-  return [...new Set([...(state.comparison?.differences.filter(isBasic) ?? []), ...stopping])];
-}
-
-const isUntouchedStop = ({ phase }: RunState, { nodeState }: CurrentStep): boolean =>
-  nodeState.starts === 0 || phase === 'paused';
-
-const isAmong = (differences: readonly string[], { name }: RunNodeRef, reason: string): boolean =>
-  differences.some((one) => one === reason || one === `${name}: ${reason}`);
-
-/** Whether something is known to be wrong with the current node. That counts for more than what could not be compared. */
-export function hasOwnFault(state: RunState): boolean {
-  const turn = getCurrentStep(state);
-  if (!turn || isUntouchedStop(state, turn) || isBlameElsewhere(state)) return false;
-  const differences = formatDifferences(listCausesFirst(state));
-  return (
-    listStoppingDifferences(state).every(isUnread) &&
-    !turn.nodeState.reasons.every((reason) => isAmong(differences, turn.node, reason))
-  );
-}
-
-function describeUnwantedStop(state: RunState, turn: CurrentStep, reported: ReportedProgress | null): StopText {
-  const { node, nodeState, task } = turn;
-  const differences = formatDifferences(listCausesFirst(state));
-  const halts = listFailureReasons(state);
-  const isUntouched = isUntouchedStop(state, turn);
-  const isCovered = (text: string): boolean => isAmong(differences, node, text);
-  if (differences.length > 0 && !hasOwnFault(state) && (isUntouched || nodeState.condition === 'not well')) {
-    const others = isBlameElsewhere(state) || isUntouched ? halts : [...halts, ...nodeState.reasons];
-    const { before, observation } = nodeState;
-    const services = (!isUntouched && before && observation && listServiceProblems(before, observation)) || [];
-    const causes = [...new Set([...services, ...differences, ...others.filter((one) => !isCovered(one))])];
-    return { ...describeWorseCluster(state, turn), causes };
-  }
-  if (isUntouched) {
-    const before = `before ${node.name} ${infoByAction[state.action].takesDown ? 'goes down' : 'is changed'}`;
-    const headline = { role: 'problem', text: `Stopped ${before}.` } as const;
-    return { headline, nodes: [node.name], brief: `stopped ${before}`, causes: halts };
-  }
-  if (isBackAtVerifiedNode(state))
-    return { ...stopBecause(`the rollback of ${node.name} cannot start`, [node]), causes: halts };
-  if (nodeState.condition !== stepDefinitionByKind[task.kind].wanted) return describeNodeStop(state, turn, reported);
-  const late = `${node.name} is ${getActionParticiple(task.kind, state.plan)} now`;
-  const headline = { role: 'success', text: `${late}.` } as const;
-  return { headline, nodes: [node.name], brief: late, causes: halts };
+  if (stop.lead === 'run') return describeKind(stop, state, turn, endedAt);
+  return status === 'ready'
+    ? {
+        headline: { role: 'success', text: 'The run can go on: its checks pass again.' },
+        nodes: [],
+        brief: 'the run can go on',
+      }
+    : {
+        headline: { role: 'fact', text: 'Stopped, but the checks pass again.' },
+        nodes: [],
+        brief: 'stopped, but the checks pass again',
+      };
 }
 
 function describeRunningTalosctl(
@@ -268,19 +194,63 @@ function describeRunningTalosctl(
     : toStatements('warning', [`talosctl is still running, and may still take ${node.name} down.`]);
 }
 
-/** Says whether a rollback has cured what stopped the run. Null if it was not meant to, or has no verdict. */
-function describeGoBackResult(state: RunState, { node }: CurrentStep, endedAt: number | null): StopText | null {
-  const result = state.reasons.length === 0 && assessRollback(state, endedAt);
-  if (!result) return null;
-  return {
-    headline: {
-      role: isRestored(state) ? 'success' : 'problem',
-      text: `Rolled back to ${formatOldSystem(node)}: ${result.text}.`,
-    },
-    nodes: [node.name],
-    brief: `${node.name} is rolled back${isRestored(state) ? '' : ', but a problem remains'}`,
-    causes: formatDifferences(listCausesFirst(state)),
-  };
+function describeNodeState(
+  { kind }: Stop,
+  state: RunState,
+  turn: CurrentStep,
+  reported: ReportedProgress | null,
+): readonly string[] {
+  if (kind !== 'interrupted' && kind !== 'node failed' && kind !== 'talosctl ended') return [];
+  const { explanation } = describeStepCondition(state, state.at, reported?.isPostCheckPassed);
+  const isOpen = kind === 'node failed' && turn.nodeState.condition === 'on its way';
+  return [
+    ...(kind === 'interrupted' ? [`${describeFailedNode(state, turn)}.`] : []),
+    ...(explanation === '' ? [] : [explanation]),
+    ...(isOpen ? ['The wait for it has ended, but it may still finish.'] : []),
+  ];
+}
+
+/** What the doctor and the crash logs have found, beside the cause. */
+function describeFindings({ lead, refusals }: Stop, state: RunState): readonly Statement[] {
+  const { diagnosis = pendingDiagnosis, action, plan } = state;
+  const { cause, crash } = diagnosis;
+  const useless = lead === 'doctor' ? describeUselessRollback(state) : null;
+  return [
+    ...toStatements('problem', crash && !cause?.error && !isPassingAgain(diagnosis) ? [formatCrash(crash)] : []),
+    ...toStatements(
+      'warning',
+      refusals.map(({ text }) => `The ${getActionNoun(action, plan)} cannot start: ${text}`),
+    ),
+    ...toStatements(
+      'problem',
+      cause && lead === 'run' ? [[formatCause(cause), cause.error ?? []].flat().join(': ')] : [],
+    ),
+    ...toStatements('fact', useless === null ? [] : [useless]),
+  ];
+}
+
+function listNotes(
+  stop: Stop,
+  state: RunState,
+  turn: CurrentStep,
+  reported: ReportedProgress | null,
+): readonly Statement[] {
+  const { lead, kind, reasons, hint } = stop;
+  if (lead === 'recovery')
+    return toStatements(
+      'fact',
+      reasons.length === 0 ? [] : [`Why it stopped: ${joinFirst(listReasonTexts(reasons), 2)}`],
+    );
+  const isUnchecked = kind === 'pods moved back' && hasJustMovedBack(state) && !assessMoveBack(state);
+  return [
+    ...describeFindings(stop, state),
+    ...describeServingPods(state),
+    ...toStatements('advice', hint === null ? [] : [hint]),
+    ...toStatements('advice', isUnchecked ? ['Check that they start on the old nodes. The run stays stopped.'] : []),
+    ...toStatements('fact', describeNodeState(stop, state, turn, reported)),
+    ...describeRunningTalosctl(state, turn),
+    ...toStatements('advice', [...describeBlame(state), ...adviseOnUntried(state)]),
+  ];
 }
 
 /**
@@ -293,22 +263,15 @@ export function describeStop(
   endedAt: number | null = null,
 ): RunStop | null {
   const turn = getCurrentStep(state);
-  if (!turn || !isStopped(state)) return null;
-  const {
-    causes = [],
-    notes = [],
-    ...text
-  } = describeGoBackResult(state, turn, endedAt) ??
-  describeChosenStop(state, turn) ??
-  describeUnwantedStop(state, turn, reported);
+  const stop = classifyStop(state, reported);
+  if (!turn || !stop) return null;
+  const text = describeLead(stop, state, turn, endedAt);
+  const notes = listNotes(stop, state, turn, reported);
   return {
     ...text,
-    causes,
-    notes: [
-      ...describeServingPods(state),
-      ...notes,
-      ...describeRunningTalosctl(state, turn),
-      ...toStatements('advice', [...describeBlame(state), ...adviseOnUntried(state)]),
-    ],
+    causes: stop.lead === 'recovery' ? [] : listReasonTexts(stop.reasons),
+    notes,
+    outlook: adviseOnStop(state, stop, { nodes: text.nodes, hasAdvice: notes.some(({ role }) => role === 'advice') }),
+    ...(stop.lead === 'doctor' && hasSameCauseAfterRollback(state) && { nodeToInspect: turn.node.name }),
   };
 }

@@ -70,6 +70,9 @@ const temporaryChangesSchema = schemaOf<TemporaryChanges>()(
 const ticketFields = { ticket: z.int() };
 const nodeEventFields = { ...ticketFields, address: z.string() };
 
+/** Set if the last comparison is what holds the node back. */
+const judgeFields = { isByJudge: z.boolean().optional() };
+
 const exitFields = {
   end: stepEndSchema,
   installed: z.enum(['yes', 'no', 'not known']),
@@ -102,6 +105,7 @@ export const eventSchema = z.discriminatedUnion('type', [
     /** If true, the check found a storage system that the run did not know about. */
     isStorageFound: z.boolean().optional(),
     needsInstall: z.boolean().optional(),
+    ...judgeFields,
     /** The blockers of these overrides are gone. */
     endedOverrides: z.array(overrideSchema).optional(),
     ...nodeEventFields,
@@ -122,6 +126,7 @@ export const eventSchema = z.discriminatedUnion('type', [
     isDrainFailed: z.boolean().optional(),
     /** What the run's drain has changed could not all be undone. */
     isUndoFailed: z.boolean().optional(),
+    ...judgeFields,
     ...nodeEventFields,
   }),
   /** `installed` is inferred from the full output. It is also `no` if the server refused the request or rollback. */
@@ -189,7 +194,12 @@ export const eventSchema = z.discriminatedUnion('type', [
   /** One round of the final check. Unless `isFinal` is set, it keeps waiting for the problems to clear. */
   z.object({ type: z.literal('cluster checked'), problems: textsSchema, isFinal: z.boolean(), ...ticketFields }),
   /** Quorum or health was lost, or somebody else is upgrading. Problems of the node in progress are not reported here. */
-  z.object({ type: z.literal('disturbed'), reasons: textsSchema }),
+  z.object({
+    type: z.literal('disturbed'),
+    reasons: z.array(
+      z.union([z.string(), z.object({ key: z.string(), node: nullableSchemas.text, text: z.string() })]),
+    ),
+  }),
   /** What the watch of a stop has found. It is written only when that changes. */
   z.object({ type: z.literal('diagnosed'), diagnosis: diagnosisSchema, ...ticketFields }),
   z.object({ type: z.literal('paused') }),

@@ -3,6 +3,7 @@ import { shouldDrainForStep } from '../../upgrade-k8s/images.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
 import { getLeftoverCordons } from '../recheck/leftovers.ts';
 import { findUnseenWarning, listWarningKeys } from '../recheck/question-warnings.ts';
+import { toReasons } from '../stop/reasons.ts';
 import type {
   PendingConfirmation,
   RunEffect,
@@ -23,6 +24,7 @@ import {
   haltForUser,
   resumeWatchingNode,
   shouldAwaitStorage,
+  toRefusals,
   withNodeState,
   withoutEffects,
   withStorageWait,
@@ -39,15 +41,21 @@ export function getConfirmationWord(
 }
 
 /** Asks the user to confirm the step, unless the check found a blocker. */
-export function handleChecked(state: RunState, { blocked, found }: RunEventOfType<'checked'>): RunTransition {
+export function handleChecked(state: RunState, event: RunEventOfType<'checked'>): RunTransition {
+  const { found } = event;
+  const blocked = toRefusals(state, event.blocked, event.isByJudge);
   const turn = getCurrentStep(state);
   // A blocked `keep` does not halt the run. The trial ends by itself, and the node is watched until then.
-  if (state.action === 'keep' && blocked.length > 0) return resumeWatchingNode(state, blocked);
-  if (!turn || blocked.length > 0) return haltForUser(state, blocked);
+  if (state.action === 'keep' && event.blocked.length > 0) return resumeWatchingNode(state, blocked);
+  if (!turn || event.blocked.length > 0) return haltForUser(state, blocked);
   const { node } = turn;
-  if (!found) return haltForUser(state, [`${node.name} could not be checked, or there is no command for it`]);
+  if (!found)
+    return haltForUser(
+      state,
+      toReasons('check', [`${node.name} could not be checked, or there is no command for it`], node.name),
+    );
   const reason = findConfirmationBlocker(state, node, found);
-  if (reason !== null) return haltForUser(state, [reason]);
+  if (reason !== null) return haltForUser(state, toReasons('check', [reason], node.name));
   const ticket = state.ticket + 1;
   const ask: RunEffect = { type: 'ask', address: node.address, action: state.action, ticket };
   const pendingConfirmation: PendingConfirmation = {
@@ -170,6 +178,7 @@ export function handleConfirmed(state: RunState, { typed }: RunEventOfType<'conf
     direction: getActionDirection(turn, action),
     condition: 'on its way',
     reasons: [],
+    ownReasons: undefined,
     before,
     observation: null,
   });

@@ -4,6 +4,7 @@ import { stepDefinitionByKind } from '../kinds.ts';
 import { describeRunLeftovers } from '../recheck/leftovers.ts';
 import { withHealedBlockers, withoutOverrides } from '../recheck/overrides.ts';
 import { withCurrentDiagnosis, withDiagnosed } from '../stop/diagnosis.ts';
+import { joinReasons, mergeReasons, type StopReason, toReasons } from '../stop/reasons.ts';
 import type {
   RunEvent,
   RunEventOfType,
@@ -23,7 +24,7 @@ import {
   withoutEmptied,
   withoutGoBack,
 } from '../undo/undo-state.ts';
-import { acceptDifferences } from '../verify/comparison.ts';
+import { acceptDifferences, describeDecisiveDifferences } from '../verify/comparison.ts';
 import { noteUntried } from '../verify/tried.ts';
 import { handleChecked, handleConfirmed } from './confirmation.ts';
 import { getPlannedDirection } from './direction.ts';
@@ -41,6 +42,7 @@ import {
   isAwaitingStorage,
   isBackAtVerifiedNode,
   isInFinalCheck,
+  listUnrequested,
   moveToNextStep,
   resumeWatchingNode,
   withNodeState,
@@ -61,12 +63,22 @@ const retryStep = (state: RunState, turn: CurrentStep): RunTransition =>
 export function replayRunEvent(state: RunState, event: RunEvent): RunTransition {
   const turn = getCurrentStep(state);
   const isRetry = event.type === 'chosen' && event.choice === 'retry' && state.phase === 'failed';
-  return isRetry && turn && mayAwaitFirstBoot(turn) ? retryStep(state, turn) : advanceRun(state, event);
+  return isRetry && turn && mayAwaitFirstBoot(turn)
+    ? retryStep(state, turn)
+    : advanceRun(state, withJudgeMark(state, event));
+}
+
+/** Before version 12, only its text showed that a refusal was the judge's. */
+function withJudgeMark({ comparison }: RunState, event: RunEvent): RunEvent {
+  if (event.type !== 'checked' && event.type !== 'not started') return event;
+  const text = event.type === 'checked' ? event.blocked.join('; ') : event.reason;
+  const judgeText = describeDecisiveDifferences(comparison).join('; ') || null;
+  return text === judgeText ? { ...event, isByJudge: true } : event;
 }
 
 /** The temporary changes are undone before the report. */
 const abortRun = (state: RunState): RunTransition =>
-  endRun(state, 'aborted', describeRunLeftovers({ ...state, temporary: undefined }));
+  endRun(state, 'aborted', toReasons('leftover', describeRunLeftovers({ ...state, temporary: undefined })));
 
 /** A choice that is not currently offered is ignored. */
 function handleChoice(state: RunState, { address, choice, wayBack, avoided }: RunEventOfType<'chosen'>): RunTransition {
@@ -197,7 +209,7 @@ function advanceMoveBack(state: RunState, event: RunEvent): RunTransition {
     case 'paused':
       return endMoveBack(state, 'you stopped it');
     case 'disturbed':
-      return endMoveBack(state, event.reasons.join('; '));
+      return endMoveBack(state, joinReasons(toReasons('cluster', event.reasons)));
     case 'chosen':
       return handleChoice(state, event);
     default:
@@ -214,7 +226,9 @@ function handleEvent(state: RunState, event: RunEvent): RunTransition {
         ? goToNextPhase({ ...state, isGatePassed: true })
         : withoutEffects(state);
     case 'gate failed':
-      return isExpectedResponse(state, 'between', event) ? haltForUser(state, [event.reason]) : withoutEffects(state);
+      return isExpectedResponse(state, 'between', event)
+        ? haltForUser(state, toReasons('check', [event.reason]))
+        : withoutEffects(state);
     case 'storage awaited':
     case 'storage whole':
       return handleStorageEvent(state, event);
@@ -249,7 +263,7 @@ function handleEvent(state: RunState, event: RunEvent): RunTransition {
     case 'disturbed':
       return handleDisturbed(state, event);
     case 'paused':
-      return pauseRun(state, ['paused by you'], []);
+      return pauseRun(state, toReasons('user', ['paused by you']));
     case 'continued':
       return handleUnpaused(state);
     case 'resumed':
@@ -272,7 +286,7 @@ const withRollbackUncordoned = (
 
 /** The run that holds the lease disturbs the cluster on purpose, and everything is checked after it. */
 const handleDisturbed = (state: RunState, { reasons }: RunEventOfType<'disturbed'>): RunTransition =>
-  isAwaitingLease(state) ? withoutEffects(state) : pauseRun(state, reasons, reasons);
+  isAwaitingLease(state) ? withoutEffects(state) : pauseRun(state, toReasons('cluster', reasons));
 
 /** Whether the event responds to the latest request and concerns the current node. */
 function isExpectedResponse(
@@ -326,7 +340,9 @@ function handlePrepared(
     snapshot: snapshot ?? state.snapshot,
     ...((snapshotProblem || state.snapshotProblem) && { snapshotProblem }),
   };
-  return problems.length > 0 ? haltForUser(next, problems) : goToNextPhase({ ...next, isPrepared: true });
+  return problems.length > 0
+    ? haltForUser(next, toReasons('check', problems))
+    : goToNextPhase({ ...next, isPrepared: true });
 }
 
 /** The trial was not kept in time, so the prompt is withdrawn and the node is observed again. */
@@ -345,8 +361,8 @@ function handleTrialChanged(state: RunState, { ticket }: RunEventOfType<'trial c
   return state.phase === 'confirming' ? resumeWatchingNode(state) : withoutEffects(state);
 }
 
-/** `disturbances` is the subset of `reasons` that the user did not request. */
-function pauseRun(state: RunState, reasons: readonly string[], disturbances: readonly string[]): RunTransition {
+function pauseRun(state: RunState, reasons: readonly StopReason[]): RunTransition {
+  const disturbances = listUnrequested(reasons);
   // There is no step left to hold back, and the final check reports any problems.
   if (isInFinalCheck(state)) return withoutEffects(state);
   switch (state.phase) {
@@ -356,23 +372,19 @@ function pauseRun(state: RunState, reasons: readonly string[], disturbances: rea
     case 'paused':
       return withoutEffects({
         ...state,
-        reasons: union(state.reasons, reasons),
-        disturbances: union(state.disturbances, disturbances),
+        reasons: mergeReasons(state.reasons, reasons),
+        disturbances: mergeReasons(state.disturbances, disturbances),
       });
     case 'working':
       return withoutEffects({
         ...state,
-        pauseWanted: union(state.pauseWanted ?? [], reasons),
-        disturbances: union(getStepDisturbances(state), disturbances),
+        pauseWanted: mergeReasons(state.pauseWanted ?? [], reasons),
+        disturbances: mergeReasons(getStepDisturbances(state), disturbances),
       });
     default:
-      return haltForUser(state, reasons, disturbances);
+      return haltForUser(state, reasons);
   }
 }
-
-const union = (some: readonly string[], others: readonly string[]): readonly string[] => [
-  ...new Set([...some, ...others]),
-];
 
 function handleUnpaused(state: RunState): RunTransition {
   if (state.phase === 'working') return withoutEffects({ ...state, pauseWanted: null });

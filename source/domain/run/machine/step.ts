@@ -1,6 +1,7 @@
 import { shouldDrainForStep } from '../../upgrade-k8s/images.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
 import { stepDefinitionByKind } from '../kinds.ts';
+import { toReasons } from '../stop/reasons.ts';
 import type {
   NodeCondition,
   NodeObservation,
@@ -25,6 +26,7 @@ import {
   getKubeUpgrade,
   goToNextPhase,
   moveToNextStep,
+  toRefusals,
   withNodeState,
   withoutEffects,
 } from './transitions.ts';
@@ -77,7 +79,9 @@ export function advanceStep(state: RunState, event: StepEvent): RunTransition {
       return phase === 'working' ? handleTimeout(state, current) : withoutEffects(state);
     case 'cordon failed':
       // If the node has reached its goal, the cordon has already been restored and the failure is obsolete.
-      return withoutEffects(isGoalReached(current) ? state : failCurrentNode(state, [event.reason]));
+      return withoutEffects(
+        isGoalReached(current) ? state : failCurrentNode(state, toReasons('check', [event.reason], turn.node.name)),
+      );
   }
 }
 
@@ -91,7 +95,10 @@ function endWithoutReboot(
   if (!step.install?.end || step.isStarted) return null;
   const { end, installed } = step.install;
   // Otherwise talosctl's own error is the cause, or nothing has gone wrong.
-  const reasons = hasInstalled(step.install) && !event.isInterrupted && !step.isEndChosen ? [event.reason] : null;
+  const reasons =
+    hasInstalled(step.install) && !event.isInterrupted && !step.isEndChosen
+      ? toRefusals(state, [event.reason], event.isByJudge)
+      : null;
   const noted = reasons && (state.phase === 'failed' ? { reasons } : { pauseWanted: reasons, disturbances: reasons });
   const withheldReboot = event.isInterrupted && !step.isEndChosen ? 'interrupted' : 'refused';
   return handleStepEnded({ ...state, ...noted }, { end, installed }, { ...current, step: { ...step, withheldReboot } });
@@ -100,7 +107,7 @@ function endWithoutReboot(
 /** Restores the state from before the step. The confirmation is used up, so the next start needs a new one. */
 function handleNotStarted(
   state: RunState,
-  { reason, isDrainFailed, isInterrupted, isUndoFailed }: RunEventOfType<'not started'>,
+  { reason, isDrainFailed, isInterrupted, isUndoFailed, isByJudge }: RunEventOfType<'not started'>,
   { task, node, nodeState, step }: ActiveStep,
 ): RunTransition {
   if (step.isStarted || step.end !== null) return withoutEffects(state);
@@ -122,7 +129,7 @@ function handleNotStarted(
   // Whatever an earlier step left behind, e.g. a trial, may still change, so it is watched again.
   const effects: readonly RunEffect[] = last ? [{ type: 'watch', address: node.address, ticket: last.ticket }] : [];
   const failedDrain = isDrainFailed && { failedDrain: { reason, isOverridden: false } };
-  return { state: failCurrentNode({ ...restored, ...failedDrain }, [reason]), effects };
+  return { state: failCurrentNode({ ...restored, ...failedDrain }, toRefusals(state, [reason], isByJudge)), effects };
 }
 
 /** The verdict needs a new observation, because earlier data may predate the node's last change. */
@@ -160,7 +167,7 @@ const withObservedComparison = (state: RunState, { workloads }: NodeObservation)
 function handleObservation(state: RunState, observation: NodeObservation, current: ActiveStep): RunTransition {
   const { nodeState, step } = current;
   const verdict = getCurrentVerdict(current, observation);
-  const { condition, reasons, needsReboot } = verdict;
+  const { condition, reasons, ownReasons, needsReboot } = verdict;
   // If somebody else applies a configuration, the trial's timer stops, so the trial never reverts.
   const isEndless = nodeState.before?.configuration && condition === 'not as planned' && step.end !== null;
   const noted = withTrialFailureReasons(current, observation);
@@ -172,6 +179,7 @@ function handleObservation(state: RunState, observation: NodeObservation, curren
     direction: withObservedVersion(current, observation.version),
     condition,
     reasons,
+    ownReasons,
     needsReboot,
     ...(condition === 'installed, not rebooted' && { installed: 'yes' }),
   });
@@ -295,7 +303,9 @@ export function stopWaitingForNode(state: RunState): RunTransition {
 function handleTimeout(state: RunState, current: ActiveStep): RunTransition {
   if (current.nodeState.observation === null) {
     const reasons = ['not seen since'];
-    return withoutEffects(failCurrentNode(withNodeState(state, { condition: 'does not answer', reasons })));
+    return withoutEffects(
+      failCurrentNode(withNodeState(state, { condition: 'does not answer', reasons, ownReasons: undefined })),
+    );
   }
   return isGoalReached(current)
     ? moveToNextStep(state, buildDoneNodeState(current.step))
@@ -373,7 +383,7 @@ function withWorkloadVerdict(
   if (state === 'settling') return isHealthy ? createPendingVerdict('on its way', problems) : verdict;
   // While the node itself is unhealthy, pod problems mostly follow from that, so only the first is shown.
   const reasons = isHealthy ? problems : [...verdict.reasons, ...problems.slice(0, 1)];
-  return { condition: 'not well', reasons, isFinal: state === 'broken' };
+  return { condition: 'not well', reasons, ownReasons: isHealthy ? [] : verdict.reasons, isFinal: state === 'broken' };
 }
 
 function assessStep(current: ActiveStep, now: NodeObservation): StepVerdict {

@@ -1,6 +1,8 @@
+import { listDecisiveDifferences } from '../../judge/findings.ts';
 import { type KubernetesUpgrade, shouldDrainForStep } from '../../upgrade-k8s/images.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
 import { infoByAction, isDownAfterTask } from '../kinds.ts';
+import { joinReasons, type StopReason, toJudgeReasons, toReasons } from '../stop/reasons.ts';
 import type {
   NodeCondition,
   RunEffect,
@@ -127,8 +129,20 @@ export function goToNextPhase(state: RunState, isWaitOver = false): RunTransitio
   return { state: { ...next, phase: 'checking' }, effects: [check] };
 }
 
+export const listUnrequested = (reasons: readonly StopReason[]): readonly StopReason[] =>
+  reasons.filter(({ origin }) => origin !== 'user');
+
+/** Why a command may not start: what the event says, unless the judge has refused it. */
+export const toRefusals = (
+  { comparison }: RunState,
+  texts: readonly string[],
+  isByJudge = false,
+): readonly StopReason[] =>
+  isByJudge ? toJudgeReasons(listDecisiveDifferences(comparison)) : toReasons('check', texts);
+
 /** Waits for the user, in the phase `failed` during a repair and `paused` otherwise. */
-export function haltForUser(state: RunState, reasons: readonly string[], disturbances = reasons): RunTransition {
+export function haltForUser(state: RunState, reasons: readonly StopReason[]): RunTransition {
+  const disturbances = listUnrequested(reasons);
   const phase = isRepairing(state) ? 'failed' : 'paused';
   const turn = getCurrentStep(state);
   const { step } = state;
@@ -143,7 +157,7 @@ export function haltForUser(state: RunState, reasons: readonly string[], disturb
 }
 
 /** Returns to the node in progress and reassesses it from a new observation. No command is started. */
-export function resumeWatchingNode(state: RunState, reasons: readonly string[] = []): RunTransition {
+export function resumeWatchingNode(state: RunState, reasons: readonly StopReason[] = []): RunTransition {
   const turn = getCurrentStep(state);
   const { step } = state;
   if (!turn || !step) return withoutEffects(state);
@@ -160,7 +174,7 @@ export function resumeWatchingNode(state: RunState, reasons: readonly string[] =
 }
 
 /** Only disturbances are returned, because a pause by the user does not explain why a node failed. */
-export const getStepDisturbances = ({ pauseWanted, disturbances }: RunState): readonly string[] =>
+export const getStepDisturbances = ({ pauseWanted, disturbances }: RunState): readonly StopReason[] =>
   pauseWanted ? disturbances : [];
 
 /** Whether the action is the reboot that the run has held back. The node is not broken, so this is no urgent repair. */
@@ -170,11 +184,14 @@ export const isFinishingUpgrade = ({ action, step }: RunState): boolean =>
 /** What has happened to another node since the confirmation keeps this one up. A repair does not wait for other nodes. */
 export function findStartDisturbance(state: RunState): string | null {
   const isPlanned = state.action === getCurrentStep(state)?.task.kind && state.action !== 'apply';
-  return ((isPlanned || isFinishingUpgrade(state)) && getStepDisturbances(state).join('; ')) || null;
+  return ((isPlanned || isFinishingUpgrade(state)) && joinReasons(getStepDisturbances(state))) || null;
 }
 
 /** The node keeps its present condition. By default, the step's disturbances are given as the reasons. */
-export function failCurrentNode(state: RunState, reasons: readonly string[] = getStepDisturbances(state)): RunState {
+export function failCurrentNode(
+  state: RunState,
+  reasons: readonly StopReason[] = getStepDisturbances(state),
+): RunState {
   const marked = isBackAtVerifiedNode(state) ? state : withNodeState(state, { state: 'failed' });
   return { ...marked, phase: 'failed', pauseWanted: null, reasons };
 }
@@ -200,9 +217,9 @@ export function moveToNextStep(state: RunState, patch: Partial<RunNodeState>): R
     const isCheckDue = next.plan.baseline !== undefined && next.nodes.some(({ starts }) => starts > 0);
     return isCheckDue ? goToNextPhase({ ...next, at: state.at, finalProblems: [] }) : endRun(next, 'complete', []);
   }
-  const skipped = describeSkippedStep(next);
+  const skipped = toReasons('check', describeSkippedStep(next));
   if (state.pauseWanted || skipped.length > 0) {
-    return haltForUser(next, [...(state.pauseWanted ?? []), ...skipped], [...getStepDisturbances(state), ...skipped]);
+    return haltForUser(next, [...(state.pauseWanted ?? []), ...skipped]);
   }
   return state.phase === 'paused' ? withoutEffects(next) : goToNextPhase(next);
 }
@@ -221,7 +238,7 @@ export const finishFinalCheck = (state: RunState): RunTransition =>
 export function endRun(
   state: RunState,
   outcome: NonNullable<RunState['outcome']>,
-  reasons: readonly string[],
+  reasons: readonly StopReason[],
 ): RunTransition {
   return withReportEffect({ ...state, phase: 'ended', outcome, pendingConfirmation: null, pauseWanted: null, reasons });
 }

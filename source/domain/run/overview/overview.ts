@@ -2,15 +2,14 @@ import { pluralize } from '../../base/count-text.ts';
 import { listDecisiveDifferences } from '../../judge/findings.ts';
 import { isRolledBackByUser } from '../choices/choice-rules.ts';
 import { listOffers, type Offer } from '../choices/offers.ts';
-import { hasOwnFault, type RunStop } from '../choices/stop-text.ts';
+import { describeStop, type RunStop } from '../choices/stop-text.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
 import { getActionParticiple, getRunUnit } from '../kinds.ts';
 import { countUnaskedSteps } from '../machine/confirmation.ts';
 import type { NodeMilestoneTimes } from '../machine/node-steps.ts';
 import type { ReportedProgress } from '../machine/progress.ts';
 import { getCurrentStep, hasRunSucceeded, isAwaitingRollback } from '../machine/transitions.ts';
-import { describeRunLeftovers } from '../recheck/leftovers.ts';
-import { describeDiagnosedStop } from '../stop/advice.ts';
+import { classifyStop, type Stop } from '../stop/classify.ts';
 import type { RunNodeRef, RunNodeState, RunState } from '../types.ts';
 import { hasSameCauseAfterRollback } from '../undo/lasting-fault.ts';
 import { describeNodeFault, isAboutPods, isBlameElsewhere } from '../undo/move-back.ts';
@@ -109,20 +108,20 @@ function getCurrentStepMark(state: RunState, turn: CurrentStep, isStopChosen: bo
 function findFault(
   { state, nodeProblems }: RunFacts,
   { node, at, mark }: Omit<NodeOverview, 'status'>,
-  isStopped: boolean,
+  stop: Stop | null,
 ): string | null {
   const hasStarted = Boolean(state.nodes[at ?? -1]?.starts);
-  const live = (isStopped && nodeProblems?.get(node.address)) || null;
+  const live = (stop && nodeProblems?.get(node.address)) || null;
   if (!hasStarted) return live;
   if (mark === 'done') return describeNodeFault(state, node) ?? live;
   if (at === state.at && hasSameCauseAfterRollback(state)) return 'rolled back, and still fails';
   // In any other condition, the node's own failure explains its pods.
   const isAtRest = at === state.at && (state.phase === 'failed' || state.phase === 'ended');
-  const isExplained = !isAtRest || state.nodes[at]?.condition !== 'not well' || hasOwnFault(state);
+  const isExplained = !isAtRest || state.nodes[at]?.condition !== 'not well' || stop?.isNodeAtFault;
   return isExplained ? null : describeNodeFault(state, node);
 }
 
-function listNodeOverviews(facts: RunFacts, stop: RunStop | null, ahead: number): readonly NodeOverview[] {
+function listNodeOverviews(facts: RunFacts, stop: Stop | null, ahead: number): readonly NodeOverview[] {
   const { state } = facts;
   const doubted = new Set(
     listDecisiveDifferences(state.comparison)
@@ -135,8 +134,8 @@ function listNodeOverviews(facts: RunFacts, stop: RunStop | null, ahead: number)
   });
   const lastUnasked = state.at + ahead - Number(state.nodes[state.at]?.state === 'waiting');
   const steps = state.plan.nodes.map((node, at): NodeOverview => {
-    const mark = getStepMark(state, at, stop !== null && stop.headline.role !== 'problem');
-    const fault = findFault(facts, { node, at, mark }, stop !== null);
+    const mark = getStepMark(state, at, stop?.isProblem === false);
+    const fault = findFault(facts, { node, at, mark }, stop);
     if (fault !== null) return { node, at, mark: 'faulty', status: fault };
     if (mark === 'done' && doubted.has(node.name))
       return { node, at, mark: 'doubtful', status: 'pods are not ready here' };
@@ -149,8 +148,7 @@ function listNodeOverviews(facts: RunFacts, stop: RunStop | null, ahead: number)
 
 /** Ending a run is the user's choice. What it leaves behind has lines of its own. */
 function describeEnd(state: RunState): Statement {
-  const left = describeRunLeftovers(state);
-  const text = describeRunPhase({ ...state, reasons: state.reasons.filter((reason) => !left.includes(reason)) });
+  const text = describeRunPhase({ ...state, reasons: state.reasons.filter(({ origin }) => origin !== 'leftover') });
   if (hasRunSucceeded(state)) return { role: 'success', text };
   return { role: state.finalProblems?.length ? 'problem' : 'fact', text };
 }
@@ -158,9 +156,9 @@ function describeEnd(state: RunState): Statement {
 /** @param now - in ms since the epoch */
 export function buildRunOverview(facts: RunFacts, now: number): RunOverview {
   const { state, reported, evidence } = facts;
-  const stop = describeDiagnosedStop(state, reported, facts.milestones?.verifiedAt);
+  const stop = describeStop(state, reported, facts.milestones?.verifiedAt);
   const ahead = countUnaskedSteps(state, facts.isUserPresent !== false);
-  const nodes = listNodeOverviews(facts, stop, ahead);
+  const nodes = listNodeOverviews(facts, classifyStop(state, reported), ahead);
   return {
     progress: describeProgress(facts, nodes, now),
     row: describeRow(state, ahead),

@@ -1,6 +1,7 @@
 import { formatCountOfTotal, formatNameList } from '../../base/count-text.ts';
 import { describeWipeTargets } from '../../power/wipe-text.ts';
 import { isDowngrade } from '../../upgrade/path.ts';
+import { describeStop } from '../choices/stop-text.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
 import { describeRollbackResult, isForward } from '../kinds/power.ts';
 import {
@@ -25,7 +26,7 @@ import {
   isRunComplete,
   isStopped,
 } from '../machine/transitions.ts';
-import { describeDiagnosedStop } from '../stop/advice.ts';
+import { joinReasons, listReasonTexts } from '../stop/reasons.ts';
 import type {
   NodeObservation,
   RunNodeState,
@@ -53,7 +54,7 @@ function describeWorkingPhase({ node }: CurrentStep, { plan, step, action, pause
   const text = isGone
     ? `talosctl ${describeTalosctlExit(step.end)}: checking the node`
     : `${node.name} is being ${getActionParticiple(step?.action ?? action, plan)}`;
-  return pauseWanted ? `${text}; pauses afterwards: ${pauseWanted.join('; ')}` : text;
+  return pauseWanted ? `${text}; pauses afterwards: ${joinReasons(pauseWanted)}` : text;
 }
 
 function describeWaitBetweenNodes({ node }: CurrentStep, state: RunState): string {
@@ -96,7 +97,7 @@ function describeEndedRun(state: RunState): string {
   if (hasRunSucceeded(state)) return `complete: ${count}`;
   if (isRunComplete(state)) return `ended with problems: ${count}`;
   if (outcome === 'complete') return `ended: ${count}${done < nodes.length ? `, ${nodes.length - done} skipped` : ''}`;
-  return `ended early: ${[count, ...reasons].join('; ')}`;
+  return `ended early: ${[count, ...listReasonTexts(reasons)].join('; ')}`;
 }
 
 /** Describes the state of the run in one line, naming the node if that is not obvious. */
@@ -119,9 +120,9 @@ export function describeRunPhase(state: RunState): string {
     case 'between':
       return describeWaitBetweenNodes(turn, state);
     case 'paused':
-      return ['paused', state.reasons.join('; ')].filter(Boolean).join(': ');
+      return ['paused', joinReasons(state.reasons)].filter(Boolean).join(': ');
     case 'failed':
-      return `${describeDiagnosedStop(state, null)?.brief}; choose what to do next`;
+      return `${describeStop(state, null)?.brief}; choose what to do next`;
   }
 }
 

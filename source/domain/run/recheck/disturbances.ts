@@ -3,6 +3,7 @@ import { computeQuorum } from '../../cluster/etcd/quorum.ts';
 import { failureThreshold, getBootMarker, type NodeRecord, nodeName } from '../../cluster/nodes/node.ts';
 import { isEtcdStalling } from '../../cluster/status/flaps.ts';
 import { isTransitionalStage } from '../../cluster/status/transitions.ts';
+import type { KeyedReason } from '../stop/reasons.ts';
 
 /** A field is null if the node did not report it. */
 interface NodeObservation {
@@ -76,7 +77,7 @@ export function listDisturbances(
   baseline: ClusterObservation,
   now: ClusterObservation,
   activeAddress: string | null,
-): readonly string[] {
+): readonly KeyedReason[] {
   const nodes = Object.entries(now.nodes).flatMap(([address, node]) => {
     const before = baseline.nodes[address];
     const reason = before && address !== activeAddress ? describeNodeDisturbance(before, node) : null;
@@ -85,7 +86,7 @@ export function listDisturbances(
   const hadLostQuorum = hasLostQuorum(baseline.voters, activeAddress);
   const isQuorumNewlyLost = hasLostQuorum(now.voters, activeAddress) && !hadLostQuorum;
   const etcdReasons = isQuorumNewlyLost
-    ? [now.tooFewRead ?? describeLostQuorum(now.voters ?? [])]
+    ? [{ key: 'quorum', node: null, text: now.tooFewRead ?? describeLostQuorum(now.voters ?? []) }]
     : describeLostMembers(baseline, now, activeAddress);
   return [...etcdReasons, ...nodes];
 }
@@ -95,7 +96,7 @@ function describeLostMembers(
   baseline: ClusterObservation,
   now: ClusterObservation,
   activeAddress: string | null,
-): readonly string[] {
+): readonly KeyedReason[] {
   if (activeAddress !== null) return [];
   // A node that is cut off may also block the responses of other members, so those are not counted as lost.
   const isAnyFailing = Object.values(now.nodes).some(({ isFailing }) => isFailing);
@@ -110,22 +111,28 @@ function describeLostMembers(
   return lost
     .filter((address) => known.includes(address) && !isLost(baseline.voters, address))
     .filter((address) => now.nodes[address]?.isSilent !== true)
-    .map((address) => `the etcd member of ${now.nodes[address]?.name ?? address} is no longer healthy`);
+    .map((address) => now.nodes[address]?.name ?? address)
+    .map((node) => ({ key: `etcd member ${node}`, node, text: `the etcd member of ${node} is no longer healthy` }));
 }
 
 /** Reports only the most severe change, since one reboot causes a cordon, a new stage and a new boot marker. */
-function describeNodeDisturbance(before: NodeObservation, { name, ...now }: NodeObservation): string | null {
-  if (now.isSilent) return before.isSilent ? null : `${name} stopped responding`;
+function describeNodeDisturbance(before: NodeObservation, { name, ...now }: NodeObservation): KeyedReason | null {
+  const about = (kind: string, text: string): KeyedReason => ({
+    key: `${kind} ${name}`,
+    node: name,
+    text: `${name} ${text}`,
+  });
+  if (now.isSilent) return before.isSilent ? null : about('silent', 'stopped responding');
   const wasOnTheWay = before.stage !== null && isTransitionalStage(before.stage);
   if (now.stage !== null && isTransitionalStage(now.stage) && !wasOnTheWay) {
-    return `${name} is ${now.stage}: somebody else may be upgrading`;
+    return about(now.stage, `is ${now.stage}: somebody else may be upgrading`);
   }
   const isOtherBoot = before.bootMarker !== null && now.bootMarker !== before.bootMarker;
   if (isOtherBoot && now.bootMarker !== null) {
-    return `${name} has rebooted: it crashed, or somebody else rebooted it`;
+    return about('boot', 'has rebooted: it crashed, or somebody else rebooted it');
   }
   return before.cordoned === false && now.cordoned === true
-    ? `${name} was cordoned: somebody else may be about to upgrade it`
+    ? about('cordon', 'was cordoned: somebody else may be about to upgrade it')
     : null;
 }
 

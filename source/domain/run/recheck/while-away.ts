@@ -2,6 +2,7 @@ import type { CurrentStep } from '../kinds/kind.ts';
 import { infoByAction } from '../kinds.ts';
 import { getCurrentStep, isFinishingUpgrade, isInFinalCheck, isStopped } from '../machine/transitions.ts';
 import { describeStepCondition } from '../overview/condition-text.ts';
+import { joinReasons } from '../stop/reasons.ts';
 import { isGoingOn } from '../stop/remedies.ts';
 import type { RunNodeState, RunPlanNode, RunState, StepAttempt } from '../types.ts';
 import { hasRebooted } from '../verify/health.ts';
@@ -47,7 +48,7 @@ function describeTalosctlChange(node: RunPlanNode, before: RunState, now: RunSta
 
 function describeTalosctlStatus(talosctl: string, { ticket }: StepAttempt, { step, reasons }: RunState): string {
   if (step?.ticket !== ticket) {
-    return [`${talosctl} was never started`, reasons.join('; ')].filter(Boolean).join(': ');
+    return [`${talosctl} was never started`, joinReasons(reasons)].filter(Boolean).join(': ');
   }
   if (step.end === null) {
     return step.isStarted || step.install ? `${talosctl} was still running` : `unknown whether ${talosctl} is running`;
@@ -103,7 +104,7 @@ function describeHowRunContinues(before: RunState, now: RunState): readonly stri
   }
 }
 
-const formatReasonsSuffix = ({ reasons }: RunState): string => (reasons.length > 0 ? `: ${reasons.join('; ')}` : '');
+const formatReasonsSuffix = ({ reasons }: RunState): string => (reasons.length > 0 ? `: ${joinReasons(reasons)}` : '');
 
 interface PendingQuestion {
   readonly key: string;

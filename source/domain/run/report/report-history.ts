@@ -8,6 +8,7 @@ import { initRunState, replayRunEvent } from '../machine/state-machine.ts';
 import { getCurrentStep } from '../machine/transitions.ts';
 import { describeRunPhase } from '../overview/run-text.ts';
 import { formatCause, formatCrash } from '../stop/diagnosis.ts';
+import { joinReasons, toReasons } from '../stop/reasons.ts';
 import type {
   Direction,
   InstallStatus,
@@ -188,9 +189,9 @@ function describeIncident({ event, before, after }: StateTransition): string | n
       if (event.problems.length > 0) return `not prepared: ${event.problems.join('; ')}`;
       return event.snapshotProblem ? `went on without an etcd snapshot: ${event.snapshotProblem}` : null;
     case 'checked':
-      return after.reasons.length > 0 ? `${name} was not started: ${after.reasons.join('; ')}` : null;
+      return after.reasons.length > 0 ? `${name} was not started: ${joinReasons(after.reasons)}` : null;
     case 'moved back':
-      return after.reasons.join('; ');
+      return joinReasons(after.reasons);
     case 'chosen':
       return `${describeChoice(event.choice, name, after)}, as chosen`;
     case 'not started':
@@ -211,7 +212,7 @@ function describeIncident({ event, before, after }: StateTransition): string | n
     case 'diagnosed':
       return describeNewFindings(before.diagnosis, event.diagnosis);
     case 'disturbed':
-      return `paused because: ${event.reasons.join('; ')}`;
+      return `paused because: ${joinReasons(toReasons('cluster', event.reasons))}`;
     case 'paused':
       return 'paused by you';
     case 'continued':

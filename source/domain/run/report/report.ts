@@ -5,6 +5,7 @@ import type { KubernetesPart } from '../../upgrade-k8s/pods.ts';
 import { formatRunTitle } from '../kinds.ts';
 import { getKubeUpgrade, getTaskAt, isRunComplete } from '../machine/transitions.ts';
 import { describeRunLeftovers } from '../recheck/leftovers.ts';
+import { listReasonTexts } from '../stop/reasons.ts';
 import type {
   Direction,
   InstallStatus,
@@ -364,7 +365,7 @@ export function buildRunReport(input: ReportInput): RunReport {
     seconds: secondsBetween(startedAt, endedAt),
     journal,
     snapshot: state.snapshot,
-    reasons: state.reasons,
+    reasons: listReasonTexts(state.reasons),
     problems,
     nodes: plan.nodes.flatMap((node, index) => {
       const own = state.nodes[index];

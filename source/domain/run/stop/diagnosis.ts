@@ -23,15 +23,18 @@ export const pendingDiagnosis: StopDiagnosis = { cause: null, remedy: null, stat
 
 export function withDiagnosed(state: RunState, { ticket, diagnosis }: RunEventOfType<'diagnosed'>): RunState {
   if (!needsDiagnosis(state) || ticket !== state.ticket) return state;
-  return withLastingFault({ ...state, diagnosis, ...(diagnosis.cause && { lastCauseKey: diagnosis.cause.key }) });
+  // Only a finished check ends a cause. The user may choose a rollback before that.
+  const cause = diagnosis.cause ?? ((diagnosis.status === 'checking' && state.diagnosis?.cause) || null);
+  return withLastingFault({ ...state, diagnosis: { ...diagnosis, cause } });
 }
 
-/** A diagnosis ends with its stop. After a resume or a choice, only what cannot be read again is kept. */
+/** A diagnosis ends with its stop. After a choice, the remedy is checked again; after a resume, the cause too. */
 export function withCurrentDiagnosis(before: RunState, event: RunEvent, next: RunTransition): RunTransition {
   const { diagnosis } = next.state;
   if (!diagnosis || (isSameStop(before, next.state) && event.type !== 'resumed' && event.type !== 'chosen'))
     return next;
-  const kept = isSameStop(before, next.state) ? { ...diagnosis, ...pendingDiagnosis } : undefined;
+  const cause = event.type === 'chosen' ? diagnosis.cause : null;
+  const kept = isSameStop(before, next.state) ? { ...diagnosis, ...pendingDiagnosis, cause } : undefined;
   return { ...next, state: { ...next.state, diagnosis: kept } };
 }
 

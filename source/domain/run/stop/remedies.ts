@@ -12,6 +12,7 @@ import { isUnread, listBlamedNodes, listStoppingDifferences } from '../undo/move
 import { isEmptied, listEmptied, needsInstallation } from '../undo/undo-state.ts';
 import { hasRebooted } from '../verify/health.ts';
 import { isStoppedAsUntried } from '../verify/tried.ts';
+import { isApiLost } from './root-cause.ts';
 
 // What may help at a stop, best first. Accepting, overriding and skipping are never among them.
 
@@ -85,15 +86,6 @@ function listRepairs(state: RunState, { node, nodeState: { condition } }: Curren
   return listFaults(state).length > 0 ? [...undo, 'rollback'] : undo;
 }
 
-/** An API server on the old version would respond if only the new one were broken. */
-function isOldApiUnreadToo(state: RunState): boolean {
-  const { plan, nodes, comparison } = state;
-  const hasOldServer =
-    plan.controlPlanesStaying > 0 ||
-    plan.nodes.some(({ role }, at) => role === 'controlplane' && nodes[at]?.starts === 0);
-  return hasOldServer && comparison?.workloads === null && listStoppingDifferences(state).some(isUnread);
-}
-
 function listCandidates(
   state: RunState,
   turn: CurrentStep,
@@ -102,11 +94,11 @@ function listCandidates(
 ): Choices {
   const repairs = listRepairs(state, turn, found);
   const finishing = repairs.filter((one) => !isUndoing(one) && one !== 'abort');
-  const isApiLost = !found.cause && isOldApiUnreadToo(state);
-  if (found.cause?.isUnrelated || (isApiLost && listFaults(state).length > 0)) return finishing;
+  const isBlind = !found.cause && isApiLost(state);
+  if (found.cause?.isUnrelated || (isBlind && listFaults(state).length > 0)) return finishing;
   // Only a drain shows whether an application can try the new version.
   const waysOn = found.cause || isStoppedAsUntried(state) ? [] : listWaysOn(turn, found, reported);
-  if (isApiLost) return [...finishing, ...waysOn];
+  if (isBlind) return [...finishing, ...waysOn];
   if (found.hadUnrelatedCause && turn.nodeState.condition !== 'rolled back')
     return [...finishing, ...waysOn, ...repairs];
   return isVersionSuspect(state) ? [...repairs, 'abort'] : [...repairs, ...waysOn];

@@ -10,7 +10,7 @@ import { hideSecrets } from '../../logs/secrets.ts';
 import { isDownAfterTask } from '../kinds.ts';
 import { getCurrentStep } from '../machine/transitions.ts';
 import type { RunState, StopCause } from '../types.ts';
-import { listNodeSteps } from '../undo/move-back.ts';
+import { isUnread, listNodeSteps, listStoppingDifferences } from '../undo/move-back.ts';
 
 // Not every problem that the doctor finds has stopped the run. One that has would also block a plan or pause a run,
 // by itself or through its effects, and is no older than the run.
@@ -36,20 +36,35 @@ const listChangedAddresses = (state: RunState): readonly string[] =>
     ...listNodeSteps(state).flatMap(({ node, nodeState }) => (nodeState.starts > 0 ? node : [])),
   ].map(({ address }) => address);
 
+function hasUnchangedNode(state: RunState, addresses: readonly string[]): boolean {
+  const changed = listChangedAddresses(state);
+  return addresses.some((address) => !changed.includes(address));
+}
+
+/**
+ * Whether the Kubernetes API fails on a control plane that the run has not changed, so that the version cannot be why.
+ * @param failing - the addresses of the failing API servers, if the doctor has found any. Otherwise all have failed if the judge could read none.
+ */
+export function isApiLost(state: RunState, failing?: readonly string[]): boolean {
+  const { plan, comparison } = state;
+  if (failing) return hasUnchangedNode(state, failing);
+  const servers = plan.nodes.flatMap(({ role, address }) => (role === 'controlplane' ? address : []));
+  const isNoneRead = comparison?.workloads === null && listStoppingDifferences(state).some(isUnread);
+  return isNoneRead && (plan.controlPlanesStaying > 0 || hasUnchangedNode(state, servers));
+}
+
 const listKeptDown = (state: RunState): readonly string[] =>
   listNodeSteps(state).flatMap(({ node, task, nodeState }) =>
     nodeState.starts > 0 && isDownAfterTask(task) ? node.address : [],
   );
 
-function toStopCause({ cause, each, nodes, addresses }: FindingGroup, changed: readonly string[]): StopCause {
+function toStopCause({ cause, each, nodes, addresses }: FindingGroup, state: RunState): StopCause {
   const { name, text, next, run, fix } = cause;
   // A silent machine has no error to quote, only hints.
   const isSilent = cause.isSilence || name === 'not-responding';
   // The most telling evidence comes first. Unlike the group's, a finding's own has no guesses among it.
   const quote = isSilent ? undefined : each[0]?.evidence?.find((one) => !text.includes(one.text));
-  // The API is still served if only the changed control planes are broken.
-  const involved = name === 'api-down' ? (cause.concerns ?? []) : addresses;
-  const isElsewhere = involved.some((address) => !changed.includes(address));
+  const isElsewhere = name === 'api-down' ? isApiLost(state, cause.concerns ?? []) : hasUnchangedNode(state, addresses);
   const needsNewData = fix?.action === 'wipe' || cause.key === removedMemberKey;
   return {
     key: cause.key,
@@ -89,7 +104,7 @@ export function findRootCause(state: RunState, { groups, controlPlanes, begunAt 
   );
   if (!found) return null;
   const isAboutEndpoint = found.cause.name === 'access' && found.cause.isSilence && controlPlanes.length === 1;
-  return toStopCause(isAboutEndpoint ? { ...found, nodes: controlPlanes } : found, listChangedAddresses(state));
+  return toStopCause(isAboutEndpoint ? { ...found, nodes: controlPlanes } : found, state);
 }
 
 /**

@@ -5,11 +5,11 @@ import { hasRebooted } from '../verify/health.ts';
 import { isUnread } from './move-back.ts';
 import { withGoBack } from './undo-state.ts';
 
-// A fault that outlasts a rollback speaks for the version. The run remembers that, because the fault may end later.
+// A fault that outlasts a rollback shows that the version is not its cause. The run remembers that, because the fault may end later.
 
 /** Call it when the user chooses a rollback. */
 export function withCauseToUndo(state: RunState): RunState {
-  const causeKey = state.diagnosis?.cause?.key ?? state.lastCauseKey;
+  const causeKey = state.diagnosis?.cause?.key;
   return causeKey === undefined ? state : { ...state, undo: { ...state.undo, causeKey } };
 }
 

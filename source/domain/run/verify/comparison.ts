@@ -169,12 +169,6 @@ export const describeDecisiveDifferences = (
   about: string | null = null,
 ): readonly string[] => limitLines(formatDifferences(listDecisiveDifferences(comparison), about), maxReasons);
 
-/** A refused start has one reason, which joins all the differences. They are easier to read apart. */
-export function listFailureReasons({ reasons, comparison }: RunState): readonly string[] {
-  const differences = comparison ? describeDecisiveDifferences(comparison) : [];
-  return reasons.flatMap((reason) => (reason === differences.join('; ') ? differences : reason));
-}
-
 /** Talos calls a node "not ready" for a broken service or static pod, which must not count if it is fine with the run. */
 export const listExcusedItems = (
   { items }: NodeBaseline,

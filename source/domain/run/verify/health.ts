@@ -76,31 +76,49 @@ const listExcused = (before: Pick<StateBeforeStep, 'workloads'>, now: NodeObserv
   ...(now.workloads?.excused ?? []),
 ];
 
-/** Returns undefined if the services are unknown. */
-export const listServiceProblems = (
+const listServicesDown = (
   before: Pick<StateBeforeStep, 'workloads'>,
   now: NodeObservation,
 ): readonly string[] | undefined =>
-  now.servicesDown
-    ?.filter((name) => !listExcused(before, now).some(({ id }) => id === name))
-    .map((name) => `service ${name} is not healthy`);
+  now.servicesDown?.filter((name) => !listExcused(before, now).some(({ id }) => id === name));
+
+const describeServiceDown = (name: string): string => `service ${name} is not healthy`;
+
+/** Returns undefined if the services are unknown. */
+export const listServiceProblems = (...args: Parameters<typeof listServicesDown>): readonly string[] | undefined =>
+  listServicesDown(...args)?.map(describeServiceDown);
+
+export interface HealthFault {
+  readonly key: string;
+  readonly text: string;
+}
 
 /** Ignores the cordon and anything that was already broken. An unknown state counts as unhealthy. */
-export function listHealthProblems(
+export function listHealthFaults(
   before: Pick<StateBeforeStep, 'cordoned' | 'workloads'>,
   expected: { readonly isMember: boolean },
   now: NodeObservation,
-): readonly string[] {
+): readonly HealthFault[] {
   const broken = listExcused(before, now);
   const isExcused = now.unmet?.every((name) => broken.some(({ kind }) => talosConditionByWorkload[kind] === name));
+  const withKey = (key: string, texts: readonly string[]) => texts.map((text) => ({ key, text }));
+  const unready =
+    now.ready === true || isExcused ? [] : [now.ready === false ? 'not ready' : 'unknown whether it is ready'];
+  const services = listServicesDown(before, now)?.map((name) => ({
+    key: `service ${name}`,
+    text: describeServiceDown(name),
+  }));
   return [
-    ...listStageProblems(now),
-    ...(now.ready === true || isExcused ? [] : [now.ready === false ? 'not ready' : 'unknown whether it is ready']),
-    ...(listServiceProblems(before, now) ?? ['its services are unknown']),
-    ...listEtcdMemberProblems(expected, now),
-    ...listKubernetesProblems(before, now),
+    ...withKey(`stage ${now.stage}`, listStageProblems(now)),
+    ...withKey(`ready ${now.ready}`, unready),
+    ...(services ?? withKey('services', ['its services are unknown'])),
+    ...withKey(`member ${now.member}`, listEtcdMemberProblems(expected, now)),
+    ...withKey(`kubernetes ${now.kubernetesReady}`, listKubernetesProblems(before, now)),
   ];
 }
+
+export const listHealthProblems = (...args: Parameters<typeof listHealthFaults>): readonly string[] =>
+  listHealthFaults(...args).map(({ text }) => text);
 
 export function listStageProblems({ stage }: NodeObservation): readonly string[] {
   if (stage === 'running') return [];

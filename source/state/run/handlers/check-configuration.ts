@@ -20,7 +20,7 @@ import type {
   RunPlanNode,
   RunState,
 } from '../../../domain/run/types.ts';
-import { listHealthProblems } from '../../../domain/run/verify/health.ts';
+import { type HealthFault, listHealthFaults } from '../../../domain/run/verify/health.ts';
 import { type KubernetesUpgrade, shouldDrainForStep, withUpgradeRemedy } from '../../../domain/upgrade-k8s/images.ts';
 import { listOtherDownApiServers } from '../../../domain/upgrade-k8s/step-blockers.ts';
 import type { RequestOptions } from '../../../talosctl/reading.ts';
@@ -40,7 +40,7 @@ const readTimeoutMs = 30_000;
 interface TrialBaseline {
   readonly types: readonly string[];
   readonly derived: readonly [DerivedValuesByPath, DerivedValuesByPath] | null;
-  readonly problems: readonly string[];
+  readonly problems: readonly HealthFault[];
 }
 
 export interface ConfigurationChecks {
@@ -143,7 +143,7 @@ export function createConfigurationChecks(
       const via = { endpoint: command.endpoint, timeoutMs: readTimeoutMs, signal };
       const baseline = baselines.get(node.address);
       const changes = await findChangesSince(options, baseline, node, via);
-      const problems = findNodeProblems(state, node, observation).filter((one) => !baseline?.problems.includes(one));
+      const problems = listNewFaults(findNodeProblems(state, node, observation), baseline?.problems);
       const newProblems = [...new Set([...problems, ...(observation.lacks ?? [])])];
       // A Kubernetes upgrade does not ask the user: the check repeats until the node is healthy or the trial reverts.
       const isUserAsked = getKubeUpgrade(getTaskAt(state.plan, state.at)) === null;
@@ -167,13 +167,16 @@ function findNodeProblems(
   { nodes, at }: RunState,
   { role }: RunPlanNode,
   observation: NodeObservation,
-): readonly string[] {
-  return listHealthProblems(
+): readonly HealthFault[] {
+  return listHealthFaults(
     nodes[at]?.before ?? { cordoned: observation.cordoned },
     { isMember: role === 'controlplane' },
     observation,
   );
 }
+
+const listNewFaults = (now: readonly HealthFault[], before: readonly HealthFault[] = []): readonly string[] =>
+  now.flatMap(({ key, text }) => (before.some((old) => old.key === key) ? [] : text));
 
 /** Explains why there is no configuration to apply, and adds the remedy if there is one. */
 function explainNotReady(prepared: UnreadyStatus): string {

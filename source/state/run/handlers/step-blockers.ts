@@ -3,6 +3,7 @@ import { decide } from '../../../domain/judge/clock.ts';
 import { listRefusedEvictions } from '../../../domain/preflight/evictions.ts';
 import { handleChecked } from '../../../domain/run/machine/confirmation.ts';
 import { getCurrentStep, getKubeUpgrade } from '../../../domain/run/machine/transitions.ts';
+import { listReasonTexts } from '../../../domain/run/stop/reasons.ts';
 import { listBudgetBlockers } from '../../../domain/run/stop/remedies.ts';
 import type { RunState } from '../../../domain/run/types.ts';
 import { areOnlySignalsDue } from '../../../domain/run/verify/changed-nodes.ts';
@@ -36,7 +37,7 @@ async function findQuestionBlockers(
   const { blocked, found } = await check(run, node, action, () => {}, signal);
   const { reasons } = handleChecked(run, { type: 'checked', ticket, address: node.address, blocked, found }).state;
   const report = getLastValue(options.surveyStore.getState().cluster.kubernetes);
-  if (reasons.length > 0 || !report) return reasons;
+  if (reasons.length > 0 || !report) return listReasonTexts(reasons);
   const refused = listRefusedEvictions(report, getNodeObjectName(options, node)).filter(
     ({ pod }) => !found?.before.stoppedPods?.includes(pod),
   );

@@ -4,6 +4,7 @@ import { isAwaitingLease } from '../../../domain/run/machine/lease.ts';
 import { getTaskAt } from '../../../domain/run/machine/transitions.ts';
 import { type ClusterObservation, listDisturbances, observeCluster } from '../../../domain/run/recheck/disturbances.ts';
 import { isQuorumLossAccepted } from '../../../domain/run/recheck/etcd.ts';
+import type { KeyedReason } from '../../../domain/run/stop/reasons.ts';
 import type { RunState } from '../../../domain/run/types.ts';
 import { isEmptied } from '../../../domain/run/undo/undo-state.ts';
 import type { ClusterState } from '../../cluster.ts';
@@ -126,7 +127,7 @@ function withoutBootsBefore(until: number, observation: ClusterObservation, stat
 export function watchForDisturbances(
   { cluster }: Pick<HandlerOptions, 'cluster'>,
   current: () => RunState,
-  onDisturbed: (reasons: readonly string[]) => void,
+  onDisturbed: (reasons: readonly KeyedReason[]) => void,
 ): () => void {
   let leaseAwaitedAt = Number.NEGATIVE_INFINITY;
   const observation = (): ClusterObservation => {
@@ -163,8 +164,8 @@ export function watchForDisturbances(
     if (isAwaitingLease(state)) leaseAwaitedAt = Date.now();
     const reasons = listDisturbances(baseline, withoutBootsBefore(leaseAwaitedAt, now, cluster.getState()), active);
     baseline = getNextBaseline(baseline, now, active);
-    const fresh = reasons.filter((reason) => !reported.has(reason));
-    reported = new Set(reasons);
+    const fresh = reasons.filter(({ key }) => !reported.has(key));
+    reported = new Set(reasons.map(({ key }) => key));
     if (fresh.length > 0) onDisturbed(fresh);
   }
 

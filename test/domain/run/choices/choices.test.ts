@@ -3,6 +3,7 @@ import { listAvailableChoices } from '../../../../source/domain/run/choices/choi
 import { describeRunLeftovers } from '../../../../source/domain/run/recheck/leftovers.ts';
 import type { NodeCondition, RunPlan, RunUserChoice } from '../../../../source/domain/run/types.ts';
 import { getGoBackCommand } from '../../../../source/domain/run/undo/go-back-text.ts';
+import { saying } from '../../../helpers/reasons.ts';
 import {
   type Drive,
   drive,
@@ -313,6 +314,6 @@ describe('describeRunLeftovers', () => {
   ])('reports $title, including after an abort', ({ run, left }) => {
     expect(describeRunLeftovers(run.state())).toEqual(left);
     run.choose('abort');
-    expect(run.state()).toMatchObject({ phase: 'ended', outcome: 'aborted', reasons: left });
+    expect(run.state()).toMatchObject({ phase: 'ended', outcome: 'aborted', reasons: saying(...left) });
   });
 });

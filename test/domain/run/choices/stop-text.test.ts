@@ -1,12 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import {
-  describeStop,
-  hasOwnFault,
-  listTalosctlErrors,
-  type RunStop,
-} from '../../../../source/domain/run/choices/stop-text.ts';
+import { describeStop, type RunStop } from '../../../../source/domain/run/choices/stop-text.ts';
 import { describeStepCondition } from '../../../../source/domain/run/overview/condition-text.ts';
+import { classifyStop, listTalosctlErrors } from '../../../../source/domain/run/stop/classify.ts';
 import type { NodeCondition, RunState } from '../../../../source/domain/run/types.ts';
+import { byCheck } from '../../../helpers/reasons.ts';
 import { applyPlan } from '../apply-lab.ts';
 import {
   afterFirstNode,
@@ -19,6 +16,7 @@ import {
 } from '../overview-lab.ts';
 import { newVersion, oldVersion, rolledBack, step, upgraded, working } from '../run-lab.ts';
 
+const hasOwnFault = (state: RunState) => classifyStop(state, null)?.isNodeAtFault;
 const stopOf = (state: RunState, error?: string): RunStop =>
   describeStop(state, error === undefined ? null : reportedWith(error)) ?? expect.unreachable();
 const roleOf = (state: RunState) => stopOf(state).headline.role;
@@ -43,7 +41,7 @@ describe('what the user chose is no problem:', () => {
   it('a rollback, unless something has blocked since', () => {
     const state = failedIn('rolled back', { observation: rolledBack }, {}, { action: 'rollback' });
     expect(stopOf(state).headline).toEqual({ role: 'success', text: expect.stringContaining(oldVersion) });
-    expect(roleOf({ ...state, reasons: ['quorum'] })).toBe('problem');
+    expect(roleOf({ ...state, reasons: byCheck('quorum') })).toBe('problem');
     expect(roleOf(failedIn('rolled back', { observation: rolledBack }))).toBe('problem');
   });
 
@@ -129,7 +127,7 @@ describe('a worse cluster', () => {
 
   it('comes before the other faults of a degraded node, which do not repeat it', () => {
     const disk = failingOn('m1mac', { node: 'm1mac', failsOn: undefined, text: 'a disk is missing' });
-    const own = { reasons: ['a disk is missing', 'etcd is down'] };
+    const own = { reasons: ['a disk is missing', 'etcd is down'], ownReasons: ['etcd is down'] };
     expect(stopOf(failedIn('not well', own, comparing(disk, failingOn('m1mac')))).causes).toEqual([
       'm1mac: a disk is missing',
       failingOn('m1mac').text,
@@ -170,13 +168,13 @@ describe('a failed step', () => {
   });
 
   it('has what interrupted it as its cause, and the state of the node as a note', () => {
-    const state = failedIn('not well', { reasons: ['quorum', ...own.reasons] }, { reasons: ['quorum'] });
+    const state = failedIn('not well', { reasons: ['quorum', ...own.reasons] }, { reasons: byCheck('quorum') });
     expect(stopOf(state).causes).toEqual(['quorum', 'kubelet is down']);
     expect(stopOf(state).notes).toEqual([{ role: 'fact', text: 'm1mac is degraded.' }]);
   });
 
   it('keeps the explanation of the node’s state if something has interrupted it', () => {
-    const state = failedIn('installed, not rebooted', {}, { reasons: ['quorum'] });
+    const state = failedIn('installed, not rebooted', {}, { reasons: byCheck('quorum') });
     expect(stopOf(state).notes).toContainEqual({ role: 'fact', text: describeStepCondition(state, 0).explanation });
   });
 
@@ -209,7 +207,7 @@ describe('a failed step', () => {
   });
 
   it('is a problem if the rollback of a verified node is blocked', () => {
-    const state = failedIn('upgraded', {}, { step: null, action: 'rollback', reasons: ['quorum'] });
+    const state = failedIn('upgraded', {}, { step: null, action: 'rollback', reasons: byCheck('quorum') });
     expect(stopOf(state)).toMatchObject({ headline: { role: 'problem' }, causes: ['quorum'] });
   });
 
@@ -229,7 +227,8 @@ it('puts what is wrong with a node before what could not be compared', () => {
     text,
     extent: 0,
   } as const;
-  const stoppedWith = (...reasons: string[]) => failedIn('not well', { reasons }, comparing(unread));
+  const stoppedWith = (...reasons: string[]) =>
+    failedIn('not well', { reasons, ownReasons: reasons.filter((one) => one !== text) }, comparing(unread));
   expect(stopOf(stoppedWith(text)).brief).toBe('stopped: the state of the cluster is unknown');
   expect(overviewOf(stoppedWith(text)).nodes[0]?.status).toBe('not fully checked');
   expect(stopOf(stoppedWith('its etcd member is gone', text))).toMatchObject({
@@ -253,7 +252,9 @@ it('counts a fault as the node’s own only if it was changed, and all else is o
   expect(hasOwnFault(failedIn('not well', { ...own, starts: 0 }, comparing(unread)))).toBe(false);
   expect(hasOwnFault(failedIn('not well', own, { ...comparing(unread), phase: 'paused' }))).toBe(false);
   expect(hasOwnFault(failedIn('not well', own, comparing(unread, failingOn('m1mac'))))).toBe(false);
-  expect(hasOwnFault(failedIn('not well', { reasons: ['unread'] }, comparing({ ...unread, node: null })))).toBe(false);
+  expect(
+    hasOwnFault(failedIn('not well', { reasons: ['unread'], ownReasons: [] }, comparing({ ...unread, node: null }))),
+  ).toBe(false);
 });
 
 it('lists the errors of talosctl with their remedies', () => {
@@ -267,7 +268,7 @@ it.each([
   ['the only thing seen', failedIn('does not answer'), ['talosctl: no space', 'talosctl: timeout (wait)']],
   [
     'after an interruption',
-    failedIn('untouched', {}, { reasons: ['quorum'] }),
+    failedIn('untouched', {}, { reasons: byCheck('quorum') }),
     ['quorum', 'talosctl: no space (free some)', 'talosctl: timeout (wait)'],
   ],
   [

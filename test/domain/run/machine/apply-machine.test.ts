@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { describeRunChoice, listAvailableChoices } from '../../../../source/domain/run/choices/choices.ts';
 import { advanceRun } from '../../../../source/domain/run/machine/state-machine.ts';
 import { getTrialDeadline } from '../../../../source/domain/run/machine/trial.ts';
+import { saying } from '../../../helpers/reasons.ts';
 import { beforeApply, has } from '../apply-lab.ts';
 import type { Recorder } from '../recorder.ts';
 import { silent } from '../run-lab.ts';
@@ -78,7 +79,7 @@ describe('a configuration that could not be kept, because talosctl never started
     const { step } = run.state();
     const event = { type: 'not started', reason: 'why', address, ticket: step?.ticket ?? -1 } as const;
     const { state, effects } = advanceRun(run.state(), event);
-    expect(state).toMatchObject({ phase: 'failed', reasons: ['why'], step: { action: 'apply' } });
+    expect(state).toMatchObject({ phase: 'failed', reasons: saying('why'), step: { action: 'apply' } });
     expect(effects).toEqual([{ type: 'watch', address, ticket: state.step?.ticket }]);
     run.send(event);
     run.see(has('old', 'old'));

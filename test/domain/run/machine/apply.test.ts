@@ -12,6 +12,7 @@ import type {
   StateBeforeStep,
 } from '../../../../source/domain/run/types.ts';
 import { cases } from '../../../helpers/property-seed.ts';
+import { saying } from '../../../helpers/reasons.ts';
 import { replayRun } from '../../../helpers/replay-run.ts';
 import { applyPlan, beforeApply, bootedWith, has, replacement } from '../apply-lab.ts';
 import { type Draw, draws, eventOf } from '../random-events.ts';
@@ -108,7 +109,7 @@ describe('a configuration on trial', () => {
     step(run, 0, onTrial);
     const { ticket } = run.state();
     run.send({ type: 'checked', address: '10.0.0.4', ticket, blocked: ['etcd 1/3'], found: null });
-    expect(run.state()).toMatchObject({ phase: 'working', reasons: ['etcd 1/3'] });
+    expect(run.state()).toMatchObject({ phase: 'working', reasons: saying('etcd 1/3') });
     run.see(onTrial);
     expect(run.state()).toMatchObject({ phase: 'checking', action: 'keep' });
   });

@@ -10,6 +10,7 @@ import { withNodeState } from '../../../../source/domain/run/machine/transitions
 import { toQuestionWarnings } from '../../../../source/domain/run/recheck/question-warnings.ts';
 import type { RunPlanNode, RunState, RunTask, StateBeforeStep } from '../../../../source/domain/run/types.ts';
 import type { KubernetesUpgrade } from '../../../../source/domain/upgrade-k8s/images.ts';
+import { saying } from '../../../helpers/reasons.ts';
 import { before, drive, foundAt, newVersion, runNode, runPlan, working } from '../run-lab.ts';
 
 const address = '10.0.0.3';
@@ -48,7 +49,7 @@ describe('a checked node', () => {
   });
 
   it('is not asked about despite a blocker, even if it has a command', () => {
-    expect(check(stateOf({}), {}, ['quorum'])).toMatchObject({ phase: 'paused', reasons: ['quorum'] });
+    expect(check(stateOf({}), {}, ['quorum'])).toMatchObject({ phase: 'paused', reasons: saying('quorum') });
   });
 
   it.each<[string, number, RunTask, boolean]>([

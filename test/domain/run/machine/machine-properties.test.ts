@@ -226,7 +226,7 @@ function holdAbort({ previous, event, now, observation }: Move): void {
   const name = nodeAt(now.state)?.name ?? '';
   if (observation.running.size > 0)
     hold(
-      now.state.reasons.some((reason) => reason.includes(name)),
+      now.state.reasons.some(({ text }) => text.includes(name)),
       'says what is left',
     );
 }
@@ -246,7 +246,10 @@ function holdMoveBack({ previous, event, now, observation }: Move): void {
   }
   if (phase === 'ended') {
     if (now.state.outcome === 'aborted' && emptied.length > 0)
-      hold(reasons.join().includes('uncordon m1mac'), 'names the cordon');
+      hold(
+        reasons.some(({ text }) => text.includes('uncordon m1mac')),
+        'names the cordon',
+      );
   } else if (isMovingBack(now.state)) hold(phase === 'between', 'nothing else happens during a move');
   else if (isMovingBack(previous)) hold(phase === 'paused' || phase === 'failed', 'a move ends at the stop');
 }

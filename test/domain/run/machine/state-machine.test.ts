@@ -3,6 +3,7 @@ import { listAvailableChoices } from '../../../../source/domain/run/choices/choi
 import { getConfirmationWord } from '../../../../source/domain/run/machine/confirmation.ts';
 import { advanceRun, initRunState } from '../../../../source/domain/run/machine/state-machine.ts';
 import type { RunEvent } from '../../../../source/domain/run/types.ts';
+import { saying } from '../../../helpers/reasons.ts';
 import { replayRun } from '../../../helpers/replay-run.ts';
 import {
   type Drive,
@@ -104,7 +105,7 @@ describe('before starting a node, the run', () => {
   it('pauses on a blocker, and checks again when the user continues', () => {
     const run = drive();
     run.send({ type: 'prepared', problems: ['no space for the snapshot'], snapshot: null, ticket: 1 });
-    expect(run.state()).toMatchObject({ phase: 'paused', reasons: ['no space for the snapshot'] });
+    expect(run.state()).toMatchObject({ phase: 'paused', reasons: saying('no space for the snapshot') });
     run.send({ type: 'continued' });
     expect(typesOf(run)).toEqual(['prepare']);
     run.send({ type: 'prepared', problems: [], snapshot: null, ticket: run.state().ticket });
@@ -115,7 +116,7 @@ describe('before starting a node, the run', () => {
       found: null,
       ticket: run.state().ticket,
     });
-    expect(run.state()).toMatchObject({ phase: 'paused', reasons: ['etcd 2/3'] });
+    expect(run.state()).toMatchObject({ phase: 'paused', reasons: saying('etcd 2/3') });
     run.send({ type: 'continued' });
     expect(typesOf(run)).toEqual(['check']);
   });
@@ -125,12 +126,12 @@ describe('before starting a node, the run', () => {
     run.send({ type: 'prepared', problems: [], snapshot: null, ticket: 1 });
     run.send({ type: 'checked', address: first, blocked: [], found: null, ticket: run.state().ticket });
     const unseen = 'm1mac could not be checked, or there is no command for it';
-    expect(run.state()).toMatchObject({ phase: 'paused', reasons: [unseen] });
+    expect(run.state()).toMatchObject({ phase: 'paused', reasons: saying(unseen) });
     run.send({ type: 'continued' });
     const found = foundAt('10.0.0.2');
     run.send({ type: 'checked', address: first, blocked: [], found, ticket: run.state().ticket });
     const foreign = 'the command for m1mac targets 10.0.0.2';
-    expect(run.state()).toMatchObject({ phase: 'paused', reasons: [foreign] });
+    expect(run.state()).toMatchObject({ phase: 'paused', reasons: saying(foreign) });
   });
 
   it('accepts a command that targets another known address of the same node', () => {
@@ -154,7 +155,7 @@ describe('before starting a node, the run', () => {
   it('pauses if someone else has already upgraded the node', () => {
     const run = drive();
     run.toQuestion({ version: newVersion });
-    expect(run.state()).toMatchObject({ phase: 'paused', reasons: [`m1mac already runs ${newVersion}`] });
+    expect(run.state()).toMatchObject({ phase: 'paused', reasons: saying(`m1mac already runs ${newVersion}`) });
     run.choose('skip');
     expect(run.state()).toMatchObject({ phase: 'paused', at: 1 });
   });
@@ -163,7 +164,7 @@ describe('before starting a node, the run', () => {
     const run = drive();
     upgradeNode(run);
     run.send({ type: 'gate failed', reason: 'ceph is not well', ticket: run.state().ticket });
-    expect(run.state()).toMatchObject({ phase: 'paused', reasons: ['ceph is not well'] });
+    expect(run.state()).toMatchObject({ phase: 'paused', reasons: saying('ceph is not well') });
     run.send({ type: 'continued' });
     expect(typesOf(run)).toEqual(['gate']);
   });
@@ -174,7 +175,7 @@ describe('before starting a node, the run', () => {
     expect(run.state().phase).toBe('working');
     run.end(exit(0), 'yes');
     run.see(upgraded);
-    expect(run.state()).toMatchObject({ phase: 'paused', at: 1, reasons: ['etcd 1/3', 'paused by you'] });
+    expect(run.state()).toMatchObject({ phase: 'paused', at: 1, reasons: saying('etcd 1/3', 'paused by you') });
     expect(run.effects()).toEqual([]);
   });
 
@@ -270,7 +271,7 @@ describe('a step', () => {
     const run = working();
     const ticket = ticketOf(run);
     run.send({ type: 'not started', address: first, reason: 'no such program', ticket });
-    expect(run.state()).toMatchObject({ phase: 'failed', step: null, reasons: ['no such program'] });
+    expect(run.state()).toMatchObject({ phase: 'failed', step: null, reasons: saying('no such program') });
     expect(run.state().nodes[0]).toMatchObject({ condition: 'untouched', starts: 0, confirmations: 1 });
     expect(listAvailableChoices(run.state())).toEqual(['retry', 'skip', 'abort']);
     run.choose('retry');
@@ -353,7 +354,7 @@ describe('after a failure', () => {
     });
     expect(run.state()).toMatchObject({
       phase: 'failed',
-      reasons: ['quorum'],
+      reasons: saying('quorum'),
       nodes: [{ condition: 'installed, not rebooted' }, {}, {}],
     });
   });
@@ -362,7 +363,7 @@ describe('after a failure', () => {
     const run = working(drainBlocked);
     run.choose('reboot');
     run.toQuestion({ version: newVersion, bootId: 'boot-2' });
-    expect(run.state()).toMatchObject({ phase: 'failed', reasons: [`m1mac already runs ${newVersion}`] });
+    expect(run.state()).toMatchObject({ phase: 'failed', reasons: saying(`m1mac already runs ${newVersion}`) });
     run.choose('watch');
     run.see(upgraded);
     expect(run.state()).toMatchObject({ phase: 'between', nodes: [{ state: 'done', starts: 1 }, {}, {}] });
@@ -410,7 +411,7 @@ describe('after a failure', () => {
     run.send({ type: 'cordon failed', address: first, reason: 'forbidden', ticket: ticketOf(run) });
     expect(run.state()).toMatchObject({
       phase: 'failed',
-      reasons: ['forbidden'],
+      reasons: saying('forbidden'),
       nodes: [{ condition: 'untouched' }, {}, {}],
     });
   });

@@ -5,6 +5,7 @@ import { describeRunLeftovers } from '../../../../source/domain/run/recheck/left
 import { buildRunReport } from '../../../../source/domain/run/report/report.ts';
 import { formatReportMarkdown } from '../../../../source/domain/run/report/report-markdown.ts';
 import type { NodeObservation } from '../../../../source/domain/run/types.ts';
+import { saying } from '../../../helpers/reasons.ts';
 import { replayRun } from '../../../helpers/replay-run.ts';
 import { alternating, reboot, rollback, shutdown, stepsPlan } from '../power-lab.ts';
 import { type Recorder, record } from '../recorder.ts';
@@ -94,7 +95,7 @@ describe('a step that failed', () => {
     expect(run.state()).toMatchObject({
       phase: 'paused',
       at: 2,
-      reasons: ['the reboot of m1mac was skipped'],
+      reasons: saying('the reboot of m1mac was skipped'),
       nodes: [{ state: 'skipped' }, { state: 'done' }, { state: 'waiting', starts: 0 }],
     });
     expect(listAvailableChoices(run.state())).toEqual(['skip', 'abort']);

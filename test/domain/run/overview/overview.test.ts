@@ -4,6 +4,7 @@ import { getAutoConfirmation } from '../../../../source/domain/run/machine/confi
 import type { RunFacts } from '../../../../source/domain/run/overview/overview.ts';
 import type { RunState } from '../../../../source/domain/run/types.ts';
 import type { KubernetesPart } from '../../../../source/domain/upgrade-k8s/pods.ts';
+import { byCheck } from '../../../helpers/reasons.ts';
 import { beforeApply, has } from '../apply-lab.ts';
 import { afterFirstNode, failingOn, finishNode, overviewOf, stopAtGate, workersPlan } from '../overview-lab.ts';
 import { stepsPlan } from '../power-lab.ts';
@@ -70,7 +71,10 @@ describe('the mark of a node', () => {
     ['left cordoned', [], 'faulty'],
     ['does not answer', ['etcd has lost a member'], 'faulty'],
   ] as const)('in the condition "%s", interrupted by %j, is %s', (condition, reasons, mark) => {
-    const state = runWith(runPlan(), [{ state: 'failed', starts: 1, condition }], { phase: 'failed', reasons });
+    const state = runWith(runPlan(), [{ state: 'failed', starts: 1, condition }], {
+      phase: 'failed',
+      reasons: byCheck(...reasons),
+    });
     expect(marksOf(state)[0]).toBe(mark);
   });
 
@@ -276,10 +280,9 @@ describe('the headline of an ended run', () => {
 
   it('leaves out what the run has left behind, but keeps other reasons', () => {
     const state = working((run) => run.choose('abort')).state();
-    const [left = ''] = state.reasons;
-    const text = overviewOf({ ...state, reasons: [left, 'the disk is full'] }).headline?.text;
+    const text = overviewOf({ ...state, reasons: [...state.reasons, ...byCheck('the disk is full')] }).headline?.text;
     expect(text).toContain('the disk is full');
-    expect(text).not.toContain(left);
+    expect(text).not.toContain(state.reasons[0]?.text ?? '');
   });
 
   it('is absent while the run goes on', () => {

@@ -35,9 +35,11 @@ const status = (stage: string, bootMarker = '2026-11-21T01:00:00Z') => ({
 const cordon = (cordoned: boolean) => ({ kubernetes: { name: 'cp-2', ready: true, cordoned } });
 const rebooted = 'cp-2 has rebooted: it crashed, or somebody else rebooted it';
 
+const listTexts = (...args: Parameters<typeof listDisturbances>) => listDisturbances(...args).map(({ text }) => text);
+
 describe('listDisturbances', () => {
   it('returns nothing when nothing has changed', () => {
-    expect(listDisturbances(baseline, lookAt(nodes), null)).toEqual([]);
+    expect(listTexts(baseline, lookAt(nodes), null)).toEqual([]);
   });
 
   it.each([
@@ -47,11 +49,11 @@ describe('listDisturbances', () => {
     ['another boot', withFacts(1, status('running', '2026-11-23T01:00:00Z')), [rebooted]],
     ['a cordon', withFacts(1, cordon(true)), ['cp-2 was cordoned: somebody else may be about to upgrade it']],
   ])('reports %s on any node except the one being upgraded', (_, now, reasons) => {
-    expect(listDisturbances(baseline, lookAt(now), null)).toEqual(reasons);
-    expect(listDisturbances(baseline, lookAt(now), '10.0.0.3')).toEqual(reasons);
-    expect(listDisturbances(baseline, lookAt(now), '10.0.0.2')).toEqual([]);
+    expect(listTexts(baseline, lookAt(now), null)).toEqual(reasons);
+    expect(listTexts(baseline, lookAt(now), '10.0.0.3')).toEqual(reasons);
+    expect(listTexts(baseline, lookAt(now), '10.0.0.2')).toEqual([]);
     // It is no news any more once it is in the baseline.
-    expect(listDisturbances(lookAt(now), lookAt(now), null)).toEqual([]);
+    expect(listTexts(lookAt(now), lookAt(now), null)).toEqual([]);
   });
 
   it.each([
@@ -63,13 +65,13 @@ describe('listDisturbances', () => {
     ['a node that is gone', nodes.slice(0, 3)],
   ])('ignores %s', (_, now) => {
     const looked = observeCluster(now, makeInput({ nodes }).etcd);
-    expect(listDisturbances(baseline, looked, null)).toEqual([]);
-    expect(listDisturbances(looked, baseline, null)).toEqual([]);
+    expect(listTexts(baseline, looked, null)).toEqual([]);
+    expect(listTexts(looked, baseline, null)).toEqual([]);
   });
 
   it('ignores the removal of an existing cordon', () => {
     const cordoned = lookAt(withFacts(1, cordon(true)));
-    expect(listDisturbances(cordoned, baseline, null)).toEqual([]);
+    expect(listTexts(cordoned, baseline, null)).toEqual([]);
   });
 });
 
@@ -85,7 +87,7 @@ describe('an unreachable control plane', () => {
 
   it('does not cause another etcd member to be reported as unhealthy', () => {
     const isAboutMember = (reason: string): boolean => reason.includes('cp-2');
-    const blamed = (now: readonly NodeRecord[]) => listDisturbances(baseline, lookAt(now), null).filter(isAboutMember);
+    const blamed = (now: readonly NodeRecord[]) => listTexts(baseline, lookAt(now), null).filter(isAboutMember);
     expect(blamed(unread)).toEqual(['the etcd member of cp-2 is no longer healthy']);
     expect(blamed(cutOff)).toEqual([]);
   });
@@ -94,7 +96,7 @@ describe('an unreachable control plane', () => {
 describe('an etcd quorum problem during a run', () => {
   const lost = 'etcd lost its quorum during the run (1 of 3 healthy, 2 needed)';
   const quorumIn = (now: readonly NodeRecord[], at: string | null, before = baseline) =>
-    listDisturbances(before, lookAt(now), at).filter((reason) => reason.includes('quorum'));
+    listTexts(before, lookAt(now), at).filter((reason) => reason.includes('quorum'));
 
   it('is reported when two of three members are down, but not when one is', () => {
     expect(quorumIn(silent(0, 1), '10.0.0.1')).toEqual([lost]);
@@ -107,7 +109,7 @@ describe('an etcd quorum problem during a run', () => {
     const now = nodes.map((node, at) =>
       at === 1 || at === 2 ? { ...node, contact: { ...failingContact(2), since: readAt - 1 } } : node,
     );
-    expect(listDisturbances(baseline, lookAt(now), '10.0.0.2')).toEqual([
+    expect(listTexts(baseline, lookAt(now), '10.0.0.2')).toEqual([
       'only 1 of 3 etcd members could be read',
       'cp-3 stopped responding',
     ]);
@@ -122,9 +124,9 @@ describe('an etcd quorum problem during a run', () => {
         return { ...node, facts: { ...node.facts, etcdStatus: stopped } };
       });
     const reason = 'the etcd member of cp-2 is no longer healthy';
-    expect(listDisturbances(baseline, lookAt(ill(1)), null)).toEqual([reason]);
-    expect(listDisturbances(lookAt(ill(1)), lookAt(ill(1)), null)).toEqual([]);
-    expect(listDisturbances(baseline, lookAt(ill(1)), '10.0.0.1')).toEqual([]);
+    expect(listTexts(baseline, lookAt(ill(1)), null)).toEqual([reason]);
+    expect(listTexts(lookAt(ill(1)), lookAt(ill(1)), null)).toEqual([]);
+    expect(listTexts(baseline, lookAt(ill(1)), '10.0.0.1')).toEqual([]);
   });
 
   it('is not reported if quorum was already lost in the baseline', () => {
@@ -142,10 +144,8 @@ describe('an etcd quorum problem during a run', () => {
     const ill = [{ ...one, facts: { ...one.facts, etcdStatus: leaderless } }];
     const look = observeCluster(ill, summarizeEtcd(ill, members));
     const before = observeCluster([one], summarizeEtcd([one], members));
-    expect(listDisturbances(before, look, one.address)).toEqual([]);
-    expect(listDisturbances(before, look, null)).toEqual([
-      'etcd lost its quorum during the run (0 of 1 healthy, 1 needed)',
-    ]);
+    expect(listTexts(before, look, one.address)).toEqual([]);
+    expect(listTexts(before, look, null)).toEqual(['etcd lost its quorum during the run (0 of 1 healthy, 1 needed)']);
   });
 
   it('is not reported for an election while the leader is being upgraded', () => {
@@ -161,6 +161,6 @@ describe('an etcd quorum problem during a run', () => {
   it('is not reported without the member list', () => {
     const look = observeCluster(silent(0, 1), summarizeEtcd(silent(0, 1), denied));
     expect(look.voters).toBeNull();
-    expect(listDisturbances(baseline, look, null)).toEqual(['cp-1 stopped responding', 'cp-2 stopped responding']);
+    expect(listTexts(baseline, look, null)).toEqual(['cp-1 stopped responding', 'cp-2 stopped responding']);
   });
 });

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { initRunState } from '../../../../source/domain/run/machine/state-machine.ts';
 import { describeChangesWhileAway, getPendingQuestion } from '../../../../source/domain/run/recheck/while-away.ts';
 import type { OfferedChoice, RunState, StopDiagnosis } from '../../../../source/domain/run/types.ts';
+import { byCheck } from '../../../helpers/reasons.ts';
 import { type Recorder, record, upgradeNext } from '../recorder.ts';
 import { exit, rolledBack, runPlan, silent, unchanged, upgraded } from '../run-lab.ts';
 
@@ -168,7 +169,9 @@ it('the waiting message says what the run needs, without error details', () => {
   );
   expect(words({ phase: 'failed' })).toBe('upgrade of m1mac failed; choose what to do next');
   const reasons = ['the gate command failed once: token=abc'];
-  expect(words({ phase: 'paused', reasons, disturbances: reasons })).toBe('upgrade is paused before m1mac');
+  expect(words({ phase: 'paused', reasons: byCheck(...reasons), disturbances: byCheck(...reasons) })).toBe(
+    'upgrade is paused before m1mac',
+  );
 });
 
 it('a stop that can go on is news again, but not one whose remedy is to go back', () => {
@@ -176,7 +179,7 @@ it('a stop that can go on is news again, but not one whose remedy is to go back'
     getPendingQuestion({
       ...state,
       phase: 'paused',
-      disturbances: ['quorum'],
+      disturbances: byCheck('quorum'),
       diagnosis: { cause: null, blockers: [], remedy, status },
     });
   expect(ask('continue')?.text).toBe('upgrade is paused before m1mac; it can go on now');
@@ -188,7 +191,7 @@ it('there is no waiting message if the run is progressing, has ended or was paus
   for (const phase of ['preparing', 'checking', 'working', 'between', 'ended'] as const) {
     expect(words({ phase })).toBeNull();
   }
-  expect(words({ phase: 'paused', reasons: ['paused by you'], disturbances: [] })).toBeNull();
+  expect(words({ phase: 'paused', reasons: byCheck('paused by you'), disturbances: [] })).toBeNull();
 });
 
 it('warns that a run from an older journal has no baseline to compare nodes with', () => {

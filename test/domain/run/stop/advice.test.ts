@@ -1,12 +1,16 @@
 import { describe, expect, it } from 'vitest';
+import { describeStop } from '../../../../source/domain/run/choices/stop-text.ts';
 import { advanceRun } from '../../../../source/domain/run/machine/state-machine.ts';
-import { describeDiagnosedStop } from '../../../../source/domain/run/stop/advice.ts';
 import { getDiagnosisKey, pendingDiagnosis } from '../../../../source/domain/run/stop/diagnosis.ts';
 import type { RunEvent, RunState } from '../../../../source/domain/run/types.ts';
+import { byCheck } from '../../../helpers/reasons.ts';
 import { afterFirstNode, causeOn, comparing, diagnosed, failedIn, failingOn } from '../overview-lab.ts';
 import { rolledBack, unchanged } from '../run-lab.ts';
 
-const textOf = (state: RunState) => describeDiagnosedStop(state, null) ?? expect.unreachable();
+function textOf(state: RunState) {
+  const { outlook, ...stop } = describeStop(state, null) ?? expect.unreachable();
+  return { ...stop, notes: [...stop.notes, ...outlook] };
+}
 const stopOf = (state: RunState, found = {}) => textOf(diagnosed(state, found));
 const adviceOf = (state: RunState, found = {}) =>
   stopOf(state, found).notes.flatMap(({ role, text }) => (role === 'advice' ? text : []));
@@ -52,7 +56,7 @@ describe('the text of a diagnosed stop', () => {
   });
 
   it('has the cause as its headline if that has interrupted the step', () => {
-    const { headline } = stopOf({ ...untouched, reasons: ['quorum'] }, { cause: causeOn('ryzen') });
+    const { headline } = stopOf({ ...untouched, reasons: byCheck('quorum') }, { cause: causeOn('ryzen') });
     expect(headline.text).toBe('Stopped: ryzen: kubelet failed.');
   });
 
@@ -154,7 +158,7 @@ describe('a diagnosis', () => {
 
 describe('a repair that its checks refuse', () => {
   const refused = (action: RunState['action'], ...reasons: string[]) =>
-    stopOf(failedIn('not well', {}, { ...comparing(failingOn('m1mac')), action, reasons }));
+    stopOf(failedIn('not well', {}, { ...comparing(failingOn('m1mac')), action, reasons: byCheck(...reasons) }));
 
   it('is explained beside the cause of the stop, and only once', () => {
     const stop = refused('rollback', 'no quorum', 'no image', 'no key');
@@ -193,14 +197,18 @@ it('takes back its recommendation once the user has chosen to end talosctl', () 
 });
 
 it('does not repeat a refusal that is already the first cause, and shows at most two', () => {
-  const first = stopOf(failedIn('left cordoned', {}, { action: 'rollback', reasons: ['no quorum'] }));
+  const first = stopOf(failedIn('left cordoned', {}, { action: 'rollback', reasons: byCheck('no quorum') }));
   expect([first.causes[0], JSON.stringify(first.notes).includes('cannot start')]).toEqual(['no quorum', false]);
-  const many = failedIn('not well', {}, { ...comparing(failingOn('m1mac')), action: 'rollback', reasons: [...'abc'] });
+  const many = failedIn(
+    'not well',
+    {},
+    { ...comparing(failingOn('m1mac')), action: 'rollback', reasons: byCheck(...'abc') },
+  );
   expect(stopOf(many).notes.filter(({ text }) => text.includes('cannot start'))).toHaveLength(2);
 });
 
 it('advises to fix what has interrupted a step from outside, and keeps watching', () => {
-  const state = failedIn('on its way', {}, { reasons: ['ryzen stopped responding'] });
+  const state = failedIn('on its way', {}, { reasons: byCheck('ryzen stopped responding') });
   const found = { remedy: null, status: 'blocked' };
   expect([adviceOf(state, found), isWatching(state, found)]).toEqual([['Fix that first.'], true]);
 });

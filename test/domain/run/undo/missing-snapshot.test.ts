@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { RunPlan } from '../../../../source/domain/run/types.ts';
 import { explainSnapshotPause } from '../../../../source/domain/run/undo/missing-snapshot.ts';
+import { saying } from '../../../helpers/reasons.ts';
 import { drive, runNode, runPlan, step } from '../run-lab.ts';
 
 const problem = 'etcd is down';
@@ -20,7 +21,7 @@ function failSnapshot(plan: Partial<RunPlan>, times: number) {
 }
 
 it('keeps an upgrade paused while its snapshot fails', () => {
-  expect(failSnapshot({}, 3).state()).toMatchObject({ phase: 'paused', reasons: [problem] });
+  expect(failSnapshot({}, 3).state()).toMatchObject({ phase: 'paused', reasons: saying(problem) });
 });
 
 it.each([
@@ -29,7 +30,7 @@ it.each([
 ])('pauses a %s once for a failed snapshot, and then warns in the question', (_, plan) => {
   expect(failSnapshot(plan, 1).state()).toMatchObject({
     phase: 'paused',
-    reasons: [expect.stringMatching(/^etcd is down; if you continue/)],
+    reasons: saying(expect.stringMatching(/^etcd is down; if you continue/)),
   });
   const run = failSnapshot(plan, 2);
   run.toQuestion();

@@ -2,11 +2,11 @@ import { describe, expect, it } from 'vitest';
 import type { Comparison } from '../../../../source/domain/judge/findings.ts';
 import { listAvailableChoices } from '../../../../source/domain/run/choices/choices.ts';
 import { listOffers } from '../../../../source/domain/run/choices/offers.ts';
+import { replayRunEvent } from '../../../../source/domain/run/machine/state-machine.ts';
 import { describeRunPhase } from '../../../../source/domain/run/overview/run-text.ts';
 import { planGoBack } from '../../../../source/domain/run/undo/go-back.ts';
 import { canAnyPodMove, planMoveBack } from '../../../../source/domain/run/undo/move-back.ts';
 import { describeBlame } from '../../../../source/domain/run/undo/move-back-text.ts';
-import { listFailureReasons } from '../../../../source/domain/run/verify/comparison.ts';
 import { placementWithPending } from '../../../helpers/workloads.ts';
 import { diagnosed } from '../overview-lab.ts';
 import { type Drive, exit, nodesOfLab, runPlan, upgraded, working } from '../run-lab.ts';
@@ -96,10 +96,15 @@ it.each([
   );
 });
 
-it('lists the differences of a refused start one by one, and keeps any other reason whole', () => {
+it.each([
+  ['crashes; crashes', ['judge', 'judge']],
+  ['other; whole', ['check']],
+])('tells from the text "%s" in an old journal who has refused a start', (reason, origins) => {
   const comparison = { workloads: null, differences: ['a', 'b'].flatMap((name) => failingOn(name).differences) };
-  const state = { ...afterFirstNode().state(), comparison, reasons: ['crashes; crashes', 'other; whole'] };
-  expect(listFailureReasons(state)).toEqual(['crashes', 'crashes', 'other; whole']);
+  const state = { ...afterFirstNode().state(), phase: 'checking' as const, comparison };
+  const about = { ticket: state.ticket, address: state.plan.nodes[state.at]?.address ?? '' };
+  const { reasons } = replayRunEvent(state, { type: 'checked', blocked: [reason], found: null, ...about }).state;
+  expect(reasons.map(({ origin }) => origin)).toEqual(origins);
 });
 
 it.each([

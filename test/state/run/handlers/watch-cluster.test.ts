@@ -48,7 +48,7 @@ function startWatch(phase: RunPhase = 'checking', task: RunTask = { kind: 'upgra
   const stop = watchForDisturbances(
     { cluster: store },
     () => state,
-    (reasons) => void reported.push(...reasons),
+    (reasons) => void reported.push(...reasons.map(({ text }) => text)),
   );
   return {
     told: reported,

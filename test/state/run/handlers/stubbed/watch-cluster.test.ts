@@ -39,7 +39,7 @@ it('watches a node that has joined during the run', () => {
   vi.advanceTimersByTime(250);
   setNode(homelabNode('intel', cordoned));
   vi.advanceTimersByTime(250);
-  expect(report.mock.calls).toEqual([[[expect.stringContaining('intel')]]]);
+  expect(report.mock.calls).toEqual([[[expect.objectContaining({ node: 'intel' })]]]);
 });
 
 it('does not excuse a node whose shutdown is still to come', () => {
