@@ -164,3 +164,54 @@ describe('an etcd member', () => {
     expect([/^intel .* member /m.test(text), /^m1mac .* member /m.test(text)]).toEqual([false, true]);
   });
 });
+
+describe('what a symptom belongs to', () => {
+  const on = (name: FindingDraft['name']) => chainOf(name, { node: intel });
+  const noApi = clusterOf(homelabNodes.map((one) => ({ ...one, apiServer: { kind: 'stopped', exitCode: 1 } })));
+  const muteOn = (node: string) => [finding('service', { node })];
+  const unavailableData = [{ key: 'a', message: 'a' }];
+  it.each([
+    [
+      'data',
+      'data-unavailable',
+      healthy,
+      { chains: [chainOf('storage'), chainOf('data-unavailable')], unavailableData },
+    ],
+    ['api', 'api-down', noApi, { chains: [chainOf('etcd-slow'), chainOf('api-down')] }],
+    ['etcd', 'etcd-quorum', learning, { chains: [chainOf('storage'), chainOf('etcd-quorum')] }],
+    ['etcd', 'etcd-data', learning, { chains: [on('clock'), on('etcd-data')] }],
+    ['node', 'unknown', crashed, { chains: [on('memory'), on('unknown')] }],
+    ['node', 'stage', crashed, { chains: [on('stage')], muted: muteOn(ryzen) }],
+    ['node', undefined, crashed, { chains: [on('stage')], muted: muteOn(intel) }],
+    ['node', undefined, crashed, { chains: [chainOf('etcd-slow')] }],
+    ['unread', undefined, healthy, { chains: [chainOf('etcd-slow')], unreadStorage: ['?'] }],
+  ])('%s: %s', (origin, name, state, more) => {
+    const owners = list(state, more).filter(({ symptoms }) => symptoms.some((one) => one.origin === origin));
+    expect(owners.map((one) => one.finding?.name)).toEqual([name]);
+  });
+
+  it('lets the node speak before etcd', () => {
+    expect(list(silent, { chains: [] })).toMatchObject([{ short: 'not responding' }]);
+  });
+
+  it('drops only an unknown finding for having none', () => {
+    const chains = [chainOf('unknown'), chainOf('data-unavailable', { severity: 'bad' })];
+    expect(list(healthy, { chains })).toMatchObject([{ key: 'data-unavailable', severity: 'unhealthy' }]);
+  });
+
+  it('calls a node unknown if the failure is on this side', () => {
+    const contact = { ...failingContact(3), error: { kind: 'endpoint', message: 'no endpoint', hint: null } } as const;
+    const state = clusterOf(homelabNodes.map((one) => ({ ...one, contact })));
+    const chains = [on('memory'), on('not-responding')];
+    expect(
+      list(state, { chains })
+        .map(({ severity }) => severity)
+        .slice(0, 2),
+    ).toEqual(['degraded', 'unknown']);
+  });
+});
+
+it('passes on the whole remedy', () => {
+  const remedy = { next: 'Reboot it.', run: 'talosctl reboot', fix: { action: 'reboot' } } as const;
+  expect(list(healthy, { chains: [chainOf('kernel', remedy)] })[0]?.remedy).toEqual(remedy);
+});
