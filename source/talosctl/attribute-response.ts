@@ -51,6 +51,8 @@ function findUnansweredNodes(
     const node = requested.find((name) => toCanonicalHost(name) === failure.dialled);
     // An error without a node may affect any of them, and `get` stops if the first node is down.
     if (!node || (fan === 'sequential' && node === requested[0])) return new Set(requested);
+    // A proxied call only warns of single nodes. If it fails without output, the node was its endpoint.
+    if (fan === 'proxied' && response.stdout === '') return new Set(requested);
     named.add(node);
   }
   return named;
