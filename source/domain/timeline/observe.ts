@@ -9,7 +9,6 @@ import { findLeaderAddress, getKubernetesVersion, getTalosVersion } from '../clu
 import type { FindingName } from '../cluster/status/finding-kinds.ts';
 import { formatLastEvent, hasServiceFailed } from '../cluster/status/health.ts';
 import { getBootTime, maxBootDurationMs } from '../cluster/status/transitions.ts';
-import type { ClusterProblem } from '../health/problems.ts';
 import { getAppName } from '../kubernetes/workload.ts';
 import { filterByKind, groupByMachine, type NoteOfKind, type TimelineNote, toMachineSnapshot } from './notes.ts';
 
@@ -21,7 +20,7 @@ export interface TimelineObservation {
   readonly members: readonly EtcdMember[] | null;
   /** Set only if nothing at all can be read, and gives the reason. */
   readonly problem: Failure | null;
-  readonly problems: readonly ClusterProblem[];
+  readonly problems: readonly ListedProblem[];
   /** These are known only while the doctor's page is open, so neither their start nor their end is seen. */
   readonly doctorOnly?: readonly RootCause[];
   /** Those in trouble, or null while they are not seen. */
@@ -33,6 +32,13 @@ interface RootCause {
   readonly key: string;
   readonly node: string | null;
   readonly text: string;
+}
+
+/** What the timeline reads of a `ClusterProblem`. The doctor builds on the timeline, so that type cannot be imported. */
+interface ListedProblem {
+  readonly finding?: RootCause;
+  readonly effects: readonly { readonly finding?: RootCause }[];
+  readonly symptoms: readonly { readonly origin: string; readonly address: string | null }[];
 }
 
 type PeriodNote = NoteOfKind<'spell'>;
