@@ -53,6 +53,10 @@ describe('one fault', () => {
     );
   });
 
+  it('may turn out worse in its first minutes, whenever it begins', () => {
+    expect(play([600, []], [30, [service]], [30, [causing(down, service)]])).toBe('615 +service, 675 -not-responding');
+  });
+
   it('lasts as long as its effects', () => {
     expect(play([30, [causing(disk, service, other)]], [30, [service, other]], [30, [other]])).toBe(
       '15 +disk-full, 105 -disk-full',
@@ -140,6 +144,11 @@ describe('a check that flaps', () => {
     expect(play(...repeat(10, [40, [service]], [60, []]))).toBe(
       '15 +service, 55 -service, 115 +service, 1060 -service',
     );
+  });
+
+  it('is recognised although its effect went last', () => {
+    const rounds = repeat(5, [30, [causing(disk, service)]], [10, [service]], [60, []]);
+    expect(play(...rounds).match(/\+/g)).toHaveLength(2);
   });
 
   it('is forgotten after ten minutes', () => {
