@@ -7,11 +7,7 @@ import { startEngine } from '../../source/program/engine.ts';
 import { createLocalTransport } from '../../source/program/transport.ts';
 import { startKubernetesApi } from '../../source/simulator/kubernetes/kubernetes-api.ts';
 import { createPracticeCluster, type Scenario } from '../../source/simulator/practice/practice.ts';
-import {
-  createActionReader,
-  getPracticePaths,
-  readScenario,
-} from '../../source/simulator/practice/practice-folder.ts';
+import { createActionReader, getPracticePaths, readScenario } from '../../source/simulator/practice/practice-folder.ts';
 import { simulatedRunner } from './simulated-runner.ts';
 import { Clock } from './simulation/clock.ts';
 import { Network } from './simulation/network.ts';

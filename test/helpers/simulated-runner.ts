@@ -66,7 +66,12 @@ export interface SimulatedRunnerOptions {
 /** The practice cluster in this process, on whatever clock the test has: made for fake timers. */
 export function simulatedRunner(
   changes: Partial<Scenario> = {},
-  { cutAfter = () => null, writesFiles = false, kubeconfig = () => 'kind: Config\n', readActions }: SimulatedRunnerOptions = {},
+  {
+    cutAfter = () => null,
+    writesFiles = false,
+    kubeconfig = () => 'kind: Config\n',
+    readActions,
+  }: SimulatedRunnerOptions = {},
 ): SimulatedRunner {
   const scenario = { ...createHomelabScenario(Date.now()), ...changes };
   let actions: readonly RecordedAction[] = [];

@@ -75,7 +75,7 @@ const cluster = z.strictObject({
   health,
   reasons: z.array(line),
   incomplete: line.nullable(),
-notChecked: z.array(z.string()),
+  notChecked: z.array(z.string()),
   releases: z.array(release),
   storage: z.array(storage).nullable(),
   etcd: z.strictObject({

@@ -76,7 +76,12 @@ export const mutationGroups = [
     ['domain/run/{undo/missing-snapshot,drain/drain-first}', 'domain/upgrade/{going-back,checks/drain*}'],
   ),
   group('regressions', ['domain/upgrade/{,checks/}regressions'], ['domain/upgrade/regressions']),
-  group('stops', ['domain/run/stop/*'], ['domain/run/{stop/*,choices/offers,undo/go-back}'], 85),
+  group(
+    'stops',
+    ['domain/run/stop/*'],
+    ['domain/run/{stop/*,choices/{offers,stop-text},overview/overview,undo/go-back}'],
+    85,
+  ),
   group(
     'overview',
     ['domain/run/{overview/{overview,estimate},choices/{stop-text,offers}}'],
