@@ -31,6 +31,7 @@ export function reportNews(options: NewsReporterOptions): () => void {
   const observe = createProblemObserver();
   const firstReadEnd = Date.now() + firstReadMs;
   let isFirstRead = true;
+  let firstReadAt = 0;
   let incidents: readonly Incident[] = [];
   let pausedUntil = 0;
   let observeTimer: NodeJS.Timeout | undefined;
@@ -41,7 +42,9 @@ export function reportNews(options: NewsReporterOptions): () => void {
     incidents = incidents.map((incident) => {
       const news = getNews(incident, steadyMs);
       if (!news || news.dueAt > at) return incident;
-      const decision = decideReport(news);
+      // A slow first reading looks like a problem, and nobody was told of it.
+      const isSlowStart = news.kind === 'ended' && incident.since <= firstReadAt && news.at < firstReadAt + firstReadMs;
+      const decision = isSlowStart ? 'drop' : decideReport(news);
       if (decision === 'tell') due.push(news);
       return decision === 'wait' ? incident : markReported(incident);
     });
@@ -56,9 +59,13 @@ export function reportNews(options: NewsReporterOptions): () => void {
   function update(): void {
     const state = cluster.getState();
     const at = Date.now();
+    isFirstRead &&= firstReadAt === 0 || at < firstReadEnd;
     incidents = trackIncidents(isFirstRead ? [] : incidents, observe(state, at), steadyMs);
-    if (isFirstRead) incidents = incidents.map(markReported);
-    isFirstRead &&= at < firstReadEnd && !isHealthKnown(state);
+    if (isFirstRead) {
+      incidents = incidents.map(markReported);
+      firstReadAt = at;
+    }
+    isFirstRead &&= !isHealthKnown(state);
     if (getReportTime() <= at) reportDue(at);
     clearTimeout(reportTimer);
     const waitMs = getReportTime() - at;

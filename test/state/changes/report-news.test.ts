@@ -14,8 +14,8 @@ afterEach(() => vi.useRealTimers());
 const [ryzen, intel, m1mac] = homelabNodes;
 const down = (node: NodeRecord): NodeRecord => ({ ...node, contact: failingContact(2) });
 
-function openLab(options: Partial<NewsReporterOptions> = {}) {
-  const cluster = createClusterStore(clusterOf(homelabNodes));
+function openLab(options: Partial<NewsReporterOptions> = {}, nodes: readonly NodeRecord[] = homelabNodes) {
+  const cluster = createClusterStore(clusterOf(nodes));
   const reported: (readonly News[])[] = [];
   const stop = reportNews({
     cluster,
@@ -71,6 +71,17 @@ describe('cluster changes', () => {
     expect(reported()).toHaveLength(1);
     vi.advanceTimersByTime(1000);
     expect(reported()[1]).toEqual(['m1mac began', 'etcd began']);
+  });
+
+  it.each([
+    [20, []],
+    [200, [['intel ended']]],
+  ])('include the end of a problem of the first reading only if it lasted (%i s)', (seconds, expected) => {
+    const { show, told } = openLab({ firstReadMs: 60_000 }, [ryzen, down(intel), m1mac]);
+    vi.advanceTimersByTime(seconds * 1000);
+    show(...homelabNodes);
+    vi.advanceTimersByTime(100_000);
+    expect(told()).toEqual(expected);
   });
 
   it('can be deferred or dropped', () => {
