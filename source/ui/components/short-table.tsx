@@ -2,35 +2,28 @@ import { Text } from 'ink';
 import inkTable from 'ink-table';
 import { createContext, type ReactElement, type ReactNode, useContext } from 'react';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
+import { stylesByTone } from '../core/theme.ts';
+import { type Span, span } from '../text/lines.ts';
 
 // ink-table is CommonJS, so every bundler gives its module.exports as the default import.
 const InkTable = inkTable.default;
 
-/** A heading component gets no column index, so it finds its width through the list of headings. */
-const ColumnWidthsContext = createContext<readonly number[]>([]);
-const HeadingsContext = createContext<readonly string[]>([]);
+/** ink-table gives its components only a text, so that text is the place of a cell in this list. */
+const CellsContext = createContext<readonly Span[]>([]);
 
-/**
- * ink-table pads by string length, which misaligns wide characters, and its components cannot be replaced once it is
- * created. So these components pad by display width themselves and get the widths from a context.
- */
-function TableCell({ column, children }: { readonly column: number; readonly children?: ReactNode }): ReactElement {
-  const width = useContext(ColumnWidthsContext)[column] ?? 0;
-  return <Text wrap="truncate">{` ${fitToWidth(String(children).trim(), width)} `}</Text>;
+/** ink-table pads by string length, which misaligns wide characters, so the cells are padded already. */
+function TableCell({ children }: { readonly children?: ReactNode }): ReactElement {
+  const { text, tone } = useContext(CellsContext)[Number(children)] ?? span('');
+  return <Text wrap="truncate" {...stylesByTone[tone]}>{` ${text} `}</Text>;
 }
 
-function TableHeading({ children }: { readonly children?: ReactNode }): ReactElement {
-  const heading = String(children).trim();
-  const column = useContext(HeadingsContext).indexOf(heading);
-  const width = useContext(ColumnWidthsContext)[column] ?? displayWidth(heading);
-  return <Text dimColor wrap="truncate">{` ${fitToWidth(heading, width)} `}</Text>;
-}
+const toCell = (cell: string | Span = ''): Span => (typeof cell === 'string' ? span(cell) : cell);
 
 const renderNoBorder = (): null => null;
 
 export interface ShortTableProps {
   readonly headings: readonly string[];
-  readonly rows: readonly (readonly string[])[];
+  readonly rows: readonly (readonly (string | Span)[])[];
   /** The total width in terminal columns. If space is short, the widest column is cut. */
   readonly columns: number;
 }
@@ -40,7 +33,7 @@ const cellPadding = 2;
 
 const measureFullWidths = ({ headings, rows }: Omit<ShortTableProps, 'columns'>): readonly number[] =>
   headings.map((heading, index) =>
-    Math.max(displayWidth(heading), ...rows.map((row) => displayWidth(row[index] ?? ''))),
+    Math.max(displayWidth(heading), ...rows.map((row) => displayWidth(toCell(row[index]).text))),
   );
 
 const sumColumnWidths = (widths: readonly number[]): number =>
@@ -60,18 +53,20 @@ function fitColumnWidths(props: ShortTableProps): readonly number[] {
 /** Draws a short table without a cursor, using ink-table. Long or live tables draw their own rows. */
 export function ShortTable(props: ShortTableProps): ReactElement {
   const { headings, rows } = props;
-  const data = rows.map((row) => Object.fromEntries(headings.map((heading, index) => [heading, row[index] || ' '])));
+  const widths = fitColumnWidths(props);
+  const cells = [headings.map((text) => span(text, 'dim')), ...rows].flatMap((row) =>
+    widths.map((width, column) => {
+      const { text, tone } = toCell(row[column]);
+      return span(fitToWidth(text, width), tone);
+    }),
+  );
+  const keys = headings.map((_, column) => String(column));
+  const data = rows.map((_, row) =>
+    Object.fromEntries(keys.map((key, column) => [key, (row + 1) * keys.length + column])),
+  );
   return (
-    <HeadingsContext value={headings}>
-      <ColumnWidthsContext value={fitColumnWidths(props)}>
-        <InkTable
-          data={data}
-          columns={[...headings]}
-          cell={TableCell}
-          header={TableHeading}
-          skeleton={renderNoBorder}
-        />
-      </ColumnWidthsContext>
-    </HeadingsContext>
+    <CellsContext value={cells}>
+      <InkTable data={data} columns={keys} cell={TableCell} header={TableCell} skeleton={renderNoBorder} />
+    </CellsContext>
   );
 }

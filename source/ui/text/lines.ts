@@ -41,7 +41,7 @@ function breakImageReference(word: string, columns: number): string {
 }
 
 /** Wraps the text, breaking image references only at their separators. */
-function wrapText(text: string, columns: number): readonly string[] {
+export function wrapText(text: string, columns: number): readonly string[] {
   const words = text.split(' ').map((word) => breakImageReference(word, columns));
   return wrapWords(words.join(' '), columns);
 }

@@ -1,0 +1,51 @@
+// The live view, a plan and a run have the same frame: an answer, the nodes, a few facts, and the choices.
+
+/** The output gives each of these a mark and a colour. */
+export type Mood = 'plain' | 'healthy' | 'done' | 'planned' | 'warning' | 'failure' | 'unknown';
+
+/** One sentence that answers the page's question. */
+export interface Answer {
+  readonly mood: Mood;
+  readonly text: string;
+  /** Stands on the right, if there is room, e.g. "node 2 of 3". */
+  readonly aside?: string;
+}
+
+/** A new safeguard fills one of these, or goes into the details. */
+export type FactLabel =
+  | 'cause'
+  | 'error'
+  | 'failing'
+  | 'down'
+  | 'restarts'
+  | 'risk'
+  | 'effect'
+  | 'waiting for'
+  | 'now'
+  | 'so far'
+  | 'checks'
+  | 'kept'
+  | 'first'
+  | 'then'
+  | 'what to do'
+  | 'was down'
+  | 'changed'
+  | 'left over';
+
+export interface Fact {
+  readonly label: FactLabel;
+  readonly mood: Mood;
+  /** The worst first. Those that do not fit are counted. A fact without items is not shown. */
+  readonly items: readonly string[];
+  /** The items are names, which share a row. Otherwise each begins its own. */
+  readonly isList?: boolean;
+  /** This many of the items are never cut. */
+  readonly keep?: number;
+}
+
+export interface KeyChoice {
+  readonly key: string;
+  readonly goal: string;
+  readonly cost: string;
+  readonly isRecommended: boolean;
+}

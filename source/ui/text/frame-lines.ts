@@ -1,0 +1,107 @@
+import type { Answer, Fact, KeyChoice, Mood } from '../../domain/base/frame.ts';
+import { displayWidth, padEnd, truncate } from '../../text/width.ts';
+import { type Line, span, type Tone, wrapText } from './lines.ts';
+
+export const stylesByMood: Readonly<Record<Mood, { readonly mark: string; readonly tone: Tone }>> = {
+  plain: { mark: '', tone: 'plain' },
+  healthy: { mark: '● ', tone: 'passed' },
+  done: { mark: '✔ ', tone: 'passed' },
+  planned: { mark: '◆ ', tone: 'accent' },
+  warning: { mark: '▲ ', tone: 'warning' },
+  failure: { mark: '✖ ', tone: 'blocked' },
+  unknown: { mark: '○ ', tone: 'dim' },
+};
+
+/** The aside gives way to the sentence. A sentence that is still too long wraps. */
+export function answerLines({ mood, text, aside = '' }: Answer, columns: number): readonly Line[] {
+  const { mark, tone } = stylesByMood[mood];
+  const rows = wrapText(mark + text, columns - 2);
+  return rows.map((row, index) => {
+    const gap = columns - 2 - displayWidth(row) - displayWidth(aside);
+    const hasAside = aside !== '' && gap >= 2 && index === rows.length - 1;
+    return [
+      span(` ${row}`, tone === 'plain' ? 'bold' : tone),
+      ...(hasAside ? [span(' '.repeat(gap) + aside, 'dim')] : []),
+    ];
+  });
+}
+
+/** A rule with a title, and on its right a hint such as "d 2 more". */
+export function sectionLine(title: string, hint: string, columns: number): Line {
+  const left = ` ${truncate(title, columns - 4)} `;
+  const right = hint !== '' && displayWidth(left + hint) + 5 <= columns ? ` ${hint} ─` : '';
+  const rule = '─'.repeat(Math.max(0, columns - 1 - displayWidth(left + right)));
+  return [span('─', 'dim'), span(left), span(rule + right, 'dim')];
+}
+
+/** The column in which the values of facts begin. */
+export const factIndent = 15;
+
+function wrapItems({ items, isList, mood }: Fact, count: number, width: number): readonly string[] {
+  const mark = mood === 'done' ? stylesByMood.done.mark : '';
+  const more = count < items.length ? `+${items.length - count}` : '';
+  const shown = items.slice(0, count);
+  if (isList) return wrapText(mark + [...shown, more].filter(Boolean).join(', '), width);
+  return shown.flatMap((text, at) =>
+    wrapText(mark + text + (more && at === count - 1 ? ` (${more} more)` : ''), width),
+  );
+}
+
+function fitItems(fact: Fact, width: number, rows: number): readonly string[] {
+  const { items, keep = 0 } = fact;
+  const all = wrapItems(fact, items.length, width);
+  if (all.length <= rows) return all;
+  let count = Math.min(items.length, Math.max(1, keep));
+  while (count < items.length && wrapItems(fact, count + 1, width).length <= rows) count += 1;
+  const wrapped = wrapItems(fact, count, width);
+  if (keep > 0 || wrapped.length <= rows) return wrapped;
+  const more = items.length > 1 ? ` +${items.length - 1}` : '';
+  return [...wrapped.slice(0, rows - 1), truncate(wrapped.slice(rows - 1).join(' '), width - more.length) + more];
+}
+
+/** Each fact gets a row, and all that it must keep, even beyond `rows`. Further rows are shared in turn. */
+export function factLines(facts: readonly Fact[], columns: number, rows = Infinity): readonly Line[] {
+  const width = Math.max(1, columns - factIndent - 1);
+  const fitted = facts
+    .filter(({ items }) => items.length > 0)
+    .map((fact) => ({ fact, texts: fitItems(fact, width, Number.isFinite(rows) ? 1 : rows) }));
+  let spare = Number.isFinite(rows) ? rows - fitted.flatMap(({ texts }) => texts).length : 0;
+  for (const share of [1, 2, rows]) {
+    for (const one of spare > 0 ? fitted : []) {
+      const texts = fitItems(one.fact, width, one.texts.length + Math.min(share, spare));
+      spare -= texts.length - one.texts.length;
+      one.texts = texts;
+    }
+  }
+  return fitted.flatMap(({ fact, texts }) =>
+    texts.map((text, at) => [
+      span(padEnd(at === 0 ? `   ${fact.label}` : '', factIndent), 'dim'),
+      span(text, stylesByMood[fact.mood].tone),
+    ]),
+  );
+}
+
+const minGoalWidth = 21;
+const recommendedText = 'recommended';
+
+/** Key, goal and cost. A cost wraps in its column. */
+export function keyChoiceLines(choices: readonly KeyChoice[], columns: number): readonly Line[] {
+  const keyWidth = Math.max(0, ...choices.map(({ key }) => displayWidth(key))) + 2;
+  const widest = Math.max(minGoalWidth, ...choices.map(({ goal }) => displayWidth(goal)));
+  const goalWidth = Math.min(widest, Math.floor(columns * 0.4));
+  const restWidth = columns - keyWidth - goalWidth - 3;
+  return choices.flatMap(({ key, goal, cost, isRecommended }) => {
+    const costWidth = Math.max(1, restWidth - (isRecommended ? recommendedText.length + 1 : 0));
+    const goals = wrapText(goal, goalWidth);
+    const costs = wrapText(cost, costWidth);
+    return Array.from(
+      { length: Math.max(goals.length, costs.length) },
+      (_, at): Line => [
+        span(padEnd(at === 0 ? ` ${key}` : '', keyWidth), 'accent'),
+        span(padEnd(goals[at] ?? '', goalWidth + 2), isRecommended ? 'bold' : 'plain'),
+        span(padEnd(costs[at] ?? '', Math.min(costWidth, 2 * minGoalWidth)), 'dim'),
+        ...(isRecommended && at === 0 ? [span(` ${recommendedText}`, 'accent')] : []),
+      ],
+    );
+  });
+}
