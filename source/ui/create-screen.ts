@@ -17,7 +17,7 @@ import { pruneNodeMarks } from './actions/marks.ts';
 import { certificateExpiryNotice, withRenewKeyHint } from './certificate/certificate-page.ts';
 import { listPendingBootNotices, noticeLines, pickClusterNotice } from './components/notice.tsx';
 import type { PageSources } from './core/data-sources.ts';
-import { deployPageNames } from './core/page-names.ts';
+import { deployPageNames, hasOwnAnswer } from './core/page-names.ts';
 import type {
   ContainerReader,
   DeploySession,
@@ -264,6 +264,7 @@ function createNoticeReader(
 ): LayoutReaderOptions['notice'] {
   return (state) => {
     const focus = getFocus(view.getState());
+    if (hasOwnAnswer(focus)) return null;
     const expiring = certificateExpiryNotice(state, focus);
     const outages = listPlannedOutages(state, selectRunOutage(upgrade.run.getState()));
     const all = [...listPendingBootNotices(state, outages), ...(expiring === null ? [] : [expiring]), ...warnings];

@@ -42,6 +42,11 @@ const allWizardPages = [...wizardStepPageNames, 'sheet', 'pull'] as const;
 
 export const isWizardPage = (page: PageName): boolean => allWizardPages.some((one) => one === page);
 
+const placesWithAnswer: readonly string[] = [...wizardStepPageNames, 'logs'];
+
+/** These draw their own answer on row 2, so no notice stands above them. */
+export const hasOwnAnswer = (focus: string): boolean => placesWithAnswer.includes(focus);
+
 /** Pages open as a stack, and the top page receives the key presses. */
 export const pageNames = [...generalPages, ...allWizardPages, ...tabPages, ...deployPageNames] as const;
 
