@@ -179,7 +179,9 @@ function stopLines(run: RunProgress, isUnattended: boolean): readonly string[] {
       .filter(({ node, mark }) => mark === 'faulty' && !stop.nodes.includes(node.name))
       .map(({ node, status }) => `${node.name}: ${status}`),
     ...failedNodeLines(run, stop),
-    ...[...stop.notes, ...stop.outlook].map(({ role, text }) => (role === 'advice' ? `what to do: ${text}` : text)),
+    ...[...stop.notes, ...stop.outlook].map(({ label, text }) =>
+      label === 'what to do' ? `what to do: ${text}` : text,
+    ),
     ...(stop.nodeToInspect
       ? [`what to do: run ${talosTuiLine('doctor')}, and ${talosTuiLine('logs', stop.nodeToInspect)}`]
       : []),

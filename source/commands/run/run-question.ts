@@ -1,3 +1,4 @@
+import type { FactItem } from '../../domain/base/frame.ts';
 import { describeInterruptions } from '../../domain/forecast/text.ts';
 import { listDecisiveDifferences } from '../../domain/judge/findings.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
@@ -15,7 +16,6 @@ import { describeChoiceEffects, describeRowExtras, describeStepQuestion } from '
 import { getCurrentStep, isInFinalCheck } from '../../domain/run/machine/transitions.ts';
 import { canConfirmRow, describeRowEnd } from '../../domain/run/machine/worker-row.ts';
 import { getRunConfirmationText } from '../../domain/run/overview/run-text.ts';
-import type { Statement } from '../../domain/run/overview/statement.ts';
 import { getDiagnosisKey, isAwaitingDiagnosis } from '../../domain/run/stop/diagnosis.ts';
 import type { RunState, RunUserChoice } from '../../domain/run/types.ts';
 import { planMoveBack } from '../../domain/run/undo/move-back.ts';
@@ -90,13 +90,13 @@ const withTypedWord = (asked: RunQuestion, typed: Question['typed'], intent: Ans
 
 const maxNamesInQuestion = 12;
 
-const formatStatement = ({ role, text }: Statement): string => (role === 'warning' ? `Warning: ${text}` : text);
+const formatFactItem = ({ label, text }: FactItem): string => (label === 'risk' ? `Warning: ${text}` : text);
 
 type CommandFormatter = (command: PlannedCommand) => string;
 
 const describeRowOffer = (state: RunState, word: string): readonly string[] => [
   `With "${word}", the remaining workers follow without a question:`,
-  ...describeRowExtras(state, maxNamesInQuestion).map((one) => `  ${formatStatement(one)}`),
+  ...describeRowExtras(state, maxNamesInQuestion).map((one) => `  ${formatFactItem(one)}`),
 ];
 
 function buildStepConfirmation({ state, checks }: RunProgress, formatCommand: CommandFormatter): RunQuestion | null {
@@ -117,7 +117,7 @@ function buildStepConfirmation({ state, checks }: RunProgress, formatCommand: Co
   const text = [
     ...describeRowEnd(state),
     ...(checks.length === 0 ? [] : [`Before ${name} ${change}: checks: ${checkCountsText(checks, 'unknown')}.`]),
-    ...describeStepQuestion(state).map(formatStatement),
+    ...describeStepQuestion(state).map(formatFactItem),
     ...listCalls(pendingConfirmation.command).map((call) => `Will run: ${formatCommand(call)}`),
     confirm.scope,
     ...describeInterruptions(listPendingInterruptions(state), name, maxNamesInQuestion),
@@ -181,7 +181,7 @@ function buildChoiceConfirmation({ state, step }: RunProgress, choice: RunUserCh
   if (!prompt) return null;
   const { word, purpose } = prompt;
   const { does } = describeRunChoice(choice, state, step?.reported ?? null);
-  const text = [does, ...describeChoiceEffects(choice, state).map(formatStatement)];
+  const text = [does, ...describeChoiceEffects(choice, state).map(formatFactItem)];
   const asked = buildQuestion(`${word} ${getRunStateKey(state, choice)}`, text, [
     [createOption('back'), { kind: 'back' }],
   ]);

@@ -7,6 +7,7 @@ import { getCurrentStep, getTaskAt } from '../../domain/run/machine/transitions.
 import { describeTrialCountdown } from '../../domain/run/machine/trial.ts';
 import { buildRunOverview } from '../../domain/run/overview/overview.ts';
 import { describeRunPhase } from '../../domain/run/overview/run-text.ts';
+import { buildRunPage, formatPageFacts } from '../../domain/run/page/page.ts';
 import { describeMissingNode } from '../../domain/run/recheck/missing-node.ts';
 import { formatEvidence } from '../../domain/run/verify/evidence.ts';
 import { listDoneNodeDurations, toRunFacts } from '../../state/run/run-summary.ts';
@@ -96,7 +97,8 @@ export function fullRunStatusLines(view: RunView, context: RunStatusContext): re
   const run = getRunProgress(view);
   if (!run) return 'text' in view ? [view.text] : [];
   const { state, step, problem } = run;
-  const { progress, row, stop, nodes, evidence, outages } = buildRunOverview(toRunFacts(run), context.at);
+  const { progress, row, stop, nodes, evidence } = buildRunOverview(toRunFacts(run), context.at);
+  const page = buildRunPage({ ...toRunFacts(run), trialEndsAt: null }, context.at);
   const isWorking = state.phase === 'working';
   const trial = trialCountdownLine(view, context.at);
   const lastPrinted = isWorking && step?.endedAt === null ? step.output.at(-1) : undefined;
@@ -104,10 +106,10 @@ export function fullRunStatusLines(view: RunView, context: RunStatusContext): re
     ...(view.kind === 'theirs' ? [view.text] : []),
     ...(trial === null ? [] : [trial]),
     ...(progress.length > 0 ? [[...progress, ...(row ? [row] : [])].join('; ')] : []),
-    ...(stop ? [stop.headline.text, ...stop.causes] : []),
+    ...(stop ? [stop.headline.text, ...stop.causes] : [page.answer.text]),
     ...nodes.map(({ node, status }) => prefixWithNodeName(node.name, status)),
     ...formatEvidence(evidence, state.plan.step),
-    ...outages,
+    ...formatPageFacts(page, ['failing', 'waiting for', 'down', 'restarts', 'risk']),
     ...(isWorking
       ? [`per node: ${describeTypicalDuration(listDoneNodeDurations(run), getStepDurationKind(state))}`]
       : []),

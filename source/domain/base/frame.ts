@@ -49,3 +49,15 @@ export interface KeyChoice {
   readonly cost: string;
   readonly isRecommended: boolean;
 }
+
+/** One item of a fact, from a rule that does not know the others. */
+export interface FactItem {
+  readonly label: FactLabel;
+  readonly text: string;
+}
+
+export const toFactItems = (label: FactLabel, texts: readonly string[]): readonly FactItem[] =>
+  texts.map((text) => ({ label, text }));
+
+export const listTextsOf = (all: readonly FactItem[], label: FactLabel): readonly string[] =>
+  all.flatMap((one) => (one.label === label ? one.text : []));

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { isRunComplete } from '../../domain/run/machine/transitions.ts';
 import { buildRunOverview } from '../../domain/run/overview/overview.ts';
+import { buildRunPage, formatPageFacts } from '../../domain/run/page/page.ts';
 import {
   type CordonedNode,
   describeOtherCordons,
@@ -80,7 +81,9 @@ export async function finishRunReport(live: LiveRun, handlers: EffectHandlers, s
   });
   live.ended = report;
   const overview = buildRunOverview({ ...track, reported: null, evidence: live.evidence }, endedAt);
-  live.report = formatReportMarkdown(report, describeDowngradeOption(track.state), overview);
+  const page = buildRunPage({ ...track, reported: null, ended: report }, endedAt);
+  const inShort = formatPageFacts(page, ['cause', 'down', 'was down', 'changed']);
+  live.report = formatReportMarkdown(report, describeDowngradeOption(track.state), overview, inShort);
   try {
     writeReport(journal, report, live.report);
   } catch (error) {

@@ -21,7 +21,10 @@ export function getRunOverview(run: RunProgress): RunOverview {
   return overview;
 }
 
-export const toRunFacts = (run: RunProgress): RunFacts => ({ ...run, reported: getOwnStep(run)?.reported ?? null });
+export const toRunFacts = (run: RunProgress): RunProgress & RunFacts => ({
+  ...run,
+  reported: getOwnStep(run)?.reported ?? null,
+});
 
 export type SummaryItem = readonly [label: string, text: string];
 const label = (name: string, texts: readonly string[] = []): readonly SummaryItem[] =>

@@ -31,13 +31,12 @@ export function Section({ title, hint = '', gap = 0, columns, children }: Sectio
 
 interface FactListProps extends WidthProps {
   readonly facts: readonly Fact[];
+  /** What must not be cut may take more. */
   readonly rows: number;
-  /** The first row in sight, if the facts that must not be cut need more than `rows`. */
-  readonly top?: number;
 }
 
-export function FactList({ facts, columns, rows, top = 0 }: FactListProps): ReactElement {
-  return <LineList lines={factLines(facts, columns, rows).slice(top, top + rows)} />;
+export function FactList({ facts, columns, rows }: FactListProps): ReactElement {
+  return <LineList lines={factLines(facts, columns, rows)} />;
 }
 
 export function ChoiceList({

@@ -1,7 +1,9 @@
 import { runUserChoices } from '../../domain/run/choices/choice-words.ts';
 import { runChoices } from '../../domain/run/choices/choices.ts';
+import { isStopped } from '../../domain/run/machine/transitions.ts';
+import { listPageSteps } from '../../domain/run/page/steps.ts';
 import type { RunUserChoice } from '../../domain/run/types.ts';
-import { getRunOverview } from '../../state/run/run-summary.ts';
+import { toRunFacts } from '../../state/run/run-summary.ts';
 import { showPodLogs } from '../apps/apps-page.ts';
 import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
 import { getPageViewState, openPage, toggleFullDetails } from '../pages/commands.ts';
@@ -11,6 +13,7 @@ import {
   getChoiceBindingName,
   getRunProgress,
 } from '../pages/run-view.ts';
+import { isFolderOutdated } from '../run/choice-keys.ts';
 import {
   collectRunSupportBundle,
   copyReport,
@@ -34,14 +37,14 @@ import {
   toggleRunPause,
 } from '../run/commands.ts';
 import { findPodWithCrashLog } from '../run/crash-log.ts';
-import { isFolderOutdated } from '../run/end-lines.ts';
 import { openView } from '../views/commands.ts';
 
-/** At a stop, the footer names no more choices than the page. */
-function isOutOfSight({ upgrade }: Screen, choice: RunUserChoice): boolean {
-  const run = getRunProgress(upgrade.run.getState());
-  const overview = run && getRunOverview(run);
-  return Boolean(overview?.stop) && !overview?.offers.some((one) => one.choice === choice && one.isInSight);
+/** A stop lists its choices on the page. Giving up on a step is of interest only once it is late. */
+function isOutOfSight(screen: Screen, choice: RunUserChoice): boolean {
+  const run = getRunProgress(screen.upgrade.run.getState());
+  if (!run || isStopped(run.state)) return choice !== 'abort';
+  const isGivingUp = choice === 'end talosctl' || choice === 'stop waiting';
+  return isGivingUp && !listPageSteps(toRunFacts(run), screen.now()).some(({ isLate }) => isLate);
 }
 
 /** A choice that takes effect at once must be confirmed by typing, after an explanation. Others need only the key. */
@@ -108,10 +111,7 @@ const runDetailBindings: readonly KeyBinding[] = [
     focus: ['run', 'report'],
     footer: 'details',
     description: 'show all causes, choices, workloads and checks, and the whole command',
-    unavailable(screen) {
-      const run = getRunProgress(screen.upgrade.run.getState());
-      return run && (run.checks.length > 0 || run.evidence || getRunOverview(run).stop) ? null : 'nothing checked yet';
-    },
+    unavailable: (screen) => (getRunProgress(screen.upgrade.run.getState()) ? null : 'no run yet'),
     run: (screen) => openPage(screen, 'sheet'),
   },
   {

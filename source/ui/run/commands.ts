@@ -3,6 +3,7 @@ import { getLastValue } from '../../domain/base/loaded.ts';
 import { listAvailableChoices, runChoices } from '../../domain/run/choices/choices.ts';
 import { isInFinalCheck } from '../../domain/run/machine/transitions.ts';
 import { getRunConfirmationText } from '../../domain/run/overview/run-text.ts';
+import { canEndTalosctlToGoBack } from '../../domain/run/page/choices.ts';
 import type { RunPhase, RunUserChoice } from '../../domain/run/types.ts';
 import { getGoBackChoices } from '../../domain/run/undo/go-back-text.ts';
 import { isDowngradeChosen } from '../../domain/run/undo/undo-state.ts';
@@ -94,13 +95,29 @@ export function findRunChoiceBlocker(screen: Screen, choice: RunUserChoice): str
   const blocker = findRunControlBlocker(screen);
   const state = getRunState(screen);
   if (blocker !== null || !state) return blocker;
+  if (choice === 'rollback' && canEndTalosctlToGoBack(state)) return null;
   return listAvailableChoices(state).includes(choice) ? null : runChoices[choice].unavailable;
 }
 
 export function submitRunChoice(screen: Screen, choice: RunUserChoice): void {
   updateRunPageView(screen, { isNewsRead: true });
-  screen.upgrade.run.choose(choice);
+  const state = getRunState(screen);
+  if (choice === 'rollback' && state && canEndTalosctlToGoBack(state)) void endTalosctlAndGoBack(screen);
+  else screen.upgrade.run.choose(choice);
   if (choice === 'go back') void goBackAfterReport(screen);
+}
+
+/** The rollback still checks and asks first. If the node turns out to be well, the run goes on instead. */
+async function endTalosctlAndGoBack(screen: Screen): Promise<void> {
+  const { run } = screen.upgrade;
+  const ticket = getRunState(screen)?.step?.ticket;
+  run.choose('end talosctl');
+  await waitForState(run, () => {
+    const { step, phase } = getRunState(screen) ?? {};
+    return phase !== 'working' && (phase !== 'failed' || step?.end !== null);
+  });
+  const state = getRunState(screen);
+  if (state?.phase === 'failed' && state.step?.ticket === ticket) run.choose('rollback');
 }
 
 /** The plan needs the report, which says what each node ran before. */

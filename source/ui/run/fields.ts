@@ -8,6 +8,7 @@ import { defineConfirmField } from '../pages/confirm-field.ts';
 import type { FieldDefinition } from '../pages/page.ts';
 import { getActiveRunNode, getChoiceBindingName, getRunProgress } from '../pages/run-view.ts';
 import { defineSaveField } from '../pages/save-field.ts';
+import { getActionKey } from './choice-keys.ts';
 import {
   findRunChoiceBlocker,
   getNodeConfirmPrompt,
@@ -17,7 +18,6 @@ import {
   updateRunPageView,
 } from './commands.ts';
 import { layoutRunPage } from './run-layout.ts';
-import { getActionKey } from './stop-lines.ts';
 
 /** The run checks the ticket and the text again, because only the run decides whether a node goes down. */
 const nodeConfirmField = defineConfirmField('run', {
@@ -50,7 +50,8 @@ const getRowWord = (screen: Screen): string | undefined => {
 
 function isRowShown(screen: Screen): boolean {
   const { page, needs } = screen.layout();
-  return layoutRunPage(screen, needs.columns, page, screen.now()).isRowShown;
+  const run = getRunProgress(screen.upgrade.run.getState());
+  return run !== null && layoutRunPage(screen, run, needs.columns, page, screen.now()).rowFacts.length > 0;
 }
 
 /** "all 26" confirms the remaining workers if the question has shown what they interrupt. Otherwise that comes first. */

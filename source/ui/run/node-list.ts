@@ -1,177 +1,79 @@
-import { pluralize } from '../../domain/base/count-text.ts';
-import { formatCoarseDuration, formatDuration } from '../../domain/base/duration.ts';
-import { getRunUnit } from '../../domain/run/kinds.ts';
-import { getStepDirection, hasStayed } from '../../domain/run/machine/direction.ts';
-import { getCurrentStep, getKubeUpgrade } from '../../domain/run/machine/transitions.ts';
-import type { NodeMark, NodeOverview } from '../../domain/run/overview/overview.ts';
-import type { RunState } from '../../domain/run/types.ts';
-import { displayWidth, padEnd } from '../../text/width.ts';
+import { formatDuration } from '../../domain/base/duration.ts';
+import type { NodeMark } from '../../domain/run/overview/overview.ts';
+import type { PageNode, RunPageData } from '../../domain/run/page/types.ts';
+import { padEnd } from '../../text/width.ts';
+import type { ShortTableProps } from '../components/short-table.tsx';
 import { fitNodeNames } from '../format/cells.ts';
-import { type ColumnLayout, formatCell, layoutColumns, type PlacedColumn } from '../text/columns.ts';
 import { type Line, span, type Tone, toLine } from '../text/lines.ts';
-import type { RunBodyInput } from './run-body.ts';
-
-type NodeListInput = Pick<RunBodyInput, 'run' | 'overview' | 'columns' | 'now'>;
 
 const stylesByMark: Readonly<Record<NodeMark, readonly [glyph: string, tone: Tone]>> = {
-  waiting: [' ', 'dim'],
-  current: ['▸', 'bold'],
-  done: ['✔', 'passed'],
-  doubtful: ['▲', 'warning'],
-  faulty: ['✖', 'blocked'],
-  skipped: ['–', 'dim'],
-  'rolled back': ['–', 'bold'],
+  waiting: ['', 'dim'],
+  current: ['', 'bold'],
+  done: ['✔ ', 'passed'],
+  doubtful: ['▲ ', 'warning'],
+  faulty: ['✖ ', 'blocked'],
+  skipped: ['– ', 'dim'],
+  'rolled back': ['✔ ', 'passed'],
 };
 
-const isAtFault = (mark: NodeMark | undefined): boolean => mark === 'faulty' || mark === 'doubtful';
+const isAtFault = ({ mark }: PageNode): boolean => mark === 'faulty' || mark === 'doubtful';
 
-const rowIndentWidth = 3;
 const maxNameWidth = 24;
-/** This is wide enough for "12 min". */
-const minTimeWidth = 6;
-/** Below this width the address is hidden, because it would appear and disappear as the status text changes length. */
 const minWidthForAddress = 100;
-const nodeColumnGap = 3;
-/** The columns are the name, the address, the versions, the duration and the status. */
-const nodeColumnLayouts: readonly ColumnLayout[] = [
-  {},
-  { dropOrder: 3, hidesEmpty: true },
-  { dropOrder: 1, hidesEmpty: true },
-  { dropOrder: 2 },
-  { grows: true, min: 30 },
-];
 
-/** The times are those of the step itself, so they say nothing of its rollback. */
-function formatNodeDuration({ run: { state, turns }, now }: NodeListInput, { at, mark }: NodeOverview): string {
-  const times = turns[at ?? -1];
-  const isRollback = at === state.at && state.action === 'rollback' && state.plan.task.kind !== 'rollback';
-  if (!times || times.startedAt === null || isRollback || (mark !== 'done' && mark !== 'current')) return '';
-  if (mark === 'done' && times.endedAt !== null) return formatDuration(times.endedAt - times.startedAt);
-  return state.phase === 'working' ? formatCoarseDuration(now - times.startedAt) : '';
+/** The widths keep the columns where the live view has them. */
+const headings = [padEnd('  NODE', 12), padEnd('STATE', 18), padEnd('TALOS', 20), 'ADDRESS', 'TOOK'];
+
+export interface RunNodeTable extends Pick<ShortTableProps, 'headings' | 'rows'> {
+  /** Counts the nodes that have no row. */
+  readonly folded: readonly Line[];
 }
 
-/** For an upgrade, the text is always as wide as both versions, so that no column moves when the node starts. */
-function formatVersions(state: RunState, at: number | null): string {
-  const step = at === null ? null : getCurrentStep({ plan: state.plan, nodes: state.nodes, at });
-  if (at === null || !step) return state.plan.step?.to ?? '';
-  const { from, to } = getStepDirection(state, step, at);
-  const both = `${from} → ${to}`;
-  if (from === to) return from;
-  return hasStayed(state, step, at) ? padEnd(from, displayWidth(both)) : both;
+function foldedLines(nodes: readonly PageNode[]): readonly Line[] {
+  const toWord = (one: PageNode): string => {
+    if (isAtFault(one)) return 'with a fault';
+    return one.mark === 'waiting' || one.mark === 'current' ? 'not begun' : one.mark;
+  };
+  const counts = [...Map.groupBy(nodes, toWord)].map(([word, { length }]) => `${length} ${word}`);
+  return nodes.length === 0
+    ? []
+    : [toLine(`   ${nodes.length} more: ${counts.join(', ')}`, nodes.some(isAtFault) ? 'blocked' : 'dim')];
 }
 
-/** If a comma-separated list is too wide, cuts it after the last item that fits completely. */
-function clipAtListItem(text: string, width: number): string {
-  const end = text.lastIndexOf(', ', width - ', …'.length);
-  return displayWidth(text) <= width || end < 0 ? text : `${text.slice(0, end)}, …`;
+/** The rows that the heading, the current node and the first few with a fault need. */
+export function countUrgentNodeRows(nodes: readonly PageNode[]): number {
+  const urgent = Math.min(4, nodes.filter((one) => one.isCurrent || isAtFault(one)).length);
+  return 1 + Math.min(nodes.length, Math.max(1, urgent) + 1);
 }
 
-/** One line for each of the overview's nodes. */
-function nodeRowLines(input: NodeListInput): readonly Line[] {
-  const { run, overview, columns: space } = input;
+/** Fits the nodes into `rows`, with the heading. The current node and those with a fault are folded last. */
+export function fitNodeTable({ nodes, steps }: RunPageData, columns: number, rows: number): RunNodeTable {
+  const current = nodes.findIndex(({ isCurrent }) => isCurrent);
+  const ranked = nodes
+    .map((one, index) => ({ one, distance: isAtFault(one) && !one.isCurrent ? 0.5 : Math.abs(index - current) }))
+    .sort((a, b) => a.distance - b.distance)
+    .map(({ one }) => one);
+  const count = nodes.length < rows ? nodes.length : Math.max(1, rows - 2);
+  const shown = new Set(ranked.slice(0, count));
   // A node with several steps has several rows with the same name.
-  const machines = [...new Map(overview.nodes.map(({ node }) => [node.address, node])).values()];
-  const fitted = new Map(fitNodeNames(machines, maxNameWidth).map((name, at) => [machines[at]?.address, name]));
-  const all = overview.nodes.map((one) => [
-    fitted.get(one.node.address) ?? one.node.name,
-    one.node.name === one.node.address || space < minWidthForAddress ? '' : one.node.address,
-    // These are Talos versions, so a Kubernetes upgrade does not show them.
-    getKubeUpgrade(run.state.plan.task) === null ? formatVersions(run.state, one.at) : '',
-    padEnd(formatNodeDuration(input, one), minTimeWidth),
-    one.status,
-  ]);
-  const [name, ...placed] = layoutColumns(nodeColumnLayouts, all, space - rowIndentWidth, nodeColumnGap);
-  const textOf = (cells: readonly string[], column: PlacedColumn | undefined): string =>
-    column ? formatCell(cells, column) + ' '.repeat(nodeColumnGap) : '';
-  return overview.nodes.map(({ mark, status }, index) => {
-    const [glyph, tone] = stylesByMark[mark];
-    const cells = all[index] ?? [];
+  const machines = [...new Map(nodes.map(({ node }) => [node.address, node])).values()];
+  const names = new Map(fitNodeNames(machines, maxNameWidth).map((name, at) => [machines[at]?.address, name]));
+  const hasVersions = nodes.some(({ versions }) => versions.length > 0);
+  const isColumnShown = (_: unknown, at: number): boolean =>
+    at < 2 || (at === 2 ? hasVersions : columns >= minWidthForAddress);
+  const toRow = ({ node, mark, status, isCurrent, versions, tookMs }: PageNode) => {
+    const [glyph, tone] = mark === 'current' && steps.length > 0 ? (['◆ ', 'accent'] as const) : stylesByMark[mark];
     return [
-      span(` ${glyph} `, tone),
-      span(textOf(cells, name), tone === 'dim' ? 'plain' : tone),
-      span(
-        placed
-          .slice(0, -1)
-          .map((column) => textOf(cells, column))
-          .join(''),
-        tone === 'bold' ? 'plain' : 'dim',
-      ),
-      tone === 'passed' ? span(clipAtListItem(status, placed.at(-1)?.width ?? space)) : span(status, tone),
-    ];
-  });
-}
-
-/** E.g. "3 control planes and 4 workers". */
-function countNodes(nodes: readonly NodeOverview[], { plan }: RunState): string {
-  if (getRunUnit(plan.nodes) === 'step') return pluralize(nodes.length, 'step');
-  const workers = nodes.filter(({ node }) => node.role === 'worker').length;
-  const counts = [
-    [nodes.length - workers, 'control plane'],
-    [workers, 'worker'],
-  ] as const;
-  return counts.flatMap(([count, noun]) => (count > 0 ? pluralize(count, noun) : [])).join(' and ');
-}
-
-function foldedLine(nodes: readonly NodeOverview[], state: RunState): Line {
-  const done = nodes.filter(({ mark }) => mark === 'done');
-  const skipped = nodes.filter(({ mark }) => mark === 'skipped').length;
-  const faulty = nodes.filter(({ mark }) => isAtFault(mark)).length;
-  const waiting = nodes.filter(({ mark }) => mark !== 'done' && mark !== 'skipped' && !isAtFault(mark));
-  const parts = [
-    ...(faulty > 0 ? [`${faulty} more with a fault`] : []),
-    ...(done.length > 0 ? [`${countNodes(done, state)} done`] : []),
-    ...(skipped > 0 ? [`${skipped} skipped`] : []),
-    ...(waiting.length > 0
-      ? [`… and ${countNodes(waiting, state)}${state.phase === 'ended' ? ', not reached' : ' after that'}`]
-      : []),
-  ];
-  const [glyph, tone] = stylesByMark[faulty > 0 ? 'faulty' : done.length > 0 ? 'done' : 'waiting'];
-  return toLine(` ${glyph} ${parts.join(', ')}`, tone);
-}
-
-interface Folding {
-  readonly shown: readonly number[];
-  /** The nodes that are counted in a line above the others, and in one below. */
-  readonly above: readonly number[];
-  readonly below: readonly number[];
-}
-
-/** @param isCurrentKept - the current node comes before those with a fault */
-function foldNodes(nodes: readonly NodeOverview[], current: number, space: number, isCurrentKept: boolean): Folding {
-  const all = [...nodes.keys()];
-  if (nodes.length <= space) return { shown: all, above: [], below: [] };
-  const center = current < 0 ? nodes.length : current;
-  const getUrgency = (index: number): number => {
-    if (index === current && isCurrentKept) return -2;
-    return isAtFault(nodes[index]?.mark) ? -1 : Math.abs(index - center);
+      span(`${isCurrent ? '▸' : ' '} ${names.get(node.address)}`, isCurrent ? 'bold' : 'plain'),
+      span(glyph + status, tone),
+      versions.join(' → '),
+      span(node.address, 'dim'),
+      span(tookMs === null ? '' : formatDuration(tookMs), 'dim'),
+    ].filter(isColumnShown);
   };
-  const ranked = all.toSorted((a, b) => getUrgency(a) - getUrgency(b));
-  const keep = (count: number): Folding => ({
-    shown: ranked.slice(0, count),
-    above: ranked.slice(count).filter((index) => index < center),
-    below: ranked.slice(count).filter((index) => index >= center),
-  });
-  if (space <= 1) return { ...keep(1), above: [], below: [] };
-  const most = keep(space - 1);
-  if (most.above.length === 0 || most.below.length === 0) return most;
-  // A second line of counts must not hide the current node, or one with a fault.
-  const urgent = all.filter((index) => getUrgency(index) <= 0).length;
-  return space - 2 >= urgent ? keep(space - 2) : { ...most, above: [], below: [...most.above, ...most.below] };
-}
-
-/** Lists the nodes in `space` lines, plus `work` below the current one. A node with a fault is folded last. */
-export function nodeListLines(input: NodeListInput, space: number, work: readonly Line[]): readonly Line[] {
-  const { nodes } = input.overview;
-  const { state } = input.run;
-  const current = nodes.findIndex(({ at }) => at === state.at);
-  const isCurrentKept = work.length > 0 || nodes[current]?.mark === 'faulty';
-  const { shown, above, below } = foldNodes(nodes, current, space, isCurrentKept);
-  const fold = (indexes: readonly number[]): readonly Line[] => {
-    const hidden = indexes.flatMap((index) => nodes[index] ?? []);
-    return hidden.length > 0 ? [foldedLine(hidden, state)] : [];
+  return {
+    headings: headings.filter(isColumnShown),
+    rows: nodes.filter((one) => shown.has(one)).map(toRow),
+    folded: foldedLines(nodes.filter((one) => !shown.has(one))),
   };
-  const rows = nodeRowLines(input).flatMap((line, index) =>
-    shown.includes(index) ? [line, ...(index === current ? work : [])] : [],
-  );
-  return [...fold(above), ...rows, ...fold(below)];
 }

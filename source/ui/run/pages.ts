@@ -1,18 +1,31 @@
+import type { Screen } from '../core/screen.ts';
 import type { PageDefinition } from '../pages/page.ts';
+import { getRunProgress } from '../pages/run-view.ts';
 import { getUpgradeView } from '../pages/upgrade-view.ts';
+import { blankLine } from '../text/lines.ts';
 import { cleanUpWizard } from '../upgrade/commands.ts';
 import { planDetailsContent } from '../upgrade/pages.ts';
 import { wizardStepsLine } from '../upgrade/target-page.ts';
 import { runDetailsContent } from './details.ts';
 import { getNodeQuestionFooter, runPageField, saveReportField } from './fields.ts';
-import { layoutRunPage } from './run-layout.ts';
+import { getRunPageText } from './page-text.ts';
+import { layoutRunPage, type RunLayout } from './run-layout.ts';
 
+function measureScrolling(screen: Screen, columns: number, rows: number): Pick<RunLayout, 'height' | 'visibleRows'> {
+  const run = getRunProgress(screen.upgrade.run.getState());
+  const text = getRunPageText(screen, columns);
+  return run && !text
+    ? layoutRunPage(screen, run, columns, rows, screen.now())
+    : { height: text?.lines.length ?? 0, visibleRows: rows - 1 };
+}
+
+/** `RunPage` draws it, so the keys need only know how far it scrolls. */
 const baseRunPage: PageDefinition = {
   content(screen, columns) {
-    const { above, body } = layoutRunPage(screen, columns, screen.layout().page, screen.now());
-    return { head: above, rows: [], keys: [], title: body.title, details: body.lines };
+    const { height } = measureScrolling(screen, columns, screen.layout().page);
+    return { head: [], rows: [], keys: [], title: '', details: Array.from({ length: height }, () => blankLine) };
   },
-  detailRows: (screen, columns, rows) => layoutRunPage(screen, columns, rows, screen.now()).bodyRows,
+  detailRows: (screen, columns, rows) => measureScrolling(screen, columns, rows).visibleRows,
   onClose: cleanUpWizard,
 };
 

@@ -47,7 +47,7 @@ const formatResumeHint = (): string =>
 
 export function describeWhatKeepsRunning({ upgrade }: Screen): readonly string[] {
   const left = upgrade.run.leftRunning();
-  return left.length === 0 ? ['nothing is in progress; no node goes down on its own'] : left;
+  return left.length === 0 ? ['the run waits; no node goes down on its own'] : left;
 }
 
 function listRunQuitWarnings(screen: Screen): readonly string[] {

@@ -1,178 +1,160 @@
-import { Box, Text } from 'ink';
-import { type ReactElement, useMemo } from 'react';
-import { isHarmlessMessage } from '../../domain/doctor/logs/harmless-messages.ts';
-import type { LogRing } from '../../domain/logs/ring.ts';
-import { createKernelLogSource, getLogSourceKey } from '../../domain/logs/source.ts';
-import { isAwaitingStorage } from '../../domain/run/machine/transitions.ts';
-import type { RunPlanNode } from '../../domain/run/types.ts';
+import { Box } from 'ink';
+import type { ReactElement } from 'react';
+import { describeTypicalDuration } from '../../domain/base/duration.ts';
+import { getChoicePrompt } from '../../domain/run/choices/choices.ts';
+import { isDownAfterTask } from '../../domain/run/kinds.ts';
+import { getStepDurationKind } from '../../domain/run/machine/node-steps.ts';
+import { getCurrentStep, isStopped } from '../../domain/run/machine/transitions.ts';
+import { getOwnStep, listDoneNodeDurations } from '../../state/run/run-summary.ts';
 import type { RunProgress } from '../../state/run/run-view.ts';
-import { selectNodeNameLookup } from '../../state/selectors.ts';
-import { truncate } from '../../text/width.ts';
 import { Dialog } from '../components/dialog.tsx';
+import { AnswerRow, ChoiceList, FactList, Section } from '../components/frame.tsx';
 import { LineList, LineText, TitleRule } from '../components/lines.tsx';
-import { findTextTarget, scrollWheelSteps, useMouseArea } from '../components/mouse-areas.tsx';
+import { scrollWheelSteps, useMouseArea } from '../components/mouse-areas.tsx';
 import { ShortTable } from '../components/short-table.tsx';
-import { initialLogView } from '../core/log-view.ts';
-import type { RunLogName } from '../core/page-states.ts';
 import type { PageProps } from '../core/screen.ts';
-import { useCluster, useLogReader, useLogState, useView } from '../core/stores.tsx';
-import { createLineRenderer, LogRow } from '../logs/log-row.tsx';
-import { buildLogPaneLayout } from '../logs/window.ts';
-import { getActiveRunNode, getRunProgress, getVisibleRunLog, minWidthForBothLogs } from '../pages/run-view.ts';
-import { wizardStepsLine } from '../upgrade/target-page.ts';
-import { changeHeadings, listChangeRows } from './comparison-lines.ts';
+import { getPageViewState } from '../pages/commands.ts';
+import { getRunPageName, getRunProgress } from '../pages/run-view.ts';
+import { getActionKey } from './choice-keys.ts';
+import { findPodWithCrashLog } from './crash-log.ts';
+import { RunLogPanes } from './log-panes.tsx';
+import { getRunPageText } from './page-text.ts';
 import { quitDialogLines } from './quit.ts';
-import { layoutRunPage } from './run-layout.ts';
-import { isNodeLate } from './step-progress.ts';
+import { layoutRunPage, type RunLayout } from './run-layout.ts';
+import { StepList } from './step-list.tsx';
 import { useNow, useRun } from './use-run.ts';
 
-interface PaneSizeProps {
-  readonly columns: number;
-  readonly rows: number;
-}
-
-/** A gap, the title and the headings. */
-const changeTableExtraRows = 3;
-
-const unselectedRowProps = { isCursor: false, isChosen: false, isMarked: false } as const;
-
-/** A drain makes the kernel log every pod's link, which would hide the reboot. */
-function listLastLines(ring: LogRing, count: number) {
-  const first = Math.max(ring.first, ring.next - 10 * count);
-  return Array.from({ length: ring.next - first }, (_, index) => ({ ring, line: first + index }))
-    .filter(({ line }) => !isHarmlessMessage('kernel', ring.text(line)))
-    .slice(-count);
-}
-
-function KernelLogPane({ node, columns, rows }: PaneSizeProps & { readonly node: RunPlanNode }): ReactElement | null {
-  const isAskedFor = useView((view) => view.upgrade.run.log !== null);
-  const log = useLogState();
-  const reader = useLogReader();
-  const clock = useCluster((state) => state.clock);
-  const nodeNames = useCluster(selectNodeNameLookup);
-  const draw = useMemo(() => createLineRenderer(reader, nodeNames), [reader, nodeNames]);
-  const source = createKernelLogSource(node.address);
-  const own = log.sources.filter((one) => getLogSourceKey(one.source) === getLogSourceKey(source));
-  const ring = reader.archive.ring(source);
-  const positions = ring ? listLastLines(ring, rows - 1) : [];
-  const format = buildLogPaneLayout({ ...log, sources: own }, initialLogView, { columns, rows }, { nodeNames, clock });
-  const isSilent = own[0]?.status === 'waiting';
-  if (positions.length === 0 && !isAskedFor) return null;
-  return (
-    <Box flexDirection="column" width={columns} height={rows} overflow="hidden">
-      <TitleRule title={`kernel log · ${node.name}${isSilent ? ' · trying again' : ''}`} columns={columns} />
-      {draw(positions, format).map((drawn, index) => (
-        // biome-ignore lint/suspicious/noArrayIndexKey: by place: a new line changes texts, no row moves.
-        <LogRow key={index} drawn={drawn} row={0} columns={columns} focused={false} {...unselectedRowProps} />
-      ))}
-    </Box>
-  );
-}
-
-/** Shows the last lines of talosctl's output. */
-function TalosctlOutputPane({
-  lines,
-  columns,
-  rows,
-}: PaneSizeProps & { readonly lines: readonly string[] }): ReactElement {
-  const shown = rows > 1 ? lines.slice(1 - rows) : [];
-  return (
-    <Box flexDirection="column" width={columns} height={rows} overflow="hidden">
-      <TitleRule title="talosctl says" columns={columns} />
-      {shown.map((line, index) => (
-        // biome-ignore lint/suspicious/noArrayIndexKey: by place, see above.
-        <Text key={index} wrap="truncate">{` ${truncate(line, columns - 2) || ' '}`}</Text>
-      ))}
-    </Box>
-  );
-}
-
-interface RunLogPanesProps extends PaneSizeProps {
-  readonly node: RunPlanNode;
-  readonly output: readonly string[];
-  /** This log is shown if there is space for only one. */
-  readonly shown: RunLogName;
-}
-
-/** Shows talosctl's output and the node's kernel log. */
-function RunLogPanes({ node, output, shown, columns, rows }: RunLogPanesProps): ReactElement {
-  if (columns < minWidthForBothLogs || output.length === 0) {
-    return shown === 'kernel' || output.length === 0 ? (
-      <KernelLogPane node={node} columns={columns} rows={rows} />
-    ) : (
-      <TalosctlOutputPane lines={output} columns={columns} rows={rows} />
-    );
-  }
-  const left = Math.floor(columns / 2);
-  return (
-    <Box height={rows} overflow="hidden">
-      <TalosctlOutputPane lines={output} columns={left} rows={rows} />
-      <KernelLogPane node={node} columns={columns - left} rows={rows} />
-    </Box>
-  );
-}
-
-/** Returns e.g. "before intel goes down · lines 1–7 of 12". */
-function withLineRange(title: string, from: number, shown: number, all: number): string {
-  const range = shown >= all ? '' : `lines ${from + 1}–${Math.min(all, from + shown)} of ${all}`;
-  return [title, range].filter(Boolean).join(' · ');
-}
-
-/** A step, the wait for the storage and a trial each have a clock. A question or a stop has none, and is drawn once. */
+/** A step and a trial each have a clock. A question or a stop has none, and is drawn once. */
 const showsSeconds = ({ state, trialEndsAt }: RunProgress): boolean =>
-  state.phase === 'working' || isAwaitingStorage(state) || trialEndsAt !== null;
+  state.phase === 'working' || trialEndsAt !== null;
 
-/** Shows the run's nodes, the current step or prompt, and the logs of talosctl and the node. */
-export function RunPage({
+interface RunSectionListProps extends Omit<PageProps, 'rows'> {
+  readonly run: RunProgress;
+  readonly layout: RunLayout;
+  readonly now: number;
+}
+
+function RunSectionList({ screen, run, layout, now, columns }: RunSectionListProps): ReactElement {
+  const { page, steps, facts, factRows, rowFacts, command, choices, gap } = layout;
+  const { state } = run;
+  const frame = { gap, columns };
+  const countMore = (count: number): string => (count > 0 ? `${getActionKey(screen, 'details')} ${count} more` : '');
+  const crashHint = findPodWithCrashLog(screen, run) && `${getActionKey(screen, 'run-crash-log')} crash log`;
+  const usualTime = describeTypicalDuration(listDoneNodeDurations(run), getStepDurationKind(state));
+  return (
+    <>
+      {steps.length > 0 && (
+        <Section
+          title={getCurrentStep(state)?.node.name ?? ''}
+          hint={isDownAfterTask(state.plan.task) ? '' : usualTime}
+          {...frame}
+        >
+          <StepList steps={steps} now={now} columns={columns} />
+        </Section>
+      )}
+      {facts.length > 0 && (
+        <Section
+          title={page.title}
+          hint={crashHint ?? countMore(page.facts.length + page.moreFacts.length - facts.length)}
+          {...frame}
+        >
+          <FactList facts={facts} columns={columns} rows={factRows} />
+        </Section>
+      )}
+      {rowFacts.length > 0 && (
+        <Section
+          title={`with "${getChoicePrompt('all workers', state)?.word}", one by one and without a question`}
+          {...frame}
+        >
+          <FactList facts={rowFacts} columns={columns} rows={0} />
+        </Section>
+      )}
+      {command.length > 0 && (
+        <Section
+          title="command"
+          hint={state.pendingConfirmation?.command.parts ? 'checks again before the reboot' : ''}
+          {...frame}
+        >
+          <LineList lines={command} />
+        </Section>
+      )}
+      {choices.length > 0 && (
+        <Section
+          title={isStopped(state) || state.phase === 'ended' ? 'what now' : 'if you cannot wait'}
+          hint={countMore(page.moreChoices)}
+          {...frame}
+        >
+          <ChoiceList choices={choices} columns={columns} />
+        </Section>
+      )}
+    </>
+  );
+}
+
+interface RunPageProps extends PageProps {
+  readonly field: ReactElement | null;
+}
+
+const formatLineRange = (top: number, shown: number, all: number): string =>
+  shown >= all ? '' : `lines ${top + 1}–${top + shown} of ${all}`;
+
+function RunFrame({
   screen,
+  run,
+  scrolled,
   columns,
   rows,
   field,
-}: PageProps & { readonly field: ReactElement | null }): ReactElement {
-  const view = useRun(screen.upgrade.run);
-  const run = getRunProgress(view);
-  const now = useNow(screen, run !== null && showsSeconds(run));
-  const isLate = run !== null && isNodeLate(run, now);
-  const shownLog = useView((state) => getVisibleRunLog(state.upgrade.run, view, isLate));
-  const steps = wizardStepsLine(screen, columns);
-  const layout = layoutRunPage(screen, columns, rows, now);
-  const { above, body, top, bodyRows, logRows, forecast, question } = layout;
-  const node = getActiveRunNode(view);
-  const isCurrentStep = run?.step?.ticket === run?.state.step?.ticket;
-  const changes = run ? listChangeRows(run.state) : [];
-  const hasChangeTable = changes.length > 0 && changes.length + changeTableExtraRows <= bodyRows - body.lines.length;
-  const area = useMouseArea({
-    pane: null,
-    targetAt: (line, column) => (line === 0 ? findTextTarget(steps, column) : null),
-    wheelSteps: scrollWheelSteps,
-  });
+}: RunPageProps & { readonly run: RunProgress; readonly scrolled: number }): ReactElement {
+  const now = useNow(screen, showsSeconds(run));
+  const layout = layoutRunPage(screen, run, columns, rows, now);
+  const { page, table, height, visibleRows, prompt, gap, log, logRows } = layout;
+  const top = Math.min(scrolled, height - visibleRows);
+  const node = getCurrentStep(run.state)?.node;
   return (
-    <Box ref={area} flexDirection="column" height={rows} overflow="hidden">
-      {steps.length === 0 ? null : <LineText line={steps} />}
-      <LineList lines={above} />
-      {body.lines.length === 0 ? null : (
-        <TitleRule title={withLineRange(body.title, top, bodyRows, body.lines.length)} columns={columns} />
-      )}
-      <Box flexDirection="column" height={Math.min(bodyRows, body.lines.length)} flexShrink={0} overflow="hidden">
-        <LineList lines={body.lines.slice(top, top + bodyRows)} />
+    <>
+      <Box flexDirection="column" overflow="hidden">
+        <Box flexDirection="column" flexShrink={0}>
+          <AnswerRow answer={page.answer} columns={columns} />
+          <ShortTable headings={table.headings} rows={table.rows} columns={columns} />
+          <LineList lines={table.folded} />
+          <Box flexDirection="column" height={visibleRows} overflow="hidden">
+            <Box flexDirection="column" flexShrink={0} marginTop={-top}>
+              <RunSectionList screen={screen} run={run} layout={layout} now={now} columns={columns} />
+            </Box>
+          </Box>
+          {visibleRows < height && <TitleRule title={formatLineRange(top, visibleRows, height)} columns={columns} />}
+        </Box>
       </Box>
-      <LineList lines={forecast} />
-      {field ?? (question && <LineText line={question} />)}
-      {hasChangeTable && (
-        <Box flexDirection="column" marginTop={1}>
-          <TitleRule title="side effects" columns={columns} />
-          <ShortTable headings={changeHeadings} rows={changes} columns={columns} />
+      {prompt && (
+        <Box flexDirection="column" flexShrink={0} marginTop={gap}>
+          {field ?? <LineText line={prompt} />}
         </Box>
       )}
-      {logRows === 0 || !node ? null : (
-        <RunLogPanes
-          node={node}
-          output={(isCurrentStep && run?.step?.output) || []}
-          shown={shownLog}
-          columns={columns}
-          rows={logRows}
-        />
+      {logRows > 0 && node && (
+        <RunLogPanes node={node} output={getOwnStep(run)?.output ?? []} shown={log} columns={columns} rows={logRows} />
       )}
+    </>
+  );
+}
+
+/** Shows the run, its report, or why there is none. */
+export function RunPage(props: RunPageProps): ReactElement {
+  const { screen, columns, rows } = props;
+  const view = useRun(screen.upgrade.run);
+  const run = getRunProgress(view);
+  const text = getRunPageText(screen, columns);
+  const scrolled = getPageViewState(screen, getRunPageName(view)).top;
+  const top = Math.max(0, Math.min(scrolled, (text?.lines.length ?? 0) - rows + 1));
+  const area = useMouseArea({ pane: null, targetAt: () => null, wheelSteps: scrollWheelSteps });
+  return (
+    <Box ref={area} flexDirection="column" height={rows} overflow="hidden">
+      {text && (
+        <Section title={text.title} hint={formatLineRange(top, rows - 1, text.lines.length)} columns={columns}>
+          <LineList lines={text.lines.slice(top, top + rows - 1)} />
+        </Section>
+      )}
+      {run && !text && <RunFrame {...props} run={run} scrolled={scrolled} />}
     </Box>
   );
 }

@@ -98,3 +98,14 @@ export function plannedStepLines(steps: readonly PlannedStepText[], columns: num
     ...legend.flatMap((text) => wrapHanging(' ', text, columns, 'dim')),
   ];
 }
+
+/** Shows commands in as few rows as possible. The flags that they share stand once. */
+export function compactCommandLines(commands: readonly string[], columns: number): readonly Line[] {
+  const flags = findSharedFlags(commands);
+  const own = commands.map((command) =>
+    command.replace(connectionFlagPattern, (flag) => (flags.includes(flag) ? '' : flag)),
+  );
+  return [...own, ...(flags.length > 0 ? [`each with${flags.join('')}`] : [])].flatMap((text) =>
+    wrapHanging('   ', text, columns, 'dim', 5),
+  );
+}

@@ -1,7 +1,6 @@
 import type { Interruption } from '../../domain/forecast/interruptions.ts';
 import { formatInterruptionGroup, getShownReason, groupInterruptions } from '../../domain/forecast/text.ts';
-import type { Statement } from '../../domain/run/overview/statement.ts';
-import { bulletLines, type Line, statusGlyphs, wrapHanging } from './lines.ts';
+import { type Line, statusGlyphs, wrapHanging } from './lines.ts';
 
 const maxSummaryLines = 3;
 const maxNames = 8;
@@ -62,14 +61,3 @@ export const forecastListLines = (
       return wrapHanging('   ', details.length > 0 ? `${key} (${details.join(', ')})` : key, columns);
     }),
   ]);
-
-const stylesByRole = {
-  problem: ['✖', 'blocked'],
-  warning: ['▲', 'warning'],
-  success: ['✔', 'passed'],
-  fact: ['·', 'plain'],
-  advice: ['→', 'plain'],
-} as const;
-
-export const statementLines = (all: readonly Statement[], columns: number): readonly Line[] =>
-  all.flatMap(({ role, text }) => bulletLines([text], columns, stylesByRole[role][0], stylesByRole[role][1]));

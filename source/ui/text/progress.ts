@@ -23,7 +23,7 @@ export const getSpinnerFrame = (now: number): string =>
 
 const glyphsByState = { waiting: '·', done: '✔', failed: '✖', 'not seen': '○' } as const;
 
-const tonesByState: Readonly<Record<ProgressState, Tone>> = {
+export const tonesByState: Readonly<Record<ProgressState, Tone>> = {
   waiting: 'dim',
   running: 'accent',
   done: 'passed',
@@ -31,7 +31,7 @@ const tonesByState: Readonly<Record<ProgressState, Tone>> = {
   'not seen': 'dim',
 };
 
-const formatPhaseTitle = ({ name, state }: ProgressPhase, now: number): string =>
+export const formatPhaseTitle = ({ name, state }: ProgressPhase, now: number): string =>
   `${state === 'running' ? getSpinnerFrame(now) : glyphsByState[state]} ${name}`;
 
 function getElapsedMs({ state, startedAt, endedAt }: ProgressPhase, now: number): number | null {
@@ -39,7 +39,7 @@ function getElapsedMs({ state, startedAt, endedAt }: ProgressPhase, now: number)
   return state === 'waiting' || startedAt === null || end === null ? null : end - startedAt;
 }
 
-function formatElapsed(phase: ProgressPhase, now: number): string {
+export function formatElapsed(phase: ProgressPhase, now: number): string {
   const elapsedMs = getElapsedMs(phase, now);
   return elapsedMs === null ? '' : formatDuration(elapsedMs);
 }
@@ -47,14 +47,14 @@ function formatElapsed(phase: ProgressPhase, now: number): string {
 const describeOutcome = ({ state }: ProgressPhase): string => (state === 'failed' || state === 'not seen' ? state : '');
 
 /** The bar compares the elapsed time with the typical time. It is full only once the phase is done. */
-function progressBarSpans(phase: ProgressPhase, now: number, width: number): readonly Span[] {
+export function progressBarSpans(phase: ProgressPhase, now: number, width: number): readonly Span[] {
   const { state, usualMs } = phase;
   const share = usualMs === null || state === 'not seen' ? 0 : (getElapsedMs(phase, now) ?? 0) / usualMs;
   const full = state === 'done' ? width : Math.max(0, Math.min(width - 1, Math.floor(share * width)));
   return [span('━'.repeat(full), tonesByState[state]), span('─'.repeat(width - full), 'dim')];
 }
 
-export const isPhaseSlow = (phase: ProgressPhase, now: number): boolean =>
+const isPhaseSlow = (phase: ProgressPhase, now: number): boolean =>
   phase.state === 'running' && phase.usualMs !== null && (getElapsedMs(phase, now) ?? 0) > 3 * phase.usualMs;
 
 function phaseNoteSpan(phase: ProgressPhase, now: number): Span {
@@ -97,25 +97,6 @@ function compactPhaseLines(phases: readonly ProgressPhase[], now: number, column
     freeWidth -= width;
   }
   return lines;
-}
-
-/** Fits the phases into one line. The running one keeps its time; the others are counted if their names do not fit. */
-export function foldedPhaseLine(phases: readonly ProgressPhase[], now: number, columns: number): Line {
-  const toSpans = (phase: ProgressPhase): readonly Span[] => {
-    const title = span(`  ${formatPhaseTitle(phase, now)}`, tonesByState[phase.state]);
-    if (phase.state !== 'running') return [title];
-    const { text, tone } = phaseNoteSpan(phase, now);
-    return [title, span(` ${formatElapsed(phase, now)}`.trimEnd()), span(text === '' ? '' : ` · ${text}`, tone)];
-  };
-  const filter = (...states: readonly ProgressState[]) => phases.filter(({ state }) => states.includes(state));
-  const count = (some: readonly ProgressPhase[], format: (count: number) => string, tone: Tone): readonly Span[] =>
-    some.length > 1 ? [span(`  ${format(some.length)}`, tone)] : some.flatMap(toSpans);
-  const active = filter('running', 'failed').flatMap(toSpans);
-  const ahead = count(filter('waiting'), (length) => `… ${length} more steps`, 'dim');
-  const counted = [...count(filter('done'), (length) => `✔ ${length} steps`, 'passed'), ...active, ...ahead];
-  const lines = [phases.flatMap(toSpans), [...filter('done').flatMap(toSpans), ...active, ...ahead], counted];
-  const fitting = lines.find((line) => displayWidth(line.map(({ text }) => text).join('')) < columns - 1);
-  return [span(' '), ...(fitting ?? active)];
 }
 
 /** Gives each phase a row with a bar. If there are too few rows, only the running phase gets one. */

@@ -24,8 +24,8 @@ async function page(view: RunView, size: Size) {
 const names = Object.keys(runViews) as (keyof typeof runViews)[];
 
 it.each(names)('the run: %s', async (name) => {
-  // The names of checks, phases and workloads, where there is room for them.
-  const inShort = /✔ \d+ checks passed.*|✔ \d+ steps|… \d+ more steps|(?<=restarts elsewhere: .*) and \d+ more/g;
+  // The names of workloads, where there is room for them.
+  const inShort = /, \+\d+/g;
   await expectAtEverySize(async (size) => (await page(runViews[name], size)).lastFrame(), { inShort });
 });
 

@@ -68,7 +68,7 @@ const canMoveBack = (state: RunState): boolean => planMoveBack(state) !== null;
 const canRollBack = (state: RunState): boolean => planGoBack(state) !== null;
 const canGoBack: FromStep<boolean> = (state, turn) =>
   isStopped(state) && (isAtRest(turn) || needsDowngrade(state)) && getGoBackCommand(state) !== null;
-const canRollBackAfterTalosctl = (state: RunState): boolean =>
+export const canRollBackAfterTalosctl = (state: RunState): boolean =>
   state.step !== null && canRollBack({ ...state, step: { ...state.step, end: { kind: 'unknown' } } });
 /** Otherwise the user overrides the wait for the storage. */
 const overridesDrain = ({ phase }: RunState): boolean => phase === 'failed';
@@ -249,7 +249,7 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
   },
   abort: {
     keys: ['x'],
-    footer: 'abort',
+    footer: 'end the run',
     help: 'abort the run; undoes nothing',
     offered: {
       waiting: true,

@@ -1,5 +1,6 @@
 import { formatClockTime } from '../../base/clock-time.ts';
 import { formatNameList, joinFirst } from '../../base/count-text.ts';
+import { type Answer, type FactItem, type Mood, toFactItems } from '../../base/frame.ts';
 import type { Difference } from '../../judge/findings.ts';
 import { describeServingPods } from '../drain/moved-pods.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
@@ -8,7 +9,6 @@ import { formatOldSystem, isBeforeReboot } from '../machine/installation.ts';
 import type { ReportedProgress } from '../machine/progress.ts';
 import { getCurrentStep } from '../machine/transitions.ts';
 import { describeStepCondition, isBackOnOldVersion } from '../overview/condition-text.ts';
-import { type Statement, toStatements } from '../overview/statement.ts';
 import { adviseOnStop } from '../stop/advice.ts';
 import { classifyStop, isPassingAgain, type Stop } from '../stop/classify.ts';
 import { formatCause, formatCrash, pendingDiagnosis } from '../stop/diagnosis.ts';
@@ -23,8 +23,8 @@ import { adviseOnUntried, isStoppedAsUntried } from '../verify/tried.ts';
 
 /** Why a run waits for the user. */
 export interface RunStop {
-  /** One sentence. It is no `problem` if the user asked for what has happened. */
-  readonly headline: Statement;
+  /** One sentence. It is no `failure` if the user asked for what has happened. */
+  readonly headline: Answer;
   /** The names of the nodes that the headline is about. */
   readonly nodes: readonly string[];
   /** The same in a few words, for the header. */
@@ -32,9 +32,9 @@ export interface RunStop {
   /** The first is the cause. The others are further faults, or follow from it. */
   readonly causes: readonly string[];
   /** The state of the node, and what the choices cannot do. */
-  readonly notes: readonly Statement[];
+  readonly notes: readonly FactItem[];
   /** What a person must do, and what the run does meanwhile. */
-  readonly outlook: readonly Statement[];
+  readonly outlook: readonly FactItem[];
   /** Going back has not helped, so a person must find the cause on this node. */
   readonly nodeToInspect?: string | undefined;
 }
@@ -42,7 +42,7 @@ export interface RunStop {
 type StopText = Pick<RunStop, 'headline' | 'nodes' | 'brief'>;
 
 const stopBecause = (clause: string, nodes: readonly RunNodeRef[] = []): StopText => ({
-  headline: { role: 'problem', text: `Stopped: ${clause}.` },
+  headline: { mood: 'failure', text: `Stopped: ${clause}.` },
   nodes: nodes.map(({ name }) => name),
   brief: `stopped: ${clause}`,
 });
@@ -53,7 +53,7 @@ function describeRollback({ node, nodeState }: CurrentStep): StopText {
   const back = workloads ? `, and ${workloads.back} of ${workloads.total} applications are up` : '';
   const state = isCordoned ? 'healthy, but still cordoned' : `healthy${back}`;
   return {
-    headline: { role: 'success', text: `Rolled back to ${formatOldSystem(node)}: ${node.name} is ${state}.` },
+    headline: { mood: 'done', text: `Rolled back to ${formatOldSystem(node)}: ${node.name} is ${state}.` },
     nodes: [node.name],
     brief: `${node.name} is rolled back`,
   };
@@ -64,7 +64,7 @@ function describeMovedPods(state: RunState, { isProblem }: Stop): StopText {
   if (!hasJustMovedBack(state)) return stopBecause(`the ${left}, but a problem remains`, listBlamedNodes(state));
   const result = assessMoveBack(state);
   return {
-    headline: { role: isProblem ? 'problem' : 'success', text: `The ${left}${result ? `: ${result.text}` : ''}.` },
+    headline: { mood: isProblem ? 'failure' : 'done', text: `The ${left}${result ? `: ${result.text}` : ''}.` },
     nodes: listBlamedNodes(state).map(({ name }) => name),
     brief: `the ${left}`,
   };
@@ -79,7 +79,7 @@ function describeFault(
   const clause = failsOn.length > 0 ? `${brief} on ${formatNameList(failsOn)}` : brief;
   const runs = version && failsOn.length > 0 ? ` (${version})` : '';
   const text = `Stopped: ${clause}${runs}, first seen at ${formatClockTime(since)}.`;
-  return { headline: { role: 'problem', text }, nodes: failsOn, brief: `stopped: ${clause}` };
+  return { headline: { mood: 'failure', text }, nodes: failsOn, brief: `stopped: ${clause}` };
 }
 
 function describeWorseCluster(state: RunState, { task }: CurrentStep): StopText {
@@ -125,15 +125,15 @@ function describeFailedNode(state: RunState, { node, nodeState, task }: CurrentS
 function describeKind(stop: Stop, state: RunState, turn: CurrentStep, endedAt: number | null): StopText {
   const { node, task } = turn;
   const { name } = node;
-  const say = (role: Statement['role'], text: string, brief = text): StopText => ({
-    headline: { role, text: `${text}.` },
+  const say = (mood: Mood, text: string, brief = text): StopText => ({
+    headline: { mood, text: `${text}.` },
     nodes: [name],
     brief,
   });
   const before = `before ${name} ${infoByAction[state.action].takesDown ? 'goes down' : 'is changed'}`;
   switch (stop.kind) {
     case 'paused':
-      return { ...say('fact', 'Paused. No node goes down until you continue', 'paused'), nodes: [] };
+      return { ...say('plain', 'Paused. No node goes down until you continue', 'paused'), nodes: [] };
     case 'pods moved back':
       return describeMovedPods(state, stop);
     case 'rolled back':
@@ -141,17 +141,21 @@ function describeKind(stop: Stop, state: RunState, turn: CurrentStep, endedAt: n
     case 'went back': {
       const text = `Rolled back to ${formatOldSystem(node)}: ${assessRollback(state, endedAt)?.text}`;
       return stop.isProblem
-        ? say('problem', text, `${name} is rolled back, but a problem remains`)
-        : say('success', text, `${name} is rolled back`);
+        ? say('failure', text, `${name} is rolled back, but a problem remains`)
+        : say('done', text, `${name} is rolled back`);
     }
     case 'reverted':
-      return say('success', `${name} has its previous configuration again`);
+      return say('done', `${name} has its previous configuration again`);
     case 'talosctl ended':
-      return say('fact', `You stopped talosctl: ${describeFailedNode(state, turn)}`, `talosctl was stopped on ${name}`);
+      return say(
+        'plain',
+        `You stopped talosctl: ${describeFailedNode(state, turn)}`,
+        `talosctl was stopped on ${name}`,
+      );
     case 'worse':
       return describeWorseCluster(state, turn);
     case 'held':
-      return say('problem', `Stopped ${before}`, `stopped ${before}`);
+      return say('failure', `Stopped ${before}`, `stopped ${before}`);
     case 'rollback held':
       return stopBecause(`the rollback of ${name} cannot start`, [node]);
     case 'interrupted':
@@ -159,7 +163,7 @@ function describeKind(stop: Stop, state: RunState, turn: CurrentStep, endedAt: n
     case 'node failed':
       return stopBecause(describeFailedNode(state, turn), [node]);
     case 'done late':
-      return say('success', `${name} is ${getActionParticiple(task.kind, state.plan)} now`);
+      return say('done', `${name} is ${getActionParticiple(task.kind, state.plan)} now`);
   }
 }
 
@@ -168,17 +172,17 @@ function describeLead(stop: Stop, state: RunState, turn: CurrentStep, endedAt: n
   if (stop.lead === 'doctor' && cause) {
     const lead = hasSameCauseAfterRollback(state) ? 'The rollback did not help' : 'Stopped';
     const text = `${lead}: ${formatCause(cause).replace(/\.$/, '')}.`;
-    return { headline: { role: 'problem', text }, nodes: cause.nodes, brief: `stopped: ${formatCause(cause)}` };
+    return { headline: { mood: 'failure', text }, nodes: cause.nodes, brief: `stopped: ${formatCause(cause)}` };
   }
   if (stop.lead === 'run') return describeKind(stop, state, turn, endedAt);
   return status === 'ready'
     ? {
-        headline: { role: 'success', text: 'The run can go on: its checks pass again.' },
+        headline: { mood: 'done', text: 'The run can go on: its checks pass again.' },
         nodes: [],
         brief: 'the run can go on',
       }
     : {
-        headline: { role: 'fact', text: 'Stopped, but the checks pass again.' },
+        headline: { mood: 'plain', text: 'Stopped, but the checks pass again.' },
         nodes: [],
         brief: 'stopped, but the checks pass again',
       };
@@ -187,11 +191,11 @@ function describeLead(stop: Stop, state: RunState, turn: CurrentStep, endedAt: n
 function describeRunningTalosctl(
   { step }: RunState,
   { node, nodeState: { before, observation } }: CurrentStep,
-): readonly Statement[] {
+): readonly FactItem[] {
   if (step?.end !== null || isBeforeReboot(step) || !infoByAction[step.action].takesDown) return [];
   return before && observation && hasRebooted(before, observation)
-    ? toStatements('fact', [`talosctl still waits for ${node.name}. That is harmless: it reboots nothing more.`])
-    : toStatements('warning', [`talosctl is still running, and may still take ${node.name} down.`]);
+    ? toFactItems('now', [`talosctl still waits for ${node.name}. That is harmless: it reboots nothing more.`])
+    : toFactItems('risk', [`talosctl is still running, and may still take ${node.name} down.`]);
 }
 
 function describeNodeState(
@@ -211,21 +215,18 @@ function describeNodeState(
 }
 
 /** What the doctor and the crash logs have found, beside the cause. */
-function describeFindings({ lead, refusals }: Stop, state: RunState): readonly Statement[] {
+function describeFindings({ lead, refusals }: Stop, state: RunState): readonly FactItem[] {
   const { diagnosis = pendingDiagnosis, action, plan } = state;
   const { cause, crash } = diagnosis;
   const useless = lead === 'doctor' ? describeUselessRollback(state) : null;
   return [
-    ...toStatements('problem', crash && !cause?.error && !isPassingAgain(diagnosis) ? [formatCrash(crash)] : []),
-    ...toStatements(
-      'warning',
+    ...toFactItems('error', crash && !cause?.error && !isPassingAgain(diagnosis) ? [formatCrash(crash)] : []),
+    ...toFactItems(
+      'error',
       refusals.map(({ text }) => `The ${getActionNoun(action, plan)} cannot start: ${text}`),
     ),
-    ...toStatements(
-      'problem',
-      cause && lead === 'run' ? [[formatCause(cause), cause.error ?? []].flat().join(': ')] : [],
-    ),
-    ...toStatements('fact', useless === null ? [] : [useless]),
+    ...toFactItems('error', cause && lead === 'run' ? [[formatCause(cause), cause.error ?? []].flat().join(': ')] : []),
+    ...toFactItems('now', useless === null ? [] : [useless]),
   ];
 }
 
@@ -234,22 +235,22 @@ function listNotes(
   state: RunState,
   turn: CurrentStep,
   reported: ReportedProgress | null,
-): readonly Statement[] {
+): readonly FactItem[] {
   const { lead, kind, reasons, hint } = stop;
   if (lead === 'recovery')
-    return toStatements(
-      'fact',
+    return toFactItems(
+      'now',
       reasons.length === 0 ? [] : [`Why it stopped: ${joinFirst(listReasonTexts(reasons), 2)}`],
     );
   const isUnchecked = kind === 'pods moved back' && hasJustMovedBack(state) && !assessMoveBack(state);
   return [
     ...describeFindings(stop, state),
     ...describeServingPods(state),
-    ...toStatements('advice', hint === null ? [] : [hint]),
-    ...toStatements('advice', isUnchecked ? ['Check that they start on the old nodes. The run stays stopped.'] : []),
-    ...toStatements('fact', describeNodeState(stop, state, turn, reported)),
+    ...toFactItems('what to do', hint === null ? [] : [hint]),
+    ...toFactItems('what to do', isUnchecked ? ['Check that they start on the old nodes. The run stays stopped.'] : []),
+    ...toFactItems('now', describeNodeState(stop, state, turn, reported)),
     ...describeRunningTalosctl(state, turn),
-    ...toStatements('advice', [...describeBlame(state), ...adviseOnUntried(state)]),
+    ...toFactItems('what to do', [...describeBlame(state), ...adviseOnUntried(state)]),
   ];
 }
 
@@ -271,7 +272,10 @@ export function describeStop(
     ...text,
     causes: stop.lead === 'recovery' ? [] : listReasonTexts(stop.reasons),
     notes,
-    outlook: adviseOnStop(state, stop, { nodes: text.nodes, hasAdvice: notes.some(({ role }) => role === 'advice') }),
+    outlook: adviseOnStop(state, stop, {
+      nodes: text.nodes,
+      hasAdvice: notes.some(({ label }) => label === 'what to do'),
+    }),
     ...(stop.lead === 'doctor' && hasSameCauseAfterRollback(state) && { nodeToInspect: turn.node.name }),
   };
 }

@@ -1,11 +1,11 @@
 import { formatNameList } from '../../base/count-text.ts';
+import { type FactItem, toFactItems } from '../../base/frame.ts';
 import { noTemporaryChanges, type TemporaryChanges, withoutChanges } from '../../drain/temporary-changes.ts';
 import type { Comparison } from '../../judge/findings.ts';
 import { getOverallVerdict, listDecisiveDifferences } from '../../judge/findings.ts';
 import { getAppName } from '../../kubernetes/workload.ts';
 import { infoByAction } from '../kinds.ts';
 import { getTaskAt } from '../machine/transitions.ts';
-import { type Statement, toStatements } from '../overview/statement.ts';
 import type { RunPlanNode, RunState } from '../types.ts';
 import { isAboutPods } from '../undo/move-back.ts';
 import { getReturnedName, listNewNodes } from '../verify/comparison.ts';
@@ -44,7 +44,7 @@ export const listChangesToUndo = (run: RunState): TemporaryChanges =>
   withoutChanges(run.temporary ?? noTemporaryChanges, { pods: listKeptPods(run) });
 
 /** For a stop that has found new pods failing while their old ones serve. */
-export function describeServingPods({ comparison }: RunState): readonly Statement[] {
+export function describeServingPods({ comparison }: RunState): readonly FactItem[] {
   const { differences = [] } = comparison ?? {};
   const apps = differences.flatMap(
     ({ subject, isOldPodServing, verdict }) => (isOldPodServing && verdict !== 'fine' && subject.app) || [],
@@ -53,7 +53,7 @@ export function describeServingPods({ comparison }: RunState): readonly Statemen
   const serving = `${formatNameList(apps)} ${apps.length === 1 ? 'still runs its old pod' : 'still run their old pods'}`;
   // Any other fault, such as a broken pod network, may harm pods that are ready.
   const isAllUp = differences.every((one) => !one.isDown && (one.verdict === 'fine' || isAboutPods(one)));
-  return toStatements('success', [isAllUp ? `Nothing is down: ${serving}.` : `${serving}.`]);
+  return toFactItems('down', [isAllUp ? `Nothing is down: ${serving}.` : `${serving}.`]);
 }
 
 /** Whether the comparison waits only for the pods of other applications. Anything else may harm a pod that is ready. */

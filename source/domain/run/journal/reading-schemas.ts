@@ -143,6 +143,8 @@ export const confirmationSchema = z.object({
   does: textsSchema.default([]),
   /** Each phrase says what stays available while the node is down. */
   meanwhile: textsSchema,
+  /** How many more etcd members may fail meanwhile, or -1 without a quorum. Absent unless it is known to be one. */
+  etcdSpare: z.int().optional(),
   /** The keys of its warnings. Add a warning with `withWarnings`: one without keys is always new. */
   folded: foldedWarningsSchema.optional(),
   /** Set in an upgrade, if there is a new node and Kubernetes was read. */

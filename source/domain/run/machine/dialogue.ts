@@ -1,10 +1,10 @@
 import { limitLines } from '../../base/count-text.ts';
+import { type FactItem, toFactItems } from '../../base/frame.ts';
 import { listInterruptions } from '../../forecast/interruptions.ts';
 import { describeInterruptions } from '../../forecast/text.ts';
 import { formatDifference, listDecisiveDifferences } from '../../judge/findings.ts';
 import type { PlannedCommand, UpgradePlan } from '../../preflight/plan.ts';
 import { getCall } from '../../preflight/split-upgrade.ts';
-import { type Statement, toStatements } from '../overview/statement.ts';
 import type { RunState, RunUserChoice } from '../types.ts';
 import { listMoveBackEffects } from '../undo/move-back-text.ts';
 import { describeNotes } from '../verify/comparison.ts';
@@ -13,13 +13,13 @@ import { getCurrentStep } from './transitions.ts';
 import { getRowForecast, listRowWarnings, listRowWorkers } from './worker-row.ts';
 
 /** The question before a node, without its command and its forecast. */
-export function describeStepQuestion(state: RunState, maxWarnings = Infinity): readonly Statement[] {
+export function describeStepQuestion(state: RunState, maxWarnings = Infinity): readonly FactItem[] {
   const { warnings = [], does = [], meanwhile = [] } = state.pendingConfirmation ?? {};
   const whileDown =
     meanwhile.length > 0 ? [`While ${getCurrentStep(state)?.node.name} is down: ${meanwhile.join('; ')}`] : [];
   return [
-    ...toStatements('warning', limitLines(warnings, maxWarnings)),
-    ...toStatements('fact', [...describeTried(state), ...describeNotes(state), ...does, ...whileDown]),
+    ...toFactItems('risk', limitLines(warnings, maxWarnings)),
+    ...toFactItems('effect', [...describeTried(state), ...describeNotes(state), ...does, ...whileDown]),
   ];
 }
 
@@ -28,20 +28,20 @@ export function describeChoiceEffects(
   choice: RunUserChoice,
   state: RunState,
   maxNames = Infinity,
-): readonly Statement[] {
+): readonly FactItem[] {
   const { pendingConfirmation: pending, comparison } = state;
-  if (choice === 'move back') return toStatements('fact', listMoveBackEffects(state));
+  if (choice === 'move back') return toFactItems('effect', listMoveBackEffects(state));
   if (choice === 'accept' || choice === 'accept all')
-    return toStatements(
-      'problem',
+    return toFactItems(
+      'error',
       listDecisiveDifferences(comparison).map((one) => formatDifference(one)),
     );
   if (choice !== 'all workers' || !pending) return [];
   const lines = describeInterruptions(listInterruptions(getRowForecast(pending), 'all'), 'its node', maxNames);
   return [
-    ...toStatements('warning', listRowWarnings(pending)),
-    ...toStatements(
-      'fact',
+    ...toFactItems('risk', listRowWarnings(pending)),
+    ...toFactItems(
+      'effect',
       lines.length > 0
         ? lines
         : [
@@ -54,7 +54,7 @@ export function describeChoiceEffects(
 }
 
 /** What a row interrupts, and those of its warnings that the current worker's question does not have. */
-export const describeRowExtras = (state: RunState, maxNames: number): readonly Statement[] =>
+export const describeRowExtras = (state: RunState, maxNames: number): readonly FactItem[] =>
   describeChoiceEffects('all workers', state, maxNames).filter(
     ({ text }) => !state.pendingConfirmation?.warnings.includes(text),
   );

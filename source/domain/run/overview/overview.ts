@@ -1,4 +1,5 @@
 import { pluralize } from '../../base/count-text.ts';
+import type { Answer } from '../../base/frame.ts';
 import { listDecisiveDifferences } from '../../judge/findings.ts';
 import { isRolledBackByUser } from '../choices/choice-rules.ts';
 import { listOffers, type Offer } from '../choices/offers.ts';
@@ -13,13 +14,12 @@ import { classifyStop, type Stop } from '../stop/classify.ts';
 import type { RunNodeRef, RunNodeState, RunState } from '../types.ts';
 import { hasSameCauseAfterRollback } from '../undo/lasting-fault.ts';
 import { describeNodeFault, isAboutPods, isBlameElsewhere } from '../undo/move-back.ts';
-import { describeOutages, type EvidenceRow, listEvidenceRows, type RunEvidence } from '../verify/evidence.ts';
+import { type EvidenceRow, listEvidenceRows, type RunEvidence } from '../verify/evidence.ts';
 import { estimateTimeLeft, formatEstimate, type RunTimes } from './estimate.ts';
 import { countDoneSteps, describeRunNode, describeRunPhase } from './run-text.ts';
-import type { Statement } from './statement.ts';
 
 // Answers the user's questions about a run: how far is it, is it going well, what broke, and what should I do?
-// The screen, `--plain`, the summary and the report all print this.
+// The page is built from this, and `--plain` prints its changes.
 
 export interface RunFacts extends RunTimes {
   /** What talosctl has reported in the current step. */
@@ -50,12 +50,11 @@ export interface RunOverview {
   /** Set while nodes follow without a question. */
   readonly row: string | null;
   /** Set if the run has stopped, is paused or has ended. */
-  readonly headline: Statement | null;
+  readonly headline: Answer | null;
   readonly stop: RunStop | null;
   readonly nodes: readonly NodeOverview[];
   /** Empty until a node has the change. */
   readonly evidence: readonly EvidenceRow[];
-  readonly outages: readonly string[];
   readonly offers: readonly Offer[];
 }
 
@@ -147,10 +146,10 @@ function listNodeOverviews(facts: RunFacts, stop: Stop | null, ahead: number): r
 }
 
 /** Ending a run is the user's choice. What it leaves behind has lines of its own. */
-function describeEnd(state: RunState): Statement {
+function describeEnd(state: RunState): Answer {
   const text = describeRunPhase({ ...state, reasons: state.reasons.filter(({ origin }) => origin !== 'leftover') });
-  if (hasRunSucceeded(state)) return { role: 'success', text };
-  return { role: state.finalProblems?.length ? 'problem' : 'fact', text };
+  if (hasRunSucceeded(state)) return { mood: 'done', text };
+  return { mood: state.finalProblems?.length ? 'failure' : 'plain', text };
 }
 
 /** @param now - in ms since the epoch */
@@ -166,7 +165,6 @@ export function buildRunOverview(facts: RunFacts, now: number): RunOverview {
     stop,
     nodes,
     evidence: evidence ? listEvidenceRows(evidence) : [],
-    outages: evidence ? describeOutages(state, evidence) : [],
     offers: listOffers(state, reported),
   };
 }

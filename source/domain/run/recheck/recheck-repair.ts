@@ -4,7 +4,7 @@ import { findNodeMemberId, getTalosVersion } from '../../cluster/nodes/node-fact
 import { findDrainBlocker } from '../../power/going-down.ts';
 import { checkKexec } from '../../power/kexec.ts';
 import type { PowerCheck } from '../../power/types.ts';
-import { describeAvailability } from '../../preflight/availability.ts';
+import { describeAvailability, getEtcdSpare } from '../../preflight/availability.ts';
 import { checkEndpoints, checkForwardedDrain } from '../../preflight/check-endpoints.ts';
 import { checkStage } from '../../preflight/check-nodes.ts';
 import { type EtcdBlockers, findEtcdBlockers } from '../../preflight/etcd.ts';
@@ -254,6 +254,7 @@ function buildRestartConfirmation(
     command,
     does: [],
     meanwhile: describeAvailability(input.etcd, goingDown, input.nodes),
+    ...getEtcdSpare(input.etcd, goingDown.address),
     ...toQuestionWarnings([
       ...toWarnings('nodes', checkStageAndEndpoints(restart).filter(isWarning)),
       ...toWarnings('nodes', checkSurveyPendingConfig(input.survey, node)),

@@ -2,6 +2,7 @@ import { getLastValue } from '../../base/loaded.ts';
 import { stagedRebootTask } from '../../power/apply.ts';
 import { buildPowerPlan } from '../../power/make-power-plan.ts';
 import type { PowerCheck } from '../../power/types.ts';
+import { getEtcdSpare } from '../../preflight/availability.ts';
 import { formatFindingWithRemedy, isWarning } from '../../preflight/finding.ts';
 import { foldWarnings } from '../../preflight/fold-warnings.ts';
 import type { Check, NodePlan, PlanInput } from '../../preflight/plan.ts';
@@ -134,7 +135,8 @@ function concludeRecheck({ node, input, bootId }: StepContext, own: Replanned): 
   if (!before || !planned?.command) return { blocked, found: null, checks };
   const { command, meanwhile } = planned;
   const warnings = toQuestionWarnings([...foldWarnings(checks, input.nodes), ...own.warnings]);
-  return { blocked, found: { before, command, does, meanwhile, ...warnings }, checks };
+  const spare = meanwhile.length > 0 && getEtcdSpare(input.etcd, node.address);
+  return { blocked, found: { before, command, does, meanwhile, ...spare, ...warnings }, checks };
 }
 
 function findCordon({ node, input }: StepContext): boolean | null | undefined {

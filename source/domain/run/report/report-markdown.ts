@@ -253,11 +253,13 @@ export function formatReportMarkdown(
   report: RunReport,
   undoHints: readonly string[] = [],
   overview: ReportOverview = { nodes: [], evidence: [] },
+  inShort: readonly string[] = [],
 ): string {
   const { from, to } = report;
   const left = report.left.filter((sentence) => !undoHints.includes(sentence));
   const lines = [
     ...summaryLines(report),
+    ...sectionLines('In short', bulletLines(inShort.map(escapeText))),
     ...sectionLines('Downtime of applications', bulletLines(describeDowntimes(report.downtime, true).map(escapeText))),
     ...sectionLines('Why it ended early', bulletLines(report.reasons.map(escapeText))),
     ...sectionLines('Problems in the cluster', bulletLines(report.problems.map(escapeText))),

@@ -1,7 +1,7 @@
 import { formatNameList, joinFirst } from '../../base/count-text.ts';
+import { type FactItem, toFactItems } from '../../base/frame.ts';
 import { listOpenChoices, runChoices } from '../choices/choices.ts';
 import { getCurrentStep } from '../machine/transitions.ts';
-import { type Statement, toStatements } from '../overview/statement.ts';
 import type { NodeCondition, OfferedChoice, RunState } from '../types.ts';
 import { listStoppingDifferences } from '../undo/move-back.ts';
 import type { Stop } from './classify.ts';
@@ -18,7 +18,7 @@ const openConditions: readonly NodeCondition[] = ['not well', 'does not answer',
 
 const fixFirstText = 'Fix that first.';
 const waitText = 'Wait a few minutes, to see whether that happens again.';
-const watchNote: Statement = { role: 'fact', text: 'The run keeps watching, and says when it can go on.' };
+const watchNote: FactItem = { label: 'now', text: 'The run keeps watching, and says when it can go on.' };
 
 const adviseToRepeat = (choice: OfferedChoice): string =>
   `Fix the cause, then choose ${getChoiceName(choice)}. No check can show that it is fixed.`;
@@ -42,23 +42,23 @@ interface ShownStop {
 }
 
 /** No choice can help, and the doctor has found nothing. */
-function adviseOnNode(state: RunState, { hasAdvice, nodes }: ShownStop): readonly Statement[] {
+function adviseOnNode(state: RunState, { hasAdvice, nodes }: ShownStop): readonly FactItem[] {
   const { node, nodeState } = getCurrentStep(state) ?? {};
   const { condition = 'untouched' } = nodeState ?? {};
   if (!openConditions.includes(condition) && listOpenChoices(state).includes('retry'))
-    return toStatements('advice', [adviseToRepeat('retry')]);
+    return toFactItems('what to do', [adviseToRepeat('retry')]);
   if (hasAdvice) return [watchNote];
   // Something outside the node has interrupted its step.
-  if (state.reasons.length > 0) return [{ role: 'advice', text: fixFirstText }, watchNote];
+  if (state.reasons.length > 0) return [{ label: 'what to do', text: fixFirstText }, watchNote];
   const isAway = condition === 'does not answer' || condition === 'on its way';
   const text = isAway
     ? `Check the console of ${node?.name}.`
     : `Find the cause in the logs of ${formatNameList(nodes) || node?.name}.`;
-  return [{ role: 'advice', text }, watchNote];
+  return [{ label: 'what to do', text }, watchNote];
 }
 
 /** What a person must do, and what the run does meanwhile. */
-export function adviseOnStop(state: RunState, stop: Stop, shown: ShownStop): readonly Statement[] {
+export function adviseOnStop(state: RunState, stop: Stop, shown: ShownStop): readonly FactItem[] {
   if (!needsDiagnosis(state)) return [];
   const { cause, remedy, status, blockers } = state.diagnosis ?? pendingDiagnosis;
   const cure = cause ? [cause.cure, ...cause.commands.slice(0, maxCommands).map((one) => `Run: ${one}`)] : [];
@@ -67,18 +67,18 @@ export function adviseOnStop(state: RunState, stop: Stop, shown: ShownStop): rea
       return [];
     case 'checking':
       return [
-        ...toStatements('advice', cure),
-        { role: 'fact', text: cause ? 'Checking what can help…' : 'Looking for the cause…' },
+        ...toFactItems('what to do', cure),
+        { label: 'now', text: cause ? 'Checking what can help…' : 'Looking for the cause…' },
       ];
     case 'passing':
-      return toStatements('advice', ['Wait a minute or two, to see whether the checks keep passing.']);
+      return toFactItems('what to do', ['Wait a minute or two, to see whether the checks keep passing.']);
     case 'failed':
-      return toStatements('advice', [...cure, adviseToRepeat(remedy ?? 'continue')]);
+      return toFactItems('what to do', [...cure, adviseToRepeat(remedy ?? 'continue')]);
     case 'blocked':
-      if (cause) return [...toStatements('advice', cure), watchNote];
-      if (isOnlyInDoubt(state)) return [{ role: 'advice', text: waitText }, watchNote];
+      if (cause) return [...toFactItems('what to do', cure), watchNote];
+      if (isOnlyInDoubt(state)) return [{ label: 'what to do', text: waitText }, watchNote];
       return remedy
-        ? [{ role: 'advice', text: adviseOnBlockers(remedy, blockers, stop) }, watchNote]
+        ? [{ label: 'what to do', text: adviseOnBlockers(remedy, blockers, stop) }, watchNote]
         : adviseOnNode(state, shown);
   }
 }

@@ -1,13 +1,10 @@
 import type { Application } from '../../apps/types.ts';
-import { joinFirst } from '../../base/count-text.ts';
 import { toWorkloadSubject } from '../../judge/findings.ts';
 import { toSubject } from '../../judge/signals.ts';
 import type { SignalCount, SignalTally } from '../../judge/tally.ts';
 import type { NetworkCounts } from '../../judge/types.ts';
-import { getAppName } from '../../kubernetes/workload.ts';
 import type { TalosUpgradeStep } from '../../preflight/plan.ts';
 import { isDowngrade } from '../../upgrade/path.ts';
-import { getCurrentStep } from '../machine/transitions.ts';
 import type { RunState } from '../types.ts';
 
 // What a run has seen on the nodes that it has changed, beside the others. It is not in the journal.
@@ -122,17 +119,4 @@ export function formatEvidence(rows: readonly EvidenceRow[], step: VersionStep |
     ({ label, onNew, onOld, note }) =>
       `${label}: ${onNew} on ${done}${note === '' ? '' : ` (${note})`}${onOld === '–' ? '' : `, ${onOld} on ${others}`}`,
   );
-}
-
-const maxNames = 3;
-
-/** Names the applications that are down now, and says which of them the question has announced. */
-export function describeOutages(state: RunState, { watched }: RunEvidence): readonly string[] {
-  const forecast = getCurrentStep(state)?.nodeState.before?.forecast ?? [];
-  const announced = new Set(forecast.flatMap(({ key, outcome }) => (outcome === 'keeps running' ? [] : key)));
-  const groups = Map.groupBy(watched?.apps.down ?? [], (key) => announced.has(key));
-  return [false, true].flatMap((isAnnounced) => {
-    const names = groups.get(isAnnounced)?.map(getAppName);
-    return names ? `down now${isAnnounced ? ', as announced' : ''}: ${joinFirst(names, maxNames)}` : [];
-  });
 }

@@ -76,7 +76,7 @@ const listExcused = (before: Pick<StateBeforeStep, 'workloads'>, now: NodeObserv
   ...(now.workloads?.excused ?? []),
 ];
 
-const listServicesDown = (
+export const listServicesDown = (
   before: Pick<StateBeforeStep, 'workloads'>,
   now: NodeObservation,
 ): readonly string[] | undefined =>

@@ -1,0 +1,105 @@
+import { pluralize } from '../../base/count-text.ts';
+import { formatCoarseDuration } from '../../base/duration.ts';
+import type { Fact, FactLabel, Mood } from '../../base/frame.ts';
+import { formatDifference, listDecisiveDifferences } from '../../judge/findings.ts';
+import { getAppName } from '../../kubernetes/workload.ts';
+import { getCurrentStep } from '../machine/transitions.ts';
+import { isUnwellAfterBoot } from '../verify/changed-nodes.ts';
+import { describeAccepted } from '../verify/comparison.ts';
+import { formatEvidence, isEvidenceNotable, listEvidenceRows } from '../verify/evidence.ts';
+import { describeTried } from '../verify/tried.ts';
+import type { RunPageInput } from './types.ts';
+
+// The facts that several phases of a run share.
+
+export const toWholeFact = (label: FactLabel, mood: Mood, items: readonly string[]): Fact => ({
+  label,
+  mood,
+  items,
+  keep: items.length,
+});
+
+/**
+ * Returns a function that names an application, with its namespace only if another has the same name.
+ * @param all - as "KIND NAMESPACE/NAME" or "NAMESPACE/NAME"
+ */
+export function createAppNamer(all: readonly string[] = []): (key: string) => string {
+  const toBare = (key: string): string => key.slice(key.indexOf('/') + 1);
+  const byName = Map.groupBy(new Set(all.map(getAppName)), toBare);
+  return (key) => (Number(byName.get(toBare(key))?.length) > 1 ? getAppName(key) : toBare(key));
+}
+
+export function describeEtcdSpare(spare: number | null | undefined): readonly string[] {
+  if (spare === -1) return ['etcd has no quorum, so the Kubernetes API is down'];
+  return spare === 0 ? ['etcd stops if one more node fails'] : [];
+}
+
+/** This many names of an outage are always in sight. */
+export const minOutageNames = 3;
+
+/** Null if it is unknown. */
+export const listDownApps = ({ live, evidence }: RunPageInput): readonly string[] | null =>
+  (live ? live.apps?.down : evidence?.watched?.apps.down) ?? null;
+
+const unreadText = 'unknown (Kubernetes cannot be read)';
+
+/** What is down now. What the question has not announced comes first. */
+export function getDownFact(input: RunPageInput): Fact {
+  const { state, live } = input;
+  const { node, nodeState } = getCurrentStep(state) ?? {};
+  const isUnfinished = nodeState?.state === 'working' || nodeState?.state === 'failed';
+  const bound = ((isUnfinished && nodeState.before?.forecast) || []).flatMap(({ key, outcome }) =>
+    outcome === 'down' ? key : [],
+  );
+  const down = listDownApps(input);
+  const name = createAppNamer(live?.apps?.all ?? down ?? bound);
+  const fact = { label: 'down', mood: 'warning', isList: true, keep: minOutageNames } as const;
+  if (down === null) {
+    const likely = nodeState?.observation?.answers === false ? bound.map((key) => `probably ${name(key)}`) : [];
+    if (likely.length > 0) return { ...fact, items: [...likely, `others ${unreadText}`] };
+    return { ...fact, mood: 'unknown', items: live || input.evidence ? [unreadText] : [] };
+  }
+  if (down.length === 0) return { label: 'down', mood: 'plain', items: ['no app'] };
+  const items = down.toSorted((a, b) => Number(bound.includes(a)) - Number(bound.includes(b))).map(name);
+  const isAnnounced = state.phase === 'working' && down.every((key) => bound.includes(key));
+  return { ...fact, items: isAnnounced ? items.with(-1, `${items.at(-1)}, until ${node?.name} is back`) : items };
+}
+
+export function getLiveRiskFact({ live }: RunPageInput): Fact {
+  const etcd = describeEtcdSpare(live?.etcdSpare);
+  const items = [...etcd, ...(live?.risks ?? [])];
+  return { label: 'risk', mood: 'warning', items, keep: Math.min(items.length, etcd.length + 1) };
+}
+
+function describeGoodSigns({ state, evidence }: RunPageInput): readonly string[] {
+  const { comparison, pendingConfirmation, plan } = state;
+  const { tried } = pendingConfirmation ?? {};
+  const count = tried?.count ?? evidence?.watched?.apps.onNew ?? 0;
+  if (count === 0 || !plan.step || plan.step.from === plan.step.to || state.action === 'rollback')
+    return comparison?.workloads &&
+      state.phase !== 'working' &&
+      comparison.workloads.back === comparison.workloads.total
+      ? ['the apps run as before']
+      : [];
+  const time = tried ? ` for up to ${formatCoarseDuration(tried.longestMs)}` : '';
+  return [`${pluralize(count, 'app')} on ${plan.step.to}${time}, with no new problem`];
+}
+
+/** How the nodes that have the change are doing. */
+export function getSoFarFact(input: RunPageInput): Fact {
+  const { state, evidence } = input;
+  const rows = evidence?.watched && isEvidenceNotable(state.plan, evidence) ? listEvidenceRows(evidence) : [];
+  const doubts = [
+    ...formatEvidence(
+      rows.filter(({ role, onNew }) => role !== 'success' && onNew !== '0'),
+      state.plan.step,
+    ),
+    ...(state.comparison?.differences ?? []).flatMap((one) => (one.isNote ? formatDifference(one) : [])),
+  ];
+  const untried = state.pendingConfirmation?.tried?.count === 0 ? describeTried(state) : [];
+  const accepted = describeAccepted(state).map((text) => `accepted: ${text}`);
+  const items = [...doubts, ...accepted, ...untried];
+  if (items.length > 0) return { label: 'so far', mood: doubts.length > 0 ? 'warning' : 'plain', items };
+  const isOpen = listDecisiveDifferences(state.comparison).length > 0 || isUnwellAfterBoot(state);
+  return { label: 'so far', mood: 'done', items: isOpen || !state.comparison ? [] : describeGoodSigns(input) };
+}

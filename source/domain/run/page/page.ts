@@ -1,0 +1,186 @@
+import { sanitizeLine } from '../../../text/sanitize.ts';
+import type { Fact, FactLabel } from '../../base/frame.ts';
+import type { CurrentStep } from '../kinds/kind.ts';
+import { getActionParticiple, getRunUnit, getStepLabel, isDownAfterTask } from '../kinds.ts';
+import { getStepDirection, hasStayed } from '../machine/direction.ts';
+import { getCurrentStep, getKubeUpgrade, isStopped } from '../machine/transitions.ts';
+import { describeTrialCountdown } from '../machine/trial.ts';
+import { buildRunOverview, type NodeOverview, type RunOverview } from '../overview/overview.ts';
+import type { RunState } from '../types.ts';
+import { isMovingBack } from '../undo/undo-state.ts';
+import { listPageChoices } from './choices.ts';
+import { toWholeFact } from './facts.ts';
+import { buildEndTopic, buildStopTopic } from './outcome.ts';
+import { buildChoiceTopic, buildQuestionTopic } from './question.ts';
+import { listPageSteps } from './steps.ts';
+import type { PageNode, PageStep, PageTopic, RunPageData, RunPageInput } from './types.ts';
+import { buildWaitingTopic, buildWorkingTopic } from './working.ts';
+
+// Turns a run into the data of its page. The screen, the status of `--plain` and the report word it.
+
+const maxFacts = 5;
+
+/** The order on the page. What comes last is the first to move to the details. */
+const labelOrder: readonly FactLabel[] = [
+  'cause',
+  'error',
+  'failing',
+  'waiting for',
+  'down',
+  'restarts',
+  'risk',
+  'effect',
+  'what to do',
+  'now',
+  'was down',
+  'left over',
+  'changed',
+  'then',
+  'so far',
+  'checks',
+];
+
+const statusByStep: Readonly<Record<PageStep['name'], string>> = {
+  'move pods': 'moving its pods',
+  install: 'installing',
+  'leave etcd': 'leaving etcd',
+  wipe: 'being wiped',
+  reboot: 'rebooting',
+  'shut down': 'shutting down',
+  start: 'starting',
+  verify: 'being verified',
+};
+
+/** Returns null if the overview's own words are short enough. */
+function shortenStatus(
+  state: RunState,
+  { mark }: NodeOverview,
+  { task, nodeState }: CurrentStep,
+  running: PageStep | undefined,
+): string | null {
+  const participle = getActionParticiple(task.kind, state.plan);
+  if (mark === 'done') return isDownAfterTask(task) ? null : participle;
+  if (mark === 'rolled back') return 'went back';
+  if (mark !== 'current' && mark !== 'waiting') return null;
+  if (isStopped(state) || isMovingBack(state)) return nodeState.starts === 0 ? `not ${participle}` : null;
+  if (mark === 'waiting') return null;
+  if (state.phase !== 'working') return state.action === 'keep' ? 'on trial' : 'next';
+  return running ? statusByStep[running.name] : null;
+}
+
+function listVersions(state: RunState, turn: CurrentStep, at: number): readonly string[] {
+  const { from, to } = getStepDirection(state, turn, at);
+  const { starts, state: progress, observation } = turn.nodeState;
+  if (getKubeUpgrade(state.plan.task)) return [];
+  if (from === to || starts === 0) return [from];
+  if (progress !== 'working' && observation?.version) return [observation.version];
+  return hasStayed(state, turn, at) ? [from] : [from, to];
+}
+
+function toPageNode({ state, turns }: RunPageInput, one: NodeOverview, steps: readonly PageStep[]): PageNode {
+  const { plan, nodes } = state;
+  const { at } = one;
+  const turn = at === null ? null : getCurrentStep({ plan, nodes, at });
+  if (at === null || !turn)
+    return { ...one, isCurrent: false, versions: plan.step ? [plan.step.to] : [], tookMs: null };
+  const short = shortenStatus(
+    state,
+    one,
+    turn,
+    steps.find((step) => step.state === 'running'),
+  );
+  const label = getRunUnit(plan.nodes) === 'step' ? `${getStepLabel(turn.task, plan)}: ` : '';
+  const { startedAt, endedAt } = turns[at] ?? {};
+  return {
+    ...one,
+    status: short === null ? one.status : label + short,
+    isCurrent: at === state.at && state.phase !== 'ended',
+    versions: listVersions(state, turn, at),
+    tookMs: one.mark === 'done' && startedAt && endedAt ? endedAt - startedAt : null,
+  };
+}
+
+/** These hold in every phase. */
+function listStandingFacts(
+  { state, problem, trialEndsAt, meanwhile = [] }: RunPageInput,
+  row: string | null,
+  now: number,
+): readonly Fact[] {
+  const cannotContinue = state.phase === 'ended' ? '' : 'the run cannot continue, because it cannot be recorded: ';
+  return [
+    toWholeFact('error', 'failure', problem ? [cannotContinue + problem] : []),
+    toWholeFact('risk', 'warning', trialEndsAt ? [describeTrialCountdown(state, trialEndsAt - now)] : []),
+    {
+      label: 'changed',
+      mood: 'plain',
+      items: meanwhile.map((text, at) => (at === 0 ? `while you were away: ${text}` : text)),
+      keep: 1,
+    },
+    toWholeFact('then', 'planned', row === null ? [] : [row]),
+  ];
+}
+
+/** Each label stands once, and what must be kept comes first. */
+export function mergeFacts(all: readonly Fact[]): readonly Fact[] {
+  return labelOrder.flatMap((label) => {
+    const same = all.filter((one) => one.label === label && one.items.length > 0);
+    const kept = new Set(same.flatMap(({ items, keep = 0 }) => items.slice(0, keep)));
+    const items = [...new Set([...kept, ...same.flatMap((one) => one.items)])].map((text) => sanitizeLine(text));
+    return same[0] ? { ...same[0], items, keep: kept.size } : [];
+  });
+}
+
+/** Leaves out the last facts that may be cut, until `count` are left, or none of those. */
+export function limitFacts(facts: readonly Fact[], count: number): readonly Fact[] {
+  const dropped = facts
+    .filter(({ keep }) => !keep)
+    .reverse()
+    .slice(0, Math.max(0, facts.length - count));
+  return facts.filter((one) => !dropped.includes(one));
+}
+
+function buildTopic(
+  input: RunPageInput,
+  { stop, headline, row }: RunOverview,
+  parts: Pick<RunPageData, 'nodes' | 'steps'>,
+  now: number,
+): PageTopic {
+  const { state, pendingChoice } = input;
+  const turn = getCurrentStep(state);
+  if (state.phase === 'ended' || !turn) return buildEndTopic(input, headline?.mood ?? 'plain');
+  if (pendingChoice) return buildChoiceTopic(input, pendingChoice);
+  if (stop) return buildStopTopic(input, turn, stop);
+  if (state.phase === 'confirming' && state.pendingConfirmation)
+    return buildQuestionTopic(input, state.pendingConfirmation, turn);
+  return state.phase === 'working' ? buildWorkingTopic(input, turn, parts, now) : buildWaitingTopic(input, turn, row);
+}
+
+/** @param now - in ms since the epoch */
+export function buildRunPage(input: RunPageInput, now: number): RunPageData {
+  const { state, pendingChoice } = input;
+  const overview = buildRunOverview(input, now);
+  const steps = listPageSteps(input, now);
+  const nodes = overview.nodes.map((one) => toPageNode(input, one, steps));
+  const { answer, title, facts: own } = buildTopic(input, overview, { nodes, steps }, now);
+  const all = mergeFacts([...listStandingFacts(input, overview.row, now), ...own]);
+  const facts = limitFacts(all, maxFacts);
+  const choices = pendingChoice ? [] : listPageChoices(state, overview.offers);
+  const place = `${getRunUnit(state.plan.nodes)} ${state.at + 1} of ${state.nodes.length}`;
+  const timeLeft = answer.mood === 'planned' ? overview.progress.slice(1) : [];
+  return {
+    answer: state.nodes.length > 1 && !overview.stop ? { aside: [place, ...timeLeft].join(' · '), ...answer } : answer,
+    title,
+    nodes,
+    steps: pendingChoice ? [] : steps,
+    facts,
+    moreFacts: all.filter((one) => !facts.includes(one)),
+    choices,
+    moreChoices: overview.stop ? overview.offers.length - choices.length : 0,
+  };
+}
+
+/** The facts as text, with nothing cut. */
+export const formatPageFacts = ({ facts, moreFacts }: RunPageData, labels = labelOrder): readonly string[] =>
+  [...facts, ...moreFacts]
+    .filter(({ label }) => labels.includes(label))
+    .flatMap(({ label, items, isList }) => (isList ? [items.join(', ')] : items).map((text) => `${label}: ${text}`));

@@ -1,0 +1,159 @@
+import { pluralize } from '../../base/count-text.ts';
+import { type Fact, listTextsOf } from '../../base/frame.ts';
+import { type Interruption, listInterruptions } from '../../forecast/interruptions.ts';
+import { getShownReason, groupInterruptions } from '../../forecast/text.ts';
+import { describeStoppedPod } from '../../preflight/stop-pods.ts';
+import { isWarningSeen } from '../../preflight/warning-keys.ts';
+import { isDowngrade } from '../../upgrade/path.ts';
+import { describeRunChoice, getChoicePrompt } from '../choices/choices.ts';
+import { listPendingInterruptions } from '../drain/pending-forecast.ts';
+import type { CurrentStep } from '../kinds/kind.ts';
+import { getStepLabel, infoByAction, isDownAfterTask } from '../kinds.ts';
+import { listAutoConfirmedNodes } from '../machine/confirmation.ts';
+import { describeChoiceEffects } from '../machine/dialogue.ts';
+import { getActionDirection } from '../machine/direction.ts';
+import { getKubeUpgrade } from '../machine/transitions.ts';
+import { canConfirmRow, describeRowEnd, getRowForecast, listRowWarnings } from '../machine/worker-row.ts';
+import { getRunConfirmationText } from '../overview/run-text.ts';
+import { describeRunLeftovers } from '../recheck/leftovers.ts';
+import { listKeyedWarnings } from '../recheck/question-warnings.ts';
+import type { RunCheck } from '../recheck/recheck-repair.ts';
+import type { PendingConfirmation, RunAction, RunState, RunUserChoice } from '../types.ts';
+import { describeUndoneChanges } from '../undo/move-back-text.ts';
+import { createAppNamer, describeEtcdSpare, getSoFarFact, minOutageNames, toWholeFact } from './facts.ts';
+import type { PageTopic, RunPageInput } from './types.ts';
+
+/** The warnings of these checks are about an outage, the quorum or data, so they show at every question. */
+const graveChecks = /^(etcd|quorum|api-servers|cluster-endpoint|storage|drain|wipe)/;
+
+function askAbout(state: RunState, turn: CurrentStep): string {
+  const { name, fromVersion, toVersion } = turn.node;
+  const { to } = getActionDirection(turn, state.action);
+  const isSame = fromVersion === toVersion;
+  const kubernetes = getKubeUpgrade(turn.task);
+  const questions: Record<RunAction, string> = {
+    upgrade: `${isDowngrade(state.plan.step) ? `Take ${name} back` : `Upgrade ${name}`} to ${isSame ? 'the new image' : to}? It will reboot.`,
+    rollback: `Take ${name} back to ${isSame ? 'its other installation' : to}? It will reboot.`,
+    reboot: isSame ? `Reboot ${name}?` : `Reboot ${name} into ${to}?`,
+    shutdown: `Shut down ${name}? It will stay off.`,
+    reset: `Reset ${name}? This cannot be undone.`,
+    apply: kubernetes
+      ? `Upgrade ${name} to Kubernetes ${kubernetes.to} (${getStepLabel(turn.task, state.plan)})?`
+      : `Apply the new configuration to ${name}?`,
+    keep: `Keep the new configuration of ${name}?`,
+  };
+  return questions[state.action];
+}
+
+const notesByOutcome: Partial<Record<Interruption['outcome'], string>> = {
+  lost: 'lost for good',
+  stops: 'not evicted',
+  unknown: 'unknown if it can move',
+};
+
+function listOutageFacts(all: readonly Interruption[] | null): readonly Fact[] {
+  if (!all) return [{ label: 'down', mood: 'unknown', items: ['unknown, because the pods cannot be read'], keep: 1 }];
+  const name = createAppNamer(all.flatMap(({ key, clients = [] }) => [key, ...clients]));
+  const groups = groupInterruptions(all, '').filter(({ isNoticed }) => isNoticed);
+  const pick = (isHarmful: boolean) =>
+    groups.flatMap((one) => (one.isHarmful === isHarmful ? one.workloads : [])).filter((one) => all.includes(one));
+  const describe = (one: Interruption): string => {
+    const why = [notesByOutcome[one.outcome], getShownReason(one)].filter(Boolean).join('; ');
+    return why ? `${name(one.key)} (${why})` : name(one.key);
+  };
+  const clients = all.flatMap(({ key, clients: own = [] }) =>
+    own.map((one) => `perhaps ${name(one)} (needs ${name(key)})`),
+  );
+  const down = [...pick(true).map(describe), ...clients];
+  const keep = Math.max(minOutageNames, all.filter(({ outcome }) => outcome === 'lost').length);
+  return [
+    down.length > 0
+      ? { label: 'down', mood: 'warning', items: down, isList: true, keep }
+      : { label: 'down', mood: 'plain', items: ['no app'] },
+    { label: 'restarts', mood: 'plain', items: pick(false).map(({ key }) => name(key)), isList: true, keep: 1 },
+  ];
+}
+
+function listRiskFacts(
+  { state, checks = [] }: RunPageInput,
+  pending: PendingConfirmation,
+  { node }: CurrentStep,
+): readonly Fact[] {
+  const { etcdSpare, meanwhile, before } = pending;
+  const all = listKeyedWarnings(pending);
+  const grave = all.filter(({ keys }) => keys.some(({ id }) => graveChecks.test(id)));
+  const unseen = all.filter((one) => !grave.includes(one) && !isWarningSeen(one, state.accepted ?? []));
+  const folded = all.length - grave.length - unseen.length;
+  const isQuorumUnknown = etcdSpare === undefined && node.role !== 'worker';
+  const count = (status: RunCheck['status']): number => checks.filter((one) => one.status === status).length;
+  const counts = [
+    ...(count('passed') > 0 ? [`${count('passed')} passed`] : []),
+    ...(count('reading') > 0 ? [`${count('reading')} unknown`] : []),
+    ...(folded > 0 ? [`${pluralize(folded, 'warning')} as before`] : []),
+    ...(state.snapshot && state.nodes.every(({ starts }) => starts === 0) ? ['etcd snapshot saved'] : []),
+  ];
+  return [
+    toWholeFact('risk', 'warning', [
+      ...(isQuorumUnknown ? meanwhile : describeEtcdSpare(etcdSpare)),
+      ...(before.stoppedPods ?? []).map(describeStoppedPod),
+      ...[...grave, ...unseen].map(({ text }) => text),
+    ]),
+    { label: 'checks', mood: 'done', items: counts, isList: true },
+  ];
+}
+
+/** May this node go down now? */
+export function buildQuestionTopic(input: RunPageInput, pending: PendingConfirmation, turn: CurrentStep): PageTopic {
+  const { state } = input;
+  const { takesDown } = infoByAction[state.action];
+  const { name } = turn.node;
+  const followers = state.action === 'apply' && listAutoConfirmedNodes(state).length > 0;
+  // An upgrade's effects only say how it drains.
+  const effects = turn.task.kind === 'upgrade' ? [] : pending.does;
+  return {
+    answer: { mood: 'plain', text: askAbout(state, turn) },
+    title: takesDown ? `while ${name} ${isDownAfterTask(turn.task) ? 'is down' : 'reboots'}` : name,
+    facts: [
+      toWholeFact('cause', 'plain', describeRowEnd(state)),
+      ...(takesDown ? listOutageFacts(listPendingInterruptions(state)) : []),
+      ...listRiskFacts(input, pending, turn),
+      turn.task.kind === 'reboot'
+        ? { label: 'effect', mood: 'plain', items: effects }
+        : toWholeFact('effect', 'plain', effects),
+      toWholeFact('then', 'plain', followers ? [getRunConfirmationText(state)?.scope ?? ''] : []),
+      getSoFarFact(input),
+    ],
+  };
+}
+
+/** What the user must see to confirm all remaining workers with one word, beyond the question about this one. */
+export function listRowFacts(state: RunState): readonly Fact[] {
+  const pending = state.pendingConfirmation;
+  if (!pending || !canConfirmRow(state)) return [];
+  const warnings = listRowWarnings(pending).filter((text) => !pending.warnings.includes(text));
+  const outages = listOutageFacts(pending.ahead ? listInterruptions(getRowForecast(pending), 'all') : null);
+  return [...outages, toWholeFact('risk', 'warning', warnings)];
+}
+
+/** What a choice does, before the user types its word. */
+export function buildChoiceTopic({ state, reported }: RunPageInput, choice: RunUserChoice): PageTopic {
+  const { does } = describeRunChoice(choice, state, reported);
+  const purpose = getChoicePrompt(choice, state)?.purpose ?? choice;
+  const isRow = choice === 'all workers';
+  const effects = describeChoiceEffects(choice, state);
+  // A move undoes the temporary changes itself, so the user needs no commands for that.
+  const undone = choice === 'move back' ? describeUndoneChanges(state) : [];
+  const isLeaving = choice !== 'end talosctl' && choice !== 'uncordon';
+  const left = isLeaving ? describeRunLeftovers(undone.length > 0 ? { ...state, temporary: undefined } : state) : [];
+  return {
+    answer: { mood: 'plain', text: `Do you want to ${purpose}?` },
+    title: 'if you do',
+    facts: [
+      toWholeFact('failing', 'failure', listTextsOf(effects, 'error')),
+      toWholeFact('risk', 'warning', listTextsOf(effects, 'risk')),
+      ...(isRow ? listRowFacts(state) : []),
+      toWholeFact('effect', 'plain', [does, ...(isRow ? [] : listTextsOf(effects, 'effect')), ...undone]),
+      { label: 'now', mood: 'plain', items: left.filter((text) => !does.includes(text)) },
+    ],
+  };
+}

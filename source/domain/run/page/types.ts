@@ -1,0 +1,70 @@
+import type { Answer, Fact, KeyChoice } from '../../base/frame.ts';
+import type { BlockedEviction } from '../../preflight/survey.ts';
+import type { NodeMilestoneTimes, StepRow } from '../machine/node-steps.ts';
+import type { ReportedProgress } from '../machine/progress.ts';
+import type { NodeOverview, RunFacts } from '../overview/overview.ts';
+import type { RunCheck } from '../recheck/recheck-repair.ts';
+import type { RunReport } from '../report/report.ts';
+import type { OfferedChoice, RunUserChoice } from '../types.ts';
+
+/** What the live view knows beside the run. */
+export interface LiveFacts {
+  /** As "KIND NAMESPACE/NAME". Null while Kubernetes cannot be read. */
+  readonly apps: { readonly all: readonly string[]; readonly down: readonly string[] } | null;
+  /** How many more etcd members may fail, or -1 without a quorum. Null if none has failed, or that is unknown. */
+  readonly etcdSpare: number | null;
+  /** A lost link, unavailable data, and what is wrong with other nodes. */
+  readonly risks: readonly string[];
+  readonly blocked: readonly BlockedEviction[];
+}
+
+export interface RunPageInput extends RunFacts {
+  readonly step?: { readonly ticket: number; readonly reported: ReportedProgress } | null;
+  readonly milestones?: (NodeMilestoneTimes & { readonly answeredAt: number | null }) | null;
+  readonly activity?: { readonly text: string; readonly since: number; readonly until: number | null } | null;
+  readonly checks?: readonly RunCheck[];
+  readonly trialEndsAt?: number | null;
+  /** What has happened while no talos-tui was running. */
+  readonly meanwhile?: readonly string[];
+  /** Why the run cannot be recorded. */
+  readonly problem?: string | null;
+  readonly ended?: RunReport | undefined;
+  readonly live?: LiveFacts;
+  /** The user is about to type the word for this choice. */
+  readonly pendingChoice?: RunUserChoice | undefined;
+}
+
+export interface PageNode extends NodeOverview {
+  readonly isCurrent: boolean;
+  /** One Talos version, or two while the node changes. None in a Kubernetes upgrade. */
+  readonly versions: readonly string[];
+  readonly tookMs: number | null;
+}
+
+export interface PageStep extends Omit<StepRow, 'name' | 'text'> {
+  readonly name: 'move pods' | 'install' | 'leave etcd' | 'wipe' | 'reboot' | 'shut down' | 'start' | 'verify';
+  readonly usualMs: number | null;
+  readonly isLate: boolean;
+}
+
+export interface PageChoice extends Omit<KeyChoice, 'key'> {
+  readonly choice: OfferedChoice;
+}
+
+/** The part of a page that depends on the run's phase. */
+export interface PageTopic {
+  readonly answer: Answer;
+  /** What the facts are about. */
+  readonly title: string;
+  readonly facts: readonly Fact[];
+}
+
+export interface RunPageData extends PageTopic {
+  readonly nodes: readonly PageNode[];
+  /** Empty unless a node is in progress. */
+  readonly steps: readonly PageStep[];
+  readonly choices: readonly PageChoice[];
+  /** These two are for the details. */
+  readonly moreFacts: readonly Fact[];
+  readonly moreChoices: number;
+}

@@ -1,0 +1,182 @@
+import { formatClockTime } from '../../base/clock-time.ts';
+import { joinFirst } from '../../base/count-text.ts';
+import { describeLastSeen } from '../../base/duration.ts';
+import type { Answer, Fact } from '../../base/frame.ts';
+import { formatDifferences, listDecisiveDifferences } from '../../judge/findings.ts';
+import { summarizeBlockers } from '../../storage/blockers.ts';
+import { describeDrainDelay, filterSlowEvictions } from '../choices/choice-text.ts';
+import { getAwaitedBlockers, listDistinctRemedies } from '../drain/storage-wait.ts';
+import type { CurrentStep } from '../kinds/kind.ts';
+import { getActionParticiple, isDownAfterTask } from '../kinds.ts';
+import { isAwaitingStorage, isInFinalCheck } from '../machine/transitions.ts';
+import { describeMissingNode } from '../recheck/missing-node.ts';
+import { listTalosctlErrors } from '../stop/classify.ts';
+import { joinReasons } from '../stop/reasons.ts';
+import type { RunState } from '../types.ts';
+import { formatBlamedNodes } from '../undo/move-back-text.ts';
+import { isMovingBack } from '../undo/undo-state.ts';
+import { listServicesDown } from '../verify/health.ts';
+import { getDownFact, getLiveRiskFact, getSoFarFact, toWholeFact } from './facts.ts';
+import type { PageStep, PageTopic, RunPageData, RunPageInput } from './types.ts';
+
+const answerAsPlanned = (text: string): Answer => ({ mood: 'planned', text });
+
+/** While a node boots, it is normal that most of them are not up yet. */
+function listAwaitedServices(
+  { nodeState: { before, observation } }: CurrentStep,
+  step: PageStep | undefined,
+): readonly string[] {
+  const isBack = step?.name === 'start' || step?.name === 'verify';
+  return (isBack && before && observation && listServicesDown(before, observation)) || [];
+}
+
+function describeStep(state: RunState, turn: CurrentStep, step: PageStep | undefined): string {
+  const { name, toVersion } = turn.node;
+  if (state.step?.isStarted === false) {
+    if (state.isAwaitingJobs) return `Waiting for the Jobs on ${name}`;
+    if (state.podWatch === 'running') return `Watching the moved pods before ${name} reboots`;
+    if (state.step.install?.end) return `Checking once more before ${name} reboots`;
+  }
+  const texts: Record<PageStep['name'], string> = {
+    'move pods': `Moving the pods off ${name}`,
+    install: `${name} is installing ${toVersion}`,
+    'leave etcd': `${name} is leaving etcd`,
+    wipe: `${name} is being wiped`,
+    reboot: `${name} is rebooting`,
+    'shut down': `${name} is shutting down`,
+    start: `${name} is starting its services`,
+    verify: `Verifying ${name}`,
+  };
+  return step ? texts[step.name] : `${name} is being ${getActionParticiple(state.action, state.plan)}`;
+}
+
+function answerForStep(
+  { state, milestones = null }: RunPageInput,
+  turn: CurrentStep,
+  step: PageStep | undefined,
+  now: number,
+): Answer {
+  const { name } = turn.node;
+  const services = listAwaitedServices(turn, step);
+  const doing = describeStep(state, turn, step);
+  if (describeMissingNode(state, milestones, now) !== null)
+    return { mood: 'warning', text: `${name} has not come back yet.` };
+  if (!step?.isLate) return answerAsPlanned(step?.name === 'reboot' ? `${doing}, as planned.` : `${doing}.`);
+  const unwell = `${name} is back, but its ${joinFirst(services, 2)} ${services.length > 1 ? 'are' : 'is'} not healthy.`;
+  return { mood: 'warning', text: services.length > 0 ? unwell : `${doing}, for longer than usual.` };
+}
+
+function describeActivity({ activity }: RunPageInput): readonly string[] {
+  if (!activity) return [];
+  return [
+    activity.until === null
+      ? activity.text
+      : `${activity.text} (until ${formatClockTime(activity.until)} at the latest)`,
+  ];
+}
+
+/** While the run waits for differences, its activity only repeats them. */
+function listWaitFacts(input: RunPageInput, own: readonly string[]): readonly Fact[] {
+  const differences = formatDifferences(listDecisiveDifferences(input.state.comparison));
+  return [
+    { label: 'waiting for', mood: 'plain', items: [...own, ...differences], keep: 1 },
+    { label: 'now', mood: 'plain', items: differences.length > 0 ? [] : describeActivity(input), keep: 1 },
+  ];
+}
+
+function listNodeWaits(
+  { state, milestones }: RunPageInput,
+  turn: CurrentStep,
+  step: PageStep | undefined,
+  now: number,
+): readonly string[] {
+  const { observation, reasons } = turn.nodeState;
+  const services = listAwaitedServices(turn, step);
+  if (services.length > 0) return [`${joinFirst(services, 4)} to be healthy`];
+  if (observation?.answers === false && milestones && !isDownAfterTask(turn.task))
+    return [`${turn.node.name} to respond; ${describeLastSeen(milestones.answeredAt, now, false)}`];
+  const isInComparison =
+    listDecisiveDifferences(state.comparison).length > 0 &&
+    reasons.length <= (observation?.workloads?.problems.length ?? 0);
+  const isDue = step?.name === 'verify' || (step?.name === 'start' && step.isLate);
+  return [...(isDue && !isInComparison ? reasons : []), ...(observation?.lacks ?? [])];
+}
+
+function listDrainFacts({ reported, live }: RunPageInput, now: number): readonly Fact[] {
+  if (!reported?.steps.some(({ name, state }) => name === 'drain' && state === 'running')) return [];
+  const { pods, options } = describeDrainDelay(filterSlowEvictions(reported.evictions, now), live?.blocked ?? [], now);
+  return [
+    { label: 'waiting for', mood: 'warning', items: pods, keep: 1 },
+    { label: 'what to do', mood: 'plain', items: options, keep: 1 },
+  ];
+}
+
+/** How far is the node, and is it going well? */
+export function buildWorkingTopic(
+  input: RunPageInput,
+  turn: CurrentStep,
+  { nodes, steps }: Pick<RunPageData, 'nodes' | 'steps'>,
+  now: number,
+): PageTopic {
+  const { state, reported, milestones = null } = input;
+  const step = steps.find((one) => one.state === 'running');
+  const doubted = nodes.flatMap(({ mark, node }) => (mark === 'doubtful' ? node.name : []));
+  const isHeld = doubted.length > 0 && state.step?.isStarted === false;
+  const advice = describeMissingNode(state, milestones, now);
+  const pause =
+    state.pauseWanted && ['the run pauses after this node', joinReasons(state.pauseWanted)].filter(Boolean).join(': ');
+  const answer: Answer = isHeld
+    ? { mood: 'warning', text: `${turn.node.name} stays up until the pods on ${joinFirst(doubted, 2)} are ready.` }
+    : answerForStep(input, turn, step, now);
+  return {
+    answer,
+    title: 'meanwhile',
+    facts: [
+      { label: 'error', mood: 'warning', items: listTalosctlErrors(reported?.problems), keep: 1 },
+      ...listDrainFacts(input, now),
+      ...listWaitFacts(input, listNodeWaits(input, turn, step, now)),
+      getDownFact(input),
+      getLiveRiskFact(input),
+      toWholeFact('what to do', 'plain', advice === null ? [] : [advice]),
+      toWholeFact('then', 'warning', pause ? [pause] : []),
+      ...(answer.mood === 'planned' ? [getSoFarFact(input)] : []),
+    ],
+  };
+}
+
+function answerBetweenSteps(state: RunState, { node: { name } }: CurrentStep): Answer {
+  if (state.phase === 'preparing') return answerAsPlanned('Preparing the run. No node goes down yet.');
+  if (isMovingBack(state)) return answerAsPlanned(`Moving the pods back from ${formatBlamedNodes(state)}.`);
+  if (state.finalProblems?.length)
+    return { mood: 'warning', text: 'Every node has had its turn, but a problem remains.' };
+  if (isInFinalCheck(state)) return answerAsPlanned('Checking the cluster after the last node.');
+  if (state.awaitedLease) return { mood: 'warning', text: `Waiting for another run before ${name}.` };
+  if (isAwaitingStorage(state)) return answerAsPlanned(`Waiting for the storage before ${name}.`);
+  if (state.action === 'keep') return answerAsPlanned(`Comparing ${name} with its state before the trial.`);
+  return answerAsPlanned(`Checking the cluster before ${name}.`);
+}
+
+/** What does the run do while no node is in progress? */
+export function buildWaitingTopic(input: RunPageInput, turn: CurrentStep, row: string | null): PageTopic {
+  const { state, activity } = input;
+  const awaited = getAwaitedBlockers(state);
+  const isAsked = !row && !state.row && !isInFinalCheck(state) && !isMovingBack(state);
+  return {
+    answer: answerBetweenSteps(state, turn),
+    title: 'meanwhile',
+    facts: [
+      { label: 'failing', mood: 'warning', items: state.finalProblems ?? [], keep: 1 },
+      // A talos-tui that only watches the run reads its journal, which has no activity.
+      ...listWaitFacts(input, awaited.length > 0 && !activity ? [summarizeBlockers(awaited)] : []),
+      getDownFact(input),
+      getLiveRiskFact(input),
+      { label: 'what to do', mood: 'plain', items: listDistinctRemedies(awaited), keep: 1 },
+      {
+        label: 'then',
+        mood: 'plain',
+        items: isAsked ? [`you confirm ${turn.node.name}; nothing happens to it before`] : [],
+      },
+      getSoFarFact(input),
+    ],
+  };
+}

@@ -1,0 +1,89 @@
+import { formatKey, keyLabel } from '../../domain/base/custom-keys.ts';
+import type { KeyChoice } from '../../domain/base/frame.ts';
+import { getKubeUpgrade, isRunComplete } from '../../domain/run/machine/transitions.ts';
+import type { RunPageData } from '../../domain/run/page/types.ts';
+import { describeNextUpgradeStep } from '../../domain/run/report/report.ts';
+import type { OfferedChoice } from '../../domain/run/types.ts';
+import type { RunProgress } from '../../state/run/run-view.ts';
+import type { Screen } from '../core/screen.ts';
+import { formerRollbackBindingName, getChoiceBindingName, getRunProgress } from '../pages/run-view.ts';
+import { findDismissBlocker, findGoBackBlocker, findRunControlBlocker, findRunUncordonBlocker } from './commands.ts';
+
+/** If the user's own keys have taken an action's key, the palette still finds the action. */
+export function getActionKey({ bindings }: Screen, ...names: readonly string[]): string {
+  const [key] = names.flatMap(
+    (name) => bindings.find((one) => one.name === name && one.focus.includes('run'))?.keys ?? [],
+  );
+  return key === undefined ? keyLabel('palette', ':') : formatKey(key);
+}
+
+export const getChoiceKey = (screen: Screen, choice: OfferedChoice): string =>
+  getActionKey(
+    screen,
+    choice === 'continue' ? 'pause' : getChoiceBindingName(choice),
+    ...(choice === 'rollback' ? [formerRollbackBindingName] : []),
+  );
+
+/** Whether the files of the config folder may still name the versions from before the run. */
+export function isFolderOutdated(screen: Screen): boolean {
+  const state = getRunProgress(screen.upgrade.run.getState())?.state;
+  const { folder } = screen.sources.drift.getState();
+  if (!state || !isRunComplete(state) || folder.kind !== 'read') return false;
+  return state.plan.step !== null || getKubeUpgrade(state.plan.task) !== null;
+}
+
+function listNextSteps(screen: Screen, { state, report, ended }: RunProgress): readonly KeyChoice[] {
+  const isComplete = isRunComplete(state);
+  const isKubernetes = getKubeUpgrade(state.plan.task) !== null;
+  const isUnfinished =
+    !isComplete && (state.plan.task.kind === 'upgrade' || isKubernetes) && !ended?.wayBack?.isLikelyCause;
+  const canPlan = findDismissBlocker(screen) === null;
+  const chores = [
+    [
+      findRunUncordonBlocker(screen) === null,
+      keyLabel('uncordon', 'U'),
+      'uncordon the nodes',
+      'a run has left them cordoned',
+    ],
+    [
+      canPlan && isKubernetes && isComplete,
+      keyLabel('manifests', 'm'),
+      'update the manifests',
+      'kube-proxy, CoreDNS and the network',
+    ],
+    [isFolderOutdated(screen), keyLabel('compare', 'c'), 'update your files', 'they may still name the old versions'],
+  ] as const;
+  const others = [
+    [
+      report !== null,
+      formatKey('enter'),
+      'read the report',
+      state.snapshot ? 'with the path of the etcd snapshot' : '',
+    ],
+    [
+      canPlan && isComplete && describeNextUpgradeStep(state) !== null,
+      keyLabel('new-plan', 'n'),
+      'plan the next upgrade',
+      'the path has another step',
+    ],
+    [canPlan && isUnfinished, keyLabel('new-plan', 'n'), 'plan the rest', 'for the nodes that are not upgraded'],
+    [
+      findGoBackBlocker(screen) === null,
+      keyLabel('go-back', 'D'),
+      `go back to ${state.plan.step?.from}`,
+      'shows a plan first',
+    ],
+  ] as const;
+  const first = chores.findIndex(([isOffered]) => isOffered);
+  return [...chores, ...others].flatMap(([isOffered, key, goal, cost], at) =>
+    isOffered ? { key, goal, cost, isRecommended: at === first } : [],
+  );
+}
+
+/** The page's choices with their keys, or what follows a run that has ended. */
+export function listKeyChoices(screen: Screen, run: RunProgress, { choices }: RunPageData): readonly KeyChoice[] {
+  if (run.state.phase === 'ended') return listNextSteps(screen, run);
+  return findRunControlBlocker(screen) === null
+    ? choices.map((one) => ({ ...one, key: getChoiceKey(screen, one.choice) }))
+    : [];
+}
