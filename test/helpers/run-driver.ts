@@ -54,7 +54,7 @@ export function drive(lab: RunPractice, terminal: Terminal): RunDriver {
     const isRefused = (shown: Terminal): boolean => inputRow(shown).startsWith(' R: ');
     await sees((shown) => inputRow(shown).includes(label));
     terminal.write('R');
-    await sees((shown) => isRefused(shown) || / · started \d/.test(shown.text()));
+    await sees((shown) => isRefused(shown) || /NODE +STATE( +TALOS)?( +ADDRESS +TOOK)? *$/m.test(shown.text()));
     if (isRefused(terminal)) await start(label);
   }
 

@@ -1,9 +1,10 @@
+import { filterSlowEvictions } from '../../domain/run/choices/choice-text.ts';
 import { runUserChoices } from '../../domain/run/choices/choice-words.ts';
 import { runChoices } from '../../domain/run/choices/choices.ts';
 import { isStopped } from '../../domain/run/machine/transitions.ts';
 import { listPageSteps } from '../../domain/run/page/steps.ts';
 import type { RunUserChoice } from '../../domain/run/types.ts';
-import { toRunFacts } from '../../state/run/run-summary.ts';
+import { getOwnStep, toRunFacts } from '../../state/run/run-summary.ts';
 import { showPodLogs } from '../apps/apps-page.ts';
 import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
 import { getPageViewState, openPage, toggleFullDetails } from '../pages/commands.ts';
@@ -44,7 +45,8 @@ function isOutOfSight(screen: Screen, choice: RunUserChoice): boolean {
   const run = getRunProgress(screen.upgrade.run.getState());
   if (!run || isStopped(run.state)) return choice !== 'abort';
   const isGivingUp = choice === 'end talosctl' || choice === 'stop waiting';
-  return isGivingUp && !listPageSteps(toRunFacts(run), screen.now()).some(({ isLate }) => isLate);
+  const isDrainSlow = filterSlowEvictions(getOwnStep(run)?.reported.evictions ?? [], screen.now()).length > 0;
+  return isGivingUp && !isDrainSlow && !listPageSteps(toRunFacts(run), screen.now()).some(({ isLate }) => isLate);
 }
 
 /** A choice that takes effect at once must be confirmed by typing, after an explanation. Others need only the key. */

@@ -42,9 +42,7 @@ function wrapItems({ items, isList, mood }: Fact, count: number, width: number):
   const more = count < items.length ? `+${items.length - count}` : '';
   const shown = items.slice(0, count);
   if (isList) return wrapText(mark + [...shown, more].filter(Boolean).join(', '), width);
-  return shown.flatMap((text, at) =>
-    wrapText(mark + text + (more && at === count - 1 ? ` (${more} more)` : ''), width),
-  );
+  return shown.flatMap((text, at) => wrapText(mark + text + (more && at === count - 1 ? ` (${more})` : ''), width));
 }
 
 function fitItems(fact: Fact, width: number, rows: number): readonly string[] {

@@ -81,7 +81,7 @@ function describeGoalAndCost(choice: OfferedChoice, state: RunState, turn: Curre
     'take over': () => ['take over the lease', 'only if the other run has ended'],
     revert: () => ['let it revert', 'the old configuration returns'],
     keep: () => ['keep the change', 'makes it permanent'],
-    reboot: () => [`finish ${name}`, reboots],
+    reboot: () => [turn.task.kind === 'upgrade' ? 'finish the upgrade' : `reboot ${name}`, reboots],
     uncordon: () => [`uncordon ${name}`, 'pods may run on it again'],
     skip: () => [
       `skip ${getRunUnit(state.plan.nodes) === 'step' ? 'this step' : name}`,

@@ -4,6 +4,7 @@ import type { Fact, FactLabel, Mood } from '../../base/frame.ts';
 import { formatDifference, listDecisiveDifferences } from '../../judge/findings.ts';
 import { getAppName } from '../../kubernetes/workload.ts';
 import { getCurrentStep } from '../machine/transitions.ts';
+import type { RunState } from '../types.ts';
 import { isUnwellAfterBoot } from '../verify/changed-nodes.ts';
 import { describeAccepted } from '../verify/comparison.ts';
 import { formatEvidence, isEvidenceNotable, listEvidenceRows } from '../verify/evidence.ts';
@@ -41,16 +42,19 @@ export const minOutageNames = 3;
 export const listDownApps = ({ live, evidence }: RunPageInput): readonly string[] | null =>
   (live ? live.apps?.down : evidence?.watched?.apps.down) ?? null;
 
+function listAnnouncedOutages(state: RunState): readonly string[] {
+  const { state: progress, before } = getCurrentStep(state)?.nodeState ?? {};
+  const forecast = progress === 'working' || progress === 'failed' ? before?.forecast : [];
+  return (forecast ?? []).flatMap(({ key, outcome }) => (outcome === 'down' ? key : []));
+}
+
 const unreadText = 'unknown (Kubernetes cannot be read)';
 
 /** What is down now. What the question has not announced comes first. */
 export function getDownFact(input: RunPageInput): Fact {
   const { state, live } = input;
   const { node, nodeState } = getCurrentStep(state) ?? {};
-  const isUnfinished = nodeState?.state === 'working' || nodeState?.state === 'failed';
-  const bound = ((isUnfinished && nodeState.before?.forecast) || []).flatMap(({ key, outcome }) =>
-    outcome === 'down' ? key : [],
-  );
+  const bound = listAnnouncedOutages(state);
   const down = listDownApps(input);
   const name = createAppNamer(live?.apps?.all ?? down ?? bound);
   const fact = { label: 'down', mood: 'warning', isList: true, keep: minOutageNames } as const;

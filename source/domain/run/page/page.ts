@@ -9,7 +9,7 @@ import { buildRunOverview, type NodeOverview, type RunOverview } from '../overvi
 import type { RunState } from '../types.ts';
 import { isMovingBack } from '../undo/undo-state.ts';
 import { listPageChoices } from './choices.ts';
-import { toWholeFact } from './facts.ts';
+import { getDownFact, getLiveRiskFact, toWholeFact } from './facts.ts';
 import { buildEndTopic, buildStopTopic } from './outcome.ts';
 import { buildChoiceTopic, buildQuestionTopic } from './question.ts';
 import { listPageSteps } from './steps.ts';
@@ -106,15 +106,14 @@ function listStandingFacts(
   row: string | null,
   now: number,
 ): readonly Fact[] {
-  const cannotContinue = state.phase === 'ended' ? '' : 'the run cannot continue, because it cannot be recorded: ';
   return [
-    toWholeFact('error', 'failure', problem ? [cannotContinue + problem] : []),
+    toWholeFact('error', 'failure', problem ? [problem] : []),
     toWholeFact('risk', 'warning', trialEndsAt ? [describeTrialCountdown(state, trialEndsAt - now)] : []),
     {
       label: 'changed',
       mood: 'plain',
       items: meanwhile.map((text, at) => (at === 0 ? `while you were away: ${text}` : text)),
-      keep: 1,
+      keep: 2,
     },
     toWholeFact('then', 'planned', row === null ? [] : [row]),
   ];
@@ -148,6 +147,10 @@ function buildTopic(
   const { state, pendingChoice } = input;
   const turn = getCurrentStep(state);
   if (state.phase === 'ended' || !turn) return buildEndTopic(input, headline?.mood ?? 'plain');
+  if (input.problem) {
+    const answer = { mood: 'failure', text: 'The run cannot continue, because it cannot be recorded.' } as const;
+    return { answer, title: 'what happened', facts: [getDownFact(input), getLiveRiskFact(input)] };
+  }
   if (pendingChoice) return buildChoiceTopic(input, pendingChoice);
   if (stop) return buildStopTopic(input, turn, stop);
   if (state.phase === 'confirming' && state.pendingConfirmation)

@@ -32,6 +32,7 @@ function listAwaitedServices(
 
 function describeStep(state: RunState, turn: CurrentStep, step: PageStep | undefined): string {
   const { name, toVersion } = turn.node;
+  if (state.step?.isRevertChosen) return `Waiting for ${name} to revert`;
   if (state.step?.isStarted === false) {
     if (state.isAwaitingJobs) return `Waiting for the Jobs on ${name}`;
     if (state.podWatch === 'running') return `Watching the moved pods before ${name} reboots`;

@@ -19,7 +19,7 @@ import { newVersion, oldVersion, rolledBack, step, upgraded, working } from '../
 const hasOwnFault = (state: RunState) => classifyStop(state, null)?.isNodeAtFault;
 const stopOf = (state: RunState, error?: string): RunStop =>
   describeStop(state, error === undefined ? null : reportedWith(error)) ?? expect.unreachable();
-const roleOf = (state: RunState) => stopOf(state).headline.role;
+const moodOf = (state: RunState) => stopOf(state).headline.mood;
 const listNames = ({ headline }: RunStop) => headline.text.match(/m1mac|intel/g) ?? [];
 
 it('describes no stop while the run goes on, or after its end', () => {
@@ -31,57 +31,57 @@ describe('what the user chose is no problem:', () => {
   it('a pause, unless the cluster is disturbed or worse', () => {
     const run = afterFirstNode();
     run.send({ type: 'paused' });
-    expect(stopOf(run.state())).toMatchObject({ headline: { role: 'fact' }, causes: [], notes: [] });
-    expect(roleOf({ ...run.state(), ...comparing(failingOn('m1mac')) })).toBe('problem');
+    expect(stopOf(run.state())).toMatchObject({ headline: { mood: 'plain' }, causes: [], notes: [] });
+    expect(moodOf({ ...run.state(), ...comparing(failingOn('m1mac')) })).toBe('failure');
     run.send({ type: 'disturbed', reasons: ['etcd has lost a member'] });
-    expect(roleOf(run.state())).toBe('problem');
+    expect(moodOf(run.state())).toBe('failure');
     expect(stopOf(run.state()).causes).toContain('etcd has lost a member');
   });
 
   it('a rollback, unless something has blocked since', () => {
     const state = failedIn('rolled back', { observation: rolledBack }, {}, { action: 'rollback' });
-    expect(stopOf(state).headline).toEqual({ role: 'success', text: expect.stringContaining(oldVersion) });
-    expect(roleOf({ ...state, reasons: byCheck('quorum') })).toBe('problem');
-    expect(roleOf(failedIn('rolled back', { observation: rolledBack }))).toBe('problem');
+    expect(stopOf(state).headline).toEqual({ mood: 'done', text: expect.stringContaining(oldVersion) });
+    expect(moodOf({ ...state, reasons: byCheck('quorum') })).toBe('failure');
+    expect(moodOf(failedIn('rolled back', { observation: rolledBack }))).toBe('failure');
   });
 
   it('a rollback, which says so if it has left the node cordoned', () => {
     const headlineIn = (condition: NodeCondition) =>
       stopOf(failedIn(condition, { observation: rolledBack }, {}, { action: 'rollback' })).headline;
-    expect(headlineIn('left cordoned')).toEqual({ role: 'success', text: expect.stringContaining('still cordoned') });
+    expect(headlineIn('left cordoned')).toEqual({ mood: 'done', text: expect.stringContaining('still cordoned') });
     expect(headlineIn('rolled back').text).not.toContain('cordoned');
   });
 
   it('a revert, once it is complete', () => {
     const more = { plan: applyPlan() };
     const chosen = { isRevertChosen: true };
-    expect(roleOf(failedIn('reverted', {}, more, chosen))).toBe('success');
-    expect(roleOf(failedIn('reverted', {}, more))).toBe('problem');
-    expect(roleOf(failedIn('reverted', { needsReboot: true }, more, chosen))).toBe('problem');
-    expect(roleOf(failedIn('does not answer', {}, more, chosen))).toBe('problem');
+    expect(moodOf(failedIn('reverted', {}, more, chosen))).toBe('done');
+    expect(moodOf(failedIn('reverted', {}, more))).toBe('failure');
+    expect(moodOf(failedIn('reverted', { needsReboot: true }, more, chosen))).toBe('failure');
+    expect(moodOf(failedIn('does not answer', {}, more, chosen))).toBe('failure');
   });
 
   it.each([
-    [null, 'success'],
-    ['a budget blocks it', 'problem'],
-  ])('moving the pods back, whose problem is %j', (problem, role) => {
+    [null, 'done'],
+    ['a budget blocks it', 'error'],
+  ])('moving the pods back, whose problem is %j', (problem, mood) => {
     const run = stopAtGate(afterFirstNode(), failingOn('m1mac'));
     run.choose('move back');
     run.send({ type: 'moved back', problem, uncordoned: [], ticket: run.state().ticket });
-    expect(roleOf(run.state())).toBe(role);
+    expect(moodOf(run.state())).toBe(mood);
     expect(listNames(stopOf(run.state()))).toEqual(['m1mac']);
-    expect(roleOf({ ...run.state(), ...comparing(failingOn('m1mac')) })).toBe('problem');
+    expect(moodOf({ ...run.state(), ...comparing(failingOn('m1mac')) })).toBe('failure');
   });
 
   it.each([
-    ['untouched', 'fact'],
-    ['perhaps installed', 'fact'],
-    ['left cordoned', 'fact'],
-    ['on its way', 'fact'],
-    ['does not answer', 'problem'],
-  ] as const)('stopping talosctl, which in the condition "%s" is a %s', (condition, role) => {
-    expect(roleOf(failedIn(condition, {}, {}, { isEndChosen: true }))).toBe(role);
-    expect(roleOf(failedIn(condition))).toBe('problem');
+    ['untouched', 'now'],
+    ['perhaps installed', 'now'],
+    ['left cordoned', 'now'],
+    ['on its way', 'now'],
+    ['does not answer', 'error'],
+  ] as const)('stopping talosctl, which in the condition "%s" is a %s', (condition, label) => {
+    expect(moodOf(failedIn(condition, {}, {}, { isEndChosen: true }))).toBe(mood);
+    expect(moodOf(failedIn(condition))).toBe('failure');
   });
 });
 
@@ -92,14 +92,14 @@ describe('a worse cluster', () => {
   it('names the node on which pods fail, the version, and the cause once in its own words', () => {
     const stop = headlineFor({});
     expect(listNames(stop)).toEqual(['m1mac']);
-    expect(stop.headline).toEqual({ role: 'problem', text: expect.stringContaining(newVersion) });
+    expect(stop.headline).toEqual({ mood: 'failure', text: expect.stringContaining(newVersion) });
     expect(stop.causes).toEqual([failingOn('m1mac').text]);
   });
 
   it('is not claimed if the new version has only not been tried', () => {
     const untried = headlineFor({ subject: { kind: 'untried' }, failsOn: undefined });
     expect(untried.headline.text).toContain(newVersion);
-    expect(untried.notes.map(({ role }) => role)).toEqual(['advice']);
+    expect(untried.notes.map(({ label }) => label)).toEqual(['what to do']);
   });
 
   it('names no version if only the image changes', () => {
@@ -153,7 +153,7 @@ it('does not call a stop before an untouched node a failure of its upgrade', () 
   const run = afterFirstNode();
   run.send({ type: 'gate failed', reason: 'the gate has failed', ticket: run.state().ticket });
   expect(stopOf(run.state())).toMatchObject({
-    headline: { role: 'problem', text: expect.stringContaining('before intel') },
+    headline: { mood: 'failure', text: expect.stringContaining('before intel') },
     causes: ['the gate has failed'],
     notes: [],
   });
@@ -170,12 +170,12 @@ describe('a failed step', () => {
   it('has what interrupted it as its cause, and the state of the node as a note', () => {
     const state = failedIn('not well', { reasons: ['quorum', ...own.reasons] }, { reasons: byCheck('quorum') });
     expect(stopOf(state).causes).toEqual(['quorum', 'kubelet is down']);
-    expect(stopOf(state).notes).toEqual([{ role: 'fact', text: 'm1mac is degraded.' }]);
+    expect(stopOf(state).notes).toEqual([{ label: 'now', text: 'm1mac is degraded.' }]);
   });
 
   it('keeps the explanation of the node’s state if something has interrupted it', () => {
     const state = failedIn('installed, not rebooted', {}, { reasons: byCheck('quorum') });
-    expect(stopOf(state).notes).toContainEqual({ role: 'fact', text: describeStepCondition(state, 0).explanation });
+    expect(stopOf(state).notes).toContainEqual({ label: 'now', text: describeStepCondition(state, 0).explanation });
   });
 
   it('has every reason of the node among its causes', () => {
@@ -203,12 +203,12 @@ describe('a failed step', () => {
   });
 
   it('is a success if the node has reached its target late', () => {
-    expect(roleOf(failedIn('upgraded'))).toBe('success');
+    expect(moodOf(failedIn('upgraded'))).toBe('done');
   });
 
   it('is a problem if the rollback of a verified node is blocked', () => {
     const state = failedIn('upgraded', {}, { step: null, action: 'rollback', reasons: byCheck('quorum') });
-    expect(stopOf(state)).toMatchObject({ headline: { role: 'problem' }, causes: ['quorum'] });
+    expect(stopOf(state)).toMatchObject({ headline: { mood: 'failure' }, causes: ['quorum'] });
   });
 
   it('has a different headline in each condition', () => {
@@ -289,7 +289,7 @@ it('advises on talosctl’s error only if that is the cause', () => {
     overviewOf(state, { reported: reportedWith('no space left', 'free some') }).stop?.notes.filter(
       ({ text }) => text === 'free some',
     );
-  expect(listAdvice(failedIn('untouched'))).toEqual([{ role: 'advice', text: 'free some' }]);
+  expect(listAdvice(failedIn('untouched'))).toEqual([{ label: 'what to do', text: 'free some' }]);
   expect(listAdvice(failedIn('does not answer', { reasons: ['not responding'] }))).toEqual([]);
 });
 
@@ -314,11 +314,11 @@ it.each([
 });
 
 it.each([
-  ['has not rebooted', null, 'warning'],
-  ['has rebooted', upgraded, 'fact'],
-])('says whether a talosctl that still runs is a danger to a node that %s', (_, observation, role) => {
+  ['has not rebooted', null, 'risk'],
+  ['has rebooted', upgraded, 'now'],
+])('says whether a talosctl that still runs is a danger to a node that %s', (_, observation, label) => {
   const { notes } = stopOf(failedIn('not well', { observation }, {}, { end: null }));
-  expect(notes.filter(({ text }) => text.startsWith('talosctl')).map((one) => one.role)).toEqual([role]);
+  expect(notes.filter(({ text }) => text.startsWith('talosctl')).map((one) => one.label)).toEqual([label]);
 });
 
 it('doubts an upgraded node while its pods are not ready, and then gives no time left', () => {

@@ -33,7 +33,7 @@ function holdStop({ phase }: RunState, { stop, offers }: RunOverview): void {
   if (!stop) return;
   const choices = offers.map(({ choice }) => choice);
   hold(offers.filter(({ isInSight }) => isInSight).length <= 3, 'at most three choices are in sight');
-  const hasAdvice = [...stop.notes, ...stop.outlook].some(({ role }) => role === 'advice');
+  const hasAdvice = [...stop.notes, ...stop.outlook].some(({ label }) => label === 'what to do');
   hold(
     recommended.length === 1 || hasAdvice || stop.brief === 'paused',
     'a remedy is named, or advice is given',
@@ -41,7 +41,7 @@ function holdStop({ phase }: RunState, { stop, offers }: RunOverview): void {
   );
   for (const { choice, isInSight } of recommended)
     hold(isInSight && !neverRecommended.includes(choice), 'the recommendation is a remedy in sight', choice);
-  if (stop.headline.role === 'problem')
+  if (stop.headline.mood === 'failure')
     hold(stop.causes.length + stop.notes.length + stop.outlook.length > 0, 'a problem is explained', stop);
 }
 

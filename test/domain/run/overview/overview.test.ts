@@ -275,7 +275,7 @@ describe('the headline of an ended run', () => {
     const complete = afterFirstNode(workersPlan(1)).state();
     const aborted = working((run) => run.choose('abort')).state();
     const states = [complete, { ...complete, finalProblems: ['etcd is unhealthy'] }, aborted];
-    expect(states.map((state) => overviewOf(state).headline?.role)).toEqual(['success', 'problem', 'fact']);
+    expect(states.map((state) => overviewOf(state).headline?.mood)).toEqual(['done', 'failure', 'plain']);
   });
 
   it('leaves out what the run has left behind, but keeps other reasons', () => {

@@ -13,7 +13,7 @@ function textOf(state: RunState) {
 }
 const stopOf = (state: RunState, found = {}) => textOf(diagnosed(state, found));
 const adviceOf = (state: RunState, found = {}) =>
-  stopOf(state, found).notes.flatMap(({ role, text }) => (role === 'advice' ? text : []));
+  stopOf(state, found).notes.flatMap(({ label, text }) => (label === 'what to do' ? text : []));
 const isWatching = (state: RunState, found = {}) =>
   stopOf(state, found).notes.some(({ text }) => text.includes('keeps watching'));
 
@@ -30,7 +30,7 @@ describe('the text of a diagnosed stop', () => {
   it("has the doctor's cause as its headline, and the error before what follows from it", () => {
     const stop = stopOf(failedIn('not well', {}, comparing(failingOn('m1mac'))), { cause: causeOn('m1mac'), crash });
     expect(stop).toMatchObject({
-      headline: { role: 'problem', text: 'Stopped: m1mac: kubelet failed.' },
+      headline: { mood: 'failure', text: 'Stopped: m1mac: kubelet failed.' },
       brief: 'stopped: m1mac: kubelet failed',
       nodes: ['m1mac'],
       causes: ['last event: exit code 1', 'apps/web on m1mac: OOMKilled'],
@@ -52,7 +52,7 @@ describe('the text of a diagnosed stop', () => {
   ])('keeps the headline of %s, and adds the cause below', (_, state, headline) => {
     const stop = stopOf(state, { cause: causeOn('ryzen') });
     expect(stop.headline.text).toMatch(headline);
-    expect(stop.notes[0]).toEqual({ role: 'problem', text: 'ryzen: kubelet failed: last event: exit code 1' });
+    expect(stop.notes[0]).toEqual({ label: 'error', text: 'ryzen: kubelet failed: last event: exit code 1' });
   });
 
   it('has the cause as its headline if that has interrupted the step', () => {
@@ -61,26 +61,26 @@ describe('the text of a diagnosed stop', () => {
   });
 
   it('quotes the log of a pod that has crashed, until the run can go on', () => {
-    const quote = { role: 'problem', text: 'the log of apps/web-1 ends with: cannot open a socket' };
+    const quote = { label: 'error', text: 'the log of apps/web-1 ends with: cannot open a socket' };
     expect(stopOf(failedIn('not well'), { crash }).notes[0]).toEqual(quote);
     expect(stopOf(disturbed(), { crash }).notes).not.toContainEqual(quote);
   });
 
   it('says that the run can go on only after the calm time, and keeps what had stopped it', () => {
-    const why = { role: 'fact', text: 'Why it stopped: ryzen stopped responding' };
+    const why = { label: 'now', text: 'Why it stopped: ryzen stopped responding' };
     expect(stopOf(disturbed())).toEqual({
-      headline: { role: 'success', text: 'The run can go on: its checks pass again.' },
+      headline: { mood: 'done', text: 'The run can go on: its checks pass again.' },
       ...{ brief: 'the run can go on', nodes: [], causes: [], notes: [why] },
     });
     expect(stopOf(disturbed(), { status: 'passing' })).toMatchObject({
-      headline: { role: 'fact', text: 'Stopped, but the checks pass again.' },
-      notes: [why, { role: 'advice', text: 'Wait a minute or two, to see whether the checks keep passing.' }],
+      headline: { mood: 'plain', text: 'Stopped, but the checks pass again.' },
+      notes: [why, { label: 'what to do', text: 'Wait a minute or two, to see whether the checks keep passing.' }],
     });
-    expect(stopOf(untouched).headline.role).toBe('problem');
+    expect(stopOf(untouched).headline.mood).toBe('failure');
   });
 
   it('says that it is looking for the cause, except in a pause of the user', () => {
-    expect(textOf(disturbed()).notes).toEqual([{ role: 'fact', text: 'Looking for the cause…' }]);
+    expect(textOf(disturbed()).notes).toEqual([{ label: 'now', text: 'Looking for the cause…' }]);
     const run = afterFirstNode();
     run.send({ type: 'paused' });
     expect(textOf(run.state()).notes).toEqual([]);
@@ -163,8 +163,8 @@ describe('a repair that its checks refuse', () => {
   it('is explained beside the cause of the stop, and only once', () => {
     const stop = refused('rollback', 'no quorum', 'no image', 'no key');
     expect(stop.notes.slice(0, 2)).toEqual([
-      { role: 'warning', text: 'The rollback cannot start: no quorum' },
-      { role: 'warning', text: 'The rollback cannot start: no image' },
+      { label: 'error', text: 'The rollback cannot start: no quorum' },
+      { label: 'error', text: 'The rollback cannot start: no image' },
     ]);
     expect(stop.causes).toEqual(['apps/web on m1mac: OOMKilled', 'no key']);
   });

@@ -94,7 +94,7 @@ it('takes all suspects back with one choice, without waiting for pods in between
   expect(getPosition(run)).toEqual(['checking', 0, 'rollback']);
   rollBack(run, toObservation('steady'));
   expect(describeStop(run.state())).toEqual({
-    role: 'success',
+    mood: 'done',
     text: `Rolled back to ${oldVersion}: all 16 applications work again after 4 min, so ${newVersion} is the likely cause.`,
     advice: 'abort',
     marks: ['rolled back', 'rolled back', 'waiting'],
@@ -154,7 +154,7 @@ it('goes on with the other upgraded nodes while something fails, and then doubts
   expect(getPosition(run)).toEqual(['checking', 0, 'rollback']);
   rollBack(run, toObservation('broken', [client]));
   expect(describeStop(run.state())).toMatchObject({
-    role: 'problem',
+    mood: 'failure',
     text: `Rolled back to ${oldVersion}: apps/web still fails, so ${newVersion} may not be the cause.`,
   });
 });
@@ -165,7 +165,7 @@ it('does not blame the version if things recover only after the verdict', () => 
   rollBack(run, toObservation('broken', [client]));
   run.see(toObservation('steady'));
   expect(describeStop(run.state())).toMatchObject({
-    role: 'success',
+    mood: 'done',
     text: `Rolled back to ${oldVersion}: all 16 applications work again, but the rollback alone did not help, so ${newVersion} may not be the cause.`,
   });
 });
@@ -459,14 +459,14 @@ it('plans the downgrade without the order, the exclusions and the overrides of t
 });
 
 it.each([
-  [[], 'success', `all 16 applications work again after 2 min, so ${newVersion} is the likely cause`],
-  [['apps/web'], 'problem', `apps/web still fails, and w0 still runs ${newVersion}`],
-])('says after a move that %j fail', (failing, role, text) => {
+  [[], 'done', `all 16 applications work again after 2 min, so ${newVersion} is the likely cause`],
+  [['apps/web'], 'failure', `apps/web still fails, and w0 still runs ${newVersion}`],
+])('says after a move that %j fail', (failing, mood, text) => {
   const run = stopAtGate(afterFirstNode(workersPlan(2)), failingOn('w0'));
   run.choose('move back');
   const recovery = { total: 16, failing, tookMs: 120_000 };
   run.send({ type: 'moved back', problem: null, uncordoned: [], recovery, ticket: run.state().ticket });
-  expect(describeStop(run.state())).toMatchObject({ role, text: `The pods have left w0: ${text}.` });
+  expect(describeStop(run.state())).toMatchObject({ mood, text: `The pods have left w0: ${text}.` });
 });
 
 it.each([

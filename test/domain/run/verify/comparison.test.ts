@@ -215,7 +215,7 @@ describe('a note', () => {
   it('is a fact in the next question, and nothing to accept', () => {
     const run = upgrade([{}], { comparison, phase: 'paused' });
     const texts = ['Note: intel: a', 'Note: intel: b', 'Note: intel: c', 'and 2 more'];
-    expect(describeStepQuestion(run)).toEqual(texts.map((text) => ({ role: 'fact', text })));
+    expect(describeStepQuestion(run)).toEqual(texts.map((text) => ({ label: 'effect', text })));
     expect(canAcceptDifferences(run)).toBe(false);
   });
 
