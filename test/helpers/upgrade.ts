@@ -11,7 +11,7 @@ import type {
   UpgradePlan,
 } from '../../source/domain/preflight/plan.ts';
 import { createEmptySurvey, type Finding, type PlanSurvey } from '../../source/domain/preflight/survey.ts';
-import { describeRunDuration } from '../../source/domain/run/overview/estimate.ts';
+import { describeRunDuration, estimateRunDuration } from '../../source/domain/run/overview/estimate.ts';
 import type { RunSource, UpgradeSource } from '../../source/ui/core/screen.ts';
 import { image, keptImage, makeChoices } from './plans.ts';
 import { releases } from './releases.ts';
@@ -191,6 +191,8 @@ export function fakeUpgrade(
       }));
     },
     plan: (chosen) => plan(chosen, survey.getState()),
+    estimateDuration: (one) =>
+      estimateRunDuration(one, survey.getState(), { steadyTime: 30, podWatchTime: 120, soak: 0 }),
     describeDuration: (one) =>
       describeRunDuration(one, survey.getState(), { steadyTime: 30, podWatchTime: 120, soak: 0 }),
     shown: ({ program, command, endpoint, node }) => [program, '-e', endpoint, '-n', node, ...command].join(' '),

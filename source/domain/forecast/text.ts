@@ -30,7 +30,7 @@ export interface InterruptionGroup {
 const getBareName = (key: string): string => parseWorkloadKey(key).name;
 
 /** Returns the names that users see for a workload. A name that occurs twice in `all` gets its namespace. */
-function createNamer(all: readonly Interruption[]): (one: Interruption) => readonly string[] {
+export function createNamer(all: readonly Interruption[]): (one: Interruption) => readonly string[] {
   const byName = Map.groupBy(new Set(all.flatMap(({ key, clients = [] }) => [key, ...clients])), getBareName);
   return ({ key, services = [] }) => {
     const isAmbiguous = byName.get(getBareName(key))?.length !== 1;

@@ -1,5 +1,5 @@
 import { hasQuotedField } from '../../domain/preflight/older-talos.ts';
-import { describeRunDuration } from '../../domain/run/overview/estimate.ts';
+import { describeRunDuration, estimateRunDuration } from '../../domain/run/overview/estimate.ts';
 import { buildUpgradePlan } from '../../domain/upgrade/make-plan.ts';
 import { buildPlanInput } from '../../state/preflight/plan-input.ts';
 import type { PowerSource } from '../../ui/core/data-sources.ts';
@@ -80,6 +80,7 @@ export function openUpgradeServices(
       withLocating(
         buildUpgradePlan(buildPlanInput(store.getState(), surveyStore.getState(), choices, releases, Date.now())),
       ),
+    estimateDuration: (plan) => estimateRunDuration(plan, surveyStore.getState(), configured),
     describeDuration: (plan) => describeRunDuration(plan, surveyStore.getState(), configured),
     shown: (command) => formatPlannedCommand(command, transport.identity),
   };

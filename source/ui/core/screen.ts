@@ -95,6 +95,8 @@ export interface UpgradeSource {
   plan(choices: UpgradeChoices): UpgradePlan;
   /** Says how long the run of this plan should take. Null if it upgrades no node. */
   describeDuration(plan: UpgradePlan): string | null;
+  /** Only the time, e.g. "7 to 16 min". */
+  estimateDuration(plan: UpgradePlan): string | null;
   /** Returns the exact command line as a user would type it. */
   shown(command: PlannedCommand): string;
   readonly run: RunSource;

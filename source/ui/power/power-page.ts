@@ -3,6 +3,7 @@ import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { forecastInterruptions } from '../../domain/forecast/interruptions.ts';
 import type { PowerNodePlan, PowerPlan } from '../../domain/power/types.ts';
 import { listOverriddenFindings } from '../../views/check-text.ts';
+import { listNodeCosts, listOutageNames } from '../../views/plan-costs.ts';
 import { clusterTitle, type Screen } from '../core/screen.ts';
 import { choiceDetailLines } from '../pages/choice-rows.ts';
 import { combineFieldsByKind, getPageViewState } from '../pages/commands.ts';
@@ -18,6 +19,7 @@ import {
 import { checkSentenceLines, foldedRowText } from '../text/check-lines.ts';
 import { dimFlagsAndHashes, fullCommandLines } from '../text/command-lines.ts';
 import { splitForecastLines } from '../text/forecast-lines.ts';
+import { factLines } from '../text/frame-lines.ts';
 import { joinParagraphs, type Line, labelledLines, span, statusGlyphs, wrapHanging } from '../text/lines.ts';
 import { findFolderUpgradeTarget, findPowerStartBlocker, handlePowerPageClose, submitPowerOption } from './commands.ts';
 import { getPowerPageData, type PowerPageData } from './plan.ts';
@@ -135,6 +137,14 @@ const nothingToApplyLines = ({ checks }: PowerPlan, columns: number): readonly L
     ...(remedy === null ? [] : wrapHanging('   → ', remedy, columns)),
   ]);
 
+const maxOutageRows = 4;
+
+/** The details name the outages of only one node. */
+function outageLines({ nodes }: PowerPlan, columns: number): readonly Line[] {
+  const items = listOutageNames(listNodeCosts(nodes).flatMap(({ down }) => down ?? []));
+  return factLines([{ label: 'down', mood: 'warning', items, isList: true }], columns, maxOutageRows);
+}
+
 function headerLines(screen: Screen, data: PowerPageData, columns: number): readonly Line[] {
   const { task, addresses } = data.request;
   const [only] = addresses.length === 1 ? addresses : [];
@@ -145,7 +155,9 @@ function headerLines(screen: Screen, data: PowerPageData, columns: number): read
   return [
     [span(` ${heading} · `, 'bold'), ...verdictLine(data)],
     ...(next === null ? [] : [[span(` ${next}`)]]),
-    ...(data.plan.verdict === 'nothing to do' ? nothingToApplyLines(data.plan, columns) : []),
+    ...(data.plan.verdict === 'nothing to do'
+      ? nothingToApplyLines(data.plan, columns)
+      : outageLines(data.plan, columns)),
   ];
 }
 

@@ -6,6 +6,8 @@ import type { PageProps, Screen } from '../core/screen.ts';
 import { useCluster, useSurvey, useView } from '../core/stores.tsx';
 import { RunPage } from '../run/run-page.tsx';
 import { useNow, useRun } from '../run/use-run.ts';
+import { hasPlanFrame, layoutCurrentPlan } from '../upgrade/current-plan.ts';
+import { PlanFrame } from '../upgrade/plan-frame.tsx';
 import { buildPageContent, getFieldFooter } from './content.ts';
 import { pageDefinitionsByName } from './registry.ts';
 
@@ -37,15 +39,19 @@ export function Page({ name, field, screen, columns, rows }: PageViewProps): Rea
   // These JSX pages are rendered here, not from the registry, because scripts load the registry without a JSX compiler.
   if (name === 'run' || name === 'report')
     return <RunPage field={ownField} screen={screen} columns={columns} rows={rows} />;
+  const plan = hasPlanFrame(name) ? layoutCurrentPlan(screen, columns, rows) : null;
   return (
-    <ListPage
-      content={buildPageContent(screen, name, columns)}
-      first={pageDefinitionsByName[name].first?.(screen, columns) ?? null}
-      last={pageDefinitionsByName[name].last?.(screen, columns) ?? []}
-      field={ownField}
-      scrolled={top}
-      columns={columns}
-      rows={rows}
-    />
+    <>
+      {plan && <PlanFrame layout={plan} columns={columns} />}
+      <ListPage
+        content={buildPageContent(screen, name, columns)}
+        first={pageDefinitionsByName[name].first?.(screen, columns) ?? null}
+        last={pageDefinitionsByName[name].last?.(screen, columns) ?? []}
+        field={ownField}
+        scrolled={top}
+        columns={columns}
+        rows={rows - (plan?.height ?? 0)}
+      />
+    </>
   );
 }

@@ -2,7 +2,6 @@ import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { describeStartFirst } from '../../domain/drain/moves.ts';
 import type { UpgradePlan } from '../../domain/preflight/plan.ts';
 import { talosTuiProgramName } from '../../domain/preflight/planned-commands.ts';
-import { getPreparation } from '../../domain/preflight/preparation.ts';
 import { describePlannedSteps, formatStepsAsScript } from '../../domain/run/machine/dialogue.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
 import { listOverriddenFindings } from '../../views/check-text.ts';
@@ -12,7 +11,7 @@ import { longVerdictLabel } from '../pages/plan-lines.ts';
 import { findRunStartBlocker } from '../pages/upgrade-view.ts';
 import { findPowerStartBlocker } from '../power/commands.ts';
 import { plannedStepLines } from '../text/command-lines.ts';
-import { type Tone, wrapHanging } from '../text/lines.ts';
+import { joinParagraphs, type Tone, wrapHanging } from '../text/lines.ts';
 import { describeKubernetesSteps, kubernetesScriptLines } from './kubernetes/plan-pages.ts';
 import { getKubernetesPlan, getWizardPlan } from './kubernetes/planned-upgrade.ts';
 import { upgradeTargetText } from './target-page.ts';
@@ -21,8 +20,8 @@ import { upgradeTargetText } from './target-page.ts';
 const isKubernetesFirst = ({ steps }: UpgradePlan): boolean =>
   steps.some(({ commands }) => commands.some(({ program }) => program === talosTuiProgramName));
 
-/** Explains what the start key does, or why a run cannot start. */
-function startKeyHint(screen: Screen): { readonly text: string; readonly tone: Tone } {
+/** Returns null if the start key simply starts the run. */
+function startKeyHint(screen: Screen): { readonly text: string; readonly tone: Tone } | null {
   const start = keyLabel('start-run', 'R');
   const copy = keyLabel('copy', 'y');
   const write = keyLabel('write', 'w');
@@ -43,11 +42,7 @@ function startKeyHint(screen: Screen): { readonly text: string; readonly tone: T
       tone: 'dim',
     };
   }
-  const preparation = isKubernetes ? null : getPreparation(screen.plan().nodes);
-  const order = isKubernetes
-    ? 'etcd snapshot first; then you confirm each component and each kubelet'
-    : `${preparation ? `etcd ${preparation} first; then ` : ''}you confirm each node`;
-  return { text: `${start} starts the run: ${order}.`, tone: 'accent' };
+  return null;
 }
 
 export function commandsPageContent(screen: Screen, columns: number): PageContent {
@@ -56,19 +51,17 @@ export function commandsPageContent(screen: Screen, columns: number): PageConten
     ? describeKubernetesSteps(screen, kubernetes)
     : describePlannedSteps(screen.plan(), screen.upgrade.shown);
   const canStart = !kubernetes && findRunStartBlocker(screen) === null;
-  const duration = canStart ? screen.upgrade.describeDuration(screen.plan()) : null;
-  const estimate = duration === null ? [] : [{ text: duration, tone: 'plain' } as const];
-  const drains = canStart
-    ? describeStartFirst(screen.plan().nodes).map((text) => ({ text, tone: 'dim' }) as const)
-    : [];
+  const drains = canStart ? describeStartFirst(screen.plan().nodes) : [];
+  const hint = startKeyHint(screen);
   return {
-    head: [longVerdictLabel(getWizardPlan(screen)), startKeyHint(screen), ...estimate, ...drains].flatMap(
-      ({ text, tone }) => wrapHanging(' ', text, columns, tone),
-    ),
+    head: hint ? wrapHanging(' ', hint.text, columns, hint.tone) : [],
     rows: [],
     keys: [],
     title: steps.length === 0 ? 'no commands' : 'the commands, in order',
-    details: plannedStepLines(steps, columns),
+    details: joinParagraphs([
+      plannedStepLines(steps, columns),
+      drains.flatMap((text) => wrapHanging(' ', text, columns, 'dim')),
+    ]),
   };
 }
 

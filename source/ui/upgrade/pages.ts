@@ -1,8 +1,11 @@
 import type { Screen } from '../core/screen.ts';
+import { layoutListPage } from '../format/layout.ts';
 import { combineFieldsByKind } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
+import { type Line, type Span, span } from '../text/lines.ts';
 import { cleanUpWizard } from './commands.ts';
 import { commandsPageContent } from './commands-page.ts';
+import { layoutCurrentPlan } from './current-plan.ts';
 import { pullConfirmField, saveCommandsField, upgradeTargetField } from './fields.ts';
 import { kubernetesVersionField } from './kubernetes/commands.ts';
 import { nodesPageContent } from './nodes-page.ts';
@@ -32,16 +35,36 @@ const withHeaderGap =
     return { ...content, gapAfter: content.head.length };
   };
 
-const stepPageDefaults = { first: wizardStepsLine, onClose: cleanUpWizard };
+/** The steps become the rule between the plan and the pane below it. */
+function stepsRuleLine(screen: Screen, columns: number): Line {
+  const toRule = (one: Span): Span =>
+    one.text.length > 2 && one.text.trim() === '' ? span(` ${'─'.repeat(one.text.length - 2)} `, 'dim') : one;
+  return [span('─', 'dim'), ...wizardStepsLine(screen, columns - 1).map(toRule)];
+}
+
+function definePlanPane(buildContent: PageDefinition['content']): PageDefinition {
+  const content = withHeaderGap(buildContent);
+  return {
+    first: stepsRuleLine,
+    onClose: cleanUpWizard,
+    content,
+    detailRows(screen, columns, rows) {
+      const pane = { ...content(screen, columns), cursor: 0 };
+      const heights = layoutListPage(pane, rows - layoutCurrentPlan(screen, columns, rows).height - 1);
+      return pane.rows.length === 0 ? heights.details : heights.rows;
+    },
+  };
+}
 
 export const wizardPageDefinitions = {
   target: {
-    ...stepPageDefaults,
+    first: wizardStepsLine,
+    onClose: cleanUpWizard,
     content: withHeaderGap(targetPageContent),
     field: combineFieldsByKind({ kubernetes: kubernetesVersionField }, upgradeTargetField),
   },
-  plan: { ...stepPageDefaults, content: withHeaderGap(nodesPageContent) },
-  preflight: { ...stepPageDefaults, content: withHeaderGap(preflightContent), field: preflightOverrides.field },
-  commands: { ...stepPageDefaults, content: withHeaderGap(commandsPageContent), field: saveCommandsField },
+  plan: definePlanPane(nodesPageContent),
+  preflight: { ...definePlanPane(preflightContent), field: preflightOverrides.field },
+  commands: { ...definePlanPane(commandsPageContent), field: saveCommandsField },
   pull: { first: wizardStepsLine, content: pullPromptContent, field: pullConfirmField },
 } satisfies Record<string, PageDefinition>;

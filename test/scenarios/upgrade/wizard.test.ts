@@ -18,7 +18,7 @@ function nodeRows(terminal: Terminal): readonly string[] {
 }
 
 const footer = (terminal: Terminal): string => terminal.screen().at(-1) ?? '';
-const verdict = (terminal: Terminal): string => terminal.screen()[1]?.split(/ {3,}/).at(-1) ?? '';
+const verdict = (terminal: Terminal): string => /▸\d .*─ (.*\S)/.exec(terminal.text())?.[1] ?? '';
 
 async function when(terminal: Terminal, read: (terminal: Terminal) => unknown, value: unknown): Promise<void> {
   await terminal.waitFor(() => JSON.stringify(read(terminal)) === JSON.stringify(value));

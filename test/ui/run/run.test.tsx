@@ -255,7 +255,7 @@ describe('the confirmation prompt', () => {
 describe('the run', () => {
   it('starts with R on the commands page, and opens the run page', async () => {
     const { app, run } = await open({ kind: 'none' }, '4');
-    expect(app.lastFrame()).toContain('R starts the run');
+    expect(app.lastFrame()).toContain('you confirm each node');
     await app.press('\r');
     expect(inputRow(app)).toContain('press R to start the run');
     await app.press('R');

@@ -53,7 +53,7 @@ async function open(
 }
 
 const footer = ({ lastFrame }: AppFrame): string => lastFrame().split('\n').at(-1) ?? '';
-const stepsLine = ({ lastFrame }: AppFrame): string => lastFrame().split('\n')[1] ?? '';
+const stepsLine = ({ lastFrame }: AppFrame): string => /^.*▸\d .*$/m.exec(lastFrame())?.[0] ?? '';
 
 /** The names in the rows of the node page, in order, with the mark of the cursor. */
 function nodeRows({ lastFrame }: AppFrame): readonly string[] {
@@ -240,7 +240,7 @@ describe('the wizard', () => {
     await app.press('4R');
     expect(footer(app)).toContain('R: no node "m2mac"; start talos-tui again with other nodes');
     expect(stepsLine(app)).toContain('blocked');
-    expect(app.lastFrame()).toContain('✖ blocked by: --nodes, --leave-out or --canary');
+    expect(app.lastFrame()).toContain('✖ Blocked: --nodes, --leave-out or --canary');
   });
 
   it('is not opened without nodes', async () => {
@@ -593,7 +593,7 @@ describe('the commands', () => {
   it('are listed in order, with what stays available while each node is down', async () => {
     const { app } = await open('4', { rows: 60, columns: 200 });
     const frame = app.lastFrame();
-    expect(frame).toContain('✔ ready: 23 passed');
+    expect(frame).toMatch(/✔ Ready to upgrade[\s\S]*checks +✔ 23 passed/);
     const order = ['Before the first node', 'etcd snapshot etcd-', '1 of 3: ryzen', '2 of 3: intel', '3 of 3: m1mac'];
     const places = order.map((text) => frame.indexOf(text));
     expect(places).toEqual(places.toSorted((a, b) => a - b));
@@ -612,7 +612,7 @@ describe('the commands', () => {
 
   it('name the blocking checks', async () => {
     const { app } = await open('4', { checks: refusals });
-    expect(app.lastFrame()).toContain('✖ blocked by: images');
+    expect(app.lastFrame()).toContain('✖ Blocked: intel: extensions would be gone.');
   });
 
   it('are copied in full, one per line', async () => {

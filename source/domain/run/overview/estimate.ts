@@ -71,8 +71,8 @@ function findPastNodeMs({ past, cluster }: PlanSurvey): number | undefined {
   return getMedian(sorted.length > 1 ? sorted.slice(0, -1) : sorted);
 }
 
-/** Says before the start how long the run should take. Null if the plan upgrades no node. */
-export function describeRunDuration({ step, nodes }: UpgradePlan, survey: PlanSurvey, waits: RunWaits): string | null {
+/** Returns e.g. "7 to 16 min". Null if the plan upgrades no node. */
+export function estimateRunDuration({ step, nodes }: UpgradePlan, survey: PlanSurvey, waits: RunWaits): string | null {
   const count = nodes.filter(({ part }) => part === 'upgrade').length;
   if (step === null || count === 0) return null;
   const isWatched = count > 1 || nodes.some(({ part, from }) => part !== 'upgrade' && from === step.to);
@@ -81,11 +81,14 @@ export function describeRunDuration({ step, nodes }: UpgradePlan, survey: PlanSu
     usualPreparationMs + count * (usualCheckMs + nodeMs) + waitSeconds * secondMs;
   const pastMs = findPastNodeMs(survey);
   const steadyMs = waits.steadyTime * secondMs;
-  const time =
-    pastMs === undefined
-      ? formatRange(getTotalMs(usualNodeMs.min + steadyMs), getTotalMs(usualNodeMs.max + steadyMs))
-      : `about ${formatEstimate(getTotalMs(pastMs))}`;
-  return `The run should take ${time}, plus the time for your answers.`;
+  return pastMs === undefined
+    ? formatRange(getTotalMs(usualNodeMs.min + steadyMs), getTotalMs(usualNodeMs.max + steadyMs))
+    : `about ${formatEstimate(getTotalMs(pastMs))}`;
+}
+
+export function describeRunDuration(plan: UpgradePlan, survey: PlanSurvey, waits: RunWaits): string | null {
+  const time = estimateRunDuration(plan, survey, waits);
+  return time && `The run should take ${time}, plus the time for your answers.`;
 }
 
 /** Adds the time since the last event to the part of its turn that the run is in. */

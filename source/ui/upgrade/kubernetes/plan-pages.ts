@@ -24,6 +24,12 @@ import { getNodeVersions } from './targets.ts';
 const getPlannedSteps = (screen: Screen, { plan }: KubernetesPlanState) =>
   orderKubernetesSteps(plan.nodes, screen.upgrade.survey.getState());
 
+/** The components that get a new image, for each node of the plan. */
+export function listPlannedComponents(screen: Screen, state: KubernetesPlanState): readonly (readonly string[])[] {
+  const steps = Map.groupBy(getPlannedSteps(screen, state), ({ node }) => node);
+  return state.plan.nodes.map((node) => (steps.get(node) ?? []).map(({ part }) => kubernetesPartLabels[part]));
+}
+
 const getPlanOptions = ({ request, capabilities, plan }: KubernetesPlanState) =>
   listPowerOptions(request.task, capabilities).filter(
     ({ key }) => key !== 'workers' || plan.nodes.some(({ role }) => role === 'worker'),
@@ -52,11 +58,11 @@ const nodeColumnLayouts: readonly ColumnLayout[] = [{ align: 'right' }, {}, { dr
 function nodeRows(screen: Screen, state: KubernetesPlanState, columns: number): readonly Line[] {
   const { nodes, checks } = state.plan;
   const names = fitNodeNames(nodes, maxNameWidth);
-  const steps = Map.groupBy(getPlannedSteps(screen, state), ({ node }) => node);
+  const components = listPlannedComponents(screen, state);
   const isReading = checks.some(({ id, status }) => id === 'configuration' && status === 'reading');
   const rows = nodes.map((node, index) => {
     const { text, tone } = summarizeNodeFindings(listNodeFindings(state.plan, node.address));
-    const parts = (steps.get(node) ?? []).map(({ part }) => kubernetesPartLabels[part]).join(', ');
+    const parts = (components[index] ?? []).join(', ');
     const rest = [
       ...(text === '' ? [] : [span(`${text}  `, tone)]),
       parts === '' && isReading ? span(`${statusGlyphs.reading} reading`, 'reading') : span(parts),
@@ -115,10 +121,6 @@ function headerLines(screen: Screen, { upgrade }: KubernetesPlanState, columns: 
       `Talos reverts an image that is not healthy within ${formatTrialDuration(imageTrialSeconds)}`,
       columns,
     ),
-    // `drain` is set only for an upgrade to a new minor version, which cannot be undone.
-    ...(upgrade.drain === undefined
-      ? []
-      : labelledLines('no way back', 'Kubernetes cannot return to an older minor', columns)),
   ];
 }
 
