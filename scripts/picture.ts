@@ -128,15 +128,15 @@ async function logs(terminal: Terminal): Promise<void> {
   await press(terminal, '', /● healthy$/m, /m1mac .* 11\/11 /);
   await press(terminal, 'Letcd all', /▸ \[ \] etcd +all control planes/);
   await press(terminal, '\t\x15kernel all', /▸ \[ \] kernel +all nodes/);
-  await press(terminal, '\t\r', /6 logs: .* · following/, / m1mac\/etcd /);
-  await press(terminal, '/took too long\r', /paused.* · \/ took too long: [\d,]+ lines ─/);
+  await press(terminal, '\t\r', /● Following/, /6 logs: /, / m1mac\/etcd /);
+  await press(terminal, '/took too long\r', /Paused/, / · \/ took too long: [\d,]+ lines ─/);
   still(terminal, 'logs.svg', 'The etcd and kernel logs of three nodes, merged, with search matches');
 }
 
 async function patterns(terminal: Terminal): Promise<void> {
   await press(terminal, '', /● healthy$/m, /m1mac .* 11\/11 /);
   await press(terminal, 'Lkubelet all', /▸ \[ \] kubelet +all nodes/);
-  await press(terminal, '\r', /following ─/);
+  await press(terminal, '\r', /● Following/);
   await press(terminal, 'f', /HEALTH/);
   await press(terminal, escapeKey, /↵ open/);
   await press(terminal, 'gj', /▸ intel/);

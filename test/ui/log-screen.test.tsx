@@ -60,7 +60,8 @@ async function openThree(size: Size): Promise<AppFrame> {
 }
 
 const log = ({ screen }: AppFrame) => screen.view.getState().log;
-const titleOf = ({ lastFrame }: AppFrame): string => lastFrame().split('\n')[1] ?? '';
+const answerOf = ({ lastFrame }: AppFrame): string => lastFrame().split('\n')[1] ?? '';
+const titleOf = ({ lastFrame }: AppFrame): string => lastFrame().split('\n')[2] ?? '';
 const footerOf = ({ lastFrame }: AppFrame): string => lastFrame().split('\n').at(-1)?.trim() ?? '';
 /** The numbers of the lines on the page. */
 const shownLines = ({ lastFrame }: AppFrame): readonly number[] =>
@@ -181,10 +182,10 @@ describe('pause', () => {
     expect(cursorOf(app)).toBe(50);
     const before = shownLines(app);
     app.showLines(kubelet, numbered(51, 62));
-    await app.waitFor('paused, 12 new');
+    await app.waitFor('Paused: 12 new lines.');
     expect(shownLines(app)).toEqual(before);
     await app.press('G');
-    expect(titleOf(app)).toContain('following');
+    expect(answerOf(app)).toContain('● Following.');
     expect(shownLines(app)).toEqual(range(21).map((index) => 42 + index));
   });
 
@@ -193,7 +194,7 @@ describe('pause', () => {
     await app.press('g');
     expect(cursorOf(app)).toBe(1);
     await app.press('\u0004\u0004\u0004');
-    expect(titleOf(app)).toContain('following');
+    expect(answerOf(app)).toContain('● Following.');
   });
 });
 
@@ -243,7 +244,7 @@ describe('search', () => {
     const app = await openLog(50);
     await app.press('/line 7');
     await app.press(escapeKey);
-    expect(titleOf(app)).toContain('following');
+    expect(answerOf(app)).toContain('● Following.');
     expect(log(app).search).toBe('');
     await app.press('kkkk');
     await app.press('/line 7');

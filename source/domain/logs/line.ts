@@ -1,5 +1,5 @@
 import { apiRequestLevel, type StoredLineLevel } from './chunk.ts';
-import type { LogLineHead } from './format-fields.ts';
+import { type LogLineHead, logFieldPattern } from './format-fields.ts';
 import { parseJsonHead } from './format-json.ts';
 import { parseLogfmtHead } from './format-logfmt.ts';
 import { isServedRequest, parsePlainHead } from './format-plain.ts';
@@ -33,8 +33,25 @@ export function parseLogLine(text: string, near: number): LogLine {
   return { time: cri === null ? head.time : cri.time, level: head.level, message, rest };
 }
 
-export const joinShownText = ({ message, rest }: LogLine): string =>
-  message === '' || rest === '' ? message + rest : `${message}  ${rest}`;
+const sourceFilePattern = /^([\w./@-]{1,200}\.go:\d+): (?=\S)/;
+const causeKeyPattern = /^err(?:or)?$/;
+
+/** What happened comes first: a leading source file joins the fields, and the cause of a problem joins the message. */
+export function splitShownText({ message, rest, level }: LogLine): readonly [main: string, rest: string] {
+  const [prefix = '', file = ''] = sourceFilePattern.exec(message) ?? [];
+  const main = message.slice(prefix.length);
+  const fields = file === '' ? rest : `${rest} ${file}`.trimStart();
+  const cause = level >= 3 && [...fields.matchAll(logFieldPattern)].find(([, key = '']) => causeKeyPattern.test(key));
+  if (!cause) return [main, fields];
+  const [whole, key, value = ''] = cause;
+  const text = value.replace(/^"(.+)"$/, '$1').replaceAll('\\"', '"');
+  const others = fields.slice(0, cause.index) + fields.slice(cause.index + whole.length);
+  return [joinShownParts([main, `${key}=${text}`]), others.trimStart()];
+}
+
+export const joinShownParts = (parts: readonly string[]): string => parts.filter(Boolean).join('  ');
+
+export const joinShownText = (line: LogLine): string => joinShownParts(splitShownText(line));
 
 /** Returns the same time and level as `parseLogLine`, but is cheap enough for every arriving line. */
 export function parseTimeAndLevel(

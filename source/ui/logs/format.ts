@@ -1,4 +1,4 @@
-import { levelLetters } from '../../domain/logs/level.ts';
+import { type LogLevel, levelLetters } from '../../domain/logs/level.ts';
 import { type LogLine, parseLogLine } from '../../domain/logs/line.ts';
 import type { LinePosition } from '../../domain/logs/order.ts';
 import type { LogMark } from '../../domain/logs/ring.ts';
@@ -6,7 +6,7 @@ import { getLogSourceKey } from '../../domain/logs/source.ts';
 import { formatLogTime, formatShortLogTime } from '../../domain/logs/times.ts';
 import { displayWidth, fitToWidth, padEnd, splitGraphemes, truncate } from '../../text/width.ts';
 import type { LogView } from '../core/log-view.ts';
-import { buildLineBody, countWrappedRows, type LineBody } from './line-rows.ts';
+import { buildLineBody, countWrappedRows } from './line-rows.ts';
 import { maxAlignedLabelWidth, type SourceLabel } from './source-names.ts';
 
 /** Widths are in terminal columns. */
@@ -33,7 +33,15 @@ const narrowWidthThresholds = { withoutTime: 50, withoutMilliseconds: 110 };
 /** These fit "04:58:06" and "04:58:06.551". */
 const timeWidths = { short: 8, long: 12 };
 /** A wrapped line takes at most this many rows, because a single line can be 64 KiB long. */
-export const maxWrappedRows = 200;
+const maxWrappedRows = 200;
+
+/** The log page gives an error two rows. A search or scrolling sideways needs one row that can move. */
+const hasTallErrors = ({ isFull, raw, shift, search }: LogView): boolean =>
+  isFull && !raw && shift === 0 && search === '';
+
+export function getMaxLineRows({ view, rows }: LogLayout, level: LogLevel): number {
+  return Math.min(rows, view.wrap ? maxWrappedRows : level >= 4 && hasTallErrors(view) ? 2 : 1);
+}
 
 function getTimeWidth(columns: number): number {
   if (columns < narrowWidthThresholds.withoutTime) return 0;
@@ -60,7 +68,7 @@ export function computeLogLayout(
     (view.raw ? 0 : levelWidth) +
     (sourceWidth === 0 ? 0 : sourceWidth + columnGapWidth);
   const bodyWidth = Math.max(1, columns - prefixWidth - 1);
-  const key = `${rows} ${bodyWidth} ${view.wrap} ${view.raw}`;
+  const key = `${rows} ${bodyWidth} ${view.wrap} ${view.raw} ${hasTallErrors(view)}`;
   return { rows, columns, timeWidth, sourceWidth, bodyWidth, names, view, clock, key };
 }
 
@@ -69,22 +77,18 @@ export function parseLogLineAt({ ring, line }: LinePosition): LogLine & { readon
   return { text, ...parseLogLine(text, ring.time(line)) };
 }
 
-export function getLineBodyAt(position: LinePosition, { view }: LogLayout): LineBody {
-  const line = parseLogLineAt(position);
-  return buildLineBody(line.text, line, view.raw);
-}
-
 /** The returned function gives a line's height in rows, and is valid until the layout changes. */
 export function createLineHeightGetter(format: LogLayout): (position: LinePosition) => number {
-  if (!format.view.wrap) return () => 1;
-  const maxRows = Math.min(maxWrappedRows, format.rows);
-  return (position) =>
-    position.ring.mark(position.line)
-      ? 1
-      : countWrappedRows(getLineBodyAt(position, format), format.bodyWidth, maxRows);
+  if (!format.view.wrap && !hasTallErrors(format.view)) return () => 1;
+  return (position) => {
+    const maxRows = getMaxLineRows(format, position.ring.level(position.line));
+    if (maxRows === 1 || position.ring.mark(position.line)) return 1;
+    const line = parseLogLineAt(position);
+    return countWrappedRows(buildLineBody(line.text, line, format.view.raw), format.bodyWidth, maxRows);
+  };
 }
 
-/** The time, level and log name that precede a line's text, each padded to its column. */
+/** The time, log name and level that precede a line's text, each padded to its column. */
 export interface LinePrefix {
   readonly time: string;
   readonly level: string;
@@ -113,7 +117,8 @@ export function buildLinePrefix({ ring }: LinePosition, line: LogLine, format: L
   const name = format.sourceWidth === 0 ? null : (format.names.get(getLogSourceKey(ring.source)) ?? null);
   return {
     time: formatTimeColumn(line.time, format),
-    level: format.view.raw ? '' : `${levelLetters[line.level]} `,
+    // Most lines are info, so the others stand out if it has no letter.
+    level: format.view.raw ? '' : `${line.level === 2 && format.view.isFull ? ' ' : levelLetters[line.level]} `,
     source: name && { ...name, text: `${fitSourceName(name.text, format.sourceWidth)} ` },
   };
 }

@@ -1,4 +1,4 @@
-import { joinShownText, type LogLine } from '../../domain/logs/line.ts';
+import { joinShownParts, type LogLine, splitShownText } from '../../domain/logs/line.ts';
 import { displayWidth, sliceColumns, splitGraphemes } from '../../text/width.ts';
 import type { TextRange } from '../core/log-view.ts';
 
@@ -21,8 +21,9 @@ export interface LineBody {
 /** Joins the message and the remaining fields. With `raw`, the original line is used instead. */
 export function buildLineBody(text: string, line: LogLine, raw: boolean): LineBody {
   if (raw) return { text, messageEnd: text.length };
-  const shown = joinShownText(line);
-  return { text: shown, messageEnd: shown.length - line.rest.length };
+  const [main, rest] = splitShownText(line);
+  const shown = joinShownParts([main, rest]);
+  return { text: shown, messageEnd: shown.length - rest.length };
 }
 
 function listGraphemeBoundaries(text: string, { from, to }: TextRange): readonly number[] {

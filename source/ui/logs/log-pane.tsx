@@ -2,15 +2,19 @@ import { Box, Text } from 'ink';
 import { memo, type ReactElement, useMemo } from 'react';
 import type { LinePosition } from '../../domain/logs/order.ts';
 import type { PatternTable } from '../../domain/logs/pattern-table.ts';
+import { selectLinkAnswer } from '../../state/cluster-answer.ts';
+import { selectLinkLoss } from '../../state/link-loss.ts';
 import type { LogState } from '../../state/logs/log-tail.ts';
 import { selectNodeNameLookup } from '../../state/selectors.ts';
 import { truncate } from '../../text/width.ts';
 import { getUnresponsiveAdvice } from '../../views/format.ts';
+import { AnswerRow } from '../components/frame.tsx';
 import { PaneLines, type PaneProps, TitleRule } from '../components/lines.tsx';
 import { scrollWheelSteps, useMouseArea } from '../components/mouse-areas.tsx';
 import { isSameLinePosition, type LogReader, type LogView, type VisibleLogPage } from '../core/log-view.ts';
 import { useCluster, useLogReader, useLogState, useSelectedNode, useView } from '../core/stores.tsx';
 import { type Line, toLine, wrapHanging } from '../text/lines.ts';
+import { buildLogAnswer } from './answer.ts';
 import { goToLogLine } from './commands.ts';
 import { foldedLogLines } from './folded-lines.ts';
 import type { LogLayout } from './format.ts';
@@ -118,6 +122,20 @@ function explainEmptyPane(log: LogState, view: LogView, reader: LogReader, warni
   return (warnings && formatNoWarningsNotice(reader)) ?? explainEmptyLog(log, passed, reader.hidesRequests(view));
 }
 
+/** It has only one row, because a second would move the lines. */
+function LogAnswer({
+  page,
+  view,
+  columns,
+}: Pick<VisibleLogLinesProps, 'page' | 'view'> & { readonly columns: number }): ReactElement {
+  const { sources } = useLogState();
+  const nodeNames = useCluster(selectNodeNameLookup);
+  const silence = useCluster((state) => describeSilentNodes(sources, state.nodes));
+  const unseen = page.cursor || view.pause ? page.unseen : null;
+  const answer = useCluster(selectLinkAnswer) ?? buildLogAnswer({ sources, unseen, silence }, nodeNames);
+  return <AnswerRow answer={{ ...answer, text: truncate(answer.text, columns - 4) }} columns={columns} />;
+}
+
 const emptyPage: VisibleLogPage = { places: [], cursor: null, unseen: 0 };
 
 /** The pane needs this many rows to show its title, and its error line. */
@@ -138,11 +156,16 @@ export const LogPane = memo(function LogPane({ columns, rows, focused, joint }: 
     log.sources.some(({ source }) => isServiceBrokenOnNode(nodes.byId[source.address], source.name)),
   );
   const isWarningsOnly = isUntouched && !isBroken && log.sources.length > 0;
-  const view = useMemo(() => (isWarningsOnly ? { ...chosen, level: warningLevel } : chosen), [chosen, isWarningsOnly]);
+  const view = useMemo(
+    () => ({ ...chosen, isFull: chosen.isFull && focused, ...(isWarningsOnly && { level: warningLevel }) }),
+    [chosen, focused, isWarningsOnly],
+  );
   const clock = useCluster((state) => state.clock);
   const nodeNames = useCluster(selectNodeNameLookup);
   const silence = useCluster((state) => describeSilentNodes(log.sources, state.nodes));
-  const problem = describeLogErrors(log.sources, nodeNames);
+  const linkError = useCluster((state) => (view.isFull ? selectLinkLoss(state)?.reason.message : undefined));
+  const logError = describeLogErrors(log.sources, nodeNames);
+  const problem = logError && (linkError ?? logError);
   const format = buildLogPaneLayout(log, view, { columns, rows }, { nodeNames, clock });
   const table = isWarningsOnly ? reader.patterns(view) : null;
   // Once there are too many patterns, folding would hide every new message.
@@ -152,6 +175,7 @@ export const LogPane = memo(function LogPane({ columns, rows, focused, joint }: 
   const getPlainLines = () => (folded?.length ? folded : [toLine(explainEmptyPane(log, view, reader, table), 'dim')]);
   return (
     <Box flexDirection="column" height={rows} overflow="hidden">
+      {view.isFull && <LogAnswer page={page} view={view} columns={columns} />}
       {rows < minPaneRows.withTitle ? null : (
         <TitleRule
           title={formatLogTitle(log, view, reader, page, { nodeNames, columns: columns - 6, silence, filterLabel })}

@@ -12,9 +12,9 @@ import type { Tone } from '../text/lines.ts';
 import {
   buildLinePrefix,
   describeLogMark,
+  getMaxLineRows,
   type LinePrefix,
   type LogLayout,
-  maxWrappedRows,
   parseLogLineAt,
 } from './format.ts';
 import { buildLineBody, buildRowWithMatch, buildWrappedRows, type LogSpan, type LogSpanRow } from './line-rows.ts';
@@ -51,7 +51,7 @@ export function createLineRenderer(reader: LogReader, nodeNames: (address: strin
   let cachedKey = '';
 
   function draw(position: LinePosition, mark: LogMark | null, format: LogLayout): RenderedLogEntry {
-    const { view, bodyWidth, rows, names, sourceWidth } = format;
+    const { view, bodyWidth, names, sourceWidth } = format;
     if (mark) {
       const { source } = position.ring;
       const text = describeLogMark(mark, nodeNames(source.address));
@@ -62,12 +62,14 @@ export function createLineRenderer(reader: LogReader, nodeNames: (address: strin
     const line = parseLogLineAt(position);
     const body = buildLineBody(line.text, line, view.raw);
     const hits = reader.hitsIn(view, body.text);
+    const maxRows = getMaxLineRows(format, position.ring.level(position.line));
     return {
       head: buildLinePrefix(position, line, format),
       level: line.level,
-      rows: view.wrap
-        ? buildWrappedRows(body, hits, bodyWidth, Math.min(maxWrappedRows, rows))
-        : [buildRowWithMatch(body, hits, view.shift, bodyWidth)],
+      rows:
+        maxRows > 1
+          ? buildWrappedRows(body, hits, bodyWidth, maxRows)
+          : [buildRowWithMatch(body, hits, view.shift, bodyWidth)],
       isHit: hits.length > 0 || reader.hitsIn(view, line.text).length > 0,
     };
   }
@@ -133,10 +135,10 @@ function LinePrefixText({ drawn, isFirst }: { readonly drawn: RenderedLine; read
   return (
     <>
       <Text dimColor>{time}</Text>
+      {source ? <Text {...toColourProps(source.colour)}>{source.text}</Text> : null}
       <Text bold {...toColourProps(levelColours[drawn.level])}>
         {level}
       </Text>
-      {source ? <Text {...toColourProps(source.colour)}>{source.text}</Text> : null}
     </>
   );
 }

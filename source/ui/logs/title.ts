@@ -16,7 +16,7 @@ import { buildSourceLabels, describeSources } from './source-names.ts';
 type NodeNameLookup = (address: string) => string;
 
 /** Returns e.g. "following", or "following, opening m1mac" if some of the logs are not open yet. */
-function describeFollowStatus(sources: readonly FollowedLog[], nodeNames: NodeNameLookup): string {
+export function describeFollowStatus(sources: readonly FollowedLog[], nodeNames: NodeNameLookup): string {
   const names = buildSourceLabels(
     sources.map(({ source }) => source),
     nodeNames,
@@ -55,7 +55,7 @@ export function describeSilentNodes(sources: readonly FollowedLog[], { byId }: N
   return `${subject}not responding since ${formatClockTime(first.contact.since ?? 0)}`;
 }
 
-const formatLineCount = (value: number): string => value.toLocaleString('en-US');
+export const formatLineCount = (value: number): string => value.toLocaleString('en-US');
 
 /** Returns e.g. "12 lines", or "12 lines, 40 % searched" during a search. */
 function describeMatchCount({ count: number, progress }: ScanProgress, one: string, several: string): string {
@@ -121,11 +121,13 @@ export function formatLogTitle(
     nodeNames,
   );
   const paused = unseen === 0 ? 'paused' : `paused, ${formatLineCount(unseen)} new`;
+  const status = cursor || view.pause ? paused : (silence ?? describeFollowStatus(sources, nodeNames));
   const dropped = reader.archive.rings.reduce((sum, ring) => sum + ring.dropped, 0);
   const earlierLabel = earlier && earlierLinesLabels[earlier];
   const formatDetails = (queryWidth: number): string =>
     [
-      cursor || view.pause ? paused : (silence ?? describeFollowStatus(sources, nodeNames)),
+      // The log page has its status in the answer.
+      view.isFull ? null : status,
       describeSearch(view, reader.hits(view), queryWidth),
       filterLabel ?? describeFilter(view, reader.passed(view), queryWidth),
       earlierLabel,

@@ -159,14 +159,14 @@ const getCachedSourceLabels = memoize((logs: readonly FollowedLog[]) =>
   ),
 );
 
-/** The size of the pane includes its title. */
+/** The size of the pane includes its title, and the answer of the log page. */
 export function buildLogPaneLayout(
   { sources }: LogState,
   view: LogView,
   pane: { readonly columns: number; readonly rows: number },
   { nodeNames, clock }: LogFormatContext,
 ): LogLayout {
-  const rows = getLogTextHeight(pane.rows, describeLogErrors(sources, nodeNames) !== null);
+  const rows = getLogTextHeight(pane.rows - (view.isFull ? 1 : 0), describeLogErrors(sources, nodeNames) !== null);
   const names = getCachedSourceLabels(sources)(nodeNames);
   return computeLogLayout(view, names, { columns: pane.columns, rows }, clock);
 }

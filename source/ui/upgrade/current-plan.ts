@@ -1,3 +1,4 @@
+import { selectLinkAnswer } from '../../state/cluster-answer.ts';
 import { buildPlanPage, type PlanPageInput } from '../../views/plan-page.ts';
 import type { PageName } from '../core/page-names.ts';
 import type { Screen } from '../core/screen.ts';
@@ -16,5 +17,5 @@ function getPlanPageInput(screen: Screen): PlanPageInput {
 
 export function layoutCurrentPlan(screen: Screen, columns: number, rows: number): PlanLayout {
   const page = buildPlanPage(getPlanPageInput(screen));
-  return layoutPlanPage(page, columns, rows);
+  return layoutPlanPage({ ...page, answer: selectLinkAnswer(screen.cluster()) ?? page.answer }, columns, rows);
 }

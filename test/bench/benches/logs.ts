@@ -24,7 +24,7 @@ export function withWriter<T>(
     const written = () => Number(readFileSync(join(lab.folder, 'lines'), 'utf8'));
     await lab.terminal.waitFor('● healthy');
     lab.terminal.write('lf');
-    await lab.terminal.waitFor(/ryzen · kubelet log · following/);
+    await lab.terminal.waitFor(/● Following.*\n─ ▸ ryzen · kubelet log/);
     await lab.terminal.waitFor('SyncLoop');
     return measure(lab, written);
   });

@@ -51,7 +51,7 @@ async function openLines(columns: number, rows: number): Promise<Terminal> {
   const terminal = lab.view({ columns, rows });
   await whenHealthy(terminal);
   terminal.write('lf');
-  await terminal.waitFor(/─ ▸ ryzen · kubelet log · following/);
+  await terminal.waitFor(/● Following.*\n─ ▸ ryzen · kubelet log/);
   await terminal.waitFor('endless xxx');
   return terminal;
 }

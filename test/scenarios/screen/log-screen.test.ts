@@ -20,6 +20,8 @@ const lines = (terminal: Terminal): readonly string[] => {
   return rows.slice(first + 1, -1).filter((row) => row !== '');
 };
 
+const isFollowing = (terminal: Terminal): boolean => terminal.text().includes('● Following.');
+
 const footer = (terminal: Terminal): string => terminal.screen().at(-1) ?? '';
 
 /** The kubelet's log of ryzen on the full page, with lines in it. */
@@ -27,7 +29,9 @@ async function openKubelet(lab: Lab, view: Parameters<Lab['view']>[0] = size): P
   const terminal = lab.view(view);
   await whenHealthy(terminal);
   terminal.write('lf');
-  await terminal.waitFor(() => title(terminal) === 'ryzen · kubelet log · following' && lines(terminal).length > 5);
+  await terminal.waitFor(
+    () => title(terminal) === 'ryzen · kubelet log' && isFollowing(terminal) && lines(terminal).length > 5,
+  );
   return terminal;
 }
 
@@ -39,7 +43,7 @@ describe('the log page', () => {
       () => title(terminal) === 'ryzen · previous-boot log' && /stopAllPods/.test(lines(terminal).at(-1) ?? ''),
     );
     terminal.write('P');
-    await terminal.waitFor(() => title(terminal) === 'ryzen · kernel log · following');
+    await terminal.waitFor(() => title(terminal) === 'ryzen · kernel log' && isFollowing(terminal));
     terminal.write('f');
     await quit(terminal);
   });
@@ -99,9 +103,9 @@ describe('the log page', () => {
     terminal.write('etcd all');
     await terminal.waitFor(/▸ \[ \] etcd +all control planes \(3 logs\)/);
     terminal.write('\r');
-    await terminal.waitFor(() => title(terminal) === '3 logs: etcd of ryzen, intel, m1mac · following');
+    await terminal.waitFor(() => title(terminal) === '3 logs: etcd of ryzen, intel, m1mac' && isFollowing(terminal));
     for (const name of ['ryzen', 'intel', 'm1mac']) {
-      await terminal.waitFor(new RegExp(`^ \\d\\d:\\d\\d:\\d\\d\\.\\d{3} [IWE] ${name} `, 'm'));
+      await terminal.waitFor(new RegExp(`^ \\d\\d:\\d\\d:\\d\\d\\.\\d{3} ${name} [ WE] `, 'm'));
     }
     const times = lines(terminal).map((line) => line.slice(1, 13));
     expect(times).toEqual([...times].toSorted());

@@ -69,7 +69,7 @@ describe.each(Object.entries(cases))('the wizard: %s', (_, { nodes, checks }) =>
         if (page === 'preflight' && checks === blocked) await app.press('j');
         return app.lastFrame();
       },
-      { inShort: /Talos mixed/ },
+      { inShort: /Talos mixed|\+\d+ nodes/ },
     );
   });
 });

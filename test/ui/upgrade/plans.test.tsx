@@ -53,7 +53,7 @@ it('shows what is still loading, and no commands until it has loaded', async () 
   await app.press('P');
   expect(app.lastFrame()).toContain('P: still finding out which images to pull');
   await app.press('4');
-  expect(app.lastFrame()).toContain('… reading: ');
+  expect(app.lastFrame()).toContain('Checking the cluster …');
   expect(app.lastFrame()).toContain('no command: see the checks');
   expect(app.lastFrame()).not.toContain(' upgrade --image');
 });

@@ -266,7 +266,7 @@ describe('node rows', () => {
       app
         .lastFrame()
         ?.split('\n')
-        .find((line) => line.includes(` ${name} `));
+        .find((line) => line.includes(`  ${name}  `));
     expect(row('ryzen')).toContain('✖ 1 blocked');
     expect(row('intel')).toContain('✖ 1 blocked');
     expect(row('m1mac')).not.toMatch(/blocked|warning/);
