@@ -186,7 +186,7 @@ describe('pause', () => {
     expect(shownLines(app)).toEqual(before);
     await app.press('G');
     expect(answerOf(app)).toContain('● Following.');
-    expect(shownLines(app)).toEqual(range(21).map((index) => 42 + index));
+    expect(shownLines(app)).toEqual(range(20).map((index) => 43 + index));
   });
 
   it('ends on scrolling past the last line; g jumps to the first', async () => {
@@ -288,7 +288,7 @@ describe('filter and level', () => {
     expect(footerOf(app)).toMatch(/✖ invalid regular expression/);
     expect(shownLines(app)).toEqual(range(10).map((index) => 40 + index));
     await app.press(escapeKey);
-    expect(shownLines(app)).toHaveLength(21);
+    expect(shownLines(app)).toHaveLength(20);
     await app.press('&-line\r');
     expect(app.lastFrame()).toContain('No lines match the filter. Esc clears it.');
   });
@@ -367,16 +367,16 @@ describe('the line display', () => {
     app.showLines(kubelet, long);
     await app.press('wg');
     const first = shownLines(app);
-    expect(first).toHaveLength(5);
+    expect(first).toHaveLength(4);
     await app.press('\u0004');
-    expect(cursorOf(app)).toBe(5);
+    expect(cursorOf(app)).toBe(4);
     await app.press('\u0004');
-    expect(shownLines(app)).toContain(6);
+    expect(shownLines(app)).toContain(5);
   });
 
   it('cycles the time format with t, and shows raw lines with o', async () => {
     const app = await openLog(3);
-    const line = () => app.lastFrame().split('\n')[2]?.trimEnd();
+    const line = () => app.lastFrame().split('\n')[3]?.trimEnd();
     await app.press('t');
     expect(line()).toBe(' 04:00:01   line 1.');
     await app.press('t');

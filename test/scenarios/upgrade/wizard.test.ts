@@ -195,9 +195,7 @@ describe('the upgrade wizard under different conditions', () => {
       terminal.resize(columns, rows);
       for (const page of ['1 target', '2 nodes', '3 preflight', '4 commands']) {
         terminal.write(page.slice(0, 1));
-        await terminal.waitFor(
-          () => (terminal.screen()[1] ?? '').includes(`▸${page}`) && footer(terminal).includes('? help'),
-        );
+        await terminal.waitFor(() => terminal.text().includes(`▸${page}`) && footer(terminal).includes('? help'));
         expect(terminal.screen()).toHaveLength(rows);
       }
     }
