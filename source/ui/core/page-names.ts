@@ -42,7 +42,7 @@ const allWizardPages = [...wizardStepPageNames, 'sheet', 'pull'] as const;
 
 export const isWizardPage = (page: PageName): boolean => allWizardPages.some((one) => one === page);
 
-const placesWithAnswer: readonly string[] = [...wizardStepPageNames, 'logs'];
+const placesWithAnswer: readonly string[] = [...wizardStepPageNames.filter((name) => name !== 'target'), 'logs'];
 
 /** These draw their own answer on row 2, so no notice stands above them. */
 export const hasOwnAnswer = (focus: string): boolean => placesWithAnswer.includes(focus);

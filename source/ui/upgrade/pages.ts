@@ -1,9 +1,7 @@
-import { selectLinkAnswer } from '../../state/cluster-answer.ts';
 import type { Screen } from '../core/screen.ts';
 import { layoutListPage } from '../format/layout.ts';
 import { combineFieldsByKind } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import { answerLines } from '../text/frame-lines.ts';
 import { type Line, type Span, span } from '../text/lines.ts';
 import { cleanUpWizard } from './commands.ts';
 import { commandsPageContent } from './commands-page.ts';
@@ -37,11 +35,6 @@ const withHeaderGap =
     return { ...content, gapAfter: content.head.length };
   };
 
-function targetTopLine(screen: Screen, columns: number): Line {
-  const lost = selectLinkAnswer(screen.cluster());
-  return (lost && answerLines(lost, columns)[0]) ?? wizardStepsLine(screen, columns);
-}
-
 /** The steps become the rule between the plan and the pane below it. */
 function stepsRuleLine(screen: Screen, columns: number): Line {
   const toRule = (one: Span): Span =>
@@ -65,7 +58,7 @@ function definePlanPane(buildContent: PageDefinition['content']): PageDefinition
 
 export const wizardPageDefinitions = {
   target: {
-    first: targetTopLine,
+    first: wizardStepsLine,
     onClose: cleanUpWizard,
     content: withHeaderGap(targetPageContent),
     field: combineFieldsByKind({ kubernetes: kubernetesVersionField }, upgradeTargetField),
