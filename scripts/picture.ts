@@ -68,7 +68,7 @@ async function story(terminal: Terminal): Promise<void> {
   };
 
   const overview = 'Every node on one screen, and what happened while you were away';
-  await press(terminal, '', /● healthy$/m, /m1mac .* 11\/11 /, /out of memory/, /log · following/);
+  await press(terminal, '', /● Everything is healthy/, /m1mac .* 11\/11 /, /out of memory/, /log · following/);
   // The graphs fill within a minute.
   await sleep(40_000);
   show(overview, 3);
@@ -88,7 +88,7 @@ async function story(terminal: Terminal): Promise<void> {
   show('Press h: the doctor names the cause, and says what to do', 5);
   await press(terminal, escapeKey, /HEALTH/);
   await toggleKubelet(terminal, ' ');
-  await terminal.waitFor(/● healthy$/m);
+  await terminal.waitFor(/● Everything is healthy/);
 
   await press(terminal, 'u', /▸ {3}Talos v/);
   await press(terminal, '\r3', /✔ ready/, /checks passed/);
@@ -125,7 +125,7 @@ async function story(terminal: Terminal): Promise<void> {
 }
 
 async function logs(terminal: Terminal): Promise<void> {
-  await press(terminal, '', /● healthy$/m, /m1mac .* 11\/11 /);
+  await press(terminal, '', /● Everything is healthy/, /m1mac .* 11\/11 /);
   await press(terminal, 'Letcd all', /▸ \[ \] etcd +all control planes/);
   await press(terminal, '\t\x15kernel all', /▸ \[ \] kernel +all nodes/);
   await press(terminal, '\t\r', /● Following/, /6 logs: /, / m1mac\/etcd /);
@@ -134,7 +134,7 @@ async function logs(terminal: Terminal): Promise<void> {
 }
 
 async function patterns(terminal: Terminal): Promise<void> {
-  await press(terminal, '', /● healthy$/m, /m1mac .* 11\/11 /);
+  await press(terminal, '', /● Everything is healthy/, /m1mac .* 11\/11 /);
   await press(terminal, 'Lkubelet all', /▸ \[ \] kubelet +all nodes/);
   await press(terminal, '\r', /● Following/);
   await press(terminal, 'f', /HEALTH/);

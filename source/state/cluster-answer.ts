@@ -1,8 +1,14 @@
 import { keyLabel } from '../domain/base/custom-keys.ts';
 import type { Answer } from '../domain/base/frame.ts';
+import { getLoadError } from '../domain/base/loaded.ts';
+import { type AnswerSources, answerForCluster } from '../domain/health/answer.ts';
+import { shouldShowNotice } from '../domain/releases/notices.ts';
 import type { ClusterState } from './cluster.ts';
 import { describeLinkLoss, selectLinkLoss } from './link-loss.ts';
-import { memoizeStable } from './selectors.ts';
+import { selectProblems, selectSymptoms } from './problems.ts';
+import { countReadyApps } from './ready-counts.ts';
+import { selectReleaseNotices } from './release-notices.ts';
+import { memoizeStable, selectClusterDataAge, selectEtcd } from './selectors.ts';
 
 /** Null while the link works. Otherwise it comes before any page's own answer, because that rests on old data. */
 export const selectLinkAnswer = memoizeStable((state: ClusterState): Answer | null => {
@@ -15,3 +21,32 @@ export const selectLinkAnswer = memoizeStable((state: ClusterState): Answer | nu
   if (link.retryInSeconds !== null) return { ...answer, aside: `retrying in ${link.retryInSeconds} s` };
   return { ...answer, text: `${answer.text}: press ${keyLabel('refresh', 'r')} to log in` };
 });
+
+function findLimit(state: ClusterState): AnswerSources['limit'] {
+  const error = getLoadError(state.kubernetesNodes);
+  if (error && error.kind !== 'permission') return 'no kubernetes';
+  const { ready, total } = countReadyApps(state);
+  if (ready === total) return null;
+  return ready === null ? 'apps unseen' : 'apps down';
+}
+
+function describeReleaseNews(state: ClusterState): string | null {
+  const due = selectReleaseNotices(state).find((one) => one.product === 'Talos' && shouldShowNotice(one));
+  if (due?.notices[0] === 'withdrawn') return `${due.version} was withdrawn`;
+  return due && due.patches > 0 ? `${due.latest} is available` : null;
+}
+
+/** Row 2 of the live view. It keeps its identity while its words stay the same. */
+export const selectClusterAnswer = memoizeStable(
+  (state: ClusterState): Answer =>
+    selectLinkAnswer(state) ??
+    answerForCluster({
+      problems: selectProblems(state),
+      hasLostQuorum:
+        selectEtcd(state).quorum?.held === false &&
+        selectSymptoms(state, 'etcd').some(({ severity }) => severity === 'unhealthy'),
+      limit: findLimit(state),
+      age: selectClusterDataAge(state),
+      releaseNews: describeReleaseNews(state),
+    }),
+);

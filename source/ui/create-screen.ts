@@ -38,7 +38,13 @@ import {
   type ViewStore,
 } from './core/view-state.ts';
 import { createDeployPromptAdapter } from './deploy/commands.ts';
-import { getDialogTextHeight, type LayoutWithInput, layoutScreen, type ScreenLayoutInput } from './format/layout.ts';
+import {
+  getDialogTextHeight,
+  type LayoutWithInput,
+  layoutScreen,
+  minRowsForPanes,
+  type ScreenLayoutInput,
+} from './format/layout.ts';
 import { countDesiredTableRows, selectNodeAddresses, selectVisibleNodes } from './format/node-rows.ts';
 import { defaultBindings, findBinding } from './keys/keymap.ts';
 import { seekFirstMatch } from './logs/fields.ts';
@@ -258,7 +264,7 @@ const listMatchingLogChoices = (
 
 /** The reader returns the most important notice to show above the nodes. */
 function createNoticeReader(
-  { warnings, upgrade, sources }: ScreenOptions,
+  { warnings, upgrade, sources, size }: ScreenOptions,
   view: Screen['view'],
   unfinished: ReturnType<typeof createRunNoticeGetter>,
 ): LayoutReaderOptions['notice'] {
@@ -271,11 +277,9 @@ function createNoticeReader(
     const restore = getRestoreNotice(sources.recovery.getState().session);
     const isClientSide = state.accessFailure !== null && isClientSideFailure(state.accessFailure);
     const outageText = getSoleControlPlaneNotice(state, outages) ?? (restore && !isClientSide ? `▲ ${restore}` : null);
-    const { sort, filter } = view.getState();
-    const byOrder = sort.column === 'health' && !sort.reversed ? null : 'order';
-    const hiddenBy = focus !== 'table' ? null : filter === '' ? byOrder : 'filter';
+    const hasAnswer = isOverviewFocused(view.getState()) && (focus === 'table' || size().rows >= minRowsForPanes);
     const isPlanned = describeOnlyPlannedOutages(state, outages) !== null;
-    return pickClusterNotice(withRenewKeyHint(state, focus), all, unfinished(state), outageText, hiddenBy, isPlanned);
+    return pickClusterNotice(withRenewKeyHint(state, focus), all, unfinished(state), outageText, hasAnswer, isPlanned);
   };
 }
 

@@ -57,7 +57,7 @@ export function renderLoadingScreen(options: LoadingScreenOptions): string {
     0,
     placed.findIndex(({ name }) => name === 'health'),
   );
-  const lines = nodes.slice(0, Math.max(0, rows - 2)).map((address) => {
+  const lines = nodes.slice(0, Math.max(0, rows - 3)).map((address) => {
     const role = remembered[address]?.role ?? '–';
     const texts: Partial<Record<ColumnName, string>> = {
       name: getName(address),
@@ -71,10 +71,12 @@ export function renderLoadingScreen(options: LoadingScreenOptions): string {
     const shown = truncate(state.text, columns - displayWidth(before));
     return dim(before) + (colours && state.colour !== '' ? `${state.colour}${shown}\u001b[39m` : dim(shown));
   });
-  const count = `${nodes.length} node${nodes.length === 1 ? '' : 's'}`;
   const activity = states.size === 0 ? 'connecting' : 'loading';
+  const counts = `ready:  ${`nodes ?/${nodes.length}`.padEnd(11)}  apps ?      etcd ?`;
+  const gap = columns - 4 - displayWidth(context + counts);
   const top = [
-    truncate(` ${context} · ${count} · ${activity}`, columns),
+    truncate(` ${context}${gap < 2 ? '' : ' '.repeat(gap) + counts}`, columns),
+    truncate(` ○ ${activity}`, columns),
     dim(truncate(columnHeadingsLine(placed), columns)),
   ];
   return [...top, ...lines].slice(0, rows).join('\n');

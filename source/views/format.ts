@@ -10,7 +10,7 @@ import type { PartReading } from '../state/tabs/tab-store.ts';
 import type { DetailLine, SheetColumn, SheetRow, SheetTone } from './sheet.ts';
 
 /** Builds the line under an unresponsive node: the cause, the start time, a note that its values are old, and a hint. */
-export function contactProblemText({ address, contact, facts }: NodeRecord): string | null {
+export function contactProblemText({ address, contact, facts }: NodeRecord, hasOldValues = true): string | null {
   if (!contact.error || contact.since === null) return null;
   const since = formatClockTime(contact.since);
   if (contact.state === 'waiting') {
@@ -19,7 +19,7 @@ export function contactProblemText({ address, contact, facts }: NodeRecord): str
   // The hint is omitted for a problem that affects every node, because it is shown once, above all nodes.
   const isClusterWide = isClientSideFailure(contact.error);
   const hint = contact.error.hint && !isClusterWide ? ` (${contact.error.hint})` : '';
-  const before = getLastValue(facts.version) === null ? '' : ' · showing the last known values';
+  const before = !hasOldValues || getLastValue(facts.version) === null ? '' : ' · showing the last known values';
   const { message } = contact.error;
   const cause = withoutDialPrefix(message, address);
   const what = cause === message ? `${message} · since ${since}` : `not responding since ${since}: ${cause}`;

@@ -53,7 +53,7 @@ describe('a terminal that stops reading', () => {
     await terminal.waitFor(/ryzen .*● healthy .* Ready {3}/);
     await terminal.waitFor(() => /↵ open .*q quit/.test(terminal.screen().at(-1) ?? ''));
     const screen = terminal.screen();
-    expect(screen[0]).toMatch(/^ homelab · 3 nodes .*etcd 2\/3, can lose 0 +✖ 1 unhealthy$/);
+    expect(screen[0]).toMatch(/^ homelab .*nodes 2\/3 .*etcd 2\/3$/);
     for (const name of ['ryzen', 'intel', 'm1mac']) {
       expect(screen.filter((line) => new RegExp(`^ [▸ ] ${name} `).test(line))).toHaveLength(1);
     }

@@ -6,7 +6,7 @@ import { expectRestored, waitForScreen } from '../helpers/terminal-state.ts';
 
 afterAll(closeLabs);
 
-const headerPattern = /^ homelab .*● healthy nodes( +Kubernetes not reached)?$/;
+const headerPattern = /^ homelab .*nodes 3\/3 .*etcd 3\/3$/;
 
 it('Ctrl+Z returns to the shell, fg redraws with the current size and data, and so does SIGCONT', async () => {
   const { sandbox, fault } = openLab();
@@ -33,7 +33,7 @@ it('Ctrl+Z returns to the shell, fg redraws with the current size and data, and 
   await terminal.waitFor(() => {
     const screen = terminal.screen();
     return (
-      headerPattern.test(screen[0] ?? '') && /^ . ryzen /.test(screen[2] ?? '') && / q quit$/.test(screen[15] ?? '')
+      headerPattern.test(screen[0] ?? '') && /^ . ryzen /.test(screen[3] ?? '') && / q quit$/.test(screen[15] ?? '')
     );
   });
   expect(terminal.isAlternateScreen()).toBe(true);

@@ -14,13 +14,13 @@ import {
 } from '../../source/simulator/cluster/fault-catalogue.ts';
 import { upgradersByFault } from '../../source/simulator/other-upgrader/state.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
+import { selectClusterAnswer } from '../../source/state/cluster-answer.ts';
 import { initialDoctorState } from '../../source/state/doctor/doctor.ts';
 import type { JsonSnapshot } from '../../source/state/json-snapshot.ts';
 import { GaugeReader } from '../../source/state/meters/gauge-reader.ts';
-import { selectNodeVerdict, selectProblems } from '../../source/state/problems.ts';
+import { selectClusterVerdict, selectNodeVerdict, selectProblems } from '../../source/state/problems.ts';
 import type { Shutdown } from '../../source/terminal/shutdown.ts';
 import { healthGlyphs } from '../../source/ui/format/cells.ts';
-import { selectHeader } from '../../source/ui/format/header.ts';
 import { buildSharedReport } from '../../source/views/share/report.ts';
 import { openEngineLab } from '../helpers/engine-lab.ts';
 
@@ -104,9 +104,9 @@ function expectSameVerdicts(state: ClusterState): void {
     now,
   });
   const isHealthy = selectProblems(state).every(({ subject }) => subject.kind === 'app');
-  expect(selectHeader(state).health === 'healthy', 'header').toBe(isHealthy);
+  expect(selectClusterAnswer(state).mood === 'healthy', 'answer').toBe(selectProblems(state).length === 0);
   // A snapshot has no link to lose.
-  if (!state.linkOutage) expect(json.cluster.health, 'JSON').toBe(selectHeader(state).health);
+  if (!state.linkOutage) expect(json.cluster.health, 'JSON').toBe(selectClusterVerdict(state).health);
   expect(once.exitCode === 0, '--once').toBe(isHealthy);
   for (const address of state.nodes.ids) {
     const { health } = selectNodeVerdict(state, address);

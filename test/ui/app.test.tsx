@@ -188,9 +188,9 @@ describe('cluster-wide status', () => {
 
   it('updates when the store changes', async () => {
     const { lastFrame, show, waitFor } = await renderApp(healthy);
-    expect(lastFrame()).toContain('etcd 3/3, can lose 1');
+    expect(lastFrame()).toContain('etcd 3/3');
     show(degraded);
-    await waitFor('etcd 2/3, can lose 0');
+    await waitFor('etcd 2/3');
   });
 });
 

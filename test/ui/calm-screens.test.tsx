@@ -23,7 +23,7 @@ it('gives the age of the data once while the link is lost, and calls no node hea
 
 it('counts the applications in the header at 80 columns', async () => {
   const app = await renderApp(withPods(appPod('web-1', 'ryzen')), { columns: 80, rows: 24 });
-  expect(app.lastFrame().split('\n')[0]).toMatch(/1 app up +etcd 3\/3, can lose 1 +● healthy/);
+  expect(app.lastFrame().split('\n')[0]).toMatch(/nodes 3\/3 +apps 1\/1 +etcd 3\/3/);
 });
 
 it('keeps each group of the help in one column on a wide screen', async () => {

@@ -1,6 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { renderApp } from '../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
+import { noteOrFooter } from '../helpers/footer.ts';
 import { unmountAllFrames } from '../helpers/render.tsx';
 import { fakeRun } from '../helpers/runs.ts';
 import { choices, fakeUpgrade, planFor } from '../helpers/upgrade.ts';
@@ -17,7 +18,7 @@ describe('a practice cluster', () => {
 
   it.each([40, 80, 120])('is marked in the header at %i columns, a real one is not', async (columns) => {
     const practice = await renderApp(homelab, { columns, faults });
-    expect(practice.lastFrame().split('\n')[0]).toMatch(/^ PRACTICE · homelab/);
+    expect(practice.lastFrame().split('\n')[0]).toMatch(/^ PRACTICE homelab/);
     const real = await renderApp(homelab, { columns });
     expect(real.lastFrame()).not.toContain('PRACTICE');
   });
@@ -39,19 +40,19 @@ describe('a practice cluster', () => {
   it('is marked in the upgrade wizard and on the run page', async () => {
     const wizard = await renderApp(homelab, { columns: 80, rows: 24, faults });
     await wizard.press('u');
-    expect(wizard.lastFrame()).toMatch(/^ PRACTICE · homelab.*\n +▸1 target/);
+    expect(wizard.lastFrame()).toMatch(/^ PRACTICE homelab.*\n +▸1 target/);
     const run = fakeRun(runViews.working);
     const upgrade = fakeUpgrade((chosen) => planFor(homelabNodes, chosen), choices, null, run);
     const working = await renderApp(homelab, { columns: 80, rows: 24, faults, upgrade });
     await working.press('u');
-    expect(working.lastFrame()).toMatch(/^ PRACTICE · homelab.*\n.*▸5 run/);
+    expect(working.lastFrame()).toMatch(/^ PRACTICE homelab.*\n.*▸5 run/);
   });
 });
 
 describe('a footer message', () => {
   it('is replaced by the key hints after a delay, which each new message restarts', async () => {
     const { press, elapse, lastFrame } = await renderApp(homelab);
-    const lastLine = () => lastFrame().split('\n').at(-1);
+    const lastLine = () => noteOrFooter(lastFrame());
     await press('%');
     await elapse(3000);
     await press('%');

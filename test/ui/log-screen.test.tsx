@@ -5,6 +5,7 @@ import { createKernelLogSource, createServiceLogSource } from '../../source/doma
 import { openLogAt } from '../../source/ui/logs/open-at.ts';
 import { type AppFrame, type AppFrameOptions, renderApp } from '../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
+import { noteOrFooter } from '../helpers/footer.ts';
 import { homelabNode, readAt } from '../helpers/nodes.ts';
 import { expectAtEverySize, expectFits, type Size } from '../helpers/pictures.ts';
 import { unmountAllFrames } from '../helpers/render.tsx';

@@ -96,7 +96,7 @@ describe('the focus', () => {
     await app.press('\t');
     expect(titles(app)).toMatch(/^─ ▸ ryzen · services ─+┬.*\n─ ryzen · kubelet log · opening ─/);
     await app.press('\t');
-    expect(titles(app)).toMatch(/^─ ryzen ─+┬.*\n─ ▸ ryzen · kubelet log/);
+    expect(titles(app)).toMatch(/^─ ryzen \S+ ─+┬.*\n─ ▸ ryzen · kubelet log/);
     await app.press('\t');
     expect(titles(app)).not.toContain('▸');
     await app.press('\u001b[Z');

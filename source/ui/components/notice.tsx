@@ -3,18 +3,14 @@ import type { ReactElement } from 'react';
 import { andMore } from '../../domain/base/count-text.ts';
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { describePendingBoot } from '../../domain/cluster/history/pending-boots.ts';
-import { nodeName } from '../../domain/cluster/nodes/node.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { describeLinkLoss, selectLinkLoss } from '../../state/link-loss.ts';
 import { selectPendingBoots } from '../../state/pending-boots.ts';
-import { selectNodeVerdict, selectOtherHealthReasons, selectSymptoms } from '../../state/problems.ts';
-import { selectEtcd, selectIncompleteListReason, selectIsVirtualEndpoint, selectNodes } from '../../state/selectors.ts';
+import { selectOtherHealthReasons, selectProblems, selectSymptoms } from '../../state/problems.ts';
+import { selectEtcd, selectIncompleteListReason, selectIsVirtualEndpoint } from '../../state/selectors.ts';
 import { truncate, wrapWords } from '../../text/width.ts';
 import { stylesByTone } from '../core/theme.ts';
 import { plannedOutageGlyph } from '../format/cells.ts';
-
-/** With more nodes than this, some are off-screen, so the notice names an unhealthy one. */
-const offScreenNodeThreshold = 20;
 
 /** A notice is a plain string, so that an unchanged one causes no redraw. Its first glyph gives its severity. */
 const errorGlyph = '✖';
@@ -29,31 +25,25 @@ function listEtcdReasons(state: ClusterState): readonly string[] {
   return [...reasons.slice(0, 1), `unhealthy members: ${unhealthy.join(', ')}`];
 }
 
-/** Says why an unhealthy node may be off-screen. Null means that none is hidden, or that the table lacks the focus. */
-type HiddenNodeCause = 'order' | 'filter' | null;
-
-function unhealthyNodeNotice(state: ClusterState, hiddenBy: HiddenNodeCause): string | null {
-  if (hiddenBy === null || state.nodes.ids.length <= offScreenNodeThreshold) return null;
-  const unhealthy = selectNodes(state.nodes).filter(
-    (node) => selectNodeVerdict(state, node.address).health === 'unhealthy',
+/** The answer and the card say all about a single failing node, unless it costs data or the quorum. */
+function isAnsweredInFull(state: ClusterState): boolean {
+  const [first, second] = selectProblems(state).filter(({ subject }) => subject.kind !== 'app');
+  return (
+    first?.subject.kind === 'node' &&
+    !second &&
+    first.takesDown.data.length === 0 &&
+    selectEtcd(state).quorum?.held !== false
   );
-  const [first, ...others] = unhealthy;
-  if (!first) return null;
-  const remedy = hiddenBy === 'order' ? ` → press ${keyLabel('sort', 's')} to sort by health` : '';
-  return `▲ ${nodeName(first)} is unhealthy${andMore(others.length, ', ')}${remedy}`;
 }
 
-/** An unhealthy node that is off-screen comes first, unless data is unavailable. */
-function otherProblemNotice(state: ClusterState, hiddenBy: HiddenNodeCause): string | null {
-  const unhealthy = selectSymptoms(state, 'data').length > 0 ? null : unhealthyNodeNotice(state, hiddenBy);
-  if (unhealthy !== null) return unhealthy;
+function otherProblemNotice(state: ClusterState): string | null {
   const [first, ...others] = selectOtherHealthReasons(state);
   if (!first) return null;
   return `▲ ${first}${andMore(others.length, ', ')}`;
 }
 
 /** The key comes first, because a small screen cuts the rest off. */
-function linkLossNotice(state: ClusterState): string | null {
+function linkLossNotice(state: ClusterState, hasAnswer: boolean): string | null {
   const loss = selectLinkLoss(state);
   if (!loss) return null;
   const link = state.jump?.state;
@@ -61,6 +51,7 @@ function linkLossNotice(state: ClusterState): string | null {
   const isSilent = !link || link.kind === 'up';
   const { message, hint } = (isSilent ? state.accessFailure : null) ?? loss.reason;
   const remedy = hint ? ` → ${hint}` : '';
+  if (hasAnswer) return `${errorGlyph} ${message}${remedy}`;
   if (isSilent) return `${start} · ${message}${remedy}`;
   if (link.kind !== 'lost') return `${start} · ${message}: reconnecting${remedy}`;
   return link.retryInSeconds === null
@@ -90,6 +81,7 @@ function tipNotice(state: ClusterState): string | null {
  * Returns the most important cluster-wide notice: errors first, then start-up warnings, then tips.
  * @param unfinished - the text about an unfinished run, if any
  * @param outageText - the notice while the user has taken down the only control plane, or our restore has stopped etcd
+ * @param hasAnswer - true in the live view, whose row 2 is not repeated
  * @param isPlanned - true if the user has taken a node down and nothing else is wrong
  */
 export function pickClusterNotice(
@@ -97,19 +89,21 @@ export function pickClusterNotice(
   warnings: readonly string[],
   unfinished: string | null,
   outageText: string | null = null,
-  hiddenBy: HiddenNodeCause = 'order',
+  hasAnswer = false,
   isPlanned = false,
 ): string | null {
-  const lost = linkLossNotice(state);
+  const lost = linkLossNotice(state, hasAnswer);
   if (lost !== null) return lost;
   if (outageText !== null) return outageText;
   const failure = state.accessFailure ?? state.reloadFailure;
   if (failure) return `${errorGlyph} ${failure.message}${failure.hint ? ` → ${failure.hint}` : ''}`;
   // The run comes first, because other problems may be a result of it.
   if (unfinished !== null) return `▲ ${unfinished}`;
-  const reasons = listEtcdReasons(state);
+  const isAnswered = hasAnswer && !isPlanned && isAnsweredInFull(state);
+  const isSilentMember = isAnswered && selectProblems(state)[0]?.finding?.name === 'not-responding';
+  const reasons = isSilentMember ? [] : listEtcdReasons(state);
   if (reasons.length > 0 && !isPlanned) return `▲ ${reasons.join(' · ')}`;
-  const unhealthy = otherProblemNotice(state, isPlanned ? null : hiddenBy);
+  const unhealthy = isAnswered ? null : otherProblemNotice(state);
   if (unhealthy !== null) return unhealthy;
   return warnings[0] ? `! ${warnings[0]}` : tipNotice(state);
 }

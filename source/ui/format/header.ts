@@ -1,57 +1,46 @@
-import { listTroubledApps, summarizeApps } from '../../domain/apps/summary.ts';
 import { describeExpiry } from '../../domain/base/age.ts';
-import { pluralize } from '../../domain/base/count-text.ts';
-import { getLastValue, getLoadError } from '../../domain/base/loaded.ts';
-import { describeTooFewRead, type EtcdSummary } from '../../domain/cluster/etcd/etcd.ts';
-import type { EtcdDoubt } from '../../domain/cluster/etcd/etcd-doubt.ts';
-import type { Quorum } from '../../domain/cluster/etcd/quorum.ts';
-import type { Health } from '../../domain/cluster/status/health.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
 import { listReleaseBadgeVariants, type ReleaseNotice, shouldShowNotice } from '../../domain/releases/notices.ts';
 import { compareVersions } from '../../domain/talos/versions.ts';
 import type { ClusterState, JumpHostConnection } from '../../state/cluster.ts';
 import { selectLinkLoss } from '../../state/link-loss.ts';
-import { selectClusterVerdict, selectExcuse, selectNodeVerdict, selectSymptoms } from '../../state/problems.ts';
+import { countReadyApps, countReadyNodes, countReadyVoters, type ReadyCount } from '../../state/ready-counts.ts';
 import { selectReleaseNotices } from '../../state/release-notices.ts';
 import {
   memoizeStable,
   selectClusterDataAge,
-  selectEtcd,
-  selectEtcdDoubt,
   selectIsVirtualEndpoint,
   selectKubernetesVersions,
   selectNodes,
   selectTalosVersions,
 } from '../../state/selectors.ts';
 import { displayWidth, truncate } from '../../text/width.ts';
-import { healthGlyphs } from './cells.ts';
+import { listHealthTexts } from './health-texts.ts';
 
 /** This marks a context that config.json declares to be production. */
 export const productionBadgeText = 'PRODUCTION';
 
 type HeaderSide = 'left' | 'right';
 
-/** Parts get space in this order. The first two are always shown. */
+/** Parts get space in this order. At 80 columns, the three counts always fit. */
 const partKindsByPriority = [
-  'health',
   'name',
   'practice',
   'production',
-  'link lost',
-  'app trouble',
+  'nodes',
+  'etcd',
+  'apps',
   'upgrade',
   'action',
   'marked',
   'lateness',
-  'certificate',
-  'read-only',
-  'etcd',
-  'other health',
-  'apps',
-  'nodes',
-  'role',
-  'talos',
-  'unreached',
   'jump host',
+  'read-only',
+  'certificate',
+  'link lost',
+  'role',
+  'ready',
+  'talos',
   'kubernetes',
   'context',
   'endpoint',
@@ -74,7 +63,6 @@ interface HeaderPart {
 export interface HeaderContent {
   /** True if no node has responded or failed yet, and nothing prevents reaching them. */
   readonly isConnecting: boolean;
-  readonly health: Health;
   readonly parts: readonly HeaderPart[];
 }
 
@@ -85,11 +73,6 @@ function optionalPart(kind: HeaderPart['kind'], side: HeaderSide, text: string |
 
 export function upgradeHeaderPart(progressText: string): HeaderPart {
   return { kind: 'upgrade', side: 'right', text: progressText, short: progressText.split(':')[0] ?? progressText };
-}
-
-/** Replaces the health with this text, for when the user has taken a node down and nothing else is wrong. */
-export function withPlannedOutageText(parts: readonly HeaderPart[], text: string): readonly HeaderPart[] {
-  return parts.flatMap((one) => (one.kind === 'other health' ? [] : one.kind === 'health' ? { ...one, text } : one));
 }
 
 /** Shows an action that is running, or finished but still open. */
@@ -124,82 +107,6 @@ function versionParts(
   return [{ ...part, text: `${name} ${oldest}`, marks, isWarning: due?.notices[0] === 'withdrawn' }];
 }
 
-/** "etcd 3/3, can lose 1" gives the healthy voters, all voters, and how many more may fail. */
-function etcdParts(state: ClusterState): HeaderPart[] {
-  const etcd = selectEtcd(state);
-  if (etcd.notAllowed) return optionalPart('etcd', 'right', 'etcd: not allowed');
-  if (etcd.isPending) return optionalPart('etcd', 'right', etcd.memberCount === null ? null : 'etcd: loading');
-  if (!etcd.quorum || !etcd.members) return optionalPart('etcd', 'right', etcd.error && 'etcd: not responding');
-  // Without the member list, the counts are a guess.
-  if (!etcd.quorum.held && etcd.list !== 'read') return optionalPart('etcd', 'right', 'etcd: no quorum');
-  const voters = etcd.members.filter((member) => !member.learner).length;
-  if (etcd.quorum.held && selectLinkLoss(state)) return optionalPart('etcd', 'right', `etcd ?/${voters}`);
-  return etcdCountParts(etcd, etcd.quorum, voters, selectEtcdDoubt(state));
-}
-
-function etcdCountParts(
-  etcd: EtcdSummary,
-  { held, tolerates }: Quorum,
-  voters: number,
-  doubt: EtcdDoubt | null,
-): HeaderPart[] {
-  const learners = etcd.learners ? ` + ${pluralize(etcd.learners, 'learner')}` : '';
-  const alarms = etcd.alarms?.length ? `, alarm ${etcd.alarms[0]?.alarm}` : '';
-  if (doubt && held) {
-    const text = `etcd ?/${voters}${learners}, ${doubt.age ? `read ${doubt.age} ago` : 'check fails'}${alarms}`;
-    return optionalPart('etcd', 'right', text, `etcd ?/${voters}`);
-  }
-  const toleranceText = describeTooFewRead(etcd) === null ? `can lose ${tolerates}` : 'others not readable';
-  const quorum = held ? toleranceText : 'no quorum';
-  const short = `etcd ${etcd.healthyVoters}/${voters}${held ? '' : ', no quorum'}`;
-  return optionalPart('etcd', 'right', `etcd ${etcd.healthyVoters}/${voters}${learners}, ${quorum}${alarms}`, short);
-}
-
-/** Says why the cluster's health is unknown although that of every node is known. */
-function describeUnknownPart(state: ClusterState): string | null {
-  const etcd = selectEtcd(state);
-  if (etcd.isPending) return 'waiting for etcd';
-  if (state.isCheckingApi || state.isKubernetesSlow) return 'waiting for Kubernetes';
-  if (selectSymptoms(state, 'etcd', 'api', 'node').length === 0) return 'storage unknown';
-  return etcd.quorum || etcd.error || state.nodes.ids.length === 0 ? null : 'etcd unknown';
-}
-
-/** Shows the cluster's health with the number of affected nodes, followed by the other problem states. */
-function healthParts(state: ClusterState, health: Health): HeaderPart[] {
-  if (selectLinkLoss(state)) return optionalPart('health', 'right', `${healthGlyphs.unknown} unknown`);
-  const excuse = selectExcuse(state);
-  if (excuse) {
-    const text = `${excuse.kind === 'muted' ? `${health}, ` : ''}${excuse.count} ${excuse.kind}`;
-    return optionalPart('health', 'right', `${healthGlyphs[health]} ${text}`);
-  }
-  const apiError = getLoadError(state.kubernetesNodes);
-  // This may only be a firewall in front of this computer, so the health stays, but it covers only the nodes.
-  if (health === 'healthy' && apiError && apiError.kind !== 'permission') {
-    return [
-      ...optionalPart('health', 'right', `${healthGlyphs.healthy} healthy nodes`),
-      ...optionalPart('unreached', 'right', 'Kubernetes not reached'),
-    ];
-  }
-  if (health === 'healthy' && listTroubledApps(state).length > 0)
-    return optionalPart('health', 'right', `${healthGlyphs.healthy} nodes healthy`);
-  const counts = new Map<Health, number>();
-  for (const node of selectNodes(state.nodes)) {
-    const nodeHealth = selectNodeVerdict(state, node.address).health;
-    counts.set(nodeHealth, (counts.get(nodeHealth) ?? 0) + 1);
-  }
-  const count = (kind: Health): string =>
-    kind !== 'healthy' && counts.has(kind) ? `${healthGlyphs[kind]} ${counts.get(kind)}` : healthGlyphs[kind];
-  const describe = (kind: Health): string => `${count(kind)} ${kind}`;
-  const others = (['unhealthy', 'degraded', 'unknown'] as const).filter((kind) => kind !== health && counts.has(kind));
-  const awaited = health === 'unknown' && !counts.has(health) ? describeUnknownPart(state) : null;
-  return [
-    ...(awaited
-      ? optionalPart('health', 'right', `${count(health)} ${awaited}`, describe(health))
-      : optionalPart('health', 'right', describe(health))),
-    ...optionalPart('other health', 'right', others.map(describe).join('  ') || null, others.map(count).join('  ')),
-  ];
-}
-
 /** Shows e.g. "through kim@host, 23 ms". An unreachable jump host gets a part with a higher priority. */
 function jumpHostParts({ destination, state }: JumpHostConnection): HeaderPart[] {
   if (state.kind !== 'up') return optionalPart('link lost', 'right', '… jump host');
@@ -207,9 +114,12 @@ function jumpHostParts({ destination, state }: JumpHostConnection): HeaderPart[]
   return [{ kind: 'jump host', side: 'left', text: `through ${destination}`, latency }];
 }
 
-function appParts(state: ClusterState): readonly HeaderPart[] {
-  const summary = summarizeApps(state);
-  return summary ? optionalPart(summary.isTrouble ? 'app trouble' : 'apps', 'right', summary.text, summary.short) : [];
+/** A count is padded to its widest form, so that no change moves its neighbours. */
+function countPart(kind: 'nodes' | 'apps' | 'etcd', { ready, total }: ReadyCount, minDigits: number): HeaderPart {
+  const short = `${kind} ${total === null ? '?' : `${ready ?? '?'}/${total}`}`;
+  const digits = Math.max(minDigits, String(total ?? 0).length);
+  const text = short.padEnd(kind.length + 2 + 2 * digits);
+  return { kind, side: 'right', text, short, isWarning: ready !== null && ready !== total };
 }
 
 function limitedRolesText(roles: readonly string[] | null): string | null {
@@ -217,7 +127,7 @@ function limitedRolesText(roles: readonly string[] | null): string | null {
   return roles.length > 0 ? roles.join(', ') : 'no role';
 }
 
-function buildHeaderParts(state: ClusterState, isConnecting: boolean, health: Health): readonly HeaderPart[] {
+function listPlaceParts(state: ClusterState): readonly HeaderPart[] {
   const count = state.nodes.ids.length;
   const name = getLastValue(state.clusterName) ?? state.context;
   const loss = selectLinkLoss(state);
@@ -241,17 +151,35 @@ function buildHeaderParts(state: ClusterState, isConnecting: boolean, health: He
     ...optionalPart('role', 'right', limitedRolesText(state.roles)),
     ...optionalPart('certificate', 'right', expiry && `cert ${expiry}`),
     ...optionalPart('lateness', 'right', late && `data ${late} old`),
-    ...(isConnecting
-      ? optionalPart('health', 'right', 'connecting')
-      : [...appParts(state), ...etcdParts(state), ...healthParts(state, health)]),
   ];
 }
 
-/** Returns the texts of the untruncated header: "homelab", "3 nodes", …, "● healthy". */
+/** Returns the first line of plain output: "homelab", "3 nodes", …, "● healthy". */
 export function headerTexts(state: ClusterState): readonly string[] {
-  return buildHeaderParts(state, false, selectClusterVerdict(state).health).map(
-    ({ text, latency = '' }) => text + latency,
-  );
+  return [...listPlaceParts(state).map(({ text, latency = '' }) => text + latency), ...listHealthTexts(state)];
+}
+
+/** The jump host follows the cluster's name, also while it is lost. Row 2 reports the loss. */
+function buildHeaderParts(state: ClusterState): readonly HeaderPart[] {
+  const place = listPlaceParts(state);
+  const host = state.jump?.destination;
+  const shown = place.flatMap((part): readonly HeaderPart[] => {
+    const { kind, text } = part;
+    if (kind === 'nodes' || kind === 'jump host' || (kind === 'link lost' && state.linkOutage)) return [];
+    if (!host) return [part];
+    if (kind === 'endpoint') return [{ ...part, text: text.replace('via', 'endpoint') }];
+    if (kind !== 'name') return [part];
+    const short = `via ${truncate(host.slice(host.indexOf('@') + 1), minNameWidth)}`;
+    const latency = place.find((one) => one.kind === 'jump host')?.latency ?? '';
+    return [part, { kind: 'jump host', side: 'left', text: `via ${host}`, short, latency }];
+  });
+  return [
+    ...shown,
+    ...optionalPart('ready', 'right', 'ready:'),
+    countPart('nodes', countReadyNodes(state), 2),
+    countPart('apps', countReadyApps(state), 2),
+    countPart('etcd', countReadyVoters(state), 1),
+  ];
 }
 
 export const selectHeader: (state: ClusterState) => HeaderContent = memoizeStable((state) => {
@@ -262,11 +190,10 @@ export const selectHeader: (state: ClusterState) => HeaderContent = memoizeStabl
     nodes.every(({ contact }) => ['unasked', 'waiting'].includes(contact.state)) &&
     Object.keys(answeredAt).length === 0 &&
     (jump === null || jump.state.kind === 'up');
-  const health = selectLinkLoss(state) ? 'unknown' : selectClusterVerdict(state).health;
-  return { isConnecting, health, parts: buildHeaderParts(state, isConnecting, health) };
+  return { isConnecting, parts: buildHeaderParts(state) };
 });
 
-export const separatorByHeaderSide: Readonly<Record<HeaderSide, string>> = { left: ' · ', right: '   ' };
+export const separatorByHeaderSide: Readonly<Record<HeaderSide, string>> = { left: ' · ', right: '  ' };
 
 /** The header has one blank at each edge, and at least two between its sides. */
 const totalMarginWidth = 4;
@@ -297,7 +224,7 @@ function addFittingSuffixes(
 function addLatency(parts: readonly HeaderPart[], texts: Map<HeaderPart['kind'], string>, freeWidth: number): number {
   const part = parts.find(({ latency }) => latency !== undefined);
   if (!part || !texts.has(part.kind) || freeWidth < latencyWidth) return freeWidth;
-  texts.set(part.kind, part.text + truncate(part.latency ?? '', latencyWidth));
+  texts.set(part.kind, texts.get(part.kind) + truncate(part.latency ?? '', latencyWidth));
   return freeWidth - latencyWidth;
 }
 
@@ -316,9 +243,9 @@ export function fitHeaderParts(parts: readonly HeaderPart[], columns: number): r
   };
   const addPart = (one: HeaderPart): void => {
     const text = one.kind === 'name' ? truncate(one.text, minNameWidth) : one.text;
-    if (one.isWarning && tryAdd(one, `${text} ${one.marks?.at(-1)}`)) return;
+    if (one.isWarning && one.marks && tryAdd(one, `${text} ${one.marks?.at(-1)}`)) return;
     if (tryAdd(one, text) || tryAdd(one, one.short ?? text)) return;
-    if (one.kind === 'name' || one.kind === 'health') tryAdd(one, truncate(text, freeWidth));
+    if (one.kind === 'name') tryAdd(one, truncate(text, freeWidth));
   };
   for (const kind of partKindsByPriority) {
     if (kind === 'endpoint') freeWidth = addFittingSuffixes(parts, texts, addLatency(parts, texts, freeWidth));

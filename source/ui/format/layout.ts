@@ -28,7 +28,7 @@ export interface ScreenLayout {
   readonly notice: number;
   /** The height of a page that is opened over the overview. It excludes the notice. */
   readonly page: number;
-  /** This includes the heading and the notice line below the table. */
+  /** This includes the answer, the heading, and the notice line below the table. */
   readonly table: number;
   /** The strip that shows the graphs of several nodes side by side. */
   readonly graphs: number;
@@ -46,7 +46,7 @@ export interface LayoutWithInput extends ScreenLayout {
 }
 
 /** With fewer rows than this, the table and the panes do not fit together legibly. */
-const minRowsForPanes = 16;
+export const minRowsForPanes = 16;
 const minColumnsForSidePane = 110;
 const sidePaneWidthRatio = 0.42;
 /** This fits a title, and one line each for facts, figures, graphs and services. */
@@ -71,7 +71,7 @@ const cardHeightBelowStrip = 11;
 /** This fits a title and the services of a control plane. */
 const expandedServicesHeight = 15;
 /** Whatever the table's share, the table and the panes each get a heading and a few rows. */
-const minTableHeight = 4;
+const minTableHeight = 5;
 const minPanesHeight = 4;
 const minRowsForNotice = 8;
 const maxNoticeLines = 3;
@@ -80,8 +80,8 @@ export const defaultTableSharePercent = 55;
 const tableShareStepPercent = 10;
 const tableShareLimits = { min: 10, max: 90 };
 
-/** Counts the heading, the rows (or one line saying that there are none) and the notice line. */
-const getFullTableHeight = (nodes: number): number => Math.max(1, nodes) + 2;
+/** Counts the answer, the heading, the rows (or one line saying that there are none) and the notice line. */
+const getFullTableHeight = (nodes: number): number => Math.max(1, nodes) + 3;
 
 /** `lines` is the space below the table. */
 function getGraphStripHeight(lines: number, { columns, nodes, hasOnlyGauges }: ScreenLayoutInput): number {

@@ -147,13 +147,31 @@ const visibleNodesCache = new WeakMap<
   FilterAndSort & { readonly getVerdict: VerdictLookup; readonly shown: readonly NodeRecord[] }
 >();
 
+/** This many fit at 80×24. The order does not depend on the terminal, so that resizing moves no row. */
+const maxNodesInSight = 11;
+
+/** A node that is still being read keeps its place. */
+function withFailingFirst(nodes: readonly NodeRecord[], getVerdict: VerdictLookup): readonly NodeRecord[] {
+  const {
+    unhealthy = [],
+    degraded = [],
+    healthy = [],
+  } = Object.groupBy(nodes, ({ address }) => {
+    const { health } = getVerdict(address);
+    return health === 'unknown' ? 'healthy' : health;
+  });
+  return healthy.length === nodes.length ? nodes : [...unhealthy, ...degraded, ...healthy];
+}
+
 /** Returns the table's nodes in order. */
 export function selectVisibleNodes(state: ClusterState, { filter, sort }: FilterAndSort): readonly NodeRecord[] {
   const { nodes } = state;
   const getVerdict = selectVerdictLookup(state);
   const last = visibleNodesCache.get(nodes);
   if (last?.filter === filter && last.sort === sort && last.getVerdict === getVerdict) return last.shown;
-  const shown = sortNodes(filterNodes(selectNodes(nodes), filter, getVerdict), sort, getVerdict);
+  const sorted = sortNodes(filterNodes(selectNodes(nodes), filter, getVerdict), sort, getVerdict);
+  const isLong = sorted.length > maxNodesInSight && describeSort(sort) === null;
+  const shown = isLong ? withFailingFirst(sorted, getVerdict) : sorted;
   visibleNodesCache.set(nodes, { filter, sort, getVerdict, shown });
   return shown;
 }

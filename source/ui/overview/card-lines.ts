@@ -1,14 +1,13 @@
 import { formatBytes, formatMemory } from '../../domain/base/bytes.ts';
-import { andMore } from '../../domain/base/count-text.ts';
+import type { Fact } from '../../domain/base/frame.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { isUnresponsive, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import type { HealthReason } from '../../domain/cluster/status/health.ts';
 import { staticPodNames } from '../../domain/logs/source.ts';
 import { type ClusterMeters, getNodeMeters, hasGraphHistory } from '../../domain/meters/meters.ts';
-import { displayWidth, fitToWidth, joinToFit, truncate, truncateMiddle, wrapWords } from '../../text/width.ts';
+import { displayWidth, fitToWidth, joinToFit, truncate, truncateMiddle } from '../../text/width.ts';
 import { contactProblemText } from '../../views/format.ts';
 import { classifyServiceStatus, getServicesNotice } from '../core/services.ts';
-import { healthTones } from '../core/theme.ts';
 import {
   formatPercentCell,
   healthGlyphs,
@@ -18,14 +17,17 @@ import {
 } from '../format/cells.ts';
 import { formatBitRate } from '../format/graph.ts';
 import { fullCardHeight, minCardRowsForPods } from '../format/layout.ts';
+import { factLines } from '../text/frame-lines.ts';
 import { blankLine, type Line, lineToText, span, type Tone, toLine } from '../text/lines.ts';
-import { graphLines } from './graph-lines.ts';
+import { graphLines, usageRows } from './graph-lines.ts';
 import type { PlannedOutage } from './planned-outage.ts';
 import { gaugeTones } from './row-line.ts';
 
 export interface CardInput {
   readonly node: NodeRecord;
   readonly cells: NodeCells;
+  /** What the node's problems cost, and what to do. */
+  readonly facts: readonly Fact[];
   readonly meters: ClusterMeters;
   readonly planned: readonly PlannedOutage[];
   /** The size excludes the margins and the title. */
@@ -43,12 +45,11 @@ const minRowsForBlankLines = 9;
 function nodeFactsLine({ node, cells, columns }: CardInput): Line {
   const ifKnown = (before: string, text: string): string[] => (text === unknownCellText ? [] : [`${before}${text}`]);
   const parts = [
-    node.address,
     ...(cells.age === '' ? [] : [`data ${cells.age} old`]),
     ...ifKnown('', cells.role),
     ...ifKnown('Talos ', cells.talos),
     ...ifKnown('kubelet ', cells.kubernetesVersion),
-    ...ifKnown('', cells.kubernetes),
+    ...(isUnresponsive(node) ? [] : ifKnown('', cells.kubernetes)),
     ...ifKnown('up ', cells.uptime),
     ...ifKnown('', getLastValue(node.facts.version)?.architecture ?? unknownCellText),
     ...ifKnown('image ', cells.image),
@@ -142,13 +143,6 @@ function linesBelowGraphs(input: CardInput, podCount: number): readonly Line[] {
   return [blankLine, ...beside];
 }
 
-/** Breaks a long text at its first " · " if the first part fits on one line, and otherwise between words. */
-function wrapAtSeparator(text: string, columns: number): readonly string[] {
-  const [head = '', ...rest] = text.split(' · ');
-  const isBetter = rest.length > 0 && displayWidth(text) > columns && displayWidth(head) <= columns;
-  return isBetter ? [head, ...wrapWords(rest.join(' · '), columns)] : wrapWords(text, columns);
-}
-
 /** Shortens the list of unready static pods. Talos adds the namespace and node to each, which would fill three lines. */
 function formatHealthReason({ key, text }: HealthReason): string {
   if (key !== 'condition staticPods') return text;
@@ -156,22 +150,23 @@ function formatHealthReason({ key, text }: HealthReason): string {
   return pods.includes(undefined) ? text : `not ready: ${pods.join(', ')}`;
 }
 
+/** A node that only responds slowly still counts as healthy. */
+const moodsByHealth = { healthy: 'unknown', unknown: 'unknown', degraded: 'warning', unhealthy: 'failure' } as const;
+
 /** Explains why the node is unhealthy in at most `rows` lines. Each service that is not up gets its own line. */
-function problemLines({ node, cells: { verdict }, planned, columns }: CardInput, rows: number): readonly Line[] {
+function problemLines({ node, cells: { verdict }, planned, facts, columns }: CardInput, rows: number): readonly Line[] {
   const outage = planned.find(({ address }) => address === node.address);
   if (outage) return [toLine(`${plannedOutageGlyph} ${outage.text}`, 'accent')];
   const own = verdict.details.map(formatHealthReason);
-  const contact = contactProblemText(node);
+  const contact = contactProblemText(node, false);
   const reasons = contact === null ? own : [contact, ...(verdict.health === 'degraded' ? own : [])];
-  // A node that only responds slowly still counts as healthy, so its problem line uses the style for "unknown".
-  const health = verdict.health === 'healthy' ? 'unknown' : verdict.health;
-  const lineFor = (text: string, at = 0): Line =>
-    toLine(`${at === 0 ? healthGlyphs[health] : ' '} ${text}`, healthTones[health]);
-  const whole = reasons.flatMap((reason) => wrapAtSeparator(reason, columns - 2).map(lineFor));
-  if (whole.length <= rows || reasons.length === 1) return whole.slice(0, rows);
-  const cut = reasons.map((reason) => lineFor(reason));
-  if (cut.length <= rows || rows === 1) return cut.slice(0, rows);
-  return [...cut.slice(0, rows - 1), toLine(andMore(cut.length - rows + 1, '  '), 'dim')];
+  if (reasons.length === 0) return [];
+  const mood = moodsByHealth[verdict.health];
+  const all: readonly Fact[] = [{ label: mood === 'unknown' ? 'now' : 'error', mood, items: reasons }, ...facts];
+  // The pane has its own margins.
+  return factLines(all, columns + 2, rows)
+    .slice(0, rows)
+    .map((line) => line.map((one, at) => (at === 0 ? { ...one, text: one.text.slice(1) } : one)));
 }
 
 function healthyServicesLine({ node, cells, planned, columns }: CardInput): Line {
@@ -208,10 +203,30 @@ function linesWithGraphs(input: CardInput, rows: number): readonly Line[] {
   return height < 1 ? [...above, gaugesLine(input)] : [...above, ...cpuAndMemoryGraphLines(input, height), ...below];
 }
 
-/** Returns exactly `rows` lines. The pods and graphs shrink to make room for problem lines, so nothing else moves. */
+const smallCardRows = 4;
+
+/** A small card has labelled rows: the problem if there is one, and otherwise the usage. */
+function smallCardLines(input: CardInput): readonly Line[] {
+  const { node, rows, pauseReason, cells } = input;
+  const problems = problemLines(input, rows);
+  if (isUnresponsive(node)) return problems;
+  const notes = [
+    ...(pauseReason ? [toLine(`graphs paused: ${pauseReason}`, 'dim')] : []),
+    ...(getServicesNotice(node) === null ? [] : [healthyServicesLine(input)]),
+    ...(cells.age === '' ? [] : [nodeFactsLine(input)]),
+  ];
+  return [
+    ...problems,
+    ...usageRows(input).slice(0, Math.max(0, rows - problems.length - notes.length)),
+    ...notes,
+  ].slice(0, rows);
+}
+
+/** Returns at most `rows` lines. The pods and graphs shrink to make room for problem lines, so nothing else moves. */
 export function nodeCardLines(input: CardInput): readonly Line[] {
   const { rows } = input;
-  const problems = problemLines(input, Math.max(1, rows - 1));
+  if (rows <= smallCardRows) return smallCardLines(input);
+  const problems = problemLines(input, rows - 1);
   const hasNote = input.pauseReason && rows > problems.length + 2;
   const note = hasNote ? [toLine(`graphs paused: ${input.pauseReason}`, 'dim')] : [];
   const bottom = [...note, ...problems, healthyServicesLine(input)];

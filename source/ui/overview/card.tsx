@@ -2,8 +2,9 @@ import { Box } from 'ink';
 import { memo, type ReactElement } from 'react';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { nodeName } from '../../domain/cluster/nodes/node.ts';
+import { listNodeFacts } from '../../domain/health/answer.ts';
 import { selectMeters } from '../../state/meters/select-meters.ts';
-import { selectVerdictLookup } from '../../state/problems.ts';
+import { selectProblems, selectVerdictLookup } from '../../state/problems.ts';
 import { selectEtcd, selectStaleNodeAges } from '../../state/selectors.ts';
 import { PaneLines, TitleRule } from '../components/lines.tsx';
 import { useMouseArea } from '../components/mouse-areas.tsx';
@@ -26,6 +27,8 @@ export const NodeCard = memo(function NodeCard({ columns, rows, planned, hasStri
   const meters = useCluster(selectMeters);
   const etcd = useCluster(selectEtcd);
   const getVerdict = useCluster(selectVerdictLookup);
+  const problems = useCluster(selectProblems);
+  const facts = node ? listNodeFacts(problems, node.address, etcd.quorum) : [];
   const late = useCluster(selectStaleNodeAges);
   const pauseReason = useCluster((state) => state.allowance.reason);
   const clock = useCluster((state) => state.clock);
@@ -34,11 +37,21 @@ export const NodeCard = memo(function NodeCard({ columns, rows, planned, hasStri
   const cells = node && getNodeCells(node, { etcd, members, clock, late, configs: null, getVerdict });
   const lines =
     node && cells
-      ? nodeCardLines({ node, cells, meters, planned, hasStrip, pauseReason, columns: columns - 2, rows: rows - 1 })
+      ? nodeCardLines({
+          node,
+          cells,
+          facts,
+          meters,
+          planned,
+          hasStrip,
+          pauseReason,
+          columns: columns - 2,
+          rows: rows - 1,
+        })
       : [];
   return (
     <Box ref={area} flexDirection="column" height={rows} overflow="hidden">
-      <TitleRule title={node ? nodeName(node) : ''} columns={columns} />
+      <TitleRule title={node ? [...new Set([nodeName(node), node.address])].join(' ') : ''} columns={columns} />
       <PaneLines lines={lines} columns={columns} />
     </Box>
   );

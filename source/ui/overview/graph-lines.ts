@@ -1,4 +1,4 @@
-import { formatGibibytes } from '../../domain/base/bytes.ts';
+import { formatBytes, formatGibibytes } from '../../domain/base/bytes.ts';
 import { formatTimeSpan } from '../../domain/base/duration.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { isUnresponsive, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
@@ -7,12 +7,14 @@ import {
   buildLargeLoadGraph,
   type ClusterMeters,
   getDisplayedCpu,
+  getNodeMeters,
   minGraphColumns,
 } from '../../domain/meters/meters.ts';
 import { displayWidth, fitToWidth, truncate } from '../../text/width.ts';
 import { formatPercentCell, unknownCellText } from '../format/cells.ts';
 import { chooseGraphMaximum, isFlatSeries, renderGraphRows, renderMeterBar } from '../format/graph.ts';
-import { type Line, span } from '../text/lines.ts';
+import { type Line, span, type Tone } from '../text/lines.ts';
+import { gaugeTones } from './row-line.ts';
 
 interface GraphInput {
   readonly node: NodeRecord;
@@ -34,7 +36,11 @@ function graphLabelLine(name: string, value: string, note: string, width: number
   ];
 }
 
-function getCurrentUsage({ node, name }: GraphInput): { label: string; text: string; share: number | null } {
+function getCurrentUsage({ node, name }: Pick<GraphInput, 'node' | 'name'>): {
+  label: string;
+  text: string;
+  share: number | null;
+} {
   if (name === 'cpu') {
     const load = getDisplayedCpu(node);
     const share = load?.percent ?? null;
@@ -66,6 +72,36 @@ export function graphLines(input: GraphInput): readonly Line[] {
   return [
     graphLabelLine(label, text, note, width),
     ...renderGraphRows(values, height, { top }).map((row) => [span(row, name)]),
+  ];
+}
+
+const usageWidths = { label: 14, value: 19 };
+
+/** One row each for CPU, memory and disk: a label, a graph or bar, and the value. */
+export function usageRows({
+  node,
+  meters,
+  columns,
+}: Pick<GraphInput, 'node' | 'meters'> & { readonly columns: number }): readonly Line[] {
+  const width = Math.max(1, columns - usageWidths.label - usageWidths.value);
+  const row = (label: string, graph: Line, value: string): Line => [
+    span(`  ${label}`.padEnd(usageWidths.label), 'dim'),
+    ...graph,
+    span(`   ${value}`),
+  ];
+  function bar(share: number | null, tone: Tone): Line {
+    const { filled, rest } = renderMeterBar(share ?? 0, width);
+    return [span(filled, tone), span(rest, 'dim')];
+  }
+  const [, cpuGraph = []] = graphLines({ node, meters, name: 'cpu', width, height: 1 });
+  const memory = getCurrentUsage({ node, name: 'memory' });
+  const { disk } = getNodeMeters(meters, node.address);
+  const size = disk?.totalBytes ? ` of ${formatBytes(disk.totalBytes)}` : '';
+  const diskTone = disk?.fullness ? gaugeTones[disk.fullness] : 'plain';
+  return [
+    row('CPU', cpuGraph, getCurrentUsage({ node, name: 'cpu' }).text),
+    row('memory', bar(memory.share, 'memory'), memory.text),
+    ...(disk ? [row('disk', bar(disk.usedPercent, diskTone), formatPercentCell(disk.usedPercent) + size)] : []),
   ];
 }
 

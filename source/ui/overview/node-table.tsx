@@ -12,6 +12,7 @@ import type { PageSources } from '../core/data-sources.ts';
 import { useCluster, useView } from '../core/stores.tsx';
 import { selectedRowColour, selectedTintColour, stylesByTone } from '../core/theme.ts';
 import { getCursorIndex } from '../core/view-state.ts';
+import type { NodeCells } from '../format/cells.ts';
 import { columnHeadingsLine } from '../format/columns.ts';
 import { getRowsAroundCursor } from '../format/layout.ts';
 import { describeSort, type NodeSort, selectNodeAddresses } from '../format/node-rows.ts';
@@ -85,13 +86,20 @@ function describeSortAndRange({ top, end, shown, all }: VisibleRange, sort: Node
   return [describeSort(sort), count].filter(Boolean).join(' · ');
 }
 
+function describeRowsBelow(below: readonly NodeCells[]): string {
+  if (below.length === 0) return '';
+  const isHealthy = below.every(({ verdict, isOld }) => verdict.health === 'healthy' && !isOld);
+  return `   ↓ ${below.length} more${isHealthy ? ', all healthy' : ''}`;
+}
+
 interface StatusLineProps extends Pick<NodeTableProps, 'columns' | 'notice'> {
   readonly configs: string | null;
   readonly place: string;
+  readonly below: string;
 }
 
 /** This line is always rendered, so that a notice does not shift the layout when it appears. */
-function TableStatusLine({ columns, notice, configs, place: rangeText }: StatusLineProps): ReactElement {
+function TableStatusLine({ columns, notice, configs, below, place: rangeText }: StatusLineProps): ReactElement {
   const needed = displayWidth(notice.lines[0] ?? '') + 2;
   const all = [configs, rangeText].filter(Boolean).join(' · ');
   const text = notice.rows > 1 ? '' : notice.rows === 0 || needed + displayWidth(all) < columns ? all : rangeText;
@@ -101,6 +109,7 @@ function TableStatusLine({ columns, notice, configs, place: rangeText }: StatusL
     <Box height={Math.max(1, notice.rows)} flexShrink={0}>
       <Box width={left} flexShrink={0}>
         <Notice lines={notice.lines} columns={left} rows={notice.rows} />
+        {notice.rows === 0 && below !== '' ? <Text dimColor>{truncate(below, left)}</Text> : null}
       </Box>
       <Text dimColor wrap="truncate">
         {right}
@@ -182,6 +191,7 @@ export function NodeTable({
         columns={columns}
         notice={notice}
         configs={configs}
+        below={describeRowsBelow(cells.slice(end))}
         place={describeSortAndRange({ top, end, shown: shown.length, all }, sort)}
       />
     </Box>

@@ -1,6 +1,7 @@
 import type { ReactElement } from 'react';
 import type { Screen } from '../core/screen.ts';
 import { minCardRowsForPods, type ScreenLayout } from '../format/layout.ts';
+import { ClusterAnswer } from './answer-row.tsx';
 import { NodeTable } from './node-table.tsx';
 import { DetailPanes } from './panes.tsx';
 import { usePlannedOutages } from './planned-outage.ts';
@@ -12,15 +13,20 @@ interface OverviewProps {
   readonly notice: readonly string[];
 }
 
-/** The main screen shows the node table, the card of the selected node and its log. */
+/** With fewer rows, the answer would leave none for a node. */
+const minRowsForAnswer = 4;
+
+/** The main screen shows the answer, the node table, the card of the selected node and its log. */
 export function Overview({ screen, columns, layout, notice }: OverviewProps): ReactElement {
   const planned = usePlannedOutages(screen.upgrade.run);
+  const hasAnswer = layout.table >= minRowsForAnswer;
   return (
     <>
+      {hasAnswer ? <ClusterAnswer columns={columns} planned={planned} /> : null}
       {layout.table === 0 ? null : (
         <NodeTable
           columns={columns}
-          rows={layout.table}
+          rows={layout.table - Number(hasAnswer)}
           notice={{ lines: notice, rows: layout.notice }}
           planned={planned}
           sources={screen.sources}

@@ -92,7 +92,7 @@ export function usePlannedOutages({ subscribe, getState }: RunSource): readonly 
   return useCluster((state) => listPlannedOutages(state, ofRun));
 }
 
-/** Returns what the header says instead of the health, or null if anything else is wrong too. */
+/** Returns what row 2 says instead of the health, or null if anything else is wrong too. */
 export function describeOnlyPlannedOutages(state: ClusterState, outages: readonly PlannedOutage[]): string | null {
   const [first] = outages;
   const progress = first?.isInProgress ? null : state.outsideUpgrade?.text;

@@ -86,6 +86,7 @@ const minSparklineColumns = 3;
 /** The number comes first, so that it sits below its heading. */
 function loadCell(input: NodeRowInput, name: 'cpu' | 'memory', width: number, tone: Tone): Line {
   const { node, cells, meters, cpuTop } = input;
+  if (isUnresponsive(node)) return [span(alignPercentText(unknownCellText).padEnd(width), 'dim')];
   const cpu = name === 'cpu' ? getDisplayedCpu(node) : null;
   const text = name === 'cpu' ? formatPercentCell(cpu?.percent ?? null) : cells.memory;
   const value = span(alignPercentText(/\d/.test(text) ? text : unknownCellText), cpu?.isRough ? 'dim' : tone);
@@ -93,7 +94,7 @@ function loadCell(input: NodeRowInput, name: 'cpu' | 'memory', width: number, to
   const values = buildSparklineValues(meters, node.address, name, width);
   const memory = getLastValue(node.facts.memory);
   const share = name === 'cpu' ? cpu?.percent : memory && getMemoryPercent(memory);
-  if (values.filter((one) => one !== null).length < minSparklineColumns && share != null && !isUnresponsive(node)) {
+  if (values.filter((one) => one !== null).length < minSparklineColumns && share != null) {
     const { filled, rest } = renderMeterBar(share, values.length);
     return [value, span(` ${filled}`, name), span(rest, 'dim')];
   }
@@ -116,10 +117,14 @@ function diskCell({ node, meters }: NodeRowInput, width: number): Line {
 const abbreviateCellText = (text: string, width: number): string =>
   text.length <= width ? text : text === 'not allowed' ? 'denied' : (text.split(/,? /).at(-1) ?? text);
 
+/** Their last values would make a silent node look alive. */
+const liveColumns: readonly NodeColumn['name'][] = ['services', 'kubernetes'];
+
 function buildCell(input: NodeRowInput, { name, width, align }: NodeColumn, tone: Tone): Line {
   const { node, cells, meters } = input;
   const cell = (text: string, own: Tone): Line => [span(fitToWidth(text, width, align), own)];
   if (name === 'health') return [healthCell(input, width)];
+  if (isUnresponsive(node) && liveColumns.includes(name)) return cell(unknownCellText, 'dim');
   if (name === 'cpu' || name === 'memory') return loadCell(input, name, width, tone);
   if (name === 'disk') return diskCell(input, width);
   if (name === 'temperature') {

@@ -2,7 +2,7 @@ import { Box, Text } from 'ink';
 import type { ReactElement } from 'react';
 import { formatKey } from '../../domain/base/custom-keys.ts';
 import { selectClusterVerdict } from '../../state/problems.ts';
-import { displayWidth, truncate } from '../../text/width.ts';
+import { displayWidth, fitToWidth, truncate } from '../../text/width.ts';
 import { Spans } from '../components/lines.tsx';
 import { findTextTarget, useMouseArea } from '../components/mouse-areas.tsx';
 import { TextField } from '../components/text-field.tsx';
@@ -19,6 +19,8 @@ import { type Line, span } from '../text/lines.ts';
 
 /** The footer gives space to these keys first, in this order: help, quit or back, next pane, palette, upgrade. */
 const priorityKeyGroups = [['help'], ['quit', 'back', 'q'], ['tab'], ['palette'], ['upgrade']];
+/** The live view begins with these, and gives them space right after help and quit. */
+const liveViewActions = ['open', 'logs', 'health', 'apps', 'upgrade', 'actions'];
 const itemGapText = '   ';
 
 interface FooterItem {
@@ -27,7 +29,8 @@ interface FooterItem {
   readonly key: KeyName;
   /** Lower values get space first. */
   readonly rank: number;
-  readonly isUrgent: boolean;
+  /** Lower values stand further left. It never depends on the cluster. */
+  readonly place: number;
 }
 
 export interface FooterKeyStatus {
@@ -40,6 +43,15 @@ export interface FooterKeyStatus {
 function getItemRank({ name = '', keys, isPreferred }: KeyBinding, isUrgent: boolean): number {
   const at = priorityKeyGroups.findIndex((group) => group.includes(name) || keys.some((key) => group.includes(key)));
   return at >= 0 ? at : priorityKeyGroups.length + (isUrgent || isPreferred ? 0 : 1);
+}
+
+/** Help, then quit or back, end every footer. */
+function placeItem(binding: KeyBinding, focus: KeyboardFocus, isUrgent: boolean): Pick<FooterItem, 'rank' | 'place'> {
+  const rank = getItemRank(binding, isUrgent);
+  if (rank < 2) return { rank: rank - 2, place: liveViewActions.length + 1 + rank };
+  const at = focus === 'table' ? liveViewActions.indexOf(binding.name ?? binding.footer ?? '') : -1;
+  if (at >= 0) return { rank: 1, place: at };
+  return { rank: focus === 'table' && isUrgent ? 0 : rank, place: liveViewActions.length };
 }
 
 /** If two keys have the same label, only the first is listed. */
@@ -57,9 +69,9 @@ function listFooterItems(
     if (!canAct || currentLabel === null || usedLabels.has(currentLabel)) return [];
     usedLabels.add(footer ?? currentLabel).add(currentLabel);
     const [key = ''] = keys;
-    return { label: formatKey(key), word: currentLabel, key, rank: getItemRank(binding, isUrgent), isUrgent };
+    return { label: formatKey(key), word: currentLabel, key, ...placeItem(binding, focus, isUrgent) };
   });
-  return [...items.filter(({ isUrgent }) => isUrgent), ...items.filter(({ isUrgent }) => !isUrgent)];
+  return items.sort((a, b) => a.place - b.place);
 }
 
 /** Shows as many of the available keys as fit, e.g. "↵ open". The help lists the rest. */
@@ -165,6 +177,17 @@ function KeyHintsLine({ filter, keys, columns }: KeyHintsLineProps): ReactElemen
   );
 }
 
+/** A note briefly covers the page's last row, so that the keys stay and nothing moves. */
+function NoteLine({ note, columns }: { readonly note: string; readonly columns: number }): ReactElement {
+  return (
+    <Box position="absolute" marginTop={-1}>
+      <Text bold wrap="truncate">
+        {fitToWidth(`▸ ${note}`, columns)}
+      </Text>
+    </Box>
+  );
+}
+
 export function Footer({ screen, columns, colours }: FooterProps): ReactElement {
   const note = useView((view) => view.note);
   // Available keys and field notes depend on the whole view.
@@ -180,7 +203,6 @@ export function Footer({ screen, columns, colours }: FooterProps): ReactElement 
   const fieldFooter = getFieldFooter(screen);
   if (fieldFooter !== null) return <Text dimColor wrap="truncate">{` ${fieldFooter}`}</Text>;
   if (openField) return <FieldLine field={openField} columns={columns} colours={colours} />;
-  if (note !== null) return <Text wrap="truncate">{` ${truncate(note, columns - 2)}`}</Text>;
   const shownFilter = focus === 'table' && filter !== '' ? ` filter: ${filter} (esc clears it)  ` : '';
   const getStatus = ({ unavailable, urgent, footerNow }: KeyBinding): FooterKeyStatus => ({
     canAct: !unavailable?.(screen),
@@ -188,5 +210,10 @@ export function Footer({ screen, columns, colours }: FooterProps): ReactElement 
     footer: footerNow?.(screen),
   });
   const keys = footerLine(focus, columns - displayWidth(shownFilter), getStatus, screen.bindings);
-  return <KeyHintsLine filter={shownFilter} keys={keys} columns={columns} />;
+  return (
+    <Box flexDirection="column" height={1} flexShrink={0}>
+      {note === null ? null : <NoteLine note={note} columns={columns} />}
+      <KeyHintsLine filter={shownFilter} keys={keys} columns={columns} />
+    </Box>
+  );
 }

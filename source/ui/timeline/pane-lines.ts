@@ -61,10 +61,13 @@ function fitEntryLines(entries: readonly TimelineEntry[], now: number, columns: 
   const ranked = entries
     .map((one) => ({ ...one, at: one.lastAt ?? one.at }))
     .sort((a, b) => rank(a) - rank(b) || b.at - a.at);
-  const count = ranked.length > rows ? rows - 1 : ranked.length;
+  const count = ranked.length > rows ? Math.max(rows - 1, Math.min(1, rows)) : ranked.length;
   if (count <= 0) return [];
   const shown = ranked.slice(0, count).sort((a, b) => b.at - a.at);
-  const more = count < ranked.length ? [toLine(`and ${pluralize(ranked.length - count, 'more event')}`, 'dim')] : [];
+  const more =
+    count < Math.min(rows, ranked.length)
+      ? [toLine(`and ${pluralize(ranked.length - count, 'more event')}`, 'dim')]
+      : [];
   const wrapped = [...formatEntryLines(shown, now, columns, true), ...more];
   return wrapped.length <= rows ? wrapped : [...formatEntryLines(shown, now, columns, false), ...more];
 }
@@ -84,8 +87,8 @@ export function timelinePaneLines(
   const isQuiet = recent.every(({ kind }) => kind === 'unwatched');
   const emptyText = isReading ? 'asking the nodes …' : 'no events recorded';
   const lines = [
-    toLine(heading, 'dim'),
-    ...fitEntryLines(recent, now, columns, rows - 1),
+    ...(rows > 1 ? [toLine(heading, 'dim')] : []),
+    ...fitEntryLines(recent, now, columns, Math.max(1, rows - 1)),
     ...(isQuiet ? [toLine(emptyText, isReading ? 'dim' : 'plain')] : []),
     // Name the missing sources, or an empty list would suggest that nothing happened.
     ...(isQuiet ? missing.flatMap((text) => wrapWords(text, columns).map((one) => toLine(one, 'dim'))) : []),

@@ -23,7 +23,7 @@ export async function keys(): Promise<readonly Figure[]> {
 
 /** Everything is read, so that only the usual polls go on. */
 async function whenWhole({ terminal, whenQuiet }: Lab): Promise<void> {
-  await terminal.waitFor(/500 nodes.*● healthy/, { timeoutMs: 60_000 });
+  await terminal.waitFor(/nodes 500\/500.*\n ● .*healthy/, { timeoutMs: 60_000 });
   await terminal.waitFor(getFleetHostname(12), { timeoutMs: 30_000 });
   await whenQuiet();
 }

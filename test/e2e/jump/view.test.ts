@@ -25,7 +25,7 @@ describe.skipIf(whyNoJumpServer !== null).concurrent('the live view through a ju
     await terminal.waitFor('Type y or n:');
     expect(lab.talosctl.calls()).toEqual([]);
     terminal.write(`${answer}\r`);
-    await terminal.waitFor(/through jump/);
+    await terminal.waitFor(/via jump/);
     await until(() => lab.talosctl.calls().length > 0);
     terminal.write('q');
     expect((await terminal.waitForExit()).exitCode).toBe(0);
@@ -40,7 +40,7 @@ describe.skipIf(whyNoJumpServer !== null).concurrent('the live view through a ju
     const { jump, lab } = await openJumpLab();
     async function open() {
       const opened = lab.open(['--jump', jump.destination], { columns: 200 });
-      await opened.waitFor(/3 nodes .*through jump.*● healthy/);
+      await opened.waitFor(/via jump.*nodes 3\/3.*\n ● .*healthy/);
       expect(jump.left()).toHaveLength(1);
       return opened;
     }
@@ -54,20 +54,20 @@ describe.skipIf(whyNoJumpServer !== null).concurrent('the live view through a ju
 
     const terminal = await open();
     jump.stop();
-    await terminal.waitFor(/✖ jump host lost .*○ unknown/);
-    await terminal.waitFor(/✖ .*jump host jump.*: retrying in \d+ s/);
+    await terminal.waitFor(/nodes \?\/3.*\n ✖ jump host lost/);
+    await terminal.waitFor(/retrying in \d+ s[\s\S]*✖ .*jump host jump/);
     expect(terminal.text()).toMatch(/m1mac .*○ was healthy/);
     lab.fault('cordoned:intel');
     await jump.start();
-    await terminal.waitFor(/through jump.*● healthy[\s\S]*intel .*cordoned/);
+    await terminal.waitFor(/via jump.*\n ● .*healthy[\s\S]*intel .*cordoned/);
     await terminal.waitFor(/kubelet log · following/);
 
     jump.freeze();
-    const lostPattern = /✖ jump host lost .*etcd \?\/3.*○ unknown[\s\S]*m1mac .*○ was healthy[\s\S]*data .* old/;
+    const lostPattern = /etcd \?\/3 *\n ✖ jump host lost, data .* old[\s\S]*m1mac .*○ was healthy/;
     // The manual promises this time.
     await terminal.waitFor(lostPattern, { timeoutMs: 30_000 });
     await jump.start();
-    await terminal.waitFor(/through jump.*● healthy/);
+    await terminal.waitFor(/via jump.*\n ● .*healthy/);
     await terminal.waitFor(/kubelet log · following/);
     terminal.write('q');
     expect(await terminal.waitForExit()).toEqual({ exitCode: 0, signal: 0 });
@@ -97,23 +97,23 @@ describe.skipIf(whyNoJumpServer !== null).concurrent('the live view through a ju
       await terminal.waitFor(shown);
     }
     await typePassphrase(terminal);
-    await terminal.waitFor(/homelab .*3 nodes .*through jump.*● healthy/);
+    await terminal.waitFor(/homelab .*via jump.*nodes 3\/3.*\n ● .*healthy/);
     await press('C', /▸ \* homelab/);
     await press('j', /▸ +near/);
-    await press('\r', /near · 1 node/);
-    expect(terminal.text()).not.toContain('through jump');
+    await press('\r', /near .*nodes .\/1/);
+    expect(terminal.text()).not.toContain('via jump');
     await eventually(() => expect(jump.left()).toEqual([]));
     await press('C', /▸ \* near/);
     await press('k', /▸ +homelab/);
     terminal.write('\r');
     await typePassphrase(terminal, /Enter passphrase.*Enter passphrase/s);
-    await terminal.waitFor(/through jump.*● healthy[\s\S]*kubelet log · following/);
+    await terminal.waitFor(/via jump.*\n ● .*healthy[\s\S]*kubelet log · following/);
 
     // Ctrl+C ends neither the connection in a pager, nor the screen at the prompt.
     await press('l', /p pager/);
     await press('p', /paging/);
     await press('\x03', /interrupted/);
-    await press('\r', /through jump/);
+    await press('\r', /via jump/);
     expect(jump.isUsed()).toBe(true);
     jump.cut();
     await terminal.waitFor(/press r to/);

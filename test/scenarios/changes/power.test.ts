@@ -242,7 +242,7 @@ it('stops counting an etcd member as soon as talosctl reports that its node goes
   installTalosctl(run.lab.sandbox, (call) => (call.args[0] === 'reboot' ? other : own)(call));
   await openPage(run, 'intel', 'R', 'Reboot', readyVerdict);
   await begin(run, 'intel');
-  await run.sees(/etcd 2\/3, can lose 0/);
+  await run.sees(/etcd 2\/3/);
   expect(run.lab.mutating()).toHaveLength(1);
 });
 

@@ -50,7 +50,7 @@ describe('restarting a service', () => {
     await terminal.waitFor(/▸ m1mac · services · on 2 nodes/);
     await terminal.waitFor((now) => now.screen()[0]?.includes('restart kubelet') === false);
     terminal.write('\x1b');
-    await terminal.waitFor(/^─ m1mac ─/m);
+    await terminal.waitFor(/^─ m1mac \S+ ─/m);
     terminal.write('\x1b');
     await terminal.waitFor((now) => !now.text().includes('marked'));
     await quit(terminal);

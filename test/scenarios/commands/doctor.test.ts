@@ -52,7 +52,7 @@ const nodes = names.map(
 it('the doctor page opens the log of a crashing service instead of restarting it', async () => {
   const lab = openLab({ faults: ['service-failed:intel'] });
   const terminal = lab.view({ columns: 100, rows: 30 });
-  await terminal.waitFor(/1 degraded/);
+  await terminal.waitFor(/nodes 2\/3.*\n ▲ /);
   terminal.write('h');
   await terminal.waitFor(/▸ ▲ intel: kubelet (failed|is in a restart loop)/);
   terminal.write('f');

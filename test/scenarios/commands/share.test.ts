@@ -18,7 +18,7 @@ it('doctor --share prints the problem with the logs and settings of its node, an
 
 it('H shows the report for the selected node', async () => {
   const terminal = openLab({ faults: ['service-failed:intel'] }).view({ columns: 100, rows: 30 });
-  await terminal.waitFor(/1 degraded/);
+  await terminal.waitFor(/nodes 2\/3.*\n ▲ /);
   terminal.write('h');
   await terminal.waitFor(/▸ ▲ intel: kubelet/);
   terminal.write('H');
@@ -26,7 +26,7 @@ it('H shows the report for the selected node', async () => {
   terminal.write('q');
   await terminal.waitFor(/▸ ▲ intel: kubelet/);
   terminal.write('q');
-  await terminal.waitFor(/1 degraded/);
+  await terminal.waitFor(/nodes 2\/3.*\n ▲ /);
   await quit(terminal);
 });
 
@@ -49,7 +49,7 @@ it('H on a stopped upgrade begins the report with the reason for the stop', asyn
 async function openReport() {
   const lab = openLab({ faults: ['service-failed:intel'] });
   const terminal = lab.view({ columns: 200, rows: 700 });
-  await terminal.waitFor(/1 degraded/);
+  await terminal.waitFor(/nodes 2\/3.*\n ▲ /);
   terminal.write('H');
   await terminal.waitFor(/Read it before you post it[\s\S]*machine config, without secrets/);
   const [shown = ''] = /Collected by talos-tui[\s\S]*<\/details>/.exec(terminal.text()) ?? [];

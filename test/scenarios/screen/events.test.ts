@@ -34,15 +34,15 @@ describe('a service that crashes', () => {
     const terminal = lab.view(size);
     await whenHealthy(terminal);
     terminal.write('j');
-    await terminal.waitFor(/^─ intel ─/m);
+    await terminal.waitFor(/^─ intel \S+ ─/m);
     lab.fault('service-failed:intel');
     await terminal.waitFor(kubeletFailed('intel'));
     await terminal.waitFor(/^ ▲ kubelet failed: exit code 1/m);
-    await terminal.waitFor(/ ▲ 1 degraded$/m);
+    await terminal.waitFor(/nodes 2\/3.*\n ▲ intel/);
     lab.practice.clearFaults();
     await terminal.waitFor(healthyRow('192.168.1.102'));
     await terminal.waitFor(/^ services +● 11 healthy/m);
-    await terminal.waitFor(/ ● healthy nodes( +Kubernetes not reached)?$/m);
+    await terminal.waitFor(/^ ● The nodes are healthy/m);
     await quit(terminal);
   });
 });

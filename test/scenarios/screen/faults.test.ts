@@ -19,7 +19,7 @@ import { openSandbox } from '../../helpers/sandbox.ts';
 import { waitForScreen } from '../../helpers/terminal-state.ts';
 
 const noRoute = 'no route to host';
-const noRouteLinePattern = new RegExp(`^ ✖ not responding since \\d\\d:\\d\\d: ${noRoute}`, 'm');
+const noRouteLinePattern = new RegExp(`^ +error +not responding since \\d\\d:\\d\\d: ${noRoute}`, 'm');
 
 const size = { columns: 150, rows: 30 };
 
@@ -40,7 +40,7 @@ describe('a node that reboots', () => {
     terminal.write('\x1b');
     await terminal.waitFor(noRouteLinePattern);
     // It has announced its reboot, so the doctor finds no problem yet either.
-    await terminal.waitFor(/ ✖ 1 starting$/m);
+    await terminal.waitFor(/^ ✖ intel is starting/m);
     await terminal.waitFor(/ ✖ no response from 192\.168\.1\.102; trying again$/m);
     reboot.isBack();
     // Talos keeps logs in memory: nothing joins what was before the reboot and what is now. The mark soon scrolls away.
@@ -49,7 +49,7 @@ describe('a node that reboots', () => {
     await terminal.waitFor(healthyRow('192.168.1.102'));
     await terminal.waitFor(/intel .* <10 min$/m);
     expect(terminal.text()).not.toContain(noRoute);
-    await terminal.waitFor(/etcd 3\/3, can lose 1 +● healthy nodes( +Kubernetes not reached)?$/m);
+    await terminal.waitFor(/etcd 3\/3 *\n ● The nodes are healthy/);
 
     await whenLogShown(terminal, 'intel · kubelet log · following');
     await expectHeard(lab, terminal, 'intel');
@@ -68,13 +68,13 @@ describe('a node that is unreachable at startup', () => {
     for (const address of others) await terminal.waitFor(healthyRow(address));
     await terminal.waitFor(new RegExp(`${node} .*✖ not responding`));
     // It is selected, and its card has the error.
-    await terminal.waitFor(new RegExp(`^ ▸ .*${node} [^]*^ ✖ .*${error}`, 'm'));
-    await terminal.waitFor(/etcd 2\/3, can lose 0 +✖ 1 unhealthy *$/m);
-    await terminal.waitFor(/▲ etcd member \S+ is not responding/);
+    await terminal.waitFor(new RegExp(`^ ▸ .*${node} [^]*^ +error .*${error}`, 'm'));
+    await terminal.waitFor(/etcd 2\/3 *\n ✖ \S+ is not responding/);
+    await terminal.waitFor(/risk +etcd stops if one more node fails/);
     for (const address of others) expect(terminal.text()).toMatch(healthyRow(address));
     lab.practice.clearFaults();
     await whenHealthy(terminal);
-    await terminal.waitFor(/etcd 3\/3, can lose 1 +● healthy nodes( +Kubernetes not reached)? *$/m);
+    await terminal.waitFor(/etcd 3\/3 *\n ● The nodes are healthy/);
     expect(terminal.text()).not.toContain(error);
     await quit(terminal);
   });

@@ -18,13 +18,12 @@ describe('a fleet of 500 nodes', () => {
   it('keeps the selection when sorted and filtered', async () => {
     const lab = openLab({ scenario: createFleetScenario(500, Date.now()), faults });
     const terminal = lab.view({ columns: 150, rows: 40 });
-    await terminal.waitFor(/^ fleet · 500 nodes · .* ✖ 1 unhealthy {3}▲ 2 degraded$/m);
+    await terminal.waitFor(/^ fleet .* nodes 497\/500 .*\n ✖ 3 nodes need attention/m);
     // The worst node is selected, until the user selects one.
     await terminal.waitFor(() => selectedNode(terminal) === 'worker-404');
-    terminal.write('g');
+    terminal.write('gjjj');
     await terminal.waitFor(() => selectedNode(terminal) === 'control-1');
-    const [first, second] = names(terminal);
-    expect([first, second]).toEqual(['control-1', 'control-2']);
+    expect(names(terminal).slice(0, 4)).toEqual(['worker-404', 'worker-117', 'worker-233', 'control-1']);
     terminal.write('j');
     await terminal.waitFor(() => selectedNode(terminal) === 'control-2');
 

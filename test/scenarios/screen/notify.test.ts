@@ -17,7 +17,7 @@ async function loseNode(lab: Lab, notify: unknown): Promise<Terminal> {
     notify,
   });
   const terminal = lab.view();
-  await terminal.waitFor(/etcd 3\/3, can lose 1 +● healthy/);
+  await terminal.waitFor(/etcd 3\/3 *\n ● .*healthy/);
   lab.fault('node-down:m1mac');
   return terminal;
 }

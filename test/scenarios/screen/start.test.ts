@@ -5,7 +5,7 @@ import { expectRestored } from '../../helpers/terminal-state.ts';
 
 const size = { columns: 120, rows: 30 };
 /** It has the names of the last time, and looks at first as if it came from the table. */
-const firstPicture = /homelab · 3 nodes · (?:connecting|loading)\n +NODE .*UP\n +ryzen /;
+const firstPicture = /homelab .*nodes \?\/3.*\n ○ (?:connecting|loading)\n +NODE .*UP\n +ryzen /;
 
 /** A start that is noted for the next one. */
 async function startOnce(lab: Lab): Promise<void> {

@@ -60,7 +60,7 @@ describe('the environment', () => {
 /** The screen without what differs from program to program: the log's lines, what is measured, and the endpoint. */
 function lasting(terminal: Terminal): readonly string[] {
   const screen = terminal.screen();
-  const loads = screen[1]?.indexOf(' CPU');
+  const loads = screen[2]?.indexOf(' CPU');
   const card = screen.findIndex((line) => line.includes('┬'));
   const log = screen.findIndex((line) => line.includes(' log · following '));
   return screen.map((line, row) => {
@@ -120,8 +120,8 @@ describe('hostile host names', () => {
     await terminal.waitFor(/^ ▸ intel intel/m);
     await terminal.waitFor(healthy);
     const screen = terminal.screen();
-    expect(screen[1]).toMatch(/^ {3}NODE/);
-    const at = screen[1]?.indexOf('HEALTH') ?? -1;
+    expect(screen[2]).toMatch(/^ {3}NODE/);
+    const at = screen[2]?.indexOf('HEALTH') ?? -1;
     for (const [index, name] of names.entries()) {
       const row = screen[2 + index] ?? '';
       expect(row.slice(3, 3 + name.length)).toBe(name);

@@ -31,22 +31,20 @@ const sizes = [
 describe.each(sizes)('at %i×%i', (columns, rows) => {
   it('header, table and footer are there, and nothing is wider than the terminal', async () => {
     const terminal = await openView({ columns, rows });
-    await terminal.waitFor(/etcd 3\/3, can lose 1/);
-    await terminal.waitFor(/^ homelab .*● healthy nodes/m);
+    await terminal.waitFor(/etcd 3\/3/);
+    await terminal.waitFor(/^ ● The nodes are healthy/m);
     const screen = terminal.screen();
     expect(screen).toHaveLength(rows);
-    expect(screen[0]).toMatch(
-      /^ homelab · 3 nodes.* etcd 3\/3, can lose 1 +● healthy nodes( +Kubernetes not reached)?$/,
-    );
-    expect(screen[1]).toMatch(/^ {3}NODE .*HEALTH/);
+    expect(screen[0]).toMatch(/^ homelab .* nodes 3\/3 +apps \? +etcd 3\/3$/);
+    expect(screen[2]).toMatch(/^ {3}NODE .*HEALTH/);
     for (const [index, name] of ['ryzen', 'intel', 'm1mac'].entries()) {
-      expect(screen[2 + index]).toMatch(new RegExp(`^ ${index === 0 ? '▸' : ' '} ${name} .*● healthy`));
+      expect(screen[3 + index]).toMatch(new RegExp(`^ ${index === 0 ? '▸' : ' '} ${name} .*● healthy`));
     }
     expect(screen.at(-1)).toMatch(/↵ open .*u upgrade .*q quit/);
     for (const line of screen) expect(displayWidth(line)).toBeLessThanOrEqual(columns);
     // Its columns stand below their headings.
-    const at = screen[1]?.indexOf('HEALTH') ?? -1;
-    for (const row of screen.slice(2, 5)) expect(row.indexOf('● healthy')).toBe(at);
+    const at = screen[2]?.indexOf('HEALTH') ?? -1;
+    for (const row of screen.slice(3, 6)) expect(row.indexOf('● healthy')).toBe(at);
     await quit(terminal);
   });
 });

@@ -53,7 +53,7 @@ it('on the morning after, u goes back, the broken node first, and the applicatio
   const scenario = { ...createHomelabScenario(Date.now(), 'v1.13.2'), applications };
   const lab = await openRunPractice({ scenario, faults: ['morning-after'] });
   const run = drive(lab, lab.open([], { columns: 160 }));
-  await run.sees(/✖ 1 of \d+ apps down since the upgrade to v1\.13\.3/);
+  await run.sees(/✖ \S+ is down since \S+ got v1\.13\.3/);
   run.key('u');
   await run.sees(/▸ +Talos v1\.13\.2 +go back/);
   run.key('\r');

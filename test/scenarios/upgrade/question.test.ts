@@ -13,10 +13,10 @@ it('a pending confirmation handles quorum loss, pause, skip, quit, other session
   lab.fault('node-down:m1mac', 'node-down:ryzen');
   await sees('✖ Stopped before intel goes down.');
   // The header is painted later than the run: what it shows of before the loss is no news of its end.
-  await sees(/etcd \d\/3, no quorum/);
+  await sees(/etcd [01]\/3/);
   await eventually(() => expect(JSON.stringify(lab.journal())).toContain('etcd lost its quorum'));
   lab.practice.clearFaults();
-  await sees(/etcd 3\/3.* ● healthy/);
+  await sees(/nodes 3\/3.* etcd 3\/3/);
   key('p');
   await run.asked('intel');
   await run.otherKeys();

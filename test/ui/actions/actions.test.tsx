@@ -6,6 +6,7 @@ import type { ClusterState } from '../../../source/state/cluster.ts';
 import { getFocus } from '../../../source/ui/core/view-state.ts';
 import { type AppFrame, type AppFrameOptions, renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
+import { noteOrFooter } from '../../helpers/footer.ts';
 import { failingContact, homelabNode, makeNode, readAt } from '../../helpers/nodes.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
 import { states } from '../../helpers/states.ts';
@@ -47,7 +48,7 @@ const services = ({ screen }: AppFrame) => screen.view.getState().markedServices
 const note = ({ screen }: AppFrame) => screen.view.getState().note;
 const focus = ({ screen }: AppFrame) => getFocus(screen.view.getState());
 const field = ({ screen }: AppFrame) => screen.view.getState().pageViews.action?.field ?? null;
-const footer = ({ lastFrame }: AppFrame) => lastFrame().split('\n').at(-1) ?? '';
+const footer = ({ lastFrame }: AppFrame) => noteOrFooter(lastFrame());
 const confirms = ({ asked }: FakeActions) => asked.filter((one) => one.startsWith('confirm'));
 const row = ({ lastFrame }: AppFrame, name: string) =>
   lastFrame()

@@ -4,6 +4,7 @@ import type { RenewalState } from '../../../source/state/certificate/renewal.ts'
 import type { CertificateSource, ContextsSource } from '../../../source/ui/core/data-sources.ts';
 import { type AppFrame, renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
+import { noteOrFooter } from '../../helpers/footer.ts';
 import { readAt } from '../../helpers/nodes.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
@@ -66,7 +67,7 @@ async function open(options: Options = {}) {
   return { app, told: reported, copied };
 }
 
-const footer = ({ lastFrame }: AppFrame): string => lastFrame().split('\n').at(-1) ?? '';
+const footer = ({ lastFrame }: AppFrame): string => noteOrFooter(lastFrame());
 
 describe('the client certificate', () => {
   it('shows a renewal hint from 30 days before expiry, untruncated at 80 columns', async () => {

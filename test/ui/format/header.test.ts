@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import { displayWidth } from '../../../source/text/width.ts';
 import { pickClusterNotice } from '../../../source/ui/components/notice.tsx';
-import { fitHeaderParts, selectHeader, separatorByHeaderSide } from '../../../source/ui/format/header.ts';
+import { fitHeaderParts, headerTexts, selectHeader, separatorByHeaderSide } from '../../../source/ui/format/header.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { etcdStatusOf, failingContact, homelabNode, memberId, ok, readAt } from '../../helpers/nodes.ts';
 import { states } from '../../helpers/states.ts';
@@ -12,17 +12,17 @@ const day = 86_400_000;
 
 function textOf(state: ClusterState, columns: number): string {
   return fitHeaderParts(selectHeader(state).parts, columns)
-    .map(({ text }) => text)
+    .map(({ text }) => text.trim())
     .join(' | ');
 }
 
 describe('the header', () => {
-  it('always shows the health, and never exceeds the terminal width', () => {
+  it('shows the three counts from 70 columns on, and never exceeds the width', () => {
     const state = fc.constantFrom(...Object.values(states));
     fc.assert(
       fc.property(state, fc.integer({ min: 16, max: 220 }), (one, columns) => {
         const placed = fitHeaderParts(selectHeader(one).parts, columns);
-        expect(placed.map(({ kind }) => kind)).toContain('health');
+        if (columns >= 70) expect(placed.slice(-3).map(({ kind }) => kind)).toEqual(['nodes', 'apps', 'etcd']);
         const width = (['left', 'right'] as const).reduce((sum, side) => {
           const texts = placed.filter((part) => part.side === side).map(({ text }) => text);
           return sum + displayWidth(texts.join(separatorByHeaderSide[side]));
@@ -32,7 +32,7 @@ describe('the header', () => {
     );
   });
 
-  it('prefers the unhealthy and degraded counts to the total node count when narrow', () => {
+  it('counts neither an unhealthy nor a degraded node as ready', () => {
     const state = clusterOf([
       homelabNode('ryzen'),
       homelabNode('intel', {}, { contact: failingContact(2) }),
@@ -40,13 +40,12 @@ describe('the header', () => {
         services: ok([{ id: 'kubelet', state: 'Failed', health: '?', message: '', changedAt: null }]),
       }),
     ]);
-    expect(textOf(state, 66)).toBe('homelab | etcd 2/3, can lose 0 | ✖ 1 unhealthy | ▲ 1 degraded');
-    expect(textOf(state, 56)).toBe('homelab | etcd 2/3, can lose 0 | ✖ 1 unhealthy | ▲ 1');
+    expect(textOf(state, 56)).toBe('homelab | ready: | nodes 1/3 | apps ? | etcd 2/3');
   });
 
   it('marks production before the name', () => {
     const state = clusterOf(homelabNodes, { production: true });
-    expect(textOf(state, 40)).toBe('PRODUCTION | homelab | ● healthy');
+    expect(textOf(state, 40)).toBe('PRODUCTION | homelab | nodes 3/3');
   });
 
   it('shows “connecting” only until a node responds, and not while the jump host is lost', () => {
@@ -58,7 +57,7 @@ describe('the header', () => {
     const answeredAt = { '192.168.1.101': readAt };
     const later = selectHeader(clusterOf(waiting, { answeredAt }));
     expect(later.isConnecting).toBe(false);
-    expect(later.parts.find(({ kind }) => kind === 'health')?.text).toBe('● healthy');
+    expect(later.parts.find(({ kind }) => kind === 'nodes')?.short).toBe('nodes 3/3');
     const failure = { kind: 'jump-host', message: 'away', hint: null } as const;
     const jump = { destination: 'kim@bastion', state: { kind: 'lost', failure, retryInSeconds: 4 } } as const;
     expect(selectHeader(clusterOf(waiting, { answeredAt: {}, jump })).isConnecting).toBe(false);
@@ -68,7 +67,7 @@ describe('the header', () => {
     const name = 'a-cluster-with-quite-a-long-name-of-its-own';
     const state = clusterOf(homelabNodes, { clusterName: ok(name), context: name });
     expect(textOf(state, 60)).toBe('a-cluster-with-quite-a-… | etcd 3/3, can lose 1 | ● healthy');
-    expect(textOf(state, 200)).toContain(`${name} | 3 nodes`);
+    expect(textOf(state, 200)).toContain(`${name} | Talos`);
   });
 
   it('shows the context name if it differs from the cluster name', () => {
@@ -96,8 +95,8 @@ describe('the header', () => {
     expect(parts.find(({ kind }) => kind === 'role')?.text ?? null).toBe(text);
   });
 
-  it('shows the worst health with its count, and “degraded” for an etcd alarm alone', () => {
-    const parts = (state: ClusterState) => selectHeader(state).parts.map(({ text }) => text);
+  it('gives plain output the worst health with its count, and “degraded” for an etcd alarm alone', () => {
+    const parts = headerTexts;
     expect(parts(states['a dead node'] as ClusterState)).toContain('✖ 1 unhealthy');
     const etcdStatus = {
       ...etcdStatusOf('intel'),

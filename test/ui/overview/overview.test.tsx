@@ -90,7 +90,7 @@ describe('a node that a run has taken down', () => {
 
   it('does not hide a problem of another node', async () => {
     const frame = await open(homelab(away('intel'), failed('ryzen', 'kubelet')), runViews.working);
-    expect(frame).toMatch(/✖ 1 unhealthy/);
+    expect(frame).toMatch(/nodes 2\/3.*\n ✖ /);
   });
 
   it('is shown as not responding while no step is running', async () => {
@@ -118,7 +118,7 @@ describe('when something breaks', () => {
   it('an unresponsive control plane’s error is shown above another member’s etcd log', async () => {
     const app = await renderApp(homelab());
     app.show(homelab(away('m1mac')));
-    await app.waitFor(/─ m1mac ─.*✖ not responding since .*─ ryzen · etcd log/s);
+    await app.waitFor(/─ m1mac \S+ ─.*error +not responding since .*─ ryzen · etcd log/s);
     app.show(homelab());
     await app.waitFor('─ m1mac · kubelet log');
   });

@@ -7,6 +7,7 @@ import type { RunView } from '../../../source/state/run/run-view.ts';
 import { getFocus } from '../../../source/ui/core/view-state.ts';
 import { type AppFrame, renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
+import { noteOrFooter } from '../../helpers/footer.ts';
 import { inSource } from '../../helpers/in-source.ts';
 import { homelabMembers, homelabNode, ok } from '../../helpers/nodes.ts';
 import { talosctl, workers } from '../../helpers/plans.ts';
@@ -59,7 +60,7 @@ async function open(keys: string, options: Options = {}): Promise<Opened> {
   return { app, power, upgrade, run };
 }
 
-const footer = ({ lastFrame }: AppFrame): string => lastFrame().split('\n').at(-1) ?? '';
+const footer = ({ lastFrame }: AppFrame): string => noteOrFooter(lastFrame());
 const lineWith = ({ lastFrame }: AppFrame, text: string): string =>
   lastFrame()
     .split('\n')

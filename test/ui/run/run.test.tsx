@@ -7,6 +7,7 @@ import { getFocus } from '../../../source/ui/core/view-state.ts';
 import { unchanged } from '../../domain/run/run-lab.ts';
 import { type AppFrame, renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
+import { noteOrFooter } from '../../helpers/footer.ts';
 import { inSource } from '../../helpers/in-source.ts';
 import { failingContact, homelabNode, readAt } from '../../helpers/nodes.ts';
 import { byCheck } from '../../helpers/reasons.ts';
@@ -63,7 +64,7 @@ async function open(view: RunView, keys = '', options: Options = {}): Promise<Op
 
 /** The open field, which may stand on the page, or else the footer. */
 const inputRow = ({ lastFrame }: AppFrame): string =>
-  /^ Type .* to .*:.*/m.exec(lastFrame())?.[0] ?? lastFrame().split('\n').at(-1) ?? '';
+  /^ Type .* to .*:.*/m.exec(lastFrame())?.[0] ?? noteOrFooter(lastFrame());
 const header = ({ lastFrame }: AppFrame): string => lastFrame().split('\n')[0] ?? '';
 const confirms = ({ asked }: FakeRun): readonly string[] => asked.filter((one) => one.startsWith('confirm'));
 const reported = ({ asked }: FakeRun): readonly string[] => asked.filter((one) => one !== 'open');

@@ -5,6 +5,7 @@ import { createEmptySurvey, type PlanSurvey } from '../../../source/domain/prefl
 import { extendReleases } from '../../../source/domain/talos/releases.ts';
 import { type AppFrame, renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
+import { noteOrFooter } from '../../helpers/footer.ts';
 import { image } from '../../helpers/plans.ts';
 import { releases } from '../../helpers/releases.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';

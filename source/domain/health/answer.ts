@@ -1,0 +1,121 @@
+import { formatClockTime } from '../base/clock-time.ts';
+import { pluralize } from '../base/count-text.ts';
+import type { Answer, Fact } from '../base/frame.ts';
+import type { Quorum } from '../cluster/etcd/quorum.ts';
+import { type ClusterProblem, formatWithSubject } from './problems.ts';
+
+export interface AnswerSources {
+  readonly problems: readonly ClusterProblem[];
+  readonly hasLostQuorum: boolean;
+  /** Only the nodes can be called healthy without Kubernetes, or while an application is briefly down. */
+  readonly limit: 'no kubernetes' | 'apps unseen' | 'apps down' | null;
+  /** The age of the data, if it is late. */
+  readonly age: string | null;
+  readonly releaseNews: string | null;
+}
+
+const moodsBySeverity = { unhealthy: 'failure', degraded: 'warning', unknown: 'unknown' } as const;
+const textsByLimit = {
+  'no kubernetes': 'Kubernetes is not reached',
+  'apps unseen': 'the apps are not seen',
+  'apps down': 'not every app is up',
+} as const;
+/** Longer names are counted, so that the end of the sentence fits 80 columns. */
+const maxNamesLength = 30;
+
+function nameOrCount(names: readonly string[], noun: string): string {
+  const text = names.join(' and ');
+  const isShort = names.length === 1 || (names.length === 2 && text.length <= maxNamesLength);
+  return isShort ? text : pluralize(names.length, noun);
+}
+
+function withoutNamespaces(apps: readonly string[]): readonly string[] {
+  const names = apps.map((app) => app.slice(app.indexOf('/') + 1));
+  return new Set(names).size === names.length ? names : apps;
+}
+
+const listDownApps = (problems: readonly ClusterProblem[]): readonly string[] =>
+  withoutNamespaces([...new Set(problems.flatMap(({ takesDown }) => takesDown.apps))]);
+
+const describeApps = (names: readonly string[], state: string): string =>
+  `${nameOrCount(names, 'app')} ${names.length === 1 ? 'is' : 'are'} ${state}`;
+
+/** Names the worst loss, if there is one. */
+export function describeLoss(problems: readonly ClusterProblem[]): string | null {
+  if (problems.some(({ subject, takesDown }) => subject.kind !== 'storage' && takesDown.data.length > 0))
+    return 'data is unavailable';
+  const apps = listDownApps(problems);
+  return apps.length === 0 ? null : describeApps(apps, 'down');
+}
+
+const listNames = (problems: readonly ClusterProblem[], kind: 'node' | 'app'): readonly string[] => [
+  ...new Set(problems.flatMap(({ subject }) => (subject.kind === kind ? subject.name : []))),
+];
+
+function describeCause(first: ClusterProblem, problems: readonly ClusterProblem[]): string {
+  const { subject, short, finding } = first;
+  if (subject.kind !== 'node') return short.includes(' ') ? short : first.text;
+  const names = listNames(problems, 'node');
+  const who = nameOrCount(names, 'node');
+  const verb = names.length === 1 ? 'is' : 'are';
+  if (problems.every(({ excuse }) => excuse === 'starting')) return `${who} ${verb} starting`;
+  if (names.length > 1)
+    return first.severity === 'unknown' ? `The health of ${who} is unknown` : `${who} need attention`;
+  return finding?.name === 'not-responding' ? `${who} is not responding` : formatWithSubject({ subject, text: short });
+}
+
+function describeProblems(worst: ClusterProblem, problems: readonly ClusterProblem[], hasLostQuorum: boolean): string {
+  const ofCluster = problems.filter(({ subject }) => subject.kind !== 'app');
+  const [first] = ofCluster;
+  if (!first) {
+    const alike = problems.filter(({ severity }) => severity === worst.severity);
+    const isSame = new Set(alike.map(({ short }) => short)).size === 1;
+    const state = worst.severity === 'unhealthy' ? 'down' : 'degraded';
+    return describeApps(withoutNamespaces(listNames(alike, 'app')), isSame ? worst.short : state);
+  }
+  const loss = hasLostQuorum && first.subject.kind !== 'etcd' ? 'etcd has no quorum' : describeLoss(problems);
+  return describeCause(first, ofCluster) + (loss ? `, and ${loss}` : '');
+}
+
+function answerWithoutAlarm({ problems, limit, age, releaseNews }: AnswerSources): Answer {
+  if (age !== null) return { mood: 'unknown', text: `The nodes were healthy ${age} ago.` };
+  const aside = problems.length > 0 ? `${problems.length} muted` : releaseNews;
+  const all = problems.length > 0 ? 'Everything that is not muted is healthy.' : 'Everything is healthy.';
+  const text = limit ? `The nodes are healthy, but ${textsByLimit[limit]}.` : all;
+  return { mood: 'healthy', text, ...(aside && { aside }) };
+}
+
+/** Answers "Is everything all right?" with what broke and what that costs. */
+export function answerForCluster(sources: AnswerSources): Answer {
+  const heard = sources.problems.filter(({ excuse }) => excuse !== 'muted');
+  const known = heard.filter(({ severity }) => severity !== 'unknown');
+  const problems = known.length > 0 ? known : heard;
+  const worst = problems.find(({ severity }) => severity === 'unhealthy') ?? problems[0];
+  if (!worst) return answerWithoutAlarm(sources);
+  return {
+    mood: describeLoss(problems) ? 'failure' : moodsBySeverity[worst.severity],
+    text: `${describeProblems(worst, problems, sources.hasLostQuorum)}.`,
+    ...(worst.since !== null && { aside: `since ${formatClockTime(worst.since)}` }),
+  };
+}
+
+function describeQuorumRisk(quorum: Quorum | null): readonly string[] {
+  if (!quorum) return [];
+  if (!quorum.held) return ['etcd has no quorum'];
+  return quorum.tolerates === 0 ? ['etcd stops if one more node fails'] : [];
+}
+
+/** Says what a node's problems cost, and what to do about the worst. */
+export function listNodeFacts(all: readonly ClusterProblem[], address: string, quorum: Quorum | null): readonly Fact[] {
+  const problems = all.filter(({ symptoms }) => symptoms.some((one) => one.address === address));
+  const isEtcdHit = problems.some(({ symptoms }) =>
+    symptoms.some(({ origin, severity }) => origin === 'etcd' && severity !== 'unknown'),
+  );
+  const data = problems.flatMap(({ takesDown }) => takesDown.data);
+  const remedies = problems.flatMap(({ remedy, excuse }) => (excuse === null && remedy?.next) || []);
+  return [
+    { label: 'down', mood: 'failure', items: listDownApps(problems), isList: true },
+    { label: 'risk', mood: 'warning', items: [...data, ...(isEtcdHit ? describeQuorumRisk(quorum) : [])] },
+    { label: 'what to do', mood: 'plain', items: remedies.slice(0, 1) },
+  ];
+}

@@ -1,0 +1,46 @@
+import { listTroubledApps } from '../domain/apps/summary.ts';
+import type { AppRecord } from '../domain/apps/types.ts';
+import { getLastValue } from '../domain/base/loaded.ts';
+import type { ClusterState } from './cluster.ts';
+import { selectVerdictLookup } from './problems.ts';
+import { memoize, selectEtcd, selectEtcdDoubt } from './selectors.ts';
+
+/** Null stands for unknown. */
+export interface ReadyCount {
+  readonly ready: number | null;
+  readonly total: number | null;
+}
+
+const unknownCount: ReadyCount = { ready: null, total: null };
+
+export function countReadyNodes(state: ClusterState): ReadyCount {
+  const getVerdict = selectVerdictLookup(state);
+  const healths = state.nodes.ids.map((address) => getVerdict(address).health);
+  const isUnknown = state.linkOutage || healths.every((health) => health === 'unknown');
+  const ready = healths.filter((health) => health === 'healthy').length;
+  return { ready: isUnknown ? null : ready, total: healths.length || null };
+}
+
+const countRunning = memoize((record: AppRecord) => {
+  const counted = [...record.values()].filter(({ isFiller }) => !isFiller);
+  return { running: counted.filter(({ state }) => state !== 'down').length, total: counted.length };
+});
+
+/** An application is ready unless it is down or in trouble. A pod that only moves is no trouble. */
+export function countReadyApps(state: ClusterState): ReadyCount {
+  const record = state.apps && getLastValue(state.apps);
+  if (!record) return unknownCount;
+  const { running, total } = countRunning(record);
+  if (state.linkOutage || state.apps?.status !== 'ok') return { ready: null, total };
+  const degraded = listTroubledApps(state).filter((app) => app.state !== 'down' && !app.isFiller);
+  return { ready: running - degraded.length, total };
+}
+
+export function countReadyVoters(state: ClusterState): ReadyCount {
+  const { members, quorum, list, isPending, notAllowed, healthyVoters } = selectEtcd(state);
+  if (!members || notAllowed) return unknownCount;
+  // Without quorum and the member list, the count is a guess.
+  const isDoubted = quorum?.held ? selectEtcdDoubt(state) !== null : list !== 'read';
+  const isUnknown = state.linkOutage || isPending || !quorum || isDoubted;
+  return { ready: isUnknown ? null : healthyVoters, total: members.filter(({ learner }) => !learner).length };
+}

@@ -1,0 +1,38 @@
+import { Text } from 'ink';
+import Spinner from 'ink-spinner';
+import { memo, type ReactElement } from 'react';
+import type { Answer } from '../../domain/base/frame.ts';
+import { describeLoss } from '../../domain/health/answer.ts';
+import { selectClusterAnswer } from '../../state/cluster-answer.ts';
+import { selectProblems } from '../../state/problems.ts';
+import { truncate } from '../../text/width.ts';
+import { AnswerRow } from '../components/frame.tsx';
+import { useCluster } from '../core/stores.tsx';
+import { plannedOutageGlyph } from '../format/cells.ts';
+import { selectHeader } from '../format/header.ts';
+import { describeOnlyPlannedOutages, type PlannedOutage } from './planned-outage.ts';
+
+interface ClusterAnswerProps {
+  readonly columns: number;
+  readonly planned: readonly PlannedOutage[];
+}
+
+/** It takes exactly one row, so that the nodes never move. */
+export const ClusterAnswer = memo(function ClusterAnswer({ columns, planned }: ClusterAnswerProps): ReactElement {
+  const isConnecting = useCluster((state) => selectHeader(state).isConnecting);
+  const own = useCluster(selectClusterAnswer);
+  const work = useCluster((state) => describeOnlyPlannedOutages(state, planned));
+  const loss = useCluster((state) => work && describeLoss(selectProblems(state)));
+  if (isConnecting) {
+    return (
+      <Text wrap="truncate">
+        {' '}
+        <Spinner type="dots" /> connecting
+      </Text>
+    );
+  }
+  const answer: Answer = work
+    ? { mood: 'planned', text: work.slice(plannedOutageGlyph.length + 1) + (loss ? `; ${loss}` : '') }
+    : own;
+  return <AnswerRow answer={{ ...answer, text: truncate(answer.text, columns - 4) }} columns={columns} />;
+});

@@ -1,0 +1,39 @@
+import { expect, it } from 'vitest';
+import { type AnswerSources, answerForCluster, listNodeFacts } from '../../../source/domain/health/answer.ts';
+import type { ClusterProblem } from '../../../source/domain/health/problems.ts';
+import { selectProblems } from '../../../source/state/problems.ts';
+import { selectEtcd } from '../../../source/state/selectors.ts';
+import { clusterOf } from '../../helpers/cluster.ts';
+import { failingContact, homelabNode } from '../../helpers/nodes.ts';
+
+const state = clusterOf([
+  homelabNode('ryzen'),
+  homelabNode('intel', {}, { contact: failingContact(2) }),
+  homelabNode('m1mac'),
+]);
+const [down = expect.unreachable()] = selectProblems(state);
+const taking = (...apps: string[]): ClusterProblem => ({ ...down, takesDown: { apps, data: [] } });
+const on = (name: string): ClusterProblem => ({ ...down, subject: { kind: 'node', address: name, name } });
+const calm = { problems: [], hasLostQuorum: false, limit: null, age: null, releaseNews: null };
+
+it.each<[string, string, Partial<AnswerSources>]>([
+  ['Everything is healthy.', 'healthy', {}],
+  ['The nodes are healthy, but Kubernetes is not reached.', 'healthy', { limit: 'no kubernetes' }],
+  ['The nodes were healthy 5 min ago.', 'unknown', { age: '5 min' }],
+  ['Everything that is not muted is healthy.', 'healthy', { problems: [{ ...down, excuse: 'muted' }] }],
+  ['intel is not responding.', 'failure', { problems: [down] }],
+  ['intel is not responding, and jellyfin is down.', 'failure', { problems: [taking('media/jellyfin')] }],
+  ['intel is not responding, and a/db and b/db are down.', 'failure', { problems: [taking('a/db', 'b/db')] }],
+  ['intel is not responding, and etcd has no quorum.', 'failure', { problems: [taking('a/db')], hasLostQuorum: true }],
+  ['a and b need attention.', 'failure', { problems: ['a', 'b'].map(on) }],
+  ['3 nodes need attention.', 'failure', { problems: ['a', 'b', 'c'].map(on) }],
+])('answers: %s', (text, mood, sources) => {
+  expect(answerForCluster({ ...calm, ...sources })).toMatchObject({ text, mood });
+});
+
+it('gives the cost and the remedy for the failing node, and nothing for its neighbour', () => {
+  const list = (address: string) =>
+    listNodeFacts([taking('a/db')], address, selectEtcd(state).quorum).flatMap(({ items }) => items);
+  expect(list('192.168.1.102')).toEqual(['db', 'etcd stops if one more node fails', down.remedy?.next]);
+  expect(list('192.168.1.101')).toEqual([]);
+});
