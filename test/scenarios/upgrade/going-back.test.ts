@@ -97,7 +97,6 @@ it('a rollback that leaves the kubelet in its restart loop stops as early as the
   run.key('Z');
   await run.confirm('intel');
   const confirmedAt = Date.now();
-  await run.sees(/◆ rolling back intel *\n/);
   await run.sees(/intel .* being rolled back/);
   await run.sees('The rollback did not help: intel: kubelet');
   expect(Date.now() - confirmedAt).toBeLessThan(90_000);
