@@ -76,7 +76,7 @@ describe('an unresponsive node', () => {
     const { lastFrame, press } = await renderApp(degraded);
     await press('G');
     expect(lastFrame()).toMatch(/m1mac .* ✖ not responding .*v1\.13\.1/);
-    expect(lastFrame()).toMatch(/✖ not responding since \d\d:\d\d: no route to host/);
+    expect(lastFrame()).toMatch(/error +not responding since \d\d:\d\d: no route to host/);
   });
 
   it('is shown as waiting until its first response', async () => {
@@ -209,10 +209,10 @@ describe('a long list', () => {
 
   it('shows the rows around the cursor, and the visible range', async () => {
     const { lastFrame, press } = await renderApp(many, { columns: 100, rows: 24 });
-    expect(lastFrame()).toContain('1–10 of 500');
+    expect(lastFrame()).toContain('1–9 of 500');
     await press('G');
     expect(lastFrame()).toContain('worker-500');
-    expect(lastFrame()).toContain('491–500 of 500');
+    expect(lastFrame()).toContain('492–500 of 500');
     await press('\u0015');
     expect(lastFrame()).toMatch(/▸ worker-4\d\d/);
   });

@@ -85,7 +85,7 @@ const footerText = (...input: Parameters<typeof footerLine>): string => lineToTe
 
 it('the footer shows the keys that fit, giving priority to help and quit', () => {
   expect(footerText('table', 80, () => ({ canAct: true, isUrgent: false }))).toBe(
-    ' a actions   ↵ open   / filter   u upgrade   s sort   Tab pane   ? help   q quit',
+    ' ↵ open   L logs   u upgrade   a actions   / filter   Tab pane   ? help   q quit',
   );
   expect(footerText('services', 80, () => ({ canAct: true, isUrgent: false }))).toBe(
     ' a actions   R restart   U start   x stop   ↵ log   Tab pane   ? help   q quit',
@@ -95,7 +95,7 @@ it('the footer shows the keys that fit, giving priority to help and quit', () =>
   );
   expect(footerText('sources', 80, () => ({ canAct: true, isUrgent: false }))).toBe(' ↵ show   Tab mark   esc back');
   expect(footerText('dialog', 80, () => ({ canAct: true, isUrgent: false }))).toBe(
-    ' a all keys   / search   esc back   ? help',
+    ' a all keys   / search   ? help   esc back',
   );
   for (const focus of focuses) {
     for (let columns = 0; columns < 90; columns++) {

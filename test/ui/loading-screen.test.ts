@@ -11,13 +11,15 @@ const picture = {
   rows: 24,
   colours: false,
 } as const;
+const header = ' homelab                              ready:  nodes ?/2    apps ?      etcd ?';
 const heading = '   NODE           HEALTH              TALOS     SERVICES  ETCD       CPU   MEM';
 const running = { stage: 'running', ready: true };
 
 describe('the loading screen', () => {
   it('shows the node names remembered from the last session', () => {
     expect(renderLoadingScreen(picture).split('\n')).toEqual([
-      ' homelab · 2 nodes · connecting',
+      header,
+      ' ○ connecting',
       heading,
       '   ryzen          –',
       '   192.168.1.102  –',
@@ -30,7 +32,8 @@ describe('the loading screen', () => {
       ['192.168.1.102', { stage: 'booting', ready: false }],
     ]);
     expect(renderLoadingScreen({ ...picture, states }).split('\n')).toEqual([
-      ' homelab · 2 nodes · loading',
+      header,
+      ' ○ loading',
       heading,
       '   ryzen          ● ready',
       '   192.168.1.102  ▲ booting',

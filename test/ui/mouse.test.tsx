@@ -95,7 +95,7 @@ describe('the panes', () => {
 
   it('are resized within limits by dragging the divider', async () => {
     const { app, send, locate } = await openMouse(size, many);
-    const line = () => locate('─ ryzen').row;
+    const line = () => locate('─ worker-8').row;
     const before = line();
     const dragTo = (row: number) =>
       send(
@@ -108,7 +108,7 @@ describe('the panes', () => {
     await dragTo(30);
     expect(line()).toBe(30);
     await dragTo(0);
-    expect(line()).toBe(5);
+    expect(line()).toBe(6);
     await dragTo(39);
     expect(line()).toBeGreaterThan(30);
     const last = line();

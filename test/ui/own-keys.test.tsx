@@ -9,7 +9,7 @@ afterEach(unmountAllFrames);
 const keys = { sort: 'o', help: 'H', quit: 'Q', health: 'ctrl+e', redraw: 'R', reboot: 'b' };
 
 it('footer, help, actions and palette show custom keys, and the replaced keys do nothing', async () => {
-  const app = await renderApp(clusterOf(homelabNodes), { columns: 130, rows: 60, keys });
+  const app = await renderApp(clusterOf(homelabNodes), { columns: 140, rows: 60, keys });
   expect(app.lastFrame()).toMatch(/ {3}o sort .* H help {3}Q quit$/);
   await app.press('s');
   expect(app.lastFrame()).toContain('s does nothing here; press H for the keys');

@@ -168,7 +168,7 @@ describe('the services', () => {
     const many = Array.from({ length: 30 }, (_, index) => running(`service-${index}`, 1));
     const { lastFrame, press } = await renderApp(clusterOf([homelabNode('ryzen', { services: many })]), {
       columns: 80,
-      rows: 20,
+      rows: 21,
     });
     await press('\t');
     expect(lastFrame()).toContain('ryzen · services · 1–10 of 30');
@@ -210,7 +210,7 @@ describe('the services', () => {
       }),
     ],
   ])('say “%s”', async (notice, node, onCard = notice) => {
-    const { lastFrame, press } = await renderApp(clusterOf([node]), { columns: 90, rows: 30 });
+    const { lastFrame, press } = await renderApp(clusterOf([node]), { columns: 100, rows: 30 });
     expect(lastFrame()).toContain(`services  ${onCard}`);
     await press('\t');
     expect(lastFrame()).toMatch(new RegExp(`^ {3}${notice} *$`, 'm'));
@@ -339,7 +339,7 @@ describe('the log', () => {
   });
 
   it('moves forward when the oldest lines are dropped, and shows how many were dropped', async () => {
-    const app = await renderApp(healthy, { columns: 120, rows: 20, memoryBytes: 100_000 });
+    const app = await renderApp(healthy, { columns: 120, rows: 21, memoryBytes: 100_000 });
     app.showLines(kubelet, logLines(1, 50));
     await app.press('lg');
     app.showLines(kubelet, logLines(51, 2000));
@@ -410,12 +410,12 @@ describe('the table height', () => {
       app
         .lastFrame()
         .split('\n')
-        .findIndex((text) => text.startsWith('─ worker-0 ─'));
-    expect(line()).toBe(13);
+        .findIndex((text) => text.startsWith('─ worker-0 '));
+    expect(line()).toBe(14);
     await app.press('+');
-    expect(line()).toBe(13);
+    expect(line()).toBe(14);
     await app.press('-');
-    expect(line()).toBeLessThan(13);
+    expect(line()).toBeLessThan(14);
     expectPicture(app.lastFrame(), { columns: 120, rows: 40 });
   });
 });

@@ -66,7 +66,14 @@ describe('sorting', () => {
     await app.press('degraded');
     await app.press('\r');
     expect(app.lastFrame()).toContain('by health · 1–');
-    expect(app.lastFrame()).toContain('of 49 shown, 500 total');
+    expect(
+      app.lastFrame(),
+      app
+        .lastFrame()
+        .split('\n')
+        .filter((l) => l.includes('by health'))
+        .join(),
+    ).toContain('of 49 shown, 500 total');
     await app.press('sss');
     expect(app.lastFrame()).toContain('CPU▼');
     await app.press('G');
@@ -76,18 +83,13 @@ describe('sorting', () => {
     expect(app.lastFrame()).not.toContain('CPU▼');
   });
 
-  it('by health is no longer suggested once active; the filter matches the displayed text', async () => {
+  it('puts a failing node first in a long table; the filter matches the displayed text', async () => {
     const [worker] = fleet(30).slice(-1);
     const others = fleet(29);
     if (!worker) expect.unreachable();
     const app = await renderApp(clusterOf([...others, { ...worker, contact: failingContact(2) }]));
-    const hint = 'to sort by health';
-    expect(app.lastFrame()).toContain(`press s ${hint}`);
-    await app.press('?');
-    expect(app.lastFrame()).not.toContain(hint);
-    await app.press('q');
+    expect(app.lastFrame().split('\n')[3]).toContain('✖ not responding');
     await app.press('s');
-    expect(app.lastFrame()).not.toContain(hint);
     const cardRow = () =>
       app
         .lastFrame()

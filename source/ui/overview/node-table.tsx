@@ -89,7 +89,7 @@ function describeSortAndRange({ top, end, shown, all }: VisibleRange, sort: Node
 function describeRowsBelow(below: readonly NodeCells[]): string {
   if (below.length === 0) return '';
   const isHealthy = below.every(({ verdict, isOld }) => verdict.health === 'healthy' && !isOld);
-  return `   ↓ ${below.length} more${isHealthy ? ', all healthy' : ''}`;
+  return ` ↓ ${below.length} more${isHealthy ? ', all healthy' : ''}`;
 }
 
 interface StatusLineProps extends Pick<NodeTableProps, 'columns' | 'notice'> {

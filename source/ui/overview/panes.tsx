@@ -50,6 +50,8 @@ function VerticalDivider({ rows }: { readonly rows: number }): ReactElement {
 export function DetailPanes({ layout, columns, planned, timeline }: DetailPanesProps): ReactElement {
   const { graphs, card, side, log, timeline: below = 0 } = layout;
   const pane = useView((view) => view.pane);
+  // A note covers the last row, where the log's cursor often is.
+  const hasNote = useView((view) => view.pane === 'log' && view.note !== null);
   const left = side === 0 ? columns : columns - side - 1;
   const drawCard = (rows: number) => <NodeCard columns={left} rows={rows} planned={planned} hasStrip={graphs > 0} />;
   const drawTimeline = (width: number, height: number) => (
@@ -91,7 +93,13 @@ export function DetailPanes({ layout, columns, planned, timeline }: DetailPanesP
       )}
       {log === 0 ? null : (
         <ErrorBoundary pane="the log">
-          <LogPane columns={columns} rows={log} focused={pane === 'log'} joint={side === 0 ? undefined : left} />
+          <LogPane
+            columns={columns}
+            rows={log - Number(hasNote)}
+            focused={pane === 'log'}
+            joint={side === 0 ? undefined : left}
+          />
+          {hasNote ? <Box height={1} /> : null}
         </ErrorBoundary>
       )}
     </>

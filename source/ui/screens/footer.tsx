@@ -82,7 +82,9 @@ export function footerLine(
   all: readonly KeyBinding[] = defaultBindings,
 ): Line {
   const items = listFooterItems(focus, getStatus, all);
-  const byRank = items.toSorted((a, b) => a.rank - b.rank);
+  // The first key stays, so that the footer begins alike at every width.
+  const getRank = (item: FooterItem): number => (item === items[0] ? Math.min(0, item.rank) : item.rank);
+  const byRank = items.toSorted((a, b) => getRank(a) - getRank(b));
   const fitting = new Set<FooterItem>();
   let availableWidth = columns - 1;
   for (const item of byRank) {

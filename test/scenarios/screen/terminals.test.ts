@@ -64,7 +64,7 @@ function lasting(terminal: Terminal): readonly string[] {
   const card = screen.findIndex((line) => line.includes('┬'));
   const log = screen.findIndex((line) => line.includes(' log · following '));
   return screen.map((line, row) => {
-    if (row > 1 && row < card) return line.slice(0, loads);
+    if (row > 2 && row < card) return line.slice(0, loads);
     if (row > card && row < log) return `${line.indexOf('│')}`;
     if (row > log && row < screen.length - 1) return '';
     // How much of a flood came before the screen did.
@@ -123,7 +123,7 @@ describe('hostile host names', () => {
     expect(screen[2]).toMatch(/^ {3}NODE/);
     const at = screen[2]?.indexOf('HEALTH') ?? -1;
     for (const [index, name] of names.entries()) {
-      const row = screen[2 + index] ?? '';
+      const row = screen[3 + index] ?? '';
       expect(row.slice(3, 3 + name.length)).toBe(name);
       expect(row.slice(at)).toMatch(/^● healthy /);
     }

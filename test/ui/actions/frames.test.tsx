@@ -52,7 +52,8 @@ describe('the action page', () => {
   it('has its progress shown in the header of other pages too', async () => {
     const watching = requests.watching;
     if (!watching) throw new Error('no such request');
-    for (const [columns, rows] of sizes) {
+    // In a narrower header, the counts take the room.
+    for (const [columns, rows] of sizes.filter(([width]) => width >= 80)) {
       const app = await renderApp(clusterOf(homelabNodes), {
         columns,
         rows,

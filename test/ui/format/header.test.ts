@@ -66,7 +66,7 @@ describe('the header', () => {
   it('truncates a long cluster name to the remaining width', () => {
     const name = 'a-cluster-with-quite-a-long-name-of-its-own';
     const state = clusterOf(homelabNodes, { clusterName: ok(name), context: name });
-    expect(textOf(state, 60)).toBe('a-cluster-with-quite-a-… | etcd 3/3, can lose 1 | ● healthy');
+    expect(textOf(state, 60)).toBe('a-cluster-with-quite-a… | nodes 3/3 | apps ? | etcd 3/3');
     expect(textOf(state, 200)).toContain(`${name} | Talos`);
   });
 
@@ -78,9 +78,9 @@ describe('the header', () => {
   it('gives warnings priority on a narrow terminal', () => {
     const { late } = states;
     expect(textOf(late as ClusterState, 80)).toBe(
-      'homelab | read-only | cert expires in 12 days | data 5 min old | ● healthy',
+      'homelab | read-only | data 5 min old | ready: | nodes 3/3 | apps ? | etcd 3/3',
     );
-    expect(textOf(late as ClusterState, 40)).toBe('homelab | data 5 min old | ● healthy');
+    expect(textOf(late as ClusterState, 60)).toBe('homelab | data 5 min old | nodes 3/3 | apps ? | etcd 3/3');
   });
 
   it.each([

@@ -51,15 +51,15 @@ describe('the layout', () => {
   });
 
   it.each([
-    [120, 40, 3, { table: 5, card: 24, side: 50, log: 9 }],
-    [140, 38, 3, { table: 5, card: 23, log: 8 }],
-    [200, 50, 3, { table: 5, graphs: 18, card: 17, log: 8 }],
-    [120, 40, 12, { table: 14, card: 12, side: 50, log: 12 }],
+    [120, 40, 3, { table: 6, card: 24, side: 50, log: 8 }],
+    [140, 38, 3, { table: 6, card: 22, log: 8 }],
+    [200, 50, 3, { table: 6, graphs: 18, card: 16, log: 8 }],
+    [120, 40, 12, { table: 15, card: 12, side: 50, log: 11 }],
     [120, 40, 50, { table: 28, card: 5, side: 50, log: 5 }],
-    [80, 24, 12, { table: 14, card: 3, side: 0, log: 5 }],
-    [80, 24, 3, { table: 5, card: 11, timeline: 6, side: 0, log: 6 }],
+    [80, 24, 11, { table: 14, card: 3, side: 0, log: 5 }],
+    [80, 24, 3, { table: 6, card: 10, timeline: 5, side: 0, log: 6 }],
     [80, 24, 500, { table: 12, card: 5, side: 0, log: 5 }],
-    [60, 15, 3, { table: 5, card: 8, side: 0, log: 0 }],
+    [60, 15, 3, { table: 6, card: 7, side: 0, log: 0 }],
     [60, 15, 50, { table: 13, card: 0, side: 0, log: 0 }],
   ])('at %i×%i with %i nodes is the same with and without a notice', (columns, rows, nodes, expected) => {
     for (const noticeLines of [0, 1]) {
@@ -69,16 +69,16 @@ describe('the layout', () => {
 
   it('gives the table what it needs, up to its share', () => {
     expect(layoutScreen({ ...needs, nodes: 500, tableShare: 90 })).toMatchObject({ table: 34, log: 4 });
-    expect(layoutScreen({ ...needs, nodes: 500, tableShare: 10 })).toMatchObject({ table: 4, log: 10 });
+    expect(layoutScreen({ ...needs, nodes: 500, tableShare: 10 })).toMatchObject({ table: 5, log: 9 });
   });
 
   it('gives the spare rows back to the log once the user turns to it', () => {
-    expect(layoutScreen({ ...needs, isLogInBackground: false })).toMatchObject({ card: 16, log: 17 });
+    expect(layoutScreen({ ...needs, isLogInBackground: false })).toMatchObject({ card: 16, log: 16 });
   });
 
   it('expands a small card into the log area when the services have focus', () => {
     expect(layoutScreen({ ...needs, columns: 80, rows: 24, pane: 'services' })).toMatchObject({
-      card: 13,
+      card: 12,
       log: 4,
     });
   });

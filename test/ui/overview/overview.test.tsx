@@ -40,7 +40,7 @@ it.each([
   const frame = () => {
     const lines = app.lastFrame().split('\n');
     const rules = lines.flatMap((line, at) => (line.startsWith('─') ? at : []));
-    return { heading: lines[1], names: lines.slice(2, 5).map((line) => line.slice(3, 8)), rules };
+    return { heading: lines[2], names: lines.slice(3, 6).map((line) => line.slice(3, 8)), rules };
   };
   const before = frame();
   app.show(homelab(failed('intel', 'kubelet'), away('m1mac')));
@@ -48,14 +48,12 @@ it.each([
   expect(frame()).toEqual(before);
 });
 
-it('collapses healthy services into one line, and gives each unhealthy one its own', async () => {
+it('gives each unhealthy service its own row', async () => {
   const { lastFrame } = await renderApp(homelab(failed('ryzen', 'etcd', 'kubelet')), {
     columns: 80,
     rows: 24,
   });
-  expect(lastFrame()).toMatch(
-    /^ ▲ etcd failed: exit code 1 *\n ▲ kubelet failed: exit code 1 *\n services +● 2 healthy: apid, dashboard/m,
-  );
+  expect(lastFrame()).toMatch(/^ +error +etcd failed: exit code 1 *\n +kubelet failed: exit code 1/m);
 });
 
 describe('a node that a run has taken down', () => {
@@ -90,7 +88,7 @@ describe('a node that a run has taken down', () => {
 
   it('does not hide a problem of another node', async () => {
     const frame = await open(homelab(away('intel'), failed('ryzen', 'kubelet')), runViews.working);
-    expect(frame).toMatch(/nodes 2\/3.*\n ✖ /);
+    expect(frame).toMatch(/nodes 1\/3.*\n ✖ intel and ryzen need attention/);
   });
 
   it('is shown as not responding while no step is running', async () => {

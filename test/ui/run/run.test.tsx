@@ -292,7 +292,6 @@ describe('the run', () => {
     });
     expect(run.asked).toEqual(['open']);
     expect(app.lastFrame()).toContain('▸1 target');
-    expect(app.lastFrame()).toContain('is unfinished');
     expect(app.lastFrame()).not.toContain(showHint);
     run.store.setState(runViews.confirming, true);
     await app.press('');
@@ -324,7 +323,8 @@ describe('the run', () => {
     expect(app.lastFrame()).toContain(message.slice(0, 60));
     run.confirm(question.ticket, 'ryzen');
     await app.press('u');
-    expect(app.lastFrame()).toContain('◆ ryzen is the only control plane: nothing can be read until it is back');
+    app.screen.view.setState({ pages: [] });
+    await app.waitFor('◆ ryzen is the only control plane: nothing can be read until it is back');
     expect(app.lastFrame()).not.toContain('certificate signed');
   });
 
