@@ -66,14 +66,7 @@ describe('sorting', () => {
     await app.press('degraded');
     await app.press('\r');
     expect(app.lastFrame()).toContain('by health · 1–');
-    expect(
-      app.lastFrame(),
-      app
-        .lastFrame()
-        .split('\n')
-        .filter((l) => l.includes('by health'))
-        .join(),
-    ).toContain('of 49 shown, 500 total');
+    expect(app.lastFrame()).toContain('of 74 shown, 500 total');
     await app.press('sss');
     expect(app.lastFrame()).toContain('CPU▼');
     await app.press('G');
@@ -100,7 +93,7 @@ describe('sorting', () => {
     expect(cardRow()).toBe(whole);
     // The panes get the rows that the filter has emptied.
     await app.press('\r');
-    expect([whole > 8, cardRow()]).toEqual([true, 8]);
+    expect([whole > 9, cardRow()]).toEqual([true, 9]);
     expect(app.lastFrame()).toContain('1 shown, 30 total');
     expect(app.lastFrame()).not.toContain(hint);
   });

@@ -117,7 +117,7 @@ const coreBindings: readonly KeyBinding[] = [
   {
     keys: ['enter'],
     focus: ['services'],
-    footer: 'log pane',
+    footer: 'log',
     description: 'open the selected service’s log',
     searchNames: ['service log'],
     unavailable: findServicesBlocker,
@@ -204,7 +204,7 @@ const coreBindings: readonly KeyBinding[] = [
     name: 'log-pane',
     keys: ['l'],
     focus: ['table', 'services'],
-    footer: 'log pane',
+    footer: 'log',
     description: 'go to the log pane',
     run: (screen) => focusPane(screen, 'log'),
   },
