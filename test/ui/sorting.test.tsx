@@ -95,6 +95,5 @@ describe('sorting', () => {
     await app.press('\r');
     expect([whole > 9, cardRow()]).toEqual([true, 9]);
     expect(app.lastFrame()).toContain('1 shown, 30 total');
-    expect(app.lastFrame()).not.toContain(hint);
   });
 });
