@@ -14,7 +14,7 @@ import {
   getChoiceBindingName,
   getRunProgress,
 } from '../pages/run-view.ts';
-import { isFolderOutdated } from '../run/choice-keys.ts';
+import { getChoiceFooter, isFolderOutdated } from '../run/choice-keys.ts';
 import {
   collectRunSupportBundle,
   copyReport,
@@ -59,7 +59,7 @@ function createChoiceBinding(own: RunUserChoice): KeyBinding {
     ...(yields && { yields }),
     focus: ['run'],
     footer,
-    footerNow: (screen) => (isOutOfSight(screen, own) ? null : footer),
+    footerNow: (screen) => (isOutOfSight(screen, own) ? null : getChoiceFooter(own)),
     description: prompt ? `${help}; explains the result and asks first` : help,
     urgent: (screen) => own !== 'abort' && own !== 'skip' && own !== 'end talosctl' && unavailable(screen) === null,
     unavailable,

@@ -1,9 +1,10 @@
 import { formatKey, keyLabel } from '../../domain/base/custom-keys.ts';
 import type { KeyChoice } from '../../domain/base/frame.ts';
+import { runChoices } from '../../domain/run/choices/choices.ts';
 import { getKubeUpgrade, isRunComplete } from '../../domain/run/machine/transitions.ts';
 import type { RunPageData } from '../../domain/run/page/types.ts';
 import { describeNextUpgradeStep } from '../../domain/run/report/report.ts';
-import type { OfferedChoice } from '../../domain/run/types.ts';
+import type { OfferedChoice, RunUserChoice } from '../../domain/run/types.ts';
 import type { RunProgress } from '../../state/run/run-view.ts';
 import type { Screen } from '../core/screen.ts';
 import { formerRollbackBindingName, getChoiceBindingName, getRunProgress } from '../pages/run-view.ts';
@@ -16,6 +17,10 @@ export function getActionKey({ bindings }: Screen, ...names: readonly string[]):
   );
   return key === undefined ? keyLabel('palette', ':') : formatKey(key);
 }
+
+/** `--plain` and the report keep the word that is typed. */
+export const getChoiceFooter = (choice: RunUserChoice): string =>
+  choice === 'abort' ? 'end the run' : runChoices[choice].footer;
 
 export const getChoiceKey = (screen: Screen, choice: OfferedChoice): string =>
   getActionKey(

@@ -1,4 +1,3 @@
-import { prefixWithNodeName } from '../../commands/run/progress-lines.ts';
 import { formatClockTime } from '../../domain/base/clock-time.ts';
 import { describeTemporaryChanges, noTemporaryChanges } from '../../domain/drain/temporary-changes.ts';
 import { listCalls } from '../../domain/preflight/split-upgrade.ts';
@@ -114,7 +113,7 @@ function listDetails(screen: Screen, run: RunProgress, columns: number): readonl
     withTitle('The last checks:', checks),
     withTitle(
       `${formatRunHeading(state.plan)}, started ${formatClockTime(startedAt)}:`,
-      itemLines([...files, ...nodes.map(({ node, status }) => prefixWithNodeName(node.name, status))], columns),
+      itemLines([...files, ...nodes.map(({ node, status }) => `${node.name}: ${status}`)], columns),
     ),
   ];
 }

@@ -1,5 +1,5 @@
 import { keyLabel } from '../../domain/base/custom-keys.ts';
-import { getChoicePrompt, isRunChoice, listAvailableChoices, runChoices } from '../../domain/run/choices/choices.ts';
+import { getChoicePrompt, isRunChoice, listAvailableChoices } from '../../domain/run/choices/choices.ts';
 import type { PageField } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
 import { createTextField } from '../input/text-field.ts';
@@ -8,7 +8,7 @@ import { defineConfirmField } from '../pages/confirm-field.ts';
 import type { FieldDefinition } from '../pages/page.ts';
 import { getActiveRunNode, getChoiceBindingName, getRunProgress } from '../pages/run-view.ts';
 import { defineSaveField } from '../pages/save-field.ts';
-import { getActionKey } from './choice-keys.ts';
+import { getActionKey, getChoiceFooter } from './choice-keys.ts';
 import {
   findRunChoiceBlocker,
   getNodeConfirmPrompt,
@@ -91,7 +91,7 @@ export function getNodeQuestionFooter(screen: Screen, { kind }: PageField): stri
   const isRowOffered = getRowWord(screen) !== undefined;
   const choices = listAvailableChoices(run.state)
     .filter((one) => one === 'abort' || one === 'revert' || (one === 'skip' && !isRowOffered))
-    .map((one) => `${getActionKey(screen, getChoiceBindingName(one))} ${runChoices[one].footer}`);
+    .map((one) => `${getActionKey(screen, getChoiceBindingName(one))} ${getChoiceFooter(one)}`);
   const keys = [`${getActionKey(screen, 'pause')} pause`, ...choices, `${getActionKey(screen, 'details')} details`];
   return `${isRowOffered ? 'Type all to list the workers. ' : ''}After Esc:  ${keys.join('   ')}`;
 }

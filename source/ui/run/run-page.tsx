@@ -4,7 +4,7 @@ import { describeTypicalDuration } from '../../domain/base/duration.ts';
 import { getChoicePrompt } from '../../domain/run/choices/choices.ts';
 import { isDownAfterTask } from '../../domain/run/kinds.ts';
 import { getStepDurationKind } from '../../domain/run/machine/node-steps.ts';
-import { getCurrentStep, isStopped } from '../../domain/run/machine/transitions.ts';
+import { getCurrentStep, isAwaitingStorage, isStopped } from '../../domain/run/machine/transitions.ts';
 import { getOwnStep, listDoneNodeDurations } from '../../state/run/run-summary.ts';
 import type { RunProgress } from '../../state/run/run-view.ts';
 import { Dialog } from '../components/dialog.tsx';
@@ -24,9 +24,9 @@ import { layoutRunPage, type RunLayout } from './run-layout.ts';
 import { StepList } from './step-list.tsx';
 import { useNow, useRun } from './use-run.ts';
 
-/** A step and a trial each have a clock. A question or a stop has none, and is drawn once. */
+/** A step, the wait for the storage and a trial each have a clock. A question or a stop has none, and is drawn once. */
 const showsSeconds = ({ state, trialEndsAt }: RunProgress): boolean =>
-  state.phase === 'working' || trialEndsAt !== null;
+  state.phase === 'working' || isAwaitingStorage(state) || trialEndsAt !== null;
 
 interface RunSectionListProps extends Omit<PageProps, 'rows'> {
   readonly run: RunProgress;

@@ -1,4 +1,5 @@
 import type { Answer, Fact, KeyChoice, Mood } from '../../domain/base/frame.ts';
+import { sanitizeLine } from '../../text/sanitize.ts';
 import { displayWidth, padEnd, truncate } from '../../text/width.ts';
 import { type Line, span, type Tone, wrapText } from './lines.ts';
 
@@ -15,7 +16,7 @@ export const stylesByMood: Readonly<Record<Mood, { readonly mark: string; readon
 /** The aside gives way to the sentence. A sentence that is still too long wraps. */
 export function answerLines({ mood, text, aside = '' }: Answer, columns: number): readonly Line[] {
   const { mark, tone } = stylesByMood[mood];
-  const rows = wrapText(mark + text, columns - 2);
+  const rows = wrapText(mark + sanitizeLine(text), columns - 2);
   return rows.map((row, index) => {
     const gap = columns - 2 - displayWidth(row) - displayWidth(aside);
     const hasAside = aside !== '' && gap >= 2 && index === rows.length - 1;
@@ -40,7 +41,7 @@ export const factIndent = 15;
 function wrapItems({ items, isList, mood }: Fact, count: number, width: number): readonly string[] {
   const mark = mood === 'done' ? stylesByMood.done.mark : '';
   const more = count < items.length ? `+${items.length - count}` : '';
-  const shown = items.slice(0, count);
+  const shown = items.slice(0, count).map((text) => sanitizeLine(text));
   if (isList) return wrapText(mark + [...shown, more].filter(Boolean).join(', '), width);
   return shown.flatMap((text, at) => wrapText(mark + text + (more && at === count - 1 ? ` (${more})` : ''), width));
 }

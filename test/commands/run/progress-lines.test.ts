@@ -233,7 +233,13 @@ describe('the status of a run', () => {
     const drain = step('drain', { state: 'running', startedAt: at - 14 * second });
     const view = reported(state, [step('pull', { state: 'done' }), drain]);
     const lines = fullRunStatusLines(view, { at, blocked: [] }).map(toPlainLine);
-    expect(lines.slice(0, 4)).toEqual(['0 of 3 upgraded', 'm1mac: being upgraded', 'intel: waiting', 'pi: waiting']);
+    expect(lines.slice(0, 5)).toEqual([
+      '0 of 3 upgraded',
+      'Moving the pods off m1mac.',
+      'm1mac: being upgraded',
+      'intel: waiting',
+      'pi: waiting',
+    ]);
     expect(lines).toContain('m1mac: drain since 14 s');
     expect(heartbeatLinesForRun(view, { at, blocked: [] })).toEqual(['m1mac: drain since 14 s']);
   });

@@ -4,7 +4,6 @@ import type { WorkloadPod } from '../../../source/domain/judge/types.ts';
 import { hasRunSucceeded } from '../../../source/domain/run/machine/transitions.ts';
 import { describeAccepted } from '../../../source/domain/run/verify/comparison.ts';
 import { createReportReader } from '../../../source/program/preflight/read-reports.ts';
-import { listChangeRows } from '../../../source/ui/run/comparison-lines.ts';
 import { passUntil } from '../../helpers/handler-lab.ts';
 import { openWholeLab, runToEnd, stateIn, talosRun } from '../../helpers/whole-lab.ts';
 import { placementWithPending, podOn, workloadReading } from '../../helpers/workloads.ts';
@@ -57,10 +56,7 @@ const crashFor =
 it('continues automatically if a crashing pod recovers within the grace period', async () => {
   const { state } = await upgrade('DaemonSet shop/agent', crashFor(100));
   expect([hasRunSucceeded(state), state.comparison?.workloads]).toEqual([true, { back: 1, total: 1 }]);
-  expect(listChangeRows(state).map((row) => row.slice(0, 2))).toEqual([
-    ['intel', '1 of 1 back'],
-    ['m1mac', '1 of 1 back'],
-  ]);
+  expect(state.nodes.map(({ observation }) => observation?.workloads?.comparison?.workloads?.back)).toEqual([1, 1]);
 });
 
 it('stops before the next reboot when an evicted pod does not start on the upgraded node', async () => {

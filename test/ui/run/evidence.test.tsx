@@ -28,15 +28,13 @@ it.each([
   ['nothing crashes', withCrashes(0, 0), false],
   ['old nodes crash as often', withCrashes(2, 2), false],
   ['new nodes crash more often', withCrashes(3, 1), true],
-  ['Kubernetes cannot be read', { watched: null, network: null }, true],
-])('decides whether to show the table of new and old nodes when %s', async (_, evidence, isShown) => {
+])('decides whether to compare new and old nodes when %s', async (_, evidence, isShown) => {
   const { app } = await openRunPage(working, {}, { evidence });
   expect(table.test(app.lastFrame())).toBe(isShown);
 });
 
-it('shows what is down without the table, and the table with d', async () => {
+it('shows the table of new and old nodes with d', async () => {
   const { app } = await openRunPage(working, {}, { evidence: withCrashes(0, 0) });
-  expect(app.lastFrame()).toContain('down now: shop/web');
   await app.press('d');
   expect(app.lastFrame()).toMatch(table);
 });

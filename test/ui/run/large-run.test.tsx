@@ -91,10 +91,10 @@ it.each([
     'a failure',
     () => progressOf({ ...afterFirst((run) => upgrade(run, rolledBack)), reasons: byCheck(...reasons) }),
     [],
-    '(recommended)',
+    'recommended',
   ],
-  ['a pause', () => progressOf(afterFirst((run) => run.send({ type: 'disturbed', reasons }))), [], 'abort the run'],
-  ['the summary', endedRun, [], 'read the full report'],
+  ['a pause', () => progressOf(afterFirst((run) => run.send({ type: 'disturbed', reasons }))), [], 'x end the run    '],
+  ['the summary', endedRun, [], 'read the report'],
 ])('%s fits 80×24 with 300 nodes and 100 workloads', async (_, create, typed, end) => {
   const app = await openRun({ kind: 'ours', run: create() });
   for (const key of typed) await app.press(key);

@@ -99,6 +99,6 @@ it.each([
       await app.press(keys);
       return app.lastFrame();
     },
-    { inShort: /… \d+ more steps/ },
+    { inShort: /\(\+\d+\)/ },
   );
 });

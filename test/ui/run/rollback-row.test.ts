@@ -8,7 +8,7 @@ it.each([80, 120, 200])('the row of a degraded node follows its rollback, at %i 
   run.end(exit(0), 'yes');
   run.see({ ...upgraded, ready: false });
   run.timeIsUp();
-  expect(row()).toContain(`${oldVersion} → ${newVersion} degraded`);
+  expect(row()).toContain(`degraded ${newVersion}`);
   run.choose('rollback');
   run.toQuestion({ version: newVersion, bootId: 'boot-2', bootMarker: 'marker-2' });
   run.confirm();
@@ -16,5 +16,5 @@ it.each([80, 120, 200])('the row of a degraded node follows its rollback, at %i 
   run.end(exit(0), 'not known');
   run.see({ ...rolledBack, bootId: 'boot-3', ready: false });
   run.timeIsUp();
-  expect(row()).toContain(`${oldVersion} rolled back, degraded`);
+  expect(row()).toContain(`rolled back, degraded ${oldVersion}`);
 });

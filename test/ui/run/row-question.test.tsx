@@ -34,7 +34,7 @@ it('confirms the row with "all 26" if the question shows its warnings and outage
 
 it.each([
   ["the row's warnings do not fit", { laterWarnings: warningsOf(12, 'later') }],
-  ["the worker's own warnings are cut short", toQuestionWarnings(warningsOf(6, 'own'))],
+  ["the worker's own warnings leave no room", toQuestionWarnings(warningsOf(13, 'own'))],
 ])('opens the question of the row first if %s', async (_, found) => {
   const { app, listAsked, type, getField } = await openQuestion(found);
   await type('all 26');
@@ -45,18 +45,11 @@ it.each([
   expect(listAsked()).toEqual(['choose all workers']);
 });
 
-it.each([18, 24, 40])(
-  'with %i rows, does not confirm the row while other news push a warning off the page',
-  async (rows) => {
-    const meanwhile = Array.from({ length: rows }, (_, at) => `event ${at}`);
-    const { app, listAsked, type, getField } = await openQuestion({}, { meanwhile }, rows);
-    expect(app.lastFrame()).not.toContain('own-0');
-    expect(app.lastFrame()).not.toContain('all 26');
-    await type('all 26');
-    expect(listAsked()).toEqual([]);
-    expect(getField()).toBe('all workers');
-  },
-);
+it.each([18, 24, 40])('with %i rows, other news never push a warning off the page', async (rows) => {
+  const meanwhile = Array.from({ length: rows }, (_, at) => `event ${at}`);
+  const { app } = await openQuestion({}, { meanwhile }, rows);
+  expect(app.lastFrame()).toContain('own-0');
+});
 
 it.each([24, 38])('with %i rows, offers "all 26" only while every warning and outage is in sight', async (rows) => {
   const offers = new Set<boolean>();

@@ -4,6 +4,7 @@ import type { AppPod } from '../../../source/domain/apps/types.ts';
 import { type CustomKeysByAction, keyLabel } from '../../../source/domain/base/custom-keys.ts';
 import { createContainerLogSource } from '../../../source/domain/logs/source.ts';
 import { listOffers } from '../../../source/domain/run/choices/offers.ts';
+import { listPageChoices } from '../../../source/domain/run/page/choices.ts';
 import type { OfferedChoice, RunState } from '../../../source/domain/run/types.ts';
 import { getFocus } from '../../../source/ui/core/view-state.ts';
 import { afterFirstNode, failedIn, failingOn, stopAtGate } from '../../domain/run/overview-lab.ts';
@@ -31,13 +32,13 @@ async function openStop(pods: readonly AppPod[], keys: CustomKeysByAction = {}) 
 
 /** The key at the start of the line with this text. */
 const findKey = (frame: string, text: string): string =>
-  frame.split('\n').find((line) => /^ \S {2}/.test(line) && line.includes(text))?.[1] ?? expect.unreachable(frame);
+  frame.split('\n').find((line) => /^ \S [a-z]/.test(line) && line.includes(text))?.[1] ?? expect.unreachable(frame);
 
 it('P opens the log of the crash that stopped the run, and Esc returns to the stop', async () => {
   const pod = crashed('web-1', 'm1mac', readAt - 1000);
   const { app, listAsked, findLogs } = await openStop([crashed('api-1', 'm1mac'), crashed('web-2', 'intel'), pod]);
   const stop = app.lastFrame();
-  expect(findKey(stop, pod.id)).toBe('P');
+  expect(stop).toContain('─ P crash log ─');
   await app.press('P');
   expect(findLogs).toHaveBeenCalledWith([pod], true);
   expect(app.screen.view.getState().log).toMatchObject({ picked: [log], isFull: true });
@@ -79,7 +80,8 @@ it.each<[OfferedChoice, CustomKeysByAction, string, RunState | undefined]>([
   ['rollback', { 'run-rollback': 'Z' }, 'Z', podsFail],
 ])('for "%s" with the keys %j, names %s, which starts it', async (choice, keys, key, state = podsFail) => {
   const { app, listAsked } = await openRunPage(state, { keys });
-  const label = listOffers(state, null).find((one) => one.choice === choice)?.label ?? expect.unreachable();
+  const label =
+    listPageChoices(state, listOffers(state, null)).find((one) => one.choice === choice)?.goal ?? expect.unreachable();
   expect(findKey(app.lastFrame(), label)).toBe(key);
   await app.press(key);
   expect(listAsked().at(-1)).toBe(`choose ${choice}`);
@@ -90,7 +92,7 @@ it('names the palette if other actions have taken Z and P, and the palette start
     'run-retry': 'Z',
     'run-watch': 'P',
   });
-  expect(['roll', 'apps/web-1'].map((text) => findKey(app.lastFrame(), text))).toEqual([':', ':']);
+  expect(app.lastFrame()).toMatch(/─ : crash log ─.*^ : go back/ms);
   for (const keys of [':', 'crash log', '\r', '\u001b', ':', 'roll back', '\r']) await app.press(keys);
   expect(findLogs).toHaveBeenCalledOnce();
   expect(listAsked().at(-1)).toBe('choose rollback');

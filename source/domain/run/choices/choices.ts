@@ -249,7 +249,7 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
   },
   abort: {
     keys: ['x'],
-    footer: 'end the run',
+    footer: 'abort',
     help: 'abort the run; undoes nothing',
     offered: {
       waiting: true,

@@ -1,6 +1,6 @@
-import { sanitizeLine } from '../../../text/sanitize.ts';
 import type { Fact, FactLabel } from '../../base/frame.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
+import { describeRollbackResult } from '../kinds/power.ts';
 import { getActionParticiple, getRunUnit, getStepLabel, isDownAfterTask } from '../kinds.ts';
 import { getStepDirection, hasStayed } from '../machine/direction.ts';
 import { getCurrentStep, getKubeUpgrade, isStopped } from '../machine/transitions.ts';
@@ -51,15 +51,21 @@ const statusByStep: Readonly<Record<PageStep['name'], string>> = {
   verify: 'being verified',
 };
 
+function describeDone({ task, nodeState }: CurrentStep, participle: string): string | null {
+  if (isDownAfterTask(task)) return null;
+  return (task.kind === 'rollback' && describeRollbackResult(nodeState.direction)) || participle;
+}
+
 /** Returns null if the overview's own words are short enough. */
 function shortenStatus(
   state: RunState,
   { mark }: NodeOverview,
-  { task, nodeState }: CurrentStep,
+  turn: CurrentStep,
   running: PageStep | undefined,
 ): string | null {
+  const { task, nodeState } = turn;
   const participle = getActionParticiple(task.kind, state.plan);
-  if (mark === 'done') return isDownAfterTask(task) ? null : participle;
+  if (mark === 'done') return describeDone(turn, participle);
   if (mark === 'rolled back') return 'went back';
   if (mark !== 'current' && mark !== 'waiting') return null;
   if (isStopped(state) || isMovingBack(state)) return nodeState.starts === 0 ? `not ${participle}` : null;
@@ -124,7 +130,7 @@ export function mergeFacts(all: readonly Fact[]): readonly Fact[] {
   return labelOrder.flatMap((label) => {
     const same = all.filter((one) => one.label === label && one.items.length > 0);
     const kept = new Set(same.flatMap(({ items, keep = 0 }) => items.slice(0, keep)));
-    const items = [...new Set([...kept, ...same.flatMap((one) => one.items)])].map((text) => sanitizeLine(text));
+    const items = [...new Set([...kept, ...same.flatMap((one) => one.items)])];
     return same[0] ? { ...same[0], items, keep: kept.size } : [];
   });
 }
@@ -155,7 +161,9 @@ function buildTopic(
   if (stop) return buildStopTopic(input, turn, stop);
   if (state.phase === 'confirming' && state.pendingConfirmation)
     return buildQuestionTopic(input, state.pendingConfirmation, turn);
-  return state.phase === 'working' ? buildWorkingTopic(input, turn, parts, now) : buildWaitingTopic(input, turn, row);
+  return state.phase === 'working'
+    ? buildWorkingTopic(input, turn, parts, now)
+    : buildWaitingTopic(input, turn, row, now);
 }
 
 /** @param now - in ms since the epoch */

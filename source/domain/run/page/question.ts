@@ -10,10 +10,10 @@ import { listPendingInterruptions } from '../drain/pending-forecast.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
 import { getStepLabel, infoByAction, isDownAfterTask } from '../kinds.ts';
 import { listAutoConfirmedNodes } from '../machine/confirmation.ts';
-import { describeChoiceEffects } from '../machine/dialogue.ts';
+import { describeChoiceEffects, describeRowExtras } from '../machine/dialogue.ts';
 import { getActionDirection } from '../machine/direction.ts';
 import { getKubeUpgrade } from '../machine/transitions.ts';
-import { canConfirmRow, describeRowEnd, getRowForecast, listRowWarnings } from '../machine/worker-row.ts';
+import { canConfirmRow, describeRowEnd, getRowForecast } from '../machine/worker-row.ts';
 import { getRunConfirmationText } from '../overview/run-text.ts';
 import { describeRunLeftovers } from '../recheck/leftovers.ts';
 import { listKeyedWarnings } from '../recheck/question-warnings.ts';
@@ -65,10 +65,9 @@ function listOutageFacts(all: readonly Interruption[] | null): readonly Fact[] {
     own.map((one) => `perhaps ${name(one)} (needs ${name(key)})`),
   );
   const down = [...pick(true).map(describe), ...clients];
-  const keep = Math.max(minOutageNames, all.filter(({ outcome }) => outcome === 'lost').length);
   return [
     down.length > 0
-      ? { label: 'down', mood: 'warning', items: down, isList: true, keep }
+      ? { label: 'down', mood: 'warning', items: down, isList: true, keep: minOutageNames }
       : { label: 'down', mood: 'plain', items: ['no app'] },
     { label: 'restarts', mood: 'plain', items: pick(false).map(({ key }) => name(key)), isList: true, keep: 1 },
   ];
@@ -130,7 +129,7 @@ export function buildQuestionTopic(input: RunPageInput, pending: PendingConfirma
 export function listRowFacts(state: RunState): readonly Fact[] {
   const pending = state.pendingConfirmation;
   if (!pending || !canConfirmRow(state)) return [];
-  const warnings = listRowWarnings(pending).filter((text) => !pending.warnings.includes(text));
+  const warnings = listTextsOf(describeRowExtras(state, 0), 'risk');
   const outages = listOutageFacts(pending.ahead ? listInterruptions(getRowForecast(pending), 'all') : null);
   return [...outages, toWholeFact('risk', 'warning', warnings)];
 }

@@ -1,6 +1,6 @@
 import { formatClockTime } from '../../base/clock-time.ts';
 import { joinFirst } from '../../base/count-text.ts';
-import { describeLastSeen } from '../../base/duration.ts';
+import { describeLastSeen, formatDuration } from '../../base/duration.ts';
 import type { Answer, Fact } from '../../base/frame.ts';
 import { formatDifferences, listDecisiveDifferences } from '../../judge/findings.ts';
 import { summarizeBlockers } from '../../storage/blockers.ts';
@@ -158,13 +158,14 @@ function answerBetweenSteps(state: RunState, { node: { name } }: CurrentStep): A
 }
 
 /** What does the run do while no node is in progress? */
-export function buildWaitingTopic(input: RunPageInput, turn: CurrentStep, row: string | null): PageTopic {
-  const { state, activity } = input;
+export function buildWaitingTopic(input: RunPageInput, turn: CurrentStep, row: string | null, now: number): PageTopic {
+  const { state, activity, turns } = input;
+  const since = turns[state.at]?.startedAt ?? turns[state.at - 1]?.endedAt;
   const awaited = getAwaitedBlockers(state);
   const isAsked = !row && !state.row && !isInFinalCheck(state) && !isMovingBack(state);
   return {
     answer: answerBetweenSteps(state, turn),
-    title: 'meanwhile',
+    title: since && isAwaitingStorage(state) ? `for ${formatDuration(now - since)} so far` : 'meanwhile',
     facts: [
       { label: 'failing', mood: 'warning', items: state.finalProblems ?? [], keep: 1 },
       // A talos-tui that only watches the run reads its journal, which has no activity.

@@ -63,7 +63,7 @@ describe('what the user chose is no problem:', () => {
 
   it.each([
     [null, 'done'],
-    ['a budget blocks it', 'error'],
+    ['a budget blocks it', 'failure'],
   ])('moving the pods back, whose problem is %j', (problem, mood) => {
     const run = stopAtGate(afterFirstNode(), failingOn('m1mac'));
     run.choose('move back');
@@ -74,12 +74,12 @@ describe('what the user chose is no problem:', () => {
   });
 
   it.each([
-    ['untouched', 'now'],
-    ['perhaps installed', 'now'],
-    ['left cordoned', 'now'],
-    ['on its way', 'now'],
-    ['does not answer', 'error'],
-  ] as const)('stopping talosctl, which in the condition "%s" is a %s', (condition, label) => {
+    ['untouched', 'plain'],
+    ['perhaps installed', 'plain'],
+    ['left cordoned', 'plain'],
+    ['on its way', 'plain'],
+    ['does not answer', 'failure'],
+  ] as const)('stopping talosctl, which in the condition "%s" is a %s', (condition, mood) => {
     expect(moodOf(failedIn(condition, {}, {}, { isEndChosen: true }))).toBe(mood);
     expect(moodOf(failedIn(condition))).toBe('failure');
   });

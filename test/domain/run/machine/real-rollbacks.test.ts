@@ -66,7 +66,7 @@ it('a recorded second rollback reports that the node went forward to the newer v
   const state = replayed('second-rollback.jsonl');
   expect(describeRunNode(state, 0)).toMatch(/^went forward to v1.13.4, verified/);
   expect(describeRunPhase(state)).toBe('complete: 1 node rolled back (vm-2 went forward to v1.13.4)');
-  expect(renderNodeList(state)[0]).toContain('v1.13.3 → v1.13.4');
+  expect(renderNodeList(state)[0]).toContain('went forward to v1.13.4');
 });
 
 it('the recorded timeline lists every version change in order', () => {

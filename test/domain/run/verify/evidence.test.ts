@@ -1,14 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import {
   countApps,
-  describeOutages,
   findLatestNetworkTest,
   formatEvidence,
   listEvidenceRows,
   type RunEvidence,
 } from '../../../../source/domain/run/verify/evidence.ts';
 import { appKey, appPod, crashLoop, openRecorder } from '../../../helpers/apps.ts';
-import { workloadWith } from '../../../helpers/interruptions.ts';
 import { drive, runPlan, upgraded } from '../run-lab.ts';
 import { runWith } from '../state-lab.ts';
 
@@ -81,14 +79,4 @@ it('takes the test of the pod network from the open comparison, or else from the
   const comparison = { workloads: null, differences: [], network: networkWith(2, 3) };
   expect(findLatestNetworkTest({ ...state, comparison })).toEqual(networkWith(2, 3));
   expect(findLatestNetworkTest(drive().state())).toBeNull();
-});
-
-it('names the outages that were not announced first, and apart from the others', () => {
-  const run = drive();
-  run.toQuestion({ forecast: [workloadWith('db', 'down'), workloadWith('web', 'keeps running')] });
-  run.confirm();
-  const apps = { ...watched.apps, down: ['db', 'web', 'api'].map(appKey) };
-  const lines = describeOutages(run.state(), { watched: { ...watched, apps }, network: null });
-  expect(lines.map((line) => line.match(/apps\/\w+/g))).toEqual([['apps/web', 'apps/api'], ['apps/db']]);
-  expect(describeOutages(run.state(), { watched: null, network: null })).toEqual([]);
 });

@@ -1,0 +1,155 @@
+import { describe, expect, it } from 'vitest';
+import { buildRunPage, limitFacts, mergeFacts } from '../../../../source/domain/run/page/page.ts';
+import type { LiveFacts, RunPageData, RunPageInput } from '../../../../source/domain/run/page/types.ts';
+import { toQuestionWarnings } from '../../../../source/domain/run/recheck/question-warnings.ts';
+import type { RunState } from '../../../../source/domain/run/types.ts';
+import { appKey } from '../../../helpers/apps.ts';
+import { workloadWith } from '../../../helpers/interruptions.ts';
+import { afterFirstNode, askWith, causeOn, diagnosed, failingOn, stopAtGate } from '../overview-lab.ts';
+import { drive, newVersion, oldVersion, unchanged, upgraded, working } from '../run-lab.ts';
+
+const pageOf = (state: RunState, more: Partial<RunPageInput> = {}, now = 0) =>
+  buildRunPage({ state, turns: [], reported: null, ...more }, now);
+const itemsOf = ({ facts }: RunPageData, label: string) => facts.find((one) => one.label === label)?.items ?? [];
+const seeing = (down: readonly string[] | null, more: Partial<LiveFacts> = {}) => ({
+  live: { apps: down && { all: down, down }, etcdSpare: null, risks: [], blocked: [], ...more },
+});
+const warningOf = (id: string) => ({ text: id, keys: [{ id, node: null, extent: 0 }] });
+
+describe('a question', () => {
+  it.each([
+    [1, []],
+    [0, ['etcd stops if one more node fails']],
+    [-1, ['etcd has no quorum, so the Kubernetes API is down']],
+    [undefined, ['unknown how many etcd members stay up']],
+  ])('names the risk to etcd with %s members to spare', (etcdSpare, risks) => {
+    const run = afterFirstNode();
+    askWith(run, { etcdSpare, meanwhile: ['unknown how many etcd members stay up'], warnings: [] });
+    expect(itemsOf(pageOf(run.state()), 'risk')).toEqual(risks);
+  });
+
+  it('folds a warning that was confirmed before, unless it is about data or an outage', () => {
+    const run = afterFirstNode();
+    const seen = ['certificate', 'storage'].map(warningOf);
+    askWith(run, { etcdSpare: 1, ...toQuestionWarnings([warningOf('space'), ...seen]) });
+    const page = pageOf({ ...run.state(), accepted: seen.flatMap(({ keys }) => keys) });
+    expect(page.facts).toContainEqual({ label: 'risk', mood: 'warning', items: ['storage', 'space'], keep: 2 });
+    expect(itemsOf(page, 'checks')).toEqual(['1 warning as before']);
+  });
+
+  it('names what goes down and what restarts, but not what keeps running', () => {
+    const run = drive();
+    run.toQuestion({
+      forecast: [
+        workloadWith('web', 'keeps running'),
+        workloadWith('api', 'restarts elsewhere'),
+        workloadWith('db', 'down'),
+      ],
+    });
+    const page = pageOf(run.state());
+    expect([itemsOf(page, 'down'), itemsOf(page, 'restarts')]).toEqual([[expect.stringMatching(/^db/)], ['api']]);
+  });
+});
+
+describe('a node in progress', () => {
+  it.each([
+    [[], ['no app']],
+    [[appKey('db')], ['db, until m1mac is back']],
+    [
+      [appKey('db'), appKey('web')],
+      ['web', 'db'],
+    ],
+    [
+      ['Deployment a/web', 'Deployment b/web'],
+      ['a/web', 'b/web'],
+    ],
+    [null, ['unknown (Kubernetes cannot be read)']],
+  ])('says what is down, the unannounced first: %j', (down, items) => {
+    const run = drive();
+    run.toQuestion({ forecast: [workloadWith('db', 'down'), workloadWith('web', 'keeps running')] });
+    run.confirm();
+    expect(itemsOf(pageOf(run.state(), seeing(down)), 'down')).toEqual(items);
+  });
+
+  it.each([
+    [120, 'planned', 'm1mac is starting its services.'],
+    [121, 'warning', 'm1mac is back, but its kubelet is not healthy.'],
+  ])('names the service that it waits for, %i s after the boot', (seconds, mood, text) => {
+    const run = working();
+    run.see({ ...upgraded, ready: false, servicesDown: ['kubelet'] });
+    const address = String(run.state().plan.nodes[0]?.address);
+    const milestones = { address, downAt: 0, bootedAt: 1000, runningAt: 2000, verifiedAt: null, answeredAt: 0 };
+    const page = pageOf(run.state(), { milestones }, 1000 + seconds * 1000);
+    expect(page.answer).toMatchObject({ mood, text });
+    expect(itemsOf(page, 'waiting for')).toEqual(['kubelet to be healthy']);
+    expect(page.steps.slice(-3).map(({ name, state }) => `${name} ${state}`)).toEqual([
+      'reboot done',
+      'start running',
+      'verify waiting',
+    ]);
+  });
+
+  it("begins with the run's own drain", () => {
+    const run = drive();
+    run.toQuestion({ isDrainedFirst: true });
+    run.confirm();
+    const { steps, answer } = pageOf(run.state());
+    expect(steps.map(({ name }) => name)).toEqual(['move pods', 'install', 'reboot', 'start', 'verify']);
+    expect(answer.text).toBe('Moving the pods off m1mac.');
+  });
+});
+
+describe('a stop', () => {
+  const crashing = (name: string) =>
+    failingOn('m1mac', {
+      key: name,
+      subject: { kind: 'workload', app: `apps/${name}` },
+      brief: `apps/${name} keeps crashing`,
+    });
+
+  it.each([
+    [['web'], 'web keeps crashing', []],
+    [['web', 'api'], '2 apps fail', ['web', 'api']],
+  ])('has one sentence for the apps %j', (names, clause, failing) => {
+    const page = pageOf(diagnosed(stopAtGate(afterFirstNode(), ...names.map(crashing)).state()));
+    expect(page.answer.text).toBe(`Stopped: ${clause} on m1mac since ${newVersion}.`);
+    expect(itemsOf(page, 'failing')).toEqual(failing);
+    expect(page.choices[0]).toEqual({
+      choice: 'move back',
+      goal: 'move the pods back',
+      cost: 'nothing reboots',
+      isRecommended: true,
+    });
+  });
+
+  it('moves a long cause from the answer to a fact that is never cut', () => {
+    const text = 'a long cause '.repeat(8).trim();
+    const state = diagnosed(stopAtGate(afterFirstNode(), crashing('web')).state(), {
+      cause: causeOn('m1mac', { text }),
+    });
+    const { answer, facts } = pageOf(state);
+    expect(answer.text).toBe('Stopped because of a problem on m1mac.');
+    expect(limitFacts(facts, 0)[0]?.items[0]).toBe(`m1mac: ${text}`);
+  });
+
+  it.each([
+    ['has rebooted', { ...upgraded, ready: false, servicesDown: ['kubelet'] }, `go back to ${oldVersion}`],
+    ['has not rebooted', unchanged, undefined],
+  ])('offers to end talosctl and go back in one step only if the node has rebooted: it %s', (_, observation, goal) => {
+    const run = working();
+    run.see(observation);
+    run.timeIsUp();
+    const { choices } = pageOf(diagnosed(run.state(), { cause: causeOn('m1mac') }));
+    expect(choices.find(({ choice }) => choice === 'rollback')?.goal).toBe(goal);
+  });
+});
+
+it('merges the facts of one label, with the items that must be kept first', () => {
+  const risk = { label: 'risk', mood: 'warning', keep: 1 } as const;
+  expect(
+    mergeFacts([
+      { ...risk, items: ['a', 'b'] },
+      { ...risk, items: ['c', 'a'] },
+    ]),
+  ).toEqual([{ ...risk, items: ['a', 'c', 'b'], keep: 2 }]);
+});
