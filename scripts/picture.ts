@@ -91,11 +91,11 @@ async function story(terminal: Terminal): Promise<void> {
   await terminal.waitFor(/● Everything is healthy/);
 
   await press(terminal, 'u', /▸ {3}Talos v/);
-  await press(terminal, '\r3', /✔ ready/, /checks passed/);
+  await press(terminal, '\r3', /✔ Ready/, /\d+ passed/);
   show('Press u to upgrade: the whole cluster is checked first', 3);
-  await press(terminal, '4', /R start run/);
-  await press(terminal, 'R', /Type intel /, /(down until intel is back|keeps running): /);
-  show('Before each node, a forecast says what will be down, and what keeps running', 4);
+  await press(terminal, '4', /R start/);
+  await press(terminal, 'R', /Type intel /, /while intel reboots/);
+  show('Before each node, a forecast says what will be down', 4);
   await press(terminal, escapeKey, /^(?![\s\S]*Esc: other keys)/);
   await press(terminal, 'd', /^ (down until intel is back|keeps running):$/m);
   show('Press d for the forecast of every workload', 4);
@@ -103,20 +103,20 @@ async function story(terminal: Terminal): Promise<void> {
   await press(terminal, 'intel', /Type intel .*: intel/);
   show('You see the exact command, and confirm each node', 2);
 
-  await press(terminal, '\r', /✔ pull/);
+  await press(terminal, '\r', /✔ move pods/);
   await press(terminal, 'l', /talosctl says/);
   const screens = await timeLapse(terminal, /Type m1mac /, 16);
-  for (const rows of screens) show('The node installs, drains and reboots (time lapse)', 0.35, rows);
+  for (const rows of screens) show('The node drains, installs and reboots (time lapse)', 0.35, rows);
   const halfway = screens[Math.floor(screens.length / 2)] ?? [];
   save('upgrade-run.svg', terminalSvg(halfway, 'An upgrade in progress, with its steps and the output of talosctl'));
   await sleep(2000);
-  await terminal.waitFor(/after intel: kernel/);
-  show('You see what the upgrade changed before you confirm the next node', 4);
+  await terminal.waitFor(/so far/);
+  show('You see how the new version is doing before you confirm the next node', 4);
   await confirm(terminal, 'm1mac');
   await terminal.waitFor(/Type ryzen /, { timeoutMs: 300_000 });
   await sleep(2000);
   await confirm(terminal, 'ryzen');
-  await terminal.waitFor(/─ summary/, { timeoutMs: 300_000 });
+  await terminal.waitFor(/read the report/, { timeoutMs: 300_000 });
   show('All three nodes are upgraded, and etcd never lost its quorum', 5);
   save(
     'demo.svg',

@@ -18,10 +18,10 @@ it('an upgrade outlives kill -9 of talos-tui and of its supervisor, and the next
   expect(lab.supervisors()).toHaveLength(1);
 
   const second = open();
-  await second.sees(/While you were away:[\s\S]*talosctl upgrade of intel /);
+  await second.sees(/while you were away:[\s\S]*talosctl upgrade of intel /);
   killAll(lab.supervisors());
   goOn();
-  await second.sees('✔ complete: 1 node upgraded');
+  await second.sees('✔ Complete: 1 node upgraded');
   expect(lab.installs()).toEqual({ '192.168.1.102': 1 });
   expectNoDoubleUpgrade(lab);
   await expectNothingRuns(lab);

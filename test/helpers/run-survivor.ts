@@ -96,9 +96,9 @@ async function openSurvivor(options: RunPracticeOptions): Promise<Survivor> {
     user = drive(lab, terminal);
     if (says === null) return;
     // Where it has ended meanwhile, the report tells all of it.
-    await user.sees(/While you were away:|─ summary/);
+    await user.sees(/while you were away:|Complete: |Ended/);
     const shown = terminal.text();
-    if (!shown.includes('─ summary')) expect(shown).toMatch(says);
+    if (!/Complete: |Ended/.test(shown)) expect(shown).toMatch(says);
   }
 
   /** @returns the blows that are left */
@@ -175,7 +175,7 @@ function nodeOf(lab: RunPractice): string | null {
 
 /** What brings a node that has failed on, by its condition. */
 async function mend(user: RunDriver, terminal: Terminal, condition: NodeCondition): Promise<void> {
-  await user.sees('What you can do:');
+  await user.sees('─ what now');
   switch (condition) {
     case 'left cordoned':
       await user.choose('U', 'uncordon');
@@ -190,7 +190,7 @@ async function mend(user: RunDriver, terminal: Terminal, condition: NodeConditio
     default:
       throw new Error(`not expected: ${condition}\n${terminal.text()}`);
   }
-  await user.sees((shown) => !shown.text().includes('What you can do:'));
+  await user.sees((shown) => !shown.text().includes('─ what now'));
 }
 
 /** A run with these blows has every node upgraded once, each start after its own confirmation, and leaves nothing running. */

@@ -52,7 +52,7 @@ describe.skipIf(lacksKubernetes)('a whole upgrade under the real controllers', (
     const run = open();
     await run.begin();
     for (const name of ['intel', 'm1mac', 'ryzen']) await run.confirm(name);
-    await run.sees('✔ complete: 3 of 3 nodes upgraded');
+    await run.sees('✔ Complete: 3 of 3 nodes upgraded');
     expect(leftToTalosctl.get('m1mac')).toContainEqual(database);
     expect(listReboots()).toHaveLength(3);
     expect(await listRunningPods(real)).toHaveLength(8);
@@ -63,7 +63,7 @@ describe.skipIf(lacksKubernetes)('a whole upgrade under the real controllers', (
     const run = open();
     await run.begin();
     await run.confirm('intel');
-    await run.sees(/Stopped: .* can no longer run on intel \(v1.13.3\)/);
+    await run.sees(/Stopped: .* can no longer run on intel since v1.13.3/);
     await run.sees('new taint example.com/broken');
     expect(listReboots()).toEqual([homelabNode('intel').address]);
     expect(await listRunningPods(real)).toHaveLength(4);

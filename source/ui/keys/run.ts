@@ -40,13 +40,13 @@ import {
 import { findPodWithCrashLog } from '../run/crash-log.ts';
 import { openView } from '../views/commands.ts';
 
-/** A stop lists its choices on the page. Giving up on a step is of interest only once it is late. */
+/** A stop lists its choices on the page. Ending talosctl is of interest only once a step is late. */
 function isOutOfSight(screen: Screen, choice: RunUserChoice): boolean {
   const run = getRunProgress(screen.upgrade.run.getState());
   if (!run || isStopped(run.state)) return choice !== 'abort';
-  const isGivingUp = choice === 'end talosctl' || choice === 'stop waiting';
+  if (choice !== 'end talosctl') return false;
   const isDrainSlow = filterSlowEvictions(getOwnStep(run)?.reported.evictions ?? [], screen.now()).length > 0;
-  return isGivingUp && !isDrainSlow && !listPageSteps(toRunFacts(run), screen.now()).some(({ isLate }) => isLate);
+  return !isDrainSlow && !listPageSteps(toRunFacts(run), screen.now()).some(({ isLate }) => isLate);
 }
 
 /** A choice that takes effect at once must be confirmed by typing, after an explanation. Others need only the key. */

@@ -29,17 +29,17 @@ describe.skipIf(whyNoJumpServer !== null).concurrent('a change through a jump ho
     await jump.start();
     await eventually(() => expect(lab.mutating()).toEqual([]));
 
-    await run.sees(/W stop waiting|r {2}retry/);
-    if (!run.terminal.text().includes('What you can do:')) run.key('W');
-    await run.sees(/r {2}retry/);
+    await run.sees(/W stop waiting|r (try|check)/);
+    if (!run.terminal.text().includes('─ what now')) run.key('W');
+    await run.sees(/r (try|check)/);
     run.key('r');
     await startAndLoseLink();
     expect(lab.mutating()).toHaveLength(1);
     goOn();
     await until(() => lab.installs()[intel]);
     await jump.start();
-    await run.sees(/✔ intel .*verified: version, boot id/);
-    await run.sees('✔ complete: 1 node upgraded');
+    await run.sees(/intel +✔ upgraded/);
+    await run.sees('✔ Complete: 1 node upgraded');
     expect([lab.upgradeCalls(), lab.installs()]).toEqual([{ [intel]: 2 }, { [intel]: 1 }]);
     await expectNothingRuns(lab);
     expect(await run.quit()).toEqual({ exitCode: 0, signal: 0 });
@@ -62,14 +62,14 @@ describe.skipIf(whyNoJumpServer !== null).concurrent('a change through a jump ho
 
     const run = drive(lab, open(...upgrade));
     await typePassphrase(run.terminal);
-    await run.sees('While you were away:');
+    await run.sees('while you were away:');
     jump.cut();
     await run.sees(/press r to/);
     expect(lab.mutating()).toHaveLength(1);
     goOn();
     run.key('r');
     await typePassphrase(run.terminal, secondPromptPattern);
-    await run.sees(/✔ intel .*verified: version, boot id/);
+    await run.sees(/intel +✔ upgraded/);
     expect(lab.upgradeCalls()).toEqual({ [intel]: 1 });
     expect(run.terminal.raw()).not.toContain(passphrase);
     await expectNothingRuns(lab);
@@ -86,8 +86,8 @@ describe.skipIf(whyNoJumpServer !== null).concurrent('a change through a jump ho
       const run = drive(lab, open('upgrade', '--to', to, '--nodes', 'intel'));
       await run.begin();
       await run.confirm('intel');
-      await run.sees(`✔ complete: 1 node ${end}`);
-      await run.sees('read the full report');
+      await run.sees(`✔ Complete: 1 node ${end}`);
+      await run.sees('read the report');
       await run.quit();
     }
     expect(lab.installs()).toEqual({ [intel]: 1 });

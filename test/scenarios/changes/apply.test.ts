@@ -57,7 +57,7 @@ it('applies configuration drift from the TUI: one node with a reboot, one on tri
   await run.asked('m1mac');
   await sees('vm.max_map_count: 1048576 → 262144');
   await run.confirm('m1mac');
-  await sees('complete: 2 of 2 nodes configured');
+  await sees('Complete: 2 of 2 nodes configured');
   expect(applied(lab)).toEqual(['staged', 'try', 'no-reboot']);
   key('\x1b');
   await sees(/NODE +HEALTH/);

@@ -53,6 +53,6 @@ it('keeps the edited file until the node has the configuration for good', async 
   const file = join(lab.stateFolder, 'edits/homelab/m1mac.yaml');
   expect(existsSync(file)).toBe(true);
   await run.confirm('m1mac');
-  await run.sees('complete: 1 node configured');
+  await run.sees('Complete: 1 node configured');
   expect(existsSync(file)).toBe(false);
 });

@@ -42,7 +42,7 @@ it('adds an extension in the TUI, even after an Image Factory response is lost',
   await agree('plan the run anyway');
   await begin();
   await confirm('ryzen');
-  await sees('complete');
+  await sees('Complete');
   const { stdout } = await lab.run('extensions');
   expect(stdout).toMatch(/amd-ucode +✔ +– +–[\s\S]*iscsi-tools +✔ +– +–/);
   expect(lab.installs()).toEqual({ '192.168.1.101': 1 });

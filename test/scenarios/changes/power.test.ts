@@ -110,22 +110,22 @@ it('reboots two marked nodes in turn, confirms each separately, and resumes afte
   await sees(/Reboot · homelab · 2 nodes · ✔ ready/);
   const rebootIntel = lab.talosctl.hold('reboot');
   await begin(run, 'intel');
-  await sees(/▸ intel .*being rebooted/);
+  await sees(/▸ intel +◆/);
   await eventually(() => expect(started(lab, 'reboot')).toEqual([intel]));
   killAll([run.terminal.pid]);
   await run.terminal.waitForExit();
   rebootIntel();
   const second = drive(lab, lab.open(['upgrade']));
-  await second.sees(/✔ intel .*verified: version, boot id, services/);
+  await second.sees(/intel +✔ rebooted/);
   const rebootM1mac = lab.talosctl.hold('reboot');
   await second.confirm('m1mac');
-  await second.sees(/▸ m1mac .*being rebooted/);
+  await second.sees(/▸ m1mac +◆/);
   await eventually(() => expect(started(lab, 'reboot')).toEqual([intel, m1mac]));
   killAll([...lab.supervisors(), second.terminal.pid]);
   await second.terminal.waitForExit();
   rebootM1mac();
   const third = drive(lab, lab.open(['upgrade']));
-  await third.sees('complete: 2 of 2 nodes rebooted');
+  await third.sees('Complete: 2 of 2 nodes rebooted');
   expect(started(lab, 'reboot')).toEqual([intel, m1mac]);
   expect(audited(lab, 'reboot')).toEqual([
     `${intel} begun`,
@@ -142,20 +142,20 @@ it('stops and retries a hanging shutdown, and shows the node healthy once it is 
   const { lab, sees } = run;
   await openPage(run, 'intel', 'X', 'Shut down', readyVerdict);
   await begin(run, 'intel');
-  await sees(/▸ intel .*being shut down/);
+  await sees(/▸ intel +◆/);
   // The node has begun: else nothing is to be waited for.
-  await sees(/[⠋⠙⠸⠴⠦⠇✔] (drain|stop|reboot) /);
+  await sees(/[⠋⠙⠸⠴⠦⠇✔] (move pods|shut down|reboot)/);
   run.key('l');
   await sees(/phase: \w+ action: START/);
   expect(started(lab, 'shutdown')).toEqual([intel]);
   await endTalosctl(run);
-  await sees('What you can do:');
+  await sees('─ what now');
   lab.practice.clearFaults();
-  await sees(/r {2}retry.*\s+Checks and asks first/);
+  await sees(/r try intel again/);
   run.key('r');
   await run.confirm('intel');
-  await sees(/✔ intel .*shut down, now offline/);
-  await sees('complete: 1 node shut down');
+  await sees(/intel +✔ shut down, now offline/);
+  await sees('Complete: 1 node shut down');
   await sees('Power the machine on by hand');
   await backToTable(run);
   lab.practice.clearFaults();
@@ -171,7 +171,7 @@ it('reports the dead member left by a non-graceful reset, and removes it on the 
   await choose(run, 'graceful', 'no');
   await choose(run, 'snapshot', 'no');
   await begin(run, 'intel');
-  await sees(/✔ intel .*reset, now offline/);
+  await sees(/intel +✔ reset, now offline/);
   await sees('The etcd member of intel stays. Remove it from another control plane');
   await backToTable(run);
   key('e');
@@ -221,15 +221,15 @@ it('breaking quorum needs a typed override; a reboot that never starts can be ab
   }
   await sees(/Reboot \S+ · homelab · ✔ ready, 2 overridden/);
   await begin(run, 'intel');
-  await sees(/▸ intel .*being rebooted/);
+  await sees(/▸ intel +◆/);
   // The node has begun: it is on its way, and stays so.
-  await sees(/[⠋⠙⠸⠴⠦⠇✔] (drain|stop|reboot) /);
+  await sees(/[⠋⠙⠸⠴⠦⠇✔] (move pods|shut down|reboot)/);
   run.key('l');
   await sees(/phase: \w+ action: START/);
   await endTalosctl(run);
   await sees('You stopped talosctl: the reboot of intel is not finished.');
   await run.choose('x', 'abort');
-  await sees('ended early: no node rebooted');
+  await sees('Ended early: no node rebooted');
   expect(started(lab, 'reboot')).toEqual([intel]);
   expect(await run.quit()).toEqual(left);
 });
@@ -268,7 +268,7 @@ it.each([
   await moveTo(run, /^ ▸ m1mac /);
   run.key('O');
   await run.sees('Type delete to stop default/database-m1mac-0 anyway');
-  await run.sees('restarts elsewhere: database-m1mac');
+  await run.sees(/restarts +database-m1mac/);
   if (deleted) await run.confirm('delete');
   else await run.otherKeys().then(() => run.key('s'));
   await run.confirm('m1mac');

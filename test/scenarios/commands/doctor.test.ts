@@ -113,7 +113,7 @@ describe('talos-tui doctor', { timeout: 300_000 }, () => {
     const { troubles } = JSON.parse(stdout) as { readonly troubles: readonly Told[] };
     expect(troubles.map((one) => `${one.names.join()}: ${one.name}`)).toEqual(['intel: old-version']);
     await driven.choose('x', 'abort');
-    await driven.sees('ended early');
+    await driven.sees('Ended early');
     await driven.quit();
   });
 

@@ -39,9 +39,9 @@ it('H on a stopped upgrade begins the report with the reason for the stop', asyn
   driven.terminal.write('H');
   await driven.terminal.waitFor(/Why the run has stopped[\s\S]*from v1\.13\.1 to v1\.13\.3[\s\S]*Rolled back/);
   driven.terminal.write('q');
-  await driven.terminal.waitFor(/abort/);
+  await driven.terminal.waitFor(/end the run/);
   await driven.choose('x', 'abort');
-  await driven.sees('ended early');
+  await driven.sees('Ended early');
   await driven.quit();
 });
 

@@ -14,7 +14,7 @@ it('upgrades from the latest 1.13 to 1.14 with talosctl 1.13, given only the min
   await run.sees(new RegExp(`upgrade +Talos ${talosVersion} → ${target}`));
   await run.begin();
   await run.confirm('intel');
-  await run.sees('✔ complete: 1 node upgraded');
+  await run.sees('✔ Complete: 1 node upgraded');
   expect(run.terminal.text()).toContain(target);
   expectNoDoubleUpgrade(run.lab);
   expect(await run.quit()).toEqual({ exitCode: 0, signal: 0 });

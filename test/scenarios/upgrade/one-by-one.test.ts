@@ -25,16 +25,16 @@ it('upgrades three nodes with a gate command between them, and ends with a repor
   installProgram(lab.sandbox, 'gate', ({ args }) => (isOpen && args.join() === 'open' ? 0 : 1));
   await run.begin();
   await run.confirm('intel');
-  await sees(/✔ intel .*verified: version, boot id, schematic, extensions, services/);
-  await sees(/✖ .*gate/);
+  await sees(/intel +✔ upgraded/);
+  await sees(/cause .*gate/);
   expect(lab.upgradeCalls()).toEqual({ '192.168.1.102': 1 });
   isOpen = true;
   key('p');
   for (const name of ['m1mac', 'ryzen']) {
     await run.confirm(name);
-    await sees(new RegExp(`✔ ${name} .*verified: version, boot id`));
+    await sees(new RegExp(`${name} +✔ upgraded`));
   }
-  await sees('✔ complete: 3 of 3 nodes upgraded');
+  await sees('✔ Complete: 3 of 3 nodes upgraded');
   await sees((shown) => !shown.text().includes('writing the report'));
   const journal = lab.journals()[0] ?? '';
   const runs = join(lab.stateFolder, 'runs');
@@ -72,13 +72,13 @@ it('upgrades a sole control plane via its own endpoint, confirmed by name, and a
   const { lab, sees } = run;
   await run.begin();
   await run.confirm('ryzen');
-  await sees(/✔ ryzen .*verified: version, boot id/);
+  await sees(/ryzen +✔ upgraded/);
   expect(lab.journal()?.entries.some(({ event }) => event.type === 'step ended')).toBe(false);
   // While its only endpoint was away the worker could not answer either: that may have paused the run.
   await sees(/Stopped before intel|Type y to /);
   if (run.terminal.text().includes('Stopped before intel')) run.key('p');
   await run.confirm('y');
-  await sees('✔ complete: 2 of 2 nodes upgraded');
+  await sees('✔ Complete: 2 of 2 nodes upgraded');
   expect(lab.installs()).toEqual({ [ryzen.address]: 1, [intel.address]: 1 });
   expectNoDoubleUpgrade(lab);
   expect(await run.quit()).toEqual({ exitCode: 0, signal: 0 });
@@ -92,13 +92,13 @@ it('on Talos 1.6, upgrades one node and reports a rollback when the next install
   const { lab, sees } = run;
   await run.begin();
   await run.confirm('elm');
-  await sees(/✔ elm .*verified: version/);
+  await sees(/elm +✔ upgraded/);
   await run.asked('oak');
   lab.fault('upgrade-install-fails:oak');
   await run.confirm('oak');
   await sees('Rolled back to v1.6.4');
   await run.choose('x', 'abort');
-  await sees('ended early');
+  await sees('Ended early');
   expectNoDoubleUpgrade(lab);
   expect(await run.quit()).toEqual({ exitCode: 0, signal: 0 });
   await expectNothingRuns(lab);

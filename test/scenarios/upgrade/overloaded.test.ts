@@ -57,7 +57,7 @@ it('the wizard upgrades three overloaded nodes within the budget, with no key bu
     await pass(2 * minuteMs);
     await run.confirm(name);
   }
-  await sees('✔ complete: 3 of 3 nodes upgraded');
+  await sees('✔ Complete: 3 of 3 nodes upgraded');
   expect(stateOf(lab)).toMatchObject({ outcome: 'complete', finalProblems: [] });
   const timedOut = createActionReader(lab.practice.directory)().filter((action) => 'timedOut' in action);
   expect(new Set(timedOut.map(({ node }) => node)).size).toBe(3);

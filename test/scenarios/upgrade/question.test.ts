@@ -33,20 +33,20 @@ it('a pending confirmation handles quorum loss, pause, skip, quit, other session
   await run.asked('m1mac');
 
   const second = drive(lab, lab.open(args));
-  await second.sees(/▲ talos-tui with pid \d+ .* is already changing this cluster/);
-  await second.sees(/▸ m1mac .*waiting for confirmation/);
+  await second.sees(/talos-tui with pid \d+ .* is already changing this cluster/);
+  await second.sees(/▸ m1mac +next/);
   second.key('c');
   await second.sees('c: talos-tui with pid');
   expect(await second.quit()).toEqual(quitWell);
 
   key('\x03');
   await sees('A run is in progress. If you quit now:');
-  await sees('nothing is in progress; no node goes down on its own');
+  await sees('the run waits; no node goes down on its own');
   expect(await run.quit()).toEqual(quitWell);
   expect(run.terminal.text()).toContain('talos-tui upgrade');
 
   const reader = drive(lab, lab.open([...args, '--read-only']));
-  await reader.sees('▲ this session is read-only, so you can only watch the run');
+  await reader.sees('this session is read-only, so you can only watch the run');
   reader.key('c');
   await reader.sees('c: this session is read-only');
   expect(await reader.quit()).toEqual(quitWell);
@@ -54,7 +54,7 @@ it('a pending confirmation handles quorum loss, pause, skip, quit, other session
   const third = drive(lab, lab.open(args));
   await third.asked('m1mac');
   await third.choose('x', 'abort');
-  await third.sees('ended early: 0 of 3 nodes upgraded');
+  await third.sees('Ended early: 0 of 3 nodes upgraded');
   await third.sees((shown) => !shown.text().includes('writing the report'));
   expect([lab.installs(), lab.upgradeCalls()]).toEqual([{}, {}]);
   expectNoDoubleUpgrade(lab);

@@ -14,7 +14,7 @@ const upgrade = ['upgrade', '--to', 'v1.13.3'];
 
 /** Waits for the report, and reads the one in Markdown. */
 async function reportOf({ lab, sees }: RunDriver, nodes: number, result = '✔ complete'): Promise<string> {
-  await sees(`${result}: ${nodes} of ${nodes} nodes upgraded`);
+  await sees(new RegExp(`${result}: ${nodes} of ${nodes} nodes upgraded`, 'i'));
   await sees((shown) => !shown.text().includes('writing the report'));
   return readFileSync(join(lab.stateFolder, 'runs', lab.journals()[0]?.replace('jsonl', 'md') ?? ''), 'utf8');
 }
@@ -77,7 +77,7 @@ it('still waits for a hanging rebuild after kill -9, and reports its override', 
   await run.choose('o', 'm1mac');
   await run.confirm('m1mac');
   // The last node gets the same wait.
-  await run.sees((shown) => /W {2}stop waiting\s+Ends the run/.test(shown.text()) && shown.text().includes(rebuild));
+  await run.sees((shown) => /W stop waiting +the run ends/.test(shown.text()) && shown.text().includes(rebuild));
   run.key('W');
   const report = await reportOf(run, 2, '✖ ended with problems');
   expect(report).toMatch(/Problems in the cluster\n[^#]*media\/photos/);

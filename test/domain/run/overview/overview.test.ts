@@ -289,7 +289,6 @@ describe('the headline of an ended run', () => {
     expect(overviewOf(working((run) => run.see(upgraded)).state())).toMatchObject({
       headline: null,
       evidence: [],
-      outages: [],
     });
   });
 });

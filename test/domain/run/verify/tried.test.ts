@@ -94,8 +94,8 @@ describe('a drain that sends every application to old nodes', () => {
     ['the new node is a last resort', {}, tainted('m1mac', 'PreferNoSchedule')],
     [
       'the new node is a tainted control plane, even if the pod tolerates that',
-      { tolerations: [{ key: 'node-label.kubernetes.io/control-plane', operator: 'Exists' }] },
-      tainted('m1mac', 'NoSchedule', 'node-label.kubernetes.io/control-plane'),
+      { tolerations: [{ key: 'node-role.kubernetes.io/control-plane', operator: 'Exists' }] },
+      tainted('m1mac', 'NoSchedule', 'node-role.kubernetes.io/control-plane'),
     ],
     [
       'the pod is tied to other nodes',
