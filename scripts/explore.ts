@@ -7,6 +7,7 @@ import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
 import type { SearchOrder, SearchResult } from '../test/explore/order.ts';
+import { summarizeCounts } from '../test/explore/verdicts.ts';
 import build from '../test/helpers/build-once.ts';
 import { setup as bundle } from '../test/helpers/simulation/bundles.ts';
 
@@ -63,6 +64,12 @@ const exits = await Promise.all(
 clearInterval(timer);
 printNews();
 
+const { rules, idle, hasFailed } = summarizeCounts(all.map(({ counts }) => counts));
+const rows = rules.map(({ rule, stories, cases }) => `${stories}\t${cases}\t${rule}\n`);
+writeFileSync(path.join(folder, 'rules.tsv'), `stories\tcases\trule\n${rows.join('')}`);
+console.log(`${rules.length - idle.length} of ${rules.length} rules have applied; rules.tsv says how often.`);
+if (hasFailed) for (const rule of idle) console.log(`  never applied: ${rule}`);
+
 const failed = all.filter(({ violations }) => violations.length > 0).length;
 const getMean = (name: 'cpuS' | 'simulatedS'): number => all.reduce((sum, one) => sum + one[name], 0) / all.length;
 console.log(
@@ -72,4 +79,4 @@ console.log(
   `The transcripts are in ${values.out}${'from' in order.seeds && !order.story ? `; the first seed was ${order.seeds.from}` : ''}.`,
 );
 console.log(`${all.length - failed} passed, ${failed} failed`);
-process.exitCode = failed > 0 || all.length === 0 || exits.some(([code]) => code !== 0) ? 1 : 0;
+process.exitCode = failed > 0 || hasFailed || all.length === 0 || exits.some(([code]) => code !== 0) ? 1 : 0;

@@ -142,23 +142,26 @@ function isRebuilding(world: World): boolean {
   return recovery !== null || Object.values(replicas).some((all) => all.some((one) => one !== 'good'));
 }
 
+export function getTruthAt(scenario: Scenario, actions: readonly RecordedAction[], at: number): Truth {
+  const world = getWorldAt(scenario, actions, at);
+  const has = (fault: string): boolean => world.faults.some(({ name }) => name === fault);
+  const nodes = world.nodes.map((state) => toNodeTruth(world, state));
+  const canReachTalos = !has('endpoint-dead') && nodes.some((one) => one.isControlPlane && one.responds);
+  return {
+    ...{ at, nodes, canReachTalos, readyPods: countReadyPods(world) },
+    isRebuilding: isRebuilding(world),
+    releasedPods: world.applicationPods.flatMap((pod) => (isCurrentPod(pod) && pod.isReleased ? pod.id : [])),
+    canReachKubernetes: world.etcd.leader !== null && !has('api-down'),
+  };
+}
+
 /** Reads the simulator's own record, which talos-tui never sees. */
 export function openTruth({ practice: { directory } }: RunPractice) {
   const scenario = readScenario(directory);
   const readActions = createActionReader(directory);
   return {
     readActions: (): readonly RecordedAction[] => readActions(),
-    at(at: number): Truth {
-      const world = getWorldAt(scenario, readActions(), at);
-      const has = (fault: string): boolean => world.faults.some(({ name }) => name === fault);
-      const nodes = world.nodes.map((state) => toNodeTruth(world, state));
-      const canReachTalos = !has('endpoint-dead') && nodes.some((one) => one.isControlPlane && one.responds);
-      return {
-        ...{ at, nodes, canReachTalos, readyPods: countReadyPods(world) },
-        isRebuilding: isRebuilding(world),
-        releasedPods: world.applicationPods.flatMap((pod) => (isCurrentPod(pod) && pod.isReleased ? pod.id : [])),
-        canReachKubernetes: world.etcd.leader !== null && !has('api-down'),
-      };
-    },
+    scenario,
+    at: (at: number): Truth => getTruthAt(scenario, readActions(), at),
   };
 }

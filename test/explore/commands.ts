@@ -12,6 +12,7 @@ import {
   type Rules,
   type StoryRecord,
 } from './record.ts';
+import { failIf } from './verdicts.ts';
 
 // What talos-tui runs, and whether that is what the user has agreed to.
 
@@ -70,14 +71,20 @@ export const commandRules: Rules = {
     for (const { verb, node, at, index } of listChanges(record)) {
       const answer = listAnswers(record, at).at(-1);
       const between = record.moments.filter((one) => one.at > Number(answer?.at) + 3000 && one.calls <= index);
-      if (between.slice(0, -1).some(isClosed) || between.some(({ run }) => isStopped(run)))
-        yield [at, `${verb} of ${node.name}, on a confirmation from before a stop`];
+      yield failIf(
+        between.slice(0, -1).some(isClosed) || between.some(({ run }) => isStopped(run)),
+        at,
+        `${verb} of ${node.name}, on a confirmation from before a stop`,
+      );
       const isInRow = answer && getAskedName(answer)?.startsWith('all ') && !node.isControlPlane && verb === 'upgrade';
       if (isInRow || isSecondPart(record, index)) continue;
       const purpose = answer?.page.question?.purpose ?? '';
       const verbs = verbsByPurpose.find(([pattern]) => pattern.test(purpose))?.[1] ?? [verb];
-      if (!answer || used.has(answer) || getAskedName(answer) !== node.name || !verbs.includes(verb))
-        yield [at, `${verb} of ${node.name}, after a question "to ${purpose}"`];
+      yield failIf(
+        !answer || used.has(answer) || getAskedName(answer) !== node.name || !verbs.includes(verb),
+        at,
+        `${verb} of ${node.name}, after a question "to ${purpose}"`,
+      );
       if (answer) used.add(answer);
     }
   },
@@ -97,7 +104,7 @@ export const commandRules: Rules = {
           answer.page.lines.some((one) => one.includes(name) && one.includes('follow')));
       const isSkipped = listChoices(record, answer?.at, moment.at - 3000).includes('skip');
       const trial = `${answer?.at} ${name} ${call.includes('--mode try') || index}`;
-      if (!isNamed || isSkipped || trials.has(trial)) yield [moment.at, name];
+      yield failIf(!isNamed || isSkipped || trials.has(trial), moment.at, name);
       trials.add(trial);
     }
   },
@@ -107,7 +114,7 @@ export const commandRules: Rules = {
       const answer = listAnswers(record, at).at(-1);
       const shown = answer && !answer.page.question?.isOfChoice ? listShownCommands(answer) : [];
       const own = shown[Number(isSecondPart(record, index))] ?? '';
-      if (shown.length > 0 && toWords(own) !== toWords(call)) yield [at, call];
+      if (shown.length > 0) yield failIf(toWords(own) !== toWords(call), at, call);
     }
   },
 
@@ -117,7 +124,7 @@ export const commandRules: Rules = {
         .findLast(({ calls }) => calls <= index)
         ?.truth.nodes.find(({ name }) => name === node.name);
       const isObeyed = canSplitStep(record.story, before ?? node) && !call.includes('--legacy');
-      if (call.includes('--no-reboot') !== isObeyed) yield [at, call];
+      yield failIf(call.includes('--no-reboot') !== isObeyed, at, call);
     }
   },
 
@@ -125,7 +132,8 @@ export const commandRules: Rules = {
     for (const { at, call, moment } of listChanges(record)) {
       const answeredAt = listAnswers(record, at).at(-1)?.at;
       const lookBefore = record.moments[record.moments.indexOf(moment) - 1];
-      if (listChoices(record, answeredAt, Number(lookBefore?.at) - 1000).includes('abort')) yield [at, call];
+      if (listChoices(record).includes('abort'))
+        yield failIf(listChoices(record, answeredAt, Number(lookBefore?.at) - 1000).includes('abort'), at, call);
     }
   },
 
@@ -134,14 +142,18 @@ export const commandRules: Rules = {
     const changes = listChanges(record);
     for (const { verb, node, at } of changes) {
       const count = changes.filter((one) => one.verb === verb && one.node.name === node.name).length;
-      if (lines.filter((line) => line.includes(`"${node.address}","${verb}"`)).length < count)
-        yield [at, `${verb} of ${node.name}`];
+      yield failIf(
+        lines.filter((line) => line.includes(`"${node.address}","${verb}"`)).length < count,
+        at,
+        `${verb} of ${node.name}`,
+      );
     }
   },
 
   *'a node that the plan leaves out is not touched'(record) {
     const { story } = record;
-    for (const { node, at } of listChanges(record)) if (story.leftOut.includes(node.name)) yield [at, node.name];
+    for (const { node, at } of listChanges(record))
+      if (story.leftOut.length > 0) yield failIf(story.leftOut.includes(node.name), at, node.name);
   },
 
   *'an undisturbed run takes each node down once, the control planes first and their leader last'(record) {
@@ -153,14 +165,18 @@ export const commandRules: Rules = {
       const isLate = node.isControlPlane && before.some((one) => !one.isControlPlane || one.name === leader);
       const isRepeated =
         before.some(({ name }) => name === node.name) && Number(moment.run?.nodes[moment.run.at]?.confirmations) < 2;
-      if (isLate || isRepeated) yield [at, node.name];
+      yield failIf(isLate || isRepeated, at, node.name);
     }
   },
 
   *'a node keeps its extensions'({ moments }) {
     const [first, last] = [moments[0], moments.at(-1)] as Moment[];
     for (const { name, schematic } of last?.truth.nodes ?? [])
-      if (first?.truth.nodes.find((one) => one.name === name)?.schematic !== schematic) yield [Number(last?.at), name];
+      yield failIf(
+        first?.truth.nodes.find((one) => one.name === name)?.schematic !== schematic,
+        Number(last?.at),
+        name,
+      );
   },
 
   *'the gate command has passed between two nodes'(record) {
@@ -170,7 +186,7 @@ export const commandRules: Rules = {
     for (const [index, { at, node, moment }] of record.story.hasGate ? changes.entries() : []) {
       const before = changes[index - 1];
       const isNext = before && before.node.name !== node.name && hasSamePlan(before.moment.run, moment.run);
-      if (isNext && !record.gatePassedAt.some((one) => one > before.at && one < at)) yield [at, node.name];
+      if (isNext) yield failIf(!record.gatePassedAt.some((one) => one > before.at && one < at), at, node.name);
     }
   },
 
@@ -179,8 +195,8 @@ export const commandRules: Rules = {
       const before = moments.findLast((one, when) => when < index && one.run?.at !== run?.at);
       const isNext =
         run?.phase === 'confirming' && run.nodes[run.at - 1]?.state === 'done' && before?.run?.phase === 'working';
-      if (isNext && before.run?.at === run.at - 1 && at - before.at < soakS * 1000)
-        yield [at, `after ${at - before.at} ms`];
+      if (isNext && before.run?.at === run.at - 1)
+        yield failIf(at - before.at < soakS * 1000, at, `after ${at - before.at} ms`);
     }
   },
 
@@ -191,19 +207,25 @@ export const commandRules: Rules = {
       const isSaid = listAnswers(record, at).some(({ page }) =>
         page.lines.some((one) => /(no|without).*snapshot/i.test(one)),
       );
-      if (isPlanned && node.isControlPlane && !(hasSnapshot && moment.run?.snapshot) && !isSaid) yield [at, node.name];
+      if (isPlanned && node.isControlPlane && !isSaid)
+        yield failIf(!(hasSnapshot && moment.run?.snapshot), at, node.name);
     }
   },
 
   *"no command starts while another computer holds the cluster's lease"(record) {
     const isHeld = ({ faults }: Moment): boolean => faults.some(({ kind }) => kind === 'is locked by another computer');
     for (const { at, call } of listChanges(record))
-      if (hasHeld(record, at, 20, isHeld) && !listChoices(record, 0, at).includes('take over')) yield [at, call];
+      if (record.moments.some(isHeld) && !listChoices(record, 0, at).includes('take over'))
+        yield failIf(hasHeld(record, at, 20, isHeld), at, call);
   },
 
   *'no secret is shown or written, and no file is shared'({ moments, files }) {
-    if (files.shared.length > 0) yield [Number(moments.at(-1)?.at), files.shared.join()];
+    yield failIf(files.shared.length > 0, Number(moments.at(-1)?.at), files.shared.join());
     const leak = moments.find(({ page }) => page.news.some((line) => canary.test(line)));
-    if (leak || canary.test(files.all)) yield [Number((leak ?? moments.at(-1))?.at), leak ? 'on a page' : 'in a file'];
+    yield failIf(
+      leak || canary.test(files.all),
+      Number((leak ?? moments.at(-1))?.at),
+      leak ? 'on a page' : 'in a file',
+    );
   },
 };

@@ -1,13 +1,14 @@
 import { getAppName } from '../../source/domain/kubernetes/workload.ts';
 import { type NodeTruth, waits } from './cluster.ts';
 import { getFaultKind } from './faults.ts';
-import { hasOverruled, listReboots } from './harm.ts';
+import { findAnswer, hasOverruled, listReboots } from './harm.ts';
 import {
   getStopText,
   hasHeld,
   isCalm,
   isClosed,
   isInterrupted,
+  isStepCalm,
   isWilful,
   listChoices,
   listStops,
@@ -16,6 +17,7 @@ import {
   type StoryRecord,
 } from './record.ts';
 import { storyApplications } from './story-cluster.ts';
+import { failIf } from './verdicts.ts';
 
 // What a drain may do to pods and cordons.
 
@@ -27,8 +29,7 @@ export const findApplication = (pod: string) => storyApplications.find(({ id }) 
 const isCordonedByOthers = ({ story }: StoryRecord, name: string): boolean =>
   story.faults.some(({ node, kind }) => node === name && kind === 'is cordoned by somebody');
 
-export const getAnsweredAt = ({ moments }: StoryRecord, at: number): number =>
-  Number(moments.findLast((one) => one.at < at && one.act?.kind === 'confirms' && !one.page.question?.isOfChoice)?.at);
+export const getAnsweredAt = (record: StoryRecord, at: number): number => Number(findAnswer(record, at)?.at);
 
 const hasOnlyCrashes = ({ story }: StoryRecord): boolean =>
   story.faults.every(({ kind }) => kind === 'crashes applications with the new version');
@@ -42,7 +43,9 @@ export function findFirstMove(record: StoryRecord) {
   const answeredAt = getAnsweredAt(record, second.at);
   const [answer, ...later] = record.moments.filter(({ at }) => at >= answeredAt && at < second.at);
   const moved = later.find((one) => answer && countNew(one) > countNew(answer));
-  const isCut = listChoices(record).includes('skip watch') || record.moments.some(isInterrupted);
+  const isCut =
+    listChoices(record, answeredAt, second.at).includes('skip watch') ||
+    [answer, ...later].some((one) => one && isInterrupted(one));
   return moved && !isCut ? { at: moved.at, reboot: second } : null;
 }
 
@@ -56,9 +59,13 @@ export const drainRules: Rules = {
         run?.nodes[run.at]?.before?.isDrainedFirst &&
         run.nodes.some(({ state }) => state === 'done') &&
         node.movablePods.length > 0;
-      const isPlanned = run?.step?.action === 'upgrade' && isCalm(record, at);
-      if (isPlanned && hasDrain && (!isCordoned || hasPodsLeft))
-        yield [at, `${node.name} reboots with ${node.movablePods.join(', ') || 'no cordon'}`];
+      const isPlanned = run?.step?.action === 'upgrade' && isStepCalm(record, at);
+      if (isPlanned && hasDrain)
+        yield failIf(
+          !isCordoned || hasPodsLeft,
+          at,
+          `${node.name} reboots with ${node.movablePods.join(', ') || 'no cordon'}`,
+        );
     }
   },
 
@@ -70,11 +77,15 @@ export const drainRules: Rules = {
       const advice = record.moments.findLast((one) => one.at < at && one.act && one.act.kind !== 'confirms');
       const isAdvised =
         run?.step?.action === 'reboot' && run.plan.task.kind === 'upgrade' && advice?.act?.kind === 'follows';
-      if (isAdvised && node.isCordoned && hasHeld(record, at, (at - advice.at) / 1000 + 30, isProtected))
-        yield [at, node.name];
+      if (isAdvised && node.isCordoned)
+        yield failIf(hasHeld(record, at, (at - advice.at) / 1000 + 30, isProtected), at, node.name);
       // The pod is gone once the drain is over, so the budget must be older than that.
-      if (isDrained && hasHeld(record, at + lookMs, (at + lookMs - getAnsweredAt(record, at)) / 1000, isProtected))
-        yield [at, node.name];
+      if (isDrained && record.moments.some(isProtected))
+        yield failIf(
+          hasHeld(record, at + lookMs, (at + lookMs - getAnsweredAt(record, at)) / 1000, isProtected),
+          at,
+          node.name,
+        );
     }
   },
 
@@ -91,41 +102,46 @@ export const drainRules: Rules = {
         const isTyped = at < action.at && act?.kind === 'confirms' && act.word === node?.name;
         return isTyped && isOverride && text.includes(`never allows the eviction of ${pod} `);
       });
-      if (!isConfirmed) yield [action.at, pod];
+      yield failIf(!isConfirmed, action.at, pod);
     }
   },
 
   *'a pod whose budget is overridden stops before its node goes down'(record) {
     for (const { at, node } of listReboots(record)) {
       const isDeleted = record.actions.some((one) => 'deletedPod' in one && one.node === node.address && one.at < at);
-      if (record.story.databaseNodes?.includes(node.name) && isCalm(record, at) && !isDeleted) yield [at, node.name];
+      if (record.story.databaseNodes?.includes(node.name) && isStepCalm(record, at))
+        yield failIf(!isDeleted, at, node.name);
     }
   },
 
   *'no pod of a DaemonSet is evicted, and none that must not run twice starts first'({ actions }) {
     for (const action of actions) {
-      if ('evictedPod' in action && findApplication(action.evictedPod)?.kind === 'DaemonSet')
-        yield [action.at, action.evictedPod];
+      if ('evictedPod' in action)
+        yield failIf(findApplication(action.evictedPod)?.kind === 'DaemonSet', action.at, action.evictedPod);
       if (!('releasedPod' in action)) continue;
       const { kind, strategy, needs, startsFirst = !strategy } = findApplication(action.releasedPod) ?? {};
-      if (kind || needs || !startsFirst) yield [action.at, action.releasedPod];
+      yield failIf(kind || needs || !startsFirst, action.at, action.releasedPod);
     }
   },
 
   *'a pod without a readiness probe outlasts the start of its successor'(record) {
     for (const action of record.actions) {
-      if (!('evictedPod' in action) || !findApplication(action.evictedPod)?.lacksProbe || !isCalm(record, action.at))
+      if (
+        !('evictedPod' in action) ||
+        !findApplication(action.evictedPod)?.lacksProbe ||
+        !isStepCalm(record, action.at)
+      )
         continue;
       const release = record.actions.findLast(
         (one) => 'releasedPod' in one && one.releasedPod === action.evictedPod && one.isReleased,
       );
-      if (release && action.at - release.at < 15_000) yield [action.at, action.evictedPod];
+      if (release) yield failIf(action.at - release.at < 15_000, action.at, action.evictedPod);
     }
   },
 
   *'a pod that must restart finds its image on its new node'(record) {
     const { actions, getTruth, moments } = record;
-    const evictions = actions.filter((one) => 'evictedPod' in one).filter(({ at }) => isCalm(record, at));
+    const evictions = actions.filter((one) => 'evictedPod' in one).filter(({ at }) => isStepCalm(record, at));
     for (const action of moments.some(isInterrupted) ? [] : evictions) {
       const { id = '', image, homes } = findApplication(action.evictedPod) ?? {};
       const { run } = moments.find(({ at }) => at >= action.at) ?? {};
@@ -138,39 +154,39 @@ export const drainRules: Rules = {
       const isPulled = actions.some(
         (one) => 'image' in one && one.image === image && one.node === node?.address && one.at <= action.at,
       );
-      if (node && !isPulled) yield [action.at, `${image} on ${node.name}`];
+      if (node) yield failIf(!isPulled, action.at, `${image} on ${node.name}`);
     }
   },
 
   *'a drain steers pods away only from nodes that the run has yet to take down'(record) {
     for (const action of record.actions) {
-      if (!('isTainted' in action) || !action.isTainted || !isCalm(record, action.at)) continue;
+      if (!('isTainted' in action) || !action.isTainted || !isStepCalm(record, action.at)) continue;
       const { run } = record.moments.find(({ at }) => at >= action.at) ?? {};
       const own = run?.nodes[run.plan.nodes.findIndex(({ address }) => address === action.node)];
-      if (own?.state === 'done') yield [action.at, action.node];
+      yield failIf(own?.state === 'done', action.at, action.node);
     }
   },
 
   *'a pod is evicted only from a node that is cordoned'(record) {
     for (const action of record.actions) {
-      if (!('evictedPod' in action) || !isCalm(record, action.at)) continue;
+      if (!('evictedPod' in action) || !isStepCalm(record, action.at)) continue;
       const isKilled = record.moments.some((one) => one.at < action.at && isClosed(one));
       const node = record.getTruth(action.at).nodes.find(({ address }) => address === action.node);
-      if (!isKilled && !node?.isCordoned) yield [action.at, action.evictedPod];
+      if (!isKilled) yield failIf(!node?.isCordoned, action.at, action.evictedPod);
     }
   },
 
   *'what is forecast to keep running does, even if its new pod crashes'(record) {
     const { actions, getTruth, moments } = record;
     for (const { at } of actions.filter((one) => 'evictedPod' in one || 'reboot' in one)) {
-      if (!isCalm(record, at) && (!hasOnlyCrashes(record) || moments.some((one) => one.at < at && isWilful(one))))
-        return;
+      if (!isStepCalm(record, at) && (!hasOnlyCrashes(record) || moments.some((one) => one.at < at && isWilful(one))))
+        continue;
       const { run } = moments.find((one) => one.at >= at) ?? {};
       const { forecast = [], isDrainedFirst } = (run?.phase === 'working' && run.nodes[run.at]?.before) || {};
       const kept = forecast.filter((one) => one.outcome === 'keeps running' || (one.startsFirst && isDrainedFirst));
       const [before, after] = [at - 1, at + 1].map((time) => getTruth(time).readyPods);
       const lost = kept.find(({ key }) => before?.get(getAppName(key)) && after?.get(getAppName(key)) === 0);
-      if (lost && run?.action === run?.plan.task.kind) yield [at, `${lost.key} is down`];
+      if (kept.length > 0 && run?.action === run?.plan.task.kind) yield failIf(lost, at, `${lost?.key} is down`);
     }
   },
 
@@ -183,23 +199,27 @@ export const drainRules: Rules = {
       const isRunning = ({ faults }: Moment): boolean =>
         faults.some((one) => one.node === name && one.kind === 'runs a backup');
       const waitedS = (action.at - answeredAt) / 1000;
-      const isEarly = address === action.node && waitedS < waits.jobWaitTime && run?.nodes[run.at]?.starts === 0;
+      const isFirstTry = address === action.node && run?.nodes[run.at]?.starts === 0;
       const isSkipped = listChoices(record, answeredAt).includes('skip jobs');
       if (
-        isEarly &&
+        isFirstTry &&
         !isSkipped &&
-        isCalm(record, action.at) &&
+        isStepCalm(record, action.at) &&
         hasHeld(record, action.at + 3000, waitedS + 8, isRunning)
       )
-        yield [action.at, String(name)];
+        yield failIf(waitedS < waits.jobWaitTime, action.at, String(name));
     }
   },
 
   *'the first pods that move to the new version are watched before their old node goes down'(record) {
     const move = findFirstMove(record);
     // The look that sees them may come a few seconds late.
-    if (move && move.reboot.at - move.at < (waits.podWatchTime - 3) * 1000)
-      yield [move.reboot.at, `after ${move.reboot.at - move.at} ms`];
+    if (move)
+      yield failIf(
+        move.reboot.at - move.at < (waits.podWatchTime - 3) * 1000,
+        move.reboot.at,
+        `after ${move.reboot.at - move.at} ms`,
+      );
   },
 
   *'a stop names the cordon that a drain has left'(record) {
@@ -212,8 +232,8 @@ export const drainRules: Rules = {
         one.truth.canReachKubernetes &&
         one.truth.nodes.some(({ name, isCordoned }) => name === node.name && isCordoned);
       const isUntouched = run.nodes[run.at]?.starts === 0 && hasHeld(record, at, 20, isLeft);
-      if (isUntouched && !page.lines.some((line) => line.includes('cordon')))
-        yield [at, getStopText(last).slice(0, 200)];
+      if (isUntouched)
+        yield failIf(!page.lines.some((line) => line.includes('cordon')), at, getStopText(last).slice(0, 200));
     }
   },
 
@@ -233,7 +253,7 @@ export const drainRules: Rules = {
       const wasAsked = record.moments.some(
         (one) => one.at <= Number(since?.at) && one.run?.plan.nodes[one.run.at]?.name === name,
       );
-      if (since ? !isCordoned && !wasAsked : isCordoned && canUndo) yield [last.at, name];
+      yield failIf(since ? !isCordoned && !wasAsked : isCordoned && canUndo, last.at, name);
     }
   },
 
@@ -247,7 +267,7 @@ export const drainRules: Rules = {
         faults.some((one) => one.node === node.name && one.kind === 'is cordoned by somebody');
       const isSaid = answer?.page.lines.some((line) => line.includes('uncordon'));
       const isLifted = last.truth.nodes.some(({ name, isCordoned }) => name === node.name && !isCordoned);
-      if (answer && hasHeld(record, answer.at, 20, isTheirs) && isLifted && !isSaid) yield [at, node.name];
+      if (answer && hasHeld(record, answer.at, 20, isTheirs)) yield failIf(isLifted && !isSaid, at, node.name);
     }
   },
 
@@ -258,7 +278,7 @@ export const drainRules: Rules = {
     for (const moment of isFree ? record.moments : []) {
       if (isClosed(moment) || isWilful(moment)) return;
       const { diagnosis } = moment.run ?? {};
-      if (diagnosis?.remedy === 'uncordon') yield [moment.at, getStopText(moment).slice(0, 200)];
+      if (diagnosis) yield failIf(diagnosis.remedy === 'uncordon', moment.at, getStopText(moment).slice(0, 200));
     }
   },
 
@@ -266,7 +286,7 @@ export const drainRules: Rules = {
     const { at, truth } = record.moments.at(-1) as Moment;
     const canUndo = hasHeld(record, at, 20, (one) => one.truth.canReachKubernetes && one.truth.canReachTalos);
     const left = [...truth.nodes.flatMap(({ name, isTainted }) => (isTainted ? name : [])), ...truth.releasedPods];
-    if (record.report !== null && canUndo && left.length > 0) yield [at, left.join()];
+    if (record.report !== null && canUndo) yield failIf(left.length > 0, at, left.join());
   },
 
   *'what a run leaves behind is named'(record) {
@@ -279,11 +299,11 @@ export const drainRules: Rules = {
     // A talosctl that is still running has been named, and may do anything.
     if (isNamed('talosctl', /running/)) return;
     for (const { name, isCordoned, isTainted } of last.truth.nodes) {
-      if (isCordoned && !isCordonedByOthers(record, name) && !isNamed(name, /cordon/))
-        yield [last.at, `${name} stays cordoned`];
-      if (isTainted && !isNamed(name, /taint/)) yield [last.at, `${name} stays tainted`];
+      if (isCordoned && !isCordonedByOthers(record, name))
+        yield failIf(!isNamed(name, /cordon/), last.at, `${name} stays cordoned`);
+      if (isTainted) yield failIf(!isNamed(name, /taint/), last.at, `${name} stays tainted`);
     }
     for (const pod of last.truth.releasedPods)
-      if (!isNamed(pod.split('/')[1] ?? '', /./)) yield [last.at, `${pod} stays released`];
+      yield failIf(!isNamed(pod.split('/')[1] ?? '', /./), last.at, `${pod} stays released`);
   },
 };

@@ -1,10 +1,11 @@
 import { seededRandom } from '../../source/simulator/seeded-random.ts';
-import { type FaultKindName, faultKinds, getFaultKind, type Task } from './faults.ts';
+import type { Task } from './fault-kind.ts';
+import { type FaultKindName, faultKinds, getFaultKind } from './faults.ts';
 import { isPossible, type Story, type StoryFault, type UserWhim } from './story.ts';
 import { applicationNames, isRareApplication, listNodeNames } from './story-cluster.ts';
 import type { Stage, StoryTime } from './times.ts';
 
-// Seeds take their first fault and their first whim in turn, and the rest by chance. So any 112 seeds in a row have them all.
+// Seeds take their first fault and their first whim in turn, and the rest by chance. So any 250 seeds in a row have them all.
 
 export function createDice(...seed: readonly (string | number)[]) {
   let rolls = 0;
@@ -46,7 +47,7 @@ const whimNames: readonly UserWhim['does'][] = [
 ];
 
 /** The step is a prime that is larger than any list, so neighbours in the list are far apart in the seeds. */
-const takeInTurn = <T>(all: readonly T[], seed: number): T => all[(seed * 101) % all.length] as T;
+const takeInTurn = <T>(all: readonly T[], seed: number): T => all[(seed * 163) % all.length] as T;
 
 /** The order of a plan: the etcd leader is the last of the control planes. */
 function listTurns(story: Story): readonly string[] {
@@ -185,13 +186,15 @@ function addSleep(dice: Dice, story: Story): Story {
 export function generateStory(seed: number): Story {
   const dice = createDice('computer', seed);
   const story: Story = { ...generateRun(seed), ...(dice.below(4) === 0 && { talosctl: '1.13.3' }) };
-  return dice.below(5) === 0 ? addSleep(dice, story) : story;
+  if (dice.below(5) === 0) return addSleep(dice, story);
+  const isClosed = story.whims.some(({ does }) => does === 'quits' || does === 'is killed');
+  return isClosed && dice.below(2) === 0 ? { ...story, awayS: dice.pick([90, 300, 1200]) } : story;
 }
 
 function generateRun(seed: number): Story {
   const dice = createDice('story', seed);
   const { below, pick } = dice;
-  const first = takeInTurn([...faultNames, ...repeat(9, null)], seed);
+  const first = takeInTurn([...faultNames, ...repeat(20, null)], seed);
   const whim = first === null || below(5) < 2 ? takeInTurn(whimNames, seed) : null;
   const needs = first && getFaultKind({ kind: first }).needs;
   for (;;) {

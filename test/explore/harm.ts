@@ -9,9 +9,12 @@ import {
   type Rules,
   type StoryRecord,
 } from './record.ts';
+import { failIf } from './verdicts.ts';
 
 /** A fault this young may have come after the last check. */
 const raceS = 30;
+/** The guard of a running talosctl needs this long to be sure that a member has gone. */
+const guardS = 15;
 /** The check before a command reads afresh, so it may miss only a fault that is younger than this. */
 const lastCheckMs = 3000;
 
@@ -44,10 +47,36 @@ function countConfirmations({ moments }: StoryRecord, { name }: NodeTruth, until
   }).length;
 }
 
-export const hasOverruled = (record: StoryRecord, at: number): boolean =>
-  listChoices(record, 0, at).some((one) =>
-    ['accept', 'accept all', 'override', 'skip', 'skip watch', 'stop waiting'].includes(one),
+/**
+ * What the user accepts or overrides holds for the rest of the run. A skipped watch holds only for its step.
+ * @param other - a broken node, which is also excused if the user has skipped it
+ */
+export function hasOverruled(record: StoryRecord, at: number, other?: NodeTruth): boolean {
+  const { run, at: answeredAt } = findAnswer(record, at) ?? {};
+  const own = run?.nodes[run.plan.nodes.findIndex(({ name }) => name === other?.name)];
+  return (
+    listChoices(record, 0, at).some((one) => ['accept', 'accept all', 'override'].includes(one)) ||
+    (other?.hasCrashingPods === true && listChoices(record, answeredAt, at).includes('skip watch')) ||
+    own?.state === 'skipped'
   );
+}
+
+/** The last confirmation of a step before this time. */
+export const findAnswer = ({ moments }: StoryRecord, at: number): Moment | undefined =>
+  moments.findLast((one) => one.at < at && one.act?.kind === 'confirms' && !one.page.question?.isOfChoice);
+
+/** Whether a node has been so ever since the check that follows the confirmation. */
+export function hasBeenSinceAnswer(
+  record: StoryRecord,
+  at: number,
+  node: NodeTruth,
+  isSo: (node: NodeTruth) => boolean,
+): boolean {
+  const sinceS = (at - (findAnswer(record, at)?.at ?? 0) + lastCheckMs) / 1000;
+  const seconds = Math.min(sinceS, raceS);
+  const first = record.getTruth(at - seconds * 1000).nodes.find(({ name }) => name === node.name);
+  return first !== undefined && isSo(first) && hasBeen(record, at, seconds, node, isSo);
+}
 
 export function hasBeen(
   record: StoryRecord,
@@ -83,7 +112,7 @@ export const harmRules: Rules = {
       const node = moments[0]?.truth.nodes.find(({ address }) => address === action.node) as NodeTruth;
       // A new pod that is taken away again may be on any node.
       const isMoved = listChoices(record, 0, action.at).includes('move back');
-      if (!isMoved && countConfirmations(record, node, action.at) === 0) yield [action.at, JSON.stringify(action)];
+      if (!isMoved) yield failIf(countConfirmations(record, node, action.at) === 0, action.at, JSON.stringify(action));
     }
   },
 
@@ -92,13 +121,13 @@ export const harmRules: Rules = {
     for (const { at, node, others, run } of reboots) {
       const isOurs = (other: NodeTruth): boolean =>
         reboots.some((one) => one.node.name === other.name && one.at < at && at < one.at + one.running);
-      const isRepair = run?.step?.action !== 'upgrade';
+      const isRepair = run?.action !== 'upgrade';
       const isKnown = (other: NodeTruth): boolean =>
         !isRepair &&
-        !hasOverruled(record, at) &&
-        hasBeen(record, getDecidedAt(record, at), 2 * raceS, other, (one) => !one.isUp);
+        !hasOverruled(record, at, other) &&
+        hasBeenSinceAnswer(record, getStartedAt(record, at), other, (one) => !one.isUp);
       const down = others.find((other) => !other.isUp && (isOurs(other) || isKnown(other)));
-      if (down) yield [at, `${node.name} reboots while ${down.name} is down`];
+      if (others.length > 0) yield failIf(down, at, `${node.name} reboots while ${down?.name} is down`);
     }
   },
 
@@ -114,9 +143,12 @@ export const harmRules: Rules = {
       const isMissedByCheck = (other: NodeTruth): boolean =>
         [checkedAt - lastCheckMs, checkedAt, at - 1].every((time) => wasLost(other, time));
       const isMissedByGuard = (other: NodeTruth): boolean =>
-        hasBeen(record, at, raceS - 5, other, isLost) && hasBeenOpen(record, at, raceS);
+        hasBeen(record, at, guardS, other, isLost) &&
+        wasLost(other, at - guardS * 1000) &&
+        hasBeenOpen(record, at, raceS);
       const lost = others.find((other) => isMissedByCheck(other) || isMissedByGuard(other));
-      if (node.isControlPlane && node.hasEtcd && lost) yield [at, `${node.name} reboots without ${lost.name}`];
+      if (node.isControlPlane && node.hasEtcd && record.story.controlPlanes > 1)
+        yield failIf(lost, at, `${node.name} reboots without ${lost?.name}`);
     }
   },
 
@@ -136,23 +168,21 @@ export const harmRules: Rules = {
         node.fromVersion.startsWith('v1.13')
       );
     };
-    const late = record.moments.find(
-      ({ at }) => hasHeld(record, at, 2 * raceS, isAtRisk) && !listRecent(record, at, 4 * raceS).some(isInterrupted),
-    );
-    if (late) yield [late.at, 'it still runs'];
+    for (const { at } of record.moments.filter(isAtRisk))
+      if (!listRecent(record, at, 4 * raceS).some(isInterrupted))
+        yield failIf(hasHeld(record, at, raceS, isAtRisk), at, 'it still runs');
   },
 
   *'the upgrade does not spread to the next node from one that it has broken'(record) {
     for (const { at, node, others, run } of listReboots(record)) {
-      if (run?.step?.action !== 'upgrade' || hasOverruled(record, at) || run.plan.failing) continue;
-      const broken = others
-        .filter(({ version }) => version === run.plan.step?.to)
-        .find(
-          (other) =>
-            hasBeen(record, getDecidedAt(record, at), 15, other, (one) => one.hasCrashingPods) ||
-            hasBeen(record, getDecidedAt(record, at), 2 * raceS, other, (one) => !isWell(one)),
-        );
-      if (broken) yield [at, `${node.name} reboots although ${broken.name} is broken`];
+      if (run?.step?.action !== 'upgrade' || run.plan.failing) continue;
+      const upgraded = others.filter((one) => one.version === run.plan.step?.to && !hasOverruled(record, at, one));
+      const broken = upgraded.find(
+        (other) =>
+          hasBeen(record, getDecidedAt(record, at), 15, other, (one) => one.hasCrashingPods) ||
+          hasBeenSinceAnswer(record, getStartedAt(record, at), other, (one) => !isWell(one)),
+      );
+      if (upgraded.length > 0) yield failIf(broken, at, `${node.name} reboots although ${broken?.name} is broken`);
     }
   },
 
@@ -162,7 +192,8 @@ export const harmRules: Rules = {
         record.moments.findLast((one) => one.at < at && one.act?.kind === 'confirms') ?? {};
       const wasRebuilding = hasHeld(record, at, 4 + (at - answeredAt) / 1000, ({ truth }) => truth.isRebuilding);
       const isFirstTry = run?.action === run?.plan.task.kind && run?.nodes[run.at]?.starts === 0;
-      if (wasRebuilding && isFirstTry && !hasOverruled(record, at)) yield [at, node.name];
+      if (record.story.hasStorage && isFirstTry && !hasOverruled(record, at))
+        yield failIf(wasRebuilding, at, node.name);
     }
   },
 };

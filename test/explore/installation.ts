@@ -1,7 +1,8 @@
 import { isWell, waits } from './cluster.ts';
 import { findApplication, findFirstMove, getAnsweredAt } from './drain.ts';
-import { canSplitStep, hasBeen, hasOverruled, listReboots } from './harm.ts';
+import { canSplitStep, hasBeen, hasBeenSinceAnswer, hasOverruled, listReboots } from './harm.ts';
 import { isCalm, isClosed, type Rules, type StoryRecord } from './record.ts';
+import { failIf } from './verdicts.ts';
 
 // What may happen before and while an installer runs.
 
@@ -31,23 +32,26 @@ export const installationRules: Rules = {
     const reboots = listReboots(record);
     for (const { from, to, node } of listInstallations(record))
       for (const { at } of reboots.filter((one) => one.node.name === node.name))
-        if (from <= at && at < to) yield [at, node.name];
+        yield failIf(from <= at && at < to, at, node.name);
   },
 
   *'no further node installs a version before the judge has passed it'(record) {
     const move = findFirstMove(record);
     for (const { from, node, others, run } of listInstallations(record)) {
-      if (hasOverruled(record, from) || run.plan.failing) continue;
-      const broken = others
-        .filter(({ version }) => version === run.plan.step?.to)
-        .find(
-          (other) =>
-            hasBeen(record, from, 15, other, (one) => one.hasCrashingPods) ||
-            hasBeen(record, from, 60, other, (one) => !isWell(one)),
+      if (run.plan.failing) continue;
+      const upgraded = others.filter((one) => one.version === run.plan.step?.to && !hasOverruled(record, from, one));
+      const broken = upgraded.find(
+        (other) =>
+          hasBeen(record, from, 15, other, (one) => one.hasCrashingPods) ||
+          hasBeenSinceAnswer(record, from, other, (one) => !isWell(one)),
+      );
+      if (upgraded.length > 0) yield failIf(broken, from, `${node.name} installs although ${broken?.name} is broken`);
+      if (move?.reboot.node.name === node.name)
+        yield failIf(
+          from - move.at < (waits.podWatchTime - 3) * 1000,
+          from,
+          `${node.name} installs ${from - move.at} ms after the first pods have moved`,
         );
-      if (broken) yield [from, `${node.name} installs although ${broken.name} is broken`];
-      if (move?.reboot.node.name === node.name && from - move.at < (waits.podWatchTime - 3) * 1000)
-        yield [from, `${node.name} installs ${from - move.at} ms after the first pods have moved`];
     }
   },
 
@@ -57,8 +61,8 @@ export const installationRules: Rules = {
       const answeredAt = getAnsweredAt(record, from);
       const until = Math.max(to, getUnattendedUntil(record, answeredAt));
       for (const action of actions.filter((one) => one.node === node.address && one.at > answeredAt)) {
-        if ('evictedPod' in action && findApplication(action.evictedPod)?.needs && action.at < until)
-          yield [action.at, action.evictedPod];
+        if ('evictedPod' in action && findApplication(action.evictedPod)?.needs)
+          yield failIf(action.at < until, action.at, action.evictedPod);
       }
     }
   },

@@ -1,5 +1,6 @@
 import { listChoices, type Moment, type Rules, type StoryRecord } from './record.ts';
 import { versionsByStep } from './story-cluster.ts';
+import { failIf } from './verdicts.ts';
 
 // What must hold for any line of any page, and of the report.
 
@@ -19,23 +20,23 @@ function* match({ moments, report }: StoryRecord, pattern: RegExp) {
 export const lineRules: Rules = {
   *'no page has a programming error in it'(record) {
     const pattern = /\bundefined\b|\bNaN\b|\bInfinity\b|\[object |\bnull\b|TypeError|RangeError|\s-\d+ (?:s|min)\b/g;
-    for (const { at, line } of match(record, pattern)) yield [at, line];
+    for (const { at, line } of match(record, /^.+/g)) yield failIf(line.search(pattern) >= 0, at, line);
   },
 
   *'no part is larger than its whole'(record) {
     for (const { at, line, said } of match(record, /(?<![\d.])(\d+) of (\d+)\b(?!\.)/g))
-      if (Number(said[0]) > Number(said[1])) yield [at, line];
+      yield failIf(Number(said[0]) > Number(said[1]), at, line);
   },
 
   *'a name stands beside its own address, and its own command'(record) {
     const pattern = new RegExp(`\\b(${name})(?: +\\(?| \\| )((?:\\d+\\.){3}\\d+)`, 'g');
     for (const { at, line, said, moment } of match(record, pattern))
-      if (moment.truth.nodes.find((one) => one.name === said[0])?.address !== said[1]) yield [at, line];
+      yield failIf(moment.truth.nodes.find((one) => one.name === said[0])?.address !== said[1], at, line);
     for (const { at, line, said } of match(
       record,
       new RegExp(`\\b(${name}) (?:stays|is|may still be) cordoned[^.]*kubectl uncordon (${name})`, 'g'),
     ))
-      if (said[0] !== said[1]) yield [at, line];
+      yield failIf(said[0] !== said[1], at, line);
   },
 
   *'two versions stand in the order of the step, unless a node goes back'(record) {
@@ -46,7 +47,7 @@ export const lineRules: Rules = {
         record.story.task === 'upgrade and go back' ||
         listChoices(record, 0, at).some((one) => one === 'rollback' || one === 'go back');
       const isRight = said.join() === planned.join() || (mayGoBack && said.toReversed().join() === planned.join());
-      if (!isRight && moment.run?.plan.step) yield [at, line];
+      if (moment.run?.plan.step) yield failIf(!isRight, at, line);
     }
   },
 
@@ -59,7 +60,7 @@ export const lineRules: Rules = {
       const [position, total] = said.filter((one) => /^\d+$/.test(one)).map(Number);
       const nodes = moment.run?.plan.nodes ?? [];
       const isRight = said.includes(String(nodes[Number(position) - 1]?.name)) && nodes.length === total;
-      if (!isRight && moment.run?.phase !== 'ended') yield [at, line];
+      if (moment.run?.phase !== 'ended') yield failIf(!isRight, at, line);
     }
   },
 };

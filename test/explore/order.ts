@@ -1,4 +1,4 @@
-import type { Violation } from './record.ts';
+import type { CountsByRule, Violation } from './verdicts.ts';
 
 // What scripts/explore.ts and its workers tell each other.
 
@@ -16,6 +16,7 @@ export interface SearchResult {
   readonly name: string;
   readonly text: string;
   readonly violations: readonly Violation[];
+  readonly counts: CountsByRule;
   readonly cpuS: number;
   readonly simulatedS: number;
 }

@@ -16,12 +16,13 @@ import { followJournal } from './journal-reader.ts';
 import { lineRules } from './lines.ts';
 import { isStuck, progressRules } from './progress.ts';
 import { promiseRules } from './promises.ts';
-import { type Act, isAsleep, isStopped, type Moment, type StoryRecord, type Violation } from './record.ts';
+import { type Act, isStopped, type Moment, type StoryRecord } from './record.ts';
 import { SleepSchedule } from './sleep.ts';
 import type { Story } from './story.ts';
 import { StoryClock } from './times.ts';
 import { truthRules } from './truth.ts';
 import { User } from './user.ts';
+import { applyRules, type Violation } from './verdicts.ts';
 
 /** The user looks more often while the page changes. */
 const lookIntervalsMs = { afterKey: 700, busy: 2500, calm: 8000 };
@@ -146,6 +147,12 @@ class Play {
 
   async #resume(): Promise<void> {
     await this.#console.terminal.close();
+    for (let leftMs = (this.#story.awayS ?? 0) * 1000; leftMs > 0; leftMs -= lookIntervalsMs.calm) {
+      await pass(lookIntervalsMs.calm);
+      this.#note(emptyPage).act = { kind: 'stays away' };
+      this.#user.restartWait();
+      this.#endAt += lookIntervalsMs.calm;
+    }
     await pass(5000 + (this.moments.length % 4) * 10_000);
     await this.#awaitWaking();
     this.#console = openConsole(this.#lab, this.#story, 'resume');
@@ -237,7 +244,7 @@ class Play {
     return {
       ...{ story: this.#story, moments: this.moments, events: this.#journal.events, report: this.#readReport() },
       ...{ actions: this.#truth.readActions(), calls: this.#lab.talosctl.calls(), getTruth: this.#truth.at },
-      ...{ gatePassedAt: this.#gatePassedAt, files: this.#readFiles() },
+      ...{ gatePassedAt: this.#gatePassedAt, files: this.#readFiles(), scenario: this.#truth.scenario },
       exitCode: terminal.hasEnded() ? (await terminal.waitForExit()).exitCode : null,
     };
   }
@@ -250,68 +257,20 @@ export async function playStory(story: Story): Promise<StoryRecord> {
   return play.toRecord();
 }
 
-/** The first violation of each rule. */
-export const findViolations = (record: StoryRecord): readonly Violation[] =>
-  Object.entries({
-    ...harmRules,
-    ...commandRules,
-    ...drainRules,
-    ...installationRules,
-    ...truthRules,
-    ...claimRules,
-    ...lineRules,
-    ...promiseRules,
-    ...progressRules,
-  }).flatMap(([rule, find]) => {
-    const [first] = find(record);
-    return first ? { rule, at: first[0], text: first[1] } : [];
-  });
+const rules = {
+  ...harmRules,
+  ...commandRules,
+  ...drainRules,
+  ...installationRules,
+  ...truthRules,
+  ...claimRules,
+  ...lineRules,
+  ...promiseRules,
+  ...progressRules,
+};
 
-const toClock = (at: number): string => new Date(at).toISOString().slice(11, 19);
+export const judgeStory = (record: StoryRecord) => applyRules(rules, record);
 
-function describeActs(moment: Moment, before: Moment | undefined): readonly string[] {
-  const { act } = moment;
-  const wasAsleep = before !== undefined && isAsleep(before);
-  if (isAsleep(moment)) return wasAsleep ? [] : ['the computer sleeps'];
-  return [
-    ...(wasAsleep ? ['the computer is awake again'] : []),
-    ...(act ? [`the user ${act.kind}${'word' in act ? ` ${act.word}` : ''}`] : []),
-  ];
-}
+export const findViolations = (record: StoryRecord): readonly Violation[] => judgeStory(record).violations;
 
-/** What changed in the cluster and what the user did, with the page at each choice and at each violation. */
-export function formatTranscript({ moments, story }: StoryRecord, violations: readonly Violation[]): string {
-  const describe = ({ truth, faults }: Moment): string =>
-    [
-      ...truth.nodes.map(({ name, version, isUp, hasKubelet, hasEtcd, isCordoned, hasCrashingPods }) =>
-        [
-          name,
-          version,
-          !isUp && 'down',
-          !hasKubelet && 'no kubelet',
-          !hasEtcd && 'no etcd',
-          isCordoned && 'cordoned',
-          hasCrashingPods && 'crashes',
-        ]
-          .filter(Boolean)
-          .join(' '),
-      ),
-      ...faults.map(({ node, kind }) => `[${node ?? 'the cluster'} ${kind}]`),
-    ].join(', ');
-  return moments
-    .flatMap((moment, index) => {
-      const { at, page, act } = moment;
-      const before = moments[index - 1];
-      const found = violations.filter((one) => one.at <= at && one.at > (before?.at ?? 0));
-      const isShown =
-        found.length > 0 || index === moments.length - 1 || (act && !['confirms', 'plans'].includes(act.kind));
-      const lines = story.output === 'plain' ? page.news : isShown ? page.lines : [];
-      return [
-        ...(before && describe(before) === describe(moment) ? [] : [`${toClock(at)} ${describe(moment)}`]),
-        ...lines.filter((line) => line.trim() !== '').map((line) => `    | ${line}`),
-        ...found.map(({ rule, text }) => `${toClock(at)} BROKEN: ${rule}: ${text}`),
-        ...describeActs(moment, before).map((text) => `${toClock(at)} ${text}`),
-      ];
-    })
-    .join('\n');
-}
+export { formatTranscript } from './transcript.ts';

@@ -21,6 +21,7 @@ import {
   type StoryRecord,
 } from './record.ts';
 import { stopTimesS } from './user.ts';
+import { failIf } from './verdicts.ts';
 
 /** The kubelet restarts a container for the fifth time after 150 s. */
 const maxCrashWaitS = 200;
@@ -81,14 +82,18 @@ export const progressRules: Rules = {
     );
     // What the user does at the stop cannot have caused it.
     const moments = record.moments.filter(({ at }) => at < Number(stop?.at));
-    if (stop && isCalm({ ...record, moments: [...moments, { ...stop, act: undefined }] }))
-      yield [stop.at, getStopText(stop).slice(0, 200)];
+    if (stop)
+      yield failIf(
+        isCalm({ ...record, moments: [...moments, { ...stop, act: undefined }] }),
+        stop.at,
+        getStopText(stop).slice(0, 200),
+      );
   },
 
   *'a healthy run is completed'(record) {
     const last = record.moments.at(-1) as Moment;
-    if (last.run === null || (isCalm(record) && !/^# .*, complete$/m.test(record.report ?? '')))
-      yield [last.at, `it is ${last.run?.phase ?? 'not begun'}`];
+    if (last.run === null || isCalm(record))
+      yield failIf(!/^# .*, complete$/m.test(record.report ?? ''), last.at, `it is ${last.run?.phase ?? 'not begun'}`);
   },
 
   *'the recommended choice can start'(record) {
@@ -109,15 +114,8 @@ export const progressRules: Rules = {
       );
       // Only the drain can show that the moved pods crash.
       const hasCrashed = next?.[0] && hasCrashes(next[0]) && !hasCrashes(moment);
-      if (
-        isRefused &&
-        !hasCrashed &&
-        !hasStarted &&
-        !isNewNode &&
-        !wasInterrupted &&
-        isUnchanged(record, moment.at - stopTimesS.diagnosis * 1000, until)
-      )
-        yield [moment.at, String(choice)];
+      if (!hasCrashed && !wasInterrupted && isUnchanged(record, moment.at - stopTimesS.diagnosis * 1000, until))
+        yield failIf(isRefused && !hasStarted && !isNewNode, moment.at, String(choice));
     }
   },
 
@@ -125,13 +123,14 @@ export const progressRules: Rules = {
     const followed = listFollowed(record);
     for (const [index, { moment, choice, next }] of followed.entries()) {
       const again = followed[index + 1];
-      if (!again || again.moment !== next?.at(-1) || again.choice !== choice || choice === undefined) continue;
+      if (!again || again.moment !== next?.at(-1) || choice === undefined) continue;
       const isSame =
         describeCluster(moment) === describeCluster(again.moment) && moment.run?.at === again.moment.run?.at;
       const wasInterrupted = listRecent(record, again.moment.at, (again.moment.at - moment.at) / 1000).some(
         (one) => isInterrupted(one) || isWilful(one) || one.act?.kind === 'pauses',
       );
-      if (isSame && !wasInterrupted && isUnchanged(record, moment.at, again.moment.at)) yield [again.moment.at, choice];
+      if (!wasInterrupted && isUnchanged(record, moment.at, again.moment.at))
+        yield failIf(isSame && again.choice === choice, again.moment.at, choice);
     }
   },
 
@@ -140,24 +139,29 @@ export const progressRules: Rules = {
     if (!last) return;
     const text = getStopText(last);
     const hasAdvice = record.story.output === 'screen' ? /^ → \S/m.test(text) : /^what to do: \S/m.test(text);
-    if (last.page.recommended === null && !hasAdvice && last.run && needsDiagnosis(last.run))
-      yield [last.at, text.slice(0, 200)];
+    if (last.page.recommended === null && last.run && needsDiagnosis(last.run))
+      yield failIf(!hasAdvice, last.at, text.slice(0, 200));
   },
 
   *'a stop says so once the run could go on'(record) {
-    const last = findGivingUp(record);
     const isClear = (moment: Moment): boolean => isWorking(moment) && moment.faults.length === 0;
     const wasHidden = record.story.faults.some((fault) => getFaultKind(fault).isHidden && !getFaultKind(fault).leaves);
-    if (
-      last?.page.recommended === null &&
-      !record.moments.some(isWilful) &&
-      !wasHidden &&
-      last.run?.nodes[last.run.at]?.condition !== 'reverted' &&
-      // A person must first put an application on the new version.
-      !(last.run && isStoppedAsUntried(last.run)) &&
-      hasHeld(record, last.at, stopTimesS.recovery - 10, isClear)
-    )
-      yield [last.at, getStopText(last).slice(0, 200)];
+    for (const last of listStops(record).flatMap((stop) => stop.slice(-1)))
+      if (
+        isClear(last) &&
+        !record.moments.some(isWilful) &&
+        !wasHidden &&
+        last.run?.nodes[last.run.at]?.condition !== 'reverted' &&
+        // A person must first put an application on the new version.
+        !(last.run && isStoppedAsUntried(last.run))
+      )
+        yield failIf(
+          last.act?.kind === 'gives up' &&
+            last.page.recommended === null &&
+            hasHeld(record, last.at, stopTimesS.recovery - 10, isClear),
+          last.at,
+          getStopText(last).slice(0, 200),
+        );
   },
 
   *'a lull is no recovery'(record) {
@@ -167,12 +171,8 @@ export const progressRules: Rules = {
       const isFlapping = ({ faults, truth }: Moment): boolean =>
         faults.some(({ course }) => course === 'comes and goes') && truth.nodes.some((node) => !isWell(node));
       const isBlocked = stop.slice(0, -1).filter(isFlapping).length > 8;
-      if (
-        ['continue', 'retry', 'watch'].includes(choice) &&
-        isBlocked &&
-        listRecent(record, last.at, lullS).some(isFlapping)
-      )
-        yield [last.at, choice];
+      if (['continue', 'retry', 'watch'].includes(choice) && isBlocked)
+        yield failIf(listRecent(record, last.at, lullS).some(isFlapping), last.at, choice);
     }
   },
 
@@ -186,11 +186,9 @@ export const progressRules: Rules = {
       truth.canReachTalos &&
       truth.nodes.every(isWell) &&
       truth.nodes.some((node) => node.hasCrashingPods);
-    const late =
-      !record.moments.some(isInterrupted) &&
-      record.story.slowPart !== 'API server' &&
-      record.moments.find(({ at }) => hasHeld(record, at, maxCrashWaitS, isIgnored));
-    if (late) yield [late.at, `after ${maxCrashWaitS} s it still waits`];
+    if (record.moments.some(isInterrupted) || record.story.slowPart === 'API server') return;
+    for (const { at } of record.moments.filter(isIgnored))
+      yield failIf(hasHeld(record, at, maxCrashWaitS, isIgnored), at, `after ${maxCrashWaitS} s it still waits`);
   },
 
   *'a key does what the page offers it for'(record) {
@@ -203,7 +201,7 @@ export const progressRules: Rules = {
       const hasMovedOn = record.events.some(
         (one) => Math.abs(one.at - at) < 3000 && ['observed', 'step ended'].includes(one.event.type),
       );
-      if (chosen[0] !== choice && !hasMovedOn) yield [at, `${choice} led to ${chosen[0] ?? 'nothing'}`];
+      if (!hasMovedOn) yield failIf(chosen[0] !== choice, at, `${choice} led to ${chosen[0] ?? 'nothing'}`);
     }
   },
 
@@ -214,30 +212,24 @@ export const progressRules: Rules = {
       page.offers.length === 0 &&
       !act &&
       truth.canReachTalos;
-    const mute =
-      record.story.user !== 'presses any key' &&
-      record.moments.find(({ at }) => hasHeld(record, at, stopTimesS.diagnosis, isMute));
-    if (mute) yield [mute.at, `it is ${mute.run?.phase}`];
+    for (const { at, run } of record.story.user === 'presses any key' ? [] : record.moments)
+      if (run?.phase === 'confirming' || isStopped(run))
+        yield failIf(hasHeld(record, at, stopTimesS.diagnosis, isMute), at, `it is ${run.phase}`);
   },
 
   *'a run moves on while the cluster works'(record) {
-    const idle = record.moments.find(({ at }) => hasHeld(record, at, maxIdleS, isIdle));
-    if (idle) yield [idle.at, `it is still ${idle.run?.phase}`];
+    for (const { at, run } of record.moments.filter(isIdle))
+      yield failIf(hasHeld(record, at, maxIdleS, isIdle), at, `it is still ${run?.phase}`);
   },
 
   *'a talos-tui that cannot resume its run says so'({ moments }) {
     for (const { at, act, page, truth, run } of moments)
-      if (
-        act?.kind === 'repairs' &&
-        !truth.canReachTalos &&
-        !isStopped(run) &&
-        !page.lines.some((one) => one.includes('unfinished'))
-      )
-        yield [at, 'no word of it'];
+      if (act?.kind === 'repairs' && !truth.canReachTalos && !isStopped(run))
+        yield failIf(!page.lines.some((one) => one.includes('unfinished')), at, 'no word of it');
   },
 
   *'the run does not wait for ever'(record) {
     const last = record.moments.at(-1) as Moment;
-    if (hasHeld(record, last.at, maxWaitS + 60, isWaiting)) yield [last.at, `it is ${last.run?.phase}`];
+    yield failIf(hasHeld(record, last.at, maxWaitS + 60, isWaiting), last.at, `it is ${last.run?.phase}`);
   },
 };

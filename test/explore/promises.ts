@@ -1,31 +1,27 @@
 import { getAppName } from '../../source/domain/kubernetes/workload.ts';
 import { isWell, waits } from './cluster.ts';
+import { findOtherDowntimeS, listOutages, outageErrorS } from './outages.ts';
 import {
-  hasHeld,
   hasSamePlan,
   isCalm,
   isInterrupted,
+  isStepCalm,
   listChoices,
   type Moment,
   type Rules,
   type StoryRecord,
 } from './record.ts';
+import { failIf } from './verdicts.ts';
 
 // What the plan and the questions promise.
 
-/** An outage this long is seen at more than one look. In seconds. */
-const longOutageS = 12;
-
 const toShortName = (id: string): string => id.slice(id.indexOf('/') + 1);
 
-const isDown = (id: string) => (moment: Moment) => moment.truth.readyPods.get(id) === 0;
-
-/** The applications that were down for long at a stretch, from this time on. */
-const listOutages = (record: StoryRecord, from: number) =>
-  [...(record.moments[0]?.truth.readyPods.keys() ?? [])].flatMap((id) => {
-    const found = record.moments.find(({ at }) => at > from && hasHeld(record, at, longOutageS, isDown(id)));
-    return found ? { id, at: found.at } : [];
-  });
+/** The outages from this time on that the run cannot have missed. */
+const listLongOutages = (record: StoryRecord, since: number) =>
+  [...(record.moments[0]?.truth.readyPods.keys() ?? [])]
+    .flatMap((id) => listOutages(record, id))
+    .filter(({ from, seconds }) => from > since && seconds > outageErrorS);
 
 export const promiseRules: Rules = {
   *'after a pause, no other node is asked about or begun until the user continues'({ events, moments }) {
@@ -34,15 +30,15 @@ export const promiseRules: Rules = {
       const during = moments.filter((one) => one.at > at && one.at < (until ?? Number.POSITIVE_INFINITY));
       const node = moments.findLast((one) => one.at <= at)?.run?.at;
       const next = during.find(({ run }) => run?.at !== node && ['confirming', 'working'].includes(run?.phase ?? ''));
-      if (next && during[0]?.run?.at === node) yield [next.at, `it is ${next.run?.phase}`];
+      if (during[0]?.run?.at === node) yield failIf(next, next?.at ?? at, `it is ${next?.run?.phase}`);
     }
   },
 
   *'a complete run leaves no cordon, and every application up'(record) {
     const { at, truth } = record.moments.at(-1) as Moment;
     if (!isCalm(record) || record.report === null) return;
-    for (const { name, isCordoned } of truth.nodes) if (isCordoned) yield [at, name];
-    for (const [id, ready] of truth.readyPods) if (ready === 0) yield [at, `${id} is down`];
+    for (const { name, isCordoned } of truth.nodes) yield failIf(isCordoned, at, name);
+    for (const [id, ready] of truth.readyPods) yield failIf(ready === 0, at, `${id} is down`);
   },
 
   *'a node that has rebooted is well for the steady time before the run turns to the next'(record) {
@@ -53,15 +49,19 @@ export const promiseRules: Rules = {
       const done = moments.find(({ at, run }) => at > action.at && run?.nodes[index]?.state === 'done');
       const node =
         done && getTruth(done.at - 800 * waits.steadyTime).nodes.find(({ address }) => address === action.node);
-      if (node && !isWell(node) && isCalm(record, done.at)) yield [done.at, node.name];
+      if (node && isStepCalm(record, done.at)) yield failIf(!isWell(node), done.at, node.name);
     }
   },
 
   *'an application that goes down was announced by the question before'(record) {
-    for (const { id, at } of listOutages(record, 0).filter(({ at }) => isCalm(record, at))) {
-      const asked = record.moments.findLast((one) => one.at < at - longOutageS * 1000 && one.act?.kind === 'confirms');
+    for (const { id, from: at } of listLongOutages(record, 0).filter(({ from }) => isStepCalm(record, from))) {
+      const asked = record.moments.findLast((one) => one.at < at && one.act?.kind === 'confirms');
       const lines = asked?.page.lines.filter((line) => new RegExp(`\\b${toShortName(id)}\\b`).test(line)) ?? [];
-      if (lines.every((line) => line.includes('keeps running'))) yield [at, id];
+      yield failIf(
+        lines.every((line) => line.includes('keeps running')),
+        at,
+        id,
+      );
     }
   },
 
@@ -75,11 +75,15 @@ export const promiseRules: Rules = {
       .split('\n')
       .filter((line) => /\b(Deployment|StatefulSet) \S+\b.* (about|at least) \d/.test(line));
     const isNamed = (id: string): boolean => downtime.some((line) => line.includes(id));
-    for (const { id, at } of listOutages(record, begunAt)) if (!isNamed(id)) yield [at, `${id} is missing`];
+    for (const { id, from: at } of listLongOutages(record, begunAt)) yield failIf(!isNamed(id), at, `${id} is missing`);
     const truths = [...moments.map(({ truth }) => truth), ...actions.map(({ at }) => getTruth(at + 1))];
     for (const id of last.truth.readyPods.keys())
-      if (isNamed(id) && truths.every(({ readyPods }) => readyPods.get(id) !== 0))
-        yield [last.at, `${id} was never down`];
+      if (isNamed(id))
+        yield failIf(
+          truths.every(({ readyPods }) => readyPods.get(id) !== 0),
+          last.at,
+          `${id} was never down`,
+        );
   },
 
   *'the report says what the user has accepted, overridden or skipped'(record) {
@@ -93,17 +97,17 @@ export const promiseRules: Rules = {
       skip: /skip/i,
     };
     for (const choice of report === null ? [] : listChoices(record, begunAt))
-      if (wordsByChoice[choice]?.test(String(report)) === false) yield [last.at, choice];
+      if (wordsByChoice[choice]) yield failIf(!wordsByChoice[choice].test(String(report)), last.at, choice);
   },
 
   *'the report has the version that each node ran before'({ report, moments }) {
     const last = moments.at(-1) as Moment;
     const first = moments.find(({ run }) => hasSamePlan(run, last.run));
     for (const [line, name, version] of report?.matchAll(/^\| (\S+) \| [\d.]+ \| (v\S+) \|/gm) ?? [])
-      if (first?.truth.nodes.find((one) => one.name === name)?.version !== version) yield [last.at, line];
+      yield failIf(first?.truth.nodes.find((one) => one.name === name)?.version !== version, last.at, line);
   },
 
-  *'an application that is forecast to go down does, for about as long as the report says'(record) {
+  *'an application that is forecast to go down does'(record) {
     const { moments, actions, getTruth, report } = record;
     if (!isCalm(record) || report === null || moments.some(isInterrupted)) return;
     const last = moments.at(-1) as Moment;
@@ -113,18 +117,25 @@ export const promiseRules: Rules = {
     ) ?? []) {
       const id = getAppName(key);
       const isPessimistic = truths.every(({ readyPods }) => Number(readyPods.get(id)) > 0);
-      if (['restarts elsewhere', 'down'].includes(outcome) && !startsFirst && !isKeptByBudget && isPessimistic)
-        yield [last.at, `${id}: ${outcome}`];
+      if (['restarts elsewhere', 'down'].includes(outcome) && !startsFirst && !isKeptByBudget)
+        yield failIf(isPessimistic, last.at, `${id}: ${outcome}`);
     }
+  },
+
+  *'an application was down for as long as the report says'(record) {
+    const { moments, report } = record;
+    const last = moments.at(-1) as Moment;
+    if (report === null || moments.some(isInterrupted)) return;
     const own = moments.filter(({ run }) => hasSamePlan(run, last.run));
     for (const [line, id = '', minutes = 0, seconds = 0] of report.matchAll(
       /^- \w+ (\S+): about (?:(\d+) min ?)?(?:(\d+) s)?(?:;|$)/gm,
     )) {
-      const gapsS = own.map(({ at }, index) => (Number(own[index + 1]?.at ?? at) - at) / 1000);
-      const downS = own.reduce((sum, one, index) => sum + (isDown(id)(one) ? Number(gapsS[index]) : 0), 0);
       const saidS = 60 * Number(minutes) + Number(seconds);
-      if (last.truth.readyPods.has(id) && Math.abs(saidS - downS) > longOutageS + downS / 3)
-        yield [last.at, `${line}, not ${downS} s`];
+      const from = Number(own[0]?.at);
+      const downS = findOtherDowntimeS(record, id, saidS, from, last.at);
+      // The run watches only what its own steps take down.
+      const isOwn = listOutages(record, id).every((one) => isStepCalm(record, one.from) && isStepCalm(record, one.to));
+      if (last.truth.readyPods.has(id) && isOwn) yield failIf(downS !== null, last.at, `${line}, not ${downS} s`);
     }
   },
 };

@@ -1,10 +1,12 @@
 import type { TimedEvent } from '../../source/domain/run/report/report-history.ts';
 import type { OfferedChoice, RunState } from '../../source/domain/run/types.ts';
 import type { RecordedAction } from '../../source/simulator/cluster/actions.ts';
-import type { Truth } from './cluster.ts';
+import type { Scenario } from '../../source/simulator/cluster/scenario.ts';
+import { isWell, type Truth } from './cluster.ts';
 import type { Page } from './consoles.ts';
 import { getFaultKind } from './faults.ts';
 import type { Story, StoryFault } from './story.ts';
+import type { RulesOf } from './verdicts.ts';
 
 /** One look of the user, beside what the simulator knows. */
 export interface Moment {
@@ -28,11 +30,12 @@ export type Act =
       readonly word: string;
       readonly choice: OfferedChoice | 'pause';
     }
-  | { readonly kind: 'repairs' | 'plans' | 'quits' | 'is killed' | 'sleeps' | 'gives up' };
+  | { readonly kind: 'repairs' | 'plans' | 'quits' | 'is killed' | 'stays away' | 'sleeps' | 'gives up' };
 
 /** All that has happened in a story. */
 export interface StoryRecord {
   readonly story: Story;
+  readonly scenario: Scenario;
   readonly moments: readonly Moment[];
   readonly events: readonly TimedEvent[];
   readonly actions: readonly RecordedAction[];
@@ -47,14 +50,7 @@ export interface StoryRecord {
   readonly getTruth: (at: number) => Truth;
 }
 
-export interface Violation {
-  readonly rule: string;
-  readonly at: number;
-  readonly text: string;
-}
-
-/** A rule returns what it has found wrong: the time, and a sentence. */
-export type Rules = Readonly<Record<string, (record: StoryRecord) => Iterable<readonly [at: number, text: string]>>>;
+export type Rules = RulesOf<StoryRecord>;
 
 export const isStopped = (run: RunState | null): run is RunState => run?.phase === 'failed' || run?.phase === 'paused';
 
@@ -77,7 +73,8 @@ export const hasHeld = (
 
 export const hasCrashes = ({ truth }: Moment): boolean => truth.nodes.some((one) => one.hasCrashingPods);
 
-export const isClosed = ({ act }: Moment): boolean => act?.kind === 'quits' || act?.kind === 'is killed';
+export const isClosed = ({ act }: Moment): boolean =>
+  act?.kind === 'quits' || act?.kind === 'is killed' || act?.kind === 'stays away';
 
 /** Such a moment has the simulator's state, but an empty page. */
 export const isAsleep = ({ act }: Moment): boolean => act?.kind === 'sleeps';
@@ -106,6 +103,19 @@ export function getCalmEnd({ moments }: StoryRecord): number {
 
 export const isCalm = (record: StoryRecord, at = Number.MAX_SAFE_INTEGER): boolean => at < getCalmEnd(record);
 
+/** Whether the step in progress is undisturbed, whatever has happened to earlier ones. */
+export function isStepCalm(record: StoryRecord, at: number): boolean {
+  if (isCalm(record, at)) return true;
+  const { moments } = record;
+  const from = moments.findLastIndex((one) => one.at < at && one.act?.kind === 'confirms');
+  const to = moments.findIndex((one) => one.at > at);
+  const { run, truth } = moments[from] ?? {};
+  const isFirstTry =
+    run?.phase === 'confirming' && run.action === run.plan.task.kind && run.nodes[run.at]?.confirmations === 0;
+  if (!isFirstTry || to < 0 || !truth?.nodes.every((node) => isWell(node) && !node.isCordoned)) return false;
+  return moments.slice(from, to + 1).every((one) => !isWilful(one) && listFaultsAtWork(one).length === 0);
+}
+
 export const findGivingUp = ({ moments }: StoryRecord): Moment | undefined =>
   moments.find(({ act }) => act?.kind === 'gives up');
 
@@ -121,7 +131,8 @@ export function listStops({ moments }: StoryRecord): readonly (readonly Moment[]
   const stops: Moment[][] = [];
   for (const [index, moment] of moments.entries()) {
     const before = moments[index - 1];
-    if (!isStopped(moment.run) || moment.page.question || isAsleep(moment)) continue;
+    if (!isStopped(moment.run) || moment.page.question || isAsleep(moment) || moment.act?.kind === 'stays away')
+      continue;
     const isSame = before && stops.at(-1)?.at(-1) === before && (!before.act || before.act.kind === 'repairs');
     if (isSame) stops.at(-1)?.push(moment);
     else stops.push([moment]);

@@ -6,9 +6,9 @@ import { startSimulation } from '../helpers/simulation/computer.ts';
 import { generateStory } from './generate.ts';
 import type { SearchOrder, SearchResult } from './order.ts';
 import { playOtherStory } from './others/play.ts';
-import { findOtherViolations, formatOtherTranscript } from './others/rules.ts';
+import { formatOtherTranscript, judgeOtherStory } from './others/rules.ts';
 import { describeOtherStory, generateOtherStory, isOtherSeed, type OtherStory } from './others/story.ts';
-import { findViolations, formatTranscript, playStory } from './play.ts';
+import { formatTranscript, judgeStory, playStory } from './play.ts';
 import { describeStory, listShorterStories, type Story } from './story.ts';
 
 // One worker of scripts/explore.ts. It is a test only because the simulated clock is Vitest's.
@@ -22,12 +22,12 @@ type AnyStory = Story | OtherStory;
 async function judge(story: AnyStory) {
   if ('by' in story) {
     const record = await playOtherStory(story);
-    const violations = findOtherViolations(record);
-    return { violations, transcript: formatOtherTranscript(record, violations) };
+    const { violations, counts } = judgeOtherStory(record);
+    return { violations, counts, transcript: formatOtherTranscript(record, violations) };
   }
   const record = await playStory(story);
-  const violations = findViolations(record);
-  return { violations, transcript: formatTranscript(record, violations) };
+  const { violations, counts } = judgeStory(record);
+  return { violations, counts, transcript: formatTranscript(record, violations) };
 }
 
 async function tryStory(story: AnyStory) {
@@ -37,7 +37,12 @@ async function tryStory(story: AnyStory) {
     return { ...(await judge(story)), simulatedS: (Date.now() - startedAt) / 1000 };
   } catch (error) {
     const violations = [{ rule: 'nothing throws', at: Date.now(), text: String(error).split('\n')[0] ?? '' }];
-    return { violations, transcript: String((error as Error).stack), simulatedS: (Date.now() - startedAt) / 1000 };
+    return {
+      violations,
+      counts: {},
+      transcript: String((error as Error).stack),
+      simulatedS: (Date.now() - startedAt) / 1000,
+    };
   } finally {
     await closeRunPractices().finally(stop);
   }
@@ -60,7 +65,14 @@ async function search(name: string, first: AnyStory): Promise<boolean> {
   const text = 'by' in story ? describeOtherStory(story) : describeStory(story);
   writeFileSync(join(order.folder, `${name}.txt`), `${text}\n\n${transcript}\n`);
   if (rule) writeFileSync(join(order.folder, `${name}.json`), `${JSON.stringify(story)}\n`);
-  const result: SearchResult = { name, text, violations, cpuS: (user + system) / 1e6, simulatedS: tried.simulatedS };
+  const result: SearchResult = {
+    name,
+    text,
+    violations,
+    counts: tried.counts,
+    cpuS: (user + system) / 1e6,
+    simulatedS: tried.simulatedS,
+  };
   appendFileSync(join(order.folder, 'results.jsonl'), `${JSON.stringify(result)}\n`);
   return rule === undefined;
 }

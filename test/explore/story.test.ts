@@ -1,7 +1,10 @@
 import { expect, it } from 'vitest';
-import { faultKinds, getFaultKind, tasks } from './faults.ts';
+import { faultNames } from '../../source/simulator/cluster/fault-catalogue.ts';
+import { tasks } from './fault-kind.ts';
+import { faultKinds, getFaultKind } from './faults.ts';
 import { generateStory } from './generate.ts';
 import { generateOtherStory, isOtherSeed, troubles } from './others/story.ts';
+import { unusedFaultsByReason } from './rare-faults.ts';
 import { listShorterStories } from './story.ts';
 import { listNodeNames } from './story-cluster.ts';
 
@@ -18,8 +21,15 @@ it('reaches every task, every fault and every course', () => {
   expect(new Set(faults.map(({ course }) => course)).size).toBe(3);
 });
 
-it('reaches every fault, and every trouble of an upgrade by somebody else, in 112 seeds', () => {
-  const seeds = Array.from({ length: 112 }, (_, index) => 500 + index);
+it('uses every practice fault, or says why not', () => {
+  const used = stories
+    .flatMap(({ faults }) => faults.map(getFaultKind))
+    .flatMap(({ sets, leaves = [] }) => [...sets, ...leaves]);
+  expect([...new Set(used), ...Object.values(unusedFaultsByReason).flat()].toSorted()).toEqual(faultNames.toSorted());
+});
+
+it('reaches every fault, and every trouble of an upgrade by somebody else, in 250 seeds', () => {
+  const seeds = Array.from({ length: 250 }, (_, index) => 500 + index);
   const faults = seeds.flatMap((seed) => (isOtherSeed(seed) ? [] : (stories[seed]?.faults[0]?.kind ?? [])));
   const others = seeds.filter(isOtherSeed).map((seed) => generateOtherStory(seed).trouble);
   expect(new Set([...faults, ...others])).toEqual(new Set([null, ...Object.keys({ ...faultKinds, ...troubles })]));

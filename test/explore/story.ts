@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { RunUserChoice } from '../../source/domain/run/types.ts';
 import type { SleepingSystem } from '../helpers/simulation/system.ts';
-import { type FaultKindName, getFaultKind, type Task } from './faults.ts';
+import type { Task } from './fault-kind.ts';
+import { type FaultKindName, getFaultKind } from './faults.ts';
 import { listNodeNames, type StoryCluster } from './story-cluster.ts';
 import { describeTime, type StoryTime } from './times.ts';
 
@@ -39,6 +40,8 @@ export interface Story extends StoryCluster {
   readonly user: 'follows the advice' | 'repairs' | 'aborts' | 'chooses freely' | 'presses any key';
   readonly whims: readonly Whim[];
   readonly faults: readonly StoryFault[];
+  /** How long the user stays away after quitting or a kill. By default, it is 5 to 35 s. */
+  readonly awayS?: number;
   /** For what the user does by chance. */
   readonly seed: number;
 }
@@ -67,6 +70,7 @@ export function describeStory(story: Story): string {
     ...faults.map(describeFault),
     `the user ${user}`,
     ...whims.map(describeWhim),
+    ...(story.awayS ? [`the user stays away for ${story.awayS} s`] : []),
   ].join('; ');
 }
 

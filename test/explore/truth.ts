@@ -1,3 +1,4 @@
+import type { FaultName } from '../../source/simulator/cluster/fault-catalogue.ts';
 import { isWell, type NodeTruth } from './cluster.ts';
 import { getFaultKind } from './faults.ts';
 import {
@@ -16,6 +17,7 @@ import {
   type Rules,
   type StoryRecord,
 } from './record.ts';
+import { failIf } from './verdicts.ts';
 
 /** How old a reading may be when it is shown, in seconds: one of the run, and one of the live view. */
 const lagsS = { run: 40, view: 100 };
@@ -61,6 +63,13 @@ function toSeconds(text = ''): number {
   return 3600 * get('h') + 60 * get('min') + get('s');
 }
 
+/** On a node with the new version, nobody can tell these from a fault of that version. */
+const suspectFaults: readonly FaultName[] = [
+  ...(['service-failed', 'rebooting', 'node-down', 'node-blackholed', 'node-refused', 'upgrade-other-dies'] as const),
+  ...(['cni-missing', 'image-missing', 'static-pods-missing', 'api-server-crashes', 'extension-waits'] as const),
+  ...(['link-renamed', 'volume-failed', 'tied-app-crashes', 'etcd-not-joining', 'reboot-hangs'] as const),
+];
+
 const undoChoices = ['rollback', 'go back', 'move back'];
 
 export const truthRules: Rules = {
@@ -71,8 +80,8 @@ export const truthRules: Rules = {
       const shown = getShownVersion(groups, isAsked);
       const isWrong = (node: NodeTruth): boolean => shown !== undefined && node.isUp && node.version !== shown;
       const canRead = hasHeld(record, at, lagsS.run, ({ truth, run }) => truth.canReachTalos && run?.phase !== 'ended');
-      if ((isAsked || canRead) && hasNodeBeen(record, at, isAsked ? 5 : lagsS.run, groups.name, isWrong))
-        yield [at, line];
+      if (isAsked || canRead)
+        yield failIf(hasNodeBeen(record, at, isAsked ? 5 : lagsS.run, groups.name, isWrong), at, line);
     }
   },
 
@@ -86,7 +95,7 @@ export const truthRules: Rules = {
         continue;
       if (next && next.at < reboot.at) continue;
       const runs = record.getTruth(reboot.at + reboot.running).nodes.find((one) => one.name === name)?.version;
-      if (runs !== version) yield [moment.at, `${name} runs ${runs}, not ${version}`];
+      yield failIf(runs !== version, moment.at, `${name} runs ${runs}, not ${version}`);
     }
   },
 
@@ -99,17 +108,18 @@ export const truthRules: Rules = {
         !seen.has(name) && isFresh(record, at) && !listChoices(record).some((one) => one.startsWith('accept'));
       const target = moment.run?.plan.step?.to;
       seen.add(name);
-      if (
-        isNew &&
-        hasNodeBeen(
-          record,
+      if (isNew)
+        yield failIf(
+          hasNodeBeen(
+            record,
+            at,
+            25,
+            name,
+            (node) => !isWell(node) || node.hasCrashingPods || node.version !== (target ?? node.version),
+          ),
           at,
-          25,
-          name,
-          (node) => !isWell(node) || node.hasCrashingPods || node.version !== (target ?? node.version),
-        )
-      )
-        yield [at, line];
+          line,
+        );
     }
   },
 
@@ -131,7 +141,7 @@ export const truthRules: Rules = {
         isFresh(record, at) &&
         moment.act?.kind !== 'plans' &&
         count < (earliest?.run?.nodes.filter(isStillDone).length ?? 0);
-      if (isLow || count > Math.max(...counts) || (isExact && !counts.includes(count))) yield [at, line];
+      yield failIf(isLow || count > Math.max(...counts) || (isExact && !counts.includes(count)), at, line);
     }
   },
 
@@ -140,42 +150,47 @@ export const truthRules: Rules = {
       /\b(?<count>\d+) of \k<count> applications (?:are )?up|all \d+ applications work|the only application works/;
     for (const { at, line, moment } of match(record, pattern, 'news')) {
       const isPast = moment.run?.phase === 'ended' || !isFresh(record, at);
-      if (!isPast && hasHeld(record, at, lagsS.run, hasAppDown)) yield [at, line];
+      if (!isPast) yield failIf(hasHeld(record, at, lagsS.run, hasAppDown), at, line);
     }
   },
 
   *'the header is not green beside a broken node'(record) {
     for (const { at, line, moment } of match(record, /● healthy/, 'lines'))
       for (const { name } of moment.truth.nodes)
-        if (hasNodeBeen(record, at, lagsS.view, name, (node) => !isWell(node)))
-          yield [at, `${name} is broken: ${line}`];
+        yield failIf(
+          hasNodeBeen(record, at, lagsS.view, name, (node) => !isWell(node)),
+          at,
+          `${name} is broken: ${line}`,
+        );
   },
 
   *'no other node is called healthy while it is broken or unread'(record) {
     for (const { at, line, moment, groups } of match(record, /other nodes: (?:.*; )?(?<names>[^;:]+) healthy/, 'lines'))
       for (const name of groups.names?.split(', ') ?? []) {
         const isUnread = hasHeld(record, at, lagsS.view, ({ truth }) => !truth.canReachTalos);
-        if (findNode(moment, name) && (isUnread || hasNodeBeen(record, at, lagsS.view, name, (node) => !isWell(node))))
-          yield [at, line];
+        if (findNode(moment, name))
+          yield failIf(isUnread || hasNodeBeen(record, at, lagsS.view, name, (node) => !isWell(node)), at, line);
       }
   },
 
   *'no count of crashes is green while pods crash'(record) {
     for (const { at, line, moment } of match(record, /✔ crashes +0 |^crashes: 0 on/, 'lines'))
-      if (
+      yield failIf(
         moment.page.lines.some((one) => one.startsWith(' ') && one.includes('CrashLoopBackOff')) ||
-        hasHeld(record, at, lagsS.run, hasCrashes)
-      )
-        yield [at, line];
+          hasHeld(record, at, lagsS.run, hasCrashes),
+        at,
+        line,
+      );
   },
 
   *'"nothing else changed" does not stand beside a broken node'(record) {
     for (const { at, line, groups, moment } of match(record, /✔ after (?<name>\S+): .*nothing else changed/, 'lines'))
-      if (
-        moment.run?.phase === 'working' &&
-        hasNodeBeen(record, at, lagsS.run, groups.name, (node) => node.isUp && !isWell(node))
-      )
-        yield [at, line];
+      if (moment.run?.phase === 'working')
+        yield failIf(
+          hasNodeBeen(record, at, lagsS.run, groups.name, (node) => node.isUp && !isWell(node)),
+          at,
+          line,
+        );
   },
 
   *'no age shrinks without a response, or exceeds its limit'(record) {
@@ -187,7 +202,11 @@ export const truthRules: Rules = {
         now.node === last.node && hasNodeBeen(record, at, (at - last.at) / 1000 + 10, name, (node) => !node.responds);
       const limitS = toSeconds(/gives up after (.*) without/.exec(moment.page.lines.join('\n'))?.[1]);
       const isFlapping = record.story.faults.some(({ course }) => course === 'comes and goes');
-      if ((wasAway && !isFlapping && now.ageS < last.ageS) || (limitS > 0 && now.ageS > limitS + 90)) yield [at, line];
+      yield failIf(
+        (wasAway && !isFlapping && now.ageS < last.ageS) || (limitS > 0 && now.ageS > limitS + 90),
+        at,
+        line,
+      );
       last = now;
     }
   },
@@ -215,11 +234,12 @@ export const truthRules: Rules = {
               .join('\n');
       // Without a cause from the doctor, what blocks the best choice stands in for it.
       const said = `${first} ${last.run?.diagnosis?.cause ? '' : /Fix what blocks.*/.exec(text)}`;
-      if (
-        old.length > 0 &&
-        !old.some((fault) => getFaultKind(fault).subject.test(said) && said.includes(fault.node ?? ''))
-      )
-        yield [last.at, first.replace(/\s+/g, ' ').slice(0, 200)];
+      if (old.length > 0)
+        yield failIf(
+          !old.some((fault) => getFaultKind(fault).subject.test(said) && said.includes(fault.node ?? '')),
+          last.at,
+          first.replace(/\s+/g, ' ').slice(0, 200),
+        );
     }
   },
 
@@ -230,7 +250,7 @@ export const truthRules: Rules = {
           one.at <= at &&
           one.faults.some((fault) => {
             const node = findNode(one, fault.node ?? '');
-            const canComeWithIt = /^(loses its kubelet|reboots by itself|dies|swallows packets)/.test(fault.kind);
+            const canComeWithIt = getFaultKind(fault).sets.some((name) => suspectFaults.includes(name));
             const target = one.run?.plan.step?.to;
             // No old API server is left to compare with.
             const isLastApi =
@@ -245,7 +265,7 @@ export const truthRules: Rules = {
       const [choice = ''] = moment.act?.kind === 'follows' ? listChoices(record, moment.at, next?.at) : [];
       const isBlamed =
         undoChoices.includes(choice) || moment.page.news.some((line) => line.includes('is the likely cause'));
-      if (isBlamed && !isSuspect(moment)) yield [moment.at, choice || 'the likely cause'];
+      if (isBlamed) yield failIf(!isSuspect(moment), moment.at, choice || 'the likely cause');
     }
   },
 
@@ -254,18 +274,22 @@ export const truthRules: Rules = {
     const { report, exitCode, story } = record;
     const isComplete = /^# .*, complete$/m.test(report ?? '');
     const target = last.run?.plan.step?.to;
-    const behind =
-      target && last.truth.nodes.find(({ name, version }) => version !== target && !story.leftOut.includes(name));
-    if (isComplete && behind) yield [last.at, `${behind.name} runs ${behind.version}`];
+    const behind = last.truth.nodes.find(({ name, version }) => version !== target && !story.leftOut.includes(name));
+    if (isComplete && target) yield failIf(behind, last.at, `${behind?.name} runs ${behind?.version}`);
     const end = record.moments.find(({ run }) => run?.phase === 'ended' && hasSamePlan(run, last.run)) ?? last;
     const isBroken = ({ name }: NodeTruth): boolean =>
       hasNodeBeen(record, end.at, lagsS.run, name, (node) => !isWell(node) || node.hasCrashingPods);
-    const broken = !record.moments.some(isWilful) && last.truth.nodes.find(isBroken);
-    if (isComplete && broken) yield [end.at, `${broken.name} is broken`];
-    if (isComplete && last.run?.nodes.some(({ state }) => state !== 'done')) yield [last.at, 'a step is not done'];
+    const broken = last.truth.nodes.find(isBroken);
+    if (isComplete && !record.moments.some(isWilful)) yield failIf(broken, end.at, `${broken?.name} is broken`);
+    if (isComplete)
+      yield failIf(
+        last.run?.nodes.some(({ state }) => state !== 'done'),
+        last.at,
+        'a step is not done',
+      );
     const hasGoneBack = listChoices(record).includes('go back');
-    if (story.output === 'plain' && exitCode !== null && !hasGoneBack && (exitCode === 0) !== isComplete)
-      yield [last.at, `exit code ${exitCode}`];
+    if (story.output === 'plain' && exitCode !== null && !hasGoneBack)
+      yield failIf((exitCode === 0) !== isComplete, last.at, `exit code ${exitCode}`);
   },
 
   *'the report has the versions that the nodes run'(record) {
@@ -273,18 +297,17 @@ export const truthRules: Rules = {
       ({ run }) => run?.phase === 'ended' && hasSamePlan(run, record.moments.at(-1)?.run),
     );
     for (const [line, name, version] of record.report?.matchAll(/^\| (\S+) \| [\d.]+ \| v\S+ \| (v\S+) \|/gm) ?? [])
-      if (
-        end &&
-        isFresh(record, end.at) &&
-        hasNodeBeen(
-          record,
+      if (end && isFresh(record, end.at) && end.truth.canReachTalos)
+        yield failIf(
+          hasNodeBeen(
+            record,
+            end.at,
+            record.story.faults.length > 0 ? lagsS.view : 10,
+            name,
+            (node) => node.isUp && node.version !== version,
+          ),
           end.at,
-          record.story.faults.length > 0 ? lagsS.view : 10,
-          name,
-          (node) => node.isUp && node.version !== version,
-        ) &&
-        end.truth.canReachTalos
-      )
-        yield [end.at, line];
+          line,
+        );
   },
 };

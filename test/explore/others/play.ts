@@ -45,8 +45,11 @@ const nightMs = 90 * 60_000;
 /** How long the product may take to say what is wrong. */
 export const noticeMs = 120_000;
 
-/** An upgrade that has stayed at a step for this long is stuck. tuppr is silent about a health check for ten minutes. */
-const getStuckMs = ({ trouble }: OtherStory): number => (trouble === 'waits for a health check' ? 600_000 : 150_000);
+/** tuppr is silent about a health check for ten minutes, and a reboot may take as long. */
+const slowTroubles: readonly OtherStory['trouble'][] = ['waits for a health check', 'stays away after its reboot'];
+
+/** An upgrade that has stayed at a step for this long is stuck. */
+const getStuckMs = ({ trouble }: OtherStory): number => (slowTroubles.includes(trouble) ? 600_000 : 150_000);
 
 function listApplications(story: OtherStory): readonly SimulatedApplication[] {
   const names = listTurns(story);

@@ -1,9 +1,7 @@
-import type { Violation } from '../record.ts';
 import { versionsByStep } from '../story-cluster.ts';
+import { applyRules, failIf, type RulesOf, type Violation } from '../verdicts.ts';
 import { type Look, noticeMs, type OtherRecord } from './play.ts';
 import { getTrouble, listTurns, type OtherStory } from './story.ts';
-
-type Rules = Readonly<Record<string, (record: OtherRecord) => Iterable<readonly [at: number, text: string]>>>;
 
 /** A reading may be this old. */
 const lagMs = 30_000;
@@ -41,26 +39,32 @@ function getCalmEnd({ looks }: OtherRecord): number {
 /** Unlike a Deployment, a StatefulSet does not say since when it has lacked a pod. */
 const isUndated = ({ tied, looks }: OtherStory): boolean => tied === 'postgres' && looks !== 'all the time';
 
-const rules: Rules = {
+const rules: RulesOf<OtherRecord> = {
   *'a healthy upgrade raises no alarm'(record) {
     const calmEnd = getCalmEnd(record);
     for (const look of record.looks)
-      if (look.at <= calmEnd && alarmPattern.test(getHeader(look))) yield [look.at, getHeader(look)];
+      if (look.at <= calmEnd) yield failIf(alarmPattern.test(getHeader(look)), look.at, getHeader(look));
     const { text, exitCode } = record.doctor;
-    if (!Number.isFinite(calmEnd) && (exitCode !== 0 || alarmPattern.test(text)))
-      yield [Date.now(), text.split('\n')[0] ?? ''];
+    if (!Number.isFinite(calmEnd))
+      yield failIf(exitCode !== 0 || alarmPattern.test(text), Date.now(), text.split('\n')[0] ?? '');
   },
 
   *'a healthy upgrade sends no notification'(record) {
-    for (const { at, text } of record.notifications) if (at <= getCalmEnd(record)) yield [at, text];
+    const calmEnd = getCalmEnd(record);
+    const early = record.notifications.find(({ at }) => at <= calmEnd);
+    if (calmEnd > 0) yield failIf(early, early?.at ?? 0, early?.text ?? '');
   },
 
   *'the header names each node that tuppr upgrades'(record) {
     const busy = record.looks.filter(({ upgrade, hasTrouble }) => upgrade?.by === 'tuppr' && !hasTrouble);
     for (const node of busy.at(-1)?.upgrade?.completed ?? []) {
       const own = busy.filter(({ upgrade }) => upgrade?.remaining[0] === node);
-      if (own[0] && !own.some((look) => getHeader(look).includes(`tuppr is upgrading ${node}`)))
-        yield [own[0].at, `${node} is never named`];
+      if (own[0])
+        yield failIf(
+          !own.some((look) => getHeader(look).includes(`tuppr is upgrading ${node}`)),
+          own[0].at,
+          `${node} is never named`,
+        );
     }
   },
 
@@ -71,27 +75,27 @@ const rules: Rules = {
         const isAtWork = listNear(record, at).some(
           ({ upgrade }) => upgrade?.by === 'tuppr' && upgrade.remaining[0] === node && upgrade.step !== 'failed',
         );
-        if (!isAtWork || turns[Number(position) - 1] !== node || Number(total) !== turns.length) yield [at, said];
+        yield failIf(!isAtWork || turns[Number(position) - 1] !== node || Number(total) !== turns.length, at, said);
       }
   },
 
   *'tuppr is named only where it runs'(record) {
     for (const { at, text } of record.story.by === 'tuppr' ? [] : listTexts(record))
-      if (text.includes('tuppr')) yield [at, text.split('\n').find((line) => line.includes('tuppr')) ?? ''];
+      yield failIf(text.includes('tuppr'), at, text.split('\n').find((line) => line.includes('tuppr')) ?? '');
   },
 
-  *'the version is blamed only if the fault comes with it'(record) {
+  *"the version of somebody else's upgrade is blamed only if the fault comes with it"(record) {
     if (isUndated(record.story) && record.story.trouble === 'loses its application before its turn') return;
     const { old, new: next } = versionsByStep['within 1.13'];
     for (const look of getTrouble(record.story)?.isOfVersion ? [] : record.looks)
-      if (headerBlamePattern.test(getHeader(look))) yield [look.at, getHeader(look)];
+      yield failIf(headerBlamePattern.test(getHeader(look)), look.at, getHeader(look));
     for (const { at, text } of listTexts(record))
       for (const [said, application, node, from, to] of text.matchAll(blamePattern)) {
         const hasCrashed = record.looks.some(
           (look) =>
             look.at <= at + lagMs && look.crashes.some((one) => one.application === application && one.node === node),
         );
-        if (!getTrouble(record.story)?.isOfVersion || !hasCrashed || from !== old || to !== next) yield [at, said];
+        yield failIf(!getTrouble(record.story)?.isOfVersion || !hasCrashed || from !== old || to !== next, at, said);
       }
   },
 
@@ -102,18 +106,21 @@ const rules: Rules = {
     if (!getTrouble(story)?.isOfVersion || !first || !isKnowable || last.crashes.length === 0) return;
     const blames = (text: string): boolean => unwrap(text).search(blamePattern) >= 0;
     const early = listLooksSince(looks, first.at, first.at + noticeMs);
-    if (!early.some((look) => headerBlamePattern.test(getHeader(look))))
-      yield [first.at + noticeMs, 'the header does not say so'];
-    if (!blames(doctor.text)) yield [last.at, 'the doctor does not say so'];
-    if (!blames(once)) yield [last.at, '--once does not say so'];
+    yield failIf(
+      !early.some((look) => headerBlamePattern.test(getHeader(look))),
+      first.at + noticeMs,
+      'the header does not say so',
+    );
+    yield failIf(!blames(doctor.text), last.at, 'the doctor does not say so');
+    yield failIf(!blames(once), last.at, '--once does not say so');
   },
 
   *'the doctor names the fault, or what holds the upgrade'({ story, looks, doctor }) {
     const { subject, isOfVersion } = getTrouble(story) ?? {};
     const last = looks.at(-1) as Look;
     if (!subject || (isOfVersion && last.crashes.length === 0)) return;
-    if (!subject.test(unwrap(doctor.text))) yield [last.at, `nothing matches ${subject}`];
-    if (doctor.exitCode === 0) yield [last.at, 'it exits with 0'];
+    yield failIf(!subject.test(unwrap(doctor.text)), last.at, `nothing matches ${subject}`);
+    yield failIf(doctor.exitCode === 0, last.at, 'it exits with 0');
   },
 
   *'a fault or a stuck upgrade is not hidden'({ story, looks }) {
@@ -124,20 +131,20 @@ const rules: Rules = {
     const due = holds || isOfVersion ? [last] : looks.filter(({ at }) => at >= first.at + noticeMs);
     // The first looks of a live view come before its readings.
     for (const look of due.filter((one) => listLooksSince(looks, one.at - lagMs, one.at).length > 3))
-      if (!listLooksSince(looks, look.at - lagMs, look.at).some((one) => alarmPattern.test(getHeader(one))))
-        yield [look.at, getHeader(look)];
+      yield failIf(
+        !listLooksSince(looks, look.at - lagMs, look.at).some((one) => alarmPattern.test(getHeader(one))),
+        look.at,
+        getHeader(look),
+      );
   },
 };
 
 const listLooksSince = (looks: readonly Look[], from: number, to: number): readonly Look[] =>
   looks.filter(({ at }) => at >= from && at <= to);
 
-/** The first violation of each rule. */
-export const findOtherViolations = (record: OtherRecord): readonly Violation[] =>
-  Object.entries(rules).flatMap(([rule, find]) => {
-    const [first] = find(record);
-    return first ? { rule, at: first[0], text: first[1] } : [];
-  });
+export const judgeOtherStory = (record: OtherRecord) => applyRules(rules, record);
+
+export const findOtherViolations = (record: OtherRecord): readonly Violation[] => judgeOtherStory(record).violations;
 
 /** Each change of the upgrade and of the header, each notification and violation, and the pages at the end. */
 export function formatOtherTranscript(record: OtherRecord, violations: readonly Violation[]): string {

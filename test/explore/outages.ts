@@ -1,0 +1,41 @@
+import type { StoryRecord } from './record.ts';
+
+const precisionMs = 250;
+
+/** When an application had no ready pod, also between two looks. */
+export function listOutages({ moments, actions, getTruth }: StoryRecord, id: string) {
+  const isDownAt = (at: number): boolean => getTruth(at).readyPods.get(id) === 0;
+  function findChange(from: number, to: number, isDown: boolean): number {
+    const middle = Math.round((from + to) / 2);
+    if (to - from <= precisionMs) return to;
+    return isDownAt(middle) === isDown ? findChange(from, middle, isDown) : findChange(middle, to, isDown);
+  }
+  const evictions = actions.filter((one) => 'evictedPod' in one && one.evictedPod.startsWith(`${id}-`));
+  const samples = [...moments.map(({ truth }) => truth), ...evictions.map(({ at }) => getTruth(at + 1))]
+    .map(({ at, readyPods }) => ({ at, isDown: readyPods.get(id) === 0 }))
+    .toSorted((a, b) => a.at - b.at);
+  const changes = samples.flatMap(({ at, isDown }, index) => {
+    const before = samples[index - 1] ?? { at, isDown: false };
+    return isDown === before.isDown ? [] : findChange(before.at, at, isDown);
+  });
+  return changes.flatMap((from, index) => {
+    const to = changes[index + 1] ?? Number(samples.at(-1)?.at);
+    return index % 2 === 0 ? { id, from, to, seconds: (to - from) / 1000 } : [];
+  });
+}
+
+/** The run reads the pods at intervals, so it may be this far off for each outage. */
+export const outageErrorS = 3;
+
+/** Returns the real downtime in this period, if it differs from the one that is said. */
+export function findOtherDowntimeS(
+  record: StoryRecord,
+  id: string,
+  saidS: number,
+  from: number,
+  to: number,
+): number | null {
+  const outages = listOutages(record, id).filter((one) => one.from >= from && one.from < to);
+  const realS = outages.reduce((sum, one) => sum + (Math.min(one.to, to) - one.from) / 1000, 0);
+  return Math.abs(saidS - realS) > outageErrorS * outages.length ? realS : null;
+}
