@@ -1,6 +1,7 @@
 import { pass } from '../helpers/computer.ts';
 import type { Terminal } from '../helpers/pty.ts';
 import type { RunPractice } from '../helpers/run-practice.ts';
+import { type BuiltPage, followRunPage } from './page/follow.ts';
 import type { Story } from './story.ts';
 import { versionsByStep } from './story-cluster.ts';
 
@@ -15,6 +16,8 @@ export interface Page {
   /** The keys or words of the choices. */
   readonly offers: readonly string[];
   readonly recommended: string | null;
+  /** The data behind the screen, while that shows the run. */
+  readonly built?: BuiltPage | undefined;
 }
 
 /** talos-tui in a terminal, with or without `--plain`. */
@@ -43,7 +46,17 @@ const toQuestion = (line = ''): Page['question'] => {
 /** Most of a screen's cost is painting, so the terminal takes output only while the user looks. */
 const lookMs = 300;
 
+/** The heading of the run's nodes. The live view and the plan have other columns. */
+const runTitlePattern = /^ +NODE +STATE( +TALOS)?( +ADDRESS +TOOK)?$/;
+
+function listChoiceRows(lines: readonly string[]): readonly string[] {
+  const below = lines.slice(lines.findIndex((line) => line.startsWith('─ what now ')) + 1 || lines.length, -1);
+  const end = below.findIndex((line) => !line.startsWith(' '));
+  return below.slice(0, end < 0 ? undefined : end).filter((line) => /^ \w \S/.test(line));
+}
+
 function openScreen(terminal: Terminal, story: Story, command: Command): Console {
+  const readBuilt = followRunPage();
   let last: readonly string[] = [];
   async function press(...keys: readonly string[]): Promise<void> {
     terminal.resume();
@@ -76,19 +89,15 @@ function openScreen(terminal: Terminal, story: Story, command: Command): Console
       await pass(lookMs);
       const lines = terminal.isAlternateScreen() ? terminal.screen() : terminal.text().split('\n');
       const news = lines.filter((line) => !last.includes(line));
-      const choices = lines.slice(lines.findIndex((line) => line.includes('What you can do:')) + 1 || lines.length);
-      const toKey = (line = ''): string | null => /^ (\S) {2}\S/.exec(line)?.[1] ?? null;
-      const recommendedAt = choices.findIndex((line) => line.includes('(recommended)'));
+      const choices = listChoiceRows(lines);
+      const isRunShown = lines.some((line) => runTitlePattern.test(line));
       last = lines;
       terminal.pause();
       return {
         ...{ lines, news, question: toQuestion(lines.findLast((line) => /^ Type /.test(line))) },
-        offers: choices.slice(0, choices.indexOf('')).flatMap((line) => toKey(line) ?? []),
-        recommended:
-          choices
-            .slice(0, recommendedAt + 1)
-            .map(toKey)
-            .findLast(Boolean) ?? null,
+        offers: choices.map((line) => line.charAt(1)),
+        recommended: choices.find((line) => line.endsWith(' recommended'))?.charAt(1) ?? null,
+        built: isRunShown ? readBuilt(lines) : undefined,
       };
     },
     type: (word) => press(word, '\r'),
@@ -97,7 +106,7 @@ function openScreen(terminal: Terminal, story: Story, command: Command): Console
     async goToRun({ lines }) {
       const text = lines.join('\n');
       if (story.databaseNodes && /(▸3 preflight|^ Reboot )[^\n]*✖/m.test(text)) return overrideBudget(text);
-      if (/NODE +HEALTH/.test(text) && /etcd \d\/\d/.test(text) && !hasLeftLiveView) await leaveLiveView();
+      if (/NODE +STATE .* CPU/.test(text) && /etcd \d\/\d/.test(text) && !hasLeftLiveView) await leaveLiveView();
       else if (/R start/.test(lines.at(-1) ?? '')) await press('R');
       else if (text.includes('▸1 target') && /▸ +Kubernetes v.* step/.test(text)) await press('\r');
       else return turnPage(text);
@@ -165,8 +174,9 @@ function openPlain(terminal: Terminal, story: Story): Console {
 
 export function openConsole(lab: RunPractice, story: Story, command: Command): Console {
   const isPlain = story.output === 'plain';
+  const size = story.isSmall ? { columns: 80, rows: 24 } : {};
   if (command === 'reboot' || command === 'Kubernetes upgrade') {
-    if (!isPlain) return openScreen(lab.open([]), story, command);
+    if (!isPlain) return openScreen(lab.open([], size), story, command);
     const overrides = (story.databaseNodes ?? []).flatMap((node) => [
       '--override',
       `stop-pod/default/database-${node}`,
@@ -179,5 +189,5 @@ export function openConsole(lab: RunPractice, story: Story, command: Command): C
   const to = versionsByStep[story.step][command === 'upgrade' ? 'new' : 'old'];
   const leftOut = story.leftOut.flatMap((name) => ['--leave-out', name]);
   const args = command === 'resume' ? ['upgrade'] : ['upgrade', '--to', to, ...leftOut];
-  return isPlain ? openPlain(lab.open([...args, '--plain']), story) : openScreen(lab.open(args), story, command);
+  return isPlain ? openPlain(lab.open([...args, '--plain']), story) : openScreen(lab.open(args, size), story, command);
 }

@@ -185,7 +185,9 @@ function addSleep(dice: Dice, story: Story): Story {
 /** The user's computer has its own dice, too. */
 export function generateStory(seed: number): Story {
   const dice = createDice('computer', seed);
-  const story: Story = { ...generateRun(seed), ...(dice.below(4) === 0 && { talosctl: '1.13.3' }) };
+  const run = generateRun(seed);
+  const isSmall = run.output === 'screen' && createDice('terminal', seed).below(4) > 0;
+  const story: Story = { ...run, ...(isSmall && { isSmall }), ...(dice.below(4) === 0 && { talosctl: '1.13.3' }) };
   if (dice.below(5) === 0) return addSleep(dice, story);
   const isClosed = story.whims.some(({ does }) => does === 'quits' || does === 'is killed');
   return isClosed && dice.below(2) === 0 ? { ...story, awayS: dice.pick([90, 300, 1200]) } : story;

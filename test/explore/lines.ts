@@ -52,11 +52,8 @@ export const lineRules: Rules = {
   },
 
   *'a line about the position names the node that has it'(record) {
-    const patterns = [
-      new RegExp(`^(?:node|step) (\\d+) of (\\d+): (?:checking )?(${name})`, 'g'),
-      new RegExp(`◆ [a-z ]+ (${name}), (\\d+) of (\\d+)`, 'g'),
-    ];
-    for (const { at, line, said, moment } of patterns.flatMap((one) => [...match(record, one)])) {
+    const pattern = new RegExp(`^(?:node|step) (\\d+) of (\\d+): (?:checking )?(${name})`, 'g');
+    for (const { at, line, said, moment } of match(record, pattern)) {
       const [position, total] = said.filter((one) => /^\d+$/.test(one)).map(Number);
       const nodes = moment.run?.plan.nodes ?? [];
       const isRight = said.includes(String(nodes[Number(position) - 1]?.name)) && nodes.length === total;

@@ -1,9 +1,9 @@
-import type { StoryRecord } from './record.ts';
+import { getFaultKind } from './faults.ts';
+import { isInterrupted, listFaultsAtWork, type StoryRecord } from './record.ts';
 
 const precisionMs = 250;
 
-/** When an application had no ready pod, also between two looks. */
-export function listOutages({ moments, actions, getTruth }: StoryRecord, id: string) {
+function measureOutages({ moments, actions, getTruth }: StoryRecord, id: string) {
   const isDownAt = (at: number): boolean => getTruth(at).readyPods.get(id) === 0;
   function findChange(from: number, to: number, isDown: boolean): number {
     const middle = Math.round((from + to) / 2);
@@ -23,6 +23,24 @@ export function listOutages({ moments, actions, getTruth }: StoryRecord, id: str
     return index % 2 === 0 ? { id, from, to, seconds: (to - from) / 1000 } : [];
   });
 }
+
+const outagesByRecord = new WeakMap<StoryRecord, Map<string, ReturnType<typeof measureOutages>>>();
+
+/** When an application had no ready pod, also between two looks. */
+export function listOutages(record: StoryRecord, id: string) {
+  const known = outagesByRecord.get(record) ?? new Map<string, ReturnType<typeof measureOutages>>();
+  const outages = known.get(id) ?? measureOutages(record, id);
+  outagesByRecord.set(record, known.set(id, outages));
+  return outages;
+}
+
+/** The run watches only what its own steps take down, and only while it is open. */
+export const isDowntimeKnown = (record: StoryRecord, id: string): boolean =>
+  !record.moments.some(isInterrupted) &&
+  listOutages(record, id).every(({ from }) => {
+    const moment = record.moments.find(({ at }) => at >= from);
+    return moment && listFaultsAtWork(moment).every((fault) => getFaultKind(fault).isOfVersion);
+  });
 
 /** The run reads the pods at intervals, so it may be this far off for each outage. */
 export const outageErrorS = 3;

@@ -14,6 +14,9 @@ import { harmRules } from './harm.ts';
 import { installationRules } from './installation.ts';
 import { followJournal } from './journal-reader.ts';
 import { lineRules } from './lines.ts';
+import { factRules } from './page/facts.ts';
+import { fieldRules } from './page/fields.ts';
+import { inSightRules } from './page/in-sight.ts';
 import { isStuck, progressRules } from './progress.ts';
 import { promiseRules } from './promises.ts';
 import { type Act, isStopped, type Moment, type StoryRecord } from './record.ts';
@@ -263,6 +266,9 @@ const rules = {
   ...drainRules,
   ...installationRules,
   ...truthRules,
+  ...fieldRules,
+  ...factRules,
+  ...inSightRules,
   ...claimRules,
   ...lineRules,
   ...promiseRules,

@@ -138,7 +138,7 @@ export const progressRules: Rules = {
     const last = findGivingUp(record);
     if (!last) return;
     const text = getStopText(last);
-    const hasAdvice = record.story.output === 'screen' ? /^ → \S/m.test(text) : /^what to do: \S/m.test(text);
+    const hasAdvice = /^what to do: \S/m.test(text);
     if (last.page.recommended === null && last.run && needsDiagnosis(last.run))
       yield failIf(!hasAdvice, last.at, text.slice(0, 200));
   },

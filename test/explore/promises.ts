@@ -1,6 +1,6 @@
 import { getAppName } from '../../source/domain/kubernetes/workload.ts';
 import { isWell, waits } from './cluster.ts';
-import { findOtherDowntimeS, listOutages, outageErrorS } from './outages.ts';
+import { findOtherDowntimeS, isDowntimeKnown, listOutages, outageErrorS } from './outages.ts';
 import {
   hasSamePlan,
   isCalm,
@@ -56,7 +56,10 @@ export const promiseRules: Rules = {
   *'an application that goes down was announced by the question before'(record) {
     for (const { id, from: at } of listLongOutages(record, 0).filter(({ from }) => isStepCalm(record, from))) {
       const asked = record.moments.findLast((one) => one.at < at && one.act?.kind === 'confirms');
-      const lines = asked?.page.lines.filter((line) => new RegExp(`\\b${toShortName(id)}\\b`).test(line)) ?? [];
+      // The screen may only count an application that restarts.
+      const restarts = asked?.page.built?.data.facts.find(({ label }) => label === 'restarts')?.items ?? [];
+      const lines =
+        asked?.page.lines.concat(restarts).filter((line) => new RegExp(`\\b${toShortName(id)}\\b`).test(line)) ?? [];
       yield failIf(
         lines.every((line) => line.includes('keeps running')),
         at,
@@ -125,7 +128,7 @@ export const promiseRules: Rules = {
   *'an application was down for as long as the report says'(record) {
     const { moments, report } = record;
     const last = moments.at(-1) as Moment;
-    if (report === null || moments.some(isInterrupted)) return;
+    if (report === null) return;
     const own = moments.filter(({ run }) => hasSamePlan(run, last.run));
     for (const [line, id = '', minutes = 0, seconds = 0] of report.matchAll(
       /^- \w+ (\S+): about (?:(\d+) min ?)?(?:(\d+) s)?(?:;|$)/gm,
@@ -133,9 +136,8 @@ export const promiseRules: Rules = {
       const saidS = 60 * Number(minutes) + Number(seconds);
       const from = Number(own[0]?.at);
       const downS = findOtherDowntimeS(record, id, saidS, from, last.at);
-      // The run watches only what its own steps take down.
-      const isOwn = listOutages(record, id).every((one) => isStepCalm(record, one.from) && isStepCalm(record, one.to));
-      if (last.truth.readyPods.has(id) && isOwn) yield failIf(downS !== null, last.at, `${line}, not ${downS} s`);
+      if (last.truth.readyPods.has(id) && isDowntimeKnown(record, id))
+        yield failIf(downS !== null, last.at, `${line}, not ${downS} s`);
     }
   },
 };

@@ -1,3 +1,4 @@
+import { formatPageFacts } from '../../source/domain/run/page/page.ts';
 import type { TimedEvent } from '../../source/domain/run/report/report-history.ts';
 import type { OfferedChoice, RunState } from '../../source/domain/run/types.ts';
 import type { RecordedAction } from '../../source/simulator/cluster/actions.ts';
@@ -141,15 +142,10 @@ export function listStops({ moments }: StoryRecord): readonly (readonly Moment[]
 }
 
 /** What a stop says, without the header and the rows of the nodes. */
-export function getStopText({ page: { lines } }: Moment): string {
+export function getStopText({ page: { lines, built } }: Moment): string {
+  if (built) return [built.data.answer.text, ...formatPageFacts({ ...built.data, moreFacts: [] })].join('\n');
   const at = lines.findLastIndex((line) =>
-    /^ ?(. )?(Stopped|The run can go on|You stopped|Paused|Rolled back to|The pods have left)\b/.test(line),
+    /^(Stopped|The run can go on|You stopped|Paused|Rolled back to|The pods have left)\b/.test(line),
   );
-  return (
-    lines
-      .slice(Math.max(0, at))
-      .filter((line) => !/^ . \S+ {2,}\d+\.\d+\.\d+\.\d+ /.test(line))
-      .join('\n')
-      .split(/─ kernel log|─ talosctl/)[0] ?? ''
-  );
+  return lines.slice(Math.max(0, at)).join('\n');
 }

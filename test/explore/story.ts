@@ -36,6 +36,8 @@ type Whim = UserWhim | Sleep;
 export interface Story extends StoryCluster {
   readonly task: Task;
   readonly output: 'screen' | 'plain';
+  /** The terminal has 80×24 cells instead of 120×40. */
+  readonly isSmall?: boolean;
   /** What the user does at a stop. */
   readonly user: 'follows the advice' | 'repairs' | 'aborts' | 'chooses freely' | 'presses any key';
   readonly whims: readonly Whim[];
@@ -66,7 +68,7 @@ export function describeStory(story: Story): string {
     ...(slowPart ? [`slow ${slowPart}`] : []),
   ];
   return [
-    `${task} ${step} (${output}) of ${parts.join(', ')}`,
+    `${task} ${step} (${output}${story.isSmall ? ' at 80×24' : ''}) of ${parts.join(', ')}`,
     ...faults.map(describeFault),
     `the user ${user}`,
     ...whims.map(describeWhim),

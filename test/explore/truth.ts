@@ -1,6 +1,7 @@
 import type { FaultName } from '../../source/simulator/cluster/fault-catalogue.ts';
 import { isWell, type NodeTruth } from './cluster.ts';
 import { getFaultKind } from './faults.ts';
+import { toSeconds } from './node-time.ts';
 import {
   getStopText,
   hasCrashes,
@@ -50,19 +51,6 @@ const isFresh = (record: StoryRecord, at: number): boolean =>
 
 const hasAppDown = ({ truth }: Moment): boolean => [...truth.readyPods.values()].includes(0);
 
-const rowPattern = /^ (?<mark>.) (?<name>\S+) +[\d.]+ +(?<from>v[\d.]+)(?: → (?<to>v[\d.]+))? /;
-
-/** A row with two versions leaves open which of them the node runs, unless it is done or has not begun. */
-function getShownVersion({ mark, from, to }: Record<string, string | undefined>, isAsked: boolean): string | undefined {
-  if (mark === '✔') return to ?? from;
-  return isAsked || to === undefined ? from : undefined;
-}
-
-function toSeconds(text = ''): number {
-  const get = (unit: string): number => Number(new RegExp(`(\\d+) ${unit}\\b`).exec(text)?.[1] ?? 0);
-  return 3600 * get('h') + 60 * get('min') + get('s');
-}
-
 /** On a node with the new version, nobody can tell these from a fault of that version. */
 const suspectFaults: readonly FaultName[] = [
   ...(['service-failed', 'rebooting', 'node-down', 'node-blackholed', 'node-refused', 'upgrade-other-dies'] as const),
@@ -73,18 +61,6 @@ const suspectFaults: readonly FaultName[] = [
 const undoChoices = ['rollback', 'go back', 'move back'];
 
 export const truthRules: Rules = {
-  *'a row shows the versions that its node has'(record) {
-    if (record.story.faults.some(({ kind }) => kind === 'panics with the new version')) return;
-    for (const { moment, at, line, groups } of match(record, rowPattern, 'lines')) {
-      const isAsked = moment.run?.phase === 'confirming' && moment.page.question !== null && groups.mark === '▸';
-      const shown = getShownVersion(groups, isAsked);
-      const isWrong = (node: NodeTruth): boolean => shown !== undefined && node.isUp && node.version !== shown;
-      const canRead = hasHeld(record, at, lagsS.run, ({ truth, run }) => truth.canReachTalos && run?.phase !== 'ended');
-      if (isAsked || canRead)
-        yield failIf(hasNodeBeen(record, at, isAsked ? 5 : lagsS.run, groups.name, isWrong), at, line);
-    }
-  },
-
   *'a question names the version that the node then runs'(record) {
     for (const [index, moment] of record.moments.entries()) {
       const version = /(?:back to|downgrade it to|into) (v[\d.]*\d)/.exec(moment.page.question?.purpose ?? '')?.[1];
@@ -100,10 +76,10 @@ export const truthRules: Rules = {
   },
 
   *'a node is called verified only if it is well'(record) {
-    const pattern = /^(?: ✔ (?<row>\S+) .*|(?<name>\S+): )verified: /;
+    const pattern = /^(?<name>\S+): verified: /;
     const seen = new Set<string | undefined>();
     for (const { moment, at, line, groups } of match(record, pattern, 'news')) {
-      const name = groups.row ?? groups.name;
+      const { name } = groups;
       const isNew =
         !seen.has(name) && isFresh(record, at) && !listChoices(record).some((one) => one.startsWith('accept'));
       const target = moment.run?.plan.step?.to;
@@ -147,50 +123,29 @@ export const truthRules: Rules = {
 
   *'no count says that all applications are up while one is down'(record) {
     const pattern =
-      /\b(?<count>\d+) of \k<count> applications (?:are )?up|all \d+ applications work|the only application works/;
+      /\b(?<count>\d+) of \k<count> applications (?:are )?up|all \d+ applications work|the only application works|the apps work again|no app is down/;
     for (const { at, line, moment } of match(record, pattern, 'news')) {
       const isPast = moment.run?.phase === 'ended' || !isFresh(record, at);
       if (!isPast) yield failIf(hasHeld(record, at, lagsS.run, hasAppDown), at, line);
     }
   },
 
-  *'the header is not green beside a broken node'(record) {
-    for (const { at, line, moment } of match(record, /● healthy/, 'lines'))
-      for (const { name } of moment.truth.nodes)
-        yield failIf(
-          hasNodeBeen(record, at, lagsS.view, name, (node) => !isWell(node)),
-          at,
-          `${name} is broken: ${line}`,
-        );
-  },
-
-  *'no other node is called healthy while it is broken or unread'(record) {
-    for (const { at, line, moment, groups } of match(record, /other nodes: (?:.*; )?(?<names>[^;:]+) healthy/, 'lines'))
-      for (const name of groups.names?.split(', ') ?? []) {
-        const isUnread = hasHeld(record, at, lagsS.view, ({ truth }) => !truth.canReachTalos);
-        if (findNode(moment, name))
-          yield failIf(isUnread || hasNodeBeen(record, at, lagsS.view, name, (node) => !isWell(node)), at, line);
-      }
+  *'the header counts no broken node or etcd member as ready'(record) {
+    for (const { at, line, groups } of match(record, /nodes (?<nodes>\d+)\/\d.* etcd (?<etcd>\d+)\/\d/, 'lines')) {
+      const isTooHigh = ({ truth: { nodes } }: Moment): boolean =>
+        Number(groups.nodes) > nodes.filter((one) => one.isUp && one.hasKubelet).length ||
+        Number(groups.etcd) > nodes.filter((one) => one.isControlPlane && one.responds && one.hasEtcd).length;
+      yield failIf(hasHeld(record, at, lagsS.view, isTooHigh), at, line);
+    }
   },
 
   *'no count of crashes is green while pods crash'(record) {
-    for (const { at, line, moment } of match(record, /✔ crashes +0 |^crashes: 0 on/, 'lines'))
+    for (const { at, line } of match(record, /^crashes: 0 on/, 'lines'))
       yield failIf(
-        moment.page.lines.some((one) => one.startsWith(' ') && one.includes('CrashLoopBackOff')) ||
-          hasHeld(record, at, lagsS.run, hasCrashes),
+        hasHeld(record, at, lagsS.run, hasCrashes),
         at,
         line,
       );
-  },
-
-  *'"nothing else changed" does not stand beside a broken node'(record) {
-    for (const { at, line, groups, moment } of match(record, /✔ after (?<name>\S+): .*nothing else changed/, 'lines'))
-      if (moment.run?.phase === 'working')
-        yield failIf(
-          hasNodeBeen(record, at, lagsS.run, groups.name, (node) => node.isUp && !isWell(node)),
-          at,
-          line,
-        );
   },
 
   *'no age shrinks without a response, or exceeds its limit'(record) {
@@ -217,7 +172,9 @@ export const truthRules: Rules = {
       const isJudged =
         ['follows', 'gives up'].includes(last.act?.kind ?? '') &&
         !record.moments.some((one) => one.at < last.at && isWilful(one));
-      const isOwnChoice = /^ ?(. )?(You stopped|Paused|Rolled back to|The pods have left)/.test(getStopText(last));
+      const isOwnChoice = /^(You stopped|Paused|\S+ is back on|Rolled back to|The pods have left)/.test(
+        getStopText(last),
+      );
       const isCured =
         last.truth.nodes.every((node) => isWell(node) && !node.hasCrashingPods) && last.act?.kind === 'follows';
       const old = last.faults.filter((fault) =>
@@ -225,13 +182,10 @@ export const truthRules: Rules = {
       );
       if (!isJudged || isOwnChoice || isCured || old.length < record.story.faults.length) continue;
       const [text = ''] = getStopText(last).split('What you can do');
-      const first =
-        record.story.output === 'plain'
-          ? text.split('\n').slice(0, 2).join('\n')
-          : text
-              .split(/\n\s*\n/)
-              .slice(0, 3)
-              .join('\n');
+      const first = text
+        .split('\n')
+        .filter((line, index) => (last.page.built ? index === 0 || /^(cause|error): /.test(line) : index < 2))
+        .join('\n');
       // Without a cause from the doctor, what blocks the best choice stands in for it.
       const said = `${first} ${last.run?.diagnosis?.cause ? '' : /Fix what blocks.*/.exec(text)}`;
       if (old.length > 0)
@@ -262,9 +216,11 @@ export const truthRules: Rules = {
     for (const [index, moment] of record.moments.entries()) {
       if (isWilful(moment)) return;
       const next = record.moments.slice(index + 1).find(({ act }) => act?.kind !== 'confirms' && act);
-      const [choice = ''] = moment.act?.kind === 'follows' ? listChoices(record, moment.at, next?.at) : [];
+      const chosen = moment.act?.kind === 'follows' ? listChoices(record, moment.at, next?.at) : [];
+      const choice = chosen.find((one) => one !== 'end talosctl') ?? '';
       const isBlamed =
-        undoChoices.includes(choice) || moment.page.news.some((line) => line.includes('is the likely cause'));
+        undoChoices.includes(choice) ||
+        moment.page.news.some((line) => /is the likely cause|cause +probably v/.test(line));
       if (isBlamed) yield failIf(!isSuspect(moment), moment.at, choice || 'the likely cause');
     }
   },

@@ -26,6 +26,16 @@ const ownRequire: Plugin = {
   },
 };
 
+/** The diagnostics channel that gets each `RunPageData` of a screen. */
+export const runPageChannel = 'talos-tui:run-page';
+
+/** The search reads the page's data, and the product has no switch for tests. */
+const publishRunPages = (code: string): string =>
+  code.replace(
+    /function (buildScreenRunPage\d*)\(/g,
+    'function $1(...args) { const page = $1Unwatched(...args); runPageChannel.publish(page); return page; } function $1Unwatched(',
+  );
+
 /** Turns each script of the build into a `Bundle`, so that scenarios run the code that users get. */
 export async function setup(): Promise<void> {
   const { build } = await import('esbuild');
@@ -43,7 +53,8 @@ export async function setup(): Promise<void> {
   });
   mkdirSync(path.join(dist, 'test'), { recursive: true });
   for (const { path: file, text } of outputFiles) {
-    const head = `'use strict';\nmodule.exports = async ({ ${globalNames.join(', ')}, require: ownRequire }) => {`;
-    writeFileSync(getBundlePath(path.parse(file).name), `${head}{\n${text}}};\n`);
+    const channel = `const runPageChannel = require('node:diagnostics_channel').channel('${runPageChannel}');`;
+    const head = `'use strict'; ${channel}\nmodule.exports = async ({ ${globalNames.join(', ')}, require: ownRequire }) => {`;
+    writeFileSync(getBundlePath(path.parse(file).name), `${head}{\n${publishRunPages(text)}}};\n`);
   }
 }

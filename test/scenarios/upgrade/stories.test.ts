@@ -1,5 +1,8 @@
 import { expect, it } from 'vitest';
-import { findViolations, formatTranscript, playStory } from '../../explore/play.ts';
+import type { RunPageData } from '../../../source/domain/run/page/types.ts';
+import type { Page } from '../../explore/consoles.ts';
+import { listOutages } from '../../explore/outages.ts';
+import { findViolations, formatTranscript, judgeStory, playStory } from '../../explore/play.ts';
 import { listChoices } from '../../explore/record.ts';
 import type { Story, StoryFault } from '../../explore/story.ts';
 
@@ -132,4 +135,41 @@ it('keeps a database up if talos-tui is killed during the installation, and asks
   expect(answers.map(({ run }) => run?.action)).toEqual(['upgrade', 'reboot']);
   expect(answers[1]?.truth.nodes.find(({ name }) => name === 'intel')?.applications).toContain('postgres');
   expect(report).toMatch(/^# .*, complete$/m);
+});
+
+const small: Partial<Story> = { output: 'screen', isSmall: true, leftOut: ['ryzen', 'm1mac'] };
+
+it('adds up both outages of a database whose node goes back', async () => {
+  const { record } = await play({
+    ...small,
+    applications: ['web', 'postgres'],
+    faults: [lasting('crashes its CNI with the new version', 'intel')],
+  });
+  expect(listOutages(record, 'data/postgres')).toHaveLength(2);
+  const { counts } = judgeStory(record);
+  expect(counts['was down: each time is the real one']).toBeGreaterThan(0);
+  expect(counts['an outage is in sight at 80×24']).toBeGreaterThan(0);
+});
+
+it('shows the cause of a stop at 80×24, and the rules object to false and hidden fields', async () => {
+  const faults = [lasting('loses its kubelet with the new version', 'intel')];
+  const { record, choices } = await play({ ...small, applications: ['web', 'postgres'], faults });
+  expect(choices.slice(-2)).toEqual(['rollback', 'abort']);
+  const listBroken = (change: (page: Page) => Partial<Page>): string =>
+    findViolations({
+      ...record,
+      moments: record.moments.map((one) => ({ ...one, page: { ...one.page, ...change(one.page) } })),
+    })
+      .map(({ rule }) => rule)
+      .join('\n');
+  const lie = (change: (data: RunPageData) => Partial<RunPageData>): string =>
+    listBroken(({ built }) => ({ built: built && { ...built, data: { ...built.data, ...change(built.data) } } }));
+  expect(lie(({ answer }) => ({ answer: { ...answer, mood: 'done' } }))).toMatch(/^answer:/m);
+  expect(lie(({ nodes }) => ({ nodes: nodes.map((one) => ({ ...one, versions: ['v1.13.2'] })) }))).toMatch(/^nodes:/m);
+  expect(lie(({ steps }) => ({ steps: steps.map((one) => ({ ...one, state: 'done' })) }))).toMatch(/^steps:/m);
+  expect(lie(({ choices: all }) => ({ choices: all.map((one) => ({ ...one, goal: 'go back to v1.13.3' })) }))).toMatch(
+    /^choices:/m,
+  );
+  expect(lie(() => ({ facts: [] }))).toMatch(/^down:.*^risk:.*^waiting for:/ms);
+  expect(listBroken(({ lines }) => ({ lines: lines.slice(0, 6) }))).toMatch(/^an outage.*^a risk.*^the cause/ms);
 });

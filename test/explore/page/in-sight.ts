@@ -1,0 +1,47 @@
+import type { FactLabel } from '../../../source/domain/base/frame.ts';
+import type { Rules, StoryRecord } from '../record.ts';
+import { failIf } from '../verdicts.ts';
+import { type Look, listItems, listLooks } from './looks.ts';
+
+// The other rules hold that the page's data is true and complete. These hold that the screen shows it.
+
+/** A line may wrap anywhere. */
+const squeeze = (text: string): string => text.replace(/\s/g, '');
+
+const isShown = ({ page }: Look, text: string): boolean => squeeze(page.lines.join('')).includes(squeeze(text));
+
+const listSmallLooks = (record: StoryRecord): readonly Look[] =>
+  listLooks(record).filter(({ page }) => record.story.isSmall && page.built?.isPainted);
+
+/** Further names of an outage may be counted. */
+const minNames = 3;
+
+function* findHidden(record: StoryRecord, label: FactLabel, matters: (item: string, index: number) => boolean) {
+  for (const look of listSmallLooks(record))
+    for (const item of listItems(look, label).filter(matters))
+      yield failIf(!isShown(look, item), look.at, `${label}: ${item}`);
+}
+
+export const inSightRules: Rules = {
+  'an outage is in sight at 80×24': (record) =>
+    findHidden(record, 'down', (item, index) => index < minNames && !item.startsWith('no app')),
+
+  'a risk to the quorum or to data is in sight at 80×24': (record) =>
+    findHidden(record, 'risk', (item) => /etcd (stops|has)|quorum|data|replica|volume/.test(item)),
+
+  'the cause of a stop is in sight at 80×24': (record) => findHidden(record, 'cause', (_, index) => index === 0),
+
+  *'the answer and the choices are in sight at 80×24'(record) {
+    for (const look of listSmallLooks(record))
+      for (const text of [look.data.answer.text, ...look.data.choices.map(({ goal }) => goal)])
+        yield failIf(!isShown(look, text), look.at, text);
+  },
+
+  *'the screen ticks only the steps that are done'(record) {
+    for (const { at, data, page } of listLooks(record).filter(
+      (one) => one.data.steps.length > 0 && isShown(one, `▸ ${one.current}`),
+    ))
+      for (const [line, name] of page.lines.join('\n').matchAll(/^ {3}✔ (move pods|\w+)/gm))
+        yield failIf(!data.steps.some((one) => one.name === name && one.state === 'done'), at, line);
+  },
+};
