@@ -50,7 +50,7 @@ function placeItem(binding: KeyBinding, focus: KeyboardFocus, isUrgent: boolean)
   const rank = getItemRank(binding, isUrgent);
   if (rank < 2) return { rank: rank - 2, place: liveViewActions.length + 1 + rank };
   const at = focus === 'table' ? liveViewActions.indexOf(binding.name ?? binding.footer ?? '') : -1;
-  if (at >= 0) return { rank: 1, place: at };
+  if (at >= 0) return { rank: binding.name === 'upgrade' ? 0 : 1, place: at };
   return { rank: focus === 'table' && isUrgent ? 0 : rank, place: liveViewActions.length };
 }
 
