@@ -1,3 +1,4 @@
+import { estimateDrainCost } from '../domain/forecast/drain-cost.ts';
 import { type ForecastRequest, forecastInterruptions, type Interruption } from '../domain/forecast/interruptions.ts';
 import { createNamer, groupInterruptions } from '../domain/forecast/text.ts';
 import type { NodePlan } from '../domain/preflight/plan.ts';
@@ -11,7 +12,7 @@ export interface AppOutage {
 /** What one node's turn does to the apps. */
 export interface NodeCost {
   readonly name: string;
-  /** The worst first, or null if the node's pods are unknown. */
+  /** The worst first, or null if the node's pods are unknown or it got no forecast. */
   readonly down: readonly AppOutage[] | null;
   readonly restarts: readonly string[];
 }
@@ -26,11 +27,32 @@ function getForecast(request: ForecastRequest | undefined): readonly Interruptio
   return forecast;
 }
 
+/** The time of a forecast grows with the pods of the whole cluster. This allows e.g. 50 nodes with 5,000 pods. */
+const maxNodesTimesPods = 250_000;
+const pointsByRequest = new WeakMap<ForecastRequest, number>();
+
+function getPoints(request: ForecastRequest): number {
+  const points = pointsByRequest.get(request) ?? estimateDrainCost(request.placement, request.node).points;
+  pointsByRequest.set(request, points);
+  return points;
+}
+
+/** In a very large cluster, only the nodes whose drain seems to cost most get a forecast. */
+function pickAffordable(requests: readonly ForecastRequest[]): ReadonlySet<ForecastRequest | undefined> {
+  const max = Math.ceil(maxNodesTimesPods / (requests[0]?.placement.pods.length ?? 1));
+  return new Set(
+    requests.length <= max ? requests : requests.toSorted((a, b) => getPoints(b) - getPoints(a)).slice(0, max),
+  );
+}
+
 const getOutageKind = ({ outcome }: Interruption): AppOutage['kind'] =>
   outcome === 'lost' ? 'lost' : outcome === 'unknown' ? 'maybe' : 'down';
 
 export function listNodeCosts(nodes: readonly Pick<NodePlan, 'name' | 'forecastRequest'>[]): readonly NodeCost[] {
-  const forecasts = nodes.map(({ forecastRequest }) => getForecast(forecastRequest));
+  const picked = pickAffordable(nodes.flatMap(({ forecastRequest }) => forecastRequest ?? []));
+  const forecasts = nodes.map(({ forecastRequest }) =>
+    picked.has(forecastRequest) ? getForecast(forecastRequest) : null,
+  );
   const listNames = createNamer(forecasts.flatMap((one) => one ?? []));
   return nodes.map(({ name }, at) => {
     const forecast = forecasts[at] ?? null;

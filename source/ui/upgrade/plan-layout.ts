@@ -52,8 +52,12 @@ const hasOutage = ({ down }: NodeCost): boolean => down !== null && down.length 
 function describeFolded(nodes: readonly NodeCost[]): string | null {
   if (nodes.length === 0) return null;
   const count = nodes.filter(hasOutage).length;
-  const rest = nodes.some(({ down }) => down === null) ? 'outages unknown' : 'with nothing down';
-  return `+${pluralize(nodes.length, 'node')}, ${count > 0 ? `${count} with an outage` : rest}`;
+  const unknown = nodes.filter(({ down }) => down === null).length;
+  const parts = [
+    ...(count > 0 ? [`${count} with an outage`] : []),
+    ...(unknown > 0 ? [`outages unknown${unknown < nodes.length ? ` for ${unknown}` : ''}`] : []),
+  ];
+  return `+${pluralize(nodes.length, 'node')}, ${parts.join(', ') || 'with nothing down'}`;
 }
 
 const getTableHeight = ({ rows, folded }: PlanTable): number =>
@@ -136,7 +140,7 @@ export function layoutPlanPage(page: PlanPage, columns: number, rows: number): P
   const own = page.facts.map((fact) => limitKept(fact, columns, Math.floor(max / 2) - 1));
   const vital = own.filter(({ label }) => label === 'risk' || label === 'checks');
   const vitalRows = factLines(vital, columns, 1).length;
-  const table = fitTable(page, columns, usual - own.length, max - vitalRows);
+  const table = fitTable(page, columns, usual - factLines(own, columns, Math.floor(usual / 2)).length, max - vitalRows);
   const tableRows = getTableHeight(table);
   const isCrowded = table.unnamed.length > 0;
   const room = Math.max(vitalRows, (isCrowded ? max : usual) - tableRows);
