@@ -63,7 +63,7 @@ async function openThree(size: Size): Promise<AppFrame> {
 const log = ({ screen }: AppFrame) => screen.view.getState().log;
 const answerOf = ({ lastFrame }: AppFrame): string => lastFrame().split('\n')[1] ?? '';
 const titleOf = ({ lastFrame }: AppFrame): string => lastFrame().split('\n')[2] ?? '';
-const footerOf = ({ lastFrame }: AppFrame): string => lastFrame().split('\n').at(-1)?.trim() ?? '';
+const footerOf = ({ lastFrame }: AppFrame): string => noteOrFooter(lastFrame()).trim();
 /** The numbers of the lines on the page. */
 const shownLines = ({ lastFrame }: AppFrame): readonly number[] =>
   [...lastFrame().matchAll(/ line (\d+)\./g)].map(([, number]) => Number(number));

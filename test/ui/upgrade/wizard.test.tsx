@@ -53,7 +53,7 @@ async function open(
   return { app, upgrade, chosen: () => app.screen.view.getState().upgrade.choices };
 }
 
-const footer = ({ lastFrame }: AppFrame): string => lastFrame().split('\n').at(-1) ?? '';
+const footer = ({ lastFrame }: AppFrame): string => noteOrFooter(lastFrame());
 const stepsLine = ({ lastFrame }: AppFrame): string => /^.*▸\d .*$/m.exec(lastFrame())?.[0] ?? '';
 
 /** The names in the rows of the node page, in order, with the mark of the cursor. */
@@ -169,7 +169,7 @@ describe('the wizard', () => {
     await app.press('\r');
     expect(stepsLine(app)).toContain('▸4 commands');
     await app.press('\t');
-    expect(stepsLine(app)).toContain('▸5 run');
+    expect(app.screen.view.getState().upgrade.page).toBe('run');
     await app.press('\t');
     expect(footer(app)).toContain('Tab: this is the last page');
     await app.press(backtab);
@@ -688,7 +688,7 @@ describe('Kubernetes upgrades', () => {
     expect(power.begun).toMatchObject([
       { task: { upgrade: { drain: true } }, overrides: [{ check: 'configuration', address: intel }] },
     ]);
-    expect(stepsLine(app)).toContain('▸5 run');
+    expect(app.screen.view.getState().upgrade.page).toBe('run');
   });
 
   it('reopen on the target page after closing, and are replaced by choosing a Talos target', async () => {
