@@ -268,7 +268,7 @@ it.each([
   await moveTo(run, /^ ▸ m1mac /);
   run.key('O');
   await run.sees('Type delete to stop default/database-m1mac-0 anyway');
-  await run.sees(/restarts +database-m1mac/);
+  await run.sees('restarts elsewhere: database-m1mac');
   if (deleted) await run.confirm('delete');
   else await run.otherKeys().then(() => run.key('s'));
   await run.confirm('m1mac');
