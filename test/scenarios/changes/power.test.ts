@@ -192,7 +192,7 @@ it('reports the dead member left by a non-graceful reset, and removes it on the 
 it('breaking quorum needs a typed override; a reboot that never starts can be aborted', async () => {
   const run = await openTable({ faults: ['node-down:m1mac', 'reboot-fails:intel'] });
   const { lab, sees, key } = run;
-  await sees(/▲ etcd member m1mac is not responding/);
+  await sees(/✖ m1mac is not responding/);
   // The node with the problem was selected automatically.
   await sees(/^ ▸ m1mac /m);
   key('g');

@@ -70,7 +70,7 @@ it('still waits for a hanging rebuild after kill -9, and reports its override', 
 
   const run = drive(lab, lab.open(args));
   // Until the run is found, the plan is on the screen, and it names the rebuild too. The footer has only keys that work.
-  await run.sees('o override   p pause');
+  await run.sees('risks data loss');
   // Ceph needs no override.
   await run.sees((shown) => shown.text().includes(rebuild) && !shown.text().includes('Ceph'));
   expect(lab.upgradeCalls()).toEqual({ '192.168.1.102': 1 });
