@@ -79,7 +79,7 @@ function openScreen(terminal: Terminal, story: Story, command: Command): Console
     return true;
   }
   async function overrideBudget(text: string): Promise<boolean> {
-    await press(text.includes('to override it, press o') && text.includes('never allows') ? 'o' : 'n');
+    await press(/to override it, press o| o override /.test(text) && text.includes('never allows') ? 'o' : 'n');
     return true;
   }
   return {
@@ -106,7 +106,7 @@ function openScreen(terminal: Terminal, story: Story, command: Command): Console
     async goToRun({ lines }) {
       const text = lines.join('\n');
       if (story.databaseNodes && /(▸3 preflight|^ Reboot )[^\n]*✖/m.test(text)) return overrideBudget(text);
-      if (/NODE +STATE .* CPU/.test(text) && /etcd \d\/\d/.test(text) && !hasLeftLiveView) await leaveLiveView();
+      if (/NODE .* CPU/.test(text) && /etcd \d\/\d/.test(text) && !hasLeftLiveView) await leaveLiveView();
       else if (/R start/.test(lines.at(-1) ?? '')) await press('R');
       else if (text.includes('▸1 target') && /▸ +Kubernetes v.* step/.test(text)) await press('\r');
       else return turnPage(text);

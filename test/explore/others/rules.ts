@@ -11,9 +11,10 @@ const progressPattern = /tuppr is upgrading ([\w-]+), (\d+) of (\d+)/g;
 const blamePattern =
   /([\w-]+)(?: and \d+ more)? ha(?:s|ve) been failing since ([\w-]+) went from (v[\d.]*\d) to (v[\d.]*\d)/g;
 
-const headerBlamePattern = /apps? (?:down|degraded) since the upgrade/;
+const headerBlamePattern = / since (?:the upgrade|\S+ got v)/;
 
-const getHeader = ({ lines }: Look): string => lines[0]?.replace(/ {2,}/g, '  ').trim() ?? '';
+/** The counts and the answer. */
+const getHeader = ({ lines }: Look): string => lines.slice(0, 2).join(' ').replace(/ {2,}/g, '  ').trim();
 
 const unwrap = (text: string): string => text.replace(/\s+/g, ' ');
 

@@ -25,7 +25,9 @@ const listRows = (looks: readonly Look[]) =>
 /** Returns nothing if the simulator does not know. */
 function isStepOver(record: StoryRecord, look: Look, name: PageStep['name']): boolean | undefined {
   const was = (isSo: (node: NodeTruth) => boolean) => wasTrue(record, look.at, lagsS.run, isNode(look.current, isSo));
-  if (name === 'install') return hasHappened(record, look, 'install');
+  // Up to 1.12, the simulator records an installation a moment after the installer's last line.
+  const leadMs = record.story.step === 'from 1.12' ? 3000 : 0;
+  if (name === 'install') return hasHappened(record, { ...look, at: look.at + leadMs }, 'install');
   if (name === 'reboot') return hasHappened(record, look, 'reboot');
   if (!isStepCalm(record, look.at)) return undefined;
   if (name === 'start') return hasHappened(record, look, 'reboot') && was((node) => node.responds);
