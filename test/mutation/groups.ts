@@ -93,6 +93,7 @@ export const mutationGroups = [
     ['domain/run/machine/worker-row', 'domain/preflight/fold-warnings'],
     ['domain/run/machine/worker-row', 'domain/preflight/warning-keys'],
   ),
+  group('run page', ['domain/run/page/{facts,question}'], ['domain/run/page/*'], 70),
   glue('drain', ['state/drain/image-puller'], ['state/drain/*']),
   glue('stopping pods', ['domain/preflight/stop-pods'], ['domain/preflight/stop-pods']),
   group('forecast', ['domain/forecast/*'], ['domain/forecast/*']),

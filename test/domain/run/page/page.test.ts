@@ -2,10 +2,11 @@ import { describe, expect, it } from 'vitest';
 import { buildRunPage, limitFacts, mergeFacts } from '../../../../source/domain/run/page/page.ts';
 import type { LiveFacts, RunPageData, RunPageInput } from '../../../../source/domain/run/page/types.ts';
 import { toQuestionWarnings } from '../../../../source/domain/run/recheck/question-warnings.ts';
+import { buildRunReport } from '../../../../source/domain/run/report/report.ts';
 import type { RunState } from '../../../../source/domain/run/types.ts';
 import { appKey } from '../../../helpers/apps.ts';
 import { workloadWith } from '../../../helpers/interruptions.ts';
-import { afterFirstNode, askWith, causeOn, diagnosed, failingOn, stopAtGate } from '../overview-lab.ts';
+import { afterFirstNode, askWith, causeOn, diagnosed, failingOn, stopAtGate, workersPlan } from '../overview-lab.ts';
 import { drive, newVersion, oldVersion, unchanged, upgraded, working } from '../run-lab.ts';
 
 const pageOf = (state: RunState, more: Partial<RunPageInput> = {}, now = 0) =>
@@ -152,4 +153,111 @@ it('merges the facts of one label, with the items that must be kept first', () =
       { ...risk, items: ['c', 'a'] },
     ]),
   ).toEqual([{ ...risk, items: ['a', 'c', 'b'], keep: 2 }]);
+});
+
+describe('"so far"', () => {
+  const fine = { workloads: { back: 3, total: 3 }, differences: [] };
+  const tried = { count: 2, shortestMs: 0, longestMs: 60_000 };
+  const note = failingOn('m1mac', { verdict: 'fine', isNote: true, text: 'a probe failed' });
+  const crashes = { onNew: 3, onOld: 1, mostly: null };
+  const evidence = {
+    network: null,
+    watched: { crashes, warnings: { ...crashes, onNew: 0 }, apps: { onNew: 2, onOld: 1, down: [] } },
+  };
+
+  it.each([
+    [
+      'apps have run on the version',
+      fine,
+      tried,
+      undefined,
+      `done: 2 apps on ${newVersion} for up to 1 min, with no new problem`,
+    ],
+    ['no app has', fine, { ...tried, count: 0 }, undefined, `plain: No application runs on ${newVersion} yet.`],
+    ['that is unknown', fine, undefined, undefined, 'done: the apps run as before'],
+    ['an app is not back', { ...fine, workloads: { back: 2, total: 3 } }, undefined, undefined, undefined],
+    ['nothing was compared', undefined, tried, undefined, undefined],
+    [
+      'an app is awaited',
+      { ...fine, differences: [failingOn('m1mac', { verdict: 'settling' })] },
+      tried,
+      undefined,
+      undefined,
+    ],
+    ['there is a note', { ...fine, differences: [note] }, tried, undefined, 'warning: a probe failed'],
+    ['new nodes crash more', fine, tried, evidence, 'warning: crashes: 3 on new nodes, 1 on old ones'],
+  ])('claims only what is proven when %s', (_, comparison, tried, evidence, expected) => {
+    const run = afterFirstNode();
+    askWith(run, { tried });
+    const fact = pageOf({ ...run.state(), comparison }, { evidence }).facts.find(({ label }) => label === 'so far');
+    expect(fact && `${fact.mood}: ${fact.items.join()}`).toBe(expected);
+  });
+});
+
+it('names the announced outages and the risks while Kubernetes is away with the node', () => {
+  const run = drive();
+  run.toQuestion({ forecast: [workloadWith('db', 'down')] });
+  run.confirm();
+  run.see({ ...unchanged, answers: false });
+  const page = pageOf(run.state(), seeing(null, { etcdSpare: 0, risks: ['a', 'b'] }));
+  expect(itemsOf(page, 'down')).toEqual(['probably db', 'others unknown (Kubernetes cannot be read)']);
+  expect(page.facts).toContainEqual({
+    label: 'risk',
+    mood: 'warning',
+    items: ['etcd stops if one more node fails', 'a', 'b'],
+    keep: 2,
+  });
+});
+
+it('shows the outages of later workers, and their clients, before all of them are confirmed', () => {
+  const run = afterFirstNode(workersPlan(4));
+  const db = { ...workloadWith('db', 'down'), reason: 'local volume', clients: [appKey('wiki')] };
+  askWith(run, { ahead: [db], laterWarnings: [warningOf('later')], ...toQuestionWarnings([warningOf('own')]) });
+  const page = pageOf(run.state(), { pendingChoice: 'all workers' });
+  expect(page.answer.text).toBe('Do you want to upgrade these workers?');
+  expect(itemsOf(page, 'down')).toEqual(['db (local volume)', 'perhaps wiki (needs db)']);
+  expect(itemsOf(page, 'risk')).toEqual(['own', 'later']);
+  expect(itemsOf(page, 'effect')).toEqual([expect.stringContaining('Upgrades w1')]);
+});
+
+it('counts the checks of a question by their result', () => {
+  const run = afterFirstNode();
+  askWith(run, { warnings: [] });
+  const checks = (['passed', 'passed', 'reading', 'skipped'] as const).map(
+    (status) => ({ id: 'etcd', title: '', summary: '', findings: [], status }) as const,
+  );
+  const page = pageOf(run.state(), { checks });
+  expect(page.answer).toEqual({
+    mood: 'plain',
+    text: `Upgrade intel to ${newVersion}? It will reboot.`,
+    aside: 'node 2 of 3',
+  });
+  expect(itemsOf(page, 'checks')).toEqual(['2 passed', '1 unknown']);
+  expect(itemsOf(page, 'down')).toEqual(['unknown, because the pods cannot be read']);
+});
+
+it('ends with the longest outages by name, and counts the brief and the unseen ones', () => {
+  const run = afterFirstNode();
+  run.choose('abort');
+  const state = run.state();
+  const downtime = [64, 36, 5, 4, 2, 0].map(
+    (seconds, at) =>
+      ({ workload: appKey(`a${at}`), seconds, unknownSeconds: at % 5 === 0 ? 9 : 0, last: 'up' }) as const,
+  );
+  const report = buildRunReport({
+    state,
+    journal: '',
+    startedAt: 0,
+    endedAt: 1000,
+    entries: [],
+    installImages: {},
+    alsoLeft: [],
+  });
+  expect(itemsOf(pageOf(state, { ended: { ...report, downtime } }), 'was down')).toEqual([
+    'a0 at least 1 min 4 s',
+    'a1 36 s',
+    'a2 5 s',
+    '2 others up to 4 s',
+    '1 app not watched throughout',
+  ]);
 });
