@@ -1,7 +1,9 @@
+import { listTroubledApps } from '../domain/apps/summary.ts';
 import { keyLabel } from '../domain/base/custom-keys.ts';
 import type { Answer } from '../domain/base/frame.ts';
 import { getLoadError } from '../domain/base/loaded.ts';
-import { type AnswerSources, answerForCluster } from '../domain/health/answer.ts';
+import { type AnswerSources, answerForApps, answerForCluster } from '../domain/health/answer.ts';
+import { toAppPart } from '../domain/health/list-problems.ts';
 import { shouldShowNotice } from '../domain/releases/notices.ts';
 import type { ClusterState } from './cluster.ts';
 import { describeLinkLoss, selectLinkLoss } from './link-loss.ts';
@@ -35,6 +37,11 @@ function describeReleaseNews(state: ClusterState): string | null {
   if (due?.notices[0] === 'withdrawn') return `${due.version} was withdrawn`;
   return due && due.patches > 0 ? `${due.latest} is available` : null;
 }
+
+/** Planned work must not hide an application that keeps failing. */
+export const selectAppsAnswer = memoizeStable((state: ClusterState) =>
+  answerForApps(listTroubledApps(state).map(toAppPart)),
+);
 
 /** Row 2 of the live view. It keeps its identity while its words stay the same. */
 export const selectClusterAnswer = memoizeStable(

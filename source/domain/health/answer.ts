@@ -2,7 +2,7 @@ import { formatClockTime } from '../base/clock-time.ts';
 import { pluralize } from '../base/count-text.ts';
 import type { Answer, Fact } from '../base/frame.ts';
 import type { Quorum } from '../cluster/etcd/quorum.ts';
-import { type ClusterProblem, formatWithSubject } from './problems.ts';
+import { type ClusterProblem, formatWithSubject, type ProblemPart } from './problems.ts';
 
 export interface AnswerSources {
   readonly problems: readonly ClusterProblem[];
@@ -22,6 +22,8 @@ const textsByLimit = {
 } as const;
 /** Longer names are counted, so that the end of the sentence fits 80 columns. */
 const maxNamesLength = 30;
+/** A longer sentence may be cut, so it begins with the loss. */
+const maxSentenceLength = 75;
 
 function nameOrCount(names: readonly string[], noun: string): string {
   const text = names.join(' and ');
@@ -48,7 +50,7 @@ export function describeLoss(problems: readonly ClusterProblem[]): string | null
   return apps.length === 0 ? null : describeApps(apps, 'down');
 }
 
-const listNames = (problems: readonly ClusterProblem[], kind: 'node' | 'app'): readonly string[] => [
+const listNames = (problems: readonly ProblemPart[], kind: 'node' | 'app'): readonly string[] => [
   ...new Set(problems.flatMap(({ subject }) => (subject.kind === kind ? subject.name : []))),
 ];
 
@@ -64,17 +66,29 @@ function describeCause(first: ClusterProblem, problems: readonly ClusterProblem[
   return finding?.name === 'not-responding' ? `${who} is not responding` : formatWithSubject({ subject, text: short });
 }
 
+/** Names those that fail like the worst one, and counts the others. */
+function describeFailingApps(worst: ProblemPart, apps: readonly ProblemPart[]): string {
+  const alike = Map.groupBy(apps, ({ short }) => short).get(worst.short) ?? [];
+  const others = apps.length - alike.length;
+  const rest = others === 0 ? '' : `, and ${others} more ${others === 1 ? 'is' : 'are'} failing`;
+  return describeApps(withoutNamespaces(listNames(alike, 'app')), worst.short) + rest;
+}
+
+/** @param apps - the worst first */
+export function answerForApps(apps: readonly ProblemPart[]): Answer | null {
+  const [worst] = apps;
+  return worst ? { mood: moodsBySeverity[worst.severity], text: `${describeFailingApps(worst, apps)}.` } : null;
+}
+
 function describeProblems(worst: ClusterProblem, problems: readonly ClusterProblem[], hasLostQuorum: boolean): string {
   const ofCluster = problems.filter(({ subject }) => subject.kind !== 'app');
   const [first] = ofCluster;
-  if (!first) {
-    const alike = problems.filter(({ severity }) => severity === worst.severity);
-    const isSame = new Set(alike.map(({ short }) => short)).size === 1;
-    const state = worst.severity === 'unhealthy' ? 'down' : 'degraded';
-    return describeApps(withoutNamespaces(listNames(alike, 'app')), isSame ? worst.short : state);
-  }
+  if (!first) return describeFailingApps(worst, problems);
   const loss = hasLostQuorum && first.subject.kind !== 'etcd' ? 'etcd has no quorum' : describeLoss(problems);
-  return describeCause(first, ofCluster) + (loss ? `, and ${loss}` : '');
+  const cause = describeCause(first, ofCluster);
+  if (!loss) return cause;
+  const text = `${cause}, and ${loss}`;
+  return text.length <= maxSentenceLength ? text : `${loss}; ${cause}`;
 }
 
 function answerWithoutAlarm({ problems, limit, age, releaseNews }: AnswerSources): Answer {

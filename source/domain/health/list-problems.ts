@@ -81,7 +81,7 @@ function isHostOf(app: Application, address: string | null, { nodes }: ProblemSo
 const explainsApp = (finding: DoctorFinding, app: Application, sources: ProblemSources): boolean =>
   isFindingAbout(finding, app) || (kindsThatStopPods.includes(finding.name) && isHostOf(app, finding.node, sources));
 
-const toAppPart = ({ key, state, reason, blame }: Application): ProblemPart => ({
+export const toAppPart = ({ key, state, reason, blame }: Application): ProblemPart => ({
   ...createHealthReason(`app ${key}`, appTroubleLabels[state], reason || null),
   ...(blame?.isProven && { short: `${appTroubleLabels[state]} since ${blame.node} got ${blame.change.to}` }),
   subject: { kind: 'app', name: getAppName(key) },

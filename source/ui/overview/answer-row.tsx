@@ -3,7 +3,7 @@ import Spinner from 'ink-spinner';
 import { memo, type ReactElement } from 'react';
 import type { Answer } from '../../domain/base/frame.ts';
 import { describeLoss } from '../../domain/health/answer.ts';
-import { selectClusterAnswer } from '../../state/cluster-answer.ts';
+import { selectAppsAnswer, selectClusterAnswer } from '../../state/cluster-answer.ts';
 import { selectProblems } from '../../state/problems.ts';
 import { truncate } from '../../text/width.ts';
 import { AnswerRow } from '../components/frame.tsx';
@@ -23,6 +23,7 @@ export const ClusterAnswer = memo(function ClusterAnswer({ columns, planned }: C
   const own = useCluster(selectClusterAnswer);
   const work = useCluster((state) => describeOnlyPlannedOutages(state, planned));
   const loss = useCluster((state) => work && describeLoss(selectProblems(state)));
+  const ofApps = useCluster((state) => (work ? selectAppsAnswer(state) : null));
   if (isConnecting) {
     return (
       <Text wrap="truncate">
@@ -31,8 +32,9 @@ export const ClusterAnswer = memo(function ClusterAnswer({ columns, planned }: C
       </Text>
     );
   }
-  const answer: Answer = work
+  const usual: Answer = work
     ? { mood: 'planned', text: work.slice(plannedOutageGlyph.length + 1) + (loss ? `; ${loss}` : '') }
     : own;
+  const answer = work && ofApps ? { ...ofApps, aside: work } : usual;
   return <AnswerRow answer={{ ...answer, text: truncate(answer.text, columns - 4) }} columns={columns} />;
 });
