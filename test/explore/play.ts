@@ -16,6 +16,7 @@ import { followJournal } from './journal-reader.ts';
 import { lineRules } from './lines.ts';
 import { factRules } from './page/facts.ts';
 import { fieldRules } from './page/fields.ts';
+import { paintMs } from './page/follow.ts';
 import { inSightRules } from './page/in-sight.ts';
 import { isStuck, progressRules } from './progress.ts';
 import { promiseRules } from './promises.ts';
@@ -225,6 +226,9 @@ class Play {
       if (this.#journal.read()?.undo?.nodes?.status !== 'downgrade chosen') break;
     }
     await pass(2000);
+    await this.#look();
+    if (this.#story.output === 'plain') return;
+    await pass(paintMs);
     await this.#look();
   }
 

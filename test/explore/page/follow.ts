@@ -9,7 +9,7 @@ export interface BuiltPage {
 }
 
 /** A terminal that takes output only at each look counts as slow, so it is painted every five seconds. */
-const paintMs = 6000;
+export const paintMs = 6000;
 
 let latest: { readonly data: RunPageData; readonly since: number; readonly isNewAnswer: boolean } | undefined;
 
