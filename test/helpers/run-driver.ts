@@ -54,7 +54,9 @@ export function drive(lab: RunPractice, terminal: Terminal): RunDriver {
     const isRefused = (shown: Terminal): boolean => inputRow(shown).startsWith(' R: ');
     await sees((shown) => inputRow(shown).includes(label));
     terminal.write('R');
-    await sees((shown) => isRefused(shown) || /NODE +STATE( +TALOS)?( +ADDRESS +TOOK)? *$/m.test(shown.text()));
+    await sees(
+      (shown) => isRefused(shown) || /NODE +STATE( +TALOS)?( +ADDRESS +TOOK)? *$|^─ command ─/m.test(shown.text()),
+    );
     if (isRefused(terminal)) await start(label);
   }
 

@@ -81,21 +81,39 @@ it.each([true, false])('a change without a question of its own warns if Kubernet
 });
 
 it.each([
-  [60, 'a lost member', { result: 'sent' }],
+  [1, 'a lost member', { result: 'sent' }],
   [61, 'a lost member', { problem: 'a lost member' }],
   [3600, 'a rival', { problem: expect.stringContaining(heldByOther) }],
   [3600, 'nothing', { result: 'sent' }],
-])('the gate decides after checks that took %i s and missed %s', async (seconds, missed, end) => {
+])(
+  'the gate decides after a check during which the clock jumped %i s, and which missed %s',
+  async (seconds, missed, end) => {
+    stopClock();
+    await passSeconds(100);
+    const api: LeaseApi = { holder: null };
+    let count = 0;
+    async function recheck() {
+      if (count === 0) vi.setSystemTime(Date.now() + seconds * 1000);
+      if (missed === 'a rival') api.holder = otherRun();
+      return count++ > 0 && missed === 'a lost member' ? missed : null;
+    }
+    expect(await passGate(openGate(api), { ...change, recheck }, never)).toEqual(end);
+  },
+);
+
+it.each([
+  [60, { result: 'sent' }],
+  [61, { problem: 'a lost member' }],
+])('a check that passes after %i s is repeated only if it is too old', async (seconds, end) => {
   stopClock();
-  await passSeconds(100);
-  const api: LeaseApi = { holder: null };
-  let count = 0;
-  async function recheck() {
-    vi.setSystemTime(Date.now() + seconds * 1000);
-    if (missed === 'a rival') api.holder = otherRun();
-    return count++ > 0 && missed === 'a lost member' ? missed : null;
-  }
-  expect(await passGate(openGate(api), { ...change, recheck }, never)).toEqual(end);
+  const blockers = inTurn<string | null>(null, 'a lost member');
+  const passing = passGate(
+    openGate(),
+    { ...change, recheck: () => abortableDelay(seconds * 1000).then(blockers) },
+    never,
+  );
+  await passSeconds(2 * seconds);
+  expect(await passing).toEqual(end);
 });
 
 it('a long check that finds a blocker is not repeated', async () => {

@@ -45,7 +45,7 @@ describe('a practice cluster', () => {
     const upgrade = fakeUpgrade((chosen) => planFor(homelabNodes, chosen), choices, null, run);
     const working = await renderApp(homelab, { columns: 80, rows: 24, faults, upgrade });
     await working.press('u');
-    expect(working.lastFrame()).toMatch(/^ PRACTICE homelab.*\n.*▸5 run/);
+    expect(working.lastFrame()).toMatch(/^ PRACTICE homelab.*\n.*intel is rebooting/);
   });
 });
 

@@ -109,7 +109,7 @@ export function fullRunStatusLines(view: RunView, context: RunStatusContext): re
     ...(stop ? [stop.headline.text, ...stop.causes] : [page.answer.text]),
     ...nodes.map(({ node, status }) => prefixWithNodeName(node.name, status)),
     ...formatEvidence(evidence, state.plan.step),
-    ...formatPageFacts(page, ['failing', 'waiting for', 'down', 'restarts', 'risk']),
+    ...formatPageFacts(page, ['failing', 'waiting', 'down', 'restarts', 'risk']),
     ...(isWorking
       ? [`per node: ${describeTypicalDuration(listDoneNodeDurations(run), getStepDurationKind(state))}`]
       : []),

@@ -20,7 +20,7 @@ export type FactLabel =
   | 'restarts'
   | 'risk'
   | 'effect'
-  | 'waiting for'
+  | 'waiting'
   | 'now'
   | 'so far'
   | 'checks'

@@ -107,7 +107,8 @@ function updateTurnTimes(
   at: number,
   hasEnded: boolean,
 ): TurnTimes {
-  const isStarted = turn.startedAt === null && (after?.confirmations ?? 0) > (before?.confirmations ?? 0);
+  const isStarted = (after?.confirmations ?? 0) > (before?.confirmations ?? 0);
+  if (isStarted && turn.startedAt !== null) return { ...turn, retriedAt: at };
   const startedAt = isStarted ? at : turn.startedAt;
   const isOverNow = isNodeFinished(after) || (hasEnded && startedAt !== null);
   const endedAt = turn.endedAt ?? (isOverNow ? at : null);

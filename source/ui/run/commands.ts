@@ -113,8 +113,10 @@ async function endTalosctlAndGoBack(screen: Screen): Promise<void> {
   const ticket = getRunState(screen)?.step?.ticket;
   run.choose('end talosctl');
   await waitForState(run, () => {
-    const { step, phase } = getRunState(screen) ?? {};
-    return phase !== 'working' && (phase !== 'failed' || step?.end !== null);
+    const { step, phase, nodes, at = 0 } = getRunState(screen) ?? {};
+    // The end of talosctl clears the observation, and without one the rollback would pass this node over.
+    const isObserved = step?.end !== null && Boolean(nodes?.[at]?.observation);
+    return phase !== 'working' && (phase !== 'failed' || isObserved);
   });
   const state = getRunState(screen);
   if (state?.phase === 'failed' && state.step?.ticket === ticket) run.choose('rollback');

@@ -1,6 +1,7 @@
 import { getCurrentApps } from '../../domain/apps/summary.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
-import { isUnresponsive } from '../../domain/cluster/nodes/node.ts';
+import { isUnresponsive, nodeName } from '../../domain/cluster/nodes/node.ts';
+import { findAbsentSoleControlPlane } from '../../domain/cluster/status/planned-outage.ts';
 import { isRunChoice } from '../../domain/run/choices/choices.ts';
 import { isDownAfterTask } from '../../domain/run/kinds.ts';
 import { getCurrentStep, getTaskAt, isStopped } from '../../domain/run/machine/transitions.ts';
@@ -8,11 +9,12 @@ import { buildRunPage } from '../../domain/run/page/page.ts';
 import type { LiveFacts, RunPageData } from '../../domain/run/page/types.ts';
 import type { RunState } from '../../domain/run/types.ts';
 import type { ClusterState } from '../../state/cluster.ts';
-import { describeLinkLoss, selectLinkLoss } from '../../state/link-loss.ts';
+import { selectLinkAnswer } from '../../state/cluster-answer.ts';
+import { selectLinkLoss } from '../../state/link-loss.ts';
 import { selectNodeVerdict, selectProblems } from '../../state/problems.ts';
 import { toRunFacts } from '../../state/run/run-summary.ts';
 import type { RunProgress } from '../../state/run/run-view.ts';
-import { selectEtcd } from '../../state/selectors.ts';
+import { selectEtcd, selectNodes } from '../../state/selectors.ts';
 import type { Screen } from '../core/screen.ts';
 import { getPageViewState } from '../pages/commands.ts';
 
@@ -32,10 +34,12 @@ function listNodeProblems(cluster: ClusterState, { plan, nodes }: RunState): Rea
 }
 
 function listLiveRisks(cluster: ClusterState, state: RunState): readonly string[] {
-  const loss = selectLinkLoss(cluster);
-  if (loss) return [`the state of the cluster is unknown (${describeLinkLoss(loss)})`];
+  const link = selectLinkAnswer(cluster);
+  if (link) return [link.text];
+  const sole = findAbsentSoleControlPlane(selectNodes(cluster.nodes));
+  if (sole) return [`${nodeName(sole)} is the only control plane: Kubernetes is down until it is back`];
   const problems = selectProblems(cluster);
-  const current = getCurrentStep(state)?.node.address;
+  const current = state.phase === 'ended' ? null : getCurrentStep(state)?.node.address;
   // A stop names the nodes at fault itself.
   const ofOthers = (isStopped(state) ? [] : problems).flatMap(({ subject, short, excuse, severity }) =>
     subject.kind === 'node' && subject.address !== current && excuse === null && severity !== 'unknown'

@@ -34,7 +34,7 @@ export interface RunSections {
 /** Says how many rows each part of the run page gets. */
 export interface RunLayout extends RunSections {
   readonly page: RunPageData;
-  readonly table: RunNodeTable;
+  readonly table: RunNodeTable | null;
   /** The empty rows between two sections. */
   readonly gap: number;
   readonly factRows: number;
@@ -131,8 +131,6 @@ export function layoutRunPage(screen: Screen, run: RunProgress, columns: number,
   );
   const wantsLog = !isChoosing && shouldShowLog(state.phase, log);
   const askedLogRows = wantsLog && view.log !== null ? Math.floor(rows * logHeightShare) : 0;
-  const minNodeRows = countUrgentNodeRows(page.nodes);
-  const room = rows - answerLines(page.answer, columns).length - minNodeRows - Number(prompt !== null);
   const whole = {
     steps: page.steps,
     facts: mergeFacts([...listScreenFacts(screen, run), ...page.facts]),
@@ -140,6 +138,13 @@ export function layoutRunPage(screen: Screen, run: RunProgress, columns: number,
     command: isAsking ? pendingCommandLines(screen, run, columns) : [],
     choices: listKeyChoices(screen, run, page),
   };
+  const freeRows = rows - answerLines(page.answer, columns).length - Number(prompt !== null);
+  const urgentRows = countUrgentNodeRows(page.nodes);
+  // The question names its node, so the table gives way to its warnings and its command.
+  const hasTable = !isAsking || getHeight(fitSections(whole, columns, 0), columns) + urgentRows <= freeRows;
+  const minNodeRows = hasTable ? urgentRows : 0;
+  const allNodeRows = hasTable ? page.nodes.length + 1 : 0;
+  const room = freeRows - minNodeRows;
   const sections = fitSections(whole, columns, room - askedLogRows);
   const minHeight = getHeight(sections, columns);
   let spare = Math.max(0, room - minHeight);
@@ -149,20 +154,19 @@ export function layoutRunPage(screen: Screen, run: RunProgress, columns: number,
     return given;
   };
   const reservedLogRows = take(askedLogRows);
-  const firstNodeRows = minNodeRows + take(Math.min(usualNodeRows, page.nodes.length + 1) - minNodeRows);
+  const firstNodeRows = minNodeRows + take(Math.min(usualNodeRows, allNodeRows) - minNodeRows);
   const minFactRows = factLines(sections.facts, columns, 0).length;
   const moreFactRows = take(factLines(sections.facts, columns, minFactRows + spare).length - minFactRows);
   const { length: sectionCount } = measureSections(sections, columns);
   const gapCount = sectionCount + Number(prompt !== null);
   const gap = spare >= gapCount ? Math.min(1, take(gapCount)) : 0;
-  const nodeRows =
-    firstNodeRows + take(Math.min(page.nodes.length + 1, Math.floor(rows * nodesHeightShare)) - firstNodeRows);
+  const nodeRows = firstNodeRows + take(Math.min(allNodeRows, Math.floor(rows * nodesHeightShare)) - firstNodeRows);
   const height = minHeight + moreFactRows + gap * sectionCount;
   const logRows = wantsLog ? reservedLogRows + spare : 0;
   return {
     ...sections,
     page,
-    table: fitNodeTable(page, columns, nodeRows),
+    table: hasTable ? fitNodeTable(page, columns, nodeRows) : null,
     gap,
     factRows: minFactRows + moreFactRows,
     height,

@@ -116,8 +116,8 @@ function RunFrame({
       <Box flexDirection="column" overflow="hidden">
         <Box flexDirection="column" flexShrink={0}>
           <AnswerRow answer={page.answer} columns={columns} />
-          <ShortTable headings={table.headings} rows={table.rows} columns={columns} />
-          <LineList lines={table.folded} />
+          {table && <ShortTable headings={table.headings} rows={table.rows} columns={columns} />}
+          <LineList lines={table?.folded ?? []} />
           <Box flexDirection="column" height={visibleRows} overflow="hidden">
             <Box flexDirection="column" flexShrink={0} marginTop={-top}>
               <RunSectionList screen={screen} run={run} layout={layout} now={now} columns={columns} />

@@ -97,9 +97,7 @@ export const factRules: Rules = {
 
   *'waiting for: a node does not respond, or its kubelet is not healthy'(record) {
     for (const look of listFreshLooks(record, lagsS.run).filter((one) => !hasSubtleFault(record, one)))
-      for (const item of listItems(look, 'waiting for').filter((one) =>
-        / to respond|kubelet.* to be healthy/.test(one),
-      )) {
+      for (const item of listItems(look, 'waiting').filter((one) => / to respond|kubelet.* to be healthy/.test(one))) {
         const isSo = isNode(look.current, (node) => !node.isUp || (item.includes('kubelet') && !node.hasKubelet));
         yield failIf(!wasTrue(record, look.at, lagsS.run, isSo), look.at, item);
       }
@@ -108,7 +106,7 @@ export const factRules: Rules = {
   *'waiting for: a kubelet that has failed after the reboot is named'(record) {
     for (const look of listFreshLooks(record, lagsS.run)) {
       const isAwaited = look.data.steps.some(({ name, state }) => name === 'reboot' && state === 'done');
-      const said = listItems(look, 'waiting for').join('; ');
+      const said = listItems(look, 'waiting').join('; ');
       if (
         isAwaited &&
         !wasTrue(

@@ -158,7 +158,7 @@ export const fieldRules: Rules = {
 
   *'steps: one that is late raises an alarm, and says what it waits for'(record) {
     for (const { at, data } of listLooks(record).filter((one) => one.data.steps.some(({ isLate }) => isLate))) {
-      const isExplained = data.facts.some(({ label }) => ['waiting for', 'now', 'error'].includes(label));
+      const isExplained = data.facts.some(({ label }) => ['waiting', 'now', 'error'].includes(label));
       yield failIf(!isExplained || data.answer.mood === 'planned', at, data.answer.text);
     }
   },

@@ -15,7 +15,7 @@ let latest: { readonly data: RunPageData; readonly since: number; readonly isNew
 
 /** Clocks tick all the time. */
 const toText = ({ answer, facts, choices }: RunPageData): string =>
-  JSON.stringify([answer.text, facts.filter(({ label }) => label !== 'waiting for' && label !== 'now'), choices]);
+  JSON.stringify([answer.text, facts.filter(({ label }) => label !== 'waiting' && label !== 'now'), choices]);
 
 subscribe(runPageChannel, (message) => {
   const data = message as RunPageData;

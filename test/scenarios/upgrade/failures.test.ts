@@ -27,7 +27,7 @@ it('a version that breaks the network stops the run at its first node, until tha
   });
   await run.begin();
   await run.confirm('intel');
-  await run.sees(/waiting for .*kube-flannel/);
+  await run.sees(/waiting .*kube-flannel/);
   await run.sees('W stop waiting');
   run.key('W');
   await run.sees('✖ Stopped: flannel is not ready on intel since v1.13.3.');

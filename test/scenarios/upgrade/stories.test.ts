@@ -153,7 +153,7 @@ it('adds up both outages of a database whose node goes back', async () => {
 
 it('shows the cause of a stop at 80×24, and the rules object to false and hidden fields', async () => {
   const faults = [lasting('loses its kubelet with the new version', 'intel')];
-  const { record, choices } = await play({ ...small, applications: ['web', 'postgres'], faults });
+  const { record, choices } = await play({ ...small, leftOut: [], applications: ['web', 'postgres'], faults });
   expect(choices.slice(-2)).toEqual(['rollback', 'abort']);
   const listBroken = (change: (page: Page) => Partial<Page>): string =>
     findViolations({

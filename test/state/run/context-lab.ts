@@ -8,7 +8,7 @@ export const passSeconds = (seconds: number) => vi.advanceTimersByTimeAsync(seco
 
 /** The clock starts at 0, and runs only in `passSeconds`. */
 export function stopClock(): void {
-  vi.useFakeTimers({ now: 0, toFake: ['Date', 'setTimeout', 'clearTimeout'] });
+  vi.useFakeTimers({ now: 0, toFake: ['Date', 'setTimeout', 'clearTimeout', 'setInterval', 'clearInterval'] });
   onTestFinished(() => void vi.useRealTimers());
 }
 

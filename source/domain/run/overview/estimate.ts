@@ -18,6 +18,8 @@ export interface RunWaits {
 export interface TurnTimes {
   readonly startedAt: number | null;
   readonly endedAt: number | null;
+  /** When it was last confirmed, if that was not the first time. */
+  readonly retriedAt?: number;
   /** The soak, gate, wait for storage and checks before its confirmation. */
   readonly beforeMs?: number;
   /** The watch of moved pods. */

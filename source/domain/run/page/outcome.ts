@@ -195,6 +195,7 @@ export function buildEndTopic(input: RunPageInput, mood: Mood): PageTopic {
         isList: true,
         keep: minOutageNames,
       },
+      ...(input.live?.apps === null ? [getDownFact(input)] : []),
       getLiveRiskFact(input),
       { label: 'was down', mood: 'plain', items: listOutages(downtime), isList: true, keep: minOutageNames },
       { label: 'changed', mood: 'plain', items: [...chosen, ...changes] },

@@ -3,7 +3,7 @@ import type { CurrentStep } from '../kinds/kind.ts';
 import { describeRollbackResult } from '../kinds/power.ts';
 import { getActionParticiple, getRunUnit, getStepLabel, isDownAfterTask } from '../kinds.ts';
 import { getStepDirection, hasStayed } from '../machine/direction.ts';
-import { getCurrentStep, getKubeUpgrade, isStopped } from '../machine/transitions.ts';
+import { getCurrentStep, getKubeUpgrade, isAwaitingStorage, isStopped } from '../machine/transitions.ts';
 import { describeTrialCountdown } from '../machine/trial.ts';
 import { buildRunOverview, type NodeOverview, type RunOverview } from '../overview/overview.ts';
 import type { RunState } from '../types.ts';
@@ -25,7 +25,7 @@ const labelOrder: readonly FactLabel[] = [
   'cause',
   'error',
   'failing',
-  'waiting for',
+  'waiting',
   'down',
   'restarts',
   'risk',
@@ -177,7 +177,7 @@ export function buildRunPage(input: RunPageInput, now: number): RunPageData {
   const facts = limitFacts(all, maxFacts);
   const choices = pendingChoice ? [] : listPageChoices(state, overview.offers);
   const place = `${getRunUnit(state.plan.nodes)} ${state.at + 1} of ${state.nodes.length}`;
-  const timeLeft = answer.mood === 'planned' ? overview.progress.slice(1) : [];
+  const timeLeft = answer.mood === 'planned' && !isAwaitingStorage(state) ? overview.progress.slice(1) : [];
   return {
     answer: state.nodes.length > 1 && !overview.stop ? { aside: [place, ...timeLeft].join(' · '), ...answer } : answer,
     title,

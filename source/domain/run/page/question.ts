@@ -20,7 +20,7 @@ import { listKeyedWarnings } from '../recheck/question-warnings.ts';
 import type { RunCheck } from '../recheck/recheck-repair.ts';
 import type { PendingConfirmation, RunAction, RunState, RunUserChoice } from '../types.ts';
 import { describeUndoneChanges } from '../undo/move-back-text.ts';
-import { createAppNamer, describeEtcdSpare, getSoFarFact, minOutageNames, toWholeFact } from './facts.ts';
+import { createAppNamer, describeEtcdSpare, getSoFarFact, listDownApps, minOutageNames, toWholeFact } from './facts.ts';
 import type { PageTopic, RunPageInput } from './types.ts';
 
 /** The warnings of these checks are about an outage, the quorum or data, so they show at every question. */
@@ -51,7 +51,7 @@ const notesByOutcome: Partial<Record<Interruption['outcome'], string>> = {
   unknown: 'unknown if it can move',
 };
 
-function listOutageFacts(all: readonly Interruption[] | null): readonly Fact[] {
+function listOutageFacts(all: readonly Interruption[] | null, downNow: readonly string[] = []): readonly Fact[] {
   if (!all) return [{ label: 'down', mood: 'unknown', items: ['unknown, because the pods cannot be read'], keep: 1 }];
   const name = createAppNamer(all.flatMap(({ key, clients = [] }) => [key, ...clients]));
   const groups = groupInterruptions(all, '').filter(({ isNoticed }) => isNoticed);
@@ -64,11 +64,12 @@ function listOutageFacts(all: readonly Interruption[] | null): readonly Fact[] {
   const clients = all.flatMap(({ key, clients: own = [] }) =>
     own.map((one) => `perhaps ${name(one)} (needs ${name(key)})`),
   );
-  const down = [...pick(true).map(describe), ...clients];
+  const ahead = pick(true).filter(({ key, outcome }) => outcome === 'lost' || !downNow.includes(key));
+  const down = [...ahead.map(describe), ...downNow.map((key) => `${name(key)} (down already)`), ...clients];
   return [
     down.length > 0
       ? { label: 'down', mood: 'warning', items: down, isList: true, keep: minOutageNames }
-      : { label: 'down', mood: 'plain', items: ['no app'] },
+      : { label: 'down', mood: 'plain', items: ['no app'], keep: 1 },
     { label: 'restarts', mood: 'plain', items: pick(false).map(({ key }) => name(key)), isList: true, keep: 1 },
   ];
 }
@@ -83,6 +84,8 @@ function listRiskFacts(
   const grave = all.filter(({ keys }) => keys.some(({ id }) => graveChecks.test(id)));
   const unseen = all.filter((one) => !grave.includes(one) && !isWarningSeen(one, state.accepted ?? []));
   const folded = all.length - grave.length - unseen.length;
+  const quorum =
+    etcdSpare === -1 ? ['etcd will have no quorum, so the Kubernetes API will be down'] : describeEtcdSpare(etcdSpare);
   const isQuorumUnknown = etcdSpare === undefined && node.role !== 'worker';
   const count = (status: RunCheck['status']): number => checks.filter((one) => one.status === status).length;
   const counts = [
@@ -93,7 +96,7 @@ function listRiskFacts(
   ];
   return [
     toWholeFact('risk', 'warning', [
-      ...(isQuorumUnknown ? meanwhile : describeEtcdSpare(etcdSpare)),
+      ...(isQuorumUnknown ? meanwhile : quorum),
       ...(before.stoppedPods ?? []).map(describeStoppedPod),
       ...[...grave, ...unseen].map(({ text }) => text),
     ]),
@@ -114,7 +117,7 @@ export function buildQuestionTopic(input: RunPageInput, pending: PendingConfirma
     title: takesDown ? `while ${name} ${isDownAfterTask(turn.task) ? 'is down' : 'reboots'}` : name,
     facts: [
       toWholeFact('cause', 'plain', describeRowEnd(state)),
-      ...(takesDown ? listOutageFacts(listPendingInterruptions(state)) : []),
+      ...(takesDown ? listOutageFacts(listPendingInterruptions(state), listDownApps(input) ?? []) : []),
       ...listRiskFacts(input, pending, turn),
       turn.task.kind === 'reboot'
         ? { label: 'effect', mood: 'plain', items: effects }

@@ -74,7 +74,7 @@ function listTimedSteps(
       own.some((row) => row === furthest),
     ),
   );
-  const startedAt = turns[state.at]?.startedAt ?? null;
+  const startedAt = turns[state.at]?.retriedAt ?? turns[state.at]?.startedAt ?? null;
   if (!infoByAction[state.action].takesDown)
     return steps.map((one) =>
       one.name === 'verify' && one.state === 'waiting' ? { ...one, state: 'running', startedAt } : one,
@@ -96,6 +96,10 @@ function getUsualMs({ name }: TimedStep, { state, turns, podWatchMs = 0 }: RunPa
   return seconds * secondMs + (name === 'move pods' ? watchMs : 0);
 }
 
+/** A resumed run has missed the beginning of the step. */
+const getFirstSight = ({ name, state }: TimedStep, { step, milestones }: RunPageInput): number | null =>
+  state === 'running' ? (name === 'start' && milestones?.bootedAt) || (step?.startedAt ?? null) : null;
+
 /** The few steps that a user follows while a node is in progress. */
 export function listPageSteps(input: RunPageInput, now: number): readonly PageStep[] {
   const turn = getCurrentStep(input.state);
@@ -103,7 +107,8 @@ export function listPageSteps(input: RunPageInput, now: number): readonly PageSt
   return listTimedSteps(input, turn).map((step, index, all) => {
     const usualMs = getUsualMs(step, input);
     // Verifying begins with the boot, but is not waited for until the node has started.
-    const startedAt = (step.name === 'verify' && all[index - 1]?.endedAt) || step.startedAt;
+    const startedAt =
+      (step.name === 'verify' && all[index - 1]?.endedAt) || (step.startedAt ?? getFirstSight(step, input));
     const isLate = step.state === 'running' && now - (startedAt ?? now) > lateFactor * (usualMs ?? Infinity);
     return { ...step, startedAt, usualMs, isLate };
   });

@@ -19,7 +19,7 @@ export interface LiveFacts {
 }
 
 export interface RunPageInput extends RunFacts {
-  readonly step?: { readonly ticket: number; readonly reported: ReportedProgress } | null;
+  readonly step?: { readonly ticket: number; readonly reported: ReportedProgress; readonly startedAt: number } | null;
   readonly milestones?: (NodeMilestoneTimes & { readonly answeredAt: number | null }) | null;
   readonly activity?: { readonly text: string; readonly since: number; readonly until: number | null } | null;
   readonly checks?: readonly RunCheck[];

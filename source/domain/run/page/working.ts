@@ -80,7 +80,7 @@ function describeActivity({ activity }: RunPageInput): readonly string[] {
 function listWaitFacts(input: RunPageInput, own: readonly string[]): readonly Fact[] {
   const differences = formatDifferences(listDecisiveDifferences(input.state.comparison));
   return [
-    { label: 'waiting for', mood: 'plain', items: [...own, ...differences], keep: 1 },
+    { label: 'waiting', mood: 'plain', items: [...own, ...differences], keep: 1 },
     { label: 'now', mood: 'plain', items: differences.length > 0 ? [] : describeActivity(input), keep: 1 },
   ];
 }
@@ -93,9 +93,9 @@ function listNodeWaits(
 ): readonly string[] {
   const { observation, reasons } = turn.nodeState;
   const services = listAwaitedServices(turn, step);
-  if (services.length > 0) return [`${joinFirst(services, 4)} to be healthy`];
+  if (services.length > 0) return [`for ${joinFirst(services, 4)} to be healthy`];
   if (observation?.answers === false && milestones && !isDownAfterTask(turn.task))
-    return [`${turn.node.name} to respond; ${describeLastSeen(milestones.answeredAt, now, false)}`];
+    return [`for ${turn.node.name} to respond; ${describeLastSeen(milestones.answeredAt, now, false)}`];
   const isInComparison =
     listDecisiveDifferences(state.comparison).length > 0 &&
     reasons.length <= (observation?.workloads?.problems.length ?? 0);
@@ -107,7 +107,7 @@ function listDrainFacts({ reported, live }: RunPageInput, now: number): readonly
   if (!reported?.steps.some(({ name, state }) => name === 'drain' && state === 'running')) return [];
   const { pods, options } = describeDrainDelay(filterSlowEvictions(reported.evictions, now), live?.blocked ?? [], now);
   return [
-    { label: 'waiting for', mood: 'warning', items: pods, keep: 1 },
+    { label: 'waiting', mood: 'warning', items: pods, keep: 1 },
     { label: 'what to do', mood: 'plain', items: options, keep: 1 },
   ];
 }

@@ -259,6 +259,8 @@ describe('if no cause is found', () => {
         usedPercent: 100,
       },
     ];
-    expect(JSON.stringify(getRuledOut({ mounts } as Partial<ReadingValues>))).toMatch(/^(?!.*disks).*services/);
+    expect(JSON.stringify(getRuledOut({ mounts } as Partial<ReadingValues>))).toContain(
+      '"the services and kernel log of intel"',
+    );
   });
 });

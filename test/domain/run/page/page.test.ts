@@ -21,7 +21,7 @@ describe('a question', () => {
   it.each([
     [1, []],
     [0, ['etcd stops if one more node fails']],
-    [-1, ['etcd has no quorum, so the Kubernetes API is down']],
+    [-1, ['etcd will have no quorum, so the Kubernetes API will be down']],
     [undefined, ['unknown how many etcd members stay up']],
   ])('names the risk to etcd with %s members to spare', (etcdSpare, risks) => {
     const run = afterFirstNode();
@@ -82,7 +82,7 @@ describe('a node in progress', () => {
     const milestones = { address, downAt: 0, bootedAt: 1000, runningAt: 2000, verifiedAt: null, answeredAt: 0 };
     const page = pageOf(run.state(), { milestones }, 1000 + seconds * 1000);
     expect(page.answer).toMatchObject({ mood, text });
-    expect(itemsOf(page, 'waiting for')).toEqual(['kubelet to be healthy']);
+    expect(itemsOf(page, 'waiting')).toEqual(['for kubelet to be healthy']);
     expect(page.steps.slice(-3).map(({ name, state }) => `${name} ${state}`)).toEqual([
       'reboot done',
       'start running',
