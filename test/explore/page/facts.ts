@@ -1,4 +1,3 @@
-import { describeEtcdSpare } from '../../../source/domain/run/page/facts.ts';
 import { isWell } from '../cluster.ts';
 import { getFaultKind } from '../faults.ts';
 import { toSeconds } from '../node-time.ts';
@@ -23,8 +22,12 @@ import {
 
 // The facts of the typed page, beside the simulator's state. truth.ts judges the cause of a stop.
 
-const getSaidSpare = (look: Look): number =>
-  [-1, 0].find((spare) => listItems(look, 'risk').includes(String(describeEtcdSpare(spare)[0]))) ?? 1;
+function getSaidSpare(look: Look): number {
+  const risks = listItems(look, 'risk').join('\n');
+  return /^etcd (has|will have) no quorum, so/m.test(risks)
+    ? -1
+    : Number(!risks.includes('etcd stops if one more node fails'));
+}
 
 /** These weaken etcd, or hide its state, in ways that the truth does not record. */
 const hasSubtleFault = (record: StoryRecord, { at }: Look): boolean =>
@@ -56,9 +59,11 @@ export const factRules: Rules = {
       }
   },
 
-  *'down and restarts: a question names only applications of its node'(record) {
+  *'down and restarts: a question names only applications of its node, and those that are down'(record) {
     for (const look of listLooks(record).filter((one) => isQuestion(one) && one.faults.length === 0))
       for (const { id } of [...listNamedApps(look, 'down'), ...listNamedApps(look, 'restarts')]) {
+        if (listOutages(record, id).some(({ from, to }) => from <= look.at && to >= look.at - lagsS.apps * 1000))
+          continue;
         const hasIt = isNode(look.current, (node) => node.applications.includes(toBareName(id)));
         yield failIf(!wasTrue(record, look.at, lagsS.run, hasIt), look.at, id);
       }

@@ -1,5 +1,8 @@
+import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { parseTalosctlTable } from '../../../source/talosctl/parse/table.ts';
+import { parseTableCells, parseTalosctlTable } from '../../../source/talosctl/parse/table.ts';
+import { cases } from '../../helpers/property-seed.ts';
+import { readRecordings, realScenarios, recordedScenarios, recordedVersions } from '../../helpers/recordings.ts';
 
 describe('a table of talosctl', () => {
   it('is split at the heading positions, so cells may contain spaces', () => {
@@ -32,5 +35,53 @@ describe('a table of talosctl', () => {
 
   it.each(['', 'garbage', 'NODES\nx'])('is not found in %j', (text) => {
     expect(parseTalosctlTable(text, ['NODE'])).toBeNull();
+  });
+});
+
+/** Pads rows together, as Go's tabwriter does between two flushes. */
+function padTogether(rows: readonly (readonly string[])[]): readonly string[] {
+  const measure = (cell = ''): number => [...cell].length;
+  const widths = rows[0]?.map((_, at) => Math.max(...rows.map((row) => measure(row[at])))) ?? [];
+  return rows.map((row) =>
+    row
+      .map((cell, at) => (at + 1 < row.length ? cell + ' '.repeat(Number(widths[at]) + 3 - measure(cell)) : cell))
+      .join(''),
+  );
+}
+
+describe('rows that are padded apart from the header', () => {
+  it('read the same in every recorded table, wherever it is split', () => {
+    const outputs = recordedVersions().flatMap((version) =>
+      recordedScenarios(version).flatMap((name) => readRecordings(version, name)),
+    );
+    const real = realScenarios().flatMap((name) => readRecordings('v1.13.3', name));
+    const tables = [...new Set([...outputs, ...real].map(({ stdout }) => stdout))]
+      .flatMap((text) => parseTableCells(text, ['NODE']) ?? [])
+      .filter(
+        ({ columns, rows }) =>
+          columns.length > 2 && rows.every((row) => row.length === columns.length && row[1] !== ''),
+      );
+    expect(tables.length).toBeGreaterThan(100);
+    for (const { columns, rows } of tables) {
+      const all = [columns, ...rows];
+      const cuts = fc.array(fc.integer({ min: 1, max: all.length }), { minLength: 1, maxLength: 3 });
+      const property = fc.property(cuts, (ends) => {
+        const lines = [0, ...ends.sort((a, b) => a - b)].flatMap((from, at) => padTogether(all.slice(from, ends[at])));
+        expect(parseTableCells(lines.join('\n'), ['NODE'])?.rows).toEqual(rows);
+      });
+      fc.assert(property, { numRuns: cases(10), seed: 1 });
+    }
+  });
+
+  it('keep an empty cell in the middle', () => {
+    expect(parseTableCells('NODE   HOSTNAME   URLS   LEARNER\nb      x   true\n', ['NODE'])?.rows).toEqual([
+      ['b', '', 'x', 'true'],
+    ]);
+  });
+
+  it('are not guessed at if either of two cells may be the empty one', () => {
+    expect(parseTalosctlTable('NODE   A   B   C\nsecond      x      y\n', ['NODE'])).toEqual([
+      { NODE: 'second', A: 'x      y' },
+    ]);
   });
 });

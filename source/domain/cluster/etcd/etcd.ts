@@ -39,7 +39,7 @@ export interface EtcdMemberCondition {
   readonly reason: string | null;
   /** The reason as a code, unset if healthy. `leaderless` means that etcd itself reports having no leader. */
   readonly problem?: 'not-started' | 'silent' | 'leaderless' | 'error' | 'electing' | 'lagging';
-  /** Its machine responds and its service is up, but the status timed out. That blocks a plan, and is no outage. */
+  /** Its machine responds and its service is up, but its status is late or unreadable. That blocks a plan, and is no outage. */
   readonly isSlow?: true;
   /** It only seems to lag, because its status is older than the others. */
   readonly isOutdated?: true;
@@ -151,12 +151,14 @@ function isStatusForbidden(node: NodeRecord): boolean {
 
 const hasStatusTimedOut = ({ facts }: NodeRecord): boolean => getLoadError(facts.etcdStatus)?.kind === 'timeout';
 
+export const isStatusUnreadable = ({ facts }: NodeRecord): boolean => getLoadError(facts.etcdStatus)?.kind === 'parse';
+
 /** E.g. our certificate has expired, which says nothing about the member. */
 const hasFailedOnOurSide = ({ facts, contact }: NodeRecord): boolean =>
   [getLoadError(facts.etcdStatus), contact.error].some((error) => error !== null && isClientSideFailure(error));
 
 const isMemberSlow = (node: NodeRecord): boolean =>
-  hasStatusTimedOut(node) &&
+  (hasStatusTimedOut(node) || isStatusUnreadable(node)) &&
   !node.isTakenDown &&
   !isUnresponsive(node) &&
   !isEtcdNotRunning(node) &&
@@ -289,7 +291,11 @@ export function summarizeEtcd(nodes: readonly NodeRecord[], listed: Loaded<reado
       healthy: diagnosis.reason === null,
       ...diagnosis,
       ...(diagnosis.problem === 'lagging' && getStatusReadTime(node) < latestRead && { isOutdated: true }),
-      ...(node && isMemberSlow(node) && { reason: 'is slow to respond', isSlow: true }),
+      ...(node &&
+        isMemberSlow(node) && {
+          reason: isStatusUnreadable(node) ? 'has a status that cannot be read' : 'is slow to respond',
+          isSlow: true,
+        }),
     };
   });
   const voters = conditions.filter((member) => !member.learner);
@@ -298,7 +304,10 @@ export function summarizeEtcd(nodes: readonly NodeRecord[], listed: Loaded<reado
   const readVoters = voters
     .filter(({ isOutdated }) => !isOutdated)
     .flatMap(({ id }) => nodesByMember.get(id) ?? [])
-    .filter((node) => !isUnresponsive(node) && !hasStatusTimedOut(node) && !hasFailedOnOurSide(node)).length;
+    .filter(
+      (node) =>
+        !isUnresponsive(node) && !hasStatusTimedOut(node) && !isStatusUnreadable(node) && !hasFailedOnOurSide(node),
+    ).length;
   // A leader implies a quorum, so the other members are up and merely unreachable from here.
   const hasLeader = hasCurrentLeader(nodes) && readVoters < quorum.needed;
   return {

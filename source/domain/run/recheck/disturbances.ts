@@ -1,4 +1,9 @@
-import { describeTooFewRead, type EtcdMemberCondition, type EtcdSummary } from '../../cluster/etcd/etcd.ts';
+import {
+  describeTooFewRead,
+  type EtcdMemberCondition,
+  type EtcdSummary,
+  isStatusUnreadable,
+} from '../../cluster/etcd/etcd.ts';
 import { computeQuorum } from '../../cluster/etcd/quorum.ts';
 import { failureThreshold, getBootMarker, type NodeRecord, nodeName } from '../../cluster/nodes/node.ts';
 import { isEtcdStalling } from '../../cluster/status/flaps.ts';
@@ -34,7 +39,9 @@ export interface ClusterObservation {
 
 export function observeCluster(nodes: readonly NodeRecord[], etcd: EtcdSummary): ClusterObservation {
   const voters = etcd.list === 'read' ? etcd.members?.filter(({ learner }) => !learner) : null;
-  const stalling = new Set<string | null>(nodes.filter(isEtcdStalling).map(({ address }) => address));
+  const stalling = new Set<string | null>(
+    nodes.filter((node) => isEtcdStalling(node) || isStatusUnreadable(node)).map(({ address }) => address),
+  );
   return {
     nodes: Object.fromEntries(nodes.map((node) => [node.address, observeNode(node)])),
     voters:

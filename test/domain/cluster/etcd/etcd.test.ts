@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { loadingState } from '../../../../source/domain/base/loaded.ts';
 import { findEtcdMemberId, summarizeEtcd } from '../../../../source/domain/cluster/etcd/etcd.ts';
 import type { EtcdStatus } from '../../../../source/domain/cluster/nodes/node.ts';
+import { assessEtcd } from '../../../../source/domain/health/cluster.ts';
 import {
   denied,
   etcdStatusOf,
@@ -48,6 +49,13 @@ describe('the condition of an etcd member', () => {
       healthy: false,
       reason: 'is slow to respond',
     });
+  });
+
+  it('is unknown, and not down, if its row cannot be read', () => {
+    const garbled = homelabNode('m1mac', {
+      etcdStatus: { status: 'failed', error: { kind: 'parse', message: '', hint: null }, at: 0 },
+    });
+    expect(assessEtcd(summarizeEtcd([...others, garbled], ok(homelabMembers))).health).toBe('unknown');
   });
 
   it('is not assessed until its node has been queried', () => {
