@@ -41,6 +41,8 @@ export interface MachineConfigSummary {
   readonly clusterEndpoint: string | null;
   /** Set if the configuration pins etcd, which an upgrade of Talos then leaves alone. */
   readonly etcdImage?: string;
+  /** The names of etcd's extra flags. */
+  readonly etcdFlags?: readonly string[];
   /** The port of the node's own API server. It is omitted if it is the default. */
   readonly apiServerPort?: number;
   /** The virtual IPs of all interfaces. */

@@ -21,6 +21,8 @@ const addressSchema = z.object({ ip: optionalTextSchema, vip: z.object({ ip: opt
 
 const kubeletSettingsSchema = z.object({ imageGCHighThresholdPercent: z.number().nullish() }).nullish().catch(null);
 
+const etcdSchema = z.object({ image: optionalTextSchema, extraArgs: z.record(z.string(), z.unknown()).nullish() });
+
 /** The schema lists only the fields that we use, so that changes to other fields cannot break parsing. */
 const v1alpha1Schema = z.object({
   machine: z
@@ -50,7 +52,7 @@ const v1alpha1Schema = z.object({
   cluster: z
     .object({
       controlPlane: z.object({ endpoint: optionalTextSchema, localAPIServerPort: z.number().nullish() }).nullish(),
-      etcd: z.object({ image: optionalTextSchema }).nullish(),
+      etcd: etcdSchema.nullish(),
       proxy: z.object({ mode: optionalTextSchema }).nullish(),
       scheduler: z.object({ config: z.record(z.string(), z.unknown()).nullish() }).nullish(),
     })
@@ -158,7 +160,11 @@ const toUnnamedDocuments = (fields: readonly z.infer<typeof documentSchema>[]) =
 
 const sanitizeOrNull = (value: string | null | undefined): string | null => (value ? sanitizeLine(value) : null);
 
-const extractEtcdImage = (image: string | null | undefined) => (image ? { etcdImage: sanitizeMessage(image) } : {});
+/** The values of the flags are left out, because they may be secret. */
+const extractEtcd = ({ image, extraArgs }: z.infer<typeof etcdSchema>) => ({
+  ...(image && { etcdImage: sanitizeMessage(image) }),
+  ...(extraArgs && { etcdFlags: Object.keys(extraArgs).map(sanitizeMessage) }),
+});
 
 function extractImageCollection({ machine }: z.infer<typeof v1alpha1Schema>, document: unknown) {
   const percent = (kubeletSchema.parse(document).config ?? machine?.kubelet?.extraConfig)?.imageGCHighThresholdPercent;
@@ -189,7 +195,7 @@ function summarizeConfiguration(documents: readonly unknown[]): MachineConfigSum
     ...(install?.grubUseUKICmdline || kinds.has('UnattendedInstallConfig') ? { grubUsesImageArguments: true } : {}),
     clusterEndpoint: sanitizeOrNull(endpoint) ?? sanitizeOrNull(main.cluster?.controlPlane?.endpoint),
     ...extractImageCollection(main, findDocument('KubeletConfig')),
-    ...extractEtcdImage(main.cluster?.etcd?.image),
+    ...extractEtcd({ ...main.cluster?.etcd, ...etcdSchema.parse(findDocument('EtcdMemberConfig')) }),
     ...(apiServerPort ? { apiServerPort } : {}),
     virtualAddresses: listVirtualAddresses(main, others),
     ...(type ? { kubernetesImages: listImageTags(toUnnamedDocuments(others), role) } : {}),
