@@ -1,6 +1,7 @@
 import type { ConfigDifference, ConfigDocuments, KeyPathSegment } from '../drift/difference.ts';
 import { getMinorVersion, isStableVersion } from '../talos/minor-versions.ts';
 import { compareVersions } from '../talos/versions.ts';
+import { announcedFields } from './announced-fields.ts';
 import { hiddenFields } from './hidden-fields.ts';
 import { newerValues } from './newer-values.ts';
 import { lastCoveredReleases, publishedFields } from './published-fields.ts';
@@ -37,7 +38,7 @@ function parseTable(text: string): FieldTable {
 let parsed: FieldTable | undefined;
 
 function getTable(): FieldTable {
-  parsed ??= parseTable(publishedFields + hiddenFields);
+  parsed ??= parseTable(announcedFields + publishedFields + hiddenFields);
   return parsed;
 }
 

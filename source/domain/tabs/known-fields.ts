@@ -1,12 +1,13 @@
 /**
  * This file lists the fields of each document kind in a machine configuration, and which may be shown. The list comes
  * from pkg/machinery/config/schemas/config.schema.json of Talos 1.7 to 1.14, plus old names that Talos still obeys.
- * Newer fields stay hidden until they are added here.
+ * For 1.15, it has the sources of announced-fields.ts. Other fields stay hidden until they are added here.
  * In the notation, `a` may be shown, `a!` is secret, and `a~` holds arbitrary fields that are checked by name and
  * value. `a(b c)` has subfields, `a!(b c)` is secret except for them, and `*` matches any name. Lists are not marked.
  */
 const linkFields =
   'up mtu addresses(address routePriority) routes(destination gateway source metric mtu table) multicast';
+const trimFields = 'interval chunkSize chunkDelay minLength';
 const encryptionFields =
   'encryption(provider keys(slot static(passphrase!) nodeID kms(endpoint) tpm(checkSecurebootStatusOnEnroll options(pcrs)) lockToState) cipher keySize blockSize options allowDiscards)';
 
@@ -37,7 +38,7 @@ v1alpha1: version debug machine(type token! ca(crt~ key!) acceptedCAs(crt~) cert
   keys(static(passphrase!) nodeID kms(endpoint) slot tpm(checkSecurebootStatusOnEnroll)) cipher keySize
   blockSize options) ephemeral(provider keys(static(passphrase!) nodeID kms(endpoint) slot
   tpm(checkSecurebootStatusOnEnroll)) cipher keySize blockSize options)) features(rbac stableHostname
-  kubernetesTalosAPIAccess(enabled allowedRoles allowedKubernetesNamespaces) apidCheckExtKeyUsage
+  kubernetesTalosAPIAccess(enabled allowedRoles allowedKubernetesNamespaces) apidCheckExtKeyUsage trustdCheckExtKeyUsage
   diskQuotaSupport kubePrism(enabled port) hostDNS(enabled forwardKubeDNSToHost resolveMemberNames)
   imageCache(localEnabled) nodeAddressSortAlgorithm) udev(rules) logging(destinations(endpoint format
   extraTags!)) kernel(modules(name parameters)) seccompProfiles(name value~) baseRuntimeSpecOverrides~
@@ -55,7 +56,7 @@ v1alpha1: version debug machine(type token! ca(crt~ key!) acceptedCAs(crt~) cert
   extraManifests extraManifestHeaders! inlineManifests(name contents!) adminKubeconfig(certLifetime)
   allowSchedulingOnMasters allowSchedulingOnControlPlanes)
 BGPInstanceConfig: vrf localASN routerID routeSource advertise multipath maxPaths installRoutes
-  importRoutes(bgpInstance prefixes) neighbors(address link peerASN localASN passive holdTime
+  importRoutes(bgpInstance prefixes) neighbors(address link peerASN localASN passive holdTime authPassword!
   bfd(transmitInterval receiveInterval detectMultiplier))
 BlackholeRouteConfig: metric
 BondConfig: hardwareAddr links bondMode miimon updelay downdelay useCarrier xmitHashPolicy arpInterval
@@ -63,59 +64,67 @@ BondConfig: hardwareAddr links bondMode miimon updelay downdelay useCarrier xmit
   adUserPortKey adLACPActive primaryReselect resendIGMP minLinks lpInterval packetsPerSlave numPeerNotif
   tlbLogicalLb allSlavesActive peerNotifDelay missedMax ${linkFields}
 BridgeConfig: hardwareAddr links stp(enabled) vlan(filtering) ${linkFields}
+CPUScalingConfig: selector(match) governor energyPerformancePreference minFrequencyKhz maxFrequencyKhz
 CRIBaseRuntimeSpecConfig: overrides~
 CRICustomizationConfig: content!
 ContainerConfig: image entrypoint! args! workingDir runAs(uid gid) environment! mounts(userVolume(name
-  destination options) tmpfs(destination size options) hostPath(source destination options))
-  security(profile capabilities(add drop)) network(mode) resources(limits(cpu memory)) dependsOn(paths
-  networks time containers)
+  destination options) volume(name destination) tmpfs(destination size options) hostPath(source destination options))
+  security(profile capabilities(add drop) seccompProfile(type)) network(mode) resources(limits(cpu memory swap))
+  dependsOn(paths network networks time containers) lifecycle(restart(policy maxRetries delay maxDelay) stopTimeout
+  dependsOn(network time containers(name condition)))
 DHCPv4Config: routeMetric ignoreHostname clientIdentifier duidRaw ignoreRoutes
 DHCPv6Config: routeMetric ignoreHostname clientIdentifier duidRaw
 DiscoveryIdentityConfig: clusterID! clusterSecret!
 DiscoveryServiceConfig: endpoint
+DiskSMARTConfig: interval
 DummyLinkConfig: hardwareAddr ${linkFields}
 EnvironmentConfig: variables!
 EtcFileConfig: mode contents!
+EtcdCAConfig: issuingCA(cert~ key!) acceptedCAs~
+EtcdMemberConfig: image extraArgs~ advertisedSubnets listenSubnets
 EthernetConfig: features(*) rings(rx tx rx-mini rx-jumbo rx-buf-len cqe-size tx-push rx-push tx-push-buf-len
-  tcp-data-split) channels(rx tx other combined) wakeOnLan
+  tcp-data-split) channels(rx tx other combined) wakeOnLan flowControl(rx tx autoneg)
 EventSinkConfig: endpoint
 ExistingVolumeConfig: discovery(volumeSelector(match)) mount(readOnly disableAccessTime secure) trim(enabled
-  interval) scrub(enabled interval)
+  ${trimFields}) scrub(enabled interval)
 ExtensionServiceConfig: configFiles(content! mountPath) environment!
-ExternalVolumeConfig: filesystemType mount(readOnly disableAccessTime secure virtiofs(tag))
+ExternalVolumeConfig: filesystemType mount(readOnly disableAccessTime secure virtiofs(tag) nfs(server path version
+  port transport mountPort mountTransport locking recovery timeout retransmissions readSize writeSize connections
+  reservedPort security))
 FilesystemScrubConfig: interval
-FilesystemTrimConfig: interval
+FilesystemTrimConfig: ${trimFields}
 HCloudVIPConfig: link apiToken!
 HTTPProbeConfig: interval failureThreshold url timeout
 HostnameConfig: auto hostname
 ImageCacheConfig: local(enabled)
 ImageVerificationConfig: rules(image skip deny keyless(issuer subject subjectRegex) publicKey(certificate~))
 KernelModuleConfig: parameters
-KmsgLogConfig: url
+KmsgLogConfig: url extraTags!
 KubeAPIServerCAConfig: issuingCA(cert~ key!) acceptedCAs~
 KubeAPIServerConfig: image extraArgs~ env! resources~ apiPort certExtraSANs startupProbes
 KubeAdmissionControlConfig: configuration~
 KubeAggregatorCAConfig: issuingCA(cert~ key!) acceptedCAs~
 KubeAuditPolicyConfig: configuration~
 KubeAuthenticationConfig: configuration~
-KubeAuthorizerConfig: type webhook~
+KubeAuthenticationWebhookConfig: version cacheTTL kubeconfig!
+KubeAuthorizerConfig: type webhook~ kubeconfig!
 KubeClusterConfig: clusterName endpoint
 KubeControllerManagerConfig: enabled image extraArgs~ env! resources~
 KubeCoreDNSConfig: enabled image
-KubeCredentialProviderConfig: configuration!
+KubeCredentialProviderConfig: configuration! configFiles(name content!)
 KubeEtcdEncryptionConfig: config!
 KubeExternalManifestConfig: headers! url
 KubeFlannelCNIConfig: backendType backendPort backendMTU backendExtraConfig! resources~ extraArgs~
-  kubeNetworkPoliciesEnabled
+  kubeNetworkPoliciesEnabled kubeNetworkPoliciesArgs~
 KubeInlineManifestConfig: manifest!
 KubeNetworkConfig: dnsDomain podSubnets serviceSubnets nodeCIDRMaskSizeIPv4 nodeCIDRMaskSizeIPv6
 KubeNodeConfig: skipNodeRegistration registerWithFQDN nodeIP(validSubnets) labels(*) annotations~ taints(*)
-KubePrismConfig: port tlsServerName
+KubePrismConfig: port tlsServerName readinessCheck
 KubeProxyConfig: enabled image mode config~ extraArgs~ resources~
 KubeSchedulerConfig: enabled image config~ extraArgs~ env! resources~
 KubeServiceAccountConfig: issuer(privateKey! issuerURL) accepted(publicKeys issuers audiences)
 KubeSpanConfig: enabled advertiseKubernetesNetworks allowDownPeerBypass harvestExtraEndpoints mtu
-  filters(endpoints excludeAdvertisedNetworks)
+  filters(endpoints excludeAdvertisedNetworks peerEndpoints)
 KubeSpanEndpointsConfig: extraAnnouncedEndpoints
 KubeStaticPodConfig: pod!(apiVersion kind metadata(name namespace) spec(hostNetwork priorityClassName
   containers(name image env!) initContainers(name image env!)))
@@ -126,7 +135,9 @@ LVMVolumeGroupConfig: provisioning(volumeSelector(match))
 Layer2VIPConfig: link
 LinkAliasConfig: selector(match)
 LinkConfig: ${linkFields}
+MacVLANConfig: mode parent hardwareAddr ${linkFields}
 NetworkDefaultActionConfig: ingress
+NetworkLinkIngressConfig: destinationAddresses
 NetworkRuleConfig: portSelector(ports protocol) ingress(subnet except)
 OOMConfig: triggerExpression cgroupRankingExpression strictCgroupClassOrdering sampleInterval
 PCIDriverRebindConfig: targetDriver
@@ -138,8 +149,10 @@ RegistryTLSConfig: clientIdentity(crt~ key! cert~) ca~ insecureSkipVerify
 ResolverConfig: nameservers(address protocol tlsServerName) searchDomains(domains disableDefault)
   hostDNS(enabled forwardKubeDNSToHost resolveMemberNames)
 RoutingRuleConfig: src dst table action iifName oifName fwMark fwMask
-SecurityProfileConfig: workloadIsolation
+SeccompProfileConfig: profile~
+SecurityProfileConfig: workloadIsolation selinuxCategories ignoreCtrlAltDelete
 SideroLinkConfig: apiUrl uniqueToken!
+StaticEndpointsConfig: addresses hostnames
 StaticHostConfig: hostnames
 SwapVolumeConfig: provisioning(diskSelector(match) grow minSize maxSize) ${encryptionFields}
 SysctlConfig: params(*)
@@ -151,15 +164,18 @@ UdevRulesConfig: rules
 UnattendedInstallConfig: reboot installer(image) provisioning(diskSelector(match) wipe)
 UserVolumeConfig: provisioning(diskSelector(match) grow minSize maxSize) filesystem(type projectQuotaSupport
   xfs(minAllocationGroupSize)) ${encryptionFields} volumeType mount(disableAccessTime secure) trim(enabled
-  interval) scrub(enabled interval)
+  ${trimFields}) scrub(enabled interval)
 VLANConfig: vlanID vlanMode parent ${linkFields}
 VRFConfig: hardwareAddr links table ${linkFields}
+VXLANConfig: id local group parent port learning hardwareAddr ${linkFields}
 VethConfig: peer(name ${linkFields}) ${linkFields}
+VirtualMachineProfileConfig: machine cpu(mode model fallback features(name policy))
 VolumeConfig: provisioning(diskSelector(match) grow minSize maxSize) ${encryptionFields} mount(secure
-  disableAccessTime) filesystem(xfs(minAllocationGroupSize)) trim(enabled interval) scrub(enabled interval)
+  disableAccessTime) filesystem(xfs(minAllocationGroupSize)) trim(enabled ${trimFields}) scrub(enabled interval)
 WatchdogTimerConfig: device timeout
 WireguardConfig: privateKey! listenPort firewallMark peers(publicKey presharedKey! endpoint
   persistentKeepaliveInterval allowedIPs) ${linkFields}
+WorkloadResourceConfig: kubepods(memory(limit)) taloscontainers(memory(limit)) virtualMachines(memory(limit))
 ZswapConfig: maxPoolPercent shrinkerEnabled
 `;
 

@@ -19,7 +19,7 @@ it('finds the documents of a freshly installed node that a Talos version does no
 });
 
 it('assumes that an unknown document kind needs a newer Talos', () => {
-  expect(findUnsupportedKinds(['DiskSMARTConfig'], 'v1.14.8')).toEqual(['DiskSMARTConfig']);
-  expect(findUnsupportedKinds(['DiskSMARTConfig'], 'v1.15.0')).toEqual([]);
-  expect(findUnsupportedKinds(['DiskSMARTConfig'], null)).toEqual([]);
+  expect(findUnsupportedKinds(['FutureConfig'], 'v1.14.8')).toEqual(['FutureConfig']);
+  expect(findUnsupportedKinds(['FutureConfig'], 'v1.99.0')).toEqual([]);
+  expect(findUnsupportedKinds(['FutureConfig'], null)).toEqual([]);
 });
