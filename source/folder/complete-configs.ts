@@ -13,6 +13,8 @@ import type {
   PartialReadReason,
 } from '../domain/drift/drift-state.ts';
 import { withPatchLayers } from '../domain/drift/merge-patches.ts';
+import { getOldPlace, listPlaces } from '../domain/talos/setting-places.ts';
+import type { MachineSetting } from '../domain/talos/setting-table.ts';
 import type { ParsedFile } from './list-files.ts';
 import { guessPatchTarget, mayHavePatches, type PatchTarget, parsePatchTarget } from './patches.ts';
 import { type FileReadResult, isParsedFile, type UnreadableFile } from './read-files.ts';
@@ -23,22 +25,11 @@ type LocatableDocuments = Pick<ParsedFile, 'documents' | 'lineOf'>;
 
 type FieldReference = Pick<ConfigDifference, 'kind' | 'name'> & { readonly path: readonly (string | number)[] };
 
-const mainDocumentField = (...steps: readonly string[]): FieldReference => ({
-  kind: 'v1alpha1',
-  name: null,
-  path: steps,
-});
-const documentField = (kind: string, ...steps: readonly string[]): FieldReference => ({
-  kind,
-  name: null,
-  path: steps,
-});
+const listFields = (setting: MachineSetting): readonly FieldReference[] =>
+  listPlaces(setting).map((place) => ({ ...place, name: null }));
 
-const installerImageFields = [
-  mainDocumentField('machine', 'install', 'image'),
-  documentField('UnattendedInstallConfig', 'installer', 'image'),
-];
-const kubeletImageFields = [mainDocumentField('machine', 'kubelet', 'image'), documentField('KubeletConfig', 'image')];
+const installerImageFields = listFields('installImage');
+const kubeletImageFields = listFields('kubeletImage');
 
 /** A difference in a running version has no configuration field, so it is located at the image that sets that version. */
 function getDifferenceFields({ kind, name, path: steps }: ConfigDifference): readonly FieldReference[] {
@@ -181,7 +172,7 @@ const hasCredentials = ({ documents }: ParsedFile): boolean =>
 
 /** The output of `gen config` has all of these fields, even with its secrets removed. */
 const isGenConfigOutput = ({ documents }: ParsedFile): boolean =>
-  [['version'], ['machine', 'kubelet', 'image'], ['machine', 'features'], ['cluster', 'controlPlane']].every(
+  [['version'], getOldPlace('kubeletImage').path, ['machine', 'features'], ['cluster', 'controlPlane']].every(
     (steps) => getDocumentValue(documents, mainDocumentId.kind, ...steps) !== undefined,
   );
 

@@ -1,5 +1,6 @@
 import path from 'node:path';
 import { getConfigFacts, getDocumentValue } from '../domain/drift/configuration-facts.ts';
+import { readSetting } from '../domain/talos/setting-places.ts';
 import type { SecretsFile } from '../domain/talos/talosconfig.ts';
 import { clusterValuesFileName, type PatchFolder } from './cluster-values.ts';
 import { findConfigFolder } from './find-folder.ts';
@@ -29,7 +30,7 @@ function secretsFromConfigs(files: readonly FileReadResult[]): SecretsFile | nul
     isEncrypted: hasSopsMetadata(documents),
     isConfiguration: true,
     authority: toUnencryptedText(getValue('machine', 'ca', 'crt')),
-    clusterName: toUnencryptedText(getValue('cluster', 'clusterName')),
+    clusterName: toUnencryptedText(readSetting(documents, 'clusterName')),
     // The Kubernetes endpoint is not used: a virtual IP vanishes without etcd quorum, and a load balancer may serve
     // only port 6443.
     addresses: [...new Set(own)],

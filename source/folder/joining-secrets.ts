@@ -1,6 +1,8 @@
 import { parse, stringify } from 'yaml';
 import { getConfigFacts, getDocumentValue } from '../domain/drift/configuration-facts.ts';
 import type { ConfigDocument } from '../domain/drift/difference.ts';
+import { isOldPlace, listNewPlaces, listPlaces, readOldSetting, readSetting } from '../domain/talos/setting-places.ts';
+import type { MachineSetting } from '../domain/talos/setting-table.ts';
 import { parseConfigDocuments, stringifyDocuments } from '../talosctl/parse/configuration-documents.ts';
 import { AppError } from '../text/errors.ts';
 
@@ -40,17 +42,21 @@ export function fillBundlePlaceholders(bundle: SecretsBundle): string | null {
 export const fillSecretsPlaceholders = (text: string): string | null =>
   fillBundlePlaceholders(parse(text) as SecretsBundle);
 
-/** Each of these settings objects lists fields of `cluster`, and the document kinds that hold them since Talos 1.14. */
-const identitySettings = { fields: ['id', 'secret'], kinds: ['DiscoveryIdentityConfig'] };
-const encryptionSettings = {
-  fields: ['secretboxEncryptionSecret', 'aescbcEncryptionSecret'],
-  kinds: ['KubeEtcdEncryptionConfig'],
-};
-const discoverySettings = { fields: ['discovery'], kinds: ['DiscoveryServiceConfig'] };
+/** Lists the settings' fields of `cluster`, and the document kinds that hold them since Talos 1.14. */
+const locate = (...settings: readonly MachineSetting[]) => ({
+  fields: settings
+    .flatMap(listPlaces)
+    .filter(isOldPlace)
+    .flatMap(({ path }) => path.slice(1)),
+  kinds: [...new Set(settings.flatMap(listNewPlaces).map(({ kind }) => kind))],
+});
+
+const identitySettings = locate('clusterId', 'clusterSecret');
+const encryptionSettings = locate('secretsEncryption');
+const discoverySettings = locate('discovery');
 
 export const getConfiguredClusterId = (documents: readonly ConfigDocument[]): unknown =>
-  getDocumentValue(documents, 'v1alpha1', 'cluster', 'id') ??
-  getDocumentValue(documents, 'DiscoveryIdentityConfig', 'clusterID');
+  readSetting(documents, 'clusterId');
 
 function parseDocumentsOrThrow(text: string): readonly ConfigDocument[] {
   const read = parseConfigDocuments(text);
@@ -93,7 +99,7 @@ export function withBundleSecrets(
 export function withClusterSecrets(generated: string, running: string, hasPlaceholders: boolean): string {
   const own = parseDocumentsOrThrow(generated);
   const theirs = parseDocumentsOrThrow(running);
-  if (!hasPlaceholders && !getDocumentValue(theirs, 'v1alpha1', 'cluster', 'aescbcEncryptionSecret')) return generated;
+  if (!hasPlaceholders && !readOldSetting(theirs, 'aescbcSecret')) return generated;
   const parts = [
     identitySettings,
     ...(getDocumentValue(own, 'v1alpha1', 'machine', 'type') === 'worker' ? [] : [encryptionSettings]),

@@ -1,7 +1,8 @@
 import * as z from 'zod';
 import type { PlannedLink, PlannedMachine } from '../domain/doctor/machine/planned-machines.ts';
-import { getConfigFacts, getDocumentValue } from '../domain/drift/configuration-facts.ts';
+import { getConfigFacts } from '../domain/drift/configuration-facts.ts';
 import type { ConfigDocument } from '../domain/drift/difference.ts';
+import { readOldSetting, readSetting } from '../domain/talos/setting-places.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 
 const textSchema = z.string().transform((text) => sanitizeLine(text));
@@ -49,16 +50,12 @@ function listDocumentLinks(documents: readonly ConfigDocument[]): readonly Plann
 }
 
 export function toPlannedMachine(file: string, documents: readonly ConfigDocument[]): PlannedMachine {
-  const getMachineValue = (...path: readonly string[]) => getDocumentValue(documents, 'v1alpha1', 'machine', ...path);
   return {
     ...getConfigFacts(documents),
     file: sanitizeLine(file),
-    installDisk: getMachineValue('install', 'diskSelector')
+    installDisk: readSetting(documents, 'diskSelector')
       ? null
-      : optionalText.parse(getMachineValue('install', 'disk')),
-    links: [
-      ...listOf(interfaceSchema).parse(getMachineValue('network', 'interfaces')),
-      ...listDocumentLinks(documents),
-    ],
+      : optionalText.parse(readOldSetting(documents, 'installDisk')),
+    links: [...listOf(interfaceSchema).parse(readOldSetting(documents, 'interfaces')), ...listDocumentLinks(documents)],
   };
 }

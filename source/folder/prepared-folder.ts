@@ -1,7 +1,7 @@
 import { talosTuiLine } from '../domain/base/command-line.ts';
 import type { PreparedMachine } from '../domain/deploy/choices.ts';
-import { getDocumentValue } from '../domain/drift/configuration-facts.ts';
 import type { FolderConfig } from '../domain/drift/drift-state.ts';
+import { readOldSetting } from '../domain/talos/setting-places.ts';
 import { stringifyDocuments } from '../talosctl/parse/configuration-documents.ts';
 import { withPrivateFile } from '../talosctl/private-file.ts';
 import type { ValidationTools } from '../talosctl/validate-configuration.ts';
@@ -45,7 +45,7 @@ async function readConfigurations(
 }
 
 const getInstallDisk = ({ documents }: FolderConfig): string | null => {
-  const disk = getDocumentValue(documents, 'v1alpha1', 'machine', 'install', 'disk');
+  const disk = readOldSetting(documents, 'installDisk');
   return typeof disk === 'string' && disk !== '' ? disk : null;
 };
 

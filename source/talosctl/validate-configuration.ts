@@ -1,6 +1,7 @@
 import { isPlainObject } from '../domain/base/plain-object.ts';
 import { getFieldsForKind } from '../domain/tabs/known-fields.ts';
 import { isLikelySecret } from '../domain/tabs/secrets.ts';
+import { getOldPlace } from '../domain/talos/setting-places.ts';
 import { sanitizeLine, sanitizeText } from '../text/sanitize.ts';
 import { truncate } from '../text/width.ts';
 import type { ProgramRunner } from './child-process.ts';
@@ -58,9 +59,9 @@ const simplifyGoError = (text: string): string =>
 /** Some messages refer to a field without giving its path. */
 const impliedFieldPaths: readonly (readonly [RegExp, readonly string[]])[] = [
   [/machine type/, ['machine', 'type']],
-  [/\binstall/, ['machine', 'install']],
-  [/controlplane endpoint/, ['cluster', 'controlPlane', 'endpoint']],
-  [/etcd config/, ['cluster', 'etcd']],
+  [/\binstall/, getOldPlace('install').path],
+  [/controlplane endpoint/, getOldPlace('endpoint').path],
+  [/etcd config/, getOldPlace('etcd').path],
 ];
 
 /** Returns the path of the field that a sentence refers to, as in `(.cluster.ca)`. */

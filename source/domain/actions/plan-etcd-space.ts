@@ -5,6 +5,7 @@ import { isClusterWideAlarm } from '../cluster/etcd/etcd-members.ts';
 import { formatAlarmTarget, unnamedCorruptionRemedy } from '../cluster/etcd/etcd-text.ts';
 import { type EtcdAlarm, type EtcdStatus, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
 import { findLeaderAddress, findNodeMemberId } from '../cluster/nodes/node-facts.ts';
+import { namePlaceOnNode } from '../preflight/advised-place.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import {
   buildNodeCommand,
@@ -128,7 +129,7 @@ function noSpaceWarning(input: PlanInput, { memberId }: EtcdAlarm): string {
   }
   const size = `${formatBytes(usage.db)}, with ${formatBytes(usage.inUse)} in use`;
   return isDatabaseMostlyUsed(usage)
-    ? `the database of ${name} is ${size}; defragmenting frees little, and the alarm comes back unless you delete data or raise the quota (quota-backend-bytes in .cluster.etcd.extraArgs)`
+    ? `the database of ${name} is ${size}; defragmenting frees little, and the alarm comes back unless you delete data or raise the quota (quota-backend-bytes in ${namePlaceOnNode(input, node?.address, 'etcdFlags')})`
     : `the database of ${name} is ${size}; ${first}, or the alarm comes back`;
 }
 

@@ -1,6 +1,7 @@
 import type { NodeRole } from '../cluster/nodes/node.ts';
 import type { ConfigDifference } from '../drift/difference.ts';
 import { listChangedFields, parseTalosMinor } from '../drift/meaning.ts';
+import { matchSettings, matchSettingsOrParents } from '../talos/setting-places.ts';
 import type { NodeConfigChange } from './change.ts';
 
 const networkResourceTypes = 'linkstatuses nodeaddresses routestatuses';
@@ -11,40 +12,39 @@ const controlPlaneTypes = 'staticpods controllermanagerconfigs schedulerconfigs'
  * Talos renamed `kernelmodules` twice (see `getKernelModuleResourceType`).
  */
 const resourceTypesByFieldPattern: readonly (readonly [place: RegExp, types: string])[] = [
-  [/^(v1alpha1 machine\.sys(ctls|fs)|Sys(ctl|fs)Config)\b/, 'kernelparamstatuses'],
-  [/^(v1alpha1 machine\.kernel|KernelModuleConfig)\b/, 'kernelmodules'],
-  [/^(v1alpha1 machine\.network\.hostname|HostnameConfig)\b/, 'hostnamestatuses nodenames'],
-  [/^(v1alpha1 machine\.network\.(nameservers|\w*earchDomains?)|ResolverConfig)\b/, 'resolverstatuses'],
-  [/^(v1alpha1 machine\.time|TimeSyncConfig)\b/, 'timeserverstatuses'],
-  [/^v1alpha1 machine\.(network\.(interfaces|kubespan)|features\.nodeAddressSortAlgorithm)\b/, networkResourceTypes],
-  [
-    /^(BGPInstance|Bond|Bridge|DHCPv\d|DummyLink|Ethernet|HCloudVIP|Layer2VIP|Link|LinkAlias)Config\b/,
-    networkResourceTypes,
-  ],
-  [/^(BlackholeRoute|KubeSpan|VLAN|VRF|Veth|Wireguard)Config\b/, networkResourceTypes],
+  [matchSettingsOrParents('sysctls', 'sysfs'), 'kernelparamstatuses'],
+  [matchSettings('kernel'), 'kernelmodules'],
+  [matchSettings('naming'), 'hostnamestatuses nodenames'],
+  [matchSettings('resolver'), 'resolverstatuses'],
+  [matchSettings('time'), 'timeserverstatuses'],
+  [matchSettings('interfaces', 'kubeSpan'), networkResourceTypes],
+  [/^v1alpha1 machine\.features\.nodeAddressSortAlgorithm\b/, networkResourceTypes],
+  [/^(BGPInstance|BlackholeRoute|Ethernet|VRF|Veth)Config\b/, networkResourceTypes],
   [/^RoutingRuleConfig\b/, 'routingrulestatuses'],
   [/^Network(DefaultAction|Rule)Config\b/, 'nftableschains'],
-  [/^v1alpha1 machine\.(baseRuntimeSpecOverrides|files|network\.extraHostEntries)\b/, 'etcfilestatuses'],
-  [/^(CRI\w+|EtcFile|StaticHost|TrustedRoots)Config\b/, 'etcfilestatuses'],
-  [/^(v1alpha1 machine\.registries|Registry\w+Config)\b/, 'etcfilestatuses registryconfigs'],
-  [/^(v1alpha1 machine\.kubelet|KubeletConfig|KubeCredentialProviderConfig)\b/, 'kubeletspecs'],
-  [/^(v1alpha1 machine\.nodeLabels|KubeNodeConfig)\b/, 'nodelabelspecs'],
-  [/^(v1alpha1 machine\.nodeAnnotations|KubeNodeConfig)\b/, 'nodeannotationspecs'],
-  [/^(v1alpha1 (machine\.nodeTaints|cluster\.allowScheduling\w+)|KubeNodeConfig)\b/, 'nodetaintspecs'],
-  [/^v1alpha1 (machine|cluster\.apiServer)\.certSANs\b/, 'certsans'],
-  [/^(v1alpha1 machine\.pods|KubeStaticPodConfig)\b/, 'staticpods'],
+  [matchSettings('runtimeSpec', 'files', 'hosts'), 'etcfilestatuses'],
+  [/^(CRI\w+|TrustedRoots)Config\b/, 'etcfilestatuses'],
+  [matchSettings('registries'), 'etcfilestatuses registryconfigs'],
+  [matchSettings('kubelet', 'credentialProviders', 'nodeIp'), 'kubeletspecs'],
+  [matchSettingsOrParents('nodeLabels'), 'nodelabelspecs'],
+  [matchSettingsOrParents('nodeAnnotations'), 'nodeannotationspecs'],
+  [matchSettingsOrParents('nodeTaints', 'scheduling'), 'nodetaintspecs'],
+  [matchSettings('talosApiNames', 'apiServerNames'), 'certsans'],
+  [matchSettings('staticPods'), 'staticpods'],
+  [matchSettings('apiServer', 'authentication', 'authorization', 'admission', 'auditPolicy'), controlPlaneTypes],
+  [matchSettingsOrParents('controllerManager', 'scheduler', 'endpoint', 'apiServerPort'), controlPlaneTypes],
+  [matchSettingsOrParents('clusterName', 'clusterNetwork', 'cloudProvider', 'kubeconfigLifetime'), controlPlaneTypes],
   [
-    /^v1alpha1 (machine\.controlPlane|cluster\.(?!allow|coreDNS|discovery|etcd|id\b|proxy|secret\b|\w+Manifests))/,
+    matchSettings('kubernetesCa', 'aggregatorCa', 'serviceAccount', 'secretsEncryption', 'joinToken'),
     controlPlaneTypes,
   ],
-  [/^Kube(A|Cluster|ControllerManager|EtcdEncryption|Network|Scheduler|ServiceAccount)\w*Config\b/, controlPlaneTypes],
   // KubePrism changes the control plane pods' kubeconfigs, and `skipNodeRegistration` their advertised address.
-  [/^(v1alpha1 machine\.features\.kubePrism|KubePrismConfig)\b/, controlPlaneTypes],
-  [/^(v1alpha1 machine\.kubelet\.|KubeNodeConfig )skipNodeRegistration\b/, controlPlaneTypes],
-  [/^v1alpha1 cluster\.(coreDNS|externalCloudProvider|network|proxy|token|\w+Manifests)\b/, 'manifests'],
-  [/^Kube(CoreDNS|ExternalManifest|FlannelCNI|InlineManifest|Network|Proxy|TalosAPIAccess)Config\b/, 'manifests'],
-  [/^v1alpha1 cluster\.etcd\b/, 'etcdspecs'],
-  [/^(v1alpha1 machine\.(disks|systemDiskEncryption)|\w*VolumeConfig)\b/, 'volumestatuses'],
+  [matchSettings('kubePrism', 'skipRegistration'), controlPlaneTypes],
+  [matchSettings('coreDns', 'cloudProvider', 'clusterNetwork', 'cni', 'proxy', 'joinToken'), 'manifests'],
+  [matchSettings('inlineManifests', 'externalManifests', 'talosApiAccess'), 'manifests'],
+  [matchSettings('etcd'), 'etcdspecs'],
+  [matchSettings('diskEncryption'), 'volumestatuses'],
+  [/^(v1alpha1 machine\.disks|\w*VolumeConfig)\b/, 'volumestatuses'],
   [/^ExtensionServiceConfig\b/, 'extensionserviceconfigstatuses'],
   [/^WatchdogTimerConfig\b/, 'watchdogtimerstatuses'],
 ];

@@ -4,6 +4,8 @@ import type { ConfigDeletion, ConfigDocument, ConfigDocuments } from '../drift/d
 import type { DocumentPath } from '../drift/left-to-node.ts';
 import { getListEntryName, isReplacedWhole, pairListEntries } from '../drift/merge-patches.ts';
 import { isSameTalosValue, type PublicKeyGetter } from '../drift/placeholder-values.ts';
+import { getOldPlace, listNewPlaces, readOldSetting, readSetting } from '../talos/setting-places.ts';
+import type { MachineSetting } from '../talos/setting-table.ts';
 
 /** These lists have no order, and their entries are independent of each other. */
 const unorderedListFields: readonly unknown[] = ['certSANs', 'acceptedCAs', 'extraManifests', 'manifests'];
@@ -40,20 +42,15 @@ function withoutDeleted(document: ConfigDocument, deletions: readonly ConfigDele
   return [{ ...document, value: value as PlainObject }];
 }
 
-/** Looks for a static host name in both the new and the old configuration form. */
-const getStaticHostname = (documents: ConfigDocuments): unknown =>
-  getDocumentValue(documents, 'HostnameConfig', 'hostname') ??
-  getDocumentValue(documents, 'v1alpha1', 'machine', 'network', 'hostname');
-
 /**
  * Adds the node's host name if the folder sets none. In that case `gen config` writes `auto: stable`, which would
  * rename the machine.
  */
 export function withNodeHostname(folder: ConfigDocuments, node: ConfigDocuments): ConfigDocuments {
   const isAuto = getDocumentValue(folder, 'HostnameConfig', 'auto') === 'stable';
-  if (!isAuto || !getStaticHostname(node) || getStaticHostname(folder)) return folder;
+  if (!isAuto || !readSetting(node, 'hostname') || readSetting(folder, 'hostname')) return folder;
   const own = node.find(({ kind }) => kind === 'HostnameConfig');
-  const hostname = getDocumentValue(node, 'v1alpha1', 'machine', 'network', 'hostname');
+  const hostname = readOldSetting(node, 'hostname');
   return folder.flatMap((document) => {
     if (document.kind === 'HostnameConfig') return own ? [own] : [];
     if (document.kind !== 'v1alpha1' || own) return [document];
@@ -64,21 +61,22 @@ export function withNodeHostname(folder: ConfigDocuments, node: ConfigDocuments)
 }
 
 /** A folder may omit these cluster secrets, but every machine needs them. */
+const secretSettings: readonly MachineSetting[] = [
+  'clusterId',
+  'clusterSecret',
+  'joinToken',
+  'kubernetesCa',
+  'aggregatorCa',
+  'serviceAccount',
+  'secretsEncryption',
+  'aescbcSecret',
+  'etcdCa',
+];
+const secretKinds = new Set(secretSettings.flatMap(listNewPlaces).map(({ kind }) => kind));
 const secretPaths: readonly DocumentPath[] = [
   ...['token', 'ca'].map((field): DocumentPath => ['v1alpha1', 'machine', field]),
-  ...[
-    ...['id', 'secret', 'token', 'ca', 'aggregatorCA', 'serviceAccount'],
-    ...['secretboxEncryptionSecret', 'aescbcEncryptionSecret'],
-  ].map((field): DocumentPath => ['v1alpha1', 'cluster', field]),
-  ['v1alpha1', 'cluster', 'etcd', 'ca'],
-  ...[
-    'DiscoveryIdentity',
-    'EtcdCA',
-    'KubeAPIServerCA',
-    'KubeAggregatorCA',
-    'KubeServiceAccount',
-    'KubeEtcdEncryption',
-  ].map((kind): DocumentPath => [`${kind}Config`]),
+  ...secretSettings.map((setting): DocumentPath => ['v1alpha1', ...getOldPlace(setting).path]),
+  ...[...secretKinds].map((kind): DocumentPath => [kind]),
 ];
 
 function withValueAt(fields: PlainObject, [key = '', ...path]: readonly string[], value: unknown): PlainObject {

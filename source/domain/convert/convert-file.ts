@@ -1,8 +1,9 @@
 import { isPlainObject, type PlainObject } from '../base/plain-object.ts';
 import { getDocumentValue } from '../drift/configuration-facts.ts';
 import type { ConfigDocument } from '../drift/difference.ts';
+import { conflictingPathsByKind } from '../talos/setting-table.ts';
 import { createOldFormReader, getValueAtPath, parseFieldPath } from './old-form.ts';
-import { conflictingPathsByKind, convertibleSubsystems } from './rules.ts';
+import { convertibleSubsystems } from './rules.ts';
 import type { ConversionContext, MergedFilesLookup, NewDocument, Subsystem } from './subsystem.ts';
 
 export interface ConvertibleFile {

@@ -1,9 +1,10 @@
 import type { NodeRole } from '../cluster/nodes/node.ts';
 import { findUnsupportedKinds } from '../preflight/documents.ts';
 import { getMinorVersion, isAtLeastMinor } from '../talos/minor-versions.ts';
+import { conflictingPathsByKind } from '../talos/setting-table.ts';
 import { type ConversionAttempt, type ConvertibleFile, tryConvertFile } from './convert-file.ts';
 import { type DocumentContent, MovedValue } from './old-form.ts';
-import { conflictingPathsByKind, requiredFieldsByKind, requiredKindsByKind } from './rules.ts';
+import { requiredFieldsByKind, requiredKindsByKind } from './rules.ts';
 import type { NewDocument } from './subsystem.ts';
 import { isAffectedBy, isPathWithin, listAffectedSubsystems, type UnanalysableSettings } from './uncertainties.ts';
 

@@ -8,9 +8,10 @@ import {
 } from '../drift/difference.ts';
 import { withPatchLayers } from '../drift/merge-patches.ts';
 import type { PublicKeyGetter } from '../drift/placeholder-values.ts';
+import { conflictingPathsByKind } from '../talos/setting-table.ts';
 import { type DocumentContent, getValueAtPath, MovedValue, parseFieldPath } from './old-form.ts';
 import { type FileConversionPlan, type MachineToConvert, type MovedSubsystem, planConversion } from './plan.ts';
-import { conflictingPathsByKind, convertibleSubsystems } from './rules.ts';
+import { convertibleSubsystems } from './rules.ts';
 import type { NewDocument } from './subsystem.ts';
 
 const isMainDocument = ({ kind }: ConfigDocument): boolean => kind === 'v1alpha1';

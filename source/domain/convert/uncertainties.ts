@@ -1,6 +1,7 @@
 import { isPlainObject } from '../base/plain-object.ts';
+import { conflictingPathsByKind } from '../talos/setting-table.ts';
 import type { ConversionAttempt } from './convert-file.ts';
-import { conflictingPathsByKind, convertibleSubsystems } from './rules.ts';
+import { convertibleSubsystems } from './rules.ts';
 
 /** Settings that a file may change in a way that cannot be analysed. Nothing that depends on them is converted. */
 export interface UnanalysableSettings {

@@ -1,6 +1,8 @@
 import { isPlainObject, type PlainObject } from '../base/plain-object.ts';
 import { getDocumentValue } from '../drift/configuration-facts.ts';
 import type { ConfigDocument } from '../drift/difference.ts';
+import { nameSetting } from '../talos/setting-advice.ts';
+import { readOldSetting } from '../talos/setting-places.ts';
 import type { PatchDocument, SharedSettings } from './choices.ts';
 import { buildPatchDocument, supportsAllDocumentKinds } from './patches.ts';
 
@@ -140,14 +142,14 @@ function buildNewFormPatches(settings: ClusterSettings): SharedPatches {
         }),
       ),
     ],
-    lost: hasOldArguments ? ['cluster.proxy.extraArgs'] : [],
+    lost: hasOldArguments ? [nameSetting('proxyFlags')] : [],
   };
 }
 
 function findVirtualAddress(documents: readonly ConfigDocument[]): string | null {
   const named = documents.find(({ kind }) => kind === 'Layer2VIPConfig')?.name;
   if (named) return named;
-  const links = getDocumentValue(documents, 'v1alpha1', 'machine', 'network', 'interfaces');
+  const links = readOldSetting(documents, 'interfaces');
   const found = (Array.isArray(links) ? links : []).flatMap((one) =>
     isPlainObject(one) && isPlainObject(one.vip) && typeof one.vip.ip === 'string' ? one.vip.ip : [],
   );

@@ -83,6 +83,7 @@ import { listSurplusNotices, withoutSurplusPods } from './pods/surplus-pods.ts';
 import { checkSystemPods } from './pods/system-pods.ts';
 import { withPodObstacles } from './pods/waiting-pods.ts';
 import { withFittingRemedies, withSpecificRemedies } from './remedies/remedies.ts';
+import { listAdvisedNodes, withUsedPlaces } from './remedies/used-places.ts';
 
 /** Runs the checks of the diagnostics tab, in the order in which it shows them. */
 export const runBasicNodeChecks = (diagnosed: DiagnosedNode): readonly DoctorCheck[] => [
@@ -309,7 +310,10 @@ function splitMutedFindings(findings: readonly DoctorFinding[], muted: readonly 
 /** Finds the problems, without log evidence and without grouping them across nodes. */
 export function findProblems(cluster: DiagnosedCluster, muted: readonly string[]) {
   const { starting, left } = collectCurrentFindings(cluster, collectFindings(runClusterChecks(cluster)));
-  const { open, hidden } = splitMutedFindings(left, muted);
+  const { open, hidden } = splitMutedFindings(
+    left.map((one) => withUsedPlaces(one, cluster.diagnosedNodes)),
+    muted,
+  );
   return { problems: open.filter(includesProblem), starting, muted: hidden.filter(isProblemFinding) };
 }
 
@@ -324,7 +328,8 @@ export function diagnoseCluster(cluster: DiagnosedCluster, muted: readonly strin
     cluster.diagnosedNodes,
   );
   const { starting, left: current } = collectCurrentFindings(cluster, all);
-  const left = withFittingRemedies(withTellingNotices(current, cluster.diagnosedNodes), cluster.diagnosedNodes);
+  const advised = withFittingRemedies(withTellingNotices(current, cluster.diagnosedNodes), cluster.diagnosedNodes);
+  const left = advised.map((one) => withUsedPlaces(one, cluster.diagnosedNodes));
   const { open, hidden } = splitMutedFindings(left, muted);
   const notices = open.flatMap((one) => (includesProblem(one) ? [] : [one.cause, ...one.follows]));
   const chains = open.filter(includesProblem);
@@ -336,6 +341,7 @@ export function diagnoseCluster(cluster: DiagnosedCluster, muted: readonly strin
       ...listNodesToCompare(suspects),
       ...left.flatMap((one) => (one.advises && getMainNode(one)) || []),
       ...causes.flatMap((one) => findConfiguredNode(one, cluster.diagnosedNodes)?.node.address ?? []),
+      ...listAdvisedNodes(advised, cluster.diagnosedNodes),
     ],
     toLocate: listNodesToLocate(causes, cluster.diagnosedNodes),
     groups: buildFindingGroups(chains, notices, context),

@@ -1,3 +1,4 @@
+import { readOldSetting, readSetting } from '../talos/setting-places.ts';
 import type { ConfigDocument } from './difference.ts';
 import { toUsualSpelling } from './spellings.ts';
 
@@ -30,7 +31,7 @@ export interface ConfigFacts {
 }
 
 function listStaticAddresses(documents: readonly ConfigDocument[]): readonly string[] {
-  const interfaces = asArray(getDocumentValue(documents, 'v1alpha1', 'machine', 'network', 'interfaces'));
+  const interfaces = asArray(readOldSetting(documents, 'interfaces'));
   const written = interfaces.flatMap((one) => asArray(getField(one, 'addresses')));
   const linked = documents
     .filter(
@@ -45,15 +46,9 @@ export function getConfigFacts(documents: readonly ConfigDocument[]): ConfigFact
   const type = toUsualSpelling('v1alpha1.machine.type', getDocumentValue(documents, 'v1alpha1', 'machine', 'type'));
   return {
     role: type === 'worker' ? 'worker' : type === 'controlplane' || type === 'init' ? 'controlplane' : null,
-    hostname:
-      asNonEmptyString(getDocumentValue(documents, 'HostnameConfig', 'hostname')) ??
-      asNonEmptyString(getDocumentValue(documents, 'v1alpha1', 'machine', 'network', 'hostname')),
+    hostname: asNonEmptyString(readSetting(documents, 'hostname')),
     addresses: listStaticAddresses(documents),
-    installImage:
-      asNonEmptyString(getDocumentValue(documents, 'UnattendedInstallConfig', 'installer', 'image')) ??
-      asNonEmptyString(getDocumentValue(documents, 'v1alpha1', 'machine', 'install', 'image')),
-    kubeletImage:
-      asNonEmptyString(getDocumentValue(documents, 'KubeletConfig', 'image')) ??
-      asNonEmptyString(getDocumentValue(documents, 'v1alpha1', 'machine', 'kubelet', 'image')),
+    installImage: asNonEmptyString(readSetting(documents, 'installImage')),
+    kubeletImage: asNonEmptyString(readSetting(documents, 'kubeletImage')),
   };
 }

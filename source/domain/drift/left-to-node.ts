@@ -1,4 +1,5 @@
 import { isPlainObject, type PlainObject } from '../base/plain-object.ts';
+import { listPlaces } from '../talos/setting-places.ts';
 import { getDocumentValue } from './configuration-facts.ts';
 import type { ConfigDocument } from './difference.ts';
 
@@ -14,15 +15,8 @@ export interface ValuesLeftToNode {
 export type DocumentPath = readonly [kind: string, ...path: string[]];
 
 const pathsBySetting: Readonly<Record<'installer' | 'disk', readonly DocumentPath[]>> = {
-  installer: [
-    ['v1alpha1', 'machine', 'install', 'image'],
-    ['UnattendedInstallConfig', 'installer', 'image'],
-  ],
-  disk: [
-    ['v1alpha1', 'machine', 'install', 'disk'],
-    ['v1alpha1', 'machine', 'install', 'diskSelector'],
-    ['UnattendedInstallConfig', 'provisioning', 'diskSelector'],
-  ],
+  installer: listPlaces('installImage').map(({ kind, path }) => [kind, ...path]),
+  disk: listPlaces('installDisk').map(({ kind, path }) => [kind, ...path]),
 };
 
 export const hasInstallSetting = (documents: readonly ConfigDocument[], setting: 'installer' | 'disk'): boolean =>

@@ -1,5 +1,12 @@
 import { isPlainObject } from '../base/plain-object.ts';
 import { parseImage } from '../talos/image-reference.ts';
+import {
+  formatFieldKey,
+  getOldPlace,
+  matchPlaces,
+  matchSettings,
+  matchSettingsOrParents,
+} from '../talos/setting-places.ts';
 import { compareVersions } from '../talos/versions.ts';
 import type { ConfigDifference } from './difference.ts';
 
@@ -37,26 +44,28 @@ const noRebootMinorByField: Readonly<Record<string, number>> = {
 
 const lastMinorWithAllowlist = 13;
 
-const installFieldPattern = /^(running|UnattendedInstallConfig|v1alpha1 machine\.install)\b/;
+const installFieldPattern = matchSettings('install');
 
 /** Talos accepts changes to these fields without a reboot, but they have no effect until the next one. */
 const rebootFieldPatterns: readonly RegExp[] = [
   // These are read when a service starts, and a change restarts no service.
-  /^v1alpha1 (debug|cluster\.etcd|machine\.env)\b/,
-  /^EnvironmentConfig\b/,
+  /^v1alpha1 debug\b/,
+  matchSettings('etcd', 'environment'),
   // These are only applied during the boot sequence.
-  /^v1alpha1 machine\.(type|files|disks)\b/,
+  /^v1alpha1 machine\.(type|disks)\b/,
+  matchPlaces(getOldPlace('files')),
   /^SecurityProfileConfig\b/,
   // A loaded module keeps its parameters.
-  /^(v1alpha1 machine\.kernel\.modules\.|KernelModuleConfig )parameters\b/,
+  matchSettings('moduleParameters'),
   // A ready volume is not opened, grown or formatted again, and the system volumes always exist.
-  /^v1alpha1 machine\.(systemDiskEncryption|features\.diskQuotaSupport)\b/,
+  /^v1alpha1 machine\.features\.diskQuotaSupport\b/,
+  matchSettings('diskEncryption'),
   /^VolumeConfig$/,
   /^(Raw|Swap|User)?VolumeConfig (provisioning|filesystem|encryption)\b/,
 ];
 
 /** Up to Talos 1.13, containerd is not restarted, and it reads registry credentials only when it starts. */
-const registryAuthPattern = /^(v1alpha1 machine\.registries\.config\..*\bauth|RegistryAuthConfig)\b/;
+const registryAuthPattern = matchSettings('registryLogin');
 
 function isRefusedWithoutReboot(fieldPath: string, minor: number): boolean {
   const [, top, field = '', inner] = /^v1alpha1 (\w+)(?:\.(\w+))?(?:\.(\w+))?/.exec(fieldPath) ?? [];
@@ -74,7 +83,7 @@ export function parseTalosMinor(version: string | null): number | null {
 
 /** If `minor` is null, the node is assumed to run a Talos version that refuses some changes. */
 function getFieldTiming(fieldPath: string, minor: number | null): EffectTiming {
-  if (installFieldPattern.test(fieldPath)) return 'upgrade';
+  if (fieldPath.startsWith('running') || installFieldPattern.test(fieldPath)) return 'upgrade';
   if (rebootFieldPatterns.some((pattern) => pattern.test(fieldPath))) return 'reboot';
   if ((minor ?? lastMinorWithAllowlist) > lastMinorWithAllowlist) return 'at once';
   return registryAuthPattern.test(fieldPath) || isRefusedWithoutReboot(fieldPath, minor ?? lastMinorWithAllowlist)
@@ -83,8 +92,7 @@ function getFieldTiming(fieldPath: string, minor: number | null): EffectTiming {
 }
 
 /** Modules are never unloaded, so removing one needs a reboot. */
-const isKernelModuleField = (fieldPath: string): boolean =>
-  /^(v1alpha1 machine\.kernel\b|KernelModuleConfig$)/.test(fieldPath);
+const kernelFieldPattern = matchSettings('kernel');
 
 /** If the values are unknown, only the path of the difference is considered. */
 type PartialDifference = Pick<ConfigDifference, 'kind' | 'path'> & Partial<Pick<ConfigDifference, 'folder' | 'node'>>;
@@ -119,7 +127,7 @@ const timingsByPriority: readonly EffectTiming[] = ['reboot', 'at once', 'upgrad
 export function getEffectTiming(difference: PartialDifference, talosVersion: string | null): EffectTiming {
   const fieldPaths = listChangedFields(difference);
   const isRemoved = difference.folder === undefined && difference.node !== undefined;
-  if (isRemoved && fieldPaths.some(isKernelModuleField)) return 'reboot';
+  if (isRemoved && fieldPaths.some((field) => kernelFieldPattern.test(field))) return 'reboot';
   const timings = fieldPaths.map((fieldPath) => getFieldTiming(fieldPath, parseTalosMinor(talosVersion)));
   return timingsByPriority.find((effect) => timings.includes(effect)) ?? 'at once';
 }
@@ -133,7 +141,7 @@ export function extractVersion(value: unknown): string {
 }
 
 /** Matches Talos and Kubernetes images. In other fields, what looks like a version may be an address. */
-const versionedFieldPattern = /^(?:running|(?:v1alpha1|Kube\w+|UnattendedInstallConfig) (?:\w+\.)*image$)/;
+const versionedFieldPattern = /^(?:running|(?:v1alpha1|Kube\w+|Etcd\w+|UnattendedInstallConfig) (?:\w+\.)*image$)/;
 
 const isVersionDifference = ({ kind, path }: ConfigDifference): boolean =>
   versionedFieldPattern.test(`${kind} ${path.map((step) => (typeof step === 'string' ? step : '[]')).join('.')}`);
@@ -151,21 +159,19 @@ export function findOlderSide(difference: ConfigDifference): 'folder' | 'node' |
 
 /** Describes what each part of the configuration is for, both in the main document and in the other kinds. */
 const fieldDescriptions: readonly (readonly [place: RegExp, subject: string])[] = [
-  [/^(KubeletConfig|v1alpha1 machine\.kubelet) ?\.?image$/, 'the Kubernetes version of this node'],
+  [matchSettings('kubeletImage'), 'the Kubernetes version of this node'],
+  [matchSettings('etcd'), 'a setting of etcd'],
   [/^(Kube\w+|v1alpha1 cluster\.\w+) ?\.?image$/, 'the Kubernetes version of the control plane'],
-  [/^(UnattendedInstallConfig|v1alpha1 machine\.install)/, 'only used when Talos is installed'],
-  [/^v1alpha1 machine\.sysctls|^SysctlConfig/, 'a kernel parameter'],
-  [/^v1alpha1 machine\.nodeLabels|^KubeNodeConfig labels/, 'a label of the Kubernetes node'],
-  [/^v1alpha1 machine\.nodeTaints|^KubeNodeConfig taints/, 'a taint of the Kubernetes node'],
-  [/^v1alpha1 machine\.certSANs/, 'a name in the certificate of the Talos API'],
-  [/^v1alpha1 cluster\.apiServer\.certSANs/, 'a name in the certificate of the Kubernetes API'],
-  [/^v1alpha1 machine\.time|^TimeSyncConfig/, 'the time source'],
-  [
-    /^v1alpha1 machine\.network|^(Link|Bond|Bridge|VLAN|Hostname|Resolver|DHCPv\d|\w+Route)Config/,
-    'how the node is reached',
-  ],
-  [/^v1alpha1 cluster\.etcd/, 'a setting of etcd'],
-  [/^v1alpha1 cluster\.(inline|extra)Manifests|^KubeInlineManifest/, 'a manifest that Talos applies when it starts'],
+  [matchSettings('install'), 'only used when Talos is installed'],
+  [matchSettingsOrParents('sysctls'), 'a kernel parameter'],
+  [matchSettings('nodeLabels'), 'a label of the Kubernetes node'],
+  [matchSettings('nodeTaints'), 'a taint of the Kubernetes node'],
+  [matchSettings('talosApiNames'), 'a name in the certificate of the Talos API'],
+  [matchSettings('apiServerNames'), 'a name in the certificate of the Kubernetes API'],
+  [matchSettings('time'), 'the time source'],
+  [matchSettingsOrParents('interfaces', 'hostname', 'resolver', 'hosts', 'kubeSpan'), 'how the node is reached'],
+  [/^(Hostname|\w+Route)Config/, 'how the node is reached'],
+  [matchSettings('inlineManifests', 'externalManifests'), 'a manifest that Talos applies when it starts'],
 ];
 
 const timingLabels: Readonly<Record<EffectTiming, string>> = {
@@ -180,8 +186,8 @@ const olderSideMessages = {
 } as const;
 
 export function explainDifference(difference: ConfigDifference, talosVersion: string | null): readonly string[] {
-  const { kind, path, folder, node } = difference;
-  const fieldPath = `${kind} ${path.filter((step) => typeof step === 'string').join('.')}`;
+  const { folder, node } = difference;
+  const fieldPath = formatFieldKey(difference);
   const subject = fieldDescriptions.find(([pattern]) => pattern.test(fieldPath))?.[1];
   const older = findOlderSide(difference);
   const side = folder === undefined ? 'only the node has it' : node === undefined ? 'only the folder has it' : null;

@@ -1,4 +1,5 @@
 import { findSchematicId, parseImage } from '../talos/image-reference.ts';
+import { listPlaces } from '../talos/setting-places.ts';
 import { compareConfigurations } from './compare.ts';
 import { getConfigFacts, getDocumentValue } from './configuration-facts.ts';
 import type { ConfigDifference, ConfigDocument } from './difference.ts';
@@ -19,10 +20,7 @@ export interface NodeConfiguration {
 
 /** All machines of a cluster share these values. The paths cover both the legacy and the new format. */
 const clusterIdentityPaths: readonly (readonly (readonly [kind: string, ...path: string[]])[])[] = [
-  [
-    ['v1alpha1', 'cluster', 'id'],
-    ['DiscoveryIdentityConfig', 'clusterID'],
-  ],
+  listPlaces('clusterId').map(({ kind, path }) => [kind, ...path]),
   [['v1alpha1', 'machine', 'ca', 'crt']],
 ];
 

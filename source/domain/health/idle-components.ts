@@ -1,23 +1,12 @@
-import { isPlainObject } from '../base/plain-object.ts';
-import { componentNames, controlPlaneComponents } from '../cluster/nodes/control-plane-components.ts';
+import { componentNames } from '../cluster/nodes/control-plane-components.ts';
 import type { IdleComponent, NodeRecord } from '../cluster/nodes/node.ts';
 import type { ConfigDocuments } from '../drift/difference.ts';
 import { isContainerRunning } from '../tabs/containers.ts';
+import { isSwitchedOff, settingByComponent } from '../talos/setting-places.ts';
 import { type ApiServerReadings, isKubeletSteady } from './assess-api-server.ts';
 
 /** They exit a few times whenever their API server restarts. */
 const maxNormalRestarts = 4;
-
-const getField = (value: unknown, name: string): unknown => (isPlainObject(value) ? value[name] : undefined);
-
-function isDisabled(name: IdleComponent['name'], settings: ConfigDocuments): boolean {
-  const { field, kind } = controlPlaneComponents[name];
-  return settings.some((one) =>
-    one.kind === kind
-      ? one.value.enabled === false
-      : ['machine', 'controlPlane', field, 'disabled'].reduce<unknown>(getField, one.value) === true,
-  );
-}
 
 /**
  * Lists what does not run beside a running API server. Talos calls such a machine ready, because it checks only the
@@ -38,6 +27,6 @@ export function listIdleComponents(
     const pod = pods?.find(({ id }) => id.startsWith(`kube-system/${name}-`));
     if (pod) return pod.waiting || (pod.restarts ?? 0) > maxNormalRestarts ? { name, state: 'stopped' } : [];
     if (listRows(name).length > 0) return [];
-    return { name, state: isDisabled(name, settings ?? []) ? 'disabled' : 'missing' };
+    return { name, state: isSwitchedOff(settings ?? [], settingByComponent[name]) ? 'disabled' : 'missing' };
   });
 }

@@ -4,6 +4,7 @@ import { isContainerNode, isUnresponsive, type NodeRecord } from '../cluster/nod
 import { getTalosVersion } from '../cluster/nodes/node-facts.ts';
 import { toBasicDiagnosedNode } from '../doctor/diagnosed-node.ts';
 import { checkServices } from '../doctor/machine/services.ts';
+import { namePlaceOnNode } from '../preflight/advised-place.ts';
 import { isBeingRead, type NodeLabel } from '../preflight/answers.ts';
 import { checkClusterEndpoint, listClusterEndpoints } from '../preflight/check-endpoints.ts';
 import { checkStage } from '../preflight/check-nodes.ts';
@@ -145,7 +146,7 @@ export function checkKubeEndpointOutage(
 ): readonly Finding[] {
   const isWiped = task.kind === 'reset' && isStateWiped(task);
   const remedy = isWiped
-    ? 'first set cluster.controlPlane.endpoint on all nodes to another control plane, a virtual IP or a load balancer'
+    ? `first set ${namePlaceOnNode(input, nodes[0]?.address, 'endpoint')} on all nodes to another control plane, a virtual IP or a load balancer`
     : undefined;
   const until = isWiped ? 'until the endpoint is changed' : describeDowntime(task);
   return listClusterEndpoints(input, nodes).flatMap(

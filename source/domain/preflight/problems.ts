@@ -7,6 +7,7 @@ import { runBasicNodeChecks } from '../doctor/diagnose.ts';
 import { toBasicDiagnosedNode } from '../doctor/diagnosed-node.ts';
 import { collectFindings, type DoctorFinding } from '../doctor/finding.ts';
 import { apiServerFindingKey } from '../doctor/kubernetes/api-server.ts';
+import { withUsedPlaces } from '../doctor/remedies/used-places.ts';
 import { makeOverridableBlocker, makeWarning } from './finding.ts';
 import type { PlanInput } from './plan.ts';
 import type { Finding } from './survey.ts';
@@ -26,7 +27,9 @@ function listNodeProblems(node: NodeRecord, { now, etcd, survey, problems = [] }
   };
   const own = collectFindings(
     runBasicNodeChecks({ ...toBasicDiagnosedNode(node, now), member: undefined, etcd, ...(object && { object }) }),
-  ).filter(isProblemFinding);
+  )
+    .filter(isProblemFinding)
+    .map((one) => withUsedPlaces(one, [toBasicDiagnosedNode(node, now)]));
   const isNew = (one: DoctorFinding): boolean => one.node === node.address && !own.some(({ key }) => key === one.key);
   // The doctor's reading of a condition is never newer than the node's own status.
   return [...own, ...problems.filter((one) => isNew(one) && one.name !== 'condition')];

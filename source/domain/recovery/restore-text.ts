@@ -105,7 +105,7 @@ function formatRiskWarning(
           const { crashLine } = getControlPlaneDetails(observation, node);
           return crashLine === null ? listEtcdServiceMessages([node]) : [`${nodeName(node)}: ${crashLine}`];
         }),
-        'A restore repairs a damaged database, but not a wrong setting in cluster.etcd, or a full or failing disk. Check the log first:',
+        'A restore repairs a damaged database, but not a wrong etcd setting, or a full or failing disk. Check the log first:',
         ...controlPlanes.slice(0, 1).map((node) => talosTuiCommandLine('logs', nodeName(node), '-s', 'etcd')),
       ];
     case 'foreign':

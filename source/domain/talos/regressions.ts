@@ -1,3 +1,5 @@
+import { nameSetting } from './setting-advice.ts';
+
 /** A node is affected if it meets every condition that is set. */
 interface RegressionConditions {
   /** The node has one of these extensions. */
@@ -49,7 +51,7 @@ export const builtInRegressions: readonly Regression[] = [
     ranges: [{ first: 'v1.13.3', fixed: 'v1.13.4' }],
     conditions: { setting: 'hasSchedulerIntegers' },
     subject: 'the control plane',
-    effect: 'its pods do not start if cluster.scheduler.config has an integer',
+    effect: `its pods do not start if ${nameSetting('schedulerConfig')} has an integer`,
   },
   // Commit 5633c7791.
   {
@@ -57,7 +59,7 @@ export const builtInRegressions: readonly Regression[] = [
     ranges: [{ first: 'v1.13.2', fixed: 'v1.13.3' }],
     conditions: { setting: 'hasSchedulerProfiles', kubernetesBefore: '1.36' },
     subject: 'kube-scheduler',
-    effect: 'before Kubernetes 1.36, it crashes if cluster.scheduler.config has profiles',
+    effect: `before Kubernetes 1.36, it crashes if ${nameSetting('schedulerConfig')} has profiles`,
   },
   // Commit 558e19a. A zvol that is still in use can hang later releases too (siderolabs/extensions#1174, not confirmed).
   {

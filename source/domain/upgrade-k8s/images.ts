@@ -2,13 +2,14 @@ import type { ManifestsCommandResult } from '../apply/change.ts';
 import type { ValueChange } from '../apply/differences.ts';
 import { formatNameList } from '../base/count-text.ts';
 import type { NodeRole } from '../cluster/nodes/node.ts';
-import { getDocumentValue } from '../drift/configuration-facts.ts';
 import type { ConfigDifference, ConfigDocuments } from '../drift/difference.ts';
 import { extractVersion, listChangedFields } from '../drift/meaning.ts';
 import type { StaticPod } from '../tabs/containers.ts';
 import { formatImage, parseImage } from '../talos/image-reference.ts';
 import { getMinorDistance, getMinorVersion, getNextMinor, isFullVersion } from '../talos/minor-versions.ts';
 import { findLatestKubernetesPatch, type ReleaseTable } from '../talos/releases.ts';
+import { nameBothForms } from '../talos/setting-advice.ts';
+import { findUsedPlace, matchImages, readPlace, settingByComponent } from '../talos/setting-places.ts';
 import { compareVersions } from '../talos/versions.ts';
 import { isPodOfPart, type KubernetesPart, kubernetesParts, listUnreadyPodNames } from './pods.ts';
 
@@ -38,63 +39,27 @@ export interface KubernetesUpgrade {
 export const shouldDrainForStep = (step: KubernetesUpgrade | null | undefined): boolean =>
   step?.drain === true && step.part === 'kubelet';
 
-interface ImageLocation {
-  /** From Talos 1.14 on, this kind of document holds the image, if the configuration uses such documents. */
-  readonly kind: string;
-  /** The path of the image in the main document. */
-  readonly path: readonly string[];
-  /** Talos runs this image if the configuration names none. */
-  readonly standard: string;
-}
+type ImagePart = KubernetesPart | 'kube-proxy';
 
-const imageLocationByPart: Readonly<Record<KubernetesPart | 'kube-proxy', ImageLocation>> = {
-  'kube-apiserver': {
-    kind: 'KubeAPIServerConfig',
-    path: ['cluster', 'apiServer', 'image'],
-    standard: 'registry.k8s.io/kube-apiserver',
-  },
-  'kube-controller-manager': {
-    kind: 'KubeControllerManagerConfig',
-    path: ['cluster', 'controllerManager', 'image'],
-    standard: 'registry.k8s.io/kube-controller-manager',
-  },
-  'kube-scheduler': {
-    kind: 'KubeSchedulerConfig',
-    path: ['cluster', 'scheduler', 'image'],
-    standard: 'registry.k8s.io/kube-scheduler',
-  },
-  kubelet: {
-    kind: 'KubeletConfig',
-    path: ['machine', 'kubelet', 'image'],
-    standard: 'ghcr.io/siderolabs/kubelet',
-  },
-  'kube-proxy': {
-    kind: 'KubeProxyConfig',
-    path: ['cluster', 'proxy', 'image'],
-    standard: 'registry.k8s.io/kube-proxy',
-  },
-};
+/** Talos runs this image if the configuration names none. */
+const getStandardImage = (part: ImagePart): string =>
+  part === 'kubelet' ? 'ghcr.io/siderolabs/kubelet' : `registry.k8s.io/${part}`;
 
-function resolveImageLocation(documents: ConfigDocuments, { kind, path }: ImageLocation): Omit<ValueChange, 'value'> {
-  return documents.some((one) => one.kind === kind)
-    ? { kind, name: null, path: ['image'] }
-    : { kind: 'v1alpha1', name: null, path };
-}
-
-function getImageAtLocation(documents: ConfigDocuments, location: ImageLocation): string | null {
-  const { kind, path } = resolveImageLocation(documents, location);
-  const image = getDocumentValue(documents, kind, ...path);
-  return typeof image === 'string' && image !== '' ? image : null;
+function resolveImageLocation(documents: ConfigDocuments, part: ImagePart): Omit<ValueChange, 'value'> {
+  const { kind, path } = findUsedPlace(documents, settingByComponent[part]);
+  return { kind, name: null, path: [...path, 'image'] };
 }
 
 /** Returns null if the configuration names no image for the part, in which case Talos runs its default. */
-export const getConfiguredImage = (documents: ConfigDocuments, part: keyof typeof imageLocationByPart): string | null =>
-  getImageAtLocation(documents, imageLocationByPart[part]);
+export function getConfiguredImage(documents: ConfigDocuments, part: ImagePart): string | null {
+  const image = readPlace(documents, resolveImageLocation(documents, part));
+  return typeof image === 'string' && image !== '' ? image : null;
+}
 
 export const listImageLocations = (documents: ConfigDocuments) =>
   ([...kubernetesParts, 'kube-proxy'] as const).map((part) => ({
     part,
-    ...resolveImageLocation(documents, imageLocationByPart[part]),
+    ...resolveImageLocation(documents, part),
   }));
 
 interface UpgradeBlocker {
@@ -135,7 +100,7 @@ function retagImage(old: string, part: KubernetesPart, to: string): string | Upg
 /** Falls back to Talos' default image, which is about as new as the kubelet. Returns null if it is unknown. */
 function getEffectiveImage(documents: ConfigDocuments, part: KubernetesPart, running: string | null): string | null {
   const version = parseImage(getConfiguredImage(documents, 'kubelet') ?? '')?.tag ?? running;
-  const defaultImage = version && `${imageLocationByPart[part].standard}:${withoutTagVariant(version)}`;
+  const defaultImage = version && `${getStandardImage(part)}:${withoutTagVariant(version)}`;
   return getConfiguredImage(documents, part) ?? defaultImage;
 }
 
@@ -157,7 +122,7 @@ export function planImageChanges(
     if (old === null) return { reason: `the version of ${one} is unknown`, remedy: null };
     const value = retagImage(old, one, to);
     if (typeof value !== 'string') return value;
-    if (value !== old) changes.push({ ...resolveImageLocation(documents, imageLocationByPart[one]), value });
+    if (value !== old) changes.push({ ...resolveImageLocation(documents, one), value });
   }
   return changes;
 }
@@ -173,11 +138,11 @@ export function getControlPlaneVersion(documents: ConfigDocuments, running: stri
   return version && others.length === 0 ? version : null;
 }
 
-const imageLocationByFlag = {
-  '--apiserver-image': imageLocationByPart['kube-apiserver'],
-  '--controller-manager-image': imageLocationByPart['kube-controller-manager'],
-  '--scheduler-image': imageLocationByPart['kube-scheduler'],
-  '--proxy-image': imageLocationByPart['kube-proxy'],
+const partByImageFlag = {
+  '--apiserver-image': 'kube-apiserver',
+  '--controller-manager-image': 'kube-controller-manager',
+  '--scheduler-image': 'kube-scheduler',
+  '--proxy-image': 'kube-proxy',
 } as const;
 
 /**
@@ -190,12 +155,12 @@ export function buildManifestsCommand(documents: ConfigDocuments, to: string): M
   // behind.
   const versions = ['--from', version, '--to', version];
   const command = ['upgrade-k8s', ...versions, '--upgrade-kubelet=false', '--pre-pull-images=false'];
-  for (const [flag, location] of Object.entries(imageLocationByFlag)) {
-    const image = getImageAtLocation(documents, location);
+  for (const [flag, part] of Object.entries(partByImageFlag)) {
+    const image = getConfiguredImage(documents, part);
     const reference = image === null ? null : parseImage(image);
     if (reference?.digest) return { problem: `talosctl would replace ${image}, which is pinned to a digest` };
     const name = reference && formatImage({ ...reference, tag: null });
-    if (name !== null && name !== location.standard) command.push(flag, name);
+    if (name !== null && name !== getStandardImage(part)) command.push(flag, name);
   }
   return { command: [...command, '--with-docs=false', '--with-examples=false'] };
 }
@@ -203,10 +168,7 @@ export function buildManifestsCommand(documents: ConfigDocuments, to: string): M
 /** Returns the parts whose image the differences change, in upgrade order. */
 export function findChangedParts(differences: readonly ConfigDifference[]): readonly KubernetesPart[] {
   const changed = differences.flatMap(listChangedFields);
-  return kubernetesParts.filter((part) => {
-    const { kind, path } = imageLocationByPart[part];
-    return changed.includes(`${kind} image`) || changed.includes(`v1alpha1 ${path.join('.')}`);
-  });
+  return kubernetesParts.filter((part) => changed.some((field) => matchImages(settingByComponent[part]).test(field)));
 }
 
 /** Checks whether the folder's value adds, removes or retags the image of a Kubernetes component. */
@@ -214,9 +176,7 @@ export function canChangeKubernetesVersion(difference: ConfigDifference): boolea
   const { folder, node } = difference;
   if (typeof folder === 'string' && extractVersion(folder) === extractVersion(node)) return false;
   const changed = listChangedFields(difference);
-  return Object.values(imageLocationByPart).some(
-    ({ kind, path }) => changed.includes(`${kind} image`) || changed.includes(`v1alpha1 ${path.join('.')}`),
-  );
+  return changed.some((field) => matchImages(...Object.values(settingByComponent)).test(field));
 }
 
 export const isKubernetesDowngrade = (differences: readonly ConfigDifference[]): boolean =>
@@ -297,7 +257,7 @@ const errorRemedies: readonly (readonly [RegExp, string])[] = [
   ],
   [
     /may not change once set/,
-    'Talos takes this address from cluster.network.serviceSubnets. Put the old value back; do not delete the Service, or pods lose DNS',
+    `Talos takes this address from ${nameBothForms('serviceSubnets')}. Put the old value back; do not delete the Service, or pods lose DNS`,
   ],
   [
     /field is immutable/,

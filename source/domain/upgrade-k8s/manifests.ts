@@ -1,12 +1,12 @@
 import { talosTuiLine } from '../base/command-line.ts';
 import { formatNameList } from '../base/count-text.ts';
 import type { Failure } from '../base/failure.ts';
-import { getDocumentValue } from '../drift/configuration-facts.ts';
 import type { ConfigDocument } from '../drift/difference.ts';
 import type { PendingConfigKind } from '../drift/node-drift.ts';
 import { parseImage } from '../talos/image-reference.ts';
 import { compareMinors, getMinorVersion, isFullVersion } from '../talos/minor-versions.ts';
 import { findRelease, type ReleaseTable } from '../talos/releases.ts';
+import { isSwitchedOff } from '../talos/setting-places.ts';
 import { hasFeature } from '../talos/talos-features.ts';
 import { compareVersions } from '../talos/versions.ts';
 import {
@@ -88,9 +88,7 @@ export function listOutdatedImages(
   });
 }
 
-const isKubeProxyEnabled = (documents: readonly ConfigDocument[]): boolean =>
-  getDocumentValue(documents, 'v1alpha1', 'cluster', 'proxy', 'disabled') !== true &&
-  getDocumentValue(documents, 'KubeProxyConfig', 'enabled') !== false;
+const isKubeProxyEnabled = (documents: readonly ConfigDocument[]): boolean => !isSwitchedOff(documents, 'proxy');
 
 /**
  * Checks both the configured and the running kube-proxy image. talosctl writes the image first, even if kube-proxy is

@@ -1,23 +1,19 @@
 import { isPlainObject } from '../base/plain-object.ts';
-import { getDocumentValue } from '../drift/configuration-facts.ts';
 import { type ConfigDifference, type ConfigDocuments, formatConfigLocation } from '../drift/difference.ts';
 import { compareMinors } from '../talos/minor-versions.ts';
+import {
+  getOldPlace,
+  listNewPlaces,
+  listPlaces,
+  readOldSetting,
+  readPlace,
+  settingByComponent,
+} from '../talos/setting-places.ts';
 import { type KubernetesComponent as Component, removedFeaturesByMinor } from './removed-by-minor.ts';
 
 export const lastMinorWithRemovalData = Object.keys(removedFeaturesByMinor).sort(compareMinors).at(-1) ?? '';
 
 const splitWords = (text = ''): readonly string[] => text.split(/\s+/).filter((word) => word !== '');
-
-/** `path` locates a component's settings in the main document. `kind` is its own document since Talos 1.14. */
-const configLocationByComponent: Readonly<
-  Record<Component, { readonly path: readonly string[]; readonly kind: string }>
-> = {
-  'kube-apiserver': { path: ['cluster', 'apiServer'], kind: 'KubeAPIServerConfig' },
-  'kube-controller-manager': { path: ['cluster', 'controllerManager'], kind: 'KubeControllerManagerConfig' },
-  'kube-scheduler': { path: ['cluster', 'scheduler'], kind: 'KubeSchedulerConfig' },
-  'kube-proxy': { path: ['cluster', 'proxy'], kind: 'KubeProxyConfig' },
-  kubelet: { path: ['machine', 'kubelet'], kind: 'KubeletConfig' },
-};
 
 /** Describes something in a configuration that a newer Kubernetes minor no longer supports. */
 export interface RemovedUse {
@@ -90,15 +86,15 @@ function listManifestKinds(manifest: unknown): readonly string[] {
 function listInlineManifests(
   documents: ConfigDocuments,
 ): readonly { readonly place: RemovedUse['place']; readonly text: unknown }[] {
-  const inline = getDocumentValue(documents, 'v1alpha1', 'cluster', 'inlineManifests');
+  const inline = readOldSetting(documents, 'inlineManifests');
   const old = (Array.isArray(inline) ? inline : []).filter(isPlainObject);
   return [
     ...old.map(({ name, contents }, index) => {
-      const path = ['cluster', 'inlineManifests', { label: String(name), index }];
+      const path = [...getOldPlace('inlineManifests').path, { label: String(name), index }];
       return { place: { kind: 'v1alpha1', name: null, path }, text: contents };
     }),
     ...documents
-      .filter(({ kind }) => kind === 'KubeInlineManifestConfig')
+      .filter(({ kind }) => listNewPlaces('inlineManifests').some((place) => place.kind === kind))
       .map(({ kind, name, value }) => ({ place: { kind, name, path: [] }, text: value.manifest })),
   ];
 }
@@ -119,15 +115,11 @@ export function listRemovedUses(documents: ConfigDocuments, from: string, to: st
     listManifestKinds(text).map((kind) => ({ place, kind })),
   );
   return listMinorsBetween(from, to).flatMap((minor) => [
-    ...Object.entries(configLocationByComponent).flatMap(([component, { path, kind }]) => [
-      ...findRemovedSettings(
-        component as Component,
-        getDocumentValue(documents, 'v1alpha1', ...path),
-        { kind: 'v1alpha1', path },
-        minor,
+    ...Object.entries(settingByComponent).flatMap(([component, setting]) =>
+      listPlaces(setting).flatMap((place) =>
+        findRemovedSettings(component as Component, readPlace(documents, place), place, minor),
       ),
-      ...findRemovedSettings(component as Component, getDocumentValue(documents, kind), { kind, path: [] }, minor),
-    ]),
+    ),
     ...manifests
       .filter(({ kind }) => removedFeaturesByMinor[minor]?.apis?.includes(kind))
       .map(({ place, kind }) => ({ component: null, what: kind, place, minor })),

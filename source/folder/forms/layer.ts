@@ -4,6 +4,16 @@ import type { FolderFileError } from '../../domain/drift/drift-state.ts';
 import { getDesiredVersions, type RunningVersions } from '../../domain/drift/node-drift.ts';
 import { isValuePlaceholder } from '../../domain/drift/placeholder-values.ts';
 import { parseImage } from '../../domain/talos/image-reference.ts';
+import {
+  formatFieldKey,
+  getOldPlace,
+  listNewPlaces,
+  matchImages,
+  matchPlaces,
+  matchSettings,
+  matchSettingsOrParents,
+  settingByComponent,
+} from '../../domain/talos/setting-places.ts';
 import { type LineFinder, lazyLineFinder, parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { hasSopsMetadata, withoutSopsMetadata } from '../sops.ts';
 import type { FilledTemplate } from './fill-template.ts';
@@ -124,26 +134,27 @@ const settingPatterns: readonly (readonly [place: RegExp, subject: ToolSetting])
   [/^running Talos/, 'talos'],
   [/^running schematic/, 'schematic'],
   [/^running Kubernetes/, 'kubernetes'],
-  [/^Kube\w+ image|^v1alpha1 (machine\.kubelet|cluster\.\w+)\.image/, 'kubernetes'],
-  [/^v1alpha1 machine\.install\.disk|^UnattendedInstallConfig provisioning/, 'disk'],
-  [/^HostnameConfig|^v1alpha1 machine\.network\.hostname/, 'hostname'],
-  [/^ResolverConfig|^v1alpha1 machine\.network\.nameservers/, 'nameservers'],
-  [/^v1alpha1 machine\.network|^(Layer2VIP|DHCPv\d|\w*Link|VLAN|Bond|Bridge|\w*Route)Config/, 'network'],
-  [/^v1alpha1 machine\.nodeLabels|^KubeNodeConfig labels/, 'labels'],
-  [/^v1alpha1 cluster\.allowScheduling|^KubeNodeConfig taints/, 'scheduling'],
-  [/^v1alpha1 (machine|cluster\.apiServer)\.certSANs/, 'sans'],
-  [/^v1alpha1 cluster\.clusterName|^KubeClusterConfig clusterName/, 'clusterName'],
-  [/^v1alpha1 cluster\.controlPlane|^KubeClusterConfig endpoint/, 'endpoint'],
+  [matchImages(...Object.values(settingByComponent)), 'kubernetes'],
+  [matchSettings('installDisk'), 'disk'],
+  [matchSettings('naming'), 'hostname'],
+  [matchPlaces(getOldPlace('nameservers'), ...listNewPlaces('resolver')), 'nameservers'],
+  [matchSettingsOrParents('interfaces', 'resolver', 'hosts', 'kubeSpan'), 'network'],
+  [/^\w*RouteConfig/, 'network'],
+  [matchSettings('nodeLabels'), 'labels'],
+  [matchSettings('scheduling'), 'scheduling'],
+  [matchSettings('talosApiNames', 'apiServerNames'), 'sans'],
+  [matchSettings('clusterName'), 'clusterName'],
+  [matchSettingsOrParents('endpoint'), 'endpoint'],
 ];
 
-const installerPathPattern = /^v1alpha1 machine\.install\.image|^UnattendedInstallConfig installer/;
+const installerPathPattern = matchSettings('installImage');
 
 const getImageTag = (value: unknown): string | null =>
   typeof value === 'string' ? (parseImage(value)?.tag ?? null) : null;
 
 /** Returns the tool setting that a difference concerns, or null if only a patch can set it. */
 export function findToolSetting({ kind, path, folder, node }: ConfigDifference): ToolSetting | null {
-  const fieldKey = `${kind} ${path.filter((step) => typeof step === 'string').join('.')}`;
+  const fieldKey = formatFieldKey({ kind, path });
   if (installerPathPattern.test(fieldKey)) return getImageTag(folder) === getImageTag(node) ? 'schematic' : 'talos';
   return settingPatterns.find(([pattern]) => pattern.test(fieldKey))?.[1] ?? null;
 }

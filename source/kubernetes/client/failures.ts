@@ -1,5 +1,6 @@
 import { kubectlLine } from '../../domain/base/command-line.ts';
 import type { FailureKind } from '../../domain/base/failure.ts';
+import { nameBothForms, nameSetting } from '../../domain/talos/setting-advice.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
 import type { ApiConnection } from '../kubeconfig/kubeconfig.ts';
@@ -69,7 +70,7 @@ const getConnectionErrorRules = (): readonly ConnectionErrorRule[] => [
     pattern: /^ERR_TLS_CERT_ALTNAME_INVALID$/,
     kind: 'certificate',
     what: 'has a certificate that does not cover this address',
-    hint: 'add this address to `.cluster.apiServer.certSANs`, or use the cluster endpoint',
+    hint: `add this address to ${nameBothForms('apiServerNames')}, or use the cluster endpoint`,
   },
   {
     pattern: /CERT|ISSUER|SELF_SIGNED/,
@@ -89,7 +90,7 @@ const getConnectionErrorRules = (): readonly ConnectionErrorRule[] => [
 const expiredCertificateFailure = {
   kind: 'certificate-expired',
   what: 'rejects the client certificate: it has expired',
-  hint: 'check the clock of this machine, and `.cluster.adminKubeconfig.certLifetime`: Talos issues a new one each time',
+  hint: `check the clock of this machine, and ${nameSetting('kubeconfigLifetime')}: Talos issues a new one each time`,
 } as const;
 
 function isClientCertExpired({ certificateNotAfter }: ApiConnection): boolean {

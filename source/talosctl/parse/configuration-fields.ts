@@ -1,5 +1,6 @@
 import { listNewerFields } from '../../domain/preflight/config-fields.ts';
 import type { MachineConfigSummary } from '../../domain/preflight/survey.ts';
+import { getOldPlace } from '../../domain/talos/setting-places.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 
 type Mapping = Readonly<Record<string, unknown>>;
@@ -12,7 +13,7 @@ function getChild(value: unknown, ...path: readonly string[]): unknown {
 /** Without `options`, a key is bound to PCR 7. With them, it is bound to `pcrs`, even if that is missing. */
 function summarizeTpmKeys(documents: readonly Document[]): Pick<MachineConfigSummary, 'tpmKeys'> {
   const keys = documents
-    .flatMap((one) => [one.encryption, ...Object.values(getChild(one, 'machine', 'systemDiskEncryption') ?? {})])
+    .flatMap((one) => [one.encryption, ...Object.values(getChild(one, ...getOldPlace('diskEncryption').path) ?? {})])
     .flatMap((encryption) => getChild(encryption, 'keys') ?? [])
     .flatMap((key) => getChild(key, 'tpm') ?? []);
   const isCustom = (tpm: unknown) => getChild(tpm, 'options') && String(getChild(tpm, 'options', 'pcrs')) !== '7';

@@ -2,6 +2,8 @@ import { isIP } from 'node:net';
 import * as YAML from 'yaml';
 import * as z from 'zod';
 import type { MachineConfigSummary } from '../../domain/preflight/survey.ts';
+import { readOldSetting, readSetting, type SettingDocuments } from '../../domain/talos/setting-places.ts';
+import type { MachineSetting } from '../../domain/talos/setting-table.ts';
 import { listImageTags } from '../../domain/upgrade-k8s/version-changes.ts';
 import { sanitizeLine, sanitizeMessage, sanitizeText } from '../../text/sanitize.ts';
 import { computeConfigDigest } from './configuration-digest.ts';
@@ -21,43 +23,27 @@ const addressSchema = z.object({ ip: optionalTextSchema, vip: z.object({ ip: opt
 
 const kubeletSettingsSchema = z.object({ imageGCHighThresholdPercent: z.number().nullish() }).nullish().catch(null);
 
-const etcdSchema = z.object({ image: optionalTextSchema, extraArgs: z.record(z.string(), z.unknown()).nullish() });
+const mappingSchema = z.record(z.string(), z.unknown()).nullish();
+const vipSchema = addressSchema.pick({ vip: true });
 
-/** The schema lists only the fields that we use, so that changes to other fields cannot break parsing. */
+// The schemas list only the fields that we use, so that changes to other fields cannot break parsing.
 const v1alpha1Schema = z.object({
-  machine: z
-    .object({
-      type: optionalTextSchema,
-      install: z
-        .object({
-          image: optionalTextSchema,
-          extraKernelArgs: z.array(scalarTextSchema).nullish(),
-          grubUseUKICmdline: z.boolean().nullish(),
-        })
-        .nullish(),
-      kubelet: z.object({ extraConfig: kubeletSettingsSchema }).nullish(),
-      kernel: z.object({ modules: z.array(z.object({ name: optionalTextSchema })).nullish() }).nullish(),
-      files: z.array(z.object({ path: optionalTextSchema, content: optionalTextSchema })).nullish(),
-      network: z
-        .object({
-          interfaces: z
-            .array(
-              addressSchema.pick({ vip: true }).extend({ vlans: z.array(addressSchema.pick({ vip: true })).nullish() }),
-            )
-            .nullish(),
-        })
-        .nullish(),
-    })
-    .nullish(),
-  cluster: z
-    .object({
-      controlPlane: z.object({ endpoint: optionalTextSchema, localAPIServerPort: z.number().nullish() }).nullish(),
-      etcd: etcdSchema.nullish(),
-      proxy: z.object({ mode: optionalTextSchema }).nullish(),
-      scheduler: z.object({ config: z.record(z.string(), z.unknown()).nullish() }).nullish(),
-    })
-    .nullish(),
+  machine: z.object({ type: optionalTextSchema }).nullish(),
+  cluster: mappingSchema,
 });
+const oldInstallSchema = z
+  .object({
+    image: optionalTextSchema,
+    extraKernelArgs: z.array(scalarTextSchema).nullish(),
+    grubUseUKICmdline: z.boolean().nullish(),
+  })
+  .nullish();
+const oldModulesSchema = z.array(z.object({ name: optionalTextSchema })).nullish();
+const oldFilesSchema = z.array(z.object({ path: optionalTextSchema, content: optionalTextSchema })).nullish();
+const oldInterfacesSchema = z.array(vipSchema.extend({ vlans: z.array(vipSchema).nullish() })).nullish();
+
+const readText = (config: SettingDocuments, setting: MachineSetting) =>
+  optionalTextSchema.parse(readSetting(config, setting));
 
 const documentSchema = z.looseObject({ kind: optionalTextSchema, name: optionalTextSchema });
 /** In Talos 1.14 and newer, this replaces `.machine.install`. */
@@ -65,14 +51,6 @@ const unattendedInstallSchema = z.object({
   installer: z.object({ image: optionalTextSchema }).nullish(),
   provisioning: z.object({ diskSelector: z.object({ match: optionalTextSchema }).nullish() }).nullish(),
 });
-/** In Talos 1.14 and newer, this replaces `.cluster.controlPlane.endpoint`. */
-const kubeClusterSchema = z.object({ endpoint: optionalTextSchema });
-/** This replaces `.cluster.controlPlane.localAPIServerPort`. */
-const apiServerSchema = z.object({ apiPort: z.number().nullish() });
-/** This replaces `.machine.kubelet`. */
-const kubeletSchema = z.object({ config: kubeletSettingsSchema });
-/** This replaces `.cluster.proxy`. */
-const kubeProxySchema = z.object({ mode: optionalTextSchema });
 /** This replaces a containerd configuration file in `.machine.files`. */
 const containerdSettingsSchema = z.object({ content: optionalTextSchema });
 /** These documents replace an interface's `vip`, and have the address as their name. */
@@ -88,8 +66,8 @@ function parseSpecDocuments(printed: unknown): readonly unknown[] {
   });
 }
 
-function listVirtualAddresses(main: z.infer<typeof v1alpha1Schema>, others: readonly z.infer<typeof documentSchema>[]) {
-  const interfaces = main.machine?.network?.interfaces ?? [];
+function listVirtualAddresses(config: SettingDocuments, others: readonly z.infer<typeof documentSchema>[]) {
+  const interfaces = oldInterfacesSchema.parse(readOldSetting(config, 'interfaces')) ?? [];
   const written = interfaces.flatMap(({ vip, vlans }) => [vip?.ip, ...(vlans ?? []).map((vlan) => vlan.vip?.ip)]);
   const named = others.filter(({ kind }) => virtualAddressKinds.includes(kind ?? '')).map(({ name }) => name);
   const addresses = [...written, ...named].flatMap((one) => (one && isIP(one) !== 0 ? [one] : []));
@@ -98,12 +76,14 @@ function listVirtualAddresses(main: z.infer<typeof v1alpha1Schema>, others: read
 
 /** IPVS is reported with the kernel modules and extension services, because it needs a kernel module. */
 function extractModulesAndServices(
-  { machine, cluster }: z.infer<typeof v1alpha1Schema>,
+  config: SettingDocuments,
   others: readonly z.infer<typeof documentSchema>[],
 ): Pick<MachineConfigSummary, 'usesIpvs' | 'kernelModules' | 'serviceConfigs' | 'etcFiles' | 'userVolumes'> {
-  const { mode } = kubeProxySchema.parse(others.find(({ kind }) => kind === 'KubeProxyConfig') ?? {});
   const filterByKind = (expectedKind: string) => others.filter(({ kind }) => kind === expectedKind);
-  const modules = [...(machine?.kernel?.modules ?? []), ...filterByKind('KernelModuleConfig')];
+  const modules = [
+    ...(oldModulesSchema.parse(readOldSetting(config, 'kernelModules')) ?? []),
+    ...filterByKind('KernelModuleConfig'),
+  ];
   const kernelModules = modules.flatMap(({ name }) => sanitizeOrNull(name) ?? []);
   const listNames = (...kinds: readonly string[]) =>
     kinds.flatMap(filterByKind).flatMap(({ name }) => sanitizeOrNull(name) ?? []);
@@ -111,7 +91,7 @@ function extractModulesAndServices(
   const etcFiles = listNames('EtcFileConfig');
   const userVolumes = listNames('UserVolumeConfig', 'ExistingVolumeConfig');
   return {
-    ...((mode ?? cluster?.proxy?.mode) === 'ipvs' && { usesIpvs: true }),
+    ...(readText(config, 'proxyMode') === 'ipvs' && { usesIpvs: true }),
     ...(kernelModules.length > 0 && { kernelModules }),
     ...(serviceConfigs.length > 0 && { serviceConfigs }),
     ...(etcFiles.length > 0 && { etcFiles }),
@@ -122,12 +102,10 @@ function extractModulesAndServices(
 const hasInteger = (value: unknown): boolean =>
   typeof value === 'object' ? Object.values(value ?? {}).some(hasInteger) : Number.isInteger(value);
 
-/** A worker runs no scheduler, whatever its configuration says. */
-function summarizeScheduler({
-  machine,
-  cluster,
-}: z.infer<typeof v1alpha1Schema>): Pick<MachineConfigSummary, 'hasSchedulerProfiles' | 'hasSchedulerIntegers'> {
-  const config = machine?.type === 'worker' ? null : cluster?.scheduler?.config;
+function summarizeScheduler(
+  documents: SettingDocuments,
+): Pick<MachineConfigSummary, 'hasSchedulerProfiles' | 'hasSchedulerIntegers'> {
+  const config = mappingSchema.parse(readSetting(documents, 'schedulerConfig'));
   return {
     ...(Array.isArray(config?.profiles) && config.profiles.length > 0 && { hasSchedulerProfiles: true }),
     ...(hasInteger(config) && { hasSchedulerIntegers: true }),
@@ -142,10 +120,12 @@ const obsoleteContainerdPattern =
   /^\s*(?:(\[\s*(?:metrics|grpc|ttrpc)\s*\])|(metrics|grpc|ttrpc)\.|(default_runtime_name)\s*=\s*["']nvidia["'])/gm;
 
 function findObsoleteContainerd(
-  { machine }: z.infer<typeof v1alpha1Schema>,
+  config: SettingDocuments,
   documents: readonly unknown[],
 ): Pick<MachineConfigSummary, 'oldContainerd'> {
-  const criFiles = (machine?.files ?? []).filter(({ path }) => path?.startsWith('/etc/cri/conf.d/'));
+  const criFiles = (oldFilesSchema.parse(readOldSetting(config, 'files')) ?? []).filter(({ path }) =>
+    path?.startsWith('/etc/cri/conf.d/'),
+  );
   const settings = [...criFiles, ...documents.map((one) => containerdSettingsSchema.parse(one))];
   const found = settings.flatMap(({ content }) =>
     [...(content ?? '').matchAll(obsoleteContainerdPattern)].map(([, section, key, runtime]) =>
@@ -161,13 +141,17 @@ const toUnnamedDocuments = (fields: readonly z.infer<typeof documentSchema>[]) =
 const sanitizeOrNull = (value: string | null | undefined): string | null => (value ? sanitizeLine(value) : null);
 
 /** The values of the flags are left out, because they may be secret. */
-const extractEtcd = ({ image, extraArgs }: z.infer<typeof etcdSchema>) => ({
-  ...(image && { etcdImage: sanitizeMessage(image) }),
-  ...(extraArgs && { etcdFlags: Object.keys(extraArgs).map(sanitizeMessage) }),
-});
+function extractEtcd(config: SettingDocuments) {
+  const image = readText(config, 'etcdImage');
+  const flags = mappingSchema.parse(readSetting(config, 'etcdFlags'));
+  return {
+    ...(image && { etcdImage: sanitizeMessage(image) }),
+    ...(flags && { etcdFlags: Object.keys(flags).map(sanitizeMessage) }),
+  };
+}
 
-function extractImageCollection({ machine }: z.infer<typeof v1alpha1Schema>, document: unknown) {
-  const percent = (kubeletSchema.parse(document).config ?? machine?.kubelet?.extraConfig)?.imageGCHighThresholdPercent;
+function extractImageCollection(config: SettingDocuments) {
+  const percent = kubeletSettingsSchema.parse(readSetting(config, 'kubeletConfig'))?.imageGCHighThresholdPercent;
   return percent ? { imageCollectPercent: percent } : {};
 }
 
@@ -176,14 +160,13 @@ function summarizeConfiguration(documents: readonly unknown[]): MachineConfigSum
   if (documents.length === 0) throw new Error('no document');
   const others = documents.map((one) => documentSchema.parse(one));
   const main = v1alpha1Schema.parse(documents.find((_, index) => !others[index]?.kind) ?? {});
-  const install = main.machine?.install;
+  const config = toUnnamedDocuments(others);
+  const install = oldInstallSchema.parse(readOldSetting(config, 'install'));
   const findDocument = (expectedKind: string) => others.find(({ kind }) => kind === expectedKind) ?? {};
   const { installer, provisioning } = unattendedInstallSchema.parse(findDocument('UnattendedInstallConfig'));
   const unattended = sanitizeOrNull(installer?.image);
   const diskSelector = provisioning?.diskSelector?.match;
-  const { endpoint } = kubeClusterSchema.parse(findDocument('KubeClusterConfig'));
-  const { apiPort } = apiServerSchema.parse(findDocument('KubeAPIServerConfig'));
-  const apiServerPort = apiPort || main.cluster?.controlPlane?.localAPIServerPort;
+  const apiServerPort = z.number().nullish().parse(readSetting(config, 'apiServerPort'));
   const kinds = new Set(others.flatMap(({ kind }) => sanitizeOrNull(kind) ?? []));
   const type = main.machine?.type;
   const role = ['controlplane', 'init'].some((one) => one === type) ? 'controlplane' : 'worker';
@@ -193,16 +176,17 @@ function summarizeConfiguration(documents: readonly unknown[]): MachineConfigSum
     ...(unattended !== null && diskSelector ? { diskSelector: sanitizeText(diskSelector) } : {}),
     extraKernelArguments: (install?.extraKernelArgs ?? []).map(sanitizeMessage),
     ...(install?.grubUseUKICmdline || kinds.has('UnattendedInstallConfig') ? { grubUsesImageArguments: true } : {}),
-    clusterEndpoint: sanitizeOrNull(endpoint) ?? sanitizeOrNull(main.cluster?.controlPlane?.endpoint),
-    ...extractImageCollection(main, findDocument('KubeletConfig')),
-    ...extractEtcd({ ...main.cluster?.etcd, ...etcdSchema.parse(findDocument('EtcdMemberConfig')) }),
+    clusterEndpoint: sanitizeOrNull(readText(config, 'endpoint')),
+    ...extractImageCollection(config),
+    ...extractEtcd(config),
     ...(apiServerPort ? { apiServerPort } : {}),
-    virtualAddresses: listVirtualAddresses(main, others),
-    ...(type ? { kubernetesImages: listImageTags(toUnnamedDocuments(others), role) } : {}),
-    ...extractModulesAndServices(main, others),
-    ...summarizeScheduler(main),
+    virtualAddresses: listVirtualAddresses(config, others),
+    ...(type ? { kubernetesImages: listImageTags(config, role) } : {}),
+    ...extractModulesAndServices(config, others),
+    // A worker runs no scheduler, whatever its configuration says.
+    ...(type !== 'worker' && summarizeScheduler(config)),
     ...findObsoleteContainerd(
-      main,
+      config,
       documents.filter((_, index) => others[index]?.kind === 'CRICustomizationConfig'),
     ),
     ...summarizeFields(others),

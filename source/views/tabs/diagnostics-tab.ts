@@ -2,6 +2,7 @@ import { formatExactTimeSince } from '../../domain/base/age.ts';
 import { pluralize } from '../../domain/base/count-text.ts';
 import { isUnresponsive } from '../../domain/cluster/nodes/node.ts';
 import { runBasicNodeChecks } from '../../domain/doctor/diagnose.ts';
+import { toBasicDiagnosedNode } from '../../domain/doctor/diagnosed-node.ts';
 import {
   buildCheckIfFound,
   collectFindings,
@@ -12,8 +13,10 @@ import {
   getFindingLink,
   listEvidence,
   listRemedyCommands,
+  mapFindings,
 } from '../../domain/doctor/finding.ts';
 import { checkApiServer } from '../../domain/doctor/kubernetes/api-server.ts';
+import { withUsedPlaces } from '../../domain/doctor/remedies/used-places.ts';
 import { selectFindings } from '../../state/findings.ts';
 import { selectEtcd, selectMembers } from '../../state/selectors.ts';
 import { statusGlyphs } from '../check-text.ts';
@@ -38,7 +41,9 @@ const listNodeChecks = ({ node, cluster, now, read }: TabInput): readonly Doctor
 
 /** Adds the findings about this machine that only cluster-wide checks or the doctor's page produce. */
 function listAllChecks(input: TabInput): readonly DoctorCheck[] {
-  const checks = listNodeChecks(input);
+  const checks = listNodeChecks(input).map((check) =>
+    mapFindings(check, (one) => withUsedPlaces(one, [toBasicDiagnosedNode(input.node, input.now)])),
+  );
   const known = new Set(collectFindings(checks).map(({ key }) => key));
   const findings = selectFindings(input.cluster).filter(
     ({ node, key, name }) => node === input.node.address && !known.has(key) && name !== 'unknown',

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { type MachineToConvert, planConversion } from '../../../source/domain/convert/plan.ts';
-import { conflictingPathsByKind } from '../../../source/domain/convert/rules.ts';
+import { conflictingPathsByKind } from '../../../source/domain/talos/setting-table.ts';
 import { parseConfigDocuments } from '../../../source/talosctl/parse/configuration-documents.ts';
 import { moveFieldsToDocuments } from '../../../source/talosctl/parse/converted-text.ts';
 

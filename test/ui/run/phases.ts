@@ -226,7 +226,7 @@ export const runViews = {
       endedAt: 512_000,
       entries: [],
       installImages: {
-        '192.168.1.102': { image: 'ghcr.io/siderolabs/installer:v1.13.1', document: '.machine.install' },
+        '192.168.1.102': { image: 'ghcr.io/siderolabs/installer:v1.13.1', document: 'v1alpha1' },
       },
       alsoLeft: [],
     }),

@@ -2,6 +2,7 @@ import { isIpAddress } from '../../base/address.ts';
 import { formatNameList } from '../../base/count-text.ts';
 import { getEtcdService } from '../../cluster/etcd/bootstrap.ts';
 import { isUnresponsive, nodeName } from '../../cluster/nodes/node.ts';
+import { nameSetting } from '../../talos/setting-advice.ts';
 import { type DiagnosedNode, seesLeader } from '../diagnosed-node.ts';
 import type { DoctorFinding, Findings } from '../finding.ts';
 import { cleanLogLine } from '../logs/evidence-line.ts';
@@ -143,7 +144,7 @@ export function findEtcdPeerProblems(controlPlanes: readonly DiagnosedNode[]): F
     })),
     buildPeerFinding('certificate', filterByKind('certificate'), (names) => ({
       text: `etcd rejects the TLS connections between ${names}`,
-      next: 'Each must connect from an address in its own certificate, without NAT; cluster.etcd.advertisedSubnets chooses it. They also need the same etcd CA (cluster.etcd.ca), and right clocks.',
+      next: `Each must connect from an address in its own certificate, without NAT; ${nameSetting('etcdSubnets')} chooses it. They also need the same etcd CA (${nameSetting('etcdCa')}), and right clocks.`,
     })),
     buildPeerFinding('cluster', otherCluster, (names) => ({
       text: `the etcd members on ${names} belong to different clusters`,

@@ -1,3 +1,4 @@
+import { nameSetting } from '../../talos/setting-advice.ts';
 import type { DoctorFinding, Remedy } from '../finding.ts';
 /** The first row that matches an error gives its cause. */
 export type JobCauses = readonly (readonly [
@@ -22,9 +23,9 @@ const connectionCauses: JobCauses = [
   [
     /proxyconnect/,
     'the HTTP proxy fails',
-    'Correct https_proxy in machine.env, or add this host to no_proxy there. Then reboot.',
+    `Correct https_proxy in ${nameSetting('environment')}, or add this host to no_proxy there. Then reboot.`,
   ],
-  [lookupPattern, 'its name does not resolve', 'Correct the name, its DNS record, or machine.network.nameservers.'],
+  [lookupPattern, 'its name does not resolve', `Correct the name, its DNS record, or ${nameSetting('nameservers')}.`],
   [
     /TLS handshake timeout/,
     'the TLS handshake times out',
@@ -36,7 +37,7 @@ export const endpointCauses: JobCauses = [
   [
     wrongNamePattern,
     'its certificate lacks this address',
-    'Add the address to cluster.apiServer.certSANs on the control planes. A load balancer must pass TLS through.',
+    `Add the address to ${nameSetting('apiServerNames')} on the control planes. A load balancer must pass TLS through.`,
   ],
   [
     untrustedPattern,
@@ -51,7 +52,7 @@ export const apiClientCauses: JobCauses = [
   [
     /:7445\b.*connection refused/,
     'KubePrism does not listen there',
-    'Enable machine.features.kubePrism on this port. Only pods on the host network can use it.',
+    `Enable ${nameSetting('kubePrism')} on this port. Only pods on the host network can use it.`,
     'KubePrism',
   ],
   [
@@ -66,27 +67,27 @@ export const kubeletCauses: JobCauses = [
   [
     /tls: internal error/,
     'which has no serving certificate',
-    'With rotate-server-certificates, something must approve the requests of the kubelets. Install an approver, or remove that flag from machine.kubelet.extraArgs.',
+    `With rotate-server-certificates, something must approve the requests of the kubelets. Install an approver, or remove that flag from ${nameSetting('kubeletFlags')}.`,
   ],
   [
     /x509: /,
     'whose certificate it does not accept',
-    'Give the kubelets signed certificates (rotate-server-certificates, and an approver), or remove kubelet-certificate-authority from cluster.apiServer.extraArgs.',
+    `Give the kubelets signed certificates (rotate-server-certificates, and an approver), or remove kubelet-certificate-authority from ${nameSetting('apiServerFlags')}.`,
   ],
   [
     /Unauthorized|Forbidden/,
     'which refuses it',
-    'Check the authentication and authorization settings in machine.kubelet, and that all nodes have the same cluster.ca.',
+    `Check the authentication and authorization settings in ${nameSetting('kubelet')}, and that all nodes have the same ${nameSetting('kubernetesCa')}.`,
   ],
   [
     lookupPattern,
     'whose name does not resolve',
-    'Put InternalIP first in kubelet-preferred-address-types in cluster.apiServer.extraArgs.',
+    `Put InternalIP first in kubelet-preferred-address-types in ${nameSetting('apiServerFlags')}.`,
   ],
   [
     /i\/o timeout|no route to host|network is unreachable|connection refused/,
     'which does not respond at its address',
-    'Check that the firewall allows TCP port 10250 from the control planes, and that machine.kubelet.nodeIP selects an address that they reach.',
+    `Check that the firewall allows TCP port 10250 from the control planes, and that ${nameSetting('nodeIp')} selects an address that they reach.`,
   ],
 ];
 
@@ -94,13 +95,13 @@ export const upstreamCauses: JobCauses = [
   [
     /169\.254\.116\.108|10\.96\.0\.9:|fd54:616c:6f73/,
     'CoreDNS gets no response from the host DNS',
-    'Set machine.features.hostDNS.forwardKubeDNSToHost to false, and restart CoreDNS. If Cilium runs with bpf.masquerade, bpf.hostLegacyRouting=true works too.',
+    `Set ${nameSetting('dnsForwarding')} to false, and restart CoreDNS. If Cilium runs with bpf.masquerade, bpf.hostLegacyRouting=true works too.`,
     'no host DNS',
   ],
   [
     noConnectionPattern,
     'CoreDNS cannot reach its name servers',
-    'Check machine.network.nameservers and the Corefile, and that pods reach those servers: masquerading, network policies, firewall. Restart CoreDNS after a change.',
+    `Check ${nameSetting('nameservers')} and the Corefile, and that pods reach those servers: masquerading, network policies, firewall. Restart CoreDNS after a change.`,
   ],
 ];
 
@@ -110,17 +111,17 @@ export const tokenCauses: JobCauses = [
   [
     earlyTokenPattern,
     'they are dated in the future',
-    'Make the clocks of the control planes agree: check machine.time.',
+    `Make the clocks of the control planes agree: check ${nameSetting('time')}.`,
   ],
   [
     /cryptographic primitive|invalid signature|no keys found/,
     'another key has signed the tokens',
-    'Give all control planes the same cluster.serviceAccount.key. Then restart the pods, so that they get new tokens.',
+    `Give all control planes the same ${nameSetting('serviceAccountKey')}. Then restart the pods, so that they get new tokens.`,
   ],
   [
     /token audiences/,
     'the tokens are for another audience',
-    'Give all control planes the same cluster.controlPlane.endpoint and api-audiences. Then restart the pods, so that they get new tokens.',
+    `Give all control planes the same ${nameSetting('tokenIssuer')} and api-audiences. Then restart the pods, so that they get new tokens.`,
   ],
   [
     /token has expired|token has been invalidated/i,
@@ -130,12 +131,12 @@ export const tokenCauses: JobCauses = [
   [
     /x509: /,
     'the client certificates are not valid',
-    'Check the clocks, and that all nodes have the same cluster.ca. Then restart what is rejected.',
+    `Check the clocks, and that all nodes have the same ${nameSetting('kubernetesCa')}. Then restart what is rejected.`,
   ],
   [
     /invalid bearer token/,
     'the tokens are invalid, probably from another issuer',
-    'The issuer is cluster.controlPlane.endpoint, unless service-account-issuer is set. Make it the same on all control planes. If it has changed, restart the pods, so that they get new tokens.',
+    `The issuer is the ${nameSetting('tokenIssuer')}, unless service-account-issuer is set. Make it the same on all control planes. If it has changed, restart the pods, so that they get new tokens.`,
   ],
 ];
 
@@ -143,12 +144,12 @@ export const registryCauses: JobCauses = [
   [
     /toomanyrequests|Too Many Requests/,
     'its rate limit is reached',
-    'Add credentials or a mirror for it in machine.registries, or wait until the limit resets.',
+    `Add credentials or a mirror for it in ${nameSetting('registries')}, or wait until the limit resets.`,
   ],
   [
     untrustedPattern,
     'its certificate is not trusted',
-    'Add its CA to machine.registries.config, or as a TrustedRootsConfig.',
+    `Add its CA to ${nameSetting('registryTls')}, or as a TrustedRootsConfig.`,
     'registry CA',
   ],
   [
@@ -159,24 +160,24 @@ export const registryCauses: JobCauses = [
   [
     /HTTP response to HTTPS client/,
     'it does not use TLS',
-    'Give it an http:// endpoint in machine.registries.mirrors.',
+    `Give it an http:// endpoint in ${nameSetting('registryMirrors')}.`,
   ],
   [
     /(?:missing|unsupported) protocol scheme/,
     'the endpoint of its mirror is no URL',
-    'Start each endpoint in machine.registries.mirrors with https:// or http://.',
+    `Start each endpoint in ${nameSetting('registryMirrors')} with https:// or http://.`,
   ],
   ...connectionCauses,
   [
     /\b401 Unauthorized|\b403 Forbidden|no basic auth credentials|pull access denied/,
     'it denies access',
-    "Check the name of the image, then the credentials in machine.registries.config or a pod's imagePullSecrets. A mirror needs them under its own host name.",
+    `Check the name of the image, then the credentials in ${nameSetting('registryLogin')} or a pod's imagePullSecrets. A mirror needs them under its own host name.`,
     'registry login',
   ],
   [
     /unexpected media type|: 50\d [A-Z]/,
     'it or its mirror sends no image',
-    'Check the server in the error, and its endpoint and overridePath in machine.registries.mirrors.',
+    `Check the server in the error, and its endpoint and overridePath in ${nameSetting('registryMirrors')}.`,
   ],
   [
     /dial tcp \[.*network is unreachable/,
@@ -186,7 +187,7 @@ export const registryCauses: JobCauses = [
   [
     noConnectionPattern,
     'it or its mirror cannot be reached',
-    'Check the address in the error: machine.registries.mirrors, the gateway and the firewall.',
+    `Check the address in the error: ${nameSetting('registryMirrors')}, the gateway and the firewall.`,
   ],
 ];
 

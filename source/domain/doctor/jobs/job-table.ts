@@ -4,6 +4,7 @@ import { getKubernetesName } from '../../cluster/inventory/kubernetes-nodes.ts';
 import { isContainerNode } from '../../cluster/nodes/node.ts';
 import type { FindingName } from '../../cluster/status/finding-kinds.ts';
 import type { PodWarning } from '../../tabs/pods.ts';
+import { nameSetting } from '../../talos/setting-advice.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import type { DoctorFinding } from '../finding.ts';
 import { memoizeByLog } from '../kernel/kernel-log.ts';
@@ -178,7 +179,7 @@ export const jobs: readonly Job[] = [
     explainedBy: ['dns'],
     effect: failedLookupPattern,
     text: () => 'names do not resolve on the host: its name servers fail',
-    next: 'Check that the node reaches its name servers and that they serve it, or set others in machine.network.nameservers.',
+    next: `Check that the node reaches its name servers and that they serve it, or set others in ${nameSetting('nameservers')}.`,
   },
   {
     id: 'endpoint',
@@ -211,7 +212,7 @@ export const jobs: readonly Job[] = [
     error: /oidc authenticator: initializing plugin/,
     effect: /\boidc: /,
     text: () => 'OIDC tokens are not accepted: the API server cannot use their issuer',
-    next: 'Correct the URL or the CA of the issuer in cluster.apiServer, and check that the control planes resolve and reach it.',
+    next: `Correct the URL or the CA of the issuer in ${nameSetting('authentication')}, and check that the control planes resolve and reach it.`,
   },
   {
     id: 'outside-names',
@@ -244,7 +245,7 @@ export const jobs: readonly Job[] = [
     hasFailed: hasRegistryFailed,
     text: (registry) => `images cannot be pulled from ${registry}`,
     causes: registryCauses,
-    next: 'Check the registry, and its settings in machine.registries.',
+    next: `Check the registry, and its settings in ${nameSetting('registries')}.`,
   },
   {
     id: 'secrets',
@@ -253,7 +254,7 @@ export const jobs: readonly Job[] = [
     error: /unable to transform key|failed to decrypt data/,
     effect: /failed to sync secret cache/,
     text: () => 'the API server cannot decrypt stored Secrets',
-    next: 'Give every control plane the cluster.secretboxEncryptionSecret and aescbcEncryptionSecret that they were written with.',
+    next: `Give every control plane the ${nameSetting('secretsEncryption')} that they were written with.`,
   },
   {
     id: 'stored-objects',

@@ -4,6 +4,7 @@ import { minuteMs } from '../../base/duration.ts';
 import type { Failure } from '../../base/failure.ts';
 import { isProblemFinding } from '../../cluster/status/finding-kinds.ts';
 import type { PodWarning } from '../../tabs/pods.ts';
+import { nameSetting } from '../../talos/setting-advice.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import {
   createCheck,
@@ -92,7 +93,7 @@ function findKubeletProblem(tested: TestedTarget, { diagnosedNodes }: TestedClus
     key: 'job:kubelets:',
     node: own.node.address,
     text: `kubectl logs and exec fail: the API server cannot call its kubelet${cause ? `, ${cause.reason}` : ''}`,
-    next: cause?.next ?? 'Check that the Node has the right address: machine.kubelet.nodeIP.',
+    next: cause?.next ?? `Check that the Node has the right address: ${nameSetting('nodeIp')}.`,
     causeKey: 'diagnostic:kubelet-csr',
     opens: { log: 'kubelet' },
     isAlone: true,

@@ -5,6 +5,7 @@ import { getLastList, getLastValue } from '../../base/loaded.ts';
 import { getNodeRole, nodeName } from '../../cluster/nodes/node.ts';
 import { isProblemFinding } from '../../cluster/status/finding-kinds.ts';
 import type { PodWarning } from '../../tabs/pods.ts';
+import { nameSetting } from '../../talos/setting-advice.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import {
   completeFinding,
@@ -42,14 +43,14 @@ function explainEndpoint(finding: DoctorFinding, endpoint: string, nodes: readon
   const error = finding.evidence?.[0]?.text ?? '';
   if (/^(?:127\.0\.0\.1|localhost)$/.test(host)) return finding;
   if (owner && getNodeRole(owner.node) === 'worker') {
-    const next = 'Set cluster.controlPlane.endpoint to a control plane, a virtual IP or a load balancer.';
+    const next = `Set ${nameSetting('endpoint')} to a control plane, a virtual IP or a load balancer.`;
     return { ...finding, text: `the cluster endpoint ${endpoint} is a worker, which runs no API server`, next };
   }
   if (owner && port !== '6443') {
     return {
       ...finding,
       text: `the cluster endpoint ${host} lacks the port 6443: no API server responds on port ${port}`,
-      next: `Set cluster.controlPlane.endpoint to https://${host}:6443 on every node, or to the port in localAPIServerPort. Then get a new kubeconfig.`,
+      next: `Set ${nameSetting('endpoint')} to https://${host}:6443 on every node, or to the port in ${nameSetting('apiServerPort')}. Then get a new kubeconfig.`,
     };
   }
   const cause = findJobCause(endpointCauses, error);

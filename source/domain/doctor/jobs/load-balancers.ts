@@ -1,6 +1,7 @@
 import { formatNameList } from '../../base/count-text.ts';
 import { minuteMs } from '../../base/duration.ts';
 import type { PodWarning } from '../../tabs/pods.ts';
+import { nameSetting } from '../../talos/setting-advice.ts';
 import { type FindingDraft, type Findings, getEarliestTime } from '../finding.ts';
 import { cleanMessage } from '../logs/evidence-line.ts';
 
@@ -84,7 +85,7 @@ function findUnannounced(all: readonly BalancedService[], { speakers, silentPool
   return [
     speakers.every(({ isExcluded }) => isExcluded) && {
       ...describe('excluded', own, 'MetalLB skips all its nodes'),
-      next: 'Remove the label from machine.nodeLabels, or start the speakers with --ignore-exclude-lb (Helm: speaker.ignoreExcludeLB).',
+      next: `Remove the label from ${nameSetting('nodeLabels')}, or start the speakers with --ignore-exclude-lb (Helm: speaker.ignoreExcludeLB).`,
       evidence: [{ label: 'label', text: `${exclusionLabel} on ${formatNameList(speakers.map(({ node }) => node))}` }],
     },
     silent.length > 0 && {

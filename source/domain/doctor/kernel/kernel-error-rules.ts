@@ -1,4 +1,5 @@
 import type { FindingName } from '../../cluster/status/finding-kinds.ts';
+import { nameSetting } from '../../talos/setting-advice.ts';
 
 export interface KernelErrorRule {
   readonly name: FindingName;
@@ -187,7 +188,7 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
     minutes: 15,
     atBoot: true,
     text: () => 'drops packets: its connection tracking table is full',
-    next: 'Raise net.netfilter.nf_conntrack_max (machine.sysctls, or the conntrack settings of kube-proxy), and find what opens so many connections.',
+    next: `Raise net.netfilter.nf_conntrack_max (${nameSetting('sysctls')}, or the conntrack settings of kube-proxy), and find what opens so many connections.`,
   },
   {
     name: 'kernel',
@@ -196,7 +197,7 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
     minutes: 15,
     atBoot: true,
     text: () => 'drops packets: its neighbour (ARP) table is full',
-    next: 'Raise net.ipv4.neigh.default.gc_thresh2 and gc_thresh3 in machine.sysctls; for IPv6, those of net.ipv6.',
+    next: `Raise net.ipv4.neigh.default.gc_thresh2 and gc_thresh3 in ${nameSetting('sysctls')}; for IPv6, those of net.ipv6.`,
   },
   {
     name: 'kernel',
@@ -204,7 +205,7 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
     pattern: /file-max limit/,
     minutes: 15,
     text: () => 'cannot open more files',
-    next: 'Find the process that leaks files, or raise fs.file-max in machine.sysctls.',
+    next: `Find the process that leaks files, or raise fs.file-max in ${nameSetting('sysctls')}.`,
   },
   {
     name: 'kernel',

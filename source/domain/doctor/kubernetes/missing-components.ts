@@ -1,8 +1,10 @@
 import { getLastValue } from '../../base/loaded.ts';
 import { getApiServerProblem } from '../../cluster/nodes/api-server.ts';
-import { componentNames, controlPlaneComponents } from '../../cluster/nodes/control-plane-components.ts';
+import { componentNames } from '../../cluster/nodes/control-plane-components.ts';
 import { type IdleComponent, isUnresponsive, type NodeRecord } from '../../cluster/nodes/node.ts';
 import { isControlPlane } from '../../cluster/nodes/node-facts.ts';
+import { nameSetting } from '../../talos/setting-advice.ts';
+import { settingByComponent } from '../../talos/setting-places.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import { buildCheckIfFound, type DoctorCheck, type FindingDraft, type Findings, type Remedy } from '../finding.ts';
 import { admitNoCause } from '../remedies/error-cures.ts';
@@ -23,8 +25,7 @@ function getIdleState(node: NodeRecord, name: ComponentName): IdleComponent['sta
 }
 
 function getRemedy(name: ComponentName): Remedy {
-  const { field, kind } = controlPlaneComponents[name];
-  return admitNoCause(`Its settings are in cluster.${field} or ${kind} in the machine config.`);
+  return admitNoCause(`Its settings are in ${nameSetting(settingByComponent[name])} in the machine config.`);
 }
 
 const buildMissingFinding = ({ address }: NodeRecord, name: ComponentName): FindingDraft => ({

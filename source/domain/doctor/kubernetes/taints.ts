@@ -3,6 +3,7 @@ import { minuteMs } from '../../base/duration.ts';
 import { type KubernetesMachine, startupTaintPattern } from '../../cluster/inventory/kubernetes-nodes.ts';
 import { isUnresponsive } from '../../cluster/nodes/node.ts';
 import { listSchedulerReasons } from '../../kubernetes/scheduler.ts';
+import { nameSetting } from '../../talos/setting-advice.ts';
 import { type DiagnosedNode, hasJustBooted } from '../diagnosed-node.ts';
 import { type DoctorFinding, type FindingDraft, withRemedy } from '../finding.ts';
 import { listLackingDevices } from './unoffered-devices.ts';
@@ -38,7 +39,7 @@ function describeStartupTaint(taint: string): Pick<FindingDraft, 'text' | 'next'
   return taint === cloudTaint
     ? {
         text: `takes no pods: the cloud controller has not removed the taint ${taint}`,
-        next: 'Check that a cloud controller runs, and that the provider has a server with the name of this node. If you use none, turn off cluster.externalCloudProvider and remove the taint.',
+        next: `Check that a cloud controller runs, and that the provider has a server with the name of this node. If you use none, turn off ${nameSetting('cloudProvider')} and remove the taint.`,
         causedBy: ['two-nodes'],
       }
     : {

@@ -2,6 +2,9 @@ import { getLastValue } from '../../base/loaded.ts';
 import { isControlPlane } from '../../cluster/nodes/node-facts.ts';
 import type { FindingName } from '../../cluster/status/finding-kinds.ts';
 import { formatConfigLocation } from '../../drift/difference.ts';
+import { findSubstitute, nameUsedPlace } from '../../talos/setting-advice.ts';
+import type { SettingDocuments } from '../../talos/setting-places.ts';
+import type { MachineSetting } from '../../talos/setting-table.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import { type DoctorFinding, getMainNode, joinQuotes, withRemedy } from '../finding.ts';
 import { shortenQuote } from '../logs/evidence-line.ts';
@@ -75,14 +78,15 @@ interface RequiredSetting {
   readonly key: string;
   /** Talos provides these by itself. */
   readonly builtIn?: RegExp;
-  /** Returns null if the finding is not about the component that needs it. */
-  readonly describe: (name: string, finding: DoctorFinding) => string | null;
+  /** Returns undefined if the finding is not about the component that needs it. */
+  readonly getSetting: (finding: DoctorFinding) => MachineSetting | undefined;
+  readonly describe: (place: string, name: string) => string;
 }
 
-const sectionByStaticPod: Readonly<Record<string, string>> = {
-  'static-pod:kube-apiserver': 'apiServer',
-  'static-pod:kube-controller-manager': 'controllerManager',
-  'static-pod:kube-scheduler': 'scheduler',
+const volumesByStaticPod: Readonly<Record<string, MachineSetting>> = {
+  'static-pod:kube-apiserver': 'apiServerVolumes',
+  'static-pod:kube-controller-manager': 'controllerManagerVolumes',
+  'static-pod:kube-scheduler': 'schedulerVolumes',
 };
 
 /** The kubelet and the static pods run in containers, and see only what Talos mounts there (services/kubelet.go). */
@@ -92,26 +96,27 @@ const requiredSettings: readonly RequiredSetting[] = [
     key: 'destination',
     builtIn:
       /^\/(?:dev|sys|run|lib\/modules|etc\/(?:kubernetes|cni)|var\/(?:run|mnt|lib\/(?:kubelet|containerd)|log\/(?:pods|containers)))(?:\/|$)/,
-    describe: (path) => `machine.kubelet.extraMounts lacks ${path}, so the kubelet cannot see it`,
+    getSetting: () => 'kubeletMounts',
+    describe: (place, path) => `${place} lacks ${path}, so the kubelet cannot see it`,
   },
   {
     error: /\b(?:open|stat) (\/[\w./-]+): no such file/,
     key: 'mountPath',
     builtIn: /^\/system\//,
-    describe: (path, { key }) =>
-      sectionByStaticPod[key]
-        ? `cluster.${sectionByStaticPod[key]}.extraVolumes lacks ${path}, so the pod cannot see it`
-        : null,
+    getSetting: ({ key }) => volumesByStaticPod[key],
+    describe: (place, path) => `${place} lacks ${path}, so the pod cannot see it`,
   },
   {
     error: /\b[Mm]odule \\?"?(\w+)\\?"? not found/,
     key: 'name',
-    describe: (name) => `machine.kernel.modules lacks ${name}`,
+    getSetting: () => 'kernelModules',
+    describe: (place, name) => `${place} lacks ${name}`,
   },
   {
     error: /forbidden sysctl: \\?"([\w.]+)/,
     key: 'allowedUnsafeSysctls',
-    describe: (name) => `allowedUnsafeSysctls in machine.kubelet.extraConfig lacks ${name}`,
+    getSetting: () => 'kubeletConfig',
+    describe: (place, name) => `allowedUnsafeSysctls in ${place} lacks ${name}`,
   },
 ];
 
@@ -125,17 +130,22 @@ function listValuesOfKey(value: unknown, key: string): readonly unknown[] {
 const covers = (held: string, name: string): boolean =>
   `${name}/`.startsWith(held.endsWith('*') ? held.slice(0, -1) : held.replace(/\/?$/, '/'));
 
-function listMissing(finding: DoctorFinding, documents: unknown, errors: string): readonly string[] {
-  return requiredSettings.flatMap(({ error, key, builtIn, describe }) => {
+const labels = { node: 'setting', folder: 'in your folder', missing: 'missing', substitute: 'instead' };
+
+function listMissing(finding: DoctorFinding, documents: SettingDocuments, errors: string): Evidence {
+  return requiredSettings.flatMap(({ error, key, builtIn, getSetting, describe }) => {
     const name = error.exec(errors)?.[1];
-    if (name === undefined || builtIn?.test(name)) return [];
-    return listValuesOfKey(documents, key).some((one) => covers(String(one), name))
-      ? []
-      : (describe(name, finding) ?? []);
+    const setting = getSetting(finding);
+    if (name === undefined || !setting || builtIn?.test(name)) return [];
+    if (listValuesOfKey(documents, key).some((one) => covers(String(one), name))) return [];
+    const substitute = findSubstitute(setting, documents);
+    const place = substitute ? 'the container' : nameUsedPlace(setting, { version: null, documents });
+    return [
+      { label: labels.missing, text: describe(place, name) },
+      ...(substitute ? [{ label: labels.substitute, text: substitute }] : []),
+    ];
   });
 }
-
-const labels = { node: 'setting', folder: 'in your folder', missing: 'missing' };
 
 export const isSettingQuote = ({ label }: Evidence[number]): boolean => Object.values(labels).includes(label);
 
@@ -152,15 +162,18 @@ export function followErrorToSettings(
   const found = findMentioned(documents ? listNamedSettings(documents) : folder, errors);
   return [
     ...found.map((one) => ({ label: documents ? labels.node : labels.folder, text: formatSetting(one, folder) })),
-    ...(documents ? listMissing(finding, documents, errors) : []).map((text) => ({ label: labels.missing, text })),
+    ...(documents ? listMissing(finding, documents, errors) : []),
   ];
 }
 
 /** A name that a setting lacks is a cause, unless the finding knows a better one. */
 export function withMissingSettingRemedy(finding: DoctorFinding): DoctorFinding {
-  const isMissing = finding.isCauseUnknown && finding.evidence?.some(({ label }) => label === labels.missing);
-  const next = 'Add what is missing to the machine config. For a path, a directory above it will do.';
-  return isMissing ? withRemedy(finding, { next }) : finding;
+  const { isCauseUnknown, evidence = [] } = finding;
+  if (!isCauseUnknown || !evidence.some(({ label }) => label === labels.missing)) return finding;
+  const substitute = evidence.find(({ label }) => label === labels.substitute);
+  const next =
+    substitute?.text ?? 'Add what is missing to the machine config. For a path, a directory above it will do.';
+  return withRemedy({ ...finding, evidence: evidence.filter((one) => one !== substitute) }, { next });
 }
 
 /** The folder is worth reading if it can place a setting, or must stand in for the node's configuration. */

@@ -4,6 +4,7 @@ import { getKubernetesVersion, getTalosVersion } from '../../cluster/nodes/node-
 import type { FindingName } from '../../cluster/status/finding-kinds.ts';
 import { compareConfigurations } from '../../drift/compare.ts';
 import { type ConfigDifference, type ConfigDocuments, formatConfigLocation } from '../../drift/difference.ts';
+import { formatFieldKey, getOldPlace, matchSettings } from '../../talos/setting-places.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import { memoizeByLog } from '../kernel/kernel-log.ts';
 
@@ -52,11 +53,14 @@ const individualKeys = new Set([
   'nodeLabels',
   'nodeAnnotations',
 ]);
-const individualLocationPattern =
-  /^(?:HostnameConfig|LinkAliasConfig|machine\.(?:type|ca|install\.image|network\.interfaces\[[^\]]*\]$)|LinkConfig [^:]+$)/;
+const individualLocationPattern = /^(?:LinkAliasConfig|machine\.(?:type|ca)|LinkConfig [^:]+$)/;
+const individualSettingPattern = matchSettings('naming', 'installImage');
+const interfacesField = formatFieldKey(getOldPlace('interfaces'));
 
 const isIndividual = (difference: ConfigDifference): boolean =>
   difference.path.some((step) => typeof step === 'string' && individualKeys.has(step)) ||
+  individualSettingPattern.test(formatFieldKey(difference)) ||
+  (formatFieldKey(difference) === interfacesField && typeof difference.path.at(-1) !== 'string') ||
   individualLocationPattern.test(formatConfigLocation(difference));
 
 const compareSettings = memoizeByLog((own: ConfigDocuments) =>
@@ -91,8 +95,7 @@ export function listOwnSettings(
     if (!own || !theirs) return [];
     // Workers and control planes share only the machine's own section.
     const isComparable = (one: ConfigDifference) =>
-      (getNodeRole(peer.node) === getNodeRole(node) || one.path[0] === 'machine') &&
-      location.test(formatConfigLocation(one));
+      (getNodeRole(peer.node) === getNodeRole(node) || one.path[0] === 'machine') && location.test(formatFieldKey(one));
     return [compareSettings(own)(theirs).filter(isComparable).map(describeSetting)];
   });
   return first.filter((text) => others.every((texts) => texts.includes(text)));

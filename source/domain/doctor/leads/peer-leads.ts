@@ -4,6 +4,7 @@ import type { PastChange } from '../../cluster/history/history.ts';
 import { getNodeRole } from '../../cluster/nodes/node.ts';
 import type { FindingName } from '../../cluster/status/finding-kinds.ts';
 import { getPatternKey } from '../../logs/pattern-key.ts';
+import { matchSettings, matchSettingsOrParents } from '../../talos/setting-places.ts';
 import { listSettingChanges } from '../causes/changes-before.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import { type DoctorFinding, type FindingPass, getMainNode } from '../finding.ts';
@@ -179,12 +180,20 @@ export function findPeerLeads(
 
 /** Nodes differ in many harmless ways, so a setting counts only if the component that logs the error reads it. */
 const settingsByComponent: Readonly<Record<string, RegExp>> = {
-  'kube-apiserver': /^cluster\.(?:apiServer|controlPlane|serviceAccount)|^Kube(?:APIServer|Cluster|Auth)/,
-  'kube-controller-manager': /^cluster\.(?:controllerManager|network)|^KubeControllerManager/,
-  'kube-scheduler': /^cluster\.scheduler|^KubeScheduler/,
-  kubelet: /^machine\.kubelet\.extra(?:Args|Config)|^KubeletConfig/,
-  cri: /^machine\.(?:registries|files)|^Registry|^CRI/,
-  etcd: /^cluster\.etcd|^Etcd/,
+  'kube-apiserver': matchSettingsOrParents(
+    'apiServer',
+    'apiServerPort',
+    'endpoint',
+    'serviceAccount',
+    'authentication',
+    'authorization',
+    'kubernetesCa',
+  ),
+  'kube-controller-manager': matchSettings('controllerManager', 'clusterNetwork'),
+  'kube-scheduler': matchSettings('scheduler'),
+  kubelet: matchSettingsOrParents('kubeletFlags', 'kubeletConfig'),
+  cri: matchSettings('registries', 'files', 'runtimeSpec'),
+  etcd: matchSettings('etcd'),
 };
 
 /** An error that goes on, on one node only, beside a setting that only this node has, is a problem. */

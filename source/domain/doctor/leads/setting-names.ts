@@ -1,6 +1,7 @@
 import { escapePattern } from '../../base/escape-pattern.ts';
 import type { ConfigDifference, ConfigDocument, ConfigDocuments, KeyPathSegment } from '../../drift/difference.ts';
 import type { FolderLocation } from '../../drift/drift-state.ts';
+import { listPlaces } from '../../talos/setting-places.ts';
 import { memoizeByLog } from '../kernel/kernel-log.ts';
 
 // The names in a machine configuration that an error may repeat: hosts, addresses, paths, devices, images and flags.
@@ -38,9 +39,11 @@ function findNameInValue(key: string, value: string): string | undefined {
   return host ?? (namingKeys.includes(key) && isDistinctive(value) ? value : undefined);
 }
 
+const kernelParameterKeys = [...listPlaces('sysctls'), ...listPlaces('sysfs')].map(({ path }) => path.at(-1));
+
 /** The kernel's errors name a sysctl by its path. */
 function listNamesOfKey(key: string, parent: string): readonly string[] {
-  if (parent === 'sysctls' || parent === 'sysfs') return [key, key.replaceAll('.', '/')];
+  if (kernelParameterKeys.includes(parent)) return [key, key.replaceAll('.', '/')];
   return isDistinctive(key) || (freeFormKeys.includes(parent) && key.length > 2) ? [key] : [];
 }
 

@@ -4,6 +4,7 @@ import { getLastList, getLastValue } from '../../base/loaded.ts';
 import { isContainerNode, type NodeRecord } from '../../cluster/nodes/node.ts';
 import { hasServiceFailed, listSymptoms } from '../../cluster/status/health.ts';
 import { getMessageSignature } from '../../logs/pattern-key.ts';
+import { nameSetting } from '../../talos/setting-advice.ts';
 import { type DiagnosedNode, hasJustBooted } from '../diagnosed-node.ts';
 import type { FindingDraft, Findings, Remedy } from '../finding.ts';
 import { findJobCause, type JobCauses } from '../jobs/job-causes.ts';
@@ -40,22 +41,22 @@ const settingCauses: JobCauses = [
   [
     /is not allowed to modify taints/,
     'a worker may not change its own taints',
-    'Remove machine.nodeTaints from its machine config, and set the taints with kubectl taint. For new nodes, use registerWithTaints in machine.kubelet.extraConfig.',
+    `Remove ${nameSetting('nodeTaints')} from its machine config, and set the taints with kubectl taint. For new nodes, use registerWithTaints in ${nameSetting('kubeletConfig')}.`,
   ],
   [
     /is not allowed to modify labels/,
     'a worker may not give itself this label',
-    'Remove the label from machine.nodeLabels, and set it with kubectl label.',
+    `Remove the label from ${nameSetting('nodeLabels')}, and set it with kubectl label.`,
   ],
   [
     /module not found/,
     'its image lacks a module',
-    'Upgrade to an image with the extension that has the module, or remove it from machine.kernel.modules.',
+    `Upgrade to an image with the extension that has the module, or remove it from ${nameSetting('kernelModules')}.`,
   ],
   [
     /\/sys\/\S+ no such file/,
     'the kernel has no such parameter',
-    'Correct or remove it in machine.sysctls or machine.sysfs, or load the module that provides it.',
+    `Correct or remove it in ${nameSetting('sysctls')} or ${nameSetting('sysfs')}, or load the module that provides it.`,
   ],
   [
     /error adding route.*network is unreachable/,
@@ -263,7 +264,7 @@ function findApiAccessProblems(messages: readonly TalosMessage[], diagnosed: Dia
       : {
           text: `cannot reach the Kubernetes API at ${host}: ${reason}`,
           endpoint: host,
-          next: 'Check cluster.controlPlane.endpoint in its machine config, and the DNS name, load balancer or firewall in front of the API servers.',
+          next: `Check ${nameSetting('endpoint')} in its machine config, and the DNS name, load balancer or firewall in front of the API servers.`,
         }),
     opens: controllerLogLink,
     evidenceLogs: [],

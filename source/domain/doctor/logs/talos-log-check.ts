@@ -4,6 +4,7 @@ import { getEtcdService } from '../../cluster/etcd/bootstrap.ts';
 import { isContainerNode } from '../../cluster/nodes/node.ts';
 import { decodeEscapes } from '../../logs/format-fields.ts';
 import { getMessageSignature } from '../../logs/pattern-key.ts';
+import { nameSetting } from '../../talos/setting-advice.ts';
 import { type DiagnosedNode, hasJustBooted } from '../diagnosed-node.ts';
 import { buildNodeCheck, completeFindings, type DoctorCheck, type DoctorFinding, type Findings } from '../finding.ts';
 import { findJobCause, registryCauses } from '../jobs/job-causes.ts';
@@ -63,7 +64,7 @@ function findFailedTasks(messages: TalosMessages, diagnosed: DiagnosedNode): Fin
     text: `${isInstaller ? `the Talos ${operation}` : `the Talos task ${task}`} failed: ${reason}`,
     ...admitNoCure(
       isInstaller
-        ? 'Check the installer image and the disk in machine.install before you try again.'
+        ? `Check the installer image and the disk in ${nameSetting('install')} before you try again.`
         : 'A reboot alone is likely to fail the same way.',
     ),
     hasFailed: true,

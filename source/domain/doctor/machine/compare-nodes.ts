@@ -4,6 +4,7 @@ import { minuteMs } from '../../base/duration.ts';
 import { getLastList, getLastValue } from '../../base/loaded.ts';
 import { isUnresponsive, nodeName } from '../../cluster/nodes/node.ts';
 import { parseLogLine } from '../../logs/line.ts';
+import { nameSetting } from '../../talos/setting-advice.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import { buildCheckIfFound, type DoctorCheck, type Findings, toLocalClock } from '../finding.ts';
 import { cleanLogLine } from '../logs/evidence-line.ts';
@@ -61,7 +62,7 @@ const findWrongEndpoints = (diagnosedNodes: readonly DiagnosedNode[]): Findings 
     return {
       ...getSettingFields(diagnosedNode, 'endpoint'),
       text: `its cluster endpoint ${own} does not work, and other nodes use ${usual}`,
-      next: 'Correct cluster.controlPlane.endpoint in its machine config.',
+      next: `Correct ${nameSetting('endpoint')} in its machine config.`,
       evidence: [{ label: 'Talos log', text: cleanLogLine(line) }],
     };
   });

@@ -7,6 +7,7 @@ import { describeClockSkew } from '../../cluster/status/clocks.ts';
 import { listSymptoms } from '../../cluster/status/health.ts';
 import { isMemoryFull } from '../../tabs/diagnostics.ts';
 import { type ClockOffset, describeClockOffset, isClockSkewed } from '../../tabs/overview.ts';
+import { nameSetting } from '../../talos/setting-advice.ts';
 import { hasStopped } from '../causes/bystanders.ts';
 import {
   type DiagnosedNode,
@@ -49,7 +50,7 @@ const findingsByInsecureProbe: Partial<
 
 const unlistedAddressFields = {
   text: 'is on, but its certificate does not list this address',
-  next: 'Use one of the machine’s own addresses, or add this one to machine.certSANs.',
+  next: `Use one of the machine’s own addresses, or add this one to ${nameSetting('talosApiNames')}.`,
 };
 
 const checkPowerRemedy = 'Check its power, its console, and whether its port 50000 can be reached.';

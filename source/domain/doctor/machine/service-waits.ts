@@ -1,4 +1,5 @@
 import type { TalosService } from '../../cluster/nodes/node.ts';
+import { nameSetting } from '../../talos/setting-advice.ts';
 import type { Remedy } from '../finding.ts';
 import { admitNoCause } from '../remedies/error-cures.ts';
 
@@ -12,7 +13,7 @@ function getMissingFileRemedy(path: string): Remedy {
   }
   return /^\/(?:dev|sys|proc)\//.test(path)
     ? {
-        next: `A driver creates ${path}. Check that the machine has the device and that machine.kernel.modules lists its module. If the image lacks the module, upgrade to one that has it. On a machine without the device, use an image without this extension.`,
+        next: `A driver creates ${path}. Check that the machine has the device and that ${nameSetting('kernelModules')} lists its module. If the image lacks the module, upgrade to one that has it. On a machine without the device, use an image without this extension.`,
         fix: upgradeFix,
       }
     : {
@@ -36,7 +37,7 @@ const conditionRemedies: readonly (readonly [words: RegExp, next: string])[] = [
   [/\btime sync/, 'It starts once the clock is synchronised. Check that the machine can reach a time server.'],
   [
     /\betcd spec/,
-    'Talos has found no address for etcd. Check that cluster.etcd.advertisedSubnets matches an address of the machine.',
+    `Talos has found no address for etcd. Check that ${nameSetting('etcdSubnets')} matches an address of the machine.`,
   ],
   [
     /\bapi certificates/,

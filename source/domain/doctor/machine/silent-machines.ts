@@ -3,6 +3,7 @@ import { getHostname, getNodeRole } from '../../cluster/nodes/node.ts';
 import { type BareMachine, findReadFailureText, listInstallDisks, summarizeDisk } from '../../deploy/machine.ts';
 import { matchConfigsToNodes } from '../../drift/match-nodes.ts';
 import { isVirtualLink } from '../../tabs/network.ts';
+import { nameSetting } from '../../talos/setting-advice.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import type { DoctorFinding } from '../finding.ts';
 import { findUnreachableGateway, type PlannedMachine } from './planned-machines.ts';
@@ -39,7 +40,7 @@ function findMissingDisk(machine: BareMachine, planned: PlannedMachine | undefin
   if (wanted && !wanted.startsWith('/dev/disk/') && !machine.disks.some(({ path }) => path === wanted))
     return {
       text: `is in maintenance mode, and has no disk ${wanted}, to which ${planned.file} installs`,
-      next: 'Set machine.install.disk to one of its disks, then apply its configuration. If the disk is missing, check its cable and controller.',
+      next: `Set ${nameSetting('installDisk')} to one of its disks, then apply its configuration. If the disk is missing, check its cable and controller.`,
     };
   if (listInstallDisks(machine).length > 0 || wanted) return undefined;
   return {

@@ -1,3 +1,4 @@
+import { nameOldFormOnly, nameSetting } from '../../talos/setting-advice.ts';
 import { type DoctorFinding, joinQuotes, type Remedy } from '../finding.ts';
 
 const admit = (text: string, advice: string): Remedy => ({ next: `${text} ${advice}`.trim(), isCauseUnknown: true });
@@ -13,12 +14,12 @@ export const admitNoCause = (advice = ''): Remedy => admit('No cause was found.'
 
 /** Where the machine config sets a component's flags, and its configuration file. */
 const placesByComponent: readonly (readonly [component: RegExp, flags: string, file?: string])[] = [
-  [/scheduler/i, 'cluster.scheduler.extraArgs', 'cluster.scheduler.config'],
-  [/controller-?manager/i, 'cluster.controllerManager.extraArgs'],
-  [/apiserver/i, 'cluster.apiServer.extraArgs'],
-  [/kube-proxy/, 'cluster.proxy.extraArgs'],
-  [/:kubelet |Kubelet/, 'machine.kubelet.extraArgs', 'machine.kubelet.extraConfig'],
-  [/:etcd\b/, 'cluster.etcd.extraArgs'],
+  [/scheduler/i, nameSetting('schedulerFlags'), nameSetting('schedulerConfig')],
+  [/controller-?manager/i, nameSetting('controllerManagerFlags')],
+  [/apiserver/i, nameSetting('apiServerFlags')],
+  [/kube-proxy/, nameSetting('proxyFlags')],
+  [/:kubelet |Kubelet/, nameSetting('kubeletFlags'), nameSetting('kubeletConfig')],
+  [/:etcd\b/, nameSetting('etcdFlags')],
 ];
 
 /** The errors are those of Talos' argsbuilder, pflag, Go's flag package, and Kubernetes' feature gates and decoder. */
@@ -84,7 +85,10 @@ const podCures: Cures = [
     'Its claim has no volume. Check that the claim and its StorageClass exist, and that the provisioner runs.',
   ],
   [/exceeded quota/, "Raise the namespace's ResourceQuota, or lower the requests of its pods."],
-  [/Insufficient hugepages/, 'Reserve huge pages with vm.nr_hugepages in machine.sysctls, then restart the kubelet.'],
+  [
+    /Insufficient hugepages/,
+    `Reserve huge pages with vm.nr_hugepages in ${nameSetting('sysctls')}, then restart the kubelet.`,
+  ],
   [
     /Insufficient [\w.-]+\//,
     'No node has this device free. Check that a node has the hardware and runs its device plugin, and which pods hold it.',
@@ -141,14 +145,14 @@ const podCures: Cures = [
 ];
 
 const machineCures: Cures = [
-  [/not allowed outside of \/var/, 'In machine.files, create files only under /var.'],
+  [/not allowed outside of \/var/, `In ${nameOldFormOnly('files')}, create files only under /var.`],
   [
     /snapshot missing hash|invalid database|file size too small/,
     'The file is not a complete etcd snapshot. Keep it, and restore another. Do not bootstrap without one: that creates an empty cluster.',
   ],
   [
     /(?:\/proc\/sys|\/sys)\/[\w./-]+: no such file or directory/,
-    'The kernel does not provide this path. Load its module with machine.kernel.modules. If Talos runs in a container, set that up on the host.',
+    `The kernel does not provide this path. Load its module with ${nameSetting('kernelModules')}. If Talos runs in a container, set that up on the host.`,
   ],
   [
     /error while loading shared libraries: \S+ cannot open/,
@@ -157,7 +161,7 @@ const machineCures: Cures = [
   // Webhooks also use the kubelet's port, but not its paths.
   [
     /:10250\/(?:metrics|stats|pods)\b.*(?:contain any IP SANs|unknown authority)/,
-    'It rejects the certificates of the kubelets, which are self-signed by default. Set rotate-server-certificates in machine.kubelet.extraArgs and install an approver for their requests, or let it skip the check (metrics-server: --kubelet-insecure-tls).',
+    `It rejects the certificates of the kubelets, which are self-signed by default. Set rotate-server-certificates in ${nameSetting('kubeletFlags')} and install an approver for their requests, or let it skip the check (metrics-server: --kubelet-insecure-tls).`,
   ],
   [/no space left on device/, 'Free some space, or use a larger disk. The disks tab shows what fills it.'],
   [

@@ -1,5 +1,6 @@
 import { talosTuiLine } from '../../base/command-line.ts';
 import { toWorkloadSubject } from '../../judge/findings.ts';
+import { findUsedPlace } from '../../talos/setting-places.ts';
 import { listStageCommands } from '../../upgrade-k8s/path.ts';
 import type { KubernetesPart } from '../../upgrade-k8s/pods.ts';
 import { formatRunTitle } from '../kinds.ts';
@@ -31,7 +32,7 @@ import { buildRunHistory, type CommandRecord, type StepTimes, type TimedEvent } 
 /** The installer image in a node's configuration, with the document that sets it. */
 export interface InstallImage {
   readonly image: string;
-  readonly document: '.machine.install' | 'UnattendedInstallConfig';
+  readonly document: 'v1alpha1' | 'UnattendedInstallConfig';
   /** This comes from the UnattendedInstallConfig, if it has a selector. */
   readonly diskSelector?: string | undefined;
 }
@@ -63,8 +64,10 @@ function hasNewImage({ condition, observation, installed }: RunNodeState, node: 
  */
 function buildInstallImagePatch(image: string, { document, diskSelector }: InstallImage): string {
   const value = JSON.stringify(image);
-  if (document === '.machine.install') return `machine:\n  install:\n    image: ${value}\n`;
-  const patch = `apiVersion: v1alpha1\nkind: ${document}\ninstaller:\n  image: ${value}\n`;
+  const { path } = findUsedPlace([{ kind: document }], 'installImage');
+  const field = `${path.map((key, depth) => `${'  '.repeat(depth)}${key}:`).join('\n')} ${value}\n`;
+  if (document === 'v1alpha1') return field;
+  const patch = `apiVersion: v1alpha1\nkind: ${document}\n${field}`;
   if (diskSelector === undefined) return patch;
   // The patch repeats the disk selector, as omitting it clears it (Expression.Merge in Talos), which Talos refuses.
   return `${patch}provisioning:\n  diskSelector:\n    match: ${JSON.stringify(diskSelector)}\n`;

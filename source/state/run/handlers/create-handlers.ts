@@ -58,7 +58,7 @@ async function readInstallImages(
       signal,
     });
     for (const [address, { installImage: image, isUnattendedInstall, diskSelector }] of values) {
-      const document = isUnattendedInstall ? 'UnattendedInstallConfig' : '.machine.install';
+      const document = isUnattendedInstall ? 'UnattendedInstallConfig' : 'v1alpha1';
       images[planned.get(address) ?? address] = image === null ? null : { image, document, diskSelector };
     }
   }

@@ -182,3 +182,20 @@ describe('the folder', () => {
     expect([ok(read(mirror)), denied, ok(read({}))].map(locate)).toEqual([[intel], [intel], []]);
   });
 });
+
+describe('with the documents of Talos 1.14', () => {
+  it('advises a user volume, because the kubelet has no extra mounts', () => {
+    const finding = failing('hostPath type check failed: /var/notes is not a directory', { isCauseUnknown: true });
+    const diagnosedNodes = [nodeWith(ok(read({}, { kind: 'KubeletConfig' })))];
+    const evidence = followErrorToSettings(finding, { diagnosedNodes });
+    expect(withMissingSettingRemedy({ ...finding, evidence })).toMatchObject({
+      next: expect.stringContaining('UserVolumeConfig'),
+      evidence: [{ text: 'the container lacks /var/notes, so the kubelet cannot see it' }],
+    });
+  });
+
+  it('finds a sysctl by its path', () => {
+    const documents = read({}, { kind: 'SysctlConfig', params: { 'vm.odd': '1' } });
+    expect(follow('write /proc/sys/vm/odd: invalid', documents)).toEqual(['SysctlConfig: params["vm.odd"]: 1']);
+  });
+});

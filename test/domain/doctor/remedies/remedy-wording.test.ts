@@ -34,8 +34,8 @@ it('no remedy advises undoing a change that nobody knows of', () => {
 
 it('a remedy advises restarting the kubelet only with a reason', () => {
   expect(texts.filter((text) => /\brestart(?:ing)? the kubelet/i.test(text)).sort()).toEqual([
-    expect.stringContaining('Reserve huge pages'),
     expect.stringContaining('The API server responds to others'),
+    expect.stringContaining('Reserve huge pages'),
   ]);
 });
 

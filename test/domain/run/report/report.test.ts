@@ -29,7 +29,7 @@ function complete(plan: RunPlan = runPlan()): Recorder {
   return run;
 }
 
-const inInstall = (image: string): InstallImage => ({ image, document: '.machine.install' });
+const inInstall = (image: string): InstallImage => ({ image, document: 'v1alpha1' });
 
 describe('the report of a completed run', () => {
   const newImage = nodesOfLab[0]?.image ?? '';

@@ -288,7 +288,7 @@ describe('the configured install images', () => {
     lab.calls.splice(0);
     const images = await passUntil(lab.handlers.installImages(plan, never));
     expect(Object.keys(images).sort()).toEqual(['192.168.1.101', '192.168.1.103']);
-    const named = { image: expect.stringMatching(/installer.*:v1\.13\.1$/), document: '.machine.install' };
+    const named = { image: expect.stringMatching(/installer.*:v1\.13\.1$/), document: 'v1alpha1' };
     expect(Object.values(images)).toEqual([named, named]);
     expect(lab.calls).toHaveLength(1);
   });
