@@ -2,6 +2,7 @@ import { getConfigFacts, getDocumentValue } from '../domain/drift/configuration-
 import type { ConfigDocuments } from '../domain/drift/difference.ts';
 import type { FolderNote } from '../domain/drift/drift-state.ts';
 import type { ValuesLeftToNode } from '../domain/drift/left-to-node.ts';
+import { listNewerFields, listUnknownFields } from '../domain/preflight/config-fields.ts';
 import { parseImage } from '../domain/talos/image-reference.ts';
 import { getMinorVersion } from '../domain/talos/minor-versions.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
@@ -13,12 +14,27 @@ const createFeatureTest =
   (documents: ConfigDocuments): boolean =>
     getDocumentValue(documents, 'v1alpha1', 'machine', 'features', ...path) !== undefined;
 
+const hasKind = (documents: ConfigDocuments, kind: string): boolean => documents.some((one) => one.kind === kind);
+
+/** The release notes invite upgraded clusters to add these settings, so no single one is proof. */
+function hasDefaultsOfMinor15(documents: ConfigDocuments): boolean {
+  if (!hasKind(documents, 'KubeClusterConfig')) return false;
+  const optional = [
+    hasKind(documents, 'DiskSMARTConfig'),
+    getDocumentValue(documents, 'KubePrismConfig', 'readinessCheck') !== undefined,
+  ];
+  return getConfigFacts(documents).role === 'controlplane'
+    ? hasKind(documents, 'EtcdCAConfig') && optional.some(Boolean)
+    : createFeatureTest('trustdCheckExtKeyUsage')(documents) && optional.every(Boolean);
+}
+
 /**
  * Each entry is the first Talos 1.x minor for which `gen config` writes a setting, newest first
  * (pkg/machinery/config/contract.go). The minors between two entries have the same defaults.
  */
 const contractMarkers: readonly (readonly [minor: number, isWritten: (documents: ConfigDocuments) => boolean])[] = [
-  [14, (documents) => documents.some(({ kind }) => kind === 'KubeClusterConfig')],
+  [15, hasDefaultsOfMinor15],
+  [14, (documents) => hasKind(documents, 'KubeClusterConfig')],
   [12, (documents) => !createFeatureTest('rbac')(documents)],
   [8, createFeatureTest('hostDNS', 'forwardKubeDNSToHost')],
   [7, createFeatureTest('hostDNS')],
@@ -28,6 +44,11 @@ const contractMarkers: readonly (readonly [minor: number, isWritten: (documents:
   [2, createFeatureTest('stableHostname')],
 ];
 const oldestContractMinor = 1;
+const newestContractMinor = Math.max(...contractMarkers.map(([minor]) => minor));
+
+/** The defaults of later minors are unknown, so only a newer field suggests that one of them wrote the configuration. */
+const hasFieldOfLaterMinor = (documents: ConfigDocuments): boolean =>
+  listUnknownFields(listNewerFields(documents), `v1.${newestContractMinor}.0`).length > 0;
 
 /**
  * Returns the Talos version whose defaults this configuration has, as `gen config --talos-version` takes it. An upgrade
@@ -37,10 +58,10 @@ const oldestContractMinor = 1;
 export function detectContractVersion(documents: ConfigDocuments, running: string | null): string {
   const at = contractMarkers.findIndex(([, isWritten]) => isWritten(documents));
   const first = contractMarkers[at]?.[0] ?? oldestContractMinor;
-  const next = (at === -1 ? contractMarkers.at(-1) : contractMarkers[at - 1])?.[0] ?? Number.POSITIVE_INFINITY;
+  const next = (at === -1 ? contractMarkers.at(-1) : contractMarkers[at - 1])?.[0] ?? first + 1;
   const minor = Number(running === null ? null : getMinorVersion(running)?.split('.')[1]);
-  if (running !== null && minor >= first && minor < next) return running;
-  return `v1.${next === Number.POSITIVE_INFINITY ? first : next - 1}`;
+  const isSame = minor >= first && (minor < next || (first === newestContractMinor && hasFieldOfLaterMinor(documents)));
+  return running !== null && isSame ? running : `v1.${next - 1}`;
 }
 
 /** Warns if the version in `cluster.yaml` is newer than the cluster's, as `gen config` would use other defaults. */
@@ -51,7 +72,7 @@ export function listNewerContractNotes(
   if (!talosVersion || !valuesFile) return [];
   const contract = detectContractVersion(onNode, null);
   const minor = (version: string): number => Number(/^v?1\.(\d+)/.exec(version)?.[1]);
-  if (!(minor(talosVersion) > minor(contract))) return [];
+  if (minor(contract) === newestContractMinor || !(minor(talosVersion) > minor(contract))) return [];
   return [
     {
       file: valuesFile.file,
