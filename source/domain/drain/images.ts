@@ -3,6 +3,7 @@ import { getPlacementLookup } from '../forecast/lookup.ts';
 import type { Placement, PlacementNode, PlacementPod } from '../forecast/placement.ts';
 import type { DrainForecast, WorkloadForecast } from '../forecast/types.ts';
 import { formatImage, parseImage } from '../talos/image-reference.ts';
+import { hasFeature } from '../talos/talos-features.ts';
 
 // A pod that must restart is down while its new node pulls its images. So they are pulled while it still runs.
 
@@ -98,13 +99,18 @@ const diskBytesPerByte = 4;
 const assumedBytes = 2 ** 30;
 /** The kubelet's default `imageGCHighThresholdPercent`. From 100 on it collects nothing, but it evicts pods at 85 too. */
 const defaultCollectPercent = 85;
+const earlyCollectPercent = 75;
 const marginPercent = 2;
+
+/** An unknown version gets the lower threshold. */
+export const getDefaultCollectPercent = (talosVersion: string | null): number =>
+  hasFeature('earlyImageCollection', talosVersion) === false ? defaultCollectPercent : earlyCollectPercent;
 
 /** Whether the disk stays below the point at which the kubelet collects images. */
 export function hasRoomForImages(
   { availableBytes, totalBytes }: { readonly availableBytes: number; readonly totalBytes: number },
   pulls: readonly Pick<AppImagePull, 'bytes'>[],
-  collectPercent = defaultCollectPercent,
+  collectPercent: number,
 ): boolean {
   const added = pulls.reduce((sum, { bytes }) => sum + (bytes ?? assumedBytes), 0);
   const used = totalBytes - availableBytes + diskBytesPerByte * added;

@@ -65,6 +65,8 @@ export const firstMinorWith = {
   containerdConfigV4: '1.15',
   /** The factory builds NVIDIA's open LTS driver for the proprietary one (siderolabs/extensions, discussion 1407). */
   openNvidiaDriver: '1.15',
+  /** The kubelet collects images from 75 % of the disk, not 85 %. */
+  earlyImageCollection: '1.15',
   diskHealth: '1.15',
   lldpNeighbors: '1.15',
 } as const;

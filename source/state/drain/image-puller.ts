@@ -3,9 +3,15 @@ import { joinFirst, pluralize } from '../../domain/base/count-text.ts';
 import { formatDuration, minuteMs, secondMs } from '../../domain/base/duration.ts';
 import { getKubernetesName } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
 import type { NodeRecord } from '../../domain/cluster/nodes/node.ts';
+import { getTalosVersion } from '../../domain/cluster/nodes/node-facts.ts';
 import { parseTalosLog } from '../../domain/doctor/logs/talos-log.ts';
 import type { AppImagePull, FailedPull } from '../../domain/drain/images.ts';
-import { describeFailedPull, getPullKey, hasRoomForImages } from '../../domain/drain/images.ts';
+import {
+  describeFailedPull,
+  getDefaultCollectPercent,
+  getPullKey,
+  hasRoomForImages,
+} from '../../domain/drain/images.ts';
 import { findStuckPullReason, isDiskIdle, pullCheckIntervalMs } from '../../domain/drain/stuck-pull.ts';
 import { cacheResults } from '../../domain/forecast/lookup.ts';
 import { getAppName } from '../../domain/kubernetes/workload.ts';
@@ -113,7 +119,8 @@ export class AppImagePuller {
     const { address } = node;
     const [disk, configuration] = await Promise.all([this.#readImageDisk(address), readConfiguration(address)]);
     if (!disk || !configuration) return 'its free space is unknown';
-    if (!hasRoomForImages(disk, [pull, ...running], configuration.imageCollectPercent)) return 'its disk is too full';
+    const collectPercent = configuration.imageCollectPercent ?? getDefaultCollectPercent(getTalosVersion(node));
+    if (!hasRoomForImages(disk, [pull, ...running], collectPercent)) return 'its disk is too full';
     const ended = new AbortController();
     const signal = AbortSignal.any([this.#stopped.signal, ended.signal]);
     running.add(pull);

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import {
+  getDefaultCollectPercent,
   hasRoomForImages,
   planImagePulls,
   toFullImageName,
@@ -131,11 +132,11 @@ describe('the pulls before a drain', () => {
 });
 
 it.each([
-  [79, [1], undefined, true],
-  [80, [1], undefined, false],
-  [76, [1, 1], undefined, false],
-  [79, [null], undefined, true],
-  [80, [null], undefined, false],
+  [79, [1], 85, true],
+  [80, [1], 85, false],
+  [76, [1, 1], 85, false],
+  [79, [null], 85, true],
+  [80, [null], 85, false],
   [49, [1], 55, true],
   [50, [1], 55, false],
   [80, [1], 100, false],
@@ -149,3 +150,7 @@ it.each([
     );
   },
 );
+
+it('expects images to be collected sooner from Talos 1.15 on, or if the version is unknown', () => {
+  expect(['v1.14.9', 'v1.15.0', null].map(getDefaultCollectPercent)).toEqual([85, 75, 75]);
+});
