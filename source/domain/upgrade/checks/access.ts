@@ -5,7 +5,8 @@ import { makeFinding, makeWarning } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { chooseTalosctl, getVersionSkew } from '../../preflight/planned-commands.ts';
 import type { Finding, TalosctlProgram } from '../../preflight/survey.ts';
-import { isFullVersion } from '../../talos/minor-versions.ts';
+import { getMinorVersion, isFullVersion } from '../../talos/minor-versions.ts';
+import { findLatestStablePatch, type ReleaseTable } from '../../talos/releases.ts';
 import { getUpgradeTargets, type PlanDraft, type UpgradeRule } from './check.ts';
 
 /** Upgrading, pulling an image and getting the kubeconfig all need this role (docs/dev/talos.md, "Reading"). */
@@ -62,7 +63,13 @@ function groupNodesByTalosctl({ survey }: PlanInput, draft: PlanDraft): readonly
   return [...assignments].map(([program, nodes]) => ({ program, nodes }));
 }
 
-const configureTalosctlRemedy = 'configure a talosctl for its minor: talosctl.perMinor in config.json';
+function describeSkewRemedy(program: TalosctlProgram, talosVersion: string, releases: ReleaseTable): string {
+  const version = findLatestStablePatch(releases, talosVersion) ?? talosVersion;
+  const download = `download talosctl ${version} from github.com/siderolabs/talos/releases`;
+  const configure = `set talosctl.perMinor to {"${getMinorVersion(talosVersion)}": "PATH"} in config.json`;
+  // An entry for the minor takes precedence over the flag.
+  return `${download}; then ${program.minor === null ? 'pass --talosctl PATH, or ' : ''}${configure}`;
+}
 
 /** An unknown talosctl version blocks the upgrade, because the available flags depend on the version. */
 function checkTalosctlVersionKnown({ program, nodes }: TalosctlAssignment): readonly Finding[] {
@@ -74,7 +81,7 @@ function checkTalosctlVersionKnown({ program, nodes }: TalosctlAssignment): read
   return [makeFinding('blocked', reason, error?.hint ?? 'check that it can be started')];
 }
 
-function checkSkewBeforeStep({ program, nodes }: TalosctlAssignment): readonly Finding[] {
+function checkSkewBeforeStep({ program, nodes }: TalosctlAssignment, releases: ReleaseTable): readonly Finding[] {
   const version = getLastValue(program.version);
   return nodes
     .filter(({ from }) => version !== null && getVersionSkew(program, from) === 'too far')
@@ -82,7 +89,7 @@ function checkSkewBeforeStep({ program, nodes }: TalosctlAssignment): readonly F
       makeFinding(
         'blocked',
         `talosctl ${version} and Talos ${from} on ${name} are more than one minor apart`,
-        configureTalosctlRemedy,
+        describeSkewRemedy(program, from ?? '', releases),
         {
           address,
           key: 'talosctl-skew',
@@ -114,7 +121,7 @@ function talosctlPassedText(assignments: readonly TalosctlAssignment[]): string 
 export const talosctlCheck: UpgradeRule = (input, draft) => {
   const assignments = groupNodesByTalosctl(input, draft);
   const findings = assignments.flatMap((assignment) => {
-    const before = [...checkTalosctlVersionKnown(assignment), ...checkSkewBeforeStep(assignment)];
+    const before = [...checkTalosctlVersionKnown(assignment), ...checkSkewBeforeStep(assignment, input.releases)];
     return [...before, ...checkSkewAfterStep(assignment, draft, before)];
   });
   const reading = assignments.filter(({ program }) => program.version.status === 'loading');

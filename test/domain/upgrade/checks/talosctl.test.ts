@@ -23,6 +23,15 @@ describe('talosctl', () => {
     expect(talosctlCheck([talosctl(client)])).toMatchObject({ status, summary });
   });
 
+  it.each([
+    [null, 'pass --talosctl PATH, or '],
+    ['1.13', ''],
+  ])('names the talosctl to use, and how, if the one for minor %s is too new', (minor, flag) => {
+    expect(talosctlCheck([talosctl('v1.15.0', minor)]).findings[0]?.remedy).toBe(
+      `download talosctl v1.13.9 from github.com/siderolabs/talos/releases; then ${flag}set talosctl.perMinor to {"1.13": "PATH"} in config.json`,
+    );
+  });
+
   it('can be overridden, node by node', () => {
     const programs = [talosctl('v1.11.2')];
     const of = (numbers: readonly number[]) =>
