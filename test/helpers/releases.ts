@@ -1,3 +1,4 @@
+import { compareMinors } from '../../source/domain/talos/minor-versions.ts';
 import { builtInReleases, type ReleaseTable, type TalosRelease } from '../../source/domain/talos/releases.ts';
 
 const inAugust: Readonly<Record<string, Partial<TalosRelease>>> = {
@@ -7,7 +8,7 @@ const inAugust: Readonly<Record<string, Partial<TalosRelease>>> = {
 };
 
 /**
- * The release table as of August 2026, when there was only a pre-release of 1.14: a new patch in the table of the
+ * The release table as of August 2026, when there was only a pre-release of 1.14: a new release in the table of the
  * program changes no test.
  */
 export const releases: ReleaseTable = {
@@ -21,6 +22,6 @@ export const releases: ReleaseTable = {
     releases: builtInReleases.kubernetes.releases.filter(({ minor }) => minor <= '1.28'),
   },
   releases: builtInReleases.releases
-    .filter(({ minor }) => minor !== '1.15')
+    .filter(({ minor }) => compareMinors(minor, '1.14') <= 0)
     .map((release) => ({ ...release, ...inAugust[release.minor] })),
 };

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import {
   compareMinors,
@@ -20,8 +21,12 @@ describe('the release table', () => {
     const minors = builtInReleases.releases.map(({ minor }) => minor);
     const distances = minors.slice(1).map((minor, index) => getMinorDistance(minors[index] ?? '', minor));
     expect(minors[0]).toBe('1.5');
-    expect(minors.at(-1)).toBe('1.15');
     expect(new Set(distances)).toEqual(new Set([1]));
+  });
+
+  it.each(['README.md', 'docs/install.md'])('ends with the newest minor that %s names', (file) => {
+    const text = readFileSync(new URL(`../../../${file}`, import.meta.url), 'utf8');
+    expect(/ 1\.6 to (1\.\d+)/.exec(text)?.[1]).toBe(builtInReleases.releases.at(-1)?.minor);
   });
 
   it.each(builtInReleases.releases)('has consistent versions and dates for $minor', (release) => {

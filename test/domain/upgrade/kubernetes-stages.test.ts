@@ -32,7 +32,8 @@ describe('the upgrade path to a Kubernetes version', () => {
   });
 
   it('ends if no known Talos supports the next minor', () => {
-    expect(way('v1.39.0', 'v1.15.0', 'v1.38.0')).toEqual([]);
+    const newest = builtInReleases.releases.at(-1);
+    expect(way('v1.99.0', newest?.latest ?? '', newest?.kubernetes ?? null)).toEqual([]);
     expect(way('v2.0.0', 'v1.99.0', 'v1.37.1')).toEqual([]);
   });
 
