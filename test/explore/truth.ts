@@ -141,11 +141,7 @@ export const truthRules: Rules = {
 
   *'no count of crashes is green while pods crash'(record) {
     for (const { at, line } of match(record, /^crashes: 0 on/, 'lines'))
-      yield failIf(
-        hasHeld(record, at, lagsS.run, hasCrashes),
-        at,
-        line,
-      );
+      yield failIf(hasHeld(record, at, lagsS.run, hasCrashes), at, line);
   },
 
   *'no age shrinks without a response, or exceeds its limit'(record) {

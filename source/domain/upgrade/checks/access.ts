@@ -65,7 +65,7 @@ function groupNodesByTalosctl({ survey }: PlanInput, draft: PlanDraft): readonly
 
 function describeSkewRemedy(program: TalosctlProgram, talosVersion: string, releases: ReleaseTable): string {
   const version = findLatestStablePatch(releases, talosVersion) ?? talosVersion;
-  const download = `download talosctl ${version} from github.com/siderolabs/talos/releases`;
+  const download = `download talosctl ${version} from GitHub`;
   const configure = `set talosctl.perMinor to {"${getMinorVersion(talosVersion)}": "PATH"} in config.json`;
   // An entry for the minor takes precedence over the flag.
   return `${download}; then ${program.minor === null ? 'pass --talosctl PATH, or ' : ''}${configure}`;

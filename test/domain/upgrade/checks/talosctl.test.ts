@@ -28,7 +28,7 @@ describe('talosctl', () => {
     ['1.13', ''],
   ])('names the talosctl to use, and how, if the one for minor %s is too new', (minor, flag) => {
     expect(talosctlCheck([talosctl('v1.15.0', minor)]).findings[0]?.remedy).toBe(
-      `download talosctl v1.13.9 from github.com/siderolabs/talos/releases; then ${flag}set talosctl.perMinor to {"1.13": "PATH"} in config.json`,
+      `download talosctl v1.13.9 from GitHub; then ${flag}set talosctl.perMinor to {"1.13": "PATH"} in config.json`,
     );
   });
 
