@@ -23,7 +23,6 @@ const ofOtherMachines = [
   'healthy/get rd',
   'healthy/get routes',
   'healthy/get timestatus',
-  'healthy/processes',
   'healthy/read /nosuch',
   'healthy/stats -k',
   'no-quorum/etcd members',

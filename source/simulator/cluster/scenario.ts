@@ -124,6 +124,8 @@ export interface SimulatedNode {
   readonly nodeId: string;
   /** The ID has 16 hexadecimal digits. It is null on workers. */
   readonly etcdMemberId: string | null;
+  /** The node is healthy, but its rows of a table come late. See `printNodeTable`. */
+  readonly isLate?: boolean;
   /** The value of `.machine.sysctls`. */
   readonly sysctls?: Readonly<Record<string, string>>;
   /** The value of `.machine.nodeLabels`. */
@@ -172,6 +174,8 @@ export interface Scenario {
   readonly bootstrappedAt?: number | null;
   /** If set, all control planes share one configuration and all workers another. Neither file sets a hostname. */
   readonly sharesConfigurations?: true;
+  /** If set, the configurations have Talos 1.14's documents. See `withDocuments`. */
+  readonly hasDocuments?: true;
   /** What the cluster runs beside Flannel and kube-proxy. Without these, each node has one web pod, as recorded. */
   readonly applications?: readonly SimulatedApplication[];
   /** If set, the cluster runs Longhorn, Rook-Ceph and CloudNativePG. */
@@ -197,9 +201,9 @@ export interface Scenario {
 
 /**
  * The version determines protojson spacing, columns and resources. All have recordings except 1.13.9, which is 1.13.3
- * with `upgrade --no-reboot`.
+ * with `upgrade --no-reboot`, and 1.14.9, which is 1.14.0-rc.1.
  */
-export type TalosctlVersion = '1.6.4' | '1.9.5' | '1.13.3' | '1.13.9' | '1.14.0-rc.1';
+export type TalosctlVersion = '1.6.4' | '1.9.5' | '1.13.3' | '1.13.9' | '1.14.0-rc.1' | '1.14.9';
 
 /** Returns the minor number of a Talos or talosctl version, such as 13 for "v1.13.1". */
 export const parseMinorVersion = (version: string): number => Number(version.split('.')[1]);

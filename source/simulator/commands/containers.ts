@@ -2,7 +2,7 @@ import { getPodCpuSeconds, getPodMemoryBytes } from '../applications/runtime.ts'
 import { requestAllNodes, type TalosctlCall } from '../call.ts';
 import type { NodeState, World } from '../cluster/world-state.ts';
 import { listSimulatedContainers } from '../machine/containers.ts';
-import { formatGoTable } from '../output/go-format.ts';
+import { printNodeTable } from '../output/node-table.ts';
 
 const containersHeader = ['NODE', 'NAMESPACE', 'ID', 'IMAGE', 'PID', 'STATUS'];
 const pauseImage = 'registry.k8s.io/pause:3.10';
@@ -19,12 +19,10 @@ export async function simulateContainers(call: TalosctlCall): Promise<number> {
     buildRows(call.world, state),
   );
   if (!responses) return 1;
-  call.stdout(
-    formatGoTable([
-      containersHeader,
-      ...responses.flatMap(({ target, value }) => value.map((row) => [target, ...row])),
-    ]),
-  );
+  await printNodeTable(call, [
+    containersHeader,
+    ...responses.flatMap(({ target, value }) => value.map((row) => [target, ...row])),
+  ]);
   return 0;
 }
 
@@ -102,6 +100,6 @@ export async function simulateStats(call: TalosctlCall): Promise<number> {
   const responses = await requestAllNodes(call, 'error getting stats', (state) => buildRows(call.world, state));
   if (!responses) return 1;
   const rows = responses.flatMap(({ target, value }) => value.map((row) => [target, ...row]));
-  call.stdout(formatGoTable([['NODE', 'NAMESPACE', 'ID', 'MEMORY(MB)', 'CPU'], ...rows]));
+  await printNodeTable(call, [['NODE', 'NAMESPACE', 'ID', 'MEMORY(MB)', 'CPU'], ...rows]);
   return 0;
 }

@@ -4,6 +4,7 @@ import type { NodeState, World } from '../cluster/world-state.ts';
 import { listSimulatedContainers } from '../machine/containers.ts';
 import { getPartitionDevice, getSimulatedSystemDisk, listSystemPartitions } from '../machine/disks.ts';
 import { formatGoTable, humanizeBytes } from '../output/go-format.ts';
+import { printNodeTable } from '../output/node-table.ts';
 import { getFakeImageDigest } from '../upgrade/images.ts';
 
 const disksHeader = [
@@ -47,7 +48,7 @@ export async function simulateMounts(call: TalosctlCall): Promise<number> {
   ]);
   if (!responses) return 1;
   const rows = responses.flatMap(({ target, value }) => value.map((mount) => [target, ...formatMountCells(mount)]));
-  call.stdout(formatGoTable([mountHeader, ...rows]));
+  await printNodeTable(call, [mountHeader, ...rows]);
   return 0;
 }
 

@@ -9,8 +9,8 @@ import {
 } from '../call.ts';
 import { isTalosctlAtLeast, parseMinorVersion, type SimulatedNode } from '../cluster/scenario.ts';
 import type { NodeState, World } from '../cluster/world-state.ts';
-import { connectToEtcdMember, type EtcdMemberNode, listAllEtcdMembers } from '../etcd/etcd-member.ts';
-import { formatGoTable } from '../output/go-format.ts';
+import { connectToEtcdMember, type EtcdMemberNode, hasNewerEtcd, listAllEtcdMembers } from '../etcd/etcd-member.ts';
+import { printNodeTable } from '../output/node-table.ts';
 import {
   printEtcdAlarms,
   simulateAlarmDisarm,
@@ -57,6 +57,8 @@ async function simulateEtcdStatus(call: TalosctlCall): Promise<number> {
   if (!responses) return 1;
   const hasStorageColumns = isTalosctlAtLeast(13, world.scenario);
   const { leader, term, index } = world.etcd;
+  // etcd migrates its storage once every member runs the new version.
+  const storage = listAllEtcdMembers(world).every(({ state }) => hasNewerEtcd(state)) ? '3.7.0' : '3.6.0';
   const header = ['NODE', 'MEMBER', 'DB SIZE', 'IN USE', 'LEADER', 'RAFT INDEX', 'RAFT TERM'];
   header.push('RAFT APPLIED INDEX', 'LEARNER', ...(hasStorageColumns ? ['PROTOCOL', 'STORAGE'] : []), 'ERRORS');
   const rows = responses.map(({ target, state, value }) => [
@@ -69,10 +71,10 @@ async function simulateEtcdStatus(call: TalosctlCall): Promise<number> {
     String(term),
     String(index - state.raftLag),
     String(state.learner),
-    ...(hasStorageColumns ? ['3.6.5', '3.6.0'] : []),
+    ...(hasStorageColumns ? [hasNewerEtcd(state) ? '3.7.1' : '3.6.5', storage] : []),
     listStatusErrors(world, state, state.etcdStranded ? null : leader).join(', '),
   ]);
-  call.stdout(formatGoTable([header, ...rows]));
+  await printNodeTable(call, [header, ...rows]);
   return 0;
 }
 
@@ -116,7 +118,7 @@ async function simulateEtcdMembers(call: TalosctlCall): Promise<number> {
       String(learner),
     ]),
   );
-  call.stdout(formatGoTable([header, ...rows]));
+  await printNodeTable(call, [header, ...rows]);
   return 0;
 }
 

@@ -1,8 +1,10 @@
 import { getApplicationPid, getPodCpuSeconds, getPodMemoryBytes, isPodCrashing } from '../applications/runtime.ts';
 import { listPodsAt } from '../applications/schedule.ts';
 import { requestAllNodes, type TalosctlCall } from '../call.ts';
+import { isTalosctlAtLeast } from '../cluster/scenario.ts';
 import type { NodeState, World } from '../cluster/world-state.ts';
 import { humanizeBytes } from '../output/go-format.ts';
+import { printNodeTable } from '../output/node-table.ts';
 import { parseNamespacedName } from '../storage/workloads.ts';
 
 interface ProcessTemplate {
@@ -113,7 +115,9 @@ export async function simulateProcesses(call: TalosctlCall): Promise<number> {
       ]),
   );
   const header = ['NODE', 'PID', 'STATE', 'THREADS', 'CPU-TIME', 'VIRTMEM', 'RESMEM'];
-  call.stdout(formatColumns([[...header, ...(hasLabels ? ['LABEL'] : []), 'COMMAND'], ...rows]));
+  const table = [[...header, ...(hasLabels ? ['LABEL'] : []), 'COMMAND'], ...rows];
+  if (isTalosctlAtLeast(14, call.world.scenario)) await printNodeTable(call, table);
+  else call.stdout(formatColumns(table));
   return 0;
 }
 

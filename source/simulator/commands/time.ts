@@ -1,6 +1,6 @@
 import { requestAllNodes, type TalosctlCall } from '../call.ts';
 import { getSimulatedMemoryUsage } from '../machine/kernel.ts';
-import { formatGoTable } from '../output/go-format.ts';
+import { printNodeTable } from '../output/node-table.ts';
 import { getClockLagMs } from '../resources/resource-specs.ts';
 import { seededRandom } from '../seeded-random.ts';
 
@@ -22,7 +22,7 @@ export async function simulateTime(call: TalosctlCall): Promise<number> {
   });
   if (!responses) return 1;
   const rows = responses.map(({ target, value }) => [target, 'time.cloudflare.com', ...value]);
-  call.stdout(formatGoTable([['NODE', 'NTP-SERVER', 'NODE-TIME', 'NTP-SERVER-TIME'], ...rows]));
+  await printNodeTable(call, [['NODE', 'NTP-SERVER', 'NODE-TIME', 'NTP-SERVER-TIME'], ...rows]);
   return 0;
 }
 
@@ -40,6 +40,6 @@ export async function simulateMemory(call: TalosctlCall): Promise<number> {
     const numbers = [total, used, free, shared, buffers, cached, available];
     return [target, ...numbers.map((kilobytes) => String(Math.floor(kilobytes / 1024)))];
   });
-  call.stdout(formatGoTable([memoryHeader, ...rows]));
+  await printNodeTable(call, [memoryHeader, ...rows]);
   return 0;
 }

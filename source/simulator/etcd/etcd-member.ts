@@ -1,5 +1,6 @@
 import { getClientRole, notAuthorizedError, type RpcFailure } from '../call.ts';
 import type { SimulatedNode } from '../cluster/scenario.ts';
+import { parseMinorVersion } from '../cluster/scenario.ts';
 import type { NodeState, World } from '../cluster/world-state.ts';
 
 export type EtcdMemberNode = SimulatedNode & { readonly etcdMemberId: string };
@@ -50,3 +51,7 @@ export function listAllEtcdMembers({ nodes }: World): readonly MemberListEntry[]
     ];
   });
 }
+
+/** Talos 1.14 brings etcd 3.7. The stand-ins that its release candidate was recorded with still reported 3.6. */
+export const hasNewerEtcd = ({ node: { talosVersion } }: NodeState): boolean =>
+  parseMinorVersion(talosVersion) >= 14 && talosVersion !== 'v1.14.0-rc.1';

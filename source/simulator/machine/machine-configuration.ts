@@ -1,17 +1,8 @@
 import type { Scenario, SimulatedNode } from '../cluster/scenario.ts';
 import type { NodeState, World } from '../cluster/world-state.ts';
 import { getInstallation } from '../upgrade/effective-installation.ts';
-import type { SimulatedInstallation } from '../upgrade/installation.ts';
-
-interface ConfigurableMachine
-  extends Pick<SimulatedNode, 'role' | 'kubernetesVersion' | 'sysctls' | 'nodeLabels' | 'features' | 'components'> {
-  /** Null if several machines share one file. */
-  readonly hostname: string | null;
-  readonly installation: Pick<
-    SimulatedInstallation,
-    'systemDisk' | 'installImage' | 'extraKernelArguments' | 'virtualAddress'
-  >;
-}
+import { type ConfigurableMachine, renderDocuments } from './configuration-documents.ts';
+import { createFakeSecrets } from './fake-secrets.ts';
 
 /** Returns the configuration as Talos stores it: one text, with comments and (fake) secrets. */
 export function getNodeConfigurationText(
@@ -44,6 +35,7 @@ export function renderConfigYaml(
   machine: ConfigurableMachine,
   controlPlaneVersion = machine.kubernetesVersion,
 ): string {
+  if (scenario.hasDocuments) return renderDocuments(scenario, machine, controlPlaneVersion);
   const { role, kubernetesVersion, features = {}, sysctls = {}, nodeLabels = {} } = machine;
   const isControlPlane = role === 'controlplane';
   const { text, encoded } = createFakeSecrets(scenario);
@@ -99,19 +91,6 @@ export function renderConfigYaml(
       : []),
     '',
   ].join('\n');
-}
-
-/**
- * Every practice secret contains FAKE-SECRET, so finding that text anywhere else reveals a leak. Keys and certificates
- * are PEM in base64, as Talos requires, where the marker reads "RkFLRS1TRUNSRVQt".
- */
-function createFakeSecrets({ clusterName }: Scenario) {
-  const text = (name: string): string => `FAKE-SECRET-${name}-of-the-practice-cluster`;
-  return {
-    text,
-    encoded: (name: string): string =>
-      Buffer.from(`-----BEGIN FAKE-----\n${text(name)}-${clusterName}\n-----END FAKE-----\n`).toString('base64'),
-  };
 }
 
 /** A talosconfig identifies its cluster by this CA certificate. */

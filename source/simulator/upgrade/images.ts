@@ -11,6 +11,7 @@ import { isFaultActive } from '../cluster/faults.ts';
 import { keepMachineBusy, overloadedPullMs } from '../cluster/overload.ts';
 import { isTalosctlAtLeast, parseMinorVersion } from '../cluster/scenario.ts';
 import type { NodeState, World } from '../cluster/world-state.ts';
+import { hasNewerEtcd } from '../etcd/etcd-member.ts';
 import { listSimulatedContainers } from '../machine/containers.ts';
 import { sha256 } from '../output/checksums.ts';
 import { formatGoTable, formatResourceTimestamp, humanizeBytes } from '../output/go-format.ts';
@@ -82,8 +83,9 @@ export function listSimulatedImages(
   }));
 }
 
-function getEtcdImage({ node }: NodeState): string {
-  const minor = parseMinorVersion(node.talosVersion);
+function getEtcdImage(state: NodeState): string {
+  if (hasNewerEtcd(state)) return 'registry.k8s.io/etcd:3.7.1';
+  const minor = parseMinorVersion(state.node.talosVersion);
   return `gcr.io/etcd-development/etcd:${minor < 11 ? 'v3.5.11' : 'v3.6.5'}`;
 }
 
