@@ -6,6 +6,7 @@ import { buildSnapshotFile } from '../../../source/simulator/etcd/etcd-data.ts';
 import { parseFault } from '../../../source/simulator/practice/practice.ts';
 import { getPracticePaths } from '../../../source/simulator/practice/practice-folder.ts';
 import { answerPlainly } from '../../helpers/answer-plainly.ts';
+import { createCurrentCluster } from '../../helpers/current-cluster.ts';
 import { openLab } from '../../helpers/lab.ts';
 
 const cordonOf = ({ hostname, kubernetes }: { hostname: string; kubernetes: { cordoned: boolean } }) => [
@@ -13,8 +14,8 @@ const cordonOf = ({ hostname, kubernetes }: { hostname: string; kubernetes: { co
   kubernetes.cordoned,
 ];
 
-it('restores an encrypted snapshot exactly once, even if talos-tui is killed midway', async () => {
-  const lab = openLab({ faults: ['cordoned:intel'] });
+it('restores an encrypted snapshot on Talos 1.14 exactly once, even if talos-tui is killed midway', async () => {
+  const lab = openLab({ faults: ['cordoned:intel'], scenario: createCurrentCluster() });
   const key = await generateX25519Identity();
   writeFileSync(path.join(lab.sandbox.workingDirectory, 'key.txt'), `# created: today\n${key}\n`);
   const recipient = await identityToRecipient(key);

@@ -2,10 +2,12 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { getWorldAt } from '../../../source/simulator/cluster/world.ts';
+import { getNodeConfigurationText } from '../../../source/simulator/machine/machine-configuration.ts';
 import { isApiServerServing } from '../../../source/simulator/machine/static-pods.ts';
 import { createActionReader, readScenario } from '../../../source/simulator/practice/practice-folder.ts';
 import { answerPlainly } from '../../helpers/answer-plainly.ts';
 import { eventually } from '../../helpers/computer.ts';
+import { createCurrentCluster } from '../../helpers/current-cluster.ts';
 import { killAll, openRunPractice, type RunPractice } from '../../helpers/run-practice.ts';
 
 /** The nodes that got a configuration, with the mode. */
@@ -27,9 +29,9 @@ function outagesSince(begun: number, { practice: { directory } }: RunPractice): 
   return moments.filter((names, index) => names !== '' && names !== moments[index - 1]);
 }
 
-it('every API server is upgraded after one confirmation, and a killed run asks again', async () => {
+it('upgrades all of Kubernetes on Talos 1.14: the API servers share a confirmation, and a killed run asks again', async () => {
   // The command is about the whole cluster, whatever the live view is limited to.
-  const lab = await openRunPractice({ config: { nodes: ['192.168.1.101'] } });
+  const lab = await openRunPractice({ scenario: createCurrentCluster(), config: { nodes: ['192.168.1.101'] } });
   const plan = await lab.run('upgrade-k8s', '--to', '1.36', '--dry-run', '--json');
   expect(plan.exitCode).toBe(0);
   expect(JSON.parse(plan.stdout)).toMatchObject({
@@ -52,6 +54,24 @@ it('every API server is upgraded after one confirmation, and a killed run asks a
   const again = lab.open(['upgrade-k8s']);
   await again.waitFor(/Type intel to apply its new configuration/);
   expect(applied(lab)).toHaveLength(6);
+  await answerPlainly(again, question, 'intel', /step 7 of 12: intel: waiting for confirmation/);
+  await answerPlainly(again, question, 'intel', /step 10 of 12: intel: waiting for confirmation/);
+  await answerPlainly(again, question, 'intel', /Type m1mac to apply/);
+  await answerPlainly(again, question, 'm1mac', /Type ryzen to apply/);
+  await answerPlainly(again, question, 'ryzen', /Type "preview"/);
+  await answerPlainly(again, /Type "preview"/, 'preview', /"keep them"/);
+  await answerPlainly(again, /"keep them"/, 'keep them', /Type homelab/);
+  await answerPlainly(again, /Type homelab/, 'homelab', /updating them/);
+  expect((await again.waitForExit()).exitCode).toBe(0);
+
+  const { directory } = lab.practice;
+  const world = getWorldAt(readScenario(directory), createActionReader(directory)(), Date.now());
+  for (const state of world.nodes) {
+    const [main, ...documents] = getNodeConfigurationText(world, state, 'disk').split('\n---\n');
+    // Talos refuses a setting in the main document if it also has a document of its own.
+    expect(main).not.toMatch(/image:/);
+    expect(documents.join('\n').match(/(?<=kube[a-z-]+:)v1\.\d+/g)).toEqual(Array(5).fill('v1.35'));
+  }
 });
 
 it('updates the manifests after a review of removals and a typed name, then the config folder', async () => {
