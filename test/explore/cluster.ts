@@ -1,7 +1,7 @@
 import { isPodCrashing, isSystemPodCrashing } from '../../source/simulator/applications/runtime.ts';
 import { isCurrentPod, listTaintedNodes } from '../../source/simulator/applications/schedule.ts';
 import type { RecordedAction } from '../../source/simulator/cluster/actions.ts';
-import { createFleetScenario } from '../../source/simulator/cluster/clusters.ts';
+import { createFleetScenario, withDocuments } from '../../source/simulator/cluster/clusters.ts';
 import { createHomelabScenario, type Scenario } from '../../source/simulator/cluster/scenario.ts';
 import { getWorldAt } from '../../source/simulator/cluster/world.ts';
 import type { NodeState, World } from '../../source/simulator/cluster/world-state.ts';
@@ -17,11 +17,19 @@ export const waits = { steadyTime: 10, podWatchTime: 30, patience: 240, drainTim
 
 export const soakS = 20;
 
-export function buildMachines(size: Pick<Story, 'controlPlanes' | 'workers'>, talosVersion: string): Partial<Scenario> {
+export function buildMachines(
+  size: Pick<Story, 'controlPlanes' | 'workers' | 'hasDocuments' | 'lateNode'>,
+  talosVersion: string,
+): Partial<Scenario> {
   const planes = createHomelabScenario(Date.now(), talosVersion).nodes.slice(0, size.controlPlanes);
   const workers = createFleetScenario(3 + size.workers, Date.now()).nodes.slice(3);
+  const nodes = [...planes, ...workers].map((node) => ({
+    ...node,
+    talosVersion,
+    isLate: node.hostname === size.lateNode,
+  }));
   return {
-    nodes: [...planes, ...workers.map((node) => ({ ...node, talosVersion }))],
+    ...(size.hasDocuments ? withDocuments(nodes) : { nodes }),
     endpoints: planes.map(({ address }) => address),
   };
 }

@@ -111,6 +111,14 @@ const tasks: readonly Task[] = [
   ...(['downgrade', 'upgrade and go back', 'reboot', 'Kubernetes upgrade', 'Kubernetes upgrade'] as const),
 ];
 
+function listSteps(task: Task): readonly Story['step'][] {
+  const patches = ['within 1.13', ...repeat(3, 'within 1.14' as const)] as const;
+  if (task === 'Kubernetes upgrade') return patches;
+  // Once every member runs 1.14's etcd, no plan leads back to 1.13.
+  const isUndone = task === 'downgrade' || task === 'upgrade and go back';
+  return [...patches, 'from 1.12', ...repeat(isUndone ? 0 : 3, 'from 1.13' as const), 'from 1.14', 'from 1.14'];
+}
+
 /** @param needsRow - a row takes three workers: one that is verified, and two more */
 function generateCluster({ below, pick }: Dice, seed: number, needsRow: boolean): Story {
   const controlPlanes = needsRow ? 1 : pick([1, 3, 3] as const);
@@ -128,7 +136,7 @@ function generateCluster({ below, pick }: Dice, seed: number, needsRow: boolean)
     hasStorage: controlPlanes === 3 && workers === 0 && below(4) === 0,
     hasGate: isPlanned && below(5) === 0,
     slowPart: pick([...repeat(6, null), 'reboots', controlPlanes === 1 ? 'API server' : null] as const),
-    step: task === 'Kubernetes upgrade' || below(3) > 0 ? 'within 1.13' : 'from 1.12',
+    step: pick(listSteps(task)),
     task,
     leftOut: isPlanned && !needsRow && names.length > 2 && below(3) === 0 ? names.slice(-1) : [],
     output: pick(['screen', 'plain'] as const),
@@ -182,12 +190,25 @@ function addSleep(dice: Dice, story: Story): Story {
   };
 }
 
+/** What differs between users with the same versions of Talos. */
+function generateSetup(story: Story): Pick<Story, 'talosctl' | 'hasDocuments' | 'lateNode'> {
+  const { below, pick } = createDice('setup', story.seed);
+  const { step } = story;
+  if (step === 'within 1.13' || step === 'from 1.12' || (step === 'from 1.13' && below(3) === 0))
+    return { talosctl: pick(['1.13.3', '1.13.9'] as const) };
+  return {
+    talosctl: '1.14.9',
+    hasDocuments: step !== 'from 1.13' && below(4) > 0,
+    lateNode: below(3) === 0 ? pick(listNodeNames({ ...story, workers: 0 })) : null,
+  };
+}
+
 /** The user's computer has its own dice, too. */
 export function generateStory(seed: number): Story {
   const dice = createDice('computer', seed);
   const run = generateRun(seed);
   const isSmall = run.output === 'screen' && createDice('terminal', seed).below(4) > 0;
-  const story: Story = { ...run, ...(isSmall && { isSmall }), ...(dice.below(4) === 0 && { talosctl: '1.13.3' }) };
+  const story: Story = { ...run, ...(isSmall && { isSmall }), ...generateSetup(run) };
   if (dice.below(5) === 0) return addSleep(dice, story);
   const isClosed = story.whims.some(({ does }) => does === 'quits' || does === 'is killed');
   return isClosed && dice.below(2) === 0 ? { ...story, awayS: dice.pick([90, 300, 1200]) } : story;

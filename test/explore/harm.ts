@@ -165,7 +165,7 @@ export const harmRules: Rules = {
         isOtherLost &&
         node?.role === 'controlplane' &&
         truth.canReachTalos &&
-        node.fromVersion.startsWith('v1.13')
+        !node.fromVersion.startsWith('v1.12')
       );
     };
     for (const { at } of record.moments.filter(isAtRisk))

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { pass } from '../helpers/computer.ts';
 import type { RunPractice } from '../helpers/run-practice.ts';
@@ -234,6 +234,8 @@ class Play {
 
   #readFiles(): StoryRecord['files'] {
     const folder = this.#lab.stateFolder;
+    // A blocked plan stores nothing.
+    mkdirSync(folder, { recursive: true });
     const names = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((one) =>
       /\.(jsonl?|md|log)$/.test(one),
     );

@@ -33,6 +33,9 @@ export const isRareApplication = (name: string): boolean =>
 export const versionsByStep = {
   'within 1.13': { old: 'v1.13.2', new: 'v1.13.3' },
   'from 1.12': { old: 'v1.12.12', new: 'v1.13.3' },
+  'from 1.13': { old: 'v1.13.14', new: 'v1.14.9' },
+  'within 1.14': { old: 'v1.14.8', new: 'v1.14.9' },
+  'from 1.14': { old: 'v1.14.9', new: 'v1.15.0' },
 } as const;
 
 /** The cluster of a story, and the part of it that the plan covers. */
@@ -45,7 +48,11 @@ export interface StoryCluster {
   readonly slowPart: 'reboots' | 'installations' | 'API server' | null;
   readonly step: keyof typeof versionsByStep;
   /** The default is 1.13.9, which can install without rebooting. */
-  readonly talosctl?: '1.13.3' | '1.13.9';
+  readonly talosctl?: '1.13.3' | '1.13.9' | '1.14.9';
+  /** The cluster was created with Talos 1.14, so its configurations have the new documents. */
+  readonly hasDocuments?: boolean;
+  /** This healthy node responds so late that talosctl 1.14 pads its rows on their own. */
+  readonly lateNode?: string | null;
   readonly leftOut: readonly string[];
   /** Each of these nodes has a database whose budget never allows an eviction. The user overrides that in the plan. */
   readonly databaseNodes?: readonly string[];

@@ -5,8 +5,8 @@ import { faultKinds, getFaultKind } from './faults.ts';
 import { generateStory } from './generate.ts';
 import { generateOtherStory, isOtherSeed, troubles } from './others/story.ts';
 import { unusedFaultsByReason } from './rare-faults.ts';
-import { listShorterStories } from './story.ts';
-import { listNodeNames } from './story-cluster.ts';
+import { listShorterStories, type Story } from './story.ts';
+import { listNodeNames, versionsByStep } from './story-cluster.ts';
 
 const stories = Array.from({ length: 1000 }, (_, seed) => generateStory(seed));
 
@@ -35,8 +35,16 @@ it('reaches every fault, and every trouble of an upgrade by somebody else, in 25
   expect(new Set([...faults, ...others])).toEqual(new Set([null, ...Object.keys({ ...faultKinds, ...troubles })]));
 });
 
-it('gives a quarter of the stories an older talosctl, and lets some computers sleep in the last check', () => {
-  expect(stories.filter(({ talosctl }) => talosctl === '1.13.3').length / stories.length).toBeCloseTo(0.25, 1);
+it('plays most stories on 1.14 or later, and keeps the older versions', () => {
+  const getShare = (fits: (story: Story) => unknown): number => stories.filter(fits).length / stories.length;
+  expect(new Set(stories.map(({ step }) => step))).toEqual(new Set(Object.keys(versionsByStep)));
+  expect(getShare(({ step }) => versionsByStep[step].new >= 'v1.14')).toBeGreaterThan(0.7);
+  expect(getShare(({ hasDocuments }) => hasDocuments)).toBeGreaterThan(0.35);
+  expect(getShare(({ lateNode }) => lateNode)).toBeGreaterThan(0.15);
+  expect(getShare(({ talosctl }) => talosctl === '1.13.3')).toBeGreaterThan(0.1);
+});
+
+it('lets some computers sleep in the last check', () => {
   const sleeps = stories.flatMap(({ whims }) => whims.filter(({ does }) => does === 'sleeps'));
   expect(sleeps.map(({ time: [, stage] }) => stage)).toContain('last check');
 });

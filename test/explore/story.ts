@@ -65,6 +65,8 @@ export function describeStory(story: Story): string {
     ...(story.databaseNodes ?? []).map((node) => `a database on ${node} whose budget is overridden`),
     ...(hasGate ? ['a gate'] : []),
     ...(story.talosctl ? [`talosctl ${story.talosctl}`] : []),
+    ...(story.hasDocuments ? ["1.14's documents"] : []),
+    ...(story.lateNode ? [`late responses from ${story.lateNode}`] : []),
     ...(slowPart ? [`slow ${slowPart}`] : []),
   ];
   return [
@@ -97,8 +99,11 @@ export function listShorterStories(story: Story): readonly Story[] {
     { hasGate: false },
     ...(story.databaseNodes ? [{ databaseNodes: story.databaseNodes.slice(1) }] : []),
     { slowPart: null },
-    ...(story.talosctl ? [{ talosctl: '1.13.9' } as const] : []),
-    { step: 'within 1.13' },
+    ...(story.lateNode ? [{ lateNode: null }] : []),
+    ...(story.talosctl === '1.13.3' ? [{ talosctl: '1.13.9' } as const] : []),
+    story.hasDocuments
+      ? { hasDocuments: false }
+      : { step: 'within 1.13', ...(story.talosctl === '1.14.9' && { talosctl: '1.13.9' }) },
     { applications: applications.filter((name) => name === 'web') },
     { workers: Math.max(Number(story.controlPlanes === 1 && workers > 0), workers - 1) },
     ...faults.map((fault) => ({

@@ -12,8 +12,7 @@ import type { Terminal } from '../../helpers/pty.ts';
 import { openRunPractice, type RunPractice } from '../../helpers/run-practice.ts';
 import { installProgram } from '../../helpers/simulation/computer.ts';
 import { buildMachines } from '../cluster.ts';
-import { versionsByStep } from '../story-cluster.ts';
-import { getTrouble, listTurns, type OtherStory } from './story.ts';
+import { getTrouble, getVersions, listTurns, type OtherStory } from './story.ts';
 
 /** What the simulator knows at one moment. */
 export interface OtherTruth {
@@ -149,7 +148,8 @@ class OtherPlay {
 
 export async function playOtherStory(story: OtherStory): Promise<OtherRecord> {
   const lab = await openRunPractice({
-    scenario: { ...buildMachines(story, versionsByStep['within 1.13'].old), applications: listApplications(story) },
+    scenario: { ...buildMachines(story, getVersions(story).old), applications: listApplications(story) },
+    talosctl: story.talosctl ?? '1.13.3',
     pace: story.isSlow ? 3 : 1,
     config: { notify: { command: ['notify-me', '{text}'] } },
   });

@@ -1,7 +1,6 @@
-import { versionsByStep } from '../story-cluster.ts';
 import { applyRules, failIf, type RulesOf, type Violation } from '../verdicts.ts';
 import { type Look, noticeMs, type OtherRecord } from './play.ts';
-import { getTrouble, listTurns, type OtherStory } from './story.ts';
+import { getTrouble, getVersions, listTurns, type OtherStory } from './story.ts';
 
 /** A reading may be this old. */
 const lagMs = 30_000;
@@ -87,7 +86,7 @@ const rules: RulesOf<OtherRecord> = {
 
   *"the version of somebody else's upgrade is blamed only if the fault comes with it"(record) {
     if (isUndated(record.story) && record.story.trouble === 'loses its application before its turn') return;
-    const { old, new: next } = versionsByStep['within 1.13'];
+    const { old, new: next } = getVersions(record.story);
     for (const look of getTrouble(record.story)?.isOfVersion ? [] : record.looks)
       yield failIf(headerBlamePattern.test(getHeader(look)), look.at, getHeader(look));
     for (const { at, text } of listTexts(record))

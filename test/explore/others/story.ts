@@ -1,7 +1,7 @@
 import type { FaultName } from '../../../source/simulator/cluster/fault-catalogue.ts';
 import type { OtherUpgrade } from '../../../source/simulator/other-upgrader/types.ts';
 import { createDice } from '../generate.ts';
-import { listNodeNames, type StoryCluster } from '../story-cluster.ts';
+import { listNodeNames, type StoryCluster, versionsByStep } from '../story-cluster.ts';
 
 export interface Trouble {
   /** The simulator's faults that make it happen on the story's node. */
@@ -56,7 +56,9 @@ export const troubles = {
 type TroubleName = keyof typeof troubles;
 
 /** An upgrade by somebody else, in which the user only looks. */
-export interface OtherStory extends Pick<StoryCluster, 'controlPlanes' | 'workers'> {
+export interface OtherStory extends Pick<StoryCluster, 'controlPlanes' | 'workers' | 'talosctl' | 'hasDocuments'> {
+  /** The default is within 1.13. */
+  readonly step?: 'within 1.14';
   readonly by: OtherUpgrade['by'];
   readonly looks: 'all the time' | 'before and after' | 'only afterwards';
   readonly isSlow: boolean;
@@ -65,6 +67,8 @@ export interface OtherStory extends Pick<StoryCluster, 'controlPlanes' | 'worker
   readonly node: string;
   readonly trouble: TroubleName | null;
 }
+
+export const getVersions = ({ step }: OtherStory) => versionsByStep[step ?? 'within 1.13'];
 
 export const getTrouble = ({ trouble }: OtherStory): Trouble | null => trouble && troubles[trouble];
 
@@ -101,12 +105,13 @@ export function generateOtherStory(seed: number): OtherStory {
     tied: pick(['jellyfin', 'jellyfin', 'postgres'] as const),
     node: hitsBystander ? String(turns.at(-1)) : pick(candidates),
     trouble,
+    ...(below(4) > 0 && { step: 'within 1.14', talosctl: '1.14.9', hasDocuments: true }),
   };
 }
 
 export const describeOtherStory = (story: OtherStory): string =>
   [
-    `${story.isSlow ? 'slow ' : ''}upgrade by ${story.by} of ${listTurns(story).join(', ')}`,
+    `${story.isSlow ? 'slow ' : ''}upgrade to ${getVersions(story).new} by ${story.by} of ${listTurns(story).join(', ')}`,
     `${story.tied} is tied to ${story.node}${story.trouble ? `, which ${story.trouble}` : ''}`,
     `the user looks ${story.looks}`,
   ].join('; ');

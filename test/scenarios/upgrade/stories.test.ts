@@ -30,6 +30,17 @@ async function play(more: Partial<Story>) {
   return { transcript, choices: listChoices(record), report: record.report, record };
 }
 
+it("upgrades a whole cluster with 1.14's documents without a stop, although one member responds late", async () => {
+  const { choices, report } = await play({
+    step: 'within 1.14',
+    talosctl: '1.14.9',
+    hasDocuments: true,
+    lateNode: 'm1mac',
+  });
+  expect(choices).toEqual([]);
+  expect(report).toMatch(/^# .*, complete$/m);
+});
+
 it('blames the node that has died, not the version, and goes on once it is repaired', async () => {
   const { transcript, choices, report } = await play({
     user: 'repairs',
