@@ -1,13 +1,14 @@
 import { isPodCrashing, isSystemPodCrashing } from '../../source/simulator/applications/runtime.ts';
 import { isCurrentPod, listTaintedNodes } from '../../source/simulator/applications/schedule.ts';
 import type { RecordedAction } from '../../source/simulator/cluster/actions.ts';
-import { createFleetScenario, withDocuments } from '../../source/simulator/cluster/clusters.ts';
+import { createFleetScenario } from '../../source/simulator/cluster/clusters.ts';
 import { createHomelabScenario, type Scenario } from '../../source/simulator/cluster/scenario.ts';
 import { getWorldAt } from '../../source/simulator/cluster/world.ts';
 import type { NodeState, World } from '../../source/simulator/cluster/world-state.ts';
 import { objectListersByPath } from '../../source/simulator/kubernetes/kubernetes-objects.ts';
 import { createActionReader, readScenario } from '../../source/simulator/practice/practice-folder.ts';
 import { hasStorage, replayOperators } from '../../source/simulator/storage/replay.ts';
+import { withDocuments } from '../helpers/current-cluster.ts';
 import { openRunPractice, type RunPractice } from '../helpers/run-practice.ts';
 import type { Story } from './story.ts';
 import { listNodeNames, storyApplications, versionsByStep } from './story-cluster.ts';

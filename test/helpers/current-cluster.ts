@@ -1,5 +1,10 @@
-import { withDocuments } from '../../source/simulator/cluster/clusters.ts';
 import { createHomelabScenario, type Scenario } from '../../source/simulator/cluster/scenario.ts';
+
+/** Gives a cluster the configurations that it would have if it had been created with Talos 1.14. */
+export function withDocuments(nodes: Scenario['nodes']): Pick<Scenario, 'nodes' | 'hasDocuments'> {
+  const components = { apiServer: { image: null, extraArgs: {}, hasDocument: true } } as const;
+  return { hasDocuments: true, nodes: nodes.map((node) => ({ ...node, components })) };
+}
 
 /** The homelab as Talos 1.14 creates it, with talosctl 1.14. m1mac responds late, so its rows are padded on their own. */
 export function createCurrentCluster(): Partial<Scenario> {

@@ -116,12 +116,6 @@ export function createUpgradedScenario(now: number): Scenario {
   };
 }
 
-/** Gives a cluster the configurations that it would have if it had been created with Talos 1.14. */
-export function withDocuments(nodes: Scenario['nodes']): Pick<Scenario, 'nodes' | 'hasDocuments'> {
-  const components = { apiServer: { image: null, extraArgs: {}, hasDocument: true } } as const;
-  return { hasDocuments: true, nodes: nodes.map((node) => ({ ...node, components })) };
-}
-
 /**
  * Creates `count` healthy nodes: three control planes, and workers. The same count gives the same nodes.
  * @param now - in ms since the epoch

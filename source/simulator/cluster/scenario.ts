@@ -174,7 +174,7 @@ export interface Scenario {
   readonly bootstrappedAt?: number | null;
   /** If set, all control planes share one configuration and all workers another. Neither file sets a hostname. */
   readonly sharesConfigurations?: true;
-  /** If set, the configurations have Talos 1.14's documents. See `withDocuments`. */
+  /** If set, the configurations have Talos 1.14's documents. Tests set it through `withDocuments`. */
   readonly hasDocuments?: true;
   /** What the cluster runs beside Flannel and kube-proxy. Without these, each node has one web pod, as recorded. */
   readonly applications?: readonly SimulatedApplication[];
