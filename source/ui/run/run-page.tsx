@@ -54,7 +54,7 @@ function RunSectionList({ screen, run, layout, now, columns }: RunSectionListPro
       )}
       {facts.length > 0 && (
         <Section
-          title={page.title}
+          title={layout.table ? page.title : `▸ ${getCurrentStep(state)?.node.name} · ${page.title}`}
           hint={crashHint ?? countMore(page.facts.length + page.moreFacts.length - facts.length)}
           {...frame}
         >

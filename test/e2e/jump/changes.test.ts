@@ -56,7 +56,7 @@ describe.skipIf(whyNoJumpServer !== null).concurrent('a change through a jump ho
     await killed.confirm('intel');
     await eventually(() => expect(lab.mutating()).toHaveLength(1));
     jump.cut();
-    await killed.sees('needs a new login');
+    await killed.sees('press r to log in');
     killed.terminal.kill('SIGKILL');
     await killed.terminal.waitForExit();
 

@@ -202,7 +202,7 @@ it('breaking quorum needs a typed override; a reboot that never starts can be ab
   await choose(run, 'drain first', 'no');
   await sees('etcd would have no quorum without intel');
   key('R');
-  await sees(/^ R: (a check blocks it|still looking for an unfinished run)/m);
+  await sees(/^▸ R: (a check blocks it|still looking for an unfinished run)/m);
   expect(lab.journals()).toEqual([]);
   for (const [check, wrong, word] of [
     ['etcd', 'ryzen', 'intel'],

@@ -124,7 +124,7 @@ it('shows a pod that a killed drain has left in the header and in each command f
   for (const command of commands) expect((await lab.run(...command)).stdout, command[0]).toContain(releasedPod);
 
   const terminal = lab.open([]);
-  await terminal.waitFor(/degraded/);
+  await terminal.waitFor(/▲ a drain left/);
   terminal.write('h');
   await terminal.waitFor(/f clean up/);
   terminal.write('f');
