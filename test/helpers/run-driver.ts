@@ -51,8 +51,8 @@ export function drive(lab: RunPractice, terminal: Terminal): RunDriver {
     sees((shown) => new RegExp(`^ Type ${name} to .* Esc: other keys`).test(inputRow(shown)));
 
   async function start(label: string): Promise<void> {
-    const isRefused = (shown: Terminal): boolean => inputRow(shown).startsWith(' R: ');
-    await sees((shown) => inputRow(shown).includes(label));
+    const isRefused = (shown: Terminal): boolean => shown.screen().some((row) => row.startsWith('▸ R: '));
+    await sees((shown) => inputRow(shown).includes(label) && !isRefused(shown));
     terminal.write('R');
     await sees(
       (shown) => isRefused(shown) || /NODE +STATE( +TALOS)?( +ADDRESS +TOOK)? *$|^─ command ─/m.test(shown.text()),
