@@ -482,6 +482,8 @@ it.each([
   ['v1.13.14', { etcdFlags: ['experimental-warning-apply-duration'] }, /^$/],
   ['v1.14.0', { etcdFlags: ['warning-apply-duration', 'discovery-token'] }, /^$/],
   ['v1.14.0', { etcdFlags: ['experimental-memory-mlock'], ...pinned('v3.6.5').configuration }, /^$/],
+  ['v1.14.0', { etcdFlags: ['experimental-initial-corrupt-check'], ...pinned('v3.6.5').configuration }, 'conflicts'],
+  ['v1.13.14', { etcdFlags: ['experimental-initial-corrupt-check'] }, /^$/],
   ['v1.14.0', pinned('v3.5.21').configuration, 'it pins etcd 3.5, and Talos v1.14.0 needs etcd 3.6'],
   ['v1.13.14', pinned('v3.5.21').configuration, /^$/],
 ])('checks that etcd would start on %s with %j', (to, configuration, text) => {

@@ -72,6 +72,10 @@ const removedFlags = [
 /** From this minor on, Talos passes `--feature-gates`, which an older etcd does not know. */
 const oldestEtcd = { talos: '1.14', etcd: '3.6' };
 
+/** That Talos also passes the successors of these, and etcd 3.6 refuses a flag beside its successor. */
+const replacedFlagPattern =
+  /^experimental-(initial-corrupt-check|compact-hash-check-enabled|watch-progress-notify-interval)$/;
+
 function listEtcdStartBlockers(input: PlanInput, node: NodePlan, target: string): readonly Finding[] {
   const { address, name } = node;
   const { etcdImage, etcdFlags = [] } = getLastValue(getNodeSurvey(input.survey, address).configuration) ?? {};
@@ -93,7 +97,11 @@ function listEtcdStartBlockers(input: PlanInput, node: NodePlan, target: string)
   const removed = etcdFlags.filter((flag) =>
     removedFlags.some(({ since, pattern }) => compareMinors(version, since) >= 0 && pattern.test(flag)),
   );
-  if (removed.length === 0) return [];
+  const replaced = needsNewEtcd && etcdFlags.find((flag) => replacedFlagPattern.test(flag));
+  if (removed.length === 0)
+    return replaced
+      ? block(`--${replaced} conflicts with a flag of Talos ${target}`, "remove it from etcd's extraArgs first")
+      : [];
   return block(
     `etcd ${version} has removed ${formatNameList(removed.map((flag) => `--${flag}`))}`,
     "remove that from etcd's extraArgs first; most experimental flags live on without the prefix, or as feature gates",
