@@ -39,16 +39,16 @@ function ours({ talosctl, talosconfig, environment }: Ground): Contender {
         cwd: folder,
       }),
     quit: 'q',
-    picture: /\d+ nodes?\b/,
+    picture: /nodes [\d?]+\/\d+/,
     verdict: (terminal) =>
       terminal
         .screen()
         .slice(1)
         .filter((line) => /● healthy.* \d+\/\d+/.test(line)).length >=
-      Number(/(\d+) nodes?\b/.exec(terminal.text())?.[1]),
+      Number(/nodes [\d?]+\/(\d+)/.exec(terminal.text())?.[1]),
     health(terminal) {
       const text = terminal.text();
-      const nodes = Number(/(\d+) nodes?\b/.exec(text)?.[1]);
+      const nodes = Number(/nodes [\d?]+\/(\d+)/.exec(text)?.[1]);
       // As the machines say it, like the other's "Running".
       return text.split(/● (?:ready|healthy)/).length > nodes;
     },
