@@ -1,5 +1,5 @@
 import { joinFirst } from '../base/count-text.ts';
-import { getAppName, parseWorkloadKey } from '../kubernetes/workload.ts';
+import { createAppNamer, parseWorkloadKey } from '../kubernetes/workload.ts';
 import type { Interruption } from './interruptions.ts';
 import { harmWeights } from './types.ts';
 
@@ -31,11 +31,10 @@ const getBareName = (key: string): string => parseWorkloadKey(key).name;
 
 /** Returns the names that users see for a workload. A name that occurs twice in `all` gets its namespace. */
 export function createNamer(all: readonly Interruption[]): (one: Interruption) => readonly string[] {
-  const byName = Map.groupBy(new Set(all.flatMap(({ key, clients = [] }) => [key, ...clients])), getBareName);
+  const name = createAppNamer(all.flatMap(({ key, clients = [] }) => [key, ...clients]));
   return ({ key, services = [] }) => {
-    const isAmbiguous = byName.get(getBareName(key))?.length !== 1;
-    if (services.length > 0) return isAmbiguous ? services : services.map(getBareName);
-    return [isAmbiguous ? getAppName(key) : getBareName(key)];
+    if (services.length === 0) return [name(key)];
+    return name(key) === getBareName(key) ? services.map(getBareName) : services;
   };
 }
 

@@ -2,6 +2,7 @@ import { formatClockTime } from '../base/clock-time.ts';
 import { pluralize } from '../base/count-text.ts';
 import type { Answer, Fact } from '../base/frame.ts';
 import type { Quorum } from '../cluster/etcd/quorum.ts';
+import { createAppNamer } from '../kubernetes/workload.ts';
 import { type ClusterProblem, formatWithSubject, type ProblemPart } from './problems.ts';
 
 export interface AnswerSources {
@@ -31,10 +32,7 @@ function nameOrCount(names: readonly string[], noun: string): string {
   return isShort ? text : pluralize(names.length, noun);
 }
 
-function withoutNamespaces(apps: readonly string[]): readonly string[] {
-  const names = apps.map((app) => app.slice(app.indexOf('/') + 1));
-  return new Set(names).size === names.length ? names : apps;
-}
+const withoutNamespaces = (apps: readonly string[]): readonly string[] => apps.map(createAppNamer(apps));
 
 const listDownApps = (problems: readonly ClusterProblem[]): readonly string[] =>
   withoutNamespaces([...new Set(problems.flatMap(({ takesDown }) => takesDown.apps))]);

@@ -36,3 +36,13 @@ export const isOfKind = (key: string, ...kinds: readonly string[]): boolean =>
 
 /** "NAMESPACE/NAME" */
 export const getAppName = (key: string): string => key.slice(key.indexOf(' ') + 1);
+
+/**
+ * Returns a function that names an application, with its namespace only if another has the same name.
+ * @param all - as "KIND NAMESPACE/NAME" or "NAMESPACE/NAME"
+ */
+export function createAppNamer(all: readonly string[] = []): (key: string) => string {
+  const toBare = (key: string): string => key.slice(key.indexOf('/') + 1);
+  const byName = Map.groupBy(new Set(all.map(getAppName)), toBare);
+  return (key) => (Number(byName.get(toBare(key))?.length) > 1 ? getAppName(key) : toBare(key));
+}

@@ -63,6 +63,7 @@ function getLiveFacts(screen: Screen, state: RunState): LiveFacts {
       down: apps.flatMap((app) => (app.state === 'down' ? app.key : [])),
     },
     etcdSpare: quorum && isReduced ? quorum.tolerates - Number(!quorum.held) : null,
+    lostLink: selectLinkAnswer(cluster),
     risks: listLiveRisks(cluster, state),
     blocked: getLastValue(screen.upgrade.survey.getState().cluster.kubernetes)?.blocked ?? [],
   };

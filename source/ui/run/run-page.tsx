@@ -21,7 +21,7 @@ import { RunLogPanes } from './log-panes.tsx';
 import { getRunPageText } from './page-text.ts';
 import { quitDialogLines } from './quit.ts';
 import { layoutRunPage, type RunLayout } from './run-layout.ts';
-import { StepList } from './step-list.tsx';
+import { StepList, withRunBar } from './step-list.tsx';
 import { useNow, useRun } from './use-run.ts';
 
 /** A step, the wait for the storage and a trial each have a clock. A question or a stop has none, and is drawn once. */
@@ -115,7 +115,7 @@ function RunFrame({
     <>
       <Box flexDirection="column" overflow="hidden">
         <Box flexDirection="column" flexShrink={0}>
-          <AnswerRow answer={page.answer} columns={columns} />
+          <AnswerRow answer={withRunBar(page, columns)} columns={columns} />
           {table && <ShortTable headings={table.headings} rows={table.rows} columns={columns} />}
           <LineList lines={table?.folded ?? []} />
           <Box flexDirection="column" height={visibleRows} overflow="hidden">

@@ -1,7 +1,8 @@
 import type { ReactElement } from 'react';
 import { formatDuration } from '../../domain/base/duration.ts';
-import type { PageStep } from '../../domain/run/page/types.ts';
-import { padEnd } from '../../text/width.ts';
+import type { Answer } from '../../domain/base/frame.ts';
+import type { PageStep, RunPageData } from '../../domain/run/page/types.ts';
+import { displayWidth, padEnd } from '../../text/width.ts';
 import { LineList } from '../components/lines.tsx';
 import { factIndent } from '../text/frame-lines.ts';
 import { type Line, span } from '../text/lines.ts';
@@ -24,6 +25,17 @@ function stepLine(step: PageStep, now: number, columns: number): Line {
     ...(hasBar ? [...progressBarSpans(step, now, barWidth), span('  ')] : []),
     span([outcome, time, usual].filter(Boolean).join(', '), isLate ? 'warning' : 'dim'),
   ];
+}
+
+const runBarWidth = 20;
+
+/** Where there is room, the answer has a bar for the whole run beside it. */
+export function withRunBar({ answer, nodes }: RunPageData, columns: number): Answer {
+  const at = nodes.findIndex(({ isCurrent }) => isCurrent);
+  if (columns < minWidthForBars || at < 0 || !answer.aside || answer.mood === 'failure') return answer;
+  const full = Math.floor((at / nodes.length) * runBarWidth);
+  const aside = `${'■'.repeat(full).padEnd(runBarWidth, '·')} ${answer.aside}`;
+  return displayWidth(answer.text + aside) + 6 <= columns ? { ...answer, aside } : answer;
 }
 
 interface StepListProps {

@@ -68,8 +68,15 @@ const canMoveBack = (state: RunState): boolean => planMoveBack(state) !== null;
 const canRollBack = (state: RunState): boolean => planGoBack(state) !== null;
 const canGoBack: FromStep<boolean> = (state, turn) =>
   isStopped(state) && (isAtRest(turn) || needsDowngrade(state)) && getGoBackCommand(state) !== null;
+
+/** The run as it would be once its talosctl has been ended. */
+export const withoutTalosctl = (state: RunState): RunState => ({
+  ...state,
+  step: state.step && { ...state.step, end: { kind: 'unknown' } },
+});
+
 export const canRollBackAfterTalosctl = (state: RunState): boolean =>
-  state.step !== null && canRollBack({ ...state, step: { ...state.step, end: { kind: 'unknown' } } });
+  state.step !== null && canRollBack(withoutTalosctl(state));
 /** Otherwise the user overrides the wait for the storage. */
 const overridesDrain = ({ phase }: RunState): boolean => phase === 'failed';
 

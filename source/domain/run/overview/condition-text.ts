@@ -56,7 +56,7 @@ function describeRolledBack(
   if (action === 'reboot' && installed === 'not known') {
     return [
       `Back on ${fromVersion}: the new system was not installed, or did not boot.`,
-      'Retry, unless somebody chose the old one in the boot menu. In that case, abort the run and roll back first.',
+      'Try again, unless somebody chose the old one in the boot menu. In that case, end the run and go back first.',
     ];
   }
   const heading = `Rolled back to ${fromVersion}: the new system did not boot`;

@@ -1,6 +1,6 @@
 import { joinFirst } from '../../base/count-text.ts';
 import { hasReachedTarget } from '../choices/choice-rules.ts';
-import { canRollBackAfterTalosctl } from '../choices/choices.ts';
+import { canRollBackAfterTalosctl, withoutTalosctl } from '../choices/choices.ts';
 import type { Offer } from '../choices/offers.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
 import { getRunUnit, infoByAction, isDownAfterTask } from '../kinds.ts';
@@ -16,11 +16,6 @@ import { hasRebooted } from '../verify/health.ts';
 import type { PageChoice } from './types.ts';
 
 type GoalAndCost = readonly [goal: string, cost: string];
-
-const withoutTalosctl = (state: RunState): RunState => ({
-  ...state,
-  step: state.step && { ...state.step, end: { kind: 'unknown' } },
-});
 
 /** Once its node has rebooted, talosctl only waits. Going back may then end it without a question of its own. */
 export function canEndTalosctlToGoBack(state: RunState): boolean {

@@ -2,7 +2,7 @@ import { pluralize } from '../../base/count-text.ts';
 import { formatCoarseDuration } from '../../base/duration.ts';
 import type { Fact, FactLabel, Mood } from '../../base/frame.ts';
 import { formatDifference, listDecisiveDifferences } from '../../judge/findings.ts';
-import { getAppName } from '../../kubernetes/workload.ts';
+import { createAppNamer } from '../../kubernetes/workload.ts';
 import { getCurrentStep } from '../machine/transitions.ts';
 import type { RunState } from '../types.ts';
 import { isUnwellAfterBoot } from '../verify/changed-nodes.ts';
@@ -19,16 +19,6 @@ export const toWholeFact = (label: FactLabel, mood: Mood, items: readonly string
   items,
   keep: items.length,
 });
-
-/**
- * Returns a function that names an application, with its namespace only if another has the same name.
- * @param all - as "KIND NAMESPACE/NAME" or "NAMESPACE/NAME"
- */
-export function createAppNamer(all: readonly string[] = []): (key: string) => string {
-  const toBare = (key: string): string => key.slice(key.indexOf('/') + 1);
-  const byName = Map.groupBy(new Set(all.map(getAppName)), toBare);
-  return (key) => (Number(byName.get(toBare(key))?.length) > 1 ? getAppName(key) : toBare(key));
-}
 
 export function describeEtcdSpare(spare: number | null | undefined): readonly string[] {
   if (spare === -1) return ['etcd has no quorum, so the Kubernetes API is down'];

@@ -3,6 +3,7 @@ import { joinFirst, pluralize } from '../../base/count-text.ts';
 import { formatDuration, secondMs } from '../../base/duration.ts';
 import { type Answer, type Fact, listTextsOf, type Mood } from '../../base/frame.ts';
 import { formatDifference } from '../../judge/findings.ts';
+import { createAppNamer } from '../../kubernetes/workload.ts';
 import type { RunStop } from '../choices/stop-text.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
 import { formatOldSystem } from '../machine/installation.ts';
@@ -18,7 +19,7 @@ import { assessMoveBack, assessRollback, type UndoResult } from '../undo/go-back
 import { isUnread, listStoppingDifferences } from '../undo/move-back.ts';
 import { formatBlamedNodes } from '../undo/move-back-text.ts';
 import { describeAccepted } from '../verify/comparison.ts';
-import { createAppNamer, getDownFact, getLiveRiskFact, listDownApps, minOutageNames, toWholeFact } from './facts.ts';
+import { getDownFact, getLiveRiskFact, listDownApps, minOutageNames, toWholeFact } from './facts.ts';
 import type { PageTopic, RunPageInput } from './types.ts';
 
 /** A longer sentence would not fit in one row of 80 columns. */

@@ -1,4 +1,4 @@
-import type { Fact, FactLabel } from '../../base/frame.ts';
+import type { Answer, Fact, FactLabel } from '../../base/frame.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
 import { describeRollbackResult } from '../kinds/power.ts';
 import { getActionParticiple, getRunUnit, getStepLabel, isDownAfterTask } from '../kinds.ts';
@@ -144,6 +144,16 @@ export function limitFacts(facts: readonly Fact[], count: number): readonly Fact
   return facts.filter((one) => !dropped.includes(one));
 }
 
+/** Without a link, the step on the page is only the last one that was seen. */
+const withLostLink = ({ answer, title, facts }: PageTopic, link: Answer): PageTopic => ({
+  answer: link,
+  title,
+  facts: [
+    toWholeFact('now', 'unknown', [`last known: ${answer.text}`]),
+    ...facts.map((one) => ({ ...one, items: one.items.filter((text) => text !== link.text) })),
+  ],
+});
+
 function buildTopic(
   input: RunPageInput,
   { stop, headline, row }: RunOverview,
@@ -161,9 +171,9 @@ function buildTopic(
   if (stop) return buildStopTopic(input, turn, stop);
   if (state.phase === 'confirming' && state.pendingConfirmation)
     return buildQuestionTopic(input, state.pendingConfirmation, turn);
-  return state.phase === 'working'
-    ? buildWorkingTopic(input, turn, parts, now)
-    : buildWaitingTopic(input, turn, row, now);
+  const topic =
+    state.phase === 'working' ? buildWorkingTopic(input, turn, parts, now) : buildWaitingTopic(input, turn, row, now);
+  return input.live?.lostLink ? withLostLink(topic, input.live.lostLink) : topic;
 }
 
 /** @param now - in ms since the epoch */

@@ -2,6 +2,7 @@ import { pluralize } from '../../base/count-text.ts';
 import { type Fact, listTextsOf } from '../../base/frame.ts';
 import { type Interruption, listInterruptions } from '../../forecast/interruptions.ts';
 import { getShownReason, groupInterruptions } from '../../forecast/text.ts';
+import { createAppNamer } from '../../kubernetes/workload.ts';
 import { describeStoppedPod } from '../../preflight/stop-pods.ts';
 import { isWarningSeen } from '../../preflight/warning-keys.ts';
 import { isDowngrade } from '../../upgrade/path.ts';
@@ -20,7 +21,7 @@ import { listKeyedWarnings } from '../recheck/question-warnings.ts';
 import type { RunCheck } from '../recheck/recheck-repair.ts';
 import type { PendingConfirmation, RunAction, RunState, RunUserChoice } from '../types.ts';
 import { describeUndoneChanges } from '../undo/move-back-text.ts';
-import { createAppNamer, describeEtcdSpare, getSoFarFact, listDownApps, minOutageNames, toWholeFact } from './facts.ts';
+import { describeEtcdSpare, getSoFarFact, listDownApps, minOutageNames, toWholeFact } from './facts.ts';
 import type { PageTopic, RunPageInput } from './types.ts';
 
 /** The warnings of these checks are about an outage, the quorum or data, so they show at every question. */

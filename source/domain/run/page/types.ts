@@ -13,6 +13,8 @@ export interface LiveFacts {
   readonly apps: { readonly all: readonly string[]; readonly down: readonly string[] } | null;
   /** How many more etcd members may fail, or -1 without a quorum. Null if none has failed, or that is unknown. */
   readonly etcdSpare: number | null;
+  /** Set while the cluster cannot be reached. */
+  readonly lostLink?: Answer | null;
   /** A lost link, unavailable data, and what is wrong with other nodes. */
   readonly risks: readonly string[];
   readonly blocked: readonly BlockedEviction[];

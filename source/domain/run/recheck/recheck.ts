@@ -222,7 +222,7 @@ function describeBlockers(findings: readonly Finding[]): readonly string[] {
   const blocked = findings.filter((one) => !isWarning(one));
   const sentences = blocked.map((one) => formatFindingWithRemedy({ ...one, remedy: one.fix ?? one.remedy }));
   const isOverridable = blocked.length > 0 && blocked.every(({ canOverride }) => canOverride);
-  return isOverridable ? [...sentences, 'continue once this has cleared; only a new plan can override it'] : sentences;
+  return isOverridable ? [...sentences, 'continue once this has cleared, or override it in a new plan'] : sentences;
 }
 
 /** Shows blockers that are waived for the retry as plain warnings, since the user did not override them. */

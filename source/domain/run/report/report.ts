@@ -314,7 +314,10 @@ export function describeNextUpgradeStep(state: RunState): string | null {
 /** Says how to return to the previous Talos version or Kubernetes patch, if known, in case the new one turns out bad later. */
 export function describeDowngradeOption({ plan, nodes }: Pick<RunState, 'plan' | 'nodes'>): readonly string[] {
   const talos = getGoBackCommand({ plan, nodes });
-  if (talos) return [`To go back to ${talos.version}, run: ${talos.line}`];
+  const hasNewEtcd =
+    plan.step?.etcd && plan.nodes.every(({ role }, at) => role === 'worker' || nodes[at]?.state === 'done');
+  const etcd = hasNewEtcd ? ' (downgrade etcd first; the plan says how)' : '';
+  if (talos) return [`To go back to ${talos.version}${etcd}, run: ${talos.line}`];
   const { from, to } = getKubeUpgrade(plan.task) ?? {};
   const isUsed = nodes.some(({ state }) => state === 'done');
   return from && isUsed

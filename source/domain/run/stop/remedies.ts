@@ -1,6 +1,6 @@
 import type { BlockedEviction } from '../../preflight/survey.ts';
 import { hasReachedTarget, isRolledBackByUser } from '../choices/choice-rules.ts';
-import { listOpenChoices } from '../choices/choices.ts';
+import { listOpenChoices, withoutTalosctl } from '../choices/choices.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
 import { isDrainPlanned, mayAwaitFirstBoot } from '../machine/installation.ts';
 import type { ReportedProblemKind, ReportedProgress } from '../machine/progress.ts';
@@ -109,7 +109,7 @@ function isTalosctlInTheWay(state: RunState, found: Findings, { nodeState }: Cur
   const { step } = state;
   const { before, observation } = nodeState;
   if (step?.end !== null || !before || !observation || !hasRebooted(before, observation)) return false;
-  return listRemedies({ ...state, step: { ...step, end: { kind: 'unknown' } } }, found, null).length > 0;
+  return listRemedies(withoutTalosctl(state), found, null).length > 0;
 }
 
 /**

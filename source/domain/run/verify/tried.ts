@@ -158,7 +158,9 @@ export const isStoppedAsUntried = ({ comparison }: RunState): boolean =>
 
 /** What the user can do instead of accepting. */
 export const adviseOnUntried = (run: RunState): readonly string[] =>
-  isStoppedAsUntried(run) ? ['To try one, restart its pod so that it lands on an upgraded node; then retry.'] : [];
+  isStoppedAsUntried(run)
+    ? ['To try one, restart its pod so that it lands on an upgraded node; then check again.']
+    : [];
 
 export function noteUntried(run: RunState, { differences }: Comparison): RunState {
   const untried = differences.find(isUntried)?.text;

@@ -261,3 +261,12 @@ it('ends with the longest outages by name, and counts the brief and the unseen o
     '1 app not watched throughout',
   ]);
 });
+
+it('answers with a lost link, and calls the step the last known one', () => {
+  const run = working();
+  const lostLink = { mood: 'failure', text: 'bastion refuses the connection' } as const;
+  const page = pageOf(run.state(), seeing(null, { lostLink, risks: [lostLink.text] }));
+  expect(page.answer).toMatchObject(lostLink);
+  expect(itemsOf(page, 'now')).toEqual([`last known: ${pageOf(run.state()).answer.text}`]);
+  expect(itemsOf(page, 'risk')).toEqual([]);
+});

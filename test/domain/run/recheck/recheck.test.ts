@@ -134,7 +134,7 @@ describe('recheck of an upgrade', () => {
     const nodes = withFacts(2, { kubernetes: { name: 'cp-3', ready: false, cordoned: false } });
     const { blocked } = recheckOf({ began: { nodes: controlPlanes(3) }, now: { nodes } });
     expect(blocked[0]).toBe('cp-3 is not Ready in Kubernetes; find out why: kubectl describe node cp-3');
-    expect(blocked[1]).toBe('continue once this has cleared; only a new plan can override it');
+    expect(blocked[1]).toBe('continue once this has cleared, or override it in a new plan');
   });
 
   it('keeps what was overridden in the plan, as a warning', () => {
