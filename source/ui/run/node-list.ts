@@ -34,7 +34,9 @@ function foldedLines(nodes: readonly PageNode[]): readonly Line[] {
     if (isAtFault(one)) return 'with a fault';
     return one.mark === 'waiting' || one.mark === 'current' ? 'not begun' : one.mark;
   };
-  const counts = [...Map.groupBy(nodes, toWord)].map(([word, { length }]) => `${length} ${word}`);
+  const counts = [...Map.groupBy(nodes, toWord)].map(([word, { length }]) =>
+    length === nodes.length ? word : `${length} ${word}`,
+  );
   return nodes.length === 0
     ? []
     : [toLine(`   ${nodes.length} more: ${counts.join(', ')}`, nodes.some(isAtFault) ? 'blocked' : 'dim')];

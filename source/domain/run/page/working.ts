@@ -85,6 +85,9 @@ function listWaitFacts(input: RunPageInput, own: readonly string[]): readonly Fa
   ];
 }
 
+/** talosctl sees a node return a few seconds before the run's next reading does. */
+const readingLagMs = 10_000;
+
 function listNodeWaits(
   { state, milestones }: RunPageInput,
   turn: CurrentStep,
@@ -94,6 +97,9 @@ function listNodeWaits(
   const { observation, reasons } = turn.nodeState;
   const services = listAwaitedServices(turn, step);
   if (services.length > 0) return [`for ${joinFirst(services, 4)} to be healthy`];
+  const hasJustStarted =
+    (step?.name === 'start' || step?.name === 'verify') && now - (step.startedAt ?? 0) < readingLagMs;
+  if (hasJustStarted && observation?.answers === false) return [];
   if (observation?.answers === false && milestones && !isDownAfterTask(turn.task))
     return [`for ${turn.node.name} to respond; ${describeLastSeen(milestones.answeredAt, now, false)}`];
   const isInComparison =
