@@ -3,6 +3,7 @@ import { buildNodesJsonOutput, buildNodesTableOutput } from '../../source/comman
 import { startNotifying } from '../../source/commands/shared/notify.ts';
 import { printNews } from '../../source/commands/view/plain/follow.ts';
 import { getSubjectName } from '../../source/domain/changes/news.ts';
+import { formatMarkdownReport } from '../../source/domain/share/markdown.ts';
 import type { TimelineEntry } from '../../source/domain/timeline/types.ts';
 import { openTimeline } from '../../source/program/timeline/timeline.ts';
 import { homelabApplications } from '../../source/simulator/applications/homelab.ts';
@@ -94,7 +95,7 @@ function expectSameVerdicts(state: ClusterState): void {
   const now = Date.now();
   const once = buildNodesTableOutput(state, now);
   const json: JsonSnapshot = JSON.parse(buildNodesJsonOutput(state, now).text);
-  const scope = { groups: [], nodes: [], peers: [], logs: [], pods: [] };
+  const scope = { groups: [], others: [], nodes: [], peers: [], logs: [], pods: [] };
   const report = buildSharedReport({
     cluster: state,
     read: initialDoctorState,
@@ -119,7 +120,7 @@ function expectSameVerdicts(state: ClusterState): void {
       expect(health, 'verdict').not.toBe('healthy');
     expect(findRow(once.text), 'row').toContain(healthGlyphs[health]);
     expect(json.nodes.find((one) => one.address === address)?.health, 'JSON').toBe(health);
-    expect(findRow(report), 'report').toContain(` ${health} `);
+    expect(findRow(formatMarkdownReport(report)), 'report').toContain(` ${health} `);
   }
 }
 

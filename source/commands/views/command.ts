@@ -4,7 +4,7 @@ import type { AppListState } from '../../state/apps/app-list.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { AnyCommand, OptionValues } from '../command.ts';
 import type { EtcdSnapshotRequest } from '../recovery/snapshot.ts';
-import { parseNodeArguments, usageError } from '../usage.ts';
+import { parseNodeArguments, splitCommaLists, usageError } from '../usage.ts';
 
 export interface ReportRequest {
   /** Node names or addresses. An empty list means all nodes. */
@@ -22,6 +22,7 @@ export interface ReportRequest {
   readonly listsChecks?: boolean;
   /** `doctor --share` */
   readonly isShared?: boolean;
+  readonly addedParts?: readonly string[] | undefined;
   readonly apps?: Pick<AppListState, 'sort' | 'names'>;
 }
 
@@ -44,7 +45,13 @@ function defineReportCommand(
 
 const doctorOptions = {
   checks: { type: 'boolean', help: 'list what was checked' },
-  share: { type: 'boolean', help: 'print a report to paste into an issue, as Markdown' },
+  share: { type: 'boolean', help: 'print a short report to paste into an issue, as Markdown' },
+  add: {
+    type: 'string',
+    multiple: true,
+    value: 'PART,…',
+    help: 'with --share: add parts that it has left out, or all',
+  },
 } as const;
 
 export const doctorCommand = defineReportCommand({
@@ -55,6 +62,7 @@ export const doctorCommand = defineReportCommand({
     nodes: parseNodeArguments(words),
     ...((values as OptionValues<typeof doctorOptions>).checks && { listsChecks: true }),
     ...((values as OptionValues<typeof doctorOptions>).share && { isShared: true }),
+    addedParts: splitCommaLists((values as OptionValues<typeof doctorOptions>).add),
   }),
   details:
     'Lists the root cause first, and the failures it causes under it. Changes nothing.\nExit codes: 0 no problems; 1 problems found; 2 no node responds.\nSee also: talos-tui docs troubleshooting',

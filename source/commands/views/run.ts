@@ -1,5 +1,6 @@
 import { pluralize } from '../../domain/base/count-text.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
+import { findExtraParts, formatMarkdownReport } from '../../domain/share/markdown.ts';
 import { readAppUsages } from '../../program/apps/apps-source.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { collectForReport, openDoctor } from '../../program/doctor/doctor.ts';
@@ -123,6 +124,7 @@ async function printSharedReport(
   engine: Engine,
   setup: ClusterSetup,
   addresses: readonly string[],
+  words: readonly string[] = [],
 ): Promise<CommandOutput> {
   const { buildSharedReport } = await import('../../views/share/report.ts');
   const timeline = openTimeline(engine, setup);
@@ -130,11 +132,17 @@ async function printSharedReport(
   const collected = await collectForReport(engine, setup, timeline, { addresses });
   const { entries } = await timeline.read(AbortSignal.timeout(doctorTimeoutsMs.min));
   const input = { cluster: engine.store.getState(), now: Date.now() };
-  printWarning(
-    'read this before you post it: names of nodes and pods remain, and a log may hold a secret of an unknown form',
-  );
+  const report = buildSharedReport({ ...input, ...collected, timeline: entries });
+  const names = report.extras.map(({ name }) => name);
+  const unknown = words.find((word) => findExtraParts(report, word).length === 0);
+  if (unknown !== undefined)
+    throw usageError(`this report has no part "${unknown}"`, `its parts are: ${names.join(', ') || 'none'}`);
+  const added = words.flatMap((word) => findExtraParts(report, word).map(({ name }) => name));
+  if (words.length === 0 && names[0])
+    printWarning(`logs and tables are left out; name those to include, e.g. --add ${names[0]}`);
+  printWarning('read this before you post it: names of nodes and pods remain, and a quoted line may hold a secret');
   return {
-    text: buildSharedReport({ ...input, ...collected, timeline: entries }),
+    text: formatMarkdownReport(report, added),
     exitCode: doctorReport.exitCode({ ...input, viewState: collected.read, nodes: addresses }),
   };
 }
@@ -169,7 +177,8 @@ async function printReport(
   request: ReportRequest & { readonly addresses: readonly string[] },
   isJson: boolean,
 ): Promise<CommandOutput> {
-  if (request.isShared) return printSharedReport(engine, setup, request.nodes?.length ? request.addresses : []);
+  if (request.isShared)
+    return printSharedReport(engine, setup, request.nodes?.length ? request.addresses : [], request.addedParts);
   const viewState = await read(engine, setup, request);
   const input = {
     cluster: engine.store.getState(),
@@ -192,6 +201,7 @@ export async function runReportCommand(
   request: ReportRequest,
   shutdown: Shutdown,
 ): Promise<void> {
+  if (request.addedParts && !request.isShared) throw usageError('--add needs --share');
   if (request.isShared && program.json)
     throw usageError('--share prints Markdown, so it cannot be combined with --json');
   if (request.restore !== undefined && !request.isDryRun && !program.json && hasTerminal()) {

@@ -117,6 +117,10 @@ export function formatSchematicYaml(extensions: readonly string[], base: string 
   return `${rest.slice(0, at)}${part}${rest.slice(at)}`.replace(/^customization:\n$/m, emptySchematicYaml);
 }
 
+/** Anybody who knows a schematic's id can read it from the factory, with its kernel arguments. */
+export const hasOnlyExtensions = (schematic: string): boolean =>
+  formatSchematicYaml([], schematic) === emptySchematicYaml;
+
 export interface DesiredImage {
   /** The schematic's YAML, or null to reuse the booted image's schematic, whose contents are unknown. */
   readonly text: string | null;

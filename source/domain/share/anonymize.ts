@@ -14,7 +14,7 @@ export interface KnownNames {
 }
 
 /** Numbers the values in the order in which they first appear. */
-function createNumbering(): ((value: string) => number) & { readonly values: () => readonly string[] } {
+export function createNumbering(): ((value: string) => number) & { readonly values: () => readonly string[] } {
   const numbers = new Map<string, number>();
   const getNumber = (value: string): number => {
     if (!numbers.has(value)) numbers.set(value, numbers.size + 1);

@@ -1,4 +1,4 @@
-import { minuteMs } from '../base/duration.ts';
+import { hourMs, minuteMs } from '../base/duration.ts';
 import { formatLogQuote, parseEvidenceLine } from '../doctor/logs/evidence-line.ts';
 import { getPatternKey } from '../logs/pattern-key.ts';
 
@@ -7,37 +7,47 @@ export interface ExcerptOptions {
   readonly since: number | null;
   /** The texts in which the doctor quotes lines. */
   readonly quotes: readonly string[];
+  /** The program that fails wrote this log, so its last lines count however old they are. */
+  readonly isFailing?: boolean;
   readonly now: number;
   readonly maxLines: number;
 }
 
 const failurePattern =
   /\b(?:err(?:or)?|fail\w*|panic|fatal|denied|refused|unable|cannot|timed? ?out|oom|killed|down|reset)\b/i;
+/** A cause may be logged this long before its effect shows. */
+const leadTimeMs = 10 * minuteMs;
 const contextLines = { before: 8, after: 4, end: 10 };
 /** How often a line may repeat in a log that fits whole. */
 const maxRepeats = 6;
 
 /**
- * Chooses the lines that a reader would ask for: those that the doctor quotes and their context, the end, the errors,
+ * Chooses lines from the time of the trouble: those that the doctor quotes and their context, the end, the errors,
  * and what happened as the failure began. A line that repeats is given the first and the last time.
  */
 export function excerptLog(
   texts: readonly string[],
-  { since, quotes, now, maxLines }: ExcerptOptions,
+  { since, quotes, isFailing = false, now, maxLines }: ExcerptOptions,
 ): readonly string[] {
-  const all = texts.map((text, index) => {
+  const whole = texts.map((text, index) => {
     const line = parseEvidenceLine(text, now);
     const quote = formatLogQuote(line);
     return { text, index, time: line.time, level: line.level, quote, key: getPatternKey(quote) };
   });
+  const from = since === null ? now - hourMs : since - leadTimeMs;
+  const lastOld = whole.findLastIndex(({ time }) => time !== null && time < from);
+  const start = Math.min(lastOld + 1, whole.length - (isFailing ? contextLines.end : 0));
+  const isInQuotes = ({ quote }: (typeof whole)[number]): boolean =>
+    quote.length > 10 && quotes.some((one) => one.includes(quote));
+  const all = whole.filter((line) => line.index >= start || isInQuotes(line));
+  if (all.length === 0) return [`[… ${texts.length}, all from before the trouble]`];
   const byKey = Map.groupBy(all, ({ key }) => key);
   const isFirstOrLast = (line: (typeof all)[number]): boolean =>
     [0, -1].some((at) => byKey.get(line.key)?.at(at) === line);
   const isCollapsed = (key: string): boolean =>
     (byKey.get(key)?.length ?? 0) > (all.length > maxLines ? 2 : maxRepeats);
   const lines = all.filter((line) => !isCollapsed(line.key) || isFirstOrLast(line));
-  const isQuoted = (key: string): boolean =>
-    byKey.get(key)?.some(({ quote }) => quote.length > 10 && quotes.some((one) => one.includes(quote))) === true;
+  const isQuoted = (key: string): boolean => byKey.get(key)?.some(isInQuotes) === true;
   const isNearStart = ({ time }: (typeof all)[number]): boolean =>
     since !== null && time !== null && Math.abs(time - since) < minuteMs;
   const isFailure = ({ level, quote }: (typeof all)[number]): boolean => level >= 4 || failurePattern.test(quote);

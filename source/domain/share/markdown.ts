@@ -2,9 +2,23 @@
 export interface ReportPart {
   readonly title: string;
   readonly lines: readonly string[];
-  /** A folded part opens with a click, and is shortened first. */
-  readonly isFolded?: boolean;
 }
+
+/** A log or a table, which is in the report only if the user adds it. */
+export interface ExtraPart extends ReportPart {
+  /** Unique in its report, e.g. "intel/kubelet". */
+  readonly name: string;
+}
+
+export interface SharedReport {
+  readonly intro: string;
+  readonly parts: readonly ReportPart[];
+  /** The most useful one comes first. */
+  readonly extras: readonly ExtraPart[];
+}
+
+/** A folded part opens with a click, and is shortened first. */
+type PlacedPart = ReportPart & { readonly isFolded?: boolean };
 
 /** GitHub takes 65,536 characters, and the user still has to describe the problem. */
 export const maxReportLength = 60_000;
@@ -12,7 +26,7 @@ export const maxReportLength = 60_000;
 const escapeTitle = (title: string): string => title.replace(/[^\w .,:/-]/g, '_');
 
 /** The fence is longer than any run of backticks inside, so nothing can end it. */
-function formatPart({ title, lines, isFolded }: ReportPart): string {
+function formatPart({ title, lines, isFolded }: PlacedPart): string {
   const body = lines.join('\n');
   const fence = '`'.repeat((body.match(/`+/g) ?? []).reduce((longest, run) => Math.max(longest, run.length + 1), 3));
   const block = `${fence}text\n${body}\n${fence}`;
@@ -24,7 +38,7 @@ function formatPart({ title, lines, isFolded }: ReportPart): string {
 const measure = ({ lines }: ReportPart): number => lines.reduce((sum, line) => sum + line.length + 1, 0);
 
 /** Keeps the start and the end. */
-function shorten(part: ReportPart, length: number): ReportPart {
+function shorten(part: PlacedPart, length: number): PlacedPart {
   if (measure(part) <= length) return part;
   const text = part.lines.join('\n');
   const half = Math.floor(length / 2);
@@ -34,9 +48,27 @@ function shorten(part: ReportPart, length: number): ReportPart {
   return { ...part, lines: [head, '[… shortened to fit]', tail].map((one) => one.toWellFormed()) };
 }
 
-/** Parts without lines are left out. The longest are shortened until the report fits. */
-export function formatMarkdownReport(intro: string, parts: readonly ReportPart[]): string {
-  const filled = parts.filter(({ lines }) => lines.length > 0);
+const maxUnfoldedLines = 15;
+
+/** Finds the parts that a word of `--add` names: "intel/kernel", or either half of that, or "all". */
+export const findExtraParts = ({ extras }: SharedReport, word: string): readonly ExtraPart[] =>
+  extras.filter(({ name }) =>
+    ['all', name, ...name.split('/')].some((one) => one.toLowerCase() === word.toLowerCase()),
+  );
+
+/**
+ * Ends with the names of the extra parts that were not added. The longest parts are shortened until the report fits.
+ * @param added - names of extra parts
+ */
+export function formatMarkdownReport({ intro, parts, extras }: SharedReport, added: readonly string[] = []): string {
+  const left = extras.filter(({ name }) => !added.includes(name));
+  const names = left.map(({ name, lines }) => `${name} (${lines.length})`).join(', ');
+  const all: readonly PlacedPart[] = [
+    ...parts,
+    ...extras.flatMap((one) => (left.includes(one) ? [] : { ...one, isFolded: one.lines.length > maxUnfoldedLines })),
+    { title: 'Left out, with their number of lines', lines: names.match(/\S.{0,98}(?:,|$)|\S[^,]*,?/g) ?? [] },
+  ];
+  const filled = all.filter(({ lines }) => lines.length > 0);
   for (let length = maxReportLength; ; length = Math.floor(length * 0.85)) {
     const fitted = filled.map((part) => shorten(part, part.isFolded ? length : 4 * length));
     const text = `${[intro, ...fitted.map(formatPart)].join('\n\n')}\n`;

@@ -4,6 +4,7 @@ import { getLastList } from '../../domain/base/loaded.ts';
 import { getKubernetesName } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
 import { getNodeRole, isUnresponsive, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import { isControlPlane } from '../../domain/cluster/nodes/node-facts.ts';
+import { isApplicationFinding } from '../../domain/cluster/status/finding-kinds.ts';
 import { isServiceDown } from '../../domain/cluster/status/health.ts';
 import type { FindingGroup } from '../../domain/doctor/causes/finding-groups.ts';
 import type { DoctorFinding, EvidenceLog } from '../../domain/doctor/finding.ts';
@@ -27,12 +28,15 @@ export interface ShareSubject {
 
 export interface SharedLog extends Pick<EvidenceLog, 'kind' | 'name'> {
   readonly address: string;
+  /** It is read for every node, whatever fails. */
+  readonly isRoutine?: boolean;
 }
 
 /** What a report covers. */
 export interface ShareScope {
-  /** The one that was asked about comes first. */
   readonly groups: readonly FindingGroup[];
+  /** The problems that the user has not asked about. The report only names their kind. */
+  readonly others: readonly FindingGroup[];
   readonly nodes: readonly NodeRecord[];
   readonly peers: readonly NodeRecord[];
   readonly logs: readonly SharedLog[];
@@ -87,7 +91,7 @@ function listFindingLogs(finding: DoctorFinding, cluster: ClusterState): readonl
   const own = [...evidenceLogs.slice(0, 2), ...opened].flatMap(({ kind, name }) =>
     address ? { kind, name, address } : [],
   );
-  return [...own, ...listPodLogs(finding, cluster)];
+  return [...listPodLogs(finding, cluster), ...own];
 }
 
 /** Talos' controllers and the kubelet see most faults of a node, whatever shows them. */
@@ -95,19 +99,44 @@ function listUsualLogs({ address, facts }: NodeRecord): readonly SharedLog[] {
   const down = getLastList(facts.services)
     .filter(isServiceDown)
     .map(({ id }) => id);
-  return [...down.slice(0, 2), 'controller-runtime', 'kubelet'].map((name) => ({ kind: 'service', name, address }));
+  return [...down.slice(0, 2), 'controller-runtime', 'kubelet'].map((name) => ({
+    kind: 'service',
+    name,
+    address,
+    isRoutine: !down.includes(name),
+  }));
 }
 
 /** A container is named as `namespace/pod:container`, with or without its id after another colon. */
 const getLogKey = ({ address, name }: SharedLog): string => `${address} ${name.split(':', 2)}`;
 
+/** If the subject has no problem, the report is about the whole cluster. */
+function splitGroups(
+  cluster: ClusterState,
+  read: DoctorState,
+  { group: key, addresses = [] }: ShareSubject,
+): Pick<ShareScope, 'groups' | 'others'> {
+  const { groups, notices } = selectDiagnosis(cluster, read);
+  const all = [...groups, ...notices];
+  const chosen = all.filter((one) => one.key === key);
+  const asked = [...addresses, ...chosen.flatMap((one) => one.addresses)];
+  const hosts = selectNodes(cluster.nodes).flatMap((node) =>
+    asked.includes(node.address) ? getKubernetesName(node) : [],
+  );
+  const isOnAskedNode = (finding: DoctorFinding): boolean =>
+    finding.node === null
+      ? listFindingPods(finding, cluster).some(({ node }) => hosts.includes(node))
+      : asked.includes(finding.node);
+  const own = all.filter((one) => listGroupFindings(one).some(isOnAskedNode));
+  if (chosen.length === 0 && !own.some((one) => groups.includes(one))) return { groups: all, others: [] };
+  const ofCluster = groups.filter(({ cause }) => cause.node === null && !cause.pods && !isApplicationFinding(cause));
+  const covered = [...new Set([...chosen, ...own, ...ofCluster])];
+  return { groups: covered, others: groups.filter((one) => !covered.includes(one)) };
+}
+
 function selectShareScope(cluster: ClusterState, read: DoctorState, subject: ShareSubject): ShareScope {
-  const { group: key, addresses = [] } = subject;
-  const diagnosis = selectDiagnosis(cluster, read);
-  const isAsked = (one: FindingGroup): boolean =>
-    one.key === key || one.addresses.some((address) => addresses.includes(address));
-  const all = [...diagnosis.groups, ...diagnosis.notices];
-  const groups = [...all.filter(isAsked), ...all.filter((one) => !isAsked(one))];
+  const { addresses = [] } = subject;
+  const { groups, others } = splitGroups(cluster, read, subject);
   const findings = groups.flatMap(listGroupFindings);
   const failing = findings.flatMap((one) => listFindingPods(one, cluster));
   const pods = [...Map.groupBy(failing, ({ workload }) => workload).values()]
@@ -137,6 +166,7 @@ function selectShareScope(cluster: ClusterState, read: DoctorState, subject: Sha
   );
   return {
     groups,
+    others,
     nodes,
     peers: everyNode
       .filter(isPeer)

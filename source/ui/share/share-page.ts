@@ -1,4 +1,5 @@
 import { keyLabel } from '../../domain/base/custom-keys.ts';
+import { formatMarkdownReport } from '../../domain/share/markdown.ts';
 import type { ShareSubject } from '../../state/doctor/share-reads.ts';
 import { getRunOverview } from '../../state/run/run-summary.ts';
 import { explainError } from '../../text/file-text.ts';
@@ -27,7 +28,9 @@ async function openSharePage(screen: Screen, subject: ShareSubject, stop: readon
       screen.sources.doctor.collect(subject),
     ]);
     const timeline = screen.sources.timeline.getState().entries;
-    const text = buildSharedReport({ ...collected, cluster: screen.cluster(), timeline, stop, now: screen.now() });
+    const text = formatMarkdownReport(
+      buildSharedReport({ ...collected, cluster: screen.cluster(), timeline, stop, now: screen.now() }),
+    );
     if (screen.view.getState().share === pending) setShare(screen, { text });
   } catch (error) {
     if (screen.view.getState().share === pending) setShare(screen, { text: null, problem: explainError(error) });

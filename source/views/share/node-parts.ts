@@ -1,15 +1,24 @@
 import YAML from 'yaml';
 import { formatUtcDateTime } from '../../domain/base/age.ts';
 import { formatMemory } from '../../domain/base/bytes.ts';
-import { limitLines } from '../../domain/base/count-text.ts';
+import { limitLines, pluralize } from '../../domain/base/count-text.ts';
 import { getLastList, getLastValue, getLoadError, type Loaded } from '../../domain/base/loaded.ts';
 import { getNodeRole, type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
 import { getKubernetesVersion } from '../../domain/cluster/nodes/node-facts.ts';
-import { describeServiceProblem, isServiceDown } from '../../domain/cluster/status/health.ts';
+import { isServiceDown } from '../../domain/cluster/status/health.ts';
 import { getBootTime } from '../../domain/cluster/status/transitions.ts';
+import { hasOnlyExtensions } from '../../domain/deploy/extensions.ts';
 import type { DiagnosedNode } from '../../domain/doctor/diagnosed-node.ts';
-import { listPeerDifferences } from '../../domain/doctor/leads/peer-differences.ts';
-import type { ReportPart } from '../../domain/share/markdown.ts';
+import { compareExtensions } from '../../domain/doctor/leads/peer-differences.ts';
+import { formatConfigLocation } from '../../domain/drift/difference.ts';
+import type { ExtraPart, ReportPart } from '../../domain/share/markdown.ts';
+import {
+  findRelatedSettings,
+  listChangedSettings,
+  listShownValues,
+  type RelatedSetting,
+} from '../../domain/share/settings.ts';
+import { vanillaSchematicId } from '../../domain/talos/image-reference.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectVerdictLookup } from '../../state/problems.ts';
 import { selectNodes } from '../../state/selectors.ts';
@@ -20,7 +29,9 @@ import { disksTab } from '../tabs/disks-tab.ts';
 import { networkTab } from '../tabs/network-tab.ts';
 import { initialTabChoices, type TabInput } from '../tabs/tab.ts';
 
-const maxListedNodes = 12;
+const limits = { nodes: 4, addresses: 6, settings: 10, values: 6, tableRows: 40 };
+
+export const getShortName = (node: NodeRecord): string => nodeName(node).replace(/(?<=[a-z][\w-]*)\..*/i, '');
 
 /** In a large cluster, the nodes of the report and the unhealthy ones stand for the rest. */
 export function listNodeTable(cluster: ClusterState, first: readonly NodeRecord[]): readonly string[] {
@@ -42,7 +53,7 @@ export function listNodeTable(cluster: ClusterState, first: readonly NodeRecord[
     ].map((cell) => cell ?? '?');
   });
   const titles = ['NODE', 'ADDRESS', 'ROLE', 'HEALTH', 'TALOS', 'KUBELET', 'PLATFORM', 'ARCH'];
-  return limitLines(formatPlainTable([titles, ...rows]), maxListedNodes + 1);
+  return limitLines(formatPlainTable([titles, ...rows]), limits.nodes + 1);
 }
 
 /** Says why a value is missing, so that the reader does not take that for a finding. */
@@ -55,51 +66,104 @@ export function describeRead<T>(loaded: Loaded<T>, describe: (value: T) => reado
   ];
 }
 
-export function buildNodeSummary(own: DiagnosedNode, peers: readonly DiagnosedNode[]): ReportPart {
+export function getPublicSchematic({ facts }: NodeRecord): string | null {
+  const { schematic = null, contents } = getLastValue(facts.extensions) ?? {};
+  return schematic === vanillaSchematicId || (contents && hasOnlyExtensions(contents)) ? schematic : null;
+}
+
+function describeExtensions(node: NodeRecord): readonly string[] {
+  return describeRead(node.facts.extensions, ({ list, schematic }) => [
+    list.map(({ name, version }) => `${name} ${version}`).join(', ') || 'none',
+    ...(schematic ? [`schematic ${getPublicSchematic(node) ?? 'left out, as it may hold more than extensions'}`] : []),
+  ]);
+}
+
+function listAddresses({ getDetail, object }: DiagnosedNode): readonly string[] {
+  const own = getLastList(getDetail('addresses')).filter(({ scope }) => scope === 'global');
+  return [
+    ...limitLines(
+      own.map(({ link, address }) => `${link} ${address}`),
+      limits.addresses,
+    ),
+    ...(object?.addresses.length ? [`in Kubernetes ${object.addresses.join(' ')}`] : []),
+  ];
+}
+
+export function describeSharedNode(own: DiagnosedNode, peers: readonly DiagnosedNode[]): readonly string[] {
   const { node, getDetail } = own;
   const { facts } = node;
   const bootedAt = getBootTime(node);
-  const differences = peers.length === 0 ? [] : listPeerDifferences(own, peers, 'kernel');
-  const label = (name: string, lines: readonly string[]) => lines.map((line) => `${name}: ${line}`);
-  return {
-    title: `Node ${nodeName(node)}`,
-    lines: [
-      ...label('contact', node.contact.error ? [node.contact.error.message] : []),
-      ...label(
-        'hardware',
-        describeRead(getDetail('systemInformation'), (one) => [
-          `${one?.manufacturer ?? '?'} ${one?.product ?? ''}`.trim(),
-        ]),
-      ),
-      ...label(
-        'memory',
-        describeRead(facts.memory, (one) => [`${formatMemory(one.usedBytes)} of ${formatMemory(one.totalBytes)} used`]),
-      ),
-      ...label(
-        'extensions',
-        describeRead(facts.extensions, ({ list }) => [
-          list.map(({ name, version }) => `${name} ${version}`).join(', ') || 'none',
-        ]),
-      ),
-      ...label(
-        'stage',
-        describeRead(facts.machineStatus, ({ stage, unmetConditions }) => [
-          [stage, ...unmetConditions.map(({ reason }) => reason)].join('; '),
-        ]),
-      ),
-      ...label('booted', bootedAt === null ? [] : [formatUtcDateTime(bootedAt)]),
-      ...label('service', getLastList(facts.services).filter(isServiceDown).map(describeServiceProblem)),
-      ...label(`unlike ${peers.map((one) => nodeName(one.node)).join(' and ')}, it`, limitLines(differences, 20)),
-    ],
-  };
+  const label = (name: string, texts: readonly string[]) =>
+    texts.length > 0 ? [`${name}: ${[...new Set(texts)].join('; ')}`] : [];
+  const records = peers.map((one) => one.node);
+  return [
+    ...label(nodeName(node), [
+      ...describeRead(getDetail('systemInformation'), (one) => [
+        `${one?.manufacturer ?? '?'} ${one?.product ?? ''}`.trim(),
+      ]),
+      ...describeRead(facts.memory, (one) => [
+        `${formatMemory(one.usedBytes)} of ${formatMemory(one.totalBytes)} used`,
+      ]),
+      ...describeRead(facts.machineStatus, ({ stage, unmetConditions }) => [
+        stage,
+        ...unmetConditions.map(({ reason }) => reason),
+      ]),
+      ...(bootedAt === null ? [] : [`booted ${formatUtcDateTime(bootedAt)}`]),
+    ]),
+    ...label('  extensions', describeExtensions(node)),
+    ...label('  addresses', listAddresses(own)),
+    ...label(
+      '  services down',
+      getLastList(facts.services)
+        .filter(isServiceDown)
+        .map(({ id }) => id),
+    ),
+    ...label(
+      `  unlike ${records.map(nodeName).join(' and ')}, it`,
+      peers.length > 0 ? compareExtensions(node, records, 'service') : [],
+    ),
+  ];
+}
+
+function formatSetting(setting: RelatedSetting): string {
+  const values = limitLines(listShownValues(setting), limits.values).join(', ');
+  return `${formatConfigLocation(setting)}${values && ` = ${values}`}${setting.isUnique ? '  (only on this node)' : ''}`;
+}
+
+export function buildSettingsPart(
+  { node, getDetail }: DiagnosedNode,
+  peers: readonly DiagnosedNode[],
+  errors: string,
+): ReportPart {
+  const theirs = peers
+    .filter((peer) => getNodeRole(peer.node) === getNodeRole(node) && getLastValue(peer.getDetail('settings')))
+    .map((peer) => listChangedSettings(getLastList(peer.getDetail('settings'))));
+  const lines = describeRead(getDetail('settings'), (documents) => {
+    const changed = listChangedSettings(documents);
+    const shown = findRelatedSettings(changed, errors, theirs).slice(0, limits.settings);
+    const rest = changed.length - shown.length;
+    return [
+      ...shown.map(formatSetting),
+      ...(rest > 0 ? [`not shown: ${pluralize(rest, 'other changed setting')}`] : []),
+    ];
+  });
+  return { title: `Related settings of ${nodeName(node)} that are not the default`, lines };
 }
 
 const sharedSections = ['links', 'addresses', 'routes', 'resolvers', 'disks', 'mounts', 'volumes'];
+/** Each pod has such a link, with an address and routes. */
+const podLinkPattern = /^(?:veth|lxc|cali)[\da-f]{6,}$/;
 
 function formatSection({ key, title, columns, rows }: SheetSection): readonly string[] {
   if (!sharedSections.includes(key) || rows.length === 0) return [];
-  const table = formatPlainTable([columns.map((one) => one.title), ...rows.map(({ cells }) => cells)]);
-  return [`# ${title ?? key}`, ...limitLines(table, 25)];
+  const shown = rows.filter(({ cells }) => !cells.some((cell) => podLinkPattern.test(cell.trim())));
+  const table = formatPlainTable([columns.map((one) => one.title), ...shown.map(({ cells }) => cells)]);
+  const hidden = rows.length - shown.length;
+  return [
+    `# ${title ?? key}`,
+    ...limitLines(table, limits.tableRows),
+    ...(hidden > 0 ? [`and ${hidden} of pods`] : []),
+  ];
 }
 
 /** Certificates are long, and name the cluster. */
@@ -110,18 +174,20 @@ export function buildNodeDetails(
   { node, getDetail }: DiagnosedNode,
   read: TabsState,
   cluster: ClusterState,
-): readonly ReportPart[] {
+): readonly ExtraPart[] {
   const input: TabInput = {
     node,
     cluster,
-    choices: initialTabChoices,
+    choices: { ...initialTabChoices, network: { ...initialTabChoices.network, isWhole: true } },
     read: (part, words) => getPartReading(read, part, words),
     now: cluster.clock,
   };
   const drivers = getLastList(getDetail('links')).flatMap(({ name, driver }) =>
     driver && driver !== 'veth' ? `${name}: ${driver}` : [],
   );
-  const tables = [networkTab, disksTab].flatMap((tab) => tab.sheet(input).sections.flatMap(formatSection));
+  const [network = [], disks = []] = [networkTab, disksTab].map((tab) =>
+    tab.sheet(input).sections.flatMap(formatSection),
+  );
   const settings = describeRead(getDetail('settings'), (documents) =>
     documents
       .map(({ value }) => YAML.stringify(value, shortenCertificate, { lineWidth: 0 }))
@@ -129,15 +195,28 @@ export function buildNodeDetails(
       .trimEnd()
       .split('\n'),
   );
+  const toPart = (name: string, title: string, lines: readonly string[]): ExtraPart => ({
+    name: `${getShortName(node)}/${name}`,
+    title: `${nodeName(node)}: ${title}`,
+    lines,
+  });
   return [
-    {
-      title: `${nodeName(node)}: network and disks`,
-      lines: [...tables, ...(drivers.length > 0 ? ['# Drivers', ...limitLines(drivers, 10)] : [])],
-      isFolded: true,
-    },
-    { title: `${nodeName(node)}: machine config, without secrets`, lines: settings, isFolded: true },
+    toPart('network', 'network', [
+      ...network,
+      ...(drivers.length > 0 ? ['# Drivers', ...limitLines(drivers, 10)] : []),
+    ]),
+    toPart('disks', 'disks', disks),
+    toPart('config', 'machine config', settings),
   ];
 }
+
+/** The names of hardware often look random. */
+export const listModelNames = ({ getDetail }: DiagnosedNode): readonly string[] =>
+  [
+    getLastValue(getDetail('systemInformation'))?.product,
+    ...getLastList(getDetail('disks')).map(({ model }) => model),
+    ...getLastList(getDetail('links')).map(({ driver }) => driver),
+  ].filter((name) => name != null);
 
 export const listSerials = ({ getDetail }: DiagnosedNode): readonly string[] =>
   [

@@ -1,5 +1,6 @@
 import { limitLines } from '../../domain/base/count-text.ts';
-import type { ReportPart } from '../../domain/share/markdown.ts';
+import { getWorkloadName } from '../../domain/doctor/pods/system-pods.ts';
+import type { ExtraPart } from '../../domain/share/markdown.ts';
 import type { PodSpecFacts } from '../../domain/share/pods.ts';
 import type { SharedPodSpec } from '../../state/doctor/share-reads.ts';
 
@@ -29,8 +30,8 @@ const describeSpec = ({ nodeSelector, isOnHostNetwork, runtimeClass, containers 
   ]),
 ];
 
-export const buildPodSpecPart = ({ id, spec }: SharedPodSpec): ReportPart => ({
+export const buildPodSpecPart = ({ id, spec }: SharedPodSpec): ExtraPart => ({
+  name: `${getWorkloadName(id)}/spec`,
   title: `Pod ${id}: spec, without commands and variables`,
   lines: 'problem' in spec ? [`not read: ${spec.problem}`] : describeSpec(spec),
-  isFolded: true,
 });

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { createStore } from 'zustand/vanilla';
 import { getLastValue } from '../../../source/domain/base/loaded.ts';
+import { formatMarkdownReport } from '../../../source/domain/share/markdown.ts';
 import { hiddenSecretText } from '../../../source/domain/tabs/secrets.ts';
 import type { TimelineEntry } from '../../../source/domain/timeline/types.ts';
 import { parsePodSpec } from '../../../source/kubernetes/apps/pod-spec.ts';
@@ -9,6 +10,7 @@ import type { DoctorState } from '../../../source/state/doctor/select-diagnosis.
 import { collectReport } from '../../../source/state/doctor/share-reads.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import { getPartKey } from '../../../source/state/tabs/tab-store.ts';
+import { getPublicSchematic } from '../../../source/views/share/node-parts.ts';
 import { buildSharedReport } from '../../../source/views/share/report.ts';
 import { appPod } from '../../helpers/apps.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
@@ -46,7 +48,7 @@ const podSpec =
 
 const bootedAt = readAt - 600_000;
 
-async function share(
+async function buildReport(
   addresses: readonly string[] = [],
   entries: readonly Partial<TimelineEntry>[] = [],
   kernel: readonly string[] = [],
@@ -126,7 +128,37 @@ async function share(
   return buildSharedReport({ ...collected, cluster: cluster.getState(), timeline, stop: [plant('run')], now: readAt });
 }
 
-it('quotes every source, and none of the private values that were planted in them', async () => {
+async function share(...args: Parameters<typeof buildReport>) {
+  const report = await buildReport(...args);
+  return formatMarkdownReport(
+    report,
+    report.extras.map(({ name }) => name),
+  );
+}
+
+it('has no log of a pod, no spec and no machine config by default, and offers the failing program first', async () => {
+  const report = await buildReport();
+  const text = formatMarkdownReport(report);
+  expect(text).not.toMatch(/from the (?:pod|agent|config|selector|image|probe|mount)/);
+  expect(text.split('\n').length).toBeLessThan(65);
+  expect(report.extras[0]?.name).toBe('intel/kubelet');
+});
+
+it.each([
+  [
+    'only extensions',
+    'customization:\n    systemExtensions:\n        officialExtensions:\n            - siderolabs/i915\n',
+    'abc',
+  ],
+  ['kernel arguments', 'customization:\n    extraKernelArgs:\n        - quiet\n', null],
+  ['a section that is not known', 'owner: kim\ncustomization: {}\n', null],
+  ['unknown contents', undefined, null],
+])('decides whether to show the id of a schematic with %s', (_, contents, shown) => {
+  const extensions = { schematic: 'abc', list: [], ...(contents && { contents }) };
+  expect(getPublicSchematic(homelabNode('intel', { extensions }))).toBe(shown);
+});
+
+it('with all parts, quotes every source, and none of the private values that were planted in them', async () => {
   const text = await share();
   for (const source of [
     ...['service', 'application', 'event', 'kernel', 'service log', 'pod', 'agent', 'config', 'timeline', 'run'],
@@ -136,11 +168,11 @@ it('quotes every source, and none of the private values that were planted in the
       `from the ${source}: failed: password=[hidden] 198.18.1.9 2001:db8:1::7 host1.domain1.example 02:00:00:00:00:01 SERIAL1`,
     );
   for (const value of [...privateValues, '\u001b']) expect(text).not.toContain(value);
-  expect(text).toContain('### Node intel.domain1.example');
+  expect(text).toContain('\nintel.domain1.example: Lenovo M920q');
 });
 
 it('is about the node with the problem, or first about the one that was asked for', async () => {
-  const listNodes = (text: string) => [...text.matchAll(/^### Node (\w+)/gm)].map(([, name]) => name);
+  const listNodes = (text: string) => [...text.matchAll(/^(\w+)\S*: Lenovo/gm)].map(([, name]) => name);
   expect(listNodes(await share())).toEqual(['intel']);
   expect(listNodes(await share([homelabNode('m1mac').address]))).toEqual(['m1mac', 'intel']);
 });

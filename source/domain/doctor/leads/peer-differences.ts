@@ -31,7 +31,11 @@ const listExtensionNames = ({ facts }: NodeRecord, kind: FindingName): readonly 
     ?.list.map(({ name }) => name)
     .filter((name) => hardwareKinds.includes(kind) || !hardwareExtensionPattern.test(name));
 
-function compareExtensions(node: NodeRecord, peers: readonly NodeRecord[], kind: FindingName): readonly string[] {
+export function compareExtensions(
+  node: NodeRecord,
+  peers: readonly NodeRecord[],
+  kind: FindingName,
+): readonly string[] {
   const [own, ...theirs] = [node, ...peers].map((one) => listExtensionNames(one, kind));
   if (!own) return [];
   const extra = own.filter((name) => theirs.every((names) => names?.includes(name) === false));

@@ -129,6 +129,10 @@ function listOwnChanges({ finding, own, peers }: Suspect, changes: readonly Past
     .map(({ at, what }) => `was changed ${formatCoarseDuration(own.now - at)} ago: ${what}`);
 }
 
+const differenceLead = 'perhaps related: only this node';
+/** Such a lead may quote the values of settings. */
+export const isDifferenceLead = ({ text }: { readonly text: string }): boolean => text.startsWith(differenceLead);
+
 const commonWords = new Set([
   'has',
   'not',
@@ -142,7 +146,7 @@ const commonWords = new Set([
   'false',
 ]);
 
-const splitIntoWords = (text: string): ReadonlySet<string> =>
+export const splitIntoWords = (text: string): ReadonlySet<string> =>
   new Set(
     text
       .replace(/(?<=[a-z])(?=[A-Z])/g, ' ')
@@ -174,7 +178,7 @@ export function findPeerLeads(
   return [
     ...(isAlike ? ['none: only this node has it, but comparing versions, extensions and settings showed nothing'] : []),
     ...(error ? [`only this node keeps logging: ${error}`] : []),
-    ...(differences.length > 0 ? [`perhaps related: only this node ${differences.join('; ')}`] : []),
+    ...(differences.length > 0 ? [`${differenceLead} ${differences.join('; ')}`] : []),
   ].map((text) => ({ label: 'lead', text }));
 }
 
