@@ -67,12 +67,12 @@ function looksRandom(word: string): boolean {
 const podSuffixPattern = /^[bcdfghj-np-tv-xz24-9]{8,10}$/;
 const uuidPattern = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/gi;
 /** Passwords and tokens have symbols, which would split them into words that are too short to judge. */
-const tokenPattern = /[\w!$%^&*#+~-]{8,}/g;
+const tokenPattern = /[\w!@$%^&*#+~-]{8,}/g;
 
 function isRandomToken(token: string): boolean {
   const words = token.split(/[^a-z\d]+/i);
   const isMixed = /[a-z]/.test(token) && /[a-z\d][A-Z]|[A-Z]{2}[a-z]|[a-zA-Z][!$%^&*#~]\w/.test(token);
-  return isMixed && (words.some(looksRandom) || looksRandom(token.replace(/[_-]|^\W+|\W+$/g, '')));
+  return isMixed && (words.some(looksRandom) || looksRandom(token.replace(/[_-]/g, '')));
 }
 
 const urlPattern = /(\b[a-z][a-z\d+]{1,15}:\\?\/\\?\/[^\s"'<>/?#\\]+)(\\?[/?#](?:[^\s"'<>\\]|\\[/u])*)/gi;

@@ -42,7 +42,7 @@ const defaultPatterns = [
   /\b(?:port=7445|backendPort=4789|backendType=vxlan|type=(?:Node|RBAC)|interval=(?:168h0m|30m)0s)$/,
   /\b(?:dnsDomain=cluster\.local|podSubnets=10\.244\.0\.0\/16|serviceSubnets=10\.96\.0\.0\/12)$/,
   /\b(?:disk=\/dev\/sda|match=disk\.dev_path == "\/dev\/sda"|endpoint=https:\/\/discovery\.talos\.dev\/)$/,
-  /\bimage=[^/]+\/(?:siderolabs\/kubelet|kube-[a-z-]+):v[\d.]+$/,
+  /\bimage=[^/]+\/(?:siderolabs\/kubelet|kube-[a-z-]+):v[\w.-]+$/,
   /\/(?:exclude-from-external-load-balancers=|control-plane=(?:NoSchedule)?)$/,
   /\b(?:(?:audit|warn)=restricted|enforce=baseline|version=latest|namespaces=kube-system|name=PodSecurity|level=Metadata)$/,
   /\b(?:(?:apiVersion|kind)=.*|conditions\.path=\/(?:live|ready|health)z)$/,

@@ -210,9 +210,12 @@ export function buildNodeDetails(
   ];
 }
 
-/** The names of hardware often look random. */
-export const listModelNames = ({ getDetail }: DiagnosedNode): readonly string[] =>
+/** These may look random, but are no secret. */
+export const listPublicNames = ({ node, getDetail }: DiagnosedNode): readonly string[] =>
   [
+    getPublicSchematic(node),
+    ...(getLastValue(node.facts.extensions)?.list ?? []).map(({ name }) => name),
+    ...getLastList(getDetail('settings')).map(({ kind }) => kind),
     getLastValue(getDetail('systemInformation'))?.product,
     ...getLastList(getDetail('disks')).map(({ model }) => model),
     ...getLastList(getDetail('links')).map(({ driver }) => driver),

@@ -1,3 +1,4 @@
+import { getCurrentApps } from '../../domain/apps/summary.ts';
 import { formatUtcDateTime } from '../../domain/base/age.ts';
 import { getLastList } from '../../domain/base/loaded.ts';
 import { getKubernetesName } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
@@ -18,11 +19,10 @@ import {
   buildSettingsPart,
   describeRead,
   describeSharedNode,
-  getPublicSchematic,
   getShortName,
-  listModelNames,
   listNodeTable,
   listOwnHosts,
+  listPublicNames,
   listSerials,
 } from './node-parts.ts';
 import { buildPodSpecPart } from './pod-parts.ts';
@@ -86,7 +86,12 @@ function listReportParts(input: SharedReportInput, diagnosed: readonly Diagnosed
   const responding = nodes.filter(({ node }) => node.contact.state === 'answering');
   const failures = describeSharedProblems(input, 'short');
   const allFailures = describeSharedProblems(input, 'whole');
-  const changes = describeSharedChanges(input);
+  const timeline = describeSharedChanges(input);
+  // What still fails stands above, and must not crowd out the change that caused it.
+  const changes = describeSharedChanges({
+    ...input,
+    timeline: input.timeline.filter(({ kind }) => kind !== 'problem' && kind !== 'service'),
+  }).slice(-limits.changes);
   const errors = scope.groups.flatMap(listGroupFindings).map(joinQuotes).join('\n');
   const table = listNodeTable(
     { ...cluster, diagnosed: selectDoctorOnlyProblems(cluster, read) },
@@ -97,7 +102,7 @@ function listReportParts(input: SharedReportInput, diagnosed: readonly Diagnosed
       { title: 'Why the run has stopped', lines: stop },
       { title: 'What fails', lines: failures },
       { title: 'Nodes', lines: [...table, ...nodes.flatMap((one) => describeSharedNode(one, peers))] },
-      { title: 'What happened before', lines: changes.slice(-limits.changes) },
+      { title: 'What happened before', lines: changes },
       ...responding.slice(0, 1).map((one) => buildSettingsPart(one, peers, errors)),
     ],
     extras: [
@@ -112,7 +117,7 @@ function listReportParts(input: SharedReportInput, diagnosed: readonly Diagnosed
         title: 'The problems in full',
         lines: allFailures.join() === failures.join() ? [] : allFailures,
       },
-      { name: 'timeline', title: 'Earlier changes', lines: changes.slice(0, -limits.changes) },
+      { name: 'timeline', title: 'The last week', lines: timeline.join() === changes.join() ? [] : timeline },
     ],
   };
 }
@@ -127,7 +132,11 @@ const shortenLine = (line: string): string =>
     : `${line.slice(0, limits.lineLength / 2)} … ${line.slice(-limits.lineLength / 2)}`.toWellFormed();
 
 /** Takes all parts at once, so that a value has the same stand-in whichever of them the user adds. */
-function hidePrivateText(parts: readonly ExtraPart[], diagnosed: readonly DiagnosedNode[]): readonly ExtraPart[] {
+function hidePrivateText(
+  parts: readonly ExtraPart[],
+  diagnosed: readonly DiagnosedNode[],
+  apps: readonly string[],
+): readonly ExtraPart[] {
   const texts = parts.map(({ name, title, lines }) =>
     [sanitizeLine(name), sanitizeLine(title), ...sanitizeText(lines.join('\n')).split('\n')]
       .map(hideSecrets)
@@ -138,11 +147,7 @@ function hidePrivateText(parts: readonly ExtraPart[], diagnosed: readonly Diagno
     nodes: diagnosed.flatMap(({ node }) => [nodeName(node), getKubernetesName(node) ?? '']),
     hosts: diagnosed.flatMap(listOwnHosts),
   };
-  const filter = createQuoteFilter([
-    ...known.nodes,
-    ...diagnosed.flatMap(listModelNames),
-    ...diagnosed.flatMap(({ node }) => getPublicSchematic(node) ?? []),
-  ]);
+  const filter = createQuoteFilter([...known.nodes, ...apps, ...diagnosed.flatMap(listPublicNames)]);
   return anonymize(texts.join(separator), known)
     .split(separator)
     .map((text) => {
@@ -161,7 +166,7 @@ export function buildSharedReport(input: SharedReportInput): SharedReport {
   const diagnosed = selectDiagnosedNodes(input.cluster, input.read);
   const { parts, extras } = listReportParts(input, diagnosed);
   const all = [...parts.map((part) => ({ ...part, name: '' })), ...extras].filter(({ lines }) => lines.length > 0);
-  const safe = hidePrivateText(all, diagnosed);
+  const safe = hidePrivateText(all, diagnosed, [...(getCurrentApps(input.cluster)?.keys() ?? [])]);
   return {
     intro: `Collected by talos-tui at ${formatUtcDateTime(input.now)}. Public addresses (now 198.18.x.x and 2001:db8::), domains, serial numbers and random-looking words (\`[id1]\`) have stand-ins. \`…\` marks what is left out.`,
     parts: safe.filter(({ name }) => name === ''),

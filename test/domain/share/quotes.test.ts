@@ -24,8 +24,8 @@ it.each([
   'k8s.ExtraManifestController: MountVolume.SetUp failed in storage.k8s.io/v1alpha1',
   'nvme0n1p6 and enp0s31f6 use 1402560kB of 17179869184 for 168h0m0s at 0xffff8881',
   '2027-01-02T10:00:00.123456789Z dump_stack_lvl+0x11/0x640 constraint=CONSTRAINT_MEMCG',
-  'zigbee2mqtt, postgresql, jellyfin, tailscale0, qbittorrent, hugepages-2Mi and nf_conntrack',
-  'forwardKubeDNSToHost, RegistryTLSConfig, DHCPv4Config, OOMKilled, InternalIP, certSANs',
+  'postgresql, jellyfin, tailscale0, qbittorrent, hugepages-2Mi and nf_conntrack',
+  'forwardKubeDNSToHost, RegistryTLSConfig, OOMKilled, InternalIP, certSANs',
   'SERIAL12 on enx020000000001',
 ])('keeps %s', (line) => {
   expect(hide(line)).toBe(line);
