@@ -134,6 +134,7 @@ const toKey = (one: SharedSetting): string => `${formatFieldKey(one)} ${one.name
 
 /**
  * Returns the settings that the errors name, that only this node has, or that affect all pods, in that order.
+ * Without an error, any setting may matter.
  * @param peers - the changed settings of healthy nodes with the same role
  */
 export function findRelatedSettings(
@@ -154,7 +155,7 @@ export function findRelatedSettings(
     return { setting: { ...one, isUnique }, score };
   });
   return rated
-    .filter(({ score }) => score > 0)
+    .filter(({ score }) => score > 0 || errors === '')
     .sort((a, b) => b.score - a.score)
     .map(({ setting }) => setting);
 }

@@ -57,25 +57,29 @@ function buildLogPart({ node, getDetail }: DiagnosedNode, log: SharedLog | null,
   };
 }
 
-/** The failing program's log comes first. Without one, that is the kernel's, in which Talos logs too. */
+/** The log that the first problem points at comes first, then those of the other failing programs. */
 function listLogParts(
   input: SharedReportInput,
   diagnosed: readonly DiagnosedNode[],
   nodes: readonly DiagnosedNode[],
 ): readonly ExtraPart[] {
-  const logs = input.scope.logs.flatMap((log) =>
-    diagnosed
-      .filter(({ node }) => node.address === log.address)
-      .map((one) => ({
-        part: buildLogPart(one, log, input),
-        isTelling: !log.isRoutine && getLastList(one.getDetail(sharedLogParts[log.kind], log.name)).length > 0,
-      })),
-  );
+  const { opens, pods } = input.scope.groups[0]?.cause ?? {};
+  const isKernelFirst = opens && 'log' in opens && opens.log === 'kernel';
+  const getRank = ({ getDetail }: DiagnosedNode, { kind, name, isRoutine }: SharedLog): number => {
+    if (getLastList(getDetail(sharedLogParts[kind], name)).length === 0) return 4;
+    // A pod that has not started has no log, and the kubelet says why.
+    return !isRoutine || (pods && name === 'kubelet') ? 1 : 3;
+  };
   return [
-    ...logs.flatMap(({ part, isTelling }) => (isTelling ? part : [])),
-    ...nodes.map((one) => buildLogPart(one, null, input)),
-    ...logs.flatMap(({ part, isTelling }) => (isTelling ? [] : part)),
-  ];
+    ...nodes.map((one) => ({ part: buildLogPart(one, null, input), rank: isKernelFirst ? 0 : 2 })),
+    ...input.scope.logs.flatMap((log) =>
+      diagnosed
+        .filter(({ node }) => node.address === log.address)
+        .map((one) => ({ part: buildLogPart(one, log, input), rank: getRank(one, log) })),
+    ),
+  ]
+    .sort((a, b) => a.rank - b.rank)
+    .map(({ part }) => part);
 }
 
 function listReportParts(input: SharedReportInput, diagnosed: readonly DiagnosedNode[]): Omit<SharedReport, 'intro'> {

@@ -61,5 +61,6 @@ it('ranks what the error names, then what only this node has, then what affects 
     ['time', true],
     ['sysctls', false],
   ]);
-  expect(findRelatedSettings(own, '', []).map(({ path }) => path[1])).toEqual(['sysctls']);
+  expect(findRelatedSettings(own, '', [])).toHaveLength(own.length);
+  expect(findRelatedSettings(own, 'crashed', []).map(({ path }) => path[1])).toEqual(['sysctls']);
 });
