@@ -1,10 +1,9 @@
 import { distance } from 'fastest-levenshtein';
+import { mayQuoteSecret } from '../domain/logs/secret-values.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 
 const maxShownValueLength = 80;
-/** Matches PEM, 40 or more base64 characters (except a plain hex digest), and a password in a URL. */
-const secretLikePattern = /-----BEGIN|(?<![\w+])(?![0-9a-f]+(?![\w+]))[\w+]{40,}|:\/\/[^/\s]*:[^/\s]*@/i;
 
 /** Matches invisible characters, which could disguise a value. JSON.stringify escapes only the ASCII ones. */
 const invisibleCharacterPattern = /[\p{Cc}\p{Cf}\p{Default_Ignorable_Code_Point}]/gu;
@@ -16,7 +15,7 @@ function escapeCodePoint(character: string): string {
 /** Formats a configuration value as one line of JSON, cut off at 80 characters. Likely secrets are hidden. */
 export function formatValueForMessage(value: unknown): string {
   const text = JSON.stringify(value) ?? String(value);
-  if (secretLikePattern.test(text)) return 'a value that is not shown because it looks like a secret';
+  if (mayQuoteSecret(text)) return 'a value that is not shown because it looks like a secret';
   const characters = [...sanitizeLine(text.replaceAll(invisibleCharacterPattern, escapeCodePoint))];
   return characters.length > maxShownValueLength
     ? `${characters.slice(0, maxShownValueLength).join('')}…`

@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import pLimit from 'p-limit';
 import type { ConfigDocument } from '../domain/drift/difference.ts';
-import { containsSecret } from '../domain/tabs/resources.ts';
+import { containsSecret } from '../domain/logs/secret-values.ts';
 import type { LocalProgram, ProgramRunner } from '../talosctl/child-process.ts';
 import { parseConfigDocuments } from '../talosctl/parse/configuration-documents.ts';
 import { withPrivateFolder } from '../talosctl/private-file.ts';

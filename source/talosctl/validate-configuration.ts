@@ -1,6 +1,6 @@
 import { isPlainObject } from '../domain/base/plain-object.ts';
+import { isLikelySecret } from '../domain/logs/secret-values.ts';
 import { getFieldsForKind } from '../domain/tabs/known-fields.ts';
-import { isLikelySecret } from '../domain/tabs/secrets.ts';
 import { getOldPlace } from '../domain/talos/setting-places.ts';
 import { sanitizeLine, sanitizeText } from '../text/sanitize.ts';
 import { truncate } from '../text/width.ts';

@@ -1,3 +1,5 @@
+import { passwordNameSource, secretNameSource } from './secret-names.ts';
+
 /*
  * Secrets are found by their format or by the name before them. Quotes and escapes around them stay, so that JSON and
  * logfmt still parse. Matching takes linear time, as every repeat is bounded or nothing after it can fail.
@@ -10,11 +12,13 @@ const wordStartSource = String.raw`(?:(?<![\w\\-])|(?<=\\[nrt]))`;
 /** Matches one character of an unquoted value, which ends at an escaped quote, line break or ampersand. */
 const unquotedCharSource = String.raw`(?:[^\s"'\\]|\\(?![\\"'nrt]|u0026))`;
 
-const tokenPrefixSource = String.raw`eyJ|LS0tLS1CRUdJTi|gh[oprsu]_|github_pat_|gl(?:pat|rt|dt)-|glsa_|tskey-|xox[abprs]-|AGE-SECRET-KEY-|AIza|ya29\.|hv[sb]\.|dckr_pat_|do[opr]_v1_|[rs]k_(?:live|test)_|(?:sk-|hf_|npm_|SG\.)(?=[\w-]{0,20}[A-Za-z\d]{20})`;
+const tokenPrefixSource = String.raw`eyJ|gh[oprsu]_|github_pat_|gl(?:pat|rt|dt)-|glsa_|tskey-|xox[abprs]-|AGE-(?:SECRET-KEY|PLUGIN)-|AIza|ya29\.|hv[sb]\.|dckr_pat_|do[opr]_v1_|[rs]k_(?:live|test)_|(?:sk-|hf_|npm_|SG\.)(?=[\w-]{0,20}[A-Za-z\d]{20})`;
 
 /** These match secrets by their format. The first group of each pattern is kept. */
 const secretPatterns: readonly RegExp[] = [
   /()-----BEGIN (?!CERTIFICATE|PUBLIC)(?:[^"\\]|\\{1,8}[nr])*?(?:-----END [A-Z\d ]{1,40}-----|(?="|\\(?!\\{0,7}[nr])|$))/g,
+  // Matches PEM in base64.
+  /()LS0tLS1CRUdJTi[\w+/=-]+/g,
   // Matches URL credentials, even if the password has a slash or is cut off. Ports and digests are not matched.
   /(:\/\/)[^\s"/:[@]{0,100}:(?!\d{1,5}(?!\w))[^\s"]{1,200}(?=@(?!sha\d{3}:)|…)/g,
   /(:\/\/)[^\s"/]{1,2000}(?=@(?!sha\d{3}:))/g,
@@ -26,12 +30,16 @@ const secretPatterns: readonly RegExp[] = [
   /( -[apPw] ['"]?)(?=[^\s"'/]{0,60}[a-z][A-Z\d])(?=[^\s"'/]{0,60}[A-Z])[\w!@#%^*+.~-]{8,200}(?![^\s"'\\])/g,
   /(\/bot)\d{6,12}:[\w-]{20,}/g,
   /( -(?:u|-user) [a-z][\w.@-]{0,60}:)[^\s"'\\]+/g,
-  /((?:[?&]|&amp;|\\u0026)[\w.-]{0,40}?(?:token|secret|passw|key|auth|credential|sig|hmac)[\w-]{0,40}=)[^\s"'&\\]+/gi,
+  /((?:[?&]|&amp;|\\u0026)[\w.%[\]-]{0,60}?(?:token|secret|passw|key|auth|credential|sig|hmac)[\w.%[\]-]{0,60}=)[^\s"'&\\]+/gi,
   /(hooks\.slack\.com\/services\/|discord\.com\/api\/webhooks\/)[\w/-]+/g,
   /(authorization\\{0,7}["']?[:=] ?\[?\\{0,7}["']?(?:bearer|basic|token|apikey|negotiate) )[\w+/=.~:-]+/gi,
   /(\b(?:[Bb]earer|BEARER|[Bb]asic) )(?![A-Z]?[a-z-]{1,20}(?![\w+/~-])(?!\.\w))[\w+/=.~-]{8,}/g,
   /(\b[Cc]ookie: )[\w-]{1,60}=[^\s"\\]*(?:(?<=;) [^\s"\\]+)*/g,
-  new RegExp(String.raw`()${wordStartSource}(?:(?:${tokenPrefixSource})[\w.=+-]{10,}|A[KS]IA[A-Z\d]{16}\b)`, 'g'),
+  // After a hyphen, a capital tells a token from the rest of an object's name.
+  new RegExp(
+    String.raw`()(?:${wordStartSource}|(?<=-)(?=[\w-]{0,40}[A-Z]))(?:(?:${tokenPrefixSource})[\w.=+-]{10,}|A[KS]IA[A-Z\d]{16}\b)`,
+    'g',
+  ),
   // Matches a Kubernetes or Talos bootstrap token.
   new RegExp(String.raw`()${wordStartSource}(?<!\.)[a-z\d]{6}\.(?=[a-z]{0,15}\d)[a-z\d]{16}(?![\w-]|\.\w)`, 'g'),
 ];
@@ -48,10 +56,6 @@ function isBase64Key(text: string): boolean {
   return capitals > text.length / 6 && words.join('').length < 3 * words.length;
 }
 
-const passwordNameSource = 'pass(?:w(?:or)?d|phrase)|(?<![a-z])(?:pass(?!: \\d\\b)|psk)|(?<=[_;])pwd';
-const keyNameSource =
-  '(?:api|auth|access|account|private|secret|client|encryption|license|master|setup|shared|signing)[ _-]?key';
-const secretNameSource = `token|secret|credentials?|(?<![a-z])auth|authorization|${keyNameSource}`;
 const quoteSource = String.raw`\\{0,7}["']`;
 
 /** Matches a name and the separator before its value. A vague name such as "key" often precedes non-secrets. */
@@ -174,13 +178,19 @@ function hideNamedValues(text: string): string {
 
 /** Every detectable secret contains or follows one of these. Most lines have none, and cost only this search. */
 const secretPrefilterPattern = new RegExp(
-  String.raw`[@?&…]|pass|pwd|psk|token|secret|credential|auth|key|signature|session|bearer|basic|cookie|-u(?:ser)? | -[apw]|/bot\d|hooks|-begin|\.[a-z\d]{16}|[a-z\d+/]{20}|\\u0026|${tokenPrefixSource}`,
+  String.raw`[@?&…]|pass|pwd|psk|token|secret|credential|auth|key|signature|session|bearer|basic|cookie|-u(?:ser)? | -[apw]|/bot\d|hooks|-begin|LS0t|\.[a-z\d]{16}|[a-z\d+/]{20}|\\u0026|${tokenPrefixSource}`,
   'i',
 );
+
+const hideByFormatOrName = (text: string): string =>
+  hideNamedValues(secretPatterns.reduce((rest, shape) => rest.replace(shape, `$1${hiddenSecretText}`), text));
+
+/** Whether `hideSecrets` would hide anything but bare base64, which may as well be an ID or a public key. */
+export const hasSecretFormatOrName = (text: string): boolean =>
+  secretPrefilterPattern.test(text) && hideByFormatOrName(text) !== text;
 
 /** Hides passwords, tokens and keys, and is idempotent. Use it only on messages, as an ID can look like a key. */
 export function hideSecrets(line: string): string {
   if (!secretPrefilterPattern.test(line)) return line;
-  const withoutShapes = secretPatterns.reduce((rest, shape) => rest.replace(shape, `$1${hiddenSecretText}`), line);
-  return hideNamedValues(withoutShapes).replace(base64Pattern, (text) => (isBase64Key(text) ? hiddenSecretText : text));
+  return hideByFormatOrName(line).replace(base64Pattern, (text) => (isBase64Key(text) ? hiddenSecretText : text));
 }

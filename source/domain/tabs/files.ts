@@ -1,4 +1,5 @@
 import { compareStrings } from '../base/order.ts';
+import { hasSecretWord } from '../logs/secret-names.ts';
 import type { Mount } from '../talos/file-systems.ts';
 
 export type FileKind = 'folder' | 'file' | 'link' | 'device' | 'pipe' | 'socket' | 'other';
@@ -138,11 +139,12 @@ export function sortFileEntries(entries: readonly SizedEntry[], sort: FileSortKe
 const secretFolderPattern =
   /\/(system\/(state|secrets)|etc\/kubernetes|var\/lib\/etcd|var\/lib\/kubelet\/pki)(\/|$)|\/(kubernetes\.io~(secret|projected)|pki|secrets?|\.ssh|\.kube|\.talos)\//;
 
-/** Matches keys, kubeconfigs, talosconfigs, tokens, passwords and the environment of a process. */
+/** Matches keys, kubeconfigs, talosconfigs, password files and the environment of a process. */
 const secretFileNamePattern =
-  /\.(key|pem|p12|pfx|jks|kdbx|age|asc|gpg)$|kubeconfig|talosconfig|secret|token|passw|credential|^id_(rsa|dsa|ecdsa|ed25519)$|^\.?(env|netrc|pgpass|dockerconfigjson)$|^environ$|^shadow-?$|^kcore$|^config\.ya?ml$/i;
+  /\.(key|pem|p12|pfx|jks|kdbx|age|asc|gpg)$|kubeconfig|talosconfig|^id_(rsa|dsa|ecdsa|ed25519)$|^\.?(env|netrc|pgpass|dockerconfigjson)$|^environ$|^shadow-?$|^kcore$|^config\.ya?ml$/i;
 
 /** Guesses from the path alone. In doubt, a file counts as secret. */
 export function mayHoldSecrets(path: string): boolean {
-  return secretFolderPattern.test(path) || secretFileNamePattern.test(path.slice(path.lastIndexOf('/') + 1));
+  const name = path.slice(path.lastIndexOf('/') + 1);
+  return secretFolderPattern.test(path) || secretFileNamePattern.test(name) || hasSecretWord(name);
 }

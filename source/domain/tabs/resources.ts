@@ -1,3 +1,6 @@
+import { isSecretFieldName } from '../logs/secret-names.ts';
+import { containsSecret } from '../logs/secret-values.ts';
+
 /** Describes a resource type from `talosctl get rd`. */
 export interface ResourceType {
   /** The full name in lower case, e.g. "members.cluster.talos.dev". Unlike titles and aliases, it is unique. */
@@ -59,43 +62,6 @@ export function isSensitiveTypeName(name: string): boolean {
   const lower = name.toLowerCase();
   return sensitiveTypeAliases.has(lower) || sensitiveTypePattern.test(lower);
 }
-
-const secretKeyPattern =
-  /token|secret|passw|passphrase|credential|authorization|pre_?shared|salt|(?<!public[_-]?)key(?:data)?$|^(keys|auth|psk|cookie)$/i;
-
-/**
- * These fields may hold anything, such as files written to the machine, Kubernetes manifests, arguments of programs and
- * virtual machines, or HTTP request headers.
- */
-const freeFormKeyPattern =
-  /^(contents?|inlineManifest|stringData|binaryData|userData|kubeconfig|env|environment|variables|\w*headers?)$/i;
-
-/** Checks whether a field or column with this name holds secret values, in any resource type. */
-export const isSecretFieldName = (key: string): boolean => secretKeyPattern.test(key) || freeFormKeyPattern.test(key);
-
-/**
- * Matches credentials in a URL, e.g. `https://user:password@host`, `?jointoken=…` or `&sig=…`. Every repetition in
- * these patterns is bounded, because the text may be long or crafted to be slow to match.
- */
-const urlSecretPattern =
-  /:\/\/[^/\s@]{1,500}@|[?&][^?=&\s]{0,60}(?:token|secret|passw|key|auth|credential|sig)[^?=&\s]{0,60}=/i;
-/** Matches a secret in a kernel or program argument, e.g. `--token=…` or `password: …`. */
-const argSecretPattern = /(?:token|secret|passw|passphrase|api-?key|auth-?key)[\w.-]{0,60}[=:]\s{0,60}[^\s]/i;
-/** Matches a secret that follows its flag as a separate word or list item, e.g. `--token …`. */
-const flagSecretPattern =
-  /(?:^|[\s"',])--?[\w-]{0,60}(?:token|secret|passw|passphrase|api-?key|auth-?key)[\w-]{0,60}["']?[\s,]{1,20}["']?[^\s"',\]-]/i;
-/** Matches base64-encoded JSON, and tokens with well-known prefixes. */
-const accessTokenPattern = /\b(?:eyJ|gh[opsu]_|github_pat_|glpat-|tskey-|xox[abp]-)[\w-]{15}/;
-/** Matches any PEM block except a certificate, whether plain or base64-encoded. */
-const pemSecretPattern = /-----BEGIN (?!CERTIFICATE)|LS0tLS1CRUdJTiB(?!DRVJUSUZJQ0FURS)/;
-
-const secretPatterns = [urlSecretPattern, argSecretPattern, flagSecretPattern, accessTokenPattern, pemSecretPattern];
-
-export const containsSecret = (text: string): boolean => secretPatterns.some((pattern) => pattern.test(text));
-
-/** Checks for a flag such as `--token`, which means that the next argument is a secret. */
-export const isSecretFlag = (word: unknown): boolean =>
-  typeof word === 'string' && /^--?\w/.test(word) && isSecretFieldName(word.replace(/^-+/, ''));
 
 export interface ResourceField {
   /** Examples are "status.ready" and "routes[0].via". The path is empty if the spec is a single value. */

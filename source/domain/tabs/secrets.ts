@@ -1,6 +1,7 @@
 import type { PlainObject } from '../base/plain-object.ts';
+import { isSecretFieldName, isSecretFlag } from '../logs/secret-names.ts';
+import { containsSecret, isLikelySecret } from '../logs/secret-values.ts';
 import { getFieldsForKind, type KnownConfigField } from './known-fields.ts';
-import { containsSecret, isSecretFieldName, isSecretFlag } from './resources.ts';
 
 export const hiddenSecretText = '●●● hidden';
 
@@ -14,23 +15,6 @@ export const redactedAnnotation = 'talos.dev/redacted';
 
 /** The value of an unknown field is hidden because it may be secret. */
 const hiddenUnknownFieldText = `${hiddenSecretText}: unknown field`;
-
-/** Matches a long base64 text, such as a key or hash, on one or more lines. It is hidden unless it is a certificate. */
-const longBase64Pattern = /^\s*[A-Za-z0-9+/_-]{40,}={0,2}(?:\s|$)/;
-const base64CertificatePrefix = 'LS0tLS1CRUdJTiBDRVJUSUZJQ0FUR';
-
-/** A certificate may be shown, unless its private key is appended to it. */
-function isPublicCertificate(encoded: string): boolean {
-  if (!encoded.startsWith(base64CertificatePrefix)) return false;
-  try {
-    return !atob(encoded).includes('PRIVATE KEY');
-  } catch {
-    return false;
-  }
-}
-
-export const isLikelySecret = (text: string): boolean =>
-  containsSecret(text) || (longBase64Pattern.test(text) && !isPublicCertificate(text.trimStart()));
 
 const isFieldMap = (value: unknown): value is PlainObject =>
   typeof value === 'object' && value !== null && !Array.isArray(value) && !(value instanceof Date);

@@ -1,4 +1,4 @@
-import { containsSecret } from '../../domain/tabs/resources.ts';
+import { containsSecret } from '../../domain/logs/secret-values.ts';
 import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
 import { truncate } from '../../text/width.ts';
 

@@ -1,9 +1,9 @@
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
+import { isSecretFieldName } from '../../domain/logs/secret-names.ts';
+import { containsSecret } from '../../domain/logs/secret-values.ts';
 import {
-  containsSecret,
   isSafeGetArgument,
-  isSecretFieldName,
   isSensitiveTypeName,
   type ResourceTable,
   type ResourceType,

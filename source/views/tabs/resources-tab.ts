@@ -3,11 +3,10 @@ import { pluralize } from '../../domain/base/count-text.ts';
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { compareNames } from '../../domain/base/order.ts';
+import { isSecretFieldName, isSecretFlag } from '../../domain/logs/secret-names.ts';
+import { containsSecret } from '../../domain/logs/secret-values.ts';
 import {
-  containsSecret,
   isSafeGetArgument,
-  isSecretFieldName,
-  isSecretFlag,
   isSensitiveTypeName,
   type ResourceType,
   type ResourceYaml,

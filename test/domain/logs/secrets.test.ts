@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { isSecretFieldName } from '../../../source/domain/logs/secret-names.ts';
+import { containsSecret } from '../../../source/domain/logs/secret-values.ts';
 import { hideSecrets } from '../../../source/domain/logs/secrets.ts';
 import { hiddenSecretText } from '../../../source/domain/tabs/secrets.ts';
 
@@ -15,6 +17,8 @@ const withSecrets = [
   'Get "https://r/b?sv=2024&sig=«a%2Fb%3D»&se=1": EOF',
   String.raw`{"error":"Get \"https://r/b?a=1\u0026X-Goog-Credential=«ab/c»\u0026b=2\": EOF"}`,
   'https://omni.example/?jointoken=«hunter»&grpc_tunnel=true',
+  'https://r/b?auth[user]=«hunter»&a=1',
+  `runner-«ghp_${random}»`,
   'redirect=https%3A%2F%2Fr%3Ftoken%3D«hunter»',
   'post https://hooks.slack.com/services/«T0/B0/hunter»: 404',
   'TS_AUTHKEY=«hunter» DB_PASS=«hunter» MYSQL_PWD=«hunter» SIGNING_KEY=«hunter»',
@@ -70,6 +74,7 @@ const withSecrets = [
 
 const ordinary = [
   'token expired',
+  'pod operator-tskey-rotation-5d78c9869d',
   '+ mkdir -p /var/myApp2 && ssh -p 2222 nas && cp -a backup2027 b && mysql -h db -P 3306 --protocol=tcp',
   'invalid bearer token: expired',
   'invalid token: malformed',
@@ -142,4 +147,31 @@ describe('hiding secrets', () => {
       for (const start of ['', 'token=', 'token="']) expect(hideSecrets(start + text)).not.toBe('');
     },
   );
+});
+
+describe('secrets in values', () => {
+  const pem = (what: string): string => `-----BEGIN ${what}-----\n${random}${random}\n-----END ${what}-----\n`;
+  const notBareBase64 = withSecrets.filter((one) => !/^(?:peer|stdout F) /.test(one));
+
+  it.each([
+    ...notBareBase64.map((one) => one.replace(/[«»]/g, '')),
+    'tokens.admin=hunter',
+    'password: wrong',
+    '--secret-for-bob hunter',
+    btoa(pem('CERTIFICATE') + pem('PRIVATE KEY')),
+  ])('finds one in %s', (text) => expect(containsSecret(text)).toBe(true));
+
+  it.each([
+    `factory.talos.dev/installer/${'37'.repeat(32)}:v1.13.3@sha256:${'0a'.repeat(32)}`,
+    `${random}/b+cdEFGH12=`,
+    `{"publicKey":"${random}/b+cdEFGH12="}`,
+    pem('CERTIFICATE'),
+    btoa(pem('CERTIFICATE')),
+    'iommu.passthrough=1',
+  ])('finds none in %s', (text) => expect(containsSecret(text)).toBe(false));
+
+  it('knows the short names of passwords in fields too', () => {
+    const names = ['wifi.psk', 'DB_PASS', 'MYSQL_PWD'];
+    expect([...names, 'bypass', 'passive', 'passthrough'].filter(isSecretFieldName)).toEqual(names);
+  });
 });

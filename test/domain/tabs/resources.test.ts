@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
+import { isSecretFieldName } from '../../../source/domain/logs/secret-names.ts';
+import { containsSecret } from '../../../source/domain/logs/secret-values.ts';
 import {
   applyWatchEvents,
-  containsSecret,
   diffResourceFields,
   emptyResourceWatch,
   isSafeGetArgument,
-  isSecretFieldName,
   isSensitiveTypeName,
   listNewChanges,
   type WatchEvent,
