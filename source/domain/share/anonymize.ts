@@ -1,6 +1,7 @@
 import { escapePattern } from '../base/escape-pattern.ts';
 import { hasHardwareAddress, isPublicIpv4, isPublicIpv6, parseIpv6Groups } from './addresses.ts';
 import { findPrivateHost, listOwnerNames } from './domains.ts';
+import { isSettingPath } from './setting-paths.ts';
 
 // Each value gets the same stand-in wherever it appears. Addresses of one network stay in one network.
 
@@ -34,9 +35,12 @@ function replaceAll(text: string, replacements: ReadonlyMap<string, string>, bou
 }
 
 const serialPatterns = [
-  /(?:serial[ _-]?(?:number|no)?|\bs\/n|\bsn|\bww(?:id|n)|product_uuid|system ?uuid|[?&]uuid)\\?["']? ?[:=] ?\\?["']? ?([\w.:-]{5,80})/gi,
+  // The label may be that of a log, a disk selector or a udev rule.
+  /(?:serial[ _-]?(?:number|no|short)?|\bs\/n|\bsn|\bww(?:id|n)|product_uuid|system ?uuid|[?&]uuid)(?:\\{0,3}["']|\})?(?: ?(?:[!=]=|[:=]) ?|\.\w{1,12}\()\\{0,3}["']{0,2}[ *]?([\w.:-]{5,80})/gi,
   /serial (?:number|no\.?) (?:is )?([\w.-]*\d[\w.-]{3,80})/gi,
-  /\b(?:nvme|ata|usb|scsi|mmc|virtio)-[\w.-]{1,120}?_([a-z\d-]{6,60}?)(?:_\d|-0:0)?(?:-part\d+)?(?![\w.:-])/gi,
+  /\b(?:nvme|ata|usb|scsi|mmc|virtio)-[\w.-]{1,120}?_([a-z\d-]{6,60}?)(?:_\d|-0:0)?(?:-(?:part|if|port)\d+){0,2}(?![\w-]|[.:]\w)/gi,
+  // A drive's NVMe name ends in its model and its serial number.
+  /\bnqn\.\d{4}[\w.:-]{1,160}: {0,20}([A-Z\d]{8,40})(?![\w-])/g,
   /\b(?:wwn-0x|naa\.|eui\.|scsi-3)([\da-f]{12,64})/gi,
 ];
 
@@ -72,7 +76,9 @@ function replaceHardwareAddresses(text: string, nodes: readonly string[]): strin
   return replaceAll(replaced, new Map([...getNumber.values(), ...inNames].map((one) => [one, toStandIn(one)])));
 }
 
-const ipv6Pattern = /(?<![\da-f])(?:[\da-f]{1,4}::?){1,7}(?:[\da-f]{1,4}(?![\da-z]))?/gi;
+/** The first group is that of a public or local address, so that the end of a label such as `Src:` is not taken for it. */
+const ipv6Pattern =
+  /(?<![\da-f])(?=(?:[23][\da-f]|f[c-f])[\da-f]{2}:)(?:[\da-f]{1,4}::?){1,7}(?:[\da-f]{1,4}(?![\da-z]))?/gi;
 
 function replaceIpv6(text: string): string {
   const getNetwork = createNumbering();
@@ -97,6 +103,14 @@ function replaceIpv6(text: string): string {
 
 const ipv4Pattern = /(?<![\d]|\d\.|\bv)(\d{1,3}(?:\.\d{1,3}){3})(?!\d|\.\d{1,3}\b(?!\d))(\.in-addr\.arpa)?/g;
 
+const versionLabelPattern = /(?:version|firmware|\b(?:fw[ _]?)?(?:ver|rev))["']?[ :=(]{1,3}["']?$/i;
+
+const getTextBefore = (text: string, at: number): string => text.slice(Math.max(0, at - 100), at);
+
+/** No program pads the numbers of an address to two digits. */
+const isVersion = (numbers: string, before: string): boolean =>
+  /\b0\d\b/.test(numbers) || versionLabelPattern.test(before);
+
 function replaceIpv4(text: string, nodes: readonly string[]): string {
   const getNetwork = createNumbering();
   const withDashes = new Map<string, string>();
@@ -106,9 +120,9 @@ function replaceIpv4(text: string, nodes: readonly string[]): string {
     withDashes.set(address.replaceAll('.', '-'), standIn.replaceAll('.', '-'));
     return standIn;
   }
-  const replaced = text.replace(ipv4Pattern, (found, written: string, arpa: string | undefined) => {
+  const replaced = text.replace(ipv4Pattern, (found, written: string, arpa: string | undefined, at: number) => {
     const address = arpa ? reverseLabels(written) : written;
-    if (!isPublicIpv4(address)) return found;
+    if (!isPublicIpv4(address) || isVersion(written, getTextBefore(text, at))) return found;
     return arpa ? reverseLabels(getStandIn(address)) + arpa : getStandIn(address);
   });
   // Clouds name a machine after its address.
@@ -122,6 +136,11 @@ const dottedNamePattern = /(?<![\w-])(?:[\w.+-]{1,64}@)?(?:[a-z\d_][\w-]{0,62}\.
 /** The names of iSCSI and NVMe targets hold a domain backwards. */
 const targetPattern = /^[in]qn\.\d{4}-\d\d\.(.+)/i;
 
+/** LDAP spells a domain as `dc=example,dc=org`. */
+const directoryNamePattern = /\bdc=[\w-]{1,63}(?:, ?dc=[\w-]{1,63}){1,8}/gi;
+/** A parameter may name a domain without its suffix. */
+const domainParameterPattern = /(?<=[?&,]domains?=)[\w-]{1,63}(?![\w-]|\.\w)/gi;
+
 function replaceDomains(text: string, { nodes, hosts }: KnownNames): string {
   const getDomain = createNumbering();
   const getHost = createNumbering();
@@ -134,7 +153,7 @@ function replaceDomains(text: string, { nodes, hosts }: KnownNames): string {
     const [name = '', user] = found.split('@').reverse();
     const isInUrl = text.slice(Math.max(0, at - 2), at) === '//' || text[at + found.length] === '/';
     const host = findPrivateHost(name, user !== undefined || isInUrl);
-    if (!host) return found;
+    if (!host || (!isInUrl && isSettingPath(found, getTextBefore(text, at)))) return found;
     const [first = ''] = `${host.labels || host.domain}`.split('.');
     const isNode = shortNames.some((short) => first === short || first.endsWith(`-${short}`));
     if (isNode && host.labels === '')
@@ -146,6 +165,12 @@ function replaceDomains(text: string, { nodes, hosts }: KnownNames): string {
     const backwards = targetPattern.exec(found)?.[1];
     return backwards ? replaceTarget(found, backwards) : replaceHost(found, at);
   });
+  const withoutLabels = replaced
+    .replace(directoryNamePattern, (found) => {
+      const host = findPrivateHost(found.replace(/ ?dc=/gi, '').replaceAll(',', '.'), true);
+      return host ? `dc=domain${getDomain(host.domain)},dc=example` : found;
+    })
+    .replace(domainParameterPattern, (found) => `host${getHost(found.toLowerCase())}`);
   const own = [...nodes, ...hosts].flatMap((name) => findPrivateHost(name, true)?.domain ?? []);
   const domains = [...getDomain.values(), ...own].filter((domain) => !domain.startsWith('.'));
   // Once a domain is known, it is also replaced where it did not look like one. Certificates are often named after it.
@@ -156,7 +181,7 @@ function replaceDomains(text: string, { nodes, hosts }: KnownNames): string {
     ]),
     ...own.flatMap((one) => listOwnerNames(one).map((name) => [name, `domain${getDomain(one)}`] as const)),
   ]);
-  return replaceAll(replaced, replacements);
+  return replaceAll(withoutLabels, replacements);
 }
 
 /** Replaces public addresses, domains, serial numbers and hardware addresses. Pass the whole text at once. */
