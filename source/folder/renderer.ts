@@ -3,6 +3,7 @@ import { basename, join } from 'node:path';
 import pLimit from 'p-limit';
 import type { ConfigDocument } from '../domain/drift/difference.ts';
 import { containsSecret } from '../domain/logs/secret-values.ts';
+import { hideSecrets } from '../domain/logs/secrets.ts';
 import type { LocalProgram, ProgramRunner } from '../talosctl/child-process.ts';
 import { parseConfigDocuments } from '../talosctl/parse/configuration-documents.ts';
 import { withPrivateFolder } from '../talosctl/private-file.ts';
@@ -187,9 +188,10 @@ function extractSafeErrorLine(stderr: string, secrets: readonly string[] = []): 
       const field = parseUnknownField(text);
       return field === null ? words : `unknown field ${field}`;
     });
-  return containsSecret(hidden)
+  const safe = hideSecrets(hidden);
+  return containsSecret(safe)
     ? 'its message has a secret in it: run it yourself to read it'
-    : truncate(hidden, maxErrorLength);
+    : truncate(safe, maxErrorLength);
 }
 
 /** Matches the errors that age, GnuPG and similar programs print when they have no terminal. */

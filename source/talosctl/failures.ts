@@ -1,6 +1,7 @@
 import { toCanonicalHost } from '../domain/base/address.ts';
 import { talosctlLine } from '../domain/base/command-line.ts';
 import type { Failure, FailureKind } from '../domain/base/failure.ts';
+import { shortenText } from '../domain/logs/shorten-text.ts';
 import { formatExpiredCertRemedy } from '../domain/talos/talosconfig.ts';
 import { sanitizeMessage } from '../text/sanitize.ts';
 
@@ -247,15 +248,8 @@ export function stripErrorPrefixes(text: string): string {
 /** The length is limited, in characters, because some patterns take quadratic time. */
 const maxErrorLength = 8192;
 
-/** The middle is dropped, because the cause of an error is at its start or its end. */
-function truncateMiddle(text: string): string {
-  return text.length <= maxErrorLength
-    ? text
-    : `${text.slice(0, maxErrorLength / 2)} … ${text.slice(-maxErrorLength / 2)}`;
-}
-
 export function classifyFailure(errorText: string): ClassifiedFailure {
-  const text = truncateMiddle(errorText);
+  const text = shortenText(errorText, maxErrorLength, 'middle');
   const rule = failureRules.find(({ pattern }) => pattern.test(text));
   const dial =
     nodeServiceErrorPattern.test(text) || registryErrorPattern.test(text)

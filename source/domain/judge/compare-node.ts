@@ -1,4 +1,5 @@
 import type { FindingName } from '../cluster/status/finding-kinds.ts';
+import { shortenText } from '../logs/shorten-text.ts';
 import { type RunFinding, type Subject, stopAfterPatience, toUnreadFinding } from './findings.ts';
 import { isRemovedOnPurpose } from './removals.ts';
 import type { CurrentInventory, ItemKind, NodeBaseline, NodeItem, RecordedItem, WorkloadReading } from './types.ts';
@@ -120,7 +121,7 @@ function listKernelChanges({ baseline, now }: ComparedNode): readonly NodeFindin
     ...(from && to && from !== to ? [{ ...pass('kernel', `kernel ${from} → ${to}`), subject: kernel }] : []),
     ...added
       .slice(0, maxKernelMessages)
-      .map(([digest, text]) => pass(`message ${digest}`, `new in the kernel log: ${text.slice(0, 200)}`)),
+      .map(([digest, text]) => pass(`message ${digest}`, `new in the kernel log: ${shortenText(text, 200)}`)),
     ...(more > 0 ? [pass('messages', `${more} more new in the kernel log`)] : []),
   ];
 }

@@ -1,4 +1,5 @@
 import { hourMs, secondMs } from '../base/duration.ts';
+import { shortenText } from '../logs/shorten-text.ts';
 
 /**
  * From light to heavy (see streaks.ts). `starting` comes from a pod that is not ready: the comparison waits for such
@@ -88,13 +89,6 @@ const maxOccurrences = 16;
 const exactOccurrences = 4;
 const maxTextLength = 200;
 
-/** An error's cause comes last. A plain slice would keep the whole message in memory. */
-function shorten(text: string): string {
-  const letters = [...text];
-  const extra = letters.length - maxTextLength;
-  return extra > 0 ? letters.toSpliced(maxTextLength / 2, extra, '…').join('') : text;
-}
-
 /** Joins the two occurrences that are closest in time. The first and the latest ones stay as they are. */
 function thinOut(all: readonly Occurrence[]): readonly Occurrence[] {
   const getTime = (index: number): number => Number(all[index]?.[0]);
@@ -126,7 +120,7 @@ export class SignalLog {
     let all: readonly Occurrence[] = [...(before ? listOccurrences(before) : []), ...added].sort(([a], [b]) => a - b);
     while (all.length > maxOccurrences) all = thinOut(all);
     this.#series.delete(id);
-    const text = shorten(signal.text);
+    const text = shortenText(signal.text, maxTextLength, 'middle');
     const { signature, kind, source, subject, node, brief, uptimeMs, isKilled } = signal;
     const times = all.flat().slice();
     const state = before?.state;

@@ -1,4 +1,5 @@
 import { formatNameList } from '../base/count-text.ts';
+import { shortenText } from '../logs/shorten-text.ts';
 import type { ApiServerStatus } from '../preflight/survey.ts';
 import type { StaticPod } from '../tabs/containers.ts';
 import { isPodOfPart, type KubernetesPart, kubernetesParts } from './pods.ts';
@@ -152,5 +153,5 @@ export function describeExit(name: string, code: number | null, line: string | n
   const ended = code === null ? `${name} failed` : `${name} exited with code ${code}`;
   const text = line?.replace(/^\S+ std(?:out|err) [FP] /, '').trim();
   if (!text) return ended;
-  return `${ended}; last log line: ${text.length > maxLogLineLength ? `${text.slice(0, maxLogLineLength)}…` : text}`;
+  return `${ended}; last log line: ${shortenText(text, maxLogLineLength)}`;
 }

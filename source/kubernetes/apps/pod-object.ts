@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { releasedHashAnnotation } from '../../domain/kubernetes/drain-marks.ts';
 import type { WorkloadKey } from '../../domain/kubernetes/workload.ts';
+import { shortenText } from '../../domain/logs/shorten-text.ts';
 import { sanitizeMessage } from '../../text/sanitize.ts';
 import { conditionsSchema, listSchema, oneLineSchema, optionalLineSchema, quantitySchema } from '../client/schemas.ts';
 import { probeFields } from '../probes/http-probe.ts';
@@ -115,7 +116,9 @@ export function describeUnreadyPod(pod: PodObject): string {
   const code = failing?.state?.terminated?.exitCode ?? last?.exitCode;
   const details = [reason, code && `exit code ${code}`, last ? last.message : message].filter(Boolean).join(', ');
   const unscheduled = pod.status?.conditions.find(({ type }) => type === 'PodScheduled')?.message;
-  return (details || unscheduled)?.slice(0, maxProblemLength) || (pod.spec?.nodeName ? 'starting' : 'not scheduled');
+  return (
+    shortenText(details || unscheduled || '', maxProblemLength) || (pod.spec?.nodeName ? 'starting' : 'not scheduled')
+  );
 }
 
 export const isPodObjectReady = ({ status }: PodObject): boolean =>

@@ -10,6 +10,7 @@ import type {
   WorkloadPod,
   WorkloadReading,
 } from '../../domain/judge/types.ts';
+import { shortenText } from '../../domain/logs/shorten-text.ts';
 import { sanitizeMessage } from '../../text/sanitize.ts';
 import { type KubernetesClient, withKubernetesClient } from '../client/api.ts';
 import { getClockLead } from '../client/reflector.ts';
@@ -22,7 +23,7 @@ import { readCronJobs } from './cron-jobs.ts';
 import { countSchema, createOwnerReader } from './owners.ts';
 import { podObjectSchema } from './pod-object.ts';
 
-const messageSchema = z.string().transform((text) => sanitizeMessage(text).slice(0, 400));
+const messageSchema = z.string().transform((text) => shortenText(sanitizeMessage(text), 400));
 const nameSchema = z.object({ namespace: oneLineSchema, name: oneLineSchema });
 const getReadySince = (conditions: Readonly<z.output<typeof conditionsSchema>> = []): number | undefined =>
   Date.parse(conditions.find(({ type, status }) => type === 'Ready' && status === 'True')?.lastTransitionTime ?? '') ||

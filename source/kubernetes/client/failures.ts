@@ -1,5 +1,6 @@
 import { kubectlLine } from '../../domain/base/command-line.ts';
 import type { FailureKind } from '../../domain/base/failure.ts';
+import { shortenText } from '../../domain/logs/shorten-text.ts';
 import { nameBothForms, nameSetting } from '../../domain/talos/setting-advice.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
@@ -126,7 +127,7 @@ const brokenConnectionFailure = {
 
 /** Returns a colon followed by the server's message, or "" if there is no message. */
 function formatServerMessageSuffix(connection: ApiConnection, serverMessage: string): string {
-  const clipped = [...sanitizeAndRedactToken(connection, serverMessage)].slice(0, maxServerMessageLength).join('');
+  const clipped = shortenText(sanitizeAndRedactToken(connection, serverMessage), maxServerMessageLength);
   return clipped === '' ? '' : `: ${clipped}`;
 }
 

@@ -1,11 +1,12 @@
 import * as z from 'zod';
 import { parseTimestamp } from '../../domain/base/age.ts';
+import { shortenText } from '../../domain/logs/shorten-text.ts';
 import {
   tupprSuspendAnnotation,
   type UpgradeControllerObject,
   type UpgraderProgress,
 } from '../../domain/upgraders/controller.ts';
-import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
+import { sanitizeMessage } from '../../text/sanitize.ts';
 import { conditionsSchema, listSchema, oneLineSchema, optionalLineSchema } from '../client/schemas.ts';
 
 /** The times of its progress are by the cluster's clock. */
@@ -18,8 +19,7 @@ export const tupprApi = 'tuppr.home-operations.com/v1alpha1';
 export const planApi = 'upgrade.cattle.io/v1';
 
 const maxMessageLength = 500;
-export const toUpgraderMessage = (text: string): string =>
-  sanitizeLine(sanitizeMessage(text)).slice(0, maxMessageLength);
+export const toUpgraderMessage = (text: string): string => shortenText(sanitizeMessage(text), maxMessageLength);
 const messageSchema = z
   .string()
   .nullish()

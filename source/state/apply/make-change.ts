@@ -15,6 +15,7 @@ import {
   formatConfigLocation,
 } from '../../domain/drift/difference.ts';
 import { isValuePlaceholder, type PublicKeyGetter } from '../../domain/drift/placeholder-values.ts';
+import { shortenText } from '../../domain/logs/shorten-text.ts';
 import { findUnsupportedKinds } from '../../domain/preflight/documents.ts';
 import type { ConfigReplacement } from '../../domain/run/types.ts';
 import { hiddenSecretText } from '../../domain/tabs/secrets.ts';
@@ -109,7 +110,7 @@ function formatShortValue(value: unknown): string {
   if (value === undefined) return 'nothing';
   if (value === '') return '""';
   const text = typeof value === 'string' ? value : JSON.stringify(value);
-  return text.length > maxValueLength ? `${text.slice(0, maxValueLength)}…` : text;
+  return shortenText(text, maxValueLength);
 }
 
 /** Returns a line such as "machine.sysctls.vm.swappiness: 60 → 10". */

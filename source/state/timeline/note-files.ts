@@ -2,6 +2,7 @@ import { lstatSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import * as z from 'zod';
 import { hashText } from '../../domain/base/hash.ts';
+import { shortenText } from '../../domain/logs/shorten-text.ts';
 import { getNoteEndTime, maxTimelineAgeMs, periodKinds, type TimelineNote } from '../../domain/timeline/notes.ts';
 import { makePrivateFolderSync, writeTextAtomically } from '../../run-step/durable-files.ts';
 import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
@@ -17,7 +18,7 @@ const maxFolderBytes = 4_000_000;
 /** Even the smallest file takes up this much disk space. */
 const diskBlockBytes = 4096;
 
-const textSchema = z.string().transform((value) => sanitizeLine(value).slice(0, 500));
+const textSchema = z.string().transform((value) => shortenText(sanitizeLine(value), 500));
 /** Messages are sanitised on reading, because older versions stored them with their secrets. */
 const messageSchema = z.string().transform(sanitizeMessage).pipe(textSchema);
 /** The limit keeps times within the range of a `Date`. */

@@ -1,4 +1,5 @@
 import type { HealthStep } from '../../domain/health/types.ts';
+import { shortenText } from '../../domain/logs/shorten-text.ts';
 import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
 import { stripErrorPrefixes } from '../failures.ts';
 
@@ -22,7 +23,7 @@ const finalErrorLinePattern = /^(healthcheck error: |rpc error: |error )/;
 const errorCountPattern = /^\d+ errors? occurred:$/;
 
 function joinMessageLines(messageLines: readonly string[]): string | null {
-  return messageLines.length === 0 ? null : messageLines.join('; ').slice(0, maxMessageLength);
+  return messageLines.length === 0 ? null : shortenText(messageLines.join('; '), maxMessageLength);
 }
 
 /** A step prints `waiting for NAME: ...`, then OK, SKIP (nothing to check), or lines that say what it still needs. */

@@ -1,6 +1,6 @@
 import { containsSecret } from '../../domain/logs/secret-values.ts';
+import { shortenText } from '../../domain/logs/shorten-text.ts';
 import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
-import { truncate } from '../../text/width.ts';
 
 const maxQuoteLength = 100;
 
@@ -15,5 +15,5 @@ export function quoteOutput(output: string): string {
   );
   return containsSecret(line)
     ? 'a line that may contain a secret'
-    : `"${truncate(sanitizeMessage(line), maxQuoteLength)}"`;
+    : `"${shortenText(sanitizeMessage(line), maxQuoteLength)}"`;
 }

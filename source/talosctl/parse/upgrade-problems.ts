@@ -1,5 +1,6 @@
 import { kubectlLine, talosctlLine } from '../../domain/base/command-line.ts';
 import { joinFirst } from '../../domain/base/count-text.ts';
+import { shortenText } from '../../domain/logs/shorten-text.ts';
 import type { PendingEviction, ReportedProblem, ReportedProblemKind } from '../../domain/run/machine/progress.ts';
 import { classifyFailure, stripErrorPrefixes } from '../failures.ts';
 
@@ -128,11 +129,11 @@ function describeDrainTimeout(text: string): string | null {
 
 function formatProblemMessage(recorded: RawProblem): string {
   const { kind, text } = recorded;
-  if (kind === 'configuration') return text.slice(0, maxRefusalLength);
+  if (kind === 'configuration') return shortenText(text, maxRefusalLength);
   const installer = installerFailurePattern.exec(text)?.[1];
-  if (installer !== undefined) return `the installer failed: ${installer}`.slice(0, maxMessageLength);
+  if (installer !== undefined) return shortenText(`the installer failed: ${installer}`, maxMessageLength);
   const message = kind === 'image' ? formatImageError(text) : (describeDrainTimeout(text) ?? unwrapErrorText(text));
-  return message.slice(0, maxMessageLength);
+  return shortenText(message, maxMessageLength);
 }
 
 function getProblemHint(recorded: RawProblem): string | null {
@@ -198,7 +199,7 @@ export function createEvictionTracker(): EvictionTracker {
       namespace,
       name,
       since: known?.since ?? at,
-      reason: reason?.slice(0, maxReasonLength) ?? known?.reason ?? null,
+      reason: (reason && shortenText(reason, maxReasonLength)) ?? known?.reason ?? null,
     });
   }
 

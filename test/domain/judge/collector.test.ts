@@ -93,7 +93,7 @@ describe('the log', () => {
     for (let at = 1; at <= 1000; at++) log.add(signal, [[at, 1]]);
     const [series = expect.unreachable()] = log.list();
     const all = listOccurrences(series);
-    expect([all.length, all.reduce((sum, [, count]) => sum + count, 0), series.text.length]).toEqual([16, 1000, 201]);
+    expect([all.length, all.reduce((sum, [, count]) => sum + count, 0), series.text.length]).toEqual([16, 1000, 199]);
     expect([all[0], ...all.slice(-3)]).toEqual([1, 998, 999, 1000].map((at) => [at, 1]));
     expect(Math.max(...all.map(([, count]) => count))).toBeLessThan(250);
   });
@@ -101,7 +101,7 @@ describe('the log', () => {
   it('keeps both ends of a long message, since its cause comes last', () => {
     const log = new SignalLog();
     log.add({ ...signal, text: `cannot clone ${signal.text}: no such host` }, [[1, 1]]);
-    expect(log.list()[0]?.text).toMatch(/^cannot clone x+…x+: no such host$/);
+    expect(log.list()[0]?.text).toBe('cannot clone … no such host');
   });
 
   it('drops the series that has been quiet for longest when it is full', () => {

@@ -69,7 +69,7 @@ it.each([
 ])('cuts %i new kernel messages to eight short ones', (length, rest) => {
   const kernelMessages = new Map(Array.from({ length }, (_, index) => [String(index), 'x'.repeat(300)]));
   expect(compareNode(comparedNode({}, { kernelMessages }), null, []).map(({ text }) => text)).toEqual([
-    ...Array(8).fill(`new in the kernel log: ${'x'.repeat(200)}`),
+    ...Array(8).fill(`new in the kernel log: ${'x'.repeat(198)} …`),
     ...rest,
   ]);
 });

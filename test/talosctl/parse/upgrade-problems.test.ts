@@ -92,7 +92,7 @@ describe('an error of talosctl', () => {
     problems.add('other', 'a', false);
     problems.appendContinuation('and b');
     problems.add('other', 'c'.repeat(5000), false);
-    expect(problems.all().map(({ message }) => message)).toEqual(['a and b', 'c'.repeat(300)]);
+    expect(problems.all().map(({ message }) => message)).toEqual(['a and b', `${'c'.repeat(298)} …`]);
   });
 
   it.each([

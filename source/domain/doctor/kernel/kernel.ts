@@ -1,6 +1,7 @@
 import { formatNameList } from '../../base/count-text.ts';
 import { isContainerNode } from '../../cluster/nodes/node.ts';
 import { listSymptoms } from '../../cluster/status/health.ts';
+import { shortenText } from '../../logs/shorten-text.ts';
 import { hasStopped } from '../causes/bystanders.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import { buildNodeCheck, type DoctorCheck, type FindingDraft, type Findings } from '../finding.ts';
@@ -180,7 +181,7 @@ function isMessageStorm(same: readonly KernelMessage[], diagnosed: DiagnosedNode
 }
 
 /** The full message is still shown in the evidence. */
-const truncateHeadline = (text: string): string => (text.length > 140 ? `${text.slice(0, 139).toWellFormed()}…` : text);
+const maxHeadlineLength = 140;
 
 /** Returns one finding for all storms, because one fault usually logs several different lines. */
 function findMessageStorms(patterns: Iterable<readonly KernelMessage[]>, diagnosed: DiagnosedNode): Findings {
@@ -202,7 +203,7 @@ function findMessageStorms(patterns: Iterable<readonly KernelMessage[]>, diagnos
     // The kernel reserves the critical level for real failures, such as a failed RAID disk.
     severity: first.level >= critical ? 'warning' : 'notice',
     isAlone: true,
-    text: `the kernel ${worst.length > 1 ? 'keeps reporting' : 'reported'}: ${truncateHeadline(first.text)}`,
+    text: `the kernel ${worst.length > 1 ? 'keeps reporting' : 'reported'}: ${shortenText(first.text, maxHeadlineLength)}`,
     next: 'If something does not work, check the device or driver that the message names.',
     ...kernelEvidence(storms.flat(), diagnosed),
   };

@@ -4,6 +4,7 @@ import { getKubernetesVersion, getTalosVersion } from '../../cluster/nodes/node-
 import type { FindingName } from '../../cluster/status/finding-kinds.ts';
 import { compareConfigurations } from '../../drift/compare.ts';
 import { type ConfigDifference, type ConfigDocuments, formatConfigLocation } from '../../drift/difference.ts';
+import { shortenText } from '../../logs/shorten-text.ts';
 import { formatFieldKey, getOldPlace, matchSettings } from '../../talos/setting-places.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import { memoizeByLog } from '../kernel/kernel-log.ts';
@@ -77,7 +78,7 @@ const maxValueLength = 80;
 
 function formatValue(value: unknown): string {
   const text = typeof value === 'string' ? value : JSON.stringify(value);
-  return text.length > maxValueLength ? `${text.slice(0, maxValueLength).toWellFormed()}…` : text;
+  return shortenText(text, maxValueLength);
 }
 
 function describeSetting(difference: ConfigDifference): string {

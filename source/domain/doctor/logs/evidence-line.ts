@@ -1,6 +1,7 @@
 import { decodeEscapes, logFieldPattern } from '../../logs/format-fields.ts';
 import { parseCriPrefix } from '../../logs/format-system.ts';
 import { type LogLine, parseLogLine } from '../../logs/line.ts';
+import { shortenText } from '../../logs/shorten-text.ts';
 
 /** Joins a message into one line and shortens container IDs to the length that Talos shows. */
 export const cleanMessage = (text: string): string =>
@@ -24,10 +25,7 @@ function parseFieldValue(value: string): string {
 }
 
 /** Cuts the middle of a long text instead of its end, because a Go error has its cause at the end. */
-export const shortenQuote = (text: string): string =>
-  text.length <= maxLengths.line
-    ? text
-    : `${text.slice(0, maxLengths.line / 2)} … ${text.slice(-maxLengths.line / 2)}`.toWellFormed();
+export const shortenQuote = (text: string): string => shortenText(text, maxLengths.line, 'middle');
 
 export const goPanicPattern = /^(?:panic|fatal error): /;
 
@@ -44,12 +42,12 @@ export function parseEvidenceLine(text: string, near: number): LogLine {
 
 /** Returns the message, its error and a few short fields. */
 export function formatWholeLogLine({ message, rest }: Pick<LogLine, 'message' | 'rest'>): string {
-  const fields = [...rest.slice(0, maxLengths.input).matchAll(logFieldPattern)].map(([, key = '', value = '']) => ({
+  const fields = [...shortenText(rest, maxLengths.input).matchAll(logFieldPattern)].map(([, key = '', value = '']) => ({
     key,
     value: parseFieldValue(value),
   }));
   const errors = fields.filter(({ key }) => errorKeys.includes(key)).map(({ value }) => value);
-  const summary = [message.slice(0, maxLengths.input).trim(), ...errors].filter(Boolean).join(': ');
+  const summary = [shortenText(message, maxLengths.input).trim(), ...errors].filter(Boolean).join(': ');
   const others = fields
     .filter(({ key }) => !errorKeys.includes(key) && !ignoredFieldPattern.test(key))
     .filter(({ value }) => value.length <= maxLengths.field && /^[^{[]/.test(value) && !summary.includes(value))

@@ -1,4 +1,5 @@
 import { minuteMs } from '../../../domain/base/duration.ts';
+import { shortenText } from '../../../domain/logs/shorten-text.ts';
 import type { RunPlan, RunPlanNode } from '../../../domain/run/types.ts';
 import type { GateResult } from '../../../run-step/run-gate.ts';
 import { explainErrorMessage } from '../../../text/file-text.ts';
@@ -18,7 +19,7 @@ function formatLastOutputLine(output: string): string {
       .trimEnd()
       .split(/\r?\n|\r/)
       .at(-1) ?? '';
-  const text = [...sanitizeMessage(last)].slice(0, maxOutputLength).join('').trim();
+  const text = shortenText(sanitizeMessage(last), maxOutputLength);
   return text === '' ? '' : `: ${text}`;
 }
 
