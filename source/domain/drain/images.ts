@@ -45,11 +45,13 @@ const mayRestartElsewhere = ({ outcome, startsFirst, isKeptByBudget }: WorkloadF
 /**
  * Lists the images of the pods that a drain takes down, for each node that they may go to and that lacks them.
  * @param preferred - the nodes that the drain sends pods to, if they have room
+ * @param avoided - the nodes that it taints for that. A node that the run leaves out is in neither list, and may get pods.
  */
 export function planImagePulls(
   placement: Placement,
   drained: string,
   preferred: readonly string[] = [],
+  avoided: readonly string[] = [],
 ): readonly AppImagePull[] {
   const lookup = getPlacementLookup(placement);
   const restarting = new Set(
@@ -61,8 +63,9 @@ export function planImagePulls(
     const open = lookup
       .listRoomy(pod)
       .filter(({ name, isReady, isCordoned }) => isReady && !isCordoned && name !== drained);
-    const steered = open.filter(({ name }) => preferred.includes(name));
-    return (steered.length > 0 ? steered : open)
+    const isSteered = open.some(({ name }) => preferred.includes(name));
+    return open
+      .filter(({ name }) => !isSteered || !avoided.includes(name))
       .toSorted((a, b) => lookup.listPodsOn(a.name).length - lookup.listPodsOn(b.name).length)
       .slice(0, maxNodesPerPod);
   }

@@ -38,8 +38,12 @@ function withImage(name: string) {
   return { ...node, status: { ...node.status, images: [{ names: [image], sizeBytes: 5000 }] } };
 }
 const three = [withImage('a'), nodeObject('b'), nodeObject('c')];
-const list = async (objects: readonly CoreObject[], nodes: readonly CoreObject[] = three, preferred?: string[]) =>
-  planImagePulls(await readWithSurge([...nodes, ...objects]), 'a', preferred).map(({ node }) => node);
+const list = async (
+  objects: readonly CoreObject[],
+  nodes: readonly CoreObject[] = three,
+  preferred?: string[],
+  avoided?: string[],
+) => planImagePulls(await readWithSurge([...nodes, ...objects]), 'a', preferred, avoided).map(({ node }) => node);
 const describeForecast = (forecast: DrainForecast) => describeInterruptions(listInterruptions(forecast, 'all'), 'a');
 
 it.each([
@@ -71,9 +75,13 @@ describe('the pulls before a drain', () => {
   it('go to the nodes that the drain prefers, if one of them can take the pod', async () => {
     expect([
       await list(recreated()),
-      await list(recreated(), three, ['c']),
-      await list(recreated(), three, ['x']),
+      await list(recreated(), three, ['c'], ['b']),
+      await list(recreated(), three, ['x'], ['b']),
     ]).toEqual([['b', 'c'], ['c'], ['b', 'c']]);
+  });
+
+  it('also go to a node that the run leaves out, because no taint keeps the pod away from it', async () => {
+    expect(await list(recreated(), [...three, nodeObject('d')], ['c'], ['b'])).toEqual(['c', 'd']);
   });
 
   it('go to the three emptiest nodes of a large cluster', async () => {

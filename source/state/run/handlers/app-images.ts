@@ -31,7 +31,9 @@ export class RunImagePuller {
     const node = run.plan.nodes[run.at];
     const report = getLastValue(this.#options.surveyStore.getState().cluster.kubernetes);
     if (!node || !report?.placement || !shouldPullAppImages(run)) return [];
-    return planImagePulls(report.placement, getNodeObjectName(this.#options, node), listSteeringNodes(run).preferred);
+    const { preferred, avoided } = listSteeringNodes(run);
+    const tainted = avoided.map((one) => getNodeObjectName(this.#options, one));
+    return planImagePulls(report.placement, getNodeObjectName(this.#options, node), preferred, tainted);
   }
 
   /** Begins the pulls for a later step, as if those before it were done. */
