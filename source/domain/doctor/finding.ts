@@ -87,6 +87,8 @@ export interface DoctorFinding {
   readonly causeKey?: string;
   /** Only these kinds can be its cause, however mild they are. */
   readonly causedBy?: readonly FindingName[];
+  /** The machine is going down, so it stops its services on purpose. */
+  readonly isShutdown?: true;
   /** The pods that it is about, as NAMESPACE/NAME. */
   readonly pods?: readonly string[];
   /** The pods in which the kernel has killed processes. Its log names them only by their UIDs. */

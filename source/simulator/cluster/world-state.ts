@@ -66,6 +66,8 @@ export interface NodeState {
   readonly reachability: Reachability;
   readonly booting: boolean;
   readonly rebooting: boolean;
+  /** Null unless it hangs in a reboot. */
+  readonly hangsSince: number | null;
   /** Set during a shutdown or reset, when the pods and services have already stopped. */
   readonly goingDown: 'shutting down' | 'resetting' | null;
   readonly bootedAt: number;

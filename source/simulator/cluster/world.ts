@@ -159,6 +159,7 @@ function buildNodeState(original: SimulatedNode, index: number, past: WorldHisto
     reachability: getCurrentReachability(past, address),
     booting: now('booting'),
     rebooting: rebootingFaults.some(now) && !now('booting'),
+    hangsSince: getHangStart(past, address, bootedAt),
     goingDown: getPowerDownStage(now),
     bootedAt,
     bootFinishedAt,
@@ -189,6 +190,7 @@ function buildNodeState(original: SimulatedNode, index: number, past: WorldHisto
     has: now,
     machineStatusChange: toResourceRevision(bootedAt, [
       ...changes('service-failed', 'booting', 'rebooting', 'shutting-down', 'resetting'),
+      ...changes('reboot-hangs').filter((at) => at > scenario.startedAt),
       ...listRestartTimes(past, address, bootedAt),
       ...listTransitionTimes(transitions, past.now),
       ...[
@@ -200,6 +202,15 @@ function buildNodeState(original: SimulatedNode, index: number, past: WorldHisto
     nodeStatusChange: toResourceRevision(bootedAt, changes('cordoned', 'not-ready', 'booting')),
     reachabilityChanges: changes(...unreachableFaults),
   };
+}
+
+/** A machine that already hangs when the simulation starts began to do so this long after it booted. */
+const rebootHangDelayMs = 30 * 60_000;
+
+function getHangStart({ scenario, history, now }: WorldHistory, address: string, bootedAt: number): number | null {
+  const hang = findFaultIntervals(history, 'reboot-hangs', address).find(({ to }) => to > now);
+  if (!hang) return null;
+  return hang.from > scenario.startedAt ? hang.from : bootedAt + rebootHangDelayMs;
 }
 
 /** After a power-off, packets to the machine are silently dropped for this long, before scaling by `pace`. */

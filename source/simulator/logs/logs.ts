@@ -4,7 +4,7 @@ import { findFaultIntervals } from '../cluster/periods.ts';
 import type { NodeState, World } from '../cluster/world-state.ts';
 import { listSimulatedContainers } from '../machine/containers.ts';
 import { restartDelaysMs } from '../machine/service-restarts.ts';
-import { listServiceIds, rebootHangDelayMs } from '../machine/services.ts';
+import { listServiceIds } from '../machine/services.ts';
 import { pickBySeed, seededRandom } from '../seeded-random.ts';
 import { listRuntimeEvents } from './events.ts';
 import { buildOomKillLogLines, type SimulatedLogLine } from './kernel-lines.ts';
@@ -102,12 +102,12 @@ export function getSimulatedServiceLog(world: World, state: NodeState, service: 
 }
 
 export function getSimulatedKernelLog(world: World, state: NodeState): ServiceLog {
-  const at = state.bootedAt + rebootHangDelayMs;
+  const at = state.hangsSince ?? 0;
   // The wording is from runtime/v1alpha1/v1alpha1_controller.go.
   const text = `user: warning: [${new Date(at).toISOString()}]: [talos] task unmountPodMounts (1/1): starting`;
   const kills = buildOomKillLogLines(world, state).filter((line) => line.at > state.bootedAt);
   return mergeLogSources(
-    [...listKernelEventLines(world, state), ...kills, ...(state.has('reboot-hangs') ? [{ at, text }] : [])],
+    [...listKernelEventLines(world, state), ...kills, ...(state.hangsSince ? [{ at, text }] : [])],
     [routineSeries(world, state, 'kernel', getKernelLogGenerator(world))],
   );
 }

@@ -104,15 +104,11 @@ function buildService({ id }: ServiceDefinition, state: NodeState, now: number):
   };
 }
 
-/** With the `reboot-hangs` fault, the machine starts to hang this long after it booted. */
-export const rebootHangDelayMs = 30 * 60_000;
-
 /** A shutdown or reset stops these services first, and they stay stopped if the machine hangs. */
 function listShutdownEvents(state: NodeState, id: string): readonly ServiceEvent[] {
-  const { goingDown, machineStatusChange, bootedAt } = state;
-  const hangs = state.has('reboot-hangs');
-  if (!(goingDown || hangs) || !['cri', 'etcd', 'kubelet', 'trustd'].includes(id)) return [];
-  const at = hangs ? bootedAt + rebootHangDelayMs : machineStatusChange.at;
+  const { goingDown, machineStatusChange, hangsSince } = state;
+  if (!(goingDown || hangsSince) || !['cri', 'etcd', 'kubelet', 'trustd'].includes(id)) return [];
+  const at = hangsSince ?? machineStatusChange.at;
   return [{ state: 'Finished', message: 'Service finished successfully', at }];
 }
 

@@ -184,3 +184,10 @@ it('shows the cause of a stop at 80×24, and the rules object to false and hidde
   expect(lie(() => ({ facts: [] }))).toMatch(/^down:.*^risk:.*^waiting for:/ms);
   expect(listBroken(({ lines }) => ({ lines: lines.slice(0, 6) }))).toMatch(/^an outage.*^a risk.*^the cause/ms);
 });
+
+it('does not blame etcd for a node that hangs in its reboot', async () => {
+  const { transcript } = await play({
+    faults: [lasting('hangs in a reboot of its own', 'intel', [1, 'verification', 0])],
+  });
+  expect(transcript.match(/Stopped: intel: .*/)?.[0]).toContain('rebooting');
+});

@@ -48,13 +48,16 @@ type FindingIndex = ReadonlyMap<string, readonly DoctorFinding[]>;
 
 const toIndexKey = (name: FindingName, node: string | null): string => `${name} ${node ?? ''}`;
 
+/** A shutdown has the same effects before it counts as stuck, and no cause. */
+const getCausalName = ({ name, isShutdown }: DoctorFinding): FindingName => (isShutdown ? 'stuck' : name);
+
 /**
  * The one rule: a lower rung is a cause only if it still holds (see `markBystanders`), and the effect depends on it.
  * Lists such causes, best first, from the cluster, the finding's node and the nodes that it concerns.
  */
 function listPossibleCauses(effect: DoctorFinding, index: FindingIndex): readonly DoctorFinding[] {
   const nodes = [...new Set([null, effect.node, ...(effect.concerns ?? [])])];
-  return (findingRulesByName[effect.name].causes ?? [])
+  return (findingRulesByName[getCausalName(effect)].causes ?? [])
     .flatMap((name) => nodes.flatMap((node) => index.get(toIndexKey(name, node)) ?? []))
     .filter((one) => one !== effect && dependsOn(effect, one));
 }
@@ -88,7 +91,7 @@ function getUrgencyRank({ cause, follows }: CauseWithEffects): number {
 export function groupByRootCause(findings: readonly DoctorFinding[]): readonly CauseWithEffects[] {
   const index = Map.groupBy(
     findings.filter(({ isAlone }) => !isAlone),
-    ({ name, node }) => toIndexKey(name, node),
+    (one) => toIndexKey(getCausalName(one), one.node),
   );
   const findRoot = (finding: DoctorFinding, visited: readonly DoctorFinding[] = []): DoctorFinding => {
     // A link without a time must not lead to a root that began too late. An application never splits a node's chain.

@@ -105,7 +105,7 @@ function isNeededOnNode(effect: DoctorFinding, cause: DoctorFinding): boolean {
   const service = getServiceId(effect);
   if (cause.name === 'controller') return needsController(effect, cause);
   // A node that goes down stops its services. It does not crash them.
-  if (cause.name === 'stuck') return service === null || !isPermanentFailure(effect);
+  if (cause.name === 'stuck' || cause.isShutdown) return service === null || !isPermanentFailure(effect);
   // A cluster-wide pull failure concerns the images of applications.
   if (cause.name === 'image-pull' && cause.node === null)
     return service === null && !isEtcdFinding(effect) && !effect.name.endsWith('-pod');

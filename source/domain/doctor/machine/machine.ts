@@ -148,7 +148,8 @@ function findStageProblems(diagnosed: NodeContext): Findings {
     const [next, opens] = seeEventsAdvice;
     const stuck = isGoingDown(diagnosed.node) ? findStuckShutdown(diagnosed) : findStuckBoot(diagnosed);
     const text = symptom.kind === 'stage' ? `stage ${symptom.stage}` : 'not ready; Talos gives no reason';
-    return stuck ?? { name: 'stage', text, next, opens };
+    const isShutdown = symptom.kind === 'stage' && isGoingDown(diagnosed.node);
+    return stuck ?? { name: 'stage', text, next, opens, ...(isShutdown && { isShutdown }) };
   });
 }
 
