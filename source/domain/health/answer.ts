@@ -97,6 +97,14 @@ function answerWithoutAlarm({ problems, limit, age, releaseNews }: AnswerSources
   return { mood: 'healthy', text, ...(aside && { aside }) };
 }
 
+/** A sentence about a node does not name the upgrade that has broken an application, which matters more than the time. */
+function describeStart({ since }: ClusterProblem, problems: readonly ClusterProblem[]): string | null {
+  const blamed = problems.flatMap((one) => [one, ...one.effects]).filter(({ isSinceUpgrade }) => isSinceUpgrade);
+  if (blamed[0] && problems.some(({ subject }) => subject.kind !== 'app'))
+    return describeFailingApps(blamed[0], blamed);
+  return since === null ? null : `since ${formatClockTime(since)}`;
+}
+
 /** Answers "Is everything all right?" with what broke and what that costs. */
 export function answerForCluster(sources: AnswerSources): Answer {
   const heard = sources.problems.filter(({ excuse }) => excuse !== 'muted');
@@ -104,10 +112,11 @@ export function answerForCluster(sources: AnswerSources): Answer {
   const problems = known.length > 0 ? known : heard;
   const worst = problems.find(({ severity }) => severity === 'unhealthy') ?? problems[0];
   if (!worst) return answerWithoutAlarm(sources);
+  const aside = describeStart(worst, problems);
   return {
     mood: describeLoss(problems) ? 'failure' : moodsBySeverity[worst.severity],
     text: `${describeProblems(worst, problems, sources.hasLostQuorum)}.`,
-    ...(worst.since !== null && { aside: `since ${formatClockTime(worst.since)}` }),
+    ...(aside && { aside }),
   };
 }
 

@@ -83,7 +83,10 @@ const explainsApp = (finding: DoctorFinding, app: Application, sources: ProblemS
 
 export const toAppPart = ({ key, state, reason, blame }: Application): ProblemPart => ({
   ...createHealthReason(`app ${key}`, appTroubleLabels[state], reason || null),
-  ...(blame?.isProven && { short: `${appTroubleLabels[state]} since ${blame.node} got ${blame.change.to}` }),
+  ...(blame?.isProven && {
+    short: `${appTroubleLabels[state]} since ${blame.node} got ${blame.change.to}`,
+    isSinceUpgrade: true,
+  }),
   subject: { kind: 'app', name: getAppName(key) },
   severity: state === 'down' ? 'unhealthy' : 'degraded',
 });

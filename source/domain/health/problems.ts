@@ -14,6 +14,8 @@ export interface ProblemPart extends HealthReason {
   readonly severity: ProblemSeverity;
   /** What the doctor's rules say about it, if anything. */
   readonly finding?: DoctorFinding;
+  /** It is an application that has provably failed since an upgrade, as `short` says. */
+  readonly isSinceUpgrade?: true;
 }
 
 /** One way in which a problem shows: a reason in a row, a card or a snapshot. */

@@ -31,6 +31,15 @@ it.each<[string, string, Partial<AnswerSources>]>([
   expect(answerForCluster({ ...calm, ...sources })).toMatchObject({ text, mood });
 });
 
+it("names the upgrade that has broken an application beside a node's problem, and only once", () => {
+  const short = 'down since ryzen got v1.14.9';
+  const app: ClusterProblem = { ...taking('a/db'), subject: { kind: 'app', name: 'a/db' }, short, since: null };
+  const getAside = (...problems: ClusterProblem[]) => answerForCluster({ ...calm, problems }).aside;
+  expect(getAside(down, { ...app, isSinceUpgrade: true })).toBe(`db is ${short}`);
+  expect(getAside(down, app)).toBe(getAside(down));
+  expect(getAside({ ...app, isSinceUpgrade: true })).toBeUndefined();
+});
+
 it('gives the cost and the remedy for the failing node, and nothing for its neighbour', () => {
   const list = (address: string) =>
     listNodeFacts([taking('a/db')], address, selectEtcd(state).quorum).flatMap(({ items }) => items);
