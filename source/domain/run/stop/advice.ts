@@ -62,13 +62,15 @@ export function adviseOnStop(state: RunState, stop: Stop, shown: ShownStop): rea
   if (!needsDiagnosis(state)) return [];
   const { cause, remedy, status, blockers } = state.diagnosis ?? pendingDiagnosis;
   const cure = cause ? [cause.cure, ...cause.commands.slice(0, maxCommands).map((one) => `Run: ${one}`)] : [];
-  switch (status) {
+  // The last diagnosis may be from before the node was done.
+  const isOutdated = stop.kind === 'done late' && !cause && !remedy;
+  switch (isOutdated ? 'checking' : status) {
     case 'ready':
       return [];
     case 'checking':
       return [
         ...toFactItems('what to do', cure),
-        { label: 'now', text: cause ? 'Checking what can help…' : 'Looking for the cause…' },
+        { label: 'now', text: cause || isOutdated ? 'Checking what can help…' : 'Looking for the cause…' },
       ];
     case 'passing':
       return toFactItems('what to do', ['Wait a minute or two, to see whether the checks keep passing.']);

@@ -38,6 +38,12 @@ describe('the text of a diagnosed stop', () => {
     expect(JSON.stringify(stop)).not.toContain('socket');
   });
 
+  it('sends nobody to the logs of a node that has been verified since the last diagnosis', () => {
+    const found = { status: 'blocked', remedy: null };
+    expect(adviceOf(failedIn('upgraded'), found)).toEqual([]);
+    expect(adviceOf(failedIn('on its way'), found)).toHaveLength(1);
+  });
+
   it('names no node for a cause of the whole cluster', () => {
     const cause = causeOn('', { nodes: [], text: 'etcd has no quorum.', error: undefined });
     expect(stopOf(disturbed(), { cause })).toMatchObject({
