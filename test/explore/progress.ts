@@ -7,6 +7,7 @@ import {
   getStopText,
   hasCrashes,
   hasHeld,
+  isAsleep,
   isCalm,
   isClosed,
   isInterrupted,
@@ -77,8 +78,13 @@ export const progressRules: Rules = {
       const before = record.moments.findLast((one) => one.at < at && !isStopped(one.run));
       return hasHeld(record, before?.at ?? 0, maxQuestionS, ({ run }) => run?.phase === 'confirming');
     }
+    // A command must not start on a check from before a sleep (docs/dev/safety.md).
+    const hasOverslept = ({ at, run }: Moment): boolean =>
+      record.moments.some((one) => one.at < at && isAsleep(one) && one.run?.at === run?.at) &&
+      run?.reasons.some(({ text }) => text.includes('stood still after the last check')) === true;
     const stop = record.moments.find(
-      (one) => isStopped(one.run) && needsDiagnosis(one.run) && !isResumed(one) && !hasExpired(one),
+      (one) =>
+        isStopped(one.run) && needsDiagnosis(one.run) && !isResumed(one) && !hasExpired(one) && !hasOverslept(one),
     );
     // What the user does at the stop cannot have caused it.
     const moments = record.moments.filter(({ at }) => at < Number(stop?.at));

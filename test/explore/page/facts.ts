@@ -95,7 +95,10 @@ export const factRules: Rules = {
   *'risk: etcd has as many members to spare as the page says'(record) {
     for (const look of record.story.controlPlanes > 1 ? listFreshLooks(record, lagsS.view) : []) {
       if (!isAboutNow(look) || hasSubtleFault(record, look)) continue;
-      const isRight = wasTrue(record, look.at, lagsS.view, (truth) => countSpareMembers(truth) === getSaidSpare(look));
+      // The page learns of two members that fail together one after the other.
+      const isRight =
+        wasTrue(record, look.at, lagsS.view, (truth) => countSpareMembers(truth) >= getSaidSpare(look)) &&
+        wasTrue(record, look.at, lagsS.view, (truth) => countSpareMembers(truth) <= getSaidSpare(look));
       yield failIf(!isRight, look.at, `${countSpareMembers(look.truth)} to spare; risk: ${listItems(look, 'risk')}`);
     }
   },
