@@ -16,6 +16,7 @@ const getChoiceName = (choice: OfferedChoice): string =>
 /** A node in one of these conditions may still become well. */
 const openConditions: readonly NodeCondition[] = ['not well', 'does not answer', 'on its way', 'perhaps installed'];
 
+const checkingText = 'Checking what can help…';
 const fixFirstText = 'Fix that first.';
 const waitText = 'Wait a few minutes, to see whether that happens again.';
 const watchNote: FactItem = { label: 'now', text: 'The run keeps watching, and says when it can go on.' };
@@ -57,20 +58,23 @@ function adviseOnNode(state: RunState, { hasAdvice, nodes }: ShownStop): readonl
   return [{ label: 'what to do', text }, watchNote];
 }
 
+/** The last diagnosis is from before the node was done. */
+const isOutdated = ({ diagnosis }: RunState, { kind }: Stop): boolean =>
+  kind === 'done late' && diagnosis?.status === 'blocked' && !diagnosis.cause && !diagnosis.remedy;
+
 /** What a person must do, and what the run does meanwhile. */
 export function adviseOnStop(state: RunState, stop: Stop, shown: ShownStop): readonly FactItem[] {
   if (!needsDiagnosis(state)) return [];
   const { cause, remedy, status, blockers } = state.diagnosis ?? pendingDiagnosis;
   const cure = cause ? [cause.cure, ...cause.commands.slice(0, maxCommands).map((one) => `Run: ${one}`)] : [];
-  // The last diagnosis may be from before the node was done.
-  const isOutdated = stop.kind === 'done late' && !cause && !remedy;
-  switch (isOutdated ? 'checking' : status) {
+  if (isOutdated(state, stop)) return [{ label: 'now', text: checkingText }];
+  switch (status) {
     case 'ready':
       return [];
     case 'checking':
       return [
         ...toFactItems('what to do', cure),
-        { label: 'now', text: cause || isOutdated ? 'Checking what can help…' : 'Looking for the cause…' },
+        { label: 'now', text: cause ? checkingText : 'Looking for the cause…' },
       ];
     case 'passing':
       return toFactItems('what to do', ['Wait a minute or two, to see whether the checks keep passing.']);
