@@ -1,7 +1,16 @@
 import type { PageStep } from '../../../source/domain/run/page/types.ts';
 import { isWell, type NodeTruth } from '../cluster.ts';
 import { isRealNodeTime } from '../node-time.ts';
-import { isCalm, isStepCalm, isStopped, listChoices, listRecent, type Rules, type StoryRecord } from '../record.ts';
+import {
+  isAsleep,
+  isCalm,
+  isStepCalm,
+  isStopped,
+  listChoices,
+  listRecent,
+  type Rules,
+  type StoryRecord,
+} from '../record.ts';
 import { failIf } from '../verdicts.ts';
 import {
   getBegunAt,
@@ -36,17 +45,22 @@ function isStepOver(record: StoryRecord, look: Look, name: PageStep['name']): bo
   return undefined;
 }
 
+/** Such a step has really taken longer than usual. */
+const isLateAfterSleep = ({ moments }: StoryRecord, { isLate, startedAt }: PageStep, at: number): boolean =>
+  isLate && moments.some((one) => isAsleep(one) && one.at >= (startedAt ?? at) && one.at < at);
+
 export const fieldRules: Rules = {
   *'answer: an undisturbed run raises no alarm'(record) {
     for (const {
       at,
-      data: { answer },
+      data: { answer, steps },
       run,
     } of listFreshLooks(record, lagsS.run))
       if (
         isCalm(record, at) &&
         !listRecent(record, at, lagsS.run).some((one) => isStopped(one.run)) &&
-        !record.story.slowPart
+        !record.story.slowPart &&
+        !steps.some((step) => isLateAfterSleep(record, step, at))
       )
         yield failIf(answer.mood === 'failure' || answer.mood === 'warning', at, `${run.phase}: ${answer.text}`);
   },
