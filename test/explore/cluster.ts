@@ -155,7 +155,8 @@ export function getTruthAt(scenario: Scenario, actions: readonly RecordedAction[
   const world = getWorldAt(scenario, actions, at);
   const has = (fault: string): boolean => world.faults.some(({ name }) => name === fault);
   const nodes = world.nodes.map((state) => toNodeTruth(world, state));
-  const canReachTalos = !has('endpoint-dead') && nodes.some((one) => one.isControlPlane && one.responds);
+  const canReachTalos =
+    !has('endpoint-dead') && !has('certificate-expired') && nodes.some((one) => one.isControlPlane && one.responds);
   return {
     ...{ at, nodes, canReachTalos, readyPods: countReadyPods(world) },
     isRebuilding: isRebuilding(world),

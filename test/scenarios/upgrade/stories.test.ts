@@ -191,3 +191,12 @@ it('does not blame etcd for a node that hangs in its reboot', async () => {
   });
   expect(transcript.match(/Stopped: intel: .*/)?.[0]).toContain('rebooting');
 });
+
+it('names a certificate that expires during a reboot, instead of sending the user to the console', async () => {
+  const fault = lasting('rejects an expired certificate', '', [1, 'reboot', 0]);
+  const { transcript } = await play({
+    leftOut: ['ryzen', 'm1mac'],
+    faults: [{ ...fault, node: null, course: 'passes', seconds: 270 }],
+  });
+  expect(transcript).toContain('intel: it may be up, but a certificate has expired');
+});

@@ -160,6 +160,8 @@ export const observationSchema = z.object({
   answers: z.boolean(),
   /** The endpoint that failed to reach the node. It is omitted if the node responds or was read directly. */
   through: z.string().optional(),
+  /** The node could not be asked, so it may well be up. */
+  isCertificateExpired: z.literal(true).optional(),
   version: nullableSchemas.text,
   bootId: nullableSchemas.text,
   bootMarker: nullableSchemas.text,

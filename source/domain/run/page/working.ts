@@ -60,6 +60,8 @@ function answerForStep(
   const { name } = turn.node;
   const services = listAwaitedServices(turn, step);
   const doing = describeStep(state, turn, step);
+  if (turn.nodeState.observation?.isCertificateExpired)
+    return { mood: 'warning', text: `${name} cannot be read, because a certificate has expired.` };
   if (describeMissingNode(state, milestones, now) !== null)
     return { mood: 'warning', text: `${name} has not come back yet.` };
   if (!step?.isLate) return answerAsPlanned(step?.name === 'reboot' ? `${doing}, as planned.` : `${doing}.`);

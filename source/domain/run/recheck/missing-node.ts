@@ -20,6 +20,8 @@ export function describeMissingNode(state: RunState, times: SilenceTimes | null,
   if (state.phase !== 'working' || turn?.nodeState.observation?.answers !== false) return null;
   const since = times?.answeredAt ?? times?.downAt ?? now;
   if (isDownAfterTask(turn.task) || now - since < usualSilenceMs) return null;
+  if (turn.nodeState.observation.isCertificateExpired)
+    return 'it may be up, but a certificate has expired; check the talosconfig and the clocks';
   // The user has chosen to wait again.
   if (now - since > maxNodeSilenceMs) return 'check its console';
   return `check its console; the run gives up after ${formatDuration(maxNodeSilenceMs)} without a response`;

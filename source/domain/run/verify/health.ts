@@ -151,10 +151,13 @@ export function listCordonProblems(before: StateBeforeStep, { cordoned }: NodeOb
 }
 
 /** The endpoint is named because the route through it may be all that is failing. */
-export const createNoResponseVerdict = ({ through }: NodeObservation): StepVerdict =>
-  createPendingVerdict('does not answer', [
+export function createNoResponseVerdict({ through, isCertificateExpired }: NodeObservation): StepVerdict {
+  if (isCertificateExpired)
+    return createPendingVerdict('does not answer', ['it cannot be read, because a certificate has expired']);
+  return createPendingVerdict('does not answer', [
     through === undefined ? 'not responding' : `not responding through the endpoint ${through}`,
   ]);
+}
 
 export const createPendingVerdict = (condition: StepVerdict['condition'], reasons: readonly string[]): StepVerdict => ({
   condition,

@@ -7,7 +7,7 @@ import { isDownAfterTask } from '../../../domain/run/kinds.ts';
 import { getTaskAt } from '../../../domain/run/machine/transitions.ts';
 import type { NodeObservation, RunPlanNode, RunState, StateBeforeStep } from '../../../domain/run/types.ts';
 import { buildObservation, hasRebooted, type ObservedFacts } from '../../../domain/run/verify/health.ts';
-import { isNoResponseError, type Reading, type RequestOptions } from '../../../talosctl/reading.ts';
+import { isNoResponseError, type NodeFailure, type Reading, type RequestOptions } from '../../../talosctl/reading.ts';
 import { defaultCallTimeoutMs } from '../../call-limits.ts';
 import { stretchInterval } from '../../fully-read.ts';
 import type { HandlerOptions } from '../effect-handlers.ts';
@@ -45,15 +45,22 @@ async function readStatusViaAnyEndpoint(
     const via = { endpoint, timeoutMs: statusTimeoutMs, priority: 'guard', signal } as const;
     const reading = await client.read('machineStatus', [address], via);
     if (reading.endpointFailure === null) return { reading, via };
-    // If the node rather than the endpoint may have failed, this result is used unless another endpoint works.
-    if (!reading.endpointFailure.certain) fallback ??= { reading, via };
+    // If the endpoint may not be at fault, this result is used unless another endpoint works.
+    if (!reading.endpointFailure.certain || reading.endpointFailure.kind === 'certificate-expired')
+      fallback ??= { reading, via };
     endpoints = endpoints.filter((one) => one !== endpoint);
   }
   return fallback;
 }
 
-const getProxyEndpoint = ({ address }: RunPlanNode, { endpoint }: RequestOptions): Pick<NodeObservation, 'through'> =>
-  toCanonicalHost(endpoint) === toCanonicalHost(address) ? {} : { through: endpoint };
+function explainSilence(
+  { address }: RunPlanNode,
+  { endpoint }: RequestOptions,
+  { kind }: NodeFailure,
+): Pick<NodeObservation, 'through' | 'isCertificateExpired'> {
+  if (kind === 'certificate-expired') return { isCertificateExpired: true };
+  return toCanonicalHost(endpoint) === toCanonicalHost(address) ? {} : { through: endpoint };
+}
 
 /** The digests are read only if the step applies a configuration. */
 const readConfigDigests = async (
@@ -188,7 +195,7 @@ export async function observeRunNode(
     // For a wiped machine, the other control planes report whether its etcd member has left.
     const isAwayForGood = isDownAfterTask(getTaskAt(plan, at));
     if (!isAwayForGood) feed.seek(address);
-    if (!isMember || !isAwayForGood) return { ...silent, ...getProxyEndpoint(node, via) };
+    if (!isMember || !isAwayForGood) return { ...silent, ...explainSilence(node, via, error) };
     return buildObservation({ member: await checkMemberRemoved(options, node, before, via) });
   }
   feed.note('machineStatus', first.reading.values);
