@@ -23,11 +23,14 @@ function listNodeProblems(cluster: ClusterState, { plan, nodes }: RunState): Rea
   if (selectLinkLoss(cluster)) return new Map();
   const isKeptDown = (at: number): boolean => Boolean(nodes[at]?.starts) && isDownAfterTask(getTaskAt(plan, at));
   const keptDown = new Set(plan.nodes.flatMap(({ address }, at) => (isKeptDown(at) ? address : [])));
+  // Its node only counts as degraded, but must not keep its tick.
+  const lost = selectEtcd(cluster).members?.filter(({ problem, isSlow }) => problem === 'silent' && !isSlow);
   return new Map(
     plan.nodes.flatMap(({ address }) => {
       const node = cluster.nodes.byId[address];
       const verdict = node && !keptDown.has(address) ? selectNodeVerdict(cluster, node.address) : null;
-      if (!node || verdict?.health !== 'unhealthy') return [];
+      const hasLostMember = verdict?.health === 'degraded' && lost?.some((one) => one.address === address);
+      if (!node || (verdict?.health !== 'unhealthy' && !hasLostMember)) return [];
       return [[address, isUnresponsive(node) ? 'not responding' : (verdict.reasons[0] ?? verdict.health)]];
     }),
   );

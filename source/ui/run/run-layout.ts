@@ -154,6 +154,8 @@ export function layoutRunPage(screen: Screen, run: RunProgress, columns: number,
     return given;
   };
   const reservedLogRows = take(askedLogRows);
+  // A note covers the last row, which may name an outage.
+  const noteRows = take(Number(screen.view.getState().note !== null));
   const firstNodeRows = minNodeRows + take(Math.min(usualNodeRows, allNodeRows) - minNodeRows);
   const minFactRows = factLines(sections.facts, columns, 0).length;
   const moreFactRows = take(factLines(sections.facts, columns, minFactRows + spare).length - minFactRows);
@@ -162,7 +164,7 @@ export function layoutRunPage(screen: Screen, run: RunProgress, columns: number,
   const gap = spare >= gapCount ? Math.min(1, take(gapCount)) : 0;
   const nodeRows = firstNodeRows + take(Math.min(allNodeRows, Math.floor(rows * nodesHeightShare)) - firstNodeRows);
   const height = minHeight + moreFactRows + gap * sectionCount;
-  const logRows = wantsLog ? reservedLogRows + spare : 0;
+  const logRows = wantsLog ? reservedLogRows + noteRows + spare : 0;
   return {
     ...sections,
     page,

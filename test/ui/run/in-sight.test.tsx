@@ -1,0 +1,37 @@
+import { afterEach, expect, it } from 'vitest';
+import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
+import { getRunProgress } from '../../../source/ui/pages/run-view.ts';
+import { layoutRunPage } from '../../../source/ui/run/run-layout.ts';
+import { clusterOf } from '../../helpers/cluster.ts';
+import { homelabNode, readAt } from '../../helpers/nodes.ts';
+import { unmountAllFrames } from '../../helpers/render.tsx';
+import { runViews } from './phases.ts';
+import { openRunPage } from './run-page-lab.tsx';
+
+afterEach(unmountAllFrames);
+
+const paused = getRunProgress(runViews.paused) ?? expect.unreachable();
+
+it('takes the tick from a finished node whose etcd member is lost', async () => {
+  const show = async (node: NodeRecord) =>
+    (
+      await openRunPage(paused.state, {}, {}, clusterOf([homelabNode('ryzen'), homelabNode('intel'), node]))
+    ).app.lastFrame();
+  const etcdStatus = {
+    status: 'failed',
+    at: readAt,
+    error: { kind: 'unknown', message: 'connection refused', hint: null },
+  } as const;
+  const services = [{ id: 'etcd', state: 'Failed', health: 'Fail', changedAt: null, message: 'exit code 1' }] as const;
+  expect(await show(homelabNode('m1mac'))).toMatch(/m1mac +✔/);
+  expect(await show(homelabNode('m1mac', { etcdStatus, services }))).toMatch(/m1mac +✖/);
+});
+
+it('gives a note a row that lesser facts would have filled', async () => {
+  const run = { ...paused, meanwhile: Array.from({ length: 30 }, (_, at) => `event ${at}`) };
+  const { screen } = (await openRunPage(run.state, {}, run)).app;
+  const getHeight = () => layoutRunPage(screen, run, 80, 22, screen.now()).height;
+  const full = getHeight();
+  screen.showNote('nothing to skip');
+  expect(getHeight()).toBe(full - 1);
+});
