@@ -85,7 +85,10 @@ const describerByCondition: Readonly<Record<NodeCondition, ConditionDescriber>> 
   ],
   'left cordoned': () => ['Left cordoned.', 'No new pod starts on it.'],
   'on its way': (_node, { action }) => [`In progress: the ${infoByAction[action].noun} is not finished yet.`],
-  'does not answer': () => ['Not responding.', 'It may still be booting. If it stays away, check its console.'],
+  'does not answer': (_node, { observation }) =>
+    observation?.isCertificateExpired
+      ? ['Unknown: it cannot be read.', 'It may be up.']
+      : ['Not responding.', 'It may still be booting. If it stays away, check its console.'],
   'rolled back': describeRolledBack,
   'not as planned': (_node, _course, noun) => [`Not as planned: the ${noun} did not have the planned result.`],
   'not well': () => ['Degraded: it responds, but something on it is wrong.'],
