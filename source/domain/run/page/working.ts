@@ -90,6 +90,13 @@ function listWaitFacts(input: RunPageInput, own: readonly string[]): readonly Fa
 /** talosctl sees a node return a few seconds before the run's next reading does. */
 const readingLagMs = 10_000;
 
+/** The node still responds, and nothing else says what these steps wait for. */
+function describeLateWait({ node }: CurrentStep, step: PageStep | undefined): readonly string[] {
+  if (!step?.isLate) return [];
+  if (step.name === 'install') return ['for the installer to finish'];
+  return step.name === 'reboot' ? [`for ${node.name} to go down`] : [];
+}
+
 function listNodeWaits(
   { state, milestones }: RunPageInput,
   turn: CurrentStep,
@@ -108,7 +115,7 @@ function listNodeWaits(
     listDecisiveDifferences(state.comparison).length > 0 &&
     reasons.length <= (observation?.workloads?.problems.length ?? 0);
   const isDue = step?.name === 'verify' || (step?.name === 'start' && step.isLate);
-  return [...(isDue && !isInComparison ? reasons : []), ...(observation?.lacks ?? [])];
+  return [...describeLateWait(turn, step), ...(isDue && !isInComparison ? reasons : []), ...(observation?.lacks ?? [])];
 }
 
 function listDrainFacts({ reported, live }: RunPageInput, now: number): readonly Fact[] {
