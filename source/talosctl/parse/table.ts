@@ -33,6 +33,9 @@ const toShape = (line: string): string => line.replace(/[\u{10000}-\u{10ffff}]/g
 const isAligned = (shape: string, starts: readonly number[]): boolean =>
   starts.every((start) => start === 0 || shape.slice(start - 2, start).trim() === '');
 
+const hasWordAtEach = (shape: string, starts: readonly number[]): boolean =>
+  starts.every((start) => start === 0 || /^ [^ ]/.test(shape.slice(start - 1, start + 1)));
+
 /** A row that was padded with the header has every cell right below its heading. */
 const fitsHeader = (shape: string, starts: readonly number[]): boolean =>
   shape.length >= (starts.at(-1) ?? 0) &&
@@ -112,7 +115,12 @@ export function parseTableCells(
     const shape = shapes[at] ?? '';
     if (fitsHeader(shape, header)) return splitRow(line, shape, header);
     if (at >= block.end) block = findBlock(shapes, at, header.length);
-    return splitRow(line, shape, block.starts ?? (isAligned(shape, header) ? header : [0, `${shape} `.indexOf(' ')]));
+    return splitRow(
+      line,
+      shape,
+      block.starts ??
+        (isAligned(shape, header) || hasWordAtEach(shape, header) ? header : [0, `${shape} `.indexOf(' ')]),
+    );
   });
   return { columns: headings.map(([name]) => name), rows };
 }

@@ -85,3 +85,8 @@ describe('rows that are padded apart from the header', () => {
     ]);
   });
 });
+
+it('reads a row with a narrow gap if each cell begins below its heading', () => {
+  const text = 'NODE     ID            STATUS\n10.0.0.1 apid          RUNNING\n';
+  expect(parseTalosctlTable(text, ['NODE'])).toEqual([{ NODE: '10.0.0.1', ID: 'apid', STATUS: 'RUNNING' }]);
+});
