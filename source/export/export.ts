@@ -9,6 +9,7 @@ import {
   type ExportedLines,
   type OpenerOptions,
   type ProgramKind,
+  type RevisedText,
   writeLines,
 } from './open-lines.ts';
 import { copyWithProgram } from './system-clipboard.ts';
@@ -104,6 +105,8 @@ export interface Exporter {
   open(program: ProgramKind, lines: ExportedLines, title: string, at: () => number): Promise<string | null>;
   /** Opens one of the user's files in the editor at this line. Resolves on exit, to an error message or null. */
   edit(path: string, line: number): Promise<string | null>;
+  /** Lets the user change the lines in the editor, through a private temporary file. */
+  revise(lines: readonly string[], fileName: string, line: number): Promise<RevisedText>;
   /** Stops the program that has the terminal, and deletes the temporary file. */
   close(): Promise<void>;
 }
@@ -122,6 +125,7 @@ export function createExporter(options: ExporterOptions): Exporter {
     save: (path, lines) => saveLines(places, path, lines),
     open: opener.open,
     edit: opener.edit,
+    revise: opener.revise,
     close: opener.close,
   };
 }

@@ -1,8 +1,8 @@
-import { type FileHandle, mkdtemp, open, rm, stat } from 'node:fs/promises';
+import { type FileHandle, mkdtemp, open, readFile, rm, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import type { HostEnv } from '../config/paths.ts';
 import { describeFileError } from '../text/file-text.ts';
-import { sanitizeLine } from '../text/sanitize.ts';
+import { sanitizeLine, sanitizeText } from '../text/sanitize.ts';
 import type { ForegroundProgram, ProgramExit, StartProgram } from './foreground-program.ts';
 
 export type ExportedLines = Iterable<string> | AsyncIterable<string>;
@@ -66,11 +66,29 @@ export interface OpenerOptions {
   readonly start: StartProgram;
 }
 
+export interface RevisedText {
+  /** Null unless the user saved another text. It counts even if the editor failed afterwards. */
+  readonly saved: string | null;
+  readonly problem: string | null;
+}
+
+async function readRevisedText(path: string, lines: readonly string[]): Promise<RevisedText> {
+  try {
+    const saved = sanitizeText(await readFile(path, 'utf8')).trimEnd();
+    if (saved === '') return { saved: null, problem: 'the saved file is empty' };
+    return { saved: saved === lines.join('\n') ? null : saved, problem: null };
+  } catch (error) {
+    return { saved: null, problem: `cannot read the saved file: ${describeFileError(error).reason}` };
+  }
+}
+
 interface Opener {
   /** Resolves to an error message, or to null on success. */
   open(program: ProgramKind, lines: ExportedLines, title: string, startLine: () => number): Promise<string | null>;
   /** Opens one of the user's files in the editor at this line. Resolves to an error message or null. */
   edit(path: string, line: number): Promise<string | null>;
+  /** Lets the user change the lines in the editor, through a private temporary file. */
+  revise(lines: readonly string[], fileName: string, line: number): Promise<RevisedText>;
   /** Stops the running program and deletes its file. */
   close(): Promise<void>;
 }
@@ -123,9 +141,9 @@ export function createPagerEditorOpener({ places, temporaryFolder, handOver, sta
     return isClosed ? null : problem;
   };
 
-  const write = async (lines: ExportedLines, title: string): Promise<string> => {
+  const write = async (lines: ExportedLines, fileName: string): Promise<string> => {
     folder = await mkdtemp(join(temporaryFolder, 'talos-tui-'));
-    const path = join(folder, toSafeFileName(title));
+    const path = join(folder, fileName);
     const file = await open(path, 'wx', 0o600);
     try {
       await writeLines(file, lines);
@@ -153,22 +171,16 @@ export function createPagerEditorOpener({ places, temporaryFolder, handOver, sta
     return problem;
   };
 
-  const writeAndOpen = async (
-    program: ProgramKind,
-    candidates: CommandCandidates,
-    lines: ExportedLines,
-    title: string,
-    startLine: () => number,
-  ) => {
+  const withFile = async (lines: ExportedLines, fileName: string, openIt: (path: string) => Promise<string | null>) => {
     let path: string;
     try {
-      path = await write(lines, title);
+      path = await write(lines, fileName);
     } catch (error) {
       // Closing the opener may have deleted the temporary folder.
       if (isClosed) return null;
       return `not opened: cannot write to ${sanitizeLine(temporaryFolder)}: ${describeFileError(error).reason}`;
     }
-    return handOverTo(program, candidates, path, startLine);
+    return openIt(path);
   };
 
   const runExclusive = async (
@@ -189,11 +201,24 @@ export function createPagerEditorOpener({ places, temporaryFolder, handOver, sta
 
   return {
     open: (program, lines, title, startLine) =>
-      runExclusive(program, (candidates) => writeAndOpen(program, candidates, lines, title, startLine)),
+      runExclusive(program, (candidates) =>
+        withFile(lines, toSafeFileName(title), (path) => handOverTo(program, candidates, path, startLine)),
+      ),
     async edit(path, line) {
       // An editor would create the file if it is missing.
       if (!(await isFile(path))) return `not opened: ${sanitizeLine(path)} does not exist`;
       return runExclusive('editor', (candidates) => handOverTo('editor', candidates, path, () => line));
+    },
+    async revise(lines, fileName, line) {
+      let read: RevisedText = { saved: null, problem: null };
+      const problem = await runExclusive('editor', (candidates) =>
+        withFile(lines, fileName, async (path) => {
+          const failure = await handOverTo('editor', candidates, path, () => line);
+          read = await readRevisedText(path, lines);
+          return failure;
+        }),
+      );
+      return { saved: read.saved, problem: problem ?? read.problem };
     },
     async close() {
       isClosed = true;

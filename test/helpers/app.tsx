@@ -82,6 +82,10 @@ function strictTakeAway(asked: string[]): LineExporter {
       asked.push(`${program} ${title}: ${(await gathered(lines)).join('|')}`);
       return null;
     },
+    revise: async (lines, fileName) => {
+      asked.push(`revise ${fileName}: ${lines.join('|')}`);
+      return { saved: null, problem: null };
+    },
     edit: async (path, line) => {
       asked.push(`edit ${path}:${line}`);
       return null;

@@ -19,6 +19,9 @@ function formatVisibleRange(from: number, to: number, total: number, lineNumbers
   return from === 0 && to === total ? '' : `${numberOf(from + 1)}–${numberOf(to)} of ${numberOf(total)}`;
 }
 
+const getWantedTop = ({ isCursorOnTop, cursor }: ListPageContent, previous: number): number =>
+  isCursorOnTop ? cursor : previous;
+
 interface ListPageProps {
   readonly content: ListPageContent;
   readonly first: Line | null;
@@ -36,7 +39,12 @@ export function ListPage({ content, first, last = [], field, scrolled, columns, 
   const layout = layoutListPage(content, rows - (first ? 1 : 0) - last.length - (field ? 1 : 0));
   const isText = content.rows.length === 0;
   const heights = content.rows.map(() => 1);
-  const { top, end } = getRowsAroundCursor(heights, content.cursor, previousTop.current, layout.rows);
+  const { top, end } = getRowsAroundCursor(
+    heights,
+    content.cursor,
+    getWantedTop(content, previousTop.current),
+    layout.rows,
+  );
   previousTop.current = top;
   const from = isText ? Math.min(scrolled, Math.max(0, content.details.length - layout.details)) : 0;
   const to = Math.min(content.details.length, from + layout.details);

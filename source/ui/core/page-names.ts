@@ -29,6 +29,7 @@ const generalPages = [
   'recovery-plan',
   'recovery',
   ...toolPageNames,
+  'share-parts',
   'manifests',
   'patterns',
   'palette',

@@ -54,6 +54,12 @@ export interface LineExporter {
   ): Promise<string | null>;
   /** Opens an existing file in $EDITOR at this line. Resolves to an error message, or null on success. */
   edit(path: string, line: number): Promise<string | null>;
+  /** Lets the user change the lines in $EDITOR. `saved` is null unless they saved another text. */
+  revise(
+    lines: readonly string[],
+    fileName: string,
+    line: number,
+  ): Promise<{ readonly saved: string | null; readonly problem: string | null }>;
 }
 
 /** Resolves to the Kubernetes containers of a node, or to the reason why they are unknown. */

@@ -1,5 +1,6 @@
 import { createStore, type StoreApi } from 'zustand/vanilla';
 import type { LogSource } from '../../domain/logs/source.ts';
+import type { ReportDraft } from '../../domain/share/draft.ts';
 import { defaultTableSharePercent, type Pane, panesInTabOrder } from '../format/layout.ts';
 import { inventoryOrderSort, type NodeSort } from '../format/node-rows.ts';
 import type { TextFieldState } from '../input/text-field.ts';
@@ -67,8 +68,13 @@ export interface ViewState {
   readonly kubeconfig: KubeconfigView;
   /** These settings are null until the first support bundle is planned. */
   readonly support: SupportBundleRequest | null;
-  /** The report for an issue, while its page is open. `text` is null until it is ready. */
-  readonly share: { readonly text: string | null; readonly problem?: string } | null;
+  /** The report for an issue, while its page is open. `draft` is null until it is ready. */
+  readonly share: {
+    readonly draft: ReportDraft | null;
+    /** The index of the line that is selected until the cursor moves. */
+    readonly startLine?: number;
+    readonly problem?: string;
+  } | null;
   /** The addresses of the marked nodes, in the order in which they were marked. */
   readonly marked: readonly string[];
   /** This holds the progress of a running etcd snapshot, or the result of the last one. */

@@ -278,6 +278,8 @@ export interface ListPageContent {
   /** The list, with one line per row. It is empty on a page that has only text. */
   readonly rows: readonly Line[];
   readonly cursor: number;
+  /** Scrolls the list to show the rows after the cursor. */
+  readonly isCursorOnTop?: boolean;
   /** Shown between the list and the details of the selected row. */
   readonly title: string;
   readonly details: readonly Line[];

@@ -32,6 +32,7 @@ export const keyGroups = [
   'backup and restore',
   'backup and restore: steps',
   ...toolPageNames,
+  'share: parts',
   'upgrade',
   'upgrade: target',
   'upgrade: nodes',
@@ -76,6 +77,7 @@ export const keyGroupByFocus: Readonly<Record<KeyboardFocus, KeyGroup>> = {
   power: 'power',
   'recovery-plan': 'backup and restore',
   recovery: 'backup and restore: steps',
+  'share-parts': 'share: parts',
   palette: 'pages',
   ...(Object.fromEntries(deployPageNames.map((page) => [page, toDeployKeyGroup(page)])) as Record<
     DeployPageName,

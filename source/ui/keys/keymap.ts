@@ -379,7 +379,7 @@ const explicitBindings: readonly KeyBinding[] = [
   ...recoveryBindings,
   ...powerBindings,
   ...viewBindings,
-  ...toolPageNames.flatMap((name) => pageDefinitionsByName[name].bindings ?? []),
+  ...[...toolPageNames, 'share-parts' as const].flatMap((name) => pageDefinitionsByName[name].bindings ?? []),
   ...applyBindings,
   ...deployBindings,
   ...nodeScreenBindings,

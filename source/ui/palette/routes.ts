@@ -69,6 +69,7 @@ const routesByFocus: Readonly<Record<Exclude<KeyboardFocus, ToolPageName>, Navig
   run: { ...routeToWizardPage('run'), first: 'start a run' },
   report: { ...routeToWizardPage('run'), first: 'finish the run' },
   manifests: { key: 'u', label: 'm', followUp: (screen) => openPage(screen, 'manifests') },
+  'share-parts': { key: 'H', first: 'open the list of parts' },
   actions: { key: 'a' },
   action: { key: 'a', first: 'choose an action' },
   power: { key: 'a', first: 'choose an action' },

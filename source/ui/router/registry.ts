@@ -19,6 +19,7 @@ import { powerPage } from '../power/power-page.ts';
 import { recoveryPlanPage } from '../recovery/plan-page.ts';
 import { recoveryPage } from '../recovery/session-page.ts';
 import { runPageDefinitions } from '../run/pages.ts';
+import { sharePartsPage } from '../share/parts-page.ts';
 import { sharePage } from '../share/share-page.ts';
 import { supportPage } from '../support/support-page.ts';
 import {
@@ -54,6 +55,7 @@ export const pageDefinitionsByName: Readonly<Record<PageName, PageDefinition>> =
   extensions: extensionsPage,
   certificate: certificatePage,
   share: sharePage,
+  'share-parts': sharePartsPage,
   contexts: contextsPage,
   manifests: manifestsPage,
   patterns: patternsPage,

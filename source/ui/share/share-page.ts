@@ -1,25 +1,26 @@
-import { keyLabel } from '../../domain/base/custom-keys.ts';
-import { formatMarkdownReport } from '../../domain/share/markdown.ts';
+import { pluralize } from '../../domain/base/count-text.ts';
+import { createReportDraft, type ReportDraft } from '../../domain/share/draft.ts';
 import type { ShareSubject } from '../../state/doctor/share-reads.ts';
 import { getRunOverview } from '../../state/run/run-summary.ts';
 import { explainError } from '../../text/file-text.ts';
-import { displayWidth } from '../../text/width.ts';
 import { statusGlyphs } from '../../views/check-text.ts';
 import type { DoctorRow } from '../../views/doctor.ts';
 import type { KeyBinding, Screen } from '../core/screen.ts';
 import { buildTimestampedFileName } from '../format/file-name.ts';
-import { getTopPage, openPage, openPageField } from '../pages/commands.ts';
+import { getPageViewState, getTopPage, openPage, openPageField } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { getActiveRunNode, getRunProgress } from '../pages/run-view.ts';
 import { defineSaveField } from '../pages/save-field.ts';
 import { getViewRowAtCursor } from '../pages/view-table.ts';
-import { type Line, toLine, wrapHanging } from '../text/lines.ts';
+import { type Line, span, toLine, wrapHanging } from '../text/lines.ts';
+import { draftBindings } from './draft-bindings.ts';
+import { getDraft, getDraftLines, getSelectedLineIndex, layoutDraft } from './draft-view.ts';
 
 /** Each opening of the page has its own object, so that a slow reading cannot replace a later report. */
 const setShare = ({ view }: Screen, share: ReturnType<typeof view.getState>['share']): void => view.setState({ share });
 
 async function openSharePage(screen: Screen, subject: ShareSubject, stop: readonly string[] = []): Promise<void> {
-  const pending = { text: null };
+  const pending = { draft: null };
   setShare(screen, pending);
   openPage(screen, 'share');
   try {
@@ -28,12 +29,10 @@ async function openSharePage(screen: Screen, subject: ShareSubject, stop: readon
       screen.sources.doctor.collect(subject),
     ]);
     const timeline = screen.sources.timeline.getState().entries;
-    const text = formatMarkdownReport(
-      buildSharedReport({ ...collected, cluster: screen.cluster(), timeline, stop, now: screen.now() }),
-    );
-    if (screen.view.getState().share === pending) setShare(screen, { text });
+    const report = buildSharedReport({ ...collected, cluster: screen.cluster(), timeline, stop, now: screen.now() });
+    if (screen.view.getState().share === pending) setShare(screen, { draft: createReportDraft(report) });
   } catch (error) {
-    if (screen.view.getState().share === pending) setShare(screen, { text: null, problem: explainError(error) });
+    if (screen.view.getState().share === pending) setShare(screen, { draft: null, problem: explainError(error) });
   }
 }
 
@@ -59,42 +58,49 @@ function shareSelection(screen: Screen): Promise<void> {
   return openSharePage(screen, { addresses: address ? [address] : [] }, isRun ? listStopLines(screen) : []);
 }
 
-const getReport = ({ view }: Screen): string => view.getState().share?.text ?? '';
-const findUnreadyBlocker = (screen: Screen): string | null =>
-  getReport(screen) === '' ? 'the report is not ready' : null;
+function listReportLines(screen: Screen): readonly string[] {
+  const draft = getDraft(screen);
+  return draft ? getDraftLines(draft).map(({ text }) => text) : [];
+}
 
-let wrapped = { text: '', columns: 0, details: [] as readonly Line[], lineNumbers: [] as readonly number[] };
+const findUnreadyBlocker = (screen: Screen): string | null => (getDraft(screen) ? null : 'the report is not ready');
 
-/** Every key press redraws the page, and a report has a thousand lines. */
-function wrapReport(text: string, columns: number): Pick<PageContent, 'details' | 'lineNumbers'> {
-  if (wrapped.text !== text || wrapped.columns !== columns) {
-    const wrapLine = (line: string): readonly Line[] => {
-      if (displayWidth(line) <= columns - 2) return [toLine(` ${line}`)];
-      const indent = Math.min(line.length - line.trimStart().length, 20);
-      return wrapHanging(' '.repeat(indent + 1), line.trimStart(), columns, 'plain', indent + 3);
-    };
-    const lines = text.trimEnd().split('\n').map(wrapLine);
-    const lineNumbers = lines.flatMap((rows, index) => rows.map(() => index + 1));
-    wrapped = { text, columns, details: lines.flat(), lineNumbers };
-  }
-  return { details: wrapped.details, lineNumbers: wrapped.lineNumbers };
+const heading = toLine(' Report for an issue', 'bold');
+
+function buildHead(draft: ReportDraft, selected: number, columns: number): readonly Line[] {
+  const left = draft.report.extras.length - draft.added.length;
+  const facts = [
+    `line ${selected + 1} of ${getDraftLines(draft).length}`,
+    draft.edit ? 'edited' : left > 0 && `${pluralize(left, 'part')} left out`,
+    'nothing is sent',
+  ];
+  const advice = 'Read it before you post it: names remain, and a quoted line may hold a secret.';
+  return [
+    [...heading, span(` · ${facts.filter(Boolean).join(' · ')}`, 'dim')],
+    ...wrapHanging(' ', advice, columns, 'warning'),
+  ];
 }
 
 function buildShareContent(screen: Screen, columns: number): PageContent {
-  const { text = null, problem } = screen.view.getState().share ?? {};
-  const advice = `Read it before you post it: names of nodes and pods remain, and a log may hold a secret of an unknown form. ${keyLabel('copy', 'y')} copies it. Nothing is sent.`;
-  const status = problem
-    ? toLine(` ${statusGlyphs.blocked} ${problem}`, 'blocked')
-    : toLine(` ${statusGlyphs.reading} reading logs and settings`, 'reading');
+  const { draft, problem } = screen.view.getState().share ?? {};
+  if (!draft) {
+    const status = problem
+      ? toLine(` ${statusGlyphs.blocked} ${problem}`, 'blocked')
+      : toLine(` ${statusGlyphs.reading} reading logs and settings`, 'reading');
+    return { head: [heading, status], rows: [], keys: [], title: 'Markdown', details: [] };
+  }
+  const { cursor, isWhole } = getPageViewState(screen, 'share');
+  const { rows, keys } = layoutDraft(draft, columns);
+  const selected = getSelectedLineIndex(screen);
   return {
-    head: [
-      toLine(' Report for an issue', 'bold'),
-      ...(text === null ? [status] : wrapHanging(' ', advice, columns, 'warning')),
-    ],
-    rows: [],
-    keys: [],
-    title: 'Markdown',
-    ...(text === null ? { details: [] } : wrapReport(text, columns)),
+    head: buildHead(draft, selected, columns),
+    rows,
+    keys,
+    initial: `${selected}:0`,
+    isCursorOnTop: cursor === null,
+    ...(isWhole
+      ? { title: 'Markdown', details: rows, lineNumbers: keys.map((key) => Number.parseInt(key, 10) + 1) }
+      : { title: 'end of the report', details: [] }),
   };
 }
 
@@ -109,6 +115,7 @@ const shareBindings: readonly KeyBinding[] = [
     searchNames: ['share', 'issue', 'bug report', 'export', 'redact', 'screenshot'],
     run: (screen) => void shareSelection(screen),
   },
+  ...draftBindings,
   {
     name: 'copy',
     keys: ['y'],
@@ -116,7 +123,7 @@ const shareBindings: readonly KeyBinding[] = [
     footer: 'copy',
     description: 'copy the report',
     unavailable: findUnreadyBlocker,
-    run: async (screen) => screen.showNote(await screen.exporter.copy(getReport(screen))),
+    run: async (screen) => screen.showNote(await screen.exporter.copy(`${listReportLines(screen).join('\n')}\n`)),
   },
   {
     name: 'write',
@@ -134,6 +141,6 @@ const shareBindings: readonly KeyBinding[] = [
 export const sharePage: PageDefinition = {
   bindings: shareBindings,
   content: buildShareContent,
-  field: defineSaveField('share', 'the report', (screen) => getReport(screen).trimEnd().split('\n')),
+  field: defineSaveField('share', 'the report', listReportLines),
   onClose: (screen) => setShare(screen, null),
 };

@@ -355,6 +355,7 @@ it('points to the actions page when an action’s key was rebound to something e
 const questions = ['quit', 'rehearsal', 'pull'];
 /** Where one chooses what these pages are about. */
 const chosenAt: Readonly<Record<string, string>> = {
+  'share-parts': 'share',
   line: 'log',
   logs: 'log',
   action: 'actions',
