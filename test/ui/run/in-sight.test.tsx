@@ -5,7 +5,7 @@ import { layoutRunPage } from '../../../source/ui/run/run-layout.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { homelabNode, readAt } from '../../helpers/nodes.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
-import { runViews } from './phases.ts';
+import { reported, runViews } from './phases.ts';
 import { openRunPage } from './run-page-lab.tsx';
 
 afterEach(unmountAllFrames);
@@ -20,7 +20,7 @@ it('takes the tick from a finished node whose etcd member is lost', async () => 
   const etcdStatus = {
     status: 'failed',
     at: readAt,
-    error: { kind: 'unknown', message: 'connection refused', hint: null },
+    error: { kind: 'timeout', message: 'timed out', hint: null },
   } as const;
   const services = [{ id: 'etcd', state: 'Failed', health: 'Fail', changedAt: null, message: 'exit code 1' }] as const;
   expect(await show(homelabNode('m1mac'))).toMatch(/m1mac +✔/);
@@ -34,4 +34,21 @@ it('gives a note a row that lesser facts would have filled', async () => {
   const full = getHeight();
   screen.showNote('nothing to skip');
   expect(getHeight()).toBe(full - 1);
+});
+
+it('says what an installation waits for, once it is late', async () => {
+  const run = getRunProgress(runViews.working) ?? expect.unreachable();
+  const steps = [{ name: 'install', state: 'running', text: null, startedAt: readAt, endedAt: null }] as const;
+  const installing = {
+    ...run,
+    milestones: null,
+    step: run.step && { ...run.step, startedAt: readAt, reported: { ...reported, steps } },
+  };
+  const { screen } = (await openRunPage(run.state, {}, installing)).app;
+  const state = { ...run.state, nodes: run.state.nodes.map((one) => ({ ...one, observation: null })) };
+  const findWaits = (ms: number) =>
+    layoutRunPage(screen, { ...installing, state }, 80, 22, readAt + ms).facts.find(({ label }) => label === 'waiting')
+      ?.items;
+  expect(findWaits(1000)).toBeUndefined();
+  expect(findWaits(900_000)).toEqual(['for the installer to finish']);
 });
