@@ -107,7 +107,7 @@ const changeToJson = (change: RecentChange) => ({
 const quoteMatchLength = 30;
 
 /** A finding about a service usually quotes its last event, which need not be repeated as evidence. */
-const listUnquotedEvidence = ({ evidence = [], text }: DoctorFinding) =>
+export const listUnquotedEvidence = ({ evidence = [], text }: DoctorFinding) =>
   evidence.filter((one) => isSettingQuote(one) || !text.includes(one.text.slice(-quoteMatchLength)));
 
 function ruledOutDetails({ ruledOut, before }: FindingGroup): readonly DetailLine[] {
@@ -358,7 +358,7 @@ const findingToJson = ({ since, ...finding }: DoctorFinding) => ({
   run: finding.run,
   id: finding.key,
   since: since == null ? null : new Date(since).toISOString(),
-  evidence: listEvidence(finding),
+  evidence: listEvidence(finding).map(({ label, text }) => ({ label, text })),
   command: formatReadCommand(finding),
 });
 

@@ -107,7 +107,8 @@ export interface DoctorFinding {
   readonly isFromLoad?: boolean;
   /** It may have begun before `since`. */
   readonly mayBeOlder?: boolean;
-  readonly evidence?: readonly { readonly label: string; readonly text: string }[];
+  /** `hasSettings` marks a lead that may quote values from the machine config. */
+  readonly evidence?: readonly { readonly label: string; readonly text: string; readonly hasSettings?: true }[];
   /** The first of these logs that has an error is quoted as evidence. The default is the log in `opens`. */
   readonly evidenceLogs?: readonly EvidenceLog[];
   /** The label of a log that was read for this finding and had no errors. */
@@ -189,7 +190,10 @@ export const compareBySeverity = (a: DoctorFinding, b: DoctorFinding): number =>
   severityOrder.indexOf(a.severity) - severityOrder.indexOf(b.severity);
 
 /** Returns the evidence, plus a note if the finding's log had no errors. */
-export const listEvidence = ({ evidence = [], cleanLog }: Pick<DoctorFinding, 'evidence' | 'cleanLog'>) =>
+export const listEvidence = ({
+  evidence = [],
+  cleanLog,
+}: Pick<DoctorFinding, 'evidence' | 'cleanLog'>): typeof evidence =>
   cleanLog === undefined ? evidence : [...evidence, { label: cleanLog, text: 'has no recent error' }];
 
 /** Returns true if waiting will not resolve the finding. */

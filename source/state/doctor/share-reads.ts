@@ -88,7 +88,9 @@ function listFindingLogs(finding: DoctorFinding, cluster: ClusterState): readonl
   const { node: address, evidenceLogs = [], opens } = finding;
   const opened =
     opens && 'log' in opens && opens.log !== 'kernel' ? [{ kind: 'service', name: opens.log } as const] : [];
-  const own = [...evidenceLogs.slice(0, 2), ...opened].flatMap(({ kind, name }) =>
+  const [verb, flag, container] = finding.command?.split(' ') ?? [];
+  const read = verb === 'logs' && flag === '-k' && container ? [{ kind: 'container', name: container } as const] : [];
+  const own = [...evidenceLogs.slice(0, 2), ...read, ...opened].flatMap(({ kind, name }) =>
     address ? { kind, name, address } : [],
   );
   return [...listPodLogs(finding, cluster), ...own];

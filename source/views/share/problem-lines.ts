@@ -8,7 +8,6 @@ import type { RecentChange } from '../../domain/doctor/causes/changes-before.ts'
 import type { FindingGroup } from '../../domain/doctor/causes/finding-groups.ts';
 import { type DoctorFinding, listEvidence } from '../../domain/doctor/finding.ts';
 import { quotesSettingValue } from '../../domain/doctor/leads/error-settings.ts';
-import { isDifferenceLead } from '../../domain/doctor/leads/peer-leads.ts';
 import { isFindingAbout } from '../../domain/doctor/pods/applications.ts';
 import { getAppName } from '../../domain/kubernetes/workload.ts';
 import type { TimelineEntry, TimelineEntryKind } from '../../domain/timeline/types.ts';
@@ -16,6 +15,7 @@ import type { ClusterState } from '../../state/cluster.ts';
 import { selectDiagnosis } from '../../state/doctor/select-diagnosis.ts';
 import { type CollectedReport, listGroupFindings } from '../../state/doctor/share-reads.ts';
 import { selectNodeNameLookup } from '../../state/selectors.ts';
+import { listUnquotedEvidence } from '../doctor.ts';
 import { entrySubjectText, timelineEntryText } from '../timeline/format.ts';
 
 export interface SharedReportInput extends CollectedReport {
@@ -46,9 +46,8 @@ const formatSince = ({ since }: DoctorFinding): string => (since == null ? '' : 
 const indent = (line: string): string => `  ${line}`;
 
 function describeFinding(finding: DoctorFinding, nodes: readonly string[], limits: ProblemLimits): readonly string[] {
-  const quotes = listEvidence(finding)
-    .filter((one) => limits.hasSettings || !(quotesSettingValue(one) || isDifferenceLead(one)))
-    .filter(({ text }) => !finding.text.includes(text))
+  const quotes = listEvidence({ ...finding, evidence: listUnquotedEvidence(finding) })
+    .filter((one) => limits.hasSettings || !quotesSettingValue(one))
     .map(({ label, text }) => `${label}: ${text}`);
   return [
     `${nodes.length > 0 ? `${formatNameList(nodes)}: ` : ''}${finding.text}${formatSince(finding)}`,

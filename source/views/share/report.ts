@@ -6,6 +6,7 @@ import { nodeName } from '../../domain/cluster/nodes/node.ts';
 import type { DiagnosedNode } from '../../domain/doctor/diagnosed-node.ts';
 import { joinQuotes } from '../../domain/doctor/finding.ts';
 import { hideSecrets } from '../../domain/logs/secrets.ts';
+import { shortenText } from '../../domain/logs/shorten-text.ts';
 import { anonymize } from '../../domain/share/anonymize.ts';
 import { excerptLog } from '../../domain/share/log-excerpt.ts';
 import type { ExtraPart, SharedReport } from '../../domain/share/markdown.ts';
@@ -129,12 +130,6 @@ function listReportParts(input: SharedReportInput, diagnosed: readonly Diagnosed
 /** Separates the texts while they are anonymised together. No text holds one, as control characters are removed first. */
 const separator = '\u0000';
 
-/** A Go error has its cause at the end. */
-const shortenLine = (line: string): string =>
-  line.length <= limits.lineLength
-    ? line
-    : `${line.slice(0, limits.lineLength / 2)} … ${line.slice(-limits.lineLength / 2)}`.toWellFormed();
-
 /** Takes all parts at once, so that a value has the same stand-in whichever of them the user adds. */
 function hidePrivateText(
   parts: readonly ExtraPart[],
@@ -155,7 +150,9 @@ function hidePrivateText(
   return anonymize(texts.join(separator), known)
     .split(separator)
     .map((text) => {
-      const [name = '', title = '', ...lines] = text.split('\n').map(filter).map(shortenLine);
+      const [name = '', title = '', ...lines] = text
+        .split('\n')
+        .map((line) => shortenText(filter(line), limits.lineLength, 'middle'));
       return { name, title, lines };
     });
 }

@@ -147,8 +147,8 @@ function listMissing(finding: DoctorFinding, documents: SettingDocuments, errors
   });
 }
 
-export const quotesSettingValue = ({ label }: Evidence[number]): boolean =>
-  [labels.node, labels.folder].includes(label);
+export const quotesSettingValue = ({ label, hasSettings }: Evidence[number]): boolean =>
+  hasSettings ?? [labels.node, labels.folder].includes(label);
 
 export const isSettingQuote = ({ label }: Evidence[number]): boolean => Object.values(labels).includes(label);
 

@@ -129,10 +129,6 @@ function listOwnChanges({ finding, own, peers }: Suspect, changes: readonly Past
     .map(({ at, what }) => `was changed ${formatCoarseDuration(own.now - at)} ago: ${what}`);
 }
 
-const differenceLead = 'perhaps related: only this node';
-/** Such a lead may quote the values of settings. */
-export const isDifferenceLead = ({ text }: { readonly text: string }): boolean => text.startsWith(differenceLead);
-
 const commonWords = new Set([
   'has',
   'not',
@@ -175,11 +171,12 @@ export function findPeerLeads(
   const isCompared = [own, ...peers.slice(0, 1)].every(({ getDetail }) => getLastValue(getDetail('settings')));
   // Pods that fail on one node only raise the question, so it is answered even if nothing differs.
   const isAlike = finding.name === 'pods' && isCompared && differences.length === 0;
-  return [
+  const leads = [
     ...(isAlike ? ['none: only this node has it, but comparing versions, extensions and settings showed nothing'] : []),
     ...(error ? [`only this node keeps logging: ${error}`] : []),
-    ...(differences.length > 0 ? [`${differenceLead} ${differences.join('; ')}`] : []),
   ].map((text) => ({ label: 'lead', text }));
+  const text = `perhaps related: only this node ${differences.join('; ')}`;
+  return differences.length > 0 ? [...leads, { label: 'lead', text, hasSettings: true }] : leads;
 }
 
 /** Nodes differ in many harmless ways, so a setting counts only if the component that logs the error reads it. */

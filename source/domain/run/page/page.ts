@@ -148,10 +148,7 @@ export function limitFacts(facts: readonly Fact[], count: number): readonly Fact
 const withLostLink = ({ answer, title, facts }: PageTopic, link: Answer): PageTopic => ({
   answer: link,
   title,
-  facts: [
-    toWholeFact('now', 'unknown', [`last known: ${answer.text}`]),
-    ...facts.map((one) => ({ ...one, items: one.items.filter((text) => text !== link.text) })),
-  ],
+  facts: [toWholeFact('now', 'unknown', [`last known: ${answer.text}`]), ...facts],
 });
 
 function buildTopic(
@@ -171,9 +168,12 @@ function buildTopic(
   if (stop) return buildStopTopic(input, turn, stop);
   if (state.phase === 'confirming' && state.pendingConfirmation)
     return buildQuestionTopic(input, state.pendingConfirmation, turn);
+  const { live } = input;
+  // The answer names a lost link, which is then the only known risk.
+  const known = live?.lostLink ? { ...input, live: { ...live, risks: [] } } : input;
   const topic =
-    state.phase === 'working' ? buildWorkingTopic(input, turn, parts, now) : buildWaitingTopic(input, turn, row, now);
-  return input.live?.lostLink ? withLostLink(topic, input.live.lostLink) : topic;
+    state.phase === 'working' ? buildWorkingTopic(known, turn, parts, now) : buildWaitingTopic(known, turn, row, now);
+  return live?.lostLink ? withLostLink(topic, live.lostLink) : topic;
 }
 
 /** @param now - in ms since the epoch */
