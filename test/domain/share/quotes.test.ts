@@ -13,6 +13,8 @@ it.each([
   ['own=8e9e05c5, peer=11112222aa, own=8e9e05c5', 'own=[id1], peer=[id2], own=[id1]'],
   ['MONITOR ups 1 monuser xQ7!vb$Zk2', 'MONITOR ups 1 monuser [id1]'],
   ['code Ab3_xY-9kQ_z', 'code [id1]'],
+  ['key facade12, tskey-x7qk2m9zv4w and 7db6d8ff4x', 'key [id1], tskey-[id2] and [id3]'],
+  ['personal_access_token_xQ7vbZk2', '[id1]'],
   ['account 482019385710', 'account [id1]'],
 ])('hides what may be a secret in %s', (line, expected) => {
   expect(hide(line)).toBe(expected);
@@ -26,6 +28,7 @@ it.each([
   '2027-01-02T10:00:00.123456789Z dump_stack_lvl+0x11/0x640 constraint=CONSTRAINT_MEMCG',
   'postgresql, jellyfin, tailscale0, qbittorrent, hugepages-2Mi and nf_conntrack',
   'forwardKubeDNSToHost, RegistryTLSConfig, OOMKilled, InternalIP, certSANs',
+  'defaultRuntimeSeccompProfileEnabled with Sandbox2027',
   'SERIAL12 on enx020000000001',
 ])('keeps %s', (line) => {
   expect(hide(line)).toBe(line);

@@ -36,6 +36,7 @@ it.each([
     'machine: {install: {extraKernelArgs: [quiet, net.ifnames=0, iommu=pt, ssid=kim, "a:b"]}}',
     ['quiet', 'net.ifnames=0', 'iommu=pt', 'ssid=…', '…'],
   ],
+  ['machine: {kubelet: {image: kim/kubelet}, time: null}', ['…']],
   ['machine: {env: {PIN: "1234"}, nodeLabels: {name: kim}}', ['…', '…']],
   [
     'cluster: {apiServer: {extraArgs: {oidc-client-id: kim, feature-gates: "A=true,B=false"}}}',
@@ -63,4 +64,9 @@ it('ranks what the error names, then what only this node has, then what affects 
   ]);
   expect(findRelatedSettings(own, '', [])).toHaveLength(own.length);
   expect(findRelatedSettings(own, 'crashed', []).map(({ path }) => path[1])).toEqual(['sysctls']);
+});
+
+it('relates a document by its name, but no setting by a word that most errors have', () => {
+  const own = listChanged('machine: {time: {disabled: true}}\n---\n{kind: LinkConfig, name: eth7, up: false}');
+  expect(findRelatedSettings(own, 'this machine has lost eth7', [])).toMatchObject([{ name: 'eth7' }]);
 });
