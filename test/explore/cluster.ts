@@ -119,7 +119,12 @@ function toNodeTruth(world: World, state: NodeState): NodeTruth {
       schematic: node.schematic,
       isLeader: world.etcd.leader === node.etcdMemberId,
     },
-    ...{ responds: reachability === 'answers', isUp, hasKubelet: !state.kubeletFailed, hasEtcd: !state.etcdLost },
+    ...{
+      responds: reachability === 'answers',
+      isUp,
+      hasKubelet: !state.kubeletFailed && !state.has('image-missing'),
+      hasEtcd: !state.etcdLost,
+    },
     isCordoned: state.cordoned,
     isTainted: listTaintedNodes(world, world.now).includes(hostname),
     hasCrashingPods:

@@ -30,6 +30,8 @@ export interface FaultKind {
   readonly isOfVersion?: true;
   /** No reading shows it before a step runs into it. */
   readonly isHidden?: true;
+  /** The dry run before the node's question already runs into it. */
+  readonly failsDryRun?: true;
   /** Nothing is broken, so the run must not stop for it. */
   readonly isHarmless?: true;
   /** The run waits for it without a limit, so it always passes. */

@@ -90,10 +90,10 @@ export const isWilful = ({ act }: Moment): boolean =>
 /** A hidden fault of a node does nothing before that node's turn. */
 export const listFaultsAtWork = ({ faults, run }: Moment): readonly StoryFault[] =>
   faults.filter((fault) => {
-    const { isHidden, isHarmless, on } = getFaultKind(fault);
+    const { isHidden, isHarmless, on, failsDryRun } = getFaultKind(fault);
     const at = run?.plan.nodes.findIndex(({ name }) => name === fault.node) ?? -1;
     const isOwn = isHidden && on === 'a node';
-    return !isHarmless && (!isOwn || Number(run?.nodes[at]?.confirmations) > 0);
+    return !isHarmless && (!isOwn || (failsDryRun && run?.at === at) || Number(run?.nodes[at]?.confirmations) > 0);
   });
 
 /** When the first fault or wilful act came. It is infinite if there was none. */
