@@ -35,7 +35,6 @@ describe('parsers redact secrets in messages', () => {
     ['an error of etcd', () => parseErrorsCell(message)],
     ['an error of talosctl', () => classifyFailure(`rpc error: code = Unknown desc = ${message}`)],
     ['the output of an upgrade', () => parseUpgradeLine(`error: ${message}`)],
-    ['output that is not understood', () => quoteOutput('as abcdef.hunter0123456789')],
     ['a log of the doctor', () => parseLogLines(`${node}: ${message}\n`, [node], () => true, 0).values.get(node)],
     [
       'the state of a pod',
@@ -48,4 +47,8 @@ describe('parsers redact secrets in messages', () => {
         }),
     ],
   ])('%s', (_, read) => expect(JSON.stringify(read())).toMatch(/^(?!.*hunter).*\[hidden\]/));
+});
+
+it('does not quote output with a secret that it does not understand', () => {
+  expect(quoteOutput('as abcdef.hunter0123456789')).toBe('a line that may contain a secret');
 });

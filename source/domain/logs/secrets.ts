@@ -62,7 +62,7 @@ const quoteSource = String.raw`\\{0,7}["']`;
 const secretNamePattern = new RegExp(
   `(?<name>(?<password>${passwordNameSource})|${secretNameSource}|(?<vague>key|signature|session))` +
     String.raw`(?:[_-]?(?:\d|data|value|string|base|hash|id)|_(?!file|path|dir|name|ref|url|type|ttl|expir)[a-z\d]{1,12}(?==))?` +
-    `(?<separator> ?= ?|%3D|>|(?:${quoteSource} ?)?: {0,8}(?:[|>]-? )?|${quoteSource}, ?(?=${quoteSource})| (?:is )?)` +
+    `(?<separator> ?= ?|%3D|>|(?:${quoteSource}[ \\]]?)?: {0,8}(?:[|>]-? )?|${quoteSource}, ?(?=${quoteSource})| (?:is )?)` +
     String.raw`(?:\[(?!hidden\]))?(?<opening>${quoteSource})?`,
   'gi',
 );

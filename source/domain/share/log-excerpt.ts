@@ -15,6 +15,8 @@ export interface ExcerptOptions {
 
 const failurePattern =
   /\b(?:err(?:or)?|fail\w*|panic|fatal|denied|refused|unable|cannot|timed? ?out|oom|killed|down|reset)\b/i;
+export const mentionsFailure = (lines: readonly string[]): boolean => lines.some((line) => failurePattern.test(line));
+
 /** A cause may be logged this long before its effect shows. */
 const leadTimeMs = 10 * minuteMs;
 const contextLines = { before: 8, after: 4, end: 10 };

@@ -49,6 +49,8 @@ const harmlessPatterns = [
   /^v\d+(?:alpha|beta)\d+$/,
   // Durations and sizes.
   /^(?:\d{1,11}(?:[nmu]?s|[mhdZ]|[kKMGT]i?B?))+$/,
+  // The kubelet's times, in ms.
+  /^1[6-9]\d{11}$/,
   // Disks and links.
   /^(?:nvme|mmcblk|en[opsP]|wl[ps])\d+(?:(?:np|[npsfuvd])\d+)*$/,
   // Our own stand-ins.
@@ -59,6 +61,8 @@ function looksRandom(word: string): boolean {
   if (word.length < minRandomLength || harmlessPatterns.some((pattern) => pattern.test(word))) return false;
   if (/^\d+$/.test(word)) return word.length >= minRandomDigits;
   if (/^[\da-f]+$/i.test(word) && /\d/.test(word)) return true;
+  // People join words with a digit to make a password.
+  if (/^[A-Z][a-z]{2,}\d+[A-Za-z][a-z]{2}/.test(word)) return true;
   const sum = [...word].slice(1).reduce((total, char, at) => total + ratePair(word.charAt(at), char), 0);
   return sum >= 2.5 && sum / (word.length - 1) > 0.3;
 }

@@ -1,5 +1,6 @@
 import { splitIntoWords } from '../doctor/leads/peer-leads.ts';
 import type { ConfigDifference, ConfigDocument, KeyPathSegment } from '../drift/difference.ts';
+import { isSecretFieldName } from '../logs/secret-names.ts';
 import { formatFieldKey, matchSettings } from '../talos/setting-places.ts';
 
 // Chooses the settings for a short report, and says which of their values it may show.
@@ -88,7 +89,7 @@ function getShownArgument(argument: string): string {
 
 function getShownValue(key: string, value: unknown): string {
   const text = String(value);
-  if (freeTextPattern.test(key)) return withheld;
+  if (freeTextPattern.test(key) || isSecretFieldName(key.split(/[ .]/).at(-1) ?? '')) return withheld;
   if (isPlainValue(text)) return text || '""';
   if (argumentKeyPattern.test(key))
     return text

@@ -8,7 +8,7 @@ import { joinQuotes } from '../../domain/doctor/finding.ts';
 import { hideSecrets } from '../../domain/logs/secrets.ts';
 import { shortenText } from '../../domain/logs/shorten-text.ts';
 import { anonymize } from '../../domain/share/anonymize.ts';
-import { excerptLog } from '../../domain/share/log-excerpt.ts';
+import { excerptLog, mentionsFailure } from '../../domain/share/log-excerpt.ts';
 import type { ExtraPart, SharedReport } from '../../domain/share/markdown.ts';
 import { createQuoteFilter } from '../../domain/share/quotes.ts';
 import { selectDiagnosedNodes, selectDoctorOnlyProblems } from '../../state/doctor/select-diagnosis.ts';
@@ -58,7 +58,7 @@ function buildLogPart({ node, getDetail }: DiagnosedNode, log: SharedLog | null,
   };
 }
 
-/** The log that the first problem points at comes first, then those of the other failing programs. */
+/** The log that the first problem points at comes first, then those of failing programs, then others with errors. */
 function listLogParts(
   input: SharedReportInput,
   diagnosed: readonly DiagnosedNode[],
@@ -79,6 +79,7 @@ function listLogParts(
         .map((one) => ({ part: buildLogPart(one, log, input), rank: getRank(one, log) })),
     ),
   ]
+    .map(({ part, rank }) => ({ part, rank: rank < 2 || mentionsFailure(part.lines) ? rank : 4 }))
     .sort((a, b) => a.rank - b.rank)
     .map(({ part }) => part);
 }

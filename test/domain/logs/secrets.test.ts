@@ -175,3 +175,7 @@ describe('secrets in values', () => {
     expect([...names, 'bypass', 'passive', 'passthrough'].filter(isSecretFieldName)).toEqual(names);
   });
 });
+
+it('hides the value of a secret name in brackets', () => {
+  expect(hideSecrets('sysctls["all.stable_secret"]: fd3a::b84d')).toBe('sysctls["all.stable_secret"]: [hidden]');
+});

@@ -15,6 +15,7 @@ it.each([
   ['code Ab3_xY-9kQ_z', 'code [id1]'],
   ['key facade12, tskey-x7qk2m9zv4w and 7db6d8ff4x', 'key [id1], tskey-[id2] and [id3]'],
   ['personal_access_token_xQ7vbZk2', '[id1]'],
+  ['-v Tulip7harbour', '-v [id1]'],
   ['account 482019385710', 'account [id1]'],
 ])('hides what may be a secret in %s', (line, expected) => {
   expect(hide(line)).toBe(expected);
@@ -29,6 +30,7 @@ it.each([
   'postgresql, jellyfin, tailscale0, qbittorrent, hugepages-2Mi and nf_conntrack',
   'forwardKubeDNSToHost, RegistryTLSConfig, OOMKilled, InternalIP, certSANs',
   'defaultRuntimeSeccompProfileEnabled with Sandbox2027',
+  '{"ts":1798891124589.108,"msg":"K8sControlPlane"}',
   'SERIAL12 on enx020000000001',
 ])('keeps %s', (line) => {
   expect(hide(line)).toBe(line);

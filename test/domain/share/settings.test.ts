@@ -37,6 +37,7 @@ it.each([
     ['quiet', 'net.ifnames=0', 'iommu=pt', 'ssid=…', '…'],
   ],
   ['machine: {kubelet: {image: kim/kubelet}, time: null}', ['…']],
+  ['machine: {sysctls: {net.ipv6.conf.all.stable_secret: "fd3a::b84d"}}', ['…']],
   ['machine: {env: {PIN: "1234"}, nodeLabels: {name: kim}}', ['…', '…']],
   [
     'cluster: {apiServer: {extraArgs: {oidc-client-id: kim, feature-gates: "A=true,B=false"}}}',
