@@ -61,7 +61,12 @@ const screens = {
   ...native,
   // Otherwise Ink starts three programs for every frame to find out how large the terminal is.
   env: { ...shared.env, COLUMNS: '80', LINES: '24' },
-  setupFiles: [...native.setupFiles, 'test/helpers/ink-for-commonjs.ts', 'test/helpers/no-owner-stacks.ts'],
+  setupFiles: [
+    ...native.setupFiles,
+    'test/helpers/ink-for-commonjs.ts',
+    'test/helpers/no-owner-stacks.ts',
+    'test/helpers/no-disk-sync.ts',
+  ],
 };
 
 /** These draw hundreds of frames, so they are left to `test:slow`. */

@@ -484,10 +484,12 @@ it('a second fault on a node never improves the header or unblocks the upgrade',
   };
   // Nothing is known about the disks of a node that does not respond, and a wrong clock would age these log lines.
   const seenLive = faults.filter((one) => one.kind && one.kind !== 'clock' && !one.getDetail && !one.record?.contact);
+  const seconds = seenLive.map((one) => [one, judge(one)] as const);
   for (const first of faults.filter((one) => one.getDetail && !one.facts)) {
-    for (const second of seenLive) {
+    const firstAlone = judge(first);
+    for (const [second, secondAlone] of seconds) {
       const both = judge({ ...first, ...second });
-      const isBetter = [judge(first), judge(second)].some((alone) =>
+      const isBetter = [firstAlone, secondAlone].some((alone) =>
         alone.some((rank, index) => (both[index] ?? 0) < rank),
       );
       expect(isBetter, `${first.kind} and ${second.kind}`).toBe(false);

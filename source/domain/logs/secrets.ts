@@ -176,21 +176,26 @@ function hideNamedValues(text: string): string {
   return result + text.slice(done);
 }
 
-/** Every detectable secret contains or follows one of these. Most lines have none, and cost only this search. */
-const secretPrefilterPattern = new RegExp(
-  String.raw`[@?&…]|pass|pwd|psk|token|secret|credential|auth|key|signature|session|bearer|basic|cookie|-u(?:ser)? | -[apw]|/bot\d|hooks|-begin|LS0t|\.[a-z\d]{16}|[a-z\d+/]{20}|\\u0026|${tokenPrefixSource}`,
-  'i',
-);
+/** Every secret with a name or a format has one of these, and most lines have none. As one pattern, they are far slower. */
+const cluePatterns = [
+  /pass|pwd|psk|token|secret|credential|auth|key|signature|session|bearer|basic|cookie|hooks|\\u0026/i,
+  /[@?&…]|-u(?:ser)? | -[apPw]|\/bot\d|-BEGIN|LS0t|A[KS]IA|\.[a-z\d]{16}/,
+  new RegExp(tokenPrefixSource),
+];
+const hasClue = (text: string): boolean => cluePatterns.some((pattern) => pattern.test(text));
+
+/** A key in base64 ends with "==", or is long and has a capital. */
+const base64CluePattern = /==|[A-Z](?:[A-Za-z\d+/]{19}|(?<=[A-Za-z\d+/]{20}))/;
 
 const hideByFormatOrName = (text: string): string =>
   hideNamedValues(secretPatterns.reduce((rest, shape) => rest.replace(shape, `$1${hiddenSecretText}`), text));
 
 /** Whether `hideSecrets` would hide anything but bare base64, which may as well be an ID or a public key. */
-export const hasSecretFormatOrName = (text: string): boolean =>
-  secretPrefilterPattern.test(text) && hideByFormatOrName(text) !== text;
+export const hasSecretFormatOrName = (text: string): boolean => hasClue(text) && hideByFormatOrName(text) !== text;
 
 /** Hides passwords, tokens and keys, and is idempotent. Use it only on messages, as an ID can look like a key. */
 export function hideSecrets(line: string): string {
-  if (!secretPrefilterPattern.test(line)) return line;
-  return hideByFormatOrName(line).replace(base64Pattern, (text) => (isBase64Key(text) ? hiddenSecretText : text));
+  const rest = hasClue(line) ? hideByFormatOrName(line) : line;
+  if (!base64CluePattern.test(rest)) return rest;
+  return rest.replace(base64Pattern, (text) => (isBase64Key(text) ? hiddenSecretText : text));
 }

@@ -11,7 +11,15 @@ import { createFileModules, withBlockingMethods } from './files.ts';
 import { type Descriptor, type SimulatedProcess, systemError } from './process.ts';
 import type { System } from './system.ts';
 
-const realRequire = createRequire(import.meta.url);
+const requireAnew = createRequire(import.meta.url);
+const required = new Map<string, unknown>();
+
+/** Vitest reports each `require` to its main process, and every simulated start makes hundreds. */
+function realRequire<T = object>(name: string): T {
+  if (!required.has(name)) required.set(name, requireAnew(name));
+  return required.get(name) as T;
+}
+
 const ignore = (): void => {};
 
 /** The script and its arguments, without the options of Node.js. */

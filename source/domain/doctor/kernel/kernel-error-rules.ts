@@ -24,11 +24,12 @@ export interface KernelErrorRule {
 const kernelRegressionRemedy = 'It may be a bug of this kernel: try another Talos release.';
 
 /** The first matching rule applies. */
+// A pattern that began with its subject would be tried at every character, so some look behind for it.
 export const kernelErrorRules: readonly KernelErrorRule[] = [
   {
     name: 'network-card',
     key: 'hang',
-    pattern: /(\S+): Detected (?:Hardware|Tx) Unit Hang/,
+    pattern: /: (?<=(\S+): )Detected (?:Hardware|Tx) Unit Hang/,
     problemTimes: 2,
     atBoot: true,
     text: (link) => `network card ${link} hangs`,
@@ -38,7 +39,7 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
     name: 'network-card',
     key: 'hang',
     pattern:
-      /NETDEV WATCHDOG: (\S+) \(|(\S+): (?:NETDEV WATCHDOG|Reset adapter|PCIe link lost|T[Xx] timeout|tx_timeout)/,
+      /NETDEV WATCHDOG: (\S+) \(|: (?<=(\S+): )(?:NETDEV WATCHDOG|Reset adapter|PCIe link lost|T[Xx] timeout|tx_timeout)/,
     problemTimes: 2,
     atBoot: true,
     text: (link) => `network card ${link} stops sending`,
@@ -47,7 +48,7 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
   {
     name: 'network-card',
     key: 'flapping',
-    pattern: /([^\s:]+):? (?:NIC )?Link (?:is )?down/i,
+    pattern: /(?:^|[\s:])([^\s:]+):? (?:NIC )?Link (?:is )?down/i,
     times: 3,
     text: (link) => `link ${link} keeps going down`,
     next: 'Check its cable and the switch port. If they are fine, turn off Energy-Efficient Ethernet on the port.',
@@ -75,7 +76,7 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
   {
     name: 'hardware',
     key: 'iommu',
-    pattern: /^DMAR: .*Request device \[(\S+)\]|(?:(\S+): )?AMD-Vi: .*IO_PAGE_FAULT/,
+    pattern: /^DMAR: .*Request device \[(\S+)\]|AMD-Vi: (?<=(?:(\S+): )?AMD-Vi: ).*IO_PAGE_FAULT/,
     times: 3,
     problemTimes: Infinity,
     text: (device) => `the IOMMU keeps blocking ${device === '' ? 'a device' : `the device ${device}`}`,
