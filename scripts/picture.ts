@@ -1,11 +1,12 @@
 /**
- * Records the pictures in docs/images from the program itself: a practice cluster in a real terminal.
+ * Records the pictures in docs/images, and the screens in docs/upgrade.md, from a practice cluster in a real terminal.
  * Build first. `node scripts/picture.ts [SCENE…]` takes about five minutes for all scenes.
  */
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { closeAllTerminals, openTerminal, type Terminal } from '../test/helpers/pty.ts';
+import { type ManualScreen, withScreen } from './reference/screens.ts';
 import { animatedSvg, type Shot, terminalSvg } from './terminal-svg.ts';
 
 const root = join(import.meta.dirname, '..');
@@ -85,7 +86,7 @@ async function story(terminal: Terminal): Promise<void> {
   still(terminal, 'nodes.svg', 'The live view: three nodes, with a failed kubelet on intel');
 
   await press(terminal, 'h', /▲ intel: kubelet failed/, /unable to load bootstrap/, diagnosed);
-  show('Press h: the doctor names the cause, and says what to do', 5);
+  show('Press h: the doctor names the cause, and quotes the error', 5);
   await press(terminal, escapeKey, /HEALTH/);
   await toggleKubelet(terminal, ' ');
   await terminal.waitFor(/● Everything is healthy/);
@@ -107,8 +108,6 @@ async function story(terminal: Terminal): Promise<void> {
   await press(terminal, 'l', /talosctl says/);
   const screens = await timeLapse(terminal, /Type m1mac /, 16);
   for (const rows of screens) show('The node drains, installs and reboots (time lapse)', 0.35, rows);
-  const halfway = screens[Math.floor(screens.length / 2)] ?? [];
-  save('upgrade-run.svg', terminalSvg(halfway, 'An upgrade in progress, with its steps and the output of talosctl'));
   await sleep(2000);
   await terminal.waitFor(/so far/);
   show('You see how the new version is doing before you confirm the next node', 4);
@@ -122,6 +121,34 @@ async function story(terminal: Terminal): Promise<void> {
     'demo.svg',
     animatedSvg(shots, 'talos-tui finds a failed kubelet, forecasts each reboot, and upgrades three nodes'),
   );
+}
+
+/** An upgrade that breaks applications and is undone. These screens are text, so `talos-tui docs` shows them too. */
+async function upgrade(terminal: Terminal): Promise<void> {
+  const file = join(root, 'docs/upgrade.md');
+  async function keep(name: ManualScreen, pattern: RegExp): Promise<void> {
+    await terminal.waitFor(pattern, { timeoutMs: 600_000 });
+    // The rest of the frame may still be on its way.
+    await sleep(500);
+    writeFileSync(file, withScreen(readFileSync(file, 'utf8'), name, terminal.text()));
+  }
+
+  await terminal.waitFor(/● Everything is healthy/);
+  await press(terminal, 'u', /▸ {3}Talos v/);
+  await press(terminal, '\r3', /✔ Ready/, /▸3 preflight/);
+  await keep('plan', /\d+ checks passed/);
+  await press(terminal, '4', /R start/);
+  await press(terminal, 'R', /Type intel /);
+  await confirm(terminal, 'intel');
+  await keep('run', /intel is rebooting.*down +jellyfin/s);
+  await terminal.waitFor(/Type m1mac /, { timeoutMs: 300_000 });
+  await sleep(2000);
+  await confirm(terminal, 'm1mac');
+  await keep('stop', /Stopped: .*recommended/s);
+  await press(terminal, 'Z', /Type intel /);
+  await sleep(2000);
+  await confirm(terminal, 'intel');
+  await keep('back', /work again(?!.*Looking for)/s);
 }
 
 async function logs(terminal: Terminal): Promise<void> {
@@ -158,19 +185,20 @@ async function deploy(terminal: Terminal): Promise<void> {
 
 const scenes = [
   { play: story, rows: 30, args: '--demo' },
+  { play: upgrade, width: 80, rows: 24, args: '--demo --fault upgrade-crashes-apps' },
   { play: logs, rows: 22, args: '--demo' },
   { play: patterns, rows: 22, args: '--demo' },
   { play: doctor, rows: 16, args: '--demo --fault clock-off:intel --fault disk-full:ryzen' },
   { play: deploy, rows: 20, args: 'deploy --demo=bare 192.168.1.101-103' },
 ];
 
-async function record({ play, rows, args }: (typeof scenes)[number]): Promise<void> {
+async function record({ play, width = columns, rows, args }: (typeof scenes)[number]): Promise<void> {
   const terminal = openTerminal({
     args: ['dist/talos-tui.js', ...args.split(' ')],
     // A dark background, which selects the program's own palette.
     environment: { COLORFGBG: '15;0' },
     cwd: root,
-    columns,
+    columns: width,
     rows,
   });
   await play(terminal);

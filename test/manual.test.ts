@@ -81,9 +81,11 @@ describe('the manual', () => {
   });
 
   it('has a line for every problem of the doctor, every check and every tab', () => {
-    const page = read('docs/troubleshooting.md');
-    expect([...findingNames, ...checkIds].filter((name) => !page.includes(`\`${name}\``))).toEqual([]);
-    expect(Object.values(tabTitles).filter((tab) => !read('docs/screen.md').includes(`| ${tab} |`))).toEqual([]);
+    const page = read('docs/problems.md');
+    const missing = [...findingNames, ...checkIds].filter((name) => !page.includes(`\`${name}\``));
+    // The doctor never reports these two. They exist so that an older config.json stays valid.
+    expect(missing).toEqual(['dhcp', 'flannel']);
+    expect(Object.values(tabTitles).filter((tab) => !read('docs/screen.md').includes(`\`${tab}\``))).toEqual([]);
   });
 });
 

@@ -1,15 +1,15 @@
 import { faultDescriptions, faultNames, isClusterWideFault } from '../../source/simulator/practice/practice.ts';
 
-const namesOf = (ofCluster: boolean): string =>
+const listFaults = (isClusterWide: boolean): string =>
   faultNames
-    .filter((name) => isClusterWideFault(name) === ofCluster)
+    .filter((name) => isClusterWideFault(name) === isClusterWide)
     .toSorted()
-    .map((name) => `\`${name}\``)
-    .join(', ');
+    .map((name) => `- \`${name}\`: ${faultDescriptions[name]}`)
+    .join('\n');
 
-/** The names that `--fault` takes. */
+/** The names that `--fault` takes, and what each does. */
 export const faultReference = (): string =>
-  `**Node faults** (the default is the last node): ${namesOf(false)}.\n\n**Cluster faults:** ${namesOf(true)}.`;
+  ['### Node faults', listFaults(false), '### Cluster faults', listFaults(true)].join('\n\n');
 
 export function faultTable(): string {
   const rows = faultNames.map((name) => `| \`${name}\` | ${faultDescriptions[name]} |`);

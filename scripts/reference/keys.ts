@@ -1,10 +1,14 @@
 import { formatKey } from '../../source/domain/base/custom-keys.ts';
 import type { KeyBinding } from '../../source/ui/core/screen.ts';
-import { getKeyGroups, keyGroups } from '../../source/ui/help/key-groups.ts';
+import { getKeyGroups, type KeyGroup, keyGroups } from '../../source/ui/help/key-groups.ts';
 import { defaultBindings } from '../../source/ui/keys/keymap.ts';
+import { formerRollbackBindingName } from '../../source/ui/pages/run-view.ts';
 
-/** Only here are the fixed keys listed, too. Elsewhere they are Enter, Esc, digits and arrows, which the footer explains. */
-const complete: readonly string[] = ['everywhere', 'nodes', 'log'];
+const explainedGroups = [
+  ['everywhere', 'Common keys'],
+  ['nodes', 'Nodes'],
+  ['log', 'Log'],
+] as const;
 
 const powerTitle = 'Reboot, shutdown, rollback, reset and apply';
 
@@ -13,23 +17,26 @@ function keyRow({ keys, name, description }: KeyBinding): string {
   return `- ${labels}${name ? ` [${name}]` : ''}: ${description}`;
 }
 
-/** The keys of each place. A shared action is explained under its first place, and only named under the others. */
+const listBindings = (group: KeyGroup): readonly KeyBinding[] =>
+  defaultBindings.filter(
+    (binding) => binding.name !== formerRollbackBindingName && getKeyGroups(binding).includes(group),
+  );
+
+/** A page without any key that can be changed has no row. */
+function listPageRows(group: KeyGroup): readonly string[] {
+  const actions = listBindings(group).flatMap(({ name, keys }) =>
+    name ? `\`${formatKey(keys[0] ?? '')}\` ${name}` : [],
+  );
+  const title = group === 'power' ? powerTitle : `${group[0]?.toUpperCase()}${group.slice(1)}`;
+  return actions.length === 0 ? [] : [`| ${title} | ${[...new Set(actions)].join(', ')} |`];
+}
+
+/** Explains the keys of the first screen. Other pages only get their action names, because `?` explains them. */
 export function keyReference(): string {
-  const listed = new Set<string>();
-  const order = new Set([...complete, 'pages', ...keyGroups]);
-  const sections = [...order].flatMap((group) => {
-    const screen = group.startsWith('deploy:') ? 'deploy' : 'cluster';
-    const id = ({ name, keys }: KeyBinding): string => `${screen} ${name ?? group} ${keys[0]}`;
-    const all = defaultBindings.filter(
-      (binding) => (binding.name || complete.includes(group)) && getKeyGroups(binding).some((one) => one === group),
-    );
-    const shared = all
-      .filter((binding) => listed.has(id(binding)))
-      .map(({ name, keys }) => `\`${formatKey(keys[0] ?? '')}\` ${name}`);
-    const own = all.filter((binding) => !listed.has(id(binding)) && listed.add(id(binding)));
-    const title = group === 'power' ? powerTitle : `${group[0]?.toUpperCase()}${group.slice(1)}`;
-    const also = shared.length === 0 ? [] : [`- as above: ${[...new Set(shared)].join(', ')}`];
-    return own.length === 0 ? [] : `## ${title}\n\n${[...own.map(keyRow), ...also].join('\n')}`;
-  });
-  return sections.join('\n\n');
+  const others = keyGroups.filter((group) => explainedGroups.every(([explained]) => explained !== group));
+  return [
+    ...explainedGroups.flatMap(([group, title]) => [`## ${title}`, listBindings(group).map(keyRow).join('\n')]),
+    '## Other pages',
+    ['| Page | Keys and action names |', '| --- | --- |', ...others.flatMap(listPageRows)].join('\n'),
+  ].join('\n\n');
 }

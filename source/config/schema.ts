@@ -259,7 +259,7 @@ const doctorSchema = z.strictObject({
     .array(z.enum(findingNames))
     .default([])
     .describe(
-      'Problems to mute, e.g. ["cni"]. They are counted but not listed. `talos-tui docs troubleshooting` lists the names.',
+      'Problems to mute, e.g. ["cni"]. They are counted but not listed. `talos-tui docs problems` lists the names.',
     ),
 });
 

@@ -61,3 +61,11 @@ it.each(manualPages)('fits the page %s into 80 columns, without markup', (page) 
   expect(text.split('\n').filter((line) => styledWidth(line) > 80)).toEqual([]);
   expect(stripVTControlCharacters(text)).not.toMatch(/\]\(\S+\.(md|svg)|<!--|^#+ |\| -{3}|\*\*\w/m);
 });
+
+it.each([
+  [80, ''],
+  [82, '  '],
+])('indents a screen of 80 columns only if it still fits: %i columns', (columns, indent) => {
+  const row = '─'.repeat(80);
+  expect(typesetMarkdown(`\`\`\`text\n${row}\n\`\`\``, columns, plainMarkdownStyles)).toBe(`${indent}${row}\n`);
+});

@@ -94,7 +94,7 @@ export const upgradeKubernetesCommand = defineCommand({
   group: 'cluster',
   summary: 'upgrade Kubernetes, one component at a time',
   details:
-    'Each component must be healthy before the next one is upgraded. If a new image is unhealthy, Talos rolls it back automatically.\nExit codes with --dry-run: 0 ready or nothing to upgrade; 1 blocked; 2 something could not be read.\nSee also: talos-tui docs upgrade',
+    'Each component must be healthy before the next one is upgraded. If a new image is unhealthy, Talos rolls it back automatically.\nExit codes with --dry-run: 0 ready or nothing to upgrade; 1 blocked; 2 something could not be read.\nSee also: talos-tui docs kubernetes',
   options: kubernetesUpgradeOptions,
   refusesOnce: '--dry-run prints the plan',
   checksAllNodes: true,

@@ -1,25 +1,15 @@
 /** The user manual's pages, in reading order. docs/ is not installed, so messages refer to `talos-tui docs`. */
-export const manualPages = [
-  'install',
-  'tour',
-  'screen',
-  'logs',
-  'upgrade',
-  'tuppr',
-  'maintain',
-  'backup',
-  'machine-config',
-  'deploy',
-  'jump-host',
-  'troubleshooting',
-  'assistants',
-  'privacy',
-  'commands',
-  'keys',
-  'configuration',
-  'json',
-  'practice',
-] as const;
+export const manualSections = {
+  Start: ['install', 'tour'],
+  Watch: ['screen', 'troubleshooting'],
+  Upgrade: ['upgrade', 'kubernetes', 'extensions', 'tuppr'],
+  Logs: ['logs'],
+  'Other work': ['maintain', 'backup', 'machine-config', 'deploy'],
+  Connect: ['jump-host', 'assistants', 'privacy'],
+  Reference: ['commands', 'keys', 'configuration', 'json', 'problems', 'practice'],
+} as const;
+
+export const manualPages = Object.values(manualSections).flat();
 
 export type ManualPage = (typeof manualPages)[number];
 
@@ -31,12 +21,12 @@ const pageByFormerTopic: Readonly<Record<string, ManualPage>> = {
   notifications: 'screen',
   terminals: 'screen',
   storage: 'upgrade',
-  'upgrade-kubernetes': 'upgrade',
+  'upgrade-kubernetes': 'kubernetes',
   apply: 'machine-config',
   'configuration-as-code': 'machine-config',
   convert: 'machine-config',
   doctor: 'troubleshooting',
-  'upgrade-checks': 'troubleshooting',
+  'upgrade-checks': 'problems',
 };
 
 /** Finds a page by its name, file name or former topic. Returns null if there is none. */

@@ -2,7 +2,7 @@ import type { Shutdown } from '../../terminal/shutdown.ts';
 import { openStdoutPrinter } from '../shared/print.ts';
 import { canMoveCursor } from '../usage.ts';
 import { colourMarkdownStyles, plainMarkdownStyles } from './inline.ts';
-import type { ManualPage } from './pages.ts';
+import { type ManualPage, manualSections } from './pages.ts';
 import { typesetMarkdown } from './typeset.ts';
 
 /** scripts/build.ts writes this file next to the bundle. The standalone executable also contains it. */
@@ -20,13 +20,20 @@ function formatForStdout(markdown: string): string {
   );
 }
 
+/** One line for each page. A section is named beside its first page, so that the list fits 24 rows. */
+function listPages(manual: Readonly<Record<string, string>>): string {
+  const lines = Object.entries(manualSections).flatMap(([section, pages]) =>
+    pages.map((name, index) => {
+      const title = /^# (.*)$/m.exec(manual[name] ?? '')?.[1] ?? '';
+      return `${(index === 0 ? section : '').padEnd(12)}talos-tui docs ${name.padEnd(16)} ${title}\n`;
+    }),
+  );
+  return lines.join('');
+}
+
 export async function printManualPage(page: ManualPage | null, shutdown: Shutdown): Promise<void> {
   const print = openStdoutPrinter(shutdown);
   const manual: Readonly<Record<string, string>> = (await import(bundledManualUrl)).default;
-  const list = Object.entries(manual).map(([name, text]) => {
-    const title = /^# (.*)$/m.exec(text)?.[1] ?? '';
-    return `talos-tui docs ${name.padEnd(16)} ${title.replaceAll('`', '')}\n`;
-  });
-  await print(page === null ? list.join('') : formatForStdout(manual[page] ?? ''));
+  await print(page === null ? listPages(manual) : formatForStdout(manual[page] ?? ''));
   shutdown.begin({ kind: 'quit', exitCode: 0, message: null });
 }

@@ -45,7 +45,9 @@ function renderCodeBlock(
   styles: MarkdownStyles,
 ): readonly string[] {
   const margin = opening.indexOf('`');
-  const indent = ' '.repeat(margin + 2);
+  // A recorded screen may need the terminal's whole width.
+  const isWideScreen = opening === '```text' && lines.some((line) => styledWidth(line) + 2 > columns);
+  const indent = ' '.repeat(isWideScreen ? 0 : margin + 2);
   const paint = (code: string): string => (code === '' ? '' : indent + (styles.code?.(code) ?? code));
   const isShell = /```(sh|bash)$/.test(opening);
   const parts = lines.map((line) => {

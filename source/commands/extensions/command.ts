@@ -68,7 +68,7 @@ export const extensionsCommand = defineCommand({
   choices: extensionsSubcommands,
   summary: 'list, add or remove system extensions',
   details:
-    'Without add or remove, it lists the extensions and kernel arguments of each node; search lists those of the Image Factory.\nA change is an upgrade to a new image: each node reboots after you confirm it. Use --nodes to change only some nodes.\nSee also: talos-tui docs upgrade',
+    'Without add or remove, it lists the extensions and kernel arguments of each node; search lists those of the Image Factory.\nA change is an upgrade to a new image: each node reboots after you confirm it. Use --nodes to change only some nodes.\nSee also: talos-tui docs extensions',
   options: extensionsOptions,
   checksAllNodes: true,
   read: parseExtensionsRequest,

@@ -165,7 +165,7 @@ function getFieldLabel({ exporter }: Screen, { kind, state, problem }: LogField)
 
 const fieldHints: Readonly<Record<LogFieldKind, string>> = {
   search: 'text, or /regular expression/',
-  filter: 'words  "two words"  /regex/  -without  since:10m  around:3',
+  filter: 'words  "two words"  /regex/  !without  since:10m  around:3',
   time: '04:20  2026-11-22 04:20  -10m',
   save: '',
   'save chosen': '',

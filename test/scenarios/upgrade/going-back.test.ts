@@ -1,11 +1,21 @@
 import { appendFileSync, cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { type ManualScreen, readScreen } from '../../../scripts/reference/screens.ts';
 import { createHomelabScenario } from '../../../source/simulator/practice/practice.ts';
 import { answerPlainly } from '../../helpers/answer-plainly.ts';
 import { computer, pass } from '../../helpers/computer.ts';
-import { drive, driveRun } from '../../helpers/run-driver.ts';
+import { drive, driveRun, type RunDriver } from '../../helpers/run-driver.ts';
 import { openRunPractice } from '../../helpers/run-practice.ts';
+
+/** Waits for the panes and keys that the manual shows. If they have changed, run: node scripts/picture.ts upgrade */
+async function seesScreenOfManual(run: RunDriver, name: ManualScreen): Promise<void> {
+  const screen = readScreen(readFileSync('docs/upgrade.md', 'utf8'), name).trim();
+  const titles = screen.match(/^─ [a-z ]+ ─/gm) ?? [];
+  const keys = screen.slice(screen.lastIndexOf('\n')).trim().split(/ {2,}/);
+  expect(titles).not.toEqual([]);
+  for (const text of [...titles, ...keys]) await run.sees(text);
+}
 
 it('the first page goes back after a finished upgrade, and names the version as the cause', async () => {
   const run = await driveRun({ args: ['upgrade', '--to', 'v1.13.3', '--nodes', 'intel'] });
@@ -32,9 +42,15 @@ it('the first page goes back after a finished upgrade, and names the version as 
 it('a stop leads to a downgrade, which says that the applications work again', async () => {
   const args = ['upgrade', '--to', 'v1.13.3', '--nodes', 'intel,m1mac'];
   const run = await driveRun({ args, faults: ['upgrade-crashes-apps:intel'] });
+  await run.sees('▸2 nodes');
+  run.key('3');
+  await seesScreenOfManual(run, 'plan');
+  run.key('2');
   await run.begin();
   await run.confirm('intel');
+  await seesScreenOfManual(run, 'run');
   await run.sees('Z go back to v1.13.1');
+  await seesScreenOfManual(run, 'stop');
   await run.choose('D', 'go back');
   await run.begin();
   await run.confirm('intel');
