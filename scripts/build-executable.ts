@@ -99,5 +99,9 @@ const [first, file = ''] = process.argv.slice(2);
 if (first === '--this-node') buildExecutable(thisPlatform, resolve(file), thisNode);
 else {
   const platforms = first === undefined ? [thisPlatform] : process.argv.slice(2);
+  if (platforms.includes('darwin-x64')) {
+    console.error('Node.js has no single executable for Intel Macs. Use the npm package there: npm pack');
+    process.exit(1);
+  }
   for (const platform of platforms) buildExecutable(platform, resolve('dist', `talos-tui-${platform}`), null);
 }

@@ -10,12 +10,12 @@ import { formulaFor } from './release/homebrew.ts';
 /**
  * `node scripts/release.ts [URL [BUILT]]` writes all files of a release to dist/release. URL is the folder where they will be published; the
  * Homebrew formula needs it. Without one, the formula installs from dist/release, to try it.
- * BUILT is a folder with the executables of all four platforms, and LICENSE-node.txt. Without it, those for Linux are built here.
+ * BUILT is a folder with the executables of all three platforms, and LICENSE-node.txt. Without it, those for Linux are built here.
  */
 
 const built = process.argv[3];
 const linuxPlatforms = ['linux-x64', 'linux-arm64'];
-const platforms = built ? [...linuxPlatforms, 'darwin-x64', 'darwin-arm64'] : linuxPlatforms;
+const platforms = built ? [...linuxPlatforms, 'darwin-arm64'] : linuxPlatforms;
 const folder = resolve('dist/release');
 const base = process.argv[2] ?? pathToFileURL(folder).href;
 

@@ -1,4 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 
@@ -26,6 +27,27 @@ describe('the Node.js version check', () => {
   it('passes silently on the current Node.js', () => {
     const { status, stdout, stderr } = spawnSync(process.execPath, [checkPath], { encoding: 'utf8' });
     expect({ status, stdout, stderr }).toEqual({ status: 0, stdout: '', stderr: '' });
+  });
+});
+
+describe('the libatomic check', () => {
+  const runWithNode = (body: string) =>
+    spawnSync('sh', ['-c', `node() { ${body}; }; . scripts/check-libatomic.sh`], { encoding: 'utf8' });
+
+  it('says what to install', () => {
+    const error = 'node: error while loading shared libraries: libatomic.so.1: cannot open shared object file';
+    const stderr = expect.stringContaining('apt install libatomic1');
+    expect(runWithNode(`echo '${error}' >&2; return 127`)).toMatchObject({ status: 1, stderr });
+  });
+
+  it('is silent if Node.js starts', () => {
+    expect(runWithNode('echo v26.10.0')).toMatchObject({ status: 0, stdout: '', stderr: '' });
+  });
+
+  it("comes before any script that starts the project's Node.js (see docs/dev/release.md)", () => {
+    const { packages } = JSON.parse(readFileSync('package-lock.json', 'utf8'));
+    const names = Object.keys(packages).filter((name) => packages[name].hasInstallScript && !packages[name].optional);
+    expect(names).toEqual(['node_modules/node']);
   });
 });
 
