@@ -94,18 +94,20 @@ async function parseConfigFile(path: string, text: string, fromWorkingDirectory:
     throw new AppError('configuration', `${name} is not valid JSON:\nline ${line}, column ${column}: ${what}`, hint);
   }
   // The validation code is imported on demand, because most users have no config.json.
-  const [{ configSchema }, { describeConfigProblems }] = await Promise.all([
+  const [{ configSchema }, { describeConfigProblems }, { normalizeChoices }] = await Promise.all([
     import('./schema.ts'),
     import('./problems.ts'),
+    import('./choice-case.ts'),
   ]);
-  const checked = configSchema.safeParse(parsed.value);
+  // A valid file is spared the time that the JSON Schema takes to build.
+  const value = configSchema.safeParse(parsed.value).success ? parsed.value : normalizeChoices(parsed.value);
+  const checked = configSchema.safeParse(value);
   if (!checked.success) {
     const lines = describeConfigProblems(checked.error.issues, parsed.value);
     const count = lines.length === 1 ? 'a mistake' : 'mistakes';
     throw new AppError('configuration', `${name} has ${count}:\n${lines.join('\n')}`, hint);
   }
-  const value = parsed.value as ConfigInput;
-  return { path, folder: dirname(path), fromWorkingDirectory, text, value };
+  return { path, folder: dirname(path), fromWorkingDirectory, text, value: value as ConfigInput };
 }
 
 /** A copy of the schema's defaults, used when there is no config.json, because the schema is slow to load. */

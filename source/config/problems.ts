@@ -12,6 +12,7 @@ export interface JsonSchemaNode {
   readonly description?: string;
   readonly default?: unknown;
   readonly enum?: readonly string[];
+  readonly anyOf?: readonly JsonSchemaNode[];
   readonly minimum?: number;
   readonly maximum?: number;
   readonly properties?: Readonly<Record<string, JsonSchemaNode>>;
@@ -47,7 +48,7 @@ export function getSchemaAtPath(path: readonly PropertyKey[]): JsonSchemaNode | 
   return here;
 }
 
-function getChildSchema(schema: JsonSchemaNode, step: PropertyKey): JsonSchemaNode | false | undefined {
+export function getChildSchema(schema: JsonSchemaNode, step: PropertyKey): JsonSchemaNode | false | undefined {
   if (typeof step === 'number') return schema.items;
   if (schema.properties && Object.hasOwn(schema.properties, step)) return schema.properties[String(step)];
   return schema.additionalProperties;
