@@ -19,8 +19,7 @@ import { AppError, exitCodes } from '../../text/errors.ts';
 import { describeFileError } from '../../text/file-text.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
 import { askAboutPatches } from '../shared/assign-patches.ts';
-import { promptForLine } from '../shared/dialogue.ts';
-import { openDialogue } from '../shared/open-dialogue.ts';
+import { askOnce, openDialogue } from '../shared/open-dialogue.ts';
 import { loadCommandSetup, openStdoutPrinter, printWarning, runAndExit } from '../shared/print.ts';
 import { findNodesByName, readClusterOnce } from '../shared/read-cluster.ts';
 import type { ConvertRequest } from './command.ts';
@@ -52,7 +51,7 @@ async function confirmAndWriteFiles(
 ): Promise<number> {
   const copied = await conversion.uncommitted();
   await print([...conversionWarningLines(shown), ...backupNoticeLines(shown, copied)]);
-  if ((await promptForLine(`Type ${confirmationWord} to write the files: `)) !== confirmationWord) {
+  if ((await askOnce(shutdown, [], `${confirmationWord} to write the files, or no to cancel`)) !== confirmationWord) {
     await print(['Nothing was written.']);
     return exitCodes.notHealthy;
   }

@@ -1,4 +1,3 @@
-import { createInterface } from 'node:readline';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import {
   formatQuestionPrompt,
@@ -252,17 +251,4 @@ export function createDialogue({ source, write, onEnd, now }: DialogueOptions): 
       reader.stop();
     },
   };
-}
-
-/** Reads one line from standard input. Returns an empty string if the input ends first. */
-export function promptForLine(question: string): Promise<string> {
-  process.stdout.write(question);
-  const lines = createInterface({ input: process.stdin, terminal: false });
-  return new Promise<string>((resolve) => {
-    lines.once('line', resolve);
-    lines.once('close', () => resolve(''));
-  }).then((line) => {
-    lines.close();
-    return line.trim();
-  });
 }

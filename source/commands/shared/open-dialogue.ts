@@ -4,6 +4,7 @@ import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { createDialogue, type Dialogue, type LineSource } from './dialogue.ts';
 import { writeToStream } from './print.ts';
+import { createQuestion } from './question.ts';
 
 /** Reads lines from a terminal that does its own editing and echoing. The caller handles errors of `stdin`. */
 export function createTerminalLineSource(stdin: ReadStream): LineSource {
@@ -12,6 +13,8 @@ export function createTerminalLineSource(stdin: ReadStream): LineSource {
       stdin.setEncoding('utf8');
       stdin.on('data', onChunk);
       stdin.on('end', onEnd);
+      // An earlier dialogue may have paused it.
+      stdin.resume();
       return () => {
         stdin.off('data', onChunk);
         stdin.off('end', onEnd);
@@ -44,4 +47,14 @@ export function openDialogue(shutdown: Shutdown): Dialogue {
     onEnd: () => shutdown.begin({ kind: 'quit', exitCode: exitCodes.notHealthy, message: null }),
     now: Date.now,
   });
+}
+
+/**
+ * Asks a single question in a dialogue of its own, and returns what the user types.
+ * @param wanted - follows "Type", e.g. "yes or no"
+ */
+export async function askOnce(shutdown: Shutdown, text: readonly string[], wanted: string): Promise<string> {
+  const dialogue = openDialogue(shutdown);
+  const answer = await dialogue.ask({ ...createQuestion('once', text, []), other: wanted }).finally(dialogue.stop);
+  return answer.kind === 'other' ? answer.text : '';
 }

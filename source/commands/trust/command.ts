@@ -13,7 +13,7 @@ export const trustCliCommand = defineCommand({
   run: async ({ flags }, _request, shutdown) => {
     let exitCode = 0;
     if (flags.folder === undefined) await (await import('./run.ts')).runTrust();
-    else exitCode = await (await import('./run.ts')).runTrustFolder(flags, hasTerminal());
+    else exitCode = await (await import('./run.ts')).runTrustFolder(flags, hasTerminal(), shutdown);
     shutdown.begin({ kind: 'quit', exitCode, message: null });
   },
 });

@@ -3,9 +3,10 @@ import { trustWorkingDirectory } from '../../config/resolve-config-file.ts';
 import type { SettingsFlags } from '../../config/settings.ts';
 import { quoteForShell } from '../../domain/base/shell-quote.ts';
 import { findFolderCommand } from '../../program/folder-command.ts';
+import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { sanitizeLine, sanitizeText } from '../../text/sanitize.ts';
-import { promptForLine } from '../shared/dialogue.ts';
+import { askOnce } from '../shared/open-dialogue.ts';
 
 /** Says how often a folder's command runs, and what it does. */
 export function describeFolderCommand(command: readonly string[]): { readonly when: string; readonly does: string } {
@@ -20,7 +21,7 @@ export function describeFolderCommand(command: readonly string[]): { readonly wh
  * Runs `talos-tui trust --folder`, which shows the folder's `configCommand` and allows it to run there. Without a
  * terminal nothing is asked, because calling `trust` counts as consent. Returns the exit code.
  */
-export async function runTrustFolder(flags: SettingsFlags, isTerminal: boolean): Promise<number> {
+export async function runTrustFolder(flags: SettingsFlags, isTerminal: boolean, shutdown: Shutdown): Promise<number> {
   const { folder, command, isTrusted, trust } = await findFolderCommand(flags);
   const commandText = quoteForShell(command);
   const { when, does } = describeFolderCommand(command);
@@ -29,7 +30,10 @@ export async function runTrustFolder(flags: SettingsFlags, isTerminal: boolean):
     process.stdout.write('It is already allowed.\n');
     return exitCodes.healthy;
   }
-  if (isTerminal && !['y', 'yes'].includes((await promptForLine('Allow it to run? Type yes: ')).toLowerCase())) {
+  if (
+    isTerminal &&
+    !['y', 'yes'].includes((await askOnce(shutdown, ['Allow it to run?'], 'yes or no')).toLowerCase())
+  ) {
     process.stdout.write('Not allowed.\n');
     return exitCodes.notHealthy;
   }
