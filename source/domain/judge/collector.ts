@@ -56,6 +56,7 @@ export class SignalCollector implements ClusterListener {
   readonly objects: WarningObjects;
   readonly #nodes = new Map<string, NodeConditions & { readonly bad: readonly Condition[] }>();
   readonly #eventCounts = new Map<string, number>();
+  readonly #warningsByObject = new Map<string, number>();
   /** The latest time of any event whose count was forgotten. */
   #forgottenUntil: number;
   /** The pods that were ready, and are not now. */
@@ -163,6 +164,7 @@ export class SignalCollector implements ClusterListener {
       return;
     }
     const { kind: objectKind, object } = event;
+    const objectWarnings = this.#countObjectWarnings(event);
     const occurrences = this.#takeNewOccurrences(event);
     const pod = objectKind === 'Pod' ? this.#findPod(object) : undefined;
     const kind = objectKind === 'Pod' ? getPodEventKind(pod, event.lastAt) : 'warning';
@@ -172,9 +174,20 @@ export class SignalCollector implements ClusterListener {
     const isWarning = kind === 'warning';
     const isHarmless = isHarmlessEvent(event) || (pod && this.#isFirstRun(subject, pod));
     const signal: Signal = { ...describeEvent(event), subject, node, kind: isWarning && isHarmless ? 'notice' : kind };
-    this.#add(signal, occurrences);
+    this.#add({ ...signal, objectWarnings }, occurrences);
     if (signal.kind === 'warning' && objectKind !== 'Node' && (!pod || event.count >= manyEvents))
       this.objects.note(event, signal);
+  }
+
+  /** Call it before the event's occurrences are taken. */
+  #countObjectWarnings({ id, kind, object, count }: WarningEvent): number {
+    const counts = this.#warningsByObject;
+    const key = `${kind} ${object}`;
+    const total = (counts.get(key) ?? 0) + Math.max(0, count - (this.#eventCounts.get(id) ?? 0));
+    counts.delete(key);
+    counts.set(key, total);
+    if (counts.size > maxCountedEvents) counts.delete(String(counts.keys().next().value));
+    return total;
   }
 
   #takeNewOccurrences({ id, count, firstAt, lastAt }: WarningEvent): readonly Occurrence[] {

@@ -10,7 +10,7 @@ import {
   sumOccurrences,
 } from './occurrences.ts';
 import type { SavedSignals } from './record.ts';
-import { listOccurrences, type SignalKind, type SignalSeries, signalKinds } from './signals.ts';
+import { type SignalKind, type SignalSeries, signalKinds } from './signals.ts';
 import { getLast, isThrottled, listIncidents, type StreakSources, sortOccurrences, weighStreaks } from './streaks.ts';
 
 // One rule for all signals: what is new or much more frequent on the new nodes, and goes on, stops the run. While it
@@ -141,14 +141,13 @@ function judgeSignature(all: Occurrences, scope: Scope): readonly RunFinding[] {
 }
 
 function createSources({ signals, knownUntil, logsReadAt, now }: SignalInput): StreakSources {
-  const getObjectId = ({ source, subject, node }: SignalSeries): string => `${source} ${subject} ${node}`;
-  const byObject = Map.groupBy(signals, getObjectId);
+  const getSubjectId = ({ source, subject, node }: SignalSeries): string => `${source} ${subject} ${node}`;
+  const bySubject = Map.groupBy(signals, getSubjectId);
   return {
     getReadAt: ({ series: { source, node } }) =>
       ({ pods: knownUntil, event: knownUntil, log: logsReadAt[node ?? ''] ?? 0, talos: now })[source],
-    isHeldBack: ({ series }) =>
-      series.source === 'event' &&
-      isThrottled((byObject.get(getObjectId(series)) ?? []).flatMap(listOccurrences).sort(([a], [b]) => a - b)),
+    isHeldBack: (one) =>
+      one.series.source === 'event' && isThrottled(one, bySubject.get(getSubjectId(one.series)) ?? []),
   };
 }
 

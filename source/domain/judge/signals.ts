@@ -30,6 +30,8 @@ export interface Signal {
   readonly uptimeMs?: number | undefined;
   /** The container did not exit by itself. */
   readonly isKilled?: boolean | undefined;
+  /** How often its object has warned, for any reason. A subject may have many objects, so a series keeps the maximum. */
+  readonly objectWarnings?: number | undefined;
 }
 
 /** A pod without a probe is ready for a moment between its crashes. */
@@ -124,7 +126,21 @@ export class SignalLog {
     const { signature, kind, source, subject, node, brief, uptimeMs, isKilled } = signal;
     const times = all.flat().slice();
     const state = before?.state;
-    this.#series.set(id, { signature, kind, source, subject, node, text, brief, uptimeMs, isKilled, times, state });
+    const objectWarnings = signal.objectWarnings && Math.max(signal.objectWarnings, before?.objectWarnings ?? 0);
+    this.#series.set(id, {
+      signature,
+      kind,
+      source,
+      subject,
+      node,
+      text,
+      brief,
+      uptimeMs,
+      isKilled,
+      objectWarnings,
+      times,
+      state,
+    });
     if (this.#series.size > maxSeries) this.#series.delete(String(this.#series.keys().next().value));
     this.revision += 1;
   }

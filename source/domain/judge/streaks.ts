@@ -1,6 +1,6 @@
 import { minuteMs, secondMs } from '../base/duration.ts';
 import { type RunContext, type RunOccurrence, sumOccurrences } from './occurrences.ts';
-import { minUptimeMs, type SignalKind } from './signals.ts';
+import { listOccurrences, minUptimeMs, type SignalKind, type SignalSeries } from './signals.ts';
 import { readIntervalsMs } from './warning-objects.ts';
 
 /** What stops a run: so many separate times, or a streak that has lasted this long. Warnings count by streaks. */
@@ -20,8 +20,13 @@ const sameIncidentMs = 5 * secondMs;
 /** A longer pause ends a streak, unless a back-off explains it. Kubernetes retries most things sooner. */
 const maxPauseMs = 150 * secondMs;
 const waitsMs = { min: 15 * secondMs, single: minuteMs, max: 5 * minuteMs, maxBackOff: 6 * minuteMs };
-/** client-go writes 25 events about an object, and then one every five minutes. Some of the 25 are no warnings. */
-const throttle = { burst: 25, margin: 5, ms: 5 * minuteMs };
+/** client-go writes 25 events about an object, and then one every five minutes. */
+const throttle = { burst: 25, ms: 5 * minuteMs };
+/**
+ * Before client-go 0.32, Normal events use up the same 25, and the run does not see them. Assuming many can cost five
+ * minutes, so it does that only for a warning that neither a start nor an outage explains.
+ */
+const assumedNormalEvents = { usual: 5, unexplained: 15 };
 
 /** Occurrences on one node, oldest first. */
 type Streak = readonly RunOccurrence[];
@@ -59,12 +64,17 @@ function listStreaks(all: readonly RunOccurrence[], { isHeldBack }: StreakSource
   });
 }
 
-/** @param events - all that one reporter has had about one object, oldest first */
-export function isThrottled(events: readonly (readonly [at: number, count: number])[]): boolean {
+/** @param all - the series of events with the same subject and node */
+export function isThrottled({ at: lastAt, excuse, calmFrom }: RunOccurrence, all: readonly SignalSeries[]): boolean {
+  const events = all.flatMap(listOccurrences).sort(([a], [b]) => a - b);
   let used = 0;
   for (const [index, [at, count]] of events.entries())
     used = Math.min(throttle.burst, Math.max(0, used - (at - (events[index - 1]?.[0] ?? at)) / throttle.ms) + count);
-  return used >= throttle.burst - throttle.margin;
+  const maxOfOneObject = Math.max(...all.map(({ objectWarnings = used }) => objectWarnings));
+  const isUnexplained = excuse === null && lastAt - calmFrom > startMs;
+  return (
+    Math.min(used, maxOfOneObject) + assumedNormalEvents[isUnexplained ? 'unexplained' : 'usual'] >= throttle.burst
+  );
 }
 
 /** What has failed after some time may do so again after as long. */

@@ -52,6 +52,7 @@ const fileSchema = z.object({
         brief: textSchema.optional(),
         uptimeMs: z.number().optional(),
         isKilled: z.boolean().optional(),
+        objectWarnings: z.number().optional(),
         times: z.array(z.number()),
         state: z.object({ at: z.number(), isFailing: z.boolean() }).optional(),
       })

@@ -78,6 +78,16 @@ it.each([46, 48, 52, 55, 60])('gives the pods of a Deployment whose name has %i 
   expect(toSubject(`apps/${`${name}-7d8b9c5f6d-`.slice(0, 58)}x2kpq`)).toBe(toSubject(`apps/${name}`));
 });
 
+it('counts the warnings of each object of a subject apart', () => {
+  const { warn, record } = open();
+  const warnOf = (object: string, id: string, count: number) => warn(1100, { kind: 'Engine', object, id, count });
+  warnOf('apps/pvc-1', 'a', 1);
+  warnOf('apps/pvc-1', 'a', 3);
+  warnOf('apps/pvc-1', 'b', 1);
+  warnOf('apps/pvc-2', 'c', 2);
+  expect(record.signals.list()).toMatchObject([{ subject: 'apps/pvc', objectWarnings: 4 }]);
+});
+
 describe('the log', () => {
   const signal = {
     signature: 'a',

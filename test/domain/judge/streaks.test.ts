@@ -215,6 +215,13 @@ describe('silence', () => {
       ['a', 'b'].map((signature) => warning(every(15, 1040, 1220), { ...event, signature })),
       '1040 wait, 1555 note',
     ],
+    [
+      'proves nothing after fewer, if they outlast a start',
+      [warning(every(10, 1040, 1160), event)],
+      '1040 wait, 1485 note',
+    ],
+    ['proves it after a handful, however late', [warning(every(10, 1100, 1160), event)], '1100 wait, 1185 note'],
+    ['proves it if many objects have warned once each', [{ ...duringOutage, objectWarnings: 1 }], '', dbDown],
     ['proves it if the signal is no event', [warning(every(5, 1040, 1160))], '1040 wait, 1175 note'],
     ['proves nothing if an outage has used the events up', [duringOutage], '1155 wait, 1470 nothing', dbDown],
     [
@@ -332,7 +339,7 @@ describe('the edges of a streak', () => {
   it("lets an object's events recover, at one every five minutes", () => {
     const verdictAfter = (start: number) =>
       verdictAt(1300, [warning(every(1, start, start + 24), { ...event, signature: 'other' }), warning([1200], event)]);
-    expect([-600, -900].map(verdictAfter)).toEqual(['wait', 'note']);
+    expect([-3600, -3900].map(verdictAfter)).toEqual(['wait', 'note']);
   });
 });
 
