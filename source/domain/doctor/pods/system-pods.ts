@@ -16,10 +16,13 @@ import {
 } from './pod-failure.ts';
 
 /** Matches the CNI and kube-proxy, without which no other pod on the node works. */
-const networkWorkloadPattern = /flannel|cilium|calico|canal|kube-proxy|kube-router|kube-ovn|weave|antrea|multus/;
+const networkWorkloadPattern =
+  /flannel|cilium|calico|canal|kube-proxy|kube-router|kube-ovn|weave(?:-net|$)|antrea|multus/;
+/** These come with a CNI, but carry no traffic of pods. */
+const networkHelperPattern = /operator|pre-?flight|pinger|monitor\b|exporter/;
 
 export const isNetworkWorkload = (workload: string): boolean =>
-  networkWorkloadPattern.test(workload) && !workload.includes('operator');
+  networkWorkloadPattern.test(workload) && !networkHelperPattern.test(workload);
 
 /** Matches the namespaces in which storage, load balancers and device plugins usually run. */
 const systemNamespacePattern =
