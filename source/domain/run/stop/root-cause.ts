@@ -78,7 +78,7 @@ function toStopCause({ cause, each, nodes, addresses }: FindingGroup, state: Run
 }
 
 /** The clocks of the nodes date most problems, and may be a little off. */
-const clockErrorMs = minuteMs;
+export const clockErrorMs = minuteMs;
 
 interface DiagnosedRun {
   /** The doctor's problems, the most basic first. */

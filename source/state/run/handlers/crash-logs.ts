@@ -7,7 +7,7 @@ import type { Difference } from '../../../domain/judge/findings.ts';
 import { toSubject } from '../../../domain/judge/signals.ts';
 import { hideSecrets } from '../../../domain/logs/secrets.ts';
 import { isSafeLogName } from '../../../domain/logs/source.ts';
-import { findCrashedPod } from '../../../domain/run/stop/root-cause.ts';
+import { clockErrorMs, findCrashedPod } from '../../../domain/run/stop/root-cause.ts';
 import type { RunState, StopDiagnosis } from '../../../domain/run/types.ts';
 import { createDetailsLookup } from '../../doctor/select-diagnosis.ts';
 import { selectNodes } from '../../selectors.ts';
@@ -31,11 +31,12 @@ export class CrashLogs {
   /** Returns the last error of a pod that these differences are about. */
   async read(
     { plan }: RunState,
+    begunAt: number,
     differences: readonly Pick<Difference, 'subject' | 'failsOn' | 'node'>[],
     signal: AbortSignal,
   ): Promise<Crash> {
     const { cluster, client, feed, now } = this.#options;
-    const since = now() - hourMs;
+    const since = Math.max(begunAt - clockErrorMs, now() - hourMs);
     const known = differences
       .flatMap(({ subject }) => this.#known.get(toSubject(subject.app ?? '')) ?? [])
       .find(({ at }) => at > since);

@@ -34,7 +34,7 @@ export function createDiagnosisHandlers(
       const key = [run.ticket, ...listProblemKeys(cluster.getState())].join();
       const isDue = key !== read.key || now() - read.at >= stretchInterval(cluster, maxReadingAgeMs);
       const [crash] = await Promise.all([
-        run.diagnosis?.crash ?? crashes.read(run, listStoppingDifferences(run), signal),
+        run.diagnosis?.crash ?? crashes.read(run, begunAt, listStoppingDifferences(run), signal),
         isDue && doctor.read(signal),
       ]);
       if (isDue && !signal.aborted) read = { key, at: now() };

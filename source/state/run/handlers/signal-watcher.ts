@@ -58,6 +58,11 @@ export class SignalWatcher {
     this.#options = options;
   }
 
+  /** When the watched run began. */
+  get begunAt(): number {
+    return this.#watched?.begunAt ?? 0;
+  }
+
   #getName(node: RunNodeRef): string {
     return getNodeObjectName(this.#options, node);
   }
