@@ -8,9 +8,8 @@ import { type ChangeGate, type ChangeGateOptions, createChangeGate } from '../st
 import type { KubernetesAccess } from '../state/preflight/call-kubernetes.ts';
 import { callKubernetes } from '../state/preflight/call-kubernetes.ts';
 import type { SurveyStore } from '../state/preflight/survey-store.ts';
-import { createKubernetesCalls } from './kubernetes-calls.ts';
+import type { KubernetesCalls } from './kubernetes-calls.ts';
 import { saveForNextStart } from './remembered-file.ts';
-import type { Transport } from './transport.ts';
 
 /**
  * The name is stored, because a laptop's host name changes with its network. The hash is not: the folder's inode tells
@@ -37,14 +36,14 @@ export function createLeaseIdentity(stateFolder: string, getHostName = hostname)
 }
 
 interface OpenGateOptions extends Pick<ChangeGateOptions, 'note'> {
-  readonly transport: Transport;
+  readonly kubernetesCalls: KubernetesCalls;
   readonly stateFolder: string;
   readonly surveyStore: SurveyStore;
   readonly kubernetes: KubernetesAccess;
 }
 
 export const openChangeGate = ({
-  transport,
+  kubernetesCalls,
   stateFolder,
   surveyStore,
   kubernetes,
@@ -57,7 +56,7 @@ export const openChangeGate = ({
     requestLease: (request, limits) =>
       callKubernetes(
         kubernetes,
-        (kubeconfig) => createKubernetesCalls(transport).requestLease(kubeconfig, request, limits),
+        (kubeconfig) => kubernetesCalls.requestLease(kubeconfig, request, limits),
         limits.signal,
       ),
   });

@@ -67,6 +67,7 @@ export interface Engine {
   readonly surveyStore: SurveyStore;
   /** For `callKubernetes`. */
   readonly kubernetes: KubernetesAccess;
+  readonly kubernetesCalls: KubernetesCalls;
   /** This tracks the nodes that only Kubernetes lists. */
   readonly kubernetesNodes: KubernetesNodePoller;
   readonly apiServers: ApiServerWatch;
@@ -174,9 +175,9 @@ const storageTimeoutMs = 10_000;
 function openStorageWatch(
   store: ClusterStore,
   withKubeconfig: KubeconfigLender,
-  { transport, settings, showsHealth, readsStorage }: EngineOptions,
+  calls: KubernetesCalls,
+  { settings, showsHealth, readsStorage }: EngineOptions,
 ) {
-  const calls = createKubernetesCalls(transport);
   const storage = watchStorage(store, withKubeconfig, calls.readStorage);
   const readStorage = (): void => {
     if (showsHealth || readsStorage) void storage.read(stretchDeadline(store, storageTimeoutMs)());
@@ -235,10 +236,9 @@ export function startEngine(options: EngineOptions): Engine {
   const audit = withAuditIds(openAuditLog(stateFolder), talosconfig.clusterKey, () => store.getState());
   const note = (call: AuditedCall) => audit.note({ cluster: context ?? '', ...call });
   const initial = clusterStateFromSettings(settings, options.remembered);
-  const isForwarded = transport.identity.jump?.mode === 'forward';
   const store = createClusterStore({
     ...initial,
-    isForwarded,
+    isForwarded: transport.identity.jump?.mode === 'forward',
     route: transport.route,
     muted: readAllMuted(options, initial),
   });
@@ -257,10 +257,12 @@ export function startEngine(options: EngineOptions): Engine {
   if (keepUpdated) feed.keepUpdated();
   const silence = keepUpdated ? null : feed.failSilentNodesEarly(getMaxCpuWaitMs);
   const logs = openLogs(settings, store, feed, client);
-  const { survey, surveyStore, apps } = openSurvey({ ...options, opened, cluster: store, channel: feed });
+  const kubernetesCalls = createKubernetesCalls(transport, settings);
+  const surveyed = openSurvey({ ...options, kubernetesCalls, opened, cluster: store, channel: feed });
+  const { survey, surveyStore, apps } = surveyed;
   const kubernetes = { survey, cluster: store, client };
   const withKubeconfig = lendKubeconfig(kubernetes);
-  const { storage, listMachines, requestReadyz } = openStorageWatch(store, withKubeconfig, options);
+  const { storage, listMachines, requestReadyz } = openStorageWatch(store, withKubeconfig, kubernetesCalls, options);
   const kubernetesNodes = createKubernetesNodePoller({
     cluster: store,
     feed,
@@ -284,9 +286,9 @@ export function startEngine(options: EngineOptions): Engine {
     fixedNodes: settings.nodesFrom === 'configuration',
   });
   if (keepUpdated) apiServers.keepUpdated(options.showsHealth ?? false);
-  const upgraders = openUpgraderWatch(kubernetes, options);
+  const upgraders = openUpgraderWatch(kubernetes, kubernetesCalls, options);
   if (keepUpdated && options.showsHealth) for (const watch of [apps, upgraders]) watch.start();
-  const changeGate = openChangeGate({ transport, stateFolder, surveyStore, kubernetes, note });
+  const changeGate = openChangeGate({ kubernetesCalls, stateFolder, surveyStore, kubernetes, note });
   const stopHooks = [changeGate.stop, async () => upgraders.stop()];
   const unwatch = transport.link === null ? () => {} : syncJumpHostState(store, transport.link);
   const watch = watchFileChanges(talosconfig.path, () => void reloadTalosconfig(store, feed, settleAgain));
@@ -294,13 +296,12 @@ export function startEngine(options: EngineOptions): Engine {
     store,
     feed,
     ...logs,
-    survey,
-    surveyStore,
+    ...surveyed,
     kubernetes,
+    kubernetesCalls,
     kubernetesNodes,
     apiServers,
     storage,
-    apps,
     upgraders,
     client,
     audit,

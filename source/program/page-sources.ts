@@ -203,11 +203,8 @@ export function openPageSources(
     },
     ...openFileSources(engine, setup, opened),
     tabs: openTabsSource(engine, setup),
-    apps: openAppsSource(
-      engine,
-      createPodHistoryReader(engine, setup.transport),
-      createWarningReader(engine, setup.transport),
-      (id, isMuted) => updateMutedFindings(doctor, engine, setup, id, isMuted),
+    apps: openAppsSource(engine, createPodHistoryReader(engine), createWarningReader(engine), (id, isMuted) =>
+      updateMutedFindings(doctor, engine, setup, id, isMuted),
     ),
     meters: openMeters(engine, setup),
     drift,

@@ -7,7 +7,6 @@ import { describeWorkingRun } from '../../state/run/find-run.ts';
 import type { ActionsSource } from '../../ui/core/data-sources.ts';
 import type { ClusterSetup } from '../cluster-setup.ts';
 import type { Engine } from '../engine.ts';
-import { createKubernetesCalls } from '../kubernetes-calls.ts';
 
 /**
  * Sets up the short commands that change something.
@@ -16,7 +15,7 @@ import { createKubernetesCalls } from '../kubernetes-calls.ts';
  */
 export function openActions(
   engine: Engine,
-  { settings, transport, stateFolder }: Pick<ClusterSetup, 'settings' | 'transport' | 'stateFolder'>,
+  { settings, stateFolder }: Pick<ClusterSetup, 'settings' | 'stateFolder'>,
   getBusyReason: (address: string) => string | null,
   logHint?: ActionDependencies['logHint'],
 ): ActionsSource {
@@ -36,7 +35,7 @@ export function openActions(
         builtInReleases,
         Date.now(),
       ),
-    ...createKubernetesCalls(transport, settings),
+    ...engine.kubernetesCalls,
     note: (entry) => audit.note({ cluster: settings.context ?? '', ...entry }),
     getBusyReason,
     describeWorkingRun: () =>

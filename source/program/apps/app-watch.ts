@@ -8,27 +8,26 @@ import type { ClusterStore } from '../../state/store.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { defaultApiServerPort } from '../../talosctl/run-client.ts';
 import { AppError } from '../../text/errors.ts';
-import { createKubernetesCalls } from '../kubernetes-calls.ts';
-import type { Transport } from '../transport.ts';
+import type { KubernetesCalls } from '../kubernetes-calls.ts';
 
 interface AppWatchParts {
   readonly cluster: ClusterStore;
   readonly client: TalosClient;
   readonly survey: SurveyReader;
-  readonly transport: Transport;
+  readonly kubernetesCalls: KubernetesCalls;
 }
 
-export const openAppWatch = ({ cluster, client, survey, transport }: AppWatchParts): AppWatch =>
+export const openAppWatch = ({ cluster, client, survey, kubernetesCalls }: AppWatchParts): AppWatch =>
   new AppWatch({
     cluster,
     withKubeconfig: lendKubeconfig({ survey, cluster }),
     getApiServerPort: (address) => client.getApiServerPort(address)?.port ?? defaultApiServerPort,
-    openSource: createKubernetesCalls(transport).openAppSource,
+    openSource: kubernetesCalls.openAppSource,
   });
 
 interface WarningSources extends Pick<KubernetesAccess, 'survey' | 'cluster'> {
   readonly apps: AppWatch;
-  readonly transport: Transport;
+  readonly kubernetesCalls: KubernetesCalls;
 }
 
 /**
@@ -36,10 +35,10 @@ interface WarningSources extends Pick<KubernetesAccess, 'survey' | 'cluster'> {
  * @throws AppError with a remedy and without secrets
  */
 export async function listPodWarnings(
-  { apps, transport, ...access }: WarningSources,
+  { apps, kubernetesCalls, ...access }: WarningSources,
   limits: ApiCallLimits,
 ): Promise<readonly PodWarning[]> {
-  const { readWarningEvents } = createKubernetesCalls(transport);
+  const { readWarningEvents } = kubernetesCalls;
   const warnings = await lendKubeconfig(access)(async (kubeconfig) => {
     const [events, problem] = await Promise.all([readWarningEvents(kubeconfig, limits), apps.read()]);
     if (problem) throw new AppError(problem.kind, problem.message, problem.hint);

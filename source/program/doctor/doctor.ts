@@ -23,7 +23,6 @@ import type { ClusterSetup } from '../cluster-setup.ts';
 import { readFolderSettings, readPlannedMachines } from '../drift/drift.ts';
 import type { Engine } from '../engine.ts';
 import { readChangeHistory } from '../history.ts';
-import { createKubernetesCalls } from '../kubernetes-calls.ts';
 import { readAllMuted, readMutedIds, writeMutedIds } from '../muted-findings.ts';
 import { loadClusterIdIntoSurvey } from '../run/unfinished-run.ts';
 import { openTimeline, readUpgrades } from '../timeline/timeline.ts';
@@ -58,7 +57,7 @@ export function openBasicDoctor(
     // Just after startup, it is not yet known which node can provide the kubeconfig.
     await waitUntilFullyRead(cluster, kubernetesTimeoutMs, (state) => selectControlPlanesToTry(state) !== null);
     const systems = storage.read(kubernetesTimeoutMs);
-    const parts = { ...engine.kubernetes, apps: engine.apps, transport };
+    const parts = { ...engine.kubernetes, apps: engine.apps, kubernetesCalls: engine.kubernetesCalls };
     return listPodWarnings(parts, { signal, timeoutMs: kubernetesTimeoutMs }).finally(() => systems);
   }
 
@@ -108,7 +107,7 @@ export function openDoctor(
   setup: ClusterSetup,
   timeline = openTimeline(engine, setup),
 ): DoctorController {
-  const { requestReadyz, reachPods, readJobTargets, callTargets } = createKubernetesCalls(setup.transport);
+  const { requestReadyz, reachPods, readJobTargets, callTargets } = engine.kubernetesCalls;
   const podNetworkOptions = {
     cluster: engine.store,
     client: engine.client,
@@ -163,7 +162,7 @@ export async function collectForReport(
   await doctor.read(getDeadline());
   const signal = getDeadline();
   const readKubernetes = createKubernetesReader(engine.kubernetes, { timeoutMs: kubernetesTimeoutMs });
-  const { readPodSpec } = createKubernetesCalls(setup.transport);
+  const { readPodSpec } = engine.kubernetesCalls;
   const notPod = { problem: 'Kubernetes did not respond with a pod' };
   const readSpec: PodSpecReader = (id) =>
     readKubernetes(async (kubeconfig, limits) => (await readPodSpec(kubeconfig, id, limits)) ?? notPod, signal);

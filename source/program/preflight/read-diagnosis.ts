@@ -10,14 +10,14 @@ import type { SurveyReader, SurveyReaderOptions } from '../../state/preflight/su
 import type { ClusterStore } from '../../state/store.ts';
 import { listPodWarnings } from '../apps/app-watch.ts';
 import { readChangeHistory } from '../history.ts';
-import type { Transport } from '../transport.ts';
+import type { KubernetesCalls } from '../kubernetes-calls.ts';
 
 interface DiagnosisOptions extends Pick<SurveyReaderOptions, 'cluster' | 'client' | 'channel'> {
   readonly survey: SurveyReader;
   readonly apps: AppWatch;
   readonly settings: Settings;
   readonly stateFolder: string;
-  readonly transport: Transport;
+  readonly kubernetesCalls: KubernetesCalls;
 }
 
 /** After this, the plan uses what has been read. */

@@ -7,8 +7,7 @@ import { createControlPlaneReader } from '../../state/upgrade-k8s/control-plane-
 import { openAppWatch } from '../apps/app-watch.ts';
 import type { TalosClientHandle } from '../client.ts';
 import { readChangeHistory } from '../history.ts';
-import { createKubernetesCalls } from '../kubernetes-calls.ts';
-import type { Transport } from '../transport.ts';
+import type { KubernetesCalls } from '../kubernetes-calls.ts';
 import { createNodeHistoryReader } from './read-past.ts';
 
 /** Lists the default talosctl and any that are configured for a specific minor version. */
@@ -20,7 +19,7 @@ function listTalosctlPrograms({ talosctlPath, talosctlPerMinor }: Settings): Par
 export interface OpenSurveyOptions {
   readonly settings: Settings;
   readonly stateFolder: string;
-  readonly transport: Transport;
+  readonly kubernetesCalls: KubernetesCalls;
   readonly opened: TalosClientHandle;
   readonly beforeKubernetes: () => Promise<void>;
   readonly cluster: ClusterStore;
@@ -33,7 +32,7 @@ export function openSurvey(options: OpenSurveyOptions): {
   readonly surveyStore: SurveyStore;
   readonly apps: AppWatch;
 } {
-  const { settings, transport, opened, beforeKubernetes, cluster, channel } = options;
+  const { settings, kubernetesCalls, opened, beforeKubernetes, cluster, channel } = options;
   const { client, readProgramVersion } = opened;
   const surveyStore = createSurveyStore(listTalosctlPrograms(settings));
   const readKubeconfig: typeof client.readKubeconfig = async (node, transport, via) => {
@@ -50,7 +49,7 @@ export function openSurvey(options: OpenSurveyOptions): {
       const result = await readProgramVersion(path, signal);
       return 'version' in result ? { value: result.version } : result;
     },
-    readKubernetes: createKubernetesCalls(transport, settings).readKubernetes,
+    readKubernetes: kubernetesCalls.readKubernetes,
     readPast: createNodeHistoryReader(options.stateFolder, cluster, () =>
       readChangeHistory(options, cluster.getState()),
     ),
@@ -60,8 +59,8 @@ export function openSurvey(options: OpenSurveyOptions): {
     },
     readApiServers: (signal) => planes.readServers(signal),
   });
-  const requestReadyz = createKubernetesCalls(transport).requestReadyz;
+  const { requestReadyz } = kubernetesCalls;
   const planes = createControlPlaneReader({ cluster, client, feed: channel, survey, requestReadyz, now: Date.now });
-  const apps: AppWatch = openAppWatch({ cluster, client, survey, transport });
+  const apps: AppWatch = openAppWatch({ cluster, client, survey, kubernetesCalls });
   return { survey, surveyStore, apps };
 }

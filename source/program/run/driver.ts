@@ -3,7 +3,6 @@ import type { HandlerOptions } from '../../state/run/effect-handlers.ts';
 import { createEffectHandlers } from '../../state/run/handlers/create-handlers.ts';
 import { createRunDriver, type RunDriver } from '../../state/run/run-driver.ts';
 import { openBasicDoctor } from '../doctor/doctor.ts';
-import { createKubernetesCalls } from '../kubernetes-calls.ts';
 import { createFieldLocator } from '../preflight/field-places.ts';
 import type { OpenRunOptions } from './run.ts';
 
@@ -31,7 +30,7 @@ export function openRunDriver(
     snapshotsFolder: path.join(stateFolder, 'snapshots'),
     supportFolder: path.join(stateFolder, 'support'),
     talosconfig: talosconfig.path,
-    ...createKubernetesCalls(transport, settings),
+    ...engine.kubernetesCalls,
     ...(!upgrade.testPodNetwork && { reachPods: undefined }),
     changeGate: engine.changeGate,
     patienceMs,

@@ -84,10 +84,7 @@ function refreshSurveyAfterRun({ survey }: Engine, runner: RunDriver): () => voi
   return runner.subscribe(() => {
     const hasReport = Boolean(getRunProgress(runner.getState())?.report);
     if (hasReport && !hadReport) survey.refreshPast();
-    if (hadReport && !hasReport) {
-      survey.forgetPods();
-      survey.refresh();
-    }
+    if (hadReport && !hasReport) survey.forgetPods('everything');
     hadReport = hasReport;
   });
 }

@@ -17,7 +17,6 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 import type { ClusterSetup } from '../cluster-setup.ts';
 import { createFolderOpener, createRunningClusterAccess } from '../drift/drift.ts';
 import type { Engine } from '../engine.ts';
-import { createKubernetesCalls } from '../kubernetes-calls.ts';
 
 type MinorVersionPair = readonly [from: string, to: string];
 
@@ -25,13 +24,12 @@ type MinorVersionPair = readonly [from: string, to: string];
 const metricsTimeoutMs = 30_000;
 
 async function checkRemovedApisInUse(
-  { kubernetes }: Engine,
-  { transport }: ClusterSetup,
+  { kubernetes, kubernetesCalls }: Engine,
   minors: MinorVersionPair,
   signal: AbortSignal,
 ): Promise<readonly Finding[]> {
   try {
-    const { readRemovedApiUsage } = createKubernetesCalls(transport);
+    const { readRemovedApiUsage } = kubernetesCalls;
     const limits = { signal, timeoutMs: metricsTimeoutMs };
     const { requested, lost } = await callKubernetes(
       kubernetes,
@@ -106,8 +104,7 @@ function findRemovedSettings(
 
 /** Checks that every API server is healthy, because only one may restart at a time. */
 async function checkApiServers(
-  { store: cluster, feed, client, survey }: Engine,
-  { transport }: ClusterSetup,
+  { store: cluster, feed, client, survey, kubernetesCalls }: Engine,
   to: string,
   signal: AbortSignal,
 ): Promise<KubernetesUpgradeSurvey> {
@@ -116,7 +113,7 @@ async function checkApiServers(
     feed,
     client,
     survey,
-    requestReadyz: createKubernetesCalls(transport).requestReadyz,
+    requestReadyz: kubernetesCalls.requestReadyz,
     now: Date.now,
   };
   const all = await createControlPlaneReader(options).readAll(signal);
@@ -159,7 +156,7 @@ export async function surveyKubernetesUpgrade(
   const to = getMinorVersion(upgrade.to) ?? '';
   const running = selectNodes(state.nodes).flatMap((node) => getMinorVersion(getKubernetesVersion(node) ?? '') ?? []);
   const [from = to] = running.sort(compareMinors);
-  const pods = checkApiServers(engine, setup, upgrade.to, signal);
+  const pods = checkApiServers(engine, upgrade.to, signal);
   if (compareMinors(from, to) >= 0) return pods;
   // The folder is read in the background, so its program must not prompt for a password now.
   const folder = createFolderOpener(setup, false)().then((one) =>
@@ -167,7 +164,7 @@ export async function surveyKubernetesUpgrade(
   );
   const [{ upgradeFindings, repairs }, ...others] = await Promise.all([
     pods,
-    checkRemovedApisInUse(engine, setup, [from, to], signal),
+    checkRemovedApisInUse(engine, [from, to], signal),
     folder.then((one) => checkFolderForRemovals(one, [from, to])),
   ]);
   return { upgradeFindings: [...upgradeFindings, ...others.flat()], repairs };

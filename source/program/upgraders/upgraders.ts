@@ -2,19 +2,19 @@ import { createKubernetesReader, type KubernetesAccess } from '../../state/prefl
 import { createUpgraderWatch, type UpgraderWatch } from '../../state/upgraders/upgrader-watch.ts';
 import type { StateSetup } from '../history.ts';
 import { readChangeHistory } from '../history.ts';
-import { createKubernetesCalls } from '../kubernetes-calls.ts';
-import type { Transport } from '../transport.ts';
+import type { KubernetesCalls } from '../kubernetes-calls.ts';
 
 /** The API server may go down with the node that is being upgraded, and the next attempt should follow soon. */
 const timeoutMs = 10_000;
 
 export const openUpgraderWatch = (
   kubernetes: KubernetesAccess,
-  setup: StateSetup & { readonly transport: Transport },
+  { readUpgraders }: KubernetesCalls,
+  setup: StateSetup,
 ): UpgraderWatch =>
   createUpgraderWatch({
     cluster: kubernetes.cluster,
     readKubernetes: createKubernetesReader(kubernetes, { timeoutMs }),
-    readUpgraders: createKubernetesCalls(setup.transport).readUpgraders,
+    readUpgraders,
     readChanges: () => readChangeHistory(setup, kubernetes.cluster.getState()),
   });

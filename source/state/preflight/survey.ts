@@ -106,8 +106,8 @@ export interface SurveyReader {
   readFresh(isHealthKept?: boolean): Promise<void>;
   /** Reads only these facts again, and resolves when that has finished. */
   readAgain(facts: readonly ClusterFactName[]): Promise<void>;
-  /** Forgets what Kubernetes reported, and reads it again if the survey runs. Old pods would mislead a new plan. */
-  forgetPods(): void;
+  /** Forgets what Kubernetes reported, because old pods would mislead a new plan. A running survey reads again. */
+  forgetPods(reread?: 'pods' | 'everything'): void;
   /** Reads what talos-tui has recorded about the cluster again. It asks no node, and also works while stopped. */
   refreshPast(): void;
   /** Pulls the images on their nodes. This is refused if the cluster is read-only. */
@@ -246,10 +246,12 @@ export function createSurveyReader(options: SurveyReaderOptions): SurveyReader {
       start();
       await session?.readAgain(facts);
     },
-    forgetPods() {
-      if (options.survey.getState().cluster.kubernetes.status === 'loading') return;
-      updateStore(options.survey, (state) => ({ ...state, cluster: { ...state.cluster, kubernetes: loadingState } }));
-      void session?.readAgain(['kubernetes']);
+    forgetPods(reread = 'pods') {
+      const hasPods = options.survey.getState().cluster.kubernetes.status !== 'loading';
+      if (hasPods)
+        updateStore(options.survey, (state) => ({ ...state, cluster: { ...state.cluster, kubernetes: loadingState } }));
+      if (reread === 'everything') session?.again(true);
+      else if (hasPods) void session?.readAgain(['kubernetes']);
     },
     refreshPast() {
       const past = options.readPast?.();

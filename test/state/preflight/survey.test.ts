@@ -78,15 +78,18 @@ describe('a survey', () => {
     ]);
   });
 
-  it('is incomplete after it forgets the pods, until it has read them again', async () => {
-    const lab = begin();
-    await complete(lab);
-    lab.reader.forgetPods();
-    expect(getLastValue(lab.survey.getState().cluster.kubernetes)).toBeNull();
-    expect(lab.reader.isComplete()).toBe(false);
-    await complete(lab);
-    expect(getLastValue(lab.survey.getState().cluster.kubernetes)).toEqual(noPods);
-  });
+  it.each(['pods', 'everything'] as const)(
+    'is incomplete after it forgets the pods, until it has read %s',
+    async (reread) => {
+      const lab = begin();
+      await complete(lab);
+      lab.reader.forgetPods(reread);
+      expect(getLastValue(lab.survey.getState().cluster.kubernetes)).toBeNull();
+      expect(lab.reader.isComplete()).toBe(false);
+      await complete(lab);
+      expect(getLastValue(lab.survey.getState().cluster.kubernetes)).toEqual(noPods);
+    },
+  );
 
   it('names what it is still waiting for', async () => {
     const lab = startSurveyLab({
