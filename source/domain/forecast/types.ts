@@ -94,3 +94,6 @@ export const compareByHarm = (a: WorkloadForecast, b: WorkloadForecast): number 
   drainOutcomes.indexOf(b.outcome) - drainOutcomes.indexOf(a.outcome) ||
   (b.weight ?? 0) - (a.weight ?? 0) ||
   (a.key < b.key ? -1 : 1);
+
+export const isInterruptedByDrain = ({ outcome, startsFirst, isKeptByBudget }: WorkloadForecast): boolean =>
+  outcome !== 'keeps running' && !startsFirst && !isKeptByBudget;

@@ -2,6 +2,7 @@ import * as z from 'zod';
 import type { PodSpecFacts } from '../../domain/share/pods.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { type ApiRequestOptions, withKubernetesClient } from '../client/api.ts';
+import { getNamespacedPath } from '../client/paths.ts';
 
 // These schemas name every value that is kept, so a new field of Kubernetes cannot reach a report.
 
@@ -99,8 +100,7 @@ export function parsePodSpec(object: unknown): PodSpecFacts | null {
 
 /** @param pod - "NAMESPACE/NAME" */
 export function readPodSpec(kubeconfig: string, pod: string, limits: ApiRequestOptions): Promise<PodSpecFacts | null> {
-  const [namespace, name] = pod.split('/').map(encodeURIComponent);
   return withKubernetesClient(kubeconfig, limits, async (api) =>
-    parsePodSpec(await api.get(`/api/v1/namespaces/${namespace}/pods/${name}`, `the pod ${pod}`)),
+    parsePodSpec(await api.get(getNamespacedPath('/api/v1', 'pods', pod), `the pod ${pod}`)),
   );
 }

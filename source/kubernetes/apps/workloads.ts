@@ -13,6 +13,7 @@ import type {
 import { shortenText } from '../../domain/logs/shorten-text.ts';
 import { sanitizeMessage } from '../../text/sanitize.ts';
 import { type KubernetesClient, withKubernetesClient } from '../client/api.ts';
+import { getNamespacedPath } from '../client/paths.ts';
 import { getClockLead } from '../client/reflector.ts';
 import type { ApiRequestOptions } from '../client/requests.ts';
 import { conditionsSchema, oneLineSchema, stringRecordSchema } from '../client/schemas.ts';
@@ -72,7 +73,7 @@ const kubeletSteps = ['Pulling', 'Pulled', 'Created', 'Started'];
 async function readLastEvent(api: KubernetesClient, { id, uid }: AppPod): Promise<PodEvent | undefined> {
   const [namespace = '', name] = id.split('/');
   const list = {
-    path: `/api/v1/namespaces/${encodeURIComponent(namespace)}/events`,
+    path: getNamespacedPath('/api/v1', 'events', namespace),
     resource: 'events',
     fieldSelector: `involvedObject.name=${name}`,
     item: eventSchema,

@@ -6,6 +6,7 @@ import type { NodeObstacles, RunningUpgrader, Upgrader, UpgraderProgram } from '
 import { asAppErrorOrRethrow } from '../../text/errors.ts';
 import { readObject } from '../apps/owners.ts';
 import { type KubernetesClient, withKubernetesClient } from '../client/api.ts';
+import { getNamespacedPath } from '../client/paths.ts';
 import { getClockLead } from '../client/reflector.ts';
 import type { ApiRequestOptions } from '../client/requests.ts';
 import { listSchema, oneLineSchema, optionalLineSchema, stringRecordSchema } from '../client/schemas.ts';
@@ -68,7 +69,7 @@ const maxNodesRead = 5;
 /** Oldest first. */
 async function readJobPods(api: KubernetesClient, { program, namespace }: RunningUpgrader, name: string) {
   const { selectJobs, nodeLabel } = conventions[program];
-  const path = `/api/v1/namespaces/${encodeURIComponent(namespace)}/pods`;
+  const path = getNamespacedPath('/api/v1', 'pods', namespace);
   const list = { path, resource: 'pods', fieldSelector: null, labelSelector: selectJobs(name), item: jobPodSchema };
   return (await readResourceList(api, list))
     .map(

@@ -5,6 +5,7 @@ import { isEvictedByDrain } from '../../domain/preflight/disruptions.ts';
 import type { KubernetesReport } from '../../domain/preflight/survey.ts';
 import { AppError } from '../../text/errors.ts';
 import { withKubernetesClient } from '../client/api.ts';
+import { getNamespacedPath } from '../client/paths.ts';
 import type { ApiRequestOptions } from '../client/requests.ts';
 import { nodesListRequest, podsListRequest, readResourceList } from '../cluster/read-kubernetes.ts';
 
@@ -79,8 +80,7 @@ export function evictPods(
       evictable.map(async ({ namespace, name, uid, isTerminating }): Promise<RemainingPod> => {
         const pod = `${namespace}/${name}`;
         if (isTerminating) return { pod, uid, refusal: null };
-        const [encodedNamespace, encodedName] = [namespace, name].map(encodeURIComponent);
-        const path = `/api/v1/namespaces/${encodedNamespace}/pods/${encodedName}/eviction`;
+        const path = `${getNamespacedPath('/api/v1', 'pods', pod)}/eviction`;
         beforeEviction(path);
         const eviction = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { namespace, name } };
         return { pod, uid, refusal: await api.evict(path, `the pod ${pod}`, eviction) };

@@ -12,16 +12,12 @@ import { AppError } from '../../text/errors.ts';
 import { readObject } from '../apps/owners.ts';
 import { getReleasedHash } from '../apps/pod-owner.ts';
 import type { KubernetesClient } from '../client/api.ts';
+import { getNamespacedPath } from '../client/paths.ts';
 import { listSchema } from '../client/schemas.ts';
 import { podsListRequest, readResourceList } from '../cluster/read-kubernetes.ts';
 import { placementPodSchema } from '../forecast/placement-schemas.ts';
 
 // Every function here throws an AppError without secrets if the API server refuses or does not respond.
-
-export function getNamespacedPath(api: string, resource: string, id: string): string {
-  const [namespace, name] = id.split('/').map(encodeURIComponent);
-  return `${api}/namespaces/${namespace}/${resource}${name ? `/${name}` : ''}`;
-}
 
 /**
  * Makes the pod's ReplicaSet replace it while it keeps running. The Deployment becomes its owner, so that deleting that

@@ -4,11 +4,11 @@ import { templateHashLabel } from '../../domain/kubernetes/drain-marks.ts';
 import type { WorkloadRef } from '../../domain/kubernetes/workload.ts';
 import { parseEndpointSlice } from '../apps/endpoint-slices.ts';
 import type { KubernetesClient } from '../client/api.ts';
+import { getNamespacedPath } from '../client/paths.ts';
 import { podsListRequest, readResourceList } from '../cluster/read-kubernetes.ts';
 import { toPlacementPod } from '../forecast/placement-pod.ts';
 import { placementPodSchema, selectorSchema } from '../forecast/placement-schemas.ts';
 import { deploymentSchema, getDeploymentKey } from '../forecast/surge-rules.ts';
-import { getNamespacedPath } from './move-pods.ts';
 
 // A drain reads this every second, so it asks only for what it waits for.
 

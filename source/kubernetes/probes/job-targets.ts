@@ -9,6 +9,7 @@ import {
 } from '../../domain/doctor/jobs/load-balancers.ts';
 import { compareVersions } from '../../domain/talos/versions.ts';
 import { type ApiRequestOptions, type KubernetesClient, withKubernetesClient } from '../client/api.ts';
+import { getNamespacedPath } from '../client/paths.ts';
 import { getClockLead } from '../client/reflector.ts';
 import {
   conditionsSchema,
@@ -113,7 +114,7 @@ async function readBackend(
   const own = services.find(({ metadata }) => metadata.namespace === namespace && metadata.name === name);
   if (own?.spec?.type === 'ExternalName') return null;
   if (!own) return { service, state: 'missing', pods: [], changedAt: null };
-  const path = `/apis/discovery.k8s.io/v1/namespaces/${encodeURIComponent(namespace)}/endpointslices`;
+  const path = getNamespacedPath('/apis/discovery.k8s.io/v1', 'endpointslices', namespace);
   const slices = await list(api, path, schemas.slice, `kubernetes.io/service-name=${name}`);
   const endpoints = slices.flatMap((slice) => slice.endpoints);
   const times = [own, ...slices]

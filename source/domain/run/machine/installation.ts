@@ -30,17 +30,20 @@ export const mayAwaitFirstBoot = ({ node, nodeState: { condition } }: CurrentSte
   condition === 'installed, not rebooted' ||
   (condition === 'perhaps installed' && canInstallWithoutReboot(node.fromVersion));
 
-export const isDrainPlanned = ({ node }: Pick<CurrentStep, 'node'>): boolean =>
-  node.command.command.includes('--drain-timeout');
+function listDrainTimeoutFlags({ command: { command } }: RunPlanNode): readonly string[] {
+  const at = command.indexOf('--drain-timeout');
+  return at === -1 ? [] : command.slice(at, at + 2);
+}
+
+export const isDrainPlanned = ({ node }: Pick<CurrentStep, 'node'>): boolean => listDrainTimeoutFlags(node).length > 0;
 
 /**
  * The reboot that finishes an upgrade drains as the upgrade would have. A node that is still cordoned has had its
  * drain, and if that is stuck, this reboot is the way past it.
  */
 export function listRepairDrainFlags({ node, nodeState }: CurrentStep): readonly string[] {
-  const { command } = node.command;
-  const at = command.indexOf('--drain-timeout');
-  return at !== -1 && nodeState.observation?.cordoned === false ? ['--drain', ...command.slice(at, at + 2)] : [];
+  const shouldDrain = isDrainPlanned({ node }) && nodeState.observation?.cordoned === false;
+  return shouldDrain ? ['--drain', ...listDrainTimeoutFlags(node)] : [];
 }
 
 type VersionChange = Pick<RunPlanNode, 'fromVersion' | 'toVersion'>;

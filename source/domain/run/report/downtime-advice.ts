@@ -1,6 +1,6 @@
 import { formatNameList } from '../../base/count-text.ts';
 import { getShownReason } from '../../forecast/text.ts';
-import type { SurgeBlocker, WorkloadForecast } from '../../forecast/types.ts';
+import { isInterruptedByDrain, type SurgeBlocker, type WorkloadForecast } from '../../forecast/types.ts';
 import { startFirstAnnotation, templateHashLabel } from '../../kubernetes/drain-marks.ts';
 import { getAppName } from '../../kubernetes/workload.ts';
 
@@ -38,9 +38,7 @@ export function explainDowntime(
   forecasts: readonly WorkloadForecast[],
   downWith: readonly string[] = [],
 ): DowntimeCause {
-  const [worst] = forecasts.filter(
-    ({ outcome, startsFirst, isKeptByBudget }) => outcome !== 'keeps running' && !startsFirst && !isKeptByBudget,
-  );
+  const [worst] = forecasts.filter(isInterruptedByDrain);
   if (!worst && downWith.length > 0) {
     const servers = formatNameList(downWith.map(getAppName));
     return { cause: `it went down with ${servers}, which it probably needs`, advice: `keep ${servers} up` };

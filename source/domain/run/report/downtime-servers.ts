@@ -1,5 +1,5 @@
 import { secondMs } from '../../base/duration.ts';
-import { type DrainForecast, toServiceKey, type WorkloadForecast } from '../../forecast/types.ts';
+import { type DrainForecast, isInterruptedByDrain, toServiceKey } from '../../forecast/types.ts';
 import { isOfKind } from '../../kubernetes/workload.ts';
 import type { MissedOutage as Outage } from '../types.ts';
 
@@ -11,13 +11,10 @@ export interface ConfirmedStep {
 /** A server's probe may notice later than its client's. */
 const probeLagMs = 10 * secondMs;
 
-const isInterrupted = ({ outcome, startsFirst }: WorkloadForecast): boolean =>
-  outcome !== 'keeps running' && !startsFirst;
-
 /** The workloads and Services that the step was going to interrupt, and that others can depend on. */
 const listServers = (forecast: DrainForecast): readonly string[] =>
   forecast.flatMap((one) =>
-    isInterrupted(one) && (one.weight ?? 0) > 0 ? one.key : (one.services ?? []).map(toServiceKey),
+    isInterruptedByDrain(one) && (one.weight ?? 0) > 0 ? one.key : (one.services ?? []).map(toServiceKey),
   );
 
 const isDownWith = (client: Outage, server: Outage): boolean =>
@@ -37,7 +34,7 @@ export function mapServersByClient(
     if (!step) continue;
     const serverKeys = new Set(listServers(step.forecast));
     const servers = own.filter(({ workload }) => serverKeys.has(workload));
-    const evicted = new Set(step.forecast.filter(isInterrupted).map(({ key }) => key));
+    const evicted = new Set(step.forecast.filter(isInterruptedByDrain).map(({ key }) => key));
     for (const outage of own) {
       const { workload } = outage;
       // No forecast has the DaemonSets, although their pods stop with the node.

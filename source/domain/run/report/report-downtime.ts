@@ -1,7 +1,13 @@
 import type { Application } from '../../apps/types.ts';
 import { formatNameList } from '../../base/count-text.ts';
 import { formatDuration, minuteMs, secondMs } from '../../base/duration.ts';
-import { compareByHarm, harmWeights, toServiceKey, type WorkloadForecast } from '../../forecast/types.ts';
+import {
+  compareByHarm,
+  harmWeights,
+  isInterruptedByDrain,
+  toServiceKey,
+  type WorkloadForecast,
+} from '../../forecast/types.ts';
 import { isOfKind } from '../../kubernetes/workload.ts';
 import type { MissedOutage, RunEventOfType } from '../types.ts';
 import { type DowntimeCause, explainDowntime } from './downtime-advice.ts';
@@ -87,11 +93,7 @@ export function listOpenGaps(
   entries: readonly TimedEvent[],
   forecast: readonly WorkloadForecast[],
 ): readonly AvailabilityGap[] {
-  const interrupted = forecast
-    .filter(
-      ({ outcome, isKeptByBudget, startsFirst }) => outcome !== 'keeps running' && !isKeptByBudget && !startsFirst,
-    )
-    .map(({ key }) => key);
+  const interrupted = forecast.filter(isInterruptedByDrain).map(({ key }) => key);
   const changesByWorkload = Map.groupBy(listAvailabilityChanges(entries), ({ workload }) => workload);
   return [...changesByWorkload].flatMap(([workload, changes]) => {
     const lastKnown = changes.findLastIndex(({ status }) => status !== 'unknown');
