@@ -60,14 +60,16 @@ export function describeAppState({ state, ready, wanted, since }: Application, n
   return `${state === 'short' ? `${ready} of ${wanted} ready` : state}${lasted}`;
 }
 
-/** It follows the application's name. */
-export function describeUpgradeBlame({ node, change, isProven }: UpgradeBlame, now: number): string {
+/** It follows the names of `count` applications. */
+export function describeUpgradeBlame({ node, change, isProven }: UpgradeBlame, now: number, count = 1): string {
   const text = describeVersionChange(node, change, now);
+  if (count > 1)
+    return isProven ? `have been failing since ${text}` : `were not seen before ${text}, and fail after that`;
   return isProven ? `has been failing since ${text}` : `was not seen before ${text}, and fails after that`;
 }
 
-export function describeAppTrouble(app: Application, now: number): string {
-  if (app.blame) return `${describeUpgradeBlame(app.blame, now)}: ${app.reason}`;
+export function describeAppTrouble(app: Application, now: number, count = 1): string {
+  if (app.blame) return `${describeUpgradeBlame(app.blame, now, count)}: ${app.reason}`;
   const isPlaced = app.pods.some(({ node, problem }) => problem !== null && node !== '');
   return `${describeAppState(app, now)}${isPlaced ? `, on ${app.node}` : ''}: ${app.reason}`;
 }
@@ -125,8 +127,8 @@ export const appToJson = (app: Application) => ({
 });
 
 /** E.g. "apps/web: down for 3 min: CrashLoopBackOff". @param names - of the applications that fail in this way */
-export const formatAppTrouble = (names: string, app: Application, now: number): string =>
-  `${names}${app.blame ? '' : ':'} ${describeAppTrouble(app, now)}`;
+export const formatAppTrouble = (names: string, app: Application, now: number, count = 1): string =>
+  `${names}${app.blame ? '' : ':'} ${describeAppTrouble(app, now, count)}`;
 
 export const listAppNodes = ({ pods }: Pick<Application, 'pods'>): readonly string[] =>
   [...new Set(pods.map(({ node }) => node))].filter(Boolean).sort();

@@ -19,7 +19,7 @@ function nowPaneLines(apps: readonly Application[], now: number, columns: number
     const names = getAppName(first.key) + andMore(others.length);
     return {
       glyph: `${appGlyphs[isDown ? 'down' : 'short']} `,
-      text: formatAppTrouble(names, first, now),
+      text: formatAppTrouble(names, first, now, 1 + others.length),
       tone: isDown ? 'blocked' : 'warning',
     } as const;
   });

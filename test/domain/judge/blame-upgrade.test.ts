@@ -22,6 +22,14 @@ const judged = (app: Application, more: Partial<BlameInput> = {}): string => {
   return found ? `${found.node}${found.isProven ? '' : '?'}` : 'none';
 };
 
+it.each([
+  [[evening], /^zigbee and 4 more have been failing since /],
+  [[], /^zigbee and 4 more were not seen before .*, and fail after that/],
+])('speaks of several applications in the plural (%#)', (checks, pattern) => {
+  const app = { ...zigbee, blame: blame(zigbee, { checks }) ?? expect.unreachable() };
+  expect(formatAppTrouble('zigbee and 4 more', app, minute(300), 5)).toMatch(pattern);
+});
+
 describe('an application that ran before', () => {
   it('is tied to the upgrade of the node that it fails on, in its line and in the header', () => {
     const found = blame(zigbee) ?? expect.unreachable();
