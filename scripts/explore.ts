@@ -1,4 +1,4 @@
-/** Searches generated runs for harm, untruths and dead ends. docs/dev/explore.md has the options. */
+/** Searches generated runs for harm, untruths and dead ends. docs/dev/tests.md has the options. */
 import { spawn } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { once } from 'node:events';

@@ -1,7 +1,7 @@
 /** Writes the parts of the manual that come from the code, between the markers on each page. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { commandReference } from './reference/commands.ts';
-import { faultReference, faultTable } from './reference/faults.ts';
+import { faultReference } from './reference/faults.ts';
 import { figureTable } from './reference/figures.ts';
 import { findingTable } from './reference/findings.ts';
 import { keyReference } from './reference/keys.ts';
@@ -15,7 +15,6 @@ const parts: Readonly<Record<string, () => string>> = {
   'docs/keys.md': keyReference,
   'docs/practice.md': faultReference,
   'docs/dev/findings.md': findingTable,
-  'docs/dev/practice.md': faultTable,
 };
 
 /** The pages that are out of date, with the text that they should have. */

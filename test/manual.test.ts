@@ -94,7 +94,8 @@ describe('the pages for contributors', () => {
     const promises = read('docs/dev/safety.md').matchAll(/^\|[^|]+\| (`[^|]+)\| (`[^|]+)\|/gm);
     const listPaths = (root: string, cell = '') => found(cell, /`(.+?)`/g).map((name) => `${root}/${name}`);
     const files = [
-      ...found(read('docs/dev/architecture.md') + read('docs/dev/runs.md'), /`(test\/[^`]+)`/g),
+      ...['architecture', 'recipes', 'tests'].flatMap((page) => found(read(`docs/dev/${page}.md`), /`(test\/[^`]+)`/g)),
+      ...found(read('docs/dev/recipes.md'), /`(?!test\/)([a-z]+\/[a-z\d/-]+\.ts)`/g).map((name) => `source/${name}`),
       ...[...promises].flatMap(([, rules, tests]) => [...listPaths('source', rules), ...listPaths('test', tests)]),
     ];
     expect(files.length).toBeGreaterThan(20);
@@ -102,7 +103,7 @@ describe('the pages for contributors', () => {
   });
 
   it('explain every check of an upgrade, in order', () => {
-    expect(found(read('docs/dev/checks.md'), /^## (\S+)$/gm)).toEqual(checkIds);
+    expect(found(read('docs/dev/checks.md'), /^\| `(\S+)` \|/gm)).toEqual(checkIds);
   });
 
   it('have a test for every health rule', () => {

@@ -10,8 +10,3 @@ const listFaults = (isClusterWide: boolean): string =>
 /** The names that `--fault` takes, and what each does. */
 export const faultReference = (): string =>
   ['### Node faults', listFaults(false), '### Cluster faults', listFaults(true)].join('\n\n');
-
-export function faultTable(): string {
-  const rows = faultNames.map((name) => `| \`${name}\` | ${faultDescriptions[name]} |`);
-  return ['| Fault | Effect |', '| --- | --- |', ...rows].join('\n');
-}

@@ -10,7 +10,7 @@ import { compareReplicas } from './compare-workloads.ts';
 import type { Workload } from './types.ts';
 
 // Outside a run, the baseline is the timeline's last check of the applications, and the "new" nodes are those whose last
-// change of version was an upgrade. docs/dev/other-upgraders.md has the reasons.
+// change of version was an upgrade. docs/dev/judge.md has the reasons.
 
 export interface BlameInput {
   readonly nodes: readonly NodeRecord[];

@@ -1,6 +1,6 @@
 import { isAtLeastMinor } from './minor-versions.ts';
 
-/** What each minor of Talos and talosctl changes. For a new one, see docs/dev/talos.md, "A new Talos minor". */
+/** What each minor of Talos and talosctl changes. For a new one, see docs/dev/recipes.md, "A new Talos minor". */
 export const firstMinorWith = {
   /** A board's firmware comes from an overlay in its image. */
   boardOverlays: '1.7',

@@ -40,6 +40,6 @@ export function setup(): void {
   if (process.env.CI === 'true') throw new Error(`CI skips no tests, but cannot find: ${missing.join(', ')}`);
   process.stderr.write(
     `Not found: ${missing.join(', ')}. The tests that need them are skipped.\n` +
-      'Put them on PATH, or set TALOS_TUI_REAL_BIN to their directory; see CONTRIBUTING.md.\n',
+      'Put them on PATH, or set TALOS_TUI_REAL_BIN to their directory; see docs/dev/tests.md.\n',
   );
 }

@@ -7,7 +7,7 @@ import type { OtherStory } from '../../explore/others/story.ts';
 import { drive } from '../../helpers/run-driver.ts';
 import { openRunPractice } from '../../helpers/run-practice.ts';
 
-// Stories of the search in which somebody else upgrades the cluster. See docs/dev/explore.md.
+// Stories of the search in which somebody else upgrades the cluster. See docs/dev/tests.md.
 
 const healthy: OtherStory = {
   ...{ controlPlanes: 3, workers: 0, by: 'tuppr', looks: 'all the time', isSlow: false },

@@ -6,7 +6,7 @@ import { findViolations, formatTranscript, judgeStory, playStory } from '../../e
 import { listChoices } from '../../explore/record.ts';
 import type { Story, StoryFault } from '../../explore/story.ts';
 
-// Stories that the search has found, made as short as they can be. See docs/dev/explore.md.
+// Stories that the search has found, made as short as they can be. See docs/dev/tests.md.
 
 const shortest: Story = {
   ...{ controlPlanes: 3, workers: 0, applications: ['web'], hasStorage: false, hasGate: false, slowPart: null },
