@@ -61,9 +61,10 @@ async function begin(run: RunDriver, name: string): Promise<void> {
 }
 
 /** Ends the talosctl that hangs, and what is waited for after it. */
-async function endTalosctl(run: RunDriver): Promise<void> {
+async function endTalosctl(run: RunDriver, answer: string): Promise<void> {
   await run.choose('E', 'end');
   await run.sees('W stop waiting');
+  await run.sees(answer);
   run.key('W');
 }
 
@@ -148,7 +149,7 @@ it('stops and retries a hanging shutdown, and shows the node healthy once it is 
   run.key('l');
   await sees(/phase: \w+ action: START/);
   expect(started(lab, 'shutdown')).toEqual([intel]);
-  await endTalosctl(run);
+  await endTalosctl(run, 'intel');
   await sees('─ what now');
   lab.practice.clearFaults();
   await sees(/r try intel again/);
@@ -226,7 +227,7 @@ it('breaking quorum needs a typed override; a reboot that never starts can be ab
   await sees(/[⠋⠙⠸⠴⠦⠇✔] (move pods|shut down|reboot)/);
   run.key('l');
   await sees(/phase: \w+ action: START/);
-  await endTalosctl(run);
+  await endTalosctl(run, 'talosctl has ended, but intel is not rebooted yet');
   await sees('You stopped talosctl: the reboot of intel is not finished.');
   await run.choose('x', 'abort');
   await sees('Ended early: no node rebooted');

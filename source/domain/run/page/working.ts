@@ -51,6 +51,10 @@ function describeStep(state: RunState, turn: CurrentStep, step: PageStep | undef
   return step ? texts[step.name] : `${name} is being ${getActionParticiple(state.action, state.plan)}`;
 }
 
+/** The node may still finish by itself, so the run waits. */
+const isLeftUnfinished = (state: RunState, running: PageStep | undefined): boolean =>
+  !running && Boolean(state.step?.end);
+
 function answerForStep(
   { state, milestones = null }: RunPageInput,
   turn: CurrentStep,
@@ -64,6 +68,11 @@ function answerForStep(
     return { mood: 'warning', text: `${name} cannot be read, because a certificate has expired.` };
   if (describeMissingNode(state, milestones, now) !== null)
     return { mood: 'warning', text: `${name} has not come back yet.` };
+  if (isLeftUnfinished(state, step))
+    return {
+      mood: 'warning',
+      text: `talosctl has ended, but ${name} is not ${getActionParticiple(state.action, state.plan)} yet.`,
+    };
   if (!step?.isLate) return answerAsPlanned(step?.name === 'reboot' ? `${doing}, as planned.` : `${doing}.`);
   const unwell = `${name} is back, but its ${joinFirst(services, 2)} ${services.length > 1 ? 'are' : 'is'} not healthy.`;
   return { mood: 'warning', text: services.length > 0 ? unwell : `${doing}, for longer than usual.` };
@@ -114,7 +123,7 @@ function listNodeWaits(
   const isInComparison =
     listDecisiveDifferences(state.comparison).length > 0 &&
     reasons.length <= (observation?.workloads?.problems.length ?? 0);
-  const isDue = step?.name === 'verify' || (step?.name === 'start' && step.isLate);
+  const isDue = isLeftUnfinished(state, step) || step?.name === 'verify' || (step?.name === 'start' && step.isLate);
   return [...describeLateWait(turn, step), ...(isDue && !isInComparison ? reasons : []), ...(observation?.lacks ?? [])];
 }
 
