@@ -74,26 +74,31 @@ const slowScreens = [
   'test/ui/**/frames.test.tsx',
   'test/ui/{log-screen,panes}.test.tsx',
   'test/ui/{drift/drift-page,etcd/etcd-page,palette/palette,tabs/resources}.test.tsx',
-  'test/ui/{actions/actions,power/power,run/run,upgrade/wizard}.test.tsx',
+  'test/ui/{actions/actions,power/power,run/{run,row-question},upgrade/wizard}.test.tsx',
 ];
 
-/** These let a cluster live for long in simulated time. */
+/** These let a cluster live for long in simulated time, or try thousands of cases. */
 const simulated = [
   'test/commands/recovery/guided-restore.test.ts',
   'test/domain/base/command-line.test.ts',
+  'test/domain/{doctor/troubles,judge/corpus,run/overview/overview-properties}.test.ts',
   'test/domain/recovery/*-properties.test.ts',
   'test/domain/run/machine/machine-properties.test.ts',
   'test/simulator/kubernetes/kubernetes-api.test.ts',
   'test/state/deploy/deployment.test.ts',
   'test/state/feed/{idle,feed,outage,partial-answers,silence-limit}.test.ts',
   'test/state/logs/simulated-logs.test.ts',
-  'test/state/run/{comparison,move-back,storage-properties}.test.ts',
+  'test/state/run/{comparison,lease,move-back,storage-properties}.test.ts',
+  'test/state/run/handlers/{await-flaps,check}.test.ts',
+  'test/state/{judges,meters/meters,preflight/kubernetes-nodes}.test.ts',
   'test/simulated/**/*.test.ts',
 ];
 
-/** These test one part with real processes: a supervisor, talosctl, sshd or a terminal. */
+/** These test one part with real processes: a supervisor, talosctl, sshd or a terminal. Or they wait for the kernel. */
 const withProcesses = [
   'test/helpers/pty.test.ts',
+  'test/folder/list-files.test.ts',
+  'test/jump/{carry-step,remote-runner}.test.ts',
   'test/jump/with-sshd/*.test.ts',
   'test/run-step/**/*.test.ts',
   'test/simulator/{bare/deploy-process,upgrade/upgrade-process,practice/practice}.test.ts',

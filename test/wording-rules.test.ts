@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it } from 'vitest';
 import { findComparedTexts, findMatchedText } from './helpers/matched-words.ts';
 
 /*
@@ -22,8 +22,14 @@ function readSources(): ReadonlyMap<string, string> {
   return new Map(files.map((file) => [file, readFileSync(join('source', file), 'utf8')]));
 }
 
+let sources = readSources();
+// The worker goes on with other files, and the syntax trees are large.
+afterAll(() => {
+  sources = new Map();
+});
+
 it('source/ matches only on messages of other programs, each with a cited origin', () => {
-  const found = findMatchedText(readSources());
+  const found = findMatchedText(sources);
   const uncited = found.filter(({ words }) => !cited.has(words));
   expect(uncited.map(({ file, line, words }) => `source/${file}:${line}: ${words}`)).toEqual([]);
   expect(found.length).toBeGreaterThan(100);
@@ -36,7 +42,7 @@ it('source/ compares two texts only where fixtures/compared-texts.txt gives a re
   const listed = readFileSync('test/fixtures/compared-texts.txt', 'utf8')
     .split('\n')
     .filter((line) => line !== '' && !line.startsWith('#'));
-  const found = findComparedTexts(readSources())
+  const found = findComparedTexts(sources)
     .filter(({ file, isEquality }) => !isEquality || rulesPattern.test(file))
     .map(({ file, words }) => `${file}: ${words}`);
   expect(found.toSorted()).toEqual(listed.toSorted());

@@ -37,7 +37,15 @@ function nodesOf(value: unknown, found: Syntax[] = []): Syntax[] {
   return found;
 }
 
-const parse = (file: string, code: string) => nodesOf(parseAst(code, { lang: file.endsWith('x') ? 'tsx' : 'ts' }));
+const treesBySources = new WeakMap<object, Map<string, Syntax[]>>();
+
+/** Two searches of the same sources parse them once. */
+function parse(sources: object, file: string, code: string): Syntax[] {
+  const trees = treesBySources.get(sources) ?? new Map<string, Syntax[]>();
+  const nodes = trees.get(file) ?? nodesOf(parseAst(code, { lang: file.endsWith('x') ? 'tsx' : 'ts' }));
+  treesBySources.set(sources, trees.set(file, nodes));
+  return nodes;
+}
 
 /** The names under which this project keeps sentences, also at the end of a longer name (`lastMessage`). */
 const sentenceNames =
@@ -111,7 +119,7 @@ export interface MatchedText {
  */
 export function findMatchedText(sources: ReadonlyMap<string, string>): readonly MatchedText[] {
   const parsed = [...sources].map(([file, code]) => {
-    const nodes = parse(file, code);
+    const nodes = parse(sources, file, code);
     const constants = nodes.flatMap(({ id, init }) =>
       id?.name && textOf(init) !== null && isAtTop.test(code.slice(Math.max(0, id.start - 14), id.start))
         ? [[id.name, init] as const]
@@ -168,7 +176,7 @@ export interface ComparedText extends MatchedText {
 /** Finds where code compares a sentence with another, or with a template that has a space. `words` is that code. */
 export function findComparedTexts(sources: ReadonlyMap<string, string>): readonly ComparedText[] {
   return [...sources].flatMap(([file, code]) => {
-    const nodes = parse(file, code);
+    const nodes = parse(sources, file, code);
     const parameters = nodes.flatMap(listSentenceParameters);
     const isText = (node: Syntax | null | undefined): boolean => {
       const { name, start = 0, expressions } = bare(node ?? undefined) ?? {};
