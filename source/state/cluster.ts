@@ -97,6 +97,8 @@ export interface ClusterState {
   /** How long the slowest node may take for a read (talosctl/read-pace.ts). The default is `usualPatienceMs`. */
   readonly patienceMs?: number;
   readonly allowance: ReadAllowance;
+  /** The address of the node that our own run is working on, and reads by itself. */
+  readonly runNode?: string | undefined;
   /** The time of each node's last response, in ms since the epoch, by address. */
   readonly answeredAt: Readonly<Record<string, number>>;
   /** When each node last reported its etcd status, changed or not, in ms since the epoch, by address. */

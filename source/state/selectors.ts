@@ -17,7 +17,7 @@ import { buildMemberViews, type EtcdMemberView } from '../domain/cluster/etcd/et
 import { explainIncompleteList, explainUncertainList } from '../domain/cluster/inventory/incomplete-list.ts';
 import type { MembershipLists } from '../domain/cluster/inventory/kubernetes-nodes.ts';
 import { isNonNodeEndpoint } from '../domain/cluster/inventory/own-endpoint.ts';
-import { type NodeRecord, nodeName } from '../domain/cluster/nodes/node.ts';
+import { isUpAndRunning, type NodeRecord, nodeName } from '../domain/cluster/nodes/node.ts';
 import { assessNode, type HealthVerdict } from '../domain/cluster/status/health.ts';
 import { type DiskMeter, emptyMeters, getNodeMeters } from '../domain/meters/meters.ts';
 import type { RemovalRequest, ReplacementObservation } from '../domain/recovery/replacement.ts';
@@ -190,3 +190,9 @@ export const selectMemberLists = ({ members, etcdMembers, kubernetesNodes }: Clu
 });
 
 export const selectTroubledApps: (state: ClusterState) => readonly Application[] = memoizeStable(listTroubledApps);
+
+/** Whether a run works on this node, and it is going down, away or booting. */
+export function isRebootingInRun({ runNode, nodes }: ClusterState, address: string): boolean {
+  const node = nodes.byId[address];
+  return address === runNode && node !== undefined && !isUpAndRunning(node);
+}

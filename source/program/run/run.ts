@@ -45,12 +45,8 @@ export interface RunServices {
 
 /** Makes the runner check its current node at once when the live view sees that node change. */
 function nudgeRunOnNodeChange({ store }: Engine, runner: RunDriver): () => void {
-  return store.subscribe(({ nodes, allowance }, before) => {
-    if (nodes === before.nodes) return;
-    const view = runner.getState();
-    if (view.kind !== 'ours' || view.run.state.phase !== 'working') return;
-    const address = view.run.state.plan.nodes[view.run.state.at]?.address;
-    if (address === undefined) return;
+  return store.subscribe(({ nodes, allowance, runNode: address }, before) => {
+    if (nodes === before.nodes || address === undefined) return;
     const previous = before.nodes.byId[address];
     const now = nodes.byId[address];
     // A health check that flaps must not cause more reads.
@@ -58,6 +54,15 @@ function nudgeRunOnNodeChange({ store }: Engine, runner: RunDriver): () => void 
       node && !allowance.early ? getLastValue(node.facts.machineStatus)?.stage : node?.facts.machineStatus;
     const hasChanged = getStatus(previous) !== getStatus(now) || previous?.contact.state !== now?.contact.state;
     if (hasChanged) runner.nudge(address);
+  });
+}
+
+function markRunNode({ store }: Engine, runner: RunDriver): () => void {
+  return runner.subscribe(() => {
+    const view = runner.getState();
+    const state = view.kind === 'ours' ? view.run.state : null;
+    const runNode = state?.phase === 'working' ? state.plan.nodes[state.at]?.address : undefined;
+    updateStore(store, (cluster) => (cluster.runNode === runNode ? cluster : { ...cluster, runNode }));
   });
 }
 
@@ -146,6 +151,7 @@ export function openRun(options: OpenRunOptions): RunServices {
     (await import('./driver.ts')).openRunDriver(options, configurations.all),
   );
   const stops = [
+    markRunNode(engine, runner),
     runner.subscribe(() => feed.setRunActive(isRunInProgress(runner))),
     nudgeRunOnNodeChange(engine, runner),
     markNodeTakenDown(engine, runner),

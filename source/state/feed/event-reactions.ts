@@ -5,6 +5,7 @@ import { type FactName, factNames, type NodeRecord } from '../../domain/cluster/
 import { type NodeEvent, parseEventNews } from '../../talosctl/parse/events.ts';
 import { getReadingTerms } from '../../talosctl/readings/table.ts';
 import type { ClusterState } from '../cluster.ts';
+import { isRebootingInRun } from '../selectors.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
 import { applyReading } from '../updates.ts';
 import type { FactReader } from './arrivals.ts';
@@ -143,7 +144,12 @@ export interface EventReactions {
 }
 
 /** Stores what an event says, and reads only what it leaves open. */
-export function createEventReactions(store: ClusterStore, facts: FactReader, budget: CallBudget): EventReactions {
+export function createEventReactions(
+  store: ClusterStore,
+  facts: FactReader,
+  budget: CallBudget,
+  readAfterRun = facts.read,
+): EventReactions {
   const lastEventAt = new Map<string, number>();
   /** Each node's latest news about each subject, oldest first, since its last event of another kind. */
   const newsByNode = new Map<string, Map<string, { readonly news: EventNews; readonly at: number }>>();
@@ -166,7 +172,11 @@ export function createEventReactions(store: ClusterStore, facts: FactReader, bud
 
   function scheduleReads(node: NodeRecord, event: NodeEvent): void {
     const urgent = findUrgentFact(node, event);
-    if (store.getState().allowance.early) atOnce.add(node.address, listFactsAffectedBy(event));
+    const { early } = store.getState().allowance;
+    if (early && isRebootingInRun(store.getState(), node.address)) {
+      if (urgent) atOnce.add(node.address, [urgent]);
+      for (const fact of listFactsAffectedBy(event)) void readAfterRun(fact, [node.address]);
+    } else if (early) atOnce.add(node.address, listFactsAffectedBy(event));
     else if (urgent) atOnce.add(node.address, [urgent]);
     else inTurn.add(node.address, listFactsAffectedBy(event).slice(0, 1));
   }

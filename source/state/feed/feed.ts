@@ -31,6 +31,7 @@ import { createPollScheduler, createPollTasks, getBudgetScale, type PollInterval
 import { createNodeProber, pollTransitioningNodes } from './probes.ts';
 import { createPreflightRefresher } from './read-now.ts';
 import { createRollCall } from './roll-call.ts';
+import { createRunNodeReads } from './run-node.ts';
 
 export type { FailoverChannel };
 
@@ -107,6 +108,11 @@ async function probeInTurn(
   if (facts.listUnread('machineStatus', since, [address]).length > 0) await contacts.probe(address);
 }
 
+function readAfterGap({ budget, facts }: Pick<FeedComponents, 'budget' | 'facts'>): void {
+  for (const fact of ['machineStatus', 'services'] as const)
+    void budget.awaitTurn('health').then(() => facts.read(fact));
+}
+
 function createFeedComponents(options: FeedOptions): FeedComponents {
   const { client, store, poll, random = Math.random } = options;
   const endpoints = createEndpointSelector(options.endpoints);
@@ -154,23 +160,18 @@ function createFeedComponents(options: FeedOptions): FeedComponents {
     replayEvents: (state, since) => reactions.replay(state, since),
     onBoot: readAgain,
   });
+  const afterRun = createRunNodeReads(store, facts);
   const lists = createClusterListReader(common);
   const noteMembers = (value: readonly DiscoveryMember[]): void => saveMemberList(options, value, askNew);
   const opening = createStartupReader({ client, channel, note: facts.note, noteMembers });
   const endpointChecker = createEndpointChecker(common);
-  const reactions: EventReactions = createEventReactions(store, facts, budget);
-  const events = createEventFeed({
-    ...common,
-    onEvents: reactions.add,
-    onGap() {
-      for (const fact of ['machineStatus', 'services'] as const)
-        void budget.awaitTurn('health').then(() => facts.read(fact));
-    },
-  });
+  const reactions: EventReactions = createEventReactions(store, facts, budget, afterRun.read);
+  const events = createEventFeed({ ...common, onEvents: reactions.add, onGap: () => readAfterGap({ budget, facts }) });
   const transitions = pollTransitioningNodes(store, (address) => probeInTurn({ budget, facts, contacts }, address));
   const unwatchEtcd = watchEtcd(store, facts, () => void lists.readInTurn('etcdMembers').then(afterLists));
 
-  const readArrived = createArrivalReader({ ...options, arrivals, facts, lists, opening, afterLists });
+  const lateFacts = { ...facts, read: afterRun.read };
+  const readArrived = createArrivalReader({ ...common, facts: lateFacts, lists, opening, afterLists });
 
   function readAgain(address: string): void {
     const state = store.getState().nodes.byId[address]?.contact.state;
@@ -203,7 +204,8 @@ function createFeedComponents(options: FeedOptions): FeedComponents {
     probeNewNodes: afterLists,
     stop() {
       unwatchEtcd();
-      for (const part of [arrivals, contacts, finder, events, reactions, transitions, budget, link]) part.stop();
+      for (const part of [arrivals, contacts, finder, events, reactions, transitions, budget, link, afterRun])
+        part.stop();
     },
   };
 }
@@ -291,7 +293,14 @@ export function createClusterFeed(options: FeedOptions): ClusterFeed {
       membersWatch.update({ isRunActive: isActive });
     },
     readNow: createPreflightRefresher({ ...parts, store: options.store }),
-    note: parts.facts.note,
+    note(fact, values) {
+      parts.facts.note(fact, values);
+      if (values.size > 0) parts.link.noteOutput();
+      // The feed seldom retries the run's node, so it learns here that it is back.
+      const { nodes, runNode = '' } = options.store.getState();
+      const isBack = fact === 'machineStatus' && values.has(runNode);
+      if (isBack && nodes.byId[runNode]?.contact.state === 'failing') void contacts.probe(runNode);
+    },
     saveKubernetesNodes(result) {
       const { store, fixedNodes } = options;
       updateStore(store, (state) => applyClusterList(state, 'kubernetesNodes', result, Date.now(), fixedNodes));

@@ -19,7 +19,7 @@ import type { FailoverChannel } from './channel.ts';
 export interface LinkWatch {
   start(): void;
   noteResponse(reading: Reading<unknown>): void;
-  /** A stream's output shows that the link works, but renews no value, so it ends no outage. */
+  /** A stream's output or a run's own read shows that the link works. It ends no outage, as most values stay old. */
   noteOutput(): void;
   setRunActive(isActive: boolean): void;
   stop(): void;

@@ -173,6 +173,8 @@ export function getRetryDelayMs(
   return Math.round(base * (0.8 + 0.4 * random()));
 }
 
+const runNodeRetryMs = 20_000;
+
 /** Schedules new requests to nodes that did not respond. */
 interface RetryScheduler {
   /** Retries this node after a delay that grows with its number of failures. */
@@ -218,10 +220,12 @@ export function createRetryScheduler({ probe, isCutOff, random, store }: RetrySc
       };
       // A struggling machine takes minutes to boot, and a run watches its node itself.
       const isFarOff = isRestarting && failures >= failureThreshold && !store.getState().allowance.early;
-      timers.set(
-        address,
-        setTimeout(retry, isFarOff ? minuteMs : getRetryDelayMs(failures, silent, random, isRestarting)),
+      const isLeftToRun = address === store.getState().runNode && failures >= failureThreshold && !isCutOff();
+      const delayMs = Math.max(
+        getRetryDelayMs(failures, silent, random, isRestarting),
+        isLeftToRun ? runNodeRetryMs : 0,
       );
+      timers.set(address, setTimeout(retry, isFarOff ? minuteMs : delayMs));
     },
     parked: () => [...parked],
     settled: (address) => {
@@ -272,7 +276,13 @@ export function pollTransitioningNodes(
     watched.set(
       address,
       setTimeout(async () => {
-        await readNode(address);
+        const { runNode, nodes } = store.getState();
+        const node = nodes.byId[address];
+        // A run stores the status of its booting node, but never a silence.
+        const stage = node && getLastValue(node.facts.machineStatus)?.stage;
+        const isLeftToRun =
+          address === runNode && ms < runNodeRetryMs && (stage === 'booting' || !isInTransition(node));
+        if (!isLeftToRun) await readNode(address);
         if (!isStopped && isInTransition(store.getState().nodes.byId[address])) {
           watch(address, Math.min(maxIntervalMs, ms * 1.5));
         } else watched.delete(address);

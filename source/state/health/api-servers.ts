@@ -15,7 +15,7 @@ import type { QueueOptions } from '../../talosctl/runner.ts';
 import type { ClusterState } from '../cluster.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
 import { waitUntilFullyRead } from '../fully-read.ts';
-import { selectNodes } from '../selectors.ts';
+import { isRebootingInRun, selectNodes } from '../selectors.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
 import { readTabs } from '../tabs/read-tabs.ts';
 import { emptyTabsState, getPartReading, type TabsState } from '../tabs/tab-store.ts';
@@ -81,7 +81,9 @@ function shouldRecheckApiServers(now: ClusterState, before: ClusterState): boole
   };
   return (
     now.nodes !== before.nodes &&
-    listLiveControlPlanes(now).some(({ address }) => getStatus(now, address) !== getStatus(before, address))
+    listLiveControlPlanes(now).some(
+      ({ address }) => !isRebootingInRun(now, address) && getStatus(now, address) !== getStatus(before, address),
+    )
   );
 }
 

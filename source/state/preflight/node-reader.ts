@@ -70,9 +70,9 @@ function claimIfDue(node: NodeRecord, bootByAddress: Map<string, string>): boole
   return true;
 }
 
-/** On a struggling cluster, a node that was read before is left alone until it has booted. */
+/** In a run's step and on a struggling cluster, a node that was read before is left alone until it has booted. */
 const isLeftToBoot = ({ cluster, survey }: NodeReaderOptions, { address, contact, facts }: NodeRecord): boolean =>
-  !cluster.getState().allowance.early &&
+  (!cluster.getState().allowance.early || cluster.getState().runNode === address) &&
   contact.state === 'answering' &&
   getLastValue(facts.machineStatus)?.stage === 'booting' &&
   address in survey.getState().nodes;

@@ -25,7 +25,7 @@ import { abortableDelay } from '../pause.ts';
 import { awaitJobs } from './await-jobs.ts';
 import { readRunStorage } from './await-storage.ts';
 import type { EffectContext, EffectOfType } from './effect-context.ts';
-import type { ComparisonReading } from './effect-handlers.ts';
+import type { ComparisonReading, StatusReporter } from './effect-handlers.ts';
 
 const pollIntervalMs = 5000;
 
@@ -55,14 +55,26 @@ class MovedPodWatch {
     this.#context = context;
   }
 
-  /** Call it while everything is fine. Returns when the watch ends, or null if it has, or there is nothing to watch. */
-  advance(): number | null {
+  /** Returns when the watch ends, or null if it has, or there is nothing to watch. */
+  #advance(): number | null {
     const { tools, state, dispatch } = this.#context;
     if (this.since === undefined || state().podWatch === 'done') return null;
     this.#until ??= this.since + tools.limits.podWatch;
     const status = tools.now() < this.#until ? 'running' : 'done';
     if (state().podWatch !== status) dispatch({ type: 'pod watch', status });
     return status === 'running' ? this.#until : null;
+  }
+
+  /**
+   * Call it while everything is fine. Returns the time left in ms, or null if the wait is over.
+   * @param wasWatching - the comparison began during the watch, so it has spared the machines and another must follow
+   */
+  report(wasWatching: boolean, notify: StatusReporter): number | null {
+    const { tools, state } = this.#context;
+    const until = this.#advance();
+    if (until === null) return wasWatching && state().podWatch === 'done' ? 0 : null;
+    notify('watching the pods that run on the new version', until);
+    return until - tools.now();
   }
 }
 
@@ -73,6 +85,7 @@ async function compareOnce(
   last: Clock | null,
   signal: AbortSignal,
 ) {
+  const wasWatching = state().podWatch === 'running';
   const found = await read(last === null).catch(toFailedComparison);
   if (signal.aborted) return null;
   if (watch) watch.since = found.watchedSince ?? watch.since;
@@ -82,7 +95,12 @@ async function compareOnce(
     dispatch({ type: 'compared', comparison });
   const verdict = getOverallVerdict(comparison);
   // During a watch, a workload that is scaled up twice is not one that has never settled.
-  return { comparison, verdict, clock: verdict === 'fine' ? { ...clock, seen: new Map(), marks: new Map() } : clock };
+  return {
+    comparison,
+    verdict,
+    wasWatching,
+    clock: verdict === 'fine' ? { ...clock, seen: new Map(), marks: new Map() } : clock,
+  };
 }
 
 /** Compares until everything is fine or something is worse. Returns null if it is aborted. */
@@ -100,10 +118,9 @@ async function compareUntilDecided(
       onWait?.(last.comparison);
       notify(`waiting: ${summarizeProblems(describeDecisiveDifferences(last.comparison))}`);
     } else {
-      const until = watch?.advance();
-      if (!until) break;
-      notify('watching the pods that run on the new version', until);
-      delayMs = Math.min(delayMs, until - context.tools.now());
+      const leftMs = watch?.report(last.wasWatching, notify) ?? null;
+      if (leftMs === null) break;
+      delayMs = Math.min(delayMs, leftMs);
     }
     await abortableDelay(delayMs, signal);
     last = signal.aborted ? null : await compareOnce(context, options, last.clock, signal);

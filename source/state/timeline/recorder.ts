@@ -194,7 +194,8 @@ function recordLiveView({ cluster, now }: TimelineRecorderOptions, record: () =>
 
   function readIfDue(): void {
     // The history stays on the nodes. Only the user's request does not wait.
-    if (!cluster.getState().allowance.background && !isAskedFor) return;
+    const { allowance, runNode } = cluster.getState();
+    if ((!allowance.background || runNode !== undefined) && !isAskedFor) return;
     isAskedFor = false;
     if (pending === null || (pending.size > 0 && now() - requestedAt >= minuteMs)) {
       void readHistory(pending);

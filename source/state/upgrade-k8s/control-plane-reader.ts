@@ -67,12 +67,11 @@ export function createControlPlaneReader(options: ControlPlaneReaderOptions): Co
     return values;
   }
 
+  const readPorts = (addresses: readonly string[], signal: AbortSignal) =>
+    readApiServerPorts(addresses, { client, readFromNodes: feed.readFromNodes }, { signal, timeoutMs: readTimeoutMs });
+
   async function readPort(address: string, signal: AbortSignal): Promise<number> {
-    await readApiServerPorts(
-      [address],
-      { client, readFromNodes: feed.readFromNodes },
-      { signal, timeoutMs: readTimeoutMs },
-    );
+    await readPorts([address], signal);
     return client.getApiServerPort(address)?.port ?? defaultApiServerPort;
   }
 
@@ -116,6 +115,9 @@ export function createControlPlaneReader(options: ControlPlaneReaderOptions): Co
       signal,
       isRepeated && canAskAll ? cluster.getState().allowance.sharedAgeMs : 0,
     );
+    // One call for all. A node without pods may be down, and would hold it up.
+    const portless = addresses.filter((address) => all.has(address) && !client.getApiServerPort(address));
+    if (portless.length > 1) await readPorts(portless, signal);
     const noAddress = { kind: 'unasked', reason: 'its address is unknown' } as const;
     return Promise.all(
       members.map(async ({ name, address }) => {

@@ -45,7 +45,7 @@ it('a script can cordon, drain and uncordon a node with --yes and the exact node
 it('a reboot continues after Ctrl+C, and rerunning the command watches it to completion', async () => {
   const lab = await openRunPractice({ config: { upgrade: { drainTimeout: 3600 } } });
   const terminal = lab.open(['reboot', 'm1mac']);
-  await answerPlainly(terminal, /Type m1mac to reboot it/, 'm1mac', /checking the cluster once more/);
+  await answerPlainly(terminal, /Type m1mac to reboot it/, 'm1mac', /m1mac is being rebooted/);
   // The drain is held until the reboot was seen by everybody.
   lab.fault('upgrade-drain-blocked:m1mac');
   await terminal.waitFor(/m1mac: drain: evicting pod/);
@@ -71,7 +71,7 @@ it('a blocked reboot starts nothing, and a failed one reports the leftover cordo
   lab.practice.clearFaults();
   const failed = lab.open(['reboot', 'm1mac', '--yes', 'm1mac']);
   // The plan would be blocked by it.
-  await failed.waitFor('checking the cluster once more');
+  await failed.waitFor('m1mac is being rebooted');
   lab.fault('budget:m1mac');
   expect([(await failed.waitForExit()).exitCode, failed.text()]).toEqual([
     1,

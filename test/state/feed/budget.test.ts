@@ -61,6 +61,33 @@ async function listCalls(ms: number, act = (): unknown => null): Promise<readonl
 const readVersion = (node: string, priority: 'guard' | 'screen' | 'background' = 'screen') =>
   lab.feed.readFromNodes([node], (nodes, via) => lab.client.read('version', nodes, via), { signal, priority });
 
+describe("a service event of the run's node", () => {
+  async function openInStage(stage: 'booting' | 'running'): Promise<void> {
+    await open();
+    lab.store.setState({ runNode: intel });
+    const status = getLastValue(lab.node(intel).facts.machineStatus);
+    if (status) lab.feed.note('machineStatus', new Map([[intel, { ...status, stage }]]));
+  }
+  const crash = () => send('ServiceStateEvent', 'cri', 'WAITING: Error running Process, going to restart forever');
+  const countReads = async (ms: number, act?: () => unknown) =>
+    (await listCalls(ms, act)).filter((text) => text.startsWith('service')).length;
+
+  it('is read at once while the node runs', async () => {
+    await openInStage('running');
+    expect(await countReads(1000, crash)).toBe(1);
+  });
+
+  it.each([
+    ['after 15 s', 15_000, () => null, 1],
+    ['as soon as the run stops', 100, () => lab.store.setState({ runNode: undefined }), 1],
+    ['only by the run, if that is first', 15_000, () => lab.feed.note('services', new Map([[intel, []]])), 0],
+  ])('is read %s while the node boots', async (_, ms, act, reads) => {
+    await openInStage('booting');
+    expect(await countReads(1000, crash)).toBe(0);
+    expect(await countReads(ms, act)).toBe(reads);
+  });
+});
+
 describe('a health check that times out', () => {
   it('shows and clears without a read', async () => {
     await open();

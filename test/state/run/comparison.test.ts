@@ -37,11 +37,12 @@ async function upgrade(key: string, listPods: (progress: Progress) => WorkloadPo
   const progress: Progress = { first, second, sinceUpgrade, drained: lab.drained };
   expect(program.runner.begin(plan)).toBeNull();
   const verdicts = new Set<string>();
-  /** When the first node's workloads were first in each state. */
+  /** When the first node's workloads were first in each state, and the same for the watch of moved pods. */
   const times: Record<string, number> = {};
   program.runner.subscribe(() => {
     const view = program.runner.getState();
     const report = view.kind === 'ours' ? view.run.state.nodes[0]?.observation?.workloads : undefined;
+    if (view.kind === 'ours') times[`watch ${view.run.state.podWatch}`] ??= Date.now();
     if (report) times[report.state] ??= Date.now();
     if (report?.comparison) verdicts.add(`${report.state} ${getOverallVerdict(report.comparison)}`);
   });
@@ -95,10 +96,16 @@ describe('the pods that have moved to the first node', () => {
   });
 
   it('let the run go on if they are unready for a moment', async () => {
-    const { state } = await upgradeWith((seconds) => ({
+    const { state, lab, times } = await upgradeWith((seconds) => ({
       problem: seconds > 30 && seconds < 50 ? 'probe failed' : null,
     }));
     expect([hasRunSucceeded(state), state.podWatch]).toEqual([true, 'done']);
+    // The watch spares the first node, so that is read once more before the second reboots.
+    const from = Number(times['watch running']);
+    const to = Number(times['watch done']);
+    const reads = lab.runner.calls.filter(({ text }) => text.startsWith('get staticpod') && !text.includes(','));
+    expect(reads.filter(({ at }) => at > from && at < to).length).toBeLessThanOrEqual(2);
+    expect(reads.some(({ at }) => at >= to && at < to + 1000)).toBe(true);
   });
 });
 

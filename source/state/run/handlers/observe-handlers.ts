@@ -1,4 +1,7 @@
+import { getCurrentStep } from '../../../domain/run/machine/transitions.ts';
 import { withCurrentAddress, withCurrentAddresses } from '../../../domain/run/plan-run.ts';
+import { isNodeSettling } from '../../../domain/run/recheck/early-check.ts';
+import type { RunState } from '../../../domain/run/types.ts';
 import { selectNodes } from '../../selectors.ts';
 import type { EffectHandlers, HandlerOptions } from '../effect-handlers.ts';
 import { type Comparer, maxSteadyWaitMs } from './comparer.ts';
@@ -13,16 +16,25 @@ export function createObserveHandlers(
   const memory: ObserverMemory = {};
   /** How long the node itself took to read. The last observation begins that much before the steady time ends. */
   let leadMs = 0;
+
+  /** Whether the node is well, and its steady time is far from over. */
+  function isOnlyWaiting(run: RunState): boolean {
+    const { before, observation } = getCurrentStep(run)?.nodeState ?? {};
+    const leftMs = (comparer.steadyEndsAt ?? 0) - options.now();
+    return leftMs > 2 * maxSteadyWaitMs && !before?.configuration && !!observation && isNodeSettling(run, observation);
+  }
+
   return {
     async observe(run, planned, signal) {
       const known = selectNodes(options.cluster.getState().nodes);
       const state = withCurrentAddresses(run, known);
       const node = withCurrentAddress(planned, known);
       const begunAt = options.now();
-      const own = await observeRunNode(options, state, node, memory, signal);
+      const isWaiting = isOnlyWaiting(state);
+      const own = await observeRunNode(options, state, node, memory, signal, isWaiting);
       const observation = await watch.complete(state, node, own, signal);
-      leadMs = Math.min(maxSteadyWaitMs, options.now() - begunAt);
-      const verified = await comparer.verify(state, observation, signal);
+      if (!isWaiting) leadMs = Math.min(maxSteadyWaitMs, options.now() - begunAt);
+      const verified = await comparer.verify(state, observation, signal, isWaiting);
       if (!signal.aborted) early.noteObservation(state, verified, comparer.steadyEndsAt);
       return verified;
     },

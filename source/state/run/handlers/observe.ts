@@ -1,24 +1,21 @@
 import { toCanonicalHost } from '../../../domain/base/address.ts';
 import { canInstallWithoutReboot } from '../../../domain/cluster/history/installations.ts';
-import { type FactName, type FactValues, getNodeRole, type MachineStatus } from '../../../domain/cluster/nodes/node.ts';
+import { getNodeRole, type MachineStatus } from '../../../domain/cluster/nodes/node.ts';
 import { chooseEndpointForNode } from '../../../domain/preflight/endpoint.ts';
 import type { PlanInput } from '../../../domain/preflight/plan.ts';
 import { isDownAfterTask } from '../../../domain/run/kinds.ts';
 import { getTaskAt } from '../../../domain/run/machine/transitions.ts';
-import type { NodeObservation, RunPlanNode, RunState, StateBeforeStep } from '../../../domain/run/types.ts';
-import { buildObservation, hasRebooted, type ObservedFacts } from '../../../domain/run/verify/health.ts';
+import type { NodeObservation, RunPlanNode, RunState } from '../../../domain/run/types.ts';
+import { buildObservation, hasRebooted } from '../../../domain/run/verify/health.ts';
 import { isNoResponseError, type NodeFailure, type Reading, type RequestOptions } from '../../../talosctl/reading.ts';
 import { defaultCallTimeoutMs } from '../../call-limits.ts';
-import { stretchInterval } from '../../fully-read.ts';
 import type { HandlerOptions } from '../effect-handlers.ts';
-import { checkMemberRemoved, observeEtcdMember } from './etcd-members.ts';
+import { checkMemberRemoved } from './etcd-members.ts';
+import { type FactsReading, readObservedFacts } from './observed-facts.ts';
 import { getCurrentPlanInput } from './read.ts';
 
 /** Short, because a rebooting node swallows requests and the next one follows soon. A slow node gets longer. */
 const statusTimeoutMs = 5000;
-const etcdTimeoutMs = 10_000;
-/** While no verdict is possible, only the machine status is read more often than this. */
-const maxInterimAgeMs = 20_000;
 /** Several endpoints are tried, because the first may be down, possibly along with the node itself. */
 const maxEndpointAttempts = 3;
 
@@ -62,13 +59,9 @@ function explainSilence(
   return toCanonicalHost(endpoint) === toCanonicalHost(address) ? {} : { through: endpoint };
 }
 
-/** The digests are read only if the step applies a configuration. */
-const readConfigDigests = async (
-  { configurations }: HandlerOptions,
-  before: StateBeforeStep | null,
-  address: string,
-  signal: AbortSignal,
-) => before?.configuration && configurations.digests(address, before.configuration, signal);
+export interface ObserverMemory {
+  last?: FactsReading | undefined;
+}
 
 /**
  * Reads what a node that still runs its old version will boot. After a reboot, that shows whether Talos rolled back or
@@ -95,81 +88,10 @@ async function readBootState(
   return { ...(isInstalling !== undefined && { isInstalling }), ...(await readDefault()) };
 }
 
-/** The last full reading. It holds only while the attempt, the boot and the stage stay the same, and the node responds. */
-export interface ObserverMemory {
-  last?: { readonly key: string; readonly at: number; readonly facts: ObservedFacts } | undefined;
-}
-
-/** Whether talosctl is still working towards a reboot, or the node is still on its way. */
-function isVerdictFarOff({ step, nodes, at }: RunState, facts: ObservedFacts): boolean {
-  const before = nodes[at]?.before;
-  if (step?.end !== null || !before || before.configuration) return false;
-  return facts.machineStatus?.stage !== 'running' || hasRebooted(before, buildObservation(facts)) === false;
-}
-
-/** Reads the rest of an observation. `known` has what was read earlier in this boot. */
-async function readFacts(
-  options: HandlerOptions,
-  { address }: RunPlanNode,
-  { before, isMember, known }: { before: StateBeforeStep | null; isMember: boolean; known: ObservedFacts | undefined },
-  isEnough: (facts: ObservedFacts) => boolean,
-  via: RequestOptions & { readonly signal: AbortSignal },
-): Promise<ObservedFacts> {
-  const { client, feed, cluster } = options;
-  async function read<K extends FactName>(fact: K): Promise<FactValues[K] | undefined> {
-    const { values } = await client.read(fact, [address], via);
-    feed.note(fact, values);
-    return values.get(address);
-  }
-  const unread: ObservedFacts = { member: isMember ? 'not known' : null };
-  if (!cluster.getState().allowance.early && isEnough(unread)) return unread;
-  const boot = Promise.all([
-    known?.version ?? read('version'),
-    known?.bootId ?? client.read('bootId', [address], via).then(({ values }) => values.get(address)),
-  ]).then(([version, bootId]): ObservedFacts => ({ ...unread, version, bootId }));
-  if (!cluster.getState().allowance.early && isEnough(await boot)) return boot;
-  const [{ version, bootId }, extensions, services, kubernetes, member, configuration] = await Promise.all([
-    boot,
-    known?.extensions ?? read('extensions'),
-    read('services'),
-    read('kubernetes'),
-    // etcd's calls hang until it runs.
-    isMember
-      ? observeEtcdMember(options, cluster.getState().nodes.byId[address] ?? null, known?.member === 'healthy', {
-          ...via,
-          timeoutMs: etcdTimeoutMs,
-        })
-      : null,
-    readConfigDigests(options, before, address, via.signal),
-  ]);
-  return { version, bootId, extensions, services, kubernetes, member, configuration };
-}
-
-async function completeReading(
-  run: RunState,
-  last: ObserverMemory['last'],
-  machineStatus: MachineStatus | undefined,
-  options: HandlerOptions,
-  read: (known: ObservedFacts | undefined) => Promise<ObservedFacts>,
-): Promise<NonNullable<ObserverMemory['last']>> {
-  const { step } = run;
-  const now = options.now();
-  const key = JSON.stringify([step?.command, step?.ticket, step?.end, machineStatus?.bootMarker, machineStatus?.stage]);
-  // A machine without a hardware clock may have the same marker in every boot, but no reboot is that quick.
-  const known =
-    step && last?.key === key && now - last.at < stretchInterval(options.cluster, maxInterimAgeMs) ? last : undefined;
-  const isStillStarting =
-    !options.cluster.getState().allowance.early &&
-    machineStatus?.ready === false &&
-    run.nodes[run.at]?.observation?.workloads?.state === 'starting';
-  if (known && (isStillStarting || isVerdictFarOff(run, known.facts)))
-    return { ...known, facts: { ...known.facts, machineStatus } };
-  return { key, at: now, facts: { ...(await read(known?.facts)), machineStatus } };
-}
-
 /**
  * Observes a node once, and stores the results as if the live view had read them. A node that no endpoint reaches is
  * reported as not responding.
+ * @param isWaiting - only the steady time is missing, and this observation will not end it
  */
 export async function observeRunNode(
   options: HandlerOptions,
@@ -177,6 +99,7 @@ export async function observeRunNode(
   node: RunPlanNode,
   memory: ObserverMemory,
   signal: AbortSignal,
+  isWaiting = false,
 ): Promise<NodeObservation> {
   const { plan, nodes, at } = run;
   const { last } = memory;
@@ -201,13 +124,7 @@ export async function observeRunNode(
   feed.note('machineStatus', first.reading.values);
   const slowVia = { ...via, timeoutMs: defaultCallTimeoutMs, signal };
   const machineStatus = first.reading.values.get(address);
-  const isEnough = (facts: ObservedFacts): boolean =>
-    // Only its boot id proves that a running node has not rebooted.
-    (facts.bootId !== undefined || machineStatus?.stage !== 'running') &&
-    isVerdictFarOff(run, { ...facts, machineStatus });
-  const current = await completeReading(run, last, machineStatus, options, (known) =>
-    readFacts(options, node, { before, isMember, known }, isEnough, slowVia),
-  );
+  const current = await readObservedFacts(options, { run, address, isMember, machineStatus, last, isWaiting }, slowVia);
   memory.last = signal.aborted ? undefined : current;
   const observation = buildObservation(current.facts);
   return { ...observation, ...(await readBootState(options, run, address, observation, slowVia)) };

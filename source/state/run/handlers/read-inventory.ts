@@ -42,11 +42,35 @@ const listConfiguredModules = (
   getLastValue(getNodeSurvey(surveyStore.getState(), node.address).configuration)?.kernelModules ??
   [];
 
+export interface ReadingDepth {
+  readonly isFull: boolean;
+  /** The run only waits for time to pass, and reads again before it goes on. */
+  readonly isWaiting?: boolean | undefined;
+}
+
+/** Talos calls a machine unready as soon as one of its static pods is, and sends an event. */
+function areStaticPodsWell(
+  { cluster }: HandlerOptions,
+  { node }: InventoryTarget,
+  { parts }: MachineReadings,
+): boolean {
+  const status = cluster.getState().nodes.byId[node.address]?.facts.machineStatus;
+  const pods = createDetailsLookup(parts.get(node.address))('staticPods');
+  return (
+    status?.status === 'ok' && status.value.ready && pods.status === 'ok' && pods.value.every((pod) => pod.isReady)
+  );
+}
+
 /** Reads the static pods and API servers of these nodes, and with `isFull` their hardware, in one call for each part. */
 export async function readMachines(
   options: HandlerOptions,
   planes: ControlPlaneReader,
-  { targets, isFull, before }: { targets: readonly InventoryTarget[]; isFull: boolean; before: MachineReadings },
+  {
+    targets,
+    isFull,
+    isWaiting,
+    before,
+  }: ReadingDepth & { targets: readonly InventoryTarget[]; before: MachineReadings },
   signal: AbortSignal,
 ): Promise<MachineReadings> {
   const { cluster, client, feed, now } = options;
@@ -74,9 +98,11 @@ export async function readMachines(
   const getDetail = ({ node }: InventoryTarget) => createDetailsLookup(parts.get(node.address));
   await read(
     ['staticPods'],
-    targets.filter(
-      ({ baseline }) => baseline?.items.some(({ kind }) => kind === 'static pod' || kind === 'API server') ?? true,
-    ),
+    targets
+      .filter(
+        ({ baseline }) => baseline?.items.some(({ kind }) => kind === 'static pod' || kind === 'API server') ?? true,
+      )
+      .filter((one) => !isWaiting || !areStaticPodsWell(options, one, before)),
     sharedAgeMs,
   );
   if (isFull) {

@@ -301,6 +301,14 @@ describe('the verification of a node', () => {
     expect([workloads?.state, Date.now(), comparer.steadyEndsAt]).toEqual(['steady', endsAt, null]);
   });
 
+  it('never ends with an observation that may have old facts', async () => {
+    const { comparer } = open();
+    await comparer.verify(working(), upgraded, signal);
+    vi.advanceTimersByTime(30_000);
+    expect((await comparer.verify(working(), upgraded, signal, true)).workloads?.state).toBe('settling');
+    expect((await comparer.verify(working(), upgraded, signal)).workloads?.state).toBe('steady');
+  });
+
   it.each([silent, booting, cordoned])('has no end once the node is no longer back', async (observation) => {
     const { comparer } = open();
     for (const one of [upgraded, observation]) await comparer.verify(working(), one, signal);

@@ -35,9 +35,10 @@ const working = (
   step: Partial<StepAttempt> = {},
   own: Partial<RunNodeState> = {},
   task: RunTask = { kind: 'upgrade' },
-) => runOf([{ before, installed: 'yes', ...own }], { step: stepOf(step) }, { task });
+) => runOf([{ before, installed: 'yes', ...own }], { step: stepOf(step), phase: 'working' }, { task });
 const over = { end: exit(0) };
-const everything = ['machineStatus', 'version', 'bootId', 'extensions', 'services', 'kubernetes'];
+const everything = ['machineStatus', 'bootId', 'version', 'extensions', 'services', 'kubernetes'];
+const brief = ['machineStatus', 'bootId', 'version', 'kubernetes'];
 const changing = ['machineStatus', 'services', 'kubernetes'];
 
 function open(...args: Parameters<typeof stubHandlers>) {
@@ -53,12 +54,12 @@ describe('an observation', () => {
   it('reads only the status for 20 s while talosctl works towards the reboot', async () => {
     const { readsFor, see, responses } = open();
     responses.machineStatus = status();
-    expect(await readsFor(working())).toEqual(everything);
+    expect(await readsFor(working())).toEqual(brief);
     vi.advanceTimersByTime(19_999);
     responses.machineStatus = status({ ready: false });
     expect(await see(working(), worker)).toMatchObject({ ready: false, version: oldVersion, member: null });
     vi.advanceTimersByTime(1);
-    expect(await readsFor(working())).toEqual(['machineStatus', ...everything]);
+    expect(await readsFor(working())).toEqual(['machineStatus', 'machineStatus', 'bootId', 'kubernetes']);
   });
 
   it.each([
@@ -70,7 +71,7 @@ describe('an observation', () => {
       changing,
     ],
     ['nothing was recorded', working({}, { before: null }), changing],
-    ['no step runs', runOf(), everything],
+    ['no step runs', runOf(), ['machineStatus', 'bootId', 'services', 'kubernetes']],
   ])('reads again what can have changed if %s', async (_, run, reads) => {
     const { readsFor } = open();
     await readsFor(run);
@@ -86,13 +87,36 @@ describe('an observation', () => {
         await readsFor(working());
       }
       responses.machineStatus = status();
-      expect(await readsFor(working())).toEqual(everything);
+      responses.bootId = 'another boot';
+      expect(await readsFor(working())).toEqual([...everything, 'defaultVersion']);
     },
   );
 
+  it('reads a node that goes down in full only if that takes 20 s', async () => {
+    const { readsFor, responses } = open();
+    responses.machineStatus = status({ stage: 'rebooting' });
+    expect(await readsFor(working())).toEqual(['machineStatus']);
+    vi.advanceTimersByTime(20_000);
+    expect(await readsFor(working())).toEqual(everything);
+  });
+
+  it.each([
+    [true, status(), false],
+    [true, status({ ready: false }), true],
+    [false, status(), true],
+  ])('reads more than the status in the steady time only at a change or the end', async (isWaiting, next, isFull) => {
+    const { options, responses, takeReads } = open();
+    const memory = {};
+    responses.machineStatus = status();
+    await observeRunNode(options, working(over), m1mac, memory, signal).then(takeReads);
+    responses.machineStatus = next;
+    await observeRunNode(options, working(over), m1mac, memory, signal, isWaiting);
+    expect(takeReads().includes('services')).toBe(isFull);
+  });
+
   it.each([
     ['booting', working(), ['machineStatus']],
-    ['running', working(), ['machineStatus', 'version', 'bootId']],
+    ['running', working(), ['machineStatus', 'bootId', 'version']],
     ['running', working(over), everything],
   ] as const)('of a struggling node that is %s stops once no verdict is possible', async (stage, run, reads) => {
     const { readsFor, responses } = open({}, struggling);
