@@ -103,7 +103,7 @@ it('does not wait for talosctl if a node has lost its etcd member, and advises t
 it('is not complete if another node has lost its etcd member during the last one', async () => {
   const faults = [lasting('loses its etcd member', 'm1mac', [1, 'reboot', 0])];
   const { transcript } = await play({ leftOut: ['ryzen', 'm1mac'], faults });
-  expect(transcript).toMatch(/with problems.*m1mac: .*etcd member/s);
+  expect(transcript).toMatch(/with problems.*m1mac is not an etcd member/s);
 });
 
 it('knows its own reboot, however late the API server reports it', async () => {

@@ -1,5 +1,6 @@
 import { getLastList, getLastValue } from '../../base/loaded.ts';
-import { isUnresponsive, nodeName } from '../../cluster/nodes/node.ts';
+import { getNodeRole, isUnresponsive, nodeName } from '../../cluster/nodes/node.ts';
+import { findNodeMemberId } from '../../cluster/nodes/node-facts.ts';
 import { hasHealthCheckTimedOut } from '../../cluster/status/flaps.ts';
 import { describeServiceProblem, hasServiceFailed } from '../../cluster/status/health.ts';
 import { explainUnknownEtcdState, listEtcdMemberProblems } from '../../doctor/etcd/etcd.ts';
@@ -42,6 +43,19 @@ function findEtcdProblems({ etcd }: PlanInput): readonly ClusterProblem[] {
   }));
 }
 
+/** A member that has left is no longer listed, so etcd looks healthy without it. */
+function findMissingMembers({ nodes, etcd }: Pick<PlanInput, 'nodes' | 'etcd'>): readonly ClusterProblem[] {
+  if (etcd.members === null || etcd.list !== 'read') return [];
+  const ids = new Set<string | null>(etcd.members.map(({ id }) => id));
+  return nodes
+    .filter((node) => getNodeRole(node) === 'controlplane' && !ids.has(findNodeMemberId(node, etcd)))
+    .map((node) => ({
+      key: `no-etcd-member/${nodeName(node)}`,
+      address: node.address,
+      text: `${nodeName(node)} is not an etcd member`,
+    }));
+}
+
 function findApiServerProblems({ survey }: PlanInput): readonly ClusterProblem[] {
   return getLastList(survey.cluster.apiServers).flatMap((server) => {
     const text = server.state === 'down' ? formatApiServerProblem(server) : null;
@@ -52,6 +66,7 @@ function findApiServerProblems({ survey }: PlanInput): readonly ClusterProblem[]
 const findClusterProblems = (input: PlanInput): readonly ClusterProblem[] => [
   ...findNodeProblems(input),
   ...findEtcdProblems(input),
+  ...findMissingMembers(input),
   ...findApiServerProblems(input),
 ];
 
@@ -104,7 +119,9 @@ export function listNewProblems(run: RunState, input: PlanInput): readonly RunFi
   const known = new Set(run.plan.baseline);
   const explained = new Set<string | null>(listExpectedDownAddresses(run));
   const servers = known.has(apiServersUnreadKey) ? [] : findApiServerProblems(input);
-  const problems = [...findNodeProblems(input), ...findEtcdProblems(input), ...servers].filter(
+  // Removing the member of a dead machine is a repair.
+  const missing = findMissingMembers({ ...input, nodes: input.nodes.filter((node) => !isUnresponsive(node)) });
+  const problems = [...findNodeProblems(input), ...findEtcdProblems(input), ...missing, ...servers].filter(
     ({ key, address }) => !known.has(key) && !explained.has(address),
   );
   // A node that is down takes its etcd member and API server with it, so only its first problem is reported.

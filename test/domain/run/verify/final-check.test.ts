@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { summarizeEtcd } from '../../../../source/domain/cluster/etcd/etcd.ts';
 import { listAvailableChoices } from '../../../../source/domain/run/choices/choices.ts';
 import { findBlockersAfterDrain, listHealedBlockers } from '../../../../source/domain/run/drain/storage-wait.ts';
 import { initRunState } from '../../../../source/domain/run/machine/state-machine.ts';
@@ -8,8 +9,9 @@ import { getOverrideObsoleteFlags } from '../../../../source/domain/run/recheck/
 import { buildProblemBaseline, listNewProblems } from '../../../../source/domain/run/verify/final-check.ts';
 import type { DataDamage } from '../../../../source/domain/storage/types.ts';
 import { failingContact, ok } from '../../../helpers/nodes.ts';
-import { controlPlanes, makeInput, workers } from '../../../helpers/plans.ts';
+import { controlPlanes, makeInput, membersOf, workers } from '../../../helpers/plans.ts';
 import { acceptedWith, degraded, vault } from '../../../state/run/storage-world.ts';
+import { powerPlan, reset } from '../power-lab.ts';
 import { planFrom } from '../recheck/recheck-lab.ts';
 import { drive, exit, foundAt, nodesOfLab, runPlan, upgraded, working } from '../run-lab.ts';
 
@@ -57,6 +59,32 @@ describe('after the last node', () => {
       [],
       ['w-1 is not responding'],
     ]);
+  });
+});
+
+describe('a control plane without an etcd member', () => {
+  const planes = controlPlanes(3);
+  const all = [...planes, ...workers(1)];
+  const dead = all.map((node) => (node === planes[2] ? { ...node, contact: failingContact(3) } : node));
+  const withMembers = (count: number, nodes = all) =>
+    makeInput({ nodes, etcd: summarizeEtcd(nodes, ok(membersOf(planes.slice(0, count)))) });
+
+  it.each([
+    ['is reported, although the run left it out', withMembers(3), withMembers(2), ['cp-3 is not an etcd member']],
+    ['is fine if it had none before the run', withMembers(2), withMembers(2), []],
+    ['is fine if it was dead before the run', withMembers(3, dead), withMembers(2, dead), []],
+  ])('%s', (_, before, after, texts) => {
+    const { state } = initRunState({ ...plan, nodes: [], baseline: buildProblemBaseline(before) });
+    expect(listNewProblems(state, after).map(({ text }) => text)).toEqual(texts);
+  });
+
+  it.each([
+    [plan.task, 1],
+    [powerPlan(reset).task, 0],
+  ] as const)('counts unless the run has removed it: %j', (task, count) => {
+    const nodes = plan.nodes.map((node) => ({ ...node, address: planes[2]?.address ?? '' }));
+    const state = { ...afterLastNode().state(), plan: { ...plan, nodes, task } };
+    expect(listNewProblems(state, withMembers(2))).toHaveLength(count);
   });
 });
 
