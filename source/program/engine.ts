@@ -19,6 +19,7 @@ import type { KubeconfigLender } from '../state/preflight/kept-kubeconfig.ts';
 import { createKubernetesNodePoller, type KubernetesNodePoller } from '../state/preflight/kubernetes-nodes.ts';
 import type { SurveyReader } from '../state/preflight/survey.ts';
 import type { SurveyStore } from '../state/preflight/survey-store.ts';
+import { isExpectedBack } from '../state/selectors.ts';
 import { type StorageWatch, watchStorage } from '../state/storage/storage-watch.ts';
 import { type ClusterStore, createClusterStore, updateStore } from '../state/store.ts';
 import { applyReloadedTalosconfig, onStreamRestartNeeded } from '../state/talosconfig-reload.ts';
@@ -142,6 +143,7 @@ function openLogs(
     onRenewal: (address, callback) => onStreamRestartNeeded(store, address, callback),
     bootMarker: (address) => getBootMarker(nodeOf(address)),
     isAnswering: (address) => nodeOf(address)?.contact.state === 'answering',
+    isRebooting: (address) => nodeOf(address)?.contact.state === 'failing' && isExpectedBack(store.getState(), address),
     listContainers: async (address) =>
       (await feed.request(address, client.readOne('containers'))).values.get(address) ?? null,
     tailLines: logs.tailLines,

@@ -196,3 +196,10 @@ export function isRebootingInRun({ runNode, nodes }: ClusterState, address: stri
   const node = nodes.byId[address];
   return address === runNode && node !== undefined && !isUpAndRunning(node);
 }
+
+/** Narrower than `isRebootingInRun`: the node itself has announced the reboot, so it is not cut off, wiped or shut down. */
+export function isExpectedBack({ runNode, nodes }: ClusterState, address: string): boolean {
+  const node = address === runNode ? nodes.byId[address] : undefined;
+  const stage = node && getLastValue(node.facts.machineStatus)?.stage;
+  return stage === 'upgrading' || stage === 'rebooting' || stage === 'booting';
+}

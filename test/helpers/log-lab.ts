@@ -54,6 +54,7 @@ export function openTail(follow: FailoverChannel['follow'], changes: Partial<Log
     },
     bootMarker: (address) => boots.get(address) ?? 'first boot',
     isAnswering: () => true,
+    isRebooting: () => false,
     listContainers: async () => null,
     tailLines: 500,
     ...changes,

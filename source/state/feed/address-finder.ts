@@ -6,7 +6,7 @@ import { getNodeIdentity } from '../../domain/cluster/nodes/machine.ts';
 import { isUnresponsive, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import type { ClusterState } from '../cluster.ts';
 import { stretchInterval } from '../fully-read.ts';
-import { selectMemberLists, selectNodes } from '../selectors.ts';
+import { isExpectedBack, selectMemberLists, selectNodes } from '../selectors.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
 import { applyAddressChange } from '../updates.ts';
 import type { FailoverChannel } from './channel.ts';
@@ -139,6 +139,8 @@ export function createAddressFinder(options: AddressFinderOptions): AddressFinde
 
   return {
     lost(address, failures) {
+      // It has no new address while it is down, and the run seeks it.
+      if (isExpectedBack(store.getState(), address)) return;
       const node = nodeAt(address);
       if (node && isPowerOfTwo(failures) && canChangeAddress(node))
         void runExclusively(address, () => searchLost(address));

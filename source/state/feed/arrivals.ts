@@ -10,6 +10,7 @@ import {
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { ReadPriority } from '../../talosctl/runner.ts';
 import { abortableDelay, delayExcludingStalls } from '../pause.ts';
+import { isExpectedBack } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 import type { ClusterListName } from '../updates.ts';
 import type { FailoverChannel } from './channel.ts';
@@ -256,8 +257,10 @@ export function createArrivalReader(options: ArrivalReaderOptions) {
     const members = opened.members ? null : readList('members', isStart);
     void Promise.all([members, readList('clusterName', isStart)]).then(afterLists);
     await roles;
+    const state = store.getState();
+    const isListKept = state.etcdMembers.status === 'ok' && addresses.every((one) => isExpectedBack(state, one));
     // This is not awaited, because without quorum each member takes seconds to reject the request.
-    void readList('etcdMembers', isStart).then(afterLists);
+    if (!isListKept) void readList('etcdMembers', isStart).then(afterLists);
     // The etcd status is read early, as the cluster's health needs it. The wait is limited in case a member hangs.
     const etcd = Promise.race([facts.read('etcdStatus', addresses), abortableDelay(etcdStatusWaitMs)]);
     await Promise.all([...priorityReads, names, etcd]);

@@ -4,8 +4,9 @@ import { getNodeRole, type NodeRecord } from '../../domain/cluster/nodes/node.ts
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { NodeFailure, Reading, RequestOptions } from '../../talosctl/reading.ts';
 import { getPollPriority } from '../../talosctl/readings/table.ts';
+import type { ClusterState } from '../cluster.ts';
 import { abortableDelay } from '../pause.ts';
-import { selectEtcd, selectNodes } from '../selectors.ts';
+import { isExpectedBack, selectEtcd, selectNodes } from '../selectors.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
 import { applyClusterList, type ClusterListName, type ClusterListValue } from '../updates.ts';
 import type { CallBudget } from './budget.ts';
@@ -175,19 +176,30 @@ export function hasUnhealthyEtcdMember(store: ClusterStore): boolean {
   return selectEtcd(store.getState()).members?.some(({ healthy }) => !healthy) ?? false;
 }
 
+/** The member of a run's node falls silent in its reboot, and returns as it is listed. */
+function isExplainedByRun(state: ClusterState, { address, contact, facts: { etcdStatus } }: NodeRecord): boolean {
+  const { runNode, etcdMembers } = state;
+  if (address !== runNode || etcdMembers.status !== 'ok') return false;
+  if (etcdStatus.status !== 'ok') return isExpectedBack(state, address);
+  const { memberId, learner } = etcdStatus.value;
+  const isListed = etcdMembers.value.some((one) => one.id === memberId && one.learner === learner);
+  return isListed && (contact.state === 'answering' || isExpectedBack(state, address));
+}
+
 /**
  * Refreshes the etcd member list when a member joins, leaves or stops responding, or its machine disappears.
  */
 function watchEtcdList(store: ClusterStore, readList: () => void): () => void {
   let lastNodes = store.getState().nodes;
-  return store.subscribe(({ nodes }) => {
+  return store.subscribe((state) => {
+    const { nodes } = state;
     if (nodes === lastNodes) return;
     const before = lastNodes;
     lastNodes = nodes;
     const hasChanged = nodes.ids.some((id) => {
       const old = before.byId[id];
       const now = nodes.byId[id];
-      if (!old || !now || old === now) return false;
+      if (!old || !now || old === now || isExplainedByRun(state, now)) return false;
       const signature = getEtcdStatusSignature(old);
       return signature !== null && signature !== getEtcdStatusSignature(now);
     });

@@ -181,7 +181,7 @@ interface RetryScheduler {
   later(address: string, failures: number, isRestarting: boolean): void;
   /** Returns the nodes whose retries are paused while one node is retried on behalf of all. */
   parked(): readonly string[];
-  /** Removes a node that has responded from the paused nodes. */
+  /** Cancels the retry of a node that has responded. */
   settled(address: string): void;
   /** Cancels the scheduled retries and returns their nodes, so that the caller can retry them now. */
   takeWaiting(): readonly string[];
@@ -229,6 +229,8 @@ export function createRetryScheduler({ probe, isCutOff, random, store }: RetrySc
     },
     parked: () => [...parked],
     settled: (address) => {
+      clearTimeout(timers.get(address));
+      timers.delete(address);
       parked.delete(address);
     },
     takeWaiting() {

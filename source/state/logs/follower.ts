@@ -17,6 +17,8 @@ export interface FollowerOptions {
   /** Calls back whenever streams from this node should restart; returns a function that stops this. */
   readonly onRenewal: (address: string, callback: () => void) => () => void;
   readonly isAnswering: (address: string) => boolean;
+  /** Whether the node is known to be down, and `onRenewal` will report its return. */
+  readonly isRebooting: (address: string) => boolean;
   readonly gate: ProbeRateLimiter;
   readonly awaitTurn?: ClusterFeed['awaitTurn'] | undefined;
   readonly listContainers: ContainerLister;
@@ -102,10 +104,11 @@ async function recoverStalledLogs(options: FollowerOptions, since: number, attem
 
 /** After an outage, the other reads use up the budget. A log that has worked does not queue behind them. */
 async function awaitRestartTurn(
-  { tracks, awaitTurn }: FollowerOptions,
+  { tracks, awaitTurn, isRebooting }: FollowerOptions,
   { failure }: StreamResult,
   signal: AbortSignal,
 ): Promise<void> {
+  if (tracks.every(({ source }) => isRebooting(source.address))) await abortableDelay(retryDelaysMs.longest, signal);
   if (!tracks.some(({ hasLines }) => hasLines) && failure?.kind !== 'jump-host') await awaitTurn?.('health', signal);
 }
 

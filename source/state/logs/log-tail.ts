@@ -43,6 +43,7 @@ export interface LogTailerOptions {
   /** Returns a value that changes with each boot of the node, or null if it is unknown. */
   readonly bootMarker: (address: string) => string | null;
   readonly isAnswering: (address: string) => boolean;
+  readonly isRebooting: (address: string) => boolean;
   readonly awaitTurn?: ClusterFeed['awaitTurn'];
   readonly listContainers: ContainerLister;
   /** The number of earlier lines to show when a log is opened. A negative number means all. */
@@ -122,6 +123,7 @@ export function createLogTailer(options: LogTailerOptions): LogTailer {
       signal: abort.signal,
       onRenewal,
       isAnswering,
+      isRebooting: options.isRebooting,
       gate,
       awaitTurn: options.awaitTurn,
       listContainers: options.listContainers,

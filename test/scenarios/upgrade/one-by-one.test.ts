@@ -36,7 +36,7 @@ it('upgrades three nodes with a gate command between them, and ends with a repor
   }
   await sees('✔ Complete: 3 of 3 nodes upgraded');
   await sees((shown) => !shown.text().includes('writing the report'));
-  expect(lab.talosctl.calls().length).toBeLessThanOrEqual(620);
+  expect(lab.talosctl.calls().length).toBeLessThanOrEqual(580);
   const journal = lab.journals()[0] ?? '';
   const runs = join(lab.stateFolder, 'runs');
   const [markdown, json] = ['md', 'json'].map((ending) =>

@@ -68,7 +68,7 @@ it('the wizard upgrades three overloaded nodes within the budget, with no key bu
     (call) =>
       !pulls.includes(call) && pulls.some((pull) => call.startedAt > pull.startedAt && call.startedAt < pull.endedAt),
   );
-  expect(calls.length).toBeLessThanOrEqual(680);
+  expect(calls.length).toBeLessThanOrEqual(655);
   expect(countBusiestMinute(duringPulls)).toBeLessThanOrEqual(12);
   for (const node of [0, 1, 2]) {
     expect(byStage.get(`checking ${node}`)?.length).toBeLessThanOrEqual(25);

@@ -140,6 +140,19 @@ describe('the log tail', () => {
     expect(renewals.get(ryzen)?.size).toBe(0);
   });
 
+  it('waits for the return of a node that a run reboots', async () => {
+    const { tail, child, children, renew } = openSpokenTail({ isRebooting: () => true });
+    tail.show([kubelet]);
+    await pass(300);
+    child().end(ended('rpc error: code = Unavailable desc = no'));
+    await pass(25_000);
+    expect(children).toHaveLength(1);
+    renew(ryzen);
+    await pass(0);
+    expect(children).toHaveLength(2);
+    tail.stop();
+  });
+
   it('ignores an unchanged selection, and stops on an empty one', async () => {
     const { store, archive, tail, child, children } = await openFollowing(['one']);
     const before = store.getState();

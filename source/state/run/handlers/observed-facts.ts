@@ -57,12 +57,12 @@ function isUnchanged(
   return member?.healthy !== false && isDeepStrictEqual(buildObservation(live), buildObservation(facts));
 }
 
-/** A node that boots, or is slow to go down, is read in full. That shows what it waits for, and how etcd does without it. */
+/** A node that stays in a stage of its reboot is read in full, to show what it waits for. */
 function mayReadBriefly({ cluster }: HandlerOptions, { run, machineStatus, last }: FactsRequest): boolean {
   if (!cluster.getState().allowance.early) return true;
   const stage = machineStatus?.stage;
   const isStuck = stage !== 'running' && stage === last?.facts.machineStatus?.stage;
-  return run.phase === 'working' && stage !== undefined && stage !== 'booting' && !isStuck;
+  return run.phase === 'working' && stage !== undefined && !isStuck;
 }
 
 /** The returned function stores each value as if the live view had read it. */
@@ -76,6 +76,10 @@ function createReader({ client, feed }: HandlerOptions, address: string, via: Re
 
 const getFactsOfBoot = ({ last }: FactsRequest, bootId: string | undefined): ObservedFacts | undefined =>
   bootId !== undefined && bootId === last?.facts.bootId ? last.facts : undefined;
+
+/** Only its boot id proves that a node has not rebooted. */
+const needsBootId = ({ cluster }: HandlerOptions, { machineStatus }: FactsRequest): boolean =>
+  machineStatus?.stage === 'running' || (cluster.getState().allowance.early && machineStatus?.stage === 'booting');
 
 /** @param known - what was read a moment ago in this stage */
 async function readFacts(
@@ -91,15 +95,14 @@ async function readFacts(
   const isRunning = machineStatus?.stage === 'running';
   const isEnough = (facts: ObservedFacts): boolean => mayReadBriefly(options, request) && isVerdictFarOff(run, facts);
   const unread: ObservedFacts = { machineStatus, member: isMember ? 'not known' : null };
-  // Only its boot id proves that a running node has not rebooted.
-  if (!isRunning && isEnough(unread)) return unread;
+  if (!needsBootId(options, request) && isEnough(unread)) return unread;
 
   const bootId = known?.bootId ?? (await client.read('bootId', [address], via)).values.get(address);
   const ofBoot = known ?? getFactsOfBoot(request, bootId);
   const boot = { ...unread, bootId, version: ofBoot?.version ?? (await read('version')) };
   if (bootId !== undefined && isEnough(boot))
     // The cordon decides whether the reboot drains.
-    return early ? { ...boot, kubernetes: await read('kubernetes') } : boot;
+    return early && isRunning ? { ...boot, kubernetes: await read('kubernetes') } : boot;
 
   // What a booting node reports may be incomplete.
   const settled = ofBoot?.machineStatus?.stage === 'running' ? ofBoot : known;

@@ -92,12 +92,12 @@ describe('an observation', () => {
     },
   );
 
-  it('reads a node that goes down in full only if that takes 20 s', async () => {
+  it('reads a booting node in full once it has stayed so for 20 s', async () => {
     const { readsFor, responses } = open();
-    responses.machineStatus = status({ stage: 'rebooting' });
-    expect(await readsFor(working())).toEqual(['machineStatus']);
+    responses.machineStatus = status({ stage: 'booting' });
+    expect(await readsFor(working())).toEqual(['machineStatus', 'bootId', 'version']);
     vi.advanceTimersByTime(20_000);
-    expect(await readsFor(working())).toEqual(everything);
+    expect(await readsFor(working())).toEqual(everything.filter((name) => name !== 'version'));
   });
 
   it.each([
