@@ -74,24 +74,21 @@ const slowScreens = [
   'test/ui/**/frames.test.tsx',
   'test/ui/{log-screen,panes}.test.tsx',
   'test/ui/{drift/drift-page,etcd/etcd-page,palette/palette,tabs/resources}.test.tsx',
-  'test/ui/{actions/actions,power/power,run/{run,row-question},upgrade/wizard}.test.tsx',
+  'test/ui/{actions/actions,power/power,run/{run,large-run,row-question},upgrade/wizard}.test.tsx',
 ];
 
 /** These let a cluster live for long in simulated time, or try thousands of cases. */
 const simulated = [
-  'test/commands/recovery/guided-restore.test.ts',
+  'test/commands/{recovery/guided-restore,run/progress-lines}.test.ts',
   'test/domain/base/command-line.test.ts',
   'test/domain/{doctor/troubles,judge/corpus,run/overview/overview-properties}.test.ts',
   'test/domain/recovery/*-properties.test.ts',
   'test/domain/run/machine/machine-properties.test.ts',
-  'test/simulator/kubernetes/kubernetes-api.test.ts',
-  'test/state/deploy/deployment.test.ts',
-  'test/state/feed/{idle,feed,outage,partial-answers,silence-limit}.test.ts',
-  'test/state/logs/simulated-logs.test.ts',
-  'test/state/run/{comparison,lease,move-back,storage-properties}.test.ts',
-  'test/state/run/handlers/{await-flaps,check}.test.ts',
-  'test/state/{judges,meters/meters,preflight/kubernetes-nodes}.test.ts',
-  'test/simulated/**/*.test.ts',
+  'test/folder/{convert/folders,forms/forms}.test.ts',
+  'test/state/{actions,feed,run}/**/*.test.ts',
+  'test/state/{change-gate,judges,deploy/deployment,logs/simulated-logs}.test.ts',
+  'test/state/{meters/meters,preflight/kubernetes-nodes}.test.ts',
+  'test/{simulated,simulator}/**/*.test.ts',
 ];
 
 /** These test one part with real processes: a supervisor, talosctl, sshd or a terminal. Or they wait for the kernel. */
@@ -173,7 +170,15 @@ export default defineConfig({
           include: withOwnModules,
         },
       },
-      { test: { ...screens, ...computing, name: 'slow', include: [...simulated, ...slowScreens] } },
+      {
+        test: {
+          ...screens,
+          ...computing,
+          name: 'slow',
+          include: [...simulated, ...slowScreens],
+          exclude: [...withProcesses, ...withOwnModules, ...slowWithOwnModules],
+        },
+      },
       {
         test: {
           ...shared,
