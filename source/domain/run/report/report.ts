@@ -316,8 +316,8 @@ export function describeDowngradeOption({ plan, nodes }: Pick<RunState, 'plan' |
   const talos = getGoBackCommand({ plan, nodes });
   const hasNewEtcd =
     plan.step?.etcd && plan.nodes.every(({ role }, at) => role === 'worker' || nodes[at]?.state === 'done');
-  const etcd = hasNewEtcd ? ' (downgrade etcd first; the plan says how)' : '';
-  if (talos) return [`To go back to ${talos.version}${etcd}, run: ${talos.line}`];
+  const etcd = hasNewEtcd ? ['etcd has a new version too, and must be downgraded first. That plan says how.'] : [];
+  if (talos) return [`To go back to ${talos.version}, run: ${talos.line}`, ...etcd];
   const { from, to } = getKubeUpgrade(plan.task) ?? {};
   const isUsed = nodes.some(({ state }) => state === 'done');
   return from && isUsed
