@@ -1,3 +1,4 @@
+import { andMore } from '../../domain/base/count-text.ts';
 import type { Clearance } from '../../domain/cluster/history/change-permit.ts';
 import type { Comparison } from '../../domain/judge/findings.ts';
 import { findBlockersAfterDrain, findLastCopyBlockers, findNodeBlockers } from '../../domain/run/drain/storage-wait.ts';
@@ -6,7 +7,7 @@ import { findStartDisturbance, getCurrentStep, shouldAwaitStorage } from '../../
 import { getNextQuorumRound, getStopOpportunity, type QuorumRound } from '../../domain/run/recheck/etcd.ts';
 import type { RunState } from '../../domain/run/types.ts';
 import { describeSettling } from '../../domain/run/verify/settling.ts';
-import { type StorageBlocker, summarizeBlockers } from '../../domain/storage/blockers.ts';
+import type { StorageBlocker } from '../../domain/storage/blockers.ts';
 import { explainError } from '../../text/file-text.ts';
 import { abortableDelay } from '../pause.ts';
 import { awaitSettled } from './await-settled.ts';
@@ -67,7 +68,7 @@ export interface OutageGuard {
 }
 
 const describeStorageChange = (blockers: readonly StorageBlocker[]): string =>
-  `the storage changed after the check: ${summarizeBlockers(blockers)}`;
+  `the storage changed after the check: ${blockers[0]?.message}${andMore(blockers.length - 1, '; ')}`;
 
 async function findStorageBlocker(
   context: EffectContext,

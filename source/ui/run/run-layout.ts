@@ -1,4 +1,5 @@
 import type { Fact, KeyChoice } from '../../domain/base/frame.ts';
+import { shortenText } from '../../domain/logs/shorten-text.ts';
 import { listCalls } from '../../domain/preflight/split-upgrade.ts';
 import { isRunChoice } from '../../domain/run/choices/choices.ts';
 import { shortenRepeatedCommand } from '../../domain/run/machine/dialogue.ts';
@@ -15,7 +16,7 @@ import { getPageViewState } from '../pages/commands.ts';
 import { formatOpenFieldHint } from '../pages/confirm-field.ts';
 import { getVisibleRunLog } from '../pages/run-view.ts';
 import { compactCommandLines } from '../text/command-lines.ts';
-import { answerLines, factLines, keyChoiceLines } from '../text/frame-lines.ts';
+import { answerLines, factIndent, factLines, keyChoiceLines } from '../text/frame-lines.ts';
 import { type Line, toLine } from '../text/lines.ts';
 import { listKeyChoices } from './choice-keys.ts';
 import { countUrgentNodeRows, fitNodeTable, type RunNodeTable } from './node-list.ts';
@@ -96,12 +97,23 @@ const measureSections = (
 const getHeight = (sections: RunSections, columns: number): number =>
   measureSections(sections, columns).reduce((sum, rows) => sum + rows, 0);
 
+/** A long error must not push the choices out of sight. The details have all of it. */
+const withShortTexts = (sections: RunSections, maxLength: number): RunSections => ({
+  ...sections,
+  facts: sections.facts.map((fact) =>
+    fact.label === 'risk' ? fact : { ...fact, items: fact.items.map((text) => shortenText(text, maxLength, 'middle')) },
+  ),
+});
+
 /** The offer for all workers gives way first, then the steps that are not running, then the facts that may be cut. */
 function fitSections(whole: RunSections, columns: number, rows: number): RunSections {
   const withoutRow = { ...whole, rowFacts: [] };
   const least = { ...withoutRow, steps: whole.steps.filter(({ state }) => state === 'running' || state === 'failed') };
   const fewer = whole.facts.map((_, at) => ({ ...least, facts: limitFacts(whole.facts, whole.facts.length - at - 1) }));
-  return [whole, withoutRow, least, ...fewer].find((one) => getHeight(one, columns) <= rows) ?? fewer.at(-1) ?? least;
+  const fewest = fewer.at(-1) ?? least;
+  const shorter =
+    whole.choices.length > 0 ? [5, 4, 3].map((count) => withShortTexts(fewest, count * (columns - factIndent))) : [];
+  return [whole, withoutRow, least, ...fewer, ...shorter].find((one) => getHeight(one, columns) <= rows) ?? fewest;
 }
 
 /** A log needs a title and two lines. */

@@ -52,3 +52,13 @@ it('says what an installation waits for, once it is late', async () => {
   expect(findWaits(1000)).toBeUndefined();
   expect(findWaits(900_000)).toEqual(['for the installer to finish']);
 });
+
+it('shortens a text that would push the choices out of sight, but not on a larger terminal', async () => {
+  const text = `first ${'word '.repeat(300)}last`;
+  const run = { ...paused, meanwhile: [text] };
+  const { screen } = (await openRunPage(run.state, {}, run)).app;
+  const small = layoutRunPage(screen, run, 80, 22, screen.now());
+  expect(small.visibleRows).toBe(small.height);
+  expect(JSON.stringify(small.facts)).toMatch(/first word.* … .*word last/);
+  expect(JSON.stringify(layoutRunPage(screen, run, 200, 48, screen.now()).facts)).toContain(text);
+});

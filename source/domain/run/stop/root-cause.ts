@@ -73,7 +73,7 @@ function toStopCause({ cause, each, nodes, addresses }: FindingGroup, state: Run
     ...(quote && { error: hideSecrets(`${quote.label}: ${quote.text}`) }),
     cure: next,
     commands: run?.split('\n') ?? [],
-    isUnrelated: isElsewhere || unrelatedKinds.includes(name) || needsNewData,
+    isUnrelated: isElsewhere || unrelatedKinds.includes(name) || needsNewData || cause.isShutdown === true,
   };
 }
 

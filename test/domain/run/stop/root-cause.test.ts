@@ -69,6 +69,7 @@ describe('findRootCause', () => {
     ['is on both', { ...group('cni', changed), addresses: [changed.address, untouched.address] }, true],
     ['is that a changed node is silent', group('not-responding', changed), true],
     ['is a removed etcd member', group('etcd-member', changed, { key: 'etcd:removed' }), true],
+    ['is a shutdown', group('stage', changed, { isShutdown: true }), true],
     ['needs a wipe', group('cni', changed, { fix: { action: 'wipe' } }), true],
   ])('knows whether going back can help if the cause %s', (_, one, isUnrelated) => {
     expect(find([one])?.isUnrelated).toBe(isUnrelated);
