@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, readdirSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import packageJson from '../../package.json' with { type: 'json' };
@@ -29,6 +29,7 @@ it('the npm package runs with no other packages installed', () => {
 it("an install from git builds with the Node.js of its build tools, not the user's", () => {
   const { workingDirectory, environment, put } = openSandbox();
   put('work/package.json', { scripts: packageJson.scripts });
+  put('work/scripts/check-libatomic.sh', readFileSync('scripts/check-libatomic.sh', 'utf8'));
   /** It runs npm, and does this with any other file. */
   const putNode = (folder: string, otherwise: string) =>
     put(
