@@ -47,7 +47,10 @@ export function createRunNodeReads(store: ClusterStore, facts: FactReader): RunN
   function isLeftToRun(fact: FactName, address: string): boolean {
     const state = store.getState();
     if (address !== state.runNode || !observedFacts.includes(fact)) return false;
-    return isRebootingInRun(state, address) || state.nodes.byId[address]?.facts[fact].status === 'loading';
+    const { status } = state.nodes.byId[address]?.facts[fact] ?? {};
+    // A member must not count as healthy, or make the quorum unknown, for want of a read.
+    if (fact === 'etcdStatus' && (status === 'ok' || status === 'loading')) return false;
+    return isRebootingInRun(state, address) || status === 'loading';
   }
 
   // A run that stops needs all facts for its diagnosis.

@@ -72,6 +72,14 @@ describe("a service event of the run's node", () => {
   const countReads = async (ms: number, act?: () => unknown) =>
     (await listCalls(ms, act)).filter((text) => text.startsWith('service')).length;
 
+  it('renews a healthy etcd status at once, even while the node boots', async () => {
+    await openInStage('booting');
+    const calls = await listCalls(1000, () =>
+      send('ServiceStateEvent', 'etcd', 'FINISHED: Service finished successfully'),
+    );
+    expect(calls.join()).toContain('etcd status');
+  });
+
   it('is read at once while the node runs', async () => {
     await openInStage('running');
     expect(await countReads(1000, crash)).toBe(1);
