@@ -185,6 +185,7 @@ export async function runNodeReboot(
       return exitCodes.notHealthy;
     }
   }
+  engine.apps.start();
   const dialogue = createAutoDialogue(job, run, () => listChangesSincePreview(preview, upgrade));
-  return followRunToExitCode(upgrade, dialogue, Date.now);
+  return followRunToExitCode(upgrade, dialogue, engine.store, Date.now);
 }

@@ -76,7 +76,7 @@ async function finishInterruptedRun(
   const next = nodes.length === 0 ? 'the nodes are' : `${nodes.join(', ')} ${nodes.length === 1 ? 'is' : 'are'}`;
   const then = applyRequest ? 'the images on the nodes are read' : `${next} compared with the folder`;
   await dialogue.print([found, `this comes first; then ${then}`]);
-  const exitCode = await followRunToExitCode(upgrade, dialogue, Date.now);
+  const exitCode = await followRunToExitCode(upgrade, dialogue, engine.store, Date.now);
   const isUpgraded = exitCode === exitCodes.healthy && hasUpgraded(run.getState());
   run.dismiss();
   return run.getState().kind === 'none' ? isUpgraded : exitCode;
@@ -92,7 +92,7 @@ async function applyToCluster(setup: ClusterSetup, applyRequest: ApplyRequest, s
     typeof first === 'number'
       ? first
       : ((await confirmAndStartRun(session, setup, applyRequest, applyRequest.upgrade !== undefined && first)) ??
-        (await followRunToExitCode(upgrade, session.dialogue, Date.now)));
+        (await followRunToExitCode(upgrade, session.dialogue, session.engine.store, Date.now)));
   const isUpgraded = exitCode === exitCodes.healthy || hasUpgraded(upgrade.run.getState());
   if (applyRequest.upgrade && isUpgraded) {
     await updateFolderAfterUpgrade(session, setup);

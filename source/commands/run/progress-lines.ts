@@ -4,7 +4,6 @@ import { formatDuration } from '../../domain/base/duration.ts';
 import type { RunStop } from '../../domain/run/choices/stop-text.ts';
 import { getAwaitedBlockers, listDistinctRemedies } from '../../domain/run/drain/storage-wait.ts';
 import { formatRunTitle, getRunUnit } from '../../domain/run/kinds.ts';
-import { buildNodeStepRows, type StepRow } from '../../domain/run/machine/node-steps.ts';
 import {
   getCurrentStep,
   hasRunSucceeded,
@@ -13,63 +12,35 @@ import {
 } from '../../domain/run/machine/transitions.ts';
 import { describeStepCondition } from '../../domain/run/overview/condition-text.ts';
 import { describeRunNode, describeRunPhase } from '../../domain/run/overview/run-text.ts';
+import { listPageSteps } from '../../domain/run/page/steps.ts';
+import type { RunPageData } from '../../domain/run/page/types.ts';
 import { describeDowngradeOption, describeNextUpgradeStep } from '../../domain/run/report/report.ts';
 import { isAwaitingDiagnosis, isSameStop } from '../../domain/run/stop/diagnosis.ts';
 import type { RunNodeState, RunPlanNode, RunState, TalosctlExit } from '../../domain/run/types.ts';
 import { isMovingBack } from '../../domain/run/undo/undo-state.ts';
 import { describeComparison } from '../../domain/run/verify/comparison.ts';
 import { formatEvidence } from '../../domain/run/verify/evidence.ts';
-import { formatSummaryItem, getOwnStep, getRunOverview, summarizeRun } from '../../state/run/run-summary.ts';
+import {
+  formatSummaryItem,
+  getOwnStep,
+  getRunOverview,
+  summarizeRun,
+  toRunFacts,
+} from '../../state/run/run-summary.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { getRunProgress } from '../../ui/pages/run-view.ts';
-
-/** Returns text such as "drain: done after 14 s", or null if the step's state is not worth printing. */
-function describeStepRow({ name, state, startedAt, endedAt, text }: StepRow): string | null {
-  const took = startedAt === null || endedAt === null ? '' : ` after ${formatDuration(endedAt - startedAt)}`;
-  const printed = text === null || text === '' ? '' : `: ${text}`;
-  switch (state) {
-    case 'running':
-      return `${name}${printed === '' ? ': started' : printed}`;
-    case 'done':
-      return `${name}: done${took}`;
-    case 'failed':
-      return `${name}: failed${took}${printed}`;
-    case 'waiting':
-    case 'not seen':
-      return null;
-  }
-}
-
-/** Numbers are masked so that a growing count does not print a new line. */
-const maskNumbers = (text: string | null): string | null => text?.replaceAll(/\d+([.,]\d+)*/g, '#') ?? null;
-
-function hasStepChanged(old: StepRow | undefined, row: StepRow): boolean {
-  if (old === undefined) return row.state !== 'waiting';
-  if (old.state !== row.state) return true;
-  return row.state === 'running' && maskNumbers(old.text) !== maskNumbers(row.text);
-}
+import { createPageReader, describeStepChanges, harmLines, type PageReader } from './page-lines.ts';
 
 /** Lists the current node's progress and the errors that talosctl printed. */
-function stepProgressLines(before: RunProgress | null, now: RunProgress): readonly string[] {
+function stepProgressLines(before: RunProgress | null, now: RunProgress, at: number): readonly string[] {
   const turn = getCurrentStep(now.state);
   if (!turn) return [];
   const isSameStep = before !== null && before.state.step?.ticket === now.state.step?.ticket;
-  const old = isSameStep ? buildNodeStepRows(before) : [];
-  const changedRows = buildNodeStepRows(now).filter((row) =>
-    hasStepChanged(
-      old.find(({ name }) => name === row.name),
-      row,
-    ),
+  const changes = describeStepChanges(
+    isSameStep ? listPageSteps(toRunFacts(before), at) : [],
+    listPageSteps(toRunFacts(now), at),
   );
-  const unseen = changedRows.filter(({ state }) => state === 'not seen').map(({ name }) => name);
-  return [
-    ...changedRows.flatMap((row) => {
-      const text = describeStepRow(row);
-      return text === null ? [] : [`${turn.node.name}: ${text}`];
-    }),
-    ...(unseen.length === 0 ? [] : [`${turn.node.name}: not seen: ${unseen.join(', ')}`]),
-    ...talosctlErrorLines(before, now),
-  ];
+  return [...changes.map((text) => `${turn.node.name}: ${text}`), ...talosctlErrorLines(before, now)];
 }
 
 function talosctlErrorLines(before: RunProgress | null, { step, state }: RunProgress): readonly string[] {
@@ -166,12 +137,12 @@ function failedNodeLines(run: RunProgress, stop: RunStop): readonly string[] {
     .map((text) => `${turn.node.name}: ${text}`);
 }
 
-/** Plain output has room for every cause. */
-function stopLines(run: RunProgress, isUnattended: boolean): readonly string[] {
+/** Scripts wait for these lines, so they keep their words, and the page adds what they lack. */
+function stopLines(run: RunProgress, { isUnattended, readPage }: Audience): readonly string[] {
   const { stop, nodes } = getRunOverview(run);
   if (!stop) return [];
   const isPaused = run.state.phase === 'paused';
-  return [
+  const lines = [
     ...(isPaused ? ['paused'] : []),
     stop.headline.text,
     ...stop.causes.map((cause) => (isPaused ? `paused: ${cause}` : cause)),
@@ -185,6 +156,10 @@ function stopLines(run: RunProgress, isUnattended: boolean): readonly string[] {
     ...(stop.nodeToInspect
       ? [`what to do: run ${talosTuiLine('doctor')}, and ${talosTuiLine('logs', stop.nodeToInspect)}`]
       : []),
+  ];
+  return [
+    ...lines,
+    ...harmLines(readPage(run), lines),
     ...(isPaused || isUnattended ? [] : [describeRunPhase(run.state)]),
   ];
 }
@@ -205,16 +180,16 @@ function overviewLines(before: RunProgress | null, run: RunProgress): readonly s
 interface Audience {
   /** Only the talos-tui that owns a run diagnoses its stops. */
   readonly isOwn: boolean;
+  /** No user is asked, so no line says that the run is waiting for an answer. */
   readonly isUnattended: boolean;
+  readonly readPage: PageReader;
 }
 
-function stopChangeLines(last: RunProgress | null, run: RunProgress, { isOwn, isUnattended }: Audience) {
-  const isHeldBack = ({ state }: RunProgress): boolean => isOwn && isAwaitingDiagnosis(state);
+function stopChangeLines(last: RunProgress | null, run: RunProgress, audience: Audience) {
+  const isHeldBack = ({ state }: RunProgress): boolean => audience.isOwn && isAwaitingDiagnosis(state);
   if (isHeldBack(run)) return last && isSameStop(last.state, run.state) ? [] : ['checking what can be done next'];
   const wasShown = last?.state.phase === run.state.phase && !isHeldBack(last);
-  return wasShown && !isChanged(getRunOverview(last).stop, getRunOverview(run).stop)
-    ? []
-    : stopLines(run, isUnattended);
+  return wasShown && !isChanged(getRunOverview(last).stop, getRunOverview(run).stop) ? [] : stopLines(run, audience);
 }
 
 function phaseChangeLines(last: RunProgress | null, run: RunProgress, audience: Audience): readonly string[] {
@@ -231,7 +206,7 @@ function phaseChangeLines(last: RunProgress | null, run: RunProgress, audience: 
   ];
   if (before && !isChanged(statusFields(before), statusFields(state))) return [];
   const turn = getCurrentStep(state);
-  if (state.phase === 'ended' || !turn) return endedRunLines(run);
+  if (state.phase === 'ended' || !turn) return endedRunLines(run, audience.readPage(run));
   if (audience.isUnattended && state.phase === 'confirming') return [];
   const text = describeRunPhase(state);
   if (isInFinalCheck(state) || isMovingBack(state)) return [text];
@@ -252,10 +227,11 @@ function closingLines(run: RunProgress): readonly string[] {
   ];
 }
 
-function endedRunLines(run: RunProgress): readonly string[] {
+function endedRunLines(run: RunProgress, page: RunPageData): readonly string[] {
   const { outcome, known } = summarizeRun(run, 0);
   const heading = `the run ${hasRunSucceeded(run.state) ? 'is' : 'has'} ${outcome}`;
-  return [heading, ...known.map(formatSummaryItem), ...(run.report === null ? [] : closingLines(run))];
+  const lines = [heading, ...known.map(formatSummaryItem)];
+  return [...lines, ...harmLines(page, lines), ...(run.report === null ? [] : closingLines(run))];
 }
 
 function newReportLines(before: RunProgress | null, run: RunProgress): readonly string[] {
@@ -304,7 +280,7 @@ function progressChangeLines(
     ...newActivityLines(before, now, at),
     ...(audience.isUnattended ? [] : [...podWatchLines(old, now.state), ...jobWaitLines(old, now.state)]),
     ...newRemedyLines(old, now.state),
-    ...stepProgressLines(before, now),
+    ...stepProgressLines(before, now, at),
     ...talosctlExitLines(old, now.state),
     ...nodeChangeLines(old, now),
     ...overviewLines(before, now),
@@ -317,15 +293,20 @@ function progressChangeLines(
 /**
  * Returns one line for each change between two views of the run.
  * @param at - the current time in ms since the epoch
- * @param isUnattended - true if no user is asked, so no line says that the run is waiting for an answer
  */
-export function describeRunChanges(before: RunView, now: RunView, at: number, isUnattended = false): readonly string[] {
+export function describeRunChanges(
+  before: RunView,
+  now: RunView,
+  at: number,
+  isUnattended = false,
+  readPage = createPageReader(() => at),
+): readonly string[] {
   const run = getRunProgress(now);
   const isOwn = now.kind === 'ours';
   return [
     ...viewKindChangeLines(before, now),
     ...(run
-      ? progressChangeLines(getRunProgress(before), run, at, { isOwn, isUnattended: isUnattended && isOwn })
+      ? progressChangeLines(getRunProgress(before), run, at, { isOwn, readPage, isUnattended: isUnattended && isOwn })
       : []),
   ];
 }

@@ -1,13 +1,15 @@
-import { getLastValue } from '../../domain/base/loaded.ts';
-import type { BlockedEviction } from '../../domain/preflight/survey.ts';
 import { hasRunSucceeded } from '../../domain/run/machine/transitions.ts';
+import type { RunPageData } from '../../domain/run/page/types.ts';
 import { waitForState } from '../../state/pause.ts';
+import { toLivePageInput } from '../../state/run/live-facts.ts';
 import { describeMissingReport } from '../../state/run/run-summary.ts';
 import type { RunView } from '../../state/run/run-view.ts';
+import type { ClusterStore } from '../../state/store.ts';
 import { exitCodes } from '../../text/errors.ts';
 import type { RunSource, UpgradeSource } from '../../ui/core/screen.ts';
 import type { Dialogue } from '../shared/dialogue.ts';
 import type { Question, TypedAnswer } from '../shared/question.ts';
+import { createPageReader, describePageNews, type PageReader } from './page-lines.ts';
 import { describeRunChanges } from './progress-lines.ts';
 import {
   type AnswerIntent,
@@ -16,7 +18,7 @@ import {
   type PendingRunChoice,
   type RunQuestion,
 } from './run-question.ts';
-import { createTrialReminder, fullRunStatusLines, heartbeatLinesForRun } from './status-lines.ts';
+import { createTrialReminder, fullRunStatusLines, heartbeatLinesForRun, readBusyPage } from './status-lines.ts';
 
 /** Prints a run's progress and provides the answers to its questions. */
 export interface RunDialogue extends Pick<Dialogue, 'print' | 'printedAt' | 'setStatusLines' | 'openKey' | 'close'> {
@@ -30,7 +32,7 @@ export interface FollowRunOptions {
   readonly dialogue: RunDialogue;
   readonly run: RunSource;
   readonly shown: UpgradeSource['shown'];
-  readonly blockedEvictions: () => readonly BlockedEviction[];
+  readonly readPage: PageReader;
   readonly now: () => number;
 }
 
@@ -61,20 +63,30 @@ function getFollowResult(view: RunView, isReportAwaited: boolean): FollowRunResu
   return hasRunSucceeded(run.state) ? 'complete' : 'incomplete';
 }
 
+/** Returns a function to call often. It prints what changes while the run itself does not. */
+function createStatusPrinter({ dialogue, run, readPage, now }: FollowRunOptions): () => void {
+  const reportTrial = createTrialReminder((line) => void dialogue.print([line]));
+  let lastPage: RunPageData | null = null;
+  return () => {
+    const view = run.getState();
+    const page = readBusyPage(view, readPage);
+    const news = page ? describePageNews(lastPage, page) : [];
+    lastPage = page;
+    reportTrial(view, now());
+    if (news.length > 0) void dialogue.print(news);
+    else if (now() - dialogue.printedAt() >= heartbeatIntervalMs)
+      void dialogue.print(heartbeatLinesForRun(view, now(), readPage));
+  };
+}
+
 /** Shows a run and asks its questions, until it ends or the user leaves. */
-export function followRun({
-  dialogue,
-  run,
-  shown: formatCommand,
-  blockedEvictions,
-  now,
-}: FollowRunOptions): Promise<FollowRunResult> {
+export function followRun(options: FollowRunOptions): Promise<FollowRunResult> {
+  const { dialogue, run, shown: formatCommand, readPage, now } = options;
   return new Promise((resolve) => {
     let printedView: RunView = { kind: 'none' };
     let pendingChoice: PendingRunChoice | null = null;
     let isReportAwaited = true;
     let reportTimer: NodeJS.Timeout | null = null;
-    const statusContext = () => ({ at: now(), blocked: blockedEvictions() });
 
     const finish = (end: FollowRunResult): void => {
       clearInterval(heartbeatTimer);
@@ -134,7 +146,7 @@ export function followRun({
 
     const show = (): void => {
       const view = run.getState();
-      const lines = describeRunChanges(printedView, view, now(), dialogue.isUnattended);
+      const lines = describeRunChanges(printedView, view, now(), dialogue.isUnattended, readPage);
       printedView = view;
       void dialogue.print(lines);
       const end = getFollowResult(view, isReportAwaited);
@@ -142,7 +154,7 @@ export function followRun({
         finish(end);
         return;
       }
-      const next = getRunQuestion(view, pendingChoice, formatCommand);
+      const next = getRunQuestion(view, pendingChoice, formatCommand, readPage);
       if (next === null) dialogue.close();
       else if (next.question.key !== dialogue.openKey())
         dialogue.open(next.question, (given) => answer(next, given), next);
@@ -156,13 +168,8 @@ export function followRun({
     };
 
     const unsubscribe = run.subscribe(show);
-    const reportTrial = createTrialReminder((line) => void dialogue.print([line]));
-    const heartbeatTimer = setInterval(() => {
-      reportTrial(run.getState(), now());
-      if (now() - dialogue.printedAt() >= heartbeatIntervalMs)
-        void dialogue.print(heartbeatLinesForRun(run.getState(), statusContext()));
-    }, statusCheckIntervalMs);
-    dialogue.setStatusLines(() => fullRunStatusLines(run.getState(), statusContext()));
+    const heartbeatTimer = setInterval(createStatusPrinter(options), statusCheckIntervalMs);
+    dialogue.setStatusLines(() => fullRunStatusLines(run.getState(), now(), readPage));
     show();
   });
 }
@@ -171,9 +178,12 @@ export function followRun({
 export async function followRunToExitCode(
   { run, survey, shown: formatCommand }: UpgradeSource,
   dialogue: RunDialogue,
+  cluster: Pick<ClusterStore, 'getState'>,
   now: () => number,
 ): Promise<number> {
-  const blockedEvictions = () => getLastValue(survey.getState().cluster.kubernetes)?.blocked ?? [];
-  const end = await followRun({ dialogue, run, shown: formatCommand, blockedEvictions, now });
+  const readPage = createPageReader(now, (progress) =>
+    toLivePageInput(progress, cluster.getState(), survey.getState()),
+  );
+  const end = await followRun({ dialogue, run, shown: formatCommand, readPage, now });
   return end === 'complete' ? exitCodes.healthy : exitCodes.notHealthy;
 }

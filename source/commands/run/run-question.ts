@@ -1,28 +1,21 @@
-import type { FactItem } from '../../domain/base/frame.ts';
-import { describeInterruptions } from '../../domain/forecast/text.ts';
 import { listDecisiveDifferences } from '../../domain/judge/findings.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
 import { listCalls } from '../../domain/preflight/split-upgrade.ts';
-import {
-  describeRunChoice,
-  getChoicePrompt,
-  listAvailableChoices,
-  needsTypedConfirmation,
-} from '../../domain/run/choices/choices.ts';
-import { listPendingInterruptions } from '../../domain/run/drain/pending-forecast.ts';
+import { getChoicePrompt, listAvailableChoices, needsTypedConfirmation } from '../../domain/run/choices/choices.ts';
 import { getAwaitedBlockers } from '../../domain/run/drain/storage-wait.ts';
-import { infoByAction } from '../../domain/run/kinds.ts';
-import { describeChoiceEffects, describeRowExtras, describeStepQuestion } from '../../domain/run/machine/dialogue.ts';
 import { getCurrentStep, isInFinalCheck } from '../../domain/run/machine/transitions.ts';
-import { canConfirmRow, describeRowEnd } from '../../domain/run/machine/worker-row.ts';
+import { canConfirmRow } from '../../domain/run/machine/worker-row.ts';
 import { getRunConfirmationText } from '../../domain/run/overview/run-text.ts';
+import { formatPageFacts } from '../../domain/run/page/page.ts';
+import { listRowFacts } from '../../domain/run/page/question.ts';
+import type { RunPageData } from '../../domain/run/page/types.ts';
 import { getDiagnosisKey, isAwaitingDiagnosis } from '../../domain/run/stop/diagnosis.ts';
 import type { RunState, RunUserChoice } from '../../domain/run/types.ts';
 import { planMoveBack } from '../../domain/run/undo/move-back.ts';
 import { getRunOverview } from '../../state/run/run-summary.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
-import { checkCountsText } from '../../views/check-text.ts';
 import { createOption, type Question, type QuestionOption } from '../shared/question.ts';
+import { answerAndFactLines, createPageReader, type PageReader } from './page-lines.ts';
 
 export type AnswerIntent =
   | { readonly kind: 'confirm'; readonly ticket: number; readonly word: string }
@@ -88,18 +81,18 @@ const withTypedWord = (asked: RunQuestion, typed: Question['typed'], intent: Ans
   typed: intent,
 });
 
-const maxNamesInQuestion = 12;
-
-const formatFactItem = ({ label, text }: FactItem): string => (label === 'risk' ? `Warning: ${text}` : text);
-
 type CommandFormatter = (command: PlannedCommand) => string;
 
-const describeRowOffer = (state: RunState, word: string): readonly string[] => [
+const describeRowOffer = (state: RunState, page: RunPageData, word: string): readonly string[] => [
   `With "${word}", the remaining workers follow without a question:`,
-  ...describeRowExtras(state, maxNamesInQuestion).map((one) => `  ${formatFactItem(one)}`),
+  ...formatPageFacts({ ...page, facts: listRowFacts(state), moreFacts: [] }),
 ];
 
-function buildStepConfirmation({ state, checks }: RunProgress, formatCommand: CommandFormatter): RunQuestion | null {
+function buildStepConfirmation(
+  { state }: RunProgress,
+  page: RunPageData,
+  formatCommand: CommandFormatter,
+): RunQuestion | null {
   const turn = getCurrentStep(state);
   const confirm = getRunConfirmationText(state);
   const { pendingConfirmation } = state;
@@ -113,15 +106,12 @@ function buildStepConfirmation({ state, checks }: RunProgress, formatCommand: Co
     toChoiceOption('abort'),
   ];
   const rowWord = canConfirmRow(state) ? getChoicePrompt('all workers', state)?.word : undefined;
-  const change = infoByAction[state.action].takesDown ? 'goes down' : 'is changed';
+  const lines = answerAndFactLines(page);
   const text = [
-    ...describeRowEnd(state),
-    ...(checks.length === 0 ? [] : [`Before ${name} ${change}: checks: ${checkCountsText(checks, 'unknown')}.`]),
-    ...describeStepQuestion(state).map(formatFactItem),
+    ...lines,
     ...listCalls(pendingConfirmation.command).map((call) => `Will run: ${formatCommand(call)}`),
-    confirm.scope,
-    ...describeInterruptions(listPendingInterruptions(state), name, maxNamesInQuestion),
-    ...(rowWord ? describeRowOffer(state, rowWord) : []),
+    ...(lines.some((line) => line.endsWith(confirm.scope)) ? [] : [confirm.scope]),
+    ...(rowWord ? describeRowOffer(state, page, rowWord) : []),
   ];
   const { ticket } = state;
   const { word, prompt } = confirm;
@@ -176,13 +166,11 @@ function inProgressMenu({ state }: RunProgress): RunQuestion {
 }
 
 /** Asks the user to confirm a choice that ends, skips or changes something. */
-function buildChoiceConfirmation({ state, step }: RunProgress, choice: RunUserChoice): RunQuestion | null {
+function buildChoiceConfirmation({ state }: RunProgress, page: RunPageData, choice: RunUserChoice): RunQuestion | null {
   const prompt = getChoicePrompt(choice, state);
   if (!prompt) return null;
   const { word, purpose } = prompt;
-  const { does } = describeRunChoice(choice, state, step?.reported ?? null);
-  const text = [does, ...describeChoiceEffects(choice, state).map(formatFactItem)];
-  const asked = buildQuestion(`${word} ${getRunStateKey(state, choice)}`, text, [
+  const asked = buildQuestion(`${word} ${getRunStateKey(state, choice)}`, answerAndFactLines(page), [
     [createOption('back'), { kind: 'back' }],
   ]);
   return withTypedWord(asked, { word, prompt: `Type ${word} to ${purpose}` }, { kind: 'choose', choice });
@@ -192,6 +180,7 @@ function ownRunQuestion(
   run: RunProgress,
   pendingChoice: PendingRunChoice | null,
   formatCommand: CommandFormatter,
+  readPage: PageReader,
 ): RunQuestion | null {
   const { state, problem } = run;
   if (problem !== null) return buildQuestion('trouble', [], [[createOption('quit'), { kind: 'quit' }]]);
@@ -199,12 +188,12 @@ function ownRunQuestion(
     pendingChoice !== null &&
     pendingChoice.stateKey === getRunStateKey(state, pendingChoice.choice) &&
     listAvailableChoices(state).includes(pendingChoice.choice);
-  if (isChoicePending) return buildChoiceConfirmation(run, pendingChoice.choice);
+  if (isChoicePending) return buildChoiceConfirmation(run, readPage(run, pendingChoice.choice), pendingChoice.choice);
   switch (state.phase) {
     case 'ended':
       return null;
     case 'confirming':
-      return buildStepConfirmation(run, formatCommand);
+      return buildStepConfirmation(run, readPage(run), formatCommand);
     case 'failed':
     case 'paused':
       return isAwaitingDiagnosis(state) ? toMenu(stopQuestion(run)) : stopQuestion(run);
@@ -221,8 +210,9 @@ export function getRunQuestion(
   view: RunView,
   pendingChoice: PendingRunChoice | null,
   formatCommand: CommandFormatter,
+  readPage = createPageReader(Date.now),
 ): RunQuestion | null {
-  if (view.kind === 'ours') return ownRunQuestion(view.run, pendingChoice, formatCommand);
+  if (view.kind === 'ours') return ownRunQuestion(view.run, pendingChoice, formatCommand, readPage);
   if (view.kind !== 'theirs') return null;
   const text = ['You can only watch from here. Press Enter for the current state.'];
   return buildQuestion('theirs', text, [[createOption('quit'), { kind: 'quit' }]]);

@@ -1,18 +1,14 @@
-import { describeLastSeen, describeTypicalDuration, formatDuration } from '../../domain/base/duration.ts';
-import type { BlockedEviction } from '../../domain/preflight/survey.ts';
-import { describeDrainDelay, filterSlowEvictions } from '../../domain/run/choices/choice-text.ts';
-import { isDownAfterTask } from '../../domain/run/kinds.ts';
-import { buildNodeStepRows, getStepDurationKind } from '../../domain/run/machine/node-steps.ts';
-import { getCurrentStep, getTaskAt } from '../../domain/run/machine/transitions.ts';
+import { describeTypicalDuration } from '../../domain/base/duration.ts';
+import { describeStepQuestion } from '../../domain/run/machine/dialogue.ts';
+import { getStepDurationKind } from '../../domain/run/machine/node-steps.ts';
 import { describeTrialCountdown } from '../../domain/run/machine/trial.ts';
-import { buildRunOverview } from '../../domain/run/overview/overview.ts';
-import { describeRunPhase } from '../../domain/run/overview/run-text.ts';
-import { buildRunPage, formatPageFacts } from '../../domain/run/page/page.ts';
-import { describeMissingNode } from '../../domain/run/recheck/missing-node.ts';
+import { formatPageFacts } from '../../domain/run/page/page.ts';
+import type { RunPageData } from '../../domain/run/page/types.ts';
 import { formatEvidence } from '../../domain/run/verify/evidence.ts';
-import { listDoneNodeDurations, toRunFacts } from '../../state/run/run-summary.ts';
+import { getRunOverview, listDoneNodeDurations } from '../../state/run/run-summary.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { getRunProgress } from '../../ui/pages/run-view.ts';
+import { maxPrintedItems, type PageReader, runningStepLines } from './page-lines.ts';
 import { prefixWithNodeName } from './progress-lines.ts';
 
 const trialReminderIntervalMs = 30_000;
@@ -37,86 +33,56 @@ export function createTrialReminder(print: (line: string) => void): (view: RunVi
   };
 }
 
-interface RunStatusContext {
-  /** The current time in ms since the epoch. */
-  readonly at: number;
-  /** The evictions that PodDisruptionBudgets block, according to the Kubernetes API. */
-  readonly blocked: readonly BlockedEviction[];
-}
-
-function drainStatusLines(
-  { step }: RunProgress,
-  { at, blocked }: RunStatusContext,
-  includeOptions: boolean,
-): readonly string[] {
-  if (!step || step.endedAt !== null) return [];
-  const { pods, options } = describeDrainDelay(filterSlowEvictions(step.reported.evictions, at), blocked, at);
-  return [...pods.map((pod) => `drain: ${pod}`), ...(includeOptions ? options : [])];
-}
-
-/** Describes the running step, e.g. "intel: reboot since 1 min 12 s", and when a node that is down was last seen. */
-function currentStepLines(run: RunProgress, at: number): readonly string[] {
-  const name = getCurrentStep(run.state)?.node.name;
-  const row = buildNodeStepRows(run).find(({ state }) => state === 'running');
-  if (name === undefined || !row || run.state.phase !== 'working') return [];
-  const since = row.startedAt === null ? '' : ` since ${formatDuration(at - row.startedAt)}`;
-  const lastPrinted = row.text === null || row.text === '' ? '' : `: ${row.text}`;
-  const isAway = row.name === 'down' || row.name === 'boot' || row.name === 'reboot';
-  const advice = describeMissingNode(run.state, run.milestones, at);
-  return [
-    `${name}: ${row.name}${since}${lastPrinted}`,
-    ...(isAway
-      ? [
-          `${name}: ${describeLastSeen(run.milestones?.answeredAt ?? null, at, !isDownAfterTask(getTaskAt(run.state.plan, run.state.at)))}`,
-        ]
-      : []),
-    ...(advice === null ? [] : [`${name}: ${advice}`]),
-  ];
-}
-
-function currentActivityLines({ activity }: RunProgress, at: number): readonly string[] {
-  return activity ? [`${activity.text}, since ${formatDuration(at - activity.since)}`] : [];
+/** Returns the page while the run goes on by itself, and null while it waits for the user. */
+export function readBusyPage(view: RunView, readPage: PageReader): RunPageData | null {
+  const run = getRunProgress(view);
+  return run && !['paused', 'failed', 'confirming', 'ended'].includes(run.state.phase) ? readPage(run) : null;
 }
 
 /** Returns a short progress report, or no lines if nothing is in progress. */
-export function heartbeatLinesForRun(view: RunView, context: RunStatusContext): readonly string[] {
-  const run = getRunProgress(view);
+export function heartbeatLinesForRun(view: RunView, at: number, readPage: PageReader): readonly string[] {
   if (view.kind === 'looking') return ['still looking for an unfinished upgrade'];
-  if (!run || ['paused', 'failed', 'confirming', 'ended'].includes(run.state.phase)) return [];
-  const lines = [
-    ...currentStepLines(run, context.at),
-    ...currentActivityLines(run, context.at),
-    ...drainStatusLines(run, context, false),
+  const page = readBusyPage(view, readPage);
+  if (!page) return [];
+  return [
+    page.answer.text,
+    ...runningStepLines(page, at),
+    ...formatPageFacts(page, ['waiting', 'now', 'what to do'], maxPrintedItems),
   ];
-  return lines.length > 0 ? lines : [describeRunPhase(run.state)];
 }
 
-/** These lines are printed when the user presses Enter on an empty line. */
-export function fullRunStatusLines(view: RunView, context: RunStatusContext): readonly string[] {
-  if (view.kind === 'looking') return ['looking for an unfinished upgrade'];
-  const run = getRunProgress(view);
-  if (!run) return 'text' in view ? [view.text] : [];
-  const { state, step, problem } = run;
-  const { progress, row, stop, nodes, evidence } = buildRunOverview(toRunFacts(run), context.at);
-  const page = buildRunPage({ ...toRunFacts(run), trialEndsAt: null }, context.at);
+/** What the screen has in its details. */
+function detailLines(run: RunProgress): readonly string[] {
+  const { state, step } = run;
+  const { stop, evidence } = getRunOverview(run);
   const isWorking = state.phase === 'working';
-  const trial = trialCountdownLine(view, context.at);
   const lastPrinted = isWorking && step?.endedAt === null ? step.output.at(-1) : undefined;
   return [
-    ...(view.kind === 'theirs' ? [view.text] : []),
-    ...(trial === null ? [] : [trial]),
-    ...(progress.length > 0 ? [[...progress, ...(row ? [row] : [])].join('; ')] : []),
-    ...(stop ? [stop.headline.text, ...stop.causes] : [page.answer.text]),
-    ...nodes.map(({ node, status }) => prefixWithNodeName(node.name, status)),
+    ...(stop?.causes ?? []),
+    ...(state.phase === 'confirming' ? describeStepQuestion(state).map(({ text }) => text) : []),
     ...formatEvidence(evidence, state.plan.step),
-    ...formatPageFacts(page, ['failing', 'waiting', 'down', 'restarts', 'risk']),
     ...(isWorking
       ? [`per node: ${describeTypicalDuration(listDoneNodeDurations(run), getStepDurationKind(state))}`]
       : []),
-    ...currentStepLines(run, context.at),
-    ...currentActivityLines(run, context.at),
-    ...drainStatusLines(run, context, true),
     ...(lastPrinted === undefined ? [] : [`last output of talosctl: ${lastPrinted}`]),
-    ...(problem === null ? [] : [`the run cannot continue: ${problem}`]),
   ];
+}
+
+/** These lines are printed when the user presses Enter on an empty line. */
+export function fullRunStatusLines(view: RunView, at: number, readPage: PageReader): readonly string[] {
+  if (view.kind === 'looking') return ['looking for an unfinished upgrade'];
+  const run = getRunProgress(view);
+  if (!run) return 'text' in view ? [view.text] : [];
+  const page = readPage(run);
+  const { text, aside } = page.answer;
+  const trial = trialCountdownLine(view, at);
+  const lines = [
+    ...(view.kind === 'theirs' ? [view.text] : []),
+    ...(trial === null ? [] : [trial]),
+    aside ? `${text} (${aside})` : text,
+    ...page.nodes.map(({ node, status }) => prefixWithNodeName(node.name, status)),
+    ...runningStepLines(page, at),
+    ...formatPageFacts(page),
+  ];
+  return [...lines, ...detailLines(run).filter((detail) => !lines.some((line) => line.endsWith(detail)))];
 }

@@ -1,7 +1,6 @@
 import { existsSync } from 'node:fs';
 import { isRunComplete } from '../../domain/run/machine/transitions.ts';
-import { buildRunOverview } from '../../domain/run/overview/overview.ts';
-import { buildRunPage, formatPageFacts } from '../../domain/run/page/page.ts';
+import { buildRunPage } from '../../domain/run/page/page.ts';
 import {
   type CordonedNode,
   describeOtherCordons,
@@ -16,6 +15,7 @@ import {
   type RunReport,
 } from '../../domain/run/report/report.ts';
 import { formatReportMarkdown } from '../../domain/run/report/report-markdown.ts';
+import { listEvidenceRows } from '../../domain/run/verify/evidence.ts';
 import { writeTextAtomically } from '../../run-step/durable-files.ts';
 import { explainError } from '../../text/file-text.ts';
 import type { EffectHandlers } from './effect-handlers.ts';
@@ -80,10 +80,9 @@ export async function finishRunReport(live: LiveRun, handlers: EffectHandlers, s
     alsoLeft: live.alsoLeft,
   });
   live.ended = report;
-  const overview = buildRunOverview({ ...track, reported: null, evidence: live.evidence }, endedAt);
   const page = buildRunPage({ ...track, reported: null, ended: report }, endedAt);
-  const inShort = formatPageFacts(page, ['cause', 'down', 'was down', 'changed']);
-  live.report = formatReportMarkdown(report, describeDowngradeOption(track.state), overview, inShort);
+  const evidence = live.evidence ? listEvidenceRows(live.evidence) : [];
+  live.report = formatReportMarkdown(report, describeDowngradeOption(track.state), page, evidence);
   try {
     writeReport(journal, report, live.report);
   } catch (error) {

@@ -6,6 +6,7 @@ import { formatRunHeading } from '../../domain/run/kinds.ts';
 import { describeChoiceEffects, describeStepQuestion } from '../../domain/run/machine/dialogue.ts';
 import { getCurrentStep } from '../../domain/run/machine/transitions.ts';
 import { canConfirmRow } from '../../domain/run/machine/worker-row.ts';
+import { listAllFacts } from '../../domain/run/page/page.ts';
 import type { RunState } from '../../domain/run/types.ts';
 import { describeComparison } from '../../domain/run/verify/comparison.ts';
 import { type EvidenceRow, hasNewNodes } from '../../domain/run/verify/evidence.ts';
@@ -84,8 +85,7 @@ function listQuestionDetails(screen: Screen, state: RunState, columns: number): 
 function listDetails(screen: Screen, run: RunProgress, columns: number): readonly (readonly Line[])[] {
   const { state, startedAt } = run;
   const { stop, offers, evidence, nodes } = getRunOverview(run);
-  const { facts, moreFacts } = buildScreenRunPage(screen, run, screen.now());
-  const whole = [...facts, ...moreFacts].map((one) =>
+  const whole = listAllFacts(buildScreenRunPage(screen, run, screen.now())).map((one) =>
     one.label === 'cause' ? { ...one, items: [...new Set([...one.items, ...(stop?.causes ?? [])])] } : one,
   );
   const choices = (stop && findRunControlBlocker(screen) === null ? offers : []).flatMap(({ choice, label, does }) => [

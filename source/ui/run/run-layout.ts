@@ -4,8 +4,7 @@ import { listCalls } from '../../domain/preflight/split-upgrade.ts';
 import { isRunChoice } from '../../domain/run/choices/choices.ts';
 import { shortenRepeatedCommand } from '../../domain/run/machine/dialogue.ts';
 import { getRunConfirmationText } from '../../domain/run/overview/run-text.ts';
-import { toWholeFact } from '../../domain/run/page/facts.ts';
-import { limitFacts, mergeFacts } from '../../domain/run/page/page.ts';
+import { limitFacts } from '../../domain/run/page/page.ts';
 import { listRowFacts } from '../../domain/run/page/question.ts';
 import type { PageStep, RunPageData } from '../../domain/run/page/types.ts';
 import type { RunPhase } from '../../domain/run/types.ts';
@@ -65,20 +64,6 @@ function pendingCommandLines(screen: Screen, { state }: RunProgress, columns: nu
   const short = shortenRepeatedCommand(state);
   if (short) return compactCommandLines([short.text], columns);
   return compactCommandLines(listCalls(state.pendingConfirmation.command).map(screen.upgrade.shown), columns);
-}
-
-/** These are about this talos-tui, and not about the run. */
-function listScreenFacts(screen: Screen, { state }: RunProgress): readonly Fact[] {
-  const view = screen.upgrade.run.getState();
-  const { pulls } = screen.upgrade.survey.getState();
-  const failed = (state.phase === 'preparing' ? state.plan.nodes : []).flatMap(({ address, name, image }) => {
-    const known = pulls[address];
-    return known?.image === image && known.pull.state === 'failed' ? `${name}: pull failed: ${known.pull.message}` : [];
-  });
-  return [
-    toWholeFact('now', 'warning', view.kind === 'theirs' ? [view.text] : []),
-    { label: 'error', mood: 'failure', items: failed, keep: 1 },
-  ];
 }
 
 /** The least height of each section, with its title. */
@@ -145,7 +130,7 @@ export function layoutRunPage(screen: Screen, run: RunProgress, columns: number,
   const askedLogRows = wantsLog && view.log !== null ? Math.floor(rows * logHeightShare) : 0;
   const whole = {
     steps: page.steps,
-    facts: mergeFacts([...listScreenFacts(screen, run), ...page.facts]),
+    facts: page.facts,
     rowFacts: isAsking ? listRowFacts(state) : [],
     command: isAsking ? pendingCommandLines(screen, run, columns) : [],
     choices: listKeyChoices(screen, run, page),

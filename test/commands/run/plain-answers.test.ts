@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { createPageReader } from '../../../source/commands/run/page-lines.ts';
 import { followRun } from '../../../source/commands/run/run-flow.ts';
 import { listAvailableChoices } from '../../../source/domain/run/choices/choices.ts';
 import { listOffers } from '../../../source/domain/run/choices/offers.ts';
@@ -24,7 +25,7 @@ function follow(state: RunState) {
     dialogue: terminal.dialogue,
     run,
     shown: () => 'talosctl',
-    blockedEvictions: () => [],
+    readPage: createPageReader(Date.now),
     now: Date.now,
   });
   return { ...terminal, run, ended };
@@ -42,7 +43,7 @@ describe("at a worker's question", () => {
   it('"all 26" confirms the row, whose warnings and outages were printed', async () => {
     const { run, type, lines } = followSecondWorker();
     await vi.advanceTimersByTimeAsync(aMoment);
-    expect(lines().join('\n')).toMatch(/"all 26".*w9 is unsigned.*postgres/s);
+    expect(lines().join('\n')).toMatch(/"all 26".*postgres.*w9 is unsigned/s);
     await type('all 26');
     expect(run.asked).toEqual(['all workers']);
   });

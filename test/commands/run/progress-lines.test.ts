@@ -1,11 +1,14 @@
 import { describe, expect, it } from 'vitest';
+import { createPageReader, describePageNews } from '../../../source/commands/run/page-lines.ts';
 import { describeRunChanges } from '../../../source/commands/run/progress-lines.ts';
-import { fullRunStatusLines, heartbeatLinesForRun } from '../../../source/commands/run/status-lines.ts';
+import { fullRunStatusLines, heartbeatLinesForRun, readBusyPage } from '../../../source/commands/run/status-lines.ts';
 import { toPlainLine } from '../../../source/commands/shared/dialogue.ts';
 import type { ProgressStep } from '../../../source/domain/run/machine/progress.ts';
 import { advanceRun, initRunState } from '../../../source/domain/run/machine/state-machine.ts';
+import type { LiveFacts } from '../../../source/domain/run/page/types.ts';
 import type { RunEvent, RunState } from '../../../source/domain/run/types.ts';
 import { pickBySeed } from '../../../source/simulator/seeded-random.ts';
+import { toRunFacts } from '../../../source/state/run/run-summary.ts';
 import type { RunView } from '../../../source/state/run/run-view.ts';
 import {
   afterFirstNode,
@@ -33,6 +36,15 @@ import { followed, ours, startedAt } from '../upgrade/plain/plain-lab.ts';
 const none: RunView = { kind: 'none' };
 const second = 1000;
 const at = startedAt + 60 * second;
+const readPage = createPageReader(() => at);
+const readLive = (live: Partial<LiveFacts>) =>
+  createPageReader(
+    () => at,
+    (run) => ({
+      ...toRunFacts(run),
+      live: { apps: { all: [], down: [] }, etcdSpare: null, risks: [], blocked: [], ...live },
+    }),
+  );
 const news = (before: RunView, now: RunView) => describeRunChanges(before, now, at).map(toPlainLine);
 
 function step(name: ProgressStep['name'], patch: Partial<ProgressStep> = {}): ProgressStep {
@@ -81,21 +93,17 @@ describe('progress lines of a run', () => {
     const state = working().state();
     const begun = { state: 'running', startedAt: at } as const;
     const first = reported(state, [step('pull', begun), step('install'), step('drain')]);
-    expect(news(ours(state), first)).toEqual(['m1mac: pull: started']);
+    expect(news(ours(state), first)).toEqual(['m1mac: install: started']);
     const done = { state: 'done', startedAt: at, endedAt: at + 14 * second } as const;
     const drain = step('drain', { ...begun, text: '2 of 7 pods are gone' });
     const second_ = reported(state, [step('pull', done), step('install', done), drain]);
-    expect(news(first, second_)).toEqual([
-      'm1mac: pull: done after 14 s',
-      'm1mac: install: done after 14 s',
-      'm1mac: drain: 2 of 7 pods are gone',
-    ]);
+    expect(news(first, second_)).toEqual(['m1mac: install: done after 14 s', 'm1mac: move pods: 2 of 7 pods are gone']);
     // A count that goes up is no news; other words are.
     const more = { ...drain, text: '3 of 7 pods are gone' };
     expect(news(second_, reported(state, [step('pull', done), step('install', done), more]))).toEqual([]);
     const failed = { ...drain, state: 'failed', endedAt: at + 300 * second, text: 'timed out' } as const;
     expect(news(second_, reported(state, [step('pull', done), step('install', done), failed]))).toEqual([
-      'm1mac: drain: failed after 5 min: timed out',
+      'm1mac: move pods: failed after 5 min: timed out',
     ]);
   });
 
@@ -227,21 +235,60 @@ describe('progress lines of a run', () => {
   });
 });
 
+describe('what is down or at risk', () => {
+  const postgres = 'StatefulSet data/postgres';
+  const outage = { apps: { all: [postgres], down: [postgres] }, etcdSpare: 0 };
+  const harm = ['down: postgres', 'risk: etcd stops if one more node fails'];
+  const pageWith = (live: Partial<LiveFacts>, view = ours(working().state())) =>
+    readBusyPage(view, readLive(live)) ?? expect.unreachable();
+
+  it('is printed once when it begins, and when the outage ends', () => {
+    expect(describePageNews(null, pageWith(outage))).toEqual(harm);
+    expect(describePageNews(pageWith({}), pageWith(outage))).toEqual(harm);
+    expect(describePageNews(pageWith(outage), pageWith(outage))).toEqual([]);
+    expect(describePageNews(pageWith(outage), pageWith({}))).toEqual(['down: no app']);
+  });
+
+  it('is not mentioned while all is well', () => {
+    expect(describePageNews(null, pageWith({}))).toEqual([]);
+  });
+
+  it.each([
+    [100, []],
+    [130, ['Moving the pods off m1mac, for longer than usual.']],
+  ])('includes a step only once it is late: %i s', (seconds, lines) => {
+    const view = reported(working().state(), [step('drain', { state: 'running', startedAt: at - seconds * second })]);
+    expect(describePageNews(pageWith({}), pageWith({}, view))).toEqual(lines);
+  });
+
+  it('is printed at a stop, and at the end of the run', () => {
+    const run = working((one) => one.end(exit(0), 'yes'));
+    const before = ours(run.state());
+    const print = () => describeRunChanges(before, ours(run.state()), at, false, readLive(outage));
+    run.see(rolledBack);
+    expect(print().slice(-3, -1)).toEqual(harm);
+    run.choose('abort');
+    expect(print().slice(-2)).toEqual(harm);
+  });
+});
+
 describe('the status of a run', () => {
   it('lists every node and the current step of the active one', () => {
     const state = working().state();
     const drain = step('drain', { state: 'running', startedAt: at - 14 * second });
     const view = reported(state, [step('pull', { state: 'done' }), drain]);
-    const lines = fullRunStatusLines(view, { at, blocked: [] }).map(toPlainLine);
+    const lines = fullRunStatusLines(view, at, readPage).map(toPlainLine);
     expect(lines.slice(0, 5)).toEqual([
-      '0 of 3 upgraded',
-      'Moving the pods off m1mac.',
-      'm1mac: being upgraded',
+      'Moving the pods off m1mac. (node 1 of 3)',
+      'm1mac: moving its pods',
       'intel: waiting',
       'pi: waiting',
+      'm1mac: move pods since 14 s',
     ]);
-    expect(lines).toContain('m1mac: drain since 14 s');
-    expect(heartbeatLinesForRun(view, { at, blocked: [] })).toEqual(['m1mac: drain since 14 s']);
+    expect(heartbeatLinesForRun(view, at, readPage)).toEqual([
+      'Moving the pods off m1mac.',
+      'm1mac: move pods since 14 s',
+    ]);
   });
 
   it('names the pods that have blocked a drain for a long time', () => {
@@ -252,20 +299,25 @@ describe('the status of a run', () => {
       { ...pod, since: at - 90 * second },
       { ...pod, name: 'soon', since: at - second },
     ];
-    const view = ours(state, { step: { ...progress, reported: { ...progress.reported, evictions } } });
+    const view = ours(state, {
+      step: {
+        ...progress,
+        reported: { ...progress.reported, evictions, steps: [step('drain', { state: 'running' })] },
+      },
+    });
     const blocked = [{ node: 'm1mac', pod: 'default/web', budget: 'default/web' }];
-    const lines = heartbeatLinesForRun(view, { at, blocked });
+    const lines = heartbeatLinesForRun(view, at, readLive({ blocked }));
     expect(lines.join('\n')).toContain(
-      'drain: default/web has been waiting for 1 min: disruption budget default/web allows no eviction',
+      'waiting: default/web has been waiting for 1 min: disruption budget default/web allows no eviction',
     );
     expect(lines.join('\n')).not.toContain('soon');
-    expect(fullRunStatusLines(view, { at, blocked }).join('\n')).toContain('Either wait: ');
+    expect(fullRunStatusLines(view, at, readLive({ blocked })).join('\n')).toContain('Either wait: ');
   });
 
   it('prints no heartbeat while waiting for the user', () => {
     const run = drive();
     run.toQuestion();
-    expect(heartbeatLinesForRun(ours(run.state()), { at, blocked: [] })).toEqual([]);
+    expect(heartbeatLinesForRun(ours(run.state()), at, readPage)).toEqual([]);
   });
 });
 
@@ -283,8 +335,8 @@ it('prints only well-formed ASCII for any event, even with hostile node names', 
       const now = ours(state, { step: state.step ? followed(state) : null });
       const lines = [
         ...describeRunChanges(before, now, at),
-        ...fullRunStatusLines(now, { at, blocked: [] }),
-        ...heartbeatLinesForRun(now, { at, blocked: [] }),
+        ...fullRunStatusLines(now, at, readPage),
+        ...heartbeatLinesForRun(now, at, readPage),
       ].map(toPlainLine);
       for (const line of lines) {
         expect(line).toMatch(/^[\x20-\x7e]+$/);

@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { createPageReader } from '../../../source/commands/run/page-lines.ts';
 import { exitNoticeLinesForRun } from '../../../source/commands/run/plain-session.ts';
 import { followRun } from '../../../source/commands/run/run-flow.ts';
 import { applyPlan } from '../../domain/run/apply-lab.ts';
@@ -20,7 +21,7 @@ function follow(run: FakeRun) {
     dialogue,
     run,
     shown: ({ node }) => `talosctl upgrade -n ${node}`,
-    blockedEvictions: () => [],
+    readPage: createPageReader(Date.now),
     now: Date.now,
   }).then(ended);
   return { ...terminal, ended };

@@ -29,11 +29,12 @@ describe('the prompt of a run', () => {
     run.send({ type: 'checked', blocked: [], found, ticket: run.state().ticket, address: '10.0.0.3' });
     const view = ours(run.state());
     expect(lines(view)).toEqual([
-      'Warning: certificate expires in 27 days',
-      'While m1mac is down: etcd 2/3, can lose 0',
+      'Upgrade m1mac to v1.13.3? It will reboot.',
+      'down: db (local volume)',
+      'risk: etcd 2/3, can lose 0',
+      'risk: certificate expires in 27 days',
       'Will run: talosctl upgrade -n 10.0.0.3',
       'You confirm only m1mac now.',
-      'down until m1mac is back: db (local volume)',
       'Type m1mac to upgrade it, or "skip", "pause" or "abort".',
     ]);
     expect(ask(view)?.typed).toEqual({ kind: 'confirm', ticket: run.state().ticket, word: 'm1mac' });

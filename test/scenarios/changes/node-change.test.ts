@@ -48,7 +48,7 @@ it('a reboot continues after Ctrl+C, and rerunning the command watches it to com
   await answerPlainly(terminal, /Type m1mac to reboot it/, 'm1mac', /m1mac is being rebooted/);
   // The drain is held until the reboot was seen by everybody.
   lab.fault('upgrade-drain-blocked:m1mac');
-  await terminal.waitFor(/m1mac: drain: evicting pod/);
+  await terminal.waitFor(/m1mac: move pods: evicting pod/);
   const busy = await lab.run('reboot', 'intel', '--yes', 'intel');
   expect([busy.exitCode, busy.stdout]).toEqual([1, expect.stringContaining('another talos-tui is rebooting')]);
   terminal.write('\x03');

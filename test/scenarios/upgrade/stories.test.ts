@@ -79,7 +79,7 @@ it('recommends no retry of a drain until its disruption budget allows it', async
     faults,
   });
   expect(transcript).toMatch(
-    /Fix what blocks "retry": disruption budget \S+ never allows the eviction.*the user repairs.*The run can go on/s,
+    /Fix what blocks the run: disruption budget \S+ never allows the eviction.*the user repairs.*The run can go on/s,
   );
   expect(choices).toEqual(['retry']);
 });

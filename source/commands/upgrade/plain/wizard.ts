@@ -181,7 +181,7 @@ async function planAndRun(options: PlainWizardOptions, given: UpgradeChoices): P
 /** Follows a run, and then the downgrade if the user has ended the run for one. The exit code is that of the first. */
 async function followAndGoBack(options: PlainWizardOptions): Promise<number> {
   const { dialogue, upgrade, now } = options;
-  const exitCode = await followRunToExitCode(upgrade, dialogue, now);
+  const exitCode = await followRunToExitCode(upgrade, dialogue, options.cluster, now);
   const view = upgrade.run.getState();
   const choices = view.kind === 'ours' && isDowngradeChosen(view.run.state) && getGoBackChoices(view.run.state);
   if (!choices) return exitCode;

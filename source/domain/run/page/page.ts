@@ -1,3 +1,4 @@
+import { limitLines } from '../../base/count-text.ts';
 import type { Answer, Fact, FactLabel } from '../../base/frame.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
 import { describeRollbackResult } from '../kinds/power.ts';
@@ -16,11 +17,11 @@ import { listPageSteps } from './steps.ts';
 import type { PageNode, PageStep, PageTopic, RunPageData, RunPageInput } from './types.ts';
 import { buildWaitingTopic, buildWorkingTopic } from './working.ts';
 
-// Turns a run into the data of its page. The screen, the status of `--plain` and the report word it.
+// Turns a run into the data of its page. The screen, `--plain` and the report word it.
 
 const maxFacts = 5;
 
-/** The order on the page. What comes last is the first to move to the details. */
+/** The order on the page. */
 const labelOrder: readonly FactLabel[] = [
   'cause',
   'error',
@@ -108,11 +109,12 @@ function toPageNode({ state, turns }: RunPageInput, one: NodeOverview, steps: re
 
 /** These hold in every phase. */
 function listStandingFacts(
-  { state, problem, trialEndsAt, meanwhile = [] }: RunPageInput,
+  { state, problem, trialEndsAt, meanwhile = [], programFacts = [] }: RunPageInput,
   row: string | null,
   now: number,
 ): readonly Fact[] {
   return [
+    ...programFacts,
     toWholeFact('error', 'failure', problem ? [problem] : []),
     toWholeFact('risk', 'warning', trialEndsAt ? [describeTrialCountdown(state, trialEndsAt - now)] : []),
     {
@@ -144,6 +146,22 @@ export function limitFacts(facts: readonly Fact[], count: number): readonly Fact
   return facts.filter((one) => !dropped.includes(one));
 }
 
+/** An outage, a risk, the cause of a stop, and what the user agrees to. */
+const vitalLabels: readonly FactLabel[] = ['cause', 'down', 'risk', 'effect'];
+const minorLabels: readonly FactLabel[] = ['restarts', 'now', 'changed'];
+
+function getImportance({ label, mood, keep }: Fact): number {
+  if (!keep) return 0;
+  if (vitalLabels.includes(label)) return 4;
+  if (mood === 'failure' || mood === 'warning') return 3;
+  return minorLabels.includes(label) ? 1 : 2;
+}
+
+function pickMainFacts(all: readonly Fact[]): readonly Fact[] {
+  const main = all.toSorted((a, b) => getImportance(b) - getImportance(a)).slice(0, maxFacts);
+  return all.filter((one) => main.includes(one));
+}
+
 /** Without a link, the step on the page is only the last one that was seen. */
 const withLostLink = ({ answer, title, facts }: PageTopic, link: Answer): PageTopic => ({
   answer: link,
@@ -169,8 +187,8 @@ function buildTopic(
   if (state.phase === 'confirming' && state.pendingConfirmation)
     return buildQuestionTopic(input, state.pendingConfirmation, turn);
   const { live } = input;
-  // The answer names a lost link, which is then the only known risk.
-  const known = live?.lostLink ? { ...input, live: { ...live, risks: [] } } : input;
+  // The answer names a lost link, so the risks need not.
+  const known = live?.lostLink ? { ...input, live: { ...live, lostLink: null } } : input;
   const topic =
     state.phase === 'working' ? buildWorkingTopic(known, turn, parts, now) : buildWaitingTopic(known, turn, row, now);
   return live?.lostLink ? withLostLink(topic, live.lostLink) : topic;
@@ -184,7 +202,7 @@ export function buildRunPage(input: RunPageInput, now: number): RunPageData {
   const nodes = overview.nodes.map((one) => toPageNode(input, one, steps));
   const { answer, title, facts: own } = buildTopic(input, overview, { nodes, steps }, now);
   const all = mergeFacts([...listStandingFacts(input, overview.row, now), ...own]);
-  const facts = limitFacts(all, maxFacts);
+  const facts = pickMainFacts(all);
   const choices = pendingChoice ? [] : listPageChoices(state, overview.offers);
   const place = `${getRunUnit(state.plan.nodes)} ${state.at + 1} of ${state.nodes.length}`;
   const timeLeft = answer.mood === 'planned' && !isAwaitingStorage(state) ? overview.progress.slice(1) : [];
@@ -200,8 +218,15 @@ export function buildRunPage(input: RunPageInput, now: number): RunPageData {
   };
 }
 
-/** The facts as text, with nothing cut. */
-export const formatPageFacts = ({ facts, moreFacts }: RunPageData, labels = labelOrder): readonly string[] =>
-  [...facts, ...moreFacts]
+/** Those on the page, and those in its details. */
+export const listAllFacts = ({ facts, moreFacts }: RunPageData): readonly Fact[] =>
+  mergeFacts([...facts, ...moreFacts]);
+
+/** The facts as text. Items that may be cut are counted beyond `maxItems`. */
+export const formatPageFacts = (page: RunPageData, labels = labelOrder, maxItems = Infinity): readonly string[] =>
+  listAllFacts(page)
     .filter(({ label }) => labels.includes(label))
-    .flatMap(({ label, items, isList }) => (isList ? [items.join(', ')] : items).map((text) => `${label}: ${text}`));
+    .flatMap(({ label, items, isList, keep = 0 }) => {
+      const shown = limitLines(items, Math.max(keep, maxItems));
+      return (isList ? [shown.join(', ')] : shown).map((text) => `${label}: ${text}`);
+    });

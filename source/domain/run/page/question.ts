@@ -52,7 +52,7 @@ const notesByOutcome: Partial<Record<Interruption['outcome'], string>> = {
   unknown: 'unknown if it can move',
 };
 
-function listOutageFacts(all: readonly Interruption[] | null, downNow: readonly string[] = []): readonly Fact[] {
+export function listOutageFacts(all: readonly Interruption[] | null, downNow: readonly string[] = []): readonly Fact[] {
   if (!all) return [{ label: 'down', mood: 'unknown', items: ['unknown, because the pods cannot be read'], keep: 1 }];
   const name = createAppNamer(all.flatMap(({ key, clients = [] }) => [key, ...clients]));
   const groups = groupInterruptions(all, '').filter(({ isNoticed }) => isNoticed);

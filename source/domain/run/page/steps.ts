@@ -54,6 +54,7 @@ function joinRows(name: PageStep['name'], rows: readonly StepRow[], isFurthest: 
   return {
     name,
     state: isBetweenRows ? 'running' : worst,
+    text: rows.findLast(({ state }) => state === worst)?.text ?? null,
     startedAt: rows.find(({ startedAt }) => startedAt !== null)?.startedAt ?? null,
     endedAt: rows.findLast(({ endedAt }) => endedAt !== null)?.endedAt ?? null,
   };
@@ -82,7 +83,13 @@ function listTimedSteps(
   if (!turn.nodeState.before?.isDrainedFirst) return steps;
   const isMoving = state.step?.isStarted === false && !state.step.install;
   return [
-    { name: 'move pods', state: isMoving ? 'running' : 'done', startedAt, endedAt: steps[0]?.startedAt ?? null },
+    {
+      name: 'move pods',
+      state: isMoving ? 'running' : 'done',
+      text: null,
+      startedAt,
+      endedAt: steps[0]?.startedAt ?? null,
+    },
     ...steps,
   ];
 }

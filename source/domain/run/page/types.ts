@@ -15,7 +15,7 @@ export interface LiveFacts {
   readonly etcdSpare: number | null;
   /** Set while the cluster cannot be reached. */
   readonly lostLink?: Answer | null;
-  /** A lost link, unavailable data, and what is wrong with other nodes. */
+  /** Unavailable data, and what is wrong with other nodes. */
   readonly risks: readonly string[];
   readonly blocked: readonly BlockedEviction[];
 }
@@ -32,6 +32,8 @@ export interface RunPageInput extends RunFacts {
   readonly problem?: string | null;
   readonly ended?: RunReport | undefined;
   readonly live?: LiveFacts;
+  /** These are about the talos-tui that shows the run. */
+  readonly programFacts?: readonly Fact[];
   /** The user is about to type the word for this choice. */
   readonly pendingChoice?: RunUserChoice | undefined;
 }
@@ -43,7 +45,7 @@ export interface PageNode extends NodeOverview {
   readonly tookMs: number | null;
 }
 
-export interface PageStep extends Omit<StepRow, 'name' | 'text'> {
+export interface PageStep extends Omit<StepRow, 'name'> {
   readonly name: 'move pods' | 'install' | 'leave etcd' | 'wipe' | 'reboot' | 'shut down' | 'start' | 'verify';
   readonly usualMs: number | null;
   readonly isLate: boolean;

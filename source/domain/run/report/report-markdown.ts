@@ -5,10 +5,11 @@ import { isDowngrade } from '../../upgrade/path.ts';
 import { kubernetesPartLabels } from '../../upgrade-k8s/images.ts';
 import { getRunUnit, infoByAction } from '../kinds.ts';
 import { getConditionLabel } from '../overview/condition-text.ts';
-import type { RunOverview } from '../overview/overview.ts';
+import { formatPageFacts } from '../page/page.ts';
+import type { PageNode, RunPageData } from '../page/types.ts';
 import { describeDamage } from '../verify/breakage.ts';
 import { describeComparison } from '../verify/comparison.ts';
-import { formatEvidence } from '../verify/evidence.ts';
+import { type EvidenceRow, formatEvidence } from '../verify/evidence.ts';
 import type { ReportCommand, ReportNode, RunReport } from './report.ts';
 import { describeDowntimes } from './report-downtime.ts';
 
@@ -100,6 +101,14 @@ function summaryLines(report: RunReport): readonly string[] {
   ];
 }
 
+/** The later sections have the rest. */
+const maxItemsInShort = 8;
+
+const pageLines = (page: RunPageData): readonly string[] => {
+  const facts = bulletLines(formatPageFacts(page, undefined, maxItemsInShort).map(escapeText));
+  return [escapeText(page.answer.text), ...(facts.length > 0 ? ['', ...facts] : [])];
+};
+
 function listRunFacts({ cluster, snapshot, startedAt, endedAt, seconds, journal }: RunReport): readonly string[] {
   const taken =
     snapshot && `${inlineCode(snapshot.path)}, ${snapshot.bytes} bytes, SHA-256 ${inlineCode(snapshot.sha256)}`;
@@ -128,13 +137,11 @@ const isStepNotReached = ({ state, commands, reasons }: ReportNode): boolean =>
 /** Beyond this many steps that the run did not reach, one sentence replaces their table rows. */
 const maxUnreachedRows = 5;
 
-type ReportOverview = Pick<RunOverview, 'nodes' | 'evidence'>;
-
-function nodeTableLines(nodes: readonly ReportNode[], overview: ReportOverview): readonly string[] {
+function nodeTableLines(nodes: readonly ReportNode[], pageNodes: readonly PageNode[] = []): readonly string[] {
   // The version columns show Talos versions, which a Kubernetes upgrade does not change.
   const hasVersions = nodes.some(({ part }) => !part);
   const faults = new Map(
-    overview.nodes.flatMap(({ at, mark, status }) => (mark === 'faulty' && at !== null ? [[nodes[at], status]] : [])),
+    pageNodes.flatMap(({ at, mark, status }) => (mark === 'faulty' && at !== null ? [[nodes[at], status]] : [])),
   );
   const row = (node: ReportNode): string => {
     const took = node.seconds === null ? '–' : formatDuration(node.seconds * 1000);
@@ -252,23 +259,23 @@ function staleImageLines({ stale, notRead }: RunReport['installImages']): readon
 export function formatReportMarkdown(
   report: RunReport,
   undoHints: readonly string[] = [],
-  overview: ReportOverview = { nodes: [], evidence: [] },
-  inShort: readonly string[] = [],
+  page: RunPageData | null = null,
+  evidence: readonly EvidenceRow[] = [],
 ): string {
   const { from, to } = report;
   const left = report.left.filter((sentence) => !undoHints.includes(sentence));
   const lines = [
     ...summaryLines(report),
-    ...sectionLines('In short', bulletLines(inShort.map(escapeText))),
+    ...sectionLines('In short', page ? pageLines(page) : []),
     ...sectionLines('Downtime of applications', bulletLines(describeDowntimes(report.downtime, true).map(escapeText))),
     ...sectionLines('Why it ended early', bulletLines(report.reasons.map(escapeText))),
     ...sectionLines('Problems in the cluster', bulletLines(report.problems.map(escapeText))),
     ...sectionLines('Left running, cordoned or unfinished', bulletLines(left.map(escapeText))),
     ...sectionLines('This run', bulletLines(listRunFacts(report))),
-    ...sectionLines('Nodes', [...nodeTableLines(report.nodes, overview), ...report.nodes.flatMap(nodeDetailLines)]),
+    ...sectionLines('Nodes', [...nodeTableLines(report.nodes, page?.nodes), ...report.nodes.flatMap(nodeDetailLines)]),
     ...sectionLines(
       'New and old nodes',
-      bulletLines(formatEvidence(overview.evidence, from && to ? { from, to } : null).map(escapeText)),
+      bulletLines(formatEvidence(evidence, from && to ? { from, to } : null).map(escapeText)),
     ),
     ...sectionLines('Accepted differences', bulletLines(report.accepted.map(escapeText))),
     ...sectionLines('Overridden', bulletLines(report.overrides.map(escapeText))),

@@ -28,7 +28,9 @@ function adviseOnBlockers(remedy: OfferedChoice, blockers: readonly string[], { 
   // This only spares the reader a repeated line.
   const texts = listReasonTexts([...reasons, ...refusals]);
   const news = blockers.filter((text) => !texts.includes(text));
-  return news.length === 0 ? fixFirstText : `Fix what blocks ${getChoiceName(remedy)}: ${joinFirst(news, 2)}`;
+  // The screen names these two by their goals, and `--plain` by their words.
+  const blocked = remedy === 'retry' || remedy === 'watch' ? 'the run' : getChoiceName(remedy);
+  return news.length === 0 ? fixFirstText : `Fix what blocks ${blocked}: ${joinFirst(news, 2)}`;
 }
 
 function isOnlyInDoubt(state: RunState): boolean {

@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import type { Fact, FactLabel, Mood } from '../../../../source/domain/base/frame.ts';
+import { toWholeFact } from '../../../../source/domain/run/page/facts.ts';
 import { buildRunPage, limitFacts, mergeFacts } from '../../../../source/domain/run/page/page.ts';
 import type { LiveFacts, RunPageData, RunPageInput } from '../../../../source/domain/run/page/types.ts';
 import { toQuestionWarnings } from '../../../../source/domain/run/recheck/question-warnings.ts';
@@ -145,6 +147,22 @@ describe('a stop', () => {
   });
 });
 
+it('has five facts at most, and moves the least important to the details', () => {
+  const kept = (label: FactLabel, mood: Mood = 'plain') => toWholeFact(label, mood, [label]);
+  const pick = (...more: readonly Fact[]) => {
+    const programFacts = [kept('cause'), kept('down'), kept('risk'), kept('effect'), kept('restarts'), ...more];
+    const { facts, moreFacts } = pageOf(working().state(), { programFacts });
+    return [facts, moreFacts].map((some) => some.map(({ label }) => label).join(' '));
+  };
+  expect(pick({ ...kept('error', 'failure'), keep: 0 })).toEqual(['cause down restarts risk effect', 'error']);
+  expect(pick(kept('then'))).toEqual(['cause down risk effect then', 'restarts']);
+  expect(pick(kept('waiting'), kept('now', 'warning'))).toEqual(['cause down risk effect now', 'waiting restarts']);
+  expect(pick(kept('error', 'failure'), kept('failing', 'failure'))).toEqual([
+    'cause error down risk effect',
+    'failing restarts',
+  ]);
+});
+
 it('merges the facts of one label, with the items that must be kept first', () => {
   const risk = { label: 'risk', mood: 'warning', keep: 1 } as const;
   expect(
@@ -265,7 +283,7 @@ it('ends with the longest outages by name, and counts the brief and the unseen o
 it('answers with a lost link, and calls the step the last known one', () => {
   const run = working();
   const lostLink = { mood: 'failure', text: 'bastion refuses the connection' } as const;
-  const page = pageOf(run.state(), seeing(null, { lostLink, risks: [lostLink.text] }));
+  const page = pageOf(run.state(), seeing(null, { lostLink }));
   expect(page.answer).toMatchObject(lostLink);
   expect(itemsOf(page, 'now')).toEqual([`last known: ${pageOf(run.state()).answer.text}`]);
   expect(itemsOf(page, 'risk')).toEqual([]);

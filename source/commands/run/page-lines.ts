@@ -1,0 +1,79 @@
+import { formatDuration } from '../../domain/base/duration.ts';
+import type { FactLabel } from '../../domain/base/frame.ts';
+import { buildRunPage, formatPageFacts, listAllFacts } from '../../domain/run/page/page.ts';
+import type { PageStep, RunPageData, RunPageInput } from '../../domain/run/page/types.ts';
+import type { RunUserChoice } from '../../domain/run/types.ts';
+import { toRunFacts } from '../../state/run/run-summary.ts';
+import type { RunProgress } from '../../state/run/run-view.ts';
+
+// Words the run's page as lines.
+
+export type PageReader = (run: RunProgress, pendingChoice?: RunUserChoice) => RunPageData;
+
+/** The countdown of a trial, and what happened while the user was away, have lines of their own. */
+export const createPageReader =
+  (now: () => number, toInput: (run: RunProgress) => RunPageInput = toRunFacts): PageReader =>
+  (run, pendingChoice) =>
+    buildRunPage({ ...toInput(run), trialEndsAt: null, meanwhile: [], pendingChoice }, now());
+
+/** Pressing Enter shows the rest. */
+export const maxPrintedItems = 12;
+
+export const answerAndFactLines = (page: RunPageData): readonly string[] => [
+  page.answer.text,
+  ...formatPageFacts(page, undefined, maxPrintedItems),
+];
+
+const harmLabels: readonly FactLabel[] = ['failing', 'down', 'risk'];
+
+/** What fails, is down or is at risk, unless one of the `printed` lines says so already. */
+export function harmLines(page: RunPageData, printed: readonly string[] = []): readonly string[] {
+  const facts = listAllFacts(page).map((fact) => ({
+    ...fact,
+    items: fact.isList ? fact.items : fact.items.filter((text) => !printed.some((line) => line.endsWith(text))),
+  }));
+  return formatPageFacts({ ...page, facts, moreFacts: [] }, harmLabels, maxPrintedItems);
+}
+
+/** A step that has become late, and every change of what is down or at risk. `before` is null at the first look. */
+export function describePageNews(before: RunPageData | null, page: RunPageData): readonly string[] {
+  const listLines = (one: RunPageData) => [
+    ...(one.answer.mood === 'warning' ? [one.answer.text] : []),
+    ...harmLines(one),
+  ];
+  const calm = { ...page, facts: page.facts.filter(({ mood }) => mood === 'plain'), moreFacts: [] };
+  const known = before ? listLines(before) : harmLines(calm);
+  return listLines(page).filter((line) => !known.includes(line));
+}
+
+const formatStepText = ({ text }: PageStep): string => (text ? `: ${text}` : '');
+
+/** Returns text such as "install: done after 14 s". */
+function describeStep(step: PageStep): string {
+  const { name, state, startedAt, endedAt } = step;
+  const took = startedAt === null || endedAt === null ? '' : ` after ${formatDuration(endedAt - startedAt)}`;
+  if (state === 'running') return name + (formatStepText(step) || ': started');
+  return `${name}: ${state}${took}${state === 'failed' ? formatStepText(step) : ''}`;
+}
+
+/** Numbers are masked so that a growing count does not print a new line. */
+const getStepKey = ({ name, state, text }: PageStep): string =>
+  [name, state, state === 'running' && text?.replaceAll(/\d+([.,]\d+)*/g, '#')].join();
+
+export function describeStepChanges(before: readonly PageStep[], steps: readonly PageStep[]): readonly string[] {
+  const known = before.map(getStepKey);
+  const isGoingOn = ({ name, state, text }: PageStep): boolean =>
+    !text && before.some((old) => old.name === name && old.state === state);
+  return steps
+    .filter((step) => step.state !== 'waiting' && !known.includes(getStepKey(step)) && !isGoingOn(step))
+    .map(describeStep);
+}
+
+/** Returns e.g. "intel: reboot since 1 min 12 s". */
+export function runningStepLines({ steps, nodes }: RunPageData, now: number): readonly string[] {
+  const step = steps.find(({ state }) => state === 'running');
+  const current = nodes.find(({ isCurrent }) => isCurrent);
+  if (!step || !current) return [];
+  const since = step.startedAt === null ? '' : ` since ${formatDuration(now - step.startedAt)}`;
+  return [`${current.node.name}: ${step.name}${since}${formatStepText(step)}`];
+}

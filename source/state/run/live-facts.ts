@@ -1,0 +1,75 @@
+import { getCurrentApps } from '../../domain/apps/summary.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
+import { isUnresponsive, nodeName } from '../../domain/cluster/nodes/node.ts';
+import { findAbsentSoleControlPlane } from '../../domain/cluster/status/planned-outage.ts';
+import type { PlanSurvey } from '../../domain/preflight/survey.ts';
+import { isDownAfterTask } from '../../domain/run/kinds.ts';
+import { getCurrentStep, getTaskAt, isStopped } from '../../domain/run/machine/transitions.ts';
+import type { LiveFacts, RunPageInput } from '../../domain/run/page/types.ts';
+import type { RunState } from '../../domain/run/types.ts';
+import type { ClusterState } from '../cluster.ts';
+import { selectLinkAnswer } from '../cluster-answer.ts';
+import { selectLinkLoss } from '../link-loss.ts';
+import { selectNodeVerdict, selectProblems } from '../problems.ts';
+import { selectEtcd, selectNodes } from '../selectors.ts';
+import { toRunFacts } from './run-summary.ts';
+import type { RunProgress } from './run-view.ts';
+
+/** Without a link every node looks unhealthy, and a node that the run has shut down is meant to. */
+function listNodeProblems(cluster: ClusterState, { plan, nodes }: RunState): ReadonlyMap<string, string> {
+  if (selectLinkLoss(cluster)) return new Map();
+  const isKeptDown = (at: number): boolean => Boolean(nodes[at]?.starts) && isDownAfterTask(getTaskAt(plan, at));
+  const keptDown = new Set(plan.nodes.flatMap(({ address }, at) => (isKeptDown(at) ? address : [])));
+  // Its node only counts as degraded, but must not keep its tick.
+  const lost = selectEtcd(cluster).members?.filter(({ problem, isSlow }) => problem === 'silent' && !isSlow);
+  return new Map(
+    plan.nodes.flatMap(({ address }) => {
+      const node = cluster.nodes.byId[address];
+      const verdict = node && !keptDown.has(address) ? selectNodeVerdict(cluster, node.address) : null;
+      const hasLostMember = verdict?.health === 'degraded' && lost?.some((one) => one.address === address);
+      if (!node || (verdict?.health !== 'unhealthy' && !hasLostMember)) return [];
+      return [[address, isUnresponsive(node) ? 'not responding' : (verdict.reasons[0] ?? verdict.health)]];
+    }),
+  );
+}
+
+function listLiveRisks(cluster: ClusterState, state: RunState): readonly string[] {
+  if (selectLinkAnswer(cluster)) return [];
+  const sole = findAbsentSoleControlPlane(selectNodes(cluster.nodes));
+  if (sole) return [`${nodeName(sole)} is the only control plane: Kubernetes is down until it is back`];
+  const problems = selectProblems(cluster);
+  const current = state.phase === 'ended' ? null : getCurrentStep(state)?.node.address;
+  // A stop names the nodes at fault itself.
+  const ofOthers = (isStopped(state) ? [] : problems).flatMap(({ subject, short, excuse, severity }) =>
+    subject.kind === 'node' && subject.address !== current && excuse === null && severity !== 'unknown'
+      ? `${subject.name}: ${short}`
+      : [],
+  );
+  return [...problems.flatMap(({ takesDown }) => takesDown.data), ...ofOthers];
+}
+
+function getLiveFacts(cluster: ClusterState, survey: PlanSurvey, state: RunState): LiveFacts {
+  const record = getCurrentApps(cluster);
+  const apps = [...(record?.values() ?? [])].filter(({ isFiller }) => !isFiller);
+  const { quorum, members } = selectEtcd(cluster);
+  const isReduced =
+    !selectLinkLoss(cluster) &&
+    members?.some(({ healthy, learner, isSlow, isOutdated }) => !healthy && !learner && !isSlow && !isOutdated);
+  return {
+    apps: record && {
+      all: apps.map(({ key }) => key),
+      down: apps.flatMap((app) => (app.state === 'down' ? app.key : [])),
+    },
+    etcdSpare: quorum && isReduced ? quorum.tolerates - Number(!quorum.held) : null,
+    lostLink: selectLinkAnswer(cluster),
+    risks: listLiveRisks(cluster, state),
+    blocked: getLastValue(survey.cluster.kubernetes)?.blocked ?? [],
+  };
+}
+
+/** The run, with what the live view knows. */
+export const toLivePageInput = (run: RunProgress, cluster: ClusterState, survey: PlanSurvey): RunPageInput => ({
+  ...toRunFacts(run),
+  nodeProblems: listNodeProblems(cluster, run.state),
+  live: getLiveFacts(cluster, survey, run.state),
+});
