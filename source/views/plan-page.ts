@@ -1,6 +1,7 @@
 import { pluralize } from '../domain/base/count-text.ts';
 import type { Answer, Fact } from '../domain/base/frame.ts';
-import type { PowerPlan } from '../domain/power/types.ts';
+import type { PowerPlan, PowerTask } from '../domain/power/types.ts';
+import { describeWipeTargets } from '../domain/power/wipe-text.ts';
 import type { UpgradePlan } from '../domain/preflight/plan.ts';
 import { getPreparation } from '../domain/preflight/preparation.ts';
 import type { Finding } from '../domain/preflight/survey.ts';
@@ -9,10 +10,10 @@ import type { KubernetesUpgrade } from '../domain/upgrade-k8s/images.ts';
 import { checkCountsText } from './check-text.ts';
 import { listNodeCosts, type NodeCost } from './plan-costs.ts';
 
-/** What an upgrade will cost. It stays above the wizard's nodes, checks and commands. */
+/** What a run will cost. It stays above the plan's nodes, checks and commands. */
 export interface PlanPage {
   readonly answer: Answer;
-  readonly kind: 'talos' | 'kubernetes';
+  readonly kind: 'talos' | 'kubernetes' | PowerTask['kind'];
   /** The nodes that change, in their order. */
   readonly nodes: readonly NodeCost[];
   /** The most important first. */
@@ -21,6 +22,7 @@ export interface PlanPage {
 
 export type PlanPageInput =
   | { readonly kind: 'talos'; readonly plan: UpgradePlan; readonly duration: string | null }
+  | { readonly kind: 'power'; readonly plan: PowerPlan }
   | {
       readonly kind: 'kubernetes';
       readonly plan: PowerPlan;
@@ -38,7 +40,20 @@ function describeFinding({ nodes }: AnyPlan, { address, concerns, reason }: Find
   return name === undefined || concerns.length === 0 || reason.includes(name) ? reason : `${name}: ${reason}`;
 }
 
+const verbsByTask: Readonly<Record<PowerTask['kind'], string>> = {
+  reboot: 'reboot',
+  shutdown: 'shut down',
+  rollback: 'roll back',
+  reset: 'reset',
+  apply: 'apply the configuration to',
+};
+
+function describePowerGoal({ request, nodes }: PowerPlan): string {
+  return `${verbsByTask[request.task.kind]} ${nodes.length === 1 ? nodes[0]?.name : pluralize(nodes.length, 'node')}`;
+}
+
 function describeGoal(input: PlanPageInput): string {
+  if (input.kind === 'power') return describePowerGoal(input.plan);
   if (input.kind === 'kubernetes') return `upgrade Kubernetes to ${input.upgrade.to}`;
   const { step, path } = input.plan;
   if (step === null) return 'upgrade Kubernetes first';
@@ -60,7 +75,19 @@ function buildAnswer(input: PlanPageInput): Answer {
   return { mood: 'failure', text: `Blocked: ${reason}.` };
 }
 
-const quorumAndDataChecks: ReadonlySet<string> = new Set(['quorum', 'storage', 'etcd-version']);
+const quorumAndDataChecks: ReadonlySet<string> = new Set(['quorum', 'storage', 'etcd-version', 'wipe']);
+
+function describeNoWayBack(input: PlanPageInput): readonly string[] {
+  if (input.kind === 'talos') return [];
+  // Only an upgrade to a new minor version has the choice to drain.
+  if (input.kind === 'kubernetes')
+    return input.upgrade.drain === undefined ? [] : ['Kubernetes cannot return to an older minor'];
+  const { task } = input.plan.request;
+  if (task.kind === 'shutdown') return ['a node that is off cannot be started from here'];
+  if (task.kind !== 'reset') return [];
+  const isFatal = input.plan.nodes.some(({ confirmation }) => confirmation === 'cluster');
+  return [...(isFatal ? ['this destroys the cluster'] : []), `wipes ${describeWipeTargets(task)} for good`];
+}
 
 /** Overridden blockers and the risks to quorum or data come first, and are never cut. */
 function buildRisks(input: PlanPageInput): Fact {
@@ -70,11 +97,9 @@ function buildRisks(input: PlanPageInput): Fact {
       .filter((one) => !isBlocker(one))
       .map((one) => ({ text: describeFinding(plan, one), isGrave: one.isOverridden || quorumAndDataChecks.has(id) })),
   );
-  // Only an upgrade to a new minor version has the choice to drain.
-  const isOneWay = input.kind === 'kubernetes' && input.upgrade.drain !== undefined;
   const grave = new Set([
     ...warnings.flatMap(({ text, isGrave }) => (isGrave ? text : [])),
-    ...(isOneWay ? ['Kubernetes cannot return to an older minor'] : []),
+    ...describeNoWayBack(input),
   ]);
   const items = [...new Set([...grave, ...warnings.map(({ text }) => text)])];
   return { label: 'risk', mood: 'warning', items, keep: grave.size };
@@ -91,6 +116,10 @@ function listKept({ nodes }: UpgradePlan): readonly string[] {
 }
 
 function listRunFacts(input: PlanPageInput): readonly Fact[] {
+  if (input.kind === 'power')
+    return [
+      { label: 'then', mood: 'plain', items: [`you confirm ${input.plan.nodes.length === 1 ? 'the' : 'each'} node`] },
+    ];
   const isTalos = input.kind === 'talos';
   const preparation = isTalos ? getPreparation(input.plan.nodes) : 'snapshot';
   const later = isTalos ? input.plan.path.steps.length - 1 : 0;
@@ -103,6 +132,8 @@ function listRunFacts(input: PlanPageInput): readonly Fact[] {
 }
 
 function listNodes(input: PlanPageInput): readonly NodeCost[] {
+  // An apply has no forecast. Its own list of nodes says what changes.
+  if (input.kind === 'power') return input.plan.request.task.kind === 'apply' ? [] : listNodeCosts(input.plan.nodes);
   if (input.kind === 'talos') return listNodeCosts(input.plan.nodes.filter(({ part }) => part === 'upgrade'));
   return listNodeCosts(input.plan.nodes).map(({ name, down, restarts }, at) => {
     const components = input.components[at] ?? [];
@@ -114,11 +145,14 @@ function listNodes(input: PlanPageInput): readonly NodeCost[] {
 
 export function buildPlanPage(input: PlanPageInput): PlanPage {
   const { verdict, checks } = input.plan;
+  if (input.kind === 'power' && verdict === 'nothing to do')
+    return { kind: 'apply', answer: { mood: 'plain', text: 'There is nothing to apply.' }, nodes: [], facts: [] };
   const nodes = listNodes(input);
   const facts: readonly Fact[] = [
     buildRisks(input),
     { label: 'checks', mood: verdict === 'ready' ? 'done' : 'plain', items: [checkCountsText(checks)] },
-    ...(verdict === 'blocked' || nodes.length === 0 ? [] : listRunFacts(input)),
+    ...(verdict === 'blocked' || (input.kind !== 'power' && nodes.length === 0) ? [] : listRunFacts(input)),
   ];
-  return { kind: input.kind, answer: buildAnswer(input), nodes, facts: facts.filter(({ items }) => items.length > 0) };
+  const kind = input.kind === 'power' ? input.plan.request.task.kind : input.kind;
+  return { kind, answer: buildAnswer(input), nodes, facts: facts.filter(({ items }) => items.length > 0) };
 }

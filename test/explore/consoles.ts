@@ -105,7 +105,7 @@ function openScreen(terminal: Terminal, story: Story, command: Command): Console
     choose: (key) => press(...(last.some((line) => line.includes('Esc: other keys')) ? ['\x1b'] : []), key),
     async goToRun({ lines }) {
       const text = lines.join('\n');
-      if (story.databaseNodes && /(▸3 preflight|^ Reboot )[^\n]*✖/m.test(text)) return overrideBudget(text);
+      if (story.databaseNodes && /(▸3 preflight|^─ Reboot )[^\n]*✖/m.test(text)) return overrideBudget(text);
       if (/NODE .* CPU/.test(text) && /etcd \d\/\d/.test(text) && !hasLeftLiveView) await leaveLiveView();
       else if (/R start/.test(lines.at(-1) ?? '')) await press('R');
       else if (text.includes('▸1 target') && /▸ +Kubernetes v.* step/.test(text)) await press('\r');

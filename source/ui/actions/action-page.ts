@@ -4,15 +4,19 @@ import { forecastForQuestion } from '../../domain/actions/stop-offer.ts';
 import type { ActionState, ActionStep } from '../../domain/actions/types.ts';
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { formatDuration } from '../../domain/base/duration.ts';
+import type { Answer, Fact } from '../../domain/base/frame.ts';
 import { forecastInterruptions } from '../../domain/forecast/interruptions.ts';
+import { toWholeFact } from '../../domain/run/page/facts.ts';
+import { listOutageFacts } from '../../domain/run/page/question.ts';
 import { answerStopOffer, getOpenStopOffer } from '../../state/actions/stop-offer.ts';
 import { fitToWidth, maxWidth, padEnd, truncateMiddle } from '../../text/width.ts';
 import { clusterTitle, type Screen } from '../core/screen.ts';
 import { getPageViewState } from '../pages/commands.ts';
 import { type ConfirmPrompt, defineConfirmField, formatConfirmHint } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import { fullCommandLines } from '../text/command-lines.ts';
-import { forecastListLines, forecastSummaryLines } from '../text/forecast-lines.ts';
+import { compactCommandLines, fullCommandLines } from '../text/command-lines.ts';
+import { forecastListLines } from '../text/forecast-lines.ts';
+import { answerLines, factLines, sectionLine } from '../text/frame-lines.ts';
 import { keyHintLines } from '../text/key-lines.ts';
 import {
   blankLine,
@@ -94,14 +98,23 @@ function refusedLines(input: StepDetailsContext): readonly Line[] {
   ];
 }
 
-function stopOfferLines({ at: { step }, columns }: StepDetailsContext): readonly Line[] | undefined {
+const isDrain = (screen: Screen): boolean => screen.sources.actions.getState()?.plan.request.kind === 'drain';
+
+/** The answer, the hint, the node, the title, the command and the field. */
+const rowsAroundQuestion = 8;
+
+/** A drain asks in the form of a run's question. */
+function drainQuestionLines({ screen, at: { step, progress }, columns }: StepDetailsContext): readonly Line[] {
+  const { stopOffer, warnings, does } = step;
   const later = 'Nothing changes yet: you confirm the drain itself afterwards.';
-  return (
-    step.stopOffer && [
-      ...bulletLines([step.stopOffer.text], columns, statusGlyphs.warning, 'warning'),
-      ...bulletLines([later], columns, '•', 'plain'),
-    ]
-  );
+  const facts: readonly Fact[] = [
+    ...listOutageFacts(forecastForQuestion(step)),
+    toWholeFact('risk', 'warning', stopOffer ? [stopOffer.text] : warnings),
+    toWholeFact('effect', 'plain', stopOffer ? [later] : does),
+    { label: 'now', mood: 'plain', items: progress.text === null ? [] : [progress.text] },
+  ];
+  const room = screen.layout().page - rowsAroundQuestion;
+  return factLines(facts, columns, getPageViewState(screen, 'action').isWhole ? Infinity : room);
 }
 
 const detailBuildersByStatus: Readonly<Record<ActionStepStatus, (input: StepDetailsContext) => readonly Line[]>> = {
@@ -119,12 +132,14 @@ const detailBuildersByStatus: Readonly<Record<ActionStepStatus, (input: StepDeta
     ...stepEffectLines(input),
   ],
   confirming: (input) =>
-    stopOfferLines(input) ?? [
-      ...warningLines(input),
-      ...stepCommandLines(input, 'Will run'),
-      ...stepEffectLines(input),
-      ...progressMessageLines(input, '•', 'plain'),
-    ],
+    isDrain(input.screen)
+      ? drainQuestionLines(input)
+      : [
+          ...warningLines(input),
+          ...stepCommandLines(input, 'Will run'),
+          ...stepEffectLines(input),
+          ...progressMessageLines(input, '•', 'plain'),
+        ],
   working: (input) => [
     ...progressMessageLines(input, '…', 'plain'),
     ...stepEffectLines(input),
@@ -228,6 +243,12 @@ function promptLines(screen: Screen, state: ActionState, columns: number): reado
   return wrapHanging(' ', isSingleStep ? hint : `${current.step.name}: ${hint}`, columns, 'bold');
 }
 
+const askAboutDrain = ({ plan: { steps }, at }: ActionState, { name, stopOffer }: ActionStep): Answer => ({
+  mood: 'plain',
+  text: stopOffer ? `Stop ${stopOffer.pod} to drain ${name}?` : `Drain ${name}? It will stay cordoned.`,
+  ...(steps.length > 1 && { aside: `node ${at + 1} of ${steps.length}` }),
+});
+
 function buildPageContent(screen: Screen, columns: number): PageContent {
   const state = screen.sources.actions.getState();
   const at = getSelectedActionStep(screen);
@@ -241,11 +262,15 @@ function buildPageContent(screen: Screen, columns: number): PageContent {
     };
   }
   const steps = listActionSteps(state);
+  const drain = findDrainToConfirm(screen);
   // With a single step, its row already shows the request's status.
   const status = steps.length === 1 ? [] : [describeActionProgress(state)];
   const title = [capitalize(state.plan.title), clusterTitle(screen), ...status].join(' · ');
   return {
-    head: [toLine(` ${title}`, 'bold'), ...promptLines(screen, state, columns)],
+    head: [
+      ...(drain ? answerLines(askAboutDrain(state, drain), columns) : [toLine(` ${title}`, 'bold')]),
+      ...promptLines(screen, state, columns),
+    ],
     rows: stepRows(steps, getDisplayTime(screen)),
     keys: steps.map(({ step }) => step.key),
     initial: at.step.key,
@@ -262,12 +287,13 @@ function buildPageContent(screen: Screen, columns: number): PageContent {
 function findDrainToConfirm(screen: Screen): ActionStep | null {
   const state = getUnfinishedAction(screen);
   const current = state && getCurrentActionStep(state);
-  return current?.step.forecastRequest && getActionStepStatus(current) === 'confirming' ? current.step : null;
+  return current && isDrain(screen) && getActionStepStatus(current) === 'confirming' ? current.step : null;
 }
 
-function drainSummaryLines(screen: Screen, columns: number): readonly Line[] {
-  const step = findDrainToConfirm(screen);
-  return step ? forecastSummaryLines(forecastForQuestion(step), step.name, columns) : [];
+function drainCommandLines(screen: Screen, columns: number): readonly Line[] {
+  const { instead, stopOffer } = findDrainToConfirm(screen) ?? {};
+  if (!instead || stopOffer) return [];
+  return [sectionLine('through the Kubernetes API; same as', '', columns), ...compactCommandLines([instead], columns)];
 }
 
 const confirmationField = defineConfirmField('action', {
@@ -283,7 +309,7 @@ const confirmationField = defineConfirmField('action', {
 export const actionPage: PageDefinition = {
   source: ({ sources }) => ({ store: sources.actions }),
   content: buildPageContent,
-  last: drainSummaryLines,
+  last: drainCommandLines,
   field: confirmationField,
   fieldFooter: (screen) => findDrainToConfirm(screen) && `Esc, then ${keyLabel('details', 'd')} lists all workloads.`,
   isTicking: needsLiveClock,

@@ -1,3 +1,4 @@
+import type { PlanPageInput } from '../../views/plan-page.ts';
 import type { FieldState, PageField } from '../core/page-states.ts';
 import type { PageControls, Screen } from '../core/screen.ts';
 import type { ListPageContent } from '../format/layout.ts';
@@ -35,6 +36,8 @@ export interface FieldDefinition<F extends FieldState = PageField> {
 
 export interface PageDefinition extends PageControls {
   content(screen: Screen, columns: number): PageContent;
+  /** Returns the plan whose costs stand above the page. */
+  plan?(screen: Screen): PlanPageInput | null;
   /** Returns a line that always stays at the top, e.g. the steps of a wizard. */
   first?(screen: Screen, columns: number): Line;
   /** Returns how many detail lines are visible, for a page that has its own layout (see page-view.tsx). */

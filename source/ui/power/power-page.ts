@@ -2,8 +2,8 @@ import { pluralize } from '../../domain/base/count-text.ts';
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { forecastInterruptions } from '../../domain/forecast/interruptions.ts';
 import type { PowerNodePlan, PowerPlan } from '../../domain/power/types.ts';
+import { displayWidth } from '../../text/width.ts';
 import { listOverriddenFindings } from '../../views/check-text.ts';
-import { listNodeCosts, listOutageNames } from '../../views/plan-costs.ts';
 import { clusterTitle, type Screen } from '../core/screen.ts';
 import { choiceDetailLines } from '../pages/choice-rows.ts';
 import { combineFieldsByKind, getPageViewState } from '../pages/commands.ts';
@@ -19,7 +19,6 @@ import {
 import { checkSentenceLines, foldedRowText } from '../text/check-lines.ts';
 import { dimFlagsAndHashes, fullCommandLines } from '../text/command-lines.ts';
 import { splitForecastLines } from '../text/forecast-lines.ts';
-import { factLines } from '../text/frame-lines.ts';
 import { joinParagraphs, type Line, labelledLines, span, statusGlyphs, wrapHanging } from '../text/lines.ts';
 import { findFolderUpgradeTarget, findPowerStartBlocker, handlePowerPageClose, submitPowerOption } from './commands.ts';
 import { getPowerPageData, type PowerPageData } from './plan.ts';
@@ -32,14 +31,11 @@ function taskExplanationLines(
   columns: number,
 ): readonly Line[] {
   const { sentences, isIrreversible } = explainPowerTask(request.task, capabilities, request.addresses.length > 1);
-  const [only] = plan.nodes.length === 1 ? plan.nodes : [];
-  const { command, name = '', forecastRequest } = only ?? {};
-  const { noticed, rest } = splitForecastLines(forecastInterruptions(forecastRequest), name, columns);
+  const command = plan.nodes.length === 1 && plan.nodes[0]?.command;
   return joinParagraphs([
     sentences.flatMap((sentence, index) =>
       wrapHanging(' ', sentence, columns, isIrreversible && index === 0 ? 'warning' : 'plain'),
     ),
-    [...noticed, ...rest],
     command ? fullCommandLines(screen.upgrade.shown(command), columns) : [],
   ]);
 }
@@ -108,15 +104,11 @@ function verdictLine({ plan }: PowerPageData): Line {
   return [span(text + note, tone), ...(warnings > 0 ? [count] : [])];
 }
 
-function describeNextStep(screen: Screen, { plan, request }: PowerPageData): string | null {
+function describeNextStep(screen: Screen, { plan }: PowerPageData): string | null {
   // While a field is open, no shortcut is suggested, because its key would only type into the field.
   if (getPageViewState(screen, 'power').field) return 'answer below, or press Esc';
   const startBlocker = findPowerStartBlocker(screen);
-  const isApply = request.task.kind === 'apply';
-  if (startBlocker === null) {
-    const which = plan.nodes.length === 1 ? 'the' : 'each';
-    return `${keyLabel('start-run', 'R')} starts the run; you confirm ${which} node before it ${isApply ? 'changes' : 'goes down'}`;
-  }
+  if (startBlocker === null || plan.verdict === 'reading') return null;
   const target = findFolderUpgradeTarget(screen);
   if (plan.nodes.length === 0 && target) {
     return `${keyLabel('upgrade', 'u')} opens the upgrade${target.image === null ? '' : ` to ${target.image}`}`;
@@ -137,14 +129,6 @@ const nothingToApplyLines = ({ checks }: PowerPlan, columns: number): readonly L
     ...(remedy === null ? [] : wrapHanging('   → ', remedy, columns)),
   ]);
 
-const maxOutageRows = 4;
-
-/** The details name the outages of only one node. */
-function outageLines({ nodes }: PowerPlan, columns: number): readonly Line[] {
-  const items = listOutageNames(listNodeCosts(nodes).flatMap(({ down }) => down ?? []));
-  return factLines([{ label: 'down', mood: 'warning', items, isList: true }], columns, maxOutageRows);
-}
-
 function headerLines(screen: Screen, data: PowerPageData, columns: number): readonly Line[] {
   const { task, addresses } = data.request;
   const [only] = addresses.length === 1 ? addresses : [];
@@ -152,12 +136,12 @@ function headerLines(screen: Screen, data: PowerPageData, columns: number): read
     ? `${getPowerTaskTitle(task)} ${task.kind === 'apply' ? 'to ' : ''}${screen.nodeName(only)} · ${clusterTitle(screen)}`
     : [getPowerTaskTitle(task), clusterTitle(screen), pluralize(addresses.length, 'node')].join(' · ');
   const next = describeNextStep(screen, data);
+  const title = [span('─', 'dim'), span(` ${heading} · `), ...verdictLine(data), span(' ')];
+  const ruleWidth = columns - displayWidth(title.map(({ text }) => text).join(''));
   return [
-    [span(` ${heading} · `, 'bold'), ...verdictLine(data)],
+    [...title, span('─'.repeat(Math.max(0, ruleWidth)), 'dim')],
     ...(next === null ? [] : [[span(` ${next}`)]]),
-    ...(data.plan.verdict === 'nothing to do'
-      ? nothingToApplyLines(data.plan, columns)
-      : outageLines(data.plan, columns)),
+    ...(data.plan.verdict === 'nothing to do' ? nothingToApplyLines(data.plan, columns) : []),
   ];
 }
 
@@ -183,6 +167,10 @@ export const powerOverrides = defineOverrides('power', (screen) =>
 
 /** This page plans a reboot, shutdown, rollback, reset or configuration apply. */
 export const powerPage: PageDefinition = {
+  plan(screen) {
+    const data = getPageViewState(screen, 'power').isWhole ? null : getPowerPageData(screen);
+    return data && { kind: 'power', plan: data.plan };
+  },
   content: buildPowerContent,
   field: combineFieldsByKind(
     { override: powerOverrides.field },

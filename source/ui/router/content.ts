@@ -1,9 +1,12 @@
+import { selectLinkAnswer } from '../../state/cluster-answer.ts';
+import { buildPlanPage } from '../../views/plan-page.ts';
 import type { PageName } from '../core/page-names.ts';
 import type { PageField } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
 import { type ListPageContent, layoutListPage } from '../format/layout.ts';
 import { getPageViewState, getTopPage, updatePageView } from '../pages/commands.ts';
 import type { FieldDefinition, PageContent } from '../pages/page.ts';
+import { layoutPlanPage, type PlanLayout } from '../pages/plan-layout.ts';
 import { pageDefinitionsByName } from './registry.ts';
 
 /** If the selected row no longer exists, the cursor falls back to the initial or first row. */
@@ -19,6 +22,14 @@ export function buildPageContent(
   return { ...shown, keys, cursor: at ?? 0 };
 }
 
+/** Returns null if the page has no plan above it. */
+export function layoutPlanAbove(screen: Screen, name: PageName, columns: number, rows: number): PlanLayout | null {
+  const input = pageDefinitionsByName[name].plan?.(screen);
+  if (!input) return null;
+  const page = buildPlanPage(input);
+  return layoutPlanPage({ ...page, answer: selectLinkAnswer(screen.cluster()) ?? page.answer }, columns, rows);
+}
+
 /** Returns how many lines the page has for its rows or, if it has no rows, for its text. */
 function countVisibleLines(screen: Screen, name: PageName, content: ListPageContent): number {
   const { page, needs } = screen.layout();
@@ -26,7 +37,8 @@ function countVisibleLines(screen: Screen, name: PageName, content: ListPageCont
   if (detailRows) return detailRows(screen, needs.columns, page);
   const fixedRows =
     (first ? 1 : 0) + (last?.(screen, needs.columns).length ?? 0) + (getFieldFooter(screen) === null ? 0 : 1);
-  const { rows, details } = layoutListPage(content, page - fixedRows);
+  const planRows = layoutPlanAbove(screen, name, needs.columns, page)?.height ?? 0;
+  const { rows, details } = layoutListPage(content, page - planRows - fixedRows);
   return content.rows.length === 0 ? details : rows;
 }
 

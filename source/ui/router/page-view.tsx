@@ -4,11 +4,10 @@ import type { PageName } from '../core/page-names.ts';
 import { initialPageViewState } from '../core/page-states.ts';
 import type { PageProps, Screen } from '../core/screen.ts';
 import { useCluster, useSurvey, useView } from '../core/stores.tsx';
+import { PlanFrame } from '../pages/plan-frame.tsx';
 import { RunPage } from '../run/run-page.tsx';
 import { useNow, useRun } from '../run/use-run.ts';
-import { hasPlanFrame, layoutCurrentPlan } from '../upgrade/current-plan.ts';
-import { PlanFrame } from '../upgrade/plan-frame.tsx';
-import { buildPageContent, getFieldFooter } from './content.ts';
+import { buildPageContent, getFieldFooter, layoutPlanAbove } from './content.ts';
 import { pageDefinitionsByName } from './registry.ts';
 
 /** Re-renders the component whenever any page's source changes, because pages and the footer share their data. */
@@ -39,7 +38,7 @@ export function Page({ name, field, screen, columns, rows }: PageViewProps): Rea
   // These JSX pages are rendered here, not from the registry, because scripts load the registry without a JSX compiler.
   if (name === 'run' || name === 'report')
     return <RunPage field={ownField} screen={screen} columns={columns} rows={rows} />;
-  const plan = hasPlanFrame(name) ? layoutCurrentPlan(screen, columns, rows) : null;
+  const plan = layoutPlanAbove(screen, name, columns, rows);
   return (
     <>
       {plan && <PlanFrame layout={plan} columns={columns} />}

@@ -1,13 +1,14 @@
+import type { PlanPageInput } from '../../views/plan-page.ts';
 import type { Screen } from '../core/screen.ts';
-import { layoutListPage } from '../format/layout.ts';
 import { combineFieldsByKind } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { type Line, type Span, span } from '../text/lines.ts';
 import { cleanUpWizard } from './commands.ts';
 import { commandsPageContent } from './commands-page.ts';
-import { layoutCurrentPlan } from './current-plan.ts';
 import { pullConfirmField, saveCommandsField, upgradeTargetField } from './fields.ts';
 import { kubernetesVersionField } from './kubernetes/commands.ts';
+import { listPlannedComponents } from './kubernetes/plan-pages.ts';
+import { getKubernetesPlan } from './kubernetes/planned-upgrade.ts';
 import { nodesPageContent } from './nodes-page.ts';
 import { preflightContent, preflightOverrides, pullPromptContent } from './preflight-page.ts';
 import { targetPageContent, wizardStepsLine } from './target-page.ts';
@@ -42,19 +43,19 @@ function stepsRuleLine(screen: Screen, columns: number): Line {
   return [span('─', 'dim'), ...wizardStepsLine(screen, columns - 1).map(toRule)];
 }
 
-function definePlanPane(buildContent: PageDefinition['content']): PageDefinition {
-  const content = withHeaderGap(buildContent);
-  return {
-    first: stepsRuleLine,
-    onClose: cleanUpWizard,
-    content,
-    detailRows(screen, columns, rows) {
-      const pane = { ...content(screen, columns), cursor: 0 };
-      const heights = layoutListPage(pane, rows - layoutCurrentPlan(screen, columns, rows).height - 1);
-      return pane.rows.length === 0 ? heights.details : heights.rows;
-    },
-  };
+function getPlanPageInput(screen: Screen): PlanPageInput {
+  const kubernetes = getKubernetesPlan(screen);
+  if (kubernetes) return { ...kubernetes, kind: 'kubernetes', components: listPlannedComponents(screen, kubernetes) };
+  const plan = screen.plan();
+  return { kind: 'talos', plan, duration: screen.upgrade.estimateDuration(plan) };
 }
+
+const definePlanPane = (buildContent: PageDefinition['content']): PageDefinition => ({
+  plan: getPlanPageInput,
+  first: stepsRuleLine,
+  onClose: cleanUpWizard,
+  content: withHeaderGap(buildContent),
+});
 
 export const wizardPageDefinitions = {
   target: {

@@ -539,6 +539,6 @@ it('shows the command as unknown while the configuration is still loading', asyn
 it('says once that there is nothing to apply, and why, without checks or a warning', async () => {
   const checks = [powerCheck('configuration', [finding('warning', 'ryzen: no file in the folder')])];
   const { app } = await open('A', { parts: () => ({ checks, verdict: 'nothing to do' }) });
-  expect(app.lastFrame()).toMatch(/· nothing to apply\n ryzen: no file in the folder\n/);
+  expect(app.lastFrame()).toMatch(/· nothing to apply ─+\n ryzen: no file in the folder\n/);
   expect(app.lastFrame()).not.toMatch(/▲|passed|next finding/);
 });

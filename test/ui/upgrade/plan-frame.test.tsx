@@ -1,7 +1,7 @@
 import { render } from 'ink-testing-library';
 import { expect, it } from 'vitest';
-import { PlanFrame } from '../../../source/ui/upgrade/plan-frame.tsx';
-import { layoutPlanPage } from '../../../source/ui/upgrade/plan-layout.ts';
+import { PlanFrame } from '../../../source/ui/pages/plan-frame.tsx';
+import { layoutPlanPage } from '../../../source/ui/pages/plan-layout.ts';
 import { buildPlanPage } from '../../../source/views/plan-page.ts';
 import { homelabNodes } from '../../helpers/cluster.ts';
 import { makeChoices } from '../../helpers/plans.ts';

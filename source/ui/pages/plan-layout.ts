@@ -25,10 +25,11 @@ export interface PlanLayout {
   readonly height: number;
 }
 
-const headingsByKind = {
-  talos: ['DOWN WHILE IT REBOOTS', 'RESTARTS ELSEWHERE'],
-  kubernetes: ['DOWN', 'RESTARTS'],
-} as const;
+function getHeadings(kind: PlanPage['kind']): readonly [down: string, restarts: string] {
+  if (kind === 'kubernetes') return ['DOWN', 'RESTARTS'];
+  return [kind === 'shutdown' || kind === 'reset' ? 'DOWN WITH IT' : 'DOWN WHILE IT REBOOTS', 'RESTARTS ELSEWHERE'];
+}
+
 const nameWidths = { min: 10, max: 24 };
 const tablePadding = 6;
 /** The lower pane gets half of the page, but gives up all except these rows for outages and grave risks. */
@@ -71,7 +72,7 @@ function buildTable({ kind, nodes }: PlanPage, columns: number, count: number, d
   const ranked = nodes.toSorted((a, b) => rankOutage(a.down?.[0]) - rankOutage(b.down?.[0]));
   const hidden = ranked.slice(count);
   const shown = nodes.filter((node) => ranked.indexOf(node) < count);
-  const [downHeading, restartsHeading] = headingsByKind[kind];
+  const [downHeading, restartsHeading] = getHeadings(kind);
   const digits = String(nodes.length).length;
   const nameWidth = Math.min(nameWidths.max, Math.max(nameWidths.min, maxWidth(shown.map(({ name }) => name))));
   const room = columns - tablePadding - digits - 1 - nameWidth;
@@ -129,7 +130,7 @@ function limitKept(fact: Fact, columns: number, rows: number): Fact {
 /** Fits the plan into the upper part of a page of `rows`. */
 export function layoutPlanPage(page: PlanPage, columns: number, rows: number): PlanLayout {
   const isSmall = rows < minSize.rows || columns < minSize.columns;
-  // Page 3 has a long blocker in full.
+  // The checks have a long blocker in full.
   const answer = { ...page.answer, text: truncate(page.answer.text, isSmall ? columns - 4 : 2 * columns - 20) };
   const answerRows = answerLines(answer, columns).length;
   if (isSmall) return { answer, table: noTable, facts: [], factRows: 0, gap: 0, height: answerRows };

@@ -9,7 +9,7 @@ interface PlanFrameProps {
   readonly columns: number;
 }
 
-/** The upper half of the wizard's pages 2 to 4. */
+/** The upper half of a page that plans a run. */
 export function PlanFrame({ layout, columns }: PlanFrameProps): ReactElement {
   const { answer, table, facts, factRows, gap, height } = layout;
   return (
