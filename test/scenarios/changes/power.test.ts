@@ -43,7 +43,7 @@ async function moveTo({ terminal, sees, key }: RunDriver, wanted: RegExp, by = '
 async function openPage(run: RunDriver, name: string, page: string, title: string, verdict: RegExp) {
   await moveTo(run, new RegExp(`^ ▸ ${name} `));
   run.key(page);
-  await run.sees(new RegExp(`^ ${title} ${name} · \\w+ · ${verdict.source}`, 'm'));
+  await run.sees(new RegExp(`^─ ${title} ${name} · \\w+ · ${verdict.source}`, 'm'));
 }
 
 const readyVerdict = /✔ ready/;
@@ -269,7 +269,7 @@ it.each([
   await moveTo(run, /^ ▸ m1mac /);
   run.key('O');
   await run.sees('Type delete to stop default/database-m1mac-0 anyway');
-  await run.sees('restarts elsewhere: database-m1mac');
+  await run.sees('restarts    database-m1mac');
   if (deleted) await run.confirm('delete');
   else await run.otherKeys().then(() => run.key('s'));
   await run.confirm('m1mac');
