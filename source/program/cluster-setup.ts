@@ -19,7 +19,7 @@ import { sanitizeLine } from '../text/sanitize.ts';
 import type { PracticeFaults } from '../ui/core/screen.ts';
 import { configureCommandLines } from './command-lines.ts';
 import { getContextFlags, type StartupOptions, withPinnedContext } from './contexts/other-contexts.ts';
-import { type JumpSetup, resolveJumpSetup, type TerminalHandover } from './jump/jump-setup.ts';
+import { type JumpSetup, resolveJumpSetup, type SetupTerminal } from './jump/jump-setup.ts';
 import type { ResolvedSettings } from './machine-names.ts';
 import type { DemoChoice, ProgramOptions } from './program-options.ts';
 import { readRememberedCluster } from './remembered-file.ts';
@@ -99,18 +99,17 @@ export const practiceClusterHint = 'No cluster yet? `talos-tui --demo` starts a 
 
 /**
  * Sets up the configured cluster, or the practice cluster if `demo` is set.
- * @param handOver - lends the terminal to ssh while it connects to a jump host
  * @throws AppError if the configuration is invalid or the jump host refuses the connection
  */
 export async function resolveClusterSetup(
   options: ProgramOptions,
   demo: DemoChoice | null,
-  handOver: TerminalHandover,
+  terminal: SetupTerminal,
 ): Promise<ClusterSetup> {
   const places = getHostEnv();
   const setup =
     demo === null
-      ? await resolveRealCluster(options, places, handOver, null)
+      ? await resolveRealCluster(options, places, terminal, null)
       : // The simulator is imported lazily, because a real cluster does not need it.
         await (await import('./practice/practice-setup.ts')).createPracticeSetup(options, demo, places);
   // Key bindings are set for CLI commands too, because their output mentions keys of the live view.
@@ -135,7 +134,7 @@ async function resolveNodeAddresses(
 async function resolveRealCluster(
   options: ProgramOptions,
   places: HostEnv,
-  handOver: TerminalHandover,
+  terminal: SetupTerminal,
   origin: StartupOptions | null,
 ): Promise<ClusterSetup> {
   const { flags } = options;
@@ -146,7 +145,7 @@ async function resolveRealCluster(
     transport: byJump,
     settle,
     openLink,
-  } = await resolveJumpSetup({ ...places, flags, newTalosconfig }, handOver, isInstalled);
+  } = await resolveJumpSetup({ ...places, flags, newTalosconfig }, terminal, isInstalled);
   // In remote mode, `talosctlPath` may be a path on the jump host.
   const own = typed.jumpHost?.mode === 'remote' ? 'talosctl' : typed.talosctlPath;
   const program: TalosctlExecutable = { file: own, leadingArguments: [], environment: {} };
@@ -177,7 +176,7 @@ async function resolveRealCluster(
     stateFolder: getStateFolder(places),
     practiceFingerprint: null,
     practiceConfiguration: null,
-    reopen: () => resolveRealCluster(options, places, handOver, origin),
+    reopen: () => resolveRealCluster(options, places, terminal, origin),
     others: {
       async resolve(context) {
         const otherSettings = await resolveSettings({ ...places, flags: getContextFlags(first, settings, context) });
@@ -187,7 +186,7 @@ async function resolveRealCluster(
         };
       },
       open: (context) =>
-        resolveRealCluster({ ...options, flags: getContextFlags(first, settings, context) }, places, handOver, first),
+        resolveRealCluster({ ...options, flags: getContextFlags(first, settings, context) }, places, terminal, first),
     },
     leave: close,
     remove: close,

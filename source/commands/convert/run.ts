@@ -22,6 +22,7 @@ import { askAboutPatches } from '../shared/assign-patches.ts';
 import { askOnce, openDialogue } from '../shared/open-dialogue.ts';
 import { loadCommandSetup, openStdoutPrinter, printWarning, runAndExit } from '../shared/print.ts';
 import { findNodesByName, readClusterOnce } from '../shared/read-cluster.ts';
+import { createSetupTerminal } from '../shared/setup-terminal.ts';
 import type { ConvertRequest } from './command.ts';
 import { formatConversionJson } from './text.ts';
 
@@ -122,7 +123,7 @@ export async function runConvert(
   }
 
   if (talosVersion !== null) {
-    const setup = await resolveClusterSetup(program, program.demo, (work) => work());
+    const setup = await resolveClusterSetup(program, program.demo, createSetupTerminal());
     shutdown.onCleanUp('files', setup.remove);
     return runAndExit(
       async () => finishConversion(await prepareConversion(setup, { version: talosVersion }, { only })),

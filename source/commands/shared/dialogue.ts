@@ -1,3 +1,4 @@
+import type { ReadStream } from 'node:tty';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import {
   formatQuestionPrompt,
@@ -16,6 +17,30 @@ export interface LineSource {
    * produces an empty line.
    */
   flush(): void;
+}
+
+/** Reads lines from a terminal that does its own editing and echoing. The caller handles errors of `stdin`. */
+export function createTerminalLineSource(stdin: ReadStream): LineSource {
+  return {
+    listen(onChunk, onEnd) {
+      stdin.setEncoding('utf8');
+      stdin.on('data', onChunk);
+      stdin.on('end', onEnd);
+      // An earlier dialogue may have paused it.
+      stdin.resume();
+      return () => {
+        stdin.off('data', onChunk);
+        stdin.off('end', onEnd);
+        stdin.pause();
+      };
+    },
+    flush() {
+      // Toggling raw mode makes the terminal deliver an unfinished line (n_tty) and wait for pending output
+      // (TCSADRAIN).
+      stdin.setRawMode(true);
+      stdin.setRawMode(false);
+    },
+  };
 }
 
 /** The lines that arrived together, before a pause in the input. */

@@ -2,33 +2,9 @@ import type { ReadStream, WriteStream } from 'node:tty';
 import { openTerminalOutput } from '../../terminal/output.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
-import { createDialogue, type Dialogue, type LineSource } from './dialogue.ts';
+import { createDialogue, createTerminalLineSource, type Dialogue } from './dialogue.ts';
 import { writeToStream } from './print.ts';
 import { createQuestion } from './question.ts';
-
-/** Reads lines from a terminal that does its own editing and echoing. The caller handles errors of `stdin`. */
-export function createTerminalLineSource(stdin: ReadStream): LineSource {
-  return {
-    listen(onChunk, onEnd) {
-      stdin.setEncoding('utf8');
-      stdin.on('data', onChunk);
-      stdin.on('end', onEnd);
-      // An earlier dialogue may have paused it.
-      stdin.resume();
-      return () => {
-        stdin.off('data', onChunk);
-        stdin.off('end', onEnd);
-        stdin.pause();
-      };
-    },
-    flush() {
-      // Toggling raw mode makes the terminal deliver an unfinished line (n_tty) and wait for pending output
-      // (TCSADRAIN).
-      stdin.setRawMode(true);
-      stdin.setRawMode(false);
-    },
-  };
-}
 
 /** Opens a dialogue on standard input and output. The program ends if either is closed. */
 export function openDialogue(shutdown: Shutdown): Dialogue {

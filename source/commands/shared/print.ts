@@ -12,6 +12,7 @@ import type { Shutdown } from '../../terminal/shutdown.ts';
 import { AppError, exitCodes } from '../../text/errors.ts';
 import { explainError } from '../../text/file-text.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
+import { createSetupTerminal } from './setup-terminal.ts';
 
 export interface CommandOutput {
   readonly text: string;
@@ -42,7 +43,7 @@ export async function loadCommandSetup(
   program: ProgramOptions,
   shutdown: Shutdown,
 ): Promise<{ readonly setup: ClusterSetup; readonly missing: MissingPrerequisite | null }> {
-  const setup = await resolveClusterSetup(program, program.demo, (work) => work());
+  const setup = await resolveClusterSetup(program, program.demo, createSetupTerminal());
   shutdown.onCleanUp('files', setup.remove);
   const jump = setup.transport.link?.getState();
   if (jump?.kind === 'lost') throw new AppError('jump-host', jump.failure.message, jump.failure.hint);

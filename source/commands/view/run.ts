@@ -14,6 +14,7 @@ import type { InkTerminal } from '../../terminal/ink-terminal.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
 import type { WelcomeChoice } from '../../ui/welcome.tsx';
+import { createSetupTerminal } from '../shared/setup-terminal.ts';
 import { sendInitialRequests, showClusters } from './show-clusters.ts';
 import { takeOverTerminal, type ViewTerminal } from './terminal.ts';
 
@@ -28,7 +29,7 @@ async function loadSetupWithCleanup(
   demo: DemoChoice | null,
   { shutdown, lend }: TerminalLendingContext,
 ): Promise<ClusterSetup> {
-  const setup = await resolveClusterSetup(program, demo, lend);
+  const setup = await resolveClusterSetup(program, demo, createSetupTerminal(lend));
   shutdown.onCleanUp('files', setup.remove);
   return setup;
 }

@@ -1,8 +1,5 @@
 import { createHash } from 'node:crypto';
-import { openSync } from 'node:fs';
 import path from 'node:path';
-import { createInterface } from 'node:readline';
-import { ReadStream } from 'node:tty';
 import { createFileAtomically, makePrivateFolder, pathExists } from '../../config/private-file.ts';
 import type { JumpHostSettings } from '../../config/settings.ts';
 import { AppError } from '../../text/errors.ts';
@@ -53,31 +50,15 @@ export async function takeFirstUseNotices(
   return [noticesByMode[jumpHost.mode](sanitizeLine(jumpHost.destination), hasOneSession)];
 }
 
-/** Like ssh, this reads the terminal itself, and leaves our own input alone. Returns null if the input ends. */
-async function askYesOrNo(question: string): Promise<boolean | null> {
-  const input = new ReadStream(openSync('/dev/tty', 'r'));
-  try {
-    process.stderr.write(`${question} [y/n] `);
-    for await (const line of createInterface({ input, terminal: false })) {
-      if (/^(?:y|yes|n|no)$/i.test(line.trim())) return /^y/i.test(line.trim());
-      process.stderr.write('Type y or n: ');
-    }
-    return null;
-  } finally {
-    input.destroy();
-  }
-}
-
 const canAsk = (): boolean =>
   [process.stdin, process.stdout, process.stderr].every(({ isTTY }) => isTTY) && hasControllingTerminal();
 
-const formatCopyQuestion = (host: string, canForward: boolean): string =>
-  [
-    `The talosctl on ${host} needs a copy of your talosconfig.`,
-    'It stays in a private folder until you disconnect, but root can read it.',
-    ...(canForward ? ['If you say no, talosctl runs on this machine and connects through SSH.'] : []),
-    'Copy it, now and in future?',
-  ].join('\n');
+const formatCopyQuestion = (host: string, canForward: boolean): readonly string[] => [
+  `The talosctl on ${host} needs a copy of your talosconfig.`,
+  'It stays in a private folder until you disconnect, but root can read it.',
+  ...(canForward ? ['If you say no, talosctl runs on this machine and connects through SSH.'] : []),
+  'Copy it, now and in future?',
+];
 
 /**
  * Asks once for each jump host whether the talosconfig may be copied there. Without a terminal it may, unless the user
@@ -89,14 +70,14 @@ export async function mayCopyTalosconfig(
   stateFolder: string,
   jumpHost: JumpHostSettings,
   canForward: boolean,
-  handOver: <T>(work: () => Promise<T>) => Promise<T>,
+  confirm: (text: readonly string[]) => Promise<boolean | null>,
 ): Promise<boolean> {
   const host = sanitizeLine(jumpHost.destination);
   const declined = getUseRecord(stateFolder, jumpHost, 'declined');
   const accepted = getUseRecord(stateFolder, jumpHost, 'remote');
   if (!(await isRecorded(declined))) {
     if ((await isRecorded(accepted)) || !canAsk()) return true;
-    const answer = await handOver(() => askYesOrNo(formatCopyQuestion(host, canForward)));
+    const answer = await confirm(formatCopyQuestion(host, canForward));
     if (answer || (answer === false && canForward)) await record(answer ? accepted : declined);
     if (answer) return true;
   }

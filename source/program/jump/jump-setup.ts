@@ -10,6 +10,13 @@ import { hasControllingTerminal } from './log-in.ts';
 /** Lends the terminal to ssh while it connects, as it may ask for a password, a passphrase or host trust. */
 export type TerminalHandover = <T>(work: () => Promise<T>) => Promise<T>;
 
+/** How the setup reaches the user while it connects to a jump host. */
+export interface SetupTerminal {
+  readonly handOver: TerminalHandover;
+  /** Asks for yes or no. Returns null if the input ends. */
+  readonly confirm: (text: readonly string[]) => Promise<boolean | null>;
+}
+
 // The jump host modules are imported lazily, because most clusters need no jump host.
 
 /** Opens the first connection. @throws AppError if a retry cannot succeed without the user */
@@ -92,7 +99,7 @@ export interface JumpSetup {
  */
 export async function resolveJumpSetup(
   input: ResolveSettingsInput,
-  handOver: TerminalHandover,
+  { handOver, confirm }: SetupTerminal,
   isInstalled: (program: string) => boolean,
 ): Promise<JumpSetup> {
   let link: SshLink | null = null;
@@ -114,7 +121,7 @@ export async function resolveJumpSetup(
   const mustForward = isForwardingNeeded(remoteStatus, requested, canForward);
   const { mayCopyTalosconfig, takeFirstUseNotices } = await import('./first-use.ts');
   const askToCopy = () =>
-    mayCopyTalosconfig(getStateFolder(input), requested, canForward, handOver).catch(async (error: unknown) => {
+    mayCopyTalosconfig(getStateFolder(input), requested, canForward, confirm).catch(async (error: unknown) => {
       await open.close();
       throw error;
     });

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, describe, expect, it } from 'vitest';
+import { answerPlainly } from '../../helpers/answer-plainly.ts';
 import { eventually, isRunning, until } from '../../helpers/computer.ts';
 import {
   closeJumpLabs,
@@ -20,9 +21,7 @@ describe.skipIf(whyNoJumpServer !== null).concurrent('the live view through a ju
   ])('asks once before it copies the talosconfig, and keeps to the answer %s', async (answer, isCopied) => {
     const { lab, open, run } = await openJumpLab({ isNew: true });
     const terminal = open();
-    await terminal.waitFor('Copy it, now and in future?');
-    terminal.write('\r');
-    await terminal.waitFor('Type y or n:');
+    await answerPlainly(terminal, /Copy it, now and in future\?\s+Type y or n\./, 'maybe', /maybe\s+Type y or n\./);
     expect(lab.talosctl.calls()).toEqual([]);
     terminal.write(`${answer}\r`);
     await terminal.waitFor(/via jump/);
@@ -34,6 +33,16 @@ describe.skipIf(whyNoJumpServer !== null).concurrent('the live view through a ju
     expect(new Set(calls.map((call) => /--talosconfig \/tmp\/talos-tui-\w{16}\//.test(call)))).toEqual(
       new Set([isCopied]),
     );
+  });
+
+  it('copies nothing for a yes that was typed before the question', async () => {
+    const { jump, lab } = await openJumpLab({ isNew: true });
+    const terminal = lab.open(['etcd', 'members', '--jump', jump.destination]);
+    terminal.write('y\r');
+    await terminal.waitFor('Dropped "y": it came before the question.');
+    terminal.write('\u0003');
+    await terminal.waitForExit();
+    expect(lab.talosctl.calls()).toEqual([]);
   });
 
   it('leaves nothing on either machine after kill -9, and outlasts a link that breaks or stalls', async () => {
