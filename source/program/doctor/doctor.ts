@@ -13,6 +13,7 @@ import { stretchDeadline, waitUntilFullyRead } from '../../state/fully-read.ts';
 import { createKubernetesReader } from '../../state/preflight/call-kubernetes.ts';
 import { selectControlPlanesToTry } from '../../state/preflight/cluster-sources.ts';
 import { findLatestRun, listEndedRuns } from '../../state/run/find-run.ts';
+import { selectNodes } from '../../state/selectors.ts';
 import { updateStore } from '../../state/store.ts';
 import type { TimelineRecorder } from '../../state/timeline/recorder.ts';
 import { applyLastRun } from '../../state/updates.ts';
@@ -25,6 +26,7 @@ import type { Engine } from '../engine.ts';
 import { readChangeHistory } from '../history.ts';
 import { readAllMuted, readMutedIds, writeMutedIds } from '../muted-findings.ts';
 import { loadClusterIdIntoSurvey } from '../run/unfinished-run.ts';
+import { runAtFullSpeed } from '../save-memory.ts';
 import { openTimeline, readUpgrades } from '../timeline/timeline.ts';
 
 /** This timeout covers the kubeconfig and the events together. */
@@ -149,6 +151,8 @@ export async function updateMutedFindings(
 }
 
 const reportTimeoutMs = 60_000;
+/** With more nodes, a report would mostly wait for the garbage collector and the interpreter. */
+const maxNodesToSaveMemory = 100;
 
 /** A doctor of its own reads for the report, so that the logs of applications never reach the doctor's page. */
 export async function collectForReport(
@@ -159,7 +163,8 @@ export async function collectForReport(
 ): Promise<CollectedReport> {
   const doctor = openDoctor(engine, setup, timeline);
   const getDeadline = () => AbortSignal.timeout(stretchDeadline(engine.store, reportTimeoutMs)());
-  await doctor.read(getDeadline());
+  const read = () => doctor.read(getDeadline());
+  await (selectNodes(engine.store.getState().nodes).length > maxNodesToSaveMemory ? runAtFullSpeed(read) : read());
   const signal = getDeadline();
   const readKubernetes = createKubernetesReader(engine.kubernetes, { timeoutMs: kubernetesTimeoutMs });
   const { readPodSpec } = engine.kubernetesCalls;

@@ -78,6 +78,10 @@ const parseKernelServiceEvents = memoizeByLog((lines: readonly string[]) => {
   return Map.groupBy(events.toSorted((a, b) => a.at - b.at).toReversed(), ({ id }) => id);
 });
 
+/** Only the doctor reads events, and in a large cluster only from a few nodes. */
+export const hasServiceEvents = ({ id }: TalosService, { getDetail }: NodeContext): boolean =>
+  getLastValue(getDetail('kernelLog')) !== null || getLastValue(getDetail('serviceHistory', id)) !== null;
+
 /** Looks for a loop in the service's events and in the kernel log, even if the service is running now. */
 export function findRestartLoop(service: TalosService, { node, now, getDetail }: NodeContext): RestartLoop | null {
   const own = getDetail('serviceHistory', service.id);

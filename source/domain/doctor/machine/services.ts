@@ -29,6 +29,7 @@ import {
   findHealthFlapping,
   findRestartLoop,
   findStopStartLoop,
+  hasServiceEvents,
   isUnexpectedExit,
   type RestartLoop,
 } from './service-loop.ts';
@@ -240,6 +241,8 @@ function findFlappingService(service: TalosService, machine: NodeContext): Findi
 }
 
 function findServiceProblems(service: TalosService, machine: NodeContext): Findings {
+  // This runs for every service of every node, whenever one of them changes.
+  if (!isServiceDown(service) && !isUnexpectedExit(service) && !hasServiceEvents(service, machine)) return [];
   const loop = findRestartLoop(service, machine);
   if (loop || isUnexpectedExit(service)) return buildExitFinding(service, loop);
   const stopStartLoop = findStopStartLoop(service, machine);
