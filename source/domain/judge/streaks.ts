@@ -70,6 +70,8 @@ export function isThrottled({ at: lastAt, excuse, calmFrom }: RunOccurrence, all
   let used = 0;
   for (const [index, [at, count]] of events.entries())
     used = Math.min(throttle.burst, Math.max(0, used - (at - (events[index - 1]?.[0] ?? at)) / throttle.ms) + count);
+  // An event needs a whole place, so one that is only partly free again does not count.
+  used = Math.ceil(used);
   const maxOfOneObject = Math.max(...all.map(({ objectWarnings = used }) => objectWarnings));
   const isUnexplained = excuse === null && lastAt - calmFrom > startMs;
   return (

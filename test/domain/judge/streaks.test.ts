@@ -209,6 +209,7 @@ describe('silence', () => {
       [warning(every(5, 1040, 1160), event)],
       '1040 wait, 1475 note',
     ],
+    ['proves nothing after twenty', [warning(every(2, 1040, 1078), event)], '1040 wait, 1395 note'],
     ['proves it at once after a few events', [warning(every(5, 1040, 1120), event)], '1040 wait, 1135 note'],
     [
       'proves nothing if two reasons have used up the events of their object',
