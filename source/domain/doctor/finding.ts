@@ -111,6 +111,8 @@ export interface DoctorFinding {
   readonly evidence?: readonly { readonly label: string; readonly text: string; readonly hasSettings?: true }[];
   /** The first of these logs that has an error is quoted as evidence. The default is the log in `opens`. */
   readonly evidenceLogs?: readonly EvidenceLog[];
+  /** The ID of the container in whose log it was found. */
+  readonly container?: string;
   /** The label of a log that was read for this finding and had no errors. */
   readonly cleanLog?: string;
   /** The `command` of the check that produced the finding. */

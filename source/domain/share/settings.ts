@@ -134,7 +134,7 @@ export interface RelatedSetting extends SharedSetting {
 const toKey = (one: SharedSetting): string => `${formatFieldKey(one)} ${one.name} ${one.values}`;
 
 /**
- * Returns the settings that the errors name, that only this node has, or that affect all pods, in that order.
+ * Returns the settings that the errors name, that the peers lack, or that affect all pods, in that order.
  * Without an error, any setting may matter.
  * @param peers - the changed settings of healthy nodes with the same role
  */

@@ -85,11 +85,10 @@ function listAgentLogs(pod: AppPod, cluster: ClusterState, { warnings }: DoctorS
 }
 
 function listFindingLogs(finding: DoctorFinding, cluster: ClusterState): readonly SharedLog[] {
-  const { node: address, evidenceLogs = [], opens } = finding;
+  const { node: address, evidenceLogs = [], opens, container } = finding;
   const opened =
     opens && 'log' in opens && opens.log !== 'kernel' ? [{ kind: 'service', name: opens.log } as const] : [];
-  const [verb, flag, container] = finding.command?.split(' ') ?? [];
-  const read = verb === 'logs' && flag === '-k' && container ? [{ kind: 'container', name: container } as const] : [];
+  const read = container ? [{ kind: 'container', name: container } as const] : [];
   const own = [...evidenceLogs.slice(0, 2), ...read, ...opened].flatMap(({ kind, name }) =>
     address ? { kind, name, address } : [],
   );

@@ -125,9 +125,10 @@ export function describeSharedNode(own: DiagnosedNode, peers: readonly Diagnosed
   ];
 }
 
-function formatSetting(setting: RelatedSetting): string {
+/** @param peers - the names of the few nodes that it was compared with */
+function formatSetting(setting: RelatedSetting, peers: readonly string[]): string {
   const values = limitLines(listShownValues(setting), limits.values).join(', ');
-  return `${formatConfigLocation(setting)}${values && ` = ${values}`}${setting.isUnique ? '  (only on this node)' : ''}`;
+  return `${formatConfigLocation(setting)}${values && ` = ${values}`}${setting.isUnique ? `  (unlike ${peers.join(' and ')})` : ''}`;
 }
 
 export function buildSettingsPart(
@@ -135,15 +136,17 @@ export function buildSettingsPart(
   peers: readonly DiagnosedNode[],
   errors: string,
 ): ReportPart {
-  const theirs = peers
-    .filter((peer) => getNodeRole(peer.node) === getNodeRole(node) && getLastValue(peer.getDetail('settings')))
-    .map((peer) => listChangedSettings(getLastList(peer.getDetail('settings'))));
+  const compared = peers.filter(
+    (peer) => getNodeRole(peer.node) === getNodeRole(node) && getLastValue(peer.getDetail('settings')),
+  );
+  const names = compared.map((peer) => getShortName(peer.node));
+  const theirs = compared.map((peer) => listChangedSettings(getLastList(peer.getDetail('settings'))));
   const lines = describeRead(getDetail('settings'), (documents) => {
     const changed = listChangedSettings(documents);
     const shown = findRelatedSettings(changed, errors, theirs).slice(0, limits.settings);
     const rest = changed.length - shown.length;
     return [
-      ...shown.map(formatSetting),
+      ...shown.map((one) => formatSetting(one, names)),
       ...(rest > 0 ? [`not shown: ${pluralize(rest, 'other changed setting')}`] : []),
     ];
   });

@@ -32,13 +32,14 @@ interface ProblemLimits {
   readonly problems: number;
   readonly effects: number;
   readonly quotes: number;
+  readonly effectQuotes: number;
   readonly apps: number;
   readonly hasSettings: boolean;
 }
 
 const limitsByLength: Readonly<Record<'short' | 'whole', ProblemLimits>> = {
-  short: { problems: 4, effects: 2, quotes: 3, apps: 3, hasSettings: false },
-  whole: { problems: 20, effects: 10, quotes: 10, apps: 20, hasSettings: true },
+  short: { problems: 4, effects: 2, quotes: 3, effectQuotes: 1, apps: 3, hasSettings: false },
+  whole: { problems: 20, effects: 10, quotes: 10, effectQuotes: 10, apps: 20, hasSettings: true },
 };
 const maxWarnings = 20;
 
@@ -59,9 +60,7 @@ function describeGroup({ cause, nodes, follows, ruledOut }: FindingGroup, limits
   const [first, ...evidence] = describeFinding(cause, nodes, limits);
   const effects = follows.map(
     ({ finding, nodes: names }) =>
-      `effect: ${describeFinding(finding, names, limits)
-        .slice(0, limits.quotes - 1)
-        .join('\n  ')}`,
+      `effect: ${describeFinding(finding, names, { ...limits, quotes: limits.effectQuotes }).join('\n  ')}`,
   );
   const fine = ruledOut?.fine.length ? `, and no fault in: ${ruledOut.fine.join('; ')}` : '';
   return [

@@ -9,7 +9,7 @@ import { hideSecrets } from '../../domain/logs/secrets.ts';
 import { shortenText } from '../../domain/logs/shorten-text.ts';
 import { anonymize } from '../../domain/share/anonymize.ts';
 import { excerptLog, mentionsFailure } from '../../domain/share/log-excerpt.ts';
-import type { ExtraPart, SharedReport } from '../../domain/share/markdown.ts';
+import type { ExtraPart, ReportPart, SharedReport } from '../../domain/share/markdown.ts';
 import { createQuoteFilter } from '../../domain/share/quotes.ts';
 import { selectDiagnosedNodes, selectDoctorOnlyProblems } from '../../state/doctor/select-diagnosis.ts';
 import { listGroupFindings, type SharedLog, sharedLogParts } from '../../state/doctor/share-reads.ts';
@@ -58,28 +58,39 @@ function buildLogPart({ node, getDetail }: DiagnosedNode, log: SharedLog | null,
   };
 }
 
-/** The log that the first problem points at comes first, then those of failing programs, then others with errors. */
+/** The most useful come first. A log is a suspect if its program fails, or if the first problem points at it. */
+const logOrder = ['suspect kernel', 'suspect program', 'kernel with errors', 'program with errors', 'quiet'] as const;
+
+function classifyLog(
+  { getDetail }: DiagnosedNode,
+  log: SharedLog | null,
+  { lines }: ExtraPart,
+  { scope }: SharedReportInput,
+): (typeof logOrder)[number] {
+  const { opens, pods } = scope.groups[0]?.cause ?? {};
+  if (log === null) {
+    if (opens && 'log' in opens && opens.log === 'kernel') return 'suspect kernel';
+    return mentionsFailure(lines) ? 'kernel with errors' : 'quiet';
+  }
+  if (getLastList(getDetail(sharedLogParts[log.kind], log.name)).length === 0) return 'quiet';
+  // A pod that has not started has no log, and the kubelet says why.
+  if (!log.isRoutine || (pods && log.name === 'kubelet')) return 'suspect program';
+  return mentionsFailure(lines) ? 'program with errors' : 'quiet';
+}
+
 function listLogParts(
   input: SharedReportInput,
   diagnosed: readonly DiagnosedNode[],
   nodes: readonly DiagnosedNode[],
 ): readonly ExtraPart[] {
-  const { opens, pods } = input.scope.groups[0]?.cause ?? {};
-  const isKernelFirst = opens && 'log' in opens && opens.log === 'kernel';
-  const getRank = ({ getDetail }: DiagnosedNode, { kind, name, isRoutine }: SharedLog): number => {
-    if (getLastList(getDetail(sharedLogParts[kind], name)).length === 0) return 4;
-    // A pod that has not started has no log, and the kubelet says why.
-    return !isRoutine || (pods && name === 'kubelet') ? 1 : 3;
+  const build = (one: DiagnosedNode, log: SharedLog | null) => {
+    const part = buildLogPart(one, log, input);
+    return { part, rank: logOrder.indexOf(classifyLog(one, log, part, input)) };
   };
-  return [
-    ...nodes.map((one) => ({ part: buildLogPart(one, null, input), rank: isKernelFirst ? 0 : 2 })),
-    ...input.scope.logs.flatMap((log) =>
-      diagnosed
-        .filter(({ node }) => node.address === log.address)
-        .map((one) => ({ part: buildLogPart(one, log, input), rank: getRank(one, log) })),
-    ),
-  ]
-    .map(({ part, rank }) => ({ part, rank: rank < 2 || mentionsFailure(part.lines) ? rank : 4 }))
+  const ofPrograms = input.scope.logs.flatMap((log) =>
+    diagnosed.filter(({ node }) => node.address === log.address).map((one) => build(one, log)),
+  );
+  return [...nodes.map((one) => build(one, null)), ...ofPrograms]
     .sort((a, b) => a.rank - b.rank)
     .map(({ part }) => part);
 }
@@ -133,11 +144,11 @@ const separator = '\u0000';
 
 /** Takes all parts at once, so that a value has the same stand-in whichever of them the user adds. */
 function hidePrivateText(
-  parts: readonly ExtraPart[],
+  parts: readonly (ReportPart & Partial<ExtraPart>)[],
   diagnosed: readonly DiagnosedNode[],
   apps: readonly string[],
 ): readonly ExtraPart[] {
-  const texts = parts.map(({ name, title, lines }) =>
+  const texts = parts.map(({ name = '', title, lines }) =>
     [sanitizeLine(name), sanitizeLine(title), ...sanitizeText(lines.join('\n')).split('\n')]
       .map(hideSecrets)
       .join('\n'),
@@ -163,15 +174,18 @@ function withUniqueName(part: ExtraPart, at: number, all: readonly ExtraPart[]):
   return earlier === 0 ? part : { ...part, name: `${part.name}.${earlier + 1}` };
 }
 
+const hasLines = ({ lines }: ReportPart): boolean => lines.length > 0;
+
 /** Builds a short report for a public issue, and the parts that the user may add to it. */
 export function buildSharedReport(input: SharedReportInput): SharedReport {
   const diagnosed = selectDiagnosedNodes(input.cluster, input.read);
   const { parts, extras } = listReportParts(input, diagnosed);
-  const all = [...parts.map((part) => ({ ...part, name: '' })), ...extras].filter(({ lines }) => lines.length > 0);
+  const all = [...parts, ...extras].filter(hasLines);
+  const firstExtra = parts.filter(hasLines).length;
   const safe = hidePrivateText(all, diagnosed, [...(getCurrentApps(input.cluster)?.keys() ?? [])]);
   return {
     intro: `Collected by talos-tui at ${formatUtcDateTime(input.now)}. Public addresses (now 198.18.x.x and 2001:db8::), domains, serial numbers and random-looking words (\`[id1]\`) have stand-ins. \`…\` marks what is left out.`,
-    parts: safe.filter(({ name }) => name === ''),
-    extras: safe.filter(({ name }) => name !== '').map(withUniqueName),
+    parts: safe.slice(0, firstExtra),
+    extras: safe.slice(firstExtra).map(withUniqueName),
   };
 }

@@ -10,7 +10,7 @@ import type { DoctorState } from '../../../source/state/doctor/select-diagnosis.
 import { collectReport } from '../../../source/state/doctor/share-reads.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import { getPartKey } from '../../../source/state/tabs/tab-store.ts';
-import { getPublicSchematic } from '../../../source/views/share/node-parts.ts';
+import { buildSettingsPart, getPublicSchematic } from '../../../source/views/share/node-parts.ts';
 import { buildSharedReport } from '../../../source/views/share/report.ts';
 import { appPod } from '../../helpers/apps.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
@@ -156,6 +156,20 @@ it.each([
 ])('decides whether to show the id of a schematic with %s', (_, contents, shown) => {
   const extensions = { schematic: 'abc', list: [], ...(contents && { contents }) };
   expect(getPublicSchematic(homelabNode('intel', { extensions }))).toBe(shown);
+});
+
+it('names the nodes that a setting was compared with', () => {
+  const withSysctls = (name: 'intel' | 'm1mac', sysctls: object) =>
+    ({
+      node: homelabNode(name),
+      getDetail: () => ok([{ kind: 'v1alpha1', name: null, value: { machine: { sysctls } } }]),
+    }) as never;
+  const { lines } = buildSettingsPart(
+    withSysctls('intel', { own: 1, same: 1 }),
+    [withSysctls('m1mac', { same: 1 })],
+    '',
+  );
+  expect(lines).toEqual(['machine.sysctls.own = 1  (unlike m1mac)', 'machine.sysctls.same = 1']);
 });
 
 it('with all parts, quotes every source, and none of the private values that were planted in them', async () => {

@@ -29,7 +29,7 @@ export interface JobLine {
 }
 
 /** What one replica of a component has logged, or what Kubernetes reports about one object. */
-export interface JobLog extends Pick<DoctorFinding, 'node' | 'opens' | 'command'> {
+export interface JobLog extends Pick<DoctorFinding, 'node' | 'opens' | 'command' | 'container'> {
   /** This is "Talos", "event", or the name of a service or workload. */
   readonly component: string;
   readonly lines: readonly JobLine[];
@@ -63,7 +63,7 @@ function listNodeLogs(diagnosed: DiagnosedNode): readonly JobLog[] {
     const common = { component: id, node: node.address, lines };
     return part === 'serviceLog'
       ? [{ ...common, opens: { log: id }, command: `logs ${id}` }]
-      : [{ ...common, opens: { tab: 'containers' }, command: `logs -k ${name}` }];
+      : [{ ...common, opens: { tab: 'containers' }, command: `logs -k ${name}`, container: name }];
   });
   return [talos, ...others];
 }

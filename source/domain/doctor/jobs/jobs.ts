@@ -168,6 +168,7 @@ function buildJobFinding(job: Job, target: string, failing: readonly FailingLog[
     isAlone: true,
     opens: (node !== null && first?.opens) || { tab: 'containers' },
     ...(node !== null && first?.command && { command: first.command }),
+    ...(node !== null && first?.container && { container: first.container }),
     since: getEarliestTime(failing.map(({ errors }) => errors[0]?.at)),
     mayBeOlder: failing.some((log) => isStartUnseen(log, job)),
     evidence: [...quotes.slice(0, 2), ...(extent === '' ? [] : [{ label: 'logged by', text: extent }])],

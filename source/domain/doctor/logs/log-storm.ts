@@ -121,10 +121,11 @@ const buildLogNotice = ({ id, part, name }: RunningComponent, node: string, quot
   severity: 'notice',
   text: `${id} is running, but keeps logging the same error`,
   next: 'If something does not work, start with this error.',
-  opens: part === 'serviceLog' ? { log: id } : { tab: 'containers' },
   evidenceLogs: [],
   evidence: [{ label: `${id} log`, text: quote }],
-  command: part === 'serviceLog' ? `logs ${id}` : `logs -k ${name}`,
+  ...(part === 'serviceLog'
+    ? { opens: { log: id }, command: `logs ${id}` }
+    : { opens: { tab: 'containers' }, command: `logs -k ${name}`, container: name }),
 });
 
 /** @param from - a time by our clock; errors only count if they have continued after it */
