@@ -35,6 +35,8 @@ export interface AppPod extends PodReport {
   readonly leavesAt?: number;
   /** Set while a drain has taken it from its ReplicaSet, so that its successor starts first. */
   readonly releasedHash?: string;
+  /** Identifies its ReplicaSet among those of its Deployment. */
+  readonly templateHash?: string;
   readonly isInCrashLoop: boolean;
   /** It has a negative priority and waits for room, which it only gets if no other pod needs it. */
   readonly isFiller?: true;

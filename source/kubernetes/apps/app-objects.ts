@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import type { AppOwner, AppPod, PodCrash } from '../../domain/apps/types.ts';
 import { parseTimestamp } from '../../domain/base/age.ts';
+import { templateHashLabel } from '../../domain/kubernetes/drain-marks.ts';
 import { formatWorkloadKey } from '../../domain/kubernetes/workload.ts';
 import { summarizeContainerStates } from '../../domain/tabs/container-status.ts';
 import type { ContainerReport, PodWarning } from '../../domain/tabs/pods.ts';
@@ -145,6 +146,7 @@ export function toAppPod(pod: PodObject, aheadMs: number): AppPod {
   const statuses = listContainerStatuses(pod);
   const owner = findOwner(metadata);
   const releasedHash = getReleasedHash(metadata);
+  const templateHash = metadata.labels?.[templateHashLabel];
   const ownerApi = owner?.apiVersion;
   const workload = getWorkloadKey(pod);
   const leavesAt = parseTimestamp(metadata.deletionTimestamp);
@@ -170,6 +172,7 @@ export function toAppPod(pod: PodObject, aheadMs: number): AppPod {
     isLeaving: Boolean(metadata.deletionTimestamp),
     ...(leavesAt !== null && { leavesAt: leavesAt - aheadMs }),
     ...(releasedHash && { releasedHash }),
+    ...(templateHash && { templateHash }),
     isInCrashLoop: statuses.some(isInCrashLoop),
     ...(isFiller(pod) && { isFiller: true }),
     ...(probe && { probe }),

@@ -26,7 +26,7 @@ export const listLeftPods = (apps: AppRecord): readonly LeftPod[] =>
 
 /** Its successor has the same hash, so their ReplicaSet exists, but is not ready. */
 const isStillNeeded = ({ pod, others }: LeftPod): boolean =>
-  others.some(({ id, problem }) => problem !== null && id.includes(`-${pod.releasedHash}-`));
+  others.some(({ templateHash, problem }) => problem !== null && templateHash === pod.releasedHash);
 
 /** A drain that is in progress looks the same, but its node is cordoned, and its successor has only just started. */
 function mayBeMoving(left: LeftPod, cordoned: readonly string[], now: number): boolean {

@@ -58,36 +58,40 @@ const checkPowerRemedy = 'Check its power, its console, and whether its port 500
 const stillReadyRemedy =
   'Kubernetes still reports it as Ready, so try again: this computer or the endpoint may be busy. If that persists, the machine is running and only its Talos API is down: check that it reaches trustd on port 50001 of the control planes.';
 
+/** What is known beyond the silence, from a direct request without credentials or from the endpoint. */
+function explainLostContact({ node, withoutCredentials }: Pick<DiagnosedNode, 'node' | 'withoutCredentials'>) {
+  const { kind, message = 'no response', hint } = node.contact.error ?? {};
+  if (withoutCredentials === 'answers') return findingsByInsecureProbe.answers;
+  // No endpoint has forwarded the request, so the machine is not to blame.
+  if (kind === 'endpoint') return { text: `cannot be read: ${message}`, next: hint ?? checkPowerRemedy };
+  if (withoutCredentials !== 'configured') return withoutCredentials && findingsByInsecureProbe[withoutCredentials];
+  if (kind === 'certificate')
+    return isAddressMissingFromCert(node) ? unlistedAddressFields : findingsByInsecureProbe.configured;
+  // The machine correctly demands a certificate when contacted directly, so only the route via the endpoint fails.
+  return {
+    text: `is on, but does not respond through the endpoint: ${message}`,
+    next: 'Check whether the endpoint reaches its port 50000, and whether this machine or your computer is too busy.',
+  };
+}
+
 /** Ignores a single failure, which may be a lost packet. `overrides` replaces fields of the resulting finding. */
 export function checkTalosApiContact(
   diagnosed: Pick<DiagnosedNode, 'node' | 'object' | 'withoutCredentials'>,
   overrides: Partial<Pick<DoctorFinding, 'text' | 'next' | 'severity' | 'since' | 'evidence'>> = {},
 ): DoctorCheck {
-  const { node, withoutCredentials } = diagnosed;
+  const { node } = diagnosed;
   const { contact } = node;
-  const errorText = contact.error?.message ?? 'no response';
-  // The machine correctly demands a certificate when contacted directly, so only the route via the endpoint fails.
-  const isPoweredOn = withoutCredentials === 'configured' && contact.error?.kind !== 'certificate';
-  const probeFields = isPoweredOn
-    ? {
-        text: `is on, but does not respond through the endpoint: ${errorText}`,
-        next: 'Check whether the endpoint reaches its port 50000, and whether this machine or your computer is too busy.',
-      }
-    : withoutCredentials === 'configured' && isAddressMissingFromCert(node)
-      ? unlistedAddressFields
-      : withoutCredentials && findingsByInsecureProbe[withoutCredentials];
   const advice = contact.error?.hint ?? checkPowerRemedy;
   const finding: FindingDraft = {
     name: 'not-responding',
     key: 'contact',
     node: node.address,
     severity: 'bad',
-    text: `not responding: ${errorText}`,
+    text: `not responding: ${contact.error?.message ?? 'no response'}`,
     next: diagnosed.object?.ready === true ? `${stillReadyRemedy} ${advice}` : advice,
     since: getUnresponsiveSince(diagnosed),
     ...overrides,
-    ...probeFields,
-    ...(contact.error?.kind === 'endpoint' && { text: `cannot be read: ${errorText}`, next: advice }),
+    ...explainLostContact(diagnosed),
   };
   const state = contact.state === 'answering' || contact.state === 'failing' ? 'read' : 'reading';
   return createCheck('Talos API', 'version', isUnresponsive(node) && finding, { state, summary: 'responding' });

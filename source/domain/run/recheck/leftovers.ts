@@ -82,6 +82,20 @@ function isCordonInDoubt({ step, at: current }: RunState, node: RunPlanNode, own
   return Boolean(hasDrain) && isOwnCordonLeft(own) && typeof own.observation?.cordoned !== 'boolean' && !isRunning;
 }
 
+/** The steps on the same node after the one at index `at`. */
+const listLaterSteps = ({ plan, nodes }: RunState, at: number): readonly RunNodeState[] =>
+  nodes.filter((_, index) => index > at && plan.nodes[index]?.address === plan.nodes[at]?.address);
+
+/** The cordon that a step reports. It is null if there is none, or if something that happened later knows better. */
+function findStepCordon(state: RunState, at: number): 'stays' | 'in doubt' | null {
+  const node = state.plan.nodes[at];
+  const own = state.nodes[at];
+  if (!node || !own || isEmptied(state, node)) return null;
+  if (listLaterSteps(state, at).some(({ observation }) => typeof observation?.cordoned === 'boolean')) return null;
+  if (isCordonedNow(own) && !(at === state.at && isRunDrainingNode(state))) return 'stays';
+  return isCordonInDoubt(state, node, own, at) ? 'in doubt' : null;
+}
+
 /** Describes what will change on the node at its next boot or on its own. */
 function describePendingChanges(
   { name, address }: RunPlanNode,
@@ -117,24 +131,18 @@ export function describeStepLeftovers(state: RunState, at: number): readonly str
   const node = plan.nodes[at];
   const own = nodes[at];
   if (!node || !own) return [];
-  const { name, address } = node;
-  const later = nodes.filter((_, index) => index > at && plan.nodes[index]?.address === address);
-  const isBooted = later.some(
+  const { name } = node;
+  const isBooted = listLaterSteps(state, at).some(
     ({ before, observation }) => before && observation && hasRebooted(before, observation) === true,
   );
-  const isCordonKnown =
-    isEmptied(state, { address }) || later.some(({ observation }) => typeof observation?.cordoned === 'boolean');
+  const cordon = findStepCordon(state, at);
   // A cordon that existed before the node's step is not the run's, even if it was set after the run started.
   const who = own.before?.cordoned === true ? ', not by this run' : '';
   return [
     ...(own.isTalosctlLeft ? [`talosctl of ${name} was left running and may still run`] : []),
     ...(isBooted ? [] : describePendingChanges(node, own)),
-    ...(isCordonedNow(own) && !isCordonKnown && !(at === state.at && isRunDrainingNode(state))
-      ? [`${name} stays cordoned${who}: ${kubectlLine('uncordon', name)}`]
-      : []),
-    ...(isCordonInDoubt(state, node, own, at) && !isCordonKnown
-      ? [`${name} may still be cordoned: ${kubectlLine('uncordon', name)}`]
-      : []),
+    ...(cordon === 'stays' ? [`${name} stays cordoned${who}: ${kubectlLine('uncordon', name)}`] : []),
+    ...(cordon === 'in doubt' ? [`${name} may still be cordoned: ${kubectlLine('uncordon', name)}`] : []),
   ];
 }
 
@@ -160,12 +168,8 @@ export function describeOtherCordons(
     const last = nodes[at];
     // Talos cordons a node that it shuts down or resets, and removes that cordon at the next boot.
     if (last?.state === 'done' && last.before?.cordoned === false && isDownAfterTask(getTaskAt(plan, at))) return [];
-    const isDraining = last === nodes[state.at] && isRunDrainingNode(state);
-    if (isEmptied(state, { address }) || (last && isCordonedNow(last) && !isDraining)) return [];
-    const isNamed = plan.nodes.some(
-      (node, index) => node.address === address && nodes[index] && isCordonInDoubt(state, node, nodes[index], index),
-    );
-    if (isNamed) return [];
+    const isNamed = plan.nodes.some((node, index) => node.address === address && findStepCordon(state, index) !== null);
+    if (isNamed || isEmptied(state, { address })) return [];
     const earlier = ownCordons.includes(address) ? 'by an earlier run' : 'not by this run';
     const who = left.get(address) ? 'by this run' : earlier;
     return [`${name} is cordoned, ${who}: ${kubectlLine('uncordon', name)}`];

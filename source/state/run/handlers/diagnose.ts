@@ -45,11 +45,11 @@ export function createDiagnosisHandlers(
       return { cause: findRootCause(run, { groups, controlPlanes, begunAt }), crash };
     },
     watchProblems(onChange) {
-      let known = listProblemKeys(cluster.getState());
+      let known = new Set(listProblemKeys(cluster.getState()));
       return cluster.subscribe((state) => {
-        const keys = listProblemKeys(state);
-        const isWorse = keys.some((key) => !known.includes(key));
-        if (isWorse || keys.length < known.length) onChange(isWorse);
+        const keys = new Set(listProblemKeys(state));
+        const isWorse = [...keys].some((key) => !known.has(key));
+        if (isWorse || keys.size < known.size) onChange(isWorse);
         known = keys;
       });
     },

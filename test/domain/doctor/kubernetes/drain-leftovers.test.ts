@@ -8,7 +8,14 @@ import { nodeObject } from '../../../helpers/scheduling.ts';
 
 const now = 1_000_000;
 const released = { id: 'apps/web-5d8f-old', node: 'ryzen', releasedHash: '5d8f' };
-const successor = (more = {}) => ({ id: 'apps/web-5d8f-new', node: 'intel', problem: null, changedAt: now, ...more });
+const successor = (more = {}) => ({
+  id: 'apps/web-new',
+  templateHash: '5d8f',
+  node: 'intel',
+  problem: null,
+  changedAt: now,
+  ...more,
+});
 const starting = successor({ problem: 'not ready', changedAt: 0 });
 const deletion = 'kubectl delete pod -n apps web-5d8f-old';
 
@@ -41,7 +48,7 @@ it.each([
 
 it('advises the label only if the pod is still needed and its ReplicaSet exists', () => {
   expect(find([released, starting])[0]?.run).toBe('kubectl label pod -n apps web-5d8f-old pod-template-hash=5d8f');
-  expect(find([released, { ...starting, id: 'apps/web-77aa-new' }])[0]?.run).toBe(deletion);
+  expect(find([released, { ...starting, templateHash: '77aa' }])[0]?.run).toBe(deletion);
 });
 
 it('names a taint of a drain, with the command that removes it', () => {
