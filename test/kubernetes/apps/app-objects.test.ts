@@ -31,6 +31,11 @@ describe('a pod', () => {
   const build = (status: object, spec: object = { nodeName: 'intel' }) =>
     parsePod({ metadata: { namespace: 'apps', name: 'web' }, spec, status: { phase: 'Running', ...status } });
 
+  it('has the template hash of its label, because a long name may lack it', () => {
+    const metadata = { namespace: 'apps', name: 'web', labels: { 'pod-template-hash': '5d8f' } };
+    expect(parsePod({ metadata }).templateHash).toBe('5d8f');
+  });
+
   it.each([
     [looping, 'CrashLoopBackOff, exit code 143'],
     [{ state: { running: {} } }, 'running, but not ready'],

@@ -95,6 +95,7 @@ describe('the other replicas', () => {
     const lines = { coredns: query('h#.org. A') };
     const [cause] = causesOf({ read: { ryzen: logging(lines, every(0.05, 120, 0)), intel: logging(lines, []) } });
     expect(cause?.evidence?.map(({ text }) => text)).toContain('coredns on ryzen, but not on intel');
+    expect(cause?.container).toBe('kube-system/coredns-c5twl:coredns:0a1b');
   });
 
   it.each([
