@@ -133,6 +133,8 @@ export interface EffectHandlers {
   checkQuorum(state: RunState, node: RunPlanNode, signal: AbortSignal, round?: QuorumRound): Promise<QuorumCheckResult>;
   /** Reads nothing. */
   assessPeers(node: RunPlanNode, action: RunAction): PeerAssessment;
+  /** Returns what has broken on a node since the last `check`, or null. */
+  findNewFault(node: RunPlanNode, signal: AbortSignal): Promise<string | null>;
   /** Checks which machine would receive the command. Returns a reason if it is not this node, or null. */
   findMachineMismatch(node: RunPlanNode, command: PlannedCommand, signal: AbortSignal): Promise<string | null>;
   /**

@@ -5,6 +5,7 @@ import { findBlockersAfterDrain, findLastCopyBlockers, findNodeBlockers } from '
 import { findRebootBlocker } from '../../domain/run/machine/installation.ts';
 import { findStartDisturbance, getCurrentStep, shouldAwaitStorage } from '../../domain/run/machine/transitions.ts';
 import { getNextQuorumRound, getStopOpportunity, type QuorumRound } from '../../domain/run/recheck/etcd.ts';
+import { needsUnchangedNodes } from '../../domain/run/recheck/since-check.ts';
 import type { RunState } from '../../domain/run/types.ts';
 import { describeSettling } from '../../domain/run/verify/settling.ts';
 import type { StorageBlocker } from '../../domain/storage/blockers.ts';
@@ -227,14 +228,15 @@ async function findInstalledNodeBlocker(
 async function assessStart(context: EffectContext, target: StepTarget, isDrained: boolean, signal: AbortSignal) {
   const { handlers, limits } = context.tools;
   // Everything is read at once, so that no result is older than the slowest read.
-  const [own, members, [server, data]] = await Promise.all([
+  const [own, members, [server, data], fault] = await Promise.all([
     findInstalledNodeBlocker(context, target, signal),
     readQuorum(context, target, signal),
     findServerAndDataBlockers(context, target, isDrained, signal),
+    !isDrained && needsUnchangedNodes(context.state()) ? handlers.findNewFault(target.node, signal) : null,
   ]);
   if (own !== null) return { reason: own, retryMs: null };
   const peers = handlers.assessPeers(target.node, target.step.action);
-  const reason = members.blocker ?? server ?? peers.blocker ?? findStartDisturbance(context.state());
+  const reason = members.blocker ?? server ?? peers.blocker ?? findStartDisturbance(context.state()) ?? fault;
   const mayDataSettle = data === null || (isDrained && data.certainty === 'likely');
   if (reason === null) return data && { reason: data.reason, retryMs: mayDataSettle ? limits.members : null };
   // A trial would revert during the wait.

@@ -45,7 +45,7 @@ function openGuard(scene: Scene = {}) {
     run,
     {
       ...{ checkQuorum: inTurn(...quorum), findRestartBlocker: inTurn(...server), readStorage: inTurn(...storage) },
-      ...{ findMachineMismatch: inTurn(null), findConfigMismatch: inTurn(null) },
+      ...{ findMachineMismatch: inTurn(null), findConfigMismatch: inTurn(null), findNewFault: inTurn(null) },
       assessPeers: () => ({ blocker: null, isOnlyBusy: false }),
       ...scene,
     },
@@ -78,6 +78,7 @@ function openGuard(scene: Scene = {}) {
 }
 
 const busy = { assessPeers: () => ({ blocker: Date.now() === 0 ? 'busy' : null, isOnlyBusy: true }) };
+const broken = { findNewFault: async () => 'kubelet failed' };
 const saying = (text: string | null) => text && expect.stringContaining(text);
 
 describe('the last check before the start', () => {
@@ -86,6 +87,9 @@ describe('the last check before the start', () => {
     ['a rival', 'admin@laptop', 0, { rival: 'admin@laptop' }],
     ['a lost member', 'no quorum', 0, { quorum: [lost] }],
     ['unreadable members', 'refused', 0, { quorum: [refused] }],
+    ['a fault since the check', 'kubelet', 0, broken],
+    ['such a fault after the drain', null, 0, { ...broken, isDrained: true }],
+    ['such a fault before a repair', null, 0, { ...broken, run: { action: 'rollback' } }],
     ['the last API server', 'last server', 0, { server: ['last server'] }],
     ['the last copy', 'last replica', 0, { storage: [last], isDrained: true }],
     ['storage that the run does not watch', null, 0, { storage: [last], run: { storage: undefined } }],

@@ -80,6 +80,7 @@ export function createHandlers(world: World, watches: Set<(reasons: readonly str
       return { blocker: null, hasResponse: true };
     },
     assessPeers: () => ({ isOnlyBusy: false, blocker: null }),
+    findNewFault: async () => null,
     findMachineMismatch: async () => null,
     findConfigMismatch: async () => null,
     findRestartBlocker: async () => null,

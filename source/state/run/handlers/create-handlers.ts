@@ -21,6 +21,7 @@ import type { EffectHandlers, HandlerOptions } from '../effect-handlers.ts';
 import { RunImagePuller } from './app-images.ts';
 import { findMachineMismatch, pinCommandToMachine, runStepCheck } from './check.ts';
 import { type ConfigurationCheck, createConfigurationChecks } from './check-configuration.ts';
+import { trackCheckedNodes } from './checked-nodes.ts';
 import { createClusterChecker } from './cluster-checker.ts';
 import { Comparer } from './comparer.ts';
 import { getNodeObjectName, listCordons, setCordon } from './cordon.ts';
@@ -107,6 +108,7 @@ export function createEffectHandlers(
   const images = new RunImagePuller(options);
   const { completeCheck, ...checker } = createClusterChecker(options, planes, comparer, images);
   const early = new EarlyCheck(options, images);
+  const checked = trackCheckedNodes(options);
   // These helpers follow a machine that has come back with a new address.
   const nodes = () => selectNodes(options.cluster.getState().nodes);
   const now = (run: RunState): RunState => withCurrentAddresses(run, nodes());
@@ -124,6 +126,7 @@ export function createEffectHandlers(
     const node = currentNode(planned);
     const checks = ownChecks[action]?.(state, node, report, signal);
     const result = await (checks ?? runStepCheck(options, state, node, action, report, signal, early.takeHealth(run)));
+    if (!signal.aborted) checked.note();
     return pinCommandToMachine(options, node, await completeCheck({ ...run, action }, planned, result, signal), signal);
   };
   const checkQuorum: EffectHandlers['checkQuorum'] = (run, node, ...rest) =>
@@ -142,6 +145,7 @@ export function createEffectHandlers(
     checkQuorum,
     assessPeers: (node, action) =>
       assessPeers(nodes(), currentNode(node), action, options.cluster.getState().patienceMs),
+    findNewFault: (node, signal) => checked.findNewFault(currentNode(node), signal),
     findMachineMismatch: (...rest) => findMachineMismatch(options, ...rest),
     async findConfigMismatch(run, node, action, signal) {
       const digests = await readDigests(run, node, signal);

@@ -1,0 +1,35 @@
+import { getLastList, getLastValue } from '../../base/loaded.ts';
+import { type NodeRecord, nodeName } from '../../cluster/nodes/node.ts';
+import { isServiceFlapping } from '../../cluster/status/flaps.ts';
+import { describeServiceProblem, isServiceDown } from '../../cluster/status/health.ts';
+import { getCurrentStep } from '../machine/transitions.ts';
+import type { RunState } from '../types.ts';
+
+// A question may stay open for minutes. Its answer does not cover what has broken meanwhile.
+
+/** A reboot or a repair may be the cure. Once a version is installed, a refusal no longer leaves the node untouched. */
+export const needsUnchangedNodes = (run: RunState): boolean =>
+  run.plan.step !== null && run.action === getCurrentStep(run)?.task.kind && !run.step?.install;
+
+/** The judge covers the services of extensions. */
+const listServicesAtFault = ({ facts }: NodeRecord) =>
+  getLastList(facts.services).filter((one) => isServiceDown(one) && !one.id.startsWith('ext-'));
+
+const isNotReady = ({ facts }: NodeRecord): boolean => getLastValue(facts.kubernetes)?.ready === false;
+
+function describeNewFault(checked: NodeRecord, now: NodeRecord): string | null {
+  const known = listServicesAtFault(checked).map(({ id }) => id);
+  const service = listServicesAtFault(now).find((one) => !known.includes(one.id) && !isServiceFlapping(one));
+  if (service) return describeServiceProblem(service);
+  return isNotReady(now) && !isNotReady(checked) ? 'not ready in Kubernetes' : null;
+}
+
+/** @param checked - the nodes as the check before the question saw them */
+export function findFaultSinceCheck(checked: readonly NodeRecord[], nodes: readonly NodeRecord[]): string | null {
+  for (const node of nodes) {
+    const before = checked.find(({ address }) => address === node.address);
+    const fault = before && describeNewFault(before, node);
+    if (fault) return `${nodeName(node)} changed after the check: ${fault}`;
+  }
+  return null;
+}
