@@ -58,6 +58,8 @@ async function performReboot(call: TalosctlCall, target: string, state: NodeStat
   }
   const { at, node, away: durationMs } = action;
   call.record({ at, node, descent: 'reboot', off: null });
+  // By then its services have stopped, as talosctl reports.
+  call.record({ at: at + durationMs, node, fault: 'reboot-hangs' });
   if (!isWaiting) return 'not waited for';
   // With the `reboot-fails` fault, the node never finishes shutting down.
   const lines = buildRebootSequenceLines(call.world.scenario, { upgrades: false, powerCycle });

@@ -43,6 +43,7 @@ export function expandReboot(action: RebootAction): readonly FaultAction[] {
   const start = [
     ...powerDownFaults.filter((one) => one !== stage).map((one) => createClearFaultAction(at, one, node)),
     createSetFaultAction(at, stage, node),
+    createClearFaultAction(away, 'reboot-hangs', node),
   ];
   if (reboot === 'never') {
     return [

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { isNodeWaitOver } from '../../domain/run/machine/node-wait.ts';
 import { getCurrentStep } from '../../domain/run/machine/transitions.ts';
 import type { NodeObservation, RunState } from '../../domain/run/types.ts';
 import { detectSleep } from '../pause.ts';
@@ -20,6 +21,7 @@ export function createRunNodeWatcher(context: EffectContext): RunNodeWatcher {
   /** The wait starts when this process starts watching, so that unobserved time does not count as silence. */
   let waited = { ticket: -1, since: now() };
   let changedAt = now();
+  let stage = { name: '', since: now() };
   let wake = (): void => undefined;
 
   /** An observation that cannot be recorded now is dropped, because the next one will repeat it. */
@@ -31,24 +33,15 @@ export function createRunNodeWatcher(context: EffectContext): RunNodeWatcher {
     if (!isDeepStrictEqual(getProgress(observation), previous && getProgress(previous))) changedAt = now();
   }
 
-  function isTimeUp({ answers, workloads, member, stage }: NodeObservation): boolean {
-    // The patience ends a wait for the cluster to settle.
-    if (
-      workloads?.comparison &&
-      workloads.state === 'starting' &&
-      getCurrentStep(state())?.nodeState.condition === 'not well'
-    )
-      return false;
-    if (isStuck() || state().phase !== 'working') return false;
-    const at = now();
-    const { since } = waited;
-    const silentSince = Math.max(since, context.answeredAt() ?? since);
-    if (at - since >= limits.maxWait || at - silentSince >= limits.silence) return true;
-    // Waiting does not bring a member back, although talosctl may go on waiting.
-    if (stage === 'running' && member === 'gone' && at - changedAt >= limits.patience) return true;
-    // The `quiet` limit applies only to a responding node, because an unresponsive one has the `silence` limit.
-    const hasEnded = (state().step?.end ?? null) !== null;
-    return hasEnded && answers && at - changedAt >= limits.quiet;
+  function isTimeUp(observation: NodeObservation): boolean {
+    const getAgeMs = (at: number): number => now() - Math.max(waited.since, at);
+    const ages = {
+      totalMs: getAgeMs(waited.since),
+      silentMs: getAgeMs(context.answeredAt() ?? waited.since),
+      unchangedMs: getAgeMs(changedAt),
+      inStageMs: getAgeMs(stage.since),
+    };
+    return !isStuck() && isNodeWaitOver(state(), observation, ages, limits);
   }
 
   /** talosctl stands still during a sleep too, so the node then gets its full time again. */
@@ -58,6 +51,8 @@ export function createRunNodeWatcher(context: EffectContext): RunNodeWatcher {
       waited = { ticket, since: now() };
       changedAt = now();
     }
+    if (observation.stage !== null && observation.stage !== stage.name)
+      stage = { name: observation.stage, since: now() };
     recordObservation(observation, effect);
     if (isTimeUp(observation)) dispatch({ type: 'time is up', address, ticket });
   }

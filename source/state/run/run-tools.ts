@@ -17,7 +17,7 @@ export interface RunTimings {
   readonly observeCalm: number;
   /** The interval between checks of the other etcd members, until the current node reboots. */
   readonly members: number;
-  /** A run stops waiting for a node that has been silent for this long. */
+  /** A run stops waiting for a node that has been silent, or on its way down, for this long. */
   readonly silence: number;
   /** A run stops waiting if talosctl has exited and the node has shown no change for this long. */
   readonly quiet: number;

@@ -324,7 +324,11 @@ describe('reboot', () => {
   it('reboot-fails: the node never goes down', async () => {
     const hung = await run('reboot --timeout 60s', { actions: [on('reboot-fails', address)] });
     expect(hung.exitCode).toBe(1);
-    expect(stateAfter(hung)).toMatchObject({ reachability: 'answers', rebooting: true });
+    expect(stateAfter(hung)).toMatchObject({
+      reachability: 'answers',
+      rebooting: true,
+      hangsSince: expect.any(Number),
+    });
   });
 
   it.each([
