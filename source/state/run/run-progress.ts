@@ -108,7 +108,9 @@ function updateTurnTimes(
   hasEnded: boolean,
 ): TurnTimes {
   const isStarted = (after?.confirmations ?? 0) > (before?.confirmations ?? 0);
-  if (isStarted && turn.startedAt !== null) return { ...turn, retriedAt: at };
+  // A node that is waiting again has had no attempt, e.g. because another computer held the lease.
+  if (isStarted && turn.startedAt !== null)
+    return before?.state === 'waiting' ? { ...turn, startedAt: at, watchMs: 0 } : { ...turn, retriedAt: at };
   const startedAt = isStarted ? at : turn.startedAt;
   const isOverNow = isNodeFinished(after) || (hasEnded && startedAt !== null);
   const endedAt = turn.endedAt ?? (isOverNow ? at : null);
