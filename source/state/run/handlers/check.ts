@@ -127,6 +127,13 @@ async function readCheckData(
   return null;
 }
 
+/** Returns whether the places of quoted fields have changed. */
+async function locateNewFields({ surveyStore, locateFields }: HandlerOptions): Promise<boolean> {
+  const { fieldPlaces } = surveyStore.getState();
+  await locateFields();
+  return surveyStore.getState().fieldPlaces !== fieldPlaces;
+}
+
 export async function runStepCheck(
   options: HandlerOptions,
   initialState: RunState,
@@ -180,7 +187,7 @@ export async function runStepCheck(
   const check = () => judgeWhenSettled(options, state, judge, report, signal);
   const first = await check();
   const isQuoting = first.quotesField || hasQuotedField(first.checks);
-  const result = isQuoting ? await options.locateFields().then(check) : first;
+  const result = isQuoting && (await locateNewFields(options)) ? await check() : first;
   // Any other blocker explains better why the node cannot be read.
   const last = blocker ?? (result.blocked.length === 0 ? installer.blocker : null);
   return last === null ? result : { ...result, blocked: [...result.blocked, last] };
