@@ -58,7 +58,13 @@ export const rareFaultKinds = {
   'loses its virtual IP': { ...onCluster, sets: ['virtual-ip-missing'], subject: /virtual IP|API/i },
   'refuses pods for their security': { ...onCluster, sets: ['pod-security'], subject: /pod/i },
   'cannot pull any installer': { ...inStep, tasks: installing, sets: ['pull-fails'], subject: /pull|not found/i },
-  'has a pod that talosctl cannot evict': { ...inStep, sets: ['upgrade-drain-blocked'], subject: /drain|evict/i },
+  // Its budget holds the application's pods on every node.
+  'has a pod that talosctl cannot evict': {
+    ...onCluster,
+    tasks: rebooting,
+    sets: ['upgrade-drain-blocked'],
+    subject: /drain|evict/i,
+  },
   'never goes down': { ...inStep, tasks: ['reboot'], sets: ['reboot-fails'], subject: /reboot/i },
   'crashes its own application with the new version': {
     ...ofVersion,

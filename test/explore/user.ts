@@ -156,18 +156,23 @@ export class User {
     return { kind: 'follows', word: page.recommended };
   }
 
-  #waitAtStop(moment: Moment): Act | undefined {
-    const { at } = moment;
-    const text = getStopText(moment);
-    if (/Wait (\d+ s|a few minutes), to see/.test(text)) return undefined;
+  #extendWait({ run }: Moment): void {
     // The judge forgets a pattern after five quiet minutes.
     const hasFlapped = this.#story.faults.some(({ course }) => course === 'comes and goes');
     if (this.#faults.willEnd) this.#wait = hasFlapped ? 'afterFlaps' : 'recovery';
+    else if (run?.diagnosis?.status === 'passing' && this.#wait === 'diagnosis') this.#wait = 'recovery';
+  }
+
+  #waitAtStop(moment: Moment): Act | undefined {
+    const { at } = moment;
+    const text = getStopText(moment);
+    if (text.includes('Wait a few minutes, to see')) return undefined;
+    this.#extendWait(moment);
     if (this.#waitingSince === null || this.#faults.willEnd) this.#waitingSince = at;
     const waitedS = (at - this.#waitingSince) / 1000;
     if (text.includes('Paused.')) return waitedS > 10 ? this.#press('goes on', 'continue') : undefined;
-    if (this.#mustRetry && waitedS > 20)
-      return this.#press('goes on', moment.run?.phase === 'paused' ? 'continue' : 'retry');
+    const retry = moment.run && listOpenChoices(moment.run).find((one) => one === 'continue' || one === 'retry');
+    if (this.#mustRetry && retry && waitedS > 20) return this.#press('goes on', retry);
     return waitedS < stopTimesS[this.#wait] ? undefined : this.#repairOrGiveUp(moment);
   }
 

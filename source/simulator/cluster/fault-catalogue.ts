@@ -54,7 +54,7 @@ export const faultsByName = {
   'etcd-lost': { where: 'node', symptom: 'The etcd member of the node is no longer in the cluster.' },
   'upgrade-pull-fails': { where: 'node', symptom: 'An upgrade cannot pull its image.' },
   'upgrade-install-fails': { where: 'node', symptom: 'An upgrade finds no space left to install.' },
-  'upgrade-drain-blocked': { where: 'node', symptom: 'A drain waits for a pod that cannot be evicted.' },
+  'upgrade-drain-blocked': { where: 'either', symptom: 'A drain waits for a pod that cannot be evicted.' },
   'upgrade-never-comes-back': { where: 'node', symptom: 'The node does not come back from a reboot.' },
   'upgrade-rolls-back': { where: 'node', symptom: 'After an upgrade the old version boots.' },
   'upgrade-panics': {
