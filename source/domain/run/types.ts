@@ -42,6 +42,8 @@ export interface StorageWaitState {
   readonly wasNodeDown: boolean;
   /** If true, the current node has failed and may itself be why data is degraded. */
   readonly isRepair: boolean;
+  /** If true, the run has stopped because `awaited` made no progress. */
+  readonly isStalled?: boolean | undefined;
 }
 
 /** An accepted blocker that has shrunk. `extent` is null if it is gone. */
@@ -140,6 +142,8 @@ export interface StepAttempt {
   readonly isTrialOver?: boolean | undefined;
   /** The reasons why the configuration was not kept, as last observed during its trial. */
   readonly saveProblem?: readonly string[] | undefined;
+  /** If true, talos-tui was closed while a new image was starting, and has not seen the trial since. */
+  readonly isTrialMissed?: boolean | undefined;
   /** If true, the user chose to let the trial revert and is not asked again. */
   readonly isRevertChosen?: boolean | undefined;
   /** If true, the user chose to stop talosctl. */

@@ -14,6 +14,10 @@ export interface StorageBlocker {
 
 export type AcceptedStorageBlocker = Pick<StorageBlocker, 'key' | 'extent'>;
 
+const outdatedKeySuffix = ' outdated';
+
+export const isOutdatedStatus = ({ key }: StorageBlocker): boolean => key.endsWith(outdatedKeySuffix);
+
 /** An accepted blocker counts as accepted only while its extent has not grown. */
 export const isBlockerAccepted = (
   accepted: readonly AcceptedStorageBlocker[],
@@ -99,7 +103,9 @@ export function findOutdatedStatuses(
       const status = `${id}${suffix}`;
       if (!marks.has(status)) marks.set(status, time);
       const message = `waiting for ${title}${suffix} to refresh its status`;
-      return marks.get(status) === time ? [{ key: `${status} outdated`, extent: 0, message, remedy: null }] : [];
+      return marks.get(status) === time
+        ? [{ key: `${status}${outdatedKeySuffix}`, extent: 0, message, remedy: null }]
+        : [];
     });
   });
   return { blockers, marks };

@@ -1,15 +1,15 @@
 import { secondMs } from '../../domain/base/duration.ts';
 import { toChosenEvent } from '../../domain/run/choices/choices.ts';
-import { findNodeBlockers } from '../../domain/run/drain/storage-wait.ts';
+import { findLastingBlockers } from '../../domain/run/drain/storage-wait.ts';
 import { advanceRun } from '../../domain/run/machine/state-machine.ts';
 import { getCurrentStep, shouldAwaitStorage } from '../../domain/run/machine/transitions.ts';
 import { listTransitions } from '../../domain/run/report/report-history.ts';
 import { getDiagnosisKey, isSameStop, needsDiagnosis, pendingDiagnosis } from '../../domain/run/stop/diagnosis.ts';
 import {
   type CheckedRemedy,
+  createRemedyMemory,
   getRecheckDelayMs,
   isUsable,
-  listFailedChoices,
   type RemedyMemory,
   weighRemedies,
   withRelapse,
@@ -31,16 +31,15 @@ const firstResultMs = 15 * secondMs;
 /** Changes come in bursts. */
 const burstMs = 5 * secondMs;
 
-/** The run waits for a rebuild by itself, but would wait in vain for storage that cannot be read. */
-async function findUnreadStorage(
-  { tools }: WatchContext,
+async function findStorageBlockers(
+  { tools, state }: WatchContext,
   run: RunState,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   const node = getCurrentStep(run)?.node;
   if (!node || !shouldAwaitStorage(run)) return [];
   const read = await tools.handlers.readStorage(node, signal);
-  return 'problem' in read ? findNodeBlockers(run, read).map(({ message }) => message) : [];
+  return findLastingBlockers(state(), run, read).map(({ message }) => message);
 }
 
 /** Runs the checks that would follow a choice. */
@@ -66,7 +65,7 @@ async function findBlockers(
   if (blocked.length > 0) return blocked;
   const [checks, storage] = await Promise.all([
     handlers.findStepBlockers(next, signal),
-    findUnreadStorage(context, next, signal),
+    findStorageBlockers(context, next, signal),
   ]);
   return checks.length > 0 ? checks : storage;
 }
@@ -85,11 +84,7 @@ class StopWatch {
     this.#context = context;
     this.#begunAt = begunAt;
     this.#changedAt = context.tools.now();
-    this.#memory = {
-      failed: listFailedChoices(listTransitions(context.state().plan, entries)),
-      blocked: [],
-      passingSince: null,
-    };
+    this.#memory = createRemedyMemory(listTransitions(context.state().plan, entries));
   }
 
   /** @param isWorse - something has broken, so what passed before proves nothing */

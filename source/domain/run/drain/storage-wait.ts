@@ -129,6 +129,17 @@ export function findNodeBlockers(run: RunState, result: StorageReadResult): read
   });
 }
 
+/**
+ * Lists what a choice at a stop would wait for in vain. The run waits for a rebuild by itself, unless that has stalled.
+ * @param next - the run after that choice
+ */
+export const findLastingBlockers = (
+  stopped: RunState,
+  next: RunState,
+  result: StorageReadResult,
+): readonly StorageBlocker[] =>
+  'problem' in result || stopped.storage?.isStalled ? findNodeBlockers(next, result) : [];
+
 /** Lists the data that has no good copy outside the node. */
 export function listSoleCopiesOnNode(result: StorageReadResult): readonly string[] {
   if ('problem' in result) return [];

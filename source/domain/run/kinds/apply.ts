@@ -49,7 +49,9 @@ export const applyStepDefinition: StepKindDefinition<Extract<RunTask, { readonly
       step: { action, end, isTrialOver },
     });
     if (verdict.condition === 'reverted') {
-      const trialReasons = (step.saveProblem ?? []).map((reason) => `during the trial: ${reason}`);
+      const trialReasons = step.isTrialMissed
+        ? ['talos-tui was closed during the trial, so it could not keep the new image']
+        : (step.saveProblem ?? []).map((reason) => `during the trial: ${reason}`);
       // The kubelet may hang after getting a new image, even once the old image is back.
       const needsReboot = task.upgrade !== undefined && now.servicesDown?.includes('kubelet') === true;
       const stuck = 'its kubelet does not run with the previous image either: reboot it';

@@ -25,6 +25,7 @@ import {
   getOtherBootVersion,
   hasRebooted,
   isLeftCordoned,
+  isStayingUp,
   listCordonProblems,
   listHealthProblems,
   listStageProblems,
@@ -123,7 +124,7 @@ export function assessUpgrade(
   if (!now.answers) return createNoResponseVerdict(now);
   const rebooted = hasRebooted(before, now);
   if (rebooted === true) return assessAfterBoot(before, expected, now, step);
-  if (step.end === null || now.stage !== 'running') return createPendingVerdict('on its way', listStageProblems(now));
+  if (step.end === null || !isStayingUp(before, now)) return createPendingVerdict('on its way', listStageProblems(now));
   if (rebooted === null) return createPendingVerdict('perhaps installed', ['unknown whether it rebooted']);
   if (now.version !== null && now.version !== before.version) {
     return createPendingVerdict('on its way', [`reports ${now.version} but has not rebooted`]);

@@ -50,6 +50,7 @@ import {
   withReportEffect,
   withStorageWait,
 } from './transitions.ts';
+import { withMissedTrial } from './trial.ts';
 import { withRowReviewed } from './worker-row.ts';
 
 const retryStep = (state: RunState, turn: CurrentStep): RunTransition =>
@@ -227,7 +228,10 @@ function handleEvent(state: RunState, event: RunEvent): RunTransition {
         : withoutEffects(state);
     case 'gate failed':
       return isExpectedResponse(state, 'between', event)
-        ? haltForUser(state, toReasons('check', [event.reason]))
+        ? haltForUser(
+            withStorageWait(state, { isStalled: isAwaitingStorage(state) }),
+            toReasons('check', [event.reason]),
+          )
         : withoutEffects(state);
     case 'storage awaited':
     case 'storage whole':
@@ -267,7 +271,7 @@ function handleEvent(state: RunState, event: RunEvent): RunTransition {
     case 'continued':
       return handleUnpaused(state);
     case 'resumed':
-      return handleResumed(state);
+      return handleResumed(withMissedTrial(state));
     case 'observed':
       return advanceStep(withRollbackUncordoned(state, event), event);
     default:

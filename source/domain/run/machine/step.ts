@@ -16,7 +16,7 @@ import type {
 import { continueGoingBack } from '../undo/go-back.ts';
 import { withLastingFault } from '../undo/lasting-fault.ts';
 import { getGoBackPlan, isEmptied, withGoBack, withoutEmptied } from '../undo/undo-state.ts';
-import { createPendingVerdict, hasRebooted, isLeftCordoned, isSuccessfulExit } from '../verify/health.ts';
+import { createPendingVerdict, hasRebooted, isLeftCordoned, isStayingUp, isSuccessfulExit } from '../verify/health.ts';
 import { withObservedVersion } from './direction.ts';
 import { hasInstalled } from './installation.ts';
 import { getCommandTraits } from './progress.ts';
@@ -280,7 +280,7 @@ function isDrainedWithoutReboot(current: ActiveStep, verdict: StepVerdict, now: 
   // A user who ends a stuck drain keeps the cordon, because the reboot then goes past that drain.
   const isOurs = nodeState.before?.isDrainedFirst === true || (isDrainerStopped(step) && !step.isEndChosen);
   const isCordonLeft = isOurs && isLeftCordoned(nodeState.before, now);
-  return hasFailed && isCordonLeft && now.stage === 'running' && isCommandNotApplied(current, verdict, now);
+  return hasFailed && isCordonLeft && isStayingUp(nodeState.before, now) && isCommandNotApplied(current, verdict, now);
 }
 
 /** The reasons are saved because, once a trial has reverted, the node no longer shows what was wrong. */
@@ -290,7 +290,7 @@ function withTrialFailureReasons(
 ): StepAttempt {
   const isActive = configuration && configuration.active === nodeState.before?.configuration?.to;
   if (!isActive || lacks === undefined) return step;
-  return { ...step, saveProblem: lacks.length === 0 ? [] : [...causes, ...lacks] };
+  return { ...step, isTrialMissed: undefined, saveProblem: lacks.length === 0 ? [] : [...causes, ...lacks] };
 }
 
 /** Ends the wait and assesses the node on what has been observed so far. */

@@ -109,7 +109,7 @@ export function goToNextPhase(state: RunState, isWaitOver = false): RunTransitio
   if (!turn) return endRun(state, 'complete', []);
   const ticket = state.ticket + 1;
   const next = {
-    ...withStorageWait(state, { awaited: [] }),
+    ...withStorageWait(state, { awaited: [], isStalled: undefined }),
     ticket,
     pendingConfirmation: null,
     reasons: [],

@@ -19,6 +19,16 @@ function isTrialPossiblyActive({ step, nodes, at }: RunState): boolean {
   return isSuccessfulExit(step.end) || condition === 'does not answer' || condition === 'on trial';
 }
 
+/** For a resumed run. Every new image is unready at first, so only a failure that was seen counts against it. */
+export function withMissedTrial(state: RunState): RunState {
+  const { step } = state;
+  const turn = getCurrentStep(state);
+  if (!turn || !getKubeUpgrade(turn.task) || step?.action !== 'apply' || step.isTrialOver) return state;
+  const { observation, state: status } = turn.nodeState;
+  const hasFailed = status === 'failed' || observation?.answers === false || observation?.causes?.length;
+  return hasFailed ? state : { ...state, step: { ...step, isTrialMissed: true } };
+}
+
 /**
  * Returns the latest time at which the trial reverts, in ms, or null if no trial is active.
  * @param appliedAt - when talosctl applied the configuration or was found to be gone, in ms, or null if unknown

@@ -1,4 +1,5 @@
 import { secondMs } from '../../base/duration.ts';
+import { isOutdatedStatus } from '../../storage/blockers.ts';
 import { getCurrentStep, isStopped } from '../machine/transitions.ts';
 import type { StateTransition } from '../report/report-history.ts';
 import type { OfferedChoice, RunState, StopDiagnosis } from '../types.ts';
@@ -15,7 +16,13 @@ function getStopKey(state: RunState, { event }: StateTransition): string {
   return JSON.stringify([state.at, condition, direction, reason]);
 }
 
-/** The choices that have led from a stop to the same stop again. No check shows whether a preparation or a gate would pass. */
+/** No check shows whether a preparation or a gate would pass, or whether the storage would refresh its status. */
+function isBeyondChecks({ event, after: { storage } }: StateTransition): boolean {
+  if (storage?.isStalled) return storage.awaited.some(isOutdatedStatus);
+  return event.type === 'prepared' || event.type === 'gate failed';
+}
+
+/** The choices that have led from a stop to the same stop again. */
 export function listFailedChoices(transitions: readonly StateTransition[]): readonly OfferedChoice[] {
   const tries: { readonly key: string; readonly choice: OfferedChoice }[] = [];
   let stop: StateTransition | undefined;
@@ -26,10 +33,10 @@ export function listFailedChoices(transitions: readonly StateTransition[]): read
     if (isStopped(after) && !isStopped(before)) stop = one;
   }
   const now = transitions.at(-1)?.after;
-  if (!stop || !now) return [];
+  if (!stop || !now || stop.event.type === 'paused') return [];
   const key = getStopKey(now, stop);
   const failed = tries.flatMap((one) => (one.key === key ? one.choice : []));
-  return stop.event.type === 'prepared' || stop.event.type === 'gate failed' ? [...failed, 'continue'] : failed;
+  return isBeyondChecks(stop) ? [...failed, 'continue'] : failed;
 }
 
 /** What the watch of one stop remembers. */
@@ -42,6 +49,13 @@ export interface RemedyMemory {
   readonly passingSince: number | null;
   /** The checks have passed, and then failed again. */
   readonly hasRelapsed?: boolean;
+}
+
+/** A pause at a question needs no calm time, because the checks have just passed and nothing has failed since. */
+export function createRemedyMemory(transitions: readonly StateTransition[]): RemedyMemory {
+  const last = transitions.at(-1);
+  const isPause = last?.event.type === 'paused' && last.before.phase === 'confirming';
+  return { failed: listFailedChoices(transitions), blocked: [], passingSince: isPause ? last.at - calmTimeMs : null };
 }
 
 /** Something has broken, so what passed before proves nothing. */

@@ -51,12 +51,18 @@ function listUndoChoices(state: RunState): Choices {
 /** talosctl would end with the same error again. */
 const lastingProblems: readonly ReportedProblemKind[] = ['configuration', 'install', 'permission'];
 
-function listWaysOn(turn: CurrentStep, { hadUnrelatedCause }: Findings, reported: ReportedProgress | null): Choices {
+function listWaysOn(
+  { step }: RunState,
+  turn: CurrentStep,
+  { hadUnrelatedCause }: Findings,
+  reported: ReportedProgress | null,
+): Choices {
   const wouldFail = reported?.problems.some(({ kind }) => lastingProblems.includes(kind));
   const { condition } = turn.nodeState;
   if (condition === 'on trial') return ['keep'];
   // A configuration that has reverted has had its try, unless something else has spoilt that.
-  const mayRetry = !wouldFail && condition !== 'not well' && (condition !== 'reverted' || hadUnrelatedCause);
+  const mayRetry =
+    !wouldFail && condition !== 'not well' && (condition !== 'reverted' || hadUnrelatedCause || step?.isTrialMissed);
   return [
     ...(hasReachedTarget(turn) ? (['watch'] as const) : []),
     ...(mayRetry ? (['retry'] as const) : []),
@@ -97,7 +103,7 @@ function listCandidates(
   const isBlind = !found.cause && isApiLost(state);
   if (found.cause?.isUnrelated || (isBlind && listFaults(state).length > 0)) return finishing;
   // Only a drain shows whether an application can try the new version.
-  const waysOn = found.cause || isStoppedAsUntried(state) ? [] : listWaysOn(turn, found, reported);
+  const waysOn = found.cause || isStoppedAsUntried(state) ? [] : listWaysOn(state, turn, found, reported);
   if (isBlind) return [...finishing, ...waysOn];
   if (found.hadUnrelatedCause && turn.nodeState.condition !== 'rolled back')
     return [...finishing, ...waysOn, ...repairs];

@@ -53,6 +53,10 @@ export function hasRebooted(before: StateBeforeStep, now: NodeObservation): bool
   return now.version !== null && now.version !== before.version ? true : null;
 }
 
+/** A machine whose boot waits for a service stays `booting`, although nothing is in progress. */
+export const isStayingUp = (before: StateBeforeStep | null, { stage, bootId }: NodeObservation): boolean =>
+  stage === 'running' || (stage === 'booting' && bootId !== null && bootId === before?.bootId);
+
 /** Returns the version that the next boot starts, if it is known to differ from the running one. */
 export function getOtherBootVersion(seen: NodeObservation | null): string | null {
   return seen?.defaultVersion !== undefined && seen.defaultVersion !== seen.version ? seen.defaultVersion : null;

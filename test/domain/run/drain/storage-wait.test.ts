@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { PowerTask } from '../../../../source/domain/power/types.ts';
-import { findNodeBlockers } from '../../../../source/domain/run/drain/storage-wait.ts';
+import { findLastingBlockers, findNodeBlockers } from '../../../../source/domain/run/drain/storage-wait.ts';
 import type { RunPlan } from '../../../../source/domain/run/types.ts';
 import type { StorageReading } from '../../../../source/domain/storage/types.ts';
 import { ok } from '../../../helpers/nodes.ts';
@@ -127,4 +127,16 @@ describe('the check before a node', () => {
     const { blocked } = recheckOf({ began, now: cluster(vault(), 'cp-2') });
     expect(blocked.join()).toContain('db/primary');
   });
+});
+
+it.each([
+  ['gate failed', [degraded('photos')], 1],
+  ['gate failed', [], 0],
+  ['paused', [degraded('photos')], 0],
+] as const)('a rebuild blocks going on only after the wait for it has stalled: %s, %#', (type, damages, count) => {
+  const run = prepared(runPlan());
+  const stopped = run.send({ type, reason: 'no progress', ticket: run.state().ticket }).state;
+  const next = run.send({ type: 'continued' }).state;
+  expect(findLastingBlockers(stopped, next, { readings: [vault({ damages })], node: 'm1mac' })).toHaveLength(count);
+  expect(next.storage?.isStalled).toBeFalsy();
 });

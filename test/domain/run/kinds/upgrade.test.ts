@@ -355,3 +355,11 @@ describe('hasRebooted', () => {
     expect(hasRebooted({ ...before, ...was }, { ...unchanged, ...now })).toBe(rebooted);
   });
 });
+
+it.each([
+  [before.bootId, 'installed, not rebooted'],
+  [null, 'on its way'],
+])('after talosctl has ended, a booting node with the boot id %j is %s', (bootId, condition) => {
+  const now = { ...unchanged, stage: 'booting', bootId };
+  expect(assessUpgrade(before, expected, now, ended('yes')).condition).toBe(condition);
+});

@@ -8,6 +8,7 @@ import { describeRunPhase, getRunConfirmationText } from '../../../../source/dom
 import { withWarnings } from '../../../../source/domain/run/recheck/question-warnings.ts';
 import { buildRunReport, describeNextUpgradeStep } from '../../../../source/domain/run/report/report.ts';
 import { formatReportMarkdown } from '../../../../source/domain/run/report/report-markdown.ts';
+import { listRemedies } from '../../../../source/domain/run/stop/remedies.ts';
 import type { RunTask } from '../../../../source/domain/run/types.ts';
 import type { KubernetesPart } from '../../../../source/domain/upgrade-k8s/pods.ts';
 import { ours, startedAt } from '../../../commands/upgrade/plain/plain-lab.ts';
@@ -73,6 +74,22 @@ describe('a new Kubernetes image on trial', () => {
     expect(run.state()).toMatchObject({ phase: 'checking', action: 'keep' });
     run.check({ before: beforeApply('trial') });
     expect(getAutoConfirmation(run.state(), false)).toMatchObject({ type: 'confirmed', typed: names[0] });
+  });
+
+  it.each([
+    ['was only starting', [], false, 'talos-tui was closed', ['retry']],
+    ['had crashed', ['it exited'], false, 'it exited', []],
+    ['is still unready afterwards', [], true, 'does not run', []],
+  ])('is blamed only for what was seen around a restart of talos-tui: it %s', (_, causes, isSeen, reason, remedies) => {
+    const run = applied('kube-apiserver');
+    run.see({ ...onTrial, lacks: missing, causes });
+    run.send({ type: 'resumed' });
+    if (isSeen) run.see({ ...onTrial, lacks: missing });
+    const { address = '' } = run.state().plan.nodes[0] ?? {};
+    run.send({ type: 'trial over', address, ticket: run.state().step?.ticket ?? -1 });
+    run.see({ ...has('old', 'old'), lacks: missing });
+    expect(run.state().nodes[0]?.reasons[0]).toContain(reason);
+    expect(listRemedies(run.state(), { cause: null }, null)).toEqual(remedies);
   });
 
   it('reverts if it never becomes healthy, and can be retried', () => {

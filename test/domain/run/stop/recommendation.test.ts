@@ -3,12 +3,14 @@ import { listTransitions } from '../../../../source/domain/run/report/report-his
 import { calmTimeMs } from '../../../../source/domain/run/stop/diagnosis.ts';
 import type { CheckedRemedy, RemedyMemory } from '../../../../source/domain/run/stop/recommendation.ts';
 import {
+  createRemedyMemory,
   getRecheckDelayMs,
   listFailedChoices,
   weighRemedies,
   withRelapse,
 } from '../../../../source/domain/run/stop/recommendation.ts';
 import type { OfferedChoice, RunEvent } from '../../../../source/domain/run/types.ts';
+import { acceptedWith, vault } from '../../../state/run/storage-world.ts';
 import { exit, foundAt, runPlan, silent, unchanged, upgraded } from '../run-lab.ts';
 
 const fresh: RemedyMemory = { failed: [], blocked: [], passingSince: null };
@@ -93,13 +95,12 @@ describe('listFailedChoices', () => {
     { type: 'step ended', end: exit(1), installed, address, ticket: ticket + 2 },
     ...seen.map((observation) => ({ type: 'observed', observation, address, ticket: ticket + 2 })),
   ];
-  const listFailed = (...events: object[]) =>
-    listFailedChoices(
-      listTransitions(
-        runPlan(),
-        events.map((event, at) => ({ at, event: event as RunEvent })),
-      ),
+  const replay = (events: readonly object[], plan = runPlan()) =>
+    listTransitions(
+      plan,
+      events.map((event) => ({ at: 0, event: event as RunEvent })),
     );
+  const listFailed = (...events: object[]) => listFailedChoices(replay(events));
   const firstFailure = [prepared, ...attempt(2, 'no', unchanged)];
 
   it('has none at the first stop, or without one', () => {
@@ -129,6 +130,29 @@ describe('listFailedChoices', () => {
     const first = [prepared, ...attempt(2, 'yes', silent), timeout, choose('watch')];
     expect(listFailed(...first, see(silent), timeout)).toEqual(['watch']);
     expect(listFailed(...first, see({ ...upgraded, ready: false }), timeout)).toEqual([]);
+  });
+
+  it.each([
+    ['vault degraded', []],
+    ['vault outdated', ['continue']],
+  ])('after waiting in vain for %j, has %j', (key, failed) => {
+    const wait = { type: 'storage awaited', awaited: [{ key }], ticket: 2 };
+    const events = [prepared, wait, { type: 'gate failed', reason: 'no progress', ticket: 2 }];
+    expect(listFailedChoices(replay(events, runPlan(acceptedWith(vault()))))).toEqual(failed);
+  });
+
+  it.each([
+    [['paused'], 'ready'],
+    [['paused', 'paused'], 'ready'],
+    [['disturbed'], 'passing'],
+  ])('a retry whose questions were %j is %s', (types, status) => {
+    const tries = types.flatMap((type, at) => [
+      choose('retry'),
+      ...attempt(5 + 2 * at, 'no').slice(0, 1),
+      { type, reasons: ['intel is away'] },
+    ]);
+    const memory = createRemedyMemory(replay([...firstFailure, ...tries]));
+    expect(weigh([passes('retry')], memory).outlook.status).toBe(status);
   });
 
   it('has continue at once if the preparation has failed, which no check repeats', () => {
