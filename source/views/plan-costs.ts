@@ -1,6 +1,6 @@
 import { estimateDrainCost } from '../domain/forecast/drain-cost.ts';
 import { type ForecastRequest, forecastInterruptions, type Interruption } from '../domain/forecast/interruptions.ts';
-import { createNamer, groupInterruptions } from '../domain/forecast/text.ts';
+import { createNamer, groupInterruptions, isBriefInterruption } from '../domain/forecast/text.ts';
 import type { NodePlan } from '../domain/preflight/plan.ts';
 
 export interface AppOutage {
@@ -62,7 +62,7 @@ export function listNodeCosts(nodes: readonly Pick<NodePlan, 'name' | 'forecastR
       .flatMap((one) => listNames(one).map((app) => ({ name: app, kind: getOutageKind(one), reason: one.reason })));
     const restarts = groups
       .flatMap(({ isNoticed, workloads }) => (isNoticed ? workloads : []))
-      .filter(({ outcome }) => outcome === 'restarts elsewhere' || outcome === 'interrupted briefly')
+      .filter(isBriefInterruption)
       .flatMap(listNames);
     return { name, down: forecast && down, restarts };
   });

@@ -48,25 +48,25 @@ export function describePageNews(before: RunPageData | null, page: RunPageData):
 
 const formatStepText = ({ text }: PageStep): string => (text ? `: ${text}` : '');
 
+/** Only a drain has news for the user while it runs. The heartbeat has the last output of the other steps. */
+const formatProgress = (step: PageStep): string =>
+  step.name === 'move pods' && step.state === 'running' ? formatStepText(step) : '';
+
 /** Returns text such as "install: done after 14 s". */
 function describeStep(step: PageStep): string {
   const { name, state, startedAt, endedAt } = step;
   const took = startedAt === null || endedAt === null ? '' : ` after ${formatDuration(endedAt - startedAt)}`;
-  if (state === 'running') return name + (formatStepText(step) || ': started');
+  if (state === 'running') return name + (formatProgress(step) || ': started');
   return `${name}: ${state}${took}${state === 'failed' ? formatStepText(step) : ''}`;
 }
 
 /** Numbers are masked so that a growing count does not print a new line. */
-const getStepKey = ({ name, state, text }: PageStep): string =>
-  [name, state, state === 'running' && text?.replaceAll(/\d+([.,]\d+)*/g, '#')].join();
+const getStepKey = (step: PageStep): string =>
+  [step.name, step.state, formatProgress(step).replaceAll(/\d+/g, '#')].join();
 
 export function describeStepChanges(before: readonly PageStep[], steps: readonly PageStep[]): readonly string[] {
   const known = before.map(getStepKey);
-  const isGoingOn = ({ name, state, text }: PageStep): boolean =>
-    !text && before.some((old) => old.name === name && old.state === state);
-  return steps
-    .filter((step) => step.state !== 'waiting' && !known.includes(getStepKey(step)) && !isGoingOn(step))
-    .map(describeStep);
+  return steps.filter((step) => step.state !== 'waiting' && !known.includes(getStepKey(step))).map(describeStep);
 }
 
 /** Returns e.g. "intel: reboot since 1 min 12 s". */

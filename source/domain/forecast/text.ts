@@ -20,6 +20,10 @@ const harmfulOutcomes: readonly Outcome[] = ['lost', 'down', 'stops', 'unknown']
 const briefOutcomes: readonly Outcome[] = ['interrupted briefly', 'restarts elsewhere'];
 const harmlessOutcomes: readonly Outcome[] = [startsFirstLabel, 'keeps running'];
 
+/** An app that starts elsewhere first is not interrupted, unless there is a caveat. */
+export const isBriefInterruption = ({ outcome, startsFirst, caveat }: Interruption): boolean =>
+  briefOutcomes.includes(outcome) || (outcome === 'keeps running' && Boolean(startsFirst && caveat));
+
 export interface InterruptionGroup {
   readonly label: string;
   readonly isHarmful: boolean;

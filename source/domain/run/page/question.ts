@@ -1,7 +1,7 @@
 import { pluralize } from '../../base/count-text.ts';
 import { type Fact, listTextsOf } from '../../base/frame.ts';
 import { type Interruption, listInterruptions } from '../../forecast/interruptions.ts';
-import { getShownReason, groupInterruptions } from '../../forecast/text.ts';
+import { getShownReason, groupInterruptions, isBriefInterruption } from '../../forecast/text.ts';
 import { createAppNamer } from '../../kubernetes/workload.ts';
 import { describeStoppedPod } from '../../preflight/stop-pods.ts';
 import { isWarningSeen } from '../../preflight/warning-keys.ts';
@@ -71,7 +71,15 @@ export function listOutageFacts(all: readonly Interruption[] | null, downNow: re
     down.length > 0
       ? { label: 'down', mood: 'warning', items: down, isList: true, keep: minOutageNames }
       : { label: 'down', mood: 'plain', items: ['no app'], keep: 1 },
-    { label: 'restarts', mood: 'plain', items: pick(false).map(({ key }) => name(key)), isList: true, keep: 1 },
+    {
+      label: 'restarts',
+      mood: 'plain',
+      items: pick(false)
+        .filter(isBriefInterruption)
+        .map(({ key }) => name(key)),
+      isList: true,
+      keep: 1,
+    },
   ];
 }
 

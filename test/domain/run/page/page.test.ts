@@ -9,7 +9,7 @@ import type { RunState } from '../../../../source/domain/run/types.ts';
 import { appKey } from '../../../helpers/apps.ts';
 import { workloadWith } from '../../../helpers/interruptions.ts';
 import { afterFirstNode, askWith, causeOn, diagnosed, failingOn, stopAtGate, workersPlan } from '../overview-lab.ts';
-import { drive, newVersion, oldVersion, unchanged, upgraded, working } from '../run-lab.ts';
+import { drive, foundAt, newVersion, oldVersion, unchanged, upgraded, working } from '../run-lab.ts';
 
 const pageOf = (state: RunState, more: Partial<RunPageInput> = {}, now = 0) =>
   buildRunPage({ state, turns: [], reported: null, ...more }, now);
@@ -29,6 +29,18 @@ describe('a question', () => {
     const run = afterFirstNode();
     askWith(run, { etcdSpare, meanwhile: ['unknown how many etcd members stay up'], warnings: [] });
     expect(itemsOf(pageOf(run.state()), 'risk')).toEqual(risks);
+  });
+
+  it('says that an app restarts only if that may interrupt it', () => {
+    const run = afterFirstNode();
+    const first = (name: string) => ({ ...workloadWith(name, 'keeps running'), startsFirst: true as const });
+    const forecast = [
+      workloadWith('valkey', 'restarts elsewhere'),
+      first('web'),
+      { ...first('wiki'), caveat: 'no readiness probe' },
+    ];
+    askWith(run, { before: foundAt('', { forecast, isDrainedFirst: true }).before });
+    expect(itemsOf(pageOf(run.state()), 'restarts')).toEqual(['valkey', 'wiki']);
   });
 
   it('folds a warning that was confirmed before, unless it is about data or an outage', () => {
