@@ -55,7 +55,9 @@ function RunSectionList({ screen, run, layout, now, columns }: RunSectionListPro
       {facts.length > 0 && (
         <Section
           title={layout.table ? page.title : `▸ ${getCurrentStep(state)?.node.name} · ${page.title}`}
-          hint={crashHint ?? countMore(page.facts.length + page.moreFacts.length - facts.length)}
+          hint={[crashHint, countMore(page.facts.length + page.moreFacts.length - facts.length)]
+            .filter(Boolean)
+            .join('   ')}
           {...frame}
         >
           <FactList facts={facts} columns={columns} rows={factRows} />
