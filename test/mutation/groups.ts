@@ -94,7 +94,7 @@ export const mutationGroups = [
     ['domain/run/machine/worker-row', 'domain/preflight/warning-keys'],
   ),
   group('run page', ['domain/run/page/{facts,question}'], ['domain/run/page/*'], 70),
-  group('plain page', ['commands/run/page-lines'], ['commands/run/{progress-lines,run-question}*'], 70),
+  group('plain page', ['commands/run/page-lines'], ['commands/run/{progress-lines,run-question}'], 70),
   glue('drain', ['state/drain/image-puller'], ['state/drain/*']),
   glue('stopping pods', ['domain/preflight/stop-pods'], ['domain/preflight/stop-pods']),
   group('forecast', ['domain/forecast/*'], ['domain/forecast/*']),

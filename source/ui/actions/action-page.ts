@@ -243,10 +243,9 @@ function promptLines(screen: Screen, state: ActionState, columns: number): reado
   return wrapHanging(' ', isSingleStep ? hint : `${current.step.name}: ${hint}`, columns, 'bold');
 }
 
-const askAboutDrain = ({ plan: { steps }, at }: ActionState, { name, stopOffer }: ActionStep): Answer => ({
+const askAboutDrain = ({ name, stopOffer }: ActionStep): Answer => ({
   mood: 'plain',
   text: stopOffer ? `Stop ${stopOffer.pod} to drain ${name}?` : `Drain ${name}? It will stay cordoned.`,
-  ...(steps.length > 1 && { aside: `node ${at + 1} of ${steps.length}` }),
 });
 
 function buildPageContent(screen: Screen, columns: number): PageContent {
@@ -268,7 +267,7 @@ function buildPageContent(screen: Screen, columns: number): PageContent {
   const title = [capitalize(state.plan.title), clusterTitle(screen), ...status].join(' · ');
   return {
     head: [
-      ...(drain ? answerLines(askAboutDrain(state, drain), columns) : [toLine(` ${title}`, 'bold')]),
+      ...(drain ? answerLines(askAboutDrain(drain), columns) : [toLine(` ${title}`, 'bold')]),
       ...promptLines(screen, state, columns),
     ],
     rows: stepRows(steps, getDisplayTime(screen)),
