@@ -181,6 +181,7 @@ export const mutationGroups = [
     ['domain/run/recheck/recheck*'],
     ['domain/run/{recheck/recheck*,verify/final-check,plan-run,drain/storage-wait}', 'domain/preflight/storage'],
   ),
+  glue('final check', ['domain/run/verify/final-check'], ['domain/run/verify/final-check']),
   glue("Lease's client", ['kubernetes/cluster/lease'], ['kubernetes/cluster/lease']),
   glue('etcd', ['domain/cluster/etcd/etcd'], ['domain/cluster/{etcd/etcd*,status/health}', 'state/etcd-doubt']),
   glue('transport', ['program/{transport,proxy-route}'], ['program/{transport,proxy-route}']),

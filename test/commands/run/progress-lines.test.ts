@@ -1,5 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { createPageReader, describePageNews } from '../../../source/commands/run/page-lines.ts';
+import {
+  createPageReader,
+  describePageNews,
+  describeStepChanges,
+  harmLines,
+} from '../../../source/commands/run/page-lines.ts';
 import { describeRunChanges } from '../../../source/commands/run/progress-lines.ts';
 import { fullRunStatusLines, heartbeatLinesForRun, readBusyPage } from '../../../source/commands/run/status-lines.ts';
 import { toPlainLine } from '../../../source/commands/shared/dialogue.ts';
@@ -105,6 +110,16 @@ describe('progress lines of a run', () => {
     expect(news(second_, reported(state, [step('pull', done), step('install', done), failed]))).toEqual([
       'm1mac: move pods: failed after 5 min: timed out',
     ]);
+  });
+
+  it.each([
+    [{ state: 'waiting' }, []],
+    [{ state: 'running' }, ['reboot: started']],
+    [{ state: 'done', startedAt: at }, ['reboot: done']],
+    [{ state: 'done', endedAt: at }, ['reboot: done']],
+  ] as const)("leave out Talos's own phases, and times that are unknown: %o", (patch, lines) => {
+    const reboot = { ...step('reboot', { text: 'phase: umount', ...patch }), name: 'reboot' as const };
+    expect(describeStepChanges([], [{ ...reboot, usualMs: null, isLate: false }])).toEqual(lines);
   });
 
   it("report talosctl's errors and exit code", () => {
@@ -247,6 +262,10 @@ describe('what is down or at risk', () => {
     expect(describePageNews(pageWith({}), pageWith(outage))).toEqual(harm);
     expect(describePageNews(pageWith(outage), pageWith(outage))).toEqual([]);
     expect(describePageNews(pageWith(outage), pageWith({}))).toEqual(['down: no app']);
+  });
+
+  it('is not repeated after a line that says it', () => {
+    expect(harmLines(pageWith(outage), ['paused: etcd stops if one more node fails'])).toEqual(['down: postgres']);
   });
 
   it('is not mentioned while all is well', () => {
