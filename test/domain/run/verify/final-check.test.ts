@@ -6,14 +6,18 @@ import { initRunState } from '../../../../source/domain/run/machine/state-machin
 import { hasRunSucceeded, isRunComplete } from '../../../../source/domain/run/machine/transitions.ts';
 import { getActiveOverrides } from '../../../../source/domain/run/recheck/overrides.ts';
 import { getOverrideObsoleteFlags } from '../../../../source/domain/run/recheck/recheck.ts';
-import { buildProblemBaseline, listNewProblems } from '../../../../source/domain/run/verify/final-check.ts';
+import {
+  buildProblemBaseline,
+  listNewProblems,
+  listServiceBlockers,
+} from '../../../../source/domain/run/verify/final-check.ts';
 import type { DataDamage } from '../../../../source/domain/storage/types.ts';
 import { failingContact, ok } from '../../../helpers/nodes.ts';
 import { controlPlanes, makeInput, membersOf, workers } from '../../../helpers/plans.ts';
 import { acceptedWith, degraded, vault } from '../../../state/run/storage-world.ts';
 import { powerPlan, reset } from '../power-lab.ts';
 import { planFrom } from '../recheck/recheck-lab.ts';
-import { drive, exit, foundAt, nodesOfLab, runPlan, upgraded, working } from '../run-lab.ts';
+import { drive, exit, foundAt, nodesOfLab, runNode, runPlan, upgraded, working } from '../run-lab.ts';
 
 const plan = runPlan({ nodes: nodesOfLab.slice(0, 1), baseline: [] });
 const faulted: DataDamage = { ...degraded('photos'), gravity: 'unavailable' };
@@ -60,6 +64,80 @@ describe('after the last node', () => {
       ['w-1 is not responding'],
     ]);
   });
+});
+
+describe('a problem that a plan may already have had', () => {
+  const well = makeInput({ nodes: controlPlanes(3) });
+  const address = well.nodes[1]?.address ?? '';
+  const withSecondNode = (facts: object, more = {}) => ({
+    ...well,
+    nodes: well.nodes.map((node, at) => (at === 1 ? { ...node, ...more, facts: { ...node.facts, ...facts } } : node)),
+  });
+  const withServers = (apiServers: typeof well.survey.cluster.apiServers) => ({
+    ...well,
+    survey: { ...well.survey, cluster: { ...well.survey.cluster, apiServers } },
+  });
+  const withServer = (state: 'serving' | 'down' | 'unknown') =>
+    withServers(ok([{ name: 'cp-2', address, state, reason: 'refused' }]));
+  const withService = (id: string, state: string, health: string, message = '', more = {}) =>
+    withSecondNode({ services: ok([{ id, state, health, message, changedAt: null }]) }, more);
+  const plannedAt = (before: typeof well) =>
+    initRunState({ ...plan, nodes: [runNode('cp-2', address)], baseline: buildProblemBaseline(before) }).state;
+  const listTexts = (before: typeof well, after: typeof well) =>
+    listNewProblems(plannedAt(before), after).map(({ text }) => text);
+  const next = runNode('cp-1', '10.0.9.1');
+
+  it.each([
+    ['cp-2 is not ready in Kubernetes', withSecondNode({ kubernetes: ok({ ready: false }) })],
+    ['the API server of cp-2 is not serving: refused', withServer('down')],
+    [expect.stringContaining('member'), { ...well, etcd: { ...well.etcd, members: [], list: 'failed' as const } }],
+  ])('is reported only if it is new: %s', (text, broken) => {
+    expect(listTexts(withServer('serving'), broken)).toEqual([text]);
+    expect(listTexts(broken, broken)).toEqual([]);
+  });
+
+  it('is not reported for an API server whose state was or is unknown', () => {
+    expect(listTexts(withServers({ status: 'loading' }), withServer('down'))).toEqual([]);
+    expect(listTexts(withServer('serving'), withServer('unknown'))).toEqual([]);
+  });
+
+  it('is reported once for a node that takes its API server with it', () => {
+    const dead = { ...withServer('down'), nodes: withSecondNode({}, { contact: failingContact(3) }).nodes };
+    expect(listTexts(withServer('serving'), dead)).toEqual(['cp-2 is not responding']);
+  });
+
+  it.each([
+    ['kubelet', 'Failed', '?', 1],
+    ['kubelet', 'Running', 'Fail', 1],
+    ['kubelet', 'Running', 'OK', 0],
+    ['kubelet', 'Preparing', 'Fail', 0],
+    ['ext-tailscale', 'Failed', '?', 0],
+  ])('blocks the next node if it is a core service that has broken since: %s %s %s', (id, state, health, count) => {
+    const now = withService(id, state, health);
+    expect(listServiceBlockers(plannedAt(well), next, now)).toHaveLength(count);
+    expect(listServiceBlockers(plannedAt(now), next, now)).toEqual([]);
+  });
+
+  it('blocks nothing on a node that is silent, or whose own step has failed', () => {
+    const run = plannedAt(well);
+    const failed = { ...run, nodes: run.nodes.map((one) => ({ ...one, starts: 1, state: 'failed' as const })) };
+    expect(listServiceBlockers(failed, next, withService('kubelet', 'Failed', '?'))).toEqual([]);
+    expect(
+      listServiceBlockers(run, next, withService('kubelet', 'Failed', '?', '', { contact: failingContact(3) })),
+    ).toEqual([]);
+  });
+
+  it.each([
+    ['etcd', 'controlplane', 1],
+    ['etcd', 'worker', 0],
+    ['kubelet', 'controlplane', 0],
+  ] as const)(
+    'blocks although it is old only if it is a timeout that risks the quorum: %s before a %s',
+    (id, role, count) => {
+      const slow = withService(id, 'Running', 'Fail', 'Health check failed: context deadline exceeded');
+      expect(listServiceBlockers(plannedAt(slow), { ...next, role }, slow)).toHaveLength(count);
+    },
+  );
 });
 
 describe('a control plane without an etcd member', () => {
