@@ -22,6 +22,8 @@ import type { EffectHandlers } from './effect-handlers.ts';
 import { getJournalStateFolder } from './journal.ts';
 import { listOwnCordons, saveOwnCordons } from './own-cordons.ts';
 import type { LiveRun } from './run-progress.ts';
+import { getOwnStep } from './run-summary.ts';
+import type { FollowedStep } from './run-view.ts';
 
 /** A run's report files are next to its journal. */
 export function getReportPaths(journal: string): { readonly markdown: string; readonly json: string } {
@@ -53,7 +55,12 @@ function saveLeftoverCordons({ journal, track: { state } }: LiveRun, cordoned?: 
 }
 
 /** Builds and saves the report of an ended run. If saving fails, it is still shown, along with the error. */
-export async function finishRunReport(live: LiveRun, handlers: EffectHandlers, signal: AbortSignal): Promise<void> {
+export async function finishRunReport(
+  live: LiveRun,
+  step: FollowedStep | null,
+  handlers: EffectHandlers,
+  signal: AbortSignal,
+): Promise<void> {
   const { journal, begunAt, track, entries } = live;
   const { plan } = track.state;
   saveLeftoverCordons(live);
@@ -80,7 +87,10 @@ export async function finishRunReport(live: LiveRun, handlers: EffectHandlers, s
     alsoLeft: live.alsoLeft,
   });
   live.ended = report;
-  const page = buildRunPage({ ...track, reported: null, ended: report }, endedAt);
+  const reported = getOwnStep({ step, state: track.state })?.reported ?? null;
+  // The page would only point to the report's own section on these images.
+  const ended = { ...report, installImages: { stale: [], notRead: [] } };
+  const page = buildRunPage({ ...track, reported, ended }, endedAt);
   const evidence = live.evidence ? listEvidenceRows(live.evidence) : [];
   live.report = formatReportMarkdown(report, describeDowngradeOption(track.state), page, evidence);
   try {

@@ -184,7 +184,7 @@ function createSession(options: RunSessionOptions, entries: readonly TimedEvent[
     },
     answeredAt: () => live.track.milestones?.answeredAt ?? null,
     stepAt: () => live.track.stepAt,
-    report: (signal) => runReportEffect(options, live, finish.now, signal),
+    report: (signal) => runReportEffect(options, live, stepHandler, finish.now, signal),
   });
   const followTrial = createTrialTimer(context, tools.now);
   const followAvailability = createAvailabilityWatch(context, () => live.entries);
@@ -238,12 +238,13 @@ function createSession(options: RunSessionOptions, entries: readonly TimedEvent[
 async function runReportEffect(
   { tools, onChange }: RunSessionOptions,
   live: LiveRun,
+  stepHandler: StepHandler,
   finish: () => void,
   signal: AbortSignal,
 ): Promise<void> {
   const { notify, done } = createActivityReporter(live, signal, tools.now, onChange);
   notify('writing the report');
-  await finishRunReport(live, tools.handlers, signal);
+  await finishRunReport(live, stepHandler.followed(), tools.handlers, signal);
   done();
   if (signal.aborted) return;
   finish();

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { answerPlainly } from '../../helpers/answer-plainly.ts';
 import type { Terminal } from '../../helpers/pty.ts';
@@ -27,6 +28,8 @@ it('exits with 1 if the run is aborted after only one of its nodes was upgraded'
   await answerPlainly(terminal, /Type abort to end/, 'abort', /ended early/);
   expect((await terminal.waitForExit()).exitCode).toBe(1);
   expect(lab.installs()).toEqual({ [intel]: 1 });
+  const report = readFileSync(/^report: (\S+)/m.exec(terminal.raw())?.[1] ?? '', 'utf8');
+  expect(report).toMatch(/## In short\n\nEnded early.*\n\n- error: .*install/);
 });
 
 it('finishes an interrupted run, and then upgrades the node that the command line names', async () => {

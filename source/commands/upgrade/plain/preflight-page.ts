@@ -5,7 +5,7 @@ import { describeSettling } from '../../../domain/run/verify/settling.ts';
 import { stretchDeadline } from '../../../state/fully-read.ts';
 import { runWithTimeout, waitForState } from '../../../state/pause.ts';
 import { longVerdictLabel } from '../../../ui/pages/plan-lines.ts';
-import { checkTextLines, findingText } from '../../../views/check-text.ts';
+import { checkTextLines, findingText, isCheckDeferred } from '../../../views/check-text.ts';
 import { askToOverride } from '../../shared/overrides.ts';
 import { createOption } from '../../shared/question.ts';
 import { askForOption, backOption, type PlanningContext } from './planning.ts';
@@ -20,7 +20,12 @@ function changedCheckLines(before: UpgradePlan | null, now: UpgradePlan): readon
     const old = before?.checks.find(({ id }) => id === check.id);
     const isSame = JSON.stringify(old) === JSON.stringify(check);
     if (check.status === 'reading' || isSame) return [];
-    return checkTextLines(`check ${check.title}: ${check.status}`, check, now.nodes, formatFinding);
+    return checkTextLines(
+      `check ${check.title}: ${isCheckDeferred(check) ? 'checked later' : check.status}`,
+      check,
+      now.nodes,
+      formatFinding,
+    );
   });
 }
 

@@ -119,7 +119,8 @@ function listOutages(all: readonly Downtime[] = []): readonly string[] {
   const apps = [...Map.groupBy(all, ({ workload }) => name(workload)).values()].flatMap((same) => same[0] ?? []);
   const seen = apps.filter(({ seconds }) => seconds > 0);
   const isCertain = (one: Downtime): boolean => one.unknownSeconds === 0 && one.last === 'up';
-  const brief = seen.slice(minOutageNames).filter((one) => isCertain(one) && one.seconds <= briefOutageSeconds);
+  const minor = seen.slice(minOutageNames).filter((one) => isCertain(one) && one.seconds <= briefOutageSeconds);
+  const brief = minor.length > 1 ? minor : [];
   const unseen = apps.filter(({ seconds, unknownSeconds }) => seconds === 0 && unknownSeconds > 0).length;
   return [
     ...seen
