@@ -1,4 +1,5 @@
 import { canary } from '../helpers/canary.ts';
+import type { NodeTruth } from './cluster.ts';
 import { soakS } from './cluster.ts';
 import { canSplitStep } from './harm.ts';
 import {
@@ -64,6 +65,12 @@ const toWords = (command: string): string =>
     .split(' ')
     .toSorted()
     .join(' ');
+
+type OrderedNode = Pick<NodeTruth, 'name' | 'isControlPlane'>;
+
+/** A node may follow itself, because its reboot is confirmed separately after an interruption. */
+export const isOutOfOrder = (node: OrderedNode, before: readonly OrderedNode[], leader: string | undefined): boolean =>
+  node.isControlPlane && before.some((one) => one.name !== node.name && (!one.isControlPlane || one.name === leader));
 
 export const commandRules: Rules = {
   *'each command has a confirmation of its own, for its node and its purpose'(record) {
@@ -162,10 +169,9 @@ export const commandRules: Rules = {
     for (const [index, { node, at, moment }] of changes.entries()) {
       const before = changes.slice(0, index).map((one) => one.node);
       const leader = record.moments[0]?.truth.nodes.find(({ isLeader }) => isLeader)?.name;
-      const isLate = node.isControlPlane && before.some((one) => !one.isControlPlane || one.name === leader);
       const isRepeated =
         before.some(({ name }) => name === node.name) && Number(moment.run?.nodes[moment.run.at]?.confirmations) < 2;
-      yield failIf(isLate || isRepeated, at, node.name);
+      yield failIf(isOutOfOrder(node, before, leader) || isRepeated, at, node.name);
     }
   },
 
