@@ -63,6 +63,7 @@ async function begin(run: RunDriver, name: string): Promise<void> {
 /** Ends the talosctl that hangs, and what is waited for after it. */
 async function endTalosctl(run: RunDriver, answer: string): Promise<void> {
   await run.choose('E', 'end');
+  await expectNothingRuns(run.lab);
   await run.sees('W stop waiting');
   await run.sees(answer);
   run.key('W');
@@ -149,7 +150,7 @@ it('stops and retries a hanging shutdown, and shows the node healthy once it is 
   run.key('l');
   await sees(/phase: \w+ action: START/);
   expect(started(lab, 'shutdown')).toEqual([intel]);
-  await endTalosctl(run, 'intel');
+  await endTalosctl(run, 'intel is shutting down.');
   await sees('─ what now');
   lab.practice.clearFaults();
   await sees(/r try intel again/);
