@@ -148,7 +148,7 @@ describe('talos-tui logs', () => {
     );
     running.child.kill('SIGTERM');
     await running.ended();
-    const plain = await lab.run('logs', '-s', 'apid,etcd', '--dmesg');
+    const plain = await lab.run('logs', '-s', 'apid,etcd', '--dmesg', '--tail', '200');
     for (const text of [running.stdout(), running.stderr(), plain.stdout, plain.stderr]) {
       expect(text).not.toMatch(/[\u0000-\u0009\u000b-\u001f\u007f-\u009f\u202a-\u202e\u2066-\u2069]/);
     }

@@ -161,15 +161,22 @@ it.each([0, 1])('y and w give what was saved in an editor that exits with %i', a
   expect(await copy()).toBe(text);
 });
 
-it.each([
-  ['is missing', undefined, /unchanged; program not found/],
-  ['fails', () => 1, /unchanged; .*exited with code 1/],
-  ['empties the file', (file: string) => writeFileSync(file, ''), /unchanged; the saved file is empty/],
-  ['deletes the file', (file: string) => rmSync(file), /unchanged; cannot read/],
-])('keeps the report and its dropped line if the editor %s', async (_, edit, note) => {
+/** Opens the editor once for each note. */
+async function expectUnchanged(edit: ((file: string) => unknown) | undefined, notes: readonly RegExp[]): Promise<void> {
   const { press, copy } = await openReport({ edit });
   await press('x', /line dropped/);
   const before = await copy();
-  await press('E', note);
-  expect(await copy()).toBe(before);
+  for (const note of notes) {
+    await press('E', note);
+    expect(await copy()).toBe(before);
+  }
+}
+
+it('keeps the report and its dropped line if the editor is missing', () =>
+  expectUnchanged(undefined, [/unchanged; program not found/]));
+
+it('keeps the report and its dropped line if the editor fails, empties the file or deletes it', () => {
+  const edits = [() => 1, (file: string) => writeFileSync(file, ''), (file: string) => rmSync(file)];
+  const notes = [/unchanged; .*exited with code 1/, /unchanged; the saved file is empty/, /unchanged; cannot read/];
+  return expectUnchanged((file) => edits.shift()?.(file), notes);
 });

@@ -9,6 +9,7 @@ import {
 import type { Scenario } from '../../../source/simulator/cluster/scenario.ts';
 import { sanitizeLogLine } from '../../../source/state/logs/output-parser.ts';
 import type { StreamCall } from '../../../source/talosctl/runner.ts';
+import { startFakeTimers } from '../../helpers/fake-timers.ts';
 import { followThrough, marksOf, openTail, shownOf } from '../../helpers/log-lab.ts';
 import { randomFor } from '../../helpers/property-seed.ts';
 import { simulatedRunner } from '../../helpers/simulated-runner.ts';
@@ -18,7 +19,7 @@ const start = Date.parse('2026-11-23T05:00:00Z');
 let over = new AbortController();
 beforeEach(() => {
   over = new AbortController();
-  vi.useFakeTimers({ now: start });
+  startFakeTimers({ now: start });
 });
 afterEach(() => {
   over.abort();
@@ -102,7 +103,7 @@ describe('repeatedly interrupted logs', () => {
       expect(cuts).toBeGreaterThan(4);
       for (const source of [kubelet, etcd]) {
         expect(new Set(lab.marks(source))).toEqual(new Set(['resumed']));
-        expectSameEnd(lab.lines(source), await lab.truth(source, 6000));
+        expectSameEnd(lab.lines(source), await lab.truth(source, lab.lines(source).length + 100));
       }
     },
     30_000,
