@@ -55,6 +55,8 @@ export interface RunPracticeOptions {
   readonly talosctl?: Scenario['talosctlVersion'];
   /** How long upgrades take: 1 is two minutes a node. The default is a tenth of that. */
   readonly pace?: number;
+  /** The run waits after each node for as long as a user's does. */
+  readonly hasDefaultWaits?: true;
   /** What config.json says. */
   readonly config?: Readonly<Record<string, unknown>>;
 }
@@ -67,6 +69,8 @@ const opened: Opened[] = [];
 
 /** A test in real time gets short waits through config.json, as a user would. */
 const shortWaits = { poll: realTimePoll, upgrade: { steadyTime: 0, podWatchTime: 0 } };
+/** Simulated time costs CPU time too. */
+const simulatedWaits = { upgrade: { steadyTime: 10, podWatchTime: 30 } };
 const size = { columns: 120, rows: 40 };
 
 export async function openRunPractice(options: RunPracticeOptions = {}): Promise<RunPractice> {
@@ -82,8 +86,9 @@ export async function openRunPractice(options: RunPracticeOptions = {}): Promise
   const practice = createPracticeCluster({ faults: faults.map(parseFault), scenario });
   const api = await startKubernetesApi(practice.directory);
   const talosctl = installSimulator(sandbox, practice.directory);
-  const upgrade = { ...shortWaits.upgrade, ...(config.upgrade as object) };
-  sandbox.configure(isSimulated() ? config : { ...shortWaits, ...config, upgrade });
+  const waits = isSimulated() ? simulatedWaits : shortWaits;
+  const upgrade = { ...waits.upgrade, ...(config.upgrade as object) };
+  sandbox.configure(options.hasDefaultWaits ? config : { ...waits, ...config, upgrade });
   const places = ['--talosconfig', practice.talosconfigPath, '--talosctl', talosctl.path];
   const stateFolder = join(sandbox.environment.XDG_STATE_HOME ?? '', 'talos-tui');
   const lab: Opened = {

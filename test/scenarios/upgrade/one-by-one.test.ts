@@ -19,6 +19,7 @@ it('upgrades three nodes with a gate command between them, and ends with a repor
   const run = await driveRun({
     config: { upgrade: { gateCommand: ['gate', 'open'], gateRetries: 0, soak: 1 } },
     terminal: { columns: 140 },
+    hasDefaultWaits: true,
   });
   const { lab, sees, key } = run;
   let isOpen = false;

@@ -42,7 +42,7 @@ const countBusiestMinute = (calls: readonly Call[]): number =>
   );
 
 it('the wizard upgrades three overloaded nodes within the budget, with no key but the confirmations', async () => {
-  const lab = await openRunPractice({ faults: ['overloaded'], pace: 1 });
+  const lab = await openRunPractice({ faults: ['overloaded'], pace: 1, hasDefaultWaits: true });
   const calls = recordCalls(lab);
   // Drawing would take most of the time.
   const run = drive(lab, lab.open(['upgrade', '--to', 'v1.13.3', '--fps', '0.1']));
