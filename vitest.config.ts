@@ -1,9 +1,10 @@
 import { randomInt } from 'node:crypto';
-import { availableParallelism } from 'node:os';
+import { availableParallelism, tmpdir } from 'node:os';
 import { relative } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import storedTimes from './.ci/times.json' with { type: 'json' };
+import { findMemoryFolder } from './test/helpers/memory-folder.ts';
 import { compileCache } from './test/helpers/sandbox.ts';
 
 // The same commit must give the same result. With SEED=random, property tests look for new counterexamples.
@@ -48,13 +49,15 @@ const native = {
     '--single-threaded-gc',
     // Memory is cheaper than collecting it, and most code is not hot for long enough to pay for optimizing it.
     '--initial-old-space-size=1000',
+    // Otherwise the WebAssembly memory of every fourth simulated start would cause a full collection.
+    '--external-memory-accounted-in-global-limit',
     '--no-flush-bytecode',
     '--invocation-count-for-maglev=2000',
     '--invocation-count-for-turbofan=30000',
   ],
   // What is loaded is loaded once: most of it is pure, and loading took longer than the tests.
   isolate: false,
-  setupFiles: [...shared.setupFiles, 'test/helpers/plain-commands.ts'],
+  setupFiles: ['test/helpers/resolve-directly.ts', ...shared.setupFiles, 'test/helpers/plain-commands.ts'],
 };
 
 const screens = {
@@ -106,6 +109,12 @@ const withProcesses = [
 
 /** These only compute, so they take many times as long on a busy computer. */
 const computing = { testTimeout: 1_200_000 };
+
+/** Simulated clusters write many small files, and print the same texts again and again. */
+const simulating = {
+  env: { ...screens.env, TMPDIR: findMemoryFolder() ?? tmpdir() },
+  execArgv: [...native.execArgv, '--import=./test/helpers/load-remembering.ts'],
+};
 
 const slowWithOwnModules = ['test/state/run/survive.test.ts'];
 
@@ -174,6 +183,7 @@ export default defineConfig({
         test: {
           ...screens,
           ...computing,
+          ...simulating,
           name: 'slow',
           include: [...simulated, ...slowScreens],
           exclude: [...withProcesses, ...withOwnModules, ...slowWithOwnModules],
@@ -193,6 +203,7 @@ export default defineConfig({
         test: {
           ...native,
           ...computing,
+          ...simulating,
           name: 'scenarios',
           include: ['test/scenarios/**/*.test.ts'],
           globalSetup: [buildOnce, 'test/helpers/simulation/bundles.ts'],

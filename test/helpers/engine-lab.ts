@@ -37,6 +37,7 @@ export async function openEngineLab(scenario: Partial<Scenario>) {
   });
   const runner = simulatedRunner(readScenario(directory), {
     kubeconfig: () => readFileSync(getPracticePaths(directory).kubeconfig, 'utf8'),
+    hasCheapLogs: true,
     readActions: createActionReader(directory),
   });
   const owner = createProcess(clock, { pid: 1, file: 'test', args: [], cwd: directory, env: {}, descriptors: [] });

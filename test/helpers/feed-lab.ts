@@ -53,6 +53,7 @@ export interface FeedLabOptions {
   readonly follow?: TalosctlRunner['follow'];
   /** What talosctl saves is on the disk. */
   readonly writesFiles?: boolean;
+  readonly hasCheapLogs?: boolean;
 }
 
 /** The whole engine on the practice cluster, in this process: to be run on fake timers. */
@@ -66,8 +67,12 @@ export function startLab(options: FeedLabOptions = {}): FeedLab {
     source = 'talosconfig',
     intercept = (_, answer) => answer(),
     writesFiles = false,
+    hasCheapLogs = false,
   } = options;
-  const simulated = simulatedRunner({ ...createHomelabScenario(Date.now()), ...scenario, faults }, { writesFiles });
+  const simulated = simulatedRunner(
+    { ...createHomelabScenario(Date.now()), ...scenario, faults },
+    { writesFiles, hasCheapLogs },
+  );
   const { addresses: odd } = options;
   const runner = odd ? { ...simulated, run: (call: RunnerCall) => odd.run(call, simulated) } : simulated;
   const store = createClusterStore(

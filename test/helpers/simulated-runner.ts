@@ -10,6 +10,7 @@ import { createActionObserver, encodeOutputBytes } from '../../source/simulator/
 import { privateFileChildPath } from '../../source/talosctl/private-file.ts';
 import type { CallResult, RunnerCall, StreamCall, StreamResult, TalosctlRunner } from '../../source/talosctl/runner.ts';
 import { callText } from './fake-runner.ts';
+import { executeWithShortLogs } from './short-logs.ts';
 
 export interface SimulatedRunner extends TalosctlRunner {
   /** Every call so far: when (ms since the epoch) and what. */
@@ -58,6 +59,8 @@ export interface SimulatedRunnerOptions {
   readonly cutAfter?: (call: StreamCall) => number | null;
   /** What it saves is on the disk; else it is nowhere. */
   readonly writesFiles?: boolean;
+  /** For a test that is not about logs: they are short, and a stream looks for news only once a second. */
+  readonly hasCheapLogs?: boolean;
   readonly kubeconfig?: () => string;
   /** Replaces the runner's own record of what has happened, e.g. with that of a practice folder. */
   readonly readActions?: () => readonly RecordedAction[];
@@ -69,6 +72,7 @@ export function simulatedRunner(
   {
     cutAfter = () => null,
     writesFiles = false,
+    hasCheapLogs = false,
     kubeconfig = () => 'kind: Config\n',
     readActions,
   }: SimulatedRunnerOptions = {},
@@ -103,7 +107,7 @@ export function simulatedRunner(
     const argv = [...call.command, '-e', call.endpoint ?? '', '-n', call.nodes.join(',')];
     try {
       await pause(latencyMs, signal);
-      const exitCode = await executeTalosctl(argv, {
+      const exitCode = await (hasCheapLogs ? executeWithShortLogs : executeTalosctl)(argv, {
         scenario,
         readActionLog,
         hasTalosconfig: () => true,
@@ -170,7 +174,7 @@ export function simulatedRunner(
         wait: (ms) => pause(ms, signal),
         record,
         pause: (ms) =>
-          pause(ms, signal).then(
+          pause(hasCheapLogs ? Math.max(ms, 1000) : ms, signal).then(
             () => true,
             () => false,
           ),

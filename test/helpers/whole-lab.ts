@@ -21,6 +21,7 @@ import { createRunDriver, type RunDriver } from '../../source/state/run/run-driv
 import type { RunTimings } from '../../source/state/run/run-tools.ts';
 import { selectNodes } from '../../source/state/selectors.ts';
 import { createWorld, exited, type World, type WorldStep } from '../state/run/step-world.ts';
+import { startFakeTimers } from './fake-timers.ts';
 import { type FeedLab, standardPoll, startLab } from './feed-lab.ts';
 import { finishFileWork } from './finish-file-work.ts';
 import { type OpenHandlers, openHandlers, passUntil } from './handler-lab.ts';
@@ -61,13 +62,14 @@ export async function openWholeLab(
   scenario: Partial<Scenario> = {},
   evictable: Record<string, number> = {},
 ): Promise<WholeLab> {
-  vi.useFakeTimers({ now: simulatedStart });
+  startFakeTimers({ now: simulatedStart });
   const folder = mkdtempSync(path.join(tmpdir(), 'talos-tui-whole-'));
   const nodes = scenario.nodes?.map(({ address }) => address);
   const feedLab = startLab({
     scenario,
     poll: standardPoll,
     writesFiles: true,
+    hasCheapLogs: true,
     ...(nodes && { nodes }),
     ...(scenario.endpoints && { endpoints: scenario.endpoints }),
   });

@@ -1,4 +1,5 @@
 import { vi } from 'vitest';
+import { startFakeTimers } from '../fake-timers.ts';
 
 const realImmediate = setImmediate;
 const nextTurn = (): Promise<void> => new Promise((resolve) => realImmediate(resolve));
@@ -27,7 +28,7 @@ export class Clock {
   /** @param onIdle - called whenever no task is left */
   constructor(now: number, onIdle: () => void) {
     this.#onIdle = onIdle;
-    vi.useFakeTimers({
+    startFakeTimers({
       now,
       toFake: ['Date', 'performance', 'setTimeout', 'clearTimeout', 'setInterval', 'clearInterval'],
     });

@@ -56,6 +56,12 @@ class Socket extends Duplex {
     peer.receive(null);
   }
 
+  /** Frees the socket of a dead process without running its code. Node's HTTP parser would keep all its memory. */
+  abandon(): void {
+    this.removeAllListeners().on('error', () => {});
+    (this as { parser?: { close(): void } | null }).parser?.close();
+  }
+
   resetAndDestroy(): void {
     this.peer?.destroy(systemError('ECONNRESET', 'read'));
     this.destroy();
@@ -79,6 +85,7 @@ interface Target {
 export class Network {
   readonly #servers = new Map<number, http.Server>();
   readonly #accepted = new Set<Socket>();
+  readonly #dialled = new Set<Socket>();
   readonly #replaced: object;
 
   constructor() {
@@ -106,6 +113,7 @@ export class Network {
   }
 
   stop(): void {
+    for (const socket of this.#dialled) socket.abandon();
     for (const server of this.#servers.values()) server.close();
     for (const name of Object.keys(this.#replaced)) Reflect.deleteProperty(http.Server.prototype, name);
   }
@@ -138,6 +146,8 @@ export class Network {
 
   #connect(owner: SimulatedProcess, { host, port }: Target): Socket {
     const near = new Socket(owner);
+    this.#dialled.add(near);
+    near.once('close', () => this.#dialled.delete(near));
     const server = this.#servers.get(Number(port));
     if (!server) {
       const error = systemError('ECONNREFUSED', 'connect', { address: host, port });

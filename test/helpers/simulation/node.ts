@@ -5,6 +5,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { Readable, Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
+import { rememberResults } from '../remembered-results.ts';
 import { type Bundle, getBundlePath } from './bundles.ts';
 import { spawnChild } from './child-process.ts';
 import { createFileModules, withBlockingMethods } from './files.ts';
@@ -83,7 +84,7 @@ function createProcessObject(system: System, owner: SimulatedProcess, getBuiltin
   return object;
 }
 
-function createTimers(owner: SimulatedProcess) {
+function createTimers(system: System, owner: SimulatedProcess) {
   const start =
     (isRepeated: boolean) =>
     (callback: (...values: unknown[]) => void, ms?: number, ...values: unknown[]) =>
@@ -100,7 +101,7 @@ function createTimers(owner: SimulatedProcess) {
     },
     clearImmediate: (immediate: object) => immediates.delete(immediate),
     AbortSignal: {
-      any: AbortSignal.any,
+      any: (signals: AbortSignal[]) => system.combineSignals(signals),
       abort: AbortSignal.abort,
       timeout(ms: number): AbortSignal {
         const controller = new AbortController();
@@ -166,7 +167,7 @@ export async function runNode(system: System, owner: SimulatedProcess): Promise<
   const require = (name: string): unknown =>
     modules[name.replace(/^node:/, '')] ?? realRequire(name.startsWith('file:') ? fileURLToPath(name) : name);
   const ownProcess = createProcessObject(system, owner, require);
-  const timers = createTimers(owner);
+  const timers = createTimers(system, owner);
   Object.assign(modules, { process: ownProcess, 'timers/promises': timers.promises });
   Object.assign(modules.module ?? {}, { createRequire: () => require });
   const globals = {
@@ -183,5 +184,5 @@ export async function runNode(system: System, owner: SimulatedProcess): Promise<
   const ownGlobal = new Proxy(globals, { get: (own, name) => Reflect.get(name in own ? own : globalThis, name) });
   const bundle: Bundle = realRequire(getBundlePath(path.parse(listArguments(owner)[0] ?? '').name));
   system.changeDirectory(owner.cwd);
-  await bundle({ ...globals, globalThis: ownGlobal, global: ownGlobal });
+  await bundle({ ...globals, globalThis: ownGlobal, global: ownGlobal, rememberResults });
 }

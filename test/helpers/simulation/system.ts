@@ -1,3 +1,4 @@
+import { getEventListeners } from 'node:events';
 import { existsSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -22,6 +23,7 @@ export class System {
   /** By the path of their executable. */
   readonly programs = new Map<string, Program>([['/bin/sh', (process) => this.#guard(process)]]);
   readonly processes = new Map<number, SimulatedProcess>();
+  readonly #combinedSignals: AbortSignal[] = [];
   #nextPid = firstPid;
   readonly #testDirectory = process.cwd();
   #programDirectory = process.cwd();
@@ -86,8 +88,17 @@ export class System {
     if (ms > keepAliveMs) setTimeout(() => this.network.dropConnections(), keepAliveMs);
   }
 
+  /** Node.js keeps such a signal while it has a listener, and with that all the memory of a dead process. */
+  combineSignals(signals: AbortSignal[]): AbortSignal {
+    const signal = AbortSignal.any(signals);
+    this.#combinedSignals.push(signal);
+    return signal;
+  }
+
   stop(): void {
     for (const pid of this.processes.keys()) this.kill(pid, 'SIGKILL');
+    for (const signal of this.#combinedSignals.splice(0))
+      for (const listener of getEventListeners(signal, 'abort')) signal.removeEventListener('abort', listener as never);
     this.network.stop();
     this.clock.stop();
     process.chdir(this.#testDirectory);

@@ -10,6 +10,7 @@ import {
   readScenario,
 } from '../../../source/simulator/practice/practice-folder.ts';
 import { replayCall } from '../replay-call.ts';
+import { executeWithShortLogs } from '../short-logs.ts';
 import type { Program, SimulatedProcess } from './process.ts';
 
 const streams = ['events', 'logs', 'dmesg'];
@@ -46,17 +47,18 @@ function createWaits({ args, events, sleep }: SimulatedProcess) {
   };
 }
 
-/** The talosctl of the practice cluster in this folder. */
+/** The talosctl of the practice cluster in this folder. An idle cluster without applications has short logs. */
 export function practiceTalosctl(folder: string): Program {
   const scenario = readScenario(folder);
   const readActions = createActionReader(folder);
+  const execute = scenario.hasVaryingLoad || scenario.applications ? executeTalosctl : executeWithShortLogs;
   return (call) => {
     const environment = openPracticeEnvironment(folder, scenario, call.env.TALOSCONFIG);
     const methods = Object.entries(environment.files).map(([name, method]) => [
       name,
       (file: string, ...rest: readonly unknown[]) => method(resolvePath(call, file), ...rest),
     ]);
-    return executeTalosctl(call.args, {
+    return execute(call.args, {
       ...environment,
       ...createWaits(call),
       // The calls share what has been read, which the simulator's caches depend on.

@@ -44,7 +44,7 @@ it('switching to a deleted context shows an error and keeps the current cluster'
   const { talosconfigPath } = lab.practice;
   const before = readFileSync(talosconfigPath, 'utf8');
   writeFileSync(talosconfigPath, `${before}  spare:\n    endpoints:\n      - 10.0.0.1\n`);
-  const terminal = lab.view({ columns: 120, rows: 30 });
+  const terminal = lab.view({ columns: 200, rows: 30 });
   await terminal.waitFor(/m1mac .*● healthy/);
   terminal.write('C');
   await terminal.waitFor(/spare +○ unknown/);
