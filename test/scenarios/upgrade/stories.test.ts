@@ -198,5 +198,5 @@ it('names a certificate that expires during a reboot, instead of sending the use
     leftOut: ['ryzen', 'm1mac'],
     faults: [{ ...fault, node: null, course: 'passes', seconds: 270 }],
   });
-  expect(transcript).toContain('intel: it may be up, but a certificate has expired');
+  expect(transcript).toContain('what to do: it may be up, but a certificate has expired');
 });

@@ -154,9 +154,9 @@ const isStepOver = (state: string | undefined): boolean =>
 function getStepTimes(transitions: readonly StateTransition[], index: number): StepTimes {
   const countConfirmations = ({ nodes }: RunState) => nodes[index]?.confirmations ?? 0;
   const getStepState = ({ nodes }: RunState) => nodes[index]?.state;
-  const first = transitions.find(
-    ({ before, after }) => countConfirmations(before) === 0 && countConfirmations(after) > 0,
-  );
+  const confirmed = transitions.filter(({ before, after }) => countConfirmations(after) > countConfirmations(before));
+  // A node that is waiting again has had no attempt, e.g. because another computer held the lease.
+  const first = confirmed.findLast(({ before }) => getStepState(before) === 'waiting') ?? confirmed[0];
   const last = transitions.findLast(
     ({ before, after }) => getStepState(before) !== getStepState(after) && isStepOver(getStepState(after)),
   );
