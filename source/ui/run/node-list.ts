@@ -42,14 +42,23 @@ function foldedLines(nodes: readonly PageNode[]): readonly Line[] {
     : [toLine(`   ${nodes.length} more: ${counts.join(', ')}`, nodes.some(isAtFault) ? 'blocked' : 'dim')];
 }
 
+/** A node with several steps needs only one row for its fault. */
+function withoutRepeatedFaults(all: readonly PageNode[]): readonly PageNode[] {
+  const faults = Map.groupBy(all.filter(isAtFault), ({ node, status }) => `${node.address} ${status}`);
+  const kept = new Set([...faults.values()].map((same) => same.find(({ isCurrent }) => isCurrent) ?? same[0]));
+  return all.filter((one) => !isAtFault(one) || kept.has(one));
+}
+
 /** The rows that the heading, the current node and the first few with a fault need. */
-export function countUrgentNodeRows(nodes: readonly PageNode[]): number {
+export function countUrgentNodeRows(all: readonly PageNode[]): number {
+  const nodes = withoutRepeatedFaults(all);
   const urgent = Math.min(4, nodes.filter((one) => one.isCurrent || isAtFault(one)).length);
   return 1 + Math.min(nodes.length, Math.max(1, urgent) + 1);
 }
 
 /** Fits the nodes into `rows`, with the heading. The current node and those with a fault are folded last. */
-export function fitNodeTable({ nodes, steps }: RunPageData, columns: number, rows: number): RunNodeTable {
+export function fitNodeTable({ nodes: all, steps }: RunPageData, columns: number, rows: number): RunNodeTable {
+  const nodes = withoutRepeatedFaults(all);
   const current = nodes.findIndex(({ isCurrent }) => isCurrent);
   const ranked = nodes
     .map((one, index) => ({ one, distance: isAtFault(one) && !one.isCurrent ? 0.5 : Math.abs(index - current) }))

@@ -2,10 +2,10 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { NodeMark } from '../../../source/domain/run/overview/overview.ts';
 import { buildRunPage } from '../../../source/domain/run/page/page.ts';
-import { fitNodeTable } from '../../../source/ui/run/node-list.ts';
+import { countUrgentNodeRows, fitNodeTable } from '../../../source/ui/run/node-list.ts';
 import { lineToText } from '../../../source/ui/text/lines.ts';
 import { workersPlan } from '../../domain/run/overview-lab.ts';
-import { drive } from '../../domain/run/run-lab.ts';
+import { drive, runNode, runPlan } from '../../domain/run/run-lab.ts';
 import { cases } from '../../helpers/property-seed.ts';
 
 function listNodes(marks: readonly NodeMark[], at: number, space: number) {
@@ -49,4 +49,17 @@ const halfway = (): NodeMark[] => [...Array(10).fill('done'), 'current', ...Arra
 it('shows the neighbours of the current node, and counts the others', () => {
   expect(listNodes(halfway(), 10, 5)).toMatchObject({ shown: [9, 10, 11], folded: '17 more: 9 done, 8 not begun' });
   expect(listNodes(halfway(), 10, 21).folded).toBe('');
+});
+
+it.each([
+  ['10.0.0.1', ['▸ a', '  b', '  b'], 3],
+  ['10.0.0.2', ['▸ a', '  b', '  a'], 4],
+])('gives one row to a faulty node, however many steps it has: %s', (address, names, urgentRows) => {
+  const both = [runNode('a', '10.0.0.1'), runNode('b', '10.0.0.2')];
+  const run = drive(runPlan({ nodes: [...both, ...both] }));
+  run.send({ type: 'paused' });
+  const nodeProblems = new Map([[address, 'not responding']]);
+  const page = buildRunPage({ state: run.state(), turns: [], reported: null, nodeProblems }, 0);
+  expect(fitNodeTable(page, 80, 10).rows.map(([name]) => name)).toMatchObject(names.map((text) => ({ text })));
+  expect(countUrgentNodeRows(page.nodes)).toBe(urgentRows);
 });
