@@ -89,8 +89,8 @@ export async function startKubernetes(options: KubernetesOptions = {}): Promise<
 
   const { server: apiServer, access } = await startApiServer(apiServerFlags);
   const kubeconfig = realKubeconfig(access);
-  // Tests with a scheduler send thousands of requests.
-  const agent = hasScheduler ? new Agent({ keepAlive: true }) : undefined;
+  // Tests with a scheduler or controllers send thousands of requests.
+  const agent = hasScheduler || controllers.length > 0 ? new Agent({ keepAlive: true }) : undefined;
   const request: RealKubernetes['request'] = (...args) => rawRequest({ ...access, agent }, ...args);
   async function must<T>(method: string, path: string, body?: object): Promise<T> {
     const { status, body: answer } = await request(method, path, body);

@@ -2,9 +2,12 @@ import { type RealKubernetes, startKubernetes } from '../helpers/kubernetes.ts';
 
 let shared: RealKubernetes | undefined;
 
-/** Starts the server, or removes the nodes, pods and budgets that the last tests have left on it. */
+/** Starts the server, or removes the nodes, pods, budgets and webhooks that the last tests have left on it. */
 export async function takeSharedKubernetes(): Promise<RealKubernetes> {
-  shared ??= await startKubernetes({ controllers: ['disruption', 'replicaset', 'endpointslice'] });
+  shared ??= await startKubernetes({
+    controllers: ['disruption', 'replicaset', 'endpointslice'],
+    apiServerFlags: ['--enable-aggregator-routing'],
+  });
   const { must } = shared;
   for (const [api, kind] of [
     ['/apis/apps/v1', 'replicasets'],
@@ -16,6 +19,7 @@ export async function takeSharedKubernetes(): Promise<RealKubernetes> {
       await must('DELETE', `${api}/namespaces/${namespace}/${kind}?gracePeriodSeconds=0`);
   }
   await must('DELETE', '/api/v1/nodes');
+  await must('DELETE', '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations');
   return shared;
 }
 

@@ -2,14 +2,15 @@ import { once } from 'node:events';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { networkInterfaces } from 'node:os';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { callTargets } from '../../source/kubernetes/probes/call-targets.ts';
-import { readJobTargets } from '../../source/kubernetes/probes/job-targets.ts';
-import { addPod, podsPath } from './helpers/kubelet.ts';
-import { type RealKubernetes, startKubernetes } from './helpers/kubernetes.ts';
-import { unhurried } from './helpers/objects.ts';
-import { lacksKubernetes } from './helpers/programs.ts';
-import { freePort } from './helpers/server.ts';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { callTargets } from '../../../source/kubernetes/probes/call-targets.ts';
+import { readJobTargets } from '../../../source/kubernetes/probes/job-targets.ts';
+import { addPod, podsPath } from '../helpers/kubelet.ts';
+import type { RealKubernetes } from '../helpers/kubernetes.ts';
+import { unhurried } from '../helpers/objects.ts';
+import { lacksKubernetes } from '../helpers/programs.ts';
+import { freePort } from '../helpers/server.ts';
+import { takeSharedKubernetes } from './server.ts';
 
 /** The proxy refuses loopback. Only the network namespace of `.ci/only-loopback` has another address that is ours. */
 const ownAddress = networkInterfaces().nowhere?.find(({ family }) => family === 'IPv4')?.address;
@@ -17,9 +18,8 @@ const ownAddress = networkInterfaces().nowhere?.find(({ family }) => family === 
 describe.skipIf(lacksKubernetes)('the tests of jobs, on a real API server', () => {
   let cluster: RealKubernetes;
   beforeAll(async () => {
-    cluster = await startKubernetes({ apiServerFlags: ['--enable-aggregator-routing'] });
+    cluster = await takeSharedKubernetes();
   });
-  afterAll(() => cluster?.stop());
 
   const addService = (name: string, spec: object = {}) =>
     cluster.must('POST', '/api/v1/namespaces/default/services', {

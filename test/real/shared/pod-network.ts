@@ -2,13 +2,14 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { networkInterfaces } from 'node:os';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { reachPods } from '../../source/kubernetes/probes/reach-pods.ts';
-import { addPod, podsPath } from './helpers/kubelet.ts';
-import { type RealKubernetes, startKubernetes } from './helpers/kubernetes.ts';
-import { unhurried } from './helpers/objects.ts';
-import { lacksKubernetes } from './helpers/programs.ts';
-import { freePort } from './helpers/server.ts';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { reachPods } from '../../../source/kubernetes/probes/reach-pods.ts';
+import { addPod, podsPath } from '../helpers/kubelet.ts';
+import type { RealKubernetes } from '../helpers/kubernetes.ts';
+import { unhurried } from '../helpers/objects.ts';
+import { lacksKubernetes } from '../helpers/programs.ts';
+import { freePort } from '../helpers/server.ts';
+import { takeSharedKubernetes } from './server.ts';
 
 /** The proxy refuses loopback. Only the network namespace of `.ci/only-loopback` has another address that is ours. */
 const ownAddress = networkInterfaces().nowhere?.find(({ family }) => family === 'IPv4')?.address;
@@ -16,9 +17,8 @@ const ownAddress = networkInterfaces().nowhere?.find(({ family }) => family === 
 describe.skipIf(lacksKubernetes)("the test of the pod network, through a real API server's proxy", () => {
   let cluster: RealKubernetes;
   beforeAll(async () => {
-    cluster = await startKubernetes();
+    cluster = await takeSharedKubernetes();
   });
-  afterAll(() => cluster?.stop());
 
   async function addPodAt(name: string, podIP: string): Promise<void> {
     await addPod(cluster, { namespace: 'default', name, node: 'w1' });
