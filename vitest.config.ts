@@ -67,6 +67,7 @@ const screens = {
   setupFiles: [
     ...native.setupFiles,
     'test/helpers/ink-for-commonjs.ts',
+    'test/helpers/keep-ink-caches.ts',
     'test/helpers/no-owner-stacks.ts',
     'test/helpers/no-disk-sync.ts',
   ],
