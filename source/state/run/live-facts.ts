@@ -1,12 +1,13 @@
 import { getCurrentApps } from '../../domain/apps/summary.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
-import { isUnresponsive, nodeName } from '../../domain/cluster/nodes/node.ts';
+import { isUnresponsive, type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
 import { findAbsentSoleControlPlane } from '../../domain/cluster/status/planned-outage.ts';
 import type { PlanSurvey } from '../../domain/preflight/survey.ts';
 import { isDownAfterTask } from '../../domain/run/kinds.ts';
 import { getCurrentStep, getTaskAt, isStopped } from '../../domain/run/machine/transitions.ts';
 import type { LiveFacts, RunPageInput } from '../../domain/run/page/types.ts';
 import type { RunState } from '../../domain/run/types.ts';
+import { findMissingMembers } from '../../domain/run/verify/final-check.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectLinkAnswer } from '../cluster-answer.ts';
 import { selectLinkLoss } from '../link-loss.ts';
@@ -15,6 +16,9 @@ import { selectEtcd, selectNodes } from '../selectors.ts';
 import { toRunFacts } from './run-summary.ts';
 import type { RunProgress } from './run-view.ts';
 
+const listMissingMembers = (cluster: ClusterState) =>
+  findMissingMembers({ nodes: selectNodes(cluster.nodes), etcd: selectEtcd(cluster) });
+
 /** Without a link every node looks unhealthy, and a node that the run has shut down is meant to. */
 function listNodeProblems(cluster: ClusterState, { plan, nodes }: RunState): ReadonlyMap<string, string> {
   if (selectLinkLoss(cluster)) return new Map();
@@ -22,13 +26,19 @@ function listNodeProblems(cluster: ClusterState, { plan, nodes }: RunState): Rea
   const keptDown = new Set(plan.nodes.flatMap(({ address }, at) => (isKeptDown(at) ? address : [])));
   // Its node only counts as degraded, but must not keep its tick.
   const lost = selectEtcd(cluster).members?.filter(({ problem, isSlow }) => problem === 'silent' && !isSlow);
+  const missing = listMissingMembers(cluster);
+  function findProblem(node: NodeRecord): string | null {
+    const { health, reasons } = selectNodeVerdict(cluster, node.address);
+    const isOwn = ({ address }: { readonly address: string | null }): boolean => address === node.address;
+    if (health === 'unhealthy' || (health === 'degraded' && lost?.some(isOwn)))
+      return isUnresponsive(node) ? 'not responding' : (reasons[0] ?? health);
+    return missing.some(isOwn) ? 'not an etcd member' : null;
+  }
   return new Map(
     plan.nodes.flatMap(({ address }) => {
       const node = cluster.nodes.byId[address];
-      const verdict = node && !keptDown.has(address) ? selectNodeVerdict(cluster, node.address) : null;
-      const hasLostMember = verdict?.health === 'degraded' && lost?.some((one) => one.address === address);
-      if (!node || (verdict?.health !== 'unhealthy' && !hasLostMember)) return [];
-      return [[address, isUnresponsive(node) ? 'not responding' : (verdict.reasons[0] ?? verdict.health)]];
+      const problem = node && !keptDown.has(address) ? findProblem(node) : null;
+      return problem === null ? [] : [[address, problem]];
     }),
   );
 }
@@ -54,7 +64,8 @@ function getLiveFacts(cluster: ClusterState, survey: PlanSurvey, state: RunState
   const { quorum, members } = selectEtcd(cluster);
   const isReduced =
     !selectLinkLoss(cluster) &&
-    members?.some(({ healthy, learner, isSlow, isOutdated }) => !healthy && !learner && !isSlow && !isOutdated);
+    (listMissingMembers(cluster).length > 0 ||
+      members?.some(({ healthy, learner, isSlow, isOutdated }) => !healthy && !learner && !isSlow && !isOutdated));
   return {
     apps: record && {
       all: apps.map(({ key }) => key),

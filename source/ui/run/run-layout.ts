@@ -91,14 +91,22 @@ const withShortTexts = (sections: RunSections, maxLength: number): RunSections =
 });
 
 /** The offer for all workers gives way first, then the steps that are not running, then the facts that may be cut. */
-function fitSections(whole: RunSections, columns: number, rows: number): RunSections {
+function fitSections(whole: RunSections, columns: number, rows: number, noteRows = 0, logRows = 0): RunSections {
   const withoutRow = { ...whole, rowFacts: [] };
   const least = { ...withoutRow, steps: whole.steps.filter(({ state }) => state === 'running' || state === 'failed') };
   const fewer = whole.facts.map((_, at) => ({ ...least, facts: limitFacts(whole.facts, whole.facts.length - at - 1) }));
   const fewest = fewer.at(-1) ?? least;
   const shorter =
-    whole.choices.length > 0 ? [5, 4, 3].map((count) => withShortTexts(fewest, count * (columns - factIndent))) : [];
-  return [whole, withoutRow, least, ...fewer, ...shorter].find((one) => getHeight(one, columns) <= rows) ?? fewest;
+    whole.choices.length > 0 ? [5, 4, 3, 2].map((count) => withShortTexts(fewest, count * (columns - factIndent))) : [];
+  const fitsIn = (max: number) => (one: RunSections) => getHeight(one, columns) <= max;
+  const uncovered = whole.choices.length > 0 ? rows - noteRows : rows;
+  const smallest = [fewest, ...shorter];
+  return (
+    [whole, withoutRow, least, ...fewer, ...shorter].find(fitsIn(uncovered - logRows)) ??
+    smallest.find(fitsIn(uncovered)) ??
+    smallest.find(fitsIn(rows)) ??
+    fewest
+  );
 }
 
 /** A log needs a title and two lines. */
@@ -142,7 +150,9 @@ export function layoutRunPage(screen: Screen, run: RunProgress, columns: number,
   const minNodeRows = hasTable ? urgentRows : 0;
   const allNodeRows = hasTable ? page.nodes.length + 1 : 0;
   const room = freeRows - minNodeRows;
-  const sections = fitSections(whole, columns, room - askedLogRows);
+  // A note covers the last row, which may name an outage or a choice.
+  const wantedNoteRows = Number(screen.view.getState().note !== null);
+  const sections = fitSections(whole, columns, room, wantedNoteRows, askedLogRows);
   const minHeight = getHeight(sections, columns);
   let spare = Math.max(0, room - minHeight);
   const take = (wanted: number): number => {
@@ -151,8 +161,7 @@ export function layoutRunPage(screen: Screen, run: RunProgress, columns: number,
     return given;
   };
   const reservedLogRows = take(askedLogRows);
-  // A note covers the last row, which may name an outage.
-  const noteRows = take(Number(screen.view.getState().note !== null));
+  const noteRows = take(wantedNoteRows);
   const firstNodeRows = minNodeRows + take(Math.min(usualNodeRows, allNodeRows) - minNodeRows);
   const minFactRows = factLines(sections.facts, columns, 0).length;
   const moreFactRows = take(factLines(sections.facts, columns, minFactRows + spare).length - minFactRows);

@@ -44,7 +44,7 @@ function findEtcdProblems({ etcd }: PlanInput): readonly ClusterProblem[] {
 }
 
 /** A member that has left is no longer listed, so etcd looks healthy without it. */
-function findMissingMembers({ nodes, etcd }: Pick<PlanInput, 'nodes' | 'etcd'>): readonly ClusterProblem[] {
+export function findMissingMembers({ nodes, etcd }: Pick<PlanInput, 'nodes' | 'etcd'>): readonly ClusterProblem[] {
   if (etcd.members === null || etcd.list !== 'read') return [];
   const ids = new Set<string | null>(etcd.members.map(({ id }) => id));
   return nodes
