@@ -45,11 +45,7 @@ it('a version that breaks the network stops the run at its first node, until tha
 });
 
 it('the first page marks a version that has just broken the cluster', async () => {
-  const run = await driveRun({
-    args: ['upgrade', '--nodes', 'intel'],
-    faults: ['upgrade-breaks-network:intel'],
-    config: { upgrade: { patience: 30 } },
-  });
+  const run = await driveRun({ args: ['upgrade', '--nodes', 'intel'], faults: ['upgrade-breaks-network:intel'] });
   await run.sees(/▸ {3}Talos v1\.13\.\d+ .* latest patch of 1\.13/);
   run.key('\r');
   await run.begin();

@@ -8,9 +8,6 @@ import { computer, pass } from '../../helpers/computer.ts';
 import { drive, driveRun, type RunDriver } from '../../helpers/run-driver.ts';
 import { openRunPractice } from '../../helpers/run-practice.ts';
 
-/** For a test of what follows the stop. */
-const impatient = { config: { upgrade: { patience: 30 } } };
-
 /** Waits for the panes and keys that the manual shows. If they have changed, run: node scripts/picture.ts upgrade */
 async function seesScreenOfManual(run: RunDriver, name: ManualScreen): Promise<void> {
   const screen = readScreen(readFileSync('docs/upgrade.md', 'utf8'), name).trim();
@@ -63,7 +60,7 @@ it('a stop leads to a downgrade, which says that the applications work again', a
 });
 
 it('--plain goes on with the downgrade, and still reports the failed upgrade', async () => {
-  const lab = await openRunPractice({ ...impatient, faults: ['upgrade-crashes-apps:intel'] });
+  const lab = await openRunPractice({ faults: ['upgrade-crashes-apps:intel'] });
   const terminal = lab.open(['upgrade', '--to', 'v1.13.3', '--nodes', 'intel', '--plain']);
   async function planAndConfirm(next: RegExp): Promise<void> {
     await answerPlainly(terminal, /Type "continue", "exclude"/, 'continue', /Type "continue", "refresh"/);
@@ -80,7 +77,7 @@ it('--plain goes on with the downgrade, and still reports the failed upgrade', a
 
 it("a stop's rollback names the file and line of a field that the old Talos does not accept", async () => {
   const scenario = createHomelabScenario(Date.now(), 'v1.12.12');
-  const lab = await openRunPractice({ ...impatient, scenario, faults: ['upgrade-crashes-apps:intel'] });
+  const lab = await openRunPractice({ scenario, faults: ['upgrade-crashes-apps:intel'] });
   const folder = join(lab.sandbox.workingDirectory, 'talos');
   const file = join(folder, 'intel.yaml');
   cpSync(join(lab.practice.directory, 'configuration'), folder, { recursive: true });
