@@ -64,7 +64,7 @@ describe('talos-tui deploy', () => {
     terminal.write('K');
     await terminal.waitFor('ready; press w to write it');
     terminal.write('w');
-    await terminal.waitFor('has the context admin@homelab');
+    await terminal.waitFor(/has\s+the\s+context\s+admin@homelab/);
   });
 
   it('resumes after kill -9 at each step, and leaks no secrets', async () => {
