@@ -122,6 +122,8 @@ export interface EffectHandlers {
     action: RunAction,
     report: StatusReporter,
     signal: AbortSignal,
+    /** The result only decides what a stop recommends. */
+    isAdvice?: boolean,
   ): Promise<StepCheckResult>;
   /** Returns what would keep the run from asking about its current node. It waits for no pods, and records nothing. */
   findStepBlockers(state: RunState, signal: AbortSignal): Promise<readonly string[]>;

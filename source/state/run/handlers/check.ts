@@ -36,6 +36,7 @@ import {
   refreshClusterFacts,
   rereadSurvey,
   rereadSurveyAfterHealth,
+  rereadSurveyWithoutHealth,
   waitForKubernetesFacts,
 } from './read.ts';
 
@@ -91,6 +92,14 @@ const listInstallerWarnings = (status: InstallerStatus, { address, name }: RunPl
     ? [makeKeyedWarning('installer-unknown', address, describeUnknownInstaller(name, status.reason))]
     : [];
 
+/** `talosctl health` never blocks, and takes a minute on a sick cluster, so a search for blockers does not need it. */
+type HealthUse = 'fresh' | 'begun' | 'unneeded';
+
+export function chooseHealthUse(hasBegun: boolean, isAdvice = false): HealthUse {
+  if (isAdvice) return 'unneeded';
+  return hasBegun ? 'begun' : 'fresh';
+}
+
 /** Reads the data needed to check a step. Returns an error message, or null on success. */
 async function readCheckData(
   options: HandlerOptions,
@@ -98,7 +107,7 @@ async function readCheckData(
   action: RunAction,
   report: StatusReporter,
   signal: AbortSignal,
-  hasHealthBegun: boolean,
+  health: HealthUse,
 ): Promise<string | null> {
   report('reading all nodes again');
   const readError = await readWithRetries(refreshLiveData, options, report, signal);
@@ -116,8 +125,9 @@ async function readCheckData(
     return waitForKubernetesFacts(options, signal, (survey) => hasClusterFacts(survey) && isRead(survey));
   }
   report('refreshing the data for the plan');
-  const isRead = hasHealthBegun && (await rereadSurveyAfterHealth(options, signal));
-  const surveyError = isRead ? null : await readWithRetries(rereadSurvey, options, report, signal);
+  const isRead = health === 'begun' && (await rereadSurveyAfterHealth(options, signal));
+  const reread = health === 'unneeded' ? rereadSurveyWithoutHealth : rereadSurvey;
+  const surveyError = isRead ? null : await readWithRetries(reread, options, report, signal);
   if (surveyError !== null) return surveyError;
   if (isImagePullNeeded(options.surveyStore.getState(), node, options.now()) && !options.cluster.getState().readOnly) {
     report(`pulling the image on ${node.name}`);
@@ -141,9 +151,9 @@ export async function runStepCheck(
   action: RunAction,
   report: StatusReporter,
   signal: AbortSignal,
-  hasHealthBegun = false,
+  health: HealthUse = 'fresh',
 ): Promise<StepCheckResult> {
-  const readError = await readCheckData(options, planned, action, report, signal, hasHealthBegun);
+  const readError = await readCheckData(options, planned, action, report, signal, health);
   if (readError !== null) return toBlockedResult(readError);
   // The fresh data may show that the node's address was a virtual IP, or that it has a new address.
   const known = selectNodes(options.cluster.getState().nodes);

@@ -19,7 +19,7 @@ import { createControlPlaneReader } from '../../upgrade-k8s/control-plane-reader
 import { readDeployedImages } from '../../upgrade-k8s/deployed-images.ts';
 import type { EffectHandlers, HandlerOptions } from '../effect-handlers.ts';
 import { RunImagePuller } from './app-images.ts';
-import { findMachineMismatch, pinCommandToMachine, runStepCheck } from './check.ts';
+import { chooseHealthUse, findMachineMismatch, pinCommandToMachine, runStepCheck } from './check.ts';
 import { type ConfigurationCheck, createConfigurationChecks } from './check-configuration.ts';
 import { trackCheckedNodes } from './checked-nodes.ts';
 import { createClusterChecker } from './cluster-checker.ts';
@@ -121,11 +121,12 @@ export function createEffectHandlers(
     const target = address === node.address ? (step?.command.node ?? address) : address;
     return { replacement, found: await options.configurations.digests(target, replacement, signal) };
   }
-  const check: EffectHandlers['check'] = async (run, planned, action, report, signal) => {
+  const check: EffectHandlers['check'] = async (run, planned, action, report, signal, isAdvice) => {
     const state = now(run);
     const node = currentNode(planned);
     const checks = ownChecks[action]?.(state, node, report, signal);
-    const result = await (checks ?? runStepCheck(options, state, node, action, report, signal, early.takeHealth(run)));
+    const health = chooseHealthUse(!checks && early.takeHealth(run), isAdvice);
+    const result = await (checks ?? runStepCheck(options, state, node, action, report, signal, health));
     if (!signal.aborted) checked.note();
     return pinCommandToMachine(options, node, await completeCheck({ ...run, action }, planned, result, signal), signal);
   };

@@ -51,9 +51,12 @@ async function awaitSurveyRead(
 export const rereadSurvey = (options: HandlerOptions, signal: AbortSignal): Promise<string | null> =>
   awaitSurveyRead(options, () => options.survey.readFresh(), signal);
 
+export const rereadSurveyWithoutHealth: typeof rereadSurvey = (options, signal) =>
+  awaitSurveyRead(options, () => options.survey.readFresh(true), signal);
+
 /** Reads all but `talosctl health`, which has begun early. Returns whether that is enough, because it has passed. */
 export async function rereadSurveyAfterHealth(options: HandlerOptions, signal: AbortSignal): Promise<boolean> {
-  const error = await awaitSurveyRead(options, () => options.survey.readFresh(true), signal);
+  const error = await rereadSurveyWithoutHealth(options, signal);
   return error === null && hasHealthPassed(options.surveyStore.getState());
 }
 

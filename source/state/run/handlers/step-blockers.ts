@@ -34,7 +34,7 @@ async function findQuestionBlockers(
   // A configuration from the user's folder is not built, because that runs their programs, which may ask for a key.
   if (action === 'apply' && getKubeUpgrade(task) === null)
     return (await runStepCheck({ ...options, patienceMs: 0 }, run, node, action, () => {}, signal)).blocked;
-  const { blocked, found } = await check(run, node, action, () => {}, signal);
+  const { blocked, found } = await check(run, node, action, () => {}, signal, true);
   const { reasons } = handleChecked(run, { type: 'checked', ticket, address: node.address, blocked, found }).state;
   const report = getLastValue(options.surveyStore.getState().cluster.kubernetes);
   if (reasons.length > 0 || !report) return listReasonTexts(reasons);

@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import type { HealthReport } from '../../../../../source/domain/health/types.ts';
 import type { NodeObservation, RunPlan, RunState } from '../../../../../source/domain/run/types.ts';
-import { runStepCheck } from '../../../../../source/state/run/handlers/check.ts';
+import { chooseHealthUse, runStepCheck } from '../../../../../source/state/run/handlers/check.ts';
 import { EarlyCheck } from '../../../../../source/state/run/handlers/early-check.ts';
 import { before, silent, upgraded } from '../../../../domain/run/run-lab.ts';
 import { denied, ok, readAt } from '../../../../helpers/nodes.ts';
@@ -92,7 +92,7 @@ it.each([
 
 describe('the check', () => {
   const check = ({ options, report }: ReturnType<typeof stubHandlers>) =>
-    finish(runStepCheck(options, runOf(), m1mac, 'upgrade', report, signal, true));
+    finish(runStepCheck(options, runOf(), m1mac, 'upgrade', report, signal, 'begun'));
   const health = (state: 'passed' | 'failed' | 'waiting', more: Partial<HealthReport> = {}) =>
     ok({ steps: [{ name: 'etcd to be healthy', state, message: null }], isOver: true, problem: null, ...more });
 
@@ -107,6 +107,15 @@ describe('the check', () => {
     const lab = stubHandlers({ cluster: { health: result } });
     await check(lab);
     expect(lab.survey.readFresh.mock.calls).toEqual(reads);
+  });
+
+  it.each([
+    [true, [[true]]],
+    [false, [[]]],
+  ])('starts no health check if it only advises at a stop: %s', async (isAdvice, reads) => {
+    const { options, report, survey } = stubHandlers({ cluster: { health: health('failed') } });
+    await finish(runStepCheck(options, runOf(), m1mac, 'upgrade', report, signal, chooseHealthUse(false, isAdvice)));
+    expect(survey.readFresh.mock.calls).toEqual(reads);
   });
 
   it.each([
