@@ -20,6 +20,8 @@ const sameIncidentMs = 5 * secondMs;
 /** A longer pause ends a streak, unless a back-off explains it. Kubernetes retries most things sooner. */
 const maxPauseMs = 150 * secondMs;
 const waitsMs = { min: 15 * secondMs, single: minuteMs, max: 5 * minuteMs, maxBackOff: 6 * minuteMs };
+/** A pattern stops the run for at least this long after it last happened. */
+export const patternMemoryMs = waitsMs.max;
 /** client-go writes 25 events about an object, and then one every five minutes. */
 const throttle = { burst: 25, ms: 5 * minuteMs };
 /**
@@ -196,7 +198,7 @@ export function weighStreaks(
   const isPattern =
     count >= (minTimes ?? limit.times) &&
     !times.every(hasEnded) &&
-    context.now - getLast(times).at <= Math.max(waitsMs.max, 2 * meanGapMs);
+    context.now - getLast(times).at <= Math.max(patternMemoryMs, 2 * meanGapMs);
   return {
     stops: isPattern || open.some(({ streak }) => !hasEnded(getLast(streak)) && hasLasted(streak, context)),
     dueAt: Math.max(0, ...open.map(({ dueAt }) => dueAt)),

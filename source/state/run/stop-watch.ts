@@ -8,6 +8,7 @@ import { getDiagnosisKey, isSameStop, needsDiagnosis, pendingDiagnosis } from '.
 import {
   type CheckedRemedy,
   createRemedyMemory,
+  getBlameDelayMs,
   getRecheckDelayMs,
   isUsable,
   type RemedyMemory,
@@ -16,7 +17,7 @@ import {
 } from '../../domain/run/stop/recommendation.ts';
 import { isGoingOn, isUndoing, listRemedies } from '../../domain/run/stop/remedies.ts';
 import type { OfferedChoice, RunState, StopDiagnosis } from '../../domain/run/types.ts';
-import { planMoveBack } from '../../domain/run/undo/move-back.ts';
+import { listStoppingDifferences, planMoveBack } from '../../domain/run/undo/move-back.ts';
 import { explainError } from '../../text/file-text.ts';
 import { abortableDelay } from '../pause.ts';
 import type { EffectContext } from './effect-context.ts';
@@ -76,7 +77,7 @@ class StopWatch {
   readonly #begunAt: number;
   #memory: RemedyMemory;
   #changedAt: number;
-  /** What an unrelated cause has broken gets the patience to recover, before the version is blamed for it. */
+  /** What an unrelated cause has broken gets time to recover, before the version is blamed for it. */
   #blameFrom = 0;
   #change = new AbortController();
 
@@ -111,7 +112,8 @@ class StopWatch {
     const found = await tools.handlers.diagnose(state(), this.#begunAt, signal).catch(() => null);
     const cause = found?.cause ?? null;
     const crash = last?.crash ?? found?.crash;
-    if (cause?.isUnrelated) this.#blameFrom = tools.now() + tools.limits.patience;
+    if (cause?.isUnrelated)
+      this.#blameFrom = tools.now() + getBlameDelayMs(listStoppingDifferences(state()), tools.limits.patience);
     const hadUnrelatedCause = last?.hadUnrelatedCause || cause?.isUnrelated;
     return { cause, ...(crash && { crash }), ...(hadUnrelatedCause && { hadUnrelatedCause }) };
   }
@@ -172,7 +174,9 @@ export function createStopWatch(context: WatchContext, live: LiveRun): (before: 
   return (before) => {
     const stop = context.state();
     if (watched && isSameStop(watched.stop, stop)) {
-      if (getProgress(before) !== getProgress(stop)) watched.watch.noteChange(true);
+      // The live view lists no problem for a node that somebody else reboots.
+      const isDisturbed = stop.disturbances.length > before.disturbances.length;
+      if (isDisturbed || getProgress(before) !== getProgress(stop)) watched.watch.noteChange(true);
       return;
     }
     watched = needsDiagnosis(stop) ? { stop, watch: new StopWatch(context, live) } : null;

@@ -118,3 +118,16 @@ it('checks again after a resume before it recommends anything', async () => {
   await pass(50);
   expect(findRecommended(second)).toBe('continue');
 });
+
+it.each([
+  ['intel is rebooting', undefined],
+  ['ryzen stopped responding', 'continue'],
+])('starts the calm time again only after a new disturbance: %s', async (reason, recommended) => {
+  const runner = await stop();
+  await pass(30);
+  lab.disturb([reason]);
+  await pass(30);
+  expect(findRecommended(runner)).toBe(recommended);
+  await pass(90);
+  expect(findRecommended(runner)).toBe('continue');
+});

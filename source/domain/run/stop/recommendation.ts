@@ -1,4 +1,6 @@
 import { secondMs } from '../../base/duration.ts';
+import type { Difference } from '../../judge/findings.ts';
+import { patternMemoryMs } from '../../judge/streaks.ts';
 import { isOutdatedStatus } from '../../storage/blockers.ts';
 import { getCurrentStep, isStopped } from '../machine/transitions.ts';
 import type { StateTransition } from '../report/report-history.ts';
@@ -98,6 +100,12 @@ export function weighRemedies(
     outlook: { remedy, status, blockers },
     memory: { ...(usable ? last : withRelapse(last)), failed, blocked, passingSince },
   };
+}
+
+/** How long after an unrelated cause the version is not blamed. The judge still counts signals that have ended with it. */
+export function getBlameDelayMs(stopping: readonly Pick<Difference, 'subject'>[], patienceMs: number): number {
+  const areSignals = stopping.length > 0 && stopping.every(({ subject }) => ['signal', 'log'].includes(subject.kind));
+  return areSignals ? Math.max(patienceMs, patternMemoryMs + calmTimeMs) : patienceMs;
 }
 
 const intervalsMs = { min: calmTimeMs / 3, max: 300 * secondMs };

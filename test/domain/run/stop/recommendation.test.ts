@@ -4,6 +4,7 @@ import { calmTimeMs } from '../../../../source/domain/run/stop/diagnosis.ts';
 import type { CheckedRemedy, RemedyMemory } from '../../../../source/domain/run/stop/recommendation.ts';
 import {
   createRemedyMemory,
+  getBlameDelayMs,
   getRecheckDelayMs,
   listFailedChoices,
   weighRemedies,
@@ -165,3 +166,16 @@ it('checks a stop less often the longer nothing changes, except while its checks
   expect(delays).toEqual([15_000, 75_000, 300_000]);
   expect(getRecheckDelayMs({ status: 'passing' }, 86_400_000)).toBe(15_000);
 });
+
+it.each([
+  [['signal', 'log'], 240, 345],
+  [['signal'], 600, 600],
+  [['signal', 'workload'], 240, 240],
+  [[], 240, 240],
+] as const)(
+  'lets the signals of an unrelated cause expire before it blames the version: %j, %i s',
+  (kinds, patienceS, delayS) => {
+    const stopping = kinds.map((kind) => ({ subject: { kind } }));
+    expect(getBlameDelayMs(stopping, patienceS * 1000)).toBe(delayS * 1000);
+  },
+);
