@@ -121,6 +121,18 @@ describe('a node that does not respond', () => {
     await watch.read();
     expect(app()?.state).toBe(state);
   });
+
+  it.each([
+    ['down', 60, true],
+    ['up', 130, true],
+    ['down', 130, false],
+  ])('leaves its pods %s after %i s, if Ready is %s', async (state, seconds, isReady) => {
+    const contact = { state: 'failing', failures: 2, error: refused, since: Date.now() - seconds * 1000 } as const;
+    const { nodes } = clusterOf([...homelabNodes, { ...worker, contact }]);
+    const { watch, app } = openWatch({ nodes, answeredAt, ...listed(isReady) });
+    await watch.read();
+    expect(app()?.state).toBe(state);
+  });
 });
 
 describe('the watch', () => {
