@@ -208,9 +208,14 @@ function listEventsWhileRunning(world: World, state: NodeState): readonly EventW
       const ready = statusEvent('RUNNING', [], at + restartDelaysMs.healthy);
       return [...events.slice(0, 1), statusEvent('RUNNING', ['services'], at), ...events.slice(1), ready];
     });
-  // Restart events are dropped if they fall within a failure, a boot or a reboot.
+  // Restart and recovery events are dropped if they fall within a failure, a boot or a reboot.
   const worse = [...failed, ...booting, ...findFaultIntervals(world.history, 'rebooting', address)];
-  const completed = restarted.filter(({ at }) => !worse.some(({ from, to }) => at >= from && at < to));
+  const networkReturns = findFaultIntervals(world.history, 'cni-missing', address).flatMap(({ to }) =>
+    Number.isFinite(to) ? statusEvent('RUNNING', [], to) : [],
+  );
+  const completed = [...restarted, ...networkReturns].filter(
+    ({ at }) => !worse.some(({ from, to }) => at >= from && at < to),
+  );
   const commanded = state.serviceTransitions.flatMap(listServiceCommandEvents);
   const quorumChanges = listQuorumEvents(state).flatMap((event) => [
     createServiceEvent('etcd', event),
