@@ -66,9 +66,15 @@ const isIdle = (moment: Moment): boolean =>
 /** The wait for the storage has a longer limit, and says what to do. */
 const isWaiting = ({ act, run }: Moment): boolean => !act && run?.phase !== 'ended' && !run?.storage?.awaited.length;
 
+/** A stop ends the run's wait, and begins the user's. */
+const hasWaitedTooLong = (record: Pick<StoryRecord, 'moments'>, at: number): boolean =>
+  [false, true].some((isAtStop) =>
+    hasHeld(record, at, maxWaitS + 60, (one) => isWaiting(one) && isStopped(one.run) === isAtStop),
+  );
+
 /** Nothing more can be learnt from the story. */
 export const isStuck = (record: Pick<StoryRecord, 'moments'>, at: number): boolean =>
-  hasHeld(record, at, maxIdleS, isIdle) || hasHeld(record, at, maxWaitS + 60, isWaiting);
+  hasHeld(record, at, maxIdleS, isIdle) || hasWaitedTooLong(record, at);
 
 export const progressRules: Rules = {
   *'a healthy run never stops'(record) {
@@ -111,8 +117,12 @@ export const progressRules: Rules = {
           at <= until &&
           ((event.type === 'checked' && event.blocked.length > 0) || event.type === 'not started'),
       );
+      // After a failed installation, "not started" is about the reboot.
       const hasStarted = record.events.some(
-        ({ at, event }) => at > moment.at && at <= until && event.type === 'started',
+        ({ at, event }) =>
+          at > moment.at &&
+          at <= until &&
+          (event.type === 'started' || (event.type === 'install ended' && event.installed !== 'yes')),
       );
       const isNewNode = next?.[0]?.run?.at !== moment.run?.at && choice !== 'rollback';
       const wasInterrupted = listRecent(record, until, (until - moment.at) / 1000).some(
@@ -157,6 +167,8 @@ export const progressRules: Rules = {
         isClear(last) &&
         !record.moments.some(isWilful) &&
         !wasHidden &&
+        // Only the command itself shows whether the node permits it now, and the stop says so.
+        !/not authorized.*No check can show/s.test(getStopText(last)) &&
         last.run?.nodes[last.run.at]?.condition !== 'reverted' &&
         // A person must first put an application on the new version.
         !(last.run && isStoppedAsUntried(last.run))
@@ -236,6 +248,6 @@ export const progressRules: Rules = {
 
   *'the run does not wait for ever'(record) {
     const last = record.moments.at(-1) as Moment;
-    yield failIf(hasHeld(record, last.at, maxWaitS + 60, isWaiting), last.at, `it is ${last.run?.phase}`);
+    yield failIf(hasWaitedTooLong(record, last.at), last.at, `it is ${last.run?.phase}`);
   },
 };
