@@ -169,6 +169,8 @@ export function handleConfirmed(state: RunState, { typed }: RunEventOfType<'conf
     end: null,
     installed: 'not known',
     isSequenceDone: false,
+    // A reboot revives the kubelet, but the stop after it must still say why the trial failed.
+    ...(action === 'reboot' && nodeState.condition === 'reverted' && { saveProblem: state.step?.saveProblem }),
     prior: { step: state.step, node: nodeState },
   };
   const next = withNodeState(shouldAwaitStorage(state) ? withStorageWait(state, { wasNodeDown: true }) : state, {

@@ -92,6 +92,21 @@ describe('a new Kubernetes image on trial', () => {
     expect(listRemedies(run.state(), { cause: null }, null)).toEqual(remedies);
   });
 
+  it.each([
+    ['reboot', ['it exited', ...missing]],
+    ['retry', undefined],
+  ] as const)('remembers why its trial failed until the next trial: %s', (choice, reasons) => {
+    const run = applied('kubelet');
+    run.see({ ...onTrial, lacks: missing, causes: ['it exited'] });
+    const { address = '' } = run.state().plan.nodes[0] ?? {};
+    run.send({ type: 'trial over', address, ticket: run.state().step?.ticket ?? -1 });
+    run.see({ ...has('old', 'old'), lacks: missing, servicesDown: ['kubelet'] });
+    run.choose(choice);
+    run.check({ before: beforeApply('trial') });
+    run.confirm();
+    expect([run.state().phase, run.state().step?.saveProblem]).toEqual(['working', reasons]);
+  });
+
   it('reverts if it never becomes healthy, and can be retried', () => {
     const run = applied('kube-apiserver');
     run.see({ ...onTrial, lacks: missing, causes: ['it exited'] });
