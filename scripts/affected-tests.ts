@@ -4,7 +4,7 @@ import { basename, dirname, join } from 'node:path';
 
 const importPattern = /(?:from |import\(?|import )'(\.[^']+)'/g;
 const setupPattern =
-  /^(package(-lock)?\.json|vitest\.config\.ts|test\/helpers\/(load-tsx|property-seed|plain-commands|ink-for-commonjs|no-owner-stacks|simulation\/setup)\.ts)$/;
+  /^(package(-lock)?\.json|vitest\.config\.ts|test\/helpers\/(load-tsx|load-remembering|resolve-directly|keep-ink-caches|property-seed|plain-commands|ink-for-commonjs|no-owner-stacks|simulation\/setup)\.ts)$/;
 const programPattern = /^(source|bin|scripts)\//;
 const wholeProgramTestPattern =
   /^test\/(scenarios\/|e2e\/|real\/|terminal\/in-pty\/|simulator\/(\w+-process|practice)\.)/;

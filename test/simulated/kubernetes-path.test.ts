@@ -147,7 +147,8 @@ it('each known step failure is diagnosed and can be recovered from', async () =>
   expect(listAvailableChoices(hung)).toEqual(['retry', 'reboot', 'skip', 'abort']);
   runner.choose('reboot');
   const rebooted = await runToEnd(lab, program);
-  expect(rebooted.nodes).toMatchObject([{ condition: 'reverted', reasons: [] }]);
+  const cause = hung.nodes[0]?.reasons.filter((text) => text.startsWith('during the trial: '));
+  expect(rebooted.nodes).toMatchObject([{ condition: 'reverted', reasons: cause }]);
   runner.choose('retry');
   expect(await runToEnd(lab, program)).toMatchObject({ phase: 'ended', outcome: 'complete' });
 });
