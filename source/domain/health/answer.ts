@@ -3,24 +3,14 @@ import { pluralize } from '../base/count-text.ts';
 import type { Answer, Fact } from '../base/frame.ts';
 import type { Quorum } from '../cluster/etcd/quorum.ts';
 import { createAppNamer } from '../kubernetes/workload.ts';
+import { answerWithoutAlarm, type HealthyAnswerSources } from './healthy-answer.ts';
 import { type ClusterProblem, formatWithSubject, type ProblemPart } from './problems.ts';
 
-export interface AnswerSources {
-  readonly problems: readonly ClusterProblem[];
+export interface AnswerSources extends HealthyAnswerSources {
   readonly hasLostQuorum: boolean;
-  /** Only the nodes can be called healthy without Kubernetes, or while an application is briefly down. */
-  readonly limit: 'no kubernetes' | 'apps unseen' | 'apps down' | null;
-  /** The age of the data, if it is late. */
-  readonly age: string | null;
-  readonly releaseNews: string | null;
 }
 
 const moodsBySeverity = { unhealthy: 'failure', degraded: 'warning', unknown: 'unknown' } as const;
-const textsByLimit = {
-  'no kubernetes': 'Kubernetes is not reached',
-  'apps unseen': 'the apps are not seen',
-  'apps down': 'not every app is up',
-} as const;
 /** Longer names are counted, so that the end of the sentence fits 80 columns. */
 const maxNamesLength = 30;
 /** A longer sentence may be cut, so it begins with the loss. */
@@ -87,14 +77,6 @@ function describeProblems(worst: ClusterProblem, problems: readonly ClusterProbl
   if (!loss) return cause;
   const text = `${cause}, and ${loss}`;
   return text.length <= maxSentenceLength ? text : `${loss}; ${cause}`;
-}
-
-function answerWithoutAlarm({ problems, limit, age, releaseNews }: AnswerSources): Answer {
-  if (age !== null) return { mood: 'unknown', text: `The nodes were healthy ${age} ago.` };
-  const aside = problems.length > 0 ? `${problems.length} muted` : releaseNews;
-  const all = problems.length > 0 ? 'Everything that is not muted is healthy.' : 'Everything is healthy.';
-  const text = limit ? `The nodes are healthy, but ${textsByLimit[limit]}.` : all;
-  return { mood: 'healthy', text, ...(aside && { aside }) };
 }
 
 /** A sentence about a node does not name the upgrade that has broken an application, which matters more than the time. */
