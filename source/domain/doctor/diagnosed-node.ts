@@ -89,6 +89,19 @@ export interface DiagnosedNode {
 /** The rules that only look at one machine need this much. */
 export type NodeContext = Pick<DiagnosedNode, 'ownLoadSince' | 'node' | 'now' | 'getDetail' | 'object' | 'changes'>;
 
+/** Returns when a detail was read, or `now` if it has no value. */
+export const getReadTime = (loaded: Loaded<unknown>, now: number): number =>
+  loaded.status === 'ok' || loaded.status === 'stale' ? Math.min(loaded.at, now) : now;
+
+/**
+ * Sets the clock back to when a detail was read, because it says nothing about the time since. By the present clock, a
+ * lasting fault would seem to end between two reads, and a passing state would seem to last.
+ */
+export const asOfReading = <T extends { readonly now: number }>(context: T, loaded: Loaded<unknown>): T => ({
+  ...context,
+  now: getReadTime(loaded, context.now),
+});
+
 export const seesLeader = (node: NodeRecord): boolean => (getFreshEtcdStatus(node)?.leaderId ?? null) !== null;
 
 /** It is normal for a machine that has just booted not to be ready yet. */

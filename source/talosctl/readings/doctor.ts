@@ -12,6 +12,7 @@ import type {
 import { firstMinorWith } from '../../domain/talos/talos-features.ts';
 import { sanitizeMessage } from '../../text/sanitize.ts';
 import { settingsReader } from '../configuration-client.ts';
+import { parseDiskUsage } from '../parse/files.ts';
 import { readFirewallRules, readLinkFeatures } from '../parse/packet-path.ts';
 import { messageSchema, type ResourceReader, textSchema } from '../parse/resources.ts';
 import { parseServiceEventLines } from '../parse/services.ts';
@@ -166,6 +167,10 @@ export const doctorReadings = {
     command: configDateCommand,
     fanOut: 'sequential',
     parse: parseConfigDates,
+  }),
+  /** Takes a path. Unlike `usage`, which a user waits for, it soon gives up. */
+  briefUsage: defineReading(([path = '']) => proxiedReader(['usage', '-d', '4', path], parseDiskUsage), {
+    timeoutMs: 20_000,
   }),
   etcdLog: defineReading(readLog(200, 'etcd')),
   kubeletLog: defineReading(readLog(50, 'kubelet')),

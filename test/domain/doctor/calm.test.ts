@@ -43,6 +43,9 @@ const routeExists = every(1, 30).map((at) =>
 );
 const eth0 = { address: '192.168.1.101/24', link: 'eth0', family: 'inet4', scope: 'global', flags: [] };
 const ignoredRenewal = 'got an error while processing the request: no matching response packet received';
+const lostQuery =
+  'error serving dns request {"component": "dns-resolve-cache", "error": "read udp 192.168.1.101:58451->192.168.1.1:53: i/o timeout"}';
+const correctedError = 'pcieport 0000:00:1c.0: AER: PCIe Bus Error: severity=Corrected, type=Data Link Layer';
 
 describe('a cluster that works has exit code 0', () => {
   it.each<[string, Case, readonly string[]]>([
@@ -76,6 +79,21 @@ describe('a cluster that works has exit code 0', () => {
       onRyzen({ etcdLog: every(1, 8).map((at) => etcd(at, 'apply request took too long', '1.2s')) }),
       ['etcd-slow'],
     ],
+    [
+      'an etcd on a consumer SSD',
+      onRyzen({ etcdLog: every(1 / 6, 60).map((at) => etcd(at, 'apply request took too long', '152.562377ms')) }),
+      [],
+    ],
+    [
+      'a name server that loses a query now and then',
+      onRyzen({ kernelLog: every(5, 13).map((at) => talos(at, lostQuery)) }),
+      [],
+    ],
+    [
+      'corrected PCIe errors',
+      onRyzen({ kernelLog: every(2, 30).map((at) => kernel('warning', at, correctedError)) }),
+      [],
+    ],
     ['a job that failed once', { warnings: ok([failedRun(45)]) }, ['application']],
     ['a route that exists already', onRyzen({ kernelLog: routeExists }), ['controller']],
     ['an unknown kernel error', onRyzen({ kernelLog: storm('frob0: queue overrun') }), ['kernel']],
@@ -95,6 +113,8 @@ describe('a cluster that works has exit code 0', () => {
       exitCode: 0,
       json: { troubles: [], notices: notices.map((name) => ({ name, gravity: 'notice' })) },
     });
+    const cluster = { ...doctorInput(wanted).cluster, clock: ago(-15) };
+    expect(causesOf({ ...wanted, cluster })).toEqual([]);
   });
 
   it('and lists each notice on one line', () => {

@@ -28,7 +28,7 @@ const parts: readonly (ReadingName & ReadingName)[] = [
 afterEach(() => vi.useRealTimers());
 
 /** The diagnosis from what real machines said. Earlier scenarios take precedence. */
-async function diagnosisAt(time: string, scenarios: readonly string[]) {
+async function diagnosisAt(time: string, scenarios: readonly string[], ageMs = 0) {
   const clock = Date.parse(time);
   vi.useFakeTimers({ now: clock, toFake: ['Date'] });
   const recordings = scenarios.flatMap((name) => readRecordings('v1.13.3', name));
@@ -62,18 +62,21 @@ async function diagnosisAt(time: string, scenarios: readonly string[]) {
     parts.map(async (part) => {
       const { values } = await client.read({ part, args: [] }, [first], via);
       expect(values.has(first)).toBe(true);
-      return [getPartKey({ part, args: [] }), { loaded: ok(values.get(first)), at: clock, previous: null }];
+      return [
+        getPartKey({ part, args: [] }),
+        { loaded: { ...ok(values.get(first)), at: clock }, at: clock, previous: null },
+      ];
     }),
   );
   const members = parseEtcdMembers(recorded(['etcd', 'members']).stdout, [first], () => true, clock);
   const etcdMembers = ok(members.values.get(first) ?? expect.unreachable());
   const read = new Map([[first, { address: first, readings: Object.fromEntries(readings) }]]);
-  const cluster = clusterOf(nodes, { clock, etcdMembers, certificateNotAfter: null });
+  const cluster = clusterOf(nodes, { clock: clock + ageMs, etcdMembers, certificateNotAfter: null });
   return selectDiagnosis(cluster, { ...initialDoctorState, nodes: read });
 }
 
-it('recordings of healthy real machines produce no findings', async () => {
-  expect(await diagnosisAt('2026-12-21T04:31:00Z', ['real-healthy'])).toMatchObject({
+it.each([0, 5, 15])('recordings of healthy real machines produce no findings %i minutes later', async (minutes) => {
+  expect(await diagnosisAt('2026-12-21T04:31:00Z', ['real-healthy'], minutes * 60_000)).toMatchObject({
     groups: [],
     starting: [],
   });

@@ -147,6 +147,7 @@ const rulesByName = {
   'etcd-slow': defineKind('degraded', 'warn', 'ignore', 'ignore', {
     causes: [...hardwareCauses, 'disk-full', 'memory'],
   }),
+  'etcd-space': defineKind('degraded', 'ignore', 'ignore', 'ignore', { traits: ['lasting'] }),
   'etcd-alarm': defineKind('degraded', 'guard', 'ignore', 'ignore'),
   'etcd-join': defineKind('degraded', 'guard', 'wait', 'ignore', {
     causes: [...below('kubelet'), ...etcdFaultCauses, 'bootstrap', 'etcd-quorum', 'etcd-join'],

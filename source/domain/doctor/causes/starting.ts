@@ -1,4 +1,5 @@
 import { minuteMs } from '../../base/duration.ts';
+import type { ReadingName } from '../../base/freshness.ts';
 import { getLastList, getLastValue } from '../../base/loaded.ts';
 import { maxStepDurationMs, type PastChange } from '../../cluster/history/history.ts';
 import { getApiServerProblem } from '../../cluster/nodes/api-server.ts';
@@ -16,7 +17,7 @@ import {
   notReadyFindingKeys,
 } from '../../cluster/status/planned-outage.ts';
 import { getBootTime, maxBootDurationMs } from '../../cluster/status/transitions.ts';
-import type { DiagnosedNode } from '../diagnosed-node.ts';
+import { asOfReading, type DiagnosedNode, hasJustBooted } from '../diagnosed-node.ts';
 import { isWithinJoinTimeout } from '../etcd/etcd-member.ts';
 import { type DoctorFinding, type FindingPass, isPermanentFailure, toLocalClock } from '../finding.ts';
 import { findHealthFlapping } from '../machine/service-loop.ts';
@@ -133,6 +134,43 @@ function detectTransition(
   return isJustReconfigured(diagnosed, own, changes) ? 'reconfigured' : null;
 }
 
+/** The details that show a state without saying how long it has lasted, by the command of their check. */
+const snapshotsByCommand: Readonly<Record<string, ReadingName>> = {
+  'get staticpodstatus': 'staticPods',
+  'get dnsupstreams': 'nameServers',
+  'get kubespanpeerstatuses': 'kubeSpanPeers',
+  'get diagnostics': 'diagnostics',
+  'get routes': 'routes',
+  'get timestatus': 'timeStatus',
+  'get volumestatus': 'volumes',
+};
+
+/** A healthy machine has its time and its volumes this soon after the boot. */
+const earlyBootMs = 2 * minuteMs;
+
+const isEarlyWait = ({ name, key, severity }: DoctorFinding): boolean =>
+  key === 'clock:sync' || (name === 'volume' && severity === 'warning');
+
+/** What was normal when it was read does not become a problem as the reading ages. */
+function wasNormalWhenRead(
+  finding: DoctorFinding,
+  nodes: ReadonlyMap<string | null, DiagnosedNode>,
+  changes: readonly PastChange[],
+): boolean {
+  const part = snapshotsByCommand[finding.command ?? ''];
+  const diagnosed = nodes.get(finding.node);
+  if (!part || !diagnosed || diagnosed.isGivenUp) return false;
+  const then = asOfReading(diagnosed, diagnosed.getDetail(part));
+  if (isEarlyWait(finding)) return isRecent(getBootTime(then.node), earlyBootMs, then.now);
+  if (then.now === diagnosed.now) return false;
+  const peers = (finding.concerns ?? []).flatMap((address) => nodes.get(address) ?? []);
+  if (peers.length > 0 && peers.every(({ node }) => hasJustBooted({ node, now: then.now }))) return true;
+  const transition = detectTransition(then, [finding], changes);
+  // While a transition lasts, all findings of the node decide together.
+  const hasEnded = transition !== detectTransition(diagnosed, [finding], changes);
+  return transition !== null && hasEnded && isExpectedFinding(finding, then, transition);
+}
+
 const isEffectOfAbsentControlPlane = ({ name, key }: DoctorFinding): boolean =>
   name === 'not-responding' || (name !== 'cni' && notReadyFindingKeys.includes(key));
 
@@ -176,6 +214,7 @@ export function withoutTransientFindings(
   const isTransitioning = (address: string): boolean => transitioning.has(address);
   const silent = diagnosedNodes.filter(({ node }) => isUnresponsive(node)).map(({ node }) => node.address);
   const waiting = listWaitingForSoleControlPlane(diagnosedNodes, changes, isTransitioning);
+  const byAddress = new Map(diagnosedNodes.map((diagnosed) => [diagnosed.node.address, diagnosed]));
   function isExplained(finding: DoctorFinding): boolean {
     const { name, node, severity, concerns = [] } = finding;
     // The endpoint may be the machine that restarts.
@@ -189,7 +228,10 @@ export function withoutTransientFindings(
       : concerns.every(isTransitioning);
   }
   const left = findings.filter(
-    (one) => !isExplained(one) && !(waiting.has(one.node) && isEffectOfAbsentControlPlane(one)),
+    (one) =>
+      !isExplained(one) &&
+      !wasNormalWhenRead(one, byAddress, changes) &&
+      !(waiting.has(one.node) && isEffectOfAbsentControlPlane(one)),
   );
   const endsGrace = (one: DoctorFinding): boolean =>
     one.name === 'task' || (one.name === 'controller' && isProblemFinding(one)) || isPermanentFailure(one);

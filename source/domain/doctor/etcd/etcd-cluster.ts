@@ -18,8 +18,9 @@ import {
 import { listKnownHosts } from '../machine/compare-nodes.ts';
 import { checkClusterAlarms, checkEtcdQuorum, getLostQuorumRemedy, lostQuorumFields } from './etcd.ts';
 import { findEtcdDataProblems } from './etcd-data.ts';
-import { getEtcdLogEntries, padMemberId } from './etcd-log.ts';
+import { getEtcdLogEntries, getEtcdLogTime, padMemberId } from './etcd-log.ts';
 import { findEtcdPeerProblems } from './etcd-peers.ts';
+import { findEtcdNearQuota } from './etcd-space.ts';
 
 /** Vote requests older than this are ignored, because a member without a leader sends them every second or two. */
 const maxVoteRequestAgeMs = 60_000;
@@ -28,7 +29,7 @@ const maxVoteRequestAgeMs = 60_000;
 function findVoterIdsInLogs(running: readonly DiagnosedNode[]): ReadonlySet<string> {
   const ids = running.flatMap((diagnosed) =>
     getEtcdLogEntries(diagnosed).flatMap(({ message, at }) => {
-      const isNew = at !== null && diagnosed.now - at < maxVoteRequestAgeMs;
+      const isNew = at !== null && getEtcdLogTime(diagnosed) - at < maxVoteRequestAgeMs;
       const [, ...pair] = (isNew && /^(\w+) .* sent Msg(?:Pre)?Vote request to (\w+)/.exec(message)) || [];
       return pair.map(padMemberId);
     }),
@@ -142,6 +143,7 @@ export function runEtcdClusterChecks(
   return [
     checkQuorumWithLogs(controlPlanes, etcd),
     ...checkClusterAlarms(etcd),
+    ...buildCheckIfFound('size of etcd', 'etcd status', findEtcdNearQuota(controlPlanes, etcd)),
     ...buildCheckIfFound('etcd members', 'etcd members', [
       findSplitClusters(controlPlanes, members),
       findOrphanedMembers(controlPlanes, members),

@@ -1,9 +1,10 @@
 import { toCanonicalHost } from '../../base/address.ts';
 import { minuteMs } from '../../base/duration.ts';
 import { getLastValue } from '../../base/loaded.ts';
-import { type DiagnosedNode, seesLeader } from '../diagnosed-node.ts';
+import { asOfReading, type DiagnosedNode, getReadTime, seesLeader } from '../diagnosed-node.ts';
 import { buildNodeCheck, type DoctorCheck, type Findings, toLocalClock } from '../finding.ts';
 import { memoizeByLog } from '../kernel/kernel-log.ts';
+import { hasBrokenOff } from '../logs/recurring.ts';
 
 /** A line of etcd's JSON log. A panic is not JSON, so its whole line becomes the message. */
 export interface EtcdLogEntry {
@@ -63,6 +64,8 @@ export function getEtcdLogEntries({
     : entries.map((entry) => ({ ...entry, at: toLocalClock(node, entry.at) }));
 }
 
+export const getEtcdLogTime = ({ now, getDetail }: DiagnosedNode): number => getReadTime(getDetail('etcdLog'), now);
+
 export interface EtcdPeerError extends EtcdLogEntry {
   readonly kind: 'unreachable' | 'certificate' | 'other cluster';
   readonly at: number;
@@ -82,6 +85,7 @@ const maxPeerErrorAgeMs = 5 * minuteMs;
 /** Lists recent peer errors, oldest first, except for peers that have reconnected since. */
 export function listCurrentPeerErrors(diagnosed: DiagnosedNode): readonly EtcdPeerError[] {
   const entries = getEtcdLogEntries(diagnosed);
+  const readAt = getEtcdLogTime(diagnosed);
   const reconnectIndexByPeer = new Map(
     entries.flatMap(({ message, peerId }, index) =>
       message.includes('peer became active') ? [[peerId, index] as const] : [],
@@ -91,7 +95,7 @@ export function listCurrentPeerErrors(diagnosed: DiagnosedNode): readonly EtcdPe
     const { at, peerId } = entry;
     const kind = classifyPeerError(entry);
     const isResolved =
-      at === null || diagnosed.now - at > maxPeerErrorAgeMs || index < (reconnectIndexByPeer.get(peerId) ?? -1);
+      at === null || readAt - at > maxPeerErrorAgeMs || index < (reconnectIndexByPeer.get(peerId) ?? -1);
     return kind === null || isResolved ? [] : [{ ...entry, kind, at }];
   });
 }
@@ -150,10 +154,12 @@ function findSlownessProblems(diagnosed: DiagnosedNode): Findings {
   if (!slowest || countPauses(entries) < slowThresholds.pauses) return [];
   // Repeated elections turn the notice into a warning, because each one stops all requests.
   const elections = listElectionTimes(diagnosed).filter((at) => diagnosed.now - at < slowThresholds.withinMs);
+  const times = entries.flatMap(({ at }) => at ?? []);
   return {
     name: 'etcd-slow',
     key: 'etcd:slow',
     severity: isDisk || elections.length > 1 ? 'warning' : 'notice',
+    ...(hasBrokenOff(times, diagnosed.now) && { isOver: true }),
     text: isDisk ? 'its disk is too slow for etcd' : 'etcd keeps responding slowly',
     next: isDisk
       ? 'Move pods that write a lot to another disk. If there are none, give etcd a faster disk.'
@@ -173,6 +179,6 @@ export const checkEtcdSpeed = (diagnosed: DiagnosedNode): DoctorCheck =>
     name: 'speed of etcd',
     command: 'logs etcd',
     loaded: diagnosed.getDetail('etcdLog'),
-    findings: () => findSlownessProblems(diagnosed),
+    findings: () => findSlownessProblems(asOfReading(diagnosed, diagnosed.getDetail('etcdLog'))),
     summary: () => 'fast enough',
   });

@@ -22,6 +22,7 @@ import {
 import { getWaitingServiceRemedy } from '../machine/service-waits.ts';
 import { buildAlarmProblem, buildUnhealthyProblem, type EtcdMemberProblem, learnerProblem } from './etcd.ts';
 import { findForeignEtcdData } from './etcd-data.ts';
+import { describeDatabaseUse } from './etcd-space.ts';
 
 /** A learner normally catches up within this time. If it takes longer, something prevents it from joining. */
 const joinTimeoutMs = 5 * minuteMs;
@@ -152,7 +153,7 @@ function findMemberProblems(
   const others = etcd.quorum?.held === false ? (etcd.members ?? []).filter(({ healthy }) => !healthy) : [];
   const toFinding = (
     { wording, ...problem }: EtcdMemberProblem,
-    rest: Pick<DoctorFinding, 'key' | 'opens'>,
+    rest: Pick<DoctorFinding, 'key' | 'opens' | 'evidence'>,
   ): FindingDraft => ({
     ...problem,
     ...rest,
@@ -166,7 +167,7 @@ function findMemberProblems(
         ...buildAlarmProblem(alarm, role === 'learner' ? null : node.address),
         ...(alarm === 'NOSPACE' && { run: formatNoSpaceCommands(etcd) }),
       },
-      { key: `etcd:alarm:${alarm}` },
+      { key: `etcd:alarm:${alarm}`, ...(alarm === 'NOSPACE' && { evidence: describeDatabaseUse(node) }) },
     ),
   );
   const isListed = etcd.members?.some((one) => one.id === id) ?? true;

@@ -7,7 +7,7 @@ import { type DiagnosedNode, seesLeader } from '../diagnosed-node.ts';
 import type { DoctorFinding, Findings } from '../finding.ts';
 import { cleanLogLine } from '../logs/evidence-line.ts';
 import { listKnownHosts } from '../machine/compare-nodes.ts';
-import { type EtcdPeerError, listCurrentPeerErrors } from './etcd-log.ts';
+import { type EtcdPeerError, getEtcdLogTime, listCurrentPeerErrors } from './etcd-log.ts';
 
 /** An error that one member keeps logging about another. */
 interface PeerFailure {
@@ -53,7 +53,10 @@ function listPeerFailures(from: DiagnosedNode, controlPlanes: readonly Diagnosed
     const to = findTarget(last);
     const since = same[0]?.at ?? 0;
     const until = same.at(-1)?.at ?? 0;
-    const isOngoing = until - since >= healthyPeerThresholds.lastsMs && from.now - until <= healthyPeerThresholds.agoMs;
+    // The member has become healthy since, e.g. after a reboot.
+    if (to !== undefined && until < (getEtcdService(to.node)?.changedAt ?? 0) && isEtcdHealthy(to)) return [];
+    const isOngoing =
+      until - since >= healthyPeerThresholds.lastsMs && getEtcdLogTime(from) - until <= healthyPeerThresholds.agoMs;
     const isReal = isOngoing || !isEtcdHealthy(from) || (to !== undefined && !isEtcdHealthy(to));
     return to !== from && isReal ? [{ from, to, last }] : [];
   });

@@ -5,13 +5,13 @@ import { isContainerNode } from '../../cluster/nodes/node.ts';
 import type { FindingName } from '../../cluster/status/finding-kinds.ts';
 import type { PodWarning } from '../../tabs/pods.ts';
 import { nameSetting } from '../../talos/setting-advice.ts';
-import type { DiagnosedNode } from '../diagnosed-node.ts';
+import { type DiagnosedNode, getReadTime, hasJustBooted } from '../diagnosed-node.ts';
 import type { DoctorFinding } from '../finding.ts';
-import { memoizeByLog } from '../kernel/kernel-log.ts';
+import { memoizeByLog, memoizeByLogAnd } from '../kernel/kernel-log.ts';
 import { cleanMessage, formatWholeLogLine, parseEvidenceLine } from '../logs/evidence-line.ts';
 import { joinMultilineValues } from '../logs/log-errors.ts';
 import { coreServices, isPastStartup, listRunningComponents } from '../logs/log-storm.ts';
-import { formatTalosMessage, listTalosMessages } from '../logs/talos-log.ts';
+import { formatTalosMessage, getTalosLogTime, listTalosMessages, type TalosMessage } from '../logs/talos-log.ts';
 import {
   apiClientCauses,
   earlyTokenPattern,
@@ -33,18 +33,23 @@ export interface JobLog extends Pick<DoctorFinding, 'node' | 'opens' | 'command'
   /** This is "Talos", "event", or the name of a service or workload. */
   readonly component: string;
   readonly lines: readonly JobLine[];
+  readonly readAt: number;
 }
 
 /** Lines of every level count, as CoreDNS and client-go log some failures as information. */
-const parseLines = memoizeByLog((lines: readonly string[]): readonly JobLine[] =>
+const parseLines = memoizeByLogAnd((lines: readonly string[], clockDifferenceMs: number): readonly JobLine[] =>
   joinMultilineValues(lines).flatMap((text) => {
     const line = parseEvidenceLine(text, 0);
-    return line.time === null ? [] : { at: line.time, text: formatWholeLogLine(line) };
+    return line.time === null ? [] : { at: line.time - clockDifferenceMs, text: formatWholeLogLine(line) };
   }),
 );
 
 /** A kernel log can be very long, and only its end shows what goes on now. */
 const maxTalosLines = 300;
+
+const formatTalosLines = memoizeByLog((messages: readonly TalosMessage[]): readonly JobLine[] =>
+  messages.slice(-maxTalosLines).map((message) => ({ at: message.at, text: formatTalosMessage(message) })),
+);
 
 function listNodeLogs(diagnosed: DiagnosedNode): readonly JobLog[] {
   const { node, getDetail } = diagnosed;
@@ -52,20 +57,20 @@ function listNodeLogs(diagnosed: DiagnosedNode): readonly JobLog[] {
     component: 'Talos',
     node: node.address,
     opens: { log: isContainerNode(node) ? 'controller-runtime' : 'kernel' },
-    lines: listTalosMessages(diagnosed)
-      .slice(-maxTalosLines)
-      .map((one) => ({ at: one.at, text: formatTalosMessage(one) })),
+    lines: formatTalosLines(listTalosMessages(diagnosed)),
+    readAt: getTalosLogTime(diagnosed),
   };
   const others = [...coreServices, ...listRunningComponents(diagnosed)].flatMap(({ id, part, name }): JobLog[] => {
-    const log = getLastValue(getDetail(part, name));
+    const loaded = getDetail(part, name);
+    const log = getLastValue(loaded);
     if (!log) return [];
-    const lines = parseLines(log).map(({ at, text }) => ({ at: at - node.clockDifferenceMs, text }));
-    const common = { component: id, node: node.address, lines };
+    const lines = parseLines(log, node.clockDifferenceMs);
+    const common = { component: id, node: node.address, lines, readAt: getReadTime(loaded, diagnosed.now) };
     return part === 'serviceLog'
       ? [{ ...common, opens: { log: id }, command: `logs ${id}` }]
       : [{ ...common, opens: { tab: 'containers' }, command: `logs -k ${name}`, container: name }];
   });
-  return [talos, ...others];
+  return [talos, ...others].filter(({ readAt }) => !hasJustBooted({ node, now: readAt }));
 }
 
 export const listJobLogs = (diagnosedNodes: readonly DiagnosedNode[]): readonly JobLog[] =>
@@ -77,7 +82,7 @@ const getObjectId = ({ namespace, object }: PodWarning): string => `${namespace}
 export function listEventLogs(
   warnings: readonly PodWarning[],
   diagnosedNodes: readonly DiagnosedNode[],
-  now: number,
+  readAt: number,
 ): readonly JobLog[] {
   const addresses = new Map(diagnosedNodes.map(({ node }) => [getKubernetesName(node), node.address]));
   const waiting = warnings.filter(({ lastAt, pod }) => lastAt == null && !pod?.isReady && !pod?.running);
@@ -87,10 +92,12 @@ export function listEventLogs(
     if (!status && one.object.startsWith('Pod/')) return [];
     const text = cleanMessage(one.message);
     // The kubelet soon stops repeating why a pull fails, and then only reports its back-off.
-    const lastAt = /Image/.test(status?.reason ?? '') && /image/.test(text) ? now : (one.lastAt ?? now);
+    const lastAt = /Image/.test(status?.reason ?? '') && /image/.test(text) ? readAt : (one.lastAt ?? readAt);
     const lines = [one.at ?? lastAt, lastAt].map((at) => ({ at, text }));
     const node = addresses.get(status?.pod?.node ?? '') ?? null;
-    return [{ component: 'event', node, opens: { tab: 'containers' }, command: 'kubectl get events -A', lines }];
+    return [
+      { component: 'event', node, opens: { tab: 'containers' }, command: 'kubectl get events -A', lines, readAt },
+    ];
   });
 }
 

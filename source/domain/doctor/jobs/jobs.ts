@@ -14,6 +14,7 @@ import {
   type FindingPass,
   getEarliestTime,
 } from '../finding.ts';
+import { memoizeByLogAnd } from '../kernel/kernel-log.ts';
 import { shortenQuote } from '../logs/evidence-line.ts';
 import type { LogToRead } from '../logs/evidence-logs.ts';
 import { getControlPlaneSettledAt, isPastStartup, listRunningComponents } from '../logs/log-storm.ts';
@@ -81,14 +82,15 @@ const maxIdleMs = 5 * minuteMs;
 const getMaxGapMs = ({ maxGapMs }: Job): number => maxGapMs ?? 2.5 * minuteMs;
 
 /** Returns the log if these errors have lasted, and still go on. */
-function toFailingLog(log: JobLog, matches: readonly JobLine[], job: Job, now: number): readonly FailingLog[] {
+function toFailingLog(log: JobLog, matches: readonly JobLine[], job: Job): readonly FailingLog[] {
+  const { readAt } = log;
   const times = matches.map(({ at }) => at);
   if (log.component === 'event') {
-    const [first = now, last = 0] = times;
-    const isOngoing = last - first >= minFailureMs && now - last < maxIdleMs;
+    const [first = readAt, last = 0] = times;
+    const isOngoing = last - first >= minFailureMs && readAt - last < maxIdleMs;
     return isOngoing ? [{ ...log, errors: matches, gapMs: last - first }] : [];
   }
-  const series = findRecurrence(times, now, getMaxGapMs(job));
+  const series = findRecurrence(times, readAt, getMaxGapMs(job));
   if (!series) return [];
   const errors = matches.filter(({ at }) => at >= series.since);
   // Only the end of a log is read, so a flood hides how long it has lasted. A restarting server causes one too.
@@ -97,7 +99,7 @@ function toFailingLog(log: JobLog, matches: readonly JobLine[], job: Job, now: n
     errors.length >= 100 &&
     (fillsLog || series.lastsMs >= 2 * minuteMs) &&
     job.id !== 'endpoint' &&
-    now - Math.max(...times) < 1.5 * minuteMs;
+    readAt - Math.max(...times) < 1.5 * minuteMs;
   const hasLasted = series.times.length >= 4 && series.lastsMs >= minFailureMs;
   return isFlood || hasLasted ? [{ ...log, errors, gapMs: getMedianGapMs(series.times) }] : [];
 }
@@ -108,13 +110,19 @@ function parseTarget({ error }: Job, text: string): string | null {
   return match && (match[1] ?? '');
 }
 
+const groupErrorsByTarget = memoizeByLogAnd((lines: readonly JobLine[], job: Job) =>
+  [...Map.groupBy(lines, ({ text }) => parseTarget(job, text))].flatMap(([target, errors]) =>
+    target === null ? [] : { target, errors },
+  ),
+);
+
 /** Groups the failing logs by target. */
-function findFailingLogs(job: Job, logs: readonly JobLog[], now: number): ReadonlyMap<string, readonly FailingLog[]> {
+function findFailingLogs(job: Job, logs: readonly JobLog[]): ReadonlyMap<string, readonly FailingLog[]> {
   const failing = logs
     .filter(({ component }) => job.from?.test(component) ?? true)
     .flatMap((log) =>
-      [...Map.groupBy(log.lines, ({ text }) => parseTarget(job, text))].flatMap(([target, lines]) =>
-        target === null ? [] : toFailingLog(log, lines, job, now).map((one) => ({ ...one, target })),
+      groupErrorsByTarget(log.lines, job).flatMap(({ target, errors }) =>
+        toFailingLog(log, errors, job).map((one) => ({ ...one, target })),
       ),
     );
   return Map.groupBy(failing, ({ target }) => target);
@@ -206,15 +214,17 @@ export function withFailingJobs(
   known: readonly DoctorFinding[],
   nodes: readonly DiagnosedNode[],
   warnings: readonly PodWarning[],
-  now: number,
+  warningsReadAt: number,
 ): readonly DoctorFinding[] {
   let findings = withEndpointCause(known, nodes);
   // During an outage, and while a control plane reboots, every component logs errors.
-  if (known.some(({ severity }) => severity === 'bad') || now < getControlPlaneSettledAt(nodes) + 2 * minuteMs)
-    return findings;
-  const logs = [...listJobLogs(nodes), ...listEventLogs(warnings, nodes, now)];
+  if (known.some(({ severity }) => severity === 'bad')) return findings;
+  const settledAt = getControlPlaneSettledAt(nodes) + 2 * minuteMs;
+  const logs = [...listJobLogs(nodes), ...listEventLogs(warnings, nodes, warningsReadAt)].filter(
+    ({ readAt }) => readAt >= settledAt,
+  );
   for (const job of jobs) {
-    for (const [target, failing] of findFailingLogs(job, logs, now)) {
+    for (const [target, failing] of findFailingLogs(job, logs)) {
       const isExplained = findings.some(
         (one) => isProblemFinding(one) && job.explainedBy?.some((id) => id === one.name || id === one.key),
       );
@@ -236,9 +246,9 @@ const maxReplicasToRead = 4;
 const maxSuspects = 3;
 
 /** If a replica logs the errors of a job, the others show whether they are its own or an outage. */
-export function listReplicaLogsToRead(nodes: readonly DiagnosedNode[], now: number): readonly LogToRead[] {
+export function listReplicaLogsToRead(nodes: readonly DiagnosedNode[], _now?: number): readonly LogToRead[] {
   const logs = listJobLogs(nodes);
-  const failing = jobs.flatMap((job) => [...findFailingLogs(job, logs, now).values()].flat());
+  const failing = jobs.flatMap((job) => [...findFailingLogs(job, logs).values()].flat());
   const suspects = new Set(failing.map(({ component }) => component));
   const replicas = nodes.filter(isPastStartup).flatMap((diagnosed) =>
     listRunningComponents(diagnosed)

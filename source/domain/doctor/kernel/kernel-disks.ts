@@ -1,6 +1,6 @@
 import { talosctlLine } from '../../base/command-line.ts';
 import { minuteMs } from '../../base/duration.ts';
-import { getLastValue } from '../../base/loaded.ts';
+import { getLastList, getLastValue } from '../../base/loaded.ts';
 import { hasFeature } from '../../talos/talos-features.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import type { FindingDraft, Remedy } from '../finding.ts';
@@ -16,6 +16,7 @@ import {
   filterLastMinutes,
   type KernelMessage,
   kernelEvidence,
+  maxIncidentAgeMinutes,
   memoizeByLog,
   parseKernelMessages,
 } from './kernel-log.ts';
@@ -134,7 +135,7 @@ function getRemountRemedy({ use }: IdentifiedDisk, { node }: DiagnosedNode): Rem
 interface DiskVerdict extends Remedy, Pick<FindingDraft, 'name' | 'text' | 'damaged'> {
   /** These messages support the verdict. */
   readonly proof: readonly DiskMessage[];
-  readonly isOver?: true;
+  readonly isOver?: boolean;
 }
 
 /** Errors this close to a file system shutdown are part of the same fault. */
@@ -206,6 +207,13 @@ function assessTransientErrors(
   return countOccurrences(errors) >= 3 ? { ...verdict('had I/O errors in the last 24 h', errors), isOver: true } : null;
 }
 
+/** A disk that nothing mounts, and that has long been quiet, may have been pulled or replaced. */
+const isOutOfUse = (disk: IdentifiedDisk, all: readonly DiskMessage[], diagnosed: DiagnosedNode): boolean =>
+  disk.use !== 'system' &&
+  !disk.isMounted &&
+  filterLastMinutes(all, maxIncidentAgeMinutes, diagnosed).length === 0 &&
+  getLastList(diagnosed.getDetail('mounts')).some(({ place }) => place === '/var');
+
 function findLocalDiskProblem(
   disk: IdentifiedDisk,
   all: readonly DiskMessage[],
@@ -213,7 +221,7 @@ function findLocalDiskProblem(
 ): FindingDraft | null {
   const verdict = assessLastingFailure(disk, all, diagnosed) ?? assessTransientErrors(disk, all, diagnosed);
   if (verdict === null) return null;
-  const { proof, isOver, ...words } = verdict;
+  const { proof, isOver = isOutOfUse(disk, all, diagnosed), ...words } = verdict;
   const from = (proof[0]?.at ?? 0) - sameFaultWindowMs;
   const diskMessages = filterByEvent(all, ...errorEventKinds).filter(({ at }) => at >= from);
   const quoted = kernelEvidence(diskMessages, diagnosed, proof);

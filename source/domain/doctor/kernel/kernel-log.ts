@@ -30,6 +30,21 @@ export function memoizeByLog<Log extends readonly unknown[], T>(read: (log: Log)
   };
 }
 
+/** Like `memoizeByLog`, with one result for each value of a second argument. */
+export function memoizeByLogAnd<Log extends readonly unknown[], Key, T>(
+  read: (log: Log, key: Key) => T,
+): (log: Log, key: Key) => T {
+  const getResults = memoizeByLog((_log: Log) => new Map<Key, T>());
+  return (log, key) => {
+    // The entry of the empty log is never freed, so it must not collect keys.
+    if (log.length === 0) return read(log, key);
+    const results = getResults(log);
+    const value = results.get(key) ?? read(log, key);
+    results.set(key, value);
+    return value;
+  };
+}
+
 const hardwareProbeDurationMs = 120_000;
 
 /** Extracts the kernel's own messages from the output of `dmesg`, oldest first. */
@@ -45,6 +60,9 @@ export const parseKernelMessages = memoizeByLog((lines: readonly string[]): read
     .map((one) => ({ ...one, isDuringBoot: one.at >= bootAt && one.at - bootAt < hardwareProbeDurationMs }))
     .toSorted((a, b) => a.at - b.at);
 });
+
+/** An older line is worth a notice, but is no problem unless something shows that it still holds. */
+export const maxIncidentAgeMinutes = 60;
 
 export function filterLastMinutes<T extends KernelMessage>(
   messages: readonly T[],

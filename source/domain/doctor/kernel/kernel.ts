@@ -3,9 +3,10 @@ import { isContainerNode } from '../../cluster/nodes/node.ts';
 import { listSymptoms } from '../../cluster/status/health.ts';
 import { shortenText } from '../../logs/shorten-text.ts';
 import { hasStopped } from '../causes/bystanders.ts';
-import type { DiagnosedNode } from '../diagnosed-node.ts';
+import { asOfReading, type DiagnosedNode } from '../diagnosed-node.ts';
 import { buildNodeCheck, type DoctorCheck, type FindingDraft, type Findings } from '../finding.ts';
 import { isHarmlessMessage } from '../logs/harmless-messages.ts';
+import { isGoingDown } from '../machine/machine.ts';
 import { findFailedDrivers } from './failed-drivers.ts';
 import { findKernelDiskProblems, isDiskMessage } from './kernel-disks.ts';
 import { type KernelErrorRule, kernelErrorRules } from './kernel-error-rules.ts';
@@ -17,6 +18,7 @@ import {
   type KernelMessage,
   kernelEvidence,
   listKernelMessagesBefore,
+  maxIncidentAgeMinutes,
   memoizeByLog,
   parseKernelMessages,
 } from './kernel-log.ts';
@@ -144,7 +146,8 @@ const classifyMessages = memoizeByLog((messages: readonly KernelMessage[]) => {
   };
 });
 
-const hasSymptoms = ({ node }: DiagnosedNode): boolean => listSymptoms(node).length > 0;
+/** A machine that is going down stops its services on purpose. */
+const hasSymptoms = ({ node }: DiagnosedNode): boolean => listSymptoms(node).length > 0 && !isGoingDown(node);
 
 function evaluateKnownError(key: string, all: readonly MatchedKernelMessage[], diagnosed: DiagnosedNode): Findings {
   const [first] = all;
@@ -153,9 +156,9 @@ function evaluateKnownError(key: string, all: readonly MatchedKernelMessage[], d
   const isUnhealthy = hasSymptoms(diagnosed);
   const recent = filterLastMinutes(all, lingers && isUnhealthy ? 24 * 60 : minutes, diagnosed);
   if (countOccurrences(recent) < times) return [];
-  // An event from hours ago is worth reporting, but must not be blamed for a current problem.
-  const explains = !isAlone && filterLastMinutes(all, Math.max(minutes, 60), diagnosed).length > 0;
-  const isBroken = countOccurrences(filterLastMinutes(all, minutes, diagnosed)) >= problemTimes;
+  const isCurrent = filterLastMinutes(all, maxIncidentAgeMinutes, diagnosed).length > 0;
+  const explains = !isAlone && isCurrent;
+  const isBroken = isCurrent && countOccurrences(filterLastMinutes(all, minutes, diagnosed)) >= problemTimes;
   return {
     name,
     key: `kernel:${key}`,
@@ -173,7 +176,7 @@ function evaluateKnownError(key: string, all: readonly MatchedKernelMessage[], d
 /** Checks whether a message is too severe or too frequent to be noise, whatever its text. */
 function isMessageStorm(same: readonly KernelMessage[], diagnosed: DiagnosedNode): boolean {
   const level = same.at(-1)?.level ?? 0;
-  if (level >= critical) return filterLastMinutes(same, 60, diagnosed).length > 0;
+  if (level >= critical) return filterLastMinutes(same, maxIncidentAgeMinutes, diagnosed).length > 0;
   if (filterLastMinutes(same, 10, diagnosed).length === 0) return false;
   const recent = filterLastMinutes(same, 30, diagnosed);
   if (level === error) return countOccurrences(recent) >= (hasSymptoms(diagnosed) ? 3 : 5) || recent.length >= 50;
@@ -237,6 +240,6 @@ export const checkKernelLog = (diagnosed: DiagnosedNode): DoctorCheck | null =>
         name: 'kernel log',
         command: 'dmesg',
         loaded: diagnosed.getDetail('kernelLog'),
-        findings: (lines) => findKernelProblems(lines, diagnosed),
+        findings: (lines) => findKernelProblems(lines, asOfReading(diagnosed, diagnosed.getDetail('kernelLog'))),
         summary: () => 'no errors',
       });

@@ -10,7 +10,7 @@ import type { FindingName } from '../../cluster/status/finding-kinds.ts';
 import { getBootTime } from '../../cluster/status/transitions.ts';
 import { type Diagnostic, getDiagnosticDocsUrl } from '../../tabs/diagnostics.ts';
 import type { PodWarning } from '../../tabs/pods.ts';
-import { type DiagnosedNode, getNotReadySince, type NodeContext } from '../diagnosed-node.ts';
+import { type DiagnosedNode, getNotReadySince, getReadTime, type NodeContext } from '../diagnosed-node.ts';
 import {
   buildNodeCheck,
   completeFinding,
@@ -21,6 +21,7 @@ import {
   type FindingLink,
   type Findings,
   getEarliestTime,
+  type Remedy,
   toLocalClock,
 } from '../finding.ts';
 import { cleanLogLine, cleanMessage } from '../logs/evidence-line.ts';
@@ -49,6 +50,12 @@ function describeCutOffKubelet(line: string, { object }: NodeContext): Pick<Find
       };
 }
 
+/** Until the kubelet's log is read, nobody has looked for a cause. */
+function getNotReadyRemedy({ getDetail }: NodeContext): Remedy {
+  const advice = 'Check that the node reaches the API server and has free memory and disk space.';
+  return getDetail('kubeletLog').status === 'loading' ? { next: advice, isCauseUnknown: true } : admitNoCause(advice);
+}
+
 function buildNotReadyFinding(diagnosed: NodeContext): FindingDraft {
   const changedAt = getNotReadySince(diagnosed);
   // Its causes are all dated within this boot, so an earlier time would rule each of them out.
@@ -61,9 +68,7 @@ function buildNotReadyFinding(diagnosed: NodeContext): FindingDraft {
       name: 'kubernetes',
       text: 'not ready in Kubernetes',
       ...common,
-      ...(line === undefined
-        ? admitNoCause('Check that the node reaches the API server and has free memory and disk space.')
-        : describeCutOffKubelet(line, diagnosed)),
+      ...(line === undefined ? getNotReadyRemedy(diagnosed) : describeCutOffKubelet(line, diagnosed)),
     };
   }
   return {
@@ -262,7 +267,7 @@ export function checkPodStartFailures(
 ): DoctorCheck {
   // A pod's events outlive the pod, so they are ignored and only its current status counts.
   const isCurrent = ({ lastAt, object }: PodWarning): boolean =>
-    lastAt == null || (now - lastAt < maxEventAgeMs && !object.startsWith('Pod/'));
+    lastAt == null || (getReadTime(warnings, now) - lastAt < maxEventAgeMs && !object.startsWith('Pod/'));
   const list = getLastValue(warnings)?.filter(isCurrent) ?? [];
   const findings = podEventRules.map(([pattern, common, text, command]): Findings => {
     const byNamespace = Map.groupBy(

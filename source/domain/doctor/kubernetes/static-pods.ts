@@ -5,7 +5,7 @@ import { getBootTime } from '../../cluster/status/transitions.ts';
 import { parseContainerId, staticPodNames } from '../../logs/source.ts';
 import { type Container, isContainerRunning, type StaticPod } from '../../tabs/containers.ts';
 import type { PodFailure } from '../../tabs/pods.ts';
-import type { DiagnosedNode } from '../diagnosed-node.ts';
+import { asOfReading, type DiagnosedNode } from '../diagnosed-node.ts';
 import {
   buildNodeCheck,
   completeFindings,
@@ -48,7 +48,7 @@ function buildStaticPodFinding(
   diagnosed: DiagnosedNode,
   containers: readonly Container[],
 ): FindingDraft {
-  const { node, now } = diagnosed;
+  const { node, now } = asOfReading(diagnosed, diagnosed.getDetail('staticPods'));
   const { id, phase, unmet = [], changedAt, lastExit, running, isReady } = pod;
   const container = getControlPlaneComponent(id);
   // The node name is removed so that the same problem on several nodes is reported once.
@@ -128,7 +128,7 @@ function withApiServerPodDetails(
 }
 
 export function checkStaticPods(diagnosed: DiagnosedNode): readonly DoctorCheck[] {
-  const { node, now, getDetail } = diagnosed;
+  const { node, now, getDetail } = asOfReading(diagnosed, diagnosed.getDetail('staticPods'));
   if (getNodeRole(node) !== 'controlplane') return [];
   const containers = getLastList(getDetail('pods'));
   const server = checkApiServer({ node }).map((check) =>

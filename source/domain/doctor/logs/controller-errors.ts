@@ -9,6 +9,7 @@ import { type DiagnosedNode, hasJustBooted } from '../diagnosed-node.ts';
 import type { FindingDraft, Findings, Remedy } from '../finding.ts';
 import { findJobCause, type JobCauses } from '../jobs/job-causes.ts';
 import { quoteKernelErrorsBefore } from '../kernel/kernel.ts';
+import { memoizeByLog } from '../kernel/kernel-log.ts';
 import { admitNoCure } from '../remedies/error-cures.ts';
 import { isStillTrue } from './still-true.ts';
 import { findCurrentStreak, formatTalosMessage, type TalosMessage } from './talos-log.ts';
@@ -193,12 +194,18 @@ function findBootStreak(errors: readonly TalosMessage[], now: number) {
   return findCurrentStreak(same, now, 2 * minRepeatedFailures, minuteMs);
 }
 
+const groupByController = memoizeByLog((messages: readonly TalosMessage[]) =>
+  [...Map.groupBy(messages, ({ controller }) => controller).values()].map((all) => ({
+    all,
+    logErrors: all.filter((message) => isControllerError(message) && !isApiAccessError(message)),
+  })),
+);
+
 function findFailingControllers(messages: readonly TalosMessage[], diagnosed: DiagnosedNode): Findings {
   const { node, now } = diagnosed;
   const isUnhealthy = listSymptoms(node).length > 0;
   const minDurationMs = (hasJustBooted(diagnosed) ? 3 : isUnhealthy ? 1 : 2) * minuteMs;
-  return [...Map.groupBy(messages, ({ controller }) => controller).values()].map((all) => {
-    const logErrors = all.filter((one) => isControllerError(one) && !isApiAccessError(one));
+  return groupByController(messages).map(({ all, logErrors }) => {
     const streak =
       findCurrentStreak(logErrors, now, minRepeatedFailures, minDurationMs) ??
       (hasJustBooted(diagnosed) ? findBootStreak(logErrors, now) : null);
@@ -233,11 +240,14 @@ function findTimeServerProblems(messages: readonly TalosMessage[], { getDetail, 
 /** Shorter outages are not reported, because a restarting API server is back within this time. */
 const minApiOutageMs = 4 * minuteMs;
 
+const groupApiErrorsByHost = memoizeByLog((messages: readonly TalosMessage[]) => {
+  const failed = messages.filter((message) => isControllerError(message) && isApiAccessError(message));
+  return Map.groupBy(failed, ({ error }) => noResponseUrlPattern.exec(error)?.[1] ?? '');
+});
+
 /** Returns one finding for all controllers that cannot reach Kubernetes. */
 function findApiAccessProblems(messages: readonly TalosMessage[], diagnosed: DiagnosedNode): Findings {
-  const failed = messages.filter((one) => isControllerError(one) && isApiAccessError(one));
-  const byHost = Map.groupBy(failed, ({ error }) => noResponseUrlPattern.exec(error)?.[1] ?? '');
-  const lasting = [...byHost].flatMap(([host, all]) => {
+  const lasting = [...groupApiErrorsByHost(messages)].flatMap(([host, all]) => {
     const streak = findCurrentStreak(all, diagnosed.now, minRepeatedFailures, minApiOutageMs);
     return streak ? { ...streak, host } : [];
   });

@@ -1,6 +1,6 @@
 import { formatWholeUnit, minuteMs } from '../../base/duration.ts';
 import { getLastList, getLastValue } from '../../base/loaded.ts';
-import type { NodeContext } from '../diagnosed-node.ts';
+import { getReadTime, type NodeContext } from '../diagnosed-node.ts';
 import { type DoctorCheck, type DoctorFinding, type EvidenceLog, mapFindings } from '../finding.ts';
 import { findKeyErrorLines } from './log-errors.ts';
 
@@ -24,10 +24,15 @@ function readErrorLines(
   { since }: DoctorFinding,
   { node, now, getDetail }: NodeContext,
 ): readonly string[] {
-  const lines = getLastValue(getDetail(logPartByKind[log.kind], log.name));
+  const loaded = getDetail(logPartByKind[log.kind], log.name);
+  const lines = getLastValue(loaded);
   const clockOffsetMs = node.clockDifferenceMs;
   return lines
-    ? findKeyErrorLines(lines, { ...log, now: now + clockOffsetMs, since: since && since + clockOffsetMs })
+    ? findKeyErrorLines(lines, {
+        ...log,
+        now: getReadTime(loaded, now) + clockOffsetMs,
+        since: since && since + clockOffsetMs,
+      })
     : [];
 }
 

@@ -1,5 +1,6 @@
 import { minuteMs } from '../../base/duration.ts';
 import { getPatternPrefix } from '../../logs/pattern-key.ts';
+import { memoizeByLogAnd } from '../kernel/kernel-log.ts';
 import { formatLogQuote, goPanicPattern, parseEvidenceLine, stripCriPrefix } from './evidence-line.ts';
 import { isHarmlessMessage } from './harmless-messages.ts';
 
@@ -129,11 +130,15 @@ function findExitReason(entries: readonly LogEntry[]): LogEntry | undefined {
   );
 }
 
+const filterLines = memoizeByLogAnd((lines: readonly string[], text: string) =>
+  lines.filter((line) => line.includes(text)),
+);
+
 /** Returns up to two cleaned lines that best explain what is wrong, or none if the log has no error. */
 export function findKeyErrorLines(lines: readonly string[], options: LogSearchOptions): readonly string[] {
   const { now, hasExited = false, wasKilled = false, since = null, about } = options;
   const from = hasExited ? 0 : Math.min(now - maxErrorAgeMs, (since ?? now) - relatedErrorWindowMs);
-  const matching = about === undefined ? lines : lines.filter((line) => line.includes(about));
+  const matching = about === undefined ? lines : filterLines(lines, about);
   const recent = getRelevantEntries(matching, now).filter(({ at }) => (at ?? now) >= from);
   const primary = recent.filter(({ text }) => !followUpErrorPattern.test(text));
   const hasExitReason = hasExited && !wasKilled;

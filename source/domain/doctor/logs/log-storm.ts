@@ -6,10 +6,10 @@ import { getBootTime, maxBootDurationMs } from '../../cluster/status/transitions
 import { getMessageSignature, getPatternPrefix } from '../../logs/pattern-key.ts';
 import { isSafeLogName, parseContainerId } from '../../logs/source.ts';
 import { isContainerRunning } from '../../tabs/containers.ts';
-import { type DiagnosedNode, hasJustBooted } from '../diagnosed-node.ts';
+import { asOfReading, type DiagnosedNode, hasJustBooted } from '../diagnosed-node.ts';
 import type { DoctorFinding, Findings } from '../finding.ts';
 import { completeFindings, toLocalClock } from '../finding.ts';
-import { memoizeByLog } from '../kernel/kernel-log.ts';
+import { memoizeByLog, memoizeByLogAnd } from '../kernel/kernel-log.ts';
 import { getControlPlaneComponent } from '../kubernetes/static-pods.ts';
 import { getWorkloadName, isNetworkWorkload, isSystemPod } from '../pods/system-pods.ts';
 import { parseEvidenceLine } from './evidence-line.ts';
@@ -37,6 +37,12 @@ const groupLogErrors = memoizeByLog((lines: readonly string[]) => {
     Map.groupBy(logErrors, ({ message }) => getPatternPrefix(message.split(': ').at(-1) ?? '')),
   ];
   return kinds.flatMap((kind) => [...kind.values()]).toSorted((a, b) => b.length - a.length);
+});
+
+const selectErrors = memoizeByLogAnd((group: ReturnType<typeof groupLogErrors>[number], component: string) => {
+  // etcd logs nearly everything that goes wrong as a warning.
+  const errors = group.filter(({ level }) => component === 'etcd' || level > 3);
+  return { errors, errorLines: errors.map(({ line }) => line) };
 });
 
 interface RunningComponent extends Pick<LogToRead, 'part' | 'name'> {
@@ -137,15 +143,13 @@ function findStormInLog(
 ): readonly DoctorFinding[] {
   const nodeNow = now + node.clockDifferenceMs;
   const storms = groupLogErrors(lines).flatMap((same): readonly DoctorFinding[] => {
-    // etcd logs nearly everything that goes wrong as a warning.
-    const errors = same.filter(({ level }) => id === 'etcd' || level > 3);
+    const { errors, errorLines } = selectErrors(same, id);
     const times = errors.map(({ time }) => time);
     // A healthy kubelet logs a housekeeping error every five minutes, so a storm must repeat faster than that.
     const series = findRecurrence(times, nodeNow, 4.5 * minuteMs);
     const pods = new Set(errors.flatMap(({ pod }) => pod ?? []));
     if (!series || pods.size === 1 || pods.size === 2) return [];
     if (series.times.filter((at) => at - node.clockDifferenceMs > from).length < 3) return [];
-    const errorLines = errors.map(({ line }) => line);
     if (!isErrorStorm(errorLines, series, lines.length, part === 'containerLog')) return [];
     const [quote] = findKeyErrorLines(errorLines, { now: nodeNow });
     const since = toLocalClock(node, series.since);
@@ -193,7 +197,9 @@ export function findLogStorms(diagnosedNodes: readonly DiagnosedNode[], findings
     );
     const storms = logs.flatMap((one) => {
       const log = one.id === 'etcd' ? diagnosed.getDetail('etcdLog') : diagnosed.getDetail(one.part, one.name);
-      const found = [findStormInLog, findUntimedErrors].map((find) => find(one, getLastList(log), diagnosed, from));
+      const found = [findStormInLog, findUntimedErrors].map((find) =>
+        find(one, getLastList(log), asOfReading(diagnosed, log), from),
+      );
       return completeFindings(found);
     });
     return storms.filter(({ key }, index) => storms.findIndex((one) => one.key === key) === index);

@@ -9,6 +9,7 @@ import { type DiagnosedNode, hasJustBooted } from '../diagnosed-node.ts';
 import { buildNodeCheck, completeFindings, type DoctorCheck, type DoctorFinding, type Findings } from '../finding.ts';
 import { findJobCause, registryCauses } from '../jobs/job-causes.ts';
 import { quoteKernelErrorsBefore } from '../kernel/kernel.ts';
+import { memoizeByLog } from '../kernel/kernel-log.ts';
 import { imagePullRemedy } from '../machine/services.ts';
 import { admitNoCure } from '../remedies/error-cures.ts';
 import { errorKeywordPattern, findControllerProblems } from './controller-errors.ts';
@@ -16,6 +17,7 @@ import {
   cleanTalosError,
   findCurrentStreak,
   formatTalosMessage,
+  getTalosLogTime,
   listTalosMessages,
   type TalosMessage,
 } from './talos-log.ts';
@@ -36,21 +38,27 @@ const failedSequencePattern = /^fatal sequencer error in "(\w+)" sequence: (.*)/
 const installerStartPattern = /^starting (?:upgrade|installation)|running Talos installer/;
 const sequenceStartPattern = /^\w+ sequence: \d+ phase|^starting (?:upgrade|installation)/;
 
+const matchFailure = ({ text }: TalosMessage) =>
+  failedTaskPattern.exec(text) ??
+  pausedTaskPattern.exec(text) ??
+  failedInstallerPattern.exec(text) ??
+  failedSequencePattern.exec(text);
+
+const parseLatestSequence = memoizeByLog((messages: TalosMessages) => {
+  const sequence = messages.slice(messages.findLastIndex(({ text }) => sequenceStartPattern.test(text)) + 1);
+  // Cancelled tasks are skipped, because they only result from another task's failure or from a reboot.
+  const failure = sequence.find((message) => matchFailure(message) && !message.text.endsWith('context canceled'));
+  return { sequence, failure };
+});
+
 /** Reports a failure of Talos' latest sequence: a boot, an installation, an upgrade or a reset. */
 function findFailedTasks(messages: TalosMessages, diagnosed: DiagnosedNode): Findings {
-  const own = messages.slice(messages.findLastIndex(({ text }) => sequenceStartPattern.test(text)) + 1);
-  const matchFailure = ({ text }: TalosMessage) =>
-    failedTaskPattern.exec(text) ??
-    pausedTaskPattern.exec(text) ??
-    failedInstallerPattern.exec(text) ??
-    failedSequencePattern.exec(text);
-  // Cancelled tasks are skipped, because they only result from another task's failure or from a reboot.
-  const failure = own.find((one) => matchFailure(one) && !one.text.endsWith('context canceled'));
+  const { sequence, failure } = parseLatestSequence(messages);
   const [, task, error] = (failure && matchFailure(failure)) ?? [];
   const isRunning = getLastValue(diagnosed.node.facts.machineStatus)?.stage === 'running';
   if (!failure || task === undefined || (isRunning && diagnosed.now - failure.at > hourMs)) return [];
   const isInstaller = /^(?:install|upgrade)/.test(task);
-  const output = own.findLast(
+  const output = sequence.findLast(
     ({ at, text }) => isInstaller && at <= failure.at && failure.at - at < minuteMs && /\bError: /.test(text),
   );
   const reason = cleanTalosError(
@@ -135,9 +143,13 @@ function findServicePullFailures(messages: TalosMessages, diagnosed: DiagnosedNo
 }
 
 /** Once the installer starts, its pull has succeeded. A successful upgrade reboots, which clears the log. */
-function findInstallerPullFailure(messages: TalosMessages, diagnosed: DiagnosedNode): Findings {
+const listInstallerPulls = memoizeByLog((messages: TalosMessages) => {
   const started = messages.findLastIndex(({ text }) => installerStartPattern.test(text));
-  const failures = messages.slice(started + 1).filter((one) => /installer/.test(parsePulledImage(one) ?? ''));
+  return messages.slice(started + 1).filter((message) => /installer/.test(parsePulledImage(message) ?? ''));
+});
+
+function findInstallerPullFailure(messages: TalosMessages, diagnosed: DiagnosedNode): Findings {
+  const failures = listInstallerPulls(messages);
   // A mirror that lacks the image does not count as a failure, nor does a pull whose caller has left.
   const last = failures.findLast(
     ({ text, error }) => !text.startsWith('level=') && !`${text} ${error}`.includes('context canceled'),
@@ -165,16 +177,20 @@ const dnsFailureFields = {
   next: 'Check that it can reach its name servers: its gateway, the firewall, and whether another machine has its address.',
 } as const;
 
-/** Reports any other error that Talos keeps logging. Services and pulls have their own findings. */
-function findRepeatedErrors(messages: TalosMessages, diagnosed: DiagnosedNode): Findings {
+/** Services and pulls are left out, because they have their own findings. */
+const groupOtherErrors = memoizeByLog((messages: TalosMessages) => {
   const errors = messages.filter(
-    (one) =>
-      errorKeywordPattern.test(`${one.text} ${one.error}`) &&
-      !one.text.startsWith('service[') &&
-      parsePulledImage(one) === undefined,
+    (message) =>
+      errorKeywordPattern.test(`${message.text} ${message.error}`) &&
+      !message.text.startsWith('service[') &&
+      parsePulledImage(message) === undefined,
   );
-  const kinds = Map.groupBy(errors, ({ text }) => getMessageSignature(text));
-  return [...kinds].map(([kind, all]): Findings => {
+  return Map.groupBy(errors, ({ text }) => getMessageSignature(text));
+});
+
+/** Reports any other error that Talos keeps logging. */
+function findRepeatedErrors(messages: TalosMessages, diagnosed: DiagnosedNode): Findings {
+  return [...groupOtherErrors(messages)].map(([kind, all]): Findings => {
     const streak = findCurrentStreak(all, diagnosed.now, 5, 5 * minuteMs);
     if (!streak) return [];
     return {
@@ -193,10 +209,13 @@ function findRepeatedErrors(messages: TalosMessages, diagnosed: DiagnosedNode): 
   });
 }
 
-export function checkTalosLog(diagnosed: DiagnosedNode): DoctorCheck {
+const listMachinedMessages = memoizeByLog((all: TalosMessages) => all.filter(({ controller }) => controller === null));
+
+export function checkTalosLog(current: DiagnosedNode): DoctorCheck {
+  const diagnosed = { ...current, now: getTalosLogTime(current) };
   const { node, getDetail } = diagnosed;
   const all = listTalosMessages(diagnosed);
-  const machinedMessages = all.filter(({ controller }) => controller === null);
+  const machinedMessages = listMachinedMessages(all);
   const check = buildNodeCheck(node, {
     name: 'Talos log',
     command: isContainerNode(node) ? 'logs controller-runtime' : 'dmesg',
@@ -238,7 +257,7 @@ function getEvidenceMatcher({ name, key, since }: DoctorFinding, now: number) {
 
 /** Adds Talos log lines to findings about a clock, a volume, an etcd join or a stalled boot. */
 export function withTalosLogEvidence(finding: DoctorFinding, diagnosed: DiagnosedNode): DoctorFinding {
-  const explains = getEvidenceMatcher(finding, diagnosed.now);
+  const explains = getEvidenceMatcher(finding, getTalosLogTime(diagnosed));
   const quotes = explains ? messageToEvidence(listTalosMessages(diagnosed).findLast(explains)) : [];
   return quotes.length === 0 ? finding : { ...finding, evidence: [...quotes, ...(finding.evidence ?? [])] };
 }

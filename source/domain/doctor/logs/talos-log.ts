@@ -1,9 +1,9 @@
-import { getLastValue } from '../../base/loaded.ts';
+import { getLastValue, type Loaded, loadingState } from '../../base/loaded.ts';
 import { isContainerNode } from '../../cluster/nodes/node.ts';
 import { decodeEscapes } from '../../logs/format-fields.ts';
 import { type LogLevel, parseLogLevel } from '../../logs/level.ts';
 import { parseTimeAndLevel } from '../../logs/line.ts';
-import type { DiagnosedNode } from '../diagnosed-node.ts';
+import { type DiagnosedNode, getReadTime, type NodeContext } from '../diagnosed-node.ts';
 import { memoizeByLog } from '../kernel/kernel-log.ts';
 import { formatLogQuote } from './evidence-line.ts';
 
@@ -71,21 +71,39 @@ export function parseServiceEvent({ text }: TalosMessage): { readonly id: string
   return id === undefined ? null : { id, message };
 }
 
+type LoggingNode = Pick<DiagnosedNode, 'node' | 'getDetail'>;
+
+const listTalosLogs = ({ node, getDetail }: LoggingNode): readonly Loaded<readonly string[]>[] => [
+  // A container shows the kernel log of its host.
+  isContainerNode(node) ? loadingState : getDetail('kernelLog'),
+  getDetail('serviceLog', 'machined'),
+  getDetail('serviceLog', 'controller-runtime'),
+];
+
+/** Returns when the newest of the logs was read, as they repeat each other. */
+export function getTalosLogTime(diagnosed: NodeContext): number {
+  const logs = listTalosLogs(diagnosed).filter((log) => getLastValue(log) !== null);
+  return logs.length === 0 ? diagnosed.now : Math.max(...logs.map((log) => getReadTime(log, diagnosed.now)));
+}
+
+/** The last merge of each node, under the first of its logs. */
+const merges = new WeakMap<readonly string[], { inputs: readonly unknown[]; messages: readonly TalosMessage[] }>();
+
 /** Merges the messages of all logs that were read, oldest first. An entry may appear more than once. */
-export function listTalosMessages({
-  node,
-  getDetail,
-}: Pick<DiagnosedNode, 'node' | 'getDetail'>): readonly TalosMessage[] {
-  const logs = [
-    // A container shows the kernel log of its host.
-    isContainerNode(node) ? null : getLastValue(getDetail('kernelLog')),
-    getLastValue(getDetail('serviceLog', 'machined')),
-    getLastValue(getDetail('serviceLog', 'controller-runtime')),
-  ];
-  return logs
+export function listTalosMessages(diagnosed: LoggingNode): readonly TalosMessage[] {
+  const { clockDifferenceMs } = diagnosed.node;
+  const logs = listTalosLogs(diagnosed).map(getLastValue);
+  const first = logs.find((lines) => lines !== null);
+  if (!first) return [];
+  const inputs = [...logs, clockDifferenceMs];
+  const last = merges.get(first);
+  if (last?.inputs.every((input, index) => input === inputs[index])) return last.messages;
+  const messages = logs
     .flatMap((lines) => (lines ? parseTalosLog(lines) : []))
-    .map((one) => ({ ...one, at: one.at - node.clockDifferenceMs }))
+    .map((message) => (clockDifferenceMs === 0 ? message : { ...message, at: message.at - clockDifferenceMs }))
     .sort((a, b) => a.at - b.at);
+  merges.set(first, { inputs, messages });
+  return messages;
 }
 
 /** This matches a panic's stack trace, and the prefix that only repeats the controller's name. */
@@ -102,7 +120,7 @@ export const formatTalosMessage = ({ text, error }: TalosMessage): string =>
 
 /** Talos restarts a failed controller after 90 s at most, and the controller may need a minute to fail again. */
 const maxStreakGapMs = 150_000;
-/** A streak is over after this much silence, which allows for the doctor reading a log only once a minute. */
+/** A streak is over after this much silence. */
 const maxStreakIdleMs = 180_000;
 
 /** Returns the unbroken series at the end of these messages, or null if it has stopped or is too short. */

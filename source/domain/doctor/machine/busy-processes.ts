@@ -3,9 +3,9 @@ import { getLastValue } from '../../base/loaded.ts';
 import { getNodeRole } from '../../cluster/nodes/node.ts';
 import { getBootTime } from '../../cluster/status/transitions.ts';
 import type { Process } from '../../tabs/processes.ts';
-import type { DiagnosedNode } from '../diagnosed-node.ts';
+import { type DiagnosedNode, getReadTime } from '../diagnosed-node.ts';
 import { createCheck, type DoctorCheck, type Findings } from '../finding.ts';
-import { listTalosMessages } from '../logs/talos-log.ts';
+import { getTalosLogTime, listTalosMessages } from '../logs/talos-log.ts';
 import { admitNoCure } from '../remedies/error-cures.ts';
 
 // A process of Talos may run in circles without any error. Its use is the average since the boot, because the
@@ -40,7 +40,7 @@ function getOwnName({ pid, command }: Process): string | undefined {
 /** The cores that each of Talos' own processes has used, or null if that is unknown. */
 function measureUse({ node, now, getDetail }: DiagnosedNode): ReadonlyMap<string, number> | null {
   const processes = getLastValue(getDetail('processes'));
-  const uptimeMs = now - (getBootTime(node) ?? now);
+  const uptimeMs = getReadTime(getDetail('processes'), now) - (getBootTime(node) ?? now);
   if (!processes || uptimeMs < minUptimeMs) return null;
   const use = new Map<string, number>();
   for (const process of processes) {
@@ -60,7 +60,8 @@ export const isMachinedBusy = (diagnosed: DiagnosedNode): boolean =>
 const loop = { minLines: 200, withinMs: 2 * minuteMs };
 
 function findLoopingController(diagnosed: DiagnosedNode): string | undefined {
-  const recent = listTalosMessages(diagnosed).filter(({ at }) => diagnosed.now - at < loop.withinMs);
+  const readAt = getTalosLogTime(diagnosed);
+  const recent = listTalosMessages(diagnosed).filter(({ at }) => readAt - at < loop.withinMs);
   const groups = [...Map.groupBy(recent, ({ controller }) => controller)];
   return groups.find(([controller, lines]) => controller && lines.length >= loop.minLines)?.[0] ?? undefined;
 }

@@ -8,6 +8,7 @@ import { nameSetting } from '../../talos/setting-advice.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
 import { buildCheckIfFound, type DoctorCheck, type Findings, toLocalClock } from '../finding.ts';
 import { cleanLogLine } from '../logs/evidence-line.ts';
+import { getTalosLogTime } from '../logs/talos-log.ts';
 
 export const listKnownHosts = ({ node, getDetail }: DiagnosedNode): readonly string[] =>
   [node.address, ...node.announced.addresses, ...getLastList(getDetail('addresses')).map(({ address }) => address)].map(
@@ -41,12 +42,14 @@ const getSettingFields = ({ node }: DiagnosedNode, key: string) =>
 const maxFailureAgeMs = 3 * minuteMs;
 
 /** Returns the node's latest log line about a recent failed request to this endpoint. */
-function findFailedRequestLine({ node, now, getDetail }: DiagnosedNode, endpoint: string): string | undefined {
+function findFailedRequestLine(diagnosed: DiagnosedNode, endpoint: string): string | undefined {
+  const { node, now, getDetail } = diagnosed;
+  const readAt = getTalosLogTime(diagnosed);
   const lines = [...getLastList(getDetail('kernelLog')), ...getLastList(getDetail('serviceLog', 'controller-runtime'))];
   const urls = [`//${endpoint}/`, `//${endpoint.replace(/:443$/, '')}/`];
   return lines.findLast((line) => {
     if (!line.includes('error') || !urls.some((url) => line.includes(url))) return false;
-    return now - (toLocalClock(node, parseLogLine(line, now).time) ?? 0) < maxFailureAgeMs;
+    return readAt - (toLocalClock(node, parseLogLine(line, now).time) ?? 0) < maxFailureAgeMs;
   });
 }
 

@@ -1,7 +1,7 @@
 import { formatGibibytes } from '../../base/bytes.ts';
 import { formatNameList, pluralize } from '../../base/count-text.ts';
 import { minuteMs } from '../../base/duration.ts';
-import { getLastValue, type Loaded } from '../../base/loaded.ts';
+import { getLastList, getLastValue, type Loaded } from '../../base/loaded.ts';
 import { isUnresponsive, type NodeRecord } from '../../cluster/nodes/node.ts';
 import { describeClockSkew } from '../../cluster/status/clocks.ts';
 import { listSymptoms } from '../../cluster/status/health.ts';
@@ -11,6 +11,7 @@ import { nameSetting } from '../../talos/setting-advice.ts';
 import { hasStopped } from '../causes/bystanders.ts';
 import {
   type DiagnosedNode,
+  getReadTime,
   getUnresponsiveSince,
   isAddressMissingFromCert,
   type NodeContext,
@@ -25,6 +26,8 @@ import {
   type FindingLink,
   type Findings,
 } from '../finding.ts';
+import { hasBrokenOff } from '../logs/recurring.ts';
+import { explainFullMemory } from './largest-users.ts';
 import { findStuckBoot, findStuckShutdown } from './stuck-tasks.ts';
 
 /** A request without credentials can reveal why a machine rejects the talosconfig or does not respond. */
@@ -166,7 +169,7 @@ export const checkMachineStage = (diagnosed: NodeContext): DoctorCheck =>
     summary: ({ stage, ready }) => (ready ? `${stage}, ready` : stage),
   });
 
-export const checkMemoryUsage = ({ node }: DiagnosedNode): DoctorCheck =>
+export const checkMemoryUsage = ({ node, getDetail }: DiagnosedNode): DoctorCheck =>
   buildNodeCheck(node, {
     name: 'memory',
     command: 'memory',
@@ -177,6 +180,7 @@ export const checkMemoryUsage = ({ node }: DiagnosedNode): DoctorCheck =>
         severity: 'bad',
         text: `memory is nearly full: ${formatGibibytes(usedBytes)} of ${formatGibibytes(totalBytes)}`,
         next: 'Sort the processes by memory to see what uses it.',
+        ...explainFullMemory(getLastList(getDetail('processes'))),
       },
     summary: ({ usedBytes, totalBytes }) => `${formatGibibytes(usedBytes)} of ${formatGibibytes(totalBytes)} used`,
   });
@@ -187,13 +191,11 @@ function findRecentOomActions(actions: readonly OomAction[], now: number): Findi
   const recent = actions.filter(({ at }) => at !== null && now - at < maxOomActionAgeMs);
   const names = [...new Set(recent.flatMap(({ processes }) => processes))];
   if (recent.length === 0) return [];
+  const times = recent.map(({ at }) => at ?? 0).sort((a, b) => a - b);
   return {
     name: 'out-of-memory',
     severity: recent.some(({ at }) => now - (at ?? 0) < 30 * minuteMs) ? 'warning' : 'notice',
-    ...(hasStopped(
-      recent.map(({ at }) => at ?? 0).sort((a, b) => a - b),
-      now,
-    ) && { isOver: true }),
+    ...((hasStopped(times, now) || hasBrokenOff(times, now)) && { isOver: true }),
     text: 'out of memory: Talos killed processes in the last 6 h',
     next: 'Set memory limits for its pods. Talos 1.12 and 1.13 may also do this while the disk is busy: use the latest patch release.',
     since: recent.at(-1)?.at ?? null,
@@ -208,7 +210,7 @@ export const checkOutOfMemory = ({ node, now, getDetail }: DiagnosedNode): Docto
     name: 'out of memory',
     command: 'get oomactions',
     loaded: getDetail('memoryActions'),
-    findings: (actions) => findRecentOomActions(actions, now),
+    findings: (actions) => findRecentOomActions(actions, getReadTime(getDetail('memoryActions'), now)),
     summary: () => 'no process was killed',
   });
 

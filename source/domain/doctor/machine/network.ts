@@ -4,7 +4,14 @@ import { getLastList, getLastValue, getLoadError } from '../../base/loaded.ts';
 import { getHostname, getNodeRole, isUnresponsive, type NodeRecord } from '../../cluster/nodes/node.ts';
 import { getBootTime, maxBootDurationMs } from '../../cluster/status/transitions.ts';
 import { isLinkUp, isVirtualLink, type NetworkLink, type NetworkRoute } from '../../tabs/network.ts';
-import type { DiagnosedNode, KubeSpanPeer, LinkSpec, NameServer, NetworkProbe } from '../diagnosed-node.ts';
+import {
+  asOfReading,
+  type DiagnosedNode,
+  type KubeSpanPeer,
+  type LinkSpec,
+  type NameServer,
+  type NetworkProbe,
+} from '../diagnosed-node.ts';
 import {
   buildCheckIfFound,
   buildNodeCheck,
@@ -61,7 +68,9 @@ export const checkKubeSpan = (diagnosed: DiagnosedNode, others: readonly NodeRec
     loaded: diagnosed.getDetail('kubeSpanPeers'),
     findings: (peers) =>
       peers
-        .filter((peer) => isPeerDisconnected(peer, diagnosed, others))
+        .filter((peer) =>
+          isPeerDisconnected(peer, asOfReading(diagnosed, diagnosed.getDetail('kubeSpanPeers')), others),
+        )
         .map(({ name, state, handshakeAt }) => ({
           name: 'kubespan',
           key: `kubespan:${name}`,

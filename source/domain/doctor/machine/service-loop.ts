@@ -5,7 +5,7 @@ import { isHealthTimeout } from '../../cluster/status/flaps.ts';
 import { isServiceDown } from '../../cluster/status/health.ts';
 import { getBootTime } from '../../cluster/status/transitions.ts';
 import { parseLogLine } from '../../logs/line.ts';
-import type { NodeContext, ServiceHistory } from '../diagnosed-node.ts';
+import { getReadTime, type NodeContext, type ServiceHistory } from '../diagnosed-node.ts';
 import { memoizeByLog } from '../kernel/kernel-log.ts';
 import { findRecurrence, getMedianGapMs, type Recurrence } from '../logs/recurring.ts';
 
@@ -61,8 +61,7 @@ function findLoopInEvents(
   if (!last || exits.length < minLoopExits) return null;
   const medianGapMs = getMedianGapMs(exits.slice(0, 6).map(({ at }) => at));
   const timeoutMs = Math.max(2 * medianGapMs, service.health === 'Fail' ? minuteMs : 20_000);
-  // Events are read only once a minute, so the quiet time is measured up to the last read if that is recent.
-  const quietMs = (now - readAt < 2 * minuteMs ? readAt : now) - last.at;
+  const quietMs = readAt - last.at;
   const isRecent = quietMs < timeoutMs && now - (service.changedAt ?? now) < timeoutMs;
   if (!isUnexpectedExit(service) && !(service.state === 'Running' && isRecent)) return null;
   return { exits: exits.length, since: exits.at(-1)?.at ?? last.at, message: last.message };
@@ -91,8 +90,8 @@ export function findRestartLoop(service: TalosService, { node, now, getDetail }:
     at: event.at - node.clockDifferenceMs,
   }));
   const loops = [
-    findLoopInEvents(getLastValue(own)?.events ?? [], service, own.status === 'ok' ? own.at : now, now),
-    findLoopInEvents(logged, service, log.status === 'ok' ? log.at : now, now),
+    findLoopInEvents(getLastValue(own)?.events ?? [], service, getReadTime(own, now), now),
+    findLoopInEvents(logged, service, getReadTime(log, now), now),
   ];
   // Either source may have lost its oldest events, so use the one with more exits.
   return loops.flatMap((loop) => loop ?? []).toSorted((a, b) => b.exits - a.exits)[0] ?? null;
@@ -107,22 +106,30 @@ export interface RepeatedEvent extends Recurrence {
 }
 
 function findRepeatedEvent(
-  { id }: TalosService,
+  { id, changedAt }: TalosService,
   { node, now, getDetail, ownLoadSince = Number.POSITIVE_INFINITY }: NodeContext,
   minCount: number,
   isMatch: (event: ServiceEvents[number], before: ServiceEvents[number] | undefined) => boolean,
 ): RepeatedEvent | null {
-  const findSeries = (events: ServiceEvents, aheadMs: number): readonly RepeatedEvent[] => {
+  const findSeries = (events: ServiceEvents, aheadMs: number, readAt: number): readonly RepeatedEvent[] => {
     const matching = events
       .filter((event, index) => isMatch(event, events[index + 1]))
       .filter(({ at, message }) => !isHealthTimeout(message) || (at ?? 0) - aheadMs < ownLoadSince);
     const times = matching.flatMap(({ at }) => (at === null ? [] : at - aheadMs));
-    const series = findRecurrence(times, now, maxExitGapMs);
+    // The events are complete up to now, unless the service has changed since they were read.
+    const knownUntil = (changedAt ?? 0) > readAt && now - (changedAt ?? 0) < maxExitGapMs ? readAt : now;
+    const series = findRecurrence(times, knownUntil, maxExitGapMs);
     return series && matching[0] ? [{ ...series, message: matching[0].message }] : [];
   };
+  const log = getDetail('kernelLog');
+  const history = getDetail('serviceHistory', id);
   const all = [
-    ...findSeries(parseKernelServiceEvents(getLastList(getDetail('kernelLog'))).get(id) ?? [], node.clockDifferenceMs),
-    ...findSeries(getLastValue(getDetail('serviceHistory', id))?.events ?? [], 0),
+    ...findSeries(
+      parseKernelServiceEvents(getLastList(log)).get(id) ?? [],
+      node.clockDifferenceMs,
+      getReadTime(log, now),
+    ),
+    ...findSeries(getLastValue(history)?.events ?? [], 0, getReadTime(history, now)),
   ];
   return all.find(({ times }) => times.length >= minCount) ?? null;
 }

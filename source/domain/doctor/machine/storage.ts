@@ -27,6 +27,7 @@ import {
   toLocalClock,
 } from '../finding.ts';
 import { buildDiskEvidence, createDiskResolver, formatDiskLabel, systemVolumeNames } from '../kernel/kernel-devices.ts';
+import { explainFullVar } from './largest-users.ts';
 import { isGoingDown } from './machine.ts';
 
 const formatSize = (bytes: number | null): string => (bytes === null ? '–' : formatBytes(bytes));
@@ -35,7 +36,7 @@ const formatSize = (bytes: number | null): string => (bytes === null ? '–' : f
 const podVolumePrefix = '/var/lib/kubelet/';
 const userVolumePrefix = '/var/mnt/';
 
-function findDiskFullProblems(fileSystem: FileSystem): Findings {
+function findDiskFullProblems(fileSystem: FileSystem, getDetail: DiagnosedNode['getDetail']): Findings {
   const { fullness, places, usedPercent, availableBytes, totalBytes } = fileSystem;
   const [mountPoint = ''] = places;
   const isPodVolume = mountPoint.startsWith(podVolumePrefix);
@@ -52,6 +53,7 @@ function findDiskFullProblems(fileSystem: FileSystem): Findings {
     ...((isPodVolume || mountPoint.startsWith(userVolumePrefix)) && { isAlone: true }),
     text: `${mountPoint} ${words}: ${used} % used, ${freeText}`,
     next: 'Free some space. The usage command shows what fills it.',
+    ...(mountPoint === '/var' && explainFullVar(getDetail)),
   };
 }
 
@@ -60,7 +62,7 @@ export const checkFileSystems = ({ node, getDetail }: DiagnosedNode): DoctorChec
     name: 'file systems',
     command: 'mounts',
     loaded: getDetail('mounts'),
-    findings: (mounts) => listFileSystems(mounts).map(findDiskFullProblems),
+    findings: (mounts) => listFileSystems(mounts).map((fileSystem) => findDiskFullProblems(fileSystem, getDetail)),
     summary: (mounts) => `${pluralize(listFileSystems(mounts).length, 'file system')} with free space`,
   });
 

@@ -4,7 +4,7 @@ import { getLastList, getLastValue } from '../../base/loaded.ts';
 import { maxBootDurationMs } from '../../cluster/status/transitions.ts';
 import { parseLogLine } from '../../logs/line.ts';
 import { hasFeature } from '../../talos/talos-features.ts';
-import type { NodeContext } from '../diagnosed-node.ts';
+import { asOfReading, getReadTime, type NodeContext } from '../diagnosed-node.ts';
 import { type FindingDraft, toLocalClock } from '../finding.ts';
 import { memoizeByLog } from '../kernel/kernel-log.ts';
 import { cleanLogLine } from '../logs/evidence-line.ts';
@@ -111,7 +111,8 @@ export function findStuckShutdown(machine: NodeContext): FindingDraft | null {
     ({ state }) => startedAt === 0 || (state !== 'Running' && state !== 'Waiting'),
   );
   const since = Math.max(startedAt, ...stops.map((one) => one.changedAt ?? 0));
-  if (since === 0 || now - since < shutdownTimeoutMs) return null;
+  const knownUntil = task ? getReadTime(getDetail('kernelLog'), now) : now;
+  if (since === 0 || knownUntil - since < shutdownTimeoutMs) return null;
   return {
     name: 'stuck',
     key: 'stage',
@@ -125,7 +126,7 @@ export function findStuckShutdown(machine: NodeContext): FindingDraft | null {
 
 /** Reports a boot that is stuck at one task. The cause usually has a finding of its own. */
 export function findStuckBoot(machine: NodeContext): FindingDraft | null {
-  const { node, now, getDetail } = machine;
+  const { node, now, getDetail } = asOfReading(machine, machine.getDetail('kernelLog'));
   if (getLastValue(node.facts.machineStatus)?.stage !== 'booting') return null;
   const log = getLastList(getDetail('kernelLog'));
   const { task } = findOpenTask(log);

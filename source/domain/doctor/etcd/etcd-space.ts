@@ -1,0 +1,91 @@
+import { formatBytes } from '../../base/bytes.ts';
+import { talosctlLine } from '../../base/command-line.ts';
+import { getLastList, getLastValue } from '../../base/loaded.ts';
+import type { EtcdSummary } from '../../cluster/etcd/etcd.ts';
+import { isUnresponsive, type NodeRecord, nodeName } from '../../cluster/nodes/node.ts';
+import { nameSetting } from '../../talos/setting-advice.ts';
+import type { DiagnosedNode } from '../diagnosed-node.ts';
+import type { DoctorFinding, Findings, Remedy } from '../finding.ts';
+
+/** etcd uses this if the flag is missing or 0. A negative value turns the quota off (server/storage/quota.go). */
+const defaultQuotaBytes = 2 * 1024 ** 3;
+const warningShare = 0.8;
+/** talosctl rounds sizes to two digits. A larger database without an alarm has its quota from `machine.env`. */
+const maxCredibleShare = 1.05;
+
+/**
+ * Reads the quota from the command line of the running etcd, because a changed machine config only applies once etcd
+ * restarts. Returns null if it is unknown.
+ */
+export function findEtcdQuota({ getDetail }: DiagnosedNode): number | null {
+  const candidates = getLastList(getDetail('processes')).filter(({ command }) =>
+    command.startsWith('/usr/local/bin/etcd '),
+  );
+  // A pod may run an etcd too, but not with Talos' certificates.
+  const etcd = candidates.find(({ command }) => command.includes('=/system/secrets/etcd/')) ?? candidates[0];
+  if (!etcd) return null;
+  const bytes = Number(/ --quota-backend-bytes=(\S+)/.exec(etcd.command)?.[1] ?? 0);
+  if (Number.isNaN(bytes)) return null;
+  return bytes < 0 ? Infinity : bytes || defaultQuotaBytes;
+}
+
+export const isNearDefaultQuota = ({ facts }: NodeRecord): boolean =>
+  (getLastValue(facts.etcdStatus)?.dbBytes ?? 0) >= warningShare * defaultQuotaBytes;
+
+export function describeDatabaseUse(node: NodeRecord, label = 'database'): NonNullable<DoctorFinding['evidence']> {
+  const { dbBytes, inUseBytes } = getLastValue(node.facts.etcdStatus) ?? {};
+  if (dbBytes == null || inUseBytes == null) return [];
+  const freeBytes = Math.max(0, dbBytes - inUseBytes);
+  return [{ label, text: `${formatBytes(inUseBytes)} in use; defragmenting frees ${formatBytes(freeBytes)}` }];
+}
+
+interface Database {
+  readonly node: NodeRecord;
+  readonly dbBytes: number;
+  readonly inUseBytes: number;
+  readonly quotaBytes: number;
+}
+
+const getShare = ({ dbBytes, quotaBytes }: Database): number => dbBytes / quotaBytes;
+
+function measureDatabase(diagnosed: DiagnosedNode): Database | null {
+  const { node } = diagnosed;
+  const { dbBytes, inUseBytes } = getLastValue(node.facts.etcdStatus) ?? {};
+  const quotaBytes = findEtcdQuota(diagnosed);
+  if (dbBytes == null || quotaBytes === null || isUnresponsive(node)) return null;
+  return { node, dbBytes, inUseBytes: inUseBytes ?? dbBytes, quotaBytes };
+}
+
+function getRemedy(databases: readonly Database[]): Remedy {
+  const risk = 'At the quota, Kubernetes can no longer write.';
+  if (databases.some(({ inUseBytes, quotaBytes }) => inUseBytes >= warningShare * quotaBytes)) {
+    return {
+      next: `Delete objects that you do not need and then defragment, or raise quota-backend-bytes in ${nameSetting('etcdFlags')} and reboot. Defragmenting alone frees too little. ${risk}`,
+    };
+  }
+  return {
+    next: `Defragment one member at a time, which frees enough. ${risk}`,
+    run: databases.map(({ node }) => talosctlLine('-n', node.address, 'etcd', 'defrag')).join('\n'),
+  };
+}
+
+/** Returns one finding for the cluster, because the first member to reach its quota stops all writes. */
+export function findEtcdNearQuota(controlPlanes: readonly DiagnosedNode[], { alarms }: EtcdSummary): Findings {
+  if (alarms?.some(({ alarm }) => alarm === 'NOSPACE')) return null;
+  const databases = controlPlanes
+    .flatMap((diagnosed) => measureDatabase(diagnosed) ?? [])
+    .filter((database) => getShare(database) >= warningShare && getShare(database) <= maxCredibleShare)
+    .toSorted((a, b) => getShare(b) - getShare(a));
+  const [fullest] = databases;
+  if (!fullest) return null;
+  return {
+    name: 'etcd-space',
+    key: 'etcd:space',
+    text: `the etcd database is close to its quota: ${formatBytes(fullest.dbBytes)} of ${formatBytes(fullest.quotaBytes)}`,
+    ...getRemedy(databases),
+    isAlone: true,
+    opens: { tab: 'etcd' },
+    concerns: databases.map(({ node }) => node.address),
+    evidence: databases.flatMap(({ node }) => describeDatabaseUse(node, nodeName(node))),
+  };
+}

@@ -1,0 +1,85 @@
+import { formatBytes, formatMemory } from '../../base/bytes.ts';
+import { getLastList } from '../../base/loaded.ts';
+import type { DiskUsageTree } from '../../tabs/files.ts';
+import type { Process } from '../../tabs/processes.ts';
+import { listFileSystems, type Mount } from '../../talos/file-systems.ts';
+import type { DiagnosedNode } from '../diagnosed-node.ts';
+import type { FindingDraft } from '../finding.ts';
+
+// Names what fills a disk or the memory.
+
+type Explanation = Partial<Pick<FindingDraft, 'next' | 'evidence'>>;
+type NamedSize = DiskUsageTree['folders'][number];
+
+const maxNamed = 3;
+
+const formatLargest = (sizes: readonly NamedSize[], format: (bytes: number) => string): string =>
+  sizes
+    .toSorted((a, b) => b.bytes - a.bytes)
+    .slice(0, maxNamed)
+    .map(({ name, bytes }) => `${name} ${format(bytes)}`)
+    .join(', ');
+
+/** The arguments are left out, because they may hold secrets. */
+const getProgramName = ({ command }: Process): string => command.replace(/:? .*/, '').replace(/.*\//, '');
+
+/** The processes of one program are not added up, because they may share their memory. */
+export function explainFullMemory(processes: readonly Process[]): Explanation {
+  const sizes = processes.flatMap((process) =>
+    process.residentBytes ? { name: getProgramName(process), bytes: process.residentBytes } : [],
+  );
+  if (sizes.length === 0) return {};
+  return {
+    next: 'Set memory limits for the pods that use the most, or move them to another node.',
+    evidence: [{ label: 'largest', text: formatLargest(sizes, formatMemory) }],
+  };
+}
+
+const imageFolder = '/var/lib/containerd';
+
+/**
+ * Returns nothing unless /var is filling up. Talos walks into every mount below a path, even a network volume, so with
+ * such mounts only the images and the logs are measured.
+ */
+export function listFoldersToMeasure(mounts: readonly Mount[]): readonly string[] {
+  const full = listFileSystems(mounts).find(({ places, fullness }) => places[0] === '/var' && fullness !== null);
+  if (!full) return [];
+  const volumes = mounts.filter(({ device }) => device !== full.device && device !== 'tmpfs');
+  const hasNoVolume = (path: string): boolean => !volumes.some(({ place }) => `${place}/`.startsWith(`${path}/`));
+  return hasNoVolume('/var') ? ['/var'] : [imageFolder, '/var/log'].filter(hasNoVolume);
+}
+
+/** A subfolder with this share of its parent is named in its place. */
+const dominantShare = 0.8;
+
+/** Replaces a folder with the subfolders that say more. */
+function narrowDown(folder: NamedSize, all: readonly NamedSize[]): readonly NamedSize[] {
+  if (folder.name === imageFolder) return [folder];
+  const children = all.filter(({ name }) => name.slice(0, name.lastIndexOf('/')) === folder.name);
+  const isMixed = folder.name === '/var' || folder.name === '/var/lib';
+  const telling = children.filter(({ bytes }) => isMixed || bytes >= dominantShare * folder.bytes);
+  const parts = telling.flatMap((child) => narrowDown(child, all));
+  // Files are not listed, so a large one only shows in the size of its folder.
+  return sumBytes(telling) >= dominantShare * folder.bytes ? parts : [folder];
+}
+
+const sumBytes = (sizes: readonly NamedSize[]): number => sizes.reduce((sum, { bytes }) => sum + bytes, 0);
+
+export function explainFullVar(getDetail: DiagnosedNode['getDetail']): Explanation {
+  const mounts = getLastList(getDetail('mounts'));
+  const paths = listFoldersToMeasure(mounts);
+  const sizes = paths.flatMap((path) => {
+    const usage = getDetail('briefUsage', path);
+    if (usage.status !== 'ok') return [];
+    const all = usage.value.folders.map(({ name, bytes }) => ({
+      name: name === '.' ? path : `${path}/${name}`,
+      bytes,
+    }));
+    return all.filter(({ name }) => name === path).flatMap((root) => narrowDown(root, all));
+  });
+  if (sizes.length === 0) return {};
+  const { totalBytes, availableBytes } = mounts.find(({ place }) => place === '/var') ?? {};
+  const restBytes = (totalBytes ?? 0) - (availableBytes ?? 0) - sumBytes(sizes);
+  if (!paths.includes('/var') && restBytes > 0) sizes.push({ name: 'other directories', bytes: restBytes });
+  return { evidence: [{ label: 'largest', text: formatLargest(sizes, formatBytes) }] };
+}
