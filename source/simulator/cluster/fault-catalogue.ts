@@ -81,6 +81,7 @@ export const faultsByName = {
   'morning-after': { where: 'cluster', symptom: 'tuppr upgraded Talos last night; an application has failed since.' },
   'tied-app-crashes': { where: 'either', symptom: 'An application tied to the node keeps crashing.' },
   'tied-app-updated': { where: 'either', symptom: 'An application tied to the node gets a new image, which crashes.' },
+  'cron-job-fails': { where: 'cluster', symptom: 'The last run of a backup CronJob has failed.' },
   'service-fails': { where: 'node', symptom: 'A service that is started or restarted fails at once.' },
   'defrag-fails': { where: 'node', symptom: 'etcd cannot be defragmented.' },
   'snapshot-fails': { where: 'node', symptom: 'An etcd snapshot breaks off.' },
@@ -166,6 +167,7 @@ export const faultsByName = {
   'image-missing': { where: 'node', symptom: 'The image of the kubelet cannot be pulled.' },
   'etcd-not-joining': { where: 'node', symptom: 'The etcd of the node does not join the cluster.' },
   'etcd-slow': { where: 'node', symptom: 'The disk is too slow for etcd.' },
+  'etcd-nearly-full': { where: 'node', symptom: 'The database of etcd is close to its quota.' },
   'reboot-hangs': {
     where: 'node',
     symptom: 'The node hangs in a reboot, because a volume cannot be unmounted.',

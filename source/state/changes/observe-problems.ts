@@ -2,13 +2,12 @@ import { getAppMuteId, getCurrentApps } from '../../domain/apps/summary.ts';
 import { getLastValue, isNotAllowed, type Loaded } from '../../domain/base/loaded.ts';
 import type { Absence, ProblemObservation } from '../../domain/changes/news.ts';
 import { failureThreshold, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
-import { getMuteId, isFindingMuted } from '../../domain/doctor/finding.ts';
+import { isFindingMuted } from '../../domain/doctor/finding.ts';
 import type { ClusterProblem } from '../../domain/health/problems.ts';
 import { getAppName } from '../../domain/kubernetes/workload.ts';
 import { getNodeMeters } from '../../domain/meters/meters.ts';
 import { getStorageReadProblem } from '../../domain/storage/blockers.ts';
 import type { ClusterState } from '../cluster.ts';
-import { filterDoctorOnlyProblems } from '../findings.ts';
 import { selectMeters } from '../meters/select-meters.ts';
 import { selectProblems } from '../problems.ts';
 import { selectEtcd, selectNodes } from '../selectors.ts';
@@ -68,21 +67,13 @@ function selectLostLink(state: ClusterState): ClusterProblem | null {
   };
 }
 
-/** Returns a function that gives the list of problems, and says why an earlier one is missing from it. */
-export function createProblemObserver(): (state: ClusterState, at: number) => ProblemObservation {
-  /** These leave the list when the doctor's page closes, which does not end them. */
-  const doctorOnly = new Set<string>();
-  return (state, at) => {
-    const link = selectLostLink(state);
-    if (link) return { at, problems: [link], explainAbsence: () => 'unread' };
-    const problems = selectProblems(state);
-    for (const { finding } of problems) if (finding) doctorOnly.delete(getMuteId(finding));
-    for (const one of filterDoctorOnlyProblems(state, state.diagnosed ?? [])) doctorOnly.add(getMuteId(one));
-    const explainAbsence = (problem: ClusterProblem): Absence => {
-      if (isDismissed(state, problem) || (problem.finding && doctorOnly.has(getMuteId(problem.finding))))
-        return 'dismissed';
-      return isRead(state, problem) ? 'over' : 'unread';
-    };
-    return { at, problems, explainAbsence };
+/** Gives the list of problems, and says why an earlier one is missing from it. */
+export function observeProblems(state: ClusterState, at: number): ProblemObservation {
+  const link = selectLostLink(state);
+  if (link) return { at, problems: [link], explainAbsence: () => 'unread' };
+  const explainAbsence = (problem: ClusterProblem): Absence => {
+    if (isDismissed(state, problem)) return 'dismissed';
+    return isRead(state, problem) ? 'over' : 'unread';
   };
+  return { at, problems: selectProblems(state), explainAbsence };
 }

@@ -2,7 +2,7 @@ import { getNews, type Incident, markReported, type News, trackIncidents } from 
 import type { ClusterProblem } from '../../domain/health/problems.ts';
 import { selectProblems } from '../problems.ts';
 import type { ClusterStore } from '../store.ts';
-import { createProblemObserver, isHealthKnown } from './observe-problems.ts';
+import { isHealthKnown, observeProblems } from './observe-problems.ts';
 
 /** `wait` means to decide again shortly. `drop` means not to report what the user already knows of. */
 export type ReportDecision = 'tell' | 'wait' | 'drop';
@@ -28,7 +28,6 @@ const observeDelayMs = 500;
 /** Reports when a problem begins and when it ends. Returns a function that stops this. */
 export function reportNews(options: NewsReporterOptions): () => void {
   const { cluster, steadyMs, gatherMs, pauseMs, firstReadMs, decideReport, notify } = options;
-  const observe = createProblemObserver();
   const firstReadEnd = Date.now() + firstReadMs;
   let isFirstRead = true;
   let firstReadAt = 0;
@@ -60,7 +59,7 @@ export function reportNews(options: NewsReporterOptions): () => void {
     const state = cluster.getState();
     const at = Date.now();
     isFirstRead &&= firstReadAt === 0 || at < firstReadEnd;
-    incidents = trackIncidents(isFirstRead ? [] : incidents, observe(state, at), steadyMs);
+    incidents = trackIncidents(isFirstRead ? [] : incidents, observeProblems(state, at), steadyMs);
     if (isFirstRead) {
       incidents = incidents.map(markReported);
       firstReadAt = at;
