@@ -22,7 +22,7 @@ import { openCertificateSource } from './certificate/certificate.ts';
 import type { ClusterSetup } from './cluster-setup.ts';
 import { openContextsSource } from './contexts/contexts.ts';
 import { openConversionSource } from './convert/conversion.ts';
-import { collectForReport, openDoctor, updateMutedFindings } from './doctor/doctor.ts';
+import { collectForReport, openLiveDoctor, updateMutedFindings } from './doctor/doctor.ts';
 import { openDrift } from './drift/drift.ts';
 import type { Engine } from './engine.ts';
 import { getImageFactory, openExtensionsSource } from './extensions/extensions.ts';
@@ -183,7 +183,7 @@ export function openPageSources(
   });
   const timeline = openTimeline(engine, setup);
   timeline.keepUpdated();
-  const doctor = openDoctor(engine, setup, timeline);
+  const doctor = openLiveDoctor(engine, setup, timeline);
   keepMaintenanceModeMarked(engine, setup);
   return {
     actions: openActions(engine, setup, (address) => getNodeBusyReason(opened, address)),
@@ -191,10 +191,10 @@ export function openPageSources(
     doctor: {
       getState: doctor.store.getState,
       subscribe: doctor.store.subscribe,
-      start: doctor.start,
-      stop: doctor.close,
+      start: doctor.hurry,
+      stop: doctor.relax,
       mute: (id) => updateMutedFindings(doctor, engine, setup, id),
-      collect: (subject) => collectForReport(engine, setup, timeline, subject),
+      collect: (subject) => collectForReport(engine, setup, timeline, subject, doctor.store.getState().nodes),
     },
     timeline: {
       getState: timeline.store.getState,

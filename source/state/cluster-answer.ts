@@ -4,12 +4,10 @@ import type { Answer } from '../domain/base/frame.ts';
 import { getLoadError } from '../domain/base/loaded.ts';
 import { type AnswerSources, answerForApps, answerForCluster } from '../domain/health/answer.ts';
 import { toAppPart } from '../domain/health/list-problems.ts';
-import { shouldShowNotice } from '../domain/releases/notices.ts';
 import type { ClusterState } from './cluster.ts';
 import { describeLinkLoss, selectLinkLoss } from './link-loss.ts';
 import { selectProblems, selectSymptoms } from './problems.ts';
 import { countReadyApps } from './ready-counts.ts';
-import { selectReleaseNotices } from './release-notices.ts';
 import { memoizeStable, selectClusterDataAge, selectEtcd } from './selectors.ts';
 
 /** Null while the link works. Otherwise it comes before any page's own answer, because that rests on old data. */
@@ -32,12 +30,6 @@ function findLimit(state: ClusterState): AnswerSources['limit'] {
   return ready === null ? 'apps unseen' : 'apps down';
 }
 
-function describeReleaseNews(state: ClusterState): string | null {
-  const due = selectReleaseNotices(state).find((one) => one.product === 'Talos' && shouldShowNotice(one));
-  if (due?.notices[0] === 'withdrawn') return `${due.version} was withdrawn`;
-  return due && due.patches > 0 ? `${due.latest} is available` : null;
-}
-
 /** Planned work must not hide an application that keeps failing. */
 export const selectAppsAnswer = memoizeStable((state: ClusterState) =>
   answerForApps(listTroubledApps(state).map(toAppPart)),
@@ -54,6 +46,9 @@ export const selectClusterAnswer = memoizeStable(
         selectSymptoms(state, 'etcd').some(({ severity }) => severity === 'unhealthy'),
       limit: findLimit(state),
       age: selectClusterDataAge(state),
-      releaseNews: describeReleaseNews(state),
+      fullCheck: state.round?.fullCheck ?? null,
+      isConfirming: Boolean(state.round?.suspected.size),
+      nodeCount: state.nodes.ids.length,
+      now: state.clock,
     }),
 );

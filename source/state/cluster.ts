@@ -15,8 +15,10 @@ import {
   type NodeSource,
 } from '../domain/cluster/nodes/node.ts';
 import type { LastRun } from '../domain/doctor/causes/last-run.ts';
-import type { DoctorFinding } from '../domain/doctor/finding.ts';
+import type { DiagnosedCluster } from '../domain/doctor/diagnose.ts';
+import type { DiagnosedNode } from '../domain/doctor/diagnosed-node.ts';
 import type { WantedVersions } from '../domain/drift/drift-state.ts';
+import type { FullCheck } from '../domain/health/healthy-answer.ts';
 import type { ClusterMeters } from '../domain/meters/meters.ts';
 import type { StorageReading } from '../domain/storage/types.ts';
 import type { PodReport } from '../domain/tabs/pods.ts';
@@ -45,6 +47,19 @@ export interface LinkOutage {
 
 export const isLoginNeeded = (state: JumpHostConnection['state'] | undefined): boolean =>
   state?.kind === 'lost' && state.retryInSeconds === null;
+
+/** What the doctor has read beyond the feed, as its rules take it. */
+export interface DoctorReadings extends Partial<DiagnosedCluster> {
+  readonly getNodeDetails: (node: NodeRecord) => Partial<DiagnosedNode>;
+}
+
+export interface RoundResult {
+  readonly readings: DoctorReadings;
+  /** These two hold the IDs of findings. Only confirmed ones count. */
+  readonly confirmed: ReadonlySet<string>;
+  readonly suspected: ReadonlySet<string>;
+  readonly fullCheck: FullCheck | null;
+}
 
 /** The current data about the cluster. Derived values are in selectors.ts. */
 export interface ClusterState {
@@ -84,8 +99,8 @@ export interface ClusterState {
   readonly releases?: ReleaseTable;
   /** The entries of `doctor.muted`, plus the IDs of individually muted findings. */
   readonly muted?: readonly string[];
-  /** The problems that only the doctor detects. This is undefined until it has run. */
-  readonly diagnosed?: readonly DoctorFinding[];
+  /** Undefined until the doctor's first round has read something. */
+  readonly round?: RoundResult;
   /** The changes that were made with this program, oldest first. Only the live view and `--once` have them. */
   readonly pastChanges?: readonly PastChange[];
   /** Undefined until a run is opened, or the doctor has read its journal. */

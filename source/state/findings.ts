@@ -1,13 +1,14 @@
 import { isDeepStrictEqual } from 'node:util';
-import { getCurrentApps, listTroubledApps } from '../domain/apps/summary.ts';
+import { getCurrentApps, listAppsWithSurplus, listTroubledApps } from '../domain/apps/summary.ts';
 import { toCanonicalHost } from '../domain/base/address.ts';
-import type { ReadingName } from '../domain/base/freshness.ts';
-import { getLastList, type Loaded, loadingState } from '../domain/base/loaded.ts';
+import { getLastList, loadingState } from '../domain/base/loaded.ts';
+import { mapChangesToNodes } from '../domain/cluster/history/history.ts';
 import type { NodeRecord } from '../domain/cluster/nodes/node.ts';
 import { getImpliedHealth } from '../domain/cluster/status/finding-kinds.ts';
 import type { CauseWithEffects } from '../domain/doctor/causes/causes.ts';
 import { isGivenUp } from '../domain/doctor/causes/last-run.ts';
-import { type DiagnosedCluster, findProblems } from '../domain/doctor/diagnose.ts';
+import { getFindingId, listChainFindings, mergeConfirmedFindings } from '../domain/doctor/confirmation.ts';
+import { type DiagnosedCluster, type Diagnosis, diagnoseCluster, findProblems } from '../domain/doctor/diagnose.ts';
 import type { DiagnosedNode } from '../domain/doctor/diagnosed-node.ts';
 import type { DoctorFinding } from '../domain/doctor/finding.ts';
 import type { LeftPod } from '../domain/doctor/kubernetes/drain-leftovers.ts';
@@ -18,21 +19,8 @@ import type { DataDamage } from '../domain/storage/types.ts';
 import { isMemoryFull } from '../domain/tabs/diagnostics.ts';
 import type { PodWarning } from '../domain/tabs/pods.ts';
 import { isTakenDownByOther } from '../domain/upgraders/outside-upgrade.ts';
-import type { ClusterState } from './cluster.ts';
-import {
-  memoize,
-  selectEtcd,
-  selectFullDisk,
-  selectMembers,
-  selectNodes,
-  selectSilentNameServers,
-} from './selectors.ts';
-
-/** The gauges that show a problem, as the readings that the doctor would make. */
-function selectGaugeReadings(state: ClusterState, address: string): Partial<Record<ReadingName, unknown>> {
-  const disk = selectFullDisk(state, address);
-  return { mounts: disk && [disk], nameServers: selectSilentNameServers(state, address) };
-}
+import type { ClusterState, DoctorReadings } from './cluster.ts';
+import { memoize, selectEtcd, selectMembers, selectNodes, selectTroubledApps } from './selectors.ts';
 
 const listCorePodWarnings = (state: ClusterState): readonly PodWarning[] =>
   listTroubledApps(state).flatMap(({ pods }) => pods.flatMap(({ id, warnings }) => (isCorePod(id) ? warnings : [])));
@@ -57,13 +45,10 @@ export function toDoctorInput(cluster: ClusterState): DiagnosedCluster {
   const diagnosedNodes = selectNodes(cluster.nodes).map((node): DiagnosedNode => {
     const object = objects.get(toCanonicalHost(node.address));
     const member = members.get(node.address);
-    const gauges = selectGaugeReadings(cluster, node.address);
-    const getDetail = (part: ReadingName) =>
-      (gauges[part] ? { status: 'ok', value: gauges[part], at: cluster.clock } : loadingState) as Loaded<never>;
     return {
       node,
       now: cluster.clock,
-      getDetail,
+      getDetail: () => loadingState,
       member,
       etcd,
       ...(object && { object }),
@@ -92,6 +77,22 @@ export function toDoctorInput(cluster: ClusterState): DiagnosedCluster {
   };
 }
 
+export function toFullDoctorInput(
+  cluster: ClusterState,
+  { getNodeDetails, ...read }: DoctorReadings,
+): DiagnosedCluster {
+  const input = toDoctorInput(cluster);
+  return {
+    ...input,
+    ...read,
+    diagnosedNodes: input.diagnosedNodes.map((diagnosed) => ({ ...diagnosed, ...getNodeDetails(diagnosed.node) })),
+    changes: mapChangesToNodes(read.changes ?? [], selectNodes(cluster.nodes)),
+    apps: getCurrentApps(cluster),
+    troubledApps: listTroubledApps(cluster),
+    appsWithSurplus: listAppsWithSurplus(cluster),
+  };
+}
+
 /** Drops a node's changing CPU and memory samples. The rules only need to know if memory is full or a read failed. */
 const toProblemCacheKey = memoize(({ facts: { cpu, memory, ...facts }, ...node }: NodeRecord) => {
   const isFine = memory.status === 'ok' && !isMemoryFull(memory.value.usedBytes, memory.value.totalBytes);
@@ -102,14 +103,13 @@ type LiveDiagnosis = ReturnType<typeof findProblems>;
 
 let cached: { readonly from: readonly unknown[]; readonly diagnosis: LiveDiagnosis } | null = null;
 
-export const selectLiveDiagnosis = memoize((state: ClusterState): LiveDiagnosis => {
+/** Runs the rules on what the nodes and Kubernetes report, without the doctor's readings. */
+export const selectReportedDiagnosis = memoize((state: ClusterState): LiveDiagnosis => {
   // The result is cached: the rules are slow with many nodes, and most state changes are only load and timing data.
   const { etcdMembers, kubernetesNodes, storage, accessFailure, certificateNotAfter, clock, muted } = state;
   const nodes = selectNodes(state.nodes).map(toProblemCacheKey);
-  const gauges = state.nodes.ids.map((address) => selectGaugeReadings(state, address));
   const from = [
     nodes,
-    gauges,
     etcdMembers,
     kubernetesNodes,
     storage,
@@ -128,29 +128,36 @@ export const selectLiveDiagnosis = memoize((state: ClusterState): LiveDiagnosis 
   return diagnosis;
 });
 
-/** Returns the problems that the doctor finds without any extra reads, each with its effects. */
-export const selectLiveProblems = (state: ClusterState): readonly CauseWithEffects[] =>
-  selectLiveDiagnosis(state).problems;
+export const selectReportedIds = (state: ClusterState): ReadonlySet<string> =>
+  new Set(selectReportedDiagnosis(state).problems.flatMap(listChainFindings).map(getFindingId));
 
-const getFindingKey = ({ key, node }: DoctorFinding): string => `${key} ${node}`;
+let cachedFull: { readonly from: readonly unknown[]; readonly diagnosis: Diagnosis } | null = null;
 
-const listLiveFindings = (state: ClusterState): readonly DoctorFinding[] =>
-  selectLiveProblems(state).flatMap(({ cause, follows }) => [cause, ...follows]);
-
-/** Returns the problems that the live view cannot detect by itself. */
-export function filterDoctorOnlyProblems(
-  state: ClusterState,
-  problems: readonly DoctorFinding[],
-): readonly DoctorFinding[] {
-  const live = new Set(listLiveFindings(state).map(getFindingKey));
-  return problems.filter((one) => !live.has(getFindingKey(one)));
+/** Runs the rules on all readings, but not again if only the load has changed. */
+export function selectFullDiagnosis(state: ClusterState, readings: DoctorReadings): Diagnosis {
+  const from = [readings, selectReportedDiagnosis(state), selectTroubledApps(state)];
+  if (!cachedFull?.from.every((input, index) => input === from[index]))
+    cachedFull = { from, diagnosis: diagnoseCluster(toFullDoctorInput(state, readings), state.muted ?? []) };
+  return cachedFull.diagnosis;
 }
+
+/** Returns every problem that is reported or confirmed, each with its effects. */
+export const selectLiveProblems = memoize((state: ClusterState): readonly CauseWithEffects[] => {
+  const { problems } = selectReportedDiagnosis(state);
+  const { round } = state;
+  if (!round || round.confirmed.size === 0) return problems;
+  const found = selectFullDiagnosis(state, round.readings).chains.flatMap(listChainFindings);
+  return mergeConfirmedFindings(
+    problems,
+    found.filter((finding) => round.confirmed.has(getFindingId(finding))),
+  );
+});
 
 /** Returns the findings that affect health, ungrouped, for checks. Reports read `selectProblems` instead. */
 export const selectFindings = memoize((state: ClusterState): readonly DoctorFinding[] =>
-  [...filterDoctorOnlyProblems(state, state.diagnosed ?? []), ...listLiveFindings(state)].filter(
-    (one) => getImpliedHealth(one) !== 'healthy',
-  ),
+  selectLiveProblems(state)
+    .flatMap(listChainFindings)
+    .filter((finding) => getImpliedHealth(finding) !== 'healthy'),
 );
 
 /** Returns the user data that storage reported as unavailable at the last read, unless that finding is muted. */

@@ -207,6 +207,7 @@ function buildStorageSnapshot({ storage }: ClusterState): ClusterSnapshot['stora
   });
 }
 
+/** "disks" and "DNS" stand for the disks' health and for lookups, which go beyond free space and name servers. */
 export const listUncheckedParts = (state: ClusterState): readonly string[] => [
   'logs',
   'disks',

@@ -3,7 +3,6 @@ import type { Application, AppRecord } from '../domain/apps/types.ts';
 import { getLoadError, loadingState } from '../domain/base/loaded.ts';
 import type { NodeRecord } from '../domain/cluster/nodes/node.ts';
 import { assessNodeInDetail, type HealthVerdict } from '../domain/cluster/status/health.ts';
-import { groupByRootCause } from '../domain/doctor/causes/causes.ts';
 import { listProblems, type ProblemSources } from '../domain/health/list-problems.ts';
 import {
   type ClusterProblem,
@@ -17,7 +16,7 @@ import {
 import { describeUnknownStorage } from '../domain/health/storage-checks.ts';
 import { listUnreadStorage } from '../domain/storage/blockers.ts';
 import type { ClusterState } from './cluster.ts';
-import { filterDoctorOnlyProblems, selectLiveDiagnosis, selectUnavailableData } from './findings.ts';
+import { selectLiveProblems, selectReportedDiagnosis, selectUnavailableData } from './findings.ts';
 import { describeLinkLoss, selectLinkLoss } from './link-loss.ts';
 import { selectPlannedAddresses } from './planned-nodes.ts';
 import { memoize, memoizeStable, selectEtcd, selectNodes } from './selectors.ts';
@@ -49,16 +48,8 @@ function selectFailingApps(state: ClusterState): readonly Application[] {
   return [...listTroubledApps(state), ...down];
 }
 
-/** What the doctor's page has read may be the cause, or an effect, of what the live view sees. */
-function selectChains(state: ClusterState) {
-  const { problems } = selectLiveDiagnosis(state);
-  const more = filterDoctorOnlyProblems(state, state.diagnosed ?? []);
-  if (more.length === 0) return problems;
-  return groupByRootCause([...more, ...problems.flatMap(({ cause, follows }) => [cause, ...follows])]);
-}
-
 export function toProblemSources(state: ClusterState): ProblemSources {
-  const { starting, muted } = selectLiveDiagnosis(state);
+  const { starting, muted } = selectReportedDiagnosis(state);
   const loss = selectLinkLoss(state);
   return {
     nodes: selectOwnReports(state.nodes),
@@ -66,7 +57,7 @@ export function toProblemSources(state: ClusterState): ProblemSources {
     isCheckingApi: state.isCheckingApi === true,
     unavailableData: selectUnavailableData(state),
     unreadStorage: selectUnreadStorageReasons(state),
-    chains: selectChains(state),
+    chains: selectLiveProblems(state),
     muted,
     planned: selectPlannedAddresses(state),
     starting: new Set(starting.map(({ address }) => address)),
@@ -114,7 +105,7 @@ export const selectClusterVerdict = (state: ClusterState): HealthVerdict => getC
 export const selectExcuse = memoize((state: ClusterState): { kind: 'starting' | 'muted'; count: number } | null => {
   const problems = selectProblems(state).filter(({ subject }) => subject.kind !== 'app');
   if (problems.some(({ finding }) => finding) || problems.every(({ severity }) => severity === 'unknown')) return null;
-  const { starting, muted } = selectLiveDiagnosis(state);
+  const { starting, muted } = selectReportedDiagnosis(state);
   const count = starting.filter(({ address }) => selectNodeVerdict(state, address).health !== 'healthy').length;
   if (count > 0) return { kind: 'starting', count };
   return problems.some(({ excuse }) => excuse === 'muted') ? { kind: 'muted', count: muted.length } : null;

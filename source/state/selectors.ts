@@ -19,7 +19,6 @@ import type { MembershipLists } from '../domain/cluster/inventory/kubernetes-nod
 import { isNonNodeEndpoint } from '../domain/cluster/inventory/own-endpoint.ts';
 import { isUpAndRunning, type NodeRecord, nodeName } from '../domain/cluster/nodes/node.ts';
 import { assessNode, type HealthVerdict } from '../domain/cluster/status/health.ts';
-import { type DiskMeter, emptyMeters, getNodeMeters } from '../domain/meters/meters.ts';
 import type { RemovalRequest, ReplacementObservation } from '../domain/recovery/replacement.ts';
 import type { StorageReading } from '../domain/storage/types.ts';
 import { compareVersions } from '../domain/talos/versions.ts';
@@ -173,15 +172,6 @@ export function findNodeRemains(
 export const selectMembers: (state: ClusterState) => readonly EtcdMemberView[] = memoize((state) =>
   buildMemberViews(selectNodes(state.nodes), state.etcdMembers, selectEtcd(state)),
 );
-
-/** Returns the gauge of /var if that is full or filling up, and otherwise null. */
-export function selectFullDisk({ meters = emptyMeters }: ClusterState, address: string): DiskMeter | null {
-  const { disk } = getNodeMeters(meters, address);
-  return disk?.fullness ? disk : null;
-}
-
-export const selectSilentNameServers = ({ meters = emptyMeters }: ClusterState, address: string) =>
-  getNodeMeters(meters, address).silentNameServers;
 
 export const selectMemberLists = ({ members, etcdMembers, kubernetesNodes }: ClusterState): MembershipLists => ({
   members: getLastValue(members),

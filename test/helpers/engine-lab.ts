@@ -16,11 +16,15 @@ import { createProcess } from './simulation/process.ts';
 import '../../source/kubernetes/apps/app-source.ts';
 import '../../source/kubernetes/cluster/read-kubernetes.ts';
 import '../../source/kubernetes/cluster/read-upgraders.ts';
+import '../../source/kubernetes/apps/list-warnings.ts';
+import '../../source/kubernetes/probes/job-targets.ts';
 import '../../source/kubernetes/probes/readyz.ts';
+
+export const labStartTime = Date.UTC(2026, 11, 21, 12);
 
 /** The live view's engine on a practice cluster with its Kubernetes API: in memory, in simulated time, without a screen. */
 export async function openEngineLab(scenario: Partial<Scenario>) {
-  const clock = new Clock(Date.UTC(2026, 11, 21, 12), () => {});
+  const clock = new Clock(labStartTime, () => {});
   const network = new Network();
   vi.spyOn(Math, 'random').mockReturnValue(0.5);
   // The practice cluster paces its watches by CPU time. This makes it ten seconds.
@@ -64,5 +68,5 @@ export async function openEngineLab(scenario: Partial<Scenario>) {
     vi.restoreAllMocks();
   });
   const pass = (ms: number) => clock.wait(new Promise((resolve) => setTimeout(resolve, ms)));
-  return { engine, setup, practice, pass };
+  return { engine, setup, practice, pass, runner };
 }

@@ -1,6 +1,5 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { createStore } from 'zustand/vanilla';
 import type { ReadingValues } from '../../source/domain/base/freshness.ts';
 import { getLastList, getLastValue, withError } from '../../source/domain/base/loaded.ts';
 import type { InsecureProbeResult } from '../../source/domain/cluster/nodes/machine.ts';
@@ -14,9 +13,6 @@ import {
 import { getHealthSeverity } from '../../source/domain/cluster/status/health.ts';
 import type { DiagnosedNode } from '../../source/domain/doctor/diagnosed-node.ts';
 import type { DoctorFinding } from '../../source/domain/doctor/finding.ts';
-import { toDiskMeter } from '../../source/domain/meters/gauges.ts';
-import { emptyMeters } from '../../source/domain/meters/meters.ts';
-import { withGauges } from '../../source/domain/meters/record.ts';
 import { buildPowerPlan } from '../../source/domain/power/make-power-plan.ts';
 import type { Finding } from '../../source/domain/preflight/survey.ts';
 import { assessUpgrade } from '../../source/domain/run/kinds/upgrade.ts';
@@ -25,11 +21,8 @@ import { buildObservation, listHealthProblems } from '../../source/domain/run/ve
 import { trackProblemPeriods } from '../../source/domain/timeline/observe.ts';
 import { buildUpgradePlan } from '../../source/domain/upgrade/make-plan.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
-import {
-  publishDoctorProblems,
-  selectDiagnosedNodes,
-  selectDiagnosis,
-} from '../../source/state/doctor/select-diagnosis.ts';
+import { withFreshReadings } from '../../source/state/doctor/round-result.ts';
+import { selectDiagnosedNodes, selectDiagnosis } from '../../source/state/doctor/select-diagnosis.ts';
 import { selectFindings, selectLiveProblems } from '../../source/state/findings.ts';
 import { listOtherProblemChecks, selectTalosChecks } from '../../source/state/health/select-checks.ts';
 import { selectClusterVerdict, selectProblems } from '../../source/state/problems.ts';
@@ -174,11 +167,7 @@ function examined(faultOf: Partial<Record<Name, Fault>>, state: Partial<ClusterS
     insecureResponses,
     muted: state.muted ?? [],
   });
-  const live = createStore(() => cluster);
-  const doctor = createStore(() => viewState);
-  const stop = publishDoctorProblems(live, doctor);
-  doctor.setState({ readAt });
-  return { cluster: live.getState(), viewState, live, stop, faultOf };
+  return { cluster: withFreshReadings(cluster, viewState), reported: cluster, viewState, faultOf };
 }
 
 type Examined = ReturnType<typeof examined>;
@@ -373,11 +362,9 @@ describe('the header and the exit code of the doctor', () => {
     expect(verdicts(neverReached)).toEqual(expected);
 
     // Without the doctor's own request, only an endpoint that has responded before counts.
-    neverReached.stop();
-    expect(selectClusterVerdict(neverReached.live.getState()).health).toBe('healthy');
+    expect(selectClusterVerdict(neverReached.reported).health).toBe('healthy');
     const lost = examined({}, { kubernetesNodes: withError(ok([]), error, readAt) });
-    lost.stop();
-    expect(verdicts({ ...lost, cluster: lost.live.getState() })).toEqual(expected);
+    expect(verdicts({ ...lost, cluster: lost.reported })).toEqual(expected);
   });
 
   it('do not blame the endpoint in the live view for a kubeconfig that could not be fetched', () => {
@@ -395,12 +382,10 @@ describe('the header and the exit code of the doctor', () => {
   it.each([
     [84, '● healthy', 0],
     [97, '▲ 1 degraded', 1],
-  ])('agree on /var at %i %%, which the gauge shows', (usedPercent, ...expected) => {
+  ])('agree on /var at %i %%', (usedPercent, ...expected) => {
     const mounts = [{ device: '/dev/sda4', place: '/var', totalBytes: 1e11, availableBytes: 3e9, usedPercent }];
-    const meters = withGauges(emptyMeters, addresses.intel, { disk: toDiskMeter(mounts) });
-    const now = examined({ intel: { kind: null, getDetail: { mounts } } }, { meters });
-    now.stop();
-    expect(verdicts({ ...now, cluster: now.live.getState() })).toEqual(expected);
+    const now = examined({ intel: { kind: null, getDetail: { mounts } } });
+    expect(verdicts(now)).toEqual(expected);
   });
 });
 
@@ -462,16 +447,15 @@ it('every check reports random faults unless their rule says "ignore", and heade
   );
 });
 
-it('the header drops problems that only the doctor found once the doctor stops', () => {
-  const { live, stop } = examined({
+it('the header counts what only the doctor’s readings show', () => {
+  const { cluster, reported } = examined({
     intel: { kind: 'disk', getDetail: kernel('I/O error, dev sda, sector 1 op 0x1:(WRITE)') },
   });
-  expect(selectClusterVerdict(live.getState())).toEqual({
+  expect(selectClusterVerdict(cluster)).toEqual({
     health: 'unhealthy',
     reasons: ['intel: disk sda has I/O errors'],
   });
-  stop();
-  expect(selectClusterVerdict(live.getState()).health).toBe('healthy');
+  expect(selectClusterVerdict(reported).health).toBe('healthy');
 });
 
 it('a second fault on a node never improves the header or unblocks the upgrade', () => {

@@ -14,6 +14,8 @@ import { markMaintenanceModeOnce } from '../../program/maintenance-mode.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import { readUpgrades } from '../../program/timeline/timeline.ts';
 import type { ClusterState } from '../../state/cluster.ts';
+import { withFreshReadings } from '../../state/doctor/round-result.ts';
+import { readDisksAndNameServers } from '../../state/doctor/snapshot.ts';
 import { outwaitHealthTimeouts } from '../../state/health/outwait-timeouts.ts';
 import { buildJsonSnapshot, hasNoNodeData, listUncheckedParts } from '../../state/json-snapshot.ts';
 import { selectPendingBoots } from '../../state/pending-boots.ts';
@@ -125,6 +127,8 @@ export async function printNodesOnce(program: ProgramOptions, shutdown: Shutdown
   const { setup, missing } = await loadCommandSetup(program, shutdown);
   const read = async (): Promise<ClusterState> => {
     const engine = await readClusterOnce({ ...setup, showsHealth: true }, shutdown);
+    const { store: cluster, client, feed } = engine;
+    const readings = readDisksAndNameServers({ cluster, client, readFromNodes: feed.readFromNodes, now: Date.now });
     await engine.apiServers.read();
     await engine.storage.whenRead();
     // The storage is read only if Kubernetes has responded.
@@ -132,7 +136,8 @@ export async function printNodesOnce(program: ProgramOptions, shutdown: Shutdown
     await readUpgrades(engine, setup);
     await outwaitHealthTimeouts(engine);
     await markMaintenanceModeOnce(engine, setup);
-    return withChangeHistory(setup, engine.store.getState());
+    const read = await readings;
+    return withFreshReadings(withChangeHistory(setup, engine.store.getState()), read);
   };
   const state = missing ? markTalosctlMissing(clusterStateFromSettings(setup.settings), missing) : await read();
   const { text, exitCode } = (program.json ? buildNodesJsonOutput : buildNodesTableOutput)(state, Date.now());

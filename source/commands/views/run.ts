@@ -112,7 +112,7 @@ async function readDoctorState(engine: Engine, setup: ClusterSetup): Promise<Doc
   const isListed = engine.store.getState().kubernetesNodes.status === 'ok';
   const timeoutMs = Math.max(doctorTimeoutsMs.min, doctorTimeoutsMs.perNode * engine.store.getState().nodes.ids.length);
   await Promise.all([
-    doctor.read(AbortSignal.timeout(stretchDeadline(engine.store, timeoutMs)())),
+    doctor.read(AbortSignal.timeout(stretchDeadline(engine.store, timeoutMs)()), { scansWorkers: true }),
     ...(isListed ? [] : [engine.kubernetesNodes.read(true)]),
   ]);
   await outwaitHealthTimeouts(engine);

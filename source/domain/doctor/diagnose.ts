@@ -9,7 +9,7 @@ import type { StorageReading } from '../storage/types.ts';
 import type { PodWarning } from '../tabs/pods.ts';
 import type { KnownBoot } from '../timeline/known-boots.ts';
 import { markBystanders } from './causes/bystanders.ts';
-import { groupByRootCause, includesProblem, markUnseenStarts } from './causes/causes.ts';
+import { type CauseWithEffects, groupByRootCause, includesProblem, markUnseenStarts } from './causes/causes.ts';
 import { buildFindingGroups, type FindingGroup } from './causes/finding-groups.ts';
 import { checkBootDefault, checkRemovedNode, checkUpgradeApplied, explainChosenStop } from './causes/history.ts';
 import { type LastRun, withAnnouncedOutages } from './causes/last-run.ts';
@@ -238,6 +238,7 @@ export interface Diagnosis {
   readonly notices: readonly FindingGroup[];
   /** The problems and their effects, with a separate entry for each node. */
   readonly problems: readonly DoctorFinding[];
+  readonly chains: readonly CauseWithEffects[];
   readonly muted: Readonly<Partial<Record<FindingName, number>>>;
   /** These machines are starting or restarting, so what they still wait for is not a problem. */
   readonly starting: readonly string[];
@@ -351,6 +352,7 @@ export function diagnoseCluster(cluster: DiagnosedCluster, muted: readonly strin
       context,
     ),
     problems: open.flatMap(({ cause, follows }) => [cause, ...follows]).filter(isProblemFinding),
+    chains,
     muted: Object.fromEntries([...Map.groupBy(hidden, ({ name }) => name)].map(([name, all]) => [name, all.length])),
     starting: starting.map(nodeName),
     recovering: all.filter(isRecoveringData).map(({ text }) => text),

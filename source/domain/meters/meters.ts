@@ -1,7 +1,6 @@
 import { getLastValue } from '../base/loaded.ts';
 import { getCpuPercentSinceBoot } from '../cluster/nodes/cpu.ts';
 import type { NodeRecord } from '../cluster/nodes/node.ts';
-import type { NameServer } from '../doctor/diagnosed-node.ts';
 import type { PodUsage } from '../tabs/pods.ts';
 import type { FullnessLevel, Mount } from '../talos/file-systems.ts';
 import { buildRecentGraph, type RecentLoad } from './recent.ts';
@@ -33,8 +32,6 @@ export interface NodeGauges {
   readonly traffic: TrafficMeter | null;
   /** The busiest pod comes first. */
   readonly pods: readonly PodUsage[] | null;
-  /** Set only while none of them responds. */
-  readonly silentNameServers: readonly NameServer[] | null;
   readonly recent: RecentLoad | null;
 }
 
@@ -57,7 +54,6 @@ export const emptyGauges: NodeGauges = {
   temperature: null,
   traffic: null,
   pods: null,
-  silentNameServers: null,
   recent: null,
 };
 const emptyNodeMeters: NodeMeters = { ...emptyGauges, cpu: emptySeries, memory: emptySeries };

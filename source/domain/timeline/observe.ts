@@ -21,8 +21,6 @@ export interface TimelineObservation {
   /** Set only if nothing at all can be read, and gives the reason. */
   readonly problem: Failure | null;
   readonly problems: readonly ListedProblem[];
-  /** These are known only while the doctor's page is open, so neither their start nor their end is seen. */
-  readonly doctorOnly?: readonly RootCause[];
   /** Those in trouble, or null while they are not seen. */
   readonly apps?: readonly Application[] | null;
 }
@@ -136,13 +134,8 @@ const findProblemConditions = (
 /** This topic records that the machine has been healthy during its current boot. */
 const getHealthyTopic = (node: NodeRecord): string => `healthy ${node.address} ${getBootMarker(node)}`;
 
-const listCauses = ({ problems, doctorOnly = [] }: TimelineObservation): readonly RootCause[] =>
-  problems.flatMap((problem) =>
-    [problem, ...problem.effects]
-      .flatMap(({ finding }) => finding ?? [])
-      .filter(({ key, node }) => !doctorOnly.some((one) => one.key === key && one.node === node))
-      .slice(0, 1),
-  );
+const listCauses = ({ problems }: TimelineObservation): readonly RootCause[] =>
+  problems.flatMap((problem) => [problem, ...problem.effects].flatMap(({ finding }) => finding ?? []).slice(0, 1));
 
 /** Adds NotReady as a cause if the node was already healthy in this boot. The doctor would ignore it soon after a boot. */
 function withNotReadyCauses(observation: TimelineObservation, known: ReadonlySet<string>): readonly RootCause[] {

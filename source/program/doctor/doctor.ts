@@ -6,6 +6,8 @@ import { getKubeUpgrade } from '../../domain/run/machine/transitions.ts';
 import { describeDowngradeOption } from '../../domain/run/report/report.ts';
 import type { PodWarning } from '../../domain/tabs/pods.ts';
 import { createDoctor, type DoctorController, type DoctorOptions } from '../../state/doctor/doctor.ts';
+import { type DoctorRounds, startRounds } from '../../state/doctor/rounds.ts';
+import type { DoctorState } from '../../state/doctor/select-diagnosis.ts';
 import type { CollectedReport, PodSpecReader, ShareSubject } from '../../state/doctor/share-reads.ts';
 import { testJobs } from '../../state/doctor/test-jobs.ts';
 import { testPodNetwork } from '../../state/doctor/test-pod-network.ts';
@@ -44,14 +46,14 @@ function loadLastRun({ store }: Engine, { stateFolder }: ClusterSetup): void {
   if (run) updateStore(store, (state) => applyLastRun(state, summarizeLastRun(run)));
 }
 
-/** A doctor that reads the machines and Kubernetes, and tests nothing. It stops when the engine does, if not before. */
+/** A doctor that reads the machines and Kubernetes, and tests nothing. */
 export function openBasicDoctor(
   engine: Engine,
   setup: ClusterSetup,
   more: Partial<DoctorOptions> = {},
 ): DoctorController {
   const { program, transport, settings, stateFolder } = setup;
-  const { store: cluster, client, feed, surveyStore, storage, beforeStop } = engine;
+  const { store: cluster, client, feed, surveyStore, storage } = engine;
   const maintenance = createMaintenanceClient(program, runLocalProgram);
 
   /** This also reads the storage systems. */
@@ -84,7 +86,7 @@ export function openBasicDoctor(
     return values.has(address) ? 'configured' : 'silent';
   }
 
-  const doctor = createDoctor({
+  return createDoctor({
     cluster,
     client,
     readFromNodes: feed.readFromNodes,
@@ -99,8 +101,6 @@ export function openBasicDoctor(
     now: Date.now,
     ...more,
   });
-  beforeStop(async () => doctor.stop());
-  return doctor;
 }
 
 /** The whole doctor also tests the pod network, compares the nodes with each other, and reads the timeline. */
@@ -108,6 +108,7 @@ export function openDoctor(
   engine: Engine,
   setup: ClusterSetup,
   timeline = openTimeline(engine, setup),
+  more: Partial<DoctorOptions> = {},
 ): DoctorController {
   const { requestReadyz, reachPods, readJobTargets, callTargets } = engine.kubernetesCalls;
   const podNetworkOptions = {
@@ -129,8 +130,22 @@ export function openDoctor(
     readUpgrades: () => readUpgrades(engine, setup, timeline),
     readUnexpectedBoots: timeline.readUnexpectedBoots,
     testPodNetwork: (read, signal) => testPodNetwork(podNetworkOptions, read, signal),
-    testJobs: (read, signal) => testJobs({ ...podNetworkOptions, readJobTargets, callTargets }, read, signal),
+    testJobs: (...args) => testJobs({ ...podNetworkOptions, readJobTargets, callTargets }, ...args),
+    ...more,
   });
+}
+
+/** The live view's doctor, which reads in rounds until the engine stops. */
+export function openLiveDoctor(
+  engine: Engine,
+  setup: ClusterSetup,
+  timeline: TimelineRecorder,
+  more: Partial<DoctorOptions> = {},
+): DoctorController & DoctorRounds {
+  const doctor = openDoctor(engine, setup, timeline, { checkApiServers: undefined, ...more });
+  const rounds = startRounds(engine.store, doctor);
+  engine.beforeStop(async () => rounds.stop());
+  return { ...doctor, ...rounds };
 }
 
 /** Mutes or unmutes a finding or an application, or unmutes all if `id` is null. File system errors are thrown. */
@@ -160,10 +175,13 @@ export async function collectForReport(
   setup: ClusterSetup,
   timeline: TimelineRecorder,
   subject: ShareSubject,
+  known?: DoctorState['nodes'],
 ): Promise<CollectedReport> {
   const doctor = openDoctor(engine, setup, timeline);
+  // The rounds have already found the workers whose logs matter.
+  if (known) doctor.store.setState({ nodes: known });
   const getDeadline = () => AbortSignal.timeout(stretchDeadline(engine.store, reportTimeoutMs)());
-  const read = () => doctor.read(getDeadline());
+  const read = () => doctor.read(getDeadline(), { scansWorkers: !known });
   await (selectNodes(engine.store.getState().nodes).length > maxNodesToSaveMemory ? runAtFullSpeed(read) : read());
   const signal = getDeadline();
   const readKubernetes = createKubernetesReader(engine.kubernetes, { timeoutMs: kubernetesTimeoutMs });

@@ -1,9 +1,11 @@
 import type { Settings } from '../../config/settings.ts';
 import { getImpliedHealth } from '../../domain/cluster/status/finding-kinds.ts';
+import { getFindingId } from '../../domain/doctor/confirmation.ts';
 import type { DoctorFinding } from '../../domain/doctor/finding.ts';
 import type { AppWatch } from '../../state/apps/app-watch.ts';
 import { createDoctor, type DoctorController } from '../../state/doctor/doctor.ts';
-import { selectDoctorOnlyProblems } from '../../state/doctor/select-diagnosis.ts';
+import { selectDiagnosis } from '../../state/doctor/select-diagnosis.ts';
+import { selectReportedIds } from '../../state/findings.ts';
 import { stretchDeadline, waitUntilFullyRead } from '../../state/fully-read.ts';
 import { runWithTimeout } from '../../state/pause.ts';
 import type { SurveyReader, SurveyReaderOptions } from '../../state/preflight/survey.ts';
@@ -59,8 +61,10 @@ async function diagnose(doctor: DoctorController, cluster: ClusterStore, signal:
     await doctor.read(until);
     return doctor;
   });
-  const problems = selectDoctorOnlyProblems(cluster.getState(), doctor.store.getState()).filter(
-    (one) => getImpliedHealth(one) !== 'healthy',
+  // The plan takes what the nodes report from the feed, where it stays current.
+  const reported = selectReportedIds(cluster.getState());
+  const problems = selectDiagnosis(cluster.getState(), doctor.store.getState()).problems.filter(
+    (finding) => !reported.has(getFindingId(finding)) && getImpliedHealth(finding) !== 'healthy',
   );
   // Logs are large, so only nodes with a problem keep theirs.
   doctor.store.setState(({ nodes }) => ({

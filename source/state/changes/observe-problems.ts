@@ -2,13 +2,12 @@ import { getAppMuteId, getCurrentApps } from '../../domain/apps/summary.ts';
 import { getLastValue, isNotAllowed, type Loaded } from '../../domain/base/loaded.ts';
 import type { Absence, ProblemObservation } from '../../domain/changes/news.ts';
 import { failureThreshold, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
+import { getFindingId } from '../../domain/doctor/confirmation.ts';
 import { isFindingMuted } from '../../domain/doctor/finding.ts';
 import type { ClusterProblem } from '../../domain/health/problems.ts';
 import { getAppName } from '../../domain/kubernetes/workload.ts';
-import { getNodeMeters } from '../../domain/meters/meters.ts';
 import { getStorageReadProblem } from '../../domain/storage/blockers.ts';
 import type { ClusterState } from '../cluster.ts';
-import { selectMeters } from '../meters/select-meters.ts';
 import { selectProblems } from '../problems.ts';
 import { selectEtcd, selectNodes } from '../selectors.ts';
 
@@ -28,13 +27,14 @@ export function isHealthKnown(state: ClusterState): boolean {
 /** Whether what showed the problem can be read now. */
 function isRead(state: ClusterState, { subject, finding }: ClusterProblem): boolean {
   const { storage, nodes, moved } = state;
+  const id = finding && getFindingId(finding);
+  if (id && (state.round?.suspected.has(id) || state.round?.confirmed.has(id))) return false;
   // Readings that failed together return one by one.
   if (finding?.name === 'unknown' && selectProblems(state).some((one) => one.finding?.name === 'unknown')) return false;
   if (subject.kind === 'app') return Boolean(getCurrentApps(state));
   if (subject.kind === 'storage' && finding)
     return storage?.status === 'ok' && storage.value.every((system) => getStorageReadProblem(system) === null);
   if (subject.kind !== 'node') return true;
-  if (finding?.name === 'disk-full') return getNodeMeters(selectMeters(state), subject.address).disk !== null;
   return nodes.byId[moved[subject.address] ?? subject.address]?.contact.state === 'answering';
 }
 

@@ -2,34 +2,38 @@ import { createStore } from 'zustand/vanilla';
 import { loadingState, withError } from '../../domain/base/loaded.ts';
 import type { PastChange } from '../../domain/cluster/history/history.ts';
 import { isUnresponsive } from '../../domain/cluster/nodes/node.ts';
+import { isClusterProblem } from '../../domain/doctor/confirmation.ts';
 import { collectFindings } from '../../domain/doctor/finding.ts';
 import type { JobTests } from '../../domain/doctor/jobs/job-tests.ts';
 import { listNetworksToCompare, type PodNetworkTest } from '../../domain/doctor/jobs/pod-network.ts';
 import { isComponentFinding, type KubernetesRollback } from '../../domain/doctor/kubernetes/kubernetes.ts';
+import { maxEvidenceLogs } from '../../domain/doctor/logs/evidence-logs.ts';
 import { maxStopAgeMs } from '../../domain/doctor/machine/unexpected-stops.ts';
 import type { PodWarning } from '../../domain/tabs/pods.ts';
-import { getReadingTerms } from '../../talosctl/readings/table.ts';
 import { asAppErrorOrRethrow } from '../../text/errors.ts';
-import { isClusterFullyRead, stretchInterval, waitUntilFullyRead } from '../fully-read.ts';
+import { splitIntoChunks } from '../batches.ts';
+import { isClusterFullyRead, waitUntilFullyRead } from '../fully-read.ts';
 import { followPastChanges } from '../past-changes.ts';
-import { abortableDelay, waitForState } from '../pause.ts';
 import { selectNodes } from '../selectors.ts';
-import { type ReadTabsOptions, readTabs } from '../tabs/read-tabs.ts';
-import { emptyTabsState, getPartKey } from '../tabs/tab-store.ts';
+import { planFullRequests } from './full-requests.ts';
+import { PartReader, type PartSources, type ReadScope } from './part-reader.ts';
 import {
   type DoctorPartRequest,
+  listUnscannedWorkers,
+  maxSmallClusterSize,
+  planDefaultEntries,
+  planDefaultEntriesInTurn,
   planFirstPass,
   planNetworkComparison,
   planPeerComparison,
   planSecondPass,
-  readEvidenceLogs,
+  planWorkerDetails,
   toLogRequest,
-  withoutStaleContainerLogs,
+  withoutWorkerDetails,
 } from './part-requests.ts';
 import {
   type DoctorState,
   type DoctorStore,
-  publishDoctorProblems,
   selectDiagnosedNodes,
   selectDiagnosis,
   selectLacksDevice,
@@ -39,19 +43,23 @@ import type { CollectedReport, PodSpecReader, ShareSubject } from './share-reads
 import { collectReport } from './share-reads.ts';
 import { readSilentMachines, type SilentMachineReaders } from './silent-machines.ts';
 
+export interface DoctorReadScope extends ReadScope {
+  /** Also reads the logs of a large cluster's workers that show no problem. */
+  readonly scansWorkers?: boolean;
+}
+
 export interface DoctorController {
   readonly store: DoctorStore;
-  /** Reads now and then periodically, until it is stopped. */
-  start(): void;
-  /** Call this when the page closes. Reading continues less often while problems remain that only the doctor detects. */
-  close(): void;
-  stop(): void;
-  read(signal: AbortSignal): Promise<void>;
+  /** Reads all that the rules need, once. */
+  read(signal: AbortSignal, scope?: DoctorReadScope): Promise<void>;
+  readParts(requests: readonly DoctorPartRequest[], signal: AbortSignal, scope?: ReadScope): Promise<void>;
+  /** Keeps the user's changes current, until the returned function is called. */
+  followChanges(): () => void;
   /** After `read`, reads what a report to share adds. */
   collect(subject: ShareSubject, readPodSpec: PodSpecReader, signal: AbortSignal): Promise<CollectedReport>;
 }
 
-export interface DoctorOptions extends Pick<ReadTabsOptions, 'client' | 'readFromNodes' | 'now'>, SilentMachineReaders {
+export interface DoctorOptions extends PartSources, SilentMachineReaders {
   /** @throws AppError if Kubernetes cannot be reached. */
   readonly readWarnings: (signal: AbortSignal) => Promise<readonly PodWarning[]>;
   readonly readChanges: () => readonly PastChange[];
@@ -60,10 +68,11 @@ export interface DoctorOptions extends Pick<ReadTabsOptions, 'client' | 'readFro
   /** Adds to the cluster's state who upgrades or has upgraded the nodes. */
   readonly readUpgrades?: () => Promise<void>;
   readonly readUnexpectedBoots?: (since: number, signal: AbortSignal) => Promise<DoctorState['stops']>;
-  /** Updates the API servers' status from the first pass. Only `read` needs this, as a live view refreshes it itself. */
-  readonly checkApiServers?: (firstPass: Promise<DoctorState['nodes']>) => Promise<void>;
+  /** Updates the API servers' status from the first pass. A live view refreshes it itself. */
+  readonly checkApiServers?: ((firstPass: Promise<DoctorState['nodes']>) => Promise<void>) | undefined;
   readonly testPodNetwork?: (read: DoctorState, signal: AbortSignal) => Promise<PodNetworkTest>;
-  readonly testJobs?: (read: DoctorState, signal: AbortSignal) => Promise<JobTests>;
+  /** Without `makesCalls`, it only reads the objects. */
+  readonly testJobs?: (read: DoctorState, signal: AbortSignal, makesCalls: boolean) => Promise<JobTests>;
   /** Reads what this computer has recorded: the timeline's events, and the latest run into the cluster's state. */
   readonly readRecords?: () => Required<Pick<DoctorState, 'machineEvents'>>;
   /** Reads the user's folder, without running any of its programs. It does not throw. */
@@ -75,9 +84,6 @@ export interface DoctorOptions extends Pick<ReadTabsOptions, 'client' | 'readFro
   readonly comparesPeers?: boolean;
   readonly muted: readonly string[];
 }
-
-/** The refresh intervals while the doctor's page is open and while it is closed. The live view refreshes itself. */
-const refreshIntervalsMs = { open: 60_000, closed: 120_000 };
 
 /** After this timeout, the doctor reads only the nodes that respond. */
 const firstResponseTimeoutMs = 10_000;
@@ -92,67 +98,72 @@ export const initialDoctorState: DoctorState = {
   kubernetesRollback: null,
   stops: new Map(),
   muted: [],
-  reading: null,
   readAt: null,
 };
 
-/** Other parts are read at the same time, so only this one is taken from the results. */
-function mergeReadings(before: DoctorState['nodes'], results: DoctorState['nodes'], key: string): DoctorState['nodes'] {
-  const merged = [...results].map(([address, result]) => {
-    const known = before.get(address);
-    const reading = result.readings[key];
-    const others = known?.boot === result.boot ? known?.readings : result.readings;
-    return [
-      address,
-      { ...result, readings: { ...others, ...(reading && { [key]: { ...reading, previous: null } }) } },
-    ] as const;
-  });
-  return new Map([...before, ...merged]);
+/** One read of all that the rules need. */
+interface Examination {
+  readonly options: DoctorOptions;
+  readonly store: DoctorStore;
+  readonly signal: AbortSignal;
+  readonly scope: DoctorReadScope;
+  readonly parts: PartReader;
+  /** Counts the reads of the whole cluster. */
+  readonly turn: number;
 }
 
-async function loadUnexpectedStops(options: DoctorOptions, store: DoctorStore, signal: AbortSignal): Promise<void> {
+const isRoutine = ({ pace, addresses }: ReadScope): boolean => pace !== undefined && addresses === undefined;
+
+const diagnose = ({ options, store }: Examination) => selectDiagnosis(options.cluster.getState(), store.getState());
+
+const listUnhealthyNodes = (examination: Examination): ReadonlySet<string> =>
+  new Set(
+    diagnose(examination).groups.flatMap(({ addresses, follows }) => [
+      ...addresses,
+      ...follows.flatMap((effect) => effect.addresses),
+    ]),
+  );
+
+async function loadUnexpectedStops({ options, store, signal }: Examination): Promise<void> {
   const stops = await options.readUnexpectedBoots?.(options.now() - maxStopAgeMs, signal);
   if (stops && !signal.aborted) store.setState({ stops });
 }
 
-/** Returns what has to be read to compare the nodes that are cut off with their peers. */
-async function loadPodNetwork(
-  { cluster, testPodNetwork }: DoctorOptions,
-  store: DoctorStore,
-  signal: AbortSignal,
-): Promise<readonly DoctorPartRequest[]> {
-  const podNetwork = await testPodNetwork?.(store.getState(), signal);
-  if (!podNetwork || signal.aborted) return [];
+/** The background calls no pod, except to learn when a failure that the user's test has found is over. */
+async function loadPodNetwork(examination: Examination): Promise<void> {
+  const { options, store, signal, scope, parts } = examination;
+  if (scope.pace && !diagnose(examination).problems.some(({ name }) => name === 'pods-unreachable')) return;
+  const podNetwork = await options.testPodNetwork?.(store.getState(), signal);
+  if (!podNetwork || signal.aborted) return;
   store.setState({ podNetwork });
-  const diagnosedNodes = selectDiagnosedNodes(cluster.getState(), store.getState());
-  return planNetworkComparison(listNetworksToCompare({ diagnosedNodes, podNetwork }));
+  const diagnosedNodes = selectDiagnosedNodes(options.cluster.getState(), store.getState());
+  await parts.read(planNetworkComparison(listNetworksToCompare({ diagnosedNodes, podNetwork })));
 }
 
-async function loadJobTests({ testJobs }: DoctorOptions, store: DoctorStore, signal: AbortSignal): Promise<void> {
-  const jobTests = await testJobs?.(store.getState(), signal);
+const hasFailedCall = (tests: JobTests | undefined): boolean =>
+  tests?.kind === 'tested' && tests.targets.some(({ calls }) => calls.some(({ result }) => result.kind === 'failed'));
+
+async function loadJobTests({ options, store, signal, scope }: Examination): Promise<void> {
+  const makesCalls = !scope.pace || hasFailedCall(store.getState().jobTests);
+  const jobTests = await options.testJobs?.(store.getState(), signal, makesCalls);
   if (jobTests && !signal.aborted) store.setState({ jobTests });
 }
 
-function loadRecords({ cluster, readRecords }: DoctorOptions, store: DoctorStore): void {
-  const { groups, starting } = selectDiagnosis(cluster.getState(), store.getState());
-  if (readRecords && groups.length + starting.length > 0) store.setState(readRecords());
-}
-
-async function loadFolderSettings(
-  { cluster, readFolderSettings }: DoctorOptions,
-  store: DoctorStore,
-  signal: AbortSignal,
-): Promise<void> {
-  const { toLocate } = selectDiagnosis(cluster.getState(), store.getState());
-  const folderSettings = toLocate.length > 0 && !signal.aborted && (await readFolderSettings?.(toLocate, signal));
+/** Leads come from this computer's records, the peers' configurations and the user's folder. */
+async function loadLeads(examination: Examination): Promise<void> {
+  const { options, store, signal, scope, parts } = examination;
+  const { groups, starting } = diagnose(examination);
+  if (options.readRecords && groups.length + starting.length > 0) store.setState(options.readRecords());
+  if (!options.comparesPeers || !options.cluster.getState().allowance.background) return;
+  if (scope.pace && !groups.some(({ cause }) => isClusterProblem(cause))) return;
+  await parts.read(planPeerComparison(diagnose(examination).toCompare));
+  const { toLocate } = diagnose(examination);
+  if (scope.pace || signal.aborted || toLocate.length === 0) return;
+  const folderSettings = await options.readFolderSettings?.(toLocate, signal);
   if (folderSettings && !signal.aborted) store.setState({ folderSettings });
 }
 
-async function loadPodWarnings(
-  { readWarnings, now }: DoctorOptions,
-  store: DoctorStore,
-  signal: AbortSignal,
-): Promise<void> {
+async function loadPodWarnings({ options: { readWarnings, now }, store, signal }: Examination): Promise<void> {
   const warnings = await readWarnings(signal).then(
     (value) => ({ status: 'ok', value, at: now() }) as const,
     (error) =>
@@ -163,153 +174,101 @@ async function loadPodWarnings(
   if (!signal.aborted) store.setState({ warnings });
 }
 
+/** Logs are large, so a large cluster's workers are read in groups, and only some with a problem keep theirs. */
+async function scanWorkers(examination: Examination): Promise<void> {
+  const { options, store, signal, scope, parts } = examination;
+  if (scope.addresses) return parts.read(planWorkerDetails(scope.addresses.slice(0, maxSmallClusterSize)));
+  if (!scope.scansWorkers) return;
+  const workers = listUnscannedWorkers(selectNodes(options.cluster.getState().nodes));
+  for (const group of splitIntoChunks(workers, maxSmallClusterSize)) {
+    await parts.read(planWorkerDetails(group));
+    if (signal.aborted) return;
+    const kept = [...listUnhealthyNodes(examination)].slice(0, 2 * maxSmallClusterSize);
+    const nodes = new Map(store.getState().nodes);
+    for (const [address, read] of nodes)
+      if (group.includes(address) && !kept.includes(address)) nodes.set(address, withoutWorkerDetails(read));
+    store.setState({ nodes });
+  }
+}
+
+/** The second pass reads what changed before a problem began, and only from the nodes that have a problem. */
+async function readSecondPass(examination: Examination): Promise<void> {
+  const { options, store, signal, scope, parts, turn } = examination;
+  const { checks } = diagnose(examination);
+  const unhealthy = listUnhealthyNodes(examination);
+  const diagnosedNodes = selectDiagnosedNodes(options.cluster.getState(), store.getState());
+  const lacksDevice = selectLacksDevice(options.cluster.getState(), store.getState());
+  await parts.read([
+    ...planSecondPass(diagnosedNodes, unhealthy, lacksDevice),
+    ...planFullRequests(diagnosedNodes),
+    ...(isRoutine(scope)
+      ? planDefaultEntriesInTurn(diagnosedNodes, turn)
+      : planDefaultEntries(diagnosedNodes, unhealthy)),
+  ]);
+  if (signal.aborted || !collectFindings(checks).some(isComponentFinding)) return;
+  store.setState({ kubernetesRollback: await options.readRollback(signal) });
+}
+
+/** A finding's next log is read only if the earlier ones had no error. */
+async function readLogs({ options, store, parts }: Examination): Promise<void> {
+  for (let attempt = 0; attempt < maxEvidenceLogs; attempt += 1)
+    await parts.read(selectLogsToRead(options.cluster.getState(), store.getState(), attempt).map(toLogRequest));
+}
+
+async function examine(examination: Examination): Promise<void> {
+  const { options, store, signal, scope, parts } = examination;
+  const { cluster, now } = options;
+  store.setState({ changes: options.readChanges() });
+  // The page may open before every machine has responded.
+  await waitUntilFullyRead(cluster, firstResponseTimeoutMs, ({ nodes }) =>
+    selectNodes(nodes).every((node) => node.contact.state === 'answering' || isUnresponsive(node)),
+  );
+  if (signal.aborted) return;
+  const first = parts
+    .read(planFirstPass(selectNodes(cluster.getState().nodes), now()))
+    .then(() => store.getState().nodes);
+  const known = Promise.all([
+    first.then(() => scanWorkers(examination)),
+    options.checkApiServers?.(first),
+    !isRoutine(scope) && readSilentMachines(options, store, signal),
+    loadPodWarnings(examination),
+  ]);
+  const runAfter = (earlier: Promise<unknown>, step: (examination: Examination) => unknown) =>
+    earlier.then(() => signal.aborted || step(examination));
+  // Finding unexpected stops needs the boot times, which the live view may still be loading.
+  const booted = isClusterFullyRead(cluster.getState()) ? Promise.resolve() : known;
+  await Promise.all([
+    ...[readSecondPass, readLogs, loadPodNetwork, loadJobTests].map((step) => runAfter(known, step)),
+    !scope.pace && known.then(options.readUpgrades),
+    runAfter(booted, loadUnexpectedStops),
+  ]);
+  if (!signal.aborted) await loadLeads(examination);
+  if (signal.aborted || scope.addresses) return;
+  parts.dropUnrequested();
+  // The read is incomplete while any machine has neither responded nor failed, as it could have any problem.
+  if (isClusterFullyRead(cluster.getState())) store.setState({ readAt: now(), spared: [...parts.spared] });
+}
+
 export function createDoctor(options: DoctorOptions): DoctorController {
-  const { cluster, client, readFromNodes, muted, now } = options;
   const store = createStore<DoctorState>()(() => ({
     ...initialDoctorState,
-    muted,
+    muted: options.muted,
     ...(options.testJobs && { jobTests: { kind: 'pending' } }),
     ...(options.testPodNetwork && { podNetwork: { kind: 'pending' } }),
   }));
-
-  async function readPart(
-    [part, shouldRead = () => true, word]: DoctorPartRequest,
-    signal: AbortSignal,
-  ): Promise<void> {
-    const all = selectNodes(cluster.getState().nodes);
-    const known = store.getState().nodes;
-    const nodes = all.filter(
-      (node) =>
-        node.contact.state === 'answering' &&
-        shouldRead(node, { all, read: known.get(node.address) ?? emptyTabsState }),
-    );
-    if (signal.aborted || nodes.length === 0) return;
-    store.setState({ reading: part });
-    const args = word === undefined ? [] : [word];
-    const queue = getReadingTerms(part).maxAgeMs === 0 ? { maxAgeMs: cluster.getState().allowance.sharedAgeMs } : {};
-    const results = await readTabs(nodes, [{ part, args }], { client, readFromNodes, signal, now, queue }, known);
-    if (!signal.aborted)
-      store.setState({ nodes: mergeReadings(store.getState().nodes, results, getPartKey({ part, args })) });
-  }
-
-  async function readParts(parts: readonly DoctorPartRequest[], signal: AbortSignal): Promise<void> {
-    await Promise.all(parts.map((one) => readPart(one, signal)));
-  }
-
-  /** The second pass reads what changed before a problem began, and only from the nodes that have a problem. */
-  async function readSecondPass(signal: AbortSignal): Promise<void> {
-    const { groups, checks } = selectDiagnosis(cluster.getState(), store.getState());
-    const unhealthy = new Set(
-      groups.flatMap(({ addresses, follows }) => [addresses, ...follows.map((one) => one.addresses)]).flat(),
-    );
-    const diagnosedNodes = selectDiagnosedNodes(cluster.getState(), store.getState());
-    const lacksDevice = selectLacksDevice(cluster.getState(), store.getState());
-    await readParts(planSecondPass(diagnosedNodes, unhealthy, lacksDevice), signal);
-    if (signal.aborted || !collectFindings(checks).some(isComponentFinding)) return;
-    store.setState({ kubernetesRollback: await options.readRollback(signal) });
-  }
-
-  async function readLogs(signal: AbortSignal): Promise<void> {
-    const keys = await readEvidenceLogs(
-      (round) => selectLogsToRead(cluster.getState(), store.getState(), round),
-      (logs) => readParts(logs.map(toLogRequest), signal),
-    );
-    if (!signal.aborted) store.setState({ nodes: withoutStaleContainerLogs(store.getState().nodes, keys) });
-  }
-
-  async function read(signal: AbortSignal, check?: DoctorOptions['checkApiServers']): Promise<void> {
-    store.setState({ changes: options.readChanges() });
-    // The page may open before every machine has responded.
-    await waitUntilFullyRead(cluster, firstResponseTimeoutMs, ({ nodes }) =>
-      selectNodes(nodes).every((node) => node.contact.state === 'answering' || isUnresponsive(node)),
-    );
-    const first = readParts(planFirstPass(selectNodes(cluster.getState().nodes), now()), signal).then(
-      () => store.getState().nodes,
-    );
-    const known = Promise.all([
-      first,
-      check?.(first),
-      readSilentMachines(options, store, signal),
-      loadPodWarnings(options, store, signal),
-    ]);
-    // Finding unexpected stops needs the boot times, which the live view may still be loading.
-    const booted = isClusterFullyRead(cluster.getState()) ? Promise.resolve() : known;
-    await Promise.all([
-      known.then(() => Promise.all([readSecondPass(signal), readLogs(signal)])),
-      known.then(async () => readParts(await loadPodNetwork(options, store, signal), signal)),
-      known.then(options.readUpgrades),
-      known.then(() => loadJobTests(options, store, signal)),
-      booted.then(() => loadUnexpectedStops(options, store, signal)),
-    ]);
-    if (!signal.aborted) loadRecords(options, store);
-    if (options.comparesPeers && cluster.getState().allowance.background) {
-      await readParts(planPeerComparison(selectDiagnosis(cluster.getState(), store.getState()).toCompare), signal);
-      await loadFolderSettings(options, store, signal);
-    }
-    if (signal.aborted) return;
-    // The read is incomplete while any machine has neither responded nor failed, as it could have any problem.
-    const isComplete = isClusterFullyRead(cluster.getState());
-    store.setState({ reading: null, ...(isComplete && { readAt: now() }) });
-  }
-
+  let turn = 0;
+  const readParts: DoctorController['readParts'] = (requests, signal, scope) =>
+    new PartReader(options, store, signal, scope).read(requests);
   return {
     store,
-    read: (signal) => read(signal, options.checkApiServers),
+    read(signal, scope = {}) {
+      if (!scope.addresses) turn += 1;
+      return examine({ options, store, signal, scope, turn, parts: new PartReader(options, store, signal, scope) });
+    },
+    readParts,
+    followChanges: () =>
+      followPastChanges(options.cluster, options.readChanges, (changes) => store.setState({ changes })),
     collect: (subject, readPodSpec, signal) =>
-      collectReport(cluster, store, subject, (parts) => readParts(parts, signal), readPodSpec),
-    ...scheduleReadings(options, store, read),
-  };
-}
-
-function scheduleReadings(
-  { cluster, readChanges }: DoctorOptions,
-  store: DoctorStore,
-  read: DoctorController['read'],
-): Pick<DoctorController, 'start' | 'close' | 'stop'> {
-  let running: AbortController | null = null;
-  let stopPublishing: (() => void) | null = null;
-  let stopFollowing: (() => void) | null = null;
-  let isOpen = false;
-
-  function stop(): void {
-    running?.abort();
-    running = null;
-    stopPublishing?.();
-    stopPublishing = null;
-    stopFollowing?.();
-    stopFollowing = null;
-    store.setState({ reading: null });
-  }
-
-  function stopIfUnneeded(): void {
-    if (!isOpen && !cluster.getState().diagnosed?.length) stop();
-  }
-
-  async function keepReading(signal: AbortSignal): Promise<void> {
-    while (!signal.aborted) {
-      await read(signal);
-      if (!signal.aborted) stopIfUnneeded();
-      await abortableDelay(stretchInterval(cluster, refreshIntervalsMs[isOpen ? 'open' : 'closed']), signal);
-      if (!isOpen) await waitForState(cluster, ({ allowance }) => allowance.background, signal);
-    }
-  }
-
-  return {
-    stop,
-    start() {
-      isOpen = true;
-      running?.abort();
-      running = new AbortController();
-      // This subscribes first, so that no new boot is judged by the changes from before it.
-      stopFollowing ??= followPastChanges(cluster, readChanges, (changes) => store.setState({ changes }));
-      stopPublishing ??= publishDoctorProblems(cluster, store);
-      void keepReading(running.signal);
-    },
-    close() {
-      isOpen = false;
-      // This also publishes what a reading in progress has found so far.
-      store.setState({ reading: null });
-      stopIfUnneeded();
-    },
+      collectReport(options.cluster, store, subject, (requests) => readParts(requests, signal), readPodSpec),
   };
 }

@@ -6,7 +6,7 @@ import { listSymptoms } from '../../domain/cluster/status/health.ts';
 import type { DiagnosedNode } from '../../domain/doctor/diagnosed-node.ts';
 import { hasFailedDriver } from '../../domain/doctor/kernel/failed-drivers.ts';
 import { hasKernelDiskErrors } from '../../domain/doctor/kernel/kernel-disks.ts';
-import { type LogToRead, maxEvidenceLogs } from '../../domain/doctor/logs/evidence-logs.ts';
+import type { LogToRead } from '../../domain/doctor/logs/evidence-logs.ts';
 import { isMachinedBusy } from '../../domain/doctor/machine/busy-processes.ts';
 import { findEndpointOutliers } from '../../domain/doctor/machine/compare-nodes.ts';
 import { isAwaitingConnectivity } from '../../domain/doctor/machine/network.ts';
@@ -18,7 +18,7 @@ import { getPartKey, getPartReading, type TabsState, withoutParts } from '../tab
 const isNotReadyInKubernetes = ({ facts }: NodeRecord): boolean => getLastValue(facts.kubernetes)?.ready === false;
 
 /** Above this many nodes, some data is read only from the control planes, since every machine lists all the others. */
-const maxSmallClusterSize = 30;
+export const maxSmallClusterSize = 30;
 
 type NodeFilter = (node: NodeRecord, context: { all: readonly NodeRecord[]; read: TabsState }) => boolean;
 
@@ -58,19 +58,20 @@ const shouldCompareNode: NodeFilter = (node, context) => isKeyNode(node, context
 /** A part to read, a filter for the nodes to read it from (all by default), and the part's argument. */
 export type DoctorPartRequest = readonly [part: ReadingName, filter?: NodeFilter, argument?: string | undefined];
 
-const only =
+export const onlyFrom =
   (addresses: readonly string[]): NodeFilter =>
   ({ address }) =>
     addresses.includes(address);
 
-/** The most informative parts come first. */
+/** The gauges need the mounts, so they come first, and then the most informative parts. */
 const firstPassRequests: readonly DoctorPartRequest[] = [
+  ['mounts'],
   ['diagnostics'],
   ['kernelLog', shouldReadKernelLog],
   ['serviceLog', (node, context) => isContainerNode(node) && shouldReadKernelLog(node, context), 'controller-runtime'],
   ['serviceLog', shouldReadBootLog, 'machined'],
+  ['etcdLog', isControlPlane],
   ['timeStatus'],
-  ['mounts'],
   ['volumes'],
   ['staticPods', isControlPlane],
   ['pods', isKeyNode],
@@ -83,16 +84,33 @@ const firstPassRequests: readonly DoctorPartRequest[] = [
   ['nameServers'],
   ['kubeSpanPeers', isKeyNode],
   ['memoryActions'],
-  ['etcdLog', isControlPlane],
   ['diskHealth'],
   ['bootedEntry'],
-  ['serviceLog', isSmallCluster, 'kubelet'],
-  ['serviceLog', isSmallCluster, 'cri'],
+  ['serviceLog', isKeyNode, 'kubelet'],
+  ['serviceLog', isKeyNode, 'cri'],
   ['processes', isKeyNode],
 ];
 
+/** The first pass leaves these large parts out for the workers of a large cluster. */
+export const planWorkerDetails = (addresses: readonly string[]): readonly DoctorPartRequest[] => [
+  ['kernelLog', onlyFrom(addresses)],
+  ['pods', onlyFrom(addresses)],
+  ['serviceLog', onlyFrom(addresses), 'kubelet'],
+  ['serviceLog', onlyFrom(addresses), 'cri'],
+  ['processes', onlyFrom(addresses)],
+];
+
+export const listUnscannedWorkers = (all: readonly NodeRecord[]): readonly string[] =>
+  all.length <= maxSmallClusterSize ? [] : all.filter((node) => !isControlPlane(node)).map(({ address }) => address);
+
+export const withoutWorkerDetails = (read: TabsState): TabsState =>
+  withoutParts(
+    read,
+    planWorkerDetails([]).map(([part, , word]) => getPartKey({ part, args: word === undefined ? [] : [word] })),
+  );
+
 /** talosctl reads a file from one node at a time, so in a large cluster only unhealthy nodes are read. */
-const listDefaultEntryRequests = (
+export const planDefaultEntries = (
   diagnosedNodes: readonly DiagnosedNode[],
   unhealthy: ReadonlySet<string>,
 ): readonly DoctorPartRequest[] =>
@@ -100,7 +118,21 @@ const listDefaultEntryRequests = (
     .filter(({ getDetail }) => getLastValue(getDetail('bootedEntry')))
     .filter(({ node }) => diagnosedNodes.length <= maxSmallClusterSize || unhealthy.has(node.address))
     .slice(0, maxSmallClusterSize)
-    .map(({ node }): DoctorPartRequest => ['defaultEntry', only([node.address])]);
+    .map(({ node }): DoctorPartRequest => ['defaultEntry', onlyFrom([node.address])]);
+
+/** Only an installer changes the entry without a boot. So a routine round reads it once per boot, and from one more node. */
+export function planDefaultEntriesInTurn(
+  diagnosedNodes: readonly DiagnosedNode[],
+  turn: number,
+): readonly DoctorPartRequest[] {
+  const withEntry = diagnosedNodes.filter(({ getDetail }) => getLastValue(getDetail('bootedEntry')));
+  return withEntry
+    .filter(
+      ({ getDetail }, index) => index === turn % withEntry.length || getDetail('defaultEntry').status === 'loading',
+    )
+    .slice(0, maxSmallClusterSize)
+    .map(({ node }): DoctorPartRequest => ['defaultEntry', onlyFrom([node.address])]);
+}
 
 /** The second pass sends these requests only to nodes that have a problem. */
 const unhealthyNodeRequests: readonly DoctorPartRequest[] = [
@@ -122,7 +154,7 @@ const unhealthyNodeRequests: readonly DoctorPartRequest[] = [
 export const planFirstPass = (nodes: readonly NodeRecord[], now: number): readonly DoctorPartRequest[] => [
   ...firstPassRequests,
   ...listServicesToInspect(nodes, now).map(
-    ({ id, addresses }): DoctorPartRequest => ['serviceHistory', only(addresses), id],
+    ({ id, addresses }): DoctorPartRequest => ['serviceHistory', onlyFrom(addresses), id],
   ),
 ];
 
@@ -140,52 +172,26 @@ export const planSecondPass = (
     ],
   ),
   // The log of a node whose cluster endpoint differs from the others' shows whether that endpoint works.
-  ['serviceLog', only(findEndpointOutliers(diagnosedNodes)), 'controller-runtime'],
-  ['serviceLog', only(diagnosedNodes.filter(isMachinedBusy).map(({ node }) => node.address)), 'controller-runtime'],
+  ['serviceLog', onlyFrom(findEndpointOutliers(diagnosedNodes)), 'controller-runtime'],
+  ['serviceLog', onlyFrom(diagnosedNodes.filter(isMachinedBusy).map(({ node }) => node.address)), 'controller-runtime'],
   // This makes a machine query its time server, so it only runs on nodes that report an unsynchronised clock.
   ['timeCheck', (_, { read }) => getLastValue(getPartReading(read, 'timeStatus').loaded)?.synced === false],
   ['cards', (_, { read }) => lacksDevice || hasFailedDriver(getLastList(getPartReading(read, 'kernelLog').loaded))],
-  ...listDefaultEntryRequests(diagnosedNodes, unhealthy),
 ];
 
 export const planPeerComparison = (addresses: readonly string[]): readonly DoctorPartRequest[] => [
-  ['settings', only(addresses)],
-  ['configurationAt', only(addresses)],
+  ['settings', onlyFrom(addresses)],
+  ['configurationAt', onlyFrom(addresses)],
 ];
 
 export const planNetworkComparison = (addresses: readonly string[]): readonly DoctorPartRequest[] => [
   ['addresses', (node, context) => addresses.includes(node.address) && !shouldCompareNode(node, context)],
-  ['linkFeatures', only(addresses)],
-  ['firewallRules', only(addresses)],
+  ['linkFeatures', onlyFrom(addresses)],
+  ['firewallRules', onlyFrom(addresses)],
 ];
 
-export const toLogRequest = ({ part, name, addresses }: LogToRead): DoctorPartRequest => [part, only(addresses), name];
-
-const getLogKey = ({ part, name }: LogToRead): string => getPartKey({ part, args: [name] });
-
-/** Reads the logs of failing components in rounds, each log once per node. Returns the keys of the needed logs. */
-export async function readEvidenceLogs(
-  required: (round: number) => readonly LogToRead[],
-  read: (logs: readonly LogToRead[]) => Promise<void>,
-): Promise<ReadonlySet<string>> {
-  const requested = new Map<string, readonly string[]>();
-  for (let round = 0; round < maxEvidenceLogs; round += 1) {
-    const logs = required(round).map((log) => {
-      const before = requested.get(getLogKey(log)) ?? [];
-      requested.set(getLogKey(log), [...before, ...log.addresses]);
-      return { ...log, addresses: log.addresses.filter((one) => !before.includes(one)) };
-    });
-    await read(logs);
-  }
-  return new Set(requested.keys());
-}
-
-/** Each restart of a container creates a new log, so old ones would pile up. */
-export function withoutStaleContainerLogs(
-  nodes: ReadonlyMap<string, TabsState>,
-  required: ReadonlySet<string>,
-): ReadonlyMap<string, TabsState> {
-  const isKept = (key: string): boolean => required.has(key) || JSON.parse(key)[0] !== 'containerLog';
-  const listStale = ({ readings }: TabsState) => Object.keys(readings).filter((key) => !isKept(key));
-  return new Map([...nodes].map(([address, read]) => [address, withoutParts(read, listStale(read))]));
-}
+export const toLogRequest = ({ part, name, addresses }: LogToRead): DoctorPartRequest => [
+  part,
+  onlyFrom(addresses),
+  name,
+];

@@ -29,11 +29,19 @@ const wait = { silenceMs: 10_000, timeoutMs: 1500 };
 const maxKubelets = 30;
 
 /** Tries the jobs once, from each API server that this computer reaches, or else from the cluster endpoint. */
-export async function testJobs(options: JobTestOptions, read: DoctorState, signal: AbortSignal): Promise<JobTests> {
+export async function testJobs(
+  options: JobTestOptions,
+  read: DoctorState,
+  signal: AbortSignal,
+  makesCalls = true,
+): Promise<JobTests> {
   const { cluster, readKubernetes, readJobTargets, callTargets, reachPods } = options;
   if (read.warnings.status !== 'ok') return { kind: 'untested', error: null };
   const caller = new PodCaller(options, readKubernetes);
-  const [found, serving] = await Promise.all([readKubernetes(readJobTargets, signal), caller.findServers(signal)]);
+  const [found, serving] = await Promise.all([
+    readKubernetes(readJobTargets, signal),
+    makesCalls ? caller.findServers(signal) : ([] as readonly string[]),
+  ]);
   if ('problem' in found) return { kind: 'untested', error: { kind: 'other', message: found.problem, hint: null } };
   const steady = new Set(selectDiagnosedNodes(cluster.getState(), read).map(getSteadyName));
   const planes = caller.listControlPlanes();
@@ -48,7 +56,8 @@ export async function testJobs(options: JobTestOptions, read: DoctorState, signa
   const isEndpointNeeded =
     (planes.length === 1 || serving.length === 0) && planes.every(({ name }) => steady.has(name));
   const direct = planes.filter(({ name }) => planes.length > 1 && serving.includes(name) && steady.has(name));
-  const servers = targets.every(({ path }) => path === null) ? [] : isEndpointNeeded ? [undefined] : direct;
+  const callers = isEndpointNeeded ? [undefined] : direct;
+  const servers = makesCalls && targets.some(({ path }) => path !== null) ? callers : [];
   const rounds = await Promise.all(
     servers.map((server) =>
       readKubernetes((kubeconfig, limits) => callTargets(kubeconfig, targets, { ...limits, ...wait, server }), signal),

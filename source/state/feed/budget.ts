@@ -1,7 +1,9 @@
+import { createStore } from 'zustand/vanilla';
 import { fullAllowance, tightAllowances } from '../../domain/base/allowance.ts';
 import { minuteMs } from '../../domain/base/duration.ts';
 import type { ReadPace } from '../../talosctl/read-pace.ts';
 import type { ReadPriority } from '../../talosctl/runner.ts';
+import { runWithTimeout, waitForState } from '../pause.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
 
 /** A slow cluster may only be far away. It struggles if its health checks time out too, or a run keeps it busy. */
@@ -118,6 +120,27 @@ export function createCallBudget(
     stop() {
       isStopped = true;
       clearTimeout(timer);
+    },
+  };
+}
+
+const unwatchedTurnIntervalMs = 3 * minuteMs;
+
+/** The checks of a quiet log would take up to ten calls a minute, which an idle view needs for its rounds. */
+export function createDisplayTurns(budget: Pick<CallBudget, 'awaitTurn'>) {
+  const attention = createStore(() => ({ isWatched: true }));
+  let nextTurnAt = 0;
+  return {
+    setWatched: (isWatched: boolean): void => attention.setState({ isWatched }),
+    async awaitTurn(priority: RoutinePriority, signal = new AbortController().signal): Promise<void> {
+      if (priority === 'health') return budget.awaitTurn(priority, signal);
+      while (!attention.getState().isWatched && !signal.aborted && performance.now() < nextTurnAt) {
+        await runWithTimeout(Math.ceil(nextTurnAt - performance.now()), signal, (until) =>
+          waitForState(attention, ({ isWatched }) => isWatched, until),
+        );
+      }
+      nextTurnAt = performance.now() + unwatchedTurnIntervalMs;
+      await budget.awaitTurn(priority, signal);
     },
   };
 }

@@ -18,7 +18,7 @@ import {
 } from './arrivals.ts';
 import { chooseSharedEndpoint, createEndpointChecker } from './balancer.ts';
 import { createLatencyTracker } from './batch-pace.ts';
-import { type CallBudget, createCallBudget } from './budget.ts';
+import { type CallBudget, createCallBudget, createDisplayTurns } from './budget.ts';
 import { createFailoverChannel, type FailoverChannel } from './channel.ts';
 import { type ContactTracker, createContactTracker, failSilentNodesEarly } from './contacts.ts';
 import { createEndpointSelector, type EndpointSelector } from './endpoints.ts';
@@ -58,6 +58,7 @@ export interface ClusterFeed {
   /** Sets whether the user is watching. If not, new machines are found only by the periodic poll of the members. */
   setWatched(isWatched: boolean): void;
   refresh(): void;
+  /** For the logs. While nobody watches the screen, their background turns are minutes apart. */
   readonly awaitTurn: CallBudget['awaitTurn'];
   /** A slow cluster is spared during a run. */
   readonly setRunActive: CallBudget['setRunActive'];
@@ -265,6 +266,7 @@ export function createClusterFeed(options: FeedOptions): ClusterFeed {
     contacts.retryUnresponsive();
     schedule.now();
   };
+  const displayTurns = createDisplayTurns(parts.budget);
   const clock = startCoarseClock(options.store, refresh);
   const membersWatch = createMembersWatch(options.store, () => parts.lists.readInTurn('members').then(probeNewNodes));
 
@@ -284,9 +286,12 @@ export function createClusterFeed(options: FeedOptions): ClusterFeed {
       if (!options.fixedNodes) membersWatch.start();
     },
     failSilentNodesEarly: (starvedMs) => failSilentNodesEarly(options.store, options.client.pace, starvedMs),
-    setWatched: (isWatched) => membersWatch.update({ isWatched }),
+    setWatched(isWatched) {
+      membersWatch.update({ isWatched });
+      displayTurns.setWatched(isWatched);
+    },
     refresh,
-    awaitTurn: parts.budget.awaitTurn,
+    awaitTurn: displayTurns.awaitTurn,
     setRunActive(isActive) {
       parts.budget.setRunActive(isActive);
       parts.link.setRunActive(isActive);

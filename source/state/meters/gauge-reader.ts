@@ -1,8 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ReadingName } from '../../domain/base/freshness.ts';
 import { getBootMarker, isUnresponsive, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
-import { areAllNameServersSilent } from '../../domain/doctor/machine/network.ts';
-import { type TrafficSample, toDiskMeter, toTrafficMeter } from '../../domain/meters/gauges.ts';
+import { type TrafficSample, toTrafficMeter } from '../../domain/meters/gauges.ts';
 import { emptyGauges, getNodeMeters, type NodeGauges, type VisibleMeters } from '../../domain/meters/meters.ts';
 import { withGauges } from '../../domain/meters/record.ts';
 import { type ContainerUsage, getContainerCpuPercents } from '../../domain/tabs/containers.ts';
@@ -12,31 +11,27 @@ import type { TalosClient } from '../../talosctl/client.ts';
 import { getPollPriority } from '../../talosctl/readings/table.ts';
 import type { ClusterState } from '../cluster.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
-import { selectFullDisk, selectNodes } from '../selectors.ts';
+import { selectNodes } from '../selectors.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
 import { type CpuTemperatureSensor, findCpuSensor, type NodePartReader, readCpuTemperature } from './read-sensor.ts';
 import { selectMeters } from './select-meters.ts';
 
-type GaugeName = Exclude<keyof NodeGauges, 'recent'>;
+type GaugeName = Exclude<keyof NodeGauges, 'recent' | 'disk'>;
 
-/** Each read starts a talosctl process. With three nodes, these intervals add up to 1.9 processes a minute. */
+/** Each read starts a talosctl process. With three nodes, these intervals add up to 1.6 processes a minute. */
 const intervalMsByGauge: Readonly<Record<GaugeName, number>> = {
-  disk: 300_000,
   temperature: 300_000,
   traffic: 120_000,
   pods: 120_000,
-  silentNameServers: 600_000,
 };
 const unwatchedIntervalMs = 600_000;
 const retryDelayMs = 60_000;
 const gaugeNames = Object.keys(intervalMsByGauge) as readonly GaugeName[];
 /** Gauges that need one call per node are read for all nodes only up to this cluster size. */
 export const maxNodesReadIndividually = 6;
-/** One call reads the name servers of this many nodes, one after another. */
-const maxNodesForNameServers = 100;
 /** Reads start once the selection has not moved for this long. */
 const readDebounceMs = 700;
-/** The time between the two samples that a rate or an outage needs. */
+/** The time between the two samples that a rate needs. */
 const secondSampleDelayMs = 1500;
 
 /** This state is kept until the node reboots or stops responding. */
@@ -45,8 +40,6 @@ interface NodeGaugeState {
   readonly bootMarker: string | null;
   /** The time at which each gauge expires, in ms since the epoch. A gauge without a value has no entry. */
   readonly dueAt: Partial<Record<GaugeName, number>>;
-  /** No name server responded at the last read. */
-  wasSilent?: boolean;
   sensor?: CpuTemperatureSensor | 'none';
   counters?: TrafficSample | null;
   pods?: { readonly uses: readonly ContainerUsage[]; readonly at: number } | null;
@@ -64,7 +57,7 @@ interface GaugeReaderOptions {
 export const isReadyForGauges = ({ contact, facts }: NodeRecord): boolean =>
   contact.state === 'answering' && facts.cpu.status !== 'loading';
 
-/** Reads /var, name servers, temperatures, network rates and the busiest pods. What the screen does not use is not read. */
+/** Reads temperatures, network rates and the busiest pods. What the screen does not use is not read. */
 export class GaugeReader {
   readonly #options: GaugeReaderOptions;
   readonly #entries = new Map<string, NodeGaugeState>();
@@ -125,12 +118,6 @@ export class GaugeReader {
     const isCard = ({ address }: NodeGaugeState): boolean => mayRead && address === card;
     const isSmall = state.nodes.ids.length <= maxNodesReadIndividually;
 
-    // These two are problems in the header of every page. A large cluster has too many nodes to read them all.
-    const isFull = ({ address }: NodeGaugeState): boolean => selectFullDisk(state, address) !== null;
-    void this.#readDisks(this.#takeDue('disk', entries, (entry) => isSmall || isShown(entry) || isFull(entry)));
-    const needsNameServers = (entry: NodeGaugeState): boolean =>
-      entries.length <= maxNodesForNameServers || isShown(entry) || entry.wasSilent === true;
-    void this.#readNameServers(this.#takeDue('silentNameServers', entries, needsNameServers));
     for (const entry of this.#takeDue('traffic', entries, isCard)) void this.#readTraffic(entry);
     const hasPods = ({ address }: NodeGaugeState): boolean =>
       state.allowance.background && address === card && this.#requested.hasPods === true;
@@ -208,36 +195,6 @@ export class GaugeReader {
     };
   }
 
-  async #readDisks(entries: readonly NodeGaugeState[]): Promise<void> {
-    if (entries.length === 0) return;
-    const addresses = entries.map(({ address }) => address);
-    const reading = await this.#read('mounts', [], addresses);
-    for (const entry of entries) {
-      const disk = toDiskMeter(reading?.values.get(entry.address) ?? []);
-      this.#show(entry, { disk });
-      // A full disk is a problem that must end soon after the user has freed space.
-      if (disk === null || disk.fullness !== null) this.#retry(entry, 'disk');
-    }
-  }
-
-  /** One lost packet makes a server unhealthy for a moment, so only a second read proves an outage. */
-  async #readNameServers(entries: readonly NodeGaugeState[]): Promise<void> {
-    if (entries.length === 0) return;
-    const addresses = entries.map(({ address }) => address);
-    const reading = await this.#read('nameServers', [], addresses);
-    for (const entry of entries) {
-      const servers = reading?.values.get(entry.address);
-      const wasSilent = entry.wasSilent === true;
-      // A failed read proves nothing either way.
-      if (servers !== undefined) {
-        entry.wasSilent = areAllNameServersSilent(servers);
-        this.#show(entry, { silentNameServers: wasSilent && entry.wasSilent ? servers : null });
-      }
-      if (wasSilent && entry.wasSilent) this.#retry(entry, 'silentNameServers');
-      else if (entry.wasSilent) this.#scheduleSecondSample(entry, 'silentNameServers');
-    }
-  }
-
   async #readTraffic(entry: NodeGaugeState): Promise<void> {
     const counters = await this.#createNodeReader(entry)('deviceCounters');
     const before = entry.counters;
@@ -266,13 +223,11 @@ export class GaugeReader {
   async #readTemperature(entry: NodeGaugeState): Promise<void> {
     const read = this.#createNodeReader(entry);
     const sensor = entry.sensor ?? (await findCpuSensor(read));
-    if (sensor === 'failed') return this.#retry(entry, 'temperature');
+    if (sensor === 'failed') {
+      entry.dueAt.temperature = Date.now() + retryDelayMs;
+      return;
+    }
     entry.sensor = sensor;
     if (sensor !== 'none') this.#show(entry, { temperature: await readCpuTemperature(read, sensor) });
-  }
-
-  /** Reads again early, e.g. because a node that has just booted may not have mounted /var yet. */
-  #retry({ dueAt }: NodeGaugeState, gauge: GaugeName): void {
-    dueAt[gauge] = Date.now() + retryDelayMs;
   }
 }

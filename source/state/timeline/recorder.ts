@@ -73,7 +73,6 @@ const toTimelineObservation = (state: ClusterState, at: number): TimelineObserva
   problem: state.accessFailure,
   apps: getCurrentApps(state) && listTroubledApps(state),
   problems: selectProblems(state),
-  doctorOnly: state.diagnosed ?? [],
 });
 
 function openRecording(options: TimelineRecorderOptions, store: StoreApi<Timeline>) {

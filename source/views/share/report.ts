@@ -11,7 +11,8 @@ import { anonymize } from '../../domain/share/anonymize.ts';
 import { excerptLog, mentionsFailure } from '../../domain/share/log-excerpt.ts';
 import type { ExtraPart, ReportPart, SharedReport } from '../../domain/share/markdown.ts';
 import { createQuoteFilter } from '../../domain/share/quotes.ts';
-import { selectDiagnosedNodes, selectDoctorOnlyProblems } from '../../state/doctor/select-diagnosis.ts';
+import { withFreshReadings } from '../../state/doctor/round-result.ts';
+import { selectDiagnosedNodes } from '../../state/doctor/select-diagnosis.ts';
 import { listGroupFindings, type SharedLog, sharedLogParts } from '../../state/doctor/share-reads.ts';
 import { emptyTabsState } from '../../state/tabs/tab-store.ts';
 import { sanitizeLine, sanitizeText } from '../../text/sanitize.ts';
@@ -111,7 +112,7 @@ function listReportParts(input: SharedReportInput, diagnosed: readonly Diagnosed
   }).slice(-limits.changes);
   const errors = scope.groups.flatMap(listGroupFindings).map(joinQuotes).join('\n');
   const table = listNodeTable(
-    { ...cluster, diagnosed: selectDoctorOnlyProblems(cluster, read) },
+    withFreshReadings(cluster, read),
     nodes.map(({ node }) => node),
   );
   return {

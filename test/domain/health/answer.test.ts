@@ -14,7 +14,16 @@ const state = clusterOf([
 const [down = expect.unreachable()] = selectProblems(state);
 const taking = (...apps: string[]): ClusterProblem => ({ ...down, takesDown: { apps, data: [] } });
 const on = (name: string): ClusterProblem => ({ ...down, subject: { kind: 'node', address: name, name } });
-const calm = { problems: [], hasLostQuorum: false, limit: null, age: null, releaseNews: null };
+const calm = {
+  problems: [],
+  hasLostQuorum: false,
+  limit: null,
+  age: null,
+  fullCheck: { at: 0, unread: [] },
+  isConfirming: false,
+  nodeCount: 3,
+  now: 0,
+};
 
 it.each<[string, string, Partial<AnswerSources>]>([
   ['Everything is healthy.', 'healthy', {}],

@@ -1,6 +1,7 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import { createDoctor, type DoctorOptions } from '../../../source/state/doctor/doctor.ts';
+import { startRounds } from '../../../source/state/doctor/rounds.ts';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { selectClusterVerdict } from '../../../source/state/problems.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
@@ -74,12 +75,12 @@ it.each([
   };
   const cluster = createClusterStore(withIntel('v1.13.9', readAt - 500_000));
   const doctor = createDoctor({ cluster, ...silentMachines, readChanges: () => [...changes] });
-  doctor.start();
+  const rounds = startRounds(cluster, doctor);
   await vi.advanceTimersByTimeAsync(20_000);
   if (isChosen) changes.push(pastChange(readAt - 60_000, address, 'rollback', succeeded));
   cluster.setState({ nodes: withIntel('v1.13.1', readAt - 30_000).nodes });
   const { problems } = selectDiagnosis(cluster.getState(), doctor.store.getState());
-  doctor.stop();
+  rounds.stop();
   expect(problems.map(({ name }) => name).filter((name) => name === 'old-version')).toEqual(names);
 });
 
@@ -111,7 +112,7 @@ it('reads the machined log of a container node only while it boots', async () =>
   expect(asked.map(({ address }) => address)).toEqual([nodes[0]?.address]);
 });
 
-it('keeps a problem in the header after its page has closed, and stops reading once it is gone', async () => {
+it('counts what the doctor’s page finds at once, and keeps it after the page has closed, until it is gone', async () => {
   vi.useFakeTimers();
   const cluster = createClusterStore(clusterOf(homelabNodes, { members: ok([]) }));
   const warning = {
@@ -122,12 +123,10 @@ it('keeps a problem in the header after its page has closed, and stops reading o
     at: readAt,
   };
   let warnings = [warning];
-  let readings = 0;
   const doctor = createDoctor({
     ...silentMachines,
     cluster,
     async readWarnings() {
-      readings += 1;
       return warnings;
     },
   });
@@ -135,13 +134,58 @@ it('keeps a problem in the header after its page has closed, and stops reading o
     await vi.advanceTimersByTimeAsync(ms);
     return selectClusterVerdict(cluster.getState()).health;
   };
-  doctor.start();
+  const rounds = startRounds(cluster, doctor);
+  rounds.hurry();
   expect(await healthAfter(1000)).toBe('degraded');
-  doctor.close();
+  rounds.relax();
   expect(await healthAfter(300_000)).toBe('degraded');
   warnings = [];
-  expect(await healthAfter(120_000)).toBe('healthy');
-  const before = readings;
-  await healthAfter(600_000);
-  expect(readings).toBe(before);
+  expect(await healthAfter(300_000)).toBe('healthy');
+  rounds.stop();
+});
+
+it('calls pods and webhooks only while the doctor’s page is open', async () => {
+  vi.useFakeTimers();
+  const cluster = createClusterStore(clusterOf(homelabNodes, { members: ok([]) }));
+  const calls: string[] = [];
+  const doctor = createDoctor({
+    ...silentMachines,
+    cluster,
+    async testPodNetwork() {
+      calls.push('pods');
+      return { kind: 'untested', reason: 'no probes' };
+    },
+    async testJobs(_read, _signal, makesCalls) {
+      calls.push(makesCalls ? 'webhooks' : 'objects');
+      return { kind: 'untested', error: null };
+    },
+  });
+  const rounds = startRounds(cluster, doctor);
+  const listCallsWithin = async (ms: number) => {
+    await vi.advanceTimersByTimeAsync(ms);
+    return [...new Set(calls.splice(0))];
+  };
+  expect(await listCallsWithin(600_000)).toEqual(['objects']);
+  rounds.hurry();
+  expect(await listCallsWithin(1000)).toEqual(['pods', 'webhooks']);
+  rounds.relax();
+  expect(await listCallsWithin(600_000)).toEqual(['objects']);
+  rounds.stop();
+});
+
+it.each([
+  ['spares a node whose health check has just timed out, and names it as not checked', 10_000, false],
+  ['reads a node whose health check has been failing for minutes', 600_000, true],
+])('%s', async (_, ageMs, isRead) => {
+  vi.useFakeTimers({ now: readAt });
+  const message = 'Health check failed: context deadline exceeded';
+  const services = [{ id: 'kubelet', state: 'Running', health: 'Fail', message, changedAt: readAt - ageMs }] as const;
+  const intel = homelabNode('intel', { services });
+  const cluster = createClusterStore(clusterOf(homelabNodes.with(1, intel), { members: ok([]) }));
+  const doctor = createDoctor({ ...silentMachines, cluster });
+  const rounds = startRounds(cluster, doctor);
+  await vi.advanceTimersByTimeAsync(30_000);
+  rounds.stop();
+  expect(doctor.store.getState().nodes.has(intel.address)).toBe(isRead);
+  expect(cluster.getState().round?.fullCheck?.unread.includes('intel')).toBe(!isRead);
 });

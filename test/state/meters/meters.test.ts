@@ -7,13 +7,11 @@ import {
 } from '../../../source/domain/meters/meters.ts';
 import { outageMark, unmeasuredMark } from '../../../source/domain/meters/series.ts';
 import { createFleetScenario } from '../../../source/simulator/cluster/clusters.ts';
-import { selectFindings } from '../../../source/state/findings.ts';
 import { startAttentionTracker } from '../../../source/state/meters/attention.ts';
 import { GaugeReader } from '../../../source/state/meters/gauge-reader.ts';
 import { startLoadSampler } from '../../../source/state/meters/load-sampler.ts';
 import { startMeterRecorder } from '../../../source/state/meters/meter-recorder.ts';
 import { selectMeters } from '../../../source/state/meters/select-meters.ts';
-import { selectNodeVerdict } from '../../../source/state/problems.ts';
 import { createTalosClient } from '../../../source/talosctl/client.ts';
 import { addresses, type FeedLabOptions, standardPoll, startLab } from '../../helpers/feed-lab.ts';
 
@@ -60,9 +58,7 @@ function start(options: FeedLabOptions = {}, isWatched = () => true) {
       [...of(address)[name].subarray(-minutes)]
         .map((value) => (value === unmeasuredMark ? ' ' : value === outageMark ? '-' : 'x'))
         .join(''),
-    calls: (since = 0) => lab.runner.calls.filter(({ text, at }) => at >= since && /^(read|list|mounts) /.test(text)),
-    callsExceptMounts: (since = 0) =>
-      lab.runner.calls.filter(({ text, at }) => at >= since && /^(read|list) /.test(text)),
+    calls: (since = 0) => lab.runner.calls.filter(({ text, at }) => at >= since && /^(read|list) /.test(text)),
   };
 }
 
@@ -73,7 +69,7 @@ describe('the first CPU figure', () => {
     expect(addresses.map((address) => getDisplayedCpu(lab.node(address))?.isRough)).toEqual([false, false, false]);
     expect(lab.marks(ryzen, 2)).toBe(' x');
     await pass(2 * minute);
-    expect(lab.callsExceptMounts()).toHaveLength(3);
+    expect(lab.calls()).toHaveLength(3);
   });
 
   it('falls back to the average since boot if the role cannot read files, and is not graphed', async () => {
@@ -83,8 +79,8 @@ describe('the first CPU figure', () => {
     await pass(3000);
     expect(getDisplayedCpu(lab.node(ryzen))).toEqual({ percent: expect.closeTo(6), isRough: true });
     expect(lab.marks(ryzen, 1)).toBe(' ');
-    expect(lab.of(ryzen)).toMatchObject({ disk: { fullness: null }, temperature: null, traffic: null });
-    expect(lab.calls()).toHaveLength(1);
+    expect(lab.of(ryzen)).toMatchObject({ temperature: null, traffic: null });
+    expect(lab.calls()).toHaveLength(0);
   });
 });
 
@@ -113,7 +109,7 @@ describe('the series', () => {
     await pass(3 * minute);
     expect(lab.marks(intel, 10)).toMatch(/^x{3,4}-{3,4} ?x{2,3}$/);
     expect(lab.marks(ryzen, 10)).toBe('xxxxxxxxxx');
-    expect(lab.of(intel).disk).not.toBeNull();
+    expect(lab.of(intel).temperature).not.toBeNull();
   });
 
   it('have a gap for a suspend', async () => {
@@ -126,70 +122,10 @@ describe('the series', () => {
 });
 
 describe('the gauges', () => {
-  it('find a full disk of a small cluster even if the screen has no room for them', async () => {
-    const lab = start();
-    lab.runner.fault({ name: 'disk-full', node: intel });
-    await pass(6000);
-    expect(selectFindings(lab.state())).toMatchObject([{ name: 'disk-full', node: intel }]);
-  });
-
-  it('keep reading a full disk of a large cluster off the screen, until it has space again', async () => {
-    const scenario = createFleetScenario(7, now);
-    const rows = scenario.nodes.map(({ address }) => address);
-    const [first = '', full = ''] = rows;
-    const lab = start({ scenario, nodes: rows, endpoints: rows.slice(0, 3) });
-    const problems = () => selectFindings(lab.state()).map(({ name, node }) => [name, node]);
-    lab.runner.fault({ name: 'disk-full', node: full });
-    lab.want({ rows, card: first });
-    await pass(6000);
-    lab.want({ rows: [], card: null });
-    await pass(12 * minute);
-    expect([problems(), lab.of(first).disk]).toEqual([[['disk-full', full]], null]);
-    lab.runner.clear();
-    await pass(7 * minute);
-    expect(problems()).toEqual([]);
-  });
-
-  it('put a node without DNS into its row, and clear it within two minutes of its repair', async () => {
-    const lab = start();
-    lab.runner.fault({ name: 'name-servers-down', node: intel });
-    await pass(9000);
-    expect(selectFindings(lab.state())).toMatchObject([{ name: 'dns', node: intel }]);
-    expect(selectNodeVerdict(lab.state(), intel).health).toBe('degraded');
-    lab.runner.clear();
-    await pass(2 * minute);
-    expect(selectFindings(lab.state())).toEqual([]);
-  });
-
-  it('find a node without DNS in a larger cluster, even off the screen', async () => {
-    const scenario = createFleetScenario(12, now);
-    const rows = scenario.nodes.map(({ address }) => address);
-    const lab = start({ scenario, nodes: rows, endpoints: rows.slice(0, 3) });
-    lab.runner.fault({ name: 'name-servers-down', node: rows[9] ?? '' });
-    await pass(12_000);
-    expect(selectFindings(lab.state())).toMatchObject([{ name: 'dns', node: rows[9] }]);
-  });
-
-  it('raise no alarm for name servers that are silent at one read only', async () => {
-    const lab = start();
-    const seen = new Set<string>();
-    lab.store.subscribe((state) => {
-      for (const { name } of selectFindings(state)) seen.add(name);
-    });
-    const reads = () => lab.runner.calls.filter(({ text }) => text.includes('dnsupstreams')).length;
-    lab.runner.fault({ name: 'name-servers-down', node: intel });
-    for (let step = 0; step < 60 && reads() === 0; step++) await pass(100);
-    await pass(500);
-    lab.runner.clear();
-    await pass(3 * minute);
-    expect([reads(), seen.has('dns')]).toEqual([2, false]);
-  });
-
   it('of three nodes appear within seconds, and then need fewer than 1.5 calls a minute', async () => {
     const lab = start();
     lab.want({ rows: addresses, card: ryzen });
     await pass(6000);
-    expect(addresses.map((address) => Math.round(lab.of(address).disk?.usedPercent ?? 0))).toEqual([50, 36, 34]);
     expect(addresses.map((address) => lab.of(address).traffic?.link)).toEqual(['enp5s0', undefined, undefined]);
     const measured = { celsius: expect.any(Number), heat: null };
     expect(addresses.map((address) => lab.of(address).temperature)).toEqual([measured, measured, null]);
@@ -207,14 +143,14 @@ describe('the gauges', () => {
     expect(lab.of(ryzen).traffic).not.toBeNull();
   });
 
-  it('are not read while they are hidden, except /var, and old values go away', async () => {
+  it('are not read while they are hidden, and old values go away', async () => {
     const lab = start();
     lab.want({ rows: addresses, card: ryzen });
     await pass(6000);
     lab.want({ rows: [], card: null });
     const since = Date.now();
     await pass(6 * minute);
-    expect(lab.calls(since).map(({ text }) => text.split(' ')[0])).toEqual(['mounts']);
+    expect(lab.calls(since)).toEqual([]);
     expect(lab.of(ryzen)).toMatchObject({ temperature: null, traffic: null });
   });
 
@@ -228,10 +164,9 @@ describe('the gauges', () => {
       await pass(200);
     }
     await pass(6000);
-    const [mounts, ...others] = lab.calls().toSorted((a, b) => b.text.length - a.text.length);
-    expect(mounts?.text).toMatch(/^mounts /);
-    expect(others.length).toBeGreaterThan(2);
-    expect(others.filter(({ text }) => !text.includes(`-n ${rows.at(-1)}`))).toEqual([]);
+    const calls = lab.calls();
+    expect(calls.length).toBeGreaterThan(2);
+    expect(calls.filter(({ text }) => !text.includes(`-n ${rows.at(-1)}`))).toEqual([]);
   });
 });
 
@@ -252,7 +187,7 @@ describe('the recent load', () => {
     await pass(2 * minute);
     const since = Date.now();
     await pass(7 * minute);
-    expect(lab.callsExceptMounts(since)).toEqual([]);
+    expect(lab.calls(since)).toEqual([]);
     expect(lab.columns(ryzen)).toBe(55);
     lab.attention.wake();
     await pass(5000);
@@ -265,7 +200,7 @@ describe('the recent load', () => {
     async function countCalls(ms: number): Promise<number> {
       const since = Date.now();
       await pass(ms);
-      return lab.callsExceptMounts(since).length;
+      return lab.calls(since).length;
     }
     await pass(10_000);
     lab.attention.setFocus(false);

@@ -1,6 +1,7 @@
 import { getLastValue } from '../../../domain/base/loaded.ts';
 import { describePendingBoot } from '../../../domain/cluster/history/pending-boots.ts';
 import type { ClusterSetup } from '../../../program/cluster-setup.ts';
+import { openLiveDoctor } from '../../../program/doctor/doctor.ts';
 import { type Engine, startEngine } from '../../../program/engine.ts';
 import { readChangeHistory, withChangeHistory } from '../../../program/history.ts';
 import { keepMaintenanceModeMarked } from '../../../program/maintenance-mode.ts';
@@ -10,7 +11,6 @@ import { openTimeline } from '../../../program/timeline/timeline.ts';
 import { isHealthKnown } from '../../../state/changes/observe-problems.ts';
 import type { ClusterState } from '../../../state/cluster.ts';
 import { waitUntilFullyRead } from '../../../state/fully-read.ts';
-import { GaugeReader } from '../../../state/meters/gauge-reader.ts';
 import { followPastChanges } from '../../../state/past-changes.ts';
 import { selectPendingBoots } from '../../../state/pending-boots.ts';
 import { selectProblems } from '../../../state/problems.ts';
@@ -41,18 +41,17 @@ export function clusterSummaryLines(state: ClusterState): readonly string[] {
 
 /** Reads what the screen reads beyond the engine, so that both know the same problems, and the same planned work. */
 function watchOtherProblems(engine: Engine, setup: ClusterSetup): void {
-  const { store, client, feed } = engine;
+  const { store } = engine;
   keepMaintenanceModeMarked(engine, setup);
-  const gauges = new GaugeReader({ store, client, channel: feed });
+  const timeline = openTimeline(engine, setup);
+  timeline.keepUpdated();
+  openLiveDoctor(engine, setup, timeline);
   const stopChanges = followPastChanges(
     store,
     () => readChangeHistory(setup, store.getState()),
     (pastChanges) => store.setState({ pastChanges }),
   );
-  engine.beforeStop(async () => {
-    gauges.stop();
-    stopChanges();
-  });
+  engine.beforeStop(async () => stopChanges());
 }
 
 async function startPlainViewNotifications(
@@ -95,7 +94,6 @@ export async function runPlainLiveView(program: ProgramOptions, shutdown: Shutdo
   shutdown.onCleanUp('processes', engine.stop);
   const { store } = engine;
   syncReleasesToStore(store, setup);
-  openTimeline(engine, setup).keepUpdated();
   watchOtherProblems(engine, setup);
   await printLines([`connecting to ${getLastValue(store.getState().clusterName) ?? store.getState().context}`]);
   if (!(await waitUntilFullyRead(store, clusterReadTimeoutMs, isHealthKnown))) printWarning('some requests timed out');

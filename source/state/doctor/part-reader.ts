@@ -1,0 +1,153 @@
+import pLimit from 'p-limit';
+import { getLoadError } from '../../domain/base/loaded.ts';
+import { getBootMarker, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
+import { getReadingTerms, type PartRequest } from '../../talosctl/readings/table.ts';
+import { selectNodes } from '../selectors.ts';
+import type { ClusterStore } from '../store.ts';
+import { type ReadTabsOptions, readTabs } from '../tabs/read-tabs.ts';
+import {
+  emptyTabsState,
+  filterDueParts,
+  forCurrentBoot,
+  getPartKey,
+  getPartReading,
+  type TabsState,
+  withoutParts,
+} from '../tabs/tab-store.ts';
+import type { DoctorPartRequest } from './part-requests.ts';
+import type { DoctorStore } from './select-diagnosis.ts';
+
+export interface PartSources extends Pick<ReadTabsOptions, 'client' | 'readFromNodes' | 'now'> {
+  readonly cluster: ClusterStore;
+}
+
+/** Holds back reads that nobody waits for. */
+export interface BackgroundPace {
+  /** Resolves once no run works on a node, and the cluster can be read without harm. */
+  awaitCalm(signal: AbortSignal): Promise<void>;
+  /** Resolves when the next call may start. */
+  awaitTurn(signal: AbortSignal): Promise<void>;
+  isSpared(node: NodeRecord): boolean;
+}
+
+export interface ReadScope {
+  /** The default is every node. */
+  readonly addresses?: readonly string[];
+  /** Without it, everything is read at once. */
+  readonly pace?: BackgroundPace;
+}
+
+/** Other parts are read at the same time, so only this one is taken from the result. It is dated by this read. */
+function withReading(known: TabsState, result: TabsState, key: string): TabsState {
+  const reading = result.readings[key];
+  if (!reading) return known;
+  const { loaded, at } = reading;
+  const dated = loaded.status === 'ok' && at !== null ? { ...loaded, at } : loaded;
+  return { ...known, readings: { ...known.readings, [key]: { loaded: dated, at, previous: null } } };
+}
+
+/** In the background, what cannot have changed is skipped: a value that lasts, or one that this Talos lacks. */
+function isWorthReading(request: PartRequest, read: TabsState, now: number): boolean {
+  const { loaded } = getPartReading(read, request.part, request.args);
+  return getLoadError(loaded)?.kind !== 'unimplemented' && filterDueParts([request], read, now).length > 0;
+}
+
+/** These cost too much to be read in every round. */
+const isKeptBetweenRounds = (key: string): boolean => ['defaultEntry', 'briefUsage'].includes(JSON.parse(key)[0]);
+
+/** Reads parts into the doctor's store for one examination, each at most once from a node. */
+export class PartReader {
+  readonly #sources: PartSources;
+  readonly #store: DoctorStore;
+  readonly #signal: AbortSignal;
+  readonly #scope: ReadScope;
+  readonly #startedAt: number;
+  readonly #inTurn = pLimit(1);
+  /** Each entry is an address, a space and a part's key. */
+  readonly #requested = new Set<string>();
+  /** The addresses of the nodes that were spared a read. */
+  readonly spared = new Set<string>();
+
+  constructor(sources: PartSources, store: DoctorStore, signal: AbortSignal, scope: ReadScope = {}) {
+    this.#sources = sources;
+    this.#store = store;
+    this.#signal = signal;
+    this.#scope = scope;
+    this.#startedAt = sources.now();
+  }
+
+  readonly read = async (requests: readonly DoctorPartRequest[]): Promise<void> => {
+    const { pace } = this.#scope;
+    const readInTurn = (request: DoctorPartRequest) =>
+      this.#inTurn(async () => {
+        await pace?.awaitCalm(this.#signal);
+        await this.#readPart(request);
+      });
+    await Promise.all(requests.map((request) => (pace ? readInTurn(request) : this.#readPart(request))));
+  };
+
+  /** Drops what no rule has asked for again, such as the log of a container that is gone, and nodes that have left. */
+  dropUnrequested(): void {
+    const { byId } = this.#sources.cluster.getState().nodes;
+    const nodes = new Map<string, TabsState>();
+    for (const [address, read] of this.#store.getState().nodes) {
+      const node = byId[address];
+      if (!node) continue;
+      const isOutdated = (key: string): boolean =>
+        !isKeptBetweenRounds(key) &&
+        !this.#requested.has(`${address} ${key}`) &&
+        (read.readings[key]?.at ?? 0) < this.#startedAt;
+      nodes.set(address, withoutParts(read, Object.keys(read.readings).filter(isOutdated)));
+    }
+    this.#store.setState({ nodes });
+  }
+
+  #takeNodes([part, shouldRead = () => true, word]: DoctorPartRequest): readonly NodeRecord[] {
+    const { addresses, pace } = this.#scope;
+    const request = { part, args: word === undefined ? [] : [word] };
+    const all = selectNodes(this.#sources.cluster.getState().nodes);
+    const nodes: NodeRecord[] = [];
+    for (const node of all.filter(({ address }) => addresses?.includes(address) ?? true)) {
+      const read = forCurrentBoot(node, this.#store.getState().nodes.get(node.address) ?? emptyTabsState);
+      const id = `${node.address} ${getPartKey(request)}`;
+      if (this.#requested.has(id) || !shouldRead(node, { all, read })) continue;
+      this.#requested.add(id);
+      if (node.contact.state !== 'answering') continue;
+      if (pace?.isSpared(node)) this.spared.add(node.address);
+      else if (!pace || isWorthReading(request, read, this.#sources.now())) nodes.push(node);
+    }
+    return nodes;
+  }
+
+  async #readPart(request: DoctorPartRequest): Promise<void> {
+    const { cluster, client, now } = this.#sources;
+    const signal = this.#signal;
+    const nodes = signal.aborted ? [] : this.#takeNodes(request);
+    if (nodes.length === 0) return;
+    const [part, , word] = request;
+    const args = word === undefined ? [] : [word];
+    const queue = getReadingTerms(part).maxAgeMs === 0 ? { maxAgeMs: cluster.getState().allowance.sharedAgeMs } : {};
+    const options = { client, readFromNodes: this.#readFromNodes, signal, now, queue };
+    const results = await readTabs(nodes, [{ part, args }], options, this.#store.getState().nodes);
+    if (!signal.aborted) this.#save(results, getPartKey({ part, args }));
+  }
+
+  readonly #readFromNodes: PartSources['readFromNodes'] = async (nodes, read, options) => {
+    const { pace } = this.#scope;
+    if (!pace) return this.#sources.readFromNodes(nodes, read, options);
+    await pace.awaitTurn(this.#signal);
+    return this.#sources.readFromNodes(nodes, read, { ...options, priority: 'background' });
+  };
+
+  #save(results: ReadonlyMap<string, TabsState>, key: string): void {
+    const { byId } = this.#sources.cluster.getState().nodes;
+    const nodes = new Map(this.#store.getState().nodes);
+    for (const [address, result] of results) {
+      const node = byId[address];
+      // A node may reboot while the read waits for its turn.
+      if (!node || (result.boot !== undefined && result.boot !== getBootMarker(node))) continue;
+      nodes.set(address, withReading(forCurrentBoot(node, nodes.get(address)), result, key));
+    }
+    this.#store.setState({ nodes });
+  }
+}

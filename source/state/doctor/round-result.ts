@@ -1,0 +1,72 @@
+import { isDeepStrictEqual } from 'node:util';
+import { isUnresponsive } from '../../domain/cluster/nodes/node.ts';
+import {
+  getFindingId,
+  isClusterProblem,
+  listChainFindings,
+  type TrackedFindings,
+} from '../../domain/doctor/confirmation.ts';
+import type { FullCheck } from '../../domain/health/healthy-answer.ts';
+import { toDiskMeter } from '../../domain/meters/gauges.ts';
+import { emptyMeters, getNodeMeters } from '../../domain/meters/meters.ts';
+import { withGauges } from '../../domain/meters/record.ts';
+import type { ClusterState, DoctorReadings } from '../cluster.ts';
+import { selectFullDiagnosis } from '../findings.ts';
+import { selectNodeNameLookup, selectNodes } from '../selectors.ts';
+
+import { type DoctorState, toDoctorReadings } from './select-diagnosis.ts';
+
+const listValues = ({ nodes, ...rest }: DoctorState): readonly unknown[] => [
+  ...Object.values(rest),
+  ...[...nodes.values()].flatMap(({ readings }) =>
+    Object.values(readings).map(({ loaded }) => (loaded.status === 'ok' ? loaded.value : loaded)),
+  ),
+];
+
+/** Ignores when they were read. An unchanged response keeps its object. */
+export function hasSameValues(before: DoctorState, after: DoctorState): boolean {
+  if (before === after) return true;
+  const oldValues = listValues(before);
+  const newValues = listValues(after);
+  return oldValues.length === newValues.length && oldValues.every((value, index) => value === newValues[index]);
+}
+
+function withDiskGauges(state: ClusterState, { getNodeDetails }: DoctorReadings): ClusterState {
+  const before = state.meters ?? emptyMeters;
+  let meters = before;
+  for (const node of selectNodes(state.nodes)) {
+    const mounts = getNodeDetails(node).getDetail?.('mounts');
+    const disk = mounts?.status === 'ok' && !isUnresponsive(node) ? toDiskMeter(mounts.value) : null;
+    if (!isDeepStrictEqual(disk, getNodeMeters(meters, node.address).disk))
+      meters = withGauges(meters, node.address, { disk });
+  }
+  return meters === before ? state : { ...state, meters };
+}
+
+function selectFullCheck(state: ClusterState, read: DoctorState): FullCheck | null {
+  if (read.readAt === null) return null;
+  const { failed, outOfReach } = selectFullDiagnosis(state, toDoctorReadings(read)).unread;
+  const spared = (read.spared ?? []).map(selectNodeNameLookup(state));
+  return { at: read.readAt, unread: [...spared, ...failed, ...outOfReach] };
+}
+
+/** Returns the same state if nothing has changed. */
+export function withRoundResult(state: ClusterState, read: DoctorState, tracked: TrackedFindings): ClusterState {
+  const readings = toDoctorReadings(read);
+  const confirmed = new Set<string>();
+  const suspected = new Set<string>();
+  for (const [id, { finding, dueAt, isExplanation }] of tracked) {
+    if (dueAt === null) confirmed.add(id);
+    else if (!isExplanation && isClusterProblem(finding)) suspected.add(id);
+  }
+  const round = { readings, confirmed, suspected, fullCheck: selectFullCheck(state, read) };
+  const isSame = readings === state.round?.readings && isDeepStrictEqual(round, state.round);
+  return withDiskGauges(isSame ? state : { ...state, round }, readings);
+}
+
+/** For readings that were just made, so that all their findings count. */
+export function withFreshReadings(state: ClusterState, read: DoctorState): ClusterState {
+  const readings = toDoctorReadings(read);
+  const confirmed = new Set(selectFullDiagnosis(state, readings).chains.flatMap(listChainFindings).map(getFindingId));
+  return { ...state, round: { readings, confirmed, suspected: new Set(), fullCheck: selectFullCheck(state, read) } };
+}

@@ -1,0 +1,185 @@
+import { expect, it } from 'vitest';
+import { buildNodesJsonOutput, buildNodesTableOutput } from '../../source/commands/nodes/run.ts';
+import { startNotifying } from '../../source/commands/shared/notify.ts';
+import { printNews } from '../../source/commands/view/plain/follow.ts';
+import { formatMarkdownReport } from '../../source/domain/share/markdown.ts';
+import type { TimelineEntry } from '../../source/domain/timeline/types.ts';
+import type { ClusterSetup } from '../../source/program/cluster-setup.ts';
+import { openLiveDoctor } from '../../source/program/doctor/doctor.ts';
+import { openTimeline } from '../../source/program/timeline/timeline.ts';
+import { homelabApplications } from '../../source/simulator/applications/homelab.ts';
+import { createFleetScenario } from '../../source/simulator/cluster/clusters.ts';
+import { type FaultName, faultDescriptions, isStorageFault } from '../../source/simulator/cluster/fault-catalogue.ts';
+import { createHomelabScenario } from '../../source/simulator/cluster/scenario.ts';
+import type { Scenario } from '../../source/simulator/practice/practice.ts';
+import type { ClusterState } from '../../source/state/cluster.ts';
+import { selectClusterAnswer } from '../../source/state/cluster-answer.ts';
+import type { DoctorState } from '../../source/state/doctor/select-diagnosis.ts';
+import type { JsonSnapshot } from '../../source/state/json-snapshot.ts';
+import { selectClusterVerdict, selectNodeVerdict, selectProblems } from '../../source/state/problems.ts';
+import type { Shutdown } from '../../source/terminal/shutdown.ts';
+import { healthGlyphs } from '../../source/ui/format/cells.ts';
+import { buildSharedReport } from '../../source/views/share/report.ts';
+import { labStartTime, openEngineLab } from './engine-lab.ts';
+import { dormantFaults, faultsToHearOf, harmlessFaults, lastingFaults } from './fault-expectations.ts';
+
+const listAlarms = (state: ClusterState) => selectProblems(state).filter(({ excuse }) => excuse === null);
+
+/** The practice homelab, with as many workers as it takes. */
+function listNodes(count: number) {
+  const { nodes } = createHomelabScenario(labStartTime);
+  const workers = createFleetScenario(count + 5, labStartTime)
+    .nodes.filter(({ role }) => role === 'worker')
+    .slice(0, count - nodes.length)
+    .map((node, index) => ({
+      ...node,
+      address: `192.168.1.${index + 111}`,
+      talosVersion: nodes[0]?.talosVersion ?? '',
+    }));
+  // A fault hits the last node unless it names one, and some need a control plane.
+  return [...nodes.slice(0, -1), ...workers, ...nodes.slice(-1)];
+}
+
+/** A live view that nobody touches, just after its first round. */
+export async function openWatchedCluster(nodeCount: number, scenario: Partial<Scenario> = {}) {
+  const lab = await openEngineLab({ nodes: listNodes(nodeCount), ...scenario });
+  const { engine, setup, pass } = lab;
+  const { store } = engine;
+  const timeline = openTimeline(engine, setup);
+  timeline.keepUpdated();
+  // These two would start a real process, and read real files.
+  const doctor = openLiveDoctor(engine, setup as unknown as ClusterSetup, timeline, {
+    probe: async () => 'silent',
+    readPlannedMachines: async () => [],
+  });
+  engine.feed.setWatched(false);
+  const notifications: string[] = [];
+  const lines: string[] = [];
+  startNotifying(
+    {
+      settings: { bell: false, desktop: 'osc9', command: null, health: true, questions: false, pause: 0 },
+      cluster: store,
+      run: null,
+      actions: null,
+      typedAt: () => 0,
+      write: (text) => notifications.push(text),
+      onFailure: expect.unreachable,
+    },
+    { onCleanUp() {} } as unknown as Shutdown,
+  );
+  await pass(45_000);
+  expect(selectProblems(store.getState())).toEqual([]);
+  printNews(store, (more) => lines.push(...more));
+
+  /** Returns what was said within this time. */
+  async function watch(ms: number) {
+    await pass(ms);
+    const ongoing = timeline.store.getState().entries.filter(({ isOngoing }) => isOngoing);
+    return { state: store.getState(), notifications: notifications.splice(0), lines: lines.splice(0), ongoing };
+  }
+  return { ...lab, store, doctor, watch, notifications };
+}
+
+/** Compares the outputs that show one moment. `--once` prints the cells of the screen's rows. */
+function expectSameVerdicts(state: ClusterState, read: DoctorState): void {
+  const now = Date.now();
+  const once = buildNodesTableOutput(state, now);
+  const json: JsonSnapshot = JSON.parse(buildNodesJsonOutput(state, now).text);
+  const scope = { groups: [], others: [], nodes: [], peers: [], logs: [], pods: [] };
+  const report = buildSharedReport({
+    cluster: state,
+    read,
+    scope,
+    podSpecs: [],
+    timeline: [],
+    now,
+  });
+  const isHealthy = selectProblems(state).every(({ subject }) => subject.kind === 'app');
+  expect(selectClusterAnswer(state).mood === 'healthy', 'answer').toBe(selectProblems(state).length === 0);
+  // A snapshot has no link to lose.
+  if (!state.linkOutage) expect(json.cluster.health, 'JSON').toBe(selectClusterVerdict(state).health);
+  expect(once.exitCode === 0, '--once').toBe(isHealthy);
+  for (const address of state.nodes.ids) {
+    const { health } = selectNodeVerdict(state, address);
+    const findRow = (text: string) =>
+      text
+        .slice(text.indexOf('ADDRESS'))
+        .split('\n')
+        .find((line) => line.includes(` ${address} `));
+    if (listAlarms(state).some(({ subject }) => subject.kind === 'node' && subject.address === address))
+      expect(health, 'verdict').not.toBe('healthy');
+    expect(findRow(once.text), 'row').toContain(healthGlyphs[health]);
+    expect(json.nodes.find((one) => one.address === address)?.health, 'JSON').toBe(health);
+    expect(findRow(formatMarkdownReport(report)), 'report').toContain(` ${health} `);
+  }
+}
+
+/** What this computer merely fails to read is no event of the cluster. */
+function expectSameTimeline(state: ClusterState, ongoing: readonly TimelineEntry[]): void {
+  const alarms = listAlarms(state);
+  if (alarms.length === 0)
+    expect(
+      ongoing.filter(({ gravity }) => gravity !== 'calm'),
+      'timeline',
+    ).toEqual([]);
+  for (const { subject } of alarms.filter(({ severity }) => severity !== 'unknown')) {
+    const own = ongoing.filter(
+      ({ nodes }) => subject.kind !== 'node' || nodes.some(({ name }) => name === subject.name),
+    );
+    expect(own, 'timeline').not.toEqual([]);
+  }
+}
+
+const sixMinutes = 360_000;
+
+async function beginFault(name: FaultName, nodeCount: number) {
+  const lab = await openWatchedCluster(nodeCount, {
+    ...(isStorageFault(name) && { storage: true }),
+    ...(/application (tied|has)|CronJob/.test(faultDescriptions[name]) && { applications: homelabApplications }),
+  });
+  lab.practice.applyFault({ name, node: name.startsWith('tied-app') ? 'intel' : null });
+  return lab;
+}
+
+export function testWatchedFaults(nodeCount: number): void {
+  it.each(faultsToHearOf)(
+    `with ${nodeCount} nodes, notifies of %s once within six minutes, and of its end`,
+    async (name) => {
+      const { practice, watch, pass, notifications, doctor } = await beginFault(name, nodeCount);
+      const begun = await watch(sixMinutes);
+      expect(begun.notifications).toEqual([expect.not.stringContaining('healthy again')]);
+      expect(begun.lines, '--plain').not.toEqual([]);
+      expectSameVerdicts(begun.state, doctor.store.getState());
+      expectSameTimeline(begun.state, begun.ongoing);
+
+      practice.clearFaults();
+      for (let waited = 0; waited < sixMinutes && notifications.length === 0; waited += 10_000) await pass(10_000);
+      const ended = await watch(30_000);
+      const isOver = !lastingFaults.includes(name);
+      expect(ended.notifications).toEqual(isOver ? [expect.stringContaining('healthy again')] : []);
+      expect(ended.lines.length > 0, '--plain').toBe(isOver);
+      expectSameVerdicts(ended.state, doctor.store.getState());
+      expectSameTimeline(ended.state, ended.ongoing);
+    },
+  );
+
+  it.each(harmlessFaults)(`with ${nodeCount} nodes, stays silent about %s`, async (name) => {
+    const { watch } = await beginFault(name, nodeCount);
+    const { notifications, lines, state } = await watch(sixMinutes);
+    expect(notifications).toEqual([]);
+    // --plain also prints what lasts only seconds.
+    expect(lines, '--plain').toHaveLength(name === 'rebooting' ? 2 : 0);
+    expect(listAlarms(state)).toEqual([]);
+  });
+
+  it(`with ${nodeCount} nodes, stays silent about all the faults that wait for an operation`, async () => {
+    const { practice, watch } = await openWatchedCluster(nodeCount, {
+      storage: true,
+      applications: homelabApplications,
+    });
+    for (const name of dormantFaults) practice.applyFault({ name, node: null });
+    const { notifications, state } = await watch(2 * sixMinutes);
+    expect(notifications).toEqual([]);
+    expect(selectProblems(state)).toEqual([]);
+  });
+}

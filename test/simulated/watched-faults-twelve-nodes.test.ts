@@ -1,0 +1,3 @@
+import { testWatchedFaults } from '../helpers/watched-faults.ts';
+
+testWatchedFaults(12);
