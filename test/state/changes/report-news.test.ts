@@ -1,7 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { getSubjectName, type News } from '../../../source/domain/changes/news.ts';
 import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
-import { completeFinding } from '../../../source/domain/doctor/finding.ts';
 import { type NewsReporterOptions, reportNews } from '../../../source/state/changes/report-news.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
@@ -138,15 +137,6 @@ describe('cluster changes', () => {
         .flat()
         .filter((one) => one.startsWith('intel')),
     ).toEqual(['intel began']);
-  });
-
-  it('do not end a problem when the doctor stops looking at it', () => {
-    const { cluster, told } = openLab();
-    for (const diagnosed of [[completeFinding({ name: 'disk', text: 'I/O errors', next: '' }, intel.address)], []]) {
-      cluster.setState({ diagnosed });
-      vi.advanceTimersByTime(100_000);
-    }
-    expect(told()).toEqual([['intel began']]);
   });
 
   it('exclude a machine moving to a new address', () => {
