@@ -7,6 +7,7 @@ import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { type Case, doctorInput } from '../../helpers/doctor.ts';
 import { ago, causesOf, every, iso, noticesOf, talos } from '../../helpers/doctor-findings.ts';
 import { homelabNode } from '../../helpers/nodes.ts';
+import { realBootAt } from '../../helpers/real-boot.ts';
 
 type Readings = Partial<ReadingValues>;
 
@@ -104,6 +105,37 @@ describe.each<[string, Readings]>([
   it('is a problem if it was read after the boot', () => {
     expect(listProblems(0, readings, bootedAgo(11))).toEqual([name]);
   });
+});
+
+describe('what a node logs about another control plane', () => {
+  const refused = 'dial tcp 192.168.1.101:6443: connect: connection refused';
+  const fields = { controller: 'k8s.NodeApplyController', error: `Get "https://192.168.1.101:6443/api": ${refused}` };
+  const kernelLog = every(1, 7, 2).map((at) => talos(at, `controller failed ${JSON.stringify(fields)}`));
+  const etcdLog = every(0.1, 60, 0.2).map((at) =>
+    JSON.stringify({ ts: iso(at), msg: 'prober detected unhealthy status', error: refused.replace('6443', '2380') }),
+  );
+  const listWith = (ryzen: NodeRecord, intel: Readings) =>
+    causesOf({ ...later(10, {}, ryzen), read: { intel } }).map(({ name }) => name);
+
+  it('is no problem if its API server was only rebooting', () => {
+    expect(listWith(bootedAgo(3), { kernelLog })).toEqual([]);
+    expect(listWith(bootedAgo(60), { kernelLog })).toEqual(['api-access']);
+  });
+
+  it('is no problem if its etcd has become healthy since', () => {
+    const healthyFor = (minutes: number) =>
+      homelabNode('ryzen', {
+        services: [{ id: 'etcd', state: 'Running', health: 'OK', message: '', changedAt: ago(minutes) }],
+      });
+    expect(listWith(healthyFor(0), { etcdLog })).toEqual([]);
+    expect(listWith(healthyFor(60), { etcdLog })).toEqual(['etcd-peers']);
+  });
+});
+
+it.each([3, 6, 15, 90, 1500])('a real boot is no problem when its log is read %i minutes later', (minutes) => {
+  const readings = { kernelLog: realBootAt(ago(minutes)) };
+  expect(listProblems(0, readings, bootedAgo(minutes))).toEqual([]);
+  expect(listProblems(15, readings, bootedAgo(minutes))).toEqual([]);
 });
 
 it('a node that is not Ready has "no cause" only once its kubelet’s log is read', () => {

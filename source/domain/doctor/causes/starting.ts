@@ -20,6 +20,7 @@ import { getBootTime, maxBootDurationMs } from '../../cluster/status/transitions
 import { asOfReading, type DiagnosedNode, hasJustBooted } from '../diagnosed-node.ts';
 import { isWithinJoinTimeout } from '../etcd/etcd-member.ts';
 import { type DoctorFinding, type FindingPass, isPermanentFailure, toLocalClock } from '../finding.ts';
+import { getTalosLogTime } from '../logs/talos-log.ts';
 import { findHealthFlapping } from '../machine/service-loop.ts';
 import { isLastingFlapping } from '../machine/services.ts';
 import { isDownForRestart } from './history.ts';
@@ -171,6 +172,21 @@ function wasNormalWhenRead(
   return transition !== null && hasEnded && isExpectedFinding(finding, then, transition);
 }
 
+/** Every node logs failed requests while the control plane behind the endpoint restarts. */
+function isEchoOfRestart(
+  { key, node, since }: DoctorFinding,
+  nodes: ReadonlyMap<string | null, DiagnosedNode>,
+  isTransitioning: (address: string) => boolean,
+): boolean {
+  const diagnosed = nodes.get(node);
+  if (key !== 'api-access' || !diagnosed) return false;
+  const readAt = getTalosLogTime(diagnosed);
+  if (!isRecent(since ?? null, maxGoingDownMs, readAt)) return false;
+  return [...nodes.values()]
+    .filter((peer) => getNodeRole(peer.node) === 'controlplane' && !peer.isGivenUp)
+    .some((peer) => isTransitioning(peer.node.address) || hasJustBooted({ node: peer.node, now: readAt }));
+}
+
 const isEffectOfAbsentControlPlane = ({ name, key }: DoctorFinding): boolean =>
   name === 'not-responding' || (name !== 'cni' && notReadyFindingKeys.includes(key));
 
@@ -230,6 +246,7 @@ export function withoutTransientFindings(
   const left = findings.filter(
     (one) =>
       !isExplained(one) &&
+      !isEchoOfRestart(one, byAddress, isTransitioning) &&
       !wasNormalWhenRead(one, byAddress, changes) &&
       !(waiting.has(one.node) && isEffectOfAbsentControlPlane(one)),
   );
