@@ -18,7 +18,7 @@ import { findUnexplainedProblems } from './causes/unexplained.ts';
 import { listUnreadParts, type UnreadParts } from './causes/unread.ts';
 import type { UpgradeSources } from './causes/upgrades.ts';
 import { checkOutsideUpgrade, withUpgradeBlame } from './causes/upgrades.ts';
-import type { DiagnosedNode } from './diagnosed-node.ts';
+import { type DiagnosedNode, getReadTime } from './diagnosed-node.ts';
 import { runEtcdClusterChecks } from './etcd/etcd-cluster.ts';
 import { foreignEtcdDataKey } from './etcd/etcd-data.ts';
 import { checkEtcdSpeed } from './etcd/etcd-log.ts';
@@ -184,8 +184,8 @@ function runKubernetesChecks(cluster: DiagnosedCluster): readonly DoctorCheck[] 
       [diagnosedNodes.map(findNodeConditionProblems), findLostNodes(objects, diagnosedNodes, now)],
     ),
     checkPodStartFailures(warnings, now, [
-      findStuckPodProblems(events, notReady, now),
-      findRepeatedWarnings(events, now),
+      findStuckPodProblems(events, notReady, getReadTime(warnings, now)),
+      findRepeatedWarnings(events, getReadTime(warnings, now)),
       findFailedJobs(events),
       diagnosedNodes.map((one) => !isStopping.has(one.node.address) && findRebootsInEvents(one, nodeEvents, changes)),
     ]),
@@ -227,7 +227,11 @@ export function runClusterChecks(cluster: DiagnosedCluster): readonly DoctorChec
     ...checkOutsideUpgrade(cluster),
     ...checkPodNetwork(cluster),
     ...checkBusyProcesses(diagnosedNodes),
-    ...checkSystemPods(getLastValue(warnings) ?? cluster.corePodWarnings ?? [], diagnosedNodes),
+    ...checkSystemPods(
+      getLastValue(warnings) ?? cluster.corePodWarnings ?? [],
+      diagnosedNodes,
+      getReadTime(warnings, cluster.now),
+    ),
     ...checkStorageData(cluster.storage, diagnosedNodes, changes),
   ];
 }
@@ -285,7 +289,7 @@ function collectCurrentFindings(cluster: DiagnosedCluster, found: readonly Docto
     ),
   );
   const { starting, left } = withoutTransientFindings(
-    withFailingJobs(blamed, nodes, getLastList(warnings), now),
+    withFailingJobs(blamed, nodes, getLastList(warnings), getReadTime(warnings, now)),
     nodes,
     changes,
   );

@@ -64,8 +64,7 @@ async function simulateEtcdStatus(call: TalosctlCall): Promise<number> {
   const rows = responses.map(({ target, state, value }) => [
     target,
     (value as EtcdMemberNode).etcdMemberId,
-    state.defragmented ? '21 MB' : '59 MB',
-    `21 MB (${state.defragmented ? '100.00' : formatInUsePercent(world, state)}%)`,
+    ...formatDatabaseSizes(world, state),
     (state.etcdStranded ? null : leader) ?? '0'.repeat(16),
     String(index - state.raftLag),
     String(term),
@@ -78,9 +77,11 @@ async function simulateEtcdStatus(call: TalosctlCall): Promise<number> {
   return 0;
 }
 
-/** The percentage differs slightly from member to member. */
-function formatInUsePercent(world: World, state: NodeState): string {
-  return (36.162 - 0.005 * world.nodes.indexOf(state)).toFixed(2);
+function formatDatabaseSizes(world: World, state: NodeState): readonly [size: string, inUse: string] {
+  if (state.defragmented) return ['21 MB', '21 MB (100.00%)'];
+  if (state.has('etcd-nearly-full')) return ['1.9 GB', '21 MB (1.11%)'];
+  // The percentage differs slightly from member to member.
+  return ['59 MB', `21 MB (${(36.162 - 0.005 * world.nodes.indexOf(state)).toFixed(2)}%)`];
 }
 
 /** Member IDs are decimal in the ERRORS column, but hexadecimal elsewhere. Each alarm's text ends with a space. */

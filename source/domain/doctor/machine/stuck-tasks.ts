@@ -95,6 +95,9 @@ function getRemedy({ node }: NodeContext, stage: string, task: OpenTask | null):
 
 /** An orderly shutdown takes a few minutes at most. */
 const shutdownTimeoutMs = 10 * minuteMs;
+/** Pods may have a long grace period, but an unmount takes seconds. Talos gives up on its volumes after 5 minutes. */
+const unmountTimeoutMs = 3 * minuteMs;
+const unmountTaskPattern = /^(?:unmount|teardown)/;
 
 /** Reports a shutdown that has stopped making progress, usually because a volume cannot be unmounted. */
 export function findStuckShutdown(machine: NodeContext): FindingDraft | null {
@@ -112,7 +115,8 @@ export function findStuckShutdown(machine: NodeContext): FindingDraft | null {
   );
   const since = Math.max(startedAt, ...stops.map((one) => one.changedAt ?? 0));
   const knownUntil = task ? getReadTime(getDetail('kernelLog'), now) : now;
-  if (since === 0 || knownUntil - since < shutdownTimeoutMs) return null;
+  const timeoutMs = unmountTaskPattern.test(task?.name ?? '') ? unmountTimeoutMs : shutdownTimeoutMs;
+  if (since === 0 || knownUntil - since < timeoutMs) return null;
   return {
     name: 'stuck',
     key: 'stage',

@@ -6,7 +6,7 @@ import { parseLogLine } from '../../logs/line.ts';
 import { isSafeLogName, parseContainerId } from '../../logs/source.ts';
 import { type Container, isContainerRunning } from '../../tabs/containers.ts';
 import type { PodFailure } from '../../tabs/pods.ts';
-import type { NodeContext } from '../diagnosed-node.ts';
+import { getReadTime, type NodeContext } from '../diagnosed-node.ts';
 import type { DoctorFinding, EvidenceLog, Remedy } from '../finding.ts';
 import { cleanMessage } from '../logs/evidence-line.ts';
 import { admitNoCause, admitNoCure, getPodCure, outOfMemoryCure } from '../remedies/error-cures.ts';
@@ -34,9 +34,10 @@ export function isRestartingOften({ restarts, running, lastExit }: PodFailure, n
  */
 export function countCrashesInLog(id: string, { node, now, getDetail }: NodeContext): number {
   const pod = ` pod=${id.split('/').toReversed().join('_')}(`;
-  const line = getLastValue(getDetail('serviceLog', 'kubelet'))?.findLast((one) => one.includes(pod)) ?? '';
+  const log = getDetail('serviceLog', 'kubelet');
+  const line = getLastValue(log)?.findLast((one) => one.includes(pod)) ?? '';
   const [, minutes = '0', seconds] = /back-off (?:(\d+)m)?(\d+)s restarting failed container/.exec(line) ?? [];
-  const age = now + node.clockDifferenceMs - (parseLogLine(line, now).time ?? 0);
+  const age = getReadTime(log, now) + node.clockDifferenceMs - (parseLogLine(line, now).time ?? 0);
   if (seconds === undefined || age > 3 * minuteMs) return 0;
   return 1 + Math.round(Math.log2((60 * Number(minutes) + Number(seconds)) / 10));
 }

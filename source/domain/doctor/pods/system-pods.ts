@@ -119,11 +119,14 @@ export const isCorePod = (id: string): boolean =>
 export function checkSystemPods(
   all: readonly PodWarning[],
   diagnosedNodes: readonly DiagnosedNode[],
+  readAt: number,
 ): readonly DoctorCheck[] {
   const byNode = Map.groupBy(all.filter(isNodeLevelPod), ({ pod }) => pod?.node);
   return diagnosedNodes.flatMap((diagnosed) => {
-    const { node, now } = diagnosed;
-    const reported = (byNode.get(getKubernetesName(node) ?? '') ?? []).flatMap((one) => toFailingPods(one, all, now));
+    const { node } = diagnosed;
+    const reported = (byNode.get(getKubernetesName(node) ?? '') ?? []).flatMap((one) =>
+      toFailingPods(one, all, readAt),
+    );
     const findings = node.contact.state === 'answering' ? findSystemPodProblems(diagnosed, reported) : [];
     return buildCheckIfFound('system pods', 'containers -k', findings);
   });

@@ -161,6 +161,12 @@ describe('a machine that hangs', () => {
     expect(hanging('upgrading', 'stopAllPods', 60)?.name).toBe('stage');
   });
 
+  it('gets less time to unmount than to stop its pods', () => {
+    expect(hanging('rebooting', 'unmountPodMounts', 120)?.name).toBe('stage');
+    expect(hanging('rebooting', 'unmountPodMounts', 200)?.name).toBe('stuck');
+    expect(hanging('rebooting', 'stopAllPods', 500)?.name).toBe('stage');
+  });
+
   it('gets no command that Talos would refuse, and must stay powered on while writing to disk', () => {
     expect(hanging('shutting down', 'stopAllPods', 2700)?.run).toBeUndefined();
     expect(hanging('upgrading', 'upgrade', 2700)?.next).toContain('keep it powered on');
