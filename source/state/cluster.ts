@@ -114,6 +114,8 @@ export interface ClusterState {
   readonly allowance: ReadAllowance;
   /** The address of the node that our own run is working on, and reads by itself. */
   readonly runNode?: string | undefined;
+  /** Our own run is at work, or has only just begun to wait. */
+  readonly isRunBusy?: boolean;
   /** The time of each node's last response, in ms since the epoch, by address. */
   readonly answeredAt: Readonly<Record<string, number>>;
   /** When each node last reported its etcd status, changed or not, in ms since the epoch, by address. */

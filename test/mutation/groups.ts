@@ -26,6 +26,12 @@ export const mutationGroups = [
       'domain/run/recheck/etcd',
     ],
   ),
+  group(
+    'rounds',
+    ['domain/doctor/confirmation', 'domain/health/healthy-answer'],
+    ['domain/doctor/confirmation', 'domain/health/healthy-answer'],
+    85,
+  ),
   group('news', ['domain/changes/news'], ['domain/changes/news']),
   group(
     'Lease',

@@ -59,15 +59,15 @@ describe('an idle view', () => {
   });
 });
 
-it('reads nothing while a run works on a node, and then no longer claims everything', async () => {
+it('reads nothing while a run is busy, and then no longer claims everything', async () => {
   const lab = await openWatchedCluster(3);
-  lab.store.setState({ runNode: intel });
+  lab.store.setState({ isRunBusy: true });
   await lab.pass(1000);
   const before = lab.doctor.store.getState();
   await lab.pass(22 * minute);
   expect(lab.doctor.store.getState()).toBe(before);
   expect(selectClusterAnswer(lab.store.getState()).text).toBe('The nodes are healthy.');
-  lab.store.setState({ runNode: undefined });
+  lab.store.setState({ isRunBusy: false });
   await lab.pass(5 * minute);
   expect(selectClusterAnswer(lab.store.getState()).text).toBe('Everything is healthy.');
 });

@@ -6,7 +6,7 @@ import { defaultUpgradeChoices, type PlanInput, type UpgradeChoices } from '../.
 import { summarizeLastRun } from '../../domain/run/last-run.ts';
 import { reportsGoingDown } from '../../domain/run/machine/progress.ts';
 import { buildPowerRunPlan, buildUpgradeRunPlan } from '../../domain/run/plan-run.ts';
-import type { RunState } from '../../domain/run/types.ts';
+import type { RunPhase, RunState } from '../../domain/run/types.ts';
 import type { ReleaseTable } from '../../domain/talos/releases.ts';
 import { buildUpgradePlan } from '../../domain/upgrade/make-plan.ts';
 import { buildPlanInput } from '../../state/preflight/plan-input.ts';
@@ -64,6 +64,28 @@ function markRunNode({ store }: Engine, runner: RunDriver): () => void {
     const runNode = state?.phase === 'working' ? state.plan.nodes[state.at]?.address : undefined;
     updateStore(store, (cluster) => (cluster.runNode === runNode ? cluster : { ...cluster, runNode }));
   });
+}
+
+/** A question, a stop or a soak may last for hours, so after this time the doctor's rounds go on. */
+const maxBusyWaitMs = 180_000;
+
+function markRunBusy({ store }: Engine, runner: RunDriver): () => void {
+  let timer: NodeJS.Timeout | undefined;
+  let lastPhase: RunPhase = 'ended';
+  const unsubscribe = runner.subscribe(() => {
+    const view = runner.getState();
+    const phase = view.kind === 'ours' ? view.run.state.phase : 'ended';
+    if (phase === lastPhase) return;
+    lastPhase = phase;
+    clearTimeout(timer);
+    store.setState({ isRunBusy: phase !== 'ended' });
+    if (['confirming', 'between', 'paused', 'failed'].includes(phase))
+      timer = setTimeout(() => store.setState({ isRunBusy: false }), maxBusyWaitMs);
+  });
+  return () => {
+    unsubscribe();
+    clearTimeout(timer);
+  };
 }
 
 /** A node stops without an event, and a read of it then takes half a minute to fail. */
@@ -152,6 +174,7 @@ export function openRun(options: OpenRunOptions): RunServices {
   );
   const stops = [
     markRunNode(engine, runner),
+    markRunBusy(engine, runner),
     runner.subscribe(() => feed.setRunActive(isRunInProgress(runner))),
     nudgeRunOnNodeChange(engine, runner),
     markNodeTakenDown(engine, runner),

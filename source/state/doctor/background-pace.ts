@@ -17,8 +17,8 @@ export const isStruggling = ({ facts }: NodeRecord, now: number): boolean =>
     (service) => hasHealthCheckTimedOut(service) && now - (service.changedAt ?? 0) < maxSparedMs,
   );
 
-export const canReadInBackground = ({ allowance, runNode, accessFailure, linkOutage }: ClusterState): boolean =>
-  allowance.background && runNode === undefined && accessFailure === null && !linkOutage;
+export const canReadInBackground = ({ allowance, isRunBusy, accessFailure, linkOutage }: ClusterState): boolean =>
+  allowance.background && !isRunBusy && accessFailure === null && !linkOutage;
 
 /** @param getSpacingMs - the minimum time between the starts of two calls */
 export function createBackgroundPace(cluster: ClusterStore, getSpacingMs: () => number): BackgroundPace {

@@ -2,7 +2,7 @@ import { getKubernetesName } from '../../domain/cluster/inventory/kubernetes-nod
 import { isUnresponsive } from '../../domain/cluster/nodes/node.ts';
 import { isControlPlane } from '../../domain/cluster/nodes/node-facts.ts';
 import { isApplicationFinding } from '../../domain/cluster/status/finding-kinds.ts';
-import { isMachineFault, listDecidingParts } from '../../domain/doctor/confirmation.ts';
+import { isMachineFault, listDecidingParts } from '../../domain/doctor/deciding-parts.ts';
 import { hasJustBooted } from '../../domain/doctor/diagnosed-node.ts';
 import type { DoctorFinding } from '../../domain/doctor/finding.ts';
 import type { ClusterState } from '../cluster.ts';

@@ -2,11 +2,11 @@ import { minuteMs } from '../../domain/base/duration.ts';
 import { isUpAndRunning } from '../../domain/cluster/nodes/node.ts';
 import {
   isClusterProblem,
-  listDecidingParts,
   type TrackedFinding,
   type TrackedFindings,
   trackFindings,
 } from '../../domain/doctor/confirmation.ts';
+import { listDecidingParts } from '../../domain/doctor/deciding-parts.ts';
 import { isGoingDown } from '../../domain/doctor/machine/machine.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectFullDiagnosis, selectReportedIds } from '../findings.ts';

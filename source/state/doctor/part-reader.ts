@@ -23,7 +23,7 @@ export interface PartSources extends Pick<ReadTabsOptions, 'client' | 'readFromN
 
 /** Holds back reads that nobody waits for. */
 export interface BackgroundPace {
-  /** Resolves once no run works on a node, and the cluster can be read without harm. */
+  /** Resolves once no run is busy, and the cluster can be read without harm. */
   awaitCalm(signal: AbortSignal): Promise<void>;
   /** Resolves when the next call may start. */
   awaitTurn(signal: AbortSignal): Promise<void>;

@@ -3,11 +3,11 @@ import {
   type FindingObservation,
   getFindingId,
   isClusterProblem,
-  isMachineFault,
   mergeConfirmedFindings,
   type TrackedFindings,
   trackFindings,
 } from '../../../source/domain/doctor/confirmation.ts';
+import { isMachineFault } from '../../../source/domain/doctor/deciding-parts.ts';
 import { completeFinding, type DoctorFinding } from '../../../source/domain/doctor/finding.ts';
 
 const findingOf = (name: DoctorFinding['name'], more: Partial<DoctorFinding> = {}) =>
