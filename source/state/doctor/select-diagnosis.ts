@@ -104,7 +104,7 @@ export function selectLogsToRead(cluster: ClusterState, read: DoctorState, round
   // Logs of running services are read only if nothing serious is wrong, because in an outage they all have errors.
   const seemsHealthy = !shown.some(({ severity }) => severity === 'bad');
   const running = seemsHealthy && round === 0 ? listStormLogsToRead(diagnosedNodes, shown) : [];
-  const replicas = seemsHealthy && round === 1 ? listReplicaLogsToRead(diagnosedNodes, cluster.clock) : [];
+  const replicas = seemsHealthy && round === 1 ? listReplicaLogsToRead(diagnosedNodes) : [];
   // Without its log, a finding would end although it still holds.
   const sources = shown.flatMap(({ container, node }): readonly LogToRead[] =>
     container && node ? [{ part: 'containerLog', name: container, addresses: [node] }] : [],

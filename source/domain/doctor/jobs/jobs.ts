@@ -246,7 +246,7 @@ const maxReplicasToRead = 4;
 const maxSuspects = 3;
 
 /** If a replica logs the errors of a job, the others show whether they are its own or an outage. */
-export function listReplicaLogsToRead(nodes: readonly DiagnosedNode[], _now?: number): readonly LogToRead[] {
+export function listReplicaLogsToRead(nodes: readonly DiagnosedNode[]): readonly LogToRead[] {
   const logs = listJobLogs(nodes);
   const failing = jobs.flatMap((job) => [...findFailingLogs(job, logs).values()].flat());
   const suspects = new Set(failing.map(({ component }) => component));
