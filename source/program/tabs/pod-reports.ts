@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { withResult } from '../../domain/base/freshness.ts';
 import { loadingState } from '../../domain/base/loaded.ts';
 import { getKubernetesName } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
+import { createPoller } from '../../state/poller.ts';
 import { updateStore } from '../../state/store.ts';
 import type { Engine } from '../engine.ts';
 
@@ -9,7 +10,7 @@ const refreshMs = 5000;
 
 /** Copies a node's pods from the record of applications into the store's `podReports`. */
 export function openPodReports({ store, apps }: Pick<Engine, 'store' | 'apps'>) {
-  let timer: NodeJS.Timeout | undefined;
+  let following: AbortController | undefined;
 
   /** For all nodes if the address is null. */
   async function read(address: string | null): Promise<void> {
@@ -31,10 +32,11 @@ export function openPodReports({ store, apps }: Pick<Engine, 'store' | 'apps'>) 
     read,
     /** Follows the pods of this node, or of none. */
     want(address: string | null): void {
-      clearInterval(timer);
+      following?.abort();
       if (address === null) return;
-      timer = setInterval(read, refreshMs, address);
-      void read(address);
+      following = new AbortController();
+      const { signal } = following;
+      void createPoller({ signal, read: () => read(address), getIntervalMs: () => refreshMs }).refresh();
     },
   };
 }

@@ -3,6 +3,7 @@ import type { DriftState, FolderReading } from '../../domain/drift/drift-state.t
 import type { VersionsByNode } from '../../domain/drift/running-versions.ts';
 import type { ClusterState } from '../cluster.ts';
 import { waitUntilFullyRead } from '../fully-read.ts';
+import { createPoller } from '../poller.ts';
 import { compareNodesWithFolder, type DriftCompareOptions } from './compare-nodes.ts';
 import { keepNodeConfigs, type NodeConfigReader } from './kept-configs.ts';
 import { createVersionTracker } from './version-tracker.ts';
@@ -73,9 +74,7 @@ export function createDriftReader(options: DriftReaderOptions): DriftReader {
   const stopped = new AbortController();
   const { signal } = stopped;
   const cleanups: (() => void)[] = [];
-  let timer: NodeJS.Timeout | undefined;
   const folderWatch = createFolderWatch(folder, scheduleFileRead);
-  let currentRead: Promise<void> | null = null;
   let isWatching = false;
   let fileTimer: NodeJS.Timeout | undefined;
   let isFileReadQueued = false;
@@ -86,7 +85,7 @@ export function createDriftReader(options: DriftReaderOptions): DriftReader {
   const versions = createVersionTracker(cluster, store);
 
   function readIfOutdated(): void {
-    if (isWatching && versions.dropOutdated()) scheduleRead(upgradeDebounceMs);
+    if (isWatching && versions.dropOutdated()) poller.refreshWithin(upgradeDebounceMs);
   }
 
   async function readOnce(isFileChange: boolean): Promise<void> {
@@ -126,44 +125,33 @@ export function createDriftReader(options: DriftReaderOptions): DriftReader {
     }, fileChangeDebounceMs);
   }
 
-  function read(): Promise<void> {
-    currentRead ??= enqueue(() => readOnce(false)).finally(() => {
-      currentRead = null;
-    });
-    return currentRead;
-  }
-
-  function scheduleRead(ms: number): void {
-    clearTimeout(timer);
-    if (signal.aborted) return;
-    timer = setTimeout(() => {
-      // Only the user's own request, which has no delay, may burden a struggling cluster.
-      if (ms > 0 && !cluster.getState().allowance.background) scheduleRead(upgradeDebounceMs);
-      // A read in progress may have missed the change, so a new one follows it.
-      else void (currentRead ?? Promise.resolve()).then(read).then(() => scheduleRead(refreshIntervalMs));
-    }, ms);
-  }
+  const poller = createPoller({
+    signal,
+    read: () => enqueue(() => readOnce(false)),
+    getIntervalMs: () => (isWatching ? refreshIntervalMs : null),
+    // Only the user's own request may burden a struggling cluster.
+    isPaused: () => !cluster.getState().allowance.background,
+  });
 
   return {
     store,
-    read,
+    read: () => poller.getPendingRead() ?? poller.refresh(),
     getComparedVersions: versions.getCompared,
     keepUpdated() {
       if (isWatching) return;
       isWatching = true;
-      scheduleRead(0);
+      void poller.refresh();
       cleanups.push(
         cluster.subscribe((now, before) => {
-          if (now.refreshed !== before.refreshed) scheduleRead(0);
+          if (now.refreshed !== before.refreshed) void poller.refresh();
           // An upgrade leaves the folder out of date, and a prompt read lets the user update it straight away.
           else if (now.nodes !== before.nodes) readIfOutdated();
         }),
       );
     },
-    again: () => scheduleRead(0),
+    again: () => void poller.refresh(),
     stop() {
       stopped.abort();
-      clearTimeout(timer);
       clearTimeout(fileTimer);
       folderWatch.end();
       for (const end of cleanups) end();

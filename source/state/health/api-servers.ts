@@ -15,6 +15,7 @@ import type { QueueOptions } from '../../talosctl/runner.ts';
 import type { ClusterState } from '../cluster.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
 import { waitUntilFullyRead } from '../fully-read.ts';
+import { createPoller } from '../poller.ts';
 import { isRebootingInRun, selectNodes } from '../selectors.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
 import { readTabs } from '../tabs/read-tabs.ts';
@@ -132,10 +133,7 @@ export function watchApiServers({
 }: ApiServerWatchOptions): ApiServerWatch {
   const stopped = new AbortController();
   const { signal } = stopped;
-  let timer: NodeJS.Timeout | undefined;
-  let dueAt = Number.POSITIVE_INFINITY;
   let unsubscribe = (): void => {};
-  let currentRead = Promise.resolve();
 
   /** A successful Node list shows that Kubernetes is serving, so probes run only without one or on a sign of trouble. */
   async function probeServers(nodes: readonly NodeRecord[], isShown: boolean): Promise<readonly ReadyzResult[]> {
@@ -179,21 +177,14 @@ export function watchApiServers({
     );
   }
 
-  /** Schedules a read within `ms`, unless an earlier one is already due. */
-  function scheduleRead(ms: number, isShown: boolean): void {
-    const at = performance.now() + ms;
-    if (signal.aborted || at >= dueAt) return;
-    dueAt = at;
-    clearTimeout(timer);
-    timer = setTimeout(() => {
-      dueAt = Number.POSITIVE_INFINITY;
-      currentRead = currentRead.then(async () => {
-        await read(isShown);
-        updateStore(cluster, (now) => (now.isCheckingApi ? { ...now, isCheckingApi: false } : now));
-        const hasProblem = listLiveControlPlanes(cluster.getState()).some(hasControlPlaneProblem);
-        scheduleRead(hasProblem ? unhealthyPollIntervalMs : healthyPollIntervalMs, isShown);
-      });
-    }, ms);
+  async function poll(isShown: boolean): Promise<void> {
+    await read(isShown);
+    updateStore(cluster, (now) => (now.isCheckingApi ? { ...now, isCheckingApi: false } : now));
+  }
+
+  function getIntervalMs(): number {
+    const hasProblem = listLiveControlPlanes(cluster.getState()).some(hasControlPlaneProblem);
+    return hasProblem ? unhealthyPollIntervalMs : healthyPollIntervalMs;
   }
 
   return {
@@ -202,15 +193,15 @@ export function watchApiServers({
       if (isShown) updateStore(cluster, (now) => ({ ...now, isCheckingApi: true }));
       void waitUntilFullyRead(cluster, firstReadTimeoutMs).then(() => {
         if (signal.aborted) return;
-        scheduleRead(0, isShown);
+        const poller = createPoller({ signal, read: () => poll(isShown), getIntervalMs });
+        poller.refreshWithin(0);
         unsubscribe = cluster.subscribe((now, before) => {
-          if (shouldRecheckApiServers(now, before)) scheduleRead(changeDebounceMs, isShown);
+          if (shouldRecheckApiServers(now, before)) poller.refreshWithin(changeDebounceMs);
         });
       });
     },
     stop() {
       stopped.abort();
-      clearTimeout(timer);
       unsubscribe();
     },
   };

@@ -8,6 +8,7 @@ import { type ApiCallLimits, defaultCallTimeoutMs } from '../call-limits.ts';
 import type { ClusterState } from '../cluster.ts';
 import type { ClusterFeed } from '../feed/feed.ts';
 import { waitUntilFullyRead } from '../fully-read.ts';
+import { createPoller } from '../poller.ts';
 import { selectNodes } from '../selectors.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
 import { explainNoControlPlane } from './cluster-sources.ts';
@@ -57,6 +58,14 @@ function hasRecentlyLostNode({ nodes }: ClusterState): boolean {
   );
 }
 
+/** Polling is also faster while the endpoint or a Node has problems, so that the header notices when they clear. */
+function getPollIntervalMs(state: ClusterState): number {
+  const { kubernetesNodes: list, isKubernetesSlow } = state;
+  const hasNodeProblem = getLastValue(list)?.some(({ problems = [] }) => problems.length > 0);
+  const hasProblem = isKubernetesSlow || hasApiEndpointFailed(list) || hasNodeProblem;
+  return hasProblem || hasRecentlyLostNode(state) ? fastPollIntervalMs : pollIntervalMs;
+}
+
 function setSlow(cluster: ClusterStore, isKubernetesSlow: boolean): void {
   updateStore(cluster, (state) =>
     isKubernetesSlow === (state.isKubernetesSlow ?? false) ? state : { ...state, isKubernetesSlow },
@@ -66,10 +75,9 @@ function setSlow(cluster: ClusterStore, isKubernetesSlow: boolean): void {
 export function createKubernetesNodePoller(options: NodePollerOptions): KubernetesNodePoller {
   const { cluster, feed, withKubeconfig, listMachines, fixedNodes, isSnapshot = false } = options;
   const stopped = new AbortController();
-  let timer: NodeJS.Timeout | undefined;
   let unsubscribe = (): void => {};
-  let currentRead: Promise<void> | null = null;
-  let isLost = false;
+  let isPolling = false;
+  let isPatient = false;
   let mayBeReachable = false;
 
   async function fetchMachines(limitMs: number): Promise<readonly KubernetesMachine[]> {
@@ -113,51 +121,33 @@ export function createKubernetesNodePoller(options: NodePollerOptions): Kubernet
     }
   }
 
-  async function read(canWait = false): Promise<void> {
-    if (fixedNodes || stopped.signal.aborted) return;
-    currentRead ??= readOnce(isSnapshot && !canWait ? readTimeoutsMs.snapshot : readTimeoutsMs.usual).finally(() => {
-      currentRead = null;
-    });
-    await currentRead;
-  }
-
-  async function refresh(): Promise<void> {
-    clearTimeout(timer);
-    await read();
-    clearTimeout(timer);
-    if (!stopped.signal.aborted) scheduleRefresh();
-  }
-
-  function scheduleRefresh(): void {
-    clearTimeout(timer);
-    isLost = hasRecentlyLostNode(cluster.getState());
-    // Polling is also faster while the endpoint or a Node has problems, so that the header notices when they clear.
-    const { kubernetesNodes: list, isKubernetesSlow } = cluster.getState();
-    const hasProblem =
-      isKubernetesSlow ||
-      hasApiEndpointFailed(list) ||
-      getLastValue(list)?.some(({ problems = [] }) => problems.length > 0);
-    timer = setTimeout(() => void refresh(), isLost || hasProblem ? fastPollIntervalMs : pollIntervalMs);
-  }
+  const poller = createPoller({
+    signal: stopped.signal,
+    read: () => readOnce(isSnapshot && !isPatient ? readTimeoutsMs.snapshot : readTimeoutsMs.usual),
+    getIntervalMs: () => (isPolling ? getPollIntervalMs(cluster.getState()) : null),
+  });
 
   return {
-    read,
+    async read(canWait = false) {
+      if (fixedNodes) return;
+      isPatient = canWait;
+      await (poller.getPendingRead() ?? poller.refresh());
+    },
     keepUpdated() {
       if (fixedNodes) return;
       void waitUntilFullyRead(cluster, firstReadTimeoutMs).then(() => {
         if (stopped.signal.aborted) return;
-        void refresh();
+        isPolling = true;
+        if (!poller.getPendingRead()) void poller.refresh();
         unsubscribe = cluster.subscribe((now, before) => {
           const haveMembersChanged = now.members !== before.members && now.members.status === 'ok';
-          if (haveMembersChanged || now.refreshed !== before.refreshed) void refresh();
-          else if (now.nodes !== before.nodes && !isLost && currentRead === null && hasRecentlyLostNode(now))
-            scheduleRefresh();
+          if (haveMembersChanged || now.refreshed !== before.refreshed) void poller.refresh();
+          else if (now.nodes !== before.nodes && hasRecentlyLostNode(now)) poller.refreshWithin(fastPollIntervalMs);
         });
       });
     },
     stop() {
       stopped.abort();
-      clearTimeout(timer);
       unsubscribe();
     },
   };

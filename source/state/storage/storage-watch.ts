@@ -6,6 +6,7 @@ import { listUnavailableData } from '../../domain/health/storage-checks.ts';
 import type { StorageReading } from '../../domain/storage/types.ts';
 import { AppError } from '../../text/errors.ts';
 import type { ApiCallLimits } from '../call-limits.ts';
+import { createPoller } from '../poller.ts';
 import type { KubeconfigLender } from '../preflight/kept-kubeconfig.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
 
@@ -31,8 +32,7 @@ export function watchStorage(
 ): StorageWatch {
   const stopped = new AbortController();
   const { signal } = stopped;
-  let timer: NodeJS.Timeout | undefined;
-  let inProgress: Promise<void> | undefined;
+  let timeoutMs = 0;
 
   function saveResult(result: ReadResult<readonly StorageReading[]>): void {
     if (signal.aborted) return;
@@ -43,33 +43,28 @@ export function watchStorage(
     });
   }
 
-  async function readOnce(timeoutMs: number): Promise<void> {
-    clearTimeout(timer);
+  async function read(): Promise<void> {
     try {
       saveResult(await withKubeconfig((kubeconfig) => readSystems(kubeconfig, { signal, timeoutMs }), signal));
     } catch (error) {
       if (!(error instanceof AppError)) throw error;
       saveResult({ problem: error.toFailure() });
     }
+  }
+
+  function getIntervalMs(): number | null {
     const { storage = loadingState } = cluster.getState();
-    if (getLastList(storage).length === 0 || signal.aborted) return;
-    const waitMs = listUnavailableData(storage).length > 0 ? unavailablePollIntervalMs : pollIntervalMs;
-    timer = setTimeout(() => void read(timeoutMs), waitMs);
+    if (getLastList(storage).length === 0) return null;
+    return listUnavailableData(storage).length > 0 ? unavailablePollIntervalMs : pollIntervalMs;
   }
 
-  function read(timeoutMs: number): Promise<void> {
-    inProgress ??= readOnce(timeoutMs).finally(() => {
-      inProgress = undefined;
-    });
-    return inProgress;
-  }
-
+  const poller = createPoller({ signal, read, getIntervalMs });
   return {
-    read,
-    whenRead: async () => inProgress,
-    stop() {
-      stopped.abort();
-      clearTimeout(timer);
+    read(limitMs) {
+      timeoutMs = limitMs;
+      return poller.refresh();
     },
+    whenRead: () => poller.getPendingRead() ?? Promise.resolve(),
+    stop: () => stopped.abort(),
   };
 }

@@ -7,6 +7,7 @@ import { findRunningUpgraders, type RunningUpgrader, type Upgrader } from '../..
 import { isNodeCordoned, trackOutsideUpgrade } from '../../domain/upgraders/outside-upgrade.ts';
 import type { ApiCallLimits } from '../call-limits.ts';
 import type { ClusterState } from '../cluster.ts';
+import { createPoller } from '../poller.ts';
 import type { KubernetesReader } from '../preflight/call-kubernetes.ts';
 import { memoize, selectNodes } from '../selectors.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
@@ -51,9 +52,8 @@ export function createUpgraderWatch(options: UpgraderWatchOptions): UpgraderWatc
   const { cluster, readKubernetes, readUpgraders, readChanges } = options;
   const stopped = new AbortController();
   let controllers: readonly RunningUpgrader[] = [];
-  let reading: Promise<void> | undefined;
+  let isPolling = false;
   let readAt = 0;
-  let timer: NodeJS.Timeout | undefined;
   let unsubscribe = (): void => {};
   /** The audit log is read once for each node that goes down. */
   const ownUntil = new Map<string, number>();
@@ -101,25 +101,18 @@ export function createUpgraderWatch(options: UpgraderWatchOptions): UpgraderWatc
     track();
   }
 
-  function read(): Promise<void> {
-    reading ??= readOnce().finally(() => {
-      reading = undefined;
-    });
-    return reading;
-  }
-
-  async function poll(): Promise<void> {
-    await read();
-    clearTimeout(timer);
+  function getIntervalMs(): number | null {
     const { outsideUpgrade } = cluster.getState();
-    if (stopped.signal.aborted || (controllers.length === 0 && !outsideUpgrade)) return;
+    if (!isPolling || (controllers.length === 0 && !outsideUpgrade)) return null;
     const isActive = outsideUpgrade && (outsideUpgrade.text !== null || outsideUpgrade.nodes.length > 0);
-    timer = setTimeout(poll, pollIntervalsMs[isActive ? 'active' : 'idle']).unref();
+    return pollIntervalsMs[isActive ? 'active' : 'idle'];
   }
 
+  const poller = createPoller({ signal: stopped.signal, read: readOnce, getIntervalMs });
   return {
-    read,
+    read: () => poller.getPendingRead() ?? poller.refresh(),
     start() {
+      isPolling = true;
       unsubscribe = cluster.subscribe((state, before) => {
         if (state.nodes !== before.nodes) track();
         const hasNews =
@@ -127,12 +120,11 @@ export function createUpgraderWatch(options: UpgraderWatchOptions): UpgraderWatc
           countCordons(state.nodes) !== countCordons(before.nodes) ||
           state.refreshed !== before.refreshed ||
           (state.outsideUpgrade && !before.outsideUpgrade);
-        if (hasNews) void poll();
+        if (hasNews) void poller.refresh();
       });
     },
     stop() {
       stopped.abort();
-      clearTimeout(timer);
       unsubscribe();
     },
   };
