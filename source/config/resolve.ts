@@ -233,16 +233,17 @@ function settingsFromConfig({ path, config }: LoadedConfig) {
       updateReleases: upgrade.updateReleases,
     },
     configCommand: config.configCommand ?? null,
-    notify: toNotifySettings(config),
+    notify: toNotifySettings(config, 'off'),
+    screenNotify: toNotifySettings(config, 'default'),
     doctor: config.doctor,
     keys: config.keys,
   };
 }
 
-function toNotifySettings({ notify }: Config): Settings['notify'] {
-  const { command = null, pause, ...others } = notify;
-  const isOff = !notify.bell && notify.desktop === 'off' && command === null;
-  return isOff || !(notify.health || notify.questions) ? null : { ...others, command, pause: pause * 1000 };
+function toNotifySettings({ notify }: Config, unsetDesktop: 'off' | 'default'): Settings['notify'] {
+  const { command = null, desktop = unsetDesktop, pause, ...others } = notify;
+  const isOff = !notify.bell && desktop === 'off' && command === null;
+  return isOff || !(notify.health || notify.questions) ? null : { ...others, desktop, command, pause: pause * 1000 };
 }
 
 function getRequestedContext(flags: SettingsFlags, config: Config): RequestedContext | null {

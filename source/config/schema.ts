@@ -238,9 +238,9 @@ const notifySchema = z.strictObject({
   bell: z.boolean().default(false).describe("Ring the terminal's bell."),
   desktop: z
     .enum(['off', 'auto', 'osc9', 'osc777', 'osc99'])
-    .default('off')
+    .optional()
     .describe(
-      'Show a desktop notification through the terminal. `auto` picks the escape sequence that your terminal supports; `talos-tui docs screen` lists them.',
+      'Show a desktop notification through the terminal. `auto` picks the escape sequence that your terminal supports; `talos-tui docs screen` lists them. Without it, the screen uses `auto` in terminals that it knows, and `--plain` uses `off`.',
     ),
   command: commandLineSchema.describe(
     'A program and its arguments to run for each notification. `{text}` is replaced by its text, e.g. ["notify-send", "{text}"]. ' +
@@ -365,7 +365,9 @@ export const configSchema = z
         'Which nodes get each patch of a folder, in the order in which the patches are applied: "all", "controlplane", ' +
           '"worker" or a list of host names, e.g. {"~/homelab/talos": {"cni.yaml": "all", "gpu.yaml": ["ryzen"]}}.',
       ),
-    notify: notifySchema.prefault({}).describe('Notifications. Off by default: choose bell, desktop or command.'),
+    notify: notifySchema
+      .prefault({})
+      .describe('Notifications. By default, only the screen sends them, to the desktop.'),
     doctor: doctorSchema.prefault({}).describe('Settings for talos-tui doctor.'),
     jumpHost: jumpHostSchema
       .optional()

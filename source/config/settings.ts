@@ -39,7 +39,8 @@ export interface JumpHostSettings {
 
 export interface NotifySettings {
   readonly bell: boolean;
-  readonly desktop: Config['notify']['desktop'];
+  /** `default` is `auto` in a terminal that is known not to print the sequence, and `off` in any other. */
+  readonly desktop: NonNullable<Config['notify']['desktop']> | 'default';
   /** The program to run for each notification, followed by its arguments. */
   readonly command: readonly string[] | null;
   readonly health: boolean;
@@ -114,6 +115,8 @@ export interface Settings {
   readonly configCommand: readonly string[] | null;
   /** Null if notifications are off. */
   readonly notify: NotifySettings | null;
+  /** The same for the screen, where desktop notifications are on by default. */
+  readonly screenNotify: NotifySettings | null;
   readonly doctor: Config['doctor'];
   readonly jumpHost: JumpHostSettings | null;
   /** The user's custom keys for the live view, by action. */

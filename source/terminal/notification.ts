@@ -34,15 +34,24 @@ function buildProtocolSequence(protocol: NotificationProtocol, text: string): st
 /** If `allow-passthrough` is on, tmux forwards the wrapped sequence. Each ESC in it must be doubled. */
 const wrapForTmux = (sequence: string): string => `\x1bPtmux;${sequence.replaceAll('\x1b', '\x1b\x1b')}\x1b\\`;
 
-/** Returns null if the terminal certainly cannot show desktop notifications. */
+const modernTermPattern = /^(?:xterm|foot|alacritty|wezterm|ghostty|konsole|rxvt-unicode|vte|contour)/;
+
+/** tmux drops a sequence unless its user lets it pass. GNU screen passes it on, to a terminal that we cannot see. */
+function ignoresUnknownSequences(environment: EnvironmentVariables): boolean {
+  const multiplexer = detectMultiplexer(environment);
+  return multiplexer === 'tmux' || (multiplexer !== 'screen' && modernTermPattern.test(environment.TERM ?? ''));
+}
+
+/** Returns null if the terminal certainly cannot show desktop notifications, or by `default` if it might print them. */
 export function buildNotificationSequence(
   text: string,
-  requested: NotificationProtocol | 'auto',
+  requested: NotificationProtocol | 'auto' | 'default',
   environment: EnvironmentVariables,
 ): string | null {
   if (isBasicConsole(environment.TERM ?? '')) return null;
+  if (requested === 'default' && !ignoresUnknownSequences(environment)) return null;
   const sequence = buildProtocolSequence(
-    requested === 'auto' ? detectProtocol(environment) : requested,
+    requested === 'auto' || requested === 'default' ? detectProtocol(environment) : requested,
     sanitizeLine(text),
   );
   const multiplexer = detectMultiplexer(environment);

@@ -65,6 +65,14 @@ describe('resolveSettings', () => {
         "roles": [
           "os:reader",
         ],
+        "screenNotify": {
+          "bell": false,
+          "command": null,
+          "desktop": "default",
+          "health": true,
+          "pause": 60000,
+          "questions": true,
+        },
         "searched": [
           {
             "place": "--talosconfig",

@@ -32,6 +32,15 @@ describe('a desktop notification', () => {
     expect(buildNotificationSequence(text, 'osc9', { TERM })).toBeNull();
   });
 
+  it.each(['xterm-256color', 'foot'])('is sent by default when TERM is %j', (TERM) => {
+    expect(buildNotificationSequence('x', 'default', { TERM })).toBe('\x1b]777;notify;talos-tui;x\x07');
+  });
+
+  it.each(['eterm-color', 'screen'])('is sent only on request when TERM is %j', (TERM) => {
+    expect(buildNotificationSequence('x', 'default', { TERM })).toBeNull();
+    expect(buildNotificationSequence('x', 'auto', { TERM })).toContain('777;notify');
+  });
+
   it('strips control characters from the text', () => {
     const sequence = buildNotificationSequence('a\x07\x1b]0;title\x07\x9c', 'osc9', { TERM: 'xterm' });
     expect(sequence).toMatch(/^\x1b\]9;[^\x00-\x1f\x7f-\x9f]*\x07$/);

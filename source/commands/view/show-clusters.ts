@@ -33,7 +33,7 @@ async function startNotifications(
   { showNote }: ScreenHandle,
   { setup, engine, shutdown, run, actions }: NotificationContext,
 ): Promise<void> {
-  const { notify: settings } = setup.settings;
+  const { screenNotify: settings } = setup.settings;
   if (settings === null) return;
   const { userIdleTimeoutMs, startNotifying } = await import('../shared/notify.ts');
   const options: StartNotifyingOptions = {
