@@ -39,6 +39,8 @@ export interface News {
 
 /** The readings that show one fault arrive within this time. If it gets worse later, that is news. */
 const unfoldingMs = 2 * minuteMs;
+/** A check of every node of a large cluster takes this long. */
+const spreadWindowMs = 15 * minuteMs;
 /** A problem that returns within this time is flapping. */
 const flapWindowMs = 10 * minuteMs;
 
@@ -63,6 +65,33 @@ const belongsTo = (problem: ClusterProblem, incident: Incident): boolean =>
     ? incident.problem.key === problem.key
     : incident.keys.includes(problem.key) || listKeys(problem).includes(incident.problem.key);
 
+const isReadFailure = ({ severity, subject, finding }: ProblemPart): boolean =>
+  severity === 'unknown' && (subject.kind === 'link' || finding?.name === 'unknown');
+
+/** The nodes are checked one after another. A machine reports its own status at once, so a later one is a new fault. */
+function isSameFaultElsewhere(
+  problem: ClusterProblem,
+  { reported, problem: known, since }: Incident,
+  at: number,
+): boolean {
+  if (!reported || at - since >= spreadWindowMs || isWorse(problem, reported)) return false;
+  if (isReadFailure(problem) && isReadFailure(known)) return true;
+  if (isMachineStatus(problem)) return false;
+  return (
+    !hasSameSubject(problem, known) &&
+    problem.finding?.key === known.finding?.key &&
+    problem.finding?.subject === known.finding?.subject
+  );
+}
+
+/** A check has explained what was reported, and nothing more has broken. */
+const isLateCause = (problem: ClusterProblem, reported: ClusterProblem): boolean =>
+  problem.key !== reported.key &&
+  !isMachineStatus(problem) &&
+  problem.takesDown.data.length === 0 &&
+  problem.effects.length > 0 &&
+  !problem.effects.some((effect) => isWorse(effect, reported));
+
 /** Joins the incidents that the problem continues. Without any, it begins one. */
 function continueIncidents(own: readonly Incident[], problem: ClusterProblem, at: number): Incident {
   const open = own.filter(({ isClosed }) => !isClosed);
@@ -72,7 +101,7 @@ function continueIncidents(own: readonly Incident[], problem: ClusterProblem, at
   return {
     keys: [...new Set([...open.flatMap(({ keys }) => keys), ...listKeys(problem)])],
     problem,
-    reported: hasWorsened && at - since < unfoldingMs ? problem : reported,
+    reported: hasWorsened && (at - since < unfoldingMs || isLateCause(problem, reported)) ? problem : reported,
     since,
     worseSince: hasWorsened ? at : Math.min(at, ...open.map((one) => one.worseSince)),
     goneSince: null,
@@ -109,8 +138,12 @@ export function trackIncidents(
     const byKey = incidents.filter((one) => belongsTo(problem, one));
     const own =
       byKey.length > 0 ? byKey : incidents.filter((one) => unlisted.has(one) && isRecoveryStage(problem, one.problem));
+    const isReported = own.some(({ reported }) => reported);
+    const elsewhere = !isReported && incidents.find((incident) => isSameFaultElsewhere(problem, incident, at));
+    if (elsewhere) own.push(elsewhere);
     // The worst problem of an incident comes first, and describes it.
-    const next = continueIncidents(own, own.find((one) => listed.has(one))?.problem ?? problem, at);
+    const joined = continueIncidents(own, own.find((one) => listed.has(one))?.problem ?? problem, at);
+    const next = { ...joined, keys: [...new Set([...joined.keys, ...listKeys(problem)])] };
     listed.add(next);
     incidents = [...incidents.filter((one) => !own.includes(one)), next];
   }

@@ -155,3 +155,27 @@ describe('a check that flaps', () => {
     expect(play(...repeat(2, [30, [service]], [600, []]))).toContain('645 +service, 675 -service');
   });
 });
+
+describe('what is found minutes later', () => {
+  const failingDisk = problemOn('intel', 'disk', { severity: 'unhealthy' });
+  const secondDisk = problemOn('ryzen', 'disk-full');
+
+  it('is no news if it is the cause, unless more has broken', () => {
+    expect(play([300, [service]], [60, [causing(failingDisk, service)]])).toBe('15 +service, 375 -disk');
+    expect(play([300, [service]], [60, [causing(failingDisk, service, down)]])).toContain('315 +disk');
+  });
+
+  it('is no news if it is the same fault on another node, which must end too', () => {
+    expect(play([300, [disk]], [900, [disk, secondDisk]], [60, [secondDisk]])).toBe('15 +disk-full, 1275 -disk-full');
+  });
+
+  it('is news on another node after a quarter of an hour', () => {
+    expect(play([900, [disk]], [60, [disk, secondDisk]])).toContain('915 +ryzen disk-full');
+  });
+
+  it('is no news if still more cannot be read', () => {
+    const unread = problemOn('intel', 'unknown', { severity: 'unknown' });
+    const link = problemOn('link', 'access', { severity: 'unknown', subject: { kind: 'link' } });
+    expect(play(...repeat(3, [100, [unread]], [100, [link], 'unread']))).toBe('15 +unknown, 615 -unknown');
+  });
+});
