@@ -230,6 +230,17 @@ const createContainerReader =
     return values.get(address) ?? errors.get(address) ?? [];
   };
 
+function openClusterStore(options: EngineOptions): ClusterStore {
+  const { settings, transport, remembered } = options;
+  const initial = clusterStateFromSettings(settings, remembered);
+  return createClusterStore({
+    ...initial,
+    isForwarded: transport.identity.jump?.mode === 'forward',
+    route: transport.route,
+    muted: readAllMuted(options, initial),
+  });
+}
+
 /** Assembles the engine and starts reading at once. Throws an Error if there is no talosconfig. */
 export function startEngine(options: EngineOptions): Engine {
   const { settings, transport, stateFolder, settleAgain, keepUpdated } = options;
@@ -237,13 +248,7 @@ export function startEngine(options: EngineOptions): Engine {
   if (!talosconfig) throw new Error('no talosconfig');
   const audit = withAuditIds(openAuditLog(stateFolder), talosconfig.clusterKey, () => store.getState());
   const note = (call: AuditedCall) => audit.note({ cluster: context ?? '', ...call });
-  const initial = clusterStateFromSettings(settings, options.remembered);
-  const store = createClusterStore({
-    ...initial,
-    isForwarded: transport.identity.jump?.mode === 'forward',
-    route: transport.route,
-    muted: readAllMuted(options, initial),
-  });
+  const store = openClusterStore(options);
   const opened = openTalosClient(transport, settings, () => store.getState().certificateNotAfter, note);
   const { client, stop } = opened;
   const feed = createClusterFeed({
@@ -273,7 +278,8 @@ export function startEngine(options: EngineOptions): Engine {
     fixedNodes: settings.nodesFrom === 'configuration',
     isSnapshot: !keepUpdated,
   });
-  if (keepUpdated) kubernetesNodes.keepUpdated();
+  apps.followNodes(kubernetesNodes.saveWatched);
+  if (keepUpdated) kubernetesNodes.keepUpdated(options.showsHealth);
   const apiServers = watchApiServers({
     cluster: store,
     client,

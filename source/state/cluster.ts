@@ -109,6 +109,8 @@ export interface ClusterState {
   readonly isCheckingApi?: boolean;
   /** The kubeconfig, or an API server that this computer reaches, did not respond in time. */
   readonly isKubernetesSlow?: boolean;
+  /** The Kubernetes API did respond, and has not for a while. Only a live view knows, so it is unset otherwise. */
+  readonly isKubernetesLost?: boolean;
   /** How long the slowest node may take for a read (talosctl/read-pace.ts). The default is `usualPatienceMs`. */
   readonly patienceMs?: number;
   readonly allowance: ReadAllowance;

@@ -61,6 +61,31 @@ function estimateStart(pods: readonly AppPod[], now: number): number {
   return times.length === 0 ? now : Math.min(now, Math.max(...times));
 }
 
+/** Each new pod that becomes ready is progress. */
+const getLastProgressAt = (pods: readonly AppPod[]): number =>
+  Math.max(
+    0,
+    ...pods.map(({ problem, restarts, changedAt }) => (problem === null && restarts === 0 && changedAt) || 0),
+  );
+
+/** A pod that was ready between its crashes has recovered only once it has run for twice as long as the last time. */
+function findRecurringCrash({ pods, failures }: AppEvidence, now: number): RecordedFailure | undefined {
+  const crashes = failures.filter(({ crash }) => crash !== null);
+  return [...Map.groupBy(crashes, ({ pod }) => pod).values()]
+    .flatMap((ofPod) => ofPod.slice(1).slice(-1))
+    .find(({ pod: id, at, readyMs }) => {
+      const pod = pods.find((candidate) => candidate.id === id);
+      if (!pod?.crash || pod.isLeaving || readyMs <= 0 || readyMs >= stableRunMs) return false;
+      return now - (pod.changedAt ?? at) < Math.min(stableRunMs, Math.max(graceMs, 2 * readyMs));
+    });
+}
+
+/** A DaemonSet counts its last pod as updated before that is ready. */
+function isStillRollingOut({ owner }: AppEvidence, state: Application['state'], before?: Application): boolean {
+  if (owner?.isRollingOut) return true;
+  return state !== 'up' && before?.isRollingOut === true && !before.isTroubled && !owner?.isPastDeadline;
+}
+
 function isAppTroubled(app: Omit<Application, 'isTroubled'>, owner: AppOwner | undefined, now: number): boolean {
   const { state, since, pods, failures, isRollingOut } = app;
   if (state === 'up') return app.reason !== '';
@@ -68,7 +93,8 @@ function isAppTroubled(app: Omit<Application, 'isTroubled'>, owner: AppOwner | u
   const keepsFailing =
     pods.some(({ isInCrashLoop }) => isInCrashLoop) ||
     failures.filter(({ at }) => now - at < rolloutGraceMs).length >= minFailuresOfTrouble;
-  return keepsFailing || Boolean(owner?.problem) || now - since >= (isRollingOut ? rolloutGraceMs : graceMs);
+  if (keepsFailing || owner?.problem) return true;
+  return isRollingOut ? now - Math.max(since, getLastProgressAt(pods)) >= rolloutGraceMs : now - since >= graceMs;
 }
 
 const areFillers = (pods: readonly AppPod[]): boolean => pods.length > 0 && pods.every(({ isFiller }) => isFiller);
@@ -165,7 +191,7 @@ export function assessApp(evidence: AppEvidence, before: Application | undefined
     wanted,
     reason: describeReason(),
     node: (worst ?? pods[0] ?? evidence.pods[0])?.node || before?.node || '',
-    isRollingOut: owner?.isRollingOut ?? false,
+    isRollingOut: isStillRollingOut(evidence, state, before),
     isFiller,
     services: evidence.services,
     emptyServices,
@@ -175,5 +201,10 @@ export function assessApp(evidence: AppEvidence, before: Application | undefined
     periods,
     failures,
   } as const;
-  return { ...app, isTroubled: isAppTroubled(app, owner, now) };
+  const isTroubled = isAppTroubled(app, owner, now);
+  const recurring = !isTroubled && before?.isTroubled && findRecurringCrash(evidence, now);
+  if (!recurring) return { ...app, isTroubled };
+  if (state !== 'up') return { ...app, isTroubled: true };
+  const reason = `restarted after ${recurring.crash}`;
+  return { ...app, isTroubled: true, trouble: 'between crashes', reason, node: recurring.node };
 }

@@ -1,6 +1,7 @@
 import { minuteMs } from '../base/duration.ts';
 import { isOfKind } from '../kubernetes/workload.ts';
 import { assessApp, noteFailure } from './assess.ts';
+import { CronJobRecorder } from './cron-jobs.ts';
 import { ServiceRecorder } from './services.ts';
 import type {
   Application,
@@ -38,6 +39,8 @@ const hasWatchedOwner = ({ workload, ownerApi }: AppPod): boolean =>
 
 /** Builds the record of applications from changes of pods, owners and Services. A change costs only its own workload. */
 export class AppRecorder {
+  readonly cronJobs = new CronJobRecorder();
+  #failedCronJobs: AppRecord = new Map();
   readonly #pods = new Map<string, AppPod>();
   readonly #entries = new Map<string, Entry>();
   readonly #services = new ServiceRecorder();
@@ -153,12 +156,13 @@ export class AppRecorder {
   /** Returns the same record if nothing has changed. Time alone can make an application troubled. */
   settle(now: number): AppRecord {
     for (const key of this.#services.settle(this.#pods, this.#downNodes, now)) this.#changed.add(key);
-    const waiting = [...this.#record.values()].filter(isAppInGrace).map(({ key }) => key);
+    this.#settleCronJobs();
+    const waiting = [...this.#record.values()].filter(dependsOnTime).map(({ key }) => key);
     let next: Map<string, Application> | undefined;
     for (const key of new Set([...this.#changed, ...waiting])) {
-      const app = this.#assess(key, now);
+      const app = this.#failedCronJobs.get(key) ?? this.#assess(key, now);
       if (app) this.#planOwnerRead(app, now);
-      if (!this.#changed.has(key) && !app?.isTroubled) continue;
+      if (!this.#changed.has(key) && app?.isTroubled === this.#record.get(key)?.isTroubled) continue;
       next ??= new Map(this.#record);
       if (app) next.set(key, app);
       else next.delete(key);
@@ -166,6 +170,16 @@ export class AppRecorder {
     this.#changed.clear();
     this.#record = next ?? this.#record;
     return this.#record;
+  }
+
+  /** A CronJob is in the record only while its last run has failed. */
+  #settleCronJobs(): void {
+    const failed = this.cronJobs.settle();
+    if (!failed) return;
+    const before = this.#failedCronJobs;
+    this.#failedCronJobs = new Map(failed.map((app) => [app.key, app]));
+    for (const key of [...before.keys(), ...this.#failedCronJobs.keys()])
+      if (before.get(key)?.since !== this.#failedCronJobs.get(key)?.since) this.#changed.add(key);
   }
 
   #planOwnerRead({ key, state }: Application, now: number): void {
@@ -235,6 +249,6 @@ function getOwnerTimes({ owner, custom }: Entry): Pick<Application, 'changedAt' 
   };
 }
 
-/** Time alone may make it troubled. */
-const isAppInGrace = ({ state, isTroubled, isRollingOut }: Application): boolean =>
-  !isTroubled && (state !== 'up' || isRollingOut);
+/** Time alone may begin or end its trouble. */
+const dependsOnTime = ({ state, isTroubled, isRollingOut, trouble }: Application): boolean =>
+  isTroubled ? trouble === 'between crashes' : state !== 'up' || isRollingOut;

@@ -52,10 +52,17 @@ export const listAppsWithSurplus = (sources: AppSources): readonly Application[]
 export const appGlyphs = { up: '▲', short: '▲', down: '✖' } as const;
 
 /** For an application in trouble. */
-export const appTroubleLabels = { up: 'stuck in a rollout', short: 'short of replicas', down: 'down' } as const;
+export const appTroubleLabels = {
+  up: 'stuck in a rollout',
+  short: 'short of replicas',
+  down: 'down',
+  'between crashes': 'crashing repeatedly',
+  'failed run': 'failing',
+} as const;
 
 /** E.g. "down for 12 min", or "1 of 2 ready" in its first minute. */
-export function describeAppState({ state, ready, wanted, since }: Application, now: number): string {
+export function describeAppState({ state, ready, wanted, since, trouble }: Application, now: number): string {
+  if (trouble) return appTroubleLabels[trouble];
   const lasted = state === 'up' || now - since < minuteMs ? '' : ` for ${formatWholeUnit(now - since)}`;
   return `${state === 'short' ? `${ready} of ${wanted} ready` : state}${lasted}`;
 }

@@ -152,12 +152,14 @@ export interface Application extends Pick<AppOwner, 'changedAt' | 'unavailableSi
   readonly since: number;
   readonly ready: number;
   readonly wanted: number;
-  /** Empty while it is up, unless its rollout is stuck. */
+  /** Empty while it is up, unless it is troubled. */
   readonly reason: string;
   /** Where it fails, or else where it last ran. */
   readonly node: string;
-  /** Worth reporting: more than a rollout, a move or a single restart. If it is `up`, its rollout is stuck. */
+  /** Worth reporting: more than a rollout, a move or a single restart. */
   readonly isTroubled: boolean;
+  /** Why it is troubled although it is `up`. Without this, its rollout is stuck. */
+  readonly trouble?: 'between crashes' | 'failed run';
   readonly blame?: UpgradeBlame;
   readonly isRollingOut: boolean;
   /** All that it lacks are pods that wait for spare room, by design. */

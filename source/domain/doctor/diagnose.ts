@@ -107,6 +107,8 @@ export interface DiagnosedCluster
     EventSources,
     UpgradeSources {
   readonly etcd: EtcdSummary;
+  /** Unset unless a live view follows the Kubernetes API. */
+  readonly isKubernetesLost?: boolean | undefined;
   readonly apps?: AppRecord | null;
   readonly podNetwork?: PodNetworkTest | undefined;
   readonly jobTests?: JobTests | undefined;

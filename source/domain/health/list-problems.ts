@@ -81,10 +81,10 @@ function isHostOf(app: Application, address: string | null, { nodes }: ProblemSo
 const explainsApp = (finding: DoctorFinding, app: Application, sources: ProblemSources): boolean =>
   isFindingAbout(finding, app) || (kindsThatStopPods.includes(finding.name) && isHostOf(app, finding.node, sources));
 
-export const toAppPart = ({ key, state, reason, blame }: Application): ProblemPart => ({
-  ...createHealthReason(`app ${key}`, appTroubleLabels[state], reason || null),
+export const toAppPart = ({ key, state, trouble, reason, blame }: Application): ProblemPart => ({
+  ...createHealthReason(`app ${key}`, appTroubleLabels[trouble ?? state], reason || null),
   ...(blame?.isProven && {
-    short: `${appTroubleLabels[state]} since ${blame.node} got ${blame.change.to}`,
+    short: `${appTroubleLabels[trouble ?? state]} since ${blame.node} got ${blame.change.to}`,
     isSinceUpgrade: true,
   }),
   subject: { kind: 'app', name: getAppName(key) },

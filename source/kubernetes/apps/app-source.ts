@@ -1,5 +1,6 @@
 import { type AppRecorder, watchedOwnerKinds } from '../../domain/apps/recorder.ts';
 import type { ClusterListener } from '../../domain/apps/types.ts';
+import type { KubernetesMachine } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
 import { AppError } from '../../text/errors.ts';
 import { type KubernetesClient, withKubernetesClient } from '../client/api.ts';
 import { toConnectionError } from '../client/failures.ts';
@@ -7,11 +8,14 @@ import { getClockLead, Reflector, type ReflectorEvents } from '../client/reflect
 import type { ApiRequestOptions } from '../client/requests.ts';
 import { parseAppOwner, parseAppPod } from './app-objects.ts';
 import { endpointSlicesPath, parseEndpointSlice } from './endpoint-slices.ts';
+import { parseCronJob, parseJob } from './job-objects.ts';
+import { createNodeWatch } from './node-watch.ts';
 import { createOwnerReader } from './owners.ts';
-import { parseNodeConditions, parseWarningEvent } from './signal-objects.ts';
+import { parseWarningEvent } from './signal-objects.ts';
 
 /** The longest delay that a timer can hold. */
 const foreverMs = 2 ** 31 - 1;
+const maxListedJobs = 5000;
 const maxListedEvents = 20_000;
 
 /** Reads the owners that are not watched. Returns false if none was due. One that cannot be read keeps its last count. */
@@ -36,23 +40,47 @@ async function readWarningObjects(api: KubernetesClient, listener: ClusterListen
   }
 }
 
-const createListenerReflectors = (listener: ClusterListener) => [
+const createEventReflector = (listener: ClusterListener) =>
   new Reflector({
     path: '/api/v1/events',
     fieldSelector: 'type=Warning',
     maxItems: maxListedEvents,
     parse: parseWarningEvent,
     put: (event) => listener.onEvent(event),
+  });
+
+const createOwnerReflectors = (recorder: AppRecorder) =>
+  watchedOwnerKinds.map(
+    (kind) =>
+      new Reflector({
+        path: `/apis/apps/v1/${kind.toLowerCase()}s`,
+        parse: (item, aheadMs) => parseAppOwner(kind, item, aheadMs),
+        put: (owner) => recorder.setOwner(owner.id, owner),
+        remove: (id) => recorder.setOwner(id, undefined),
+      }),
+  );
+
+const createCronJobReflectors = ({ cronJobs }: AppRecorder) => [
+  new Reflector({
+    path: '/apis/batch/v1/cronjobs',
+    parse: parseCronJob,
+    put: (cronJob) => cronJobs.put(cronJob),
+    remove: (id) => cronJobs.remove(id),
   }),
   new Reflector({
-    path: '/api/v1/nodes',
-    parse: parseNodeConditions,
-    put: (node) => listener.onNode(node, Date.now()),
-    remove: (name) => listener.onNodeRemoved(name),
+    path: '/apis/batch/v1/jobs',
+    maxItems: maxListedJobs,
+    parse: parseJob,
+    put: ({ run }) => run && cronJobs.putRun(run),
   }),
 ];
 
-/** Feeds a recorder with the pods, their owners and the EndpointSlices. */
+interface WatchEvents extends ReflectorEvents {
+  readonly listener?: ClusterListener | undefined;
+  readonly onNodes?: (machines: readonly KubernetesMachine[]) => void;
+}
+
+/** Feeds a recorder with the pods, their owners, the EndpointSlices and the CronJobs. A watch also follows the Nodes. */
 export function createAppSource(recorder: AppRecorder) {
   let listener: ClusterListener | undefined;
   const ownReflectors = [
@@ -77,17 +105,14 @@ export function createAppSource(recorder: AppRecorder) {
       put: (slice) => recorder.putSlice(slice),
       remove: (id) => recorder.removeSlice(id),
     }),
-    ...watchedOwnerKinds.map(
-      (kind) =>
-        new Reflector({
-          path: `/apis/apps/v1/${kind.toLowerCase()}s`,
-          parse: (item, aheadMs) => parseAppOwner(kind, item, aheadMs),
-          put: (owner) => recorder.setOwner(owner.id, owner),
-          remove: (id) => recorder.setOwner(id, undefined),
-        }),
-    ),
+    ...createOwnerReflectors(recorder),
+    ...createCronJobReflectors(recorder),
   ];
-  let reflectors: readonly Pick<Reflector<never>, 'list' | 'follow' | 'forgetVersion'>[] = ownReflectors;
+  const nodes = createNodeWatch(() => listener);
+  let reflectors: readonly Pick<Reflector<never>, 'list' | 'follow' | 'forgetVersion'>[] = [
+    ...ownReflectors,
+    nodes.reflector,
+  ];
 
   function forgetVersions(): void {
     for (const one of reflectors) one.forgetVersion();
@@ -96,7 +121,7 @@ export function createAppSource(recorder: AppRecorder) {
   function setListener(next: ClusterListener | undefined): void {
     if (next === listener) return;
     listener = next;
-    reflectors = [...ownReflectors, ...(next ? createListenerReflectors(next) : [])];
+    reflectors = [...ownReflectors, nodes.reflector, ...(next ? [createEventReflector(next)] : [])];
     if (next) forgetVersions();
   }
 
@@ -116,15 +141,11 @@ export function createAppSource(recorder: AppRecorder) {
     /** @throws AppError */
     list: (kubeconfig: string, limits: ApiRequestOptions): Promise<void> =>
       connect(kubeconfig, limits, (api) => [
-        Promise.all(reflectors.map((one) => one.list(api))).then(() => readCustomOwners(api, recorder)),
+        Promise.all(ownReflectors.map((one) => one.list(api))).then(() => readCustomOwners(api, recorder)),
       ]),
 
     /** Watches until the connection fails. `timeoutMs` is for the start of each watch. @throws AppError */
-    watch(
-      kubeconfig: string,
-      limits: ApiRequestOptions,
-      events: ReflectorEvents & { readonly listener?: ClusterListener | undefined },
-    ): Promise<void> {
+    watch(kubeconfig: string, limits: ApiRequestOptions, events: WatchEvents): Promise<void> {
       const { onCurrent, onExpired } = events;
       setListener(events.listener);
       const behind = new Set<unknown>(reflectors);
@@ -143,6 +164,8 @@ export function createAppSource(recorder: AppRecorder) {
         onCurrent() {
           behind.delete(reflector);
           if (behind.size > 0) return;
+          const machines = nodes.takeIfChanged();
+          if (machines) events.onNodes?.(machines);
           events.listener?.onCurrent(Date.now());
           onCurrent();
           void followOwners(api);

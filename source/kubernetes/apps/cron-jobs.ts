@@ -6,28 +6,18 @@ import { asAppErrorOrRethrow } from '../../text/errors.ts';
 import type { KubernetesClient } from '../client/api.ts';
 import { conditionsSchema, listSchema, oneLineSchema } from '../client/schemas.ts';
 import { podsListRequest, readResourceList } from '../cluster/read-kubernetes.ts';
+import { cronJobSchema, jobMetadataSchema } from './job-objects.ts';
 
-const timeSchema = z
-  .string()
-  .nullish()
-  .transform((text) => Date.parse(text ?? '') || 0);
-const metadataSchema = z.object({
-  namespace: oneLineSchema,
-  name: oneLineSchema,
-  creationTimestamp: timeSchema,
-  ownerReferences: listSchema(z.object({ kind: z.string(), name: oneLineSchema })),
+const jobSchema = z.object({
+  metadata: jobMetadataSchema,
+  status: z.object({ conditions: conditionsSchema }).nullish(),
 });
-const cronJobSchema = z.object({
-  metadata: metadataSchema,
-  status: z.object({ lastSuccessfulTime: timeSchema }).nullish(),
-});
-const jobSchema = z.object({ metadata: metadataSchema, status: z.object({ conditions: conditionsSchema }).nullish() });
 const exitSchema = z.object({ terminated: z.object({ exitCode: z.number().default(0) }).nullish() }).nullish();
 const containersSchema = listSchema(
   z.object({ restartCount: z.number().default(0), state: exitSchema, lastState: exitSchema }),
 );
 const jobPodSchema = z.object({
-  metadata: metadataSchema,
+  metadata: jobMetadataSchema,
   spec: z.object({ nodeName: oneLineSchema.default('') }),
   status: z.object({
     phase: z.string().default(''),

@@ -28,6 +28,7 @@ import {
   listVolumeClaims,
 } from '../storage/objects.ts';
 import { toKubernetesTimestamp } from '../storage/workloads.ts';
+import { listCronJobObjects, listJobObjects } from './cron-jobs.ts';
 
 /** A forecast reads these too. */
 const emptyListPaths = [
@@ -56,6 +57,8 @@ export const objectListersByPath: Readonly<Record<string, (world: World) => read
   ),
   '/apis/apps/v1/replicasets': listApplicationReplicaSets,
   ...Object.fromEntries(emptyListPaths.map((path) => [path, () => []])),
+  '/apis/batch/v1/cronjobs': listCronJobObjects,
+  '/apis/batch/v1/jobs': listJobObjects,
   '/api/v1/persistentvolumeclaims': (world) => [...listLocalClaims(world), ...listVolumeClaims(world)],
   '/api/v1/persistentvolumes': (world) => [...listLocalVolumes(world), ...listPersistentVolumes(world)],
   '/apis/discovery.k8s.io/v1/endpointslices': (world) => listApplicationSlices(world, isNodeReady),

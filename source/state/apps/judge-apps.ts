@@ -42,10 +42,14 @@ export function createAppJudge(): (record: AppRecord, state: ClusterState, now: 
 
   function listChanged(record: AppRecord, state: ClusterState, now: number): readonly Application[] {
     noteExcuses(record, state, now);
-    const troubled = [...record.values()].filter(({ isTroubled }) => isTroubled);
+    // Nothing says on which node a CronJob's run has failed, so no upgrade is blamed for it.
+    const troubled = [...record.values()].filter(({ isTroubled, trouble }) => isTroubled && trouble !== 'failed run');
     if (troubled.length === 0) return [];
     const blames = blameUpgrades(troubled, { nodes: selectNodes(state.nodes), checks: state.appChecks ?? [], now });
     return troubled.flatMap((app) => {
+      const { trouble, ...rest } = app;
+      const wereCrashesExcused = trouble === 'between crashes' && !last?.result.get(app.key)?.isTroubled;
+      if (wereCrashesExcused) return { ...rest, reason: '', isTroubled: false };
       const at = excusedAt.get(app.key);
       if (at !== undefined && isRecovering(app, at, now)) return { ...app, isTroubled: false };
       const blame = blames.get(app.key);

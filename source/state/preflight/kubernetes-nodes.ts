@@ -1,13 +1,14 @@
 import type { Failure } from '../../domain/base/failure.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import type { KubernetesMachine } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
-import { hasApiEndpointFailed } from '../../domain/cluster/nodes/api-server.ts';
+import { hasApiStoppedResponding } from '../../domain/cluster/nodes/api-server.ts';
 import { failureThreshold } from '../../domain/cluster/nodes/node.ts';
 import { AppError } from '../../text/errors.ts';
 import { type ApiCallLimits, defaultCallTimeoutMs } from '../call-limits.ts';
 import type { ClusterState } from '../cluster.ts';
 import type { ClusterFeed } from '../feed/feed.ts';
 import { waitUntilFullyRead } from '../fully-read.ts';
+import { createApiOutageTracker } from '../health/api-outage.ts';
 import { createPoller } from '../poller.ts';
 import { selectNodes } from '../selectors.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
@@ -18,8 +19,13 @@ import type { KubeconfigLender } from './kept-kubeconfig.ts';
 export interface KubernetesNodePoller {
   /** Reads the Node objects once and stores any error. With `canWait`, the shorter snapshot timeout does not apply. */
   read(canWait?: boolean): Promise<void>;
-  /** Reads the Node objects after the first complete refresh, then occasionally, and when the members change. */
-  keepUpdated(): void;
+  /**
+   * Reads the Node objects after the first complete refresh, then occasionally, and when the members change.
+   * @param isShown - whether the cluster's health is displayed, in which case it also keeps `isKubernetesLost`
+   */
+  keepUpdated(isShown?: boolean): void;
+  /** Stores the Nodes that a watch has delivered. */
+  saveWatched(machines: readonly KubernetesMachine[]): void;
   stop(): void;
 }
 
@@ -40,6 +46,8 @@ const firstReadTimeoutMs = 60_000;
 const pollIntervalMs = 600_000;
 /** Polling is faster for a while if a machine from Kubernetes is offline, because it may return at another address. */
 const fastPollIntervalMs = 30_000;
+/** A watch that breaks or returns says that the endpoint may have done so, too. */
+const watchChangeDelayMs = 2000;
 const maxFastPollDurationMs = 900_000;
 /** A snapshot's timeout is shorter, because behind a firewall the user waits for all of it. */
 const readTimeoutsMs = { usual: 10_000, snapshot: 5000 };
@@ -62,13 +70,26 @@ function hasRecentlyLostNode({ nodes }: ClusterState): boolean {
 function getPollIntervalMs(state: ClusterState): number {
   const { kubernetesNodes: list, isKubernetesSlow } = state;
   const hasNodeProblem = getLastValue(list)?.some(({ problems = [] }) => problems.length > 0);
-  const hasProblem = isKubernetesSlow || hasApiEndpointFailed(list) || hasNodeProblem;
+  const hasProblem = isKubernetesSlow || hasApiStoppedResponding(list) || hasNodeProblem;
   return hasProblem || hasRecentlyLostNode(state) ? fastPollIntervalMs : pollIntervalMs;
 }
+
+const hasWatchChanged = ({ apps }: ClusterState, before: ClusterState): boolean =>
+  before.apps !== undefined && apps?.status !== before.apps.status;
+
+/** If an API that has responded goes on timing out, a live view calls it lost rather than slow. */
+const canReportOutage = ({ isKubernetesLost, kubernetesNodes }: ClusterState): boolean =>
+  isKubernetesLost !== undefined && getLastValue(kubernetesNodes) !== null;
 
 function setSlow(cluster: ClusterStore, isKubernetesSlow: boolean): void {
   updateStore(cluster, (state) =>
     isKubernetesSlow === (state.isKubernetesSlow ?? false) ? state : { ...state, isKubernetesSlow },
+  );
+}
+
+function setLost(cluster: ClusterStore, isKubernetesLost: boolean): void {
+  updateStore(cluster, (state) =>
+    isKubernetesLost === state.isKubernetesLost ? state : { ...state, isKubernetesLost },
   );
 }
 
@@ -116,14 +137,19 @@ export function createKubernetesNodePoller(options: NodePollerOptions): Kubernet
     } catch (error) {
       if (stopped.signal.aborted) return;
       if (!(error instanceof AppError)) throw error;
-      setSlow(cluster, mayBeReachable && error.kind === 'timeout');
+      setSlow(cluster, mayBeReachable && error.kind === 'timeout' && !canReportOutage(state));
       feed.saveKubernetesNodes({ problem: error.toFailure() });
     }
   }
 
+  const isApiLost = createApiOutageTracker();
   const poller = createPoller({
     signal: stopped.signal,
-    read: () => readOnce(isSnapshot && !isPatient ? readTimeoutsMs.snapshot : readTimeoutsMs.usual),
+    async read() {
+      await readOnce(isSnapshot && !isPatient ? readTimeoutsMs.snapshot : readTimeoutsMs.usual);
+      const state = cluster.getState();
+      if (state.isKubernetesLost !== undefined) setLost(cluster, isApiLost(state, Date.now()));
+    },
     getIntervalMs: () => (isPolling ? getPollIntervalMs(cluster.getState()) : null),
   });
 
@@ -133,8 +159,17 @@ export function createKubernetesNodePoller(options: NodePollerOptions): Kubernet
       isPatient = canWait;
       await (poller.getPendingRead() ?? poller.refresh());
     },
-    keepUpdated() {
+    saveWatched(value) {
+      if (!isPolling || stopped.signal.aborted) return;
+      // Only a read can tell that the endpoint is back, because the watch also tries the control planes.
+      const isListed = cluster.getState().kubernetesNodes.status === 'ok';
+      if (isListed) feed.saveKubernetesNodes({ value });
+      // A read in progress may overwrite them with older ones.
+      if (poller.getPendingRead()) poller.refreshWithin(watchChangeDelayMs);
+    },
+    keepUpdated(isShown = false) {
       if (fixedNodes) return;
+      if (isShown) setLost(cluster, false);
       void waitUntilFullyRead(cluster, firstReadTimeoutMs).then(() => {
         if (stopped.signal.aborted) return;
         isPolling = true;
@@ -142,6 +177,7 @@ export function createKubernetesNodePoller(options: NodePollerOptions): Kubernet
         unsubscribe = cluster.subscribe((now, before) => {
           const haveMembersChanged = now.members !== before.members && now.members.status === 'ok';
           if (haveMembersChanged || now.refreshed !== before.refreshed) void poller.refresh();
+          else if (hasWatchChanged(now, before)) poller.refreshWithin(watchChangeDelayMs);
           else if (now.nodes !== before.nodes && hasRecentlyLostNode(now)) poller.refreshWithin(fastPollIntervalMs);
         });
       });

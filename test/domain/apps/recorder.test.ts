@@ -220,3 +220,28 @@ it('fails the command if a name matches no application', () => {
   const input = { cluster, viewState: { ...initialAppList, names: ['web', 'jelyfin'] }, nodes: [], now: 0 };
   expect([appsView.exitCode(input), appsView.warnings?.(input)]).toEqual([1, ['No application matches "jelyfin".']]);
 });
+
+it('keeps an application in trouble between its crashes, until it has run twice as long', () => {
+  const { stumble, app } = openRecorder(web);
+  for (const seconds of [100, 152, 204]) stumble(seconds, 'web-1');
+  expect(app('web', 300)).toMatchObject({ state: 'up', isTroubled: true, trouble: 'between crashes' });
+  expect(app('web', 310)).toMatchObject({ isTroubled: false, reason: '' });
+});
+
+it('ends the trouble of a single crash as soon as the pod is ready', () => {
+  const { change, app } = openRecorder(web);
+  change(100, 'web-1', { problem: 'not ready', crash: crashLoop.crash });
+  expect(app('web', 170)?.isTroubled).toBe(true);
+  change(180, 'web-1', { problem: null, restarts: 1 });
+  expect(app('web', 180)?.isTroubled).toBe(false);
+});
+
+it('times a rollout from its last progress, also while its last pod starts', () => {
+  const starting = ['web-2', 'web-3'].map((name) => appPod(name, 'intel', { problem: 'starting' }));
+  const { own, change, app } = openRecorder(web, ...starting);
+  own('web', { wanted: 3, isRollingOut: true });
+  change(500, 'web-2', { problem: null });
+  own('web', { wanted: 3 });
+  expect(app('web', 1000)?.isTroubled).toBe(false);
+  expect(app('web', 1100)?.isTroubled).toBe(true);
+});

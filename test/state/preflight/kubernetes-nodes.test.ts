@@ -113,7 +113,8 @@ it("finds a worker's new address in the Kubernetes node list", async () => {
 
 it.each([
   ['refused', 3],
-  ['timeout', 2],
+  ['timeout', 3],
+  ['permission', 2],
 ] as const)(
   'if the second request fails with "%s", has made %i requests in total a minute later',
   async (kind, count) => {

@@ -1,3 +1,4 @@
+import type { FailureKind } from '../../base/failure.ts';
 import { getLastValue, type Loaded } from '../../base/loaded.ts';
 import type { EtcdSummary } from '../etcd/etcd.ts';
 import { type ApiServerProblem, getNodeRole, type NodeRecord } from './node.ts';
@@ -26,6 +27,12 @@ export function describeApiServerProblem(problem: ApiServerProblem): readonly [s
  */
 export const hasApiEndpointFailed = (list: Loaded<unknown>): boolean =>
   list.status === 'stale' && list.error.kind === 'refused';
+
+const silenceKinds: readonly FailureKind[] = ['refused', 'timeout', 'unavailable', 'no-route', 'name'];
+
+/** The Node objects were read before, but the last read got no response. That may be brief, or on our side. */
+export const hasApiStoppedResponding = (list: Loaded<unknown>): boolean =>
+  list.status === 'stale' && silenceKinds.includes(list.error.kind);
 
 export const noApiServerMessage = 'the Kubernetes API is down: no API server is serving';
 

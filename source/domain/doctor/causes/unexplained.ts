@@ -1,4 +1,5 @@
 import { pluralize } from '../../base/count-text.ts';
+import type { Failure } from '../../base/failure.ts';
 import { getLoadError, type Loaded } from '../../base/loaded.ts';
 import { getEtcdService } from '../../cluster/etcd/bootstrap.ts';
 import type { EtcdSummary } from '../../cluster/etcd/etcd.ts';
@@ -17,6 +18,7 @@ interface LiveClusterState {
   readonly etcd: EtcdSummary;
   readonly machines: Loaded<unknown>;
   readonly warnings: Loaded<unknown>;
+  readonly isKubernetesLost?: boolean | undefined;
 }
 
 export const tryAgainRemedy =
@@ -92,17 +94,8 @@ function findUnexplainedInEtcd(
   };
 }
 
-function findApiOutage(
-  { nodes, etcd, machines, warnings }: LiveClusterState,
-  controlPlanes: readonly NodeRecord[],
-): Findings {
-  const common = {
-    name: 'api-down',
-    concerns: listAddresses(controlPlanes),
-  } as const;
-  if (controlPlanes.length > 0 && isKubernetesApiDown(nodes, etcd)) {
-    return { ...common, severity: 'bad', text: noApiServerMessage, ...admitNoCause('Check etcd and the API servers.') };
-  }
+function findEndpointFailure({ machines, warnings, isKubernetesLost }: LiveClusterState): Failure | null {
+  if (isKubernetesLost !== undefined) return isKubernetesLost ? getLoadError(machines) : null;
   // The list of machines is read rarely, so the doctor's own request may know better.
   const isOwnNewer = warnings.status !== 'loading' && machines.status !== 'loading' && warnings.at > machines.at;
   const error =
@@ -112,7 +105,20 @@ function findApiOutage(
   // A failure that may be on this side, or may be brief, counts only once the doctor has made its own request.
   const isSuspect = error?.kind === 'refused' || error?.kind === 'unavailable';
   const hasFailed = hasApiEndpointFailed(machines) || (isSuspect && warnings.status !== 'loading');
-  if (!error || !hasFailed || controlPlanes.every(isUnresponsive)) return [];
+  return hasFailed ? error : null;
+}
+
+function findApiOutage(view: LiveClusterState, controlPlanes: readonly NodeRecord[]): Findings {
+  const { nodes, etcd } = view;
+  const common = {
+    name: 'api-down',
+    concerns: listAddresses(controlPlanes),
+  } as const;
+  if (controlPlanes.length > 0 && isKubernetesApiDown(nodes, etcd)) {
+    return { ...common, severity: 'bad', text: noApiServerMessage, ...admitNoCause('Check etcd and the API servers.') };
+  }
+  const error = findEndpointFailure(view);
+  if (!error || controlPlanes.every(isUnresponsive)) return [];
   return {
     ...common,
     text: 'the Kubernetes API is not available at the cluster’s endpoint',
