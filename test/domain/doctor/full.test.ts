@@ -106,12 +106,13 @@ describe('a full /var', () => {
       'lib/containerd': 17,
       'lib/etcd': 1,
       'lib/longhorn': 50,
+      'lib/longhorn/private': 50,
       log: 30,
       'log/pods': 29,
     }),
   };
 
-  it('names its largest directories', () => {
+  it('names its largest directories, but none inside an application’s data', () => {
     expect(causesOf({ read: { ryzen: measured } })[0]?.evidence).toEqual([
       { label: 'largest', text: '/var/lib/longhorn 50 GB, /var/log/pods 29 GB, /var/lib/containerd 17 GB' },
     ]);

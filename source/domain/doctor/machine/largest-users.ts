@@ -35,8 +35,6 @@ export function explainFullMemory(processes: readonly Process[]): Explanation {
   };
 }
 
-const imageFolder = '/var/lib/containerd';
-
 /**
  * Returns nothing unless /var is filling up. Talos walks into every mount below a path, even a network volume, so with
  * such mounts only the images and the logs are measured.
@@ -46,15 +44,18 @@ export function listFoldersToMeasure(mounts: readonly Mount[]): readonly string[
   if (!full) return [];
   const volumes = mounts.filter(({ device }) => device !== full.device && device !== 'tmpfs');
   const hasNoVolume = (path: string): boolean => !volumes.some(({ place }) => `${place}/`.startsWith(`${path}/`));
-  return hasNoVolume('/var') ? ['/var'] : [imageFolder, '/var/log'].filter(hasNoVolume);
+  return hasNoVolume('/var') ? ['/var'] : ['/var/lib/containerd', '/var/log'].filter(hasNoVolume);
 }
 
 /** A subfolder with this share of its parent is named in its place. */
 const dominantShare = 0.8;
 
+/** Deeper names may be private, and findings are quoted in the report to share. */
+const talosFolders = ['/var', '/var/lib', '/var/lib/kubelet', '/var/log', '/var/log/pods', '/var/mnt'];
+
 /** Replaces a folder with the subfolders that say more. */
 function narrowDown(folder: NamedSize, all: readonly NamedSize[]): readonly NamedSize[] {
-  if (folder.name === imageFolder) return [folder];
+  if (!talosFolders.includes(folder.name)) return [folder];
   const children = all.filter(({ name }) => name.slice(0, name.lastIndexOf('/')) === folder.name);
   const isMixed = folder.name === '/var' || folder.name === '/var/lib';
   const telling = children.filter(({ bytes }) => isMixed || bytes >= dominantShare * folder.bytes);
