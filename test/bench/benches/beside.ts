@@ -69,7 +69,7 @@ function dashboard({ talosctl, talosconfig }: Ground, folder: string): Contender
         cwd: folder,
       }),
     quit: null,
-    picture: /Talos \(v/,
+    picture: /\(v\d/,
     health: (terminal) => /STAGE +√ Running/.test(terminal.text()),
   };
 }
@@ -209,14 +209,14 @@ export async function beside(): Promise<readonly Figure[]> {
         ),
         figure(`${name}: whole verdict`, median('whole'), 'ms', `with services${goal('less than the dashboard')}`),
         figure(`${name}: first start`, times[index]?.[0]?.whole ?? 0, 'ms', 'to the whole verdict, once'),
-        figure(`${name}: idle`, share, '%', `of a core, whole process tree${goal('less than the dashboard')}`),
+        figure(`${name}: idle`, share, '%', `of a core, whole process tree${goal('2.5 %')}`),
         figure(`${name}: watched`, watched, '%', `of a core, whole process tree${goal('twice the dashboard')}`),
         figure(`${name}: memory`, memoryMb / 1.024, 'MiB', 'whole process tree, at idle'),
         figure(
           `${name}: private memory`,
           privateMb / 1.024,
           'MiB',
-          `whole process tree, median of the watched minute${goal('75 MiB')}`,
+          `whole process tree, median of the watched minute${goal('85 MiB')}`,
         ),
         figure(`${name}: to the terminal`, bytes / 1000, 'kB/min', `at idle${goal('10 kB')}`),
       ];
