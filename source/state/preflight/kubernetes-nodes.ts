@@ -8,10 +8,10 @@ import { type ApiCallLimits, defaultCallTimeoutMs } from '../call-limits.ts';
 import type { ClusterState } from '../cluster.ts';
 import type { ClusterFeed } from '../feed/feed.ts';
 import { waitUntilFullyRead } from '../fully-read.ts';
-import { createApiOutageTracker } from '../health/api-outage.ts';
 import { createPoller } from '../poller.ts';
 import { selectNodes } from '../selectors.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
+import { createApiOutageTracker } from './api-outage.ts';
 import { explainNoControlPlane } from './cluster-sources.ts';
 import type { KubeconfigLender } from './kept-kubeconfig.ts';
 

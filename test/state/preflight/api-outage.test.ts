@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { FailureKind } from '../../../source/domain/base/failure.ts';
 import { loadingState, withError } from '../../../source/domain/base/loaded.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
-import { createApiOutageTracker } from '../../../source/state/health/api-outage.ts';
+import { createApiOutageTracker } from '../../../source/state/preflight/api-outage.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { ok, readAt } from '../../helpers/nodes.ts';
 
