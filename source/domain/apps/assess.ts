@@ -70,14 +70,14 @@ const getLastProgressAt = (pods: readonly AppPod[]): number =>
 
 /** A pod that was ready between its crashes has recovered only once it has run for twice as long as the last time. */
 function findRecurringCrash({ pods, failures }: AppEvidence, now: number): RecordedFailure | undefined {
-  const crashes = failures.filter(({ crash }) => crash !== null);
-  return [...Map.groupBy(crashes, ({ pod }) => pod).values()]
-    .flatMap((ofPod) => ofPod.slice(1).slice(-1))
-    .find(({ pod: id, at, readyMs }) => {
-      const pod = pods.find((candidate) => candidate.id === id);
-      if (!pod?.crash || pod.isLeaving || readyMs <= 0 || readyMs >= stableRunMs) return false;
-      return now - (pod.changedAt ?? at) < Math.min(stableRunMs, Math.max(graceMs, 2 * readyMs));
-    });
+  for (const { id, restarts, isLeaving, changedAt } of pods) {
+    if (isLeaving || restarts < 2) continue;
+    const last = failures.findLast(({ pod }) => pod === id);
+    if (!last?.crash || last.readyMs <= 0 || last.readyMs >= stableRunMs) continue;
+    const recoveryMs = Math.min(stableRunMs, Math.max(graceMs, 2 * last.readyMs));
+    if (now - (changedAt ?? last.at) < recoveryMs) return last;
+  }
+  return undefined;
 }
 
 /** A DaemonSet counts its last pod as updated before that is ready. */

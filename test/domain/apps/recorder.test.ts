@@ -245,3 +245,10 @@ it('times a rollout from its last progress, also while its last pod starts', () 
   expect(app('web', 1000)?.isTroubled).toBe(false);
   expect(app('web', 1100)?.isTroubled).toBe(true);
 });
+
+it('stays in trouble if the restarted pod shows no crash, because its sandbox was killed too', () => {
+  const { change, app } = openRecorder(web);
+  change(30, 'web-1', crashLoop);
+  change(50, 'web-1', { problem: null, isInCrashLoop: false, crash: null });
+  expect(app('web', 80)?.trouble).toBe('between crashes');
+});
