@@ -1,5 +1,5 @@
 import { minuteMs } from '../base/duration.ts';
-import { hasTrait } from '../cluster/status/finding-kinds.ts';
+import { findingRulesByName, hasTrait } from '../cluster/status/finding-kinds.ts';
 import { getHealthSeverity } from '../cluster/status/health.ts';
 import type { ClusterProblem, ProblemPart } from '../health/problems.ts';
 
@@ -84,6 +84,13 @@ function isSameFaultElsewhere(
   );
 }
 
+/** A cause may be found while its effect pauses, e.g. between two crashes, so that the list does not connect them. */
+function mayHaveCaused(problem: ClusterProblem, { reported, since }: Incident): boolean {
+  if (!problem.finding || !reported?.finding || problem.since === null || problem.since > since) return false;
+  const { causes = [] } = findingRulesByName[reported.finding.name];
+  return hasSameSubject(problem, reported) && causes.includes(problem.finding.name);
+}
+
 /** A check has explained what was reported, and nothing more has broken. */
 const isLateCause = (problem: ClusterProblem, reported: ClusterProblem): boolean =>
   problem.key !== reported.key &&
@@ -139,8 +146,10 @@ export function trackIncidents(
     const own =
       byKey.length > 0 ? byKey : incidents.filter((one) => unlisted.has(one) && isRecoveryStage(problem, one.problem));
     const isReported = own.some(({ reported }) => reported);
-    const elsewhere = !isReported && incidents.find((incident) => isSameFaultElsewhere(problem, incident, at));
-    if (elsewhere) own.push(elsewhere);
+    const related =
+      !isReported &&
+      incidents.find((incident) => isSameFaultElsewhere(problem, incident, at) || mayHaveCaused(problem, incident));
+    if (related) own.push(related);
     // The worst problem of an incident comes first, and describes it.
     const joined = continueIncidents(own, own.find((one) => listed.has(one))?.problem ?? problem, at);
     const next = { ...joined, keys: [...new Set([...joined.keys, ...listKeys(problem)])] };
