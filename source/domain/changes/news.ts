@@ -86,7 +86,10 @@ function isSameFaultElsewhere(
 
 /** A cause may be found while its effect pauses, e.g. between two crashes, so that the list does not connect them. */
 function mayHaveCaused(problem: ClusterProblem, { reported, since }: Incident): boolean {
-  if (!problem.finding || !reported?.finding || problem.since === null || problem.since > since) return false;
+  if (!problem.finding || !reported?.finding || problem.since === null) return false;
+  // Kills and the like may be dated by the latest one.
+  const toleranceMs = hasTrait(problem.finding.name, 'incident') ? spreadWindowMs : 0;
+  if (problem.since > since + toleranceMs) return false;
   const { causes = [] } = findingRulesByName[reported.finding.name];
   return hasSameSubject(problem, reported) && causes.includes(problem.finding.name);
 }

@@ -169,11 +169,12 @@ describe('what is found minutes later', () => {
     expect(play([300, [disk]], [900, [disk, secondDisk]], [60, [secondDisk]])).toBe('15 +disk-full, 1275 -disk-full');
   });
 
-  it('is no news if it can be the cause and began first, even if the list does not connect them', () => {
-    const playKills = (since: number) =>
-      play([300, [service]], [60, [service, problemOn('intel', 'out-of-memory', { since })]]);
-    expect(playKills(0)).toBe('15 +service, 375 -service');
-    expect(playKills(290_000)).toContain('315 +out-of-memory');
+  it('is no news if it may be the cause by its kind and time, even if the list does not connect them', () => {
+    const playCause = (name: 'disk-full' | 'out-of-memory', since: number) =>
+      play([300, [service]], [60, [service, problemOn('intel', name, { since })]]);
+    expect(playCause('disk-full', 0)).toBe('15 +service, 375 -service');
+    expect(playCause('disk-full', 290_000)).toContain('315 +disk-full');
+    expect(playCause('out-of-memory', 290_000)).toBe('15 +service, 375 -service');
   });
 
   it('is news on another node after a quarter of an hour', () => {
