@@ -2,7 +2,6 @@ import { Box, useApp, useInput, usePaste, useWindowSize } from 'ink';
 import { type ReactElement, useEffect } from 'react';
 import { hasGraphHistory } from '../domain/meters/meters.ts';
 import { selectMeters } from '../state/meters/select-meters.ts';
-import { Notice, noticeLines } from './components/notice.tsx';
 import type { Screen } from './core/screen.ts';
 import { useCluster, useView } from './core/stores.tsx';
 import { getFocus, isOverviewFocused } from './core/view-state.ts';
@@ -14,8 +13,12 @@ import { handleKey, handlePaste } from './keys/handle-key.ts';
 import { LogLinePage } from './logs/log-line.tsx';
 import { LogPickerPage } from './logs/log-sources.tsx';
 import { isLogInBackground } from './logs/warnings-view.ts';
+import { ClusterAnswer } from './overview/answer-row.tsx';
+import { countIncidentRows } from './overview/incident-lines.ts';
+import { useIncident } from './overview/incident-pane.tsx';
 import { Overview } from './overview/overview.tsx';
 import { ErrorBoundary } from './overview/panes.tsx';
+import { noticeLines } from './overview/table-note.ts';
 import { Page } from './router/page-view.tsx';
 import { QuitDialog } from './run/run-page.tsx';
 import { useRunText } from './run/use-run.ts';
@@ -57,7 +60,7 @@ function AppBody({ screen, columns, layout, notice, colours }: AppBodyProps): Re
   return <Overview screen={screen} columns={columns} layout={layout} notice={notice} />;
 }
 
-function useLayout(columns: number, rows: number, noticeLines: number): ScreenLayout {
+function useLayout(screen: Screen, columns: number, rows: number, noticeLines: number): ScreenLayout {
   const pane = useView((view) => view.pane);
   const tableShare = useView((view) => view.tableShare);
   const isLogFull = useView((view) => view.log.isFull);
@@ -67,7 +70,11 @@ function useLayout(columns: number, rows: number, noticeLines: number): ScreenLa
   const isTyping = useView((view) => view.filterField !== null);
   const nodes = useCluster((state) => countDesiredTableRows(state, { filter, sort }, isTyping));
   const hasOnlyGauges = useCluster((state) => !hasGraphHistory(selectMeters(state)));
+  const incident = useIncident(screen);
+  const hasAnswerAbove = useCluster(() => screen.hasAnswerAbove());
   return layoutScreen({
+    incidentRows: countIncidentRows(incident, columns),
+    hasAnswerAbove,
     hasOnlyGauges,
     columns,
     rows,
@@ -89,8 +96,8 @@ export function App({ screen, colours, onSuspender }: AppProps): ReactElement {
   useView(getFocus);
   const notice = useCluster((state) => screen.notice(state));
   const lines = noticeLines(notice, columns);
-  const layout = useLayout(columns, rows, lines.length);
-  const isNoticeBelow = useView(isOverviewFocused) && layout.table > 0;
+  const layout = useLayout(screen, columns, rows, lines.length);
+  const hasTable = useView(isOverviewFocused) && layout.table > 0;
 
   useEffect(() => onSuspender(suspendTerminal), [onSuspender, suspendTerminal]);
   useInput((input, key) => {
@@ -106,7 +113,7 @@ export function App({ screen, colours, onSuspender }: AppProps): ReactElement {
     <Box flexDirection="column" width="100%" height={rows} overflow="hidden">
       <ErrorBoundary pane="the header">
         {screen.deploy ? <DeployBreadcrumbs screen={screen} /> : <Header columns={columns} screen={screen} />}
-        <Notice lines={lines} columns={columns} rows={isNoticeBelow ? 0 : layout.notice} />
+        {!hasTable && layout.page < rows - 2 ? <ClusterAnswer columns={columns} run={screen.upgrade.run} /> : null}
       </ErrorBoundary>
       <ErrorBoundary pane="this page">
         <AppBody screen={screen} columns={columns} layout={layout} notice={lines} colours={colours} />

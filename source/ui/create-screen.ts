@@ -10,14 +10,14 @@ import type { LogArchive } from '../domain/logs/archive.ts';
 import type { LogSource } from '../domain/logs/source.ts';
 import { hasGraphHistory } from '../domain/meters/meters.ts';
 import type { ClusterState } from '../state/cluster.ts';
+import { selectLinkLoss } from '../state/link-loss.ts';
 import { selectMeters } from '../state/meters/select-meters.ts';
 import { selectNodeNameLookup, selectNodes } from '../state/selectors.ts';
 import { tryOpenActionConfirm } from './actions/commands.ts';
 import { pruneNodeMarks } from './actions/marks.ts';
 import { certificateExpiryNotice, withRenewKeyHint } from './certificate/certificate-page.ts';
-import { listPendingBootNotices, noticeLines, pickClusterNotice } from './components/notice.tsx';
 import type { PageSources } from './core/data-sources.ts';
-import { deployPageNames, hasOwnAnswer } from './core/page-names.ts';
+import { deployPageNames, hasOwnAnswer, isShowingPage } from './core/page-names.ts';
 import type {
   ContainerReader,
   DeploySession,
@@ -38,13 +38,7 @@ import {
   type ViewStore,
 } from './core/view-state.ts';
 import { createDeployPromptAdapter } from './deploy/commands.ts';
-import {
-  getDialogTextHeight,
-  type LayoutWithInput,
-  layoutScreen,
-  minRowsForPanes,
-  type ScreenLayoutInput,
-} from './format/layout.ts';
+import { getDialogTextHeight, type LayoutWithInput, layoutScreen, type ScreenLayoutInput } from './format/layout.ts';
 import { countDesiredTableRows, selectNodeAddresses, selectVisibleNodes } from './format/node-rows.ts';
 import { defaultBindings, findBinding } from './keys/keymap.ts';
 import { seekFirstMatch } from './logs/fields.ts';
@@ -56,12 +50,10 @@ import { createLogSync } from './logs/sync-followed-logs.ts';
 import { isLogInBackground } from './logs/warnings-view.ts';
 import { buildLogPaneLayout, getLogWindowSize } from './logs/window.ts';
 import { createProblemFollower } from './overview/follow-problems.ts';
-import {
-  describeOnlyPlannedOutages,
-  getSoleControlPlaneNotice,
-  listPlannedOutages,
-  selectRunOutage,
-} from './overview/planned-outage.ts';
+import { countIncidentRows } from './overview/incident-lines.ts';
+import { getSoleControlPlaneNotice, listPlannedOutages, selectRunOutage } from './overview/planned-outage.ts';
+import { selectIncident } from './overview/select-incident.ts';
+import { listPendingBootNotices, noticeLines, pickTableNote } from './overview/table-note.ts';
 import { openPage } from './pages/commands.ts';
 import { createTypeAheadGuard } from './pages/key-hold.ts';
 import { getActiveRunNode } from './pages/run-view.ts';
@@ -164,12 +156,21 @@ function countDialogLines(screen: Screen, columns: number): number {
   return 0;
 }
 
-interface LayoutReaderOptions extends Pick<ScreenOptions, 'cluster' | 'size'> {
+interface LayoutReaderOptions
+  extends Pick<ScreenOptions, 'cluster' | 'size'>,
+    Pick<Screen, 'incident' | 'hasAnswerAbove'> {
   readonly view: ViewStore;
   readonly notice: (state: ClusterState) => string | null;
 }
 
-function createLayoutReader({ cluster, size, view, notice }: LayoutReaderOptions): () => LayoutWithInput {
+function createLayoutReader({
+  cluster,
+  size,
+  view,
+  notice,
+  incident,
+  hasAnswerAbove,
+}: LayoutReaderOptions): () => LayoutWithInput {
   return () => {
     const { columns, rows } = size();
     const state = cluster.getState();
@@ -181,6 +182,8 @@ function createLayoutReader({ cluster, size, view, notice }: LayoutReaderOptions
       nodes: countDesiredTableRows(state, { filter, sort }, filterField !== null),
       tableShare,
       pane,
+      incidentRows: countIncidentRows(incident(), columns),
+      hasAnswerAbove: hasAnswerAbove(),
       isLogFull: log.isFull,
       hasOnlyGauges: !hasGraphHistory(selectMeters(state)),
       isLogInBackground: isLogInBackground(view.getState()),
@@ -262,25 +265,42 @@ const listMatchingLogChoices = (
   { picker, marked }: Pick<ViewState, 'picker' | 'marked'>,
 ) => filterLogChoices(listLogChoices(selectNodes(nodes), selected, picker.containers, marked), picker.query.text);
 
-/** The reader returns the most important notice to show above the nodes. */
+/** The reader returns the most important notice to show below the nodes. */
 function createNoticeReader(
-  { warnings, upgrade, sources, size }: ScreenOptions,
+  { warnings, upgrade, sources }: ScreenOptions,
   view: Screen['view'],
   unfinished: ReturnType<typeof createRunNoticeGetter>,
 ): LayoutReaderOptions['notice'] {
   return (state) => {
     const focus = getFocus(view.getState());
-    if (hasOwnAnswer(focus)) return null;
     const expiring = certificateExpiryNotice(state, focus);
     const outages = listPlannedOutages(state, selectRunOutage(upgrade.run.getState()));
     const all = [...listPendingBootNotices(state, outages), ...(expiring === null ? [] : [expiring]), ...warnings];
     const restore = getRestoreNotice(sources.recovery.getState().session);
     const isClientSide = state.accessFailure !== null && isClientSideFailure(state.accessFailure);
     const outageText = getSoleControlPlaneNotice(state, outages) ?? (restore && !isClientSide ? `▲ ${restore}` : null);
-    const hasAnswer = isOverviewFocused(view.getState()) && (focus === 'table' || size().rows >= minRowsForPanes);
-    const isPlanned = describeOnlyPlannedOutages(state, outages) !== null;
-    return pickClusterNotice(withRenewKeyHint(state, focus), all, unfinished(state), outageText, hasAnswer, isPlanned);
+    return pickTableNote(withRenewKeyHint(state, focus), all, unfinished(state), outageText);
   };
+}
+
+function createHealthReaders(
+  { cluster, upgrade, sources, deploy }: ScreenOptions,
+  view: ViewStore,
+  selectedId: Screen['selectedId'],
+): Pick<Screen, 'incident' | 'hasAnswerAbove'> {
+  function incident() {
+    // A restore stops etcd on purpose.
+    if (getRestoreNotice(sources.recovery.getState().session)) return null;
+    const state = cluster.getState();
+    return selectIncident(state, selectedId(), listPlannedOutages(state, selectRunOutage(upgrade.run.getState())));
+  }
+  function hasAnswerAbove(): boolean {
+    const focus = getFocus(view.getState());
+    if (deploy || hasOwnAnswer(focus)) return false;
+    const state = cluster.getState();
+    return isShowingPage(focus) || Boolean(state.accessFailure ?? selectLinkLoss(state) ?? incident());
+  }
+  return { incident, hasAnswerAbove };
 }
 
 function pickTerminalActions({ refresh, logIn = () => {}, quit, suspend, repaint, nextTheme }: ScreenOptions) {
@@ -310,8 +330,10 @@ export function createScreen(options: ScreenOptions): Screen {
     return services ? sortServicesForPane(services) : [];
   }
 
-  const layout = createLayoutReader({ cluster, view, size, notice });
-  const problems = createProblemFollower(view, cluster.getState);
+  const selectedId = () => selectedNode()?.address ?? null;
+  const health = createHealthReaders(options, view, selectedId);
+  const layout = createLayoutReader({ cluster, view, size, notice, ...health });
+  const problems = createProblemFollower(view, cluster.getState, { ...health, selectedId });
   cluster.subscribe(problems.follow);
   const syncLogs = createLogSync({
     view,
@@ -339,7 +361,8 @@ export function createScreen(options: ScreenOptions): Screen {
     faults,
     deploy,
     shownIds,
-    selectedId: () => selectedNode()?.address ?? null,
+    selectedId,
+    ...health,
     shownServices,
     log: log.getState,
     reader: createLogReader({ archive, nodeName, ...scanClock, onObserved: () => handleSearchProgress(screen) }),

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { buildNodesTableOutput } from '../../source/commands/nodes/run.ts';
 import { minuteMs } from '../../source/domain/base/duration.ts';
 import { selectPendingBoots } from '../../source/state/pending-boots.ts';
-import { listPendingBootNotices, pickClusterNotice } from '../../source/ui/components/notice.tsx';
+import { listPendingBootNotices, pickTableNote } from '../../source/ui/overview/table-note.ts';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
 import { failed, installOnly, pastChanges, succeeded } from '../helpers/history.ts';
 import { readAt } from '../helpers/nodes.ts';
@@ -34,6 +34,6 @@ it('is named by --once and by the notice, but not while a run works on the node'
   const state = stateAfter(installed);
   const text = 'intel is installed, not rebooted: its next boot starts v1.13.9';
   expect(buildNodesTableOutput(state, readAt)).toEqual({ text: expect.stringContaining(text), exitCode: 0 });
-  expect(pickClusterNotice(state, listPendingBootNotices(state, []), null)).toBe(`! ${text}`);
+  expect(pickTableNote(state, listPendingBootNotices(state, []), null)).toBe(`! ${text}`);
   expect(listPendingBootNotices(state, [{ address }])).toEqual([]);
 });

@@ -1,11 +1,11 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { formatTimeSince } from '../../source/domain/base/age.ts';
 import { getLastValue } from '../../source/domain/base/loaded.ts';
-import { pickClusterNotice } from '../../source/ui/components/notice.tsx';
 import { serviceStateLine } from '../../source/ui/core/services.ts';
 import { headerTexts } from '../../source/ui/format/header.ts';
 import { inventoryOrderSort } from '../../source/ui/format/node-rows.ts';
 import { buildTableContent } from '../../source/ui/format/table-content.ts';
+import { pickTableNote } from '../../source/ui/overview/table-note.ts';
 import { standardPoll, startLab } from '../helpers/feed-lab.ts';
 import { noDrift } from '../helpers/sources.ts';
 
@@ -20,7 +20,7 @@ it('keeps the screen text unchanged over ten minutes of polling an idle cluster'
     const services = Object.values(state.nodes.byId).flatMap((node) => getLastValue(node.facts.services) ?? []);
     return JSON.stringify({
       header: headerTexts(state),
-      notice: pickClusterNotice(state, [], null),
+      notice: pickTableNote(state, [], null),
       cells,
       services: services.map((one) => [serviceStateLine(one, 80), formatTimeSince(one.changedAt, state.clock)]),
     });

@@ -17,6 +17,8 @@ export type FactLabel =
   | 'error'
   | 'failing'
   | 'down'
+  | 'degraded'
+  | 'also'
   | 'restarts'
   | 'risk'
   | 'effect'

@@ -1,7 +1,6 @@
 import { formatClockTime } from '../base/clock-time.ts';
 import { pluralize } from '../base/count-text.ts';
-import type { Answer, Fact } from '../base/frame.ts';
-import type { Quorum } from '../cluster/etcd/quorum.ts';
+import type { Answer } from '../base/frame.ts';
 import { createAppNamer } from '../kubernetes/workload.ts';
 import { answerWithoutAlarm, type HealthyAnswerSources } from './healthy-answer.ts';
 import { type ClusterProblem, formatWithSubject, type ProblemPart } from './problems.ts';
@@ -24,7 +23,7 @@ function nameOrCount(names: readonly string[], noun: string): string {
 
 const withoutNamespaces = (apps: readonly string[]): readonly string[] => apps.map(createAppNamer(apps));
 
-const listDownApps = (problems: readonly ClusterProblem[]): readonly string[] =>
+export const listDownApps = (problems: readonly ClusterProblem[]): readonly string[] =>
   withoutNamespaces([...new Set(problems.flatMap(({ takesDown }) => takesDown.apps))]);
 
 const describeApps = (names: readonly string[], state: string): string =>
@@ -51,6 +50,7 @@ function describeCause(first: ClusterProblem, problems: readonly ClusterProblem[
   if (problems.every(({ excuse }) => excuse === 'starting')) return `${who} ${verb} starting`;
   if (names.length > 1)
     return first.severity === 'unknown' ? `The health of ${who} is unknown` : `${who} need attention`;
+  if (finding?.name === 'cni') return `${who} has no pod network`;
   return finding?.name === 'not-responding' ? `${who} is not responding` : formatWithSubject({ subject, text: short });
 }
 
@@ -100,25 +100,4 @@ export function answerForCluster(sources: AnswerSources): Answer {
     text: `${describeProblems(worst, problems, sources.hasLostQuorum)}.`,
     ...(aside && { aside }),
   };
-}
-
-function describeQuorumRisk(quorum: Quorum | null): readonly string[] {
-  if (!quorum) return [];
-  if (!quorum.held) return ['etcd has no quorum'];
-  return quorum.tolerates === 0 ? ['etcd stops if one more node fails'] : [];
-}
-
-/** Says what a node's problems cost, and what to do about the worst. */
-export function listNodeFacts(all: readonly ClusterProblem[], address: string, quorum: Quorum | null): readonly Fact[] {
-  const problems = all.filter(({ symptoms }) => symptoms.some((one) => one.address === address));
-  const isEtcdHit = problems.some(({ symptoms }) =>
-    symptoms.some(({ origin, severity }) => origin === 'etcd' && severity !== 'unknown'),
-  );
-  const data = problems.flatMap(({ takesDown }) => takesDown.data);
-  const remedies = problems.flatMap(({ remedy, excuse }) => (excuse === null && remedy?.next) || []);
-  return [
-    { label: 'down', mood: 'failure', items: listDownApps(problems), isList: true },
-    { label: 'risk', mood: 'warning', items: [...data, ...(isEtcdHit ? describeQuorumRisk(quorum) : [])] },
-    { label: 'what to do', mood: 'plain', items: remedies.slice(0, 1) },
-  ];
 }

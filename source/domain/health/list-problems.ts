@@ -10,6 +10,7 @@ import { type DoctorFinding, isPermanentFailure, listEvidence } from '../doctor/
 import { isGoingDown } from '../doctor/machine/machine.ts';
 import { isFindingAbout } from '../doctor/pods/applications.ts';
 import { getAppName } from '../kubernetes/workload.ts';
+import { causeLabels } from './cause-labels.ts';
 import type { ClusterProblem, ProblemExcuse, ProblemPart, ProblemSeverity, Symptom } from './problems.ts';
 import { isSelfReported, listClusterSymptoms, type SymptomSources, toProblemPart } from './symptoms.ts';
 
@@ -110,6 +111,7 @@ function toProblem(
   const head = toProblemPart(cause, sources);
   const effects = follows.filter(affectsHealth).map((one) => toProblemPart(one, sources));
   const { next, run, fix, since = null } = cause;
+  const causeLabel = causeLabels[cause.name];
   return {
     ...head,
     // Only the symptoms tell whether a node is just unreachable from here, or a member just slow.
@@ -118,7 +120,9 @@ function toProblem(
     evidence: listEvidence(cause),
     remedy: { next, ...(run && { run }), ...(fix && { fix }) },
     effects: [...effects, ...apps.map(toAppPart)],
-    symptoms,
+    symptoms: symptoms.map((symptom) =>
+      causeLabel && symptom.address === cause.node ? { ...symptom, causeLabel } : symptom,
+    ),
     takesDown: { apps: listDownApps(apps), data: symptoms.flatMap((one) => (one.origin === 'data' ? one.text : [])) },
     excuse: isPlanned(cause, sources) ? 'planned' : null,
   };

@@ -1,5 +1,6 @@
 import { getWorstHealth, type Health, type HealthReason, type HealthVerdict } from '../cluster/status/health.ts';
 import type { DoctorFinding, Remedy } from '../doctor/finding.ts';
+import { staticPodNames } from '../logs/source.ts';
 
 export type ProblemSubject =
   | { readonly kind: 'node'; readonly address: string; readonly name: string }
@@ -29,6 +30,8 @@ export interface Symptom extends ProblemPart {
   readonly address: string | null;
   /** Its place among the reasons of the cluster. */
   readonly rank: number;
+  /** Names its cause in a few words, if that is on the same node. */
+  readonly causeLabel?: string;
 }
 
 /** Why a problem is no alarm. An `unconfirmed` one is still loading, or too fresh for the doctor's rules. */
@@ -52,6 +55,13 @@ export interface ClusterProblem extends ProblemPart {
 export const formatWithSubject = ({ subject, text }: Pick<ProblemPart, 'subject' | 'text'>): string =>
   'name' in subject ? `${subject.name}: ${text}` : text;
 
+/** Shortens the list of unready static pods. Talos adds the namespace and node to each, which would fill three lines. */
+export function formatHealthReason({ key, text }: HealthReason): string {
+  if (key !== 'condition staticPods') return text;
+  const pods = text.split(', ').map((part) => staticPodNames.find((name) => part.includes(`/${name}-`)));
+  return pods.includes(undefined) ? text : `not ready: ${pods.join(', ')}`;
+}
+
 export const collectSymptoms = (problems: readonly ClusterProblem[]): readonly Symptom[] =>
   problems.flatMap(({ symptoms }) => symptoms).sort((a, b) => a.rank - b.rank);
 
@@ -61,6 +71,8 @@ const getWorstSeverity = (parts: readonly ProblemPart[]): Health =>
 export interface NodeVerdict extends HealthVerdict {
   /** The reasons with their keys. */
   readonly details: readonly HealthReason[];
+  /** The cause of the first reason. */
+  readonly causeLabel?: string;
 }
 
 /** A node that was not read has a symptom that says so. A muted problem stays in its node's row. */
@@ -68,6 +80,7 @@ export const toNodeVerdict = (symptoms: readonly Symptom[]): NodeVerdict => ({
   health: getWorstSeverity(symptoms),
   reasons: symptoms.map(({ text }) => text),
   details: symptoms.map(({ key, short, text }) => ({ key, short, text })),
+  ...(symptoms[0]?.causeLabel && { causeLabel: symptoms[0].causeLabel }),
 });
 
 /** Applications are judged apart. Planned work and a starting machine count, so that scripts can wait for them. */

@@ -70,10 +70,11 @@ export interface PowerSource {
   begin(request: PowerRequest): string | null;
 }
 
-/** Reads the doctor's extra data while the doctor page is open, and for as long as the doctor reports a problem. */
+/** The doctor's rounds run in the background, whatever is on the screen. */
 export interface DoctorSource extends DataSource<DoctorState> {
-  /** Reads immediately, and periodically after that. */
+  /** Hurries the rounds, beginning with one now. */
   start(): void;
+  /** Returns the rounds to their idle pace. */
   stop(): void;
   /**
    * Mutes the finding with this ID, or unmutes all if it is null.

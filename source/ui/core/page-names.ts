@@ -45,8 +45,13 @@ export const isWizardPage = (page: PageName): boolean => allWizardPages.some((on
 
 const placesWithAnswer: readonly string[] = [...wizardStepPageNames.filter((name) => name !== 'target'), 'logs'];
 
-/** These draw their own answer on row 2, so no notice stands above them. */
+/** These draw their own answer on row 2, so the cluster's does not stand above them. */
 export const hasOwnAnswer = (focus: string): boolean => placesWithAnswer.includes(focus);
+
+const readOnlyPages: readonly string[] = [...viewNames, ...tabPages];
+
+/** These always have the cluster's answer on row 2. Forms and dialogs have it only while something is wrong. */
+export const isShowingPage = (focus: string): boolean => readOnlyPages.includes(focus);
 
 /** Pages open as a stack, and the top page receives the key presses. */
 export const pageNames = [...generalPages, ...allWizardPages, ...tabPages, ...deployPageNames] as const;

@@ -3,6 +3,7 @@ import type { Route } from '../../domain/cluster/inventory/endpoint-failure.ts';
 import type { TalosService } from '../../domain/cluster/nodes/node.ts';
 import type { ClusterToJoin, PreparedMachine } from '../../domain/deploy/choices.ts';
 import type { MachinePatchFile } from '../../domain/deploy/machine.ts';
+import type { Incident } from '../../domain/health/incident.ts';
 import type { ListedContainer } from '../../domain/logs/successor.ts';
 import type { PlannedCommand, UpgradeChoices, UpgradePlan } from '../../domain/preflight/plan.ts';
 import type { PlanSurvey } from '../../domain/preflight/survey.ts';
@@ -235,8 +236,12 @@ export interface Screen {
   /** The whole key table, with the user's custom keys applied. */
   readonly bindings: readonly KeyBinding[];
   nodeName(address: string): string;
-  /** Returns the notice to show above the nodes, or null if there is none. */
+  /** Returns the notice to show below the nodes, or null if there is none. */
   notice(state: ClusterState): string | null;
+  /** Returns the fault that the live view explains, or null if there is none. */
+  incident(): Incident | null;
+  /** Returns true if the cluster's answer stands above whatever hides the table. */
+  hasAnswerAbove(): boolean;
   /** Returns the current time in ms since the epoch. */
   now(): number;
   /** Runs a callback once after a delay, and returns a function that cancels it. */

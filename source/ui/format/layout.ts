@@ -20,16 +20,21 @@ export interface ScreenLayoutInput {
   readonly isLogInBackground: boolean;
   /** The graphs have too few values yet. */
   readonly hasOnlyGauges?: boolean;
+  /** The rows that "what happened" and "what now" need in full. */
+  readonly incidentRows?: number;
+  readonly hasAnswerAbove?: boolean;
 }
 
 /** The heights of the screen's sections, including their titles. A hidden section has 0. */
 export interface ScreenLayout {
-  /** The notice is below the table, or above the page if no table is shown. */
+  /** The notice is below the table. */
   readonly notice: number;
-  /** The height of a page that is opened over the overview. It excludes the notice. */
+  /** The height of a page that is opened over the overview. It excludes the cluster's answer. */
   readonly page: number;
   /** This includes the answer, the heading, and the notice line below the table. */
   readonly table: number;
+  /** "What happened" and "what now". */
+  readonly incident?: number;
   /** The strip that shows the graphs of several nodes side by side. */
   readonly graphs: number;
   /** The card of the selected node, or its services while they have the focus. */
@@ -50,7 +55,7 @@ export const minRowsForPanes = 16;
 const minColumnsForSidePane = 110;
 const sidePaneWidthRatio = 0.42;
 /** This fits a title, and one line each for facts, figures, graphs and services. */
-const smallCardHeight = 5;
+export const smallCardHeight = 5;
 /** This fits a title, one line for the facts or the problem, and one for the services. */
 const minCardHeight = 3;
 /** `lines` is the height that the card and the log have together. */
@@ -138,17 +143,43 @@ function getTableHeight(lines: number, { nodes, tableShare }: ScreenLayoutInput)
   return isWithinReach ? fullHeight : Math.min(fullHeight, getMaxTableHeight(lines, tableShare));
 }
 
+const minLogHeight = 3;
+const minIncidentHeight = 5;
+/** A long table shrinks to leave a fault this many rows. */
+const usefulIncidentHeight = 10;
+const minTableHeightAboveIncident = 7;
+
+/** Returns null if there is no fault or no room for it, or if the user works in another pane. */
+function layoutIncident(lines: number, usualTable: number, needs: ScreenLayoutInput): Partial<ScreenLayout> | null {
+  const { incidentRows = 0, pane, columns, tableShare } = needs;
+  if (incidentRows === 0 || pane !== 'table') return null;
+  const maxTable = Math.max(minTableHeightAboveIncident, lines - minLogHeight - usefulIncidentHeight);
+  const table = tableShare === defaultTableSharePercent ? Math.min(usualTable, maxTable) : usualTable;
+  const room = lines - table - minLogHeight;
+  if (room < minIncidentHeight) return null;
+  const incident = Math.min(incidentRows, room);
+  const rest = lines - table - incident;
+  const half = Math.floor(rest / 2);
+  if (half < minLogHeight) return { table, incident, log: rest };
+  if (half < smallCardHeight) return { table, incident, card: half, timeline: half, log: rest - half };
+  if (columns >= minColumnsForSidePane) {
+    const card = getCardHeight(rest, needs);
+    return { table, incident, card, side: Math.round(columns * sidePaneWidthRatio), log: rest - card };
+  }
+  const timeline = getStackedTimelineHeight(smallCardHeight, rest - smallCardHeight, needs);
+  return { table, incident, card: smallCardHeight + timeline, timeline, log: rest - smallCardHeight - timeline };
+}
+
 /**
  * Divides the screen. The header and footer take one line each, the table takes what it needs up to its share, and the
- * card and log get the rest. If only one pane fits, it is the focused one. The cluster's health does not affect the
- * layout, except for an error that needs more than one line.
+ * card and log get the rest. If only one pane fits, it is the focused one. A fault takes its rows from the panes.
  */
 export function layoutScreen(needs: ScreenLayoutInput): ScreenLayout {
   const { columns, rows, noticeLines, nodes, pane } = needs;
   const notice = Math.min(noticeLines, rows >= minRowsForPanes ? maxNoticeLines : rows >= minRowsForNotice ? 1 : 0);
-  const page = Math.max(1, rows - 2 - notice);
+  const page = Math.max(1, rows - 2 - Number(needs.hasAnswerAbove === true && rows >= minRowsForNotice));
   const emptyLayout = { notice, page, table: 0, graphs: 0, card: 0, side: 0, log: 0 };
-  const lines = page + notice;
+  const lines = Math.max(1, rows - 2);
   const isSmall = rows < minRowsForPanes;
   if (pane === 'log' && (needs.isLogFull || isSmall)) return { ...emptyLayout, log: page };
   if (isSmall && pane === 'services') return { ...emptyLayout, card: page };
@@ -157,6 +188,8 @@ export function layoutScreen(needs: ScreenLayoutInput): ScreenLayout {
     return { ...emptyLayout, table: lines - card, card };
   }
   const table = getTableHeight(lines, needs) + Math.max(0, notice - 1);
+  const withIncident = layoutIncident(lines, table, needs);
+  if (withIncident) return { ...emptyLayout, ...withIncident };
   const graphs = getGraphStripHeight(lines - table, needs);
   const card = withoutBlankRows(getGrownCardHeight(lines - table - graphs, graphs > 0, needs), table, needs);
   const side = card > 0 && columns >= minColumnsForSidePane ? Math.round(columns * sidePaneWidthRatio) : 0;
@@ -176,12 +209,13 @@ export function layoutScreen(needs: ScreenLayoutInput): ScreenLayout {
 }
 
 /** Returns the next larger or smaller share. Shrinking starts from the height that the table actually uses. */
-export function stepTableShare({ page, notice, table, needs }: LayoutWithInput, direction: 1 | -1): number {
+export function stepTableShare({ notice, table, needs }: LayoutWithInput, direction: 1 | -1): number {
   const { tableShare, nodes } = needs;
+  const lines = Math.max(1, needs.rows - 2);
   const currentShare =
-    getFullTableHeight(nodes) > table ? tableShare : Math.min(tableShare, Math.ceil((table / (page + notice)) * 100));
-  const hasGrown = table > getTableHeight(page + notice, needs) + Math.max(0, notice - 1);
-  const from = hasGrown ? heightToTableShare(table, page + notice) : direction === 1 ? tableShare : currentShare;
+    getFullTableHeight(nodes) > table ? tableShare : Math.min(tableShare, Math.ceil((table / lines) * 100));
+  const hasGrown = table > getTableHeight(lines, needs) + Math.max(0, notice - 1);
+  const from = hasGrown ? heightToTableShare(table, lines) : direction === 1 ? tableShare : currentShare;
   return Math.min(tableShareLimits.max, Math.max(tableShareLimits.min, from + direction * tableShareStepPercent));
 }
 

@@ -132,7 +132,10 @@ const getSearchableTexts = memoize((node: NodeRecord) =>
   memoize((verdict: NodeVerdict): readonly [text: string, remarks: string] => {
     const { health, reasons } = verdict;
     const words = [getHostname(node) ?? '', node.address, roleText(getNodeRole(node)), health];
-    return [words.join(' ').toLowerCase(), [healthText(node, verdict), ...reasons].join(' ').toLowerCase()];
+    return [
+      words.join(' ').toLowerCase(),
+      [healthText(node, verdict), verdict.causeLabel ?? '', ...reasons].join(' ').toLowerCase(),
+    ];
   }),
 );
 

@@ -7,18 +7,20 @@ import { selectAppsAnswer, selectClusterAnswer } from '../../state/cluster-answe
 import { selectProblems } from '../../state/problems.ts';
 import { truncate } from '../../text/width.ts';
 import { AnswerRow } from '../components/frame.tsx';
+import type { RunSource } from '../core/screen.ts';
 import { useCluster } from '../core/stores.tsx';
 import { plannedOutageGlyph } from '../format/cells.ts';
 import { selectHeader } from '../format/header.ts';
-import { describeOnlyPlannedOutages, type PlannedOutage } from './planned-outage.ts';
+import { describeOnlyPlannedOutages, usePlannedOutages } from './planned-outage.ts';
 
 interface ClusterAnswerProps {
   readonly columns: number;
-  readonly planned: readonly PlannedOutage[];
+  readonly run: RunSource;
 }
 
 /** It takes exactly one row, so that the nodes never move. */
-export const ClusterAnswer = memo(function ClusterAnswer({ columns, planned }: ClusterAnswerProps): ReactElement {
+export const ClusterAnswer = memo(function ClusterAnswer({ columns, run }: ClusterAnswerProps): ReactElement {
+  const planned = usePlannedOutages(run);
   const isConnecting = useCluster((state) => selectHeader(state).isConnecting);
   const own = useCluster(selectClusterAnswer);
   const work = useCluster((state) => describeOnlyPlannedOutages(state, planned));

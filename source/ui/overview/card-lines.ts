@@ -2,8 +2,7 @@ import { formatBytes, formatMemory } from '../../domain/base/bytes.ts';
 import type { Fact } from '../../domain/base/frame.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { isUnresponsive, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
-import type { HealthReason } from '../../domain/cluster/status/health.ts';
-import { staticPodNames } from '../../domain/logs/source.ts';
+import { formatHealthReason } from '../../domain/health/problems.ts';
 import { type ClusterMeters, getNodeMeters, hasGraphHistory } from '../../domain/meters/meters.ts';
 import { displayWidth, fitToWidth, joinToFit, truncate, truncateMiddle } from '../../text/width.ts';
 import { contactProblemText } from '../../views/format.ts';
@@ -26,8 +25,8 @@ import { gaugeTones } from './row-line.ts';
 export interface CardInput {
   readonly node: NodeRecord;
   readonly cells: NodeCells;
-  /** What the node's problems cost, and what to do. */
-  readonly facts: readonly Fact[];
+  /** True if "what happened" already explains this node. */
+  readonly isExplained?: boolean;
   readonly meters: ClusterMeters;
   readonly planned: readonly PlannedOutage[];
   /** The size excludes the margins and the title. */
@@ -143,26 +142,22 @@ function linesBelowGraphs(input: CardInput, podCount: number): readonly Line[] {
   return [blankLine, ...beside];
 }
 
-/** Shortens the list of unready static pods. Talos adds the namespace and node to each, which would fill three lines. */
-function formatHealthReason({ key, text }: HealthReason): string {
-  if (key !== 'condition staticPods') return text;
-  const pods = text.split(', ').map((part) => staticPodNames.find((name) => part.includes(`/${name}-`)));
-  return pods.includes(undefined) ? text : `not ready: ${pods.join(', ')}`;
-}
-
 /** A node that only responds slowly still counts as healthy. */
 const moodsByHealth = { healthy: 'unknown', unknown: 'unknown', degraded: 'warning', unhealthy: 'failure' } as const;
 
 /** Explains why the node is unhealthy in at most `rows` lines. Each service that is not up gets its own line. */
-function problemLines({ node, cells: { verdict }, planned, facts, columns }: CardInput, rows: number): readonly Line[] {
+function problemLines(
+  { node, cells: { verdict }, planned, isExplained, columns }: CardInput,
+  rows: number,
+): readonly Line[] {
   const outage = planned.find(({ address }) => address === node.address);
   if (outage) return [toLine(`${plannedOutageGlyph} ${outage.text}`, 'accent')];
   const own = verdict.details.map(formatHealthReason);
   const contact = contactProblemText(node, false);
   const reasons = contact === null ? own : [contact, ...(verdict.health === 'degraded' ? own : [])];
-  if (reasons.length === 0) return [];
+  if (reasons.length === 0 || isExplained) return [];
   const mood = moodsByHealth[verdict.health];
-  const all: readonly Fact[] = [{ label: mood === 'unknown' ? 'now' : 'error', mood, items: reasons }, ...facts];
+  const all: readonly Fact[] = [{ label: mood === 'unknown' ? 'now' : 'error', mood, items: reasons }];
   // The pane has its own margins.
   return factLines(all, columns + 2, rows)
     .slice(0, rows)

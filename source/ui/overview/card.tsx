@@ -2,9 +2,8 @@ import { Box } from 'ink';
 import { memo, type ReactElement } from 'react';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { nodeName } from '../../domain/cluster/nodes/node.ts';
-import { listNodeFacts } from '../../domain/health/answer.ts';
 import { selectMeters } from '../../state/meters/select-meters.ts';
-import { selectProblems, selectVerdictLookup } from '../../state/problems.ts';
+import { selectVerdictLookup } from '../../state/problems.ts';
 import { selectEtcd, selectStaleNodeAges } from '../../state/selectors.ts';
 import { PaneLines, TitleRule } from '../components/lines.tsx';
 import { useMouseArea } from '../components/mouse-areas.tsx';
@@ -19,16 +18,22 @@ interface NodeCardProps {
   readonly rows: number;
   readonly planned: readonly PlannedOutage[];
   readonly hasStrip: boolean;
+  /** The address of the node that "what happened" is about. */
+  readonly explained: string | null;
 }
 
 /** Shows the selected node. A click expands its services. */
-export const NodeCard = memo(function NodeCard({ columns, rows, planned, hasStrip }: NodeCardProps): ReactElement {
+export const NodeCard = memo(function NodeCard({
+  columns,
+  rows,
+  planned,
+  hasStrip,
+  explained,
+}: NodeCardProps): ReactElement {
   const node = useSelectedNode();
   const meters = useCluster(selectMeters);
   const etcd = useCluster(selectEtcd);
   const getVerdict = useCluster(selectVerdictLookup);
-  const problems = useCluster(selectProblems);
-  const facts = node ? listNodeFacts(problems, node.address, etcd.quorum) : [];
   const late = useCluster(selectStaleNodeAges);
   const pauseReason = useCluster((state) => state.allowance.reason);
   const clock = useCluster((state) => state.clock);
@@ -40,7 +45,7 @@ export const NodeCard = memo(function NodeCard({ columns, rows, planned, hasStri
       ? nodeCardLines({
           node,
           cells,
-          facts,
+          isExplained: node.address === explained,
           meters,
           planned,
           hasStrip,

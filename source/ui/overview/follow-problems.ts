@@ -4,6 +4,7 @@ import { getHealthSeverity } from '../../domain/cluster/status/health.ts';
 import { createServiceLogSource, type LogSource } from '../../domain/logs/source.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectNodeVerdict } from '../../state/problems.ts';
+import type { Screen } from '../core/screen.ts';
 import { getCursorIndex, getFocus, type ViewState, type ViewStore } from '../core/view-state.ts';
 import { selectNodeAddresses, selectVisibleNodes } from '../format/node-rows.ts';
 import { isBrokenService } from '../logs/warnings-view.ts';
@@ -48,8 +49,13 @@ interface ProblemFollower {
  * Selects the node with the worst problem and shows the relevant log, until the user selects a node. A node stays
  * selected after its problem is over.
  */
-export function createProblemFollower(view: ViewStore, cluster: () => ClusterState): ProblemFollower {
+export function createProblemFollower(
+  view: ViewStore,
+  cluster: () => ClusterState,
+  { incident, selectedId }: Pick<Screen, 'incident' | 'selectedId'>,
+): ProblemFollower {
   let peerLog: LogSource | null = null;
+  let incidentLog: LogSource | null = null;
   let followed: string | null = null;
   let hasUserSelected = false;
   view.subscribe(({ selected }) => {
@@ -66,7 +72,7 @@ export function createProblemFollower(view: ViewStore, cluster: () => ClusterSta
     // If the node's own log is already open, its last lines before the outage are more useful than a peer's etcd log.
     const hasOwnLog = viewState.shownLog?.address === worst.address;
     if (!hasOwnLog) peerLog = findPeerEtcdLog(worst, shown);
-    const shownLog = peerLog ? null : findBrokenServiceLog(worst, viewState);
+    const shownLog = peerLog || incidentLog?.address === worst.address ? null : findBrokenServiceLog(worst, viewState);
     if (followed === worst.address && shownLog === null) return;
     followed = worst.address;
     view.setState({ selected: followed, ...(shownLog && { shownLog }) });
@@ -75,8 +81,12 @@ export function createProblemFollower(view: ViewStore, cluster: () => ClusterSta
   return {
     follow,
     otherLog() {
-      const { pane, service } = view.getState();
-      return hasUserSelected || pane === 'services' || service !== null ? null : peerLog;
+      const { pane, service, log } = view.getState();
+      if (pane === 'services' || service !== null) return null;
+      // A log that the user is reading stays.
+      if (pane === 'table' && !log.pause) incidentLog = incident()?.log ?? null;
+      if (incidentLog?.address === selectedId()) return incidentLog;
+      return hasUserSelected ? null : peerLog;
     },
   };
 }

@@ -5,9 +5,8 @@ import type { VisibleMeters } from '../../domain/meters/meters.ts';
 import { selectMeters } from '../../state/meters/select-meters.ts';
 import { selectPendingBoots } from '../../state/pending-boots.ts';
 import { displayWidth, fitToWidth, truncate } from '../../text/width.ts';
-import { Spans } from '../components/lines.tsx';
+import { LineList, Spans } from '../components/lines.tsx';
 import { ClickableRows } from '../components/mouse-areas.tsx';
-import { Notice } from '../components/notice.tsx';
 import type { PageSources } from '../core/data-sources.ts';
 import { useCluster, useView } from '../core/stores.tsx';
 import { selectedRowColour, selectedTintColour, stylesByTone } from '../core/theme.ts';
@@ -21,6 +20,7 @@ import type { Line } from '../text/lines.ts';
 import { GraphStrip, pickStripNodes } from './graph-strip.tsx';
 import type { PlannedOutage } from './planned-outage.ts';
 import { chooseTableCpuTop, nodeRowLine } from './row-line.ts';
+import { fitNoteLines } from './table-note.ts';
 
 interface NodeRowProps {
   /** The name is already padded to the width of its column. */
@@ -63,6 +63,8 @@ interface NodeTableProps {
   readonly planned: readonly PlannedOutage[];
   readonly sources: Pick<PageSources, 'drift' | 'meters'>;
   readonly hasCard: boolean;
+  /** True if the cluster's rows or a fault are shown, which leave no need or no room for the drift. */
+  readonly isDriftHidden?: boolean;
   readonly hasPods?: boolean;
   /** The height of the graphs below the table, or 0 if the card shows them. */
   readonly graphRows?: number;
@@ -107,8 +109,8 @@ function TableStatusLine({ columns, notice, configs, below, place: rangeText }: 
   const left = columns - displayWidth(right);
   return (
     <Box height={Math.max(1, notice.rows)} flexShrink={0}>
-      <Box width={left} flexShrink={0}>
-        <Notice lines={notice.lines} columns={left} rows={notice.rows} />
+      <Box width={left} flexDirection="column" flexShrink={0}>
+        <LineList lines={fitNoteLines(notice.lines, left, notice.rows)} />
         {notice.rows === 0 && below !== '' ? <Text dimColor>{truncate(below, left)}</Text> : null}
       </Box>
       <Text dimColor wrap="truncate">
@@ -132,6 +134,7 @@ export function NodeTable({
   planned,
   sources,
   hasCard,
+  isDriftHidden = false,
   hasPods = false,
   graphRows = 0,
 }: NodeTableProps): ReactElement {
@@ -190,7 +193,7 @@ export function NodeTable({
       <TableStatusLine
         columns={columns}
         notice={notice}
-        configs={configs}
+        configs={isDriftHidden ? null : configs}
         below={describeRowsBelow(cells.slice(end))}
         place={describeSortAndRange({ top, end, shown: shown.length, all }, sort)}
       />

@@ -1,9 +1,16 @@
 import type { ReactElement } from 'react';
+import type { ClusterState } from '../../state/cluster.ts';
+import { selectClusterAnswer } from '../../state/cluster-answer.ts';
+import { selectNodeVerdict } from '../../state/problems.ts';
+import { selectStaleNodeAges } from '../../state/selectors.ts';
 import type { Screen } from '../core/screen.ts';
+import { useCluster, useView } from '../core/stores.tsx';
 import { minCardRowsForPods, type ScreenLayout } from '../format/layout.ts';
 import { ClusterAnswer } from './answer-row.tsx';
+import { IncidentPane, useIncident } from './incident-pane.tsx';
 import { NodeTable } from './node-table.tsx';
-import { DetailPanes } from './panes.tsx';
+import { dividePanes } from './pane-heights.ts';
+import { DetailPanes, ErrorBoundary } from './panes.tsx';
 import { usePlannedOutages } from './planned-outage.ts';
 
 interface OverviewProps {
@@ -16,13 +23,26 @@ interface OverviewProps {
 /** With fewer rows, the answer would leave none for a node. */
 const minRowsForAnswer = 4;
 
-/** The main screen shows the answer, the node table, the card of the selected node and its log. */
+/** The card explains a muted problem, a slow response, old data and paused graphs. */
+function isCalmAt(state: ClusterState, address: string | null): boolean {
+  if (address === null || selectClusterAnswer(state).mood !== 'healthy' || state.allowance.reason) return false;
+  const isLate = Boolean(state.nodes.byId[address]?.contact.error) || address in selectStaleNodeAges(state);
+  return !isLate && selectNodeVerdict(state, address).health === 'healthy';
+}
+
+/** The main screen shows the answer, the node table, a fault or the cluster's rows, and the selected node's log. */
 export function Overview({ screen, columns, layout, notice }: OverviewProps): ReactElement {
   const planned = usePlannedOutages(screen.upgrade.run);
+  const incident = useIncident(screen);
+  const subject = layout.incident ? incident?.problem.subject : undefined;
+  const isCalm = () => planned.length === 0 && isCalmAt(screen.cluster(), screen.selectedId());
+  useView(isCalm);
+  const hasServices = useView((view) => view.pane === 'services');
+  const heights = dividePanes(layout, useCluster(isCalm) && (layout.side > 0 || !hasServices));
   const hasAnswer = layout.table >= minRowsForAnswer;
   return (
     <>
-      {hasAnswer ? <ClusterAnswer columns={columns} planned={planned} /> : null}
+      {hasAnswer ? <ClusterAnswer columns={columns} run={screen.upgrade.run} /> : null}
       {layout.table === 0 ? null : (
         <NodeTable
           columns={columns}
@@ -30,12 +50,25 @@ export function Overview({ screen, columns, layout, notice }: OverviewProps): Re
           notice={{ lines: notice, rows: layout.notice }}
           planned={planned}
           sources={screen.sources}
-          hasCard={layout.card > 0}
-          hasPods={layout.card - (layout.timeline ?? 0) >= minCardRowsForPods || layout.graphs > 0}
+          hasCard={heights.card > 0}
+          isDriftHidden={heights.cluster > 0 || subject !== undefined}
+          hasPods={heights.card >= minCardRowsForPods || layout.graphs > 0}
           graphRows={layout.graphs}
         />
       )}
-      <DetailPanes layout={layout} columns={columns} planned={planned} timeline={screen.sources.timeline} />
+      {incident && layout.incident ? (
+        <ErrorBoundary pane="the fault">
+          <IncidentPane incident={incident} columns={columns} rows={layout.incident} />
+        </ErrorBoundary>
+      ) : null}
+      <DetailPanes
+        layout={layout}
+        heights={heights}
+        columns={columns}
+        planned={planned}
+        sources={screen.sources}
+        explained={subject?.kind === 'node' ? subject.address : null}
+      />
     </>
   );
 }

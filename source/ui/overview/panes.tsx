@@ -1,12 +1,13 @@
 import { Box, Text } from 'ink';
 import { Component, type ReactElement, type ReactNode } from 'react';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import type { TimelineSource } from '../core/data-sources.ts';
+import type { PageSources } from '../core/data-sources.ts';
 import { useView } from '../core/stores.tsx';
 import type { ScreenLayout } from '../format/layout.ts';
 import { LogPane } from '../logs/log-pane.tsx';
 import { NodeCard } from './card.tsx';
-import { NowPane } from './now-pane.tsx';
+import { ClusterPane } from './cluster-pane.tsx';
+import type { PaneHeights } from './pane-heights.ts';
 import type { PlannedOutage } from './planned-outage.ts';
 import { ServicesPane } from './services-pane.tsx';
 import { TimelinePane } from './timeline-pane.tsx';
@@ -39,7 +40,9 @@ interface DetailPanesProps {
   readonly layout: ScreenLayout;
   readonly columns: number;
   readonly planned: readonly PlannedOutage[];
-  readonly timeline: TimelineSource;
+  readonly heights: PaneHeights;
+  readonly sources: PageSources;
+  readonly explained: string | null;
 }
 
 function VerticalDivider({ rows }: { readonly rows: number }): ReactElement {
@@ -47,28 +50,27 @@ function VerticalDivider({ rows }: { readonly rows: number }): ReactElement {
 }
 
 /** Shows the selected node's card and the side pane, with the full-width log below them. */
-export function DetailPanes({ layout, columns, planned, timeline }: DetailPanesProps): ReactElement {
-  const { graphs, card, side, log, timeline: below = 0 } = layout;
+export function DetailPanes({ layout, columns, planned, heights, sources, explained }: DetailPanesProps): ReactElement {
+  const { graphs, card, side, log } = layout;
   const pane = useView((view) => view.pane);
   // A note covers the last row, where the log's cursor often is.
   const hasNote = useView((view) => view.pane === 'log' && view.note !== null);
   const left = side === 0 ? columns : columns - side - 1;
-  const drawCard = (rows: number) => <NodeCard columns={left} rows={rows} planned={planned} hasStrip={graphs > 0} />;
-  const drawTimeline = (width: number, height: number) => (
-    <ErrorBoundary pane="the timeline">
-      <NowPane columns={width} rows={height}>
-        {(rows) => <TimelinePane timeline={timeline} columns={width} rows={rows} />}
-      </NowPane>
-    </ErrorBoundary>
+  const clusterPanes = (
+    <>
+      <ErrorBoundary pane="the cluster">
+        {heights.cluster > 0 && <ClusterPane sources={sources} columns={side || left} rows={heights.cluster} />}
+      </ErrorBoundary>
+      <ErrorBoundary pane="the timeline">
+        {heights.timeline > 0 && (
+          <TimelinePane timeline={sources.timeline} columns={side || left} rows={heights.timeline} />
+        )}
+      </ErrorBoundary>
+    </>
   );
-  const cardPane =
-    side + below > 0 ? (
-      drawCard(card - below)
-    ) : (
-      <NowPane columns={left} rows={card}>
-        {drawCard}
-      </NowPane>
-    );
+  const cardPane = heights.card > 0 && (
+    <NodeCard columns={left} rows={heights.card} planned={planned} hasStrip={graphs > 0} explained={explained} />
+  );
   return (
     <>
       {card === 0 ? null : (
@@ -77,7 +79,7 @@ export function DetailPanes({ layout, columns, planned, timeline }: DetailPanesP
             <ErrorBoundary pane="the selected node">
               {pane === 'services' ? <ServicesPane columns={left} rows={card} focused /> : cardPane}
             </ErrorBoundary>
-            {below === 0 ? null : drawTimeline(left, below)}
+            {side === 0 ? clusterPanes : null}
           </Box>
           {side === 0 ? null : (
             <>
@@ -85,7 +87,7 @@ export function DetailPanes({ layout, columns, planned, timeline }: DetailPanesP
                 <VerticalDivider rows={card} />
               </Box>
               <Box width={side} flexShrink={0} flexDirection="column">
-                {drawTimeline(side, card)}
+                {clusterPanes}
               </Box>
             </>
           )}

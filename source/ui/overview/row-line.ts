@@ -58,11 +58,20 @@ function formatPendingBoot({ version, isCertain }: PendingBoot, width: number): 
   return displayWidth(text) <= width ? text : `${healthGlyphs.healthy} next: ${image}`;
 }
 
+/** The cause replaces a text that does not fit, or that only says that the node is not ready. */
+function describeHealth({ health: text, verdict: { health, details, causeLabel } }: NodeCells, width: number): string {
+  const key = details[0]?.key ?? '';
+  const isNotReady = key === 'kubernetes' || key === 'condition nodeReady';
+  const label = causeLabel ?? (isNotReady ? 'NotReady' : null);
+  const isVague = isNotReady || key.startsWith('condition ');
+  return label && (isVague || displayWidth(text) > width) ? `${healthGlyphs[health]} ${label}` : text;
+}
+
 function healthCell({ node, cells, placed, planned, pendingBoots }: NodeRowInput, width: number): Span {
   const cell = (text: string, tone: Tone): Span => span(fitToWidth(text, width), tone);
   const outage = planned.find(({ address }) => address === node.address);
   if (outage) return cell(`${plannedOutageGlyph} ${outage.activity}`, 'accent');
-  const { health, details } = cells.verdict;
+  const { health } = cells.verdict;
   if (health === 'healthy' && cells.isOld && !getCachedNodeInfo(node)) {
     return cell(`${healthGlyphs.unknown} ${cells.age === '' ? 'was healthy' : `as of ${cells.age} ago`}`, 'warning');
   }
@@ -72,8 +81,7 @@ function healthCell({ node, cells, placed, planned, pendingBoots }: NodeRowInput
   if (health === 'healthy' && isCordoned && !placed.some(({ name }) => name === 'kubernetes')) {
     return cell(`${cells.health} cordoned`, 'warning');
   }
-  const isShortened = displayWidth(cells.health) > width && details[0]?.key === 'kubernetes';
-  return cell(isShortened ? `${healthGlyphs[health]} NotReady` : cells.health, healthTones[health]);
+  return cell(describeHealth(cells, width), healthTones[health]);
 }
 
 /** The space before the percent sign is dropped if the text does not fit: "12 %", but "100%". */

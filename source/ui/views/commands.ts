@@ -4,7 +4,7 @@ import { findPermissionBlocker } from '../../domain/talos/roles.ts';
 import type { ViewAction } from '../../views/view.ts';
 import { getViewDefinition, type ViewName } from '../../views/views.ts';
 import type { Screen } from '../core/screen.ts';
-import { openPage } from '../pages/commands.ts';
+import { openPage, updatePageView } from '../pages/commands.ts';
 import {
   getFilteredViewTable,
   getViewDataSource,
@@ -21,6 +21,17 @@ export function openView(screen: Screen, name: ViewName): void {
   const own = view.rows(getViewInput(screen, name)).find((row) => view.getNodes(row).includes(selected));
   openPage(screen, name, own === undefined ? {} : { cursor: view.getKey(own) });
   getViewDataSource(screen, name).open();
+  if (name === 'apps') selectFailingPod(screen);
+}
+
+/** Goes to the pod that "what now" names. */
+function selectFailingPod(screen: Screen): void {
+  const lead = screen.incident()?.lead;
+  if (!lead?.isCause) return;
+  // The row of an application that fails by itself has its reason and all its logs.
+  const pod = screen.incident()?.problem.subject.kind === 'app' ? undefined : lead.pod;
+  if (pod) screen.sources.apps.setState({ opened: lead.app.key });
+  updatePageView(screen, 'apps', { cursor: pod?.id ?? lead.app.key });
 }
 
 /** This describes what an action would do now. `reason` is the blocker, or null if the action is available. */

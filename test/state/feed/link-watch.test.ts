@@ -6,8 +6,8 @@ import type { JumpHostConnection } from '../../../source/state/cluster.ts';
 import { selectLinkLoss } from '../../../source/state/link-loss.ts';
 import { abortableDelay } from '../../../source/state/pause.ts';
 import type { RunnerCall } from '../../../source/talosctl/runner.ts';
-import { pickClusterNotice } from '../../../source/ui/components/notice.tsx';
 import { headerTexts } from '../../../source/ui/format/header.ts';
+import { pickTableNote } from '../../../source/ui/overview/table-note.ts';
 import { addresses, type FeedLab, type FeedLabOptions, standardPoll, startLab } from '../../helpers/feed-lab.ts';
 
 let lab: FeedLab;
@@ -16,7 +16,7 @@ let printed: string[];
 
 const pass = (seconds: number) => vi.advanceTimersByTimeAsync(seconds * 1000);
 const header = () => headerTexts(lab.state()).join(' | ');
-const notice = () => pickClusterNotice(lab.state(), [], null);
+const notice = () => pickTableNote(lab.state(), [], null);
 const forever = Number.POSITIVE_INFINITY;
 /** What talosctl 1.13.3 prints if its endpoint has frozen. */
 const dialTimeout = {

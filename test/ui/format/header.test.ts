@@ -2,8 +2,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import { displayWidth } from '../../../source/text/width.ts';
-import { pickClusterNotice } from '../../../source/ui/components/notice.tsx';
 import { fitHeaderParts, headerTexts, selectHeader, separatorByHeaderSide } from '../../../source/ui/format/header.ts';
+import { pickTableNote } from '../../../source/ui/overview/table-note.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { etcdStatusOf, failingContact, homelabNode, memberId, ok, readAt } from '../../helpers/nodes.ts';
 import { states } from '../../helpers/states.ts';
@@ -119,11 +119,11 @@ describe('a virtual endpoint', () => {
 
   it('is marked in the header, and explained in a lowest-priority notice', () => {
     expect(textOf(virtual, 200)).toContain('via 192.168.1.100 (virtual)');
-    expect(pickClusterNotice(virtual, [], null)).toMatch(
+    expect(pickTableNote(virtual, [], null)).toMatch(
       /endpoint 192\.168\.1\.100 .* set the control planes as endpoints$/,
     );
-    expect(pickClusterNotice(virtual, ['something'], null)).toBe('! something');
-    expect(pickClusterNotice({ ...virtual, endpoint: '192.168.1.101' }, [], null)).toBeNull();
+    expect(pickTableNote(virtual, ['something'], null)).toBe('! something');
+    expect(pickTableNote({ ...virtual, endpoint: '192.168.1.101' }, [], null)).toBeNull();
   });
 });
 

@@ -1,0 +1,33 @@
+import type { FindingName } from '../cluster/status/finding-kinds.ts';
+
+/** Each fits the narrowest HEALTH cell. A kind without a label keeps the words of its node. */
+export const causeLabels: Readonly<Partial<Record<FindingName, string>>> = {
+  cni: 'no pod network',
+  'network-pod': 'network pod down',
+  'pods-unreachable': 'pods unreachable',
+  'system-pod': 'system pod fails',
+  kubernetes: 'NotReady',
+  'static-pods': 'static pod down',
+  'api-access': 'no API access',
+  disk: 'disk errors',
+  'file-system': 'filesystem error',
+  'disk-full': 'low disk space',
+  volume: 'volume problem',
+  hardware: 'hardware errors',
+  kernel: 'kernel errors',
+  driver: 'driver failed',
+  memory: 'low memory',
+  'out-of-memory': 'out of memory',
+  'network-card': 'NIC errors',
+  link: 'link problem',
+  bond: 'bond problem',
+  route: 'routing problem',
+  dns: 'DNS problem',
+  clock: 'clock problem',
+  kubespan: 'KubeSpan problem',
+  'image-pull': 'image pull fails',
+  'image-damaged': 'damaged image',
+  'etcd-slow': 'etcd is slow',
+  'etcd-space': 'etcd nearly full',
+  reboots: 'keeps rebooting',
+};

@@ -1,0 +1,153 @@
+import { describeUpgradeBlame } from '../apps/summary.ts';
+import type { Application, AppPod } from '../apps/types.ts';
+import type { Fact } from '../base/frame.ts';
+import type { Quorum } from '../cluster/etcd/quorum.ts';
+import { hasTrait } from '../cluster/status/finding-kinds.ts';
+import { getMainNode } from '../doctor/finding.ts';
+import { isFindingAbout } from '../doctor/pods/applications.ts';
+import { isNetworkWorkload } from '../doctor/pods/system-pods.ts';
+import { createAppNamer, getAppName } from '../kubernetes/workload.ts';
+import { createKernelLogSource, createServiceLogSource, type LogSource } from '../logs/source.ts';
+import { listDownApps } from './answer.ts';
+import { toAppPart } from './list-problems.ts';
+import { type ClusterProblem, formatHealthReason, formatWithSubject } from './problems.ts';
+
+export interface IncidentSources {
+  /** The worst first. */
+  readonly problems: readonly ClusterProblem[];
+  /** The address of the selected node, whose problem is explained if it has one. */
+  readonly selected: string | null;
+  /** The applications in trouble, the worst first. */
+  readonly apps: readonly Application[];
+  readonly quorum: Quorum | null;
+  readonly now: number;
+}
+
+/** The application to look at first. */
+export interface IncidentApp {
+  readonly app: Application;
+  readonly pod: AppPod | undefined;
+  /** False if it only suffers from the problem. */
+  readonly isCause: boolean;
+}
+
+/** One problem in full, and what all of them cost. */
+export interface Incident {
+  readonly problem: ClusterProblem;
+  readonly facts: readonly Fact[];
+  readonly lead: IncidentApp | null;
+  readonly log: LogSource | null;
+}
+
+/** Row 2 may cut a longer cause. */
+const maxHeadlineCauseLength = 45;
+
+/** A node that cannot be read from here, or has not been read yet, is explained by its card. */
+function isAlarm({ excuse, severity, subject }: ClusterProblem): boolean {
+  if (severity === 'unknown') return excuse === null && subject.kind !== 'node' && subject.kind !== 'link';
+  return excuse === null || excuse === 'unconfirmed';
+}
+
+function findLead(
+  { key, subject, finding, effects }: ClusterProblem,
+  apps: readonly Application[],
+): IncidentApp | null {
+  const keys = new Set([key, ...effects.map((effect) => effect.key)]);
+  const affected = apps.filter((app) => keys.has(toAppPart(app).key));
+  const isOnNode = (pod: AppPod): boolean => subject.kind === 'node' && pod.node === subject.name;
+  const listFailingPods = ({ pods }: Application) => pods.filter((pod) => pod.problem !== null);
+  function isCause(app: Application): boolean {
+    if (!finding) return toAppPart(app).key === key;
+    if (finding.name === 'cni') return isNetworkWorkload(app.key) && listFailingPods(app).some(isOnNode);
+    return isFindingAbout(finding, app);
+  }
+  // Without a CNI, kube-proxy is not ready either.
+  const causes = apps.filter(isCause);
+  const cause = causes.find((app) => !app.key.endsWith('/kube-proxy')) ?? causes[0];
+  const app = cause ?? affected[0];
+  if (!app) return null;
+  const failing = listFailingPods(app);
+  return { app, pod: failing.find(isOnNode) ?? failing[0], isCause: app === cause };
+}
+
+function findLog({ finding }: ClusterProblem): LogSource | null {
+  const address = finding && getMainNode(finding);
+  if (!address || !finding.opens || !('log' in finding.opens)) return null;
+  const { log } = finding.opens;
+  return log === 'kernel' ? createKernelLogSource(address) : createServiceLogSource(address, log);
+}
+
+/** Leaves out what row 2 says about a single problem. */
+function listCauses(problem: ClusterProblem, isSingle: boolean): readonly string[] {
+  const text = formatHealthReason(problem);
+  if (!isSingle) return [formatWithSubject({ subject: problem.subject, text })];
+  return text.length <= Math.min(problem.short.length, maxHeadlineCauseLength) ? [] : [text];
+}
+
+function listAppCauses({ key, reason, blame }: Application, now: number): readonly string[] {
+  const name = getAppName(key);
+  const causes = reason === '' ? [] : [`${name}: ${reason}`];
+  return blame ? [...causes, `it ${describeUpgradeBlame(blame, now)}`] : causes;
+}
+
+/** Until the doctor has evidence, the reports of the machine and of etcd stand in for it. */
+function listErrors({ evidence, symptoms, finding }: ClusterProblem): readonly string[] {
+  if (evidence.length > 0) return evidence.map(({ label, text }) => (label === 'error' ? text : `${label}: ${text}`));
+  const reports = symptoms.filter(({ origin }) => origin !== 'rule' && origin !== 'data' && origin !== 'member');
+  const ofNode = reports.filter(({ origin }) => origin === 'node');
+  // The first symptom of a problem without a finding is its cause.
+  return (ofNode.length > 0 ? ofNode : reports).slice(finding ? 0 : 1).map(formatHealthReason);
+}
+
+function listEffects({ effects, finding: cause }: ClusterProblem): readonly string[] {
+  return effects.flatMap((effect) => {
+    const { finding, subject, short } = effect;
+    if (!finding || finding.name === 'etcd-quorum' || hasTrait(finding.name, 'echo')) return [];
+    return finding.node === cause?.node ? short : formatWithSubject({ subject, text: short });
+  });
+}
+
+function listRisks(problems: readonly ClusterProblem[], quorum: Quorum | null): readonly string[] {
+  const data = problems.flatMap(({ subject, takesDown }) => (subject.kind === 'storage' ? [] : takesDown.data));
+  const isMemberHit = problems
+    .flatMap(({ symptoms }) => symptoms)
+    .some(({ origin, severity }) => origin === 'etcd' && severity !== 'unknown');
+  // Row 2 reports a lost quorum.
+  return isMemberHit && quorum?.held && quorum.tolerates === 0 ? [...data, 'etcd stops if one more node fails'] : data;
+}
+
+function listDegradedApps(apps: readonly Application[]): readonly string[] {
+  const getName = createAppNamer(apps.map(({ key }) => getAppName(key)));
+  return apps
+    .filter(({ state }) => state !== 'down')
+    .map(({ key, ready, wanted }) => getName(getAppName(key)) + (ready < wanted ? ` ${ready}/${wanted}` : ''));
+}
+
+/** Returns null if nothing needs the user. */
+export function buildIncident({ problems: all, selected, apps, quorum, now }: IncidentSources): Incident | null {
+  const problems = all.filter(isAlarm);
+  const problem =
+    problems.find(({ subject }) => subject.kind === 'node' && subject.address === selected) ?? problems[0];
+  if (!problem) return null;
+  const others = problems.filter((other) => other !== problem && other.subject.kind !== 'app');
+  const lead = findLead(problem, apps);
+  const isApp = problem.subject.kind === 'app';
+  const causes = isApp && lead ? listAppCauses(lead.app, now) : listCauses(problem, others.length === 0);
+  const errors = new Set(listErrors(problem));
+  errors.delete(problem.text);
+  const facts: readonly Fact[] = [
+    { label: 'cause', mood: 'plain', items: causes },
+    { label: 'error', mood: 'plain', items: [...errors] },
+    {
+      label: 'down',
+      mood: 'failure',
+      items: isApp && problems.length === 1 ? [] : listDownApps(problems),
+      isList: true,
+    },
+    { label: 'risk', mood: 'warning', items: listRisks(problems, quorum) },
+    { label: 'also', mood: 'warning', items: others.map(formatWithSubject) },
+    { label: 'degraded', mood: 'warning', items: listDegradedApps(apps), isList: true },
+    { label: 'effect', mood: 'plain', items: listEffects(problem), isList: true },
+  ];
+  return { problem, facts: facts.filter(({ items }) => items.length > 0), lead, log: findLog(problem) };
+}

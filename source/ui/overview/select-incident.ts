@@ -1,0 +1,27 @@
+import { buildIncident, type Incident } from '../../domain/health/incident.ts';
+import type { ClusterState } from '../../state/cluster.ts';
+import { selectLinkLoss } from '../../state/link-loss.ts';
+import { selectProblems } from '../../state/problems.ts';
+import { memoizeStable, selectEtcd, selectTroubledApps } from '../../state/selectors.ts';
+import { describeOnlyPlannedOutages, type PlannedOutage } from './planned-outage.ts';
+
+const stabilizeSources = memoizeStable((sources: Parameters<typeof buildIncident>[0]) => sources);
+const getIncident = memoizeStable(buildIncident);
+
+/** Without a connection, the problems are old, and the note below the table says what to do. */
+export function selectIncident(
+  state: ClusterState,
+  selected: string | null,
+  planned: readonly PlannedOutage[],
+): Incident | null {
+  const all = selectProblems(state);
+  if (all.length === 0 || state.accessFailure || selectLinkLoss(state)) return null;
+  const isPlanned = describeOnlyPlannedOutages(state, planned) !== null;
+  const problems = isPlanned
+    ? all.filter(({ subject, symptoms }) => subject.kind === 'app' || symptoms.some(({ origin }) => origin === 'data'))
+    : all;
+  const { quorum } = selectEtcd(state);
+  return getIncident(
+    stabilizeSources({ problems, selected, apps: selectTroubledApps(state), quorum, now: state.clock }),
+  );
+}

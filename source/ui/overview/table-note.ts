@@ -1,0 +1,78 @@
+import { andMore } from '../../domain/base/count-text.ts';
+import { describePendingBoot } from '../../domain/cluster/history/pending-boots.ts';
+import type { ClusterState } from '../../state/cluster.ts';
+import { selectLinkLoss } from '../../state/link-loss.ts';
+import { selectPendingBoots } from '../../state/pending-boots.ts';
+import { selectIncompleteListReason, selectIsVirtualEndpoint } from '../../state/selectors.ts';
+import { truncate, wrapWords } from '../../text/width.ts';
+import { plannedOutageGlyph } from '../format/cells.ts';
+import { type Line, type Tone, toLine } from '../text/lines.ts';
+
+/** A notice is a plain string, so that an unchanged one causes no redraw. Its first glyph gives its severity. */
+const errorGlyph = '✖';
+const isErrorNotice = (notice: string): boolean => notice.startsWith(errorGlyph);
+
+/** Row 2 says that the link is lost, and this says why. */
+function linkLossNotice(state: ClusterState): string | null {
+  const loss = selectLinkLoss(state);
+  if (!loss) return null;
+  const isSilent = !state.jump || state.jump.state.kind === 'up';
+  const { message, hint } = (isSilent ? state.accessFailure : null) ?? loss.reason;
+  return `${errorGlyph} ${message}${hint ? ` → ${hint}` : ''}`;
+}
+
+/** @param planned - the nodes that are being worked on, whose reboot is about to follow */
+export function listPendingBootNotices(
+  state: ClusterState,
+  planned: readonly { readonly address: string }[],
+): readonly string[] {
+  const [first, ...others] = selectPendingBoots(state).filter(
+    (one) => !planned.some(({ address }) => address === one.address),
+  );
+  return first ? [`${describePendingBoot(first)}${andMore(others.length, ', ')}`] : [];
+}
+
+function tipNotice(state: ClusterState): string | null {
+  const incomplete = selectIncompleteListReason(state);
+  if (incomplete !== null) return `! nodes may be missing: ${incomplete} → add them to config.json`;
+  if (!selectIsVirtualEndpoint(state)) return null;
+  return `! endpoint ${state.endpoint} is a virtual IP, which can move between nodes → set the control planes as endpoints`;
+}
+
+/**
+ * Returns the note below the table, which never rates the cluster: errors of the connection first, then start-up warnings, then tips.
+ * @param unfinished - the text about an unfinished run, if any
+ * @param outageText - the notice while the user has taken down the only control plane, or our restore has stopped etcd
+ */
+export function pickTableNote(
+  state: ClusterState,
+  warnings: readonly string[],
+  unfinished: string | null,
+  outageText: string | null = null,
+): string | null {
+  const lost = linkLossNotice(state);
+  if (lost !== null) return lost;
+  if (outageText !== null) return outageText;
+  const failure = state.accessFailure ?? state.reloadFailure;
+  if (failure) return `${errorGlyph} ${failure.message}${failure.hint ? ` → ${failure.hint}` : ''}`;
+  if (unfinished !== null) return `▲ ${unfinished}`;
+  return warnings[0] ? `! ${warnings[0]}` : tipNotice(state);
+}
+
+/** Errors are wrapped and shown in full, while other notices get one line. */
+export function noticeLines(notice: string | null, columns: number): readonly string[] {
+  if (notice === null) return [];
+  return isErrorNotice(notice) ? wrapWords(notice, columns - 4) : [notice];
+}
+
+function getNoteTone(note: string): Tone {
+  if (note.startsWith(plannedOutageGlyph)) return 'accent';
+  return isErrorNotice(note) ? 'blocked' : 'warning';
+}
+
+export function fitNoteLines(lines: readonly string[], columns: number, rows: number): readonly Line[] {
+  return lines.slice(0, rows).map((line, index) => {
+    const text = index === rows - 1 ? lines.slice(index).join(' ') : line;
+    return toLine(truncate(`${index === 0 ? ' ' : '   '}${text}`, columns), getNoteTone(lines[0] ?? ''));
+  });
+}
