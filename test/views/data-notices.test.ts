@@ -5,7 +5,7 @@ import { loadingState, withError } from '../../source/domain/base/loaded.ts';
 import type { NodeRecord } from '../../source/domain/cluster/nodes/node.ts';
 import type { StorageReading } from '../../source/domain/storage/types.ts';
 import { selectDiagnosis } from '../../source/state/doctor/select-diagnosis.ts';
-import { pickTableNote } from '../../source/ui/overview/table-note.ts';
+import { selectIncident } from '../../source/ui/overview/select-incident.ts';
 import { doctorReport, doctorView } from '../../source/views/doctor.ts';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
 import { damageOf, longhornWith } from '../helpers/damages.ts';
@@ -92,8 +92,8 @@ describe('the live view and snapshots', () => {
   const cluster = withStorage(longhornWith(degraded, faulted));
 
   it('name unavailable data first, unless it is muted', () => {
-    expect(pickTableNote(cluster, ['a warning'], null)).toContain(`▲ ${faulted.message}`);
-    expect(pickTableNote({ ...cluster, muted: ['data-unavailable'] }, [], null)).toBe(`▲ ${degraded.message}`);
+    expect(selectIncident(cluster, null, [])?.problem.text).toContain(faulted.message);
+    expect(selectIncident({ ...cluster, muted: ['data-unavailable'] }, null, [])?.problem.text).toBe(degraded.message);
     expect(doctorView.isWanted?.(cluster)).toBe(true);
     const { text } = buildNodesTableOutput(cluster, readAt);
     expect(text).toContain(faulted.message);

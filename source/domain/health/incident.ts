@@ -99,10 +99,11 @@ function listErrors({ evidence, symptoms, finding }: ClusterProblem): readonly s
   return (ofNode.length > 0 ? ofNode : reports).slice(finding ? 0 : 1).map(formatHealthReason);
 }
 
-function listEffects({ effects, finding: cause }: ClusterProblem): readonly string[] {
+function listEffects({ effects, finding: cause }: ClusterProblem, apps: readonly Application[]): readonly string[] {
   return effects.flatMap((effect) => {
     const { finding, subject, short } = effect;
     if (!finding || finding.name === 'etcd-quorum' || hasTrait(finding.name, 'echo')) return [];
+    if (apps.some((app) => isFindingAbout(finding, app))) return [];
     return finding.node === cause?.node ? short : formatWithSubject({ subject, text: short });
   });
 }
@@ -147,7 +148,7 @@ export function buildIncident({ problems: all, selected, apps, quorum, now }: In
     { label: 'risk', mood: 'warning', items: listRisks(problems, quorum) },
     { label: 'also', mood: 'warning', items: others.map(formatWithSubject) },
     { label: 'degraded', mood: 'warning', items: listDegradedApps(apps), isList: true },
-    { label: 'effect', mood: 'plain', items: listEffects(problem), isList: true },
+    { label: 'effect', mood: 'plain', items: listEffects(problem, apps), isList: true },
   ];
   return { problem, facts: facts.filter(({ items }) => items.length > 0), lead, log: findLog(problem) };
 }

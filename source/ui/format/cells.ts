@@ -31,7 +31,7 @@ interface DriftTexts {
 const isOtherCluster = (comparison: NodeComparison): boolean =>
   comparison.kind === 'compared' && !comparison.drift.isThisCluster;
 
-function summarizeDrift(nodes: readonly NodeComparison[]): string | null {
+export function summarizeDrift(nodes: readonly NodeComparison[]): string | null {
   const compared = nodes.flatMap((one) => (one.kind === 'compared' ? one.drift : []));
   const count = (predicate: (one: (typeof compared)[number]) => boolean): number => compared.filter(predicate).length;
   const differing = count(({ pending, differences }) => pending === null && differences.length > 0);
@@ -41,7 +41,7 @@ function summarizeDrift(nodes: readonly NodeComparison[]): string | null {
     [count(({ pending }) => pending === 'trial'), 'on trial'],
   ] as const;
   const phrases = parts.flatMap(([number, text]) => (number === 0 ? [] : `${number} ${text}`));
-  return phrases.length === 0 ? null : `${phrases.join(', ')}: ${keyLabel('compare', 'c')} lists them`;
+  return phrases.length === 0 ? null : phrases.join(', ');
 }
 
 /** Returns true if no configuration could be read, e.g. for lack of a role. This is reported once, not in each row. */
@@ -63,7 +63,9 @@ export const selectDriftTexts = memoize(({ folder, nodes }: DriftState): DriftTe
   const partialText = folder.untrustedCommand
     ? `the configurations are compared in part: ${keyLabel('compare', 'c')} shows why`
     : null;
-  return { texts: Object.fromEntries(texts), summary: summarizeDrift(all) ?? partialText };
+  const drift = summarizeDrift(all);
+  const summary = drift === null ? partialText : `${drift}: ${keyLabel('compare', 'c')} lists them`;
+  return { texts: Object.fromEntries(texts), summary };
 });
 
 export const unknownCellText = '–';

@@ -143,6 +143,11 @@ function getTableHeight(lines: number, { nodes, tableShare }: ScreenLayoutInput)
   return isWithinReach ? fullHeight : Math.min(fullHeight, getMaxTableHeight(lines, tableShare));
 }
 
+function getMaxNoticeLines(rows: number): number {
+  if (rows >= minRowsForPanes) return maxNoticeLines;
+  return rows >= minRowsForNotice ? 1 : 0;
+}
+
 const minLogHeight = 3;
 const minIncidentHeight = 5;
 /** A long table shrinks to leave a fault this many rows. */
@@ -163,7 +168,7 @@ function layoutIncident(lines: number, usualTable: number, needs: ScreenLayoutIn
   if (half < minLogHeight) return { table, incident, log: rest };
   if (half < smallCardHeight) return { table, incident, card: half, timeline: half, log: rest - half };
   if (columns >= minColumnsForSidePane) {
-    const card = getCardHeight(rest, needs);
+    const card = Math.min(maxCardHeight, Math.max(half, rest - backgroundLogHeight));
     return { table, incident, card, side: Math.round(columns * sidePaneWidthRatio), log: rest - card };
   }
   const timeline = getStackedTimelineHeight(smallCardHeight, rest - smallCardHeight, needs);
@@ -176,7 +181,7 @@ function layoutIncident(lines: number, usualTable: number, needs: ScreenLayoutIn
  */
 export function layoutScreen(needs: ScreenLayoutInput): ScreenLayout {
   const { columns, rows, noticeLines, nodes, pane } = needs;
-  const notice = Math.min(noticeLines, rows >= minRowsForPanes ? maxNoticeLines : rows >= minRowsForNotice ? 1 : 0);
+  const notice = Math.min(noticeLines, getMaxNoticeLines(rows));
   const page = Math.max(1, rows - 2 - Number(needs.hasAnswerAbove === true && rows >= minRowsForNotice));
   const emptyLayout = { notice, page, table: 0, graphs: 0, card: 0, side: 0, log: 0 };
   const lines = Math.max(1, rows - 2);

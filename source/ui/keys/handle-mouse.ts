@@ -63,8 +63,8 @@ export function createMouseHandler(screen: Screen): (event: MouseEvent) => void 
 
   function drag(row: number, above: number): void {
     if (getDividerRow(screen) === null) return;
-    const { notice, page } = screen.layout();
-    screen.view.setState({ tableShare: heightToTableShare(row + above - 1, page + notice) });
+    const { needs } = screen.layout();
+    screen.view.setState({ tableShare: heightToTableShare(row + above - 1, needs.rows - 2) });
   }
 
   return (event) => {

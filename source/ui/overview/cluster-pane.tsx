@@ -1,5 +1,5 @@
 import { Box } from 'ink';
-import { type ReactElement, useSyncExternalStore } from 'react';
+import { type ReactElement, useRef, useSyncExternalStore } from 'react';
 import { memoizeStable } from '../../state/selectors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { maxWidth, padEnd, truncate } from '../../text/width.ts';
@@ -41,9 +41,14 @@ interface ClusterPaneProps {
 
 export function ClusterPane({ sources, columns, rows }: ClusterPaneProps): ReactElement {
   const drift = useSyncExternalStore(sources.drift.subscribe, sources.drift.getState);
+  // Asking again would poll the disk. A new backup is made on a page, after which this pane is mounted anew.
+  const backupAt = useRef<number | null | undefined>(undefined);
   const clusterRows = useCluster((state) => {
-    const snapshot = sources.files.newestSnapshot();
-    return stabilizeRows(listClusterRows(state, drift, snapshot === null ? null : snapshot?.at));
+    if (backupAt.current === undefined) {
+      const snapshot = sources.files.newestSnapshot();
+      backupAt.current = snapshot === null ? null : snapshot?.at;
+    }
+    return stabilizeRows(listClusterRows(state, drift, backupAt.current));
   });
   return (
     <Box flexDirection="column" height={rows} flexShrink={0} overflow="hidden">

@@ -12,7 +12,7 @@ import { selectMeters } from '../../state/meters/select-meters.ts';
 import { countReadyApps, countReadyVoters } from '../../state/ready-counts.ts';
 import { selectReleaseNotices } from '../../state/release-notices.ts';
 import { selectEtcd, selectNodeNameLookup } from '../../state/selectors.ts';
-import { formatPercentCell, selectDriftTexts } from '../format/cells.ts';
+import { formatPercentCell, selectDriftTexts, summarizeDrift } from '../format/cells.ts';
 
 export interface ClusterRow extends Answer {
   readonly key: string;
@@ -72,7 +72,7 @@ function describeEtcd(state: ClusterState, backupAt: number | null | undefined):
 
 function describeConfig(state: ClusterState, drift: DriftState): Answer {
   const texts = selectDriftTexts(drift);
-  if (texts?.summary) return { mood: 'plain', text: texts.summary };
+  if (texts?.summary) return { mood: 'plain', text: summarizeDrift(Object.values(drift.nodes)) ?? texts.summary };
   const compared = Object.values(drift.nodes).filter(({ kind }) => kind === 'compared').length;
   if (!texts || compared === 0) return { mood: 'plain', text: 'not compared with any files' };
   const total = state.nodes.ids.length;

@@ -50,7 +50,7 @@ export function Overview({ screen, columns, layout, notice }: OverviewProps): Re
           notice={{ lines: notice, rows: layout.notice }}
           planned={planned}
           sources={screen.sources}
-          hasCard={heights.card > 0}
+          hasCard={layout.card > 0}
           isDriftHidden={heights.cluster > 0 || subject !== undefined}
           hasPods={heights.card >= minCardRowsForPods || layout.graphs > 0}
           graphRows={layout.graphs}

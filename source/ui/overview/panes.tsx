@@ -49,6 +49,23 @@ function VerticalDivider({ rows }: { readonly rows: number }): ReactElement {
   return <Text dimColor>{['┬', ...Array.from({ length: rows - 1 }, () => '│')].join('\n')}</Text>;
 }
 
+function ClusterPanes({
+  heights,
+  sources,
+  columns,
+}: Pick<DetailPanesProps, 'heights' | 'sources' | 'columns'>): ReactElement {
+  return (
+    <>
+      <ErrorBoundary pane="the cluster">
+        {heights.cluster > 0 && <ClusterPane sources={sources} columns={columns} rows={heights.cluster} />}
+      </ErrorBoundary>
+      <ErrorBoundary pane="the timeline">
+        {heights.timeline > 0 && <TimelinePane timeline={sources.timeline} columns={columns} rows={heights.timeline} />}
+      </ErrorBoundary>
+    </>
+  );
+}
+
 /** Shows the selected node's card and the side pane, with the full-width log below them. */
 export function DetailPanes({ layout, columns, planned, heights, sources, explained }: DetailPanesProps): ReactElement {
   const { graphs, card, side, log } = layout;
@@ -56,18 +73,7 @@ export function DetailPanes({ layout, columns, planned, heights, sources, explai
   // A note covers the last row, where the log's cursor often is.
   const hasNote = useView((view) => view.pane === 'log' && view.note !== null);
   const left = side === 0 ? columns : columns - side - 1;
-  const clusterPanes = (
-    <>
-      <ErrorBoundary pane="the cluster">
-        {heights.cluster > 0 && <ClusterPane sources={sources} columns={side || left} rows={heights.cluster} />}
-      </ErrorBoundary>
-      <ErrorBoundary pane="the timeline">
-        {heights.timeline > 0 && (
-          <TimelinePane timeline={sources.timeline} columns={side || left} rows={heights.timeline} />
-        )}
-      </ErrorBoundary>
-    </>
-  );
+  const clusterPanes = <ClusterPanes heights={heights} sources={sources} columns={side || left} />;
   const cardPane = heights.card > 0 && (
     <NodeCard columns={left} rows={heights.card} planned={planned} hasStrip={graphs > 0} explained={explained} />
   );

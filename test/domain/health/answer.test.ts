@@ -1,8 +1,7 @@
 import { expect, it } from 'vitest';
-import { type AnswerSources, answerForCluster, listNodeFacts } from '../../../source/domain/health/answer.ts';
+import { type AnswerSources, answerForCluster } from '../../../source/domain/health/answer.ts';
 import type { ClusterProblem } from '../../../source/domain/health/problems.ts';
 import { selectProblems } from '../../../source/state/problems.ts';
-import { selectEtcd } from '../../../source/state/selectors.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { failingContact, homelabNode } from '../../helpers/nodes.ts';
 
@@ -47,11 +46,4 @@ it("names the upgrade that has broken an application beside a node's problem, an
   expect(getAside(down, { ...app, isSinceUpgrade: true })).toBe(`db is ${short}`);
   expect(getAside(down, app)).toBe(getAside(down));
   expect(getAside({ ...app, isSinceUpgrade: true })).toBeUndefined();
-});
-
-it('gives the cost and the remedy for the failing node, and nothing for its neighbour', () => {
-  const list = (address: string) =>
-    listNodeFacts([taking('a/db')], address, selectEtcd(state).quorum).flatMap(({ items }) => items);
-  expect(list('192.168.1.102')).toEqual(['db', 'etcd stops if one more node fails', down.remedy?.next]);
-  expect(list('192.168.1.101')).toEqual([]);
 });

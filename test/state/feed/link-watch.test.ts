@@ -3,6 +3,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { reportLinkChanges } from '../../../source/commands/shared/link-reporter.ts';
 import { createHomelabScenario } from '../../../source/simulator/practice/practice.ts';
 import type { JumpHostConnection } from '../../../source/state/cluster.ts';
+import { selectLinkAnswer } from '../../../source/state/cluster-answer.ts';
 import { selectLinkLoss } from '../../../source/state/link-loss.ts';
 import { abortableDelay } from '../../../source/state/pause.ts';
 import type { RunnerCall } from '../../../source/talosctl/runner.ts';
@@ -72,7 +73,7 @@ describe('a direct link', () => {
     await pass(30);
     expect(header()).toMatch(/✖ link lost \| etcd( \?\/3|: not responding).* \| ○ unknown$/);
     await pass(120);
-    expect(notice()).toMatch(/^✖ link lost, data 2 min old/);
+    expect(selectLinkAnswer(lab.state())?.text).toMatch(/^link lost, data 2 min old/);
     getDelayMs = () => 50;
     await pass(90);
     expect(header()).toMatch(/● healthy$/);
@@ -148,9 +149,13 @@ describe('a jump host', () => {
     expect(lost).toMatch(/✖ jump host lost .*○ unknown$/);
     setLink({ kind: 'connecting' });
     expect(header()).toBe(lost);
-    expect(notice()).toBe('✖ jump host lost, data 10 s old · it is silent: reconnecting');
+    expect(notice()).toBe('✖ it is silent');
+    expect(selectLinkAnswer(lab.state())).toMatchObject({
+      text: 'jump host lost, data 10 s old',
+      aside: 'reconnecting',
+    });
     setLink({ kind: 'lost', failure, retryInSeconds: null });
-    expect(notice()).toBe('✖ jump host lost, data 10 s old: press r to log in · it is silent');
+    expect(selectLinkAnswer(lab.state())?.text).toBe('jump host lost, data 10 s old: press r to log in');
     setLink({ kind: 'up', roundTripMs: 4000 });
     expect(header()).toMatch(/● healthy$/);
     expect(printed).toHaveLength(2);
