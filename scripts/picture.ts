@@ -80,7 +80,7 @@ async function story(terminal: Terminal): Promise<void> {
   }
 
   await toggleKubelet(terminal, 'x');
-  await press(terminal, '', /▸ intel .*kubelet failed/, /error +kubelet failed: exit/, /E command failed/);
+  await press(terminal, '', /▸ intel .*kubelet failed/, /cause +kubelet failed: exit/, /E command failed/);
   await sleep(8000);
   show('A node fails', 3.5);
   still(terminal, 'nodes.svg', 'The live view: three nodes, with a failed kubelet on intel');

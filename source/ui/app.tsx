@@ -2,6 +2,7 @@ import { Box, useApp, useInput, usePaste, useWindowSize } from 'ink';
 import { type ReactElement, useEffect } from 'react';
 import { hasGraphHistory } from '../domain/meters/meters.ts';
 import { selectMeters } from '../state/meters/select-meters.ts';
+import { LineList } from './components/lines.tsx';
 import type { Screen } from './core/screen.ts';
 import { useCluster, useView } from './core/stores.tsx';
 import { getFocus, isOverviewFocused } from './core/view-state.ts';
@@ -18,7 +19,7 @@ import { countIncidentRows } from './overview/incident-lines.ts';
 import { useIncident } from './overview/incident-pane.tsx';
 import { Overview } from './overview/overview.tsx';
 import { ErrorBoundary } from './overview/panes.tsx';
-import { noticeLines } from './overview/table-note.ts';
+import { fitNoteLines, noticeLines } from './overview/table-note.ts';
 import { Page } from './router/page-view.tsx';
 import { QuitDialog } from './run/run-page.tsx';
 import { useRunText } from './run/use-run.ts';
@@ -98,6 +99,7 @@ export function App({ screen, colours, onSuspender }: AppProps): ReactElement {
   const lines = noticeLines(notice, columns);
   const layout = useLayout(screen, columns, rows, lines.length);
   const hasTable = useView(isOverviewFocused) && layout.table > 0;
+  const hasAnswer = !hasTable && layout.page + layout.notice < rows - 2;
 
   useEffect(() => onSuspender(suspendTerminal), [onSuspender, suspendTerminal]);
   useInput((input, key) => {
@@ -113,7 +115,8 @@ export function App({ screen, colours, onSuspender }: AppProps): ReactElement {
     <Box flexDirection="column" width="100%" height={rows} overflow="hidden">
       <ErrorBoundary pane="the header">
         {screen.deploy ? <DeployBreadcrumbs screen={screen} /> : <Header columns={columns} screen={screen} />}
-        {!hasTable && layout.page < rows - 2 ? <ClusterAnswer columns={columns} run={screen.upgrade.run} /> : null}
+        {hasAnswer ? <ClusterAnswer columns={columns} run={screen.upgrade.run} /> : null}
+        {hasTable ? null : <LineList lines={fitNoteLines(lines, columns, layout.notice)} />}
       </ErrorBoundary>
       <ErrorBoundary pane="this page">
         <AppBody screen={screen} columns={columns} layout={layout} notice={lines} colours={colours} />

@@ -53,7 +53,7 @@ import { createProblemFollower } from './overview/follow-problems.ts';
 import { countIncidentRows } from './overview/incident-lines.ts';
 import { getSoleControlPlaneNotice, listPlannedOutages, selectRunOutage } from './overview/planned-outage.ts';
 import { selectIncident } from './overview/select-incident.ts';
-import { listPendingBootNotices, noticeLines, pickTableNote } from './overview/table-note.ts';
+import { isErrorNotice, listPendingBootNotices, noticeLines, pickTableNote } from './overview/table-note.ts';
 import { openPage } from './pages/commands.ts';
 import { createTypeAheadGuard } from './pages/key-hold.ts';
 import { getActiveRunNode } from './pages/run-view.ts';
@@ -273,13 +273,16 @@ function createNoticeReader(
 ): LayoutReaderOptions['notice'] {
   return (state) => {
     const focus = getFocus(view.getState());
+    if (hasOwnAnswer(focus)) return null;
     const expiring = certificateExpiryNotice(state, focus);
     const outages = listPlannedOutages(state, selectRunOutage(upgrade.run.getState()));
     const all = [...listPendingBootNotices(state, outages), ...(expiring === null ? [] : [expiring]), ...warnings];
     const restore = getRestoreNotice(sources.recovery.getState().session);
     const isClientSide = state.accessFailure !== null && isClientSideFailure(state.accessFailure);
     const outageText = getSoleControlPlaneNotice(state, outages) ?? (restore && !isClientSide ? `▲ ${restore}` : null);
-    return pickTableNote(withRenewKeyHint(state, focus), all, unfinished(state), outageText);
+    const note = pickTableNote(withRenewKeyHint(state, focus), all, unfinished(state), outageText);
+    // A list needs the note only if it explains why nothing can be read.
+    return note !== null && isShowingPage(focus) && outageText === null && !isErrorNotice(note) ? null : note;
   };
 }
 

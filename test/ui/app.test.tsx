@@ -76,7 +76,7 @@ describe('an unresponsive node', () => {
     const { lastFrame, press } = await renderApp(degraded);
     await press('G');
     expect(lastFrame()).toMatch(/m1mac .* ✖ not responding .*v1\.13\.1/);
-    expect(lastFrame()).toMatch(/error +not responding since \d\d:\d\d: no route to host/);
+    expect(lastFrame()).toMatch(/error +dial tcp .*: no route to host/);
   });
 
   it('is shown as waiting until its first response', async () => {
@@ -182,7 +182,7 @@ describe('cluster-wide status', () => {
     expect((await renderApp(troubled, { warnings })).lastFrame()).toContain(
       'expired certificate → press N to create a new one',
     );
-    expect((await renderApp(degraded, { warnings })).lastFrame()).toContain('etcd member m1mac is not responding');
+    expect((await renderApp(degraded, { warnings })).lastFrame()).toMatch(/also +m1mac: not responding/);
     expect((await renderApp(healthy, { warnings })).lastFrame()).toContain('! ./config.json is not trusted');
   });
 

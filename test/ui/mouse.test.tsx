@@ -94,8 +94,12 @@ describe('the panes', () => {
   });
 
   it('are resized within limits by dragging the divider', async () => {
-    const { app, send, locate } = await openMouse(size, many);
-    const line = () => locate('─ worker-8').row;
+    const { app, send } = await openMouse(size, many);
+    const line = () =>
+      app
+        .lastFrame()
+        .split('\n')
+        .findIndex((row) => row.startsWith('─'));
     const before = line();
     const dragTo = (row: number) =>
       send(

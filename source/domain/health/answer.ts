@@ -23,7 +23,7 @@ function nameOrCount(names: readonly string[], noun: string): string {
 
 const withoutNamespaces = (apps: readonly string[]): readonly string[] => apps.map(createAppNamer(apps));
 
-export const listDownApps = (problems: readonly ClusterProblem[]): readonly string[] =>
+export const listDownAppNames = (problems: readonly ClusterProblem[]): readonly string[] =>
   withoutNamespaces([...new Set(problems.flatMap(({ takesDown }) => takesDown.apps))]);
 
 const describeApps = (names: readonly string[], state: string): string =>
@@ -33,7 +33,7 @@ const describeApps = (names: readonly string[], state: string): string =>
 export function describeLoss(problems: readonly ClusterProblem[]): string | null {
   if (problems.some(({ subject, takesDown }) => subject.kind !== 'storage' && takesDown.data.length > 0))
     return 'data is unavailable';
-  const apps = listDownApps(problems);
+  const apps = listDownAppNames(problems);
   return apps.length === 0 ? null : describeApps(apps, 'down');
 }
 

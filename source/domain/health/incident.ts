@@ -1,5 +1,6 @@
 import { describeUpgradeBlame } from '../apps/summary.ts';
 import type { Application, AppPod } from '../apps/types.ts';
+import { andMore } from '../base/count-text.ts';
 import type { Fact } from '../base/frame.ts';
 import type { Quorum } from '../cluster/etcd/quorum.ts';
 import { hasTrait } from '../cluster/status/finding-kinds.ts';
@@ -8,7 +9,7 @@ import { isFindingAbout } from '../doctor/pods/applications.ts';
 import { isNetworkWorkload } from '../doctor/pods/system-pods.ts';
 import { createAppNamer, getAppName } from '../kubernetes/workload.ts';
 import { createKernelLogSource, createServiceLogSource, type LogSource } from '../logs/source.ts';
-import { listDownApps } from './answer.ts';
+import { listDownAppNames } from './answer.ts';
 import { toAppPart } from './list-problems.ts';
 import { type ClusterProblem, formatHealthReason, formatWithSubject } from './problems.ts';
 
@@ -32,7 +33,7 @@ export interface IncidentApp {
 }
 
 /** One problem in full, and what all of them cost. */
-export interface Incident {
+export interface IncidentSummary {
   readonly problem: ClusterProblem;
   readonly facts: readonly Fact[];
   readonly lead: IncidentApp | null;
@@ -77,9 +78,12 @@ function findLog({ finding }: ClusterProblem): LogSource | null {
   return log === 'kernel' ? createKernelLogSource(address) : createServiceLogSource(address, log);
 }
 
+const isSilence = ({ finding }: ClusterProblem): boolean => finding?.name === 'not-responding';
+
 /** Leaves out what row 2 says about a single problem. */
 function listCauses(problem: ClusterProblem, isSingle: boolean): readonly string[] {
-  const text = formatHealthReason(problem);
+  // The rest of that text is the error.
+  const text = isSilence(problem) ? problem.short : formatHealthReason(problem);
   if (!isSingle) return [formatWithSubject({ subject: problem.subject, text })];
   return text.length <= Math.min(problem.short.length, maxHeadlineCauseLength) ? [] : [text];
 }
@@ -91,8 +95,12 @@ function listAppCauses({ key, reason, blame }: Application, now: number): readon
 }
 
 /** Until the doctor has evidence, the reports of the machine and of etcd stand in for it. */
-function listErrors({ evidence, symptoms, finding }: ClusterProblem): readonly string[] {
-  if (evidence.length > 0) return evidence.map(({ label, text }) => (label === 'error' ? text : `${label}: ${text}`));
+function listErrors(problem: ClusterProblem): readonly string[] {
+  const { evidence, symptoms, finding } = problem;
+  if (evidence.length > 0 && !isSilence(problem)) {
+    const added = evidence.filter(({ text }) => !problem.text.includes(text));
+    return added.map(({ label, text }) => (label === 'error' ? text : `${label}: ${text}`));
+  }
   const reports = symptoms.filter(({ origin }) => origin !== 'rule' && origin !== 'data' && origin !== 'member');
   const ofNode = reports.filter(({ origin }) => origin === 'node');
   // The first symptom of a problem without a finding is its cause.
@@ -117,6 +125,14 @@ function listRisks(problems: readonly ClusterProblem[], quorum: Quorum | null): 
   return isMemberHit && quorum?.held && quorum.tolerates === 0 ? [...data, 'etcd stops if one more node fails'] : data;
 }
 
+const maxOthersInFull = 3;
+
+function listOthers(others: readonly ClusterProblem[]): readonly string[] {
+  const [first] = others;
+  if (!first || others.length <= maxOthersInFull) return others.map(formatWithSubject);
+  return [formatWithSubject({ subject: first.subject, text: first.short }) + andMore(others.length - 1, ', ')];
+}
+
 function listDegradedApps(apps: readonly Application[]): readonly string[] {
   const getName = createAppNamer(apps.map(({ key }) => getAppName(key)));
   return apps
@@ -125,7 +141,7 @@ function listDegradedApps(apps: readonly Application[]): readonly string[] {
 }
 
 /** Returns null if nothing needs the user. */
-export function buildIncident({ problems: all, selected, apps, quorum, now }: IncidentSources): Incident | null {
+export function buildIncident({ problems: all, selected, apps, quorum, now }: IncidentSources): IncidentSummary | null {
   const problems = all.filter(isAlarm);
   const problem =
     problems.find(({ subject }) => subject.kind === 'node' && subject.address === selected) ?? problems[0];
@@ -142,11 +158,11 @@ export function buildIncident({ problems: all, selected, apps, quorum, now }: In
     {
       label: 'down',
       mood: 'failure',
-      items: isApp && problems.length === 1 ? [] : listDownApps(problems),
+      items: isApp && problems.length === 1 ? [] : listDownAppNames(problems),
       isList: true,
     },
     { label: 'risk', mood: 'warning', items: listRisks(problems, quorum) },
-    { label: 'also', mood: 'warning', items: others.map(formatWithSubject) },
+    { label: 'also', mood: 'warning', items: listOthers(others) },
     { label: 'degraded', mood: 'warning', items: listDegradedApps(apps), isList: true },
     { label: 'effect', mood: 'plain', items: listEffects(problem, apps), isList: true },
   ];

@@ -3,7 +3,7 @@ import type { Route } from '../../domain/cluster/inventory/endpoint-failure.ts';
 import type { TalosService } from '../../domain/cluster/nodes/node.ts';
 import type { ClusterToJoin, PreparedMachine } from '../../domain/deploy/choices.ts';
 import type { MachinePatchFile } from '../../domain/deploy/machine.ts';
-import type { Incident } from '../../domain/health/incident.ts';
+import type { IncidentSummary } from '../../domain/health/incident.ts';
 import type { ListedContainer } from '../../domain/logs/successor.ts';
 import type { PlannedCommand, UpgradeChoices, UpgradePlan } from '../../domain/preflight/plan.ts';
 import type { PlanSurvey } from '../../domain/preflight/survey.ts';
@@ -239,7 +239,7 @@ export interface Screen {
   /** Returns the notice to show below the nodes, or null if there is none. */
   notice(state: ClusterState): string | null;
   /** Returns the fault that the live view explains, or null if there is none. */
-  incident(): Incident | null;
+  incident(): IncidentSummary | null;
   /** Returns true if the cluster's answer stands above whatever hides the table. */
   hasAnswerAbove(): boolean;
   /** Returns the current time in ms since the epoch. */

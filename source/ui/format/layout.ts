@@ -27,9 +27,9 @@ export interface ScreenLayoutInput {
 
 /** The heights of the screen's sections, including their titles. A hidden section has 0. */
 export interface ScreenLayout {
-  /** The notice is below the table. */
+  /** The notice is below the table, or above the page if no table is shown. */
   readonly notice: number;
-  /** The height of a page that is opened over the overview. It excludes the cluster's answer. */
+  /** The height of a page that is opened over the overview. It excludes the cluster's answer and the notice. */
   readonly page: number;
   /** This includes the answer, the heading, and the notice line below the table. */
   readonly table: number;
@@ -182,7 +182,7 @@ function layoutIncident(lines: number, usualTable: number, needs: ScreenLayoutIn
 export function layoutScreen(needs: ScreenLayoutInput): ScreenLayout {
   const { columns, rows, noticeLines, nodes, pane } = needs;
   const notice = Math.min(noticeLines, getMaxNoticeLines(rows));
-  const page = Math.max(1, rows - 2 - Number(needs.hasAnswerAbove === true && rows >= minRowsForNotice));
+  const page = Math.max(1, rows - 2 - notice - Number(needs.hasAnswerAbove === true && rows >= minRowsForNotice));
   const emptyLayout = { notice, page, table: 0, graphs: 0, card: 0, side: 0, log: 0 };
   const lines = Math.max(1, rows - 2);
   const isSmall = rows < minRowsForPanes;

@@ -204,7 +204,7 @@ const smallCardRows = 4;
 function smallCardLines(input: CardInput): readonly Line[] {
   const { node, rows, pauseReason, cells } = input;
   const problems = problemLines(input, rows);
-  if (isUnresponsive(node)) return problems;
+  if (isUnresponsive(node)) return problems.length > 0 ? problems : [nodeFactsLine(input), healthyServicesLine(input)];
   const notes = [
     ...(pauseReason ? [toLine(`graphs paused: ${pauseReason}`, 'dim')] : []),
     ...(getServicesNotice(node) === null ? [] : [healthyServicesLine(input)]),

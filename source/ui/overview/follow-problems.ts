@@ -81,10 +81,11 @@ export function createProblemFollower(
   return {
     follow,
     otherLog() {
-      const { pane, service, log } = view.getState();
+      const { pane, service, log, shownLog } = view.getState();
       if (pane === 'services' || service !== null) return null;
       // A log that the user is reading stays.
-      if (pane === 'table' && !log.pause) incidentLog = incident()?.log ?? null;
+      const isChosen = hasUserSelected && shownLog?.address === selectedId();
+      if (pane === 'table' && !log.pause && !isChosen) incidentLog = incident()?.log ?? null;
       if (incidentLog?.address === selectedId()) return incidentLog;
       return hasUserSelected ? null : peerLog;
     },

@@ -1,6 +1,6 @@
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import type { KeyChoice } from '../../domain/base/frame.ts';
-import type { Incident, IncidentApp } from '../../domain/health/incident.ts';
+import type { IncidentApp, IncidentSummary } from '../../domain/health/incident.ts';
 import { getAppName } from '../../domain/kubernetes/workload.ts';
 import { getLogSourceKey } from '../../domain/logs/source.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
@@ -10,7 +10,7 @@ import { factLines, keyChoiceLines, sectionLine } from '../text/frame-lines.ts';
 import { blankLine, type Line, toLine, wrapText } from '../text/lines.ts';
 
 /** The log's key leads to the pane, so it is a choice only while the pane has the right log. */
-export const isIncidentLogShown = ({ log }: Incident, view: ViewState): boolean =>
+export const isIncidentLogShown = ({ log }: IncidentSummary, view: ViewState): boolean =>
   log !== null && view.shownLog !== null && !view.log.picked && getLogSourceKey(view.shownLog) === getLogSourceKey(log);
 
 function toAppChoice({ app, pod, isCause }: IncidentApp): KeyChoice {
@@ -21,7 +21,7 @@ function toAppChoice({ app, pod, isCause }: IncidentApp): KeyChoice {
 }
 
 /** The most useful comes first. */
-function listChoices({ problem, lead, log }: Incident, hasLog: boolean): readonly KeyChoice[] {
+function listChoices({ problem, lead, log }: IncidentSummary, hasLog: boolean): readonly KeyChoice[] {
   const fix = problem.remedy?.fix;
   const choices: KeyChoice[] = [];
   const add = (key: string, goal: string, cost = '', isRecommended = false) =>
@@ -49,7 +49,12 @@ function remedyLines(text: string, columns: number, rows: number): readonly Line
 const maxFactRows = 10;
 
 /** Rows go to one choice, a row for each fact, the remedy, a second choice, the rest of the facts and other choices. */
-export function incidentLines(incident: Incident, hasLog: boolean, columns: number, rows = Infinity): readonly Line[] {
+export function incidentLines(
+  incident: IncidentSummary,
+  hasLog: boolean,
+  columns: number,
+  rows = Infinity,
+): readonly Line[] {
   const choices = listChoices(incident, hasLog);
   const firstChoices = (count: number) => keyChoiceLines(choices.slice(0, count), columns);
   const room = rows - 2;
@@ -68,5 +73,5 @@ export function incidentLines(incident: Incident, hasLog: boolean, columns: numb
 }
 
 /** It counts the log's choice even while another log is shown, because the layout decides whether any is. */
-export const countIncidentRows = (incident: Incident | null, columns: number): number =>
+export const countIncidentRows = (incident: IncidentSummary | null, columns: number): number =>
   incident ? incidentLines(incident, true, columns).length : 0;

@@ -1,20 +1,20 @@
 import { Box } from 'ink';
 import { memo, type ReactElement, useSyncExternalStore } from 'react';
-import type { Incident } from '../../domain/health/incident.ts';
+import type { IncidentSummary } from '../../domain/health/incident.ts';
 import { LineList } from '../components/lines.tsx';
 import type { Screen } from '../core/screen.ts';
 import { useCluster, useView } from '../core/stores.tsx';
 import { incidentLines, isIncidentLogShown } from './incident-lines.ts';
 
 /** The incident depends on the run and the selection, as well as on the cluster. */
-export function useIncident({ incident, upgrade }: Screen): Incident | null {
+export function useIncident({ incident, upgrade }: Screen): IncidentSummary | null {
   useSyncExternalStore(upgrade.run.subscribe, incident);
   useView(() => incident());
   return useCluster(() => incident());
 }
 
 interface IncidentPaneProps {
-  readonly incident: Incident;
+  readonly incident: IncidentSummary;
   readonly columns: number;
   readonly rows: number;
 }

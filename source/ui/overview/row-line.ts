@@ -64,6 +64,8 @@ function describeHealth({ health: text, verdict: { health, details, causeLabel }
   const isNotReady = key === 'kubernetes' || key === 'condition nodeReady';
   const label = causeLabel ?? (isNotReady ? 'NotReady' : null);
   const isVague = isNotReady || key.startsWith('condition ');
+  if (!label && key.startsWith('service ') && displayWidth(text) > width)
+    return `${healthGlyphs[health]} ${details[0]?.short}`;
   return label && (isVague || displayWidth(text) > width) ? `${healthGlyphs[health]} ${label}` : text;
 }
 

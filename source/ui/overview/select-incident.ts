@@ -1,4 +1,4 @@
-import { buildIncident, type Incident } from '../../domain/health/incident.ts';
+import { buildIncident, type IncidentSummary } from '../../domain/health/incident.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectLinkLoss } from '../../state/link-loss.ts';
 import { selectProblems } from '../../state/problems.ts';
@@ -13,7 +13,7 @@ export function selectIncident(
   state: ClusterState,
   selected: string | null,
   planned: readonly PlannedOutage[],
-): Incident | null {
+): IncidentSummary | null {
   const all = selectProblems(state);
   if (all.length === 0 || state.accessFailure || selectLinkLoss(state)) return null;
   const isPlanned = describeOnlyPlannedOutages(state, planned) !== null;

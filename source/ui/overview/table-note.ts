@@ -10,7 +10,7 @@ import { type Line, type Tone, toLine } from '../text/lines.ts';
 
 /** A notice is a plain string, so that an unchanged one causes no redraw. Its first glyph gives its severity. */
 const errorGlyph = '✖';
-const isErrorNotice = (notice: string): boolean => notice.startsWith(errorGlyph);
+export const isErrorNotice = (notice: string): boolean => notice.startsWith(errorGlyph);
 
 /** Row 2 says that the link is lost, and this says why. */
 function linkLossNotice(state: ClusterState): string | null {

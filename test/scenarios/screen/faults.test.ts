@@ -67,7 +67,7 @@ describe('a node that is unreachable at startup', () => {
     const others = addresses.filter((address) => address !== node);
     for (const address of others) await terminal.waitFor(healthyRow(address));
     await terminal.waitFor(new RegExp(`${node} .*✖ not responding`));
-    // It is selected, and its card has the error.
+    // It is selected, and its error is shown.
     await terminal.waitFor(new RegExp(`^ ▸ .*${node} [^]*^ +error .*${error}`, 'm'));
     await terminal.waitFor(/etcd 2\/3 *\n ✖ \S+ is not responding/);
     await terminal.waitFor(/risk +etcd stops if one more node fails/);
@@ -85,8 +85,8 @@ describe('a node that goes down while it is watched', () => {
     ['service-failed', /m1mac .*▲ kubelet failed.* 10\/11 /],
     ['not-ready', /m1mac .*▲ NotReady/],
     ['cordoned', /m1mac .*● healthy cordoned/],
-    ['etcd-alarm', /m1mac .*NOSPACE[\s\S]*▲ etcd alarm NOSPACE on m1mac/],
-    ['etcd-learner', /m1mac .*learner[\s\S]*▲ etcd member m1mac is a learner/],
+    ['etcd-alarm', /m1mac .*NOSPACE[\s\S]*what now/],
+    ['etcd-learner', /m1mac .*learner[\s\S]*is a learner/],
   ] as const;
 
   it('shows each fault until it is cleared', async () => {

@@ -335,7 +335,7 @@ describe('the node table', () => {
     return app.lastFrame();
   };
 
-  it('shows a DRIFT column if there is room, otherwise a notice line', async () => {
+  it('shows a DRIFT column if there is room, otherwise a summary', async () => {
     const wide = await table(200);
     expect(wide).toMatch(/DRIFT/);
     expect(wide).toMatch(/ryzen .* 1 difference\b/);

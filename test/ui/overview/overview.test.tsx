@@ -35,16 +35,16 @@ it.each([
   [80, 24],
   [120, 40],
   [200, 50],
-])('at %i×%i, no heading, row or pane moves when nodes break', async (columns, rows) => {
+])('at %i×%i, no heading or row of the table moves when nodes break', async (columns, rows) => {
   const app = await renderApp(homelab(), { columns, rows });
   const frame = () => {
     const lines = app.lastFrame().split('\n');
-    const rules = lines.flatMap((line, at) => (line.startsWith('─') ? at : []));
-    return { heading: lines[2], names: lines.slice(3, 6).map((line) => line.slice(3, 8)), rules };
+    const end = lines.findIndex((line) => line.startsWith('─'));
+    return { heading: lines[2], names: lines.slice(3, 6).map((line) => line.slice(3, 8)), end };
   };
   const before = frame();
   app.show(homelab(failed('intel', 'kubelet'), away('m1mac')));
-  await app.waitFor('▲ etcd member m1mac is not responding');
+  await app.waitFor('what happened');
   expect(frame()).toEqual(before);
 });
 
@@ -53,7 +53,9 @@ it('gives each unhealthy service its own row', async () => {
     columns: 80,
     rows: 24,
   });
-  expect(lastFrame()).toMatch(/^ +error +etcd failed: exit code 1 *\n +kubelet failed: exit code 1/m);
+  expect(lastFrame()).toMatch(
+    /^ +cause +ryzen: etcd failed: exit code 1 *\n +also +ryzen: kubelet failed: exit code 1/m,
+  );
 });
 
 describe('a node that a run has taken down', () => {
@@ -116,7 +118,7 @@ describe('when something breaks', () => {
   it('an unresponsive control plane’s error is shown above another member’s etcd log', async () => {
     const app = await renderApp(homelab());
     app.show(homelab(away('m1mac')));
-    await app.waitFor(/─ m1mac \S+ ─.*error +not responding since .*─ ryzen · etcd log/s);
+    await app.waitFor(/▸ m1mac .*error +dial tcp .*─ ryzen · etcd log/s);
     app.show(homelab());
     await app.waitFor('─ m1mac · kubelet log');
   });

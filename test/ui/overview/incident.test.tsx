@@ -1,0 +1,96 @@
+import { afterEach, expect, it } from 'vitest';
+import { getLastList } from '../../../source/domain/base/loaded.ts';
+import { completeFinding } from '../../../source/domain/doctor/finding.ts';
+import { buildIncident } from '../../../source/domain/health/incident.ts';
+import type { ClusterProblem } from '../../../source/domain/health/problems.ts';
+import { selectProblems } from '../../../source/state/problems.ts';
+import { renderApp } from '../../helpers/app.tsx';
+import { appPod, crashLoop, openRecorder } from '../../helpers/apps.ts';
+import { clusterOf } from '../../helpers/cluster.ts';
+import { addresses } from '../../helpers/doctor.ts';
+import { failingContact, homelabNode } from '../../helpers/nodes.ts';
+import { unmountAllFrames } from '../../helpers/render.tsx';
+
+afterEach(unmountAllFrames);
+
+const small = { columns: 80, rows: 24 };
+const withIntel = (intel = homelabNode('intel')) => clusterOf([homelabNode('ryzen'), intel, homelabNode('m1mac')]);
+const silent = withIntel(homelabNode('intel', {}, { contact: failingContact(2) }));
+const [problem = expect.unreachable()] = selectProblems(silent);
+const sources = { selected: null, apps: [], quorum: null, now: 0 };
+
+it('shows the error, the risk and the choices between the table and the log, until the node is back', async () => {
+  const app = await renderApp(silent, small);
+  expect(app.lastFrame()).toMatch(
+    /SERVICES.*what happened.*etcd stops if one more node fails.*what now.*h open the doctor.* log/s,
+  );
+  app.show(withIntel());
+  await app.waitFor('─ cluster');
+  expect(app.lastFrame()).not.toContain('what now');
+});
+
+it.each(['h', 'p', 't', 'e', '\r'])('keeps row 2 on the page that %j opens', async (key) => {
+  const app = await renderApp(silent, small);
+  await app.press(key);
+  expect(app.screen.view.getState().pages).toHaveLength(1);
+  expect(app.lastFrame().split('\n')[1]).toMatch(/^ ✖ intel is not responding\./);
+});
+
+it('opens the log of the failed service with the key of its choice', async () => {
+  const services = getLastList(homelabNode('intel').facts.services).map((service) =>
+    service.id === 'etcd' ? { ...service, state: 'Failed', message: 'exit code 1' } : service,
+  );
+  const app = await renderApp(withIntel(), small);
+  app.show(withIntel(homelabNode('intel', { services })));
+  await app.waitFor('l read the etcd log');
+  await app.press('l');
+  expect(app.screen.view.getState()).toMatchObject({
+    pane: 'log',
+    shownLog: { address: addresses.intel, name: 'etcd' },
+  });
+});
+
+it('explains a crashing application on healthy nodes, and selects it in the list', async () => {
+  const value = openRecorder(appPod('api-1', 'ryzen'), appPod('web-1', 'intel', crashLoop)).at(0);
+  const app = await renderApp({ ...withIntel(), apps: { status: 'ok', value, at: 0 } }, small);
+  expect(app.lastFrame()).toMatch(/cause +apps\/web: CrashLoopBackOff/);
+  expect(app.lastFrame()).toMatch(/p look at web +its pod on intel is not ready +recommended/);
+  await app.press('p');
+  expect(app.screen.view.getState().pageViews.apps?.cursor).toMatch(/apps\/web$/);
+});
+
+it('leads to the pod of the CNI on the node that has no pod network', () => {
+  const pods = [
+    appPod('api-1', 'intel', crashLoop),
+    appPod('flannel-1', 'ryzen', crashLoop),
+    appPod('flannel-2', 'intel', crashLoop),
+  ];
+  const apps = [
+    ...openRecorder(...pods)
+      .at(0)
+      .values(),
+  ];
+  const finding = completeFinding({ name: 'cni', text: '', next: '' }, addresses.intel);
+  expect(buildIncident({ ...sources, apps, problems: [{ ...problem, finding }] })?.lead?.pod?.id).toBe(
+    'apps/flannel-2',
+  );
+});
+
+it('explains the problem of the selected node, and lists the others', () => {
+  const other: ClusterProblem = { ...problem, subject: { kind: 'node', address: addresses.ryzen, name: 'ryzen' } };
+  const incident = buildIncident({ ...sources, problems: [problem, other], selected: addresses.ryzen });
+  expect(incident?.problem).toBe(other);
+  expect(incident?.facts.find(({ label }) => label === 'also')?.items).toEqual([expect.stringMatching(/^intel: /)]);
+});
+
+it.each(['planned', 'starting', 'muted'] as const)('does not give the screen to a %s problem', (excuse) => {
+  expect(buildIncident({ ...sources, problems: [{ ...problem, excuse }] })).toBeNull();
+});
+
+it('claims in the cluster’s rows only what was read', async () => {
+  const { lastFrame } = await renderApp(withIntel(), small);
+  expect(lastFrame()).toMatch(/p apps +○ not read/);
+  expect(lastFrame()).toMatch(/h storage +○ not read/);
+  expect(lastFrame()).toMatch(/e etcd +● can lose 1 member/);
+  expect(lastFrame()).toMatch(/c config +not compared/);
+});
