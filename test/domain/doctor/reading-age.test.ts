@@ -69,6 +69,11 @@ describe('a series', () => {
     expect(noticesOf(later(0, readings))).toContainEqual(expect.objectContaining({ name: 'etcd-slow' }));
   });
 
+  it('of etcd stalls of over 5 s is a problem from the second on', () => {
+    expect(listProblems(0, stalls([1]))).toEqual([]);
+    expect(listProblems(0, stalls([2, 1]))).toEqual(['etcd-slow']);
+  });
+
   it('of irregular etcd stalls is not over after its usual pause', () => {
     expect(listProblems(0, stalls([9, 8.5, 8, 5, 4, 3]))).toEqual(['etcd-slow']);
   });

@@ -102,6 +102,8 @@ export function listCurrentPeerErrors(diagnosed: DiagnosedNode): readonly EtcdPe
 
 /** etcd counts as slow only after repeated pauses. Single ones are normal, e.g. during a snapshot or defragmentation. */
 const slowThresholds = { tookMs: 500, pauses: 5, withinMs: 10 * minuteMs };
+/** A write that takes this long makes requests time out, so it only has to happen twice. */
+const stallThresholds = { tookMs: 5000, pauses: 2 };
 
 const msByDurationUnit: Readonly<Record<string, number>> = { µs: 0.001, ms: 1, s: 1000, m: 60_000 };
 
@@ -147,11 +149,12 @@ function countPauses(entries: readonly EtcdLogEntry[]): number {
 function findSlownessProblems(diagnosed: DiagnosedNode): Findings {
   const all = listSlowEntries(diagnosed);
   const writes = all.filter(isSlowWrite);
+  const stalls = writes.filter(({ took }) => parseDurationMs(took) >= stallThresholds.tookMs);
   // A busy processor and a slow network delay requests too, so only slow writes are the disk's fault.
-  const isDisk = countPauses(writes) >= slowThresholds.pauses;
+  const isDisk = countPauses(writes) >= slowThresholds.pauses || countPauses(stalls) >= stallThresholds.pauses;
   const entries = isDisk ? writes : all;
   const [slowest] = entries.toSorted((a, b) => parseDurationMs(b.took) - parseDurationMs(a.took));
-  if (!slowest || countPauses(entries) < slowThresholds.pauses) return [];
+  if (!slowest || (!isDisk && countPauses(entries) < slowThresholds.pauses)) return [];
   // Repeated elections turn the notice into a warning, because each one stops all requests.
   const elections = listElectionTimes(diagnosed).filter((at) => diagnosed.now - at < slowThresholds.withinMs);
   const times = entries.flatMap(({ at }) => at ?? []);
