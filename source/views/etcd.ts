@@ -56,7 +56,7 @@ const memberColumns: readonly SheetColumn[] = [
   { title: 'MEMBER', max: 24, isName: true },
   { title: 'NODE', dropOrder: 8 },
   { title: 'ROLE' },
-  { title: 'STATE', grows: true, min: 34, hasTone: true },
+  { title: 'STATE', grows: true, min: 42, hasTone: true },
   { title: 'DB SIZE', align: 'right', dropOrder: 1 },
   { title: 'IN USE', align: 'right', dropOrder: 5 },
   { title: 'FRAG', align: 'right', dropOrder: 2 },

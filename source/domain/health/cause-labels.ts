@@ -27,6 +27,7 @@ export const causeLabels: Readonly<Partial<Record<FindingName, string>>> = {
   kubespan: 'KubeSpan problem',
   'image-pull': 'image pull fails',
   'image-damaged': 'damaged image',
+  'etcd-alarm': 'etcd alarm',
   'etcd-slow': 'etcd is slow',
   'etcd-space': 'etcd nearly full',
   reboots: 'keeps rebooting',

@@ -102,6 +102,8 @@ function listErrors(problem: ClusterProblem): readonly string[] {
     return added.map(({ label, text }) => (label === 'error' ? text : `${label}: ${text}`));
   }
   const reports = symptoms.filter(({ origin }) => origin !== 'rule' && origin !== 'data' && origin !== 'member');
+  // The reports of the nodes are its effects.
+  if (finding && problem.subject.kind !== 'node') return [];
   const ofNode = reports.filter(({ origin }) => origin === 'node');
   // The first symptom of a problem without a finding is its cause.
   return (ofNode.length > 0 ? ofNode : reports).slice(finding ? 0 : 1).map(formatHealthReason);
@@ -146,7 +148,7 @@ export function buildIncident({ problems: all, selected, apps, quorum, now }: In
   const problem =
     problems.find(({ subject }) => subject.kind === 'node' && subject.address === selected) ?? problems[0];
   if (!problem) return null;
-  const others = problems.filter((other) => other !== problem && other.subject.kind !== 'app');
+  const others = problems.filter((other) => other.key !== problem.key && other.subject.kind !== 'app');
   const lead = findLead(problem, apps);
   const isApp = problem.subject.kind === 'app';
   const causes = isApp && lead ? listAppCauses(lead.app, now) : listCauses(problem, others.length === 0);
