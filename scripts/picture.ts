@@ -69,7 +69,7 @@ async function story(terminal: Terminal): Promise<void> {
   };
 
   const overview = 'Every node on one screen, and what happened while you were away';
-  await press(terminal, '', /● Everything is healthy/, /m1mac .* 11\/11 /, /out of memory/, /log · following/);
+  await press(terminal, '', /● Everything is healthy/, /m1mac .* 11\/11 /, /since you last looked/, /log · following/);
   // The graphs fill within a minute.
   await sleep(40_000);
   show(overview, 3);

@@ -41,7 +41,7 @@ export interface IncidentSummary {
 }
 
 /** Row 2 may cut a longer cause. */
-const maxHeadlineCauseLength = 45;
+const maxHeadlineCauseLength = 55;
 
 /** A node that cannot be read from here, or has not been read yet, is explained by its card. */
 function isAlarm({ excuse, severity, subject }: ClusterProblem): boolean {
