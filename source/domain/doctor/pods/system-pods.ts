@@ -89,12 +89,24 @@ function toFailingPods(
   return [{ pod, hasCrashed, since: isReady ? null : at, event: event?.message }];
 }
 
-function findSystemPodProblems(diagnosed: DiagnosedNode, reported: readonly FailingPod[]): Findings {
+/** The list of containers may be minutes old. Only a Ready node's kubelet keeps the status of its pods current. */
+const hasRecovered = (
+  { id, container }: PodFailure,
+  warnings: readonly PodWarning[],
+  { object }: DiagnosedNode,
+): boolean =>
+  object?.ready === true && warnings.some(({ pod }) => pod?.id === id && pod.container === container && pod.isReady);
+
+function findSystemPodProblems(
+  diagnosed: DiagnosedNode,
+  reported: readonly FailingPod[],
+  warnings: readonly PodWarning[],
+): Findings {
   const { node, getDetail } = diagnosed;
   const containers = getLastList(getDetail('pods'));
   // A node lists containers even while Kubernetes is down. After a drain, they may be stopped on purpose.
   const exited = findExitedPods(getLastValue(node.facts.kubernetes)?.cordoned ? [] : containers)
-    .filter(({ id }) => isSystemPod(id))
+    .filter((pod) => isSystemPod(pod.id) && !hasRecovered(pod, warnings, diagnosed))
     .map((pod): FailingPod => ({ pod, hasCrashed: true, since: null }));
   return [...Map.groupBy([...reported, ...exited], ({ pod }) => getWorkloadName(pod.id))].flatMap(([workload, group]) =>
     group.slice(0, 1).map(({ pod, hasCrashed, since, event }) => ({
@@ -127,7 +139,7 @@ export function checkSystemPods(
     const reported = (byNode.get(getKubernetesName(node) ?? '') ?? []).flatMap((one) =>
       toFailingPods(one, all, readAt),
     );
-    const findings = node.contact.state === 'answering' ? findSystemPodProblems(diagnosed, reported) : [];
+    const findings = node.contact.state === 'answering' ? findSystemPodProblems(diagnosed, reported, all) : [];
     return buildCheckIfFound('system pods', 'containers -k', findings);
   });
 }
