@@ -90,12 +90,8 @@ function toFailingPods(
 }
 
 /** The list of containers may be minutes old. Only a Ready node's kubelet keeps the status of its pods current. */
-const hasRecovered = (
-  { id, container }: PodFailure,
-  warnings: readonly PodWarning[],
-  { object }: DiagnosedNode,
-): boolean =>
-  object?.ready === true && warnings.some(({ pod }) => pod?.id === id && pod.container === container && pod.isReady);
+const hasRecovered = ({ id }: PodFailure, warnings: readonly PodWarning[], { object }: DiagnosedNode): boolean =>
+  object?.ready === true && warnings.some(({ pod }) => pod?.id === id && pod.isReady);
 
 function findSystemPodProblems(
   diagnosed: DiagnosedNode,
