@@ -184,6 +184,7 @@ describe('when the cluster does not change', () => {
     // Rates come last, because each needs two readings.
     await terminal.waitFor(/bit\/s/);
     await terminal.waitFor(/\d\.\d % +\d+ MiB/);
+    await terminal.waitFor(/checked just now/);
     // The graphs move with each sample while somebody is looking.
     await terminal.waitFor(() => terminal.reportsFocus());
     terminal.write('\x1b[O');

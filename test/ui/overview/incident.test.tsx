@@ -77,7 +77,11 @@ it('leads to the pod of the CNI on the node that has no pod network', () => {
 });
 
 it('explains the problem of the selected node, and lists the others', () => {
-  const other: ClusterProblem = { ...problem, subject: { kind: 'node', address: addresses.ryzen, name: 'ryzen' } };
+  const other: ClusterProblem = {
+    ...problem,
+    key: 'ryzen',
+    subject: { kind: 'node', address: addresses.ryzen, name: 'ryzen' },
+  };
   const incident = buildIncident({ ...sources, problems: [problem, other], selected: addresses.ryzen });
   expect(incident?.problem).toBe(other);
   expect(incident?.facts.find(({ label }) => label === 'also')?.items).toEqual([expect.stringMatching(/^intel: /)]);
