@@ -51,7 +51,8 @@ export async function openEngineLab(scenario: Partial<Scenario>) {
     stateFolder: directory,
     transport: {
       ...createLocalTransport(settings, { file: 'talosctl', leadingArguments: [], environment: {} }),
-      open: (_) => runner,
+      // The engine opens a second runner for talosctl's version, and stopping that must not end the streams.
+      open: (_) => ({ ...runner, stop: async () => {} }),
       dial: (to) => connect(Number(to.split(':').at(-1))),
       isPractice: true,
     },
@@ -61,6 +62,7 @@ export async function openEngineLab(scenario: Partial<Scenario>) {
   const engine = startEngine({ ...setup, keepUpdated: true, showsHealth: true });
   onTestFinished(async () => {
     await clock.wait(engine.stop());
+    await runner.stop();
     api.stop();
     network.stop();
     practice.remove();

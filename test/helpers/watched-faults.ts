@@ -114,7 +114,7 @@ function expectSameVerdicts(state: ClusterState, read: DoctorState): void {
   }
 }
 
-/** What this computer merely fails to read is no event of the cluster. */
+/** What this computer merely fails to read is no event of the cluster, nor is an application that is not down. */
 function expectSameTimeline(state: ClusterState, ongoing: readonly TimelineEntry[]): void {
   const alarms = listAlarms(state);
   if (alarms.length === 0)
@@ -122,7 +122,9 @@ function expectSameTimeline(state: ClusterState, ongoing: readonly TimelineEntry
       ongoing.filter(({ gravity }) => gravity !== 'calm'),
       'timeline',
     ).toEqual([]);
-  for (const { subject } of alarms.filter(({ severity }) => severity !== 'unknown')) {
+  for (const { subject } of alarms.filter(({ severity, subject }) =>
+    subject.kind === 'app' ? severity === 'unhealthy' : severity !== 'unknown',
+  )) {
     const own = ongoing.filter(
       ({ nodes }) => subject.kind !== 'node' || nodes.some(({ name }) => name === subject.name),
     );

@@ -12,13 +12,13 @@ const partsByMachineFault: PartsByKind = {
   volume: ['volumes'],
   link: ['links', 'wantedLinks'],
   bond: ['links'],
-  disk: ['kernelLog', 'diskHealth'],
+  disk: ['diskHealth'],
   'file-system': ['kernelLog'],
   hardware: ['kernelLog'],
   'network-card': ['kernelLog'],
   kernel: ['kernelLog'],
   driver: ['kernelLog'],
-  'out-of-memory': ['kernelLog', 'memoryActions'],
+  'out-of-memory': ['memoryActions'],
 };
 
 const partsByKind: PartsByKind = {
@@ -39,6 +39,7 @@ const partsByKind: PartsByKind = {
 };
 
 /** The readings that usually show whether a finding still holds. Other kinds need a whole examination. */
-export const listDecidingParts = ({ name }: DoctorFinding): readonly ReadingName[] => partsByKind[name] ?? [];
+export const listDecidingParts = ({ name, command }: DoctorFinding): readonly ReadingName[] =>
+  command === 'dmesg' && name in partsByMachineFault ? ['kernelLog'] : (partsByKind[name] ?? []);
 
 export const isMachineFault = ({ name }: DoctorFinding): boolean => name in partsByMachineFault;

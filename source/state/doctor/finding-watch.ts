@@ -1,5 +1,7 @@
 import { minuteMs } from '../../domain/base/duration.ts';
+import { getLastValue } from '../../domain/base/loaded.ts';
 import { isUpAndRunning } from '../../domain/cluster/nodes/node.ts';
+import { isControlPlane } from '../../domain/cluster/nodes/node-facts.ts';
 import {
   isClusterProblem,
   type TrackedFinding,
@@ -11,7 +13,7 @@ import { isGoingDown } from '../../domain/doctor/machine/machine.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectFullDiagnosis, selectReportedIds } from '../findings.ts';
 import { abortableDelay } from '../pause.ts';
-import { selectTroubledApps } from '../selectors.ts';
+import { selectNodes, selectTroubledApps } from '../selectors.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
 import { getPartReading } from '../tabs/tab-store.ts';
 import { canReadInBackground, createBackgroundPace } from './background-pace.ts';
@@ -42,6 +44,12 @@ const rebootRequests: readonly DoctorPartRequest[] = [
   ['kernelLog', isGoingDown],
   ['mounts', (node, { read }) => isUpAndRunning(node) && getPartReading(read, 'mounts').loaded.status === 'loading'],
 ];
+
+/** Changes with each election in etcd, whose reason only its log has. It is empty until a member has responded. */
+function selectElection({ nodes }: ClusterState): string {
+  const statuses = selectNodes(nodes).flatMap(({ facts }) => getLastValue(facts.etcdStatus) ?? []);
+  return statuses.map(({ leaderId, raftTerm }) => `${leaderId} ${raftTerm}`).join();
+}
 
 /** Examines the nodes of each problem that begins, and puts the readings into the cluster's state. */
 export class FindingWatch {
@@ -188,6 +196,7 @@ export class FindingWatch {
   /** A problem should end soon after its repair, so one of the round's calls each minute goes to the open ones. */
   async #keepRereading(pace: BackgroundPace): Promise<void> {
     const { signal } = this.#stopped;
+    let election = selectElection(this.#cluster.getState());
     for (let turn = 0; !signal.aborted; turn += 1) {
       await abortableDelay(rereadIntervalMs, signal);
       const alarms = [...this.#tracked.values()].filter(({ dueAt, isExplanation }) => dueAt === null && !isExplanation);
@@ -195,8 +204,13 @@ export class FindingWatch {
         this.#cluster.getState(),
         alarms.map(({ finding }) => finding),
       );
+      const due = [...rebootRequests];
       const next = requests[turn % requests.length];
-      await this.#readParts(next ? [next, ...rebootRequests] : rebootRequests, pace);
+      if (next) due.push(next);
+      const before = election;
+      election = selectElection(this.#cluster.getState());
+      if (before !== '' && election !== before) due.unshift(['etcdLog', isControlPlane]);
+      await this.#readParts(due, pace);
     }
   }
 }

@@ -8,11 +8,13 @@ import { FindingWatch } from './finding-watch.ts';
 
 /** The feed's polls take the other half of the 16 calls a minute. */
 const routineSpacingMs = 7800;
-/** After the start and after a refresh, somebody waits for the result. A small cluster's round fits into this time. */
+/** After the start and after a refresh, somebody waits for the result. A round that takes longer than this slows down. */
 const quickSpacingMs = 500;
-const quickDurationMs = 30_000;
+const quickDurationMs = 90_000;
 /** From the start of one routine round to the next, so that a cluster with little to read is not read more often. */
-const minRoundIntervalMs = 3 * minuteMs;
+const minRoundIntervalMs = 4 * minuteMs;
+/** The second round takes minutes to reach its last part, so it must follow the quick one soon. */
+const firstRoundIntervalMs = 30_000;
 const hurriedPauseMs = minuteMs;
 /** The first round leaves the start to the first verdict, but does not wait for a node that hangs. */
 const startDelayMs = 1000;
@@ -45,8 +47,9 @@ export function startRounds(cluster: ClusterStore, doctor: DoctorController): Do
   async function runRoutineRound(signal: AbortSignal): Promise<void> {
     await pace.awaitCalm(signal);
     const startedAt = performance.now();
-    const nextAt = startedAt < quickUntil ? quickUntil : startedAt + minRoundIntervalMs;
+    const nextAt = startedAt + (startedAt < quickUntil ? firstRoundIntervalMs : minRoundIntervalMs);
     if (!signal.aborted) await doctor.read(signal, { pace, scansWorkers: true });
+    if (!signal.aborted) quickUntil = 0;
     await abortableDelay(Math.max(routineSpacingMs, nextAt - performance.now()), signal);
   }
 

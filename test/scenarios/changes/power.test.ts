@@ -29,8 +29,8 @@ async function openTable({ args = [], ...options }: TableOptions = {}): Promise<
 async function moveTo({ terminal, sees, key }: RunDriver, wanted: RegExp, by = 'j'): Promise<void> {
   const row = (): number => terminal.screen().findIndex((line) => line.startsWith(' ▸ '));
   const current = (): string => terminal.screen()[row()] ?? '';
-  // The values of a node also change by themselves.
-  const place = (): number | string => (by === 'j' ? row() : current());
+  // The values of a node also change by themselves, and rows move when a fact appears above them.
+  const place = (): string => (by === 'j' ? current().replace(/[●▲✖○◆].*/, '') : current());
   for (let presses = 0; presses < 20 && !wanted.test(current()); presses += 1) {
     const before = place();
     key(by);
