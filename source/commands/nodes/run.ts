@@ -39,6 +39,8 @@ import { duePatchLines } from '../../views/releases.ts';
 import { type CommandOutput, loadCommandSetup, openStdoutPrinter } from '../shared/print.ts';
 import { readClusterOnce } from '../shared/read-cluster.ts';
 
+const uncheckedLabels: Readonly<Record<string, string>> = { disks: 'disk health', DNS: 'DNS lookups' };
+
 /** The table shows the average since boot, because current usage needs two readings 30 s apart. */
 const cpuColumnTitle = 'CPU SINCE BOOT';
 
@@ -96,7 +98,8 @@ export function buildNodesTableOutput(state: ClusterState, now: number): Command
   ];
   const due = duePatchLines(selectReleaseNotices(state));
   const exitCode = getExitCode(state, now);
-  const unchecked = `not checked: ${listUncheckedParts(state).join(', ')}; run: ${talosTuiLine('doctor')}`;
+  const parts = listUncheckedParts(state).map((part) => uncheckedLabels[part] ?? part);
+  const unchecked = `not checked: ${parts.join(', ')}; run: ${talosTuiLine('doctor')}`;
   const lines = [
     headerTexts(state).join(' · '),
     '',

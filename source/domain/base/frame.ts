@@ -15,6 +15,7 @@ export interface Answer {
 export type FactLabel =
   | 'cause'
   | 'error'
+  | 'largest'
   | 'failing'
   | 'down'
   | 'degraded'

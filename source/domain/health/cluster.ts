@@ -1,10 +1,5 @@
 import { describeTooFewRead, type EtcdSummary } from '../cluster/etcd/etcd.ts';
-import {
-  createHealthReason,
-  type HealthAssessment,
-  type HealthReason,
-  type HealthVerdict,
-} from '../cluster/status/health.ts';
+import { createHealthReason, type HealthAssessment, type HealthReason } from '../cluster/status/health.ts';
 import { listEtcdMemberProblems } from '../doctor/etcd/etcd.ts';
 
 /** `text` is worded to follow the name "etcd", whereas `sentence` stands alone. */
@@ -34,9 +29,4 @@ export function assessEtcdInDetail(etcd: EtcdSummary): HealthAssessment<EtcdHeal
   const isOnlySlow =
     !etcd.alarms?.length && etcd.members.every(({ healthy, isSlow, learner }) => (healthy || isSlow) && !learner);
   return { health: isOnlySlow ? 'unknown' : 'degraded', reasons };
-}
-
-export function assessEtcd(etcd: EtcdSummary): HealthVerdict {
-  const { health, reasons } = assessEtcdInDetail(etcd);
-  return { health, reasons: reasons.map(({ sentence }) => sentence) };
 }

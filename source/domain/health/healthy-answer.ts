@@ -34,7 +34,8 @@ const textsByLimit = {
 const getMaxCheckAgeMs = (nodeCount: number): number => 20 * minuteMs + nodeCount * 4 * secondMs;
 
 function describeCoverage({ fullCheck, isConfirming, nodeCount, now, limit }: HealthyAnswerSources) {
-  if (!fullCheck || isConfirming) return { isComplete: false, text: 'checking the rest' };
+  if (isConfirming) return { isComplete: false, text: 'checking a possible problem' };
+  if (!fullCheck) return { isComplete: false, text: 'checking the rest' };
   const ageMs = now - fullCheck.at;
   const age = ageMs < minuteMs ? 'just now' : `${formatExactTimeSince(fullCheck.at, now)} ago`;
   const [first, ...others] = fullCheck.unread;

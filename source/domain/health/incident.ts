@@ -98,7 +98,7 @@ function listAppCauses({ key, reason, blame }: Application, now: number): readon
 function listErrors(problem: ClusterProblem): readonly string[] {
   const { evidence, symptoms, finding } = problem;
   if (evidence.length > 0 && !isSilence(problem)) {
-    const added = evidence.filter(({ text }) => !problem.text.includes(text));
+    const added = evidence.filter(({ label, text }) => label !== 'largest' && !problem.text.includes(text));
     return added.map(({ label, text }) => (label === 'error' ? text : `${label}: ${text}`));
   }
   const reports = symptoms.filter(({ origin }) => origin !== 'rule' && origin !== 'data' && origin !== 'member');
@@ -157,6 +157,11 @@ export function buildIncident({ problems: all, selected, apps, quorum, now }: In
   const facts: readonly Fact[] = [
     { label: 'cause', mood: 'plain', items: causes },
     { label: 'error', mood: 'plain', items: [...errors] },
+    {
+      label: 'largest',
+      mood: 'plain',
+      items: problem.evidence.flatMap(({ label, text }) => (label === 'largest' ? text : [])),
+    },
     {
       label: 'down',
       mood: 'failure',

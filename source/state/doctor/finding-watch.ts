@@ -8,7 +8,7 @@ import {
   type TrackedFindings,
   trackFindings,
 } from '../../domain/doctor/confirmation.ts';
-import { listDecidingParts } from '../../domain/doctor/deciding-parts.ts';
+import { isMachineFault, listDecidingParts } from '../../domain/doctor/deciding-parts.ts';
 import { isGoingDown } from '../../domain/doctor/machine/machine.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectFullDiagnosis, selectReportedIds } from '../findings.ts';
@@ -163,7 +163,10 @@ export class FindingWatch {
     await this.#readParts(planRereads(this.#cluster.getState(), findings), this.#urgentPace);
     this.#review();
     this.#setDueTime((entry) => isDue(entry) && !this.#canConfirm(entry), startedAt + rereadIntervalMs);
-    const isExamined = await this.#examine(listDue().filter((entry) => this.#needsExamination(entry)));
+    const toExamine = listDue().filter((entry) => this.#needsExamination(entry));
+    // These rest only on what was just read again, so the user need not wait for the examination.
+    this.#setDueTime((entry) => isDue(entry) && isMachineFault(entry.finding), null);
+    const isExamined = await this.#examine(toExamine);
     const isConfirmed = (entry: TrackedFinding): boolean => isDue(entry) || (entry.isExplanation && isExamined(entry));
     this.#setDueTime((entry) => isConfirmed(entry) && this.#canConfirm(entry), null);
   }

@@ -15,7 +15,7 @@ it.each<[string, Partial<HealthyAnswerSources>, string, string]>([
   ['right after it', checked(0.5), everything, 'full check just now'],
   ['a minute after it', checked(1), everything, 'full check 1 min ago'],
   ['before the first', { fullCheck: null }, nodes, 'checking the rest'],
-  ['while a finding is being confirmed', { isConfirming: true }, nodes, 'checking the rest'],
+  ['while a finding is being confirmed', { isConfirming: true }, nodes, 'checking a possible problem'],
   ['if the check is old', checked(30), nodes, 'full check 30 min ago'],
   ['if 500 nodes need that long', { ...checked(30), nodeCount: 500 }, everything, 'full check 30 min ago'],
   ['if one read has failed', checked(4, 'kernel'), nodes, 'checked 4 min ago, except kernel'],

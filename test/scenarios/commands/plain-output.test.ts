@@ -33,7 +33,7 @@ describe('--once', () => {
 
       The node list may be incomplete: Talos discovery lists no workers, and the Kubernetes nodes cannot be read.
 
-      not checked: logs, disks, pods, DNS, image pulls; run: talos-tui doctor
+      not checked: logs, disk health, pods, DNS lookups, image pulls; run: talos-tui doctor
 
       notice: Talos v1.9.3
       notice: Kubernetes v1.32.3
@@ -61,7 +61,7 @@ describe('--once', () => {
 
       The node list may be incomplete: Talos discovery lists no workers, and the Kubernetes nodes cannot be read.
 
-      not checked: logs, disks, pods, DNS, image pulls; run: talos-tui doctor
+      not checked: logs, disk health, pods, DNS lookups, image pulls; run: talos-tui doctor
 
       notice: Talos v1.13.1
       notice: Kubernetes v1.34.1

@@ -82,5 +82,8 @@ export function explainFullVar(getDetail: DiagnosedNode['getDetail']): Explanati
   const { totalBytes, availableBytes } = mounts.find(({ place }) => place === '/var') ?? {};
   const restBytes = (totalBytes ?? 0) - (availableBytes ?? 0) - sumBytes(sizes);
   if (!paths.includes('/var') && restBytes > 0) sizes.push({ name: 'other directories', bytes: restBytes });
-  return { evidence: [{ label: 'largest', text: formatLargest(sizes, formatBytes) }] };
+  return {
+    next: 'Free some space, starting with the largest directory.',
+    evidence: [{ label: 'largest', text: formatLargest(sizes, formatBytes) }],
+  };
 }

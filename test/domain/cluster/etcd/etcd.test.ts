@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { loadingState } from '../../../../source/domain/base/loaded.ts';
 import { findEtcdMemberId, summarizeEtcd } from '../../../../source/domain/cluster/etcd/etcd.ts';
 import type { EtcdStatus } from '../../../../source/domain/cluster/nodes/node.ts';
-import { assessEtcd } from '../../../../source/domain/health/cluster.ts';
+import { assessEtcdInDetail } from '../../../../source/domain/health/cluster.ts';
 import {
   denied,
   etcdStatusOf,
@@ -55,7 +55,7 @@ describe('the condition of an etcd member', () => {
     const garbled = homelabNode('m1mac', {
       etcdStatus: { status: 'failed', error: { kind: 'parse', message: '', hint: null }, at: 0 },
     });
-    expect(assessEtcd(summarizeEtcd([...others, garbled], ok(homelabMembers))).health).toBe('unknown');
+    expect(assessEtcdInDetail(summarizeEtcd([...others, garbled], ok(homelabMembers))).health).toBe('unknown');
   });
 
   it('is not assessed until its node has been queried', () => {

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { type Loaded, loadingState, withError } from '../../../../source/domain/base/loaded.ts';
+import type { EtcdSummary } from '../../../../source/domain/cluster/etcd/etcd.ts';
 import { summarizeEtcd } from '../../../../source/domain/cluster/etcd/etcd.ts';
 import { initialContact, type NodeRecord } from '../../../../source/domain/cluster/nodes/node.ts';
 import { withClockSkew } from '../../../../source/domain/cluster/status/clocks.ts';
@@ -9,7 +10,7 @@ import {
   formatLastEvent,
   getWorstHealth,
 } from '../../../../source/domain/cluster/status/health.ts';
-import { assessEtcd } from '../../../../source/domain/health/cluster.ts';
+import { assessEtcdInDetail } from '../../../../source/domain/health/cluster.ts';
 import { selectClusterVerdict } from '../../../../source/state/problems.ts';
 import { clusterOf } from '../../../helpers/cluster.ts';
 import {
@@ -24,6 +25,11 @@ import {
   ok,
   readAt,
 } from '../../../helpers/nodes.ts';
+
+function assessEtcd(etcd: EtcdSummary) {
+  const { health, reasons } = assessEtcdInDetail(etcd);
+  return { health, reasons: reasons.map(({ sentence }) => sentence) };
+}
 
 const healthy = { health: 'healthy', reasons: [] };
 
