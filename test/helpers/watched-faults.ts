@@ -169,8 +169,7 @@ export function testWatchedFaults(nodeCount: number): void {
     const { watch } = await beginFault(name, nodeCount);
     const { notifications, lines, state } = await watch(sixMinutes);
     expect(notifications).toEqual([]);
-    // --plain also prints what lasts only seconds.
-    expect(lines, '--plain').toHaveLength(name === 'rebooting' ? 2 : 0);
+    expect(lines, '--plain').toEqual([]);
     expect(listAlarms(state)).toEqual([]);
   });
 

@@ -135,6 +135,20 @@ export function openDoctor(
   });
 }
 
+async function readMachineStatus(
+  { store, client, feed }: Engine,
+  addresses: readonly string[],
+  signal: AbortSignal,
+): Promise<void> {
+  const responding = addresses.filter((address) => store.getState().nodes.byId[address]?.contact.state === 'answering');
+  if (responding.length === 0) return;
+  const { values } = await feed.readFromNodes(responding, (nodes, via) => client.read('machineStatus', nodes, via), {
+    signal,
+    priority: 'background',
+  });
+  if (!signal.aborted) feed.note('machineStatus', values);
+}
+
 /** The live view's doctor, which reads in rounds until the engine stops. */
 export function openLiveDoctor(
   engine: Engine,
@@ -142,7 +156,11 @@ export function openLiveDoctor(
   timeline: TimelineRecorder,
   more: Partial<DoctorOptions> = {},
 ): DoctorController & DoctorRounds {
-  const doctor = openDoctor(engine, setup, timeline, { checkApiServers: undefined, ...more });
+  const doctor = openDoctor(engine, setup, timeline, {
+    checkApiServers: undefined,
+    readStatus: (addresses, signal) => readMachineStatus(engine, addresses, signal),
+    ...more,
+  });
   const rounds = startRounds(engine.store, doctor);
   engine.beforeStop(async () => rounds.stop());
   return { ...doctor, ...rounds };

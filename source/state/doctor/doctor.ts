@@ -53,6 +53,8 @@ export interface DoctorController {
   /** Reads all that the rules need, once. */
   read(signal: AbortSignal, scope?: DoctorReadScope): Promise<void>;
   readParts(requests: readonly DoctorPartRequest[], signal: AbortSignal, scope?: ReadScope): Promise<void>;
+  /** Reads Kubernetes' events and pods again, which takes no talosctl. */
+  readWarnings(signal: AbortSignal): Promise<void>;
   /** Keeps the user's changes current, until the returned function is called. */
   followChanges(): () => void;
   /** After `read`, reads what a report to share adds. */
@@ -62,6 +64,8 @@ export interface DoctorController {
 export interface DoctorOptions extends PartSources, SilentMachineReaders {
   /** @throws AppError if Kubernetes cannot be reached. */
   readonly readWarnings: (signal: AbortSignal) => Promise<readonly PodWarning[]>;
+  /** Updates these machines' status in the feed, in case that has missed an event. */
+  readonly readStatus?: (addresses: readonly string[], signal: AbortSignal) => Promise<void>;
   readonly readChanges: () => readonly PastChange[];
   /** Reads this program's journals to find out how to revert an upgrade. */
   readonly readRollback: (signal: AbortSignal) => Promise<KubernetesRollback | null>;
@@ -163,7 +167,11 @@ async function loadLeads(examination: Examination): Promise<void> {
   if (folderSettings && !signal.aborted) store.setState({ folderSettings });
 }
 
-async function loadPodWarnings({ options: { readWarnings, now }, store, signal }: Examination): Promise<void> {
+async function loadPodWarnings({
+  options: { readWarnings, now },
+  store,
+  signal,
+}: Pick<Examination, 'options' | 'store' | 'signal'>): Promise<void> {
   const warnings = await readWarnings(signal).then(
     (value) => ({ status: 'ok', value, at: now() }) as const,
     (error) =>
@@ -223,6 +231,7 @@ async function examine(examination: Examination): Promise<void> {
   await waitUntilFullyRead(cluster, firstResponseTimeoutMs, ({ nodes }) =>
     selectNodes(nodes).every((node) => node.contact.state === 'answering' || isUnresponsive(node)),
   );
+  if (scope.addresses) await options.readStatus?.(scope.addresses, signal);
   if (signal.aborted) return;
   const first = parts
     .read(planFirstPass(selectNodes(cluster.getState().nodes), now()))
@@ -266,6 +275,7 @@ export function createDoctor(options: DoctorOptions): DoctorController {
       return examine({ options, store, signal, scope, turn, parts: new PartReader(options, store, signal, scope) });
     },
     readParts,
+    readWarnings: (signal) => loadPodWarnings({ options, store, signal }),
     followChanges: () =>
       followPastChanges(options.cluster, options.readChanges, (changes) => store.setState({ changes })),
     collect: (subject, readPodSpec, signal) =>

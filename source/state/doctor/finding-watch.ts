@@ -3,6 +3,7 @@ import { getLastValue } from '../../domain/base/loaded.ts';
 import { isUpAndRunning } from '../../domain/cluster/nodes/node.ts';
 import { isControlPlane } from '../../domain/cluster/nodes/node-facts.ts';
 import {
+  getFindingId,
   isClusterProblem,
   type TrackedFinding,
   type TrackedFindings,
@@ -32,6 +33,7 @@ import { type DoctorState, toDoctorReadings } from './select-diagnosis.ts';
 
 /** The rules are too slow for every response of a large cluster. */
 const reviewDelayMs = 500;
+const minReviewIntervalMs = 3000;
 const examinationSpacingMs = 200;
 /** A problem that comes and goes gets a whole examination only this often. */
 const minExaminationIntervalMs = 10 * minuteMs;
@@ -62,6 +64,7 @@ export class FindingWatch {
   readonly #examinedAt = new Map<string, number>();
   #tracked: TrackedFindings = new Map();
   #reviewed: { readonly state: ClusterState; readonly read: DoctorState } | null = null;
+  #reviewedAt = Number.NEGATIVE_INFINITY;
   #activeReads = 0;
   #reviewTimer: NodeJS.Timeout | undefined;
   #dueTimer: NodeJS.Timeout | undefined;
@@ -91,11 +94,12 @@ export class FindingWatch {
 
   readonly #scheduleUpdate = (): void => {
     if (this.#stopped.signal.aborted) return;
+    const delayMs = Math.max(reviewDelayMs, this.#reviewedAt + minReviewIntervalMs - performance.now());
     this.#reviewTimer ??= setTimeout(() => {
       this.#review();
       this.#reviewTimer = undefined;
       this.#examineIfDue();
-    }, reviewDelayMs);
+    }, delayMs);
   };
 
   async #whileReading(read: () => Promise<void>): Promise<void> {
@@ -108,7 +112,9 @@ export class FindingWatch {
   /** In a healthy cluster, most reads bring the same values again, and the rules need not run. */
   #hasNews(state: ClusterState, read: DoctorState): boolean {
     const before = this.#reviewed;
-    if (!before || !hasSameValues(before.read, read)) return true;
+    // The start belongs to the first verdict.
+    if (!before) return read.nodes.size > 0 || read.readAt !== null;
+    if (!hasSameValues(before.read, read)) return true;
     if (this.#tracked.size > 0) return true;
     if (!canReadInBackground(state)) return false;
     return selectReportedIds(state).size + selectTroubledApps(state).length > 0 || state.clock !== before.state.clock;
@@ -119,6 +125,7 @@ export class FindingWatch {
     const read = this.#doctor.store.getState();
     if (this.#stopped.signal.aborted || !this.#hasNews(state, read)) return;
     this.#reviewed = { state, read };
+    this.#reviewedAt = performance.now();
     this.#tracked = trackFindings(this.#tracked, {
       chains: selectFullDiagnosis(state, toDoctorReadings(read)).chains,
       reported: selectReportedIds(state),
@@ -202,11 +209,13 @@ export class FindingWatch {
     let election = selectElection(this.#cluster.getState());
     for (let turn = 0; !signal.aborted; turn += 1) {
       await abortableDelay(rereadIntervalMs, signal);
+      await pace.awaitCalm(signal);
+      if (signal.aborted) return;
       const alarms = [...this.#tracked.values()].filter(({ dueAt, isExplanation }) => dueAt === null && !isExplanation);
-      const requests = planRereads(
-        this.#cluster.getState(),
-        alarms.map(({ finding }) => finding),
-      );
+      if (alarms.some(({ finding }) => isClusterProblem(finding) && !isMachineFault(finding)))
+        await this.#doctor.readWarnings(signal);
+      const causes = alarms.flatMap(({ finding, causeId }) => (getFindingId(finding) === causeId ? finding : []));
+      const requests = planRereads(this.#cluster.getState(), causes);
       const due = [...rebootRequests];
       const next = requests[turn % requests.length];
       if (next) due.push(next);

@@ -140,7 +140,7 @@ it('counts what the doctor’s page finds at once, and keeps it after the page h
   rounds.relax();
   expect(await healthAfter(300_000)).toBe('degraded');
   warnings = [];
-  expect(await healthAfter(300_000)).toBe('healthy');
+  expect(await healthAfter(70_000)).toBe('healthy');
   rounds.stop();
 });
 
