@@ -11,6 +11,8 @@ export interface KernelErrorRule {
   /** On a healthy machine, the finding is a notice until it occurs this often. The default is `times`. */
   readonly problemTimes?: number;
   readonly minutes?: number;
+  /** The kernel says this once the subject works again. Its earlier messages then no longer count. */
+  readonly recoveryPattern?: RegExp;
   /** The damage may last, so on an unhealthy machine the message stays relevant for a day. */
   readonly lingers?: true;
   /** The message also counts during the boot. */
@@ -167,6 +169,7 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
     name: 'kernel',
     key: 'nfs',
     pattern: /^nfs: server (\S+) not responding/,
+    recoveryPattern: /^nfs: server (\S+) OK/,
     times: 3,
     minutes: 10,
     isAlone: true,

@@ -127,6 +127,17 @@ const critical = 5;
 
 const isKernelNoise = ({ text }: KernelMessage): boolean => isHarmlessMessage('kernel', text);
 
+/** Returns the key of the messages that this one takes back. */
+function findRecoveredKey({ text }: KernelMessage): string | null {
+  for (const { key, recoveryPattern } of kernelErrorRules) {
+    const subject = recoveryPattern?.exec(text)?.[1];
+    if (subject !== undefined) return `${key}:${subject}`;
+  }
+  return null;
+}
+
+const getMatchKey = ({ rule, subject }: MatchedKernelMessage): string => `${rule.key}:${subject}`;
+
 /** Groups known messages by rule and subject, and unknown messages by signature. */
 const classifyMessages = memoizeByLog((messages: readonly KernelMessage[]) => {
   const known: MatchedKernelMessage[] = [];
@@ -140,8 +151,10 @@ const classifyMessages = memoizeByLog((messages: readonly KernelMessage[]) => {
       if (![isKernelNoise, isDiskMessage, isMemoryKill].some((is) => is(message))) unknown.push(message);
     }
   }
+  const recoveredAt = new Map(messages.map((message) => [findRecoveredKey(message), message.at]));
+  const open = known.filter((message) => message.at > (recoveredAt.get(getMatchKey(message)) ?? -Infinity));
   return {
-    known: Map.groupBy(known, ({ rule, subject }) => `${rule.key}:${subject}`),
+    known: Map.groupBy(open, getMatchKey),
     unknown: Map.groupBy(unknown, getKernelMessageSignature),
   };
 });

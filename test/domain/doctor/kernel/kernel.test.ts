@@ -257,3 +257,12 @@ describe('disk and volume status', () => {
     expect(first?.cause.next).toContain(advice);
   });
 });
+
+it.each([
+  ['that server has responded since', 'nas', 0.5, []],
+  ['only another server has', 'backup', 0.5, ['NFS server nas is not responding']],
+  ['it last responded before them', 'nas', 4, ['NFS server nas is not responding']],
+])('judges an NFS server’s timeouts if %s', (_, server, minutesAgo, texts) => {
+  const timeouts = [3, 2, 1].map((ago) => line('notice', ago, 'nfs: server nas not responding, still trying'));
+  expect(textsOf([...timeouts, line('notice', minutesAgo, `nfs: server ${server} OK`)])).toEqual(texts);
+});
