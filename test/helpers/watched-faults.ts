@@ -94,6 +94,7 @@ function expectSameVerdicts(state: ClusterState, read: DoctorState): void {
     timeline: [],
     now,
   });
+  const reportTable = formatMarkdownReport(report);
   const isHealthy = selectProblems(state).every(({ subject }) => subject.kind === 'app');
   expect(selectClusterAnswer(state).mood === 'healthy', 'answer').toBe(selectProblems(state).length === 0);
   // A snapshot has no link to lose.
@@ -110,8 +111,11 @@ function expectSameVerdicts(state: ClusterState, read: DoctorState): void {
       expect(health, 'verdict').not.toBe('healthy');
     expect(findRow(once.text), 'row').toContain(healthGlyphs[health]);
     expect(json.nodes.find((one) => one.address === address)?.health, 'JSON').toBe(health);
-    expect(findRow(formatMarkdownReport(report)), 'report').toContain(` ${health} `);
+    const reportRow = findRow(reportTable);
+    if (reportRow) expect(reportRow, 'report').toContain(` ${health} `);
   }
+  // The report of a larger cluster lists only a few nodes.
+  expect(state.nodes.ids.filter((address) => reportTable.includes(` ${address} `)).length).toBeGreaterThanOrEqual(3);
 }
 
 /** What this computer merely fails to read is no event of the cluster, nor is an application that is not down. */

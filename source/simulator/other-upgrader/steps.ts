@@ -1,4 +1,4 @@
-import { isCurrentPod } from '../applications/schedule.ts';
+import { isCurrentPod, isTiedToNode } from '../applications/schedule.ts';
 import type { RecordedAction } from '../cluster/actions.ts';
 import type { NodeState, World } from '../cluster/world-state.ts';
 import { listEvictablePods } from '../kubernetes/kubernetes-objects.ts';
@@ -141,7 +141,9 @@ function begin(world: World, by: OtherUpgrade['by']): readonly RecordedAction[] 
     .flatMap(({ node }) => (node.talosVersion === version ? [] : node.hostname))
     .toSorted((a, b) => Number(b === own) - Number(a === own) || a.localeCompare(b));
   const step = remaining.length > 0 ? 'checks' : 'completed';
-  const first = world.byName.get(remaining[0] ?? '');
+  const hasTiedApp = (hostname: string): boolean =>
+    world.applicationPods.some((pod) => pod.hostname === hostname && isTiedToNode(pod.application));
+  const first = world.byName.get(remaining.find(hasTiedApp) ?? '');
   return [
     ...(first?.has('morning-after')
       ? [{ at: world.now, node: first.node.address, fault: 'upgrade-crashes-tied-app' } as const]
