@@ -156,7 +156,9 @@ export function testWatchedFaults(nodeCount: number): void {
       expect(begun.notifications).toEqual([expect.not.stringContaining('healthy again')]);
       expect(begun.lines, '--plain').not.toEqual([]);
       expectSameVerdicts(begun.state, doctor.store.getState());
-      expectSameTimeline(begun.state, begun.ongoing);
+      // For some minutes, the timeline lists an application's outage as a part of its node's reboot.
+      const later = name === 'morning-after' ? await watch(120_000) : begun;
+      expectSameTimeline(later.state, later.ongoing);
 
       practice.clearFaults();
       for (let waited = 0; waited < sixMinutes && notifications.length === 0; waited += 10_000) await pass(10_000);

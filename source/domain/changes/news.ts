@@ -131,6 +131,18 @@ function markAbsent(incident: Incident, { at, problems, explainAbsence }: Proble
   return absence === 'unread' || mayBeHidden ? { ...incident, goneSince: null } : gone;
 }
 
+/** After a long loss of the link, the nodes are tried again one by one, and some calls must first time out. */
+const reconnectMs = minuteMs;
+
+function isAwaitingRetry(problem: ClusterProblem, incidents: readonly Incident[], at: number): boolean {
+  if (problem.subject.kind !== 'node' || problem.finding?.name !== 'not-responding') return false;
+  if (incidents.some((incident) => incident.reported && belongsTo(problem, incident))) return false;
+  return incidents.some(
+    ({ problem: { subject }, reported, isClosed, goneSince }) =>
+      subject.kind === 'link' && (reported || isClosed) && at - (goneSince ?? at) < reconnectMs,
+  );
+}
+
 /** Compares the list with the one before, by key. A problem that is gone for `steadyMs` before its report is forgotten. */
 export function trackIncidents(
   before: readonly Incident[],
@@ -138,7 +150,9 @@ export function trackIncidents(
   steadyMs: number,
 ): readonly Incident[] {
   const { at } = observation;
-  const alarms = observation.problems.filter(({ excuse }) => excuse === null);
+  const alarms = observation.problems.filter(
+    (problem) => problem.excuse === null && !isAwaitingRetry(problem, before, at),
+  );
   let incidents = before.filter(
     ({ reported, goneSince, isClosed }) => reported || at - (goneSince ?? at) < (isClosed ? flapWindowMs : steadyMs),
   );

@@ -187,3 +187,22 @@ describe('what is found minutes later', () => {
     expect(play(...repeat(3, [100, [unread]], [100, [link], 'unread']))).toBe('15 +unknown, 615 -unknown');
   });
 });
+
+describe('when a lost link returns', () => {
+  const link: ClusterProblem = { ...problemOn('intel', 'access'), key: 'link', subject: { kind: 'link' } };
+
+  it('a node has a minute to respond again', () => {
+    expect(play([60, [link]], [55, [down]])).toBe('15 +link, 75 -link');
+    expect(play([60, [link]], [120, [down]])).toBe('15 +link, 75 -link, 135 +not-responding, 195 -not-responding');
+  });
+
+  it('any other problem is news at once', () => {
+    expect(play([60, [link]], [30, [disk]])).toBe('15 +link, 75 -link, 75 +disk-full, 105 -disk-full');
+  });
+
+  it('a node that was down before is still down', () => {
+    expect(play([30, [down]], [30, [link], 'unread'], [90, [down]])).toBe(
+      '15 +not-responding, 45 +link, 75 -link, 165 -not-responding',
+    );
+  });
+});

@@ -87,6 +87,7 @@ export const listNodeCommands = (talosctlVersion: string): Lines => [
     'time --check=127.0.0.1',
     `upgrade --image ${image} --reboot-mode powercycle`,
     'usage -d 2 /var',
+    'usage -d 4 /var',
   ),
 ];
 
