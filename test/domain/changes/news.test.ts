@@ -206,3 +206,15 @@ describe('when a lost link returns', () => {
     );
   });
 });
+
+it.each([
+  ['on another node', problemOn('ryzen', 'disk-full', { since: 0 })],
+  ['of a kind that cannot cause the first', problemOn('intel', 'pod-security', { since: 0 })],
+])('an older fault that is found later is news if it is %s', (_, older) => {
+  expect(play([30, [service]], [30, [service, older]]).match(/\+/g)).toHaveLength(2);
+});
+
+it('a brief loss of the link does not delay the news of a silent node', () => {
+  const link: ClusterProblem = { ...problemOn('intel', 'access'), key: 'link', subject: { kind: 'link' } };
+  expect(play([5, [link]], [30, [down]])).toBe('20 +not-responding, 50 -not-responding');
+});

@@ -19,5 +19,5 @@ it.each([
   const diagnosed = { node: homelabNodes[0], now: readAt, object: { ready }, getDetail } as unknown as DiagnosedNode;
   const pod = { id, container: 'agent', node: 'ryzen', isReady: true, restarts: 5 };
   const warning = { namespace: 'kube-system', object: 'Pod/cilium-x2k4q', reason: '', message: '', at: null, pod };
-  expect(checkSystemPods([warning], [diagnosed])).toHaveLength(count);
+  expect(checkSystemPods([warning], [diagnosed], readAt)).toHaveLength(count);
 });
