@@ -91,7 +91,7 @@ function listCauses(problem: ClusterProblem, isSingle: boolean): readonly string
 function listAppCauses({ key, reason, blame }: Application, now: number): readonly string[] {
   const name = getAppName(key);
   const causes = reason === '' ? [] : [`${name}: ${reason}`];
-  return blame ? [...causes, `it ${describeUpgradeBlame(blame, now)}`] : causes;
+  return blame ? [...causes, `${name} ${describeUpgradeBlame(blame, now)}`] : causes;
 }
 
 /** Until the doctor has evidence, the reports of the machine and of etcd stand in for it. */
