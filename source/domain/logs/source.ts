@@ -70,3 +70,18 @@ export function parseContainerId(id: string): { readonly pod: string; readonly c
   const [pod = id, container] = id.split(':');
   return { pod, container: container || null };
 }
+
+/** A container that `talosctl containers -k` lists. */
+export interface ListedContainer {
+  readonly id: string;
+  readonly isRunning: boolean;
+}
+
+/** "All logs" of a node are those of its services, its kernel and its events, but not those of its containers. */
+export function listAllLogs(address: string, services: readonly string[]): readonly LogSource[] {
+  return [
+    ...[...new Set([...services, ...logsWithoutService])].map((name) => createServiceLogSource(address, name)),
+    createKernelLogSource(address),
+    createEventLogSource(address),
+  ];
+}

@@ -1,5 +1,6 @@
 import { createStore, type StoreApi } from 'zustand/vanilla';
 import type { LogArchive } from '../../domain/logs/archive.ts';
+import type { ContainerSelection, LogTarget } from '../../domain/logs/container-selection.ts';
 import { getLogSourceKey, type LogSource } from '../../domain/logs/source.ts';
 import type { ClusterFeed, FailoverChannel } from '../feed/feed.ts';
 import { getLogProcessLimit, type LogProcessGroup, planLogProcesses } from './commands.ts';
@@ -16,6 +17,10 @@ export interface LogState {
   readonly version: number;
   /** The logs that are shown, in the order in which they were requested. */
   readonly sources: readonly FollowedLog[];
+  /** The selections that match no running container, as far as the nodes have been read. */
+  readonly waiting?: readonly ContainerSelection[];
+  /** The addresses of the nodes whose containers cannot be listed, so that a selection may miss some. */
+  readonly unlisted?: readonly string[];
   readonly earlier?: EarlierLinesStatus | undefined;
 }
 
@@ -28,7 +33,7 @@ export function createLogStore(): LogStore {
 /** Fills the archive with the lines of the logs on the screen, and keeps the store up to date. */
 export interface LogTailer {
   /** Follows exactly these logs from now on. Logs already followed continue, and unlisted logs lose their lines. */
-  show(sources: readonly LogSource[]): void;
+  show(targets: readonly LogTarget[]): void;
   readonly loadEarlier: EarlierLinesLoader;
   stop(): void;
 }
@@ -172,7 +177,8 @@ export function createLogTailer(options: LogTailerOptions): LogTailer {
     }
   }
 
-  function show(sources: readonly LogSource[]): void {
+  function show(targets: readonly LogTarget[]): void {
+    const sources = targets.filter((target) => target.kind !== 'selection');
     const before = tracks;
     tracks = new Map();
     for (const source of sources) {
