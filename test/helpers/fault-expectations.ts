@@ -55,6 +55,9 @@ export const faultsToHearOf: readonly FaultName[] = [
 
 /** These are harmless, planned, or over before anybody could act. */
 export const harmlessFaults: readonly FaultName[] = [
+  'app-logs-rotate',
+  'app-rollout',
+  'app-traces',
   'backup-runs',
   'budget',
   'certificate-ends-soon',

@@ -198,7 +198,7 @@ const listRevisions = ({ applicationPods }: World, first: SimulatedApplication):
   );
 
 const getRevisionTimestamp = (world: World, revision: SimulatedApplication): string =>
-  toKubernetesTimestamp(revision.updatedAt ?? getCreationTime(world, revision));
+  toKubernetesTimestamp(revision.updatedAt ?? revision.restartedAt ?? getCreationTime(world, revision));
 
 function buildManagedFields(world: World, application: SimulatedApplication): readonly object[] {
   const time = getRevisionTimestamp(world, listRevisions(world, application).at(-1) ?? application);

@@ -13,6 +13,8 @@ export interface SimulatedApplication {
   readonly createdAt?: number;
   /** When it got the new image that crashes. */
   readonly updatedAt?: number;
+  /** When `kubectl rollout restart` last replaced its pods. */
+  readonly restartedAt?: number;
   readonly image: string;
   /** The host names on which its replicas first run. */
   readonly homes: readonly string[];

@@ -1,3 +1,4 @@
+import { gzipSync } from 'node:zlib';
 import {
   connectToSingleNode,
   dialEndpoint,
@@ -137,6 +138,10 @@ function encodeDefaultBootEntry({ releases: { next, running } }: NodeState): str
   return `\u0007\0\0\0${Buffer.from(name, 'utf16le').toString('latin1')}`;
 }
 
+/** The simulator's output has a lone surrogate for each byte above 0x7F. */
+const compressOutput = (text: string): string =>
+  Array.from(gzipSync(text), (byte) => String.fromCharCode(byte < 0x80 ? byte : 0xdc00 + byte)).join('');
+
 /** Simulates `read PATH`, which takes one node and needs the role os:admin. */
 export async function simulateRead(call: TalosctlCall): Promise<number> {
   const [, path, ...rest] = call.line.args;
@@ -156,6 +161,7 @@ export async function simulateRead(call: TalosctlCall): Promise<number> {
   if (typeof text !== 'string') {
     return failCall(call, `error reading: rpc error: code = Unknown desc = ${text.problem}`);
   }
-  call.stdout(`${text}\n`);
+  const content = text === '' ? '' : `${text}\n`;
+  call.stdout(path.endsWith('.gz') ? compressOutput(content) : content);
   return 0;
 }

@@ -82,17 +82,20 @@ async function followLogs(
       exitCode = 1;
       call.stderr(`${formatNodeError(call, target, error, `ERROR: ${error}`)}\n`);
     },
+    hasEnded: (subscription, world) => call.line.kubernetes && log(subscription, world) === null,
     isCut: cut.isDue,
   });
   if (ending === 'signal') call.stderr(signalMessage);
   return ending === 'endpoint' ? failCall(call, `error getting logs: ${brokenStreamMessage}`) : exitCode;
 }
 
-function getRequestedLog({ line }: TalosctlCall, world: World, target: string): ServiceLog | null {
+function getRequestedLog({ line, world: opened }: TalosctlCall, world: World, target: string): ServiceLog | null {
   const [, name = ''] = line.args;
   const state = world.byName.get(target);
   if (!state) return null;
-  return line.kubernetes ? getSimulatedContainerLog(world, state, name) : getSimulatedServiceLog(world, state, name);
+  return line.kubernetes
+    ? getSimulatedContainerLog(world, state, name, opened.now)
+    : getSimulatedServiceLog(world, state, name);
 }
 
 /** A log that the machine does not have is reported like a failed node. */

@@ -78,17 +78,22 @@ function buildShutdownLogLines({
 /** Only this many of the last routine log lines are kept for each boot. */
 const maxRoutineLinesPerBoot = 60;
 
-/** Builds /var/log/kernel.log, which holds all boots of a machine in order. */
-export function buildKernelLogFile(world: World, state: NodeState): string {
-  const { scenario, now } = world;
+/** Returns all boots of a machine, oldest first. */
+export function listSimulatedBoots(world: World, state: NodeState): readonly BootRecord[] {
+  const { scenario } = world;
   const node = scenario.nodes.find(({ address }) => address === state.node.address) ?? state.node;
   const isNew = scenario.bare !== undefined;
   const scenarioBoots = listBootsDuringScenario(world, node).filter(({ at }) => !isNew || at > node.bootedAt);
-  const boots = [...listBootsBeforeScenario(node, isNew), ...scenarioBoots];
+  return [...listBootsBeforeScenario(node, isNew), ...scenarioBoots];
+}
+
+/** Builds /var/log/kernel.log, which holds all boots of a machine in order. */
+export function buildKernelLogFile(world: World, state: NodeState): string {
+  const boots = listSimulatedBoots(world, state);
   const kills = buildOomKillLogLines(world, state);
   const lines = boots.flatMap(({ at, version }, index) => {
     const end = boots[index + 1]?.after;
-    const until = end?.at ?? now;
+    const until = end?.at ?? world.now;
     const routine = getSimulatedKernelLog(world, { ...state, bootedAt: at }).tail(maxRoutineLinesPerBoot, until);
     const earlier = kills.filter((line) => line.at > at && line.at < (routine[0]?.at ?? until));
     return [

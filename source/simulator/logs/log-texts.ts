@@ -23,9 +23,18 @@ function formatIsoNanoTime(at: number): string {
   return `${new Date(at).toISOString().slice(0, 23)}${getMicrosecondDigits(at)}${getMicrosecondDigits(at + 1)}Z`;
 }
 
-/** The container runtime stores output in this form: `2026-11-23T04:58:06.551111638Z stderr F …`. */
-export function formatCriLogLine(at: number, stream: 'stdout' | 'stderr', text: string): string {
-  return `${formatIsoNanoTime(at)} ${stream} F ${text}`;
+/** This is containerd's default for `max_container_log_line_size`. */
+const maxCriLineLength = 16_384;
+
+/**
+ * The container runtime stores output in this form: `2026-11-23T04:58:06.551111638Z stderr F …`.
+ * It splits a long line, and tags every part but the last with P.
+ */
+export function formatCriLogLines(at: number, stream: 'stdout' | 'stderr', text: string): readonly string[] {
+  const prefix = `${formatIsoNanoTime(at)} ${stream}`;
+  if (text.length <= maxCriLineLength) return [`${prefix} F ${text}`];
+  const rest = formatCriLogLines(at, stream, text.slice(maxCriLineLength));
+  return [`${prefix} P ${text.slice(0, maxCriLineLength)}`, ...rest];
 }
 
 /** Returns a line such as `I1123 04:58:16.788450    2271 kubelet.go:163] "…"`. */

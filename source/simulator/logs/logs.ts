@@ -1,17 +1,19 @@
+import { tracesByApplication } from '../applications/traces.ts';
 import type { TimeInterval } from '../cluster/actions.ts';
 import type { FaultName } from '../cluster/fault-catalogue.ts';
 import { findFaultIntervals } from '../cluster/periods.ts';
 import type { NodeState, World } from '../cluster/world-state.ts';
-import { listSimulatedContainers } from '../machine/containers.ts';
+import { listSimulatedContainers, type SimulatedContainer } from '../machine/containers.ts';
 import { restartDelaysMs } from '../machine/service-restarts.ts';
 import { listServiceIds } from '../machine/services.ts';
 import { pickBySeed, seededRandom } from '../seeded-random.ts';
+import { hourMs } from '../units.ts';
 import { listRuntimeEvents } from './events.ts';
 import { buildOomKillLogLines, type SimulatedLogLine } from './kernel-lines.ts';
 import { getKernelLogGenerator, listKernelEventLines } from './kernel-messages.ts';
 import {
   extensionLogGenerator,
-  formatCriLogLine,
+  formatCriLogLines,
   formatGoLogTime,
   formatKlogLine,
   hostileLogLines,
@@ -79,7 +81,7 @@ function buildStartOrExitLogLines(
 /** The log of one service on one machine is a pure function of the scenario, the actions and the clock. */
 export interface ServiceLog {
   /** Returns the lines after `from`, up to and including `to` (ms since the epoch), oldest first. */
-  readonly between: (from: number, to: number) => readonly SimulatedLogLine[];
+  readonly between: (from: number, to: number, maxLines?: number) => readonly SimulatedLogLine[];
   /** Returns the last `count` lines up to and including `to`, oldest first. */
   readonly tail: (count: number, to: number) => readonly SimulatedLogLine[];
 }
@@ -87,7 +89,7 @@ export interface ServiceLog {
 /** Talos retains about 1 MiB of each service's log, which this line count approximates. */
 export const maxRetainedLogLines = 5000;
 
-const nonServiceLogNames: readonly string[] = ['controller-runtime'];
+export const nonServiceLogNames: readonly string[] = ['controller-runtime'];
 
 /** Returns null if the machine has no such log. */
 export function getSimulatedServiceLog(world: World, state: NodeState, service: string): ServiceLog | null {
@@ -112,34 +114,86 @@ export function getSimulatedKernelLog(world: World, state: NodeState): ServiceLo
   );
 }
 
-/** The ID may be given with or without its hash. Returns null if the machine has no such container. */
-export function getSimulatedContainerLog(world: World, state: NodeState, id: string): ServiceLog | null {
+/** Returns when the kubelet rotated the container's log, oldest first. The web server's log grows without limit. */
+export function listRotationTimes(
+  world: World,
+  state: NodeState,
+  { applicationPod }: SimulatedContainer,
+): readonly number[] {
+  if (!applicationPod || applicationPod.application.id === 'default/web') return [];
+  const earlier = [20, 14, 8, 2].map((hours) => world.scenario.startedAt - hours * hourMs);
+  const requested = findFaultIntervals(world.history, 'app-logs-rotate', state.node.address).map(({ from }) => from);
+  return [...earlier, ...requested].filter((at) => at > Math.max(state.bootedAt, applicationPod.from));
+}
+
+/**
+ * Returns the file that the container wrote to at `openedAt`, because Talos stays on a file that is renamed. Returns
+ * null if there is no such container, or if a second rotation has removed the file. The ID's hash is optional.
+ */
+export function getSimulatedContainerLog(
+  world: World,
+  state: NodeState,
+  id: string,
+  openedAt: number,
+): ServiceLog | null {
   const container = listSimulatedContainers(world, state).find((one) => one.id === id || one.id.startsWith(`${id}:`));
   if (!container) return null;
+  const rotations = listRotationTimes(world, state, container);
+  const createdAt = rotations.findLast((at) => at <= openedAt) ?? 0;
+  const [renamedAt = Number.POSITIVE_INFINITY, removedAt] = rotations.filter((at) => at > openedAt);
+  if (removedAt !== undefined) return null;
+  const { between, tail } = getContainerOutput(world, state, container);
+  return {
+    between: (from, to) => between(Math.max(from, createdAt), Math.min(to, renamedAt)),
+    tail: (count, to) => tail(count, Math.min(to, renamedAt)).filter(({ at }) => at > createdAt),
+  };
+}
+
+function listTraceSeries(
+  world: World,
+  state: NodeState,
+  { applicationPod }: SimulatedContainer,
+): readonly LogLineSeries[] {
+  const trace = applicationPod && tracesByApplication[applicationPod.application.id];
+  if (!trace) return [];
+  const text = (at: number) => trace.join('\n').replaceAll('@', new Date(at).toISOString());
+  return buildFaultSeries(world, state, { fault: 'app-traces', service: null, every: 30_000, text }).map((series) => ({
+    ...series,
+    since: Math.max(series.since, applicationPod.from),
+  }));
+}
+
+/** Returns everything that the container has written, whichever file holds it. */
+export function getContainerOutput(world: World, state: NodeState, container: SimulatedContainer): ServiceLog {
   const allSeries = [
     routineSeries(world, state, container.id, container.prompter),
     ...listFaultSeries(world, state, container.id),
+    ...listTraceSeries(world, state, container),
   ];
   // A container that crashes at its start has already logged why.
   const at = Math.max(state.bootedAt, container.applicationPod?.from ?? 0);
   const first =
     container.hasExited && !container.isReplaced ? [{ at, text: container.prompter.text(state, at, 0) }] : [];
   const { between, tail } = mergeLogSources(first, allSeries);
-  const toCriLine = ({ at, text }: SimulatedLogLine) => ({ at, text: formatCriLogLine(at, container.stream, text) });
+  const toCriLines = ({ at, text }: SimulatedLogLine) =>
+    text
+      .split('\n')
+      .flatMap((line) => formatCriLogLines(at, container.stream, line))
+      .map((line) => ({ at, text: line }));
   return {
-    between: (from, to) => between(from, to).map(toCriLine),
-    tail: (count, to) => tail(count, to).map(toCriLine),
+    between: (from, to, maxLines) => between(from, to, maxLines).flatMap(toCriLines),
+    tail: (count, to) => tail(count, to).flatMap(toCriLines).slice(-count),
   };
 }
 
 function mergeLogSources(eventLines: readonly SimulatedLogLine[], allSeries: readonly LogLineSeries[]): ServiceLog {
   const merged = (parts: readonly (readonly SimulatedLogLine[])[]) => parts.flat().toSorted((a, b) => a.at - b.at);
   return {
-    between: (from, to) =>
+    between: (from, to, maxLines = maxRetainedLogLines) =>
       merged([
         eventLines.filter(({ at }) => at > from && at <= to),
-        ...allSeries.map((series) => getLinesBetween(series, from, to)),
-      ]).slice(-maxRetainedLogLines),
+        ...allSeries.map((series) => getLinesBetween(series, from, to, maxLines)),
+      ]).slice(-maxLines),
     tail: (count, to) => {
       const limit = Math.min(count, maxRetainedLogLines);
       if (limit === 0) return [];
@@ -162,8 +216,13 @@ interface LogLineSeries {
   readonly since: number;
 }
 
-function getLinesBetween(series: LogLineSeries, from: number, to: number): readonly SimulatedLogLine[] {
-  return collectLinesBackwards(series, to, maxRetainedLogLines, Math.max(from, series.since - 1));
+function getLinesBetween(
+  series: LogLineSeries,
+  from: number,
+  to: number,
+  maxLines: number,
+): readonly SimulatedLogLine[] {
+  return collectLinesBackwards(series, to, maxLines, Math.max(from, series.since - 1));
 }
 
 function getLastLines(series: LogLineSeries, count: number, to: number): readonly SimulatedLogLine[] {
@@ -295,16 +354,22 @@ const faultLogGenerators: readonly FaultLogGenerator[] = [
 function listFaultSeries(world: World, state: NodeState, service: string): readonly LogLineSeries[] {
   return faultLogGenerators
     .filter((generator) => generator.service === null || generator.service === service)
-    .flatMap(({ fault, every, before = 0, text }) =>
-      findFaultIntervals(world.history, fault, state.node.address).map(({ from: noticed, to }): LogLineSeries => {
-        const from = noticed - before;
-        const at = (number: number) => from + number * every;
-        return {
-          at,
-          lastBy: (time) => Math.floor((time - from) / every),
-          since: Math.max(from, state.bootedAt),
-          line: (number) => (at(number) < to ? { at: at(number), text: text(at(number), number) } : null),
-        };
-      }),
-    );
+    .flatMap((generator) => buildFaultSeries(world, state, generator));
+}
+
+function buildFaultSeries(
+  world: World,
+  state: NodeState,
+  { fault, every, before = 0, text }: FaultLogGenerator,
+): readonly LogLineSeries[] {
+  return findFaultIntervals(world.history, fault, state.node.address).map(({ from: noticed, to }): LogLineSeries => {
+    const from = noticed - before;
+    const at = (number: number) => from + number * every;
+    return {
+      at,
+      lastBy: (time) => Math.floor((time - from) / every),
+      since: Math.max(from, state.bootedAt),
+      line: (number) => (at(number) < to ? { at: at(number), text: text(at(number), number) } : null),
+    };
+  });
 }

@@ -30,6 +30,8 @@ export interface StreamReader {
   readonly read: (subscription: NodeSubscription, world: World, from: number, to: number) => Promise<void> | void;
   /** Called once for each node that fails. */
   readonly lost: (error: string, target: string) => void;
+  /** Returns whether the node has ended its stream without an error, as it does when a followed file is removed. */
+  readonly hasEnded?: (subscription: NodeSubscription, world: World) => boolean;
   /** Returns whether to simulate a broken connection now, which leaves the last read incomplete. */
   readonly isCut?: (world: World, now: number) => boolean;
 }
@@ -98,6 +100,8 @@ export async function followStream(
     if (world === before.world) continue;
     if (endpoint !== null && getEndpointReachability(world, endpoint) !== 'answers') return 'endpoint';
     subscriptions = subscriptions.map((one) => revalidateSubscription(call, world, one));
+    if (subscriptions.every((subscription) => !subscription.loss && reader.hasEnded?.(subscription, world)))
+      return 'last node';
   }
 }
 

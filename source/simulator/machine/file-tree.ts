@@ -3,7 +3,7 @@ import { parseMinorVersion } from '../cluster/scenario.ts';
 import type { NodeState, World } from '../cluster/world-state.ts';
 import { getSimulatedPodUid } from '../logs/kernel-lines.ts';
 import { buildKernelLogFile } from '../logs/kernel-log-file.ts';
-import { getSimulatedContainerLog, maxRetainedLogLines } from '../logs/logs.ts';
+import { listContainerLogFiles, listServiceLogFiles, type SimulatedLogFile } from '../logs/log-files.ts';
 import { listSensorChips } from '../meters/sensors.ts';
 import { seededRandom } from '../seeded-random.ts';
 import { getFakeImageDigest, listSimulatedImages } from '../upgrade/images.ts';
@@ -104,9 +104,7 @@ const imageLayerCount = 24;
 /** At most this much of a log is printed. The text is repeated to reach its size. */
 const maxLogTextBytes = 20 * 1024 * 1024;
 
-function buildPodLogText(world: World, state: NodeState, { id }: SimulatedContainer, bytes: number): string {
-  const log = getSimulatedContainerLog(world, state, id);
-  const text = (log?.tail(maxRetainedLogLines, world.now) ?? []).map((line) => line.text).join('\n');
+function repeatLogText(text: string, bytes: number): string {
   const times = Math.ceil(Math.min(bytes, maxLogTextBytes) / Math.max(1, text.length));
   return Array.from({ length: Math.max(1, times) }, () => text).join('\n');
 }
@@ -115,31 +113,26 @@ const getPodFolderName = ({ pod }: SimulatedContainer, { node }: NodeState): str
   `${pod.replace('/', '_')}_${getSimulatedPodUid(node, pod)}`;
 
 /** The web server's log grows without limit. The kubelet rotates the others. */
-function getPodLogBytes(
-  container: SimulatedContainer,
-  { bootedAt, hasVaryingLoad }: NodeState,
-  now: number,
-  fillBytes: number,
-) {
-  if (container.pod.startsWith('default/web')) return Math.round(fillBytes * diskUsageShares.log);
-  const written = hasVaryingLoad ? Math.round((now - bootedAt) / 10) : 4_200_000;
-  return 200_000 + (written % 10_000_000);
+function listPodLogFiles(world: World, state: NodeState, container: SimulatedContainer, fillBytes: number) {
+  const files = listContainerLogFiles(world, state, container);
+  const current = files.at(-1);
+  if (!current || !container.pod.startsWith('default/web')) return files;
+  const bytes = Math.round(fillBytes * diskUsageShares.log);
+  return files.with(-1, { ...current, bytes, text: () => repeatLogText(current.text(), bytes) });
 }
 
 function buildLogFolder(make: FileTreeBuilder, world: World, state: NodeState, fillBytes: number): SimulatedFile {
-  const containers = listSimulatedContainers(world, state);
-  const getContainerName = (one: SimulatedContainer): string => one.id.split(':')[1] ?? '';
-  const pods = containers.map((one) => {
-    const bytes = getPodLogBytes(one, state, world.now, fillBytes);
-    const log = make.file('0.log', bytes, () => buildPodLogText(world, state, one, bytes));
-    return make.folder(getPodFolderName(one, state), make.folder(getContainerName(one), log));
-  });
-  const links = containers.map((one) =>
-    make.link(
-      `${one.id.replace(/^(.*)\/(.*):(.*):(.*)$/, '$2_$1_$3-$4')}.log`,
-      `/var/log/pods/${getPodFolderName(one, state)}/${getContainerName(one)}/0.log`,
-    ),
-  );
+  const toFile = (log: SimulatedLogFile): SimulatedFile => ({ ...make.file(log.name, log.bytes), ...log });
+  const pods: SimulatedFile[] = [];
+  const links: SimulatedFile[] = [];
+  for (const container of listSimulatedContainers(world, state)) {
+    const [, name = ''] = container.id.split(':');
+    const folder = getPodFolderName(container, state);
+    const files = listPodLogFiles(world, state, container, fillBytes);
+    const linkName = container.id.replace(/^(.*)\/(.*):(.*):(.*)$/, '$2_$1_$3-$4.log');
+    pods.push(make.folder(folder, make.folder(name, ...files.map(toFile))));
+    links.push(make.link(linkName, `/var/log/pods/${folder}/${name}/${files.at(-1)?.name}`));
+  }
   const audit = make.folder(
     'kube',
     make.file('kube-apiserver.log', 104_857_600, () => sampleAuditLogLine),
@@ -151,6 +144,7 @@ function buildLogFolder(make: FileTreeBuilder, world: World, state: NodeState, f
     ...(parseMinorVersion(state.node.talosVersion) >= 12
       ? [make.file('kernel.log', 18_400, () => buildKernelLogFile(world, state))]
       : []),
+    ...listServiceLogFiles(world, state).map(toFile),
     make.folder('pods', ...pods),
   );
 }

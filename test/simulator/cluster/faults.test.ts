@@ -196,7 +196,7 @@ describe('faults toggled at run time', () => {
     ...faultNames.filter(isStorageFault),
     ...['log-cut', 'budget', 'backup-runs', 'api-down', 'lease-held', 'two-nodes', 'pod-security'],
     // These show only in a cluster with applications, or in time (other-upgrader.test.ts).
-    ...faultNames.filter((name) => /^(tuppr|tied-app|cron-job|talosctl|morning)-/.test(name)),
+    ...faultNames.filter((name) => /^(app|tuppr|tied-app|cron-job|talosctl|morning)-/.test(name)),
     ...ofPower,
     ...ofActions,
     ...ofDeployment,
