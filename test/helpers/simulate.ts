@@ -16,6 +16,8 @@ interface Lab {
   readonly scenario?: Scenario;
   readonly actions?: readonly RecordedAction[];
   readonly now?: number;
+  /** Keeps the lone surrogates that stand for raw bytes. */
+  readonly isBinary?: boolean;
   readonly hasTalosconfig?: boolean;
   /** The kubeconfig that the cluster hands out; none when it is not given. */
   readonly kubeconfig?: string;
@@ -59,7 +61,7 @@ export async function simulate(command: string, lab: Lab = {}): Promise<Simulate
     record: (action) => lab.recorded?.push(action),
     stdout: (text) => {
       // As it reaches a reader: a byte that is no UTF-8 is a replacement character.
-      printed.stdout += text.toWellFormed();
+      printed.stdout += lab.isBinary ? text : text.toWellFormed();
     },
     stderr: (text) => {
       printed.stderr += text;

@@ -12,7 +12,7 @@ const ryzen = '192.168.1.101';
 const now = start + 10 * minute;
 
 async function run(command: string, ...actions: RecordedAction[]): Promise<string> {
-  const { stdout } = await simulate(`${command} -n ${ryzen}`, { scenario, actions, now });
+  const { stdout } = await simulate(`${command} -n ${ryzen}`, { scenario, actions, now, isBinary: true });
   return stdout.replaceAll(`${ryzen}: `, '');
 }
 
