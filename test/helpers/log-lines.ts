@@ -10,7 +10,7 @@ export function appendLines(archive: LogArchive, source: LogSource, lines: reado
   const ring = archive.open(source);
   for (const line of lines) {
     const bytes = encoder.encode(line);
-    const { time, level } = parseArchiveEntry(source, line, readAt);
-    archive.append(ring, bytes, 0, bytes.length, time, level, readAt);
+    const { time, level, shape } = parseArchiveEntry(source, line, readAt);
+    archive.append(ring, bytes, 0, bytes.length, time, level, readAt, shape);
   }
 }

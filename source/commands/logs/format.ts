@@ -1,4 +1,6 @@
 import { styleText } from 'node:util';
+import { formatApplicationFields } from '../../domain/logs/application-fields.ts';
+import { parseShownLine } from '../../domain/logs/entry.ts';
 import { levelLetters, levelNames } from '../../domain/logs/level.ts';
 import { parseLogLine } from '../../domain/logs/line.ts';
 import type { LinePosition } from '../../domain/logs/order.ts';
@@ -19,7 +21,7 @@ export interface LogOutputStyle {
   readonly clock: () => number;
 }
 
-/** Formats one log line, without a trailing line feed. */
+/** Formats one log line, without a trailing line feed. On a terminal, a trace inside JSON adds lines. */
 export type LogLineFormatter = (place: LinePosition) => string;
 
 export type AnsiColour = Parameters<typeof styleText>[0];
@@ -47,6 +49,13 @@ export function toIsoTime(time: number | null): string | null {
   return Number.isNaN(date.getTime()) ? null : date.toISOString();
 }
 
+function getContainerNames({ kind, name }: LogSource) {
+  if (kind !== 'container') return { namespace: null, pod: null, container: null };
+  const { pod, container } = parseContainerId(name);
+  const slash = pod.indexOf('/');
+  return { namespace: slash < 0 ? null : pod.slice(0, slash), pod: pod.slice(slash + 1), container };
+}
+
 function createJsonFormatter(nodeNames: (address: string) => string): LogLineFormatter {
   return ({ ring, line }) => {
     const { address, kind, name } = ring.source;
@@ -54,7 +63,7 @@ function createJsonFormatter(nodeNames: (address: string) => string): LogLineFor
     const { time, message, rest } = parseLogLine(text, ring.time(line));
     // A continuation line takes the level of the entry's first line, as it does when `--level` filters.
     const level = ring.level(line);
-    return JSON.stringify({
+    const object = JSON.stringify({
       time: toIsoTime(time),
       level: level === 0 ? null : levelNames[level],
       node: nodeNames(address),
@@ -64,7 +73,9 @@ function createJsonFormatter(nodeNames: (address: string) => string): LogLineFor
       message,
       rest,
       text,
+      ...getContainerNames(ring.source),
     });
+    return `${object.slice(0, -1)},"fields":${formatApplicationFields(text)}}`;
   };
 }
 
@@ -105,12 +116,14 @@ function createColumnFormatter(sources: readonly LogSource[], style: LogOutputSt
   const prefix = createPrefixLookup(sources, style, (_, shortLabel) => padEnd(shortLabel, width));
   const dim = (text: string): string => (colours && text !== '' ? colourise('dim', text) : text);
   return ({ ring, line }) => {
-    const { time, level, message, rest } = parseLogLine(ring.text(line), ring.time(line));
+    const { time, message, rest, trace } = parseShownLine(ring.text(line), ring.time(line));
+    const level = ring.level(line);
     const colour = colours ? levelColours[level] : null;
     const letter = colours && level > 0 ? colourise('bold', levelLetters[level]) : levelLetters[level];
     const head = `${dim(formatLogTime(time, 'local', clock()))} ${colourise(colour, letter)} ${prefix(ring.source)}`;
     const between = message === '' || rest === '' ? '' : '  ';
-    return (head + colourise(message === '' ? null : colour, message) + between + dim(rest)).trimEnd();
+    const first = colourise(message === '' ? null : colour, message) + between + dim(rest);
+    return [first, ...trace.map((text) => colourise(colour, text))].map((text) => (head + text).trimEnd()).join('\n');
   };
 }
 

@@ -1,8 +1,9 @@
 import { type LogChunk, markLevelCode } from '../../domain/logs/chunk.ts';
+import { findGrowingEntryStart, findOpenEntriesStart, getEntryHead } from '../../domain/logs/entry-index.ts';
 import type { CompiledLogFilter } from '../../domain/logs/filter.ts';
 import { noLevel } from '../../domain/logs/level.ts';
 import { type LinePosition, mergeForwards } from '../../domain/logs/order.ts';
-import { findChunkIndex, findFirstLineFrom, type LogMark, type LogRing } from '../../domain/logs/ring.ts';
+import { findChunk, findChunkIndex, findFirstLineFrom, type LogMark, type LogRing } from '../../domain/logs/ring.ts';
 import { scanLines } from '../../domain/logs/scan.ts';
 
 /** A matching line, a marker such as a gap or a reboot, or a count of lines that were dropped unread. */
@@ -13,8 +14,12 @@ export type MergedLogEntry =
 
 /** Merges the lines of several rings by time as they arrive, and returns each line once. */
 export interface LogMerger {
-  /** Makes the ring's current lines available to `take`. Later lines wait for the next call. */
-  admit(ring: LogRing): void;
+  /**
+   * Makes the ring's current lines available to `take`. Later lines wait for the next call.
+   * @param isGrowing - if true, a last entry whose trace may be on its way waits for a call that finds no new lines
+   */
+  admit(ring: LogRing, isGrowing?: boolean): void;
+  forget(ring: LogRing): void;
   /**
    * Returns up to `maxEntries` admitted entries. A gap that later turns out to be a reboot is returned again as one.
    * Read each line's text at once, because its ring may drop the line at any time.
@@ -33,34 +38,35 @@ export interface LogMergerOptions {
    * this affects only kernel messages, because talosctl has already shortened the other logs.
    */
   readonly tail: number | null;
-  /** If true, each log was read in full, and `tail` counts only the matching lines. */
+  /** If true, each log was read in full, and `tail` counts only the matching entries. */
   readonly isFiltered?: boolean;
 }
 
 const linesPerScan = 2000;
 
-/** Returns the line number at which the last `tail` lines start. */
+/** Returns the line number at which the last `tail` entries start. */
 function findTailStart(ring: LogRing, options: LogMergerOptions): number {
   const { tail, test, isFiltered } = options;
-  if (tail === null) return 0;
-  if (!isFiltered) return ring.source.kind === 'kernel' ? ring.next - tail : 0;
+  if (tail === null) return -Infinity;
+  if (!isFiltered) return ring.source.kind === 'kernel' ? ring.next - tail : -Infinity;
   const end = findEndLine(ring, options);
   const passing: number[] = [];
   for (const chunk of ring.chunks) {
     const from = Math.max(0, ring.first - chunk.first);
     const to = Math.min(chunk.count, end - chunk.first);
-    if (from < to) scanLines(test, chunk, from, to, (line) => void passing.push(chunk.first + line));
+    scanLines(test, chunk, from, Math.max(from, to), (line) => {
+      if (getEntryHead(chunk, line) === line) passing.push(chunk.first + line);
+    });
   }
-  return passing.at(-tail) ?? 0;
+  return tail === 0 ? end : (passing.at(-tail) ?? -Infinity);
 }
 
 /** Returns the first line to output. It may lie before the ring's start, so that dropped lines get reported. */
 export function findStartLine(ring: LogRing, options: LogMergerOptions): number {
   const { since } = options;
   const byTail = findTailStart(ring, options);
-  const at = since === null ? 0 : findFirstLineFrom(ring, since, false);
-  const bySince = at === ring.first ? 0 : at;
-  return Math.max(0, byTail, bySince);
+  const at = since === null ? ring.first : findFirstLineFrom(ring, since, false);
+  return Math.max(byTail, at === ring.first ? ring.first - ring.dropped : at);
 }
 
 /** Returns the line number just after the last line to output. */
@@ -93,6 +99,9 @@ interface RingCursor {
   end: number;
   /** The first line that has been neither returned nor skipped. */
   cut: number;
+  /** The line after the last one that was returned. */
+  returned: number;
+  admit(isGrowing: boolean): void;
   /** Returns the first match at or after `line`, or null if there is none yet. `line` must not decrease between calls. */
   atOrAfter(line: number): number | null;
 }
@@ -125,6 +134,7 @@ function createRingCursor(ring: LogRing, options: LogMergerOptions): RingCursor 
   let scanned = start;
   let matches: readonly number[] = [];
   let at = 0;
+  let seen: number | null = null;
 
   function scanNextBatch(end: number): void {
     const chunk = ring.chunks[findChunkIndex(ring.chunks, scanned)];
@@ -141,6 +151,18 @@ function createRingCursor(ring: LogRing, options: LogMergerOptions): RingCursor 
     ring,
     end: start,
     cut: first,
+    returned: first,
+    admit(isGrowing) {
+      const last = ring.chunks.at(-1);
+      const settled = isGrowing && last && seen !== ring.next ? last.first + findGrowingEntryStart(last) : ring.next;
+      seen = ring.next;
+      this.end = Math.min(findEndLine(ring, options), Math.max(this.end, settled));
+      const chunk = findChunk(ring.chunks, scanned);
+      if (!chunk || (matches.at(-1) ?? -Infinity) >= this.cut) return;
+      // An entry that was passed over may match now that it has grown.
+      scanned = Math.max(chunk.first + findOpenEntriesStart(chunk, scanned - chunk.first), this.returned, start);
+      this.cut = Math.min(this.cut, Math.max(scanned - around, this.returned, ring.first));
+    },
     atOrAfter(line) {
       scanned = Math.max(scanned, line);
       while (at < matches.length && (matches[at] ?? 0) < line) at++;
@@ -182,10 +204,14 @@ export function createLogMerger(options: LogMergerOptions): LogMerger {
   }
 
   return {
-    admit(ring) {
+    admit(ring, isGrowing = false) {
       const cursor = cursors.get(ring) ?? createRingCursor(ring, options);
       cursors.set(ring, cursor);
-      cursor.end = findEndLine(ring, options);
+      cursor.admit(isGrowing);
+    },
+    forget(ring) {
+      cursors.delete(ring);
+      gaps.delete(ring);
     },
     take(maxEntries) {
       const all = [...cursors.values()];
@@ -194,7 +220,10 @@ export function createLogMerger(options: LogMergerOptions): LogMerger {
       const positions = mergeForwards(all, cuts, maxEntries - entries.length);
       for (const { ring, line } of positions) {
         const cursor = cursors.get(ring);
-        if (cursor) cursor.cut = Math.max(cursor.cut, line + 1);
+        if (cursor) {
+          cursor.cut = Math.max(cursor.cut, line + 1);
+          cursor.returned = line + 1;
+        }
         entries.push(toEntry(ring, line));
       }
       return entries;

@@ -5,7 +5,7 @@ import { getPatternText } from '../../domain/logs/pattern-line.ts';
 import { createPatternMarks } from '../../domain/logs/pattern-marks.ts';
 import { sortPatterns } from '../../domain/logs/pattern-order.ts';
 import { createPatternTable, type LogPattern } from '../../domain/logs/pattern-table.ts';
-import { findLastMark, type LogRing } from '../../domain/logs/ring.ts';
+import { isGapMark, type LogRing } from '../../domain/logs/ring.ts';
 import { describeLogMark } from '../../ui/logs/format.ts';
 import {
   getPatternExample,
@@ -69,7 +69,7 @@ function formatPatternTable(
 
 function describeMissingLines({ rings, limits, style: { nodeNames }, dropReason }: PatternPrinterOptions): string[] {
   return rings.flatMap((ring) => {
-    const mark = ring.mark(findLastMark(ring) ?? -1);
+    const mark = [...ring.marks.values()].findLast(isGapMark);
     const texts = [
       ...(findStartLine(ring, limits) < ring.first ? [`the oldest lines were dropped, because ${dropReason}`] : []),
       ...(mark ? [describeLogMark(mark, nodeNames(ring.source.address))] : []),

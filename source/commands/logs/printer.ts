@@ -1,4 +1,5 @@
 import type { WriteStream } from 'node:tty';
+import { isGapMark } from '../../domain/logs/ring.ts';
 import type { LogSource } from '../../domain/logs/source.ts';
 import { describeLogMark } from '../../ui/logs/format.ts';
 import { writeToStream } from '../shared/print.ts';
@@ -39,7 +40,7 @@ export function createLogOutput(
 export interface LogPrinter {
   /** Prints all available entries, waiting for slow readers. On false, the caller must stop printing. */
   print(): Promise<boolean>;
-  /** The number of messages printed about marks and dropped lines. */
+  /** The number of messages printed about interruptions and dropped lines. */
   readonly notes: number;
 }
 
@@ -61,7 +62,6 @@ export function createLogPrinter(options: LogPrinterOptions): LogPrinter {
   let notes = 0;
 
   function report(source: LogSource, text: string): void {
-    notes++;
     note(`${formatLogSourceLabel(source, nodeNames)}: ${text}`);
   }
 
@@ -73,6 +73,7 @@ export function createLogPrinter(options: LogPrinterOptions): LogPrinter {
   function formatEntry(entry: MergedLogEntry): readonly string[] {
     if (entry.kind === 'line') return [`${format(entry.place)}\n`];
     const { source } = entry.ring;
+    if (entry.kind === 'dropped' || entry.mark.kind === 'resumed' || isGapMark(entry.mark)) notes++;
     if (entry.kind === 'mark') report(source, describeLogMark(entry.mark, nodeNames(source.address)));
     else reportDropped(source, entry.count);
     return [];

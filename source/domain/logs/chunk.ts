@@ -16,6 +16,8 @@ export interface LogChunk {
   times: Float64Array;
   /** Each line's level, `markLevelCode` for a mark, or `apiRequestLevel` for a request that machined served. */
   levels: Uint8Array;
+  /** 0 if a line is an entry by itself. Otherwise its place, counted from the entry's first line, which has 1. */
+  places: Uint16Array;
 }
 
 export const markLevelCode = 255;
@@ -25,7 +27,7 @@ export type StoredLineLevel = LogLevel | typeof apiRequestLevel;
 
 const initialByteCapacity = 4096;
 const initialLineCapacity = 32;
-const indexBytesPerLine = 4 + 8 + 1;
+const indexBytesPerLine = 4 + 8 + 1 + 2;
 /** This approximates the memory of the objects around the arrays. */
 const chunkOverheadBytes = 512;
 /** A chunk of lines shorter than this is limited by its line count, because each line's index entry takes memory. */
@@ -41,6 +43,7 @@ export function createChunk(first: number): LogChunk {
     starts: new Uint32Array(0),
     times: new Float64Array(0),
     levels: new Uint8Array(0),
+    places: new Uint16Array(0),
   };
 }
 
@@ -59,7 +62,9 @@ export function pushLine(chunk: LogChunk, source: Uint8Array, from: number, to: 
   const needed = used + to - from + 1;
   if (needed > chunk.bytes.length) {
     const doubled = Math.min(chunkBytes, Math.max(initialByteCapacity, chunk.bytes.length * 2));
-    chunk.bytes = copyInto(chunk.bytes, new Uint8Array(Math.max(needed, doubled)));
+    // A full chunk still takes the rest of its last entry.
+    const spare = used > 0 && needed > chunkBytes ? needed >> 3 : 0;
+    chunk.bytes = copyInto(chunk.bytes, new Uint8Array(Math.max(needed + spare, doubled)));
   }
   chunk.bytes.set(source.subarray(from, to), used);
   chunk.bytes[needed - 1] = 0x0a;
@@ -88,6 +93,7 @@ export function dropFirstLines(chunk: LogChunk, count: number): void {
   chunk.starts = chunk.starts.slice(count, chunk.count).map((at) => at - start);
   chunk.times = chunk.times.slice(count, chunk.count);
   chunk.levels = chunk.levels.slice(count, chunk.count);
+  chunk.places = chunk.places.slice(count, chunk.count);
   chunk.first += count;
   chunk.count -= count;
 }
@@ -101,10 +107,11 @@ export function decodeLines({ bytes, starts, used, count }: LogChunk, from: numb
 function resizeLineIndex(chunk: LogChunk, capacity: number): void {
   chunk.starts = copyInto(chunk.starts, new Uint32Array(capacity));
   chunk.times = copyInto(chunk.times, new Float64Array(capacity));
+  chunk.places = copyInto(chunk.places, new Uint16Array(capacity));
   chunk.levels = copyInto(chunk.levels, new Uint8Array(capacity));
 }
 
-function copyInto<T extends Uint8Array | Uint32Array | Float64Array>(old: T, fresh: T): T {
+function copyInto<T extends Uint8Array | Uint16Array | Uint32Array | Float64Array>(old: T, fresh: T): T {
   fresh.set(old.length > fresh.length ? old.subarray(0, fresh.length) : old);
   return fresh;
 }

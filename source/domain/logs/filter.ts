@@ -77,6 +77,8 @@ export interface LogFilter {
 export interface CompiledLogFilter extends LogFilter {
   /** The most selective pattern, which is scanned for first. It is null if no pattern is required. */
   readonly scan: SearchPattern | null;
+  /** A filter takes or leaves whole entries, but a search finds only those of their lines that match. */
+  readonly search: SearchPattern | null;
   /** These replace the filter for the nodes that it names. */
   readonly byAddress?: ReadonlyMap<string, CompiledLogFilter>;
 }
@@ -85,7 +87,7 @@ export interface CompiledLogFilter extends LogFilter {
 export function compileLogFilter(filter: LogFilter, search: SearchPattern | null): CompiledLogFilter {
   const all = search === null ? filter.include : [...filter.include, search];
   const [scan, ...include] = [...all].sort((a, b) => b.length - a.length);
-  return { ...filter, include, scan: scan ?? null };
+  return { ...filter, include, search, scan: scan ?? null };
 }
 
 /** A token is an optional "!" or "-", followed by "quoted text", a /regular expression/ or a word. */
@@ -111,7 +113,7 @@ function parseFilterToken([whole, , quoted, quote, regex, word]: RegExpExecArray
 }
 
 /**
- * Parses the filter syntax: `etcd "two words" this|that /reg.*exp/ !not -/not.*this/`. A line must match all includes and no
+ * Parses the filter syntax: `etcd "two words" this|that /reg.*exp/ !not -/not.*this/`. An entry must match all includes and no
  * exclude.
  */
 export function parseLogFilter(

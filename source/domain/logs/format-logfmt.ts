@@ -79,3 +79,7 @@ function parseLogfmtMessage(text: string, head: LogLineHead): LogMessageParts {
   }
   return { message: parts.message, rest: [parts.rest, tail].filter((part) => part !== '').join(' ') };
 }
+
+/** Returns the pairs with which a line starts. A value keeps its quotes. */
+export const listLogfmtPairs = (text: string): readonly (readonly [key: string, value: string])[] =>
+  collectFields((visit) => scanPairs(text, visit)).map(({ key, from, to }) => [key, text.slice(from, to)]);

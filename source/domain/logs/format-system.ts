@@ -1,10 +1,10 @@
 import { decodeEscapes, findQuotedEnd, isQuoteAt, type LogLineHead, type LogMessageParts } from './format-fields.ts';
 import { splitTrailingFields } from './format-json.ts';
-import { type ParsedTime, parseEpochTime, parseIsoTime, parseKlogTime } from './format-time.ts';
+import { parseEpochTime, parseIsoTime, parseKlogTime } from './format-time.ts';
 import { type LogLevel, noLevel, parseLogLevel } from './level.ts';
 import { getTalosMessageLevel } from './talos-level.ts';
 
-/* Parses the log formats of auditd, the container runtime, klog and the kernel. */
+/* Parses the log formats of auditd, klog and the kernel. */
 
 /** Since 1.9, Talos' auditd (internal/app/auditd) writes `type=AVC msg=audit(1731405600.123:456): avc: …`. */
 
@@ -23,21 +23,6 @@ export function parseAuditHead(head: string): LogLineHead | null {
 
 function parseAuditMessage(text: string, { from }: LogLineHead): LogMessageParts {
   return { message: text.slice(from), rest: auditPrefixPattern.exec(text)?.[1] ?? '' };
-}
-
-/**
- * Parses the runtime's prefix `2021-03-09T17:55:09.868829164Z stderr F ` (F for a full line, P for a partial one),
- * which appears because `talosctl logs -k` prints the raw files. Returns null for other lines.
- */
-export function parseCriPrefix(text: string): ParsedTime | null {
-  const match = parseIsoTime(text, 0);
-  if (match === null) return null;
-  const stream = text.slice(match.end, match.end + 8);
-  if (stream !== ' stdout ' && stream !== ' stderr ') return null;
-  const tag = text.charAt(match.end + 8);
-  const end = match.end + 9;
-  if ((tag !== 'F' && tag !== 'P') || (end < text.length && text[end] !== ' ')) return null;
-  return { time: match.time, end: Math.min(end + 1, text.length) };
 }
 
 /** The kubelet and most Kubernetes components write `I1123 04:58:23.977616    2089 file.go:163] msg`. */

@@ -1,4 +1,5 @@
 import { type LogChunk, markLevelCode } from './chunk.ts';
+import { findOpenEntriesStart } from './entry-index.ts';
 import type { CompiledLogFilter } from './filter.ts';
 import type { RingLineSet } from './order.ts';
 import { binarySearchFirst, findChunkIndex, type LogRing } from './ring.ts';
@@ -47,12 +48,23 @@ function trimDroppedHits(hits: ChunkHits): void {
   hits.to = Math.max(hits.to, first);
 }
 
+/** Forgets the hits from a line on, and returns how many of them were matches at or after line `since`. */
+function forgetHits(hits: ChunkHits, line: number, since: number): number {
+  const size = findMemberIndex(hits, line);
+  const matches = hits.members.subarray(size, hits.size).filter((member) => (member & 1) === 0);
+  hits.size = size;
+  hits.count -= matches.length;
+  hits.from = Math.min(hits.from, line);
+  return matches.filter((member) => member / 2 + hits.base >= since).length;
+}
+
 /** Scans new lines first, then older ones, and returns the number of matches at or after line `since`. */
 function scanNextStep(hits: ChunkHits, test: CompiledLogFilter, withMarks: boolean, since: number): number {
   const { chunk, from, to } = hits;
   const hasNewLines = to < chunk.first + chunk.count;
-  const start = hasNewLines ? to - chunk.first : findStepStart(chunk, from - chunk.first);
-  const end = hasNewLines ? findStepEnd(chunk, start) : from - chunk.first;
+  const start = hasNewLines ? findOpenEntriesStart(chunk, to - chunk.first) : findStepStart(chunk, from - chunk.first);
+  const end = hasNewLines ? findStepEnd(chunk, to - chunk.first) : from - chunk.first;
+  const counted = hasNewLines ? forgetHits(hits, chunk.first + start, since) : 0;
   const offset = chunk.first - hits.base;
   const found: number[] = [];
   scanLines(test, chunk, start, end, (line) => found.push((line + offset) * 2));
@@ -70,7 +82,7 @@ function scanNextStep(hits: ChunkHits, test: CompiledLogFilter, withMarks: boole
     hits.size = all.length;
     hits.from = chunk.first + start;
   }
-  return fresh;
+  return Math.max(0, fresh - counted);
 }
 
 /** Returns the index of the first member at or after a line. */
@@ -153,11 +165,10 @@ export function createRingHits(ring: LogRing, test: CompiledLogFilter, withMarks
       for (const hits of all.slice(0, left)) adjustCounts(hits, -1);
       all = all.slice(left);
     }
-    const [oldest] = all;
-    if (oldest !== undefined && oldest.chunk.first > oldest.from) {
-      adjustCounts(oldest, -1);
-      trimDroppedHits(oldest);
-      adjustCounts(oldest, 1);
+    for (const hits of all.filter(({ chunk, from }) => chunk.first > from)) {
+      adjustCounts(hits, -1);
+      trimDroppedHits(hits);
+      adjustCounts(hits, 1);
     }
     for (const chunk of chunks.slice(all.length)) all.push(createChunkHits(chunk));
     newest = all.length - 1;

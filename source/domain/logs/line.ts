@@ -1,9 +1,11 @@
 import { apiRequestLevel, type StoredLineLevel } from './chunk.ts';
+import { parseCriPrefix } from './cri.ts';
+import type { LineShape } from './entry-grouper.ts';
 import { type LogLineHead, logFieldPattern } from './format-fields.ts';
 import { parseJsonHead } from './format-json.ts';
 import { parseLogfmtHead } from './format-logfmt.ts';
 import { isServedRequest, parsePlainHead } from './format-plain.ts';
-import { parseAuditHead, parseCriPrefix, parseKernelHead, parseKlogHead } from './format-system.ts';
+import { parseAuditHead, parseKernelHead, parseKlogHead } from './format-system.ts';
 import type { LogLevel } from './level.ts';
 import { isRequestLog, type LogSource } from './source.ts';
 
@@ -58,13 +60,22 @@ export function parseTimeAndLevel(
   text: string,
   near: number,
 ): { readonly time: number | null; readonly level: LogLevel } {
+  const { time, statedLevel } = parseLineShape(text, near);
+  return { time, level: statedLevel };
+}
+
+export function parseLineShape(text: string, near: number): LineShape {
   const cri = parseCriPrefix(text);
-  if (cri === null) {
-    const { time, level } = parseHead(text, near);
-    return { time, level };
-  }
-  // Prefer the container runtime's time, because it is exact and matches the order in which lines arrive.
-  return { time: cri.time, level: parseHead(text.slice(cri.end), near).level };
+  const content = cri === null ? text : text.slice(cri.end);
+  const head = parseHead(content, near);
+  return {
+    content,
+    // Prefer the container runtime's time, because it is exact and matches the order in which lines arrive.
+    time: cri === null ? head.time : cri.time,
+    statedLevel: head.level,
+    isRecord: head.time !== null || content.startsWith('{"'),
+    isStderr: cri?.isStderr === true,
+  };
 }
 
 /** Returns the metadata that the archive stores with the text of an arriving line. */
@@ -72,9 +83,12 @@ export function parseArchiveEntry(
   source: LogSource,
   text: string,
   near: number,
-): { readonly time: number | null; readonly level: StoredLineLevel } {
-  const { time, level } = parseTimeAndLevel(text, near);
-  return { time, level: isRequestLog(source) && isServedRequest(text) ? apiRequestLevel : level };
+): { readonly time: number | null; readonly level: StoredLineLevel; readonly shape: LineShape } {
+  const shape = parseLineShape(text, near);
+  const level = isRequestLog(source) && isServedRequest(text) ? apiRequestLevel : shape.statedLevel;
+  // Every kernel message has a header, so a line without one continues it, as an indented line does elsewhere.
+  const isKernelRest = !shape.isRecord && (source.kind === 'kernel' || source.kind === 'earlier-boot');
+  return { time: shape.time, level, shape: isKernelRest ? { ...shape, content: ` ${text}` } : shape };
 }
 
 function parseHead(text: string, near: number): LogLineHead {

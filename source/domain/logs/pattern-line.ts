@@ -1,10 +1,14 @@
 import { apiRequestLevel, decodeLines, type LogChunk } from './chunk.ts';
+import { stripCriPrefix } from './cri.ts';
+import { parseShownLine } from './entry.ts';
+import { listChunkEntry } from './entry-index.ts';
 import { decodeEscapes, logFieldPattern } from './format-fields.ts';
 import { type LogLevel, noLevel } from './level.ts';
-import { type LogLine, parseLogLine } from './line.ts';
+import type { LogLine } from './line.ts';
 import { codeEndings, codeWords, httpStatuses, linkWords } from './pattern-codes.ts';
 import { fixedWords, getPatternKey, maskVariableParts, placeholder } from './pattern-key.ts';
 import { splitPatternParts } from './pattern-parts.ts';
+import { findTraceCause } from './trace-syntax.ts';
 
 const causeKeyPattern = /^(?:\w+[._-])?(?:err|error|reason|cause|exception)(?:[._-]?(?:message|msg))?$/i;
 /** In a warning or an error, these fields tell causes apart too. */
@@ -36,6 +40,14 @@ export function getMessageWithCause({ message, rest, level }: LogLine): string {
     parts.push(formatCause(key, field, level));
   }
   return parts.filter(Boolean).join(': ');
+}
+
+/** Like `getMessageWithCause`, for the lines of an entry. The last exception of a trace is a cause too. */
+export function getEntryMessage(texts: readonly string[]): string {
+  const line = parseShownLine(texts[0] ?? '', 0);
+  const message = getMessageWithCause(line);
+  const cause = findTraceCause([...texts.map(stripCriPrefix), ...line.trace]);
+  return cause === null || message.includes(cause) ? message : `${message.replace(/:$/, '')}: ${cause}`;
 }
 
 /** A longer pattern loses its middle, because a Go error has its cause at the end. */
@@ -135,7 +147,7 @@ function hashShape(bytes: Uint8Array, from: number, to: number, level: number): 
 const maxCachedShapes = 100_000;
 
 /**
- * The returned function gives `resolve`'s value for the pattern of a chunk's line. Parsing is the slow part, so it is
+ * The returned function gives `resolve`'s value for the pattern of a line's entry. Parsing is the slow part, so it is
  * done only once for lines that differ only in their numbers and IDs.
  */
 export function createPatternLookup<T extends object | boolean | null>(
@@ -145,11 +157,13 @@ export function createPatternLookup<T extends object | boolean | null>(
   return (chunk, line) => {
     const { bytes, starts, levels, count, used } = chunk;
     const level = levels[line] === apiRequestLevel ? noLevel : (levels[line] as LogLevel);
-    const end = line + 1 < count ? (starts[line + 1] as number) : used;
+    const lines = listChunkEntry(chunk, line);
+    const next = (lines.at(-1) ?? line) + 1;
+    const end = next < count ? (starts[next] as number) : used;
     const shape = hashShape(bytes, starts[line] as number, end, level);
     const cached = cache.get(shape);
     if (cached !== undefined) return cached;
-    const parts = splitPatternParts(getMessageWithCause(parseLogLine(decodeLines(chunk, line, line + 1), 0)));
+    const parts = splitPatternParts(getEntryMessage(lines.map((index) => decodeLines(chunk, index, index + 1))));
     const key = maskVariableParts(parts);
     const value = resolve(getPatternId(key, level), level, formatNames(parts, key));
     if (cache.size >= maxCachedShapes) cache.clear();

@@ -1,4 +1,6 @@
 import type { LogChunk } from './chunk.ts';
+import { maxLinesBetween } from './entry-grouper.ts';
+import { findOpenEntriesStart, getEntryHead } from './entry-index.ts';
 import type { CompiledLogFilter } from './filter.ts';
 import { findStepEnd } from './hits.ts';
 import type { LogLevel } from './level.ts';
@@ -7,7 +9,7 @@ import { createPatternLookup, keepCommonNames } from './pattern-line.ts';
 import { findChunkIndex, type LogRing } from './ring.ts';
 import { scanLines } from './scan.ts';
 
-/** The lines that have the same level, message and cause. Times are in epoch ms. Only the table changes a pattern. */
+/** The entries that have the same level, message and cause. Times are in epoch ms. Only the table changes a pattern. */
 export interface LogPattern {
   readonly id: string;
   readonly level: LogLevel;
@@ -87,6 +89,24 @@ function addLine(pattern: LogPattern, ring: LogRing, line: number, at: number): 
   }
 }
 
+/** What is needed to take an entry out of its pattern again. */
+interface CountedEntry {
+  readonly line: number;
+  readonly at: number;
+  readonly pattern: LogPattern;
+  readonly newest: LinePosition | null;
+}
+
+function removeLine({ pattern, line, at, newest }: CountedEntry, ring: LogRing): void {
+  pattern.count--;
+  addToBucket(pattern.buckets, at / pattern.bucketMs, -1);
+  const share = pattern.byRing.get(ring);
+  if (share && --share.count === 0) pattern.byRing.delete(ring);
+  if (!newest || pattern.newest?.ring !== ring || pattern.newest.line !== line) return;
+  pattern.newest = newest;
+  pattern.lastAt = newest.ring.time(newest.line);
+}
+
 /** Returns the pattern's line counts in `columns` equal periods from `from` to `to`. */
 export function countOverTime(pattern: LogPattern, from: number, to: number, columns: number): readonly number[] {
   const counts = new Array<number>(columns).fill(0);
@@ -98,22 +118,11 @@ export function countOverTime(pattern: LogPattern, from: number, to: number, col
   return counts;
 }
 
-/** `getRange` limits a ring to the lines [from, to). By default, all lines count, including those yet to arrive. */
-export function createPatternTable(
-  rings: readonly LogRing[],
-  test: CompiledLogFilter,
-  getRange: (ring: LogRing) => { from: number; to: number } = () => ({ from: -Infinity, to: Infinity }),
-): PatternTable {
+function createPatternStore() {
   const patterns = new Map<string, LogPattern>();
-  const startByRing = new Map<LogRing, number>();
   const patternsByLevel = new Map<LogLevel, LogPattern[]>();
   const fullLevels = new Set<LogLevel>();
-  const cursors = rings.map((ring) => ({ ring, ...getRange(ring) }));
-  type Cursor = (typeof cursors)[number];
-  let lineCount = 0;
   let ungroupedCount = 0;
-  let readCount = 0;
-
   let findPattern = createPatternLookup(resolvePattern);
 
   /** Of equally rare patterns, those that were read first give way. */
@@ -142,8 +151,53 @@ export function createPatternTable(
     return pattern;
   }
 
+  return {
+    patterns,
+    find: (chunk: LogChunk, line: number) => findPattern(chunk, line),
+    countUngrouped: () => ungroupedCount,
+    /** Call this when a pattern has lost an entry. */
+    release(pattern: LogPattern): void {
+      if (patterns.get(pattern.id) !== pattern) {
+        ungroupedCount--;
+      } else if (pattern.count === 0) {
+        const peers = patternsByLevel.get(pattern.level) ?? [];
+        peers.splice(peers.indexOf(pattern), 1);
+        patterns.delete(pattern.id);
+        findPattern = createPatternLookup(resolvePattern);
+      }
+    },
+  };
+}
+
+/** `getRange` limits a ring to the lines [from, to). By default, all lines count, including those yet to arrive. */
+export function createPatternTable(
+  rings: readonly LogRing[],
+  test: CompiledLogFilter,
+  getRange: (ring: LogRing) => { from: number; to: number } = () => ({ from: -Infinity, to: Infinity }),
+): PatternTable {
+  const store = createPatternStore();
+  const startByRing = new Map<LogRing, number>();
+  const cursors = rings.map((ring) => ({
+    ring,
+    ...getRange(ring),
+    hasReachedEnd: false,
+    recent: [] as CountedEntry[],
+  }));
+  type Cursor = (typeof cursors)[number];
+  let lineCount = 0;
+  let readCount = 0;
+
   const countUnread = ({ ring, from, to }: Cursor): number =>
     Math.max(0, Math.min(to, ring.next) - Math.max(from, ring.first));
+
+  /** A trace that arrives later changes its entry's pattern, and may change what the filter says. */
+  function uncountFrom({ ring, recent }: Cursor, line: number): void {
+    for (const entry of recent.splice(recent.findLastIndex((counted) => counted.line < line) + 1).reverse()) {
+      lineCount--;
+      removeLine(entry, ring);
+      store.release(entry.pattern);
+    }
+  }
 
   function readStep(cursor: Cursor): void {
     const { ring } = cursor;
@@ -152,23 +206,30 @@ export function createPatternTable(
     const start = first - chunk.first;
     const end = Math.min(findStepEnd(chunk, start), cursor.to - chunk.first);
     if (!startByRing.has(ring)) startByRing.set(ring, ring.time(first));
-    scanLines(test.byAddress?.get(ring.source.address) ?? test, chunk, start, end, (line) => {
-      const pattern = findPattern(chunk, line);
+    const from = cursor.hasReachedEnd ? findOpenEntriesStart(chunk, start) : start;
+    uncountFrom(cursor, chunk.first + from);
+    scanLines(test.byAddress?.get(ring.source.address) ?? test, chunk, from, end, (line) => {
+      if (Math.max(0, getEntryHead(chunk, line)) !== line) return;
+      const pattern = store.find(chunk, line);
+      const at = chunk.times[line] as number;
+      cursor.recent.push({ line: chunk.first + line, at, pattern, newest: pattern.newest });
       lineCount++;
-      addLine(pattern, ring, chunk.first + line, chunk.times[line] as number);
+      addLine(pattern, ring, chunk.first + line, at);
     });
+    cursor.recent = cursor.recent.slice(-maxLinesBetween);
+    cursor.hasReachedEnd = chunk.first + end === ring.next;
     readCount += end - start;
     cursor.from = chunk.first + end;
   }
 
   return {
-    patterns,
+    patterns: store.patterns,
     startByRing,
     get lineCount() {
       return lineCount;
     },
     get ungroupedCount() {
-      return ungroupedCount;
+      return store.countUngrouped();
     },
     get progress() {
       const unread = cursors.reduce((sum, cursor) => sum + countUnread(cursor), 0);

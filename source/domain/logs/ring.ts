@@ -13,6 +13,8 @@ import {
   type StoredLineLevel,
   sealChunk,
 } from './chunk.ts';
+import { createEntryGrouper, type EntryGrouper, type LineShape } from './entry-grouper.ts';
+import { joinLastLine } from './entry-index.ts';
 import { type LogLevel, noLevel } from './level.ts';
 import type { LogSource } from './source.ts';
 
@@ -26,8 +28,17 @@ export type LogMark =
   | { readonly kind: 'reboot'; readonly from: number; readonly to: number }
   /** The container was replaced; the lines that follow are those of its successor. */
   | { readonly kind: 'replaced'; readonly from: number; readonly to: number }
+  /** The container's log begins, or ends, here. */
+  | { readonly kind: 'started' | 'ended'; readonly from: number; readonly to: number }
+  /** The node has lines from this time, but they did not fit the memory. */
+  | { readonly kind: 'skipped'; readonly from: number; readonly to: number }
+  /** An entry reached its size limit. The rest follows as another entry. */
+  | { readonly kind: 'cut'; readonly from: number; readonly to: number }
   /** talosctl stalled at a line of 64 KiB or more. That line and those after it until `to` are missing. */
   | { readonly kind: 'stalled'; readonly from: number; readonly to: number };
+
+/** Whether lines may be missing at this mark. */
+export const isGapMark = ({ kind }: LogMark): boolean => !['resumed', 'started', 'ended', 'cut'].includes(kind);
 
 /** The retained lines of one log, with the newest last. */
 export interface LogRing {
@@ -64,9 +75,10 @@ export interface MutableLogRing extends LogRing {
     at: number | null,
     level: StoredLineLevel,
     arrivedAt: number,
+    shape?: LineShape,
   ): void;
-  /** Takes over the chunks of a ring without marks, as the lines before the first. */
-  prepend(earlier: LogRing): void;
+  /** Takes over another ring's lines and marks, in place of those before line `end`. */
+  prepend(earlier: LogRing, end: number): void;
   appendMark(mark: LogMark): void;
   /** Does nothing if the line is not retained or is not a mark. */
   replaceMark(line: number, mark: LogMark): void;
@@ -89,7 +101,7 @@ interface RingState {
   /** This counts the chunks only, not the marks. */
   bytes: number;
   lastTime: number | null;
-  lastLevel: StoredLineLevel;
+  place: EntryGrouper;
   /** Whether any line has had a time yet. */
   timed: boolean;
 }
@@ -104,7 +116,7 @@ export function createLogRing(source: LogSource, chunkBytes: number): MutableLog
     dropped: 0,
     bytes: 0,
     lastTime: null,
-    lastLevel: noLevel,
+    place: createEntryGrouper(),
     timed: false,
   };
   const { chunks, marks } = contents;
@@ -141,17 +153,18 @@ export function createLogRing(source: LogSource, chunkBytes: number): MutableLog
       return level >= apiRequestLevel ? noLevel : (level as LogLevel);
     },
     mark: (line) => marks.get(line) ?? null,
-    append: (bytes, from, to, at, level, arrivedAt) => {
+    append: (bytes, from, to, at, level, arrivedAt, shape) => {
       const time = resolveSortTime(contents, at, arrivedAt);
-      contents.lastLevel = at === null && level === noLevel ? contents.lastLevel : level;
-      appendLine(contents, chunkBytes, bytes, from, to, time, contents.lastLevel);
+      const placement = shape && contents.place(contents.next, shape);
+      if (placement?.kind === 'cut') appendMark(contents, chunkBytes, { kind: 'cut', from: time, to: time });
+      const mayContinue = placement?.kind === 'joined' || placement?.kind === 'loose';
+      const chunk = (mayContinue && chunks.at(-1)) || getChunkWithSpace(contents, chunkBytes, to - from);
+      appendLine(contents, chunk, chunkBytes, bytes, from, to, time, placement?.level || level);
+      if (placement?.kind === 'joined') joinLastLine(chunk, placement);
       contents.count++;
     },
-    prepend: (earlier) => prependLines(contents, earlier),
-    appendMark: (mark) => {
-      marks.set(contents.next, mark);
-      appendLine(contents, chunkBytes, emptyBytes, 0, 0, contents.lastTime ?? mark.to, markLevelCode);
-    },
+    prepend: (earlier, end) => prependLines(contents, earlier, end),
+    appendMark: (mark) => appendMark(contents, chunkBytes, mark),
     replaceMark: (line, mark) => {
       if (marks.has(line)) marks.set(line, mark);
     },
@@ -165,8 +178,26 @@ export function createLogRing(source: LogSource, chunkBytes: number): MutableLog
   };
 }
 
+function appendMark(contents: RingState, chunkBytes: number, mark: LogMark): void {
+  if (isGapMark(mark)) contents.place = createEntryGrouper();
+  contents.marks.set(contents.next, mark);
+  const chunk = getChunkWithSpace(contents, chunkBytes, 0);
+  appendLine(contents, chunk, chunkBytes, emptyBytes, 0, 0, contents.lastTime ?? mark.to, markLevelCode);
+}
+
+function getChunkWithSpace(contents: RingState, chunkBytes: number, length: number): LogChunk {
+  const last = contents.chunks.at(-1);
+  if (last && canFitLine(last, length, chunkBytes)) return last;
+  if (last) resizeChunk(contents, last, sealChunk);
+  const chunk = createChunk(contents.next);
+  contents.chunks.push(chunk);
+  contents.bytes += getChunkMemoryBytes(chunk);
+  return chunk;
+}
+
 function appendLine(
   contents: RingState,
+  chunk: LogChunk,
   chunkBytes: number,
   source: Uint8Array,
   from: number,
@@ -174,13 +205,6 @@ function appendLine(
   time: number,
   level: StoredLineLevel | typeof markLevelCode,
 ): void {
-  let chunk = contents.chunks.at(-1);
-  if (chunk === undefined || !canFitLine(chunk, to - from, chunkBytes)) {
-    if (chunk !== undefined) resizeChunk(contents, chunk, sealChunk);
-    chunk = createChunk(contents.next);
-    contents.chunks.push(chunk);
-    contents.bytes += getChunkMemoryBytes(chunk);
-  }
   const before = getChunkMemoryBytes(chunk);
   pushLine(chunk, source, from, to, chunkBytes);
   finishLine(chunk, time, level);
@@ -189,18 +213,27 @@ function appendLine(
   contents.next++;
 }
 
-function prependLines(contents: RingState, earlier: LogRing): void {
-  const [oldest] = contents.chunks;
-  // Dropped lines would leave a gap.
-  if (oldest === undefined || contents.dropped > 0) return;
+function prependLines(contents: RingState, earlier: LogRing, end: number): void {
+  const { chunks, marks } = contents;
+  removeLinesBefore(contents, end);
+  const maxTime = chunks[0]?.times[0] ?? Infinity;
+  const shift = end - earlier.next;
+  if (chunks.length === 0) {
+    contents.lastTime = earlier.time(earlier.next - 1);
+    contents.timed = true;
+  }
   for (const chunk of earlier.chunks) {
     sealChunk(chunk);
-    chunk.first += oldest.first - earlier.next;
-    chunk.times = chunk.times.map((time) => Math.min(time, oldest.times[0] as number));
+    chunk.first += shift;
+    chunk.times = chunk.times.map((time) => Math.min(time, maxTime));
     contents.bytes += getChunkMemoryBytes(chunk);
   }
-  contents.chunks.unshift(...earlier.chunks);
+  chunks.unshift(...earlier.chunks);
   contents.count += earlier.count;
+  const laterMarks = [...marks];
+  marks.clear();
+  for (const [line, mark] of earlier.marks) marks.set(line + shift, mark);
+  for (const [line, mark] of laterMarks) marks.set(line, mark);
 }
 
 function resolveSortTime(contents: RingState, at: number | null, arrivedAt: number): number {
@@ -220,21 +253,28 @@ function resolveSortTime(contents: RingState, at: number | null, arrivedAt: numb
 }
 
 function dropOldestLines(contents: RingState): void {
-  const { chunks, marks } = contents;
-  const [oldest] = chunks;
+  const [oldest, second] = contents.chunks;
   if (oldest === undefined) return;
-  const count = chunks.length > 1 ? oldest.count : Math.ceil(oldest.count / 2);
-  const marked = marks.size;
-  if (marked > 0) {
-    for (let line = oldest.first; line < oldest.first + count; line++) marks.delete(line);
+  const { count } = contents;
+  removeLinesBefore(contents, second?.first ?? oldest.first + Math.ceil(oldest.count / 2));
+  contents.dropped += count - contents.count;
+}
+
+function removeLinesBefore(contents: RingState, end: number): void {
+  const { chunks, marks } = contents;
+  for (const chunk of chunks.filter(({ first }) => first < end)) {
+    const count = Math.min(chunk.count, end - chunk.first);
+    contents.count -= count;
+    resizeChunk(contents, chunk, () => dropFirstLines(chunk, count));
+    if (chunk.count > 0) break;
+    chunks.shift();
+    contents.bytes -= getChunkMemoryBytes(chunk);
   }
-  const lines = count - (marked - marks.size);
-  contents.dropped += lines;
-  contents.count -= lines;
-  resizeChunk(contents, oldest, () => dropFirstLines(oldest, count));
-  if (oldest.count > 0) return;
-  chunks.shift();
-  contents.bytes -= getChunkMemoryBytes(oldest);
+  for (const line of marks.keys()) {
+    if (line >= end) break;
+    marks.delete(line);
+    contents.count++;
+  }
 }
 
 function resizeChunk(contents: RingState, chunk: LogChunk, change: (chunk: LogChunk) => void): void {
@@ -276,7 +316,7 @@ export function findLastMark({ marks }: LogRing, kind?: LogMark['kind']): number
   return [...marks].findLast(([, mark]) => kind === undefined || mark.kind === kind)?.[0] ?? null;
 }
 
-function findChunk(chunks: readonly LogChunk[], line: number): LogChunk | null {
+export function findChunk(chunks: readonly LogChunk[], line: number): LogChunk | null {
   const chunk = chunks[findChunkIndex(chunks, line)];
   return chunk !== undefined && line < chunk.first + chunk.count ? chunk : null;
 }

@@ -1,8 +1,9 @@
 import { apiRequestLevel, decodeLines, type LogChunk, markLevelCode } from './chunk.ts';
-import { type CompiledLogFilter, matchesSearch } from './filter.ts';
+import { getEntryHead, listChunkEntry } from './entry-index.ts';
+import { type CompiledLogFilter, matchesSearch, type SearchPattern } from './filter.ts';
 import { noLevel } from './level.ts';
 
-/** Reports the matching lines in [from, to) in order, numbered relative to the chunk. Marks never match. */
+/** Reports the lines in [from, to) whose entry matches, in order and numbered relative to the chunk. Marks never match. */
 export function scanLines(
   test: CompiledLogFilter,
   chunk: LogChunk,
@@ -10,11 +11,45 @@ export function scanLines(
   to: number,
   report: (line: number) => void,
 ): void {
-  const { acceptsPattern, since } = test;
+  const matchesByHead = new Map<number, ReadonlySet<number>>();
+  let start = from;
+  for (let line = from; line < to; line++) {
+    if (chunk.places[line] === 0) continue;
+    if (start < line) scanSingleLines(test, chunk, start, line, report);
+    start = line + 1;
+    const head = getEntryHead(chunk, line);
+    const matches = matchesByHead.get(head) ?? new Set(matchEntry(test, chunk, listChunkEntry(chunk, line)));
+    matchesByHead.set(head, matches);
+    if (matches.has(line)) report(line);
+  }
+  scanSingleLines(test, chunk, start, to, report);
+}
+
+function matchEntry(test: CompiledLogFilter, chunk: LogChunk, lines: readonly number[]): readonly number[] {
+  const { scan, include, exclude, search, acceptsPattern } = test;
+  const [first = 0] = lines;
+  if (!passesLevelAndTime(test, chunk, first)) return [];
+  let texts: readonly string[] | undefined;
+  function isIn(line: number, pattern: SearchPattern): boolean {
+    texts ??= decodeLines(chunk, first, (lines.at(-1) ?? first) + 1).split('\n');
+    return matchesSearch(pattern, texts[line - first] ?? '');
+  }
+  const isInEntry = (pattern: SearchPattern): boolean => lines.some((line) => isIn(line, pattern));
+  if ((scan && !isInEntry(scan)) || !include.every(isInEntry) || exclude.some(isInEntry)) return [];
+  if (acceptsPattern && !acceptsPattern(chunk, first)) return [];
+  return search ? lines.filter((line) => isIn(line, search)) : lines;
+}
+
+function scanSingleLines(
+  test: CompiledLogFilter,
+  chunk: LogChunk,
+  from: number,
+  to: number,
+  report: (line: number) => void,
+): void {
+  const { acceptsPattern } = test;
   const onMatch = acceptsPattern ? (line: number) => acceptsPattern(chunk, line) && report(line) : report;
-  const passes = (line: number): boolean =>
-    passesLevelFilter(test, chunk.levels[line] as number) &&
-    (since === undefined || (chunk.times[line] as number) >= since);
+  const passes = (line: number): boolean => passesLevelAndTime(test, chunk, line);
   const isPlain = test.scan === null && test.exclude.length === 0;
   if (isPlain) {
     for (let line = from; line < to; line++) if (passes(line)) onMatch(line);
@@ -45,7 +80,9 @@ export function scanLines(
   }
 }
 
-function passesLevelFilter(test: CompiledLogFilter, level: number): boolean {
+function passesLevelAndTime(test: CompiledLogFilter, chunk: LogChunk, line: number): boolean {
+  if (test.since !== undefined && (chunk.times[line] as number) < test.since) return false;
+  const level = chunk.levels[line] as number;
   if (level === apiRequestLevel) return test.level === noLevel && !test.hidesRequests;
   return level !== markLevelCode && level >= test.level;
 }

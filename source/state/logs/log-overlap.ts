@@ -1,5 +1,6 @@
+import { isSameLogLine } from '../../domain/logs/cri.ts';
 import { parseTimeAndLevel } from '../../domain/logs/line.ts';
-import type { LogRing } from '../../domain/logs/ring.ts';
+import { isGapMark, type LogRing } from '../../domain/logs/ring.ts';
 import type { LogKind } from '../../domain/logs/source.ts';
 
 export interface LogLineKey {
@@ -144,7 +145,9 @@ function createTimePositionTracker(known: readonly LogLineKey[]) {
 export function createOverlapFinder(options: OverlapFinderOptions): OverlapFinder {
   const { known, history, tolerance } = options;
   const same: LineComparator = (a, b) =>
-    a.key === b.key && (tolerance === null || getTimeDifferenceMs(a, b) < tolerance);
+    tolerance === null
+      ? a.key === b.key || (a.at === b.at && isSameLogLine(a.key, b.key))
+      : a.key === b.key && getTimeDifferenceMs(a, b) < tolerance;
   const within = createInnerStartMatcher(options, same);
   const before = history > known.length ? createEarlierStartMatcher(options, same) : null;
   const progress = createTimePositionTracker(known);
@@ -205,7 +208,7 @@ export function listLinesSinceGap(ring: LogRing): {
   for (let line = ring.next - 1; line >= ring.first && lines.length < maxComparedLines; line--) {
     const mark = ring.mark(line);
     if (!mark) lines.push(line);
-    else if (mark.kind !== 'resumed') return { lines: lines.reverse(), breakAt: line };
+    else if (isGapMark(mark)) return { lines: lines.reverse(), breakAt: line };
   }
   return { lines: lines.reverse(), breakAt: null };
 }

@@ -16,6 +16,9 @@ const silenceTimeoutMs = 1000;
  */
 const backlogTimeoutsMs = { all: 30_000, each: 1000 };
 
+/** A container's unfinished line is shown after this much silence. */
+const unfinishedLineDelayMs = 2000;
+
 /** Standard error is ignored after this many lines, because no cluster has more nodes to report on. */
 const maxErrorLines = 2000;
 
@@ -91,6 +94,7 @@ export async function runFollowProcess(options: LogProcessOptions): Promise<Stre
   const quiet = setTimeout(() => {
     for (const track of tracks) track.quiet();
   }, defaultCallTimeoutMs);
+  const unfinished = first.source.kind === 'container' ? setTimeout(feed, unfinishedLineDelayMs, null) : null;
   const end = follow(
     tracks.map(({ source }) => source.address),
     {
@@ -100,6 +104,7 @@ export async function runFollowProcess(options: LogProcessOptions): Promise<Stre
         if (signal.aborted) return;
         onChunk();
         feed(chunk);
+        unfinished?.refresh();
         silence.break();
         checkTailLength();
       },
@@ -114,9 +119,12 @@ export async function runFollowProcess(options: LogProcessOptions): Promise<Stre
   );
   try {
     // The exit is not awaited after a cancellation, because a stalled process takes a moment to exit.
-    return await raceWithAbort(end, signal);
+    const result = await raceWithAbort(end, signal);
+    if (result?.exitCode === 0) feed(null);
+    return result;
   } finally {
     clearTimeout(quiet);
+    if (unfinished) clearTimeout(unfinished);
     silence.stop();
   }
 }

@@ -1,4 +1,5 @@
 import type { LogArchive } from '../../domain/logs/archive.ts';
+import { isSameLogLine, isUnfinishedLine } from '../../domain/logs/cri.ts';
 import { parseArchiveEntry } from '../../domain/logs/line.ts';
 import type { LogMark, LogRing } from '../../domain/logs/ring.ts';
 import type { LogSource } from '../../domain/logs/source.ts';
@@ -47,6 +48,16 @@ function createKeyBuffer() {
   };
 }
 
+/** Unfinished lines take no part in finding an overlap, so every new process prints them again: one for each stream. */
+function createRepeatDetector(): (text: string) => boolean {
+  let shown: readonly string[] = [];
+  return (text) => {
+    if (shown.some((other) => isSameLogLine(other, text))) return true;
+    shown = [...shown.slice(-1), text];
+    return false;
+  };
+}
+
 /** The returned function adds a mark and returns its position. Consecutive marks of the same kind are merged. */
 function createMarkWriter(archive: LogArchive, ring: LogRing): (mark: LogMark) => number {
   return (mark) => {
@@ -78,10 +89,13 @@ export function createLogRecorder(
 
   const hasBooted = (now: string | null): boolean => boot !== null && now !== null && boot !== now;
 
+  const isRepeated = createRepeatDetector();
+
   const append: LogRecorder['append'] = (bytes, from, to, text, key) => {
+    if (kind === 'container' && isUnfinishedLine(text) && isRepeated(text)) return;
     const now = Date.now();
-    const { time, level } = parseArchiveEntry(source, text, now);
-    archive.append(ring, bytes, from, to, time, level, now);
+    const { time, level, shape } = parseArchiveEntry(source, text, now);
+    archive.append(ring, bytes, from, to, time, level, now, shape);
     if (key && kind === 'events') keys.add(key);
   };
 
@@ -94,7 +108,9 @@ export function createLogRecorder(
     known() {
       if (kind === 'events') return keys.last();
       const now = Date.now();
-      return listLinesSinceGap(ring).lines.map((line) => toLogLineKey(kind, ring.text(line), now));
+      return listLinesSinceGap(ring)
+        .lines.map((line) => toLogLineKey(kind, ring.text(line), now))
+        .filter(({ key }) => !isUnfinishedLine(key));
     },
     knownCount: () => listLinesSinceGap(ring).lines.length,
     isBehindStall() {

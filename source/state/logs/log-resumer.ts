@@ -1,3 +1,4 @@
+import { isUnfinishedLine } from '../../domain/logs/cri.ts';
 import type { LogKind } from '../../domain/logs/source.ts';
 import {
   createOverlapFinder,
@@ -48,6 +49,8 @@ function createPendingLineBuffer(): PendingLineBuffer {
   };
 }
 
+const minContainerOverlap = 10;
+
 /** Talos keeps about 1 MiB of a log. */
 export const longTailLineCount = 20_000;
 
@@ -93,9 +96,13 @@ export function createLogResumer(kind: LogKind, recorder: LogRecorder) {
     return recovery === 'needed';
   }
 
+  /** A new line's first pieces may stand before the last known lines, if those are from the other stream. */
+  const mayLackPieces = (overlap: number): boolean =>
+    kind === 'container' && overlap < Math.min(minContainerOverlap, recorder.known().length);
+
   function applyVerdict(verdict: OverlapResult): void {
     if (verdict === 'undecided') return;
-    if (verdict === 'apart' && requestMoreBacklog()) return;
+    if ((verdict === 'apart' || mayLackPieces(verdict.known)) && requestMoreBacklog()) return;
     const { from, isReported } = interruption ?? { from: Date.now(), isReported: false };
     if (verdict === 'apart') {
       recorder.markMissing(from);
@@ -125,7 +132,7 @@ export function createLogResumer(kind: LogKind, recorder: LogRecorder) {
       join = known.length > 0 && history > 0 ? createOverlapFinder({ known, history, tolerance }) : null;
     },
     push(text: string, key: LogLineKey): void {
-      if (!join || isWaiting()) return;
+      if (!join || isWaiting() || isUnfinishedLine(text)) return;
       pending.add({ text, key });
       applyVerdict(join.push(key));
     },

@@ -1,4 +1,5 @@
 import { isIP } from 'node:net';
+import { createPieceJoiner, joinPieces, parseCriPrefix } from '../../domain/logs/cri.ts';
 import { createLineSplitter } from '../../talosctl/line-splitter.ts';
 import { createEventLineParser, parseEventTime } from '../../talosctl/parse/events.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
@@ -25,8 +26,12 @@ type LineHandler = (node: number, bytes: Uint8Array, from: number, to: number, t
 interface LogOutputParser {
   /** A line that is unfinished when the output ends is dropped, because the next talosctl process prints it in full. */
   push(chunk: Buffer): void;
+  /** Passes on the lines of which the container runtime has written only the first pieces. */
+  flush(): void;
   /** The number of lines that were truncated at 64 KiB. */
   readonly cut: number;
+  /** The number of lines that talosctl has printed. Each piece counts, as it does for `--tail`. */
+  readonly printed: number;
 }
 
 /** Bytes beyond the limit are neither stored nor copied. */
@@ -85,7 +90,20 @@ function createNodePrefixMatcher(nodes: readonly string[]) {
 
 /** Carriage returns become spaces, so that progress bars do not create extra lines. Indentation is preserved. */
 export function sanitizeLogLine(text: string): string {
-  return sanitizeText(text.replace(/\r$/, '').replaceAll('\r', ' ')).trimEnd().slice(0, maxLineBytes).toWellFormed();
+  // Tab stops count from where the program's own text begins.
+  const start = parseCriPrefix(text)?.end ?? 0;
+  const content = text.slice(start).replace(/\r$/, '').replaceAll('\r', ' ');
+  const clean = (sanitizeText(text.slice(0, start).replaceAll('\r', ' ')) + sanitizeText(content)).trimEnd();
+  return clean.slice(0, start > 0 ? undefined : maxLineBytes).toWellFormed();
+}
+
+const decodeLatin1 = (latin1: string): string =>
+  nonPrintablePattern.test(latin1) ? sanitizeLogLine(Buffer.from(latin1, 'latin1').toString()) : latin1;
+
+/** Turns a log file into the texts that following the log would give. A last line without a line feed is left out. */
+export function decodeLogFile(bytes: Buffer): readonly string[] {
+  const lines = bytes.toString('latin1').split(/\r?\n/).slice(0, -1);
+  return joinPieces(lines.map((line) => line.slice(0, maxLineBytes))).map(decodeLatin1);
 }
 
 /** `talosctl dmesg` prints its prefix before each block that a machine sends, not only before each line. */
@@ -120,7 +138,9 @@ export function createOutputParser(nodes: readonly string[], onLine: LineHandler
   /** The limit covers a prefix, a line and one more byte, so that truncation can be detected. */
   const maxPartialBytes =
     Math.max(0, ...nodes.map(({ length }) => length)) + nodePrefixSeparator.length + maxLineBytes + 1;
+  const joiners = nodes.map(createPieceJoiner);
   let cut = 0;
+  let printed = 0;
 
   /** `latin1` has one character for each byte. */
   function emitLine(bytes: Buffer, latin1: string, from: number, end: number, isPlain: boolean): void {
@@ -128,21 +148,17 @@ export function createOutputParser(nodes: readonly string[], onLine: LineHandler
     if (end - start > maxLineBytes) cut++;
     const to = Math.min(end, start + maxLineBytes);
     const text = latin1.slice(start, to);
-    const repaired = removePrefix ? removePrefix(router.node(), text) : text;
-    if (repaired !== text) {
-      const whole = Buffer.from(repaired, 'latin1');
-      emitSanitized(whole, 0, whole.length, repaired, false);
-    } else emitSanitized(bytes, start, to, text, isPlain);
+    const node = router.node();
+    printed++;
+    const whole = removePrefix ? removePrefix(node, text) : joiners[node]?.push(text);
+    if (whole === text && (isPlain || !nonPrintablePattern.test(text))) onLine(node, bytes, start, to, text);
+    else if (typeof whole === 'string') emitDecoded(node, whole);
   }
 
-  function emitSanitized(bytes: Buffer, start: number, to: number, text: string, isPlain: boolean): void {
-    if (isPlain || !nonPrintablePattern.test(text)) {
-      onLine(router.node(), bytes, start, to, text);
-      return;
-    }
-    const clean = sanitizeLogLine(bytes.toString('utf8', start, to));
-    const encoded = Buffer.from(clean);
-    onLine(router.node(), encoded, 0, encoded.length, clean);
+  function emitDecoded(node: number, latin1: string): void {
+    const text = decodeLatin1(latin1);
+    const bytes = Buffer.from(text);
+    onLine(node, bytes, 0, bytes.length, text);
   }
 
   function emitBuffered(bytes: Buffer): void {
@@ -164,6 +180,12 @@ export function createOutputParser(nodes: readonly string[], onLine: LineHandler
     get cut() {
       return cut;
     },
+    get printed() {
+      return printed;
+    },
+    flush() {
+      for (const [node, joiner] of joiners.entries()) for (const line of joiner.flush()) emitDecoded(node, line);
+    },
     push(chunk) {
       let from = completePartialLine(chunk);
       if (from >= chunk.length) return;
@@ -180,11 +202,12 @@ export function createOutputParser(nodes: readonly string[], onLine: LineHandler
 }
 
 /** Each event becomes one line, `TIME TYPE ACTOR MESSAGE`, and is identified by its ID. */
-function createEventDispatcher(tracks: readonly LogTrack[]): (chunk: Buffer) => void {
+function createEventDispatcher(tracks: readonly LogTrack[]): LogDispatcher {
   const splitter = createLineSplitter();
   const reader = createEventLineParser();
   const [only] = tracks.length === 1 ? tracks : [];
   return (chunk) => {
+    if (chunk === null) return;
     for (const { node, id, kind, subject, message } of reader.push(splitter.push(chunk))) {
       const track = only ?? tracks.find(({ source }) => source.address === node);
       const at = parseEventTime(id);
@@ -195,11 +218,18 @@ function createEventDispatcher(tracks: readonly LogTrack[]): (chunk: Buffer) => 
   };
 }
 
+/** Takes the next chunk of output, or null when no more is expected, so that unfinished lines are shown. */
+export type LogDispatcher = (chunk: Buffer | null) => void;
+
 /** Passes a process's output to its logs, line by line. */
-export function createLogDispatcher(tracks: readonly LogTrack[]): (chunk: Buffer) => void {
+export function createLogDispatcher(tracks: readonly LogTrack[]): LogDispatcher {
   if (tracks[0]?.source.kind === 'events') return createEventDispatcher(tracks);
   const nodes = tracks.map(({ source }) => source.address);
   const isKernel = tracks[0]?.source.kind === 'kernel';
-  return createOutputParser(nodes, (node, bytes, from, to, text) => tracks[node]?.line(bytes, from, to, text), isKernel)
-    .push;
+  const parser = createOutputParser(
+    nodes,
+    (node, bytes, from, to, text) => tracks[node]?.line(bytes, from, to, text),
+    isKernel,
+  );
+  return (chunk) => (chunk ? parser.push(chunk) : parser.flush());
 }

@@ -11,6 +11,8 @@ import type { LogTrack } from './track.ts';
 interface TailReading {
   /** There is one array for each source, in the same order. */
   readonly lines: readonly (readonly string[])[];
+  /** The number of lines that talosctl printed, before their pieces were joined. */
+  readonly printed: number;
   /** `hung` means that the read stalled, and `failed` that talosctl reported an error or was cancelled. */
   readonly outcome: 'whole' | 'hung' | 'failed';
 }
@@ -27,7 +29,7 @@ export async function readLogTail(
   signal: AbortSignal,
 ): Promise<TailReading> {
   const [first] = sources;
-  if (!first) return { lines: [], outcome: 'whole' };
+  if (!first) return { lines: [], printed: 0, outcome: 'whole' };
   const nodes = sources.map(({ address }) => address);
   const lines: string[][] = sources.map(() => []);
   const intake = createOutputParser(nodes, (node, _bytes, _from, _to, text) => lines[node]?.push(text));
@@ -54,9 +56,10 @@ export async function readLogTail(
   });
   const end = await raceWithAbort(reading, combinedSignal);
   clearTimeout(timer);
-  if (signal.aborted) return { lines, outcome: 'failed' };
-  if (!end) return { lines, outcome: 'hung' };
-  return { lines, outcome: end.exitCode === 0 && !end.failure ? 'whole' : 'failed' };
+  const { printed } = intake;
+  if (signal.aborted) return { lines, printed, outcome: 'failed' };
+  if (!end) return { lines, printed, outcome: 'hung' };
+  return { lines, printed, outcome: end.exitCode === 0 && !end.failure ? 'whole' : 'failed' };
 }
 
 /** Times a request that is unrelated to logs, in ms. Returns null if the node does not respond. */
@@ -95,7 +98,9 @@ function findOverlap(known: readonly LogLineKey[], lines: readonly LogLineKey[])
   return join.silent();
 }
 
-type TailReader = (tail: number) => Promise<readonly string[] | 'hung' | 'failed'>;
+type TailReader = (
+  tail: number,
+) => Promise<{ readonly texts: readonly string[]; readonly isAll: boolean } | 'hung' | 'failed'>;
 
 /** Appends the new lines if these lines continue the known ones, and returns whether they do. */
 function appendIfOverlapping(track: LogTrack, known: readonly LogLineKey[], texts: readonly string[]): boolean {
@@ -109,10 +114,10 @@ function appendIfOverlapping(track: LogTrack, known: readonly LogLineKey[], text
 
 /** Marks the gap and appends the newest lines, so that the next process finds an overlap with the shown lines. */
 async function resumeAfterLostLines(track: LogTrack, read: TailReader, count: number, since: number): Promise<boolean> {
-  const newest = count === 0 ? [] : await read(count);
+  const newest = count === 0 ? { texts: [] } : await read(count);
   if (newest === 'failed') return false;
   track.stalled(since);
-  track.fill(newest === 'hung' ? [] : newest);
+  track.fill(newest === 'hung' ? [] : newest.texts);
   return true;
 }
 
@@ -137,29 +142,31 @@ export async function recoverStalledLog(
   const requestTail = (tail: number, silenceMs: number) =>
     readLogTail(follow, [track.current], tail, silenceMs, signal);
   const read: TailReader = async (tail) => {
-    let { lines, outcome } = await requestTail(tail, stallTimeoutMs);
+    let { lines, printed, outcome } = await requestTail(tail, stallTimeoutMs);
     if (outcome === 'hung') {
       // If other requests hang too, the connection is at fault, and the log is followed again once it recovers.
       const otherMs = await measureResponseTime(follow, track.source.address, stallTimeoutMs, signal);
       if (otherMs === null) return 'failed';
       // If the node is slow in general, the log gets a longer timeout.
-      if (otherMs > slowNodeThresholdMs) ({ lines, outcome } = await requestTail(tail, stallTimeoutMs + 3 * otherMs));
+      if (otherMs > slowNodeThresholdMs)
+        ({ lines, printed, outcome } = await requestTail(tail, stallTimeoutMs + 3 * otherMs));
     }
-    return outcome === 'whole' ? (lines[0] ?? []) : outcome;
+    return outcome === 'whole' ? { texts: lines[0] ?? [], isAll: printed < tail } : outcome;
   };
   const known = track.known();
   let count = 0;
   for (const tail of recoveryTailSizes) {
-    const texts = await read(tail);
-    if (texts === 'failed') return false;
-    if (texts === 'hung') return resumeAfterLostLines(track, read, count, since);
-    if (known.length === 0 && (texts.length >= track.initialBacklog || texts.length < tail)) {
+    const reading = await read(tail);
+    if (reading === 'failed') return false;
+    if (reading === 'hung') return resumeAfterLostLines(track, read, count, since);
+    const { texts, isAll } = reading;
+    if (known.length === 0 && (texts.length >= track.initialBacklog || isAll)) {
       track.fill(texts, Math.max(0, texts.length - track.initialBacklog));
       return false;
     }
     if (appendIfOverlapping(track, known, texts)) return false;
-    // Fewer lines than requested means that this is the whole log, so it has restarted.
-    if (texts.length < tail) return handleRestartedLog(track, texts);
+    // The whole log has none of the known lines, so it has restarted.
+    if (isAll) return handleRestartedLog(track, texts);
     count = tail;
   }
   return false;

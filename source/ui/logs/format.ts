@@ -140,6 +140,14 @@ export function describeLogMark(mark: LogMark, nodeName: string): string {
       return `${nodeName} rebooted; unread lines are lost (${timeRange})`;
     case 'replaced':
       return `the container was replaced; following the new one (${formatTimeOfDay(mark.to)})`;
+    case 'started':
+      return `the container started (${formatTimeOfDay(mark.to)})`;
+    case 'ended':
+      return `the container ended (${formatTimeOfDay(mark.to)})`;
+    case 'skipped':
+      return `lines not loaded, because they do not fit the memory (${timeRange})`;
+    case 'cut':
+      return 'entry cut at 2,000 lines or 256 KiB; the rest follows as a new entry';
     case 'stalled':
       return `a line of 64 KiB or more stalled talosctl; lines are missing (${timeRange})`;
   }

@@ -1,8 +1,8 @@
 import { cleanMessage } from '../../domain/doctor/logs/evidence-line.ts';
 import { isHarmlessMessage } from '../../domain/doctor/logs/harmless-messages.ts';
+import { listEntryLines } from '../../domain/logs/entry.ts';
 import { levelLetters } from '../../domain/logs/level.ts';
-import { parseLogLine } from '../../domain/logs/line.ts';
-import { getMessageWithCause, getPatternText } from '../../domain/logs/pattern-line.ts';
+import { getEntryMessage, getPatternText } from '../../domain/logs/pattern-line.ts';
 import { listPatternNodes, type PatternMarks } from '../../domain/logs/pattern-marks.ts';
 import type { PatternOrder } from '../../domain/logs/pattern-order.ts';
 import { splitPatternParts } from '../../domain/logs/pattern-parts.ts';
@@ -16,7 +16,9 @@ import { type Line, type Span, span, type Tone } from '../text/lines.ts';
 export const getPatternExample = ({ newest }: LogPattern): string => newest?.ring.text(newest.line) ?? '';
 
 export function getPatternMessage(pattern: LogPattern): string {
-  return cleanMessage(getMessageWithCause(parseLogLine(getPatternExample(pattern), 0))) || getPatternText(pattern);
+  const { newest } = pattern;
+  const texts = newest ? listEntryLines(newest).map((line) => newest.ring.text(line)) : [];
+  return cleanMessage(getEntryMessage(texts)) || getPatternText(pattern);
 }
 
 export function isHarmlessPattern(pattern: LogPattern, message = getPatternMessage(pattern)): boolean {

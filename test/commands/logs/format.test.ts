@@ -2,7 +2,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { createLogLineFormatter, type LogOutputStyle } from '../../../source/commands/logs/format.ts';
 import { createLogArchive } from '../../../source/domain/logs/archive.ts';
-import { parseTimeAndLevel } from '../../../source/domain/logs/line.ts';
+import { parseLineShape, parseTimeAndLevel } from '../../../source/domain/logs/line.ts';
 import {
   createContainerLogSource,
   createKernelLogSource,
@@ -25,7 +25,7 @@ function printed(source: LogSource, texts: readonly string[], others: readonly L
   for (const text of texts) {
     const bytes = Buffer.from(text);
     const { time, level } = parseTimeAndLevel(text, arrival);
-    archive.append(ring, bytes, 0, bytes.length, time, level, arrival);
+    archive.append(ring, bytes, 0, bytes.length, time, level, arrival, parseLineShape(text, arrival));
   }
   return texts.map((_, line) => format({ ring, line }));
 }
@@ -48,7 +48,16 @@ describe('a line in the output', () => {
 
   it('is an object with --json, however many logs there are', () => {
     const lines = printed(kubelet, [error, '\tat its place'], [], { ...plain, kind: 'json', isOne: true });
-    const node = { node: 'ryzen', address: '192.0.2.1', kind: 'service', source: 'kubelet' };
+    const node = {
+      namespace: null,
+      pod: null,
+      container: null,
+      fields: null,
+      node: 'ryzen',
+      address: '192.0.2.1',
+      kind: 'service',
+      source: 'kubelet',
+    };
     expect(lines.map((line) => JSON.parse(line))).toEqual([
       {
         ...node,

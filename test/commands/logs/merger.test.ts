@@ -15,7 +15,14 @@ const all = { test: everything, since: null, until: null, tail: null };
 
 function put(archive: LogArchive, ring: LogRing, text: string, at: number | null, level: StoredLineLevel = 2): void {
   const bytes = Buffer.from(text);
-  archive.append(ring, bytes, 0, bytes.length, at, level, 10_000);
+  const shape = {
+    content: text,
+    time: at,
+    statedLevel: level === apiRequestLevel ? 0 : level,
+    isRecord: at !== null,
+    isStderr: false,
+  } as const;
+  archive.append(ring, bytes, 0, bytes.length, at, level, 10_000, shape);
 }
 
 const words = (entry: MergedLogEntry): string =>

@@ -96,10 +96,9 @@ export function createLab(limit: number): Lab {
 
   function append(number: number, text: string, at: number | null, level: LogLevel): void {
     const [ring, lines] = linesOf(number);
-    const reported = lines.filter(({ mark }) => mark === null).at(-1)?.level ?? 0;
     lines.push({
       text,
-      level: at === null && level === 0 ? reported : level,
+      level,
       mark: null,
       time: at ?? Number.NaN,
     });

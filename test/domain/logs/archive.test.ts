@@ -39,7 +39,7 @@ describe('archive', () => {
     const archive = createLogArchive(1e9);
     const ring = archive.open(etcd);
     for (let line = 0; line < 20_000; line++) appendText(archive, ring, `line ${line}`, null);
-    const arrays = ring.chunks.flatMap((chunk) => [chunk.bytes, chunk.starts, chunk.times, chunk.levels]);
+    const arrays = ring.chunks.flatMap((chunk) => [chunk.bytes, chunk.starts, chunk.times, chunk.levels, places]);
     const held = arrays.reduce((sum, array) => sum + array.byteLength, 0);
     expect(ring.bytes).toBeGreaterThanOrEqual(held);
     expect(ring.bytes).toBeLessThan(held * 1.05);
@@ -103,15 +103,6 @@ describe('archive', () => {
     const offsets = [0, 25 * hourMs, Number.NaN, 23 * hourMs];
     for (const offset of offsets) appendText(archive, ring, 'x', arrivedAt + offset);
     expect([0, 1, 2, 3].map((line) => ring.time(line) - arrivedAt)).toEqual([0, 0, 0, 23 * hourMs]);
-  });
-
-  it('gives a stack trace the level of its error', () => {
-    const archive = createLogArchive(1e6);
-    const ring = archive.open(etcd);
-    appendText(archive, ring, 'panic: oh no', 100, 5);
-    appendText(archive, ring, 'goroutine 1 [running]:', null, 0);
-    appendText(archive, ring, 'without a level', 101, 0);
-    expect([0, 1, 2].map((line) => ring.level(line))).toEqual([5, 5, 0]);
   });
 
   it('replaces only existing markers, never lines', () => {

@@ -10,9 +10,9 @@ export const noFilter = compileLogFilter({ include: [], exclude: [], level: 0 },
 
 export function addLines(archive: LogArchive, source: LogSource, lines: readonly string[]): void {
   for (const line of lines) {
-    const { time, level } = parseArchiveEntry(source, line, atMinute(0));
+    const { time, level, shape } = parseArchiveEntry(source, line, atMinute(0));
     const bytes = Buffer.from(line);
-    archive.append(archive.open(source), bytes, 0, bytes.length, time, level, atMinute(0));
+    archive.append(archive.open(source), bytes, 0, bytes.length, time, level, atMinute(0), shape);
   }
 }
 

@@ -1,7 +1,8 @@
+import { stripCriPrefix } from '../../logs/cri.ts';
 import { decodeEscapes, logFieldPattern } from '../../logs/format-fields.ts';
-import { parseCriPrefix } from '../../logs/format-system.ts';
 import { type LogLine, parseLogLine } from '../../logs/line.ts';
 import { shortenText } from '../../logs/shorten-text.ts';
+import { goPanicPattern } from '../../logs/trace-syntax.ts';
 
 /** Joins a message into one line and shortens container IDs to the length that Talos shows. */
 export const cleanMessage = (text: string): string =>
@@ -26,10 +27,6 @@ function parseFieldValue(value: string): string {
 
 /** Cuts the middle of a long text instead of its end, because a Go error has its cause at the end. */
 export const shortenQuote = (text: string): string => shortenText(text, maxLengths.line, 'middle');
-
-export const goPanicPattern = /^(?:panic|fatal error): /;
-
-export const stripCriPrefix = (line: string): string => line.slice(parseCriPrefix(line)?.end ?? 0);
 
 /** Works like `parseLogLine`, but also handles Go panics and JSON lines without a message. */
 export function parseEvidenceLine(text: string, near: number): LogLine {

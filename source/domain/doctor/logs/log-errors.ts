@@ -1,7 +1,9 @@
 import { minuteMs } from '../../base/duration.ts';
+import { stripCriPrefix } from '../../logs/cri.ts';
 import { getPatternPrefix } from '../../logs/pattern-key.ts';
+import { goPanicPattern } from '../../logs/trace-syntax.ts';
 import { memoizeByLogAnd } from '../kernel/kernel-log.ts';
-import { formatLogQuote, goPanicPattern, parseEvidenceLine, stripCriPrefix } from './evidence-line.ts';
+import { formatLogQuote, parseEvidenceLine } from './evidence-line.ts';
 import { isHarmlessMessage } from './harmless-messages.ts';
 
 /** Describes the program that wrote a log. Times are epoch milliseconds by the machine's clock. */
