@@ -5,6 +5,7 @@ import { Duplex } from 'node:stream';
 import { isSessionRefused, toTunnelError } from './failures.ts';
 import { buildTunnelArgs, type SshTarget } from './jump-host.ts';
 import { readMasterLog } from './master-log.ts';
+import { trackTraffic } from './traffic.ts';
 import { spawnUnattendedSsh } from './unattended.ts';
 
 const maxStderrLength = 1024;
@@ -16,7 +17,7 @@ const maxStderrLength = 1024;
  */
 export function dialViaJumpHost(sshTarget: SshTarget, to: string, onFailure?: (sshOutput: string) => void): Duplex {
   const logStart = readMasterLog(sshTarget).length;
-  const ssh = spawnUnattendedSsh(sshTarget, buildTunnelArgs(sshTarget, to));
+  const ssh = trackTraffic(sshTarget, spawnUnattendedSsh(sshTarget, buildTunnelArgs(sshTarget, to)));
   let stderrTail = '';
   // `Duplex.from` is not used, because it drops received data when the other side closes first, as servers do.
   const stream = new Duplex({

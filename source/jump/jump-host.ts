@@ -1,4 +1,3 @@
-import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, lstatSync, mkdtempSync, readdirSync } from 'node:fs';
 import path from 'node:path';
@@ -15,7 +14,7 @@ export interface SshTarget {
   readonly controlPath: string;
   /** If true, ssh logs in by itself when the shared connection is gone or full. */
   readonly canLogIn?: boolean;
-  /** These options undo tunnel-only settings in the user's ssh configuration; see `inspectSshConfig`. */
+  /** The options that follow from the user's ssh configuration; see ssh-config.ts. */
   readonly overrides?: readonly string[];
   /** See unattended.ts. */
   readonly askpassPath?: string;
@@ -42,38 +41,11 @@ const commonSshOptions = [
 const toOptionArguments = (options: readonly string[]): readonly string[] =>
   options.flatMap((option) => ['-o', option]);
 
-const buildDestinationArgs = ({ destination, port }: SshTarget['host']): readonly string[] => [
+export const buildDestinationArgs = ({ destination, port }: SshTarget['host']): readonly string[] => [
   ...(port === null ? [] : ['-p', String(port)]),
   '--',
   destination,
 ];
-
-/**
- * These settings of a tunnel-only ssh Host would keep our commands from running. Each entry pairs the setting, as `ssh
- * -G` prints it, with the option that undoes it.
- */
-const tunnelSettingOverrides = [
-  [/^sessiontype (?!default$)/m, 'SessionType=default'],
-  [/^stdinnull yes$/m, 'StdinNull=no'],
-  [/^forkafterauthentication yes$/m, 'ForkAfterAuthentication=no'],
-] as const;
-
-/** `ssh -G` connects to nothing, but needs a timeout because it runs the user's `Match exec` commands. */
-const sshConfigQueryTimeoutMs = 5000;
-
-/** OpenSSH before 8.7 rejects these options, so each is passed only if the user's configuration needs it. */
-export function inspectSshConfig(host: SshTarget['host']): { overrides: readonly string[]; mayHaveHops: boolean } {
-  const { stdout, status } = spawnSync('ssh', ['-G', ...buildDestinationArgs(host)], {
-    encoding: 'utf8',
-    stdio: ['ignore', 'pipe', 'ignore'],
-    timeout: sshConfigQueryTimeoutMs,
-  });
-  // If ssh is not installed, there is no output. The first connection attempt reports that problem.
-  return {
-    overrides: tunnelSettingOverrides.filter(([pattern]) => pattern.test(stdout ?? '')).map(([, option]) => option),
-    mayHaveHops: status !== 0 || /^proxy(?:jump|command) /m.test(stdout),
-  };
-}
 
 /** `-N` and `-W` set the session type themselves, and ssh refuses a second one. */
 const withoutSessionType = (overrides: readonly string[]): readonly string[] =>

@@ -10,6 +10,7 @@ import { isCommandRefused, type MasterEvents, type SshMaster, startForwardMaster
 import { workerCommand } from './scripts.ts';
 import { type RemoteCommandResult, spawnRemoteCommand } from './session.ts';
 import { SessionPool, type SessionRoute } from './session-pool.ts';
+import { countReceivedBytes, createSilenceCheck, trafficCheckIntervalMs } from './traffic.ts';
 
 export type LinkState = JumpHostConnection['state'];
 
@@ -42,7 +43,6 @@ export interface SshLink extends Pick<StoreApi<LinkState>, 'getState' | 'subscri
 
 const retryDelaysSeconds = [1, 2, 4, 8, 15, 30] as const;
 const pingIntervalMs = 10_000;
-const pingTimeoutMs = 10_000;
 
 function createLinkWaits(store: StoreApi<LinkState>, closed: AbortSignal): Pick<SshLink, 'whenUp' | 'waitForLogins'> {
   let waitsForUser = false;
@@ -91,7 +91,11 @@ function createLinkTimer(set: (state: LinkState) => void, reconnect: () => void)
     schedule(1000, () => (seconds === 1 ? reconnect() : countDown(failure, seconds - 1)));
   }
 
-  return { stopTimer, schedule, countDown };
+  function awaitSilence(isLost: () => boolean, onLost: () => void): void {
+    schedule(trafficCheckIntervalMs, () => (isLost() ? onLost() : awaitSilence(isLost, onLost)));
+  }
+
+  return { stopTimer, schedule, countDown, awaitSilence };
 }
 
 /** @param needsCommands - commands must run on the jump host; if false, forwarding suffices until a talosconfig is sent */
@@ -102,7 +106,8 @@ export function createSshLink(sshTarget: SshTarget, needsCommands: boolean): Ssh
   const closing = new AbortController();
   const folder = `/tmp/talos-tui-${randomBytes(8).toString('hex')}`;
   const { logins, sessions, inSession } = createSessions(sshTarget);
-  const { stopTimer, schedule, countDown } = createLinkTimer(set, () => connect(false));
+  const { stopTimer, schedule, countDown, awaitSilence } = createLinkTimer(set, () => connect(false));
+  const countBytes = (): number => countReceivedBytes(sshTarget);
   let talosconfig: string | null = null;
   let master: SshMaster | null = null;
   let tries = 0;
@@ -132,7 +137,8 @@ export function createSshLink(sshTarget: SshTarget, needsCommands: boolean): Ssh
     const events: MasterEvents = {
       onAnswer() {
         const { isTimed } = started;
-        const roundTripMs = pingedAt === null || !isTimed ? null : Math.round(performance.now() - pingedAt);
+        const delayMs = pingedAt === null ? 0 : Math.round(performance.now() - pingedAt);
+        const roundTripMs = pingedAt === null || !isTimed ? null : delayMs;
         if (pingedAt === null && !isInteractive) logins.allow();
         tries = 0;
         wasUp = true;
@@ -140,7 +146,7 @@ export function createSshLink(sshTarget: SshTarget, needsCommands: boolean): Ssh
           check = null;
           pingedAt = performance.now();
           started.ping();
-          schedule(pingTimeoutMs, started.kill);
+          awaitSilence(createSilenceCheck(countBytes, delayMs), started.kill);
         };
         schedule(roundTripMs === null && isTimed ? 0 : pingIntervalMs, check);
         set({ kind: 'up', roundTripMs });

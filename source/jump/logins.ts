@@ -8,14 +8,18 @@ const getRefusalPath = ({ controlPath }: SshTarget): string => `${controlPath}.r
 
 export const isLoginRefused = (sshTarget: SshTarget): boolean => existsSync(getRefusalPath(sshTarget));
 
-/** Returns true if only the user can fix this failure. More attempts could get the account banned. */
-export function recordLoginFailure(sshTarget: SshTarget, sshOutput: string): boolean {
-  if (classifySshFailure(sshTarget.host.destination, sshOutput).isRetryable) return false;
+export function recordLoginRefusal(sshTarget: SshTarget): void {
   try {
     writeFileSync(getRefusalPath(sshTarget), '');
   } catch {
     // talos-tui has exited, or the disk is full. The caller still remembers the refusal.
   }
+}
+
+/** Returns true if only the user can fix this failure. More attempts could get the account banned. */
+export function recordLoginFailure(sshTarget: SshTarget, sshOutput: string): boolean {
+  if (classifySshFailure(sshTarget.host.destination, sshOutput).isRetryable) return false;
+  recordLoginRefusal(sshTarget);
   return true;
 }
 

@@ -7,6 +7,7 @@ import { removeFolderOnExit } from '../talosctl/cleanup-guard.ts';
 import { decodeText } from '../text/decode.ts';
 import { buildSessionArgs, type SshTarget } from './jump-host.ts';
 import { createMarkerFilter, getOutputAfterMarker, outputStartMarker } from './scripts.ts';
+import { trackTraffic } from './traffic.ts';
 import { spawnUnattendedSsh } from './unattended.ts';
 
 export interface RemoteCommandResult {
@@ -38,7 +39,7 @@ function pipeAfterMarker(output: Readable, into: Writable): Promise<string | nul
 
 /** Starts a command line (scripts.ts) on the jump host. */
 export const spawnRemoteCommand = (sshTarget: SshTarget, commandLine: string): ChildProcessWithoutNullStreams =>
-  spawnUnattendedSsh(sshTarget, [...buildSessionArgs(sshTarget), commandLine]);
+  trackTraffic(sshTarget, spawnUnattendedSsh(sshTarget, [...buildSessionArgs(sshTarget), commandLine]));
 
 /** Runs a short command on the jump host. The promise never rejects. */
 export function runRemoteCommand(

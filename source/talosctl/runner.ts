@@ -63,6 +63,8 @@ export interface StreamCall extends CallTarget {
   readonly onBytes: (chunk: Buffer) => void;
   /** Receives stderr as it arrives. If one of several nodes fails, its error appears here and the stream continues. */
   readonly onErrors?: (text: string) => void;
+  /** The caller starts again after a `jump-host` failure, so the stream may be moved to another connection. */
+  readonly canRestart?: boolean;
   /** Called if the stream has to wait for a jump host. Silence says nothing about the node until `onStart` follows. */
   readonly onWait?: () => void;
   readonly onStart?: () => void;

@@ -5,24 +5,22 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { getHostEnv, getStateFolder } from '../../config/paths.ts';
 import type { JumpHostSettings, Settings } from '../../config/settings.ts';
+import { withBusyLogsApart } from '../../jump/busy-logs.ts';
 import { dialViaJumpHost } from '../../jump/dial.ts';
 import { openForwarder, withForwarder } from '../../jump/forwarder.ts';
-import {
-  getControlSocketPath,
-  inspectSshConfig,
-  type JumpStepRequest,
-  makeControlFolder,
-  type SshTarget,
-} from '../../jump/jump-host.ts';
+import { getControlSocketPath, type JumpStepRequest, makeControlFolder, type SshTarget } from '../../jump/jump-host.ts';
 import { createSshLink, type SshLink } from '../../jump/link.ts';
 import { withFileTransfer, withReconnect } from '../../jump/link-runner.ts';
+import { isLoginRefused, recordLoginRefusal } from '../../jump/logins.ts';
 import { createRemoteRunner } from '../../jump/remote-runner.ts';
 import { withoutProxyUrl } from '../../jump/session.ts';
+import { inspectSshConfig } from '../../jump/ssh-config.ts';
 import { getStepInputPath, getStepTalosconfigPath } from '../../jump/step-scripts.ts';
 import { removeFolderOnExit } from '../../talosctl/cleanup-guard.ts';
 import { buildTalosctlArguments } from '../../talosctl/commands.ts';
 import { privateFileChildPath } from '../../talosctl/private-file.ts';
 import { createProcessRunner } from '../../talosctl/process-runner.ts';
+import type { TalosctlRunner } from '../../talosctl/runner.ts';
 import { getStepInputOption, getTalosctlEnvironment, getTalosIdentity, type Transport } from '../transport.ts';
 
 /** A socket path is limited to about 100 characters, of which ssh needs 17 and our own names need 27. */
@@ -42,7 +40,7 @@ export function prepareSshLink({ destination, port, mode, mayForward }: JumpHost
   removeFolderOnExit(folder);
   // Steps still need it after the socket's folder is gone.
   const askpassPath = path.join(getStateFolder(getHostEnv()), 'refuse-prompt');
-  const sshTarget = { host, askpassPath, controlPath: getControlSocketPath(folder), ...inspectSshConfig(host) };
+  const sshTarget = { host, askpassPath, controlPath: getControlSocketPath(folder), ...inspectSshConfig(host, folder) };
   const link = createSshLink(sshTarget, mode === 'remote' && !mayForward);
   const remove = (): void => rmSync(folder, { recursive: true, force: true });
   // Ctrl+C at the password prompt ends the program before there is anything to close.
@@ -163,8 +161,7 @@ async function createForwardTransport(settings: Settings, link: SshLink): Promis
   };
 }
 
-/** The link may still be connecting. @throws the Node.js error if the proxy cannot listen on 127.0.0.1 */
-export async function createJumpTransport(
+async function createModeTransport(
   settings: Settings,
   { mode, talosconfig }: JumpHostSettings,
   link: SshLink,
@@ -172,4 +169,53 @@ export async function createJumpTransport(
   return mode === 'remote'
     ? createRemoteTransport(settings, link, talosconfig !== null)
     : createForwardTransport(settings, link);
+}
+
+/** The connection for busy logs is opened when it is first needed, and never prompts. */
+function createSecondConnection(settings: Settings, jumpHost: JumpHostSettings, first: SshLink) {
+  let link: SshLink | undefined;
+  let transport: Transport | null = null;
+  let opening: Promise<void> | undefined;
+
+  async function open(): Promise<void> {
+    link = prepareSshLink(jumpHost);
+    // The talosconfig is already in the first connection's folder.
+    transport = await createModeTransport(settings, jumpHost, { ...link, folder: first.folder });
+    const state = await link.open(false);
+    if (state.kind === 'lost' && state.retryInSeconds === null) recordLoginRefusal(first.sshTarget);
+  }
+
+  return {
+    async get(): Promise<Transport | null> {
+      if (isLoginRefused(first.sshTarget)) return null;
+      // Without a folder or a port for it, the logs take turns on the first connection.
+      opening ??= open().catch(() => {});
+      await opening;
+      return link?.getState().kind === 'up' ? transport : null;
+    },
+    close: () => (transport?.link ?? link)?.close(),
+  };
+}
+
+/** The link may still be connecting. @throws the Node.js error if the proxy cannot listen on 127.0.0.1 */
+export async function createJumpTransport(
+  settings: Settings,
+  jumpHost: JumpHostSettings,
+  link: SshLink,
+): Promise<Transport> {
+  const first = await createModeTransport(settings, jumpHost, link);
+  const second = createSecondConnection(settings, jumpHost, link);
+  return {
+    ...first,
+    open(file) {
+      let runner: TalosctlRunner | undefined;
+      return withBusyLogsApart(first.open(file), link, async () => {
+        const transport = await second.get();
+        if (!transport) return null;
+        runner ??= transport.open(file);
+        return runner;
+      });
+    },
+    link: { ...link, close: async () => void (await Promise.all([first.link?.close(), second.close()])) },
+  };
 }

@@ -37,7 +37,10 @@ export interface FailoverChannel {
 }
 
 /** A long-running command (`events`, `logs -f`), with its output handlers and abort signal. */
-export type StreamRequest = Pick<StreamCall, 'command' | 'signal' | 'onBytes' | 'onErrors' | 'onWait' | 'onStart'>;
+export type StreamRequest = Pick<
+  StreamCall,
+  'command' | 'signal' | 'onBytes' | 'onErrors' | 'onWait' | 'onStart' | 'canRestart'
+>;
 
 export interface ChannelCallbacks {
   onAnswer(reading: Reading<unknown>): void;
