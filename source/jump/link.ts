@@ -76,6 +76,9 @@ function createSessions(sshTarget: SshTarget) {
   return { logins, sessions, inSession };
 }
 
+const checkSilence = (sshTarget: SshTarget, lastRoundTripMs: number) =>
+  createSilenceCheck(() => countReceivedBytes(sshTarget), lastRoundTripMs);
+
 /** The link waits for one thing at a time: the next ping, its response, or the next attempt. */
 function createLinkTimer(set: (state: LinkState) => void, reconnect: () => void) {
   let timer: NodeJS.Timeout | undefined;
@@ -107,7 +110,6 @@ export function createSshLink(sshTarget: SshTarget, needsCommands: boolean): Ssh
   const folder = `/tmp/talos-tui-${randomBytes(8).toString('hex')}`;
   const { logins, sessions, inSession } = createSessions(sshTarget);
   const { stopTimer, schedule, countDown, awaitSilence } = createLinkTimer(set, () => connect(false));
-  const countBytes = (): number => countReceivedBytes(sshTarget);
   let talosconfig: string | null = null;
   let master: SshMaster | null = null;
   let tries = 0;
@@ -136,9 +138,8 @@ export function createSshLink(sshTarget: SshTarget, needsCommands: boolean): Ssh
     let pingedAt: number | null = null;
     const events: MasterEvents = {
       onAnswer() {
-        const { isTimed } = started;
         const delayMs = pingedAt === null ? 0 : Math.round(performance.now() - pingedAt);
-        const roundTripMs = pingedAt === null || !isTimed ? null : delayMs;
+        const roundTripMs = pingedAt === null || !started.isTimed ? null : delayMs;
         if (pingedAt === null && !isInteractive) logins.allow();
         tries = 0;
         wasUp = true;
@@ -146,9 +147,9 @@ export function createSshLink(sshTarget: SshTarget, needsCommands: boolean): Ssh
           check = null;
           pingedAt = performance.now();
           started.ping();
-          awaitSilence(createSilenceCheck(countBytes, delayMs), started.kill);
+          awaitSilence(checkSilence(sshTarget, delayMs), started.kill);
         };
-        schedule(roundTripMs === null && isTimed ? 0 : pingIntervalMs, check);
+        schedule(roundTripMs === null && started.isTimed ? 0 : pingIntervalMs, check);
         set({ kind: 'up', roundTripMs });
       },
       onEnd(output, cause) {

@@ -1,7 +1,6 @@
 import { splitKernelLogByBoot } from '../../domain/timeline/boot-log.ts';
-import { classifyFailure } from '../../talosctl/failures.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
-import { downloadNodeFile } from '../tabs/download-node-file.ts';
+import { readSavedFile } from './saved-files.ts';
 
 // Earlier boots come from `/var/log/kernel.log` (`state/logs/saved-kernel-log.ts`), which is read once per boot; with
 // more than 30 nodes, only after a reboot. If several are due, one listing shows which machines have it.
@@ -31,16 +30,11 @@ async function readLogFile(
   file: string,
   signal: AbortSignal,
 ): Promise<SavedLogResult> {
-  const { bytes, cut, end } = await downloadNodeFile(follow, address, file, signal);
-  // A truncated read is useless, because the end of the file is what matters.
-  if (cut !== null) return { kind: 'failed', problem: `${file} is too large or arrives too slowly` };
-  if (end.failure === null && end.exitCode === 0) return { text: bytes.toString() };
-  const { kind, message } = end.failure ?? classifyFailure(end.stderr);
-  if (kind === 'permission') {
+  const read = await readSavedFile({ follow, address, signal }, file);
+  if (!('problem' in read)) return { text: read.toString() };
+  if (read.kind === 'role')
     return { kind: 'role', problem: 'reading the kernel log of earlier boots requires the role os:admin' };
-  }
-  if (end.failure === null && end.stderr.includes(`${file}: no such file or directory`)) return noSavedLogProblem;
-  return { kind: 'failed', problem: `${file} could not be read: ${message}` };
+  return read.kind === 'no-file' ? noSavedLogProblem : read;
 }
 
 /**

@@ -53,7 +53,7 @@ async function submitWithRegexEngine(screen: Screen, field: LogField): Promise<v
 }
 
 function acceptQuery(screen: Screen, field: LogField, nextField: LogField | null): void {
-  void screen.loadEarlierLines(true);
+  void screen.loadEarlierLines({ shouldRetry: true });
   updateLogView(screen, { field: nextField, history: addToFieldHistory(getLogView(screen).history, field) });
   if (field.kind === 'search') seekFirstMatch(screen);
 }

@@ -17,7 +17,7 @@ export function createEarlierLinesSync(screen: Screen, onLoaded: () => void): ()
 /** Repeats a jump once the earlier lines have arrived, unless the user has moved on. */
 export async function repeatWithEarlierLines(screen: Screen, jump: () => void): Promise<void> {
   const { pause } = screen.view.getState().log;
-  const loading = screen.loadEarlierLines(true);
+  const loading = screen.loadEarlierLines({ shouldRetry: true });
   if (!loading || !pause) return;
   await loading;
   await screen.reader.allLines(screen.view.getState().log);

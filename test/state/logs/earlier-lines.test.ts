@@ -30,7 +30,7 @@ describe('earlier lines', () => {
     const { load, lines } = open(shown, onNode);
     await load();
     expect(lines()).toEqual([...expected]);
-    expect(load(true)).toBeNull();
+    expect(load({ shouldRetry: true })).toBeNull();
   });
 
   it('are not requested for a short log or the kernel log', () => {
@@ -52,7 +52,7 @@ describe('earlier lines', () => {
     follow.mockResolvedValueOnce(ended());
     await load();
     expect([getStatus(), load()]).toEqual(['unread', null]);
-    await load(true);
+    await load({ shouldRetry: true });
     expect([getStatus(), lines().join('')]).toEqual([undefined, 'abcde']);
   });
 

@@ -1,0 +1,33 @@
+import { parseContainerId } from './source.ts';
+
+export const podLogsFolder = '/var/log/pods';
+
+/** Talos renames a service's file at 5 MiB, and keeps one such copy. The newest comes first. */
+export const listServiceLogFiles = (name: string): string[] => [`/var/log/${name}.log`, `/var/log/${name}.log.1`];
+
+interface FolderEntry {
+  readonly name: string;
+  readonly modifiedAt: number | null;
+}
+
+/** The kubelet names a folder NAMESPACE_POD_UID. A pod that was made anew under its name has several: newest first. */
+export function findContainerFolders(id: string, podFolders: readonly FolderEntry[]): string[] {
+  const { pod, container } = parseContainerId(id);
+  return podFolders
+    .filter(({ name }) => container !== null && name.startsWith(`${pod.replace('/', '_')}_`))
+    .toSorted((a, b) => (b.modifiedAt ?? 0) - (a.modifiedAt ?? 0))
+    .map(({ name }) => `${podLogsFolder}/${name}/${container}`);
+}
+
+/** RESTARTS.log, then RESTARTS.log.DATE-TIME once it is rotated, and later the same with .gz. */
+const containerFilePattern = /^(\d+)\.log(?:\.(\d{8})-(\d{6})(?:\.gz)?)?$/;
+
+/** Returns a container's files, newest first. While the kubelet compresses a file, it exists twice. */
+export function sortContainerFiles(names: readonly string[]): string[] {
+  const files = names.flatMap((name) => {
+    const [, run, date, time] = containerFilePattern.exec(name) ?? [];
+    if (run === undefined || names.includes(`${name}.gz`)) return [];
+    return [{ name, run: Number(run), rotated: date === undefined ? Infinity : Number(date + time) }];
+  });
+  return files.toSorted((a, b) => b.run - a.run || b.rotated - a.rotated).map(({ name }) => name);
+}
