@@ -129,8 +129,9 @@ export function createRemoteRunner(
 
   async function follow(call: StreamCall): Promise<StreamResult> {
     const stderr = createTextCollector(maxStreamErrorChars);
-    const end = await runOnWorker(call, getStreamUse(call.command), Number.POSITIVE_INFINITY, (worker, args) =>
-      worker.run(
+    const end = await runOnWorker(call, getStreamUse(call.command), Number.POSITIVE_INFINITY, (worker, args) => {
+      call.onStdoutOpen?.(worker.stdout);
+      return worker.run(
         args,
         (chunk) => {
           if (!call.signal.aborted) call.onBytes(chunk);
@@ -139,8 +140,8 @@ export function createRemoteRunner(
           const decoded = stderr.add(chunk);
           if (!call.signal.aborted) call.onErrors?.(decoded);
         },
-      ),
-    );
+      );
+    });
     return { ...end, stderr: stderr.text() || end.stderr };
   }
 

@@ -1,5 +1,6 @@
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
+import type { PausableOutput } from '../talosctl/runner.ts';
 import { formatWorkerRequest, getOutputAfterMarker, outputStartMarker } from './scripts.ts';
 
 /** Receives the stdout or the stderr of a program on the jump host (`workerCommand` in scripts.ts). */
@@ -58,6 +59,7 @@ export function createMarkedOutputReader(
 export interface RemoteWorker {
   /** Call this only while the worker is idle. It resolves to the exit code, or null if the session has ended. */
   run(args: readonly string[], onStdout: ChunkListener, onStderr: ChunkListener): Promise<number | null>;
+  readonly stdout: PausableOutput;
   /** Stops the running program, with TERM and a second later with KILL. */
   interrupt(): void;
   /** Ends the session and the program that is running in it. */
@@ -133,6 +135,7 @@ export function openWorker(session: ChildProcessWithoutNullStreams, { onReady, o
         stdin.write(formatWorkerRequest(mark, args));
       });
     },
+    stdout,
     interrupt: () => void stdin.write('end\n'),
     close: () => void stdin.end(),
     kill: () => void session.kill('SIGKILL'),

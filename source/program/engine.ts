@@ -12,6 +12,7 @@ import { isClusterFullyRead, stretchDeadline, waitUntilFullyRead } from '../stat
 import { type ApiServerWatch, watchApiServers } from '../state/health/api-servers.ts';
 import { createApiServerProber } from '../state/health/probe-api-servers.ts';
 import { createLogStore, createLogTailer, type LogStore, type LogTailer } from '../state/logs/log-tail.ts';
+import { createNodeLister } from '../state/logs/node-listings.ts';
 import type { KubernetesAccess } from '../state/preflight/call-kubernetes.ts';
 import { lendKubeconfig } from '../state/preflight/call-kubernetes.ts';
 import { selectControlPlanesToTry } from '../state/preflight/cluster-sources.ts';
@@ -144,8 +145,9 @@ function openLogs(
     bootMarker: (address) => getBootMarker(nodeOf(address)),
     isAnswering: (address) => nodeOf(address)?.contact.state === 'answering',
     isRebooting: (address) => nodeOf(address)?.contact.state === 'failing' && isExpectedBack(store.getState(), address),
-    listContainers: async (address) =>
-      (await feed.request(address, client.readOne('containers'))).values.get(address) ?? null,
+    lister: createNodeLister(feed, client),
+    listNodes: () =>
+      store.getState().nodes.ids.map((address) => ({ address, isDown: nodeOf(address)?.contact.state === 'failing' })),
     tailLines: logs.tailLines,
   });
   return { log, archive, logTail };

@@ -153,6 +153,7 @@ export function createProcessRunner(program: TalosctlExecutable, identity: Talos
   async function follow(call: StreamCall): Promise<StreamResult> {
     let stderr = '';
     const listen = (child: RunningChild): void => {
+      if (child.stdout) call.onStdoutOpen?.(child.stdout);
       // Each chunk is handled before the next is read, so talosctl waits and no output piles up here.
       child.stdout?.on('data', (chunk: Buffer) => {
         if (!call.signal.aborted) call.onBytes(chunk);

@@ -55,12 +55,19 @@ export interface CallResult {
   readonly file?: string;
 }
 
+export interface PausableOutput {
+  pause(): void;
+  resume(): void;
+}
+
 /** A call that streams until it ends or is cancelled, such as `events` or `logs -f`. */
 export interface StreamCall extends CallTarget {
   readonly command: readonly string[];
   readonly signal: AbortSignal;
   /** Receives stdout as it arrives. The buffer is only valid during the callback, so copy it to retain it. */
   readonly onBytes: (chunk: Buffer) => void;
+  /** Receives stdout before its first bytes. While it is paused, talosctl waits. Resume it before an abort. */
+  readonly onStdoutOpen?: (stdout: PausableOutput) => void;
   /** Receives stderr as it arrives. If one of several nodes fails, its error appears here and the stream continues. */
   readonly onErrors?: (text: string) => void;
   /** The caller starts again after a `jump-host` failure, so the stream may be moved to another connection. */

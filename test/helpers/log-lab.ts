@@ -55,7 +55,8 @@ export function openTail(follow: FailoverChannel['follow'], changes: Partial<Log
     bootMarker: (address) => boots.get(address) ?? 'first boot',
     isAnswering: () => true,
     isRebooting: () => false,
-    listContainers: async () => null,
+    lister: { listContainers: async () => new Map(), listFolder: async () => new Map() },
+    listNodes: () => [],
     tailLines: 500,
     ...changes,
   });

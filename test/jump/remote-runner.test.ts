@@ -126,7 +126,13 @@ it('opens a session for each concurrent command, and reuses idle sessions', asyn
 
 it('does not start a command that was cancelled while waiting for a session', async () => {
   const abort = new AbortController();
-  const worker = { run: () => Promise.reject(new Error('started')), interrupt() {}, close() {}, kill() {} };
+  const worker = {
+    run: () => Promise.reject(new Error('started')),
+    stdout: { pause() {}, resume() {} },
+    interrupt() {},
+    close() {},
+    kill() {},
+  };
   const free: unknown[] = [];
   const workers: Parameters<typeof createRemoteRunner>[0] = {
     async take() {

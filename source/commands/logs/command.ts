@@ -18,9 +18,11 @@ const logsOptions = {
     short: 'k',
     multiple: true,
     value: 'ID,…',
-    help: 'container logs, by any part of NAMESPACE/POD',
+    help: 'container logs: deploy/NAME, ns/NAME, or any part of NAMESPACE/POD',
   },
+  all: { type: 'boolean', help: 'every service, kernel messages and runtime events' },
   grep: { type: 'string', value: 'REGEX', help: 'only matching lines (smart case)' },
+  exclude: { type: 'string', multiple: true, value: 'REGEX', help: 'leave out matching lines; repeatable' },
   around: { type: 'string', short: 'C', value: 'N', help: 'also print N lines before and after each match' },
   level: {
     type: 'string',
@@ -61,7 +63,7 @@ type LogsOptionValues = OptionValues<typeof logsOptions> & SharedValues;
 
 /** Picks the service names from words such as `kubelet -n ryzen`. Returns none if an option already selects a log. */
 function pickServiceNames(words: readonly string[], values: LogsOptionValues): readonly string[] {
-  if (values.service || values.container || values.dmesg || values.events || values.previous) return [];
+  if (values.all || values.service || values.container || values.dmesg || values.events || values.previous) return [];
   if (values.nodes) return words;
   const known = [...builtInTalosServices, ...logsWithoutService, ...staticPodNames];
   return words.filter((word) => known.includes(word) || word.startsWith('ext-'));
@@ -74,12 +76,14 @@ function parseLogsRequest(values: LogsOptionValues, typed: readonly string[]) {
     /** Node names or addresses. An empty list means all nodes. */
     nodes: words.filter((word) => !services.includes(word)),
     services: splitCommaLists(values.service) ?? services,
-    /** These are full or partial IDs of Kubernetes containers. */
+    /** Workloads, namespaces, or full or partial IDs of containers. */
     containers: splitCommaLists(values.container) ?? [],
     kernel: values.dmesg === true,
     previous: values.previous === true,
     events: values.events === true,
     grep: values.grep ?? null,
+    ...(values.all && { all: true }),
+    ...(values.exclude && { exclude: values.exclude }),
     ...(values.around !== undefined && { around: values.around }),
     level: values.level ?? null,
     since: values.since ?? null,
@@ -101,7 +105,7 @@ export const logsCommand = defineCommand({
   text: '[NODE…]',
   summary: 'print logs from one or more nodes, merged by time',
   details:
-    'Choose logs with --service, --dmesg, --events or --container. You can also name a service directly, as with talosctl: logs kubelet -n NODE.\nSee also: talos-tui docs logs',
+    'Choose logs with --service, --dmesg, --events, --container or --all. You can also name a service directly, as with talosctl: logs kubelet -n NODE.\nA workload is [NAMESPACE/]KIND/NAME[:CONTAINER], where KIND is deploy, sts, ds, job or cronjob. With --follow, new pods are followed too, up to 50 containers at once.\nSee also: talos-tui docs logs',
   options: logsOptions,
   refusesOnce: null,
   read: parseLogsRequest,

@@ -4,7 +4,7 @@ import { isNoLogMessage } from '../../state/logs/log-interruptions.ts';
 import { formatLogSourceLabel, getShortLogName } from './format.ts';
 import type { LogReadResult } from './read-log.ts';
 
-function isLogMissing({ failure }: LogReadResult): boolean {
+export function isLogMissing({ failure }: LogReadResult): boolean {
   return failure !== null && isNoLogMessage(failure.message);
 }
 

@@ -1,3 +1,5 @@
+import { pluralize } from '../../domain/base/count-text.ts';
+import { formatSelection, type LogTarget } from '../../domain/logs/container-selection.ts';
 import type { LogRing } from '../../domain/logs/ring.ts';
 import { getLogSourceKey, type LogSource } from '../../domain/logs/source.ts';
 import type { Engine } from '../../program/engine.ts';
@@ -37,6 +39,10 @@ export function createBacklogGate(): (logs: readonly FollowedLogRing[], now: num
   }
 
   return (logs, now) => {
+    for (const ring of new Set(arrivals.keys()).difference(new Set(logs.map((log) => log.ring)))) {
+      arrivals.delete(ring);
+      ready.delete(ring);
+    }
     for (const log of logs) updateReadiness(log, now);
     const first = Math.min(...[...arrivals.values()].map(({ at }) => at));
     const hasBacklogArrived = ({ ring, status }: FollowedLogRing): boolean =>
@@ -52,7 +58,9 @@ const mergeIntervalMs = 250;
 
 export interface FollowLogsOptions {
   readonly engine: Pick<Engine, 'archive' | 'log' | 'logTail' | 'store'>;
-  readonly sources: readonly LogSource[];
+  readonly sources: readonly LogTarget[];
+  /** Called with the open logs, before their lines are printed. */
+  readonly onSources?: (sources: readonly LogSource[]) => void;
   readonly merger: LogMerger;
   readonly printer: LogPrinter;
   readonly nodeNames: (address: string) => string;
@@ -69,6 +77,8 @@ interface LogErrorGroup {
   readonly nodes: readonly string[];
 }
 
+const maxLogsNamed = 5;
+
 /** Reports why logs cannot be followed at the moment. Each reason is printed once, with all affected nodes. */
 function createLogErrorReporter(nodeNames: (address: string) => string, note: (text: string) => void) {
   const reported = new Map<string, string>();
@@ -83,6 +93,8 @@ function createLogErrorReporter(nodeNames: (address: string) => string, note: (t
 
   return {
     check({ sources }: LogState): void {
+      const open = new Set(sources.map(({ source }) => getLogSourceKey(source)));
+      for (const key of reported.keys()) if (!open.has(key)) reported.delete(key);
       for (const { source, status, error } of sources) {
         const key = getLogSourceKey(source);
         if (status === 'following') reported.delete(key);
@@ -92,10 +104,26 @@ function createLogErrorReporter(nodeNames: (address: string) => string, note: (t
       }
     },
     notify(): void {
-      for (const { name, error, nodes } of pending.values()) note(`${formatNamesOrCount(nodes)} ${name}: ${error}`);
+      for (const [error, groups] of Map.groupBy(pending.values(), (group) => group.error)) {
+        if (groups.length > maxLogsNamed) note(`${pluralize(groups.length, 'log')}: ${error}`);
+        else for (const { name, nodes } of groups) note(`${formatNamesOrCount(nodes)} ${name}: ${error}`);
+      }
       pending = new Map();
     },
     discard: (): void => pending.clear(),
+  };
+}
+
+/** Reports when a selection starts to wait for a match, and when a node's containers cannot be listed. */
+function createSelectionReporter(nodeNames: (address: string) => string, note: (text: string) => void) {
+  let before: Pick<LogState, 'waiting' | 'unlisted'> = {};
+  return ({ waiting = [], unlisted = [] }: LogState): void => {
+    for (const selection of waiting) {
+      if (!before.waiting?.includes(selection)) note(`waiting for a container of ${formatSelection(selection)}`);
+    }
+    const nodes = unlisted.filter((address) => !before.unlisted?.includes(address)).map(nodeNames);
+    if (nodes.length > 0) note(`${formatNamesOrCount(nodes)}: the containers cannot be listed; trying again`);
+    before = { waiting, unlisted };
   };
 }
 
@@ -140,21 +168,29 @@ export async function printFollowedLogs(options: FollowLogsOptions): Promise<voi
   const errorReporter = createLogErrorReporter(nodeNames, note);
   const reportStartupError = createStartupErrorReporter(engine.store, note);
   const reportJumpHost = createJumpHostReporter(engine.store, note);
+  const reportSelections = createSelectionReporter(nodeNames, note);
+  let rings = new Set<LogRing>();
   log.subscribe(errorReporter.check);
   logTail.show(sources);
   for (;;) {
     await abortableDelay(mergeIntervalMs, signal);
     if (signal.aborted) return;
     // A lost jump host interrupts every log, and is reported once for all of them.
-    if ((engine.store.getState().jump?.state.kind ?? 'up') === 'up') errorReporter.notify();
-    else errorReporter.discard();
+    if ((engine.store.getState().jump?.state.kind ?? 'up') === 'up') {
+      errorReporter.notify();
+      reportSelections(log.getState());
+    } else errorReporter.discard();
     reportStartupError();
     const followed = log.getState().sources.flatMap(({ source, status }) => {
       const ring = archive.ring(source);
       return ring ? [{ ring, status }] : [];
     });
-    for (const ring of readyRings(followed, performance.now())) merger.admit(ring);
+    options.onSources?.(followed.map(({ ring }) => ring.source));
+    const before = rings;
+    rings = new Set(followed.map(({ ring }) => ring));
+    for (const ring of readyRings(followed, performance.now())) merger.admit(ring, true);
     if (!(await printer.print())) return;
+    for (const ring of before.difference(rings)) merger.forget(ring);
     await options.logIn?.();
     reportJumpHost();
   }

@@ -47,7 +47,7 @@ const linesPerScan = 2000;
 /** Returns the line number at which the last `tail` entries start. */
 function findTailStart(ring: LogRing, options: LogMergerOptions): number {
   const { tail, test, isFiltered } = options;
-  if (tail === null) return -Infinity;
+  if (tail === null || ring.mark(ring.first)?.kind === 'started') return -Infinity;
   if (!isFiltered) return ring.source.kind === 'kernel' ? ring.next - tail : -Infinity;
   const end = findEndLine(ring, options);
   const passing: number[] = [];

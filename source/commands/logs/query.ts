@@ -24,6 +24,8 @@ export interface LogsQuery {
   readonly nodes: readonly string[];
   readonly services: readonly string[];
   readonly containers: readonly string[];
+  /** Selects all of each node's logs but those of its containers. */
+  readonly all: boolean;
   readonly kernel: boolean;
   /** This selects the kernel messages of the previous boot. */
   readonly previous: boolean;
@@ -53,17 +55,23 @@ export const shouldHideApiRequests = (
 
 /** Returns true if `--tail` counts only matching lines. talosctl cannot do that, so the whole log is read. */
 export const isTailFiltered = ({ tail, test, until }: LogsQuery): boolean =>
-  tail !== null && tail > 0 && (test.scan !== null || test.level !== noLevel || until !== null);
+  tail !== null &&
+  tail > 0 &&
+  (test.scan !== null || test.exclude.length > 0 || test.level !== noLevel || until !== null);
 
 function assertUsableName(what: string, name: string): void {
   if (!isSafeLogName(name)) throw usageError(`${JSON.stringify(sanitizeLine(name))} is not a ${what}`);
 }
 
-function parseGrepOption(grep: string | null): SearchPattern | null {
-  if (grep === null) return null;
-  const read = compileRegexSearch(grep);
-  if ('problem' in read) throw usageError(`--grep: ${read.problem}`);
+function parseRegexOption(option: string, text: string): SearchPattern {
+  const read = compileRegexSearch(text);
+  if ('problem' in read) throw usageError(`${option}: ${read.problem}`);
   return read;
+}
+
+function parseExcludeOption({ exclude = [] }: LogsRequest): readonly SearchPattern[] {
+  if (exclude.includes('')) throw usageError('--exclude is empty, which would leave out every line');
+  return exclude.map((text) => parseRegexOption('--exclude', text));
 }
 
 /** Accepts level names as logs write them, and the single letters shown at the start of lines. */
@@ -99,8 +107,9 @@ function parseTimeRange({ since, until, follow }: LogsRequest, now: number): Pic
   throw usageError('--since must be earlier than --until');
 }
 
-function validatePreviousOption({ previous, follow, services, events }: LogsRequest): void {
+function validatePreviousOption({ previous, follow, services, events, all }: LogsRequest): void {
   if (!previous) return;
+  if (all) throw usageError('--previous does not work with --all; use --since to go back further');
   if (follow) throw usageError('--previous does not work with --follow');
   if (services.length > 0 || events) {
     throw usageError('--previous prints only kernel messages or a container’s log; omit --service and --events');
@@ -157,9 +166,15 @@ export function parseLogsQuery(typed: LogsRequest, now: number): LogsQuery {
     isExited: typed.previous,
     previous: (typed.previous && (typed.kernel || typed.containers.length === 0)) || typed.newSince === 'boot',
     events: typed.events,
+    all: typed.all === true,
     test: compileLogFilter(
-      { include: [], exclude: [], level: parseLevelOption(typed.level), ...parseAroundOption(typed) },
-      parseGrepOption(typed.grep),
+      {
+        include: typed.grep === null ? [] : [parseRegexOption('--grep', typed.grep)],
+        exclude: parseExcludeOption(typed),
+        level: parseLevelOption(typed.level),
+        ...parseAroundOption(typed),
+      },
+      null,
     ),
     ...parseTimeRange(typed, now),
     tail: parseTailOption(typed.tail, typed.follow),

@@ -6,10 +6,12 @@ import { readEarlierBootLog } from '../../state/logs/earlier-boot.ts';
 import { createLogDispatcher } from '../../state/logs/output-parser.ts';
 import { recoverStalledLog } from '../../state/logs/recover.ts';
 import { createLogTrack, type LogTrack } from '../../state/logs/track.ts';
+import { raceWithAbort } from '../../state/pause.ts';
 import { splitResponseByNode } from '../../talosctl/attribute-response.ts';
 import type { NodeFailure, Reading, RequestOptions } from '../../talosctl/reading.ts';
-import type { StreamResult } from '../../talosctl/runner.ts';
+import type { PausableOutput, StreamResult } from '../../talosctl/runner.ts';
 import type { LogsConnection } from './cluster.ts';
+import type { LogStreamer } from './stream.ts';
 
 /** talosctl prints without pauses, so this much silence means that it or the network has stalled. */
 const stallTimeoutMs = 10_000;
@@ -98,6 +100,7 @@ export interface LogProcessResult {
 }
 
 export interface ReadLogOptions extends LogCaptureOptions {
+  readonly streamer?: LogStreamer | undefined;
   readonly cluster: LogsConnection;
   readonly signal: AbortSignal;
 }
@@ -107,14 +110,27 @@ export async function runLogProcess(
   captures: readonly LogCapture[],
   endpoint: string,
   startIdleTimer: IdleTimerFactory,
-  { cluster, tail, signal }: ReadLogOptions,
+  { cluster, tail, signal, streamer }: ReadLogOptions,
 ): Promise<LogProcessResult> {
   const [first] = captures;
   if (!first) throw new Error('no log to read');
   const abort = new AbortController();
   let lastAt = Date.now();
-  let feed: ((chunk: Buffer) => void) | null = null;
+  let feed: ReturnType<typeof createLogDispatcher> | undefined;
   let idleTimer = startIdleTimer(() => abort.abort());
+  let stdout: PausableOutput | undefined;
+  let paused: Promise<void> | null = null;
+
+  /** A slow reader holds talosctl up, which is no stall. */
+  async function pauseUntil(printed: Promise<void>): Promise<void> {
+    idleTimer.stop();
+    stdout?.pause();
+    await raceWithAbort(printed, signal);
+    paused = null;
+    stdout?.resume();
+    idleTimer.broken();
+  }
+
   const end = await cluster.client.follow({
     command: buildLogCommand(first.source, { tail, follow: false }),
     nodes: captures.map(({ source }) => source.address),
@@ -124,13 +140,21 @@ export async function runLogProcess(
     onStart() {
       idleTimer = startIdleTimer(() => abort.abort());
     },
+    onStdoutOpen(output) {
+      stdout = output;
+    },
     onBytes(chunk) {
       lastAt = Date.now();
       feed ??= createLogDispatcher(captures.map((capture) => capture.begin()));
       feed(chunk);
+      if (paused) return;
       idleTimer.broken();
+      const printed = streamer?.drain();
+      if (printed) paused = pauseUntil(printed);
     },
   });
+  await paused;
+  if (end.exitCode === 0) feed?.(null);
   idleTimer.stop();
   return { end, silentSince: abort.signal.aborted ? lastAt : null };
 }
@@ -155,7 +179,8 @@ export async function readLog(
     const isEnough = kind === 'events' && silentSince !== null && hasLines;
     const isComplete = isEnough || (end.exitCode === 0 && !end.failure);
     stalledSince = isComplete || !hasLines ? null : silentSince;
-    return toReading(address, endpoint, end, isComplete, silentSince !== null);
+    const reading = toReading(address, endpoint, end, isComplete, silentSince !== null);
+    return options.streamer?.hasStarted() ? { ...reading, endpointFailure: null } : reading;
   }
 
   const reading = await cluster.channel.request(address, read);

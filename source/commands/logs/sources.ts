@@ -1,10 +1,12 @@
 import { joinFirst } from '../../domain/base/count-text.ts';
 import {
-  type ContainerHistory,
-  classifyExit,
-  listFinishedContainers,
-  mayBeInitContainer,
-} from '../../domain/logs/exited.ts';
+  type ContainerSelection,
+  findIdMatcher,
+  type IdMatcher,
+  parseSelection,
+} from '../../domain/logs/container-selection.ts';
+import { type ContainerHistory, classifyExit, mayBeInitContainer } from '../../domain/logs/exited.ts';
+import { pickCurrentContainers } from '../../domain/logs/selection-matches.ts';
 import {
   createContainerLogSource,
   createEarlierBootLogSource,
@@ -13,44 +15,20 @@ import {
   createServiceLogSource,
   getLogSourceKey,
   type LogSource,
+  listAllLogs,
 } from '../../domain/logs/source.ts';
-import type { ListedContainer } from '../../domain/logs/successor.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { usageError } from '../usage.ts';
 import type { LogsConnection } from './cluster.ts';
+import { builtInTalosServices } from './command.ts';
+import { addPodsFromFolders, type NodeContainerList, readContainerLists, withFinishedPods } from './container-lists.ts';
 import { getShortLogName } from './format.ts';
 import { type LogTargetNode, readServiceLogNames } from './nodes.ts';
 import type { LogsQuery } from './query.ts';
 
 const maxContainerSuggestions = 5;
 const maxListedMatches = 20;
-
-interface NodeContainerList {
-  readonly address: string;
-  readonly name: string;
-  /** Null if the containers could not be read. */
-  readonly containers: readonly ListedContainer[] | null;
-}
-
-type IdMatcher = (id: string) => boolean;
-
-/** Returns matchers in order of preference: exact match, prefix, substring. */
-function buildIdMatchers(requested: string): readonly IdMatcher[] {
-  return [(id) => id === requested, (id) => id.startsWith(requested), (id) => id.includes(requested)];
-}
-
-/** Returns the matching containers of one node, and only the running ones if any are running. */
-function findMatchingContainers(
-  containers: readonly ListedContainer[],
-  test: IdMatcher,
-  isExited: boolean,
-): readonly ListedContainer[] {
-  const all = containers.filter(({ id }) => test(id));
-  if (isExited) return all.filter(({ isRunning }) => !isRunning);
-  const running = all.filter(({ isRunning }) => isRunning);
-  return running.length > 0 ? running : all;
-}
 
 /** Counts the edits needed for `text` to contain `requested` (Sellers, 1980). */
 function substringEditDistance(requested: string, text: string): number {
@@ -86,21 +64,6 @@ function buildUnknownContainerError(requested: string, ids: readonly string[]): 
   return new AppError('configuration', `no container matches ${JSON.stringify(sanitizeLine(requested))}${list}`);
 }
 
-async function readContainerLists(
-  { channel, client }: LogsConnection,
-  nodes: readonly LogTargetNode[],
-  warn: (text: string) => void,
-): Promise<readonly NodeContainerList[]> {
-  return Promise.all(
-    nodes.map(async ({ address, name }) => {
-      const { values, errors } = await channel.request(address, client.readOne('containers'));
-      const error = errors.get(address);
-      if (error) warn(`${name}: its containers could not be read: ${error.message}`);
-      return { address, name, containers: values.get(address) ?? null };
-    }),
-  );
-}
-
 function formatMatchNames(matches: readonly LogSource[]): string {
   const names = [...new Set(matches.map(getShortLogName))];
   return joinFirst(names, maxListedMatches);
@@ -109,12 +72,13 @@ function formatMatchNames(matches: readonly LogSource[]): string {
 const listIds = (lists: readonly NodeContainerList[]): readonly string[] =>
   lists.flatMap(({ containers }) => (containers ?? []).map(({ id }) => id));
 
-const findIdMatcher = (requested: string, ids: readonly string[]): IdMatcher | undefined =>
-  buildIdMatchers(requested).find((candidate) => ids.some(candidate));
-
 /** Only Kubernetes knows the finished pods, and which containers are init containers. */
-function needsKubernetes(requested: string, lists: readonly NodeContainerList[], isExited: boolean): boolean {
-  const test = findIdMatcher(requested, listIds(lists));
+function needsKubernetes(
+  selection: ContainerSelection,
+  lists: readonly NodeContainerList[],
+  isExited: boolean,
+): boolean {
+  const test = findIdMatcher(selection, listIds(lists));
   if (!test) return true;
   return (
     isExited &&
@@ -122,12 +86,17 @@ function needsKubernetes(requested: string, lists: readonly NodeContainerList[],
   );
 }
 
-function withFinishedPods(list: NodeContainerList, histories: readonly ContainerHistory[]): NodeContainerList {
-  const { address, name, containers } = list;
-  if (containers === null) return list;
-  const own = histories.filter(({ node, nodeAddress }) => node === name || nodeAddress === address);
-  const unlisted = own.filter(({ id }) => !containers.some((one) => `${one.id}:`.startsWith(`${id}:`)));
-  return { ...list, containers: [...containers, ...listFinishedContainers(unlisted)] };
+const isJob = (selection: ContainerSelection): boolean =>
+  selection.by === 'workload' && ['Job', 'CronJob'].includes(selection.workload);
+
+/** Talos lists no finished pod, so they are looked up if the question may be about one. */
+async function addFinishedPods(cluster: LogsConnection, listed: readonly NodeContainerList[], query: LogsQuery) {
+  const selections = query.containers.map(parseSelection);
+  const isNeeded = selections.some((selection) => needsKubernetes(selection, listed, query.isExited));
+  const histories = isNeeded && !query.follow ? await cluster.readContainerHistories() : null;
+  if (histories) return { histories, lists: listed.map((list) => withFinishedPods(list, histories)) };
+  const isWanted = isNeeded || query.since !== null || selections.some(isJob);
+  return { histories, lists: isWanted ? await addPodsFromFolders(cluster, listed, selections) : listed };
 }
 
 /** @throws AppError `configuration` if there is none */
@@ -139,10 +108,12 @@ function findPreviousLogs(
   warn: (text: string) => void,
 ): readonly LogSource[] {
   const found = lists.flatMap(({ address, containers }) =>
-    findMatchingContainers(containers ?? [], test, true).map((container) => ({
-      source: createContainerLogSource(address, container.id),
-      kind: classifyExit(container, containers ?? [], histories),
-    })),
+    (containers ?? [])
+      .filter(({ id, isRunning }) => test(id) && !isRunning)
+      .map((container) => ({
+        source: createContainerLogSource(address, container.id),
+        kind: classifyExit(container, containers ?? [], histories),
+      })),
   );
   const unknown = found.filter(({ kind }) => kind === 'unknown').map(({ source }) => source);
   const matches = found.filter(({ kind }) => kind !== 'completed init').map(({ source }) => source);
@@ -169,31 +140,51 @@ const fullNamePattern = /^[a-z0-9][a-z0-9-]*\/[a-z0-9.-]+:[a-z0-9-]+(?::[0-9a-f]
 async function resolveContainerLogs(
   cluster: LogsConnection,
   nodes: readonly LogTargetNode[],
-  { containers: requested, isExited }: Pick<LogsQuery, 'containers' | 'isExited'>,
+  query: LogsQuery,
   warn: (text: string) => void,
 ): Promise<readonly LogSource[]> {
+  const { containers: requested, isExited, since, follow } = query;
   if (requested.length === 0) return [];
   const listed = await readContainerLists(cluster, nodes, warn);
   if (listed.every(({ containers }) => containers === null)) return [];
-  const isNeeded = requested.some((one) => needsKubernetes(one, listed, isExited));
-  const histories = isNeeded ? await cluster.readContainerHistories() : null;
-  const lists = listed.map((list) => withFinishedPods(list, histories ?? []));
+  const { lists, histories } = await addFinishedPods(cluster, listed, query);
   const ids = listIds(lists);
-  return requested.flatMap((one) => {
+  return requested.flatMap((text) => {
+    const selection = parseSelection(text);
     // A finished pod does not take the place of a container that Talos lists.
-    const test = findIdMatcher(one, listIds(listed)) ?? findIdMatcher(one, ids);
+    const test = findIdMatcher(selection, listIds(listed)) ?? findIdMatcher(selection, ids);
     // Talos may still have the log, if the user says where.
-    if (!test && nodes.length === 1 && fullNamePattern.test(one))
-      return nodes.map(({ address }) => createContainerLogSource(address, one));
-    if (!test) throw buildUnknownContainerError(one, ids);
-    const matches = isExited
-      ? findPreviousLogs(one, test, lists, histories, warn)
-      : lists.flatMap(({ address, containers }) =>
-          findMatchingContainers(containers ?? [], test, false).map(({ id }) => createContainerLogSource(address, id)),
-        );
-    if (matches.length > 1) warn(`-k ${one}: ${formatMatchNames(matches)}`);
+    if (!test && nodes.length === 1 && selection.by === 'name' && fullNamePattern.test(text))
+      return nodes.map(({ address }) => createContainerLogSource(address, text));
+    if (!test) {
+      const error = buildUnknownContainerError(text, ids);
+      if (!follow) throw error;
+      warn(error.message);
+      return [];
+    }
+    const findLogs = ({ address, containers }: NodeContainerList): readonly LogSource[] => {
+      const matching = (containers ?? []).filter(({ id }) => test(id));
+      const picked = since === null ? pickCurrentContainers(selection, matching) : matching;
+      return picked.map(({ id }) => createContainerLogSource(address, id));
+    };
+    const matches = isExited ? findPreviousLogs(text, test, lists, histories, warn) : lists.flatMap(findLogs);
+    if (matches.length > 1) warn(`-k ${text}: ${formatMatchNames(matches)}`);
     return matches;
   });
+}
+
+/** If a node's services cannot be read, the usual ones are tried, so that none is left out silently. */
+async function resolveAllLogs(
+  { channel }: LogsConnection,
+  nodes: readonly LogTargetNode[],
+): Promise<readonly LogSource[]> {
+  const { values } = await channel.readFact(
+    'services',
+    nodes.map(({ address }) => address),
+  );
+  return nodes.flatMap(({ address }) =>
+    listAllLogs(address, values.get(address)?.map(({ id }) => id) ?? builtInTalosServices),
+  );
 }
 
 /** Talos runs these services only on control planes (recorded: workers/services), so workers are skipped. */
@@ -223,12 +214,16 @@ interface ResolvedLogSources {
  * @throws AppError `configuration` for a container that no node has
  */
 export async function resolveLogSources(
-  { services, kernel, previous, events, ...wanted }: LogsQuery,
+  query: LogsQuery,
   nodes: readonly LogTargetNode[],
   cluster: LogsConnection,
   warn: (text: string) => void,
 ): Promise<ResolvedLogSources> {
-  const inContainers = await resolveContainerLogs(cluster, nodes, wanted, warn);
+  const { services, kernel, previous, events } = query;
+  const found = [
+    ...(query.all ? await resolveAllLogs(cluster, nodes) : []),
+    ...(await resolveContainerLogs(cluster, nodes, query, warn)),
+  ];
   // If no node qualifies for a service, the known roles may be wrong, so all nodes are tried.
   const nodesByService = new Map(
     services.map((service) => {
@@ -243,10 +238,15 @@ export async function resolveLogSources(
     ...(kernel ? [createKernelLogSource(node.address)] : []),
     ...(previous ? [createEarlierBootLogSource(node.address)] : []),
     ...(events ? [createEventLogSource(node.address)] : []),
-    ...inContainers.filter(({ address }) => address === node.address),
+    ...found.filter(({ address }) => address === node.address),
   ]);
   const sources = [...new Map(all.map((source) => [getLogSourceKey(source), source])).values()];
   // `isOne` must not depend on whether node roles are known, because scripts rely on a stable line format.
-  const isOne = sources.length === 1 && (nodes.length === 1 || services.length === 0);
+  const names = new Set(
+    sources.map(
+      (source) => `${source.kind} ${source.address} ${query.since === null ? source.name : getShortLogName(source)}`,
+    ),
+  );
+  const isOne = names.size === 1 && (nodes.length === 1 || services.length === 0);
   return { sources, isOne };
 }

@@ -15,6 +15,8 @@ export type ContainerSelection = SelectedPods & {
   readonly kind: 'selection';
   /** Only the container of this name in each pod. */
   readonly container?: string;
+  /** As it was typed. It is read as the start of an ID first, because a namespace may be called "jobs". */
+  readonly typed?: string;
   /** Only the nodes with these addresses. */
   readonly nodes?: readonly string[];
 };
@@ -40,7 +42,7 @@ export function findWorkloadKind(spelling: string): WorkloadKind | undefined {
 /** Parses "[NAMESPACE/]KIND/NAME[:CONTAINER]" or "ns/NAMESPACE[:CONTAINER]". Anything else is part of a name. */
 export function parseSelection(text: string): ContainerSelection {
   const [, namespace, spelling = '', name = '', container] = resourcePattern.exec(text) ?? [];
-  const common = { kind: 'selection', ...(container && { container }) } as const;
+  const common = { kind: 'selection', typed: text, ...(container && { container }) } as const;
   const workload = findWorkloadKind(spelling);
   if (workload) return { ...common, by: 'workload', workload, name, ...(namespace && { namespace }) };
   if (!namespace && namespaceSpellings.includes(spelling)) return { ...common, by: 'namespace', namespace: name };
@@ -91,6 +93,8 @@ function listPodMatchers(pods: SelectedPods): readonly IdMatcher[] {
 
 /** Returns the strictest reading of the selection that matches one of these container IDs. */
 export function findIdMatcher(selection: ContainerSelection, ids: readonly string[]): IdMatcher | undefined {
+  const { typed } = selection;
+  if (typed && ids.some((id) => id.startsWith(typed))) return (id) => id.startsWith(typed);
   const isContainer: IdMatcher = (id) => !selection.container || parseContainerId(id).container === selection.container;
   return listPodMatchers(selection)
     .map((isPod) => (id: string) => isPod(id) && isContainer(id))

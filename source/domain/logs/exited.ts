@@ -1,5 +1,4 @@
-import { parseContainerId, staticPodNames } from './source.ts';
-import type { ListedContainer } from './successor.ts';
+import { type ListedContainer, parseContainerId, staticPodNames } from './source.ts';
 
 /** What Kubernetes knows of a container, and Talos' list does not. */
 export interface ContainerHistory {

@@ -26,8 +26,6 @@ export type LogMark =
   | { readonly kind: 'gap'; readonly from: number; readonly to: number }
   /** The node rebooted. Earlier lines that were not read are lost, because they were in its memory. */
   | { readonly kind: 'reboot'; readonly from: number; readonly to: number }
-  /** The container was replaced; the lines that follow are those of its successor. */
-  | { readonly kind: 'replaced'; readonly from: number; readonly to: number }
   /** The container's log begins, or ends, here. */
   | { readonly kind: 'started' | 'ended'; readonly from: number; readonly to: number }
   /** The node has lines from this time, but they did not fit the memory. */

@@ -71,10 +71,14 @@ export function parseContainerId(id: string): { readonly pod: string; readonly c
   return { pod, container: container || null };
 }
 
+export const hasContainerHash = (id: string): boolean => id.split(':').length > 2;
+
 /** A container that `talosctl containers -k` lists. */
 export interface ListedContainer {
   readonly id: string;
   readonly isRunning: boolean;
+  /** It has not started yet, or the runtime does not know its state. */
+  readonly isPending?: true;
 }
 
 /** "All logs" of a node are those of its services, its kernel and its events, but not those of its containers. */

@@ -100,3 +100,22 @@ export function planLogProcesses(
     ],
   };
 }
+
+/** Each container needs a talosctl process. stern has the same limit. */
+const maxFollowedContainers = 50;
+const containerLimitText = `waiting for a place: at most ${maxFollowedContainers} containers are followed at once`;
+
+/** A container that is followed keeps its place, and the others take the free places in order. */
+export function planContainerProcesses(
+  sources: readonly LogSource[],
+  isFollowed: (source: LogSource) => boolean,
+): LogProcessPlan {
+  const queue = sources.toSorted((a, b) => Number(isFollowed(b)) - Number(isFollowed(a)));
+  const { children, refused } = planLogProcesses(
+    queue.slice(0, maxFollowedContainers),
+    maxFollowedContainers,
+    () => false,
+  );
+  const waiting = queue.slice(maxFollowedContainers).map((source) => ({ source, error: containerLimitText }));
+  return { children, refused: [...refused, ...waiting] };
+}

@@ -3,11 +3,12 @@ import type { StreamResult } from '../../talosctl/runner.ts';
 import { defaultCallTimeoutMs } from '../call-limits.ts';
 import type { ClusterFeed, FailoverChannel } from '../feed/feed.ts';
 import { abortableDelay } from '../pause.ts';
-import { explainLogStreamEnd, parseNodeLogError } from './log-interruptions.ts';
+import { catchUpContainer, hasRuntimeTimes } from './catch-up.ts';
+import { explainLogStreamEnd, isContainerGone, parseNodeLogError } from './log-interruptions.ts';
 import { runFollowProcess } from './log-process.ts';
+import type { NodeLister } from './node-listings.ts';
 import { recoverStalledLog } from './recover.ts';
 import { type ProbeRateLimiter, watchForStall } from './stall-watch.ts';
-import { type ContainerLister, watchContainerReplacement } from './successor-watch.ts';
 import type { LogTrack } from './track.ts';
 
 export interface FollowerOptions {
@@ -21,7 +22,7 @@ export interface FollowerOptions {
   readonly isRebooting: (address: string) => boolean;
   readonly gate: ProbeRateLimiter;
   readonly awaitTurn?: ClusterFeed['awaitTurn'] | undefined;
-  readonly listContainers: ContainerLister;
+  readonly lister: NodeLister;
   /** Called for a log that makes talosctl hang, and so must not share a process with other logs. */
   readonly onStalling: (source: LogSource) => void;
 }
@@ -57,6 +58,12 @@ type RetryBackoff = ReturnType<typeof createBackoff>;
 
 /** Reports to the logs why their process ended. Returns null if the whole program is exiting. */
 function reportStreamEnd(tracks: readonly LogTrack[], end: StreamResult): { readonly isSlow: boolean } | null {
+  const [first] = tracks;
+  // The stream of a deleted pod ends before a listing shows why.
+  if (first?.source.kind === 'container' && first.receivedLines > 0 && (end.exitCode === 0 || isContainerGone(end))) {
+    first.interrupt(null);
+    return { isSlow: false };
+  }
   const interruptions = tracks.map((track) => ({ track, interruption: explainLogStreamEnd(end, track.source) }));
   for (const { track, interruption } of interruptions) if (interruption) track.interrupt(interruption.error);
   if (interruptions.every(({ interruption }) => interruption === null)) return null;
@@ -102,6 +109,21 @@ async function recoverStalledLogs(options: FollowerOptions, since: number, attem
   await Promise.all(Array.from({ length: maxConcurrentRecoveries }, worker));
 }
 
+/** A container's stream that falls behind, or does not continue the known lines, has probably been rotated. */
+async function fetchMissedLines(
+  options: FollowerOptions,
+  hasStalled: boolean,
+  since: number,
+  signal: AbortSignal,
+): Promise<void> {
+  const [track] = options.tracks;
+  if (track?.source.kind === 'container' && hasRuntimeTimes(track)) {
+    const wasDrained = hasStalled && track.hasLines && !track.isJoining;
+    if ((await catchUpContainer({ ...options, track, wasDrained, signal })) === 'done') return;
+  }
+  if (hasStalled) await recoverStalledLogs(options, since, signal);
+}
+
 /** After an outage, the other reads use up the budget. A log that has worked does not queue behind them. */
 async function awaitRestartTurn(
   { tracks, awaitTurn, isRebooting }: FollowerOptions,
@@ -135,6 +157,7 @@ export async function followLogs(options: FollowerOptions): Promise<void> {
 
   let currentProcess: AbortController | null = null;
 
+  const mayHaveMissedLines = (): boolean => shouldRecover || tracks.some(({ needsLongTail }) => needsLongTail);
   const renew = (): void => renewal.abort();
   /** The stream is kept as long as lines arrive, because a new one could miss some. */
   async function restartIfSilent(track: LogTrack): Promise<void> {
@@ -200,11 +223,10 @@ export async function followLogs(options: FollowerOptions): Promise<void> {
       void restartIfSilent(track);
     }),
   );
-  void watchContainerReplacement({ ...options, onReplaced: renew });
   while (!signal.aborted) {
     renewal = new AbortController();
     const attemptSignal = AbortSignal.any([signal, renewal.signal]);
-    if (shouldRecover) await recoverStalledLogs(options, last.epoch, attemptSignal);
+    if (mayHaveMissedLines()) await fetchMissedLines(options, shouldRecover, last.epoch, attemptSignal);
     shouldRecover = false;
     const startedAt = performance.now();
     const end = await runOnce(attemptSignal);

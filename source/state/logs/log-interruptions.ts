@@ -16,6 +16,11 @@ export function isNoLogMessage(message: string): boolean {
   return /was not registered/.test(message);
 }
 
+/** Talos' errors for a container or a file that the kubelet has removed (internal/pkg/containers, pkg/follow). */
+const containerGonePattern = /container .* not found|\.log: no such file or directory|file was removed while watching/;
+
+export const isContainerGone = ({ stderr }: StreamResult): boolean => containerGonePattern.test(stderr);
+
 /** This error was recorded during upgrades, as `error reading from server: EOF`. */
 const brokenConnectionPattern = /error reading from server: (?:EOF|read tcp)|unexpected EOF/;
 

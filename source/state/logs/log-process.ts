@@ -98,7 +98,7 @@ export async function runFollowProcess(options: LogProcessOptions): Promise<Stre
   const end = follow(
     tracks.map(({ source }) => source.address),
     {
-      command: buildLogCommand(first.current, { tail, follow: true }),
+      command: buildLogCommand(first.source, { tail, follow: true }),
       signal,
       onBytes(chunk) {
         if (signal.aborted) return;

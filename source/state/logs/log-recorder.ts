@@ -21,7 +21,6 @@ export interface LogRecorder {
   /** Marks an interruption that started at `from` and lost lines, through a reboot or for an unknown reason. */
   markMissing(from: number): void;
   markStalled(from: number): void;
-  markReplaced(): void;
   /** Attributes the known lines to the node's current boot, if their boot was unknown so far. */
   learnBoot(): void;
   /** Records that new lines belong to the node's current boot. */
@@ -131,9 +130,6 @@ export function createLogRecorder(
     markStalled(from) {
       writeMark({ kind: 'stalled', from, to: Date.now() });
       keys.clear();
-    },
-    markReplaced() {
-      writeMark({ kind: 'replaced', from: Date.now(), to: Date.now() });
     },
     learnBoot() {
       boot ??= bootMarker();

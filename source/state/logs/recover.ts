@@ -139,8 +139,7 @@ export async function recoverStalledLog(
   since: number,
   signal: AbortSignal,
 ): Promise<boolean> {
-  const requestTail = (tail: number, silenceMs: number) =>
-    readLogTail(follow, [track.current], tail, silenceMs, signal);
+  const requestTail = (tail: number, silenceMs: number) => readLogTail(follow, [track.source], tail, silenceMs, signal);
   const read: TailReader = async (tail) => {
     let { lines, printed, outcome } = await requestTail(tail, stallTimeoutMs);
     if (outcome === 'hung') {

@@ -1,3 +1,4 @@
+import { hasReachedLine } from '../../domain/logs/cri.ts';
 import type { ClusterFeed, FailoverChannel } from '../feed/feed.ts';
 import { abortableDelay } from '../pause.ts';
 import { readLogTail } from './recover.ts';
@@ -51,11 +52,11 @@ type StallProbeResult = 'well' | 'behind' | 'hung';
 
 async function probeLogTail(options: StallWatchOptions): Promise<StallProbeResult> {
   const { tracks, follow, isAnswering, signal } = options;
-  const sources = tracks.map(({ current }) => current);
+  const sources = tracks.map(({ source }) => source);
   const { lines, outcome } = await readLogTail(follow, sources, 1, probeTimeoutMs, signal);
   const isBehind = tracks.some((track, index) => {
     const last = lines[index]?.at(-1);
-    return last !== undefined && last !== track.lastText;
+    return last !== undefined && !hasReachedLine(track.lastText, last);
   });
   if (isBehind) return 'behind';
   // A log without a known line ends with the 64 KiB line that hung talosctl before, so another hang proves nothing.

@@ -1,4 +1,5 @@
 import type { LogArchive } from '../../domain/logs/archive.ts';
+import { parseArchiveEntry } from '../../domain/logs/line.ts';
 import type { LogSource } from '../../domain/logs/source.ts';
 import { type LogLineKey, toLogLineKey } from './log-overlap.ts';
 import { createLogRecorder, type LogRecorder } from './log-recorder.ts';
@@ -8,7 +9,7 @@ export interface FollowedLog {
   readonly source: LogSource;
   /**
    * `starting`: nothing has arrived yet. `waiting`: no process is following the log now, but one will be started.
-   * `ended`: the log belongs to an earlier boot and has been read.
+   * `ended`: the log belongs to an earlier boot or an ended container, and has been read.
    */
   readonly status: 'starting' | 'following' | 'waiting' | 'ended';
   /** One sentence that says what failed and what happens next, or null if nothing failed. */
@@ -18,8 +19,6 @@ export interface FollowedLog {
 /** Represents one log on the screen, and writes its lines to the archive without gaps or duplicates. */
 export interface LogTrack {
   readonly source: LogSource;
-  /** The log that talosctl reads. This is the source, or the container that has replaced it. */
-  readonly current: LogSource;
   readonly followed: FollowedLog;
   /** The last line, whether shown or not, or null if there is none. */
   readonly lastText: string | null;
@@ -51,16 +50,18 @@ export interface LogTrack {
   interrupt(error: string | null): void;
   /** Reports that the stream is connected but silent. */
   quiet(): void;
+  /** Reports that a container has been given a process. */
+  admit(): void;
   /** Reports why the log cannot be followed. */
   refuse(error: string): void;
-  /** Reports that the log is complete and will not be read again. `error` explains why it is empty. */
+  /** Reports that the log is complete and will not be read again. `error` explains what is missing. */
   end(error: string | null): void;
   /** Reports that talosctl stalled, and that the lines after `since` (ms since the epoch) are lost. */
   stalled(since: number): void;
-  /** Switches to the container with this ID, which has replaced the current one. */
-  replace(id: string): void;
-  /** Reports that the container has stopped and has no successor yet. */
-  stopped(): void;
+  /** Reports that lines after `since` may be lost. */
+  markMissing(since: number): void;
+  /** Reports that the log goes on in a new file, so a failed search for the known lines no longer counts. */
+  rotated(): void;
   noteBoot(): void;
   /** Call this when the log leaves the screen. New lines are then ignored. */
   close(): void;
@@ -69,6 +70,8 @@ export interface LogTrack {
 export interface LogTrackOptions {
   readonly source: LogSource;
   readonly archive: LogArchive;
+  /** True for a container that is followed from its start. */
+  readonly isNew?: boolean;
   /** The number of earlier lines to show at first. A negative number means all. */
   readonly tailLines: number;
   /** Returns a value that changes with each boot of the node, or null if it is unknown. */
@@ -95,7 +98,7 @@ function createStatusMethods(
   status: ReturnType<typeof createStatusHolder>,
   resumer: ReturnType<typeof createLogResumer>,
   isClosed: () => boolean,
-): Pick<LogTrack, 'interrupt' | 'quiet' | 'refuse' | 'end' | 'stopped'> {
+): Pick<LogTrack, 'interrupt' | 'quiet' | 'admit' | 'refuse'> {
   return {
     interrupt(error) {
       if (isClosed()) return;
@@ -105,12 +108,8 @@ function createStatusMethods(
     quiet() {
       if (!isClosed() && status.get().status === 'starting') status.set('following', null);
     },
+    admit: () => status.set('starting', null),
     refuse: (error) => status.set('waiting', error),
-    end: (error) => status.set('ended', error),
-    stopped() {
-      if (isClosed() || status.get().status === 'waiting') return;
-      status.set('waiting', 'the container has stopped; waiting for a new one');
-    },
   };
 }
 
@@ -119,6 +118,28 @@ function getResumeTailSize(recorder: LogRecorder, withoutKnownLines: number): nu
   const count = recorder.knownCount();
   if (recorder.isBehindStall()) return count;
   return count === 0 ? withoutKnownLines : Math.max(minTailLines, count);
+}
+
+/** Marks where a container's log begins and ends. The start takes the first line's time, so that it sorts before it. */
+function createLifeMarks({ source, archive, isNew = false }: LogTrackOptions) {
+  const ring = archive.open(source);
+  let isStartDue = isNew;
+
+  function start(firstLine = ''): void {
+    if (!isStartDue) return;
+    isStartDue = false;
+    const time = parseArchiveEntry(source, firstLine, Date.now()).time ?? Date.now();
+    archive.mark(ring, { kind: 'started', from: time, to: time });
+  }
+
+  return {
+    start,
+    end(): void {
+      if (source.kind !== 'container') return;
+      start();
+      archive.mark(ring, { kind: 'ended', from: Date.now(), to: Date.now() });
+    },
+  };
 }
 
 export function createLogTrack(options: LogTrackOptions): LogTrack {
@@ -130,9 +151,10 @@ export function createLogTrack(options: LogTrackOptions): LogTrack {
   let hasLines = false;
   let heard = 0;
   let closed = false;
-  let current = source;
+  const marks = createLifeMarks(options);
 
   function add(bytes: Uint8Array, from: number, to: number, text: string, key?: LogLineKey): void {
+    marks.start(text);
     hasLines = true;
     heard += 1;
     lastText = text;
@@ -148,9 +170,6 @@ export function createLogTrack(options: LogTrackOptions): LogTrack {
 
   return {
     source,
-    get current() {
-      return current;
-    },
     get followed() {
       return status.get();
     },
@@ -173,16 +192,14 @@ export function createLogTrack(options: LogTrackOptions): LogTrack {
       return resumer.needsRecovery();
     },
     get initialBacklog() {
-      return tailLines < 0 || current !== source || recorder.isBehindStall() ? Number.POSITIVE_INFINITY : tailLines;
+      return tailLines < 0 || recorder.isBehindStall() ? Number.POSITIVE_INFINITY : tailLines;
     },
     known() {
       const lines = recorder.known();
       if (lines.length > 0 || lastText === null) return lines;
       return [toLogLineKey(source.kind, lastText, Date.now())];
     },
-    // All lines of a replacement container are new, so its whole log is requested.
-    requestedTail: () =>
-      resumer.needsLongTail() ? longTailLineCount : getResumeTailSize(recorder, current === source ? tailLines : -1),
+    requestedTail: () => (resumer.needsLongTail() ? longTailLineCount : getResumeTailSize(recorder, tailLines)),
     begin(tail, isLong = false) {
       hasLines = false;
       resumer.begin(tail < 0 ? longTailLineCount : tail, isLong);
@@ -192,6 +209,7 @@ export function createLogTrack(options: LogTrackOptions): LogTrack {
     },
     fill(texts, from = 0) {
       if (closed) return;
+      if (texts.length > 0) marks.start(texts[0]);
       for (const text of texts.slice(from)) recorder.appendText(text, null);
       lastText = texts.at(-1) ?? lastText;
       onChange();
@@ -209,14 +227,13 @@ export function createLogTrack(options: LogTrackOptions): LogTrack {
       lastText = null;
       onChange();
     },
-    replace(id) {
-      if (closed) return;
-      current = { ...source, name: id };
-      recorder.markReplaced();
-      resumer.stop();
-      lastText = null;
-      status.set('following', null);
-      onChange();
+    markMissing(since) {
+      if (!closed) recorder.markMissing(since);
+    },
+    rotated: resumer.stop,
+    end(error) {
+      marks.end();
+      status.set('ended', error);
     },
     noteBoot() {
       if (!closed && recorder.explainGap()) onChange();

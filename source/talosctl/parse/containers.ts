@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { parseTimestamp } from '../../domain/base/age.ts';
-import { isSafeLogName } from '../../domain/logs/source.ts';
+import { isSafeLogName, type ListedContainer } from '../../domain/logs/source.ts';
 import { summarizeContainerStates } from '../../domain/tabs/container-status.ts';
 import type { Container, ContainerUsage, ImageListRow, StaticPod } from '../../domain/tabs/containers.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
@@ -8,12 +8,11 @@ import { parseHumanSize } from './etcd.ts';
 import { messageSchema, type ResourceReader, textSchema } from './resources.ts';
 import type { TalosctlRow } from './table.ts';
 
-export interface ContainerLogSource {
+export interface ContainerLogSource extends ListedContainer {
   /** `logs -k` takes this ID: `NAMESPACE/POD:CONTAINER`, plus `:` and the container's hash in newer versions. */
   readonly id: string;
   /** The ID, sanitised for display. */
   readonly name: string;
-  readonly isRunning: boolean;
 }
 
 /** talosctl lists each container below its pod's sandbox, with this prefix. */
@@ -29,7 +28,8 @@ export function parseContainerName(row: TalosctlRow): ContainerLogSource | 'no c
   if (!treePrefixPattern.test(ID)) return 'no container';
   const id = ID.replace(treePrefixPattern, '');
   if (!isSafeLogName(id)) return 'no container';
-  return { id, name: sanitizeLine(id), isRunning: STATUS === 'CONTAINER_RUNNING' };
+  const isPending = STATUS === 'CONTAINER_CREATED' || STATUS === 'CONTAINER_UNKNOWN';
+  return { id, name: sanitizeLine(id), isRunning: STATUS === 'CONTAINER_RUNNING', ...(isPending && { isPending }) };
 }
 
 const bytesPerMegabyte = 1_000_000;

@@ -4,7 +4,7 @@ import type { TalosService } from '../../domain/cluster/nodes/node.ts';
 import type { ClusterToJoin, PreparedMachine } from '../../domain/deploy/choices.ts';
 import type { MachinePatchFile } from '../../domain/deploy/machine.ts';
 import type { IncidentSummary } from '../../domain/health/incident.ts';
-import type { ListedContainer } from '../../domain/logs/successor.ts';
+import type { ListedContainer } from '../../domain/logs/source.ts';
 import type { PlannedCommand, UpgradeChoices, UpgradePlan } from '../../domain/preflight/plan.ts';
 import type { PlanSurvey } from '../../domain/preflight/survey.ts';
 import type { ReleaseTable } from '../../domain/talos/releases.ts';

@@ -138,8 +138,6 @@ export function describeLogMark(mark: LogMark, nodeName: string): string {
       return `interrupted; lines may be missing (${timeRange})`;
     case 'reboot':
       return `${nodeName} rebooted; unread lines are lost (${timeRange})`;
-    case 'replaced':
-      return `the container was replaced; following the new one (${formatTimeOfDay(mark.to)})`;
     case 'started':
       return `the container started (${formatTimeOfDay(mark.to)})`;
     case 'ended':

@@ -25,17 +25,18 @@ const podsOf: Readonly<Record<string, readonly string[]>> = {
 const exited = ['shop/notes:setup:11', 'shop/wiki:setup:21', 'shop/wiki:setup:22', 'shop/wiki:main:23'];
 
 /** As `containers -k` prints it. */
-function listing(node: string): string {
+function listRows(node: string): string[][] {
   const rows = (podsOf[node] ?? []).map((id) => [node, 'k8s.io', `└─ ${id}`, 'image', '12', 'CONTAINER_RUNNING']);
   if (node === 'c') rows.push([node, 'k8s.io', '└─ shop/cart:main:66', 'image', '0', 'CONTAINER_EXITED']);
   for (const id of node === 'd' ? exited : [])
     rows.push([node, 'k8s.io', `└─ ${id}`, 'image', '0', 'CONTAINER_EXITED']);
-  return formatGoTable([['NODE', 'NAMESPACE', 'ID', 'IMAGE', 'PID', 'STATUS'], ...rows]);
+  return rows;
 }
 
 const runner: TalosctlRunner = {
   async run({ nodes }) {
-    return { stdout: listing(nodes[0] ?? ''), stderr: '', exitCode: 0, durationMs: 1, failure: null };
+    const stdout = formatGoTable([['NODE', 'NAMESPACE', 'ID', 'IMAGE', 'PID', 'STATUS'], ...nodes.flatMap(listRows)]);
+    return { stdout, stderr: '', exitCode: 0, durationMs: 1, failure: null };
   },
   follow: () => Promise.reject(new Error('nothing is followed')),
   stop: () => Promise.resolve(),

@@ -557,14 +557,14 @@ describe('many logs', () => {
     expect(lab.child().stream.command).toEqual(['logs', 'etcd', '-f', '--tail', '-1']);
   });
 
-  it('are refused beyond the limit of 16 processes, with the reason', async () => {
+  it('are refused beyond the limit of 24 processes, with the reason', async () => {
     const { tail, status, children } = openSpokenTail();
-    tail.show(Array.from({ length: 17 }, (_, index) => createContainerLogSource(ryzen, `pod:container:${index}`)));
+    tail.show(Array.from({ length: 25 }, (_, index) => createServiceLogSource(ryzen, `pod:container:${index}`)));
     await pass(400);
-    expect(children).toHaveLength(16);
+    expect(children).toHaveLength(24);
     expect(status().at(-1)).toMatchObject({
       status: 'waiting',
-      error: 'too many logs at once: 17 selected, at most 16 possible',
+      error: 'too many logs at once: 25 selected, at most 24 possible',
     });
   });
 });

@@ -1,0 +1,65 @@
+import type { OpenTargets } from '../../domain/logs/open-targets.ts';
+import type { ClusterFeed } from '../feed/feed.ts';
+import { abortableDelay } from '../pause.ts';
+import { createFinishedPodFinder } from './finished-pods.ts';
+import type { NodeLister } from './node-listings.ts';
+
+export interface ContainerWatchOptions {
+  readonly lister: NodeLister;
+  /** The cluster's nodes now. One that is down is not listed, because it would hold up the others. */
+  readonly listNodes: () => readonly { readonly address: string; readonly isDown: boolean }[];
+  readonly awaitTurn?: ClusterFeed['awaitTurn'] | undefined;
+}
+
+/** 4 s for a home cluster, 9 s for 50 nodes and 54 s for 500: always fewer than ten nodes a second. */
+const getListingIntervalMs = (nodeCount: number): number => 4000 + 100 * nodeCount;
+/** A finished pod's folder stays, so the folders are listed less often. */
+const roundsPerFolderListing = 3;
+
+/** Keeps the targets' matches up to date. Talos keeps a stopped container's stream open, so only listings tell. */
+export function createContainerWatch(
+  { lister, listNodes, awaitTurn }: ContainerWatchOptions,
+  targets: OpenTargets,
+  onListed: () => void,
+) {
+  const createFinder = () => createFinishedPodFinder(lister, targets.wantsFinishedPod);
+  let finishedPods = createFinder();
+  let abort = new AbortController();
+  let unlisted: readonly string[] = [];
+
+  async function watch(signal: AbortSignal): Promise<void> {
+    let addresses: readonly string[] = [];
+    for (let round = 0; !signal.aborted; round++) {
+      const nodes = listNodes();
+      const all = nodes.map(({ address }) => address);
+      const down = new Set(nodes.filter(({ isDown }) => isDown).map(({ address }) => address));
+      const selected = new Set(targets.listSelections().flatMap((selection) => selection.nodes ?? all));
+      const removed = addresses.filter((address) => !selected.has(address));
+      addresses = [...selected];
+      const listings = await lister.listContainers([...selected.difference(down)], signal);
+      if (signal.aborted) return;
+      unlisted = addresses.filter((address) => !listings.has(address));
+      // A node that has left the cluster runs nothing.
+      targets.update(
+        new Map([...finishedPods.complete(listings), ...removed.map((address) => [address, []] as const)]),
+      );
+      onListed();
+      if (round % roundsPerFolderListing === 0) await finishedPods.readFolders([...listings.keys()], signal);
+      await abortableDelay(getListingIntervalMs(addresses.length), signal);
+      await awaitTurn?.('health', signal);
+    }
+  }
+
+  return {
+    getUnlisted: () => unlisted,
+    /** Call this when the selections have changed. Without any, nothing is read. */
+    restart(delayMs: number): void {
+      abort.abort();
+      abort = new AbortController();
+      const { signal } = abort;
+      unlisted = [];
+      if (targets.listLogs().every(({ source }) => source.kind !== 'container')) finishedPods = createFinder();
+      if (targets.listSelections().length > 0) void abortableDelay(delayMs, signal).then(() => watch(signal));
+    },
+  };
+}

@@ -1,0 +1,111 @@
+import type { FailoverChannel } from '../../source/state/feed/feed.ts';
+import type { NodeLister } from '../../source/state/logs/node-listings.ts';
+import { ended, openTail, shownOf } from './log-lab.ts';
+
+function createContainer(address: string, id: string) {
+  const [pod = '', name = ''] = id.split(':');
+  let count = 0;
+  return {
+    address,
+    id,
+    directory: `/var/log/pods/${pod.replace('/', '_')}_uid/${name}`,
+    /** Talos does not list a container whose pod has `finished`. */
+    state: 'running' as 'created' | 'running' | 'exited' | 'finished' | 'deleted',
+    lines: [] as string[],
+    rotated: new Map<string, readonly string[]>(),
+    followers: [] as ((line: string) => void)[],
+    write(...texts: readonly string[]): void {
+      for (const text of texts) {
+        const line = `${new Date().toISOString().slice(0, -1)}${String(count++).padStart(6, '0')}Z stdout F ${text}\n`;
+        this.lines.push(line);
+        for (const send of this.followers) send(line);
+      }
+    },
+    /** Followers stay on the renamed file. */
+    rotate(): void {
+      const stamp = new Date().toISOString().slice(0, 19).replace(/[-:]/g, '').replace('T', '-');
+      this.rotated.set(`${this.directory}/0.log.${stamp}`, this.lines);
+      this.lines = [];
+      this.followers = [];
+    },
+  };
+}
+
+/** A log tail on nodes whose containers and files the test controls. */
+export function openKubeletLogs() {
+  const containers: ReturnType<typeof createContainer>[] = [];
+  const cluster = { nodes: ['a', 'b'], unreadable: new Set<string>(), isAdmin: true, listings: 0, streams: 0 };
+  const listOn = (node: string) => containers.filter(({ address, state }) => address === node && state !== 'deleted');
+
+  function readEach<T>(nodes: readonly string[], read: (node: string) => T): Map<string, T> {
+    cluster.listings++;
+    return new Map(nodes.filter((node) => !cluster.unreadable.has(node)).map((node) => [node, read(node)]));
+  }
+
+  const lister: NodeLister = {
+    listContainers: async (nodes) =>
+      readEach(nodes, (node) =>
+        listOn(node)
+          .filter(({ state }) => state !== 'finished')
+          .map(({ id, state }) => ({
+            id,
+            isRunning: state === 'running',
+            ...(state === 'created' && { isPending: true as const }),
+          })),
+      ),
+    listFolder: async (nodes, path) =>
+      readEach(nodes, (node) => {
+        const files = listOn(node).flatMap(({ directory, rotated }) => [`${directory}/0.log`, ...rotated.keys()]);
+        const inside = files.filter((file) => file.startsWith(`${path}/`));
+        return [...new Set(inside.map((file) => file.slice(path.length + 1).split('/')[0] ?? ''))];
+      }),
+  };
+
+  const follow: FailoverChannel['follow'] = async ([node = ''], { command, signal, onBytes }) => {
+    if (command[0] === 'read') {
+      if (!cluster.isAdmin) return ended('rpc error: code = PermissionDenied desc = not authorized');
+      onBytes(
+        Buffer.from(
+          listOn(node)
+            .flatMap(({ rotated }) => rotated.get(command[1] ?? '') ?? [])
+            .join(''),
+        ),
+      );
+      return ended('', 0);
+    }
+    const container = listOn(node).find(({ id }) => `${id}:`.startsWith(`${command[2]}:`));
+    if (!container) return ended(`container "${command[2]}" not found`);
+    const send = (line: string): void => onBytes(Buffer.from(`${node}: ${line}`));
+    const tail = Number(command.at(-1));
+    for (const line of container.lines.slice(tail < 0 ? 0 : Math.max(0, container.lines.length - tail))) send(line);
+    if (!command.includes('-f') || signal.aborted) return ended('', 0);
+    container.followers.push(send);
+    cluster.streams++;
+    await new Promise((resolve) => signal.addEventListener('abort', resolve));
+    cluster.streams--;
+    return ended();
+  };
+
+  const listNodes = () => cluster.nodes.map((address) => ({ address, isDown: false }));
+  const lab = openTail(follow, { lister, listNodes, tailLines: 2 });
+  return {
+    ...lab,
+    cluster,
+    start(address: string, id: string, ...texts: readonly string[]) {
+      const container = createContainer(address, id);
+      containers.push(container);
+      container.write(...texts);
+      return container;
+    },
+    /** Each source's lines and marks, by its name. */
+    shown: () =>
+      Object.fromEntries(
+        lab
+          .status()
+          .map(({ source }) => [
+            source.name,
+            shownOf(lab.archive, source).map((line) => line.replace(/^\S+ stdout F /, '')),
+          ]),
+      ),
+  };
+}
