@@ -13,7 +13,9 @@ const minPingIntervalMs = 2000;
 /** A stream is busy if a ping takes this long, while the stream brings `minBusyBytes`. */
 const latePingMs = 3000;
 const minBusyBytes = 8 * 1024;
-const turnMs = { log: 10_000, rest: 40_000 };
+/** Without a second connection, a busy log pauses for this long, and then skips to its last lines. */
+const turnPauseMs = 20_000;
+const turnTailLines = 100;
 
 const busyFailure: Failure = {
   kind: 'jump-host',
@@ -27,6 +29,12 @@ const isFollowedLog = ({ command }: StreamCall): boolean => command.includes('-f
 function getLogKey({ command, nodes }: StreamCall): string {
   const end = command.findIndex((word) => word === '-f' || word === '--tail');
   return JSON.stringify([end < 0 ? command : command.slice(0, end), nodes]);
+}
+
+function withShortTail(call: StreamCall): StreamCall {
+  const at = call.command.indexOf('--tail') + 1;
+  const tail = Number(call.command[at]);
+  return tail < 0 || tail > turnTailLines ? { ...call, command: call.command.with(at, String(turnTailLines)) } : call;
 }
 
 /** Resolves once the stream fills the link. Call the returned `count` with the size of each chunk. */
@@ -67,10 +75,9 @@ export function withBusyLogsApart(
   let drained = Promise.resolve();
   let second: TalosctlRunner | null = null;
 
-  async function giveWay(call: StreamCall, stream: AbortController): Promise<void> {
+  function giveWay(call: StreamCall, stream: AbortController): void {
     congesting.add(call);
     if (!call.canRestart && !isFollowedLog(call)) return;
-    if (busyLogs.has(getLogKey(call))) await abortableDelay(turnMs.log, stream.signal);
     busyLogs.add(getLogKey(call));
     stream.abort();
   }
@@ -111,17 +118,20 @@ export function withBusyLogsApart(
       const opened = await openSecond();
       second = opened ?? second;
       if (opened) return opened.follow(call);
-      await abortableDelay(Math.max(0, congestedAt + turnMs.rest - performance.now()), call.signal);
+      await abortableDelay(Math.max(0, congestedAt + turnPauseMs - performance.now()), call.signal);
+      if (isFollowedLog(call)) return followOnMain(withShortTail(call));
     }
     return ['logs', 'dmesg', 'read'].includes(call.command[0] ?? '') ? followOnMain(call) : main.follow(call);
   }
 
-  /** A read that timed out behind a log says nothing about the node. */
+  /** A read that failed behind a log says nothing about the node. */
   async function run(call: RunnerCall): Promise<CallResult> {
     const startedAt = performance.now();
     const result = await main.run(call);
-    const wasStarved = result.failure?.kind === 'timeout' && (congesting.size > 0 || congestedAt > startedAt);
-    return wasStarved && !isMutatingCommand(call.command) && !call.onOutput ? run(call) : result;
+    const wasStarved = result.exitCode !== 0 && (congesting.size > 0 || congestedAt > startedAt);
+    if (!wasStarved || isMutatingCommand(call.command) || call.onOutput) return result;
+    while (congesting.size > 0 && !call.signal?.aborted) await abortableDelay(minPingIntervalMs, call.signal);
+    return main.run(call);
   }
 
   return { ...main, run, follow, stop: async () => void (await Promise.all([main.stop(), second?.stop()])) };

@@ -53,10 +53,11 @@ const withoutSessionType = (overrides: readonly string[]): readonly string[] =>
 
 /**
  * ssh also applies its keepalive limit to each wait during the login, and its connect timeout to the prompts of a hop.
- * So a user gets an hour, and the link's own pings notice a dead connection. Of two values, ssh takes the first.
+ * So a user gets an hour, a congested link 90 s, and the link's own pings notice a dead connection. Of two values, ssh
+ * takes the first.
  */
 const getMasterOptions = (isInteractive: boolean, mayHaveHops = false): readonly string[] => [
-  ...(isInteractive ? ['ServerAliveCountMax=720'] : ['BatchMode=yes']),
+  ...(isInteractive ? ['ServerAliveCountMax=720'] : ['ServerAliveCountMax=18', 'BatchMode=yes']),
   ...commonSshOptions.filter((option) => !(isInteractive && mayHaveHops && option.startsWith('ConnectTimeout'))),
   // Below this level, ssh does not print why the server refused a channel.
   'LogLevel=INFO',

@@ -18,10 +18,16 @@ export function trackTraffic({ controlPath }: SshTarget, ssh: ChildProcessWithou
   return ssh;
 }
 
-export function countReceivedBytes({ controlPath }: SshTarget): number {
+function countOn(controlPath: string): number {
   const { outputs = [], closedBytes = 0 } = connections.get(controlPath) ?? {};
   return [...outputs].reduce((sum, { bytesRead }) => sum + bytesRead, closedBytes);
 }
+
+/** `all` includes our other connections, which compete for the same link. */
+export const countReceivedBytes = ({ controlPath }: SshTarget) => ({
+  here: countOn(controlPath),
+  all: [...connections.keys()].reduce((sum, path) => sum + countOn(path), 0),
+});
 
 export const trafficCheckIntervalMs = 1000;
 const silenceLimitsMs = { idle: 10_000, congested: 90_000 };
@@ -30,18 +36,23 @@ const latePingMs = 2000;
 
 /**
  * Returns a check that tells, at each interval after a ping, whether the connection is lost. The response waits behind
- * all other data, so any byte proves the connection. A congested one may be silent for longer, because ssh discards
- * what was queued for a session that has ended.
+ * all other data, so any byte proves the connection. A congested one may be silent for longer, because ssh passes on
+ * only whole packets, and discards what was queued for a session that has ended.
  */
-export function createSilenceCheck(countBytes: () => number, lastRoundTripMs: number): () => boolean {
+export function createSilenceCheck(
+  countBytes: () => ReturnType<typeof countReceivedBytes>,
+  lastRoundTripMs: number,
+): () => boolean {
   let received = countBytes();
   let waitedMs = 0;
   let heardAfterMs = 0;
+  let isCongested = lastRoundTripMs >= latePingMs;
   return () => {
     waitedMs += trafficCheckIntervalMs;
-    if (countBytes() !== received) heardAfterMs = waitedMs;
+    const before = received;
     received = countBytes();
-    const isCongested = Math.max(heardAfterMs, lastRoundTripMs) >= latePingMs;
+    if (received.here !== before.here) heardAfterMs = waitedMs;
+    isCongested ||= received.all !== before.all && waitedMs >= latePingMs;
     return waitedMs - heardAfterMs >= silenceLimitsMs[isCongested ? 'congested' : 'idle'];
   };
 }

@@ -59,10 +59,10 @@ it.each([
 it('makes a busy log take turns if no second login is possible', async () => {
   const { follow, main } = open({ canLogIn: false });
   expect(await follow(followed, 6000)).toBe('jump-host');
-  await follow(followed, 40_000);
+  await follow(followed, 20_000);
   expect(main.follow).toHaveBeenCalledTimes(1);
   await vi.advanceTimersByTimeAsync(10_000);
-  expect(main.follow).toHaveBeenCalledTimes(2);
+  expect(main.follow.mock.calls[1][0].command).toEqual(followed.with(-1, '100'));
 });
 
 it.each([
@@ -79,7 +79,8 @@ it.each([
 ])('after a timeout of %s, with pings of %i ms, has sent it %i times', async (name, pingMs, times) => {
   const { follow, main, runner } = open({ pingMs, canLogIn: false });
   await follow(followed, 6000);
-  main.run.mockResolvedValueOnce({ ...result, failure: toTerminationFailure('timeout', 1000) });
-  await runner.run({ command: [name], endpoint: 'a', nodes: ['a'], timeoutMs: 1000 });
+  main.run.mockResolvedValueOnce({ ...result, exitCode: null, failure: toTerminationFailure('timeout', 1000) });
+  void runner.run({ command: [name], endpoint: 'a', nodes: ['a'], timeoutMs: 1000 });
+  await vi.advanceTimersByTimeAsync(60_000);
   expect(main.run).toHaveBeenCalledTimes(times);
 });

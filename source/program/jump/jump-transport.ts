@@ -175,6 +175,7 @@ async function createModeTransport(
 function createSecondConnection(settings: Settings, jumpHost: JumpHostSettings, first: SshLink) {
   let link: SshLink | undefined;
   let transport: Transport | null = null;
+  let hasWorked = false;
   let opening: Promise<void> | undefined;
 
   async function open(): Promise<void> {
@@ -191,7 +192,10 @@ function createSecondConnection(settings: Settings, jumpHost: JumpHostSettings, 
       // Without a folder or a port for it, the logs take turns on the first connection.
       opening ??= open().catch(() => {});
       await opening;
-      return link?.getState().kind === 'up' ? transport : null;
+      const state = link?.getState();
+      hasWorked ||= state?.kind === 'up';
+      const needsUser = state?.kind === 'lost' && state.retryInSeconds === null;
+      return hasWorked && !needsUser ? transport : null;
     },
     close: () => (transport?.link ?? link)?.close(),
   };
