@@ -103,11 +103,16 @@ export const planWorkerDetails = (addresses: readonly string[]): readonly Doctor
 export const listUnscannedWorkers = (all: readonly NodeRecord[]): readonly string[] =>
   all.length <= maxSmallClusterSize ? [] : all.filter((node) => !isControlPlane(node)).map(({ address }) => address);
 
-export const withoutWorkerDetails = (read: TabsState): TabsState =>
-  withoutParts(
-    read,
-    planWorkerDetails([]).map(([part, , word]) => getPartKey({ part, args: word === undefined ? [] : [word] })),
+/** Failed readings stay, so that the check is not called complete. */
+export function withoutWorkerDetails(read: TabsState): TabsState {
+  const keys = planWorkerDetails([]).map(([part, , word]) =>
+    getPartKey({ part, args: word === undefined ? [] : [word] }),
   );
+  return withoutParts(
+    read,
+    keys.filter((key) => read.readings[key]?.loaded.status === 'ok'),
+  );
+}
 
 /** talosctl reads a file from one node at a time, so in a large cluster only unhealthy nodes are read. */
 export const planDefaultEntries = (

@@ -41,10 +41,12 @@ interface ClusterPaneProps {
 
 export function ClusterPane({ sources, columns, rows }: ClusterPaneProps): ReactElement {
   const drift = useSyncExternalStore(sources.drift.subscribe, sources.drift.getState);
-  // Asking again would poll the disk. A new backup is made on a page, after which this pane is mounted anew.
+  // Asking polls the disk, so it is done once per round. A page that makes a backup mounts this pane anew.
   const backupAt = useRef<number | null | undefined>(undefined);
+  const askedInRound = useRef<number | undefined>(undefined);
   const clusterRows = useCluster((state) => {
-    if (backupAt.current === undefined) {
+    if (backupAt.current === undefined || askedInRound.current !== state.round?.fullCheck?.at) {
+      askedInRound.current = state.round?.fullCheck?.at;
       const snapshot = sources.files.newestSnapshot();
       backupAt.current = snapshot === null ? null : snapshot?.at;
     }
