@@ -1,10 +1,13 @@
 import { expect, it } from 'vitest';
 import { withoutWorkerDetails } from '../../../source/state/doctor/part-requests.ts';
+import { getPartKey } from '../../../source/state/tabs/tab-store.ts';
+
+const key = getPartKey({ part: 'kernelLog', args: [] });
 
 it.each([
   ['ok', []],
-  ['failed', ['kernelLog']],
+  ['failed', [key]],
 ])("of a healthy worker's log whose read is %s, keeps %j", (status, kept) => {
-  const { readings } = withoutWorkerDetails({ readings: { kernelLog: { loaded: { status } } } });
+  const { readings } = withoutWorkerDetails({ readings: { [key]: { loaded: { status } } } });
   expect(Object.keys(readings)).toEqual(kept);
 });
