@@ -32,6 +32,12 @@ export const mutationGroups = [
     ['domain/doctor/confirmation', 'domain/health/healthy-answer'],
     85,
   ),
+  group(
+    'log entries',
+    ['domain/logs/{cri,entry-grouper,entry-index}'],
+    ['domain/logs/{cri,entry}', 'commands/logs/entries'],
+    80,
+  ),
   group('news', ['domain/changes/news'], ['domain/changes/news']),
   group(
     'Lease',

@@ -1,9 +1,11 @@
 import { styleText } from 'node:util';
 import { formatApplicationFields } from '../../domain/logs/application-fields.ts';
-import { parseShownLine } from '../../domain/logs/entry.ts';
+import { decodeLines } from '../../domain/logs/chunk.ts';
+import { isEntryStart, parseShownLine } from '../../domain/logs/entry.ts';
 import { levelLetters, levelNames } from '../../domain/logs/level.ts';
 import { parseLogLine } from '../../domain/logs/line.ts';
 import type { LinePosition } from '../../domain/logs/order.ts';
+import { findChunk, type LogRing } from '../../domain/logs/ring.ts';
 import { getLogSourceKey, type LogSource, parseContainerId } from '../../domain/logs/source.ts';
 import { formatLogTime } from '../../domain/logs/times.ts';
 import { displayWidth, padEnd } from '../../text/width.ts';
@@ -97,11 +99,28 @@ function createPrefixLookup(
   return (source) => (isOne ? '' : (prefixes.get(getLogSourceKey(source)) ?? ''));
 }
 
+const linesPerDecode = 32;
+
+/** Decoding a few lines together costs little more than decoding one, and lines are printed in order. */
+function createTextReader(): LogLineFormatter {
+  const batches = new WeakMap<LogRing, { readonly first: number; readonly texts: readonly string[] }>();
+  return ({ ring, line }) => {
+    const batch = batches.get(ring);
+    const text = batch?.texts[line - batch.first];
+    if (text !== undefined) return text;
+    const chunk = findChunk(ring.chunks, line);
+    const texts = chunk ? decodeLines(chunk, line - chunk.first, line - chunk.first + linesPerDecode).split('\n') : [];
+    batches.set(ring, { first: line, texts });
+    return texts[0] ?? '';
+  };
+}
+
 /** Prints each line unchanged, after a prefix such as "ryzen kubelet: ". */
 function createRawFormatter(sources: readonly LogSource[], style: LogOutputStyle): LogLineFormatter {
   const prefix = createPrefixLookup(sources, style, (source) => `${formatLogSourceLabel(source, style.nodeNames)}:`);
+  const readText = createTextReader();
   return ({ ring, line }) => {
-    const text = ring.text(line);
+    const text = readText({ ring, line });
     return prefix(ring.source) + (style.colours ? colourise(levelColours[ring.level(line)], text) : text);
   };
 }
@@ -119,7 +138,8 @@ function createColumnFormatter(sources: readonly LogSource[], style: LogOutputSt
     const { time, message, rest, trace } = parseShownLine(ring.text(line), ring.time(line));
     const level = ring.level(line);
     const colour = colours ? levelColours[level] : null;
-    const letter = colours && level > 0 ? colourise('bold', levelLetters[level]) : levelLetters[level];
+    const hasLetter = level > 0 && isEntryStart({ ring, line });
+    const letter = hasLetter ? colourise(colours ? 'bold' : null, levelLetters[level]) : ' ';
     const head = `${dim(formatLogTime(time, 'local', clock()))} ${colourise(colour, letter)} ${prefix(ring.source)}`;
     const between = message === '' || rest === '' ? '' : '  ';
     const first = colourise(message === '' ? null : colour, message) + between + dim(rest);

@@ -70,13 +70,13 @@ export function createLogPrinter(options: LogPrinterOptions): LogPrinter {
   }
 
   /** Returns the output line for an entry. Marks and dropped lines are reported as messages instead. */
-  function formatEntry(entry: MergedLogEntry): readonly string[] {
-    if (entry.kind === 'line') return [`${format(entry.place)}\n`];
+  function formatEntry(entry: MergedLogEntry): string {
+    if (entry.kind === 'line') return `${format(entry.place)}\n`;
     const { source } = entry.ring;
     if (entry.kind === 'dropped' || entry.mark.kind === 'resumed' || isGapMark(entry.mark)) notes++;
     if (entry.kind === 'mark') report(source, describeLogMark(entry.mark, nodeNames(source.address)));
     else reportDropped(source, entry.count);
-    return [];
+    return '';
   }
 
   return {
@@ -85,7 +85,7 @@ export function createLogPrinter(options: LogPrinterOptions): LogPrinter {
     },
     async print() {
       for (let entries = merger.take(linesPerBatch); entries.length > 0; entries = merger.take(linesPerBatch)) {
-        const text = entries.flatMap(formatEntry).join('');
+        const text = entries.map(formatEntry).join('');
         if (text !== '' && !(await output.write(text))) return false;
       }
       return true;

@@ -1,9 +1,9 @@
 import type { StoredLineLevel } from './chunk.ts';
-import { groupEntries } from './entry.ts';
 import { type LineShape, maxEntryLines } from './entry-grouper.ts';
 import { parseArchiveEntry } from './line.ts';
 import { createLogRing, type LogMark, type LogRing, type MutableLogRing } from './ring.ts';
 import { getLogSourceKey, type LogSource } from './source.ts';
+import { groupEntries } from './text-entries.ts';
 
 interface PrependOptions {
   /** The ring's lines and marks before this line give way. They do not count as dropped. */

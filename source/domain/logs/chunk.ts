@@ -66,7 +66,8 @@ export function pushLine(chunk: LogChunk, source: Uint8Array, from: number, to: 
     const spare = used > 0 && needed > chunkBytes ? needed >> 3 : 0;
     chunk.bytes = copyInto(chunk.bytes, new Uint8Array(Math.max(needed + spare, doubled)));
   }
-  chunk.bytes.set(source.subarray(from, to), used);
+  // A Buffer's `subarray` is slower than this view.
+  chunk.bytes.set(new Uint8Array(source.buffer, source.byteOffset + from, to - from), used);
   chunk.bytes[needed - 1] = 0x0a;
   chunk.used = needed;
   if (chunk.count === chunk.starts.length) resizeLineIndex(chunk, Math.max(initialLineCapacity, chunk.count * 2));
@@ -82,7 +83,8 @@ export function finishLine(chunk: LogChunk, time: number, level: StoredLineLevel
 
 /** Frees unused memory once no more lines will be added. */
 export function sealChunk(chunk: LogChunk): void {
-  if (chunk.used < chunk.bytes.length) chunk.bytes = chunk.bytes.slice(0, chunk.used);
+  // A nearly full chunk is not worth a copy.
+  if (chunk.used < 0.99 * chunk.bytes.length) chunk.bytes = chunk.bytes.slice(0, chunk.used);
   if (chunk.count < chunk.starts.length) resizeLineIndex(chunk, chunk.count);
 }
 

@@ -13,6 +13,7 @@ import {
   resumeTrace,
   type TracePhase,
   tracebackPattern,
+  traceCluePattern,
   uncaughtPattern,
 } from './trace-syntax.ts';
 
@@ -27,7 +28,7 @@ export interface LineShape {
   readonly isStderr: boolean;
 }
 
-export interface Placement {
+export interface LinePlacement {
   /** The number of the entry's first line. */
   readonly head: number;
   /** The level of the whole entry from now on. */
@@ -79,18 +80,19 @@ class StreamGrouper {
   /** The plain lines since the entry's last. */
   #loose: LooseLine[] = [];
 
-  place(line: number, shape: LineShape): Placement {
+  place(line: number, shape: LineShape): LinePlacement {
     if (shape.isRecord) return this.#open(line, shape, 'logged', shape.statedLevel);
     if (this.#entry && line - this.#entry.last > maxLinesBetween) this.#entry = null;
     while (line - (this.#loose[0]?.line ?? line) > maxLinesBetween) this.#loose.shift();
-    const placement = this.#continue(line, shape) ?? this.#startTrace(line, shape) ?? this.#placeFrame(line, shape);
+    const placement = this.#continue(line, shape) ?? this.#startTrace(line, shape);
     if (placement) return placement;
     if (shape.statedLevel !== noLevel) return this.#open(line, shape, 'logged', shape.statedLevel);
     this.#loose.push({ line, content: shape.content });
-    return { head: line, level: noLevel, adopted: noLines, kind: this.#entry ? 'loose' : 'first' };
+    const mayBeAdopted = this.#entry !== null && !nodePlacePattern.test(shape.content);
+    return { head: line, level: noLevel, adopted: noLines, kind: mayBeAdopted ? 'loose' : 'first' };
   }
 
-  #continue(line: number, shape: LineShape): Placement | null {
+  #continue(line: number, shape: LineShape): LinePlacement | null {
     const entry = this.#entry;
     if (!entry || shape.statedLevel !== noLevel) return null;
     const advance = this.#loose.every(isBlank) ? continueTrace : resumeTrace;
@@ -99,13 +101,14 @@ class StreamGrouper {
     return this.#join(entry, line, shape, phase);
   }
 
-  #startTrace(line: number, shape: LineShape): Placement | null {
+  #startTrace(line: number, shape: LineShape): LinePlacement | null {
     const { content, statedLevel } = shape;
+    if (!traceCluePattern.test(content)) return null;
     if (goPanicPattern.test(content)) return this.#open(line, shape, 'thrown', fatalLevel);
     // Python ends this line with a colon, and prints the traceback below it.
     if (uncaughtPattern.test(content)) return this.#open(line, shape, content.endsWith(':') ? 'logged' : 'thrown');
     const isPython = tracebackPattern.test(content) || pythonFramePattern.test(content);
-    if (!isPython && !exceptionPattern.test(content)) return null;
+    if (!isPython && !exceptionPattern.test(content)) return this.#placeFrame(line, shape);
     const phase = isPython ? 'traceback' : 'thrown';
     const owner = this.#findOwner(shape, this.#loose);
     if (owner) return this.#join(owner, line, shape, phase);
@@ -114,7 +117,7 @@ class StreamGrouper {
   }
 
   /** The plain line above a frame is its function in Go, and otherwise an exception with an unusual name. */
-  #placeFrame(line: number, shape: LineShape): Placement | null {
+  #placeFrame(line: number, shape: LineShape): LinePlacement | null {
     const phase = getFramePhase(shape.content);
     if (phase === null) return null;
     const between = this.#loose.slice(0, -1);
@@ -150,7 +153,7 @@ class StreamGrouper {
     phase: TracePhase,
     level: LogLevel = errorLevel,
     above: readonly LooseLine[] = noLines,
-  ): Placement {
+  ): LinePlacement {
     const head = above[0]?.line ?? line;
     this.#entry = { head, time, last: line, size: content.length, level, phase };
     if (this.#loose.length > 0) this.#loose = [];
@@ -158,7 +161,7 @@ class StreamGrouper {
     return { head, level, adopted: above.map((loose) => loose.line), kind: 'joined' };
   }
 
-  #join(entry: OpenEntry, line: number, shape: LineShape, phase: TracePhase): Placement {
+  #join(entry: OpenEntry, line: number, shape: LineShape, phase: TracePhase): LinePlacement {
     entry.size += this.#loose.reduce((sum, { content }) => sum + content.length, shape.content.length);
     if (line - entry.head >= maxEntryLines || entry.size > maxEntryBytes) {
       return { ...this.#open(line + 1, shape, phase, entry.level), kind: 'cut' };
@@ -172,7 +175,7 @@ class StreamGrouper {
   }
 }
 
-export type EntryGrouper = (line: number, shape: LineShape) => Placement;
+export type EntryGrouper = (line: number, shape: LineShape) => LinePlacement;
 
 /** The returned function takes the lines of one log, with rising numbers. */
 export function createEntryGrouper(): EntryGrouper {

@@ -1,5 +1,5 @@
 import type { LogChunk } from './chunk.ts';
-import { maxLinesBetween, type Placement } from './entry-grouper.ts';
+import { type LinePlacement, maxLinesBetween } from './entry-grouper.ts';
 import { noLevel } from './level.ts';
 
 // Finds entries in a chunk. All line numbers are relative to the chunk. Lines of a container's other stream may stand
@@ -30,7 +30,7 @@ export function findOpenEntriesStart(chunk: LogChunk, line: number): number {
 }
 
 /** Adds the chunk's last line to its entry. An entry's lines share their sort time, so that merging keeps them together. */
-export function joinLastLine(chunk: LogChunk, { head, adopted, level }: Placement): void {
+export function joinLastLine(chunk: LogChunk, { head, adopted, level }: LinePlacement): void {
   const { first, places, times, levels } = chunk;
   const last = chunk.count - 1;
   // Prepended lines may have given the entry an earlier beginning.

@@ -1,8 +1,6 @@
-import { createEntryGrouper } from './entry-grouper.ts';
-import { listChunkEntry } from './entry-index.ts';
+import { getEntryHead, listChunkEntry } from './entry-index.ts';
 import { decodeEscapes } from './format-fields.ts';
-import type { LogLevel } from './level.ts';
-import { type LogLine, parseLineShape, parseLogLine } from './line.ts';
+import { type LogLine, parseLogLine } from './line.ts';
 import type { LinePosition } from './order.ts';
 import { findChunk } from './ring.ts';
 
@@ -12,25 +10,9 @@ export function listEntryLines({ ring, line }: LinePosition): readonly number[] 
   return chunk ? listChunkEntry(chunk, line - chunk.first).map((index) => chunk.first + index) : [];
 }
 
-export interface TextEntry {
-  readonly level: LogLevel;
-  /** The positions of the entry's lines in the list. */
-  readonly lines: readonly number[];
-}
-
-/** Groups a log that was read once, as the archive would. */
-export function groupEntries(texts: readonly string[], near: number): readonly TextEntry[] {
-  const place = createEntryGrouper();
-  const entries = new Map<number, TextEntry & { readonly lines: number[] }>();
-  for (const [line, text] of texts.entries()) {
-    const { head, level, adopted } = place(line, parseLineShape(text, near));
-    const others = adopted.filter((other) => other !== head);
-    for (const other of others) entries.delete(other);
-    const lines = entries.get(head)?.lines ?? [];
-    lines.push(...others, line);
-    entries.set(head, { level, lines });
-  }
-  return [...entries.values()];
+export function isEntryStart({ ring, line }: LinePosition): boolean {
+  const chunk = findChunk(ring.chunks, line);
+  return chunk !== null && chunk.first + getEntryHead(chunk, line - chunk.first) === line;
 }
 
 export interface ShownLine extends LogLine {

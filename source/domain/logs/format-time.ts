@@ -1,4 +1,4 @@
-import { hourMs, minuteMs, secondMs } from '../base/duration.ts';
+import { dayMs, hourMs, minuteMs, secondMs } from '../base/duration.ts';
 
 /**
  * Times are parsed by character code, because this runs for every arriving line. A time without a zone is UTC, because
@@ -24,13 +24,24 @@ function readDigit(text: string, at: number): number {
 }
 
 function readTwoDigits(text: string, at: number): number {
-  return 10 * readDigit(text, at) + readDigit(text, at + 1);
+  const tens = text.charCodeAt(at) - 48;
+  const ones = text.charCodeAt(at + 1) - 48;
+  return tens >= 0 && tens <= 9 && ones >= 0 && ones <= 9 ? 10 * tens + ones : Number.NaN;
 }
 
 function getDaysInMonth(year: number, month: number): number {
   if (month !== 2) return month === 4 || month === 6 || month === 9 || month === 11 ? 30 : 31;
   const isLeap = year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0);
   return isLeap ? 29 : 28;
+}
+
+/** `Date.UTC` is too slow to call for every line. */
+const monthStarts = new Float64Array(12 * (maxYear - minYear + 1));
+
+function getMonthStart(year: number, month: number): number {
+  const index = 12 * (year - minYear) + month - 1;
+  monthStarts[index] ||= Date.UTC(year, month - 1);
+  return monthStarts[index];
 }
 
 /** Returns epoch milliseconds, or null if the time does not exist or a part is NaN. Months count from 1. */
@@ -46,7 +57,7 @@ export function toUtcTime(
   if (!isDay || !(day >= 1 && day <= getDaysInMonth(year, month))) return null;
   // A leap second has the number 60.
   if (!(hours <= 23 && minutes <= 59 && seconds <= 60)) return null;
-  return Date.UTC(year, month - 1, day, hours, minutes, seconds);
+  return getMonthStart(year, month) + (day - 1) * dayMs + hours * hourMs + minutes * minuteMs + seconds * secondMs;
 }
 
 /** Adds an optional fraction of a second at `at`, such as `.670166897` or `,123`, to `time`. */
@@ -56,7 +67,7 @@ function withFraction(text: string, at: number, time: number): ParsedTime {
   let end = at + 1;
   let value = 0;
   let scale = secondMs;
-  for (let next = readDigit(text, end); next >= 0; next = readDigit(text, end)) {
+  for (let next = text.charCodeAt(end) - 48; next >= 0 && next <= 9; next = text.charCodeAt(end) - 48) {
     end += 1;
     if (end - at > 10) continue;
     value = 10 * value + next;

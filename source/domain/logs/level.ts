@@ -42,8 +42,9 @@ const levelByKeyword: Readonly<Record<string, LogLevel>> = {
   emergency: 5,
 };
 
+const levelLookup = new Map(Object.entries(levelByKeyword));
+
 /** Accepts the level names of log libraries and the kernel in any case, and returns 0 for other words. */
 export function parseLogLevel(word: string): LogLevel {
-  const lower = word.toLowerCase();
-  return Object.hasOwn(levelByKeyword, lower) ? (levelByKeyword[lower] ?? noLevel) : noLevel;
+  return levelLookup.get(word.toLowerCase()) ?? noLevel;
 }

@@ -13,6 +13,7 @@ import {
   type StoredLineLevel,
   sealChunk,
 } from './chunk.ts';
+import { maxEntryBytes } from './cri.ts';
 import { createEntryGrouper, type EntryGrouper, type LineShape } from './entry-grouper.ts';
 import { joinLastLine } from './entry-index.ts';
 import { type LogLevel, noLevel } from './level.ts';
@@ -88,6 +89,7 @@ export interface MutableLogRing extends LogRing {
 const markOverheadBytes = 256;
 /** A clock this far ahead is wrong, so its times are not used for sorting. */
 const maxClockAheadMs = dayMs;
+const overflowBytes = { first: 0, cut: 0, loose: maxEntryBytes, joined: Infinity };
 const emptyBytes = new Uint8Array(0);
 
 interface RingState {
@@ -155,8 +157,9 @@ export function createLogRing(source: LogSource, chunkBytes: number): MutableLog
       const time = resolveSortTime(contents, at, arrivedAt);
       const placement = shape && contents.place(contents.next, shape);
       if (placement?.kind === 'cut') appendMark(contents, chunkBytes, { kind: 'cut', from: time, to: time });
-      const mayContinue = placement?.kind === 'joined' || placement?.kind === 'loose';
-      const chunk = (mayContinue && chunks.at(-1)) || getChunkWithSpace(contents, chunkBytes, to - from);
+      // Filters see one chunk at a time, so a full one still takes what may belong to its last entry.
+      const limit = chunkBytes + overflowBytes[placement?.kind ?? 'first'];
+      const chunk = getChunkWithSpace(contents, limit, to - from);
       appendLine(contents, chunk, chunkBytes, bytes, from, to, time, placement?.level || level);
       if (placement?.kind === 'joined') joinLastLine(chunk, placement);
       contents.count++;

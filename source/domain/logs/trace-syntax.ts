@@ -12,16 +12,22 @@ export const exceptionPattern =
 
 /** Go writes a frame as two lines: the function, and then this. */
 export const goFilePattern = /^\s+\S+\.(?:go|s):\d+(?: |$)/;
-export const framePattern = /^\s+at (?:[^\s(]+\(|.{1,400}(?::\d+|<anonymous>|native)\)?(?: \{)?$)/;
-export const pythonFramePattern = /^\s+File ".{1,400}", line \d/;
+export const framePattern = /^\s+at (?:[^\s(]+\(|.{1,400}(?:[^\d\s:]:\d+(?::\d+)?|<anonymous>|native)\)?(?: \{)?$)/;
+export const pythonFramePattern = /^\s[\s|]*File ".{1,400}", line \d/;
+
+export const isFrame = (text: string): boolean =>
+  framePattern.test(text) || goFilePattern.test(text) || pythonFramePattern.test(text);
 
 /** Above an uncaught error, Node prints its place, the source line and a caret. */
 export const nodePlacePattern = /^\S+:\d+$/;
 export const caretPattern = /^\s*\^+$/;
 
+/** Whatever starts a trace, or is a frame, has this. Most plain lines do not, which saves the other tests. */
+export const traceCluePattern = /^(?:\s|panic|fatal|goroutine|runtime|Traceback|[\w$.]*(?:Error|Exception|Throwable))/;
+
 /** Some loggers pad their level or time on the left. */
-const indentedPattern = /^\s+(?!\[?(?:INFO|WARN|WARNING|ERROR|DEBUG|TRACE)\b|\d{4}-\d\d-\d\d)\S/;
-const causePattern = /^(?:Caused by|Wrapped by|\s+Suppressed): /;
+const indentedPattern = /^\s+(?!\[?(?:INFO|WARN|WARNING|ERROR|DEBUG|TRACE)\b|\d{4}-\d\d-\d\d|\+ Exception Group)\S/;
+const causePattern = /^(?:Caused by|\s+Suppressed): /;
 const chainPattern = /^(?:During handling of the above exception|The above exception was the direct cause)/;
 
 type Transition = readonly [line: RegExp, next: TracePhase];

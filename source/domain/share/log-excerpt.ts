@@ -1,6 +1,8 @@
 import { hourMs, minuteMs } from '../base/duration.ts';
-import { formatLogQuote, parseEvidenceLine } from '../doctor/logs/evidence-line.ts';
+import { parseEvidenceEntries } from '../doctor/logs/evidence-line.ts';
+import { stripCriPrefix } from '../logs/cri.ts';
 import { getPatternKey } from '../logs/pattern-key.ts';
+import { findTraceCause } from '../logs/trace-syntax.ts';
 
 export interface ExcerptOptions {
   /** When the failure began, by the log's clock, or null if that is unknown. */
@@ -23,6 +25,24 @@ const contextLines = { before: 8, after: 4, end: 10 };
 /** How often a line may repeat in a log that fits whole. */
 const maxRepeats = 6;
 
+/** Keeps a long trace's first line, its cause, and the lines nearest to them. */
+function shortenTrace(texts: readonly string[], maxLines: number): readonly string[] {
+  if (texts.length <= maxLines) return texts;
+  const contents = texts.map(stripCriPrefix);
+  const cause = findTraceCause(contents);
+  const causeAt = cause === null ? 0 : contents.findLastIndex((content) => content.endsWith(cause));
+  const getDistance = (index: number): number => Math.min(index, Math.abs(index - causeAt));
+  const kept = [...texts.keys()]
+    .sort((a, b) => getDistance(a) - getDistance(b))
+    .slice(0, maxLines)
+    .sort((a, b) => a - b);
+  return kept.flatMap((index, position) => {
+    const text = texts[index] ?? '';
+    const skipped = (kept[position + 1] ?? texts.length) - index - 1;
+    return skipped > 0 ? [text, `[… ${skipped}]`] : text;
+  });
+}
+
 /**
  * Chooses lines from the time of the trouble: those that the doctor quotes and their context, the end, the errors,
  * and what happened as the failure began. A line that repeats is given the first and the last time.
@@ -31,17 +51,17 @@ export function excerptLog(
   texts: readonly string[],
   { since, quotes, isFailing = false, now, maxLines }: ExcerptOptions,
 ): readonly string[] {
-  const whole = texts.map((text, index) => {
-    const line = parseEvidenceLine(text, now);
-    const quote = formatLogQuote(line);
-    return { text, index, time: line.time, level: line.level, quote, key: getPatternKey(quote) };
-  });
+  const whole = parseEvidenceEntries(texts, now).map((entry) => ({
+    ...entry,
+    shown: shortenTrace(entry.texts, Math.ceil(maxLines / 2)),
+    key: getPatternKey(entry.quote),
+  }));
   const from = since === null ? now - hourMs : since - leadTimeMs;
   const lastOld = whole.findLastIndex(({ time }) => time !== null && time < from);
   const start = Math.min(lastOld + 1, whole.length - (isFailing ? contextLines.end : 0));
   const isInQuotes = ({ quote }: (typeof whole)[number]): boolean =>
     quote.length > 10 && quotes.some((one) => one.includes(quote));
-  const all = whole.filter((line) => line.index >= start || isInQuotes(line));
+  const all = whole.filter((line, position) => position >= start || isInQuotes(line));
   if (all.length === 0) return [`[… ${texts.length}, all from before the trouble]`];
   const byKey = Map.groupBy(all, ({ key }) => key);
   const isFirstOrLast = (line: (typeof all)[number]): boolean =>
@@ -68,16 +88,22 @@ export function excerptLog(
     return reasons.indexOf(true);
   }
 
+  let spareLines = maxLines;
   const chosen = lines
     .map((line, at) => ({ line, rank: rank(line, at) }))
     .sort((a, b) => a.rank - b.rank || b.line.index - a.line.index)
-    .slice(0, maxLines)
     .map(({ line }) => line)
+    .filter(({ shown }) => {
+      if (shown.length > spareLines) return false;
+      spareLines -= shown.length;
+      return true;
+    })
     .sort((a, b) => a.index - b.index);
-  return chosen.flatMap(({ text, index, key }, at) => {
+  return chosen.flatMap(({ shown: [text = '', ...trace], index, key }, at) => {
     const same = byKey.get(key) ?? [];
     const isCounted = isCollapsed(key) && same.at(-1)?.index === index;
-    const skipped = index - (chosen[at - 1]?.index ?? -1) - 1;
-    return [...(skipped > 0 ? [`[… ${skipped}]`] : []), isCounted ? `${text} [${same.length} times]` : text];
+    const previous = chosen[at - 1];
+    const skipped = index - (previous ? previous.index + previous.texts.length : 0);
+    return [...(skipped > 0 ? [`[… ${skipped}]`] : []), isCounted ? `${text} [${same.length} times]` : text, ...trace];
   });
 }

@@ -14,7 +14,8 @@ const carriageReturnByte = 13;
 const nodePrefixSeparator = ': ';
 
 const nonPrintablePattern = /[^\x20-\x7e]/;
-const nonPrintableExceptLfPattern = /[^\x20-\x7e\n]/;
+/** This is faster than a search for any other character. */
+const printableLinesPattern = /^[\x20-\x7e\n]*/;
 
 /**
  * Receives one sanitised line. `node` is an index into the process's nodes. `bytes[from, to)` holds `text` as UTF-8,
@@ -190,7 +191,7 @@ export function createOutputParser(nodes: readonly string[], onLine: LineHandler
       let from = completePartialLine(chunk);
       if (from >= chunk.length) return;
       const latin1 = chunk.toString('latin1');
-      const isPlain = !nonPrintableExceptLfPattern.test(latin1);
+      const isPlain = printableLinesPattern.exec(latin1)?.[0].length === latin1.length;
       for (let end = latin1.indexOf('\n', from); end >= 0; end = latin1.indexOf('\n', from)) {
         const to = end > from && chunk[end - 1] === carriageReturnByte ? end - 1 : end;
         emitLine(chunk, latin1, from, to, isPlain);

@@ -9,6 +9,8 @@ import type {
   ServiceHistory,
   VirtualIpSpec,
 } from '../../domain/doctor/diagnosed-node.ts';
+import { joinPieces, stripCriPrefix } from '../../domain/logs/cri.ts';
+import { mapTraceLines } from '../../domain/logs/text-entries.ts';
 import { firstMinorWith } from '../../domain/talos/talos-features.ts';
 import { sanitizeMessage } from '../../text/sanitize.ts';
 import { settingsReader } from '../configuration-client.ts';
@@ -110,15 +112,29 @@ function joinKernelContinuations(lines: readonly string[], nodes: readonly strin
   return joined;
 }
 
+/** Pieces are joined first, because a secret may span two. A trace keeps an indentation, by which it is known. */
+function decodeLog(printed: readonly string[]): readonly string[] {
+  const lines = joinPieces(printed);
+  const traces = mapTraceLines(lines, 0);
+  return lines.map((line, index) => {
+    const clean = sanitizeMessage(line);
+    if (!traces.has(index) || !/^\s+\S/.test(stripCriPrefix(line))) return clean;
+    const content = stripCriPrefix(clean);
+    return `${clean.slice(0, clean.length - content.length)}  ${content}`;
+  });
+}
+
 /** Groups log lines of the form "192.168.1.101: LINE" by node. */
 export const parseLogLines: OutputParser<readonly string[]> = (stdout, requested, answered) => {
   const entries = joinKernelContinuations(stdout.split('\n'), requested).flatMap((line) => {
     const [, node, message] = /^(\S+): (.*)$/.exec(line) ?? [];
-    return message === undefined ? [] : [{ node, value: sanitizeMessage(message) }];
+    return message === undefined ? [] : [{ node, value: message }];
   });
   const { byNode, unnamed, garbage } = groupByNode(entries, requested);
   const isNoLog = entries.length === 0 && stdout.trim() !== '';
-  const values = new Map(isNoLog ? [] : requested.filter(answered).map((node) => [node, byNode.get(node) ?? []]));
+  const values = new Map(
+    isNoLog ? [] : requested.filter(answered).map((node) => [node, decodeLog(byNode.get(node) ?? [])]),
+  );
   return { values, unreadable: new Map(), unnamed, garbage: garbage || isNoLog };
 };
 

@@ -39,7 +39,7 @@ describe('archive', () => {
     const archive = createLogArchive(1e9);
     const ring = archive.open(etcd);
     for (let line = 0; line < 20_000; line++) appendText(archive, ring, `line ${line}`, null);
-    const arrays = ring.chunks.flatMap((chunk) => [chunk.bytes, chunk.starts, chunk.times, chunk.levels, places]);
+    const arrays = ring.chunks.flatMap((chunk) => [chunk.bytes, chunk.starts, chunk.times, chunk.levels, chunk.places]);
     const held = arrays.reduce((sum, array) => sum + array.byteLength, 0);
     expect(ring.bytes).toBeGreaterThanOrEqual(held);
     expect(ring.bytes).toBeLessThan(held * 1.05);

@@ -1,8 +1,16 @@
 import { stripCriPrefix } from '../../logs/cri.ts';
+import { parseShownLine } from '../../logs/entry.ts';
 import { decodeEscapes, logFieldPattern } from '../../logs/format-fields.ts';
 import { type LogLine, parseLogLine } from '../../logs/line.ts';
 import { shortenText } from '../../logs/shorten-text.ts';
-import { goPanicPattern } from '../../logs/trace-syntax.ts';
+import { mapTraceLines } from '../../logs/text-entries.ts';
+import {
+  exceptionPattern,
+  findTraceCause,
+  goPanicPattern,
+  nodePlacePattern,
+  tracebackPattern,
+} from '../../logs/trace-syntax.ts';
 
 /** Joins a message into one line and shortens container IDs to the length that Talos shows. */
 export const cleanMessage = (text: string): string =>
@@ -58,3 +66,37 @@ export const formatLogQuote: typeof formatWholeLogLine = (line) => shortenQuote(
 
 /** Strips the time, level, caller, stack and JSON syntax from a line of any log. */
 export const cleanLogLine = (text: string): string => formatLogQuote(parseEvidenceLine(text, 0));
+
+export interface EvidenceEntry extends Pick<LogLine, 'time' | 'level'> {
+  /** The position of the entry's first line. */
+  readonly index: number;
+  readonly texts: readonly string[];
+  readonly quote: string;
+}
+
+/** Quotes an entry by its message, and by the last exception of its trace. */
+function quoteEntry(texts: readonly string[], head: LogLine): string {
+  const [text = ''] = texts;
+  const embedded = text.includes('\\n') ? parseShownLine(text, 0).trace : [];
+  if (texts.length === 1 && embedded.length === 0) return formatLogQuote(head);
+  const contents = [...texts.map(stripCriPrefix), ...embedded];
+  const [first = ''] = contents;
+  const cause = cleanMessage(findTraceCause(contents) ?? '');
+  // The first line has no message if it only announces a trace, or if the read began inside one.
+  if (tracebackPattern.test(first) || /^\s/.test(first)) return shortenQuote(cause);
+  const thrown = nodePlacePattern.test(first) && contents.find((content) => exceptionPattern.test(content));
+  const message = thrown || formatWholeLogLine(head);
+  return shortenQuote(message.includes(cause) ? message : `${message}: ${cause}`);
+}
+
+/** Parses a log, in which an error and its stack trace are one entry. */
+export function parseEvidenceEntries(lines: readonly string[], near: number): readonly EvidenceEntry[] {
+  const traces = mapTraceLines(lines, near);
+  return lines.flatMap((line, index) => {
+    const trace = traces.get(index);
+    if (trace && trace.lines[0] !== index) return [];
+    const texts = trace?.lines.map((position) => lines[position] ?? '') ?? [line];
+    const head = parseEvidenceLine(line, near);
+    return { index, texts, time: head.time, level: (trace ?? head).level, quote: quoteEntry(texts, head) };
+  });
+}

@@ -3,7 +3,7 @@ import { stripCriPrefix } from '../../logs/cri.ts';
 import { getPatternPrefix } from '../../logs/pattern-key.ts';
 import { goPanicPattern } from '../../logs/trace-syntax.ts';
 import { memoizeByLogAnd } from '../kernel/kernel-log.ts';
-import { formatLogQuote, parseEvidenceLine } from './evidence-line.ts';
+import { parseEvidenceEntries } from './evidence-line.ts';
 import { isHarmlessMessage } from './harmless-messages.ts';
 
 /** Describes the program that wrote a log. Times are epoch milliseconds by the machine's clock. */
@@ -26,7 +26,7 @@ interface LogEntry {
   readonly weight: 'fatal' | 'error' | 'warning' | 'info' | 'plain' | 'usage';
 }
 
-/** Matches the stack trace below a Go panic, and any other indented continuation line. */
+/** Matches what is left of a trace that no entry has taken, and any other indented line. */
 const stackTracePattern =
   /^(?:\s|$|goroutine \d|created by |\[signal |exit status \d|runtime stack:|stack backtrace:|note: .*RUST_BACKTRACE|[\w./*()[\]{}-]+\(.*\)$)/;
 const usagePattern = /^\s*usage\b/i;
@@ -61,12 +61,12 @@ export function joinMultilineValues(lines: readonly string[]): readonly string[]
 /** Parses a log, leaving out stack traces and API requests. */
 function parseLogEntries(lines: readonly string[], now: number): readonly LogEntry[] {
   let at: number | null = null;
-  return joinMultilineValues(lines).flatMap((line): readonly LogEntry[] => {
-    const body = stripCriPrefix(line);
-    const read = parseEvidenceLine(line, now);
+  return parseEvidenceEntries(joinMultilineValues(lines), now).flatMap((read): readonly LogEntry[] => {
+    const body = stripCriPrefix(read.texts[0] ?? '');
     at = read.time ?? at;
     if (usagePattern.test(body)) return [{ text: '', at, weight: 'usage' }];
-    const text = stackTracePattern.test(body) || apiRequestPattern.test(body) ? '' : formatLogQuote(read);
+    const isStray = read.texts.length === 1 && stackTracePattern.test(body);
+    const text = isStray || apiRequestPattern.test(body) ? '' : read.quote;
     const weight = read.level === 0 && errorKeywordPattern.test(text) ? 'error' : severityByLevel[read.level];
     return text === '' ? [] : [{ text, at, weight }];
   });
