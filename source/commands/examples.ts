@@ -68,7 +68,7 @@ export const examplesByHelpPage: Readonly<Record<string, readonly HelpExample[]>
   logs: [
     ['Follow the kubelet log of one node', 'talos-tui logs kubelet -n ryzen -f'],
     ['Merge the last hour of etcd logs from all control planes', 'talos-tui logs -s etcd --since 1h'],
-    ['Show kernel warnings and errors of two nodes', 'talos-tui logs ryzen intel --dmesg --level warn'],
+    ['Follow a Deployment through rollouts', 'talos-tui logs -k deploy/coredns -f'],
   ],
   upgrade: [
     ['Choose a version in the wizard', 'talos-tui upgrade'],

@@ -10,6 +10,7 @@ import { forecast } from './benches/forecast.ts';
 import { keys } from './benches/keys.ts';
 import { link } from './benches/link.ts';
 import { logs } from './benches/logs.ts';
+import { pipe } from './benches/pipe.ts';
 import { signals } from './benches/signals.ts';
 import { stall } from './benches/stall.ts';
 import { type Bench, type Figure, table } from './report.ts';
@@ -22,6 +23,7 @@ const benches: Readonly<Record<string, Bench>> = {
   fleet,
   stall,
   logs,
+  pipe,
   forecast,
   apps,
   signals,

@@ -1,12 +1,12 @@
 import type { ContainerSelection } from '../../domain/logs/container-selection.ts';
 import { type ContainerHistory, listFinishedContainers } from '../../domain/logs/exited.ts';
+import { podLogsFolder } from '../../domain/logs/saved-files.ts';
 import { mayMatchPod } from '../../domain/logs/selection-matches.ts';
 import type { ListedContainer } from '../../domain/logs/source.ts';
 import {
   createNodeLister,
   getPodOfFolder,
   listFolderContainers,
-  podLogsPath,
   splitIntoListings,
 } from '../../state/logs/node-listings.ts';
 import { mergeReadings } from '../../talosctl/reading.ts';
@@ -56,7 +56,7 @@ export async function addPodsFromFolders(
   // Closing the connection ends these reads.
   const { signal } = new AbortController();
   const addresses = lists.filter(({ containers }) => containers !== null).map(({ address }) => address);
-  const folders = await lister.listFolder(addresses, podLogsPath, signal);
+  const folders = await lister.listFolder(addresses, podLogsFolder, signal);
 
   async function complete(list: NodeContainerList): Promise<NodeContainerList> {
     if (list.containers === null) return list;

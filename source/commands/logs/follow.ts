@@ -1,4 +1,5 @@
 import { pluralize } from '../../domain/base/count-text.ts';
+import { formatDuration, minuteMs } from '../../domain/base/duration.ts';
 import { formatSelection, type LogTarget } from '../../domain/logs/container-selection.ts';
 import type { LogRing } from '../../domain/logs/ring.ts';
 import { getLogSourceKey, type LogSource } from '../../domain/logs/source.ts';
@@ -9,7 +10,8 @@ import { abortableDelay } from '../../state/pause.ts';
 import type { ClusterStore } from '../../state/store.ts';
 import { AppError } from '../../text/errors.ts';
 import { formatNamesOrCount } from './failures.ts';
-import { getShortLogName } from './format.ts';
+import { formatLogSourceLabel, getShortLogName } from './format.ts';
+import { describeBeginnings } from './history.ts';
 import type { LogMerger } from './merger.ts';
 import type { LogPrinter } from './printer.ts';
 
@@ -61,6 +63,8 @@ export interface FollowLogsOptions {
   readonly sources: readonly LogTarget[];
   /** Called with the open logs, before their lines are printed. */
   readonly onSources?: (sources: readonly LogSource[]) => void;
+  /** The nodes' files are read back to this time before anything is printed. */
+  readonly since?: number | null;
   readonly merger: LogMerger;
   readonly printer: LogPrinter;
   readonly nodeNames: (address: string) => string;
@@ -127,6 +131,15 @@ function createSelectionReporter(nodeNames: (address: string) => string, note: (
   };
 }
 
+function createLagReporter(nodeNames: (address: string) => string, note: (text: string) => void) {
+  let reportedAt = Number.NEGATIVE_INFINITY;
+  return ({ lag }: LogState): void => {
+    if (!lag || performance.now() - reportedAt < minuteMs) return;
+    reportedAt = performance.now();
+    note(`${formatLogSourceLabel(lag.source, nodeNames)}: ${formatDuration(lag.ms)} behind`);
+  };
+}
+
 /** Reports once why no node has responded since the start. The cause may be a wrong endpoint. */
 function createStartupErrorReporter(store: ClusterStore, note: (text: string) => void): () => void {
   let isOver = false;
@@ -157,21 +170,52 @@ function createJumpHostReporter(store: ClusterStore, note: (text: string) => voi
   };
 }
 
+/** The returned function prints what has arrived. On false, the caller must stop. */
+function createRoundPrinter({ engine, merger, printer, onSources }: FollowLogsOptions): () => Promise<boolean> {
+  const readyRings = createBacklogGate();
+  let rings = new Set<LogRing>();
+  return async () => {
+    const followed = engine.log.getState().sources.flatMap(({ source, status }) => {
+      const ring = engine.archive.ring(source);
+      return ring ? [{ ring, status }] : [];
+    });
+    onSources?.(followed.map(({ ring }) => ring.source));
+    const before = rings;
+    rings = new Set(followed.map(({ ring }) => ring));
+    for (const ring of readyRings(followed, performance.now())) merger.admit(ring, true);
+    const isOpen = await printer.print();
+    for (const ring of before.difference(rings)) merger.forget(ring);
+    return isOpen;
+  };
+}
+
+async function loadEarlierLines({ engine, since = null, nodeNames, note, signal }: FollowLogsOptions): Promise<void> {
+  if (since === null) return;
+  await engine.logTail.loadEarlier({ since });
+  // The store is updated within this time.
+  await abortableDelay(mergeIntervalMs, signal);
+  for (const text of describeBeginnings(engine.log.getState().beginnings ?? [], since, nodeNames)) note(text);
+}
+
 /**
  * Prints the existing lines and then new ones, until the signal aborts or the output is closed.
  * @throws AppError if the jump host is lost for good
  */
 export async function printFollowedLogs(options: FollowLogsOptions): Promise<void> {
-  const { engine, sources, merger, printer, nodeNames, note, signal } = options;
-  const { archive, log, logTail } = engine;
-  const readyRings = createBacklogGate();
+  const { engine, sources, nodeNames, note, signal } = options;
+  const { log, logTail } = engine;
+  const printNewLines = createRoundPrinter(options);
   const errorReporter = createLogErrorReporter(nodeNames, note);
   const reportStartupError = createStartupErrorReporter(engine.store, note);
   const reportJumpHost = createJumpHostReporter(engine.store, note);
   const reportSelections = createSelectionReporter(nodeNames, note);
-  let rings = new Set<LogRing>();
+  const reportLag = createLagReporter(nodeNames, note);
   log.subscribe(errorReporter.check);
   logTail.show(sources);
+  let isLoaded = false;
+  void loadEarlierLines(options).then(() => {
+    isLoaded = true;
+  });
   for (;;) {
     await abortableDelay(mergeIntervalMs, signal);
     if (signal.aborted) return;
@@ -181,16 +225,8 @@ export async function printFollowedLogs(options: FollowLogsOptions): Promise<voi
       reportSelections(log.getState());
     } else errorReporter.discard();
     reportStartupError();
-    const followed = log.getState().sources.flatMap(({ source, status }) => {
-      const ring = archive.ring(source);
-      return ring ? [{ ring, status }] : [];
-    });
-    options.onSources?.(followed.map(({ ring }) => ring.source));
-    const before = rings;
-    rings = new Set(followed.map(({ ring }) => ring));
-    for (const ring of readyRings(followed, performance.now())) merger.admit(ring, true);
-    if (!(await printer.print())) return;
-    for (const ring of before.difference(rings)) merger.forget(ring);
+    reportLag(log.getState());
+    if (isLoaded && !(await printNewLines())) return;
     await options.logIn?.();
     reportJumpHost();
   }

@@ -7,6 +7,7 @@ import { printWarning } from '../shared/print.ts';
 import type { LogsConnection } from './cluster.ts';
 import { describeLogFailures, isLogMissing, listFailedReadings } from './failures.ts';
 import type { LogLineFormatter, LogOutputStyle } from './format.ts';
+import { describeBeginnings, isHistoryMissing, loadHistory } from './history.ts';
 import { countLinesWithoutLevel, createLogMerger, type LogMergerOptions } from './merger.ts';
 import { type LogTargetNode, readServiceLogNames } from './nodes.ts';
 import { createPatternPrinter } from './patterns.ts';
@@ -76,13 +77,19 @@ export async function printLogsOnce(job: LogPrintContext, cluster: LogsConnectio
   const readings = results.filter(
     (result) => !query.all || !isLogMissing(result) || query.services.includes(result.source.name),
   );
+  // A log that is being printed already begins early enough.
+  const late = streamer?.hasStarted() ? [] : await loadHistory(archive, cluster.channel.follow, limits);
+  const unread = new Set(results.filter(({ failure }) => failure !== null).map(({ source }) => source));
+  const beginnings = late.filter(({ source }) => !unread.has(source));
   const printer = getFinalPrinter();
   if (!(await printer.print())) return exitCodes.notHealthy;
   warnOfLinesWithoutLevel(archive.rings, limits, streamer?.countFreedWithoutLevel());
+  for (const text of describeBeginnings(beginnings, since ?? until ?? 0, nodeNames)) printWarning(text);
   const readServices = () => readServiceLogNames(cluster, nodes);
   for (const text of await describeLogFailures(readings, nodeNames, readServices)) printWarning(text);
   const failed = listFailedReadings(readings).length;
-  if (failed === 0 && printer.notes === 0) return exitCodes.healthy;
+  if (failed === 0 && printer.notes === 0 && !isHistoryMissing(beginnings, archive.rings, until))
+    return exitCodes.healthy;
   const isNothingRead = failed > 0 && readings.every(({ failure }) => failure !== null) && archive.arrived === 0;
   return isNothingRead ? exitCodes.nothingRead : exitCodes.notHealthy;
 }

@@ -54,10 +54,10 @@ export const shouldHideApiRequests = (
 ): boolean => kind === 'columns' && test.scan === null && sources.some(isRequestLog);
 
 /** Returns true if `--tail` counts only matching lines. talosctl cannot do that, so the whole log is read. */
-export const isTailFiltered = ({ tail, test, until }: LogsQuery): boolean =>
+export const isTailFiltered = ({ tail, test, since, until }: LogsQuery): boolean =>
   tail !== null &&
   tail > 0 &&
-  (test.scan !== null || test.exclude.length > 0 || test.level !== noLevel || until !== null);
+  (test.scan !== null || test.exclude.length > 0 || test.level !== noLevel || (since ?? until) !== null);
 
 function assertUsableName(what: string, name: string): void {
   if (!isSafeLogName(name)) throw usageError(`${JSON.stringify(sanitizeLine(name))} is not a ${what}`);

@@ -1,7 +1,8 @@
 import type { OpenTargets } from '../../domain/logs/open-targets.ts';
+import { podLogsFolder } from '../../domain/logs/saved-files.ts';
 import type { ContainerListings } from '../../domain/logs/selection-matches.ts';
 import { type ListedContainer, parseContainerId } from '../../domain/logs/source.ts';
-import { getPodOfFolder, listFolderContainers, type NodeLister, podLogsPath } from './node-listings.ts';
+import { getPodOfFolder, listFolderContainers, type NodeLister } from './node-listings.ts';
 
 interface NodePods {
   /** The pods in the last listing of containers. */
@@ -69,7 +70,7 @@ export function createFinishedPodFinder(lister: NodeLister, isWanted: OpenTarget
   return {
     /** Call this between two listings of the containers. */
     async readFolders(addresses: readonly string[], signal: AbortSignal): Promise<void> {
-      const folders = await lister.listFolder(addresses, podLogsPath, signal);
+      const folders = await lister.listFolder(addresses, podLogsFolder, signal);
       for (const [address, node] of nodes) {
         const names = folders.get(address);
         if (names) saveFolders(node, names);

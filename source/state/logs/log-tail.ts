@@ -2,11 +2,13 @@ import { createStore, type StoreApi } from 'zustand/vanilla';
 import { shallow } from 'zustand/vanilla/shallow';
 import type { LogArchive } from '../../domain/logs/archive.ts';
 import type { ContainerSelection, LogTarget } from '../../domain/logs/container-selection.ts';
+import type { LogBeginning } from '../../domain/logs/coverage.ts';
 import { createOpenTargets, type WantedLog } from '../../domain/logs/open-targets.ts';
-import { getLogSourceKey } from '../../domain/logs/source.ts';
+import { getLogSourceKey, type LogSource } from '../../domain/logs/source.ts';
 import { type ContainerWatchOptions, createContainerWatch } from './container-watch.ts';
 import { createEarlierLines, type EarlierLinesLoader, type EarlierLinesStatus } from './earlier-lines.ts';
 import { createFollowerPool, type FollowerPoolOptions, openDebounceMs } from './follower-pool.ts';
+import { createLagMeter, type LogLag } from './lag.ts';
 import { createLogTrack, type FollowedLog, type LogTrack } from './track.ts';
 
 /** The lines themselves live in the archive, because they arrive often and must not be copied. */
@@ -19,6 +21,8 @@ export interface LogState {
   readonly waiting?: readonly ContainerSelection[] | undefined;
   /** The addresses of the nodes whose containers cannot be listed, so that a selection may miss some. */
   readonly unlisted?: readonly string[] | undefined;
+  readonly beginnings?: readonly LogBeginning[] | undefined;
+  readonly lag?: LogLag | null | undefined;
   readonly earlier?: EarlierLinesStatus | undefined;
 }
 
@@ -84,7 +88,10 @@ export function createLogTailer(options: LogTailerOptions): LogTailer {
   const targets = createOpenTargets();
   const followers = createFollowerPool(options);
   const containers = createContainerWatch(options, targets, openWantedLogs);
-  const earlier = createEarlierLines(options, () => updater.soon());
+  const isStarting = (source: LogSource): boolean =>
+    tracks.get(getLogSourceKey(source))?.followed.status === 'starting';
+  const lagMeter = createLagMeter(() => updater.soon());
+  const earlier = createEarlierLines({ ...options, isStarting }, () => updater.soon());
   const updater = createStoreUpdater(store, getNextState);
 
   function getNextState(before: LogState): LogState {
@@ -94,13 +101,15 @@ export function createLogTailer(options: LogTailerOptions): LogTailer {
       sources: keepList(before.sources, sources),
       waiting: keepList(before.waiting, targets.listWaiting()),
       unlisted: keepList(before.unlisted, containers.getUnlisted()),
+      beginnings: keepList(before.beginnings, earlier.getBeginnings()),
+      lag: lagMeter.measure(archive.rings) ?? undefined,
       earlier: earlier.getStatus(),
     };
   }
 
   function open({ source, isNew }: WantedLog): LogTrack {
     const marker = (): string | null => bootMarker(source.address);
-    const tail = isNew || source.moment ? -1 : tailLines;
+    const tail = isNew || (source.moment && source.kind === 'events') ? -1 : tailLines;
     return createLogTrack({ source, archive, isNew, tailLines: tail, bootMarker: marker, onChange: updater.soon });
   }
 
@@ -120,6 +129,7 @@ export function createLogTailer(options: LogTailerOptions): LogTailer {
     }
     followers.set(tracks, ended);
     earlier.forgetClosedLogs();
+    earlier.loadDue();
     updater.now();
   }
 
@@ -133,6 +143,7 @@ export function createLogTailer(options: LogTailerOptions): LogTailer {
     loadEarlier: earlier.load,
     stop() {
       show([]);
+      lagMeter.stop();
       updater.stop();
     },
   };

@@ -1,4 +1,5 @@
 import type { ReadingName, ReadingValues } from '../../domain/base/freshness.ts';
+import { podLogsFolder } from '../../domain/logs/saved-files.ts';
 import type { ContainerListings } from '../../domain/logs/selection-matches.ts';
 import { isSafeLogName } from '../../domain/logs/source.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
@@ -50,10 +51,7 @@ export function createNodeLister(channel: Pick<FailoverChannel, 'readFromNodes'>
   };
 }
 
-/** The kubelet writes to NAMESPACE_POD_UID/CONTAINER/RESTARTS.log in here, and keeps that until the pod is deleted. */
-export const podLogsPath = '/var/log/pods';
-
-/** Returns "NAMESPACE/POD". */
+/** Turns the kubelet's "NAMESPACE_POD_UID" into "NAMESPACE/POD". */
 export const getPodOfFolder = (folder: string): string => folder.split('_', 2).join('/');
 
 /** Returns IDs without a hash, by which Talos reads the logs of a pod that it no longer lists. */
@@ -63,6 +61,6 @@ export async function listFolderContainers(
   folder: string,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
-  const names = (await lister.listFolder([address], `${podLogsPath}/${folder}`, signal)).get(address) ?? [];
+  const names = (await lister.listFolder([address], `${podLogsFolder}/${folder}`, signal)).get(address) ?? [];
   return names.map((name) => `${getPodOfFolder(folder)}:${name}`);
 }

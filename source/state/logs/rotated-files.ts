@@ -1,10 +1,9 @@
-import { promisify } from 'node:util';
-import { gunzip } from 'node:zlib';
+import { podLogsFolder } from '../../domain/logs/saved-files.ts';
 import { type LogSource, parseContainerId } from '../../domain/logs/source.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
-import { downloadNodeFile, maxNodeFileBytes } from '../tabs/download-node-file.ts';
-import { getPodOfFolder, type NodeLister, podLogsPath } from './node-listings.ts';
+import { getPodOfFolder, type NodeLister } from './node-listings.ts';
 import { decodeLogFile } from './output-parser.ts';
+import { readSavedFile } from './saved-files.ts';
 
 export interface RotatedFile {
   readonly path: string;
@@ -25,11 +24,11 @@ export async function listRotatedFiles(
 ): Promise<readonly RotatedFile[] | null> {
   const { pod, container } = parseContainerId(name);
   const list = async (path: string) => (await lister.listFolder([address], path, signal)).get(address);
-  const folders = await list(podLogsPath);
+  const folders = await list(podLogsFolder);
   if (!folders) return null;
   const files: RotatedFile[] = [];
   for (const folder of folders.filter((folder) => getPodOfFolder(folder) === pod)) {
-    const directory = `${podLogsPath}/${folder}/${container}`;
+    const directory = `${podLogsFolder}/${folder}/${container}`;
     const names = await list(directory);
     if (!names) return null;
     for (const file of names) {
@@ -52,10 +51,6 @@ export async function readRotatedFile(
   { path }: RotatedFile,
   signal: AbortSignal,
 ): Promise<readonly string[] | null> {
-  const { bytes, cut, end } = await downloadNodeFile(follow, address, path, signal);
-  if (cut !== null || end.exitCode !== 0) return null;
-  const content = path.endsWith('.gz')
-    ? await promisify(gunzip)(bytes, { maxOutputLength: 4 * maxNodeFileBytes }).catch(() => null)
-    : bytes;
-  return content && decodeLogFile(content);
+  const bytes = await readSavedFile({ follow, address, signal }, path);
+  return 'problem' in bytes ? null : decodeLogFile(bytes);
 }

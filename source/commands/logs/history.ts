@@ -1,0 +1,50 @@
+import type { LogArchive } from '../../domain/logs/archive.ts';
+import { describeLateBeginnings, type LogBeginning } from '../../domain/logs/coverage.ts';
+import type { LogRing } from '../../domain/logs/ring.ts';
+import { formatLogDateTime } from '../../domain/logs/times.ts';
+import type { FailoverChannel } from '../../state/feed/channel.ts';
+import { createEarlierLines } from '../../state/logs/earlier-lines.ts';
+import { formatLogSourceLabel } from './format.ts';
+import { findStartLine, type LogMergerOptions } from './merger.ts';
+
+export function describeBeginnings(
+  beginnings: readonly LogBeginning[],
+  since: number,
+  nodeNames: (address: string) => string,
+): readonly string[] {
+  return describeLateBeginnings(
+    beginnings,
+    since,
+    (source) => formatLogSourceLabel(source, nodeNames),
+    (at) => formatLogDateTime(at, 'local'),
+  );
+}
+
+function hasWholeTail(ring: LogRing, limits: LogMergerOptions): boolean {
+  return limits.tail !== null && findStartLine(ring, limits) > ring.first;
+}
+
+/** Reads the nodes' files back to `--since`, or else to `--until`. Returns the logs that still begin later. */
+export async function loadHistory(
+  archive: LogArchive,
+  follow: FailoverChannel['follow'],
+  limits: LogMergerOptions,
+): Promise<readonly LogBeginning[]> {
+  const since = limits.since ?? limits.until;
+  if (since === null || archive.rings.every((ring) => hasWholeTail(ring, limits))) return [];
+  const earlier = createEarlierLines({ archive, follow, tailLines: -1 }, () => {});
+  await earlier.load({ since, until: limits.until ?? undefined });
+  return earlier.getBeginnings().filter(({ at }) => at === null || at > since);
+}
+
+/** Whether files could not be read, or no log reaches back into the time that was asked for. */
+export function isHistoryMissing(
+  beginnings: readonly LogBeginning[],
+  rings: readonly LogRing[],
+  until: number | null,
+): boolean {
+  if (beginnings.some(({ reason }) => reason === 'failed')) return true;
+  return (
+    until !== null && beginnings.length > 0 && rings.every((ring) => ring.count === 0 || ring.time(ring.first) > until)
+  );
+}
