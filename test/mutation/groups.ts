@@ -36,7 +36,7 @@ export const mutationGroups = [
     'log entries',
     ['domain/logs/{cri,entry-grouper,entry-index}'],
     ['domain/logs/{cri,entry}', 'commands/logs/entries'],
-    80,
+    85,
   ),
   group('news', ['domain/changes/news'], ['domain/changes/news']),
   group(

@@ -40,15 +40,23 @@ export interface LogMergerOptions {
   readonly tail: number | null;
   /** If true, each log was read in full, and `tail` counts only the matching entries. */
   readonly isFiltered?: boolean;
+  /** If true, more than `tail` lines were read, so that the first entry can be printed from its start. */
+  readonly hasSpareLines?: boolean;
 }
 
 const linesPerScan = 2000;
 
-/** Returns the line number at which the last `tail` entries start. */
+function findEntryStart(ring: LogRing, line: number): number {
+  const chunk = findChunk(ring.chunks, line);
+  return chunk ? chunk.first + findOpenEntriesStart(chunk, line - chunk.first) : line;
+}
+
+/** Returns the line number at which the tail starts. */
 function findTailStart(ring: LogRing, options: LogMergerOptions): number {
-  const { tail, test, isFiltered } = options;
+  const { tail, test, isFiltered, hasSpareLines } = options;
   if (tail === null || ring.mark(ring.first)?.kind === 'started') return -Infinity;
-  if (!isFiltered) return ring.source.kind === 'kernel' ? ring.next - tail : -Infinity;
+  if (!isFiltered)
+    return hasSpareLines || ring.source.kind === 'kernel' ? findEntryStart(ring, ring.next - tail) : -Infinity;
   const end = findEndLine(ring, options);
   const passing: number[] = [];
   for (const chunk of ring.chunks) {
@@ -157,10 +165,9 @@ function createRingCursor(ring: LogRing, options: LogMergerOptions): RingCursor 
       const settled = isGrowing && last && seen !== ring.next ? last.first + findGrowingEntryStart(last) : ring.next;
       seen = ring.next;
       this.end = Math.min(findEndLine(ring, options), Math.max(this.end, settled));
-      const chunk = findChunk(ring.chunks, scanned);
-      if (!chunk || (matches.at(-1) ?? -Infinity) >= this.cut) return;
+      if ((matches.at(-1) ?? -Infinity) >= this.cut) return;
       // An entry that was passed over may match now that it has grown.
-      scanned = Math.max(chunk.first + findOpenEntriesStart(chunk, scanned - chunk.first), this.returned, start);
+      scanned = Math.max(findEntryStart(ring, scanned), this.returned, start);
       this.cut = Math.min(this.cut, Math.max(scanned - around, this.returned, ring.first));
     },
     atOrAfter(line) {

@@ -90,7 +90,8 @@ export function isSameLogLine(a: string, b: string): boolean {
   if (cri === null || !long.startsWith(short.slice(0, cri.end))) return false;
   // A line this long may have been cut, so its end says nothing. A character takes up to three bytes.
   if (long.length > maxEntryBytes / 3) return true;
-  return short.length < long.length && getComparedEnd(long).endsWith(getComparedEnd(short.slice(cri.end)));
+  if (short.length === cri.end || short.length === long.length) return false;
+  return getComparedEnd(long).endsWith(getComparedEnd(short.slice(cri.end)));
 }
 
 /** Whether a follower has received the line with which a log ends. After an unfinished line, that cannot be told. */

@@ -19,10 +19,10 @@ const node = readTrace('node');
 const log = toCriLines(['INFO ready', ...python, 'GET /', ...node, 'INFO done']);
 const getContent = ({ ring, line }: LinePosition) => stripCriPrefix(ring.text(line));
 
-function setUp(filter: Partial<LogFilter> = {}, tail: number | null = null) {
+function setUp(filter: Partial<LogFilter> = {}, tail: number | null = null, isFiltered = true) {
   const archive = createLogArchive(1_000_000);
   const test = compileLogFilter({ ...noFilter, ...filter }, null);
-  const merger = createLogMerger({ test, since: null, until: null, tail, isFiltered: true });
+  const merger = createLogMerger({ test, since: null, until: null, tail, isFiltered, hasSpareLines: true });
   function print(lines: readonly string[], isGrowing = false) {
     appendLines(archive, cart, lines);
     for (const ring of archive.rings) merger.admit(ring, isGrowing);
@@ -76,7 +76,17 @@ it('prints routine lines at once', () => {
   expect(setUp().print(['ERROR a', 'INFO b', 'c'], true)).toHaveLength(3);
 });
 
-it('counts entries for --tail', () => {
+it('begins a plain --tail at the start of its first entry', () => {
+  expect(setUp({}, 3, false).print(log)).toEqual([...node, 'INFO done']);
+});
+
+it('does not apply --tail to a container that has started since', () => {
+  const { archive, ring, print } = setUp({}, 1);
+  archive.mark(ring, { kind: 'started', from: 0, to: 0 });
+  expect(print(['a', 'b'])).toEqual(['mark', 'a', 'b']);
+});
+
+it('counts entries for a filtered --tail', () => {
   expect(setUp({}, 2).print(log)).toEqual([...node, 'INFO done']);
 });
 

@@ -55,6 +55,7 @@ it.each([
   ],
   ['its last piece, which was cut', toCriLine('x'.repeat(262_144)), toCriLine('end'), true],
   ['its end at another time', toCriLine('the end'), toCriLine('end', 1), false],
+  ['an empty line of the same time', toCriLine('the end'), toCriLine(''), false],
   ['another line of the same time', toCriLine('the end'), toCriLine('the'), false],
   [
     'a line of the same time, length and end',
