@@ -11,7 +11,7 @@ import { getTalosMessageLevel } from './talos-level.ts';
 const auditPrefixPattern = /^(type=[^\s=]{1,60}) msg=audit\((\d{1,12}\.\d{1,9}):\d{1,16}\): */;
 
 export function parseAuditHead(head: string): LogLineHead | null {
-  const match = auditPrefixPattern.exec(head);
+  const match = head[4] === '=' ? auditPrefixPattern.exec(head) : null;
   if (match === null) return null;
   return {
     time: parseEpochTime(match[2] ?? ''),
@@ -32,7 +32,7 @@ const klogHeaderPattern = /^[IWEF]\d{4} \d\d:\d\d:\d\d\.\d{1,9} {1,10}\d{1,10} (
 const levelByKlogLetter: Readonly<Record<string, LogLevel>> = { I: 2, W: 3, E: 4, F: 5 };
 
 export function parseKlogHead(head: string, near: number): LogLineHead | null {
-  const match = klogHeaderPattern.exec(head);
+  const match = head[8] === ':' ? klogHeaderPattern.exec(head) : null;
   if (match === null) return null;
   const level = levelByKlogLetter[head.charAt(0)] ?? noLevel;
   return { time: parseKlogTime(head, 1, near), level, from: match[0].length, readMessage: parseKlogMessage };

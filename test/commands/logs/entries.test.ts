@@ -72,6 +72,12 @@ it.each([[['WARN slow']], [['FATAL gone', '']], [['INFO list', '  item']]])(
   },
 );
 
+it('does not hold back the mark of a container that has ended', () => {
+  const { archive, ring, print } = setUp();
+  archive.mark(ring, { kind: 'ended', from: 0, to: 0 });
+  expect(print([], true)).toEqual(['mark']);
+});
+
 it('prints routine lines at once', () => {
   expect(setUp().print(['ERROR a', 'INFO b', 'c'], true)).toHaveLength(3);
 });

@@ -34,6 +34,10 @@ it('joins the pieces of each stream, with their spaces, under the last prefix', 
   expect(joinPieces(lines)).toEqual(['other', toCriLine('a  b', 2), toCriLine('x', 3, 'stdout F')]);
 });
 
+it('ends a line at its F', () => {
+  expect(joinPieces([piece('a'), toCriLine('b'), toCriLine('c')])).toEqual([toCriLine('ab'), toCriLine('c')]);
+});
+
 it('keeps last words that have no line feed', () => {
   expect(joinPieces([piece('out of '), piece('memory', 1)])).toEqual([piece('out of memory', 1)]);
 });

@@ -98,6 +98,7 @@ it.each([
   for (const first of [exception, 'shop.Declined: no']) {
     const { ring } = store([toCriLine(first), ...repeat(toCriLine('GET /', 0, 'stdout F'), count), toCriLine(frame)]);
     expect(listEntryLines({ ring, line: 0 })).toEqual(lines);
+    expect(listEntryLines({ ring, line: count + 1 })).toHaveLength(lines.length);
     expect(ring.level(1)).toBe(0);
   }
 });
@@ -120,6 +121,11 @@ it.each([
   archive.mark(ring, { kind, from: 0, to: 0 });
   appendLines(archive, shop, [frame]);
   expect(listEntryLines({ ring, line: 0 })).toEqual(lines);
+});
+
+it('counts the lines of a long message towards the size of its entry', () => {
+  const { ring } = store([exception, ...repeat('x '.repeat(30_000), 5), frame]);
+  expect(ring.mark(6)?.kind).toBe('cut');
 });
 
 it('keeps the further lines of a kernel message with it', () => {
