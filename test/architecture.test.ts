@@ -135,9 +135,15 @@ it.each([
   [
     'open a talosctl runner',
     /\btransport\.open\(|(?<!function )\bcreateTalosClient\(/,
-    ['client', 'contexts/contexts', 'deploy/deploy', 'first-calls', 'machine-names', 'transport'].map(
-      (name) => `program/${name}.ts`,
-    ),
+    [
+      'client',
+      'contexts/contexts',
+      'deploy/deploy',
+      'first-calls',
+      'jump/jump-transport',
+      'machine-names',
+      'transport',
+    ].map((name) => `program/${name}.ts`),
   ],
 ])('no change goes around the gate: only the listed files %s', (_, pattern, allowed) => {
   const users = files.filter(

@@ -108,7 +108,7 @@ export function withBusyLogsApart(
     const hasGivenWay = stream.signal.aborted && !call.signal.aborted;
     stream.abort();
     if (congesting.has(call)) drained = awaitDrain(call);
-    return hasGivenWay ? { ...end, exitCode: null, failure: busyFailure } : end;
+    return hasGivenWay ? { ...end, exitCode: null, failure: busyFailure, hasGivenWay } : end;
   }
 
   async function follow(call: StreamCall): Promise<StreamResult> {

@@ -51,6 +51,8 @@ export interface CallResult {
   readonly failure: Failure | null;
   /** True if something else killed the child, which may have done part of its work. */
   readonly isKilled?: boolean;
+  /** True if a stream was ended because it filled the link to the jump host. */
+  readonly hasGivenWay?: boolean;
   /** The content of the private file, if the call requested one. */
   readonly file?: string;
 }

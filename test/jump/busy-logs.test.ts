@@ -1,13 +1,13 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { withBusyLogsApart } from '../../source/jump/busy-logs.ts';
 import { abortableDelay } from '../../source/state/pause.ts';
-import { cancelledFailure, toTerminationFailure } from '../../source/talosctl/runner.ts';
+import { type CallResult, cancelledFailure, toTerminationFailure } from '../../source/talosctl/runner.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
 const followed = ['logs', 'etcd', '-f', '--tail', '500'];
-const result = { stdout: '', stderr: '', exitCode: 0, durationMs: 0, failure: null };
+const result: CallResult = { stdout: '', stderr: '', exitCode: 0, durationMs: 0, failure: null };
 
 function open({ pingMs = 4000, bytesPerSecond = 16_000, canLogIn = true }) {
   const createRunner = () => ({
@@ -23,14 +23,14 @@ function open({ pingMs = 4000, bytesPerSecond = 16_000, canLogIn = true }) {
   });
   const main = createRunner();
   const second = createRunner();
-  const link = { check: (signal) => abortableDelay(pingMs, signal) };
+  const link = { check: (signal: AbortSignal) => abortableDelay(pingMs, signal) };
   const runner = withBusyLogsApart(main, link, async () => (canLogIn ? second : null));
   /** Returns the kind of failure that has ended the stream within this time. */
-  async function follow(command, ms, canRestart = false) {
+  async function follow(command: string[], ms: number, canRestart = false) {
     const { signal } = new AbortController();
     let ending = 'running';
     void runner.follow({ command, endpoint: 'a', nodes: ['a'], signal, canRestart, onBytes() {} }).then((end) => {
-      ending = end.failure.kind;
+      ending = end.failure?.kind ?? 'ended';
     });
     await vi.advanceTimersByTimeAsync(ms);
     return ending;
@@ -62,7 +62,7 @@ it('makes a busy log take turns if no second login is possible', async () => {
   await follow(followed, 20_000);
   expect(main.follow).toHaveBeenCalledTimes(1);
   await vi.advanceTimersByTimeAsync(10_000);
-  expect(main.follow.mock.calls[1][0].command).toEqual(followed.with(-1, '100'));
+  expect(main.follow.mock.calls[1]?.[0].command).toEqual(followed.with(-1, '100'));
 });
 
 it.each([

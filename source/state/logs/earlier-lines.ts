@@ -167,7 +167,6 @@ export function createEarlierLines(options: EarlierLinesOptions, onChange: () =>
     const { signal } = abort;
     reads.get(ring)?.abort.abort();
     reads.set(ring, { status: 'loading', since, abort });
-    publish();
     while (isStarting?.(source) && !signal.aborted) await abortableDelay(startCheckIntervalMs, signal);
     const read = new EarlierRead({ follow, address: source.address, signal }, source, () => readStart(ring));
     const outcome = await limit(() => {
@@ -181,8 +180,9 @@ export function createEarlierLines(options: EarlierLinesOptions, onChange: () =>
   }
 
   function enqueue(ring: LogRing, request: EarlierLinesRequest): void {
-    if (isDue(ring, reads.get(ring), request, tailLines))
-      pending = Promise.all([pending, start(ring, request)]).then(() => {});
+    if (!isDue(ring, reads.get(ring), request, tailLines)) return;
+    pending = Promise.all([pending, start(ring, request)]).then(() => {});
+    publish();
   }
 
   /** Loads the lines around the moment at which a log was opened. */

@@ -157,7 +157,10 @@ export async function followLogs(options: FollowerOptions): Promise<void> {
 
   let currentProcess: AbortController | null = null;
 
-  const mayHaveMissedLines = (): boolean => shouldRecover || tracks.some(({ needsLongTail }) => needsLongTail);
+  /** On a full link, a read of all missed lines would show nothing for minutes, and end further behind. */
+  let isLinkFull = false;
+
+  const mayHaveMissedLines = () => shouldRecover || (!isLinkFull && tracks.some(({ needsLongTail }) => needsLongTail));
   const renew = (): void => renewal.abort();
   /** The stream is kept as long as lines arrive, because a new one could miss some. */
   async function restartIfSilent(track: LogTrack): Promise<void> {
@@ -201,6 +204,7 @@ export async function followLogs(options: FollowerOptions): Promise<void> {
         tracks,
         follow,
         wanted: attemptSignal,
+        isLinkFull,
         onChunk: touch,
         onTooShort() {
           shouldRecover ||= tracks.some(({ needsRecovery }) => needsRecovery);
@@ -235,6 +239,7 @@ export async function followLogs(options: FollowerOptions): Promise<void> {
       for (const track of tracks) track.interrupt(null);
       continue;
     }
+    isLinkFull = end.hasGivenWay === true;
     const outcome = reportStreamEnd(tracks, end);
     if (!outcome) break;
     await abortableDelay(backoff.next(outcome.isSlow), attemptSignal);

@@ -14,7 +14,7 @@ const silenceTimeoutMs = 1000;
  * A busy log never falls silent, so its backlog counts as read after `all` ms, plus `each` ms for every log that
  * the process follows. The times are generous, because reading 1 MiB over a slow link takes a while.
  */
-const backlogTimeoutsMs = { all: 30_000, each: 1000 };
+const backlogTimeoutsMs = { all: 30_000, each: 1000, onFullLink: 600_000 };
 
 /** A container's unfinished line is shown after this much silence. */
 const unfinishedLineDelayMs = 2000;
@@ -26,6 +26,7 @@ export interface LogProcessOptions {
   readonly tracks: readonly LogTrack[];
   readonly follow: FailoverChannel['follow'];
   readonly wanted: AbortSignal;
+  readonly isLinkFull: boolean;
   readonly onChunk: () => void;
   /** Called with each complete line of standard error. */
   readonly onError: (line: string) => void;
@@ -34,7 +35,8 @@ export interface LogProcessOptions {
 }
 
 /** Tells logs that are still matching their backlog to the known lines when output pauses, or after a timeout. */
-function createSilenceDetector(tracks: readonly LogTrack[], onSilence: () => void) {
+function createSilenceDetector(tracks: readonly LogTrack[], isLinkFull: boolean, onSilence: () => void) {
+  const { all, each, onFullLink } = backlogTimeoutsMs;
   let silence: NodeJS.Timeout | null = null;
   let backlogTimer: NodeJS.Timeout | null = null;
 
@@ -61,7 +63,7 @@ function createSilenceDetector(tracks: readonly LogTrack[], onSilence: () => voi
       }
       if (silence) clearTimeout(silence);
       silence = setTimeout(end, silenceTimeoutMs, true);
-      backlogTimer ??= setTimeout(end, backlogTimeoutsMs.all + backlogTimeoutsMs.each * tracks.length, false);
+      backlogTimer ??= setTimeout(end, isLinkFull ? onFullLink : all + each * tracks.length, false);
     },
   };
 }
@@ -90,7 +92,7 @@ export async function runFollowProcess(options: LogProcessOptions): Promise<Stre
     const isShort = tracks.some((track) => track.needsRecovery || (!isLong && track.needsLongTail));
     if (isShort) onTooShort();
   };
-  const silence = createSilenceDetector(tracks, checkTailLength);
+  const silence = createSilenceDetector(tracks, options.isLinkFull, checkTailLength);
   const quiet = setTimeout(() => {
     for (const track of tracks) track.quiet();
   }, defaultCallTimeoutMs);

@@ -77,7 +77,9 @@ export async function readSavedFile(access: NodeFileAccess, path: string): Promi
 async function listFolder(access: NodeFileAccess, path: string): Promise<readonly FileEntry[] | FileProblem> {
   const output = await collectOutput(access, ['list', '-l', path]);
   if ('problem' in output) return output.kind === 'no-file' ? [] : output;
-  const listing = parseFolderListing(output.toString(), [access.address], () => true).values.get(access.address);
+  const listing = parseFolderListing(output.toString(), [access.address], () => true, Date.now()).values.get(
+    access.address,
+  );
   return listing?.entries ?? { kind: 'failed', problem: `${path} could not be listed` };
 }
 

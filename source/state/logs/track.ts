@@ -158,13 +158,18 @@ export function createLogTrack(options: LogTrackOptions): LogTrack {
     hasLines = true;
     heard += 1;
     lastText = text;
-    status.set('following', null);
     if (resumer.isOn()) {
       resumer.push(text, key ?? toLogLineKey(source.kind, text, Date.now()));
     } else {
       resumer.flows();
       recorder.append(bytes, from, to, text, key ?? null);
     }
+    reportProgress();
+  }
+
+  /** A log is not current while its stream still repeats known lines. */
+  function reportProgress(): void {
+    if (!resumer.isOn()) status.set('following', null);
     onChange();
   }
 
@@ -217,7 +222,7 @@ export function createLogTrack(options: LogTrackOptions): LogTrack {
     silent(mayStall) {
       if (closed || !hasLines) return;
       resumer.silent(mayStall);
-      onChange();
+      reportProgress();
     },
     ...createStatusMethods(status, resumer, () => closed),
     stalled(since) {

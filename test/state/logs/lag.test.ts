@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { createLogArchive } from '../../../source/domain/logs/archive.ts';
 import { createServiceLogSource } from '../../../source/domain/logs/source.ts';
-import { createLagMeter } from '../../../source/state/logs/lag.ts';
+import { createLagMeter, type LogLag } from '../../../source/state/logs/lag.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -11,7 +11,7 @@ function receive(delays: readonly number[], everySeconds = 10) {
   let lineTime = 0;
   const source = createServiceLogSource('10.0.0.1', 'etcd');
   const ring = { ...createLogArchive(1000).open(source), count: 1, time: () => lineTime };
-  let lag = null;
+  let lag: LogLag | null = null;
   const measure = () => {
     lag = meter.measure([ring]);
   };

@@ -10,6 +10,7 @@ import {
   createKernelLogSource,
   createServiceLogSource,
 } from '../../../source/domain/logs/source.ts';
+import type { StreamRequest } from '../../../source/state/feed/channel.ts';
 import { createEarlierLines } from '../../../source/state/logs/earlier-lines.ts';
 import { ended, shownOf } from '../../helpers/log-lab.ts';
 import { appendLines } from '../../helpers/log-lines.ts';
@@ -33,12 +34,18 @@ function listFolder(paths: readonly string[], folder: string): string {
 }
 
 /** A file is given as its lines, or as the error of reading it. */
-function open(shown, files, { source = etcd, buffer = null, memoryBytes = 10_000_000 } = {}) {
+type Files = Record<string, string[] | string | undefined>;
+
+function open(
+  shown: string[],
+  files: Files,
+  { source = etcd, buffer = [] as string[], memoryBytes = 10_000_000 } = {},
+) {
   const archive = createLogArchive(memoryBytes);
   appendLines(archive, source, shown);
-  const reads = [];
-  async function follow(_, { command, onBytes }) {
-    const path = command.at(-1);
+  const reads: string[] = [];
+  async function follow(_: unknown, { command, onBytes }: StreamRequest) {
+    const path = command.at(-1) ?? '';
     if (command[0] === 'logs') for (const line of buffer) onBytes(Buffer.from(`${address}: ${line}\n`));
     if (command[0] === 'list') onBytes(Buffer.from(listFolder(Object.keys(files), path)));
     if (command[0] !== 'read') return ended('', 0);
@@ -49,10 +56,10 @@ function open(shown, files, { source = etcd, buffer = null, memoryBytes = 10_000
     onBytes(path.endsWith('.gz') ? gzipSync(bytes) : bytes);
     return ended('', 0);
   }
-  const earlier = createEarlierLines({ archive, follow, tailLines: buffer ? 1 : -1 }, () => {});
+  const earlier = createEarlierLines({ archive, follow, tailLines: buffer.length > 0 ? 1 : -1 }, () => {});
   async function ask(minute: number, request = {}) {
     await earlier.load({ since: at(minute), ...request });
-    const formatTime = (time) => `minute ${(time - start) / 60_000}`;
+    const formatTime = (time: number) => `minute ${(time - start) / 60_000}`;
     const notes = describeLateBeginnings(earlier.getBeginnings(), at(minute), ({ name }) => name, formatTime);
     return { lines: shownOf(archive, source), notes };
   }
@@ -67,7 +74,7 @@ describe('a service that is asked for an earlier time', () => {
     await fc.assert(
       fc.asyncProperty(place, place, place, fc.nat(3), fc.nat(40), async (a, b, rotated, unsaved, cutAt) => {
         const buffer = range(Math.min(a, b), 30);
-        buffer[0] = buffer[0].slice(cutAt);
+        buffer[0] = serviceLine(Math.min(a, b)).slice(cutAt);
         const files = { [`${file}.1`]: range(0, rotated), [file]: range(rotated, 30 - unsaved) };
         const { ask } = open(buffer.slice(Math.abs(a - b)), files, { buffer });
         expect(await ask(0)).toEqual({ lines: range(0, 30), notes: [] });
@@ -106,7 +113,7 @@ describe('a service that is asked for an earlier time', () => {
   });
 
   it('repeats a failed read on request', async () => {
-    const files = { [file]: 'EOF' };
+    const files: Files = { [file]: 'EOF' };
     const { ask } = open(range(8, 10), files);
     await ask(0);
     files[file] = range(0, 10);
@@ -146,7 +153,8 @@ describe('a service that is asked for an earlier time', () => {
 });
 
 it("joins the kernel's file at this boot, although its times differ a little and each boot reads alike", async () => {
-  const boot = (minute) => ['Linux version 6', 'up'].map((text) => `kern:    info: [${stamp(minute)}]: ${text}`);
+  const boot = (minute: number) =>
+    ['Linux version 6', 'up'].map((text) => `kern:    info: [${stamp(minute)}]: ${text}`);
   const files = { '/var/log/kernel.log': [...boot(0), ...boot(8.99).slice(0, 1)] };
   const { ask } = open(boot(9), files, { source: createKernelLogSource(address) });
   expect(await ask(0)).toEqual({ lines: [...boot(0), ...boot(9)], notes: [] });
