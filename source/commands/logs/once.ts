@@ -12,7 +12,7 @@ import { countLinesWithoutLevel, createLogMerger, type LogMergerOptions } from '
 import { type LogTargetNode, readServiceLogNames } from './nodes.ts';
 import { createPatternPrinter } from './patterns.ts';
 import { createLogPrinter, type LogOutput, type LogPrinter } from './printer.ts';
-import { isTailFiltered, type LogsQuery } from './query.ts';
+import { countSpareLines, isTailFiltered, type LogsQuery } from './query.ts';
 import { readAllLogs } from './read-all.ts';
 
 import { createLogStreamer } from './stream.ts';
@@ -32,14 +32,15 @@ export interface LogPrintContext {
   readonly signal: AbortSignal;
 }
 
-/** Patterns and a filtered tail depend on the whole log, so they are not printed while it is read. */
+/** Patterns and a tail that we cut depend on the whole log, so they are not printed while it is read. */
 function openPrinting(job: LogPrintContext, archive: LogArchive, limits: LogMergerOptions) {
   const { wanted, sources, nodeNames, format, style, output } = job;
   const dropReason = `the logs are larger than ${bufferMegabytes} MB in total; use ${limits.isFiltered ? '' : '--tail or '}fewer logs`;
   const shared = { output, note: printWarning, dropReason };
   const merger = createLogMerger(limits);
   const printer = createLogPrinter({ ...shared, merger, format, nodeNames });
-  const canStream = sources.length === 1 && !wanted.kernel && !wanted.patterns && !limits.isFiltered;
+  const canStream =
+    sources.length === 1 && !wanted.kernel && !wanted.patterns && !limits.isFiltered && !limits.hasSpareLines;
   return {
     streamer: canStream ? createLogStreamer(archive, merger, printer, limits) : undefined,
     /** Call this when everything has been read. */
@@ -69,9 +70,11 @@ export async function printLogsOnce(job: LogPrintContext, cluster: LogsConnectio
   const { test, since, until, tail } = query;
   const archive = createLogArchive(bufferMegabytes * bytesPerMegabyte);
   const isFiltered = isTailFiltered(query);
-  const limits = { test, since, until, tail, isFiltered };
+  const spareLines = countSpareLines(query);
+  const readTail = isFiltered || tail === null ? null : tail + spareLines;
+  const limits = { test, since, until, tail, isFiltered, hasSpareLines: spareLines > 0 };
   const { streamer, getFinalPrinter } = openPrinting(job, archive, limits);
-  const results = await readAllLogs(sources, { cluster, archive, tail: isFiltered ? null : tail, signal, streamer });
+  const results = await readAllLogs(sources, { cluster, archive, tail: readTail, signal, streamer });
   if (signal.aborted) return exitCodes.notHealthy;
   // A service that has logged nothing is only missed if it was named.
   const readings = results.filter(

@@ -1,3 +1,4 @@
+import { maxEntryLines } from '../../domain/logs/entry-grouper.ts';
 import {
   type CompiledLogFilter,
   compileLogFilter,
@@ -58,6 +59,10 @@ export const isTailFiltered = ({ tail, test, since, until }: LogsQuery): boolean
   tail !== null &&
   tail > 0 &&
   (test.scan !== null || test.exclude.length > 0 || test.level !== noLevel || (since ?? until) !== null);
+
+/** A container's tail may begin inside a trace or a long line, so this many more lines are read. */
+export const countSpareLines = (query: LogsQuery): number =>
+  query.tail && query.containers.length > 0 && !isTailFiltered(query) ? maxEntryLines : 0;
 
 function assertUsableName(what: string, name: string): void {
   if (!isSafeLogName(name)) throw usageError(`${JSON.stringify(sanitizeLine(name))} is not a ${what}`);

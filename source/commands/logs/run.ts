@@ -22,7 +22,7 @@ import { createLogMerger } from './merger.ts';
 import { resolveLogNodes } from './nodes.ts';
 import { type LogPrintContext, printLogsOnce } from './once.ts';
 import { createLogOutput, createLogPrinter, type LogOutput } from './printer.ts';
-import { isTailFiltered, type LogsQuery, parseLogsQuery, shouldHideApiRequests } from './query.ts';
+import { countSpareLines, isTailFiltered, type LogsQuery, parseLogsQuery, shouldHideApiRequests } from './query.ts';
 import { noLogChosenError, resolveLogSources } from './sources.ts';
 
 // - A line without a time follows the line before it and has its level. A log without any times is ordered by when it
@@ -70,11 +70,16 @@ async function printLogsContinuously(job: LogPrintContext, setup: ClusterSetup, 
     query.containers.length > 0 && query.nodes.length === 0 && setup.settings.nodesFrom !== 'configuration';
   const lines = getBacklogLineCount(query, setup.settings);
   const isFiltered = isTailFiltered(query);
+  const spareLines = countSpareLines(query);
   const settings: Settings = {
     ...setup.settings,
     nodes: nodes.map(({ address }) => address),
     nodesFrom: takesNewNodes ? 'talosconfig' : 'configuration',
-    logs: { ...setup.settings.logs, memoryMegabytes: followBufferMegabytes, tailLines: isFiltered ? -1 : lines },
+    logs: {
+      ...setup.settings.logs,
+      memoryMegabytes: followBufferMegabytes,
+      tailLines: isFiltered ? -1 : lines + spareLines,
+    },
   };
   const engine = startEngine({ ...setup, settings, keepUpdated: true });
   shutdown.onCleanUp('processes', engine.stop);
@@ -85,7 +90,14 @@ async function printLogsContinuously(job: LogPrintContext, setup: ClusterSetup, 
   const { format, setSources: onSources } = createChangingFormatter({ ...job.style, nodeNames }, printWarning);
   const sources = listFollowedTargets(query, job.sources);
   const { test, since } = query;
-  const merger = createLogMerger({ test, since, until: null, tail: lines < 0 ? null : lines, isFiltered });
+  const merger = createLogMerger({
+    test,
+    since,
+    until: null,
+    tail: lines < 0 ? null : lines,
+    isFiltered,
+    hasSpareLines: spareLines > 0,
+  });
   const dropReason = 'the output is read too slowly, or a log is too large';
   const printer = createLogPrinter({ merger, format, output, nodeNames, note: printWarning, dropReason });
   const logIn = offerLogins(setup.transport.link);

@@ -48,6 +48,13 @@ describe('talos-tui logs', () => {
     expect(lab.talosctl.calls()).toEqual([expect.stringMatching(/^logs kubelet --tail 3 .*-n 192\.168\.1\.102 /)]);
   });
 
+  it('prints the services, the kernel and the events with --all', async () => {
+    const { exitCode, stdout } = await openLab().run('logs', 'ryzen', '--all', '--tail', '1', '--json');
+    expect(exitCode).toBe(0);
+    const names = linesOf(stdout).map((line) => JSON.parse(line).source);
+    expect(names).toEqual(expect.arrayContaining(['etcd', 'kubelet', 'controller-runtime', 'kernel', 'events']));
+  });
+
   it('filters lines by pattern, severity and start time', async () => {
     const lab = openLab();
     const small = await lab.run('logs', 'ryzen', '-s', 'kubelet', '--grep', 'syncloop \\(probe');
