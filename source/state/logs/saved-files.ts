@@ -68,7 +68,7 @@ async function collectOutput(
 export async function readSavedFile(access: NodeFileAccess, path: string): Promise<Buffer | FileProblem> {
   const bytes = await collectOutput(access, ['read', path]);
   if ('problem' in bytes || !path.endsWith('.gz')) return bytes;
-  const { gunzip } = await import('node:zlib');
+  const { gunzip } = process.getBuiltinModule('node:zlib');
   return promisify(gunzip)(bytes, { maxOutputLength: maxFileBytes }).catch(
     (): FileProblem => ({ kind: 'failed', problem: `${path} is damaged or too large` }),
   );

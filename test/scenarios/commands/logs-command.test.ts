@@ -98,6 +98,10 @@ describe('talos-tui logs', () => {
         'message',
         'rest',
         'text',
+        'namespace',
+        'pod',
+        'container',
+        'fields',
       ]);
       expect(new Date(one.time).toISOString()).toBe(one.time);
     }
