@@ -7,7 +7,7 @@ import {
 import { isClientSideFailure } from '../domain/base/failure.ts';
 import { getLastValue } from '../domain/base/loaded.ts';
 import type { LogArchive } from '../domain/logs/archive.ts';
-import type { LogSource } from '../domain/logs/source.ts';
+import type { LogTarget } from '../domain/logs/container-selection.ts';
 import { hasGraphHistory } from '../domain/meters/meters.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import { selectLinkLoss } from '../state/link-loss.ts';
@@ -44,7 +44,7 @@ import { defaultBindings, findBinding } from './keys/keymap.ts';
 import { seekFirstMatch } from './logs/fields.ts';
 import { selectedLineDetailLines } from './logs/log-line.tsx';
 import { createEarlierLinesSync } from './logs/look-back.ts';
-import { filterLogChoices, listLogChoices } from './logs/picker.ts';
+import { listLogChoices, searchLogChoices } from './logs/picker.ts';
 import { createLogReader } from './logs/reader.ts';
 import { createLogSync } from './logs/sync-followed-logs.ts';
 import { isLogInBackground } from './logs/warnings-view.ts';
@@ -77,7 +77,7 @@ function remapMovedAddresses(screen: Screen): void {
   const { picked } = log;
   const hasMoved = (address: string | null): boolean =>
     address !== null && nodes.byId[address] === undefined && moved[address] !== undefined;
-  const logAddresses = picked?.map(({ address }) => address) ?? [];
+  const logAddresses = picked?.flatMap((target) => (target.kind === 'selection' ? [] : target.address)) ?? [];
   if (![selected, node.address, ...marked, ...logAddresses].some(hasMoved)) return;
   const now = (address: string): string => (hasMoved(address) ? (moved[address] ?? address) : address);
   screen.view.setState({
@@ -86,7 +86,9 @@ function remapMovedAddresses(screen: Screen): void {
     node: node.address === null ? node : { ...node, address: now(node.address) },
     log: {
       ...log,
-      picked: picked?.map((source) => ({ ...source, address: now(source.address) })) ?? null,
+      picked:
+        picked?.map((target) => (target.kind === 'selection' ? target : { ...target, address: now(target.address) })) ??
+        null,
     },
   });
 }
@@ -108,7 +110,7 @@ export interface ScreenOptions {
   readonly cluster: ClusterSource;
   readonly log: LogsSource;
   readonly archive: LogArchive;
-  readonly showLogs: (sources: readonly LogSource[]) => void;
+  readonly showLogs: (sources: readonly LogTarget[]) => void;
   readonly loadEarlierLines: Screen['loadEarlierLines'];
   readonly readContainers: ContainerReader;
   readonly exporter: LineExporter;
@@ -263,7 +265,7 @@ const listMatchingLogChoices = (
   { nodes }: ClusterState,
   selected: string | null,
   { picker, marked }: Pick<ViewState, 'picker' | 'marked'>,
-) => filterLogChoices(listLogChoices(selectNodes(nodes), selected, picker.containers, marked), picker.query.text);
+) => searchLogChoices(listLogChoices(selectNodes(nodes), selected, picker.containers, marked), picker.query.text);
 
 /** The reader returns the most important notice to show below the nodes. */
 function createNoticeReader(

@@ -2,7 +2,7 @@ import chalk from 'chalk';
 import { render } from 'ink';
 import type { CustomKeysByAction } from '../domain/base/custom-keys.ts';
 import type { LogArchive } from '../domain/logs/archive.ts';
-import type { LogSource } from '../domain/logs/source.ts';
+import type { LogTarget } from '../domain/logs/container-selection.ts';
 import type { DataSource } from '../state/data-source.ts';
 import type { InkTerminal } from '../terminal/ink-terminal.ts';
 import { type TerminalOutput, watchResize } from '../terminal/output.ts';
@@ -52,7 +52,7 @@ export interface StartScreenOptions {
   /** The log store (without a rate limit), its lines, and the function that requests logs. */
   readonly log: LogsSource;
   readonly archive: LogArchive;
-  readonly onShowLogs: (sources: readonly LogSource[]) => void;
+  readonly onShowLogs: (sources: readonly LogTarget[]) => void;
   readonly loadEarlierLines: Screen['loadEarlierLines'];
   readonly readContainers: ContainerReader;
   /** Creates the exporter, which uses `handOver` to lend the terminal to another program. */

@@ -1,10 +1,11 @@
 import type { LogArchive } from '../../domain/logs/archive.ts';
+import type { LogTarget } from '../../domain/logs/container-selection.ts';
 import { type LogLevel, noLevel } from '../../domain/logs/level.ts';
 import type { LinePosition, LogSequence } from '../../domain/logs/order.ts';
 import type { PatternMoment } from '../../domain/logs/pattern-marks.ts';
 import type { PatternOrder } from '../../domain/logs/pattern-order.ts';
 import type { PatternTable } from '../../domain/logs/pattern-table.ts';
-import type { ListedContainer, LogSource } from '../../domain/logs/source.ts';
+import type { ListedContainer } from '../../domain/logs/source.ts';
 import type { LogTimeMode } from '../../domain/logs/times.ts';
 import { createTextField, type TextFieldState } from '../input/text-field.ts';
 import type { FieldState } from './page-states.ts';
@@ -37,7 +38,7 @@ export interface LogField extends FieldState {
 
 export interface LogView {
   /** The chosen logs, or null to show the log of the selected service. */
-  readonly picked: readonly LogSource[] | null;
+  readonly picked: readonly LogTarget[] | null;
   readonly isFull: boolean;
   /** Null while the view follows the newest lines. */
   readonly pause: PausedLogPosition | null;
@@ -110,7 +111,7 @@ export type ContainerListState =
 export interface LogPickerState {
   readonly query: TextFieldState;
   readonly cursor: number;
-  readonly chosen: readonly LogSource[];
+  readonly chosen: readonly LogTarget[];
   /** This is keyed by node address. */
   readonly containers: Readonly<Record<string, ContainerListState>>;
 }
@@ -122,7 +123,7 @@ export interface LogPickerEntry {
   /** The nodes that the logs come from, e.g. "ryzen" or "all nodes". It is empty if that depends on the cursor. */
   readonly place: string;
   /** The logs that this choice selects. An empty list means the log of whichever service is selected. */
-  readonly sources: readonly LogSource[];
+  readonly sources: readonly LogTarget[];
   /** The address of the node whose containers must be read before any can be chosen. */
   readonly containersOf: string | null;
 }

@@ -4,6 +4,7 @@ import type { LinePosition } from '../../domain/logs/order.ts';
 import type { LogMark } from '../../domain/logs/ring.ts';
 import { getLogSourceKey } from '../../domain/logs/source.ts';
 import { formatLogTime, formatShortLogTime } from '../../domain/logs/times.ts';
+import { memoize } from '../../state/selectors.ts';
 import { displayWidth, fitToWidth, padEnd, splitGraphemes, truncate } from '../../text/width.ts';
 import type { LogView } from '../core/log-view.ts';
 import { buildLineBody, countWrappedRows } from './line-rows.ts';
@@ -43,22 +44,29 @@ export function getMaxLineRows({ view, rows }: LogLayout, level: LogLevel): numb
   return Math.min(rows, view.wrap ? maxWrappedRows : level >= 4 && hasTallErrors(view) ? 2 : 1);
 }
 
+const getLabelsThatFit = memoize((labels: LogLayout['names']) => {
+  const shortLabels = new Map([...labels].map(([key, label]) => [key, { ...label, text: label.shortText }]));
+  const hasLongLabel = [...labels.values()].some(({ text }) => displayWidth(text) > maxAlignedLabelWidth);
+  return (isNarrow: boolean) => (isNarrow || hasLongLabel ? shortLabels : labels);
+});
+
 function getTimeWidth(columns: number): number {
   if (columns < narrowWidthThresholds.withoutTime) return 0;
   return columns < narrowWidthThresholds.withoutMilliseconds ? timeWidths.short : timeWidths.long;
 }
 
 /**
- * @param names - the names of the visible logs, by `getLogSourceKey`
+ * @param labels - the names of the visible logs, by `getLogSourceKey`
  * @param size - the space for log lines, without the title and the error line
  */
 export function computeLogLayout(
   view: LogView,
-  names: LogLayout['names'],
+  labels: LogLayout['names'],
   size: { readonly columns: number; readonly rows: number },
   clock: number,
 ): LogLayout {
   const { columns, rows } = size;
+  const names = getLabelsThatFit(labels)(columns < narrowWidthThresholds.withoutMilliseconds);
   const maxNameWidth = Math.max(0, ...[...names.values()].map(({ text }) => displayWidth(text)));
   const sourceWidth = names.size < 2 ? 0 : Math.min(maxNameWidth, maxAlignedLabelWidth, Math.floor(columns / 4));
   const timeWidth = view.raw ? 0 : getTimeWidth(columns);

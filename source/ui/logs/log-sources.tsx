@@ -1,6 +1,5 @@
 import { Box, Text } from 'ink';
 import { type ReactElement, useRef } from 'react';
-import { getLogSourceKey } from '../../domain/logs/source.ts';
 import { displayWidth, truncateMiddle } from '../../text/width.ts';
 import { LineText, TitleRule } from '../components/lines.tsx';
 import { ClickableRows } from '../components/mouse-areas.tsx';
@@ -13,6 +12,7 @@ import { getSelectedService } from '../core/view-state.ts';
 import { getRowsAroundCursor } from '../format/layout.ts';
 import { type Line, span } from '../text/lines.ts';
 import { getChoiceCheckState, selectedServiceChoice } from './picker.ts';
+import { getPickedKey } from './targets.ts';
 
 export interface LogPickerPageProps extends PageProps {
   readonly colours: boolean;
@@ -39,8 +39,9 @@ function getCheckboxText(one: LogPickerEntry, chosen: ReadonlySet<string>): stri
 
 /** Shows e.g. "all logs ryzen (14 logs)". A long name is cut in the middle, so that its node stays visible. */
 function choiceLabelLine({ name, place, sources }: LogPickerEntry, nameWidth: number, columns: number): Line {
-  // The count is omitted if it would only repeat the number in a label like "12 nodes".
-  const count = sources.length > 1 && Number.parseInt(place, 10) !== sources.length ? ` (${sources.length} logs)` : '';
+  // The place already says how many logs one service has.
+  const names = new Set(sources.map((source) => source.kind !== 'selection' && source.name));
+  const count = names.size > 1 ? ` (${sources.length} logs)` : '';
   const rest = place === '' ? '' : `  ${place}${count}`;
   const availableWidth = Math.min(nameWidth, Math.max(minNameWidth, columns - displayWidth(rest)));
   return [span(truncateMiddle(name, availableWidth).padEnd(availableWidth)), span(rest, 'dim')];
@@ -76,10 +77,11 @@ export function LogPickerPage({ screen, columns, rows, colours }: LogPickerPageP
   const { hasTitle, hasPart, list } = layoutPicker(rows);
   const { top, end } = getRowsAroundCursor(heights, picker.cursor, previousTop.current, list);
   previousTop.current = top;
-  const chosen = new Set(picker.chosen.map(getLogSourceKey));
+  const chosen = new Set(picker.chosen.map(getPickedKey));
   const availableWidth = columns - ' ▸ [x] '.length - 1;
   const nameWidth = getNameWidth(choices, availableWidth);
   const count = chosen.size === 0 ? '' : ` · ${chosen.size} marked`;
+  const isLoading = Object.values(picker.containers).some(({ state }) => state === 'reading');
   const rangeText = end - top < choices.length ? `${top + 1}–${end} of ${choices.length}` : '';
   return (
     <Box flexDirection="column" height={rows} overflow="hidden">
@@ -87,7 +89,11 @@ export function LogPickerPage({ screen, columns, rows, colours }: LogPickerPageP
       <TextField label=" find:" state={picker.query} columns={columns - 8} colours={colours} />
       <ClickableRows pane={null} visible={{ heights, top, end, cursor: picker.cursor }}>
         {choices.length === 0 ? (
-          <Text dimColor>{'   no match; list a node’s containers to search them too'}</Text>
+          <Text dimColor>
+            {isLoading
+              ? '   reading the containers …'
+              : '   no match; type part of a pod’s name, deploy/NAME or ns/NAME'}
+          </Text>
         ) : null}
         {choices.slice(top, end).map((one, index) => {
           const isCursor = top + index === picker.cursor;

@@ -82,7 +82,7 @@ function addPreviousBootLogs(screen: Screen): void {
   const earlier = sources.flatMap(({ kind, address }) =>
     kind === 'kernel' ? createEarlierBootLogSource(address) : [],
   );
-  if (earlier.length > 0) updateLogView(screen, { picked: [...sources, ...earlier] });
+  if (earlier.length > 0) updateLogView(screen, { picked: [...(getLogView(screen).picked ?? sources), ...earlier] });
 }
 
 function parseMoment(text: string, now: number): PatternMoment | null {

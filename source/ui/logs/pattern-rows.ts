@@ -8,7 +8,7 @@ import type { PatternOrder } from '../../domain/logs/pattern-order.ts';
 import { splitPatternParts } from '../../domain/logs/pattern-parts.ts';
 import { countOverTime, type LogPattern, type PatternTable } from '../../domain/logs/pattern-table.ts';
 import { formatShortLogTime, type LogTimeMode } from '../../domain/logs/times.ts';
-import { fitToWidth, maxWidth, truncateMiddle, wrapWords } from '../../text/width.ts';
+import { fitToWidth, maxWidth, truncate, truncateMiddle, wrapWords } from '../../text/width.ts';
 import { renderSparkline } from '../format/graph.ts';
 import { type Line, type Span, span, type Tone } from '../text/lines.ts';
 
@@ -30,18 +30,18 @@ export function isHarmlessPattern(pattern: LogPattern, message = getPatternMessa
 
 const tonesByLevel: readonly Tone[] = ['plain', 'plain', 'plain', 'warning', 'blocked', 'blocked'];
 
-function wrapKeepingEnd(text: string, width: number, maxRows: number): readonly string[] {
+function wrapMessage(text: string, width: number, maxRows: number, cut: typeof truncate): readonly string[] {
   const [first = text, next] = maxRows > 1 ? wrapWords(text, width) : [];
-  if (next === undefined) return [truncateMiddle(text, width)];
-  return [first, ...wrapKeepingEnd(text.trimStart().slice(first.length).trimStart(), width, maxRows - 1)];
+  if (next === undefined) return [cut(text, width)];
+  return [first, ...wrapMessage(text.trimStart().slice(first.length).trimStart(), width, maxRows - 1, cut)];
 }
 
-/** Shows the level and the newest message. A long message loses its middle, because the cause is at the end. */
+/** Shows the level and the newest message. By default, a long one loses its middle, because the cause is at the end. */
 export function patternMessageLines(
   pattern: LogPattern,
   columns: number,
   maxRows: number,
-  isMasked = false,
+  { isMasked = false, cut = truncateMiddle } = {},
 ): readonly Line[] {
   const example = getPatternMessage(pattern);
   const message = isMasked && pattern.count > 1 ? cleanMessage(getPatternText(pattern)) : example;
@@ -49,14 +49,14 @@ export function patternMessageLines(
   const kept = 2 * columns * maxRows;
   const ends = message.length > 2 * kept ? message.slice(0, kept) + message.slice(-kept) : message;
   const tone = isHarmlessPattern(pattern, example) ? 'dim' : tonesByLevel[pattern.level];
-  return wrapKeepingEnd(ends, Math.max(1, columns - 2), maxRows).map((text, row) => [
+  return wrapMessage(ends, Math.max(1, columns - 2), maxRows, cut).map((text, row) => [
     span(`${row === 0 ? levelLetters[pattern.level] : ' '} `, tone),
     ...splitPatternParts(text).map((part, at) => span(part, at % 2 ? 'dim' : tone)),
   ]);
 }
 
 export const patternMessageLine = (pattern: LogPattern, columns: number, isMasked = false): Line =>
-  patternMessageLines(pattern, columns, 1, isMasked).flat();
+  patternMessageLines(pattern, columns, 1, { isMasked, cut: truncate }).flat();
 
 export interface PatternRowOptions {
   readonly table: PatternTable;

@@ -1,21 +1,24 @@
 import { withoutDialPrefix } from '../../domain/base/failure.ts';
 import { getLastList } from '../../domain/base/loaded.ts';
 import { getNodeRole, type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
+import { type LogTarget, parseSelection } from '../../domain/logs/container-selection.ts';
 import {
   createContainerLogSource,
   createEventLogSource,
   createKernelLogSource,
   createServiceLogSource,
-  getLogSourceKey,
   type LogSource,
-  logsWithoutService,
+  listAllLogs,
   parseContainerId,
+  staticPodNames,
 } from '../../domain/logs/source.ts';
 import { memoize } from '../../state/selectors.ts';
 import { parseRowFilter } from '../../text/row-filter.ts';
 import type { ContainerListState, LogPickerEntry, LogPickerState } from '../core/log-view.ts';
+import { inferPodWorkload } from './pod-workload.ts';
+import { getPickedKey, selectPodContainer } from './targets.ts';
 
-const createChoice = (name: string, place: string, sources: readonly LogSource[]): LogPickerEntry => ({
+const createChoice = (name: string, place: string, sources: readonly LogTarget[]): LogPickerEntry => ({
   name,
   place,
   sources,
@@ -28,14 +31,13 @@ function listServiceLogs({ address, facts }: NodeRecord): readonly LogSource[] {
 }
 
 /** Each node has a dozen logs, and all their streams go through the endpoints. */
-const maxNodesForAllLogs = 50;
+export const maxNodesForAllLogs = 50;
 
-const listNodeLogs = (node: NodeRecord): readonly LogSource[] => [
-  ...listServiceLogs(node),
-  createKernelLogSource(node.address),
-  createEventLogSource(node.address),
-  ...logsWithoutService.map((log) => createServiceLogSource(node.address, log)),
-];
+export const listNodeLogs = ({ address, facts }: NodeRecord): readonly LogSource[] =>
+  listAllLogs(
+    address,
+    getLastList(facts.services).map(({ id }) => id),
+  );
 
 /** Offers all logs of several nodes together, then each service, their kernel logs and their events. */
 function multiNodeChoices(nodes: readonly NodeRecord[], allLabel = 'all nodes'): readonly LogPickerEntry[] {
@@ -83,22 +85,38 @@ function containerChoices(node: NodeRecord, containers: ContainerListState | und
       return containers.containers.map(({ id, isRunning }) =>
         // Only a stopped container needs its hash to distinguish it from others with the same name.
         isRunning
-          ? createChoice(`container ${id.replace(/:[0-9a-f]{12}$/, '')}`, name, [createContainerLogSource(address, id)])
+          ? createChoice(`container ${id.replace(/:[0-9a-f]{12}$/, '')}`, name, [selectPodContainer(id)])
           : createChoice(`container ${id}`, `${name}, not running`, [createContainerLogSource(address, id)]),
       );
   }
 }
 
-function sameNameContainerChoices(containers: LogPickerState['containers']): readonly LogPickerEntry[] {
-  const running = Object.entries(containers).flatMap(([address, one]) =>
-    one.state === 'read'
-      ? one.containers.filter(({ isRunning }) => isRunning).map(({ id }) => createContainerLogSource(address, id))
-      : [],
+/** `id` is "NAMESPACE/POD". The static pods of the control plane count as workloads. */
+function findWorkloadChoice(id: string): LogPickerEntry | null {
+  const [namespace = '', pod = ''] = id.split('/');
+  const staticPod = staticPodNames.find((name) => id.startsWith(`kube-system/${name}-`));
+  if (staticPod) return createChoice(`${namespace}/${staticPod}`, '', [parseSelection(`${namespace}/${staticPod}`)]);
+  const workload = inferPodWorkload(pod);
+  return (
+    workload &&
+    createChoice(`${namespace}/${workload.name}`, '', [{ kind: 'selection', by: 'workload', namespace, ...workload }])
   );
-  return [...Map.groupBy(running, ({ name }) => parseContainerId(name).container ?? name)]
-    .filter(([, sources]) => sources.length > 1)
-    .map(([name, sources]) => createChoice(`container ${name}`, 'all running', sources));
 }
+
+function createNamespaceChoice(id: string): LogPickerEntry {
+  const [namespace = ''] = id.split('/');
+  return createChoice(`namespace ${namespace}`, '', [{ kind: 'selection', by: 'namespace', namespace }]);
+}
+
+/** Offers workloads, then namespaces. They come from the nodes' containers, so Kubernetes may be down. */
+const listSelectionChoices = memoize((lists: LogPickerState['containers']): readonly LogPickerEntry[] => {
+  const containers = Object.values(lists).flatMap((list) => (list.state === 'read' ? list.containers : []));
+  const pods = [...new Set(containers.map(({ id }) => parseContainerId(id).pod))].toSorted();
+  const choices = [...pods.flatMap((pod) => findWorkloadChoice(pod) ?? []), ...pods.map(createNamespaceChoice)];
+  return [...Map.groupBy(choices, ({ sources }) => sources.map(getPickedKey).join()).values()].flatMap(([choice]) =>
+    choice ? { ...choice, place: 'its pods, now and later' } : [],
+  );
+});
 
 function singleNodeChoices(node: NodeRecord, containers: ContainerListState | undefined): readonly LogPickerEntry[] {
   const name = nodeName(node);
@@ -129,7 +147,7 @@ export function listLogChoices(
       ? singleNodeChoices(only, containers[only.address])
       : multiNodeChoices(markedNodes, `${markedNodes.length} marked nodes`)),
     ...(markedNodes.length === nodes.length ? [] : multiNodeChoices(nodes)),
-    ...sameNameContainerChoices(containers),
+    ...listSelectionChoices(containers),
     ...[...first, ...others]
       .filter((node) => node !== only)
       .flatMap((node) => singleNodeChoices(node, containers[node.address])),
@@ -143,15 +161,23 @@ export function filterLogChoices(choices: readonly LogPickerEntry[], query: stri
   return matches ? choices.filter((one) => matches(getSearchText(one))) : choices;
 }
 
+/** The typed text is offered last, as it would be read after `logs -k`. It needs no list of containers. */
+export function searchLogChoices(choices: readonly LogPickerEntry[], query: string): readonly LogPickerEntry[] {
+  const matches = filterLogChoices(choices, query);
+  const text = query.trim();
+  if (!/^\w[\w./:-]*$/.test(text)) return matches;
+  return [...matches, createChoice(`pods that match ${text}`, 'now and later', [parseSelection(text)])];
+}
+
 export function getChoiceCheckState({ sources }: LogPickerEntry, chosen: ReadonlySet<string>): 'all' | 'some' | 'none' {
-  const count = sources.filter((source) => chosen.has(getLogSourceKey(source))).length;
+  const count = sources.filter((source) => chosen.has(getPickedKey(source))).length;
   if (count === 0) return 'none';
   return count === sources.length ? 'all' : 'some';
 }
 
-export function toggleLogChoice(chosen: readonly LogSource[], one: LogPickerEntry): readonly LogSource[] {
-  const keys = new Set(chosen.map(getLogSourceKey));
-  const own = new Set(one.sources.map(getLogSourceKey));
-  if (getChoiceCheckState(one, keys) === 'all') return chosen.filter((source) => !own.has(getLogSourceKey(source)));
-  return [...chosen, ...one.sources.filter((source) => !keys.has(getLogSourceKey(source)))];
+export function toggleLogChoice(chosen: readonly LogTarget[], one: LogPickerEntry): readonly LogTarget[] {
+  const keys = new Set(chosen.map(getPickedKey));
+  const own = new Set(one.sources.map(getPickedKey));
+  if (getChoiceCheckState(one, keys) === 'all') return chosen.filter((source) => !own.has(getPickedKey(source)));
+  return [...chosen, ...one.sources.filter((source) => !keys.has(getPickedKey(source)))];
 }

@@ -1,9 +1,12 @@
 import { hashText } from '../../domain/base/hash.ts';
 import { getLogSourceKey, type LogSource, parseContainerId } from '../../domain/logs/source.ts';
+import { inferPodWorkload } from './pod-workload.ts';
 
 export interface SourceLabel {
   readonly text: string;
-  /** One of the 16 terminal colours. The same set of logs always gets the same colours. */
+  /** For a narrow screen, such as "ryz/kubelet". It still tells the logs apart. */
+  readonly shortText: string;
+  /** One of the 16 terminal colours. */
   readonly colour: string;
 }
 
@@ -30,8 +33,7 @@ const darkColourCount = 4;
 function assignColours(keys: readonly string[]): ReadonlyMap<string, string> {
   const taken = new Set<number>();
   return new Map(
-    // The keys are sorted so that the result does not depend on the order of selection.
-    keys.toSorted().map((key) => {
+    [...new Set(keys)].map((key) => {
       const own = hashText(key) % darkColourCount;
       const darkIndices = Array.from({ length: darkColourCount }, (_, step) => (own + step) % darkColourCount);
       const indices = [...darkIndices, ...darkIndices.map((index) => index + darkColourCount)];
@@ -42,45 +44,111 @@ function assignColours(keys: readonly string[]): ReadonlyMap<string, string> {
   );
 }
 
-/** Returns three labels: the container's name, the pod and container names, and the full ID. */
-function listContainerLabels(id: string): readonly string[] {
-  const { pod, container } = parseContainerId(id);
-  const short = pod.slice(pod.indexOf('/') + 1);
-  return [container ?? short, container ? `${short}:${container}` : short, id];
+type NodeNameLookup = (address: string) => string;
+
+interface NamedSource extends Omit<SourceLabel, 'colour'> {
+  readonly source: LogSource;
+  /** Logs with the same key share a colour. */
+  readonly colourKey: string;
 }
 
-/** Returns the possible labels of a log within its node, shortest first. */
-function listLabelCandidates({ kind, name }: LogSource): readonly string[] {
-  return kind === 'container' ? listContainerLabels(name) : [name];
+const countDistinct = (names: readonly string[]): number => new Set(names).size;
+const getLastWord = (name: string): string => name.slice(name.lastIndexOf('-') + 1);
+
+/** Applies the first abbreviation that keeps different names different. */
+function abbreviate(names: readonly string[], abbreviations: readonly ((name: string) => string)[]): readonly string[] {
+  const fitting = abbreviations.find((shorten) => countDistinct(names.map(shorten)) === countDistinct(names));
+  return fitting ? names.map(fitting) : names;
 }
 
-const areAllUnique = (names: readonly string[]): boolean => new Set(names).size === names.length;
+const nodeAbbreviations = [
+  // "talos-worker-12" becomes "w12", and "ryzen" becomes "ryz".
+  (name: string) => /([a-z])[a-z]*-?(\d+)$/.exec(name)?.slice(1).join('') ?? name.slice(0, 3),
+  (name: string) => name.split(/[-.]/).at(-1) ?? name,
+];
+const serviceAbbreviations = [8, 12].map((length) => (name: string) => name.slice(0, length));
 
-/**
- * Returns the shortest labels that tell the logs apart: the node if only the nodes differ, the service if only the
- * services differ, and otherwise both.
- */
+/** Names the node if only the nodes differ, the service if only the services differ, and otherwise both. */
+function nameTalosLogs(
+  sources: readonly LogSource[],
+  nodeNames: NodeNameLookup,
+  hasContainers: boolean,
+): NamedSource[] {
+  const addresses = sources.map(({ address }) => address);
+  const nodes = abbreviate(addresses, [nodeNames]);
+  const services = sources.map(({ name }) => name);
+  const shortNodes = abbreviate(nodes, nodeAbbreviations);
+  const shortServices = abbreviate(services, serviceAbbreviations);
+  const isOneNode = countDistinct(nodes) === 1;
+  const isOneService = countDistinct(services) === 1 && !hasContainers;
+  const hasLongNodeName = nodes.some((node) => node.length > 12);
+  return sources.map((source, index) => {
+    const [node = '', shortNode = '', shortService = ''] = [nodes[index], shortNodes[index], shortServices[index]];
+    if (isOneNode) return { source, text: source.name, shortText: shortService, colourKey: source.name };
+    const colourKey = source.address;
+    if (isOneService) return { source, text: node, shortText: hasLongNodeName ? shortNode : node, colourKey };
+    return { source, text: `${node}/${source.name}`, shortText: `${shortNode}/${shortService}`, colourKey };
+  });
+}
+
+/** Every start of a container has the same full name. */
+function splitContainerName(source: LogSource) {
+  const { pod: podId, container } = parseContainerId(source.name);
+  const pod = podId.slice(podId.indexOf('/') + 1);
+  const workload = inferPodWorkload(pod)?.name ?? pod;
+  const replica = workload === pod ? pod : `${workload}-${getLastWord(pod)}`;
+  return { source, podId, workload, replica, container: container ?? pod, fullName: `${podId}:${container ?? ''}` };
+}
+
+/** Gives each container the shortest name that fits no other log, such as "cart", "cart-x2x7k" or "cart:proxy". */
+function nameContainerLogs(sources: readonly LogSource[], takenNames: readonly string[]): NamedSource[] {
+  const containers = sources.map(splitContainerName);
+  const isOnePod = countDistinct(containers.map(({ podId }) => podId)) === 1;
+  const candidates = new Map(
+    containers.map(({ fullName, workload, replica, container }) => {
+      const shortest = isOnePod ? [container] : [workload, replica];
+      return [fullName, [...new Set([...shortest, `${workload}:${container}`, `${replica}:${container}`])]];
+    }),
+  );
+  const uses = Map.groupBy([takenNames, ...candidates.values()].flat(), (name) => name);
+  const texts = containers.map(
+    ({ fullName }) => candidates.get(fullName)?.find((name) => uses.get(name)?.length === 1) ?? fullName,
+  );
+  const prefix = `${containers[0]?.workload}-`;
+  const isOneWorkload = takenNames.length === 0 && texts.every((text) => text.startsWith(prefix));
+  const shortTexts = abbreviate(texts, [
+    (text) => (isOneWorkload ? text.slice(prefix.length) : text.replace(/^(.{6}).{2,}(.{5})$/, '$1…$2')),
+  ]);
+  return containers.map(({ source, fullName }, index) => ({
+    source,
+    text: texts[index] ?? fullName,
+    shortText: shortTexts[index] ?? fullName,
+    colourKey: fullName,
+  }));
+}
+
+/** Returns the shortest labels that tell the logs apart, by `getLogSourceKey`. */
 export function buildSourceLabels(
   sources: readonly LogSource[],
-  nodeNames: (address: string) => string,
+  nodeNames: NodeNameLookup,
 ): ReadonlyMap<string, SourceLabel> {
-  const nodes = sources.map(({ address }) => nodeNames(address));
-  const own = (at: number) =>
-    sources.map((source) => listLabelCandidates(source).at(at) ?? listLabelCandidates(source).at(-1) ?? '');
-  const both = (at: number) => own(at).map((name, index) => `${nodes[index]}/${name}`);
-  const isOneNode = new Set(nodes).size === 1;
-  const isOneName = new Set(own(0)).size === 1;
-  const candidates = isOneNode
-    ? [own(0), own(1), own(2), both(2)]
-    : [...(isOneName ? [nodes] : []), both(0), both(1), both(2)];
-  const names = candidates.find(areAllUnique) ?? sources.map((source) => `${source.address}/${source.name}`);
-  const colourByKey = assignColours(sources.map(getLogSourceKey));
+  const containers = sources.filter(({ kind }) => kind === 'container');
+  const others = sources.filter(({ kind }) => kind !== 'container');
+  const talosLogs = nameTalosLogs(others, nodeNames, containers.length > 0);
+  const containerLogs = nameContainerLogs(
+    containers,
+    talosLogs.map(({ text }) => text),
+  );
+  // Containers keep the order in which they appeared, so that a new pod takes no other's colour.
+  const colours = assignColours([
+    ...talosLogs.map(({ colourKey }) => colourKey).toSorted(),
+    ...containerLogs.map(({ colourKey }) => colourKey),
+  ]);
   return new Map(
-    sources.map((source, index) => {
-      const key = getLogSourceKey(source);
-      const colour = colourByKey.get(key) ?? sourceColours[0];
-      return [key, { text: names[index] ?? source.name, colour }];
-    }),
+    [...talosLogs, ...containerLogs].map(({ source, text, shortText, colourKey }) => [
+      getLogSourceKey(source),
+      { text, shortText, colour: colours.get(colourKey) ?? sourceColours[0] },
+    ]),
   );
 }
 
@@ -89,14 +157,19 @@ const maxListedNames = 4;
 const formatNamesOrCount = (names: readonly string[], pluralNoun: string): string =>
   names.length > maxListedNames ? `${names.length} ${pluralNoun}` : names.join(', ');
 
-/** Returns e.g. "ryzen · kubelet log", "3 logs: etcd of ryzen, intel, m1mac" or "14 logs: 14 kinds of ryzen". */
+/** Returns e.g. "ryzen · kubelet log", "3 logs: etcd of ryzen, intel, m1mac" or "14 logs of ryzen". */
 export function describeSources(sources: readonly LogSource[], nodeNames: (address: string) => string): string {
   const [first] = sources;
   if (!first) return 'log';
   const nodes = [...new Set(sources.map(({ address }) => nodeNames(address)))];
-  const names = [...new Set(sources.map((source) => listLabelCandidates(source)[0] ?? ''))];
+  const names = [
+    ...new Set(
+      sources.map((source) => (source.kind === 'container' ? splitContainerName(source).container : source.name)),
+    ),
+  ];
   if (sources.length === 1) {
     return `${nodes[0]} · ${names[0]}${first.kind === 'events' ? '' : ' log'}`;
   }
-  return `${sources.length} logs: ${formatNamesOrCount(names, 'kinds')} of ${formatNamesOrCount(nodes, 'nodes')}`;
+  const nameList = names.length > maxListedNames ? '' : `: ${names.join(', ')}`;
+  return `${sources.length} logs${nameList} of ${formatNamesOrCount(nodes, 'nodes')}`;
 }

@@ -1,4 +1,4 @@
-import type { LogSource } from '../../domain/logs/source.ts';
+import type { LogTarget } from '../../domain/logs/container-selection.ts';
 import type { ContainerListState, LogPickerState } from '../core/log-view.ts';
 import type { Screen } from '../core/screen.ts';
 import type { KeyName } from '../input/keys.ts';
@@ -33,7 +33,8 @@ function setContainers(screen: Screen, address: string, containers: ContainerLis
   const { containers: known, cursor } = screen.view.getState().picker;
   const current = screen.choices()[cursor];
   updatePicker(screen, { containers: { ...known, [address]: containers } });
-  if (!current || current.containersOf === address) return;
+  // The first row is the best match, which may be among the new ones.
+  if (cursor === 0 || !current || current.containersOf === address) return;
   const newIndex = screen.choices().findIndex(({ name, place }) => name === current.name && place === current.place);
   if (newIndex >= 0) updatePicker(screen, { cursor: newIndex });
 }
@@ -73,7 +74,7 @@ export function toggleAtCursor(screen: Screen): void {
 /** Shows the marked logs, or those under the cursor if none are marked. */
 export function showPickedLogs(
   screen: Screen,
-  showOverPage: (screen: Screen, logs: readonly LogSource[]) => void,
+  showOverPage: (screen: Screen, logs: readonly LogTarget[]) => void,
 ): void {
   const { cursor, chosen } = screen.view.getState().picker;
   const choice = screen.choices()[cursor];

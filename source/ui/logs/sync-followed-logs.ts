@@ -1,13 +1,10 @@
 import type { NodeRecord, TalosService } from '../../domain/cluster/nodes/node.ts';
-import {
-  createKernelLogSource,
-  createServiceLogSource,
-  getLogSourceKey,
-  type LogSource,
-} from '../../domain/logs/source.ts';
+import type { LogTarget } from '../../domain/logs/container-selection.ts';
+import { createKernelLogSource, createServiceLogSource, type LogSource } from '../../domain/logs/source.ts';
 import { resetForNewLogs } from '../core/log-view.ts';
 import { getServiceCursorIndex } from '../core/services.ts';
 import { getSelectedService, type ViewStore } from '../core/view-state.ts';
+import { getPickedKey } from './targets.ts';
 
 export interface LogSyncOptions {
   readonly view: ViewStore;
@@ -19,11 +16,11 @@ export interface LogSyncOptions {
   /** Returns the address of the node whose kernel log accompanies the run, or null if no run is shown. */
   readonly runNode: () => string | null;
   /** Called when the screen needs different logs. */
-  readonly showLogs: (sources: readonly LogSource[]) => void;
+  readonly showLogs: (sources: readonly LogTarget[]) => void;
 }
 
-function dedupeSources(sources: readonly LogSource[]): readonly LogSource[] {
-  const keys = sources.map(getLogSourceKey);
+function dedupeSources(sources: readonly LogTarget[]): readonly LogTarget[] {
+  const keys = sources.map(getPickedKey);
   return sources.filter((_, index) => keys.indexOf(keys[index] ?? '') === index);
 }
 
@@ -42,7 +39,7 @@ export function createLogSync(options: LogSyncOptions): () => void {
   }
 
   /** A hidden log is followed only if the user picked it, because its lines would otherwise be lost. */
-  function getRequiredLogs(): readonly LogSource[] {
+  function getRequiredLogs(): readonly LogTarget[] {
     const { picked } = view.getState().log;
     const address = runNode();
     if (address !== null) return dedupeSources([...(picked ?? []), createKernelLogSource(address)]);
@@ -54,14 +51,15 @@ export function createLogSync(options: LogSyncOptions): () => void {
   let followedKeys = '';
   return () => {
     const sources = getRequiredLogs();
-    const keys = sources.map(getLogSourceKey).join('\n');
+    const keys = sources.map(getPickedKey).join('\n');
     if (keys === followedKeys) return;
     followedKeys = keys;
     view.setState(({ log, shownLog, dialog }) => ({
       log: resetForNewLogs(log),
       // The dialog for the selected line closes, because that line disappears with its log.
       dialog: dialog === 'line' ? 'none' : dialog,
-      shownLog: log.picked || runNode() !== null ? shownLog : (sources[0] ?? null),
+      shownLog:
+        log.picked || runNode() !== null ? shownLog : (sources.find((source) => source.kind !== 'selection') ?? null),
     }));
     showLogs(sources);
   };

@@ -11,7 +11,8 @@ import type { FollowedLog } from '../../state/logs/track.ts';
 import { displayWidth, truncate } from '../../text/width.ts';
 import type { LogReader, LogView, ScanProgress, VisibleLogPage } from '../core/log-view.ts';
 import { iterateExportPositions, listKeptMarks } from './range.ts';
-import { buildSourceLabels, describeSources } from './source-names.ts';
+import { buildSourceLabels } from './source-names.ts';
+import { describePickedLogs } from './targets.ts';
 
 type NodeNameLookup = (address: string) => string;
 
@@ -116,7 +117,8 @@ export function formatLogTitle(
   { cursor, unseen }: VisibleLogPage,
   { nodeNames, columns, silence = null, filterLabel = null }: TitleOptions,
 ): string {
-  const name = describeSources(
+  const name = describePickedLogs(
+    view.picked,
     sources.map(({ source }) => source),
     nodeNames,
   );

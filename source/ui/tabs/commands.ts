@@ -1,4 +1,4 @@
-import type { LogSource } from '../../domain/logs/source.ts';
+import type { LogTarget } from '../../domain/logs/container-selection.ts';
 import type { TabName } from '../../views/sheet.ts';
 import { type TabChoices, withSecretsHidden } from '../../views/tabs/tab.ts';
 import { tabNames } from '../../views/tabs/tabs.ts';
@@ -97,7 +97,7 @@ export function refreshTab(screen: Screen): void {
 }
 
 /** Shows the log full screen. Leaving it returns to the tab or page that is open now. */
-export function showTabLog(screen: Screen, source: LogSource | readonly LogSource[], page = getTopPage(screen)): void {
+export function showTabLog(screen: Screen, source: LogTarget | readonly LogTarget[], page = getTopPage(screen)): void {
   const tab = getVisibleTab(screen) ?? (page && { page });
   closeAllPages(screen);
   screen.view.setState({ pane: 'log' });
