@@ -187,6 +187,7 @@ copy | y | apps
 refresh | r | apps
 timeline | t | table | yields
 - | enter | timeline
+logs | L | timeline | yields
 filter | / | timeline
 copy | y | timeline
 refresh | r | timeline

@@ -16,7 +16,6 @@ import type { RunSource } from '../ui/core/screen.ts';
 import { openActions } from './actions/actions.ts';
 import { createConfigurationEditor } from './apply/edit-configuration.ts';
 import { openAppsSource } from './apps/apps-source.ts';
-import { createPodHistoryReader } from './apps/pod-history.ts';
 import { createWarningReader } from './apps/warning-reader.ts';
 import { openCertificateSource } from './certificate/certificate.ts';
 import type { ClusterSetup } from './cluster-setup.ts';
@@ -203,7 +202,7 @@ export function openPageSources(
     },
     ...openFileSources(engine, setup, opened),
     tabs: openTabsSource(engine, setup),
-    apps: openAppsSource(engine, createPodHistoryReader(engine), createWarningReader(engine), (id, isMuted) =>
+    apps: openAppsSource(engine, createWarningReader(engine), (id, isMuted) =>
       updateMutedFindings(doctor, engine, setup, id, isMuted),
     ),
     meters: openMeters(engine, setup),

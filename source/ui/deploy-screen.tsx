@@ -48,7 +48,7 @@ function createClusterStubs({ releases }: DeploySource) {
     files: createStubSource(null, { kubeconfig: createStubSource(), support: createStubSource() }),
     recovery: createStubSource({ draft: null, session: null }),
     tabs: createStubSource(null, { want: noop }),
-    apps: { ...createAppListStore(), setShown: noop, findLogs: async () => [], mute: async () => {} },
+    apps: { ...createAppListStore(), setShown: noop, findCrashLogs: async () => [], mute: async () => {} },
     meters: { want: noop, wake: noop, setFocus: noop },
     drift: createStubSource({ folder: { kind: 'none' }, nodes: {} }),
     conversion: createStubSource(),

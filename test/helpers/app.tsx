@@ -1,6 +1,7 @@
 import { createStore } from 'zustand/vanilla';
 import type { CustomKeysByAction } from '../../source/domain/base/custom-keys.ts';
 import { createLogArchive, type LogArchive } from '../../source/domain/logs/archive.ts';
+import { formatSelection } from '../../source/domain/logs/container-selection.ts';
 import { getLogSourceKey, type LogSource } from '../../source/domain/logs/source.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
 import { createLogStore } from '../../source/state/logs/log-tail.ts';
@@ -136,8 +137,10 @@ export async function renderApp(state: ClusterState, options: AppFrameOptions = 
     cluster,
     log,
     archive,
-    showLogs: (sources) => {
-      logs.push(sources.length === 0 ? 'none' : sources.map(nameOf).join(', '));
+    showLogs: (targets) => {
+      const sources = targets.filter((target) => target.kind !== 'selection');
+      const names = targets.map((target) => (target.kind === 'selection' ? formatSelection(target) : nameOf(target)));
+      logs.push(names.join(', ') || 'none');
       for (const ring of archive.rings) {
         if (!sources.some((source) => getLogSourceKey(source) === getLogSourceKey(ring.source)))
           archive.close(ring.source);

@@ -119,7 +119,7 @@ export function fakeSources(given: Partial<PageSources> = {}): PageSources {
       stop: () => {},
       open: unexpected('open a context'),
     },
-    apps: { ...createAppListStore(), setShown() {}, findLogs: async () => [], mute: async () => {} },
+    apps: { ...createAppListStore(), setShown() {}, findCrashLogs: async () => [], mute: async () => {} },
     meters: { want: () => {}, wake: () => {}, setFocus: () => {} },
     manifests: createManifestsUpdateSource(async () => 'current', Date.now),
     editConfiguration: { edit: unexpected('edit a configuration') },

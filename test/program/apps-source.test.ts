@@ -1,7 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import type { AppPod } from '../../source/domain/apps/types.ts';
 import { getKubernetesName } from '../../source/domain/cluster/inventory/kubernetes-nodes.ts';
-import { parseContainerHistories } from '../../source/kubernetes/apps/container-history.ts';
 import { openAppsSource } from '../../source/program/apps/apps-source.ts';
 import type { Engine } from '../../source/program/engine.ts';
 import { createClusterStore } from '../../source/state/store.ts';
@@ -10,54 +9,39 @@ import { clusterOf } from '../helpers/cluster.ts';
 import { workers } from '../helpers/plans.ts';
 
 const node = workers(1).map(getKubernetesName).join();
-const ended = (hash: string) => ({ terminated: { containerID: `containerd://${hash}`, exitCode: 137 } });
-const histories = ['web-1', 'web-10'].flatMap((name) =>
-  parseContainerHistories({
-    metadata: { namespace: 'apps', name },
-    status: { phase: 'Running', containerStatuses: [{ name: 'main', state: ended('b2'), lastState: ended('a1') }] },
-  }),
-);
 
-async function findLogs(pod: AppPod, isCrash: boolean, running: readonly string[] = []) {
+async function findCrashLogs(pod: AppPod, exited: readonly string[] = []) {
   const engine = {
     store: createClusterStore(clusterOf(workers(1))),
     beforeStop() {},
-    readContainers: async () => running.map((id) => ({ id, isRunning: true })),
+    readContainers: async () => exited.map((id) => ({ id, isRunning: false })),
   } as unknown as Engine;
   const source = openAppsSource(
     engine,
-    async () => histories,
     async () => ({ value: [] }),
     async () => {},
   );
-  const found = await source.findLogs([pod], isCrash);
+  const found = await source.findCrashLogs(pod);
   return typeof found === 'string' ? found : found.map(({ name }) => name);
 }
 
 it('prefers the containers that Talos lists', async () => {
-  expect(await findLogs(appPod('web-1', node), false, ['apps/web-1:main:c3'])).toEqual(['apps/web-1:main:c3']);
+  expect(await findCrashLogs(appPod('web-1', node, crashLoop), ['apps/web-1:main:c3'])).toEqual(['apps/web-1:main:c3']);
 });
 
-it('finds the last run, and the crash, of a pod whose sandbox is gone', async () => {
-  expect(await findLogs(appPod('web-1', node), false)).toEqual(['apps/web-1:main:b2']);
-  expect(await findLogs(appPod('web-1', node, crashLoop), true)).toEqual(['apps/web-1:main:7']);
+it('finds the crash of a pod whose sandbox is gone', async () => {
+  expect(await findCrashLogs(appPod('web-1', node, crashLoop))).toEqual(['apps/web-1:main:7']);
 });
 
-it('says that there is no log if no container has run, or none has crashed', async () => {
-  expect(await findLogs(appPod('web-2', node), false)).toContain('has no such log');
-  expect(await findLogs(appPod('web-1', node), true)).toContain('has no such log');
+it('says that there is no log if no container has crashed', async () => {
+  expect(await findCrashLogs(appPod('web-1', node))).toContain('has no such log');
 });
 
 it('reads the warnings when the list opens and on a refresh, and forgets them when it closes', async () => {
   const store = createClusterStore(clusterOf([]));
   const engine = { store, beforeStop() {}, feed: { readFromNodes: async () => new Map() } } as unknown as Engine;
   const readWarnings = vi.fn(async () => ({ value: [] }));
-  const source = openAppsSource(
-    engine,
-    async () => [],
-    readWarnings,
-    async () => {},
-  );
+  const source = openAppsSource(engine, readWarnings, async () => {});
   source.setShown(true);
   await vi.waitFor(() => expect(source.getState().warnings).toEqual({ value: [] }));
   store.setState({ refreshed: 1 });

@@ -19,27 +19,26 @@ it.each([
 ])('opens the log of the crashed container from %s', async (_, pageKey, logKey) => {
   const { cluster, viewState } = doctorInput({});
   const { doctor, apps } = fakeSources();
-  const findLogs = vi.fn(async () => [log]);
+  const findCrashLogs = vi.fn(async () => [log]);
   const app = await renderApp(
     { ...cluster, apps: { status: 'ok', value: openRecorder(pod).at(0), at: 0 } },
     {
       columns: 120,
       rows: 40,
-      sources: { doctor: { ...doctor, getState: () => viewState }, apps: { ...apps, findLogs } },
+      sources: { doctor: { ...doctor, getState: () => viewState }, apps: { ...apps, findCrashLogs } },
     },
   );
   await app.press(pageKey);
   await app.press(logKey);
-  expect(findLogs).toHaveBeenCalledWith([pod], true);
+  expect(findCrashLogs).toHaveBeenCalledWith(pod);
   expect(app.screen.view.getState()).toMatchObject({ pages: [], log: { picked: [log], isFull: true } });
 });
 
 it('lists the worst application first, filters, shows its pods, mutes it and opens its merged logs', async () => {
   const well = appPod('web-2', 'ryzen');
-  const findLogs = vi.fn(async () => [log]);
   const mute = vi.fn(async () => {});
   const value = openRecorder(appPod('api-1', 'ryzen'), pod, well).at(0);
-  const sources = { apps: { ...fakeSources().apps, findLogs, mute } };
+  const sources = { apps: { ...fakeSources().apps, mute } };
   const app = await renderApp(
     { ...doctorInput({}).cluster, apps: { status: 'ok', value, at: 0 } },
     { columns: 120, rows: 40, sources },
@@ -51,7 +50,7 @@ it('lists the worst application first, filters, shows its pods, mutes it and ope
   expect(app.lastFrame()).not.toContain('apps/api');
   await app.press('ml');
   expect(mute).toHaveBeenCalledWith('app Deployment apps/web', true);
-  expect(findLogs).toHaveBeenCalledWith([pod, well], false);
+  expect(app.lastFrame()).toContain('▸ apps/deploy/web');
 });
 
 it('does not call an application up if none of its pods is ready', async () => {
@@ -73,13 +72,12 @@ it.each([
   ['z', { logs: 'z' }],
   ['L', { 'mute-app': 'l' }],
 ])('opens the logs with %s if the custom keys are %j', async (key, keys) => {
-  const findLogs = vi.fn(async () => [log]);
   const app = await renderApp(
     { ...doctorInput({}).cluster, apps: { status: 'ok', value: openRecorder(pod).at(0), at: 0 } },
-    { keys, sources: { apps: { ...fakeSources().apps, findLogs } } },
+    { keys },
   );
   await app.press('p');
   await app.press(key);
   expect(listCustomKeyErrors(keys)).toEqual([]);
-  expect(findLogs).toHaveBeenCalledWith([pod], false);
+  expect(app.lastFrame()).toContain('▸ apps/deploy/web');
 });

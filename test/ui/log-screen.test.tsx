@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import { formatSelection } from '../../source/domain/logs/container-selection.ts';
 import { loadRegexEngine } from '../../source/domain/logs/regex.ts';
 import type { LogMark } from '../../source/domain/logs/ring.ts';
 import { createKernelLogSource, createServiceLogSource } from '../../source/domain/logs/source.ts';
@@ -94,7 +95,9 @@ async function framesAfter(app: AppFrame, keys: readonly string[]): Promise<read
 describe('at every size', () => {
   it('renders several logs with search, filter, wrapping, raw mode and relative times', async () => {
     const keys = ['', '/took\r', `${escapeKey}`, '&request -/\\b1[0-4] timed/\re', 'w', 'o', 'wt', 'ott'];
-    await expectAtEverySize(async (size) => framesAfter(await openThree(size), keys));
+    await expectAtEverySize(async (size) => framesAfter(await openThree(size), keys), {
+      inShort: /\b(?:ryz|int)\/\w+/g,
+    });
   });
 
   it('renders the resumed, gap, reboot and stalled markers', async () => {
@@ -111,7 +114,9 @@ describe('at every size', () => {
   });
 
   it('renders selected and marked lines, and the line details', async () => {
-    await expectAtEverySize(async (size) => framesAfter(await openThree(size), ['kkkmkkmkkvkkk', '\r']));
+    await expectAtEverySize(async (size) => framesAfter(await openThree(size), ['kkkmkkmkkvkkk', '\r']), {
+      inShort: /\b(?:ryz|int)\/\w+/g,
+    });
   });
 
   it('renders the log picker', async () => {
@@ -507,7 +512,10 @@ describe('exporting lines', () => {
 });
 
 describe('the log picker', () => {
-  const picked = (app: AppFrame) => log(app).picked?.map(({ address, name }) => `${address} ${name}`) ?? null;
+  const picked = (app: AppFrame) =>
+    log(app).picked?.map((target) =>
+      target.kind === 'selection' ? formatSelection(target) : `${target.address} ${target.name}`,
+    ) ?? null;
 
   it('opens the log under the cursor, or all logs checked with Tab', async () => {
     const app = await openLog(3);
@@ -533,13 +541,19 @@ describe('the log picker', () => {
 
   it('ignores Enter when nothing matches', async () => {
     const app = await openLog(3);
-    await app.press('anonsense\r');
-    expect(app.lastFrame()).toContain('no match; list');
+    await app.press('anon sense\r');
+    expect(app.lastFrame()).toContain('no match; type');
     await app.paste('\u0007etcd\n');
-    expect(app.screen.view.getState().picker.query.text).toBe('nonsenseetcd');
+    expect(app.screen.view.getState().picker.query.text).toBe('non senseetcd');
     await app.press(escapeKey);
     expect(picked(app)).toBeNull();
     expect(log(app).isFull).toBe(true);
+  });
+
+  it('says that it is still reading, while a match may come', async () => {
+    const app = await openLog(3, { readContainers: () => new Promise(() => {}) });
+    await app.press('ashop cart');
+    expect(app.lastFrame()).toContain('reading the containers …');
   });
 
   it('loads containers for a few nodes at a time, and reports failures', async () => {
@@ -560,11 +574,11 @@ describe('the log picker', () => {
     answers[3]?.([{ id: 'kube-system/pod:a:1', isRunning: true }]);
     answers[1]?.([{ id: 'kube-system/other:a:2', isRunning: true }]);
     await app.press(`${clear}container a`);
-    await app.waitFor(/container a +all running \(2 logs\)/);
+    await app.waitFor(/container a +its pods, now and later/);
     await app.press(`${clear}pod:a`);
     await app.waitFor(/container kube-system\/pod:a:1 +ryzen/);
     await app.press('\r');
-    expect(picked(app)).toEqual(['192.168.1.101 kube-system/pod:a:1']);
+    expect(picked(app)).toEqual(['kube-system/pod:a']);
     // They may be others by the next time.
     await app.press('acontainers ryz');
     expect(app.lastFrame()).toContain('(loading …)');
@@ -652,10 +666,13 @@ describe('a log opened at a given time', () => {
     expect(cursor?.ring.text(cursor.line)).toContain('line 40.');
   });
 
-  it('is the kernel log of an earlier boot if the machine has rebooted since', async () => {
+  it.each([
+    ['kernel', 'earlier-boot'],
+    ['kubelet', 'service'],
+  ])('is for %s the %s log if the machine has rebooted since', async (id, kind) => {
     const app = await renderApp(homelab, { columns: 80, rows: 24 });
-    openLogAt(app.screen, kubelet.address, { id: 'kubelet', at: 1, isBeforeBoot: false });
-    expect(log(app).picked).toMatchObject([{ kind: 'earlier-boot', moment: { at: 1 } }]);
+    openLogAt(app.screen, kubelet.address, { id, at: 1, isBeforeBoot: false });
+    expect(log(app).picked).toMatchObject([{ kind, moment: { at: 1 } }]);
   });
 });
 

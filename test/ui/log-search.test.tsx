@@ -68,7 +68,8 @@ describe('a search', () => {
       columns,
     );
     await app.press('/sector\r');
-    expect(app.lastFrame()).toMatch(/Far word.*….*sector.*…\n.*Last word.*….*sector\n.*Near sector[^…]*… *\n/);
+    expect(app.lastFrame()).toMatch(/sector word.*…\n[\s\S]*sector\n.*Near sector[^…]*… *\n/);
+    expect(app.lastFrame()).not.toMatch(/word.*….*sector/);
   });
 
   it('recalls earlier searches but no filters, and returns to the typed text', async () => {

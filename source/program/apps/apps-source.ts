@@ -1,7 +1,6 @@
 import type { AppPod } from '../../domain/apps/types.ts';
 import { withoutDialPrefix } from '../../domain/base/failure.ts';
 import { getKubernetesName } from '../../domain/cluster/inventory/kubernetes-nodes.ts';
-import { listLastExits } from '../../domain/logs/exited.ts';
 import { createContainerLogSource, type LogSource, parseContainerId } from '../../domain/logs/source.ts';
 import { type AppListState, createAppListStore, createUsageReader } from '../../state/apps/app-list.ts';
 import { stretchInterval } from '../../state/fully-read.ts';
@@ -10,13 +9,10 @@ import { selectNodes } from '../../state/selectors.ts';
 import { minRateSampleGapMs } from '../../state/tabs/tab-reader.ts';
 import type { AppsSource } from '../../ui/core/data-sources.ts';
 import type { Engine } from '../engine.ts';
-import type { PodHistoryReader } from './pod-history.ts';
 import type { WarningReader } from './warning-reader.ts';
 
 const usageIntervalsMs = { min: 10_000, perNode: 200 };
 const warningIntervalMs = 30_000;
-/** Each log is a talosctl. */
-const maxLoggedPods = 10;
 
 const openUsageReader = ({ store, client, feed }: Engine, signal: AbortSignal) =>
   createUsageReader(store, { client, readFromNodes: feed.readFromNodes, signal, now: Date.now });
@@ -28,13 +24,8 @@ export async function readAppUsages(engine: Engine): Promise<AppListState['usage
   return problem ? new Map() : read();
 }
 
-/** Returns the logs of a pod's containers, or why there are none. */
-async function findPodLogs(
-  { store, readContainers }: Engine,
-  readPodHistory: PodHistoryReader,
-  pod: AppPod,
-  isCrash: boolean,
-): Promise<readonly LogSource[] | string> {
+/** Returns the logs of a pod's last crash, or why there are none. */
+async function findCrashLogs({ store, readContainers }: Engine, pod: AppPod): Promise<readonly LogSource[] | string> {
   const node = selectNodes(store.getState().nodes).find((one) => getKubernetesName(one) === pod.node);
   if (!node) return `${pod.id} runs on none of these nodes`;
   const listed = await readContainers(node.address);
@@ -45,21 +36,14 @@ async function findPodLogs(
     ({ id, isRunning }) => !isRunning && parseContainerId(id).container === pod.crash?.container.split(':')[0],
   );
   const exact = crashed.filter(({ id }) => id === `${pod.id}:${pod.crash?.container}`);
-  const choices = isCrash ? [exact, crashed] : [own.filter(({ isRunning }) => isRunning), own];
-  let ids: readonly string[] = choices.find((some) => some.length > 0)?.map(({ id }) => id) ?? [];
+  let ids: readonly string[] = [exact, crashed].find((some) => some.length > 0)?.map(({ id }) => id) ?? [];
   // Talos lists no container of a pod whose sandbox is gone, but reads its log by name.
-  if (own.length === 0 && !isCrash) ids = listLastExits(pod.id, await readPodHistory(pod.id));
-  if (own.length === 0 && isCrash && pod.crash) ids = [`${pod.id}:${pod.crash.container}`];
+  if (own.length === 0 && pod.crash) ids = [`${pod.id}:${pod.crash.container}`];
   if (ids.length === 0) return `${pod.node} has no such log of ${pod.id}`;
   return ids.map((id) => createContainerLogSource(node.address, id));
 }
 
-export function openAppsSource(
-  engine: Engine,
-  readPodHistory: PodHistoryReader,
-  readWarnings: WarningReader,
-  mute: AppsSource['mute'],
-): AppsSource {
+export function openAppsSource(engine: Engine, readWarnings: WarningReader, mute: AppsSource['mute']): AppsSource {
   const store = createAppListStore();
   let reading = new AbortController();
   engine.beforeStop(async () => reading.abort());
@@ -98,12 +82,6 @@ export function openAppsSource(
       if (isShown) void Promise.all([pollUsages(reading.signal), pollWarnings(reading.signal)]);
       else store.setState({ usages: new Map(), warnings: null });
     },
-    async findLogs(pods, isCrash) {
-      const found = await Promise.all(
-        pods.slice(0, maxLoggedPods).map((pod) => findPodLogs(engine, readPodHistory, pod, isCrash)),
-      );
-      const logs = found.filter((one) => typeof one !== 'string').flat();
-      return logs.length > 0 ? logs : (found[0] ?? 'it has no pod');
-    },
+    findCrashLogs: (pod) => findCrashLogs(engine, pod),
   };
 }

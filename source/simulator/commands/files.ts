@@ -1,4 +1,3 @@
-import { gzipSync } from 'node:zlib';
 import {
   connectToSingleNode,
   dialEndpoint,
@@ -140,7 +139,9 @@ function encodeDefaultBootEntry({ releases: { next, running } }: NodeState): str
 
 /** The simulator's output has a lone surrogate for each byte above 0x7F. */
 const compressOutput = (text: string): string =>
-  Array.from(gzipSync(text), (byte) => String.fromCharCode(byte < 0x80 ? byte : 0xdc00 + byte)).join('');
+  Array.from(process.getBuiltinModule('node:zlib').gzipSync(text), (byte) =>
+    String.fromCharCode(byte < 0x80 ? byte : 0xdc00 + byte),
+  ).join('');
 
 /** Simulates `read PATH`, which takes one node and needs the role os:admin. */
 export async function simulateRead(call: TalosctlCall): Promise<number> {

@@ -1,5 +1,7 @@
 import { getAppMuteId } from '../../domain/apps/summary.ts';
 import { type AppPod, appSortKeys } from '../../domain/apps/types.ts';
+import { parseWorkloadKey } from '../../domain/kubernetes/workload.ts';
+import { type ContainerSelection, findIdMatcher, findWorkloadKind } from '../../domain/logs/container-selection.ts';
 import { explainError } from '../../text/file-text.ts';
 import { type AppRow, appsView, listRowPods } from '../../views/apps.ts';
 import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
@@ -16,9 +18,19 @@ const defineRowAction = (plan: (row: AppRow, screen: Screen) => string | (() => 
   }),
 });
 
-export async function showPodLogs(screen: Screen, pods: readonly AppPod[], isCrash: boolean): Promise<void> {
+/** A pod that is not named after its workload, such as an operator's, is selected by its own name. */
+function listRowSelections(row: AppRow): readonly ContainerSelection[] {
+  const pods = listRowPods(row).map(({ id }) => ({ kind: 'selection', by: 'pod', pod: id }) as const);
+  const { kind, namespace, name } = parseWorkloadKey(row.app.key);
+  const workload = findWorkloadKind(kind);
+  if (row.pod || !workload) return pods;
+  const selection = { kind: 'selection', by: 'workload', workload, namespace, name } as const;
+  return [selection, ...pods.filter(({ pod }) => !findIdMatcher(selection, [pod]))];
+}
+
+export async function showCrashLog(screen: Screen, pod: AppPod): Promise<void> {
   const page = getTopPage(screen);
-  const found = await screen.sources.apps.findLogs(pods, isCrash);
+  const found = await screen.sources.apps.findCrashLogs(pod);
   if (typeof found === 'string') screen.showNote(found);
   // The user may have left meanwhile.
   else if (getTopPage(screen) === page) showTabLog(screen, found);
@@ -39,8 +51,11 @@ const bindings: readonly KeyBinding[] = [
     name: 'logs',
     keys: ['L', 'l'],
     footer: 'logs',
-    description: 'open the merged logs of its pods',
-    ...defineRowAction((row, screen) => () => void showPodLogs(screen, listRowPods(row), false)),
+    description: 'follow the logs of its pods, including new ones',
+    ...defineRowAction((row, screen) => {
+      const selections = listRowSelections(row);
+      return selections.length > 0 ? () => showTabLog(screen, selections) : 'it has no pod';
+    }),
   },
   {
     name: 'crash-log',
@@ -52,7 +67,7 @@ const bindings: readonly KeyBinding[] = [
       const [pod] = listRowPods(row)
         .filter(({ crash }) => crash)
         .sort((a, b) => Number(b.crash?.at) - Number(a.crash?.at));
-      return pod ? () => void showPodLogs(screen, [pod], true) : 'no container has crashed';
+      return pod ? () => void showCrashLog(screen, pod) : 'no container has crashed';
     }),
   },
   {

@@ -297,7 +297,7 @@ export interface AppsSource extends DataSource<AppListState> {
   setState(change: Partial<AppListState>): void;
   /** The usage and the warnings are read only while the list is shown. */
   setShown(isShown: boolean): void;
-  /** Returns the logs of the running containers, or of those that crashed. A text says why there are none. */
-  findLogs(pods: readonly AppPod[], isCrash: boolean): Promise<readonly LogSource[] | string>;
+  /** Returns the logs of the containers that crashed. A text says why there are none. */
+  findCrashLogs(pod: AppPod): Promise<readonly LogSource[] | string>;
   mute(id: string, isMuted: boolean): Promise<void>;
 }

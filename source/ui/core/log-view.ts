@@ -45,6 +45,8 @@ export interface LogView {
   /** The filter text as typed (see domain/logs/filter.ts). */
   readonly filter: string;
   readonly level: LogLevel;
+  /** The time that the user has asked for, back to which the nodes' files are read. */
+  readonly since: number | null;
   /** If set, only the lines of the pattern with this ID are shown. */
   readonly pattern: string | null;
   readonly hiddenPatterns: readonly string[];
@@ -76,6 +78,7 @@ export const initialLogView: LogView = {
   pause: null,
   filter: '',
   level: noLevel,
+  since: null,
   pattern: null,
   hiddenPatterns: [],
   patternOrder: 'newest',

@@ -51,6 +51,12 @@ export function useLogState(): LogState {
   return useSyncExternalStore(log.subscribe, log.getState);
 }
 
+/** A selection gets its logs some time after it was opened. */
+export function useHasLogs(): boolean {
+  const { log } = useStores();
+  return useSyncExternalStore(log.subscribe, () => log.getState().sources.length > 0);
+}
+
 export function useView<T>(select: (state: ViewState) => T): T {
   const { view } = useStores();
   return useSyncExternalStore(view.subscribe, () => select(view.getState()));

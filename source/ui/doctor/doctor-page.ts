@@ -26,7 +26,7 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 import { truncate } from '../../text/width.ts';
 import type { DoctorRow } from '../../views/doctor.ts';
 import { findRunningActionBlocker, startAction } from '../actions/commands.ts';
-import { showPodLogs } from '../apps/apps-page.ts';
+import { showCrashLog } from '../apps/apps-page.ts';
 import { findRenewalBlocker, openCertificatePage } from '../certificate/certificate-page.ts';
 import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
 import { closeAllPages, openPage, updatePageView } from '../pages/commands.ts';
@@ -141,7 +141,7 @@ function openFindingDetails(screen: Screen): void {
     .find(
       ({ id, crash }) => crash && (finding.pods?.includes(id) || finding.evidenceLogs?.[0]?.name.startsWith(`${id}:`)),
     );
-  if (crashed) void showPodLogs(screen, [crashed], true);
+  if (crashed) void showCrashLog(screen, crashed);
   else if ('tab' in opens && opens.tab === 'etcd') openPage(screen, 'etcd');
   else if (address === null) return;
   else if ('log' in opens) {

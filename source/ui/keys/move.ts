@@ -37,7 +37,14 @@ function stepLogCursor(screen: Screen, steps: number): void {
   updateLogView(screen, { pause: pause ?? (log.selectionStart ? screen.reader.atEnd(log, size) : null) });
 }
 
+function isAtFirstLogLine({ view, reader }: Screen): boolean {
+  const { log } = view.getState();
+  return reader.lines(log).before(reader.cursor(log), 1).length === 0;
+}
+
 function moveLogCursor(screen: Screen, steps: number): void {
+  // The node's files are large, so they are read only once the user is at the first line.
+  if (steps <= -stepsToEnd && isAtFirstLogLine(screen)) updateLogView(screen, { since: 0 });
   stepLogCursor(screen, steps);
   if (steps <= -stepsToEnd) void repeatWithEarlierLines(screen, () => stepLogCursor(screen, steps));
 }

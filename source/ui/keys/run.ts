@@ -5,7 +5,7 @@ import { isStopped } from '../../domain/run/machine/transitions.ts';
 import { listPageSteps } from '../../domain/run/page/steps.ts';
 import type { RunUserChoice } from '../../domain/run/types.ts';
 import { getOwnStep, toRunFacts } from '../../state/run/run-summary.ts';
-import { showPodLogs } from '../apps/apps-page.ts';
+import { showCrashLog } from '../apps/apps-page.ts';
 import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
 import { getPageViewState, openPage, toggleFullDetails } from '../pages/commands.ts';
 import {
@@ -126,7 +126,7 @@ const runDetailBindings: readonly KeyBinding[] = [
     ...defineKeyAction((screen) => {
       const run = getRunProgress(screen.upgrade.run.getState());
       const pod = run && findPodWithCrashLog(screen, run);
-      return pod ? () => void showPodLogs(screen, [pod], true) : 'no crash has stopped the run';
+      return pod ? () => void showCrashLog(screen, pod) : 'no crash has stopped the run';
     }),
   },
   {

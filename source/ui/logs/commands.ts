@@ -8,7 +8,14 @@ import type { Screen } from '../core/screen.ts';
 import { getPageViewState, openPage } from '../pages/commands.ts';
 import { describeLogMark, parseLogLineAt } from './format.ts';
 import { buildLineBody } from './line-rows.ts';
-import { findNextMark, iterateExportPositions, iteratePositions, listKeptMarks, withMarkToggled } from './range.ts';
+import {
+  findNextMark,
+  iterateExportPositions,
+  iteratePositions,
+  listEntryPositions,
+  listKeptMarks,
+  withMarkToggled,
+} from './range.ts';
 import { describeLevelFilter } from './title.ts';
 
 export function updateLogView(screen: Screen, change: Partial<LogView>): void {
@@ -91,7 +98,7 @@ export function findScrollRightBlocker(screen: Screen): string | null {
   const hasMoreText = places.some((position) => {
     const line = parseLogLineAt(position);
     const { text } = buildLineBody(line.text, line, log.raw);
-    return sliceColumns(text, start, 1).from < text.length;
+    return [text, ...line.trace].some((row) => sliceColumns(row, start, 1).from < row.length);
   });
   return hasMoreText ? null : 'already at the end of the lines';
 }
@@ -153,7 +160,7 @@ export function clearNextLogSetting(screen: Screen): boolean {
   if (selectionStart) updateLogView(screen, { selectionStart: null });
   else if (search !== '') updateLogView(screen, { search: '' });
   else if (pattern !== null) openPatterns(screen);
-  else if (filter !== '' || level > 0) updateLogView(screen, { filter: '', level: initialLogView.level });
+  else if (filter !== '' || level > 0) updateLogView(screen, { filter: '', since: null, level: initialLogView.level });
   else if (findNoMarksBlocker(screen) === null) updateLogView(screen, { marks: [] });
   else return false;
   return true;
@@ -221,7 +228,9 @@ export async function copyLogLines(screen: Screen): Promise<void> {
 
 export async function copyCursorLine(screen: Screen): Promise<void> {
   const cursor = screen.reader.cursor(getLogView(screen));
-  if (cursor) screen.showNote(await screen.exporter.copy(`${createExportLineFormatter(screen)(cursor)}\n`));
+  if (!cursor) return;
+  const texts = [...exportLineTexts(screen, listEntryPositions(cursor))];
+  screen.showNote(await screen.exporter.copy(`${texts.join('\n')}\n`));
 }
 
 export function showAdjacentLine(screen: Screen, direction: 1 | -1): void {
@@ -229,7 +238,9 @@ export function showAdjacentLine(screen: Screen, direction: 1 | -1): void {
   const cursor = screen.reader.cursor(log);
   if (!cursor) return;
   const order = screen.reader.lines(log);
-  const [next] = direction === 1 ? order.after(cursor, 1) : order.before(cursor, 1);
+  const entry = listEntryPositions(cursor);
+  const nearby = direction === 1 ? order.after(cursor, entry.length + 1) : order.before(cursor, entry.length + 1);
+  const next = nearby.find((position) => !entry.some((part) => isSameLinePosition(part, position)));
   if (!next) {
     screen.showNote(direction === 1 ? 'this is the newest line' : 'this is the oldest line');
     return;

@@ -1,6 +1,6 @@
 import { parseLogFilter, parseSearch } from '../../domain/logs/filter.ts';
 import { loadRegexEngine, type SearchProblem } from '../../domain/logs/regex.ts';
-import { formatLogDateTime, parseTimeInput } from '../../domain/logs/times.ts';
+import { parseTimeInput } from '../../domain/logs/times.ts';
 import type { LogField, LogFieldKind } from '../core/log-view.ts';
 import type { Screen } from '../core/screen.ts';
 import { buildTimestampedFileName } from '../format/file-name.ts';
@@ -8,12 +8,14 @@ import { createTextField } from '../input/text-field.ts';
 import type { FieldDefinition } from '../pages/page.ts';
 import {
   explainNoMatch,
+  findLineActionBlocker,
   getLogExportTitle,
   getLogView,
   goToLogLine,
   iterateLinesToSave,
   updateLogView,
 } from './commands.ts';
+import { findFilterStart, formatLocalDateTime } from './coverage.ts';
 import { addToFieldHistory, recallFieldText } from './field-history.ts';
 import { repeatWithEarlierLines } from './look-back.ts';
 
@@ -53,6 +55,8 @@ async function submitWithRegexEngine(screen: Screen, field: LogField): Promise<v
 }
 
 function acceptQuery(screen: Screen, field: LogField, nextField: LogField | null): void {
+  const since = field.kind === 'filter' ? findFilterStart(field.state.text) : null;
+  if (since !== null) updateLogView(screen, { since });
   void screen.loadEarlierLines({ shouldRetry: true });
   updateLogView(screen, { field: nextField, history: addToFieldHistory(getLogView(screen).history, field) });
   if (field.kind === 'search') seekFirstMatch(screen);
@@ -99,17 +103,20 @@ async function saveLines(screen: Screen, path: string, shouldSaveAll: boolean): 
   return null;
 }
 
-/** Returns a text such as "2026-11-23 04:20:31". */
-function formatLocalDateTime(time: number): string {
-  return formatLogDateTime(time, 'local').slice(0, 'YYYY-MM-DD HH:MM:SS'.length);
-}
-
 function goToTypedTime(screen: Screen, text: string): string | null {
   const time = parseTimeInput(text, Date.now());
   if (typeof time !== 'number') return time.problem;
+  updateLogView(screen, { since: time });
   const problem = goToLogTime(screen, time);
-  if (problem === null) void repeatWithEarlierLines(screen, () => goToLogTime(screen, time));
-  return problem;
+  void repeatWithEarlierLines(screen, () => {
+    const lateProblem = goToLogTime(screen, time);
+    if (lateProblem !== null) screen.showNote(lateProblem);
+  });
+  // A log without lines may still have some in the node's files.
+  const isEmpty = findLineActionBlocker(screen) !== null;
+  if (!screen.loadEarlierLines() || (problem !== null && !isEmpty)) return problem;
+  screen.showNote(`reading back to ${formatLocalDateTime(time)} …`);
+  return null;
 }
 
 /** Pauses at the first line at or after this time. Returns an error message, or null on success. */

@@ -1,5 +1,6 @@
-import { type LogLevel, levelLetters } from '../../domain/logs/level.ts';
-import { type LogLine, parseLogLine } from '../../domain/logs/line.ts';
+import { parseShownLine, type ShownLine } from '../../domain/logs/entry.ts';
+import { levelLetters } from '../../domain/logs/level.ts';
+import type { LogLine } from '../../domain/logs/line.ts';
 import type { LinePosition } from '../../domain/logs/order.ts';
 import type { LogMark } from '../../domain/logs/ring.ts';
 import { getLogSourceKey } from '../../domain/logs/source.ts';
@@ -7,7 +8,6 @@ import { formatLogTime, formatShortLogTime } from '../../domain/logs/times.ts';
 import { memoize } from '../../state/selectors.ts';
 import { displayWidth, fitToWidth, padEnd, splitGraphemes, truncate } from '../../text/width.ts';
 import type { LogView } from '../core/log-view.ts';
-import { buildLineBody, countWrappedRows } from './line-rows.ts';
 import { maxAlignedLabelWidth, type SourceLabel } from './source-names.ts';
 
 /** Widths are in terminal columns. */
@@ -33,16 +33,6 @@ const columnGapWidth = 1;
 const narrowWidthThresholds = { withoutTime: 50, withoutMilliseconds: 110 };
 /** These fit "04:58:06" and "04:58:06.551". */
 const timeWidths = { short: 8, long: 12 };
-/** A wrapped line takes at most this many rows, because a single line can be 64 KiB long. */
-const maxWrappedRows = 200;
-
-/** The log page gives an error two rows. A search or scrolling sideways needs one row that can move. */
-const hasTallErrors = ({ isFull, raw, shift, search }: LogView): boolean =>
-  isFull && !raw && shift === 0 && search === '';
-
-export function getMaxLineRows({ view, rows }: LogLayout, level: LogLevel): number {
-  return Math.min(rows, view.wrap ? maxWrappedRows : level >= 4 && hasTallErrors(view) ? 2 : 1);
-}
 
 const getLabelsThatFit = memoize((labels: LogLayout['names']) => {
   const shortLabels = new Map([...labels].map(([key, label]) => [key, { ...label, text: label.shortText }]));
@@ -66,7 +56,7 @@ export function computeLogLayout(
   clock: number,
 ): LogLayout {
   const { columns, rows } = size;
-  const names = getLabelsThatFit(labels)(columns < narrowWidthThresholds.withoutMilliseconds);
+  const names = getLabelsThatFit(labels)(!view.raw && columns < narrowWidthThresholds.withoutMilliseconds);
   const maxNameWidth = Math.max(0, ...[...names.values()].map(({ text }) => displayWidth(text)));
   const sourceWidth = names.size < 2 ? 0 : Math.min(maxNameWidth, maxAlignedLabelWidth, Math.floor(columns / 4));
   const timeWidth = view.raw ? 0 : getTimeWidth(columns);
@@ -76,24 +66,13 @@ export function computeLogLayout(
     (view.raw ? 0 : levelWidth) +
     (sourceWidth === 0 ? 0 : sourceWidth + columnGapWidth);
   const bodyWidth = Math.max(1, columns - prefixWidth - 1);
-  const key = `${rows} ${bodyWidth} ${view.wrap} ${view.raw} ${hasTallErrors(view)}`;
+  const key = `${rows} ${bodyWidth} ${view.wrap} ${view.raw} ${view.isFull} ${view.shift} ${view.search}`;
   return { rows, columns, timeWidth, sourceWidth, bodyWidth, names, view, clock, key };
 }
 
-export function parseLogLineAt({ ring, line }: LinePosition): LogLine & { readonly text: string } {
+export function parseLogLineAt({ ring, line }: LinePosition): ShownLine & { readonly text: string } {
   const text = ring.text(line);
-  return { text, ...parseLogLine(text, ring.time(line)) };
-}
-
-/** The returned function gives a line's height in rows, and is valid until the layout changes. */
-export function createLineHeightGetter(format: LogLayout): (position: LinePosition) => number {
-  if (!format.view.wrap && !hasTallErrors(format.view)) return () => 1;
-  return (position) => {
-    const maxRows = getMaxLineRows(format, position.ring.level(position.line));
-    if (maxRows === 1 || position.ring.mark(position.line)) return 1;
-    const line = parseLogLineAt(position);
-    return countWrappedRows(buildLineBody(line.text, line, format.view.raw), format.bodyWidth, maxRows);
-  };
+  return { text, ...parseShownLine(text, ring.time(line)) };
 }
 
 /** The time, log name and level that precede a line's text, each padded to its column. */

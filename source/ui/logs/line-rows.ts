@@ -104,7 +104,7 @@ export function buildTruncatedRow(
 
 const minColumnsToSkipText = 20;
 
-/** Like `buildTruncatedRow`, but skips text after the line's start if the first match would be beyond the right edge. */
+/** Like `buildTruncatedRow`, but starts later if the first match would be beyond the right edge. */
 export function buildRowWithMatch(
   body: LineBody,
   matches: readonly TextRange[],
@@ -117,15 +117,9 @@ export function buildRowWithMatch(
   const [from = 0, to = 0, end = 0] = [match.from, match.to, body.text.length].map((at) =>
     displayWidth(body.text.slice(0, at)),
   );
-  const headWidth = Math.floor(columns / 3);
-  const tailWidth = columns - headWidth;
-  const margin = Math.max(1, Math.floor((tailWidth - (to - from)) / 2));
-  const tailShift = Math.min(from - margin, end - tailWidth);
-  if (to < columns || tailShift <= headWidth) return row;
-  return [
-    ...splitIntoSpans(body, sliceColumns(body.text, 0, headWidth), []),
-    ...buildTruncatedRow(body, matches, tailShift, tailWidth),
-  ];
+  if (to < columns) return row;
+  const margin = Math.max(1, Math.floor((columns - (to - from)) / 2));
+  return buildTruncatedRow(body, matches, Math.max(0, Math.min(from - margin, end - columns)), columns);
 }
 
 /** Returns where to break a row of at most `fits` characters: after a space in its last third, if there is one. */
@@ -158,9 +152,4 @@ export function buildWrappedRows(
   const start = from - (rows.at(-1) ?? []).reduce((sum, { text }) => sum + text.length, 0);
   const { to } = sliceColumns(body.text.slice(start, from), 0, width - 1);
   return [...rows.slice(0, -1), [...splitIntoSpans(body, { from: start, to: start + to }, matches), ellipsisSpan]];
-}
-
-export function countWrappedRows({ text }: LineBody, columns: number, maxRows: number): number {
-  if (text.length <= columns && !/[^\x20-\x7e]/.test(text)) return 1;
-  return buildWrappedRows({ text, messageEnd: text.length }, [], columns, maxRows).length;
 }

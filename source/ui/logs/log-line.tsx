@@ -9,6 +9,8 @@ import type { PageProps, Screen } from '../core/screen.ts';
 import { useView } from '../core/stores.tsx';
 import { blankLine, type Line, span, toLine } from '../text/lines.ts';
 import { describeLogMark, parseLogLineAt } from './format.ts';
+import { buildLineBody } from './line-rows.ts';
+import { listEntryPositions } from './range.ts';
 
 const labelWidth = 10;
 
@@ -60,12 +62,14 @@ function detailLines(position: LinePosition, nodeName: string, columns: number):
   if (mark) return [...head, ...sectionLines('what happened here', describeLogMark(mark, nodeName), columns)];
   if (position.line < position.ring.first)
     return [...head, ...sectionLines('gone', 'this line is no longer kept', columns)];
-  const line = parseLogLineAt(position);
+  const [line = parseLogLineAt(position), ...others] = listEntryPositions(position).map(parseLogLineAt);
+  const trace = [...line.trace, ...others.map((other) => buildLineBody(other.text, other, false).text)];
   return [
     ...head,
     ...labelledLines('written', line.time === null ? 'this line has no time' : formatFullTime(line.time), columns),
-    ...labelledLines('level', levelNames[line.level], columns),
+    ...labelledLines('level', levelNames[position.ring.level(position.line)], columns),
     ...sectionLines('message', line.message, columns),
+    ...sectionLines('trace', trace.join('\n'), columns, () => trace),
     ...sectionLines('fields', line.rest, columns, splitLogFields),
     ...sectionLines('raw line', line.text, columns),
   ];

@@ -16,10 +16,12 @@ import { useCluster, useLogReader, useLogState, useSelectedNode, useView } from 
 import { type Line, toLine, wrapHanging } from '../text/lines.ts';
 import { buildLogAnswer } from './answer.ts';
 import { goToLogLine } from './commands.ts';
+import { listCoverageRows } from './coverage.ts';
 import { foldedLogLines } from './folded-lines.ts';
 import type { LogLayout } from './format.ts';
 import { createLineRenderer, LogRow } from './log-row.tsx';
 import { getSelectionBounds, isInSelection } from './range.ts';
+import { listSelections } from './targets.ts';
 import {
   describeLogErrors,
   describeSilentNodes,
@@ -128,12 +130,22 @@ function LogAnswer({
   view,
   columns,
 }: Pick<VisibleLogLinesProps, 'page' | 'view'> & { readonly columns: number }): ReactElement {
-  const { sources } = useLogState();
+  const log = useLogState();
+  const hasSelection = listSelections(view.picked).length > 0;
   const nodeNames = useCluster(selectNodeNameLookup);
-  const silence = useCluster((state) => describeSilentNodes(sources, state.nodes));
+  const silence = useCluster((state) => describeSilentNodes(log.sources, state.nodes));
   const unseen = page.cursor || view.pause ? page.unseen : null;
-  const answer = useCluster(selectLinkAnswer) ?? buildLogAnswer({ sources, unseen, silence }, nodeNames);
+  const answer = useCluster(selectLinkAnswer) ?? buildLogAnswer({ ...log, unseen, silence, hasSelection }, nodeNames);
   return <AnswerRow answer={{ ...answer, text: truncate(answer.text, columns - 4) }} columns={columns} />;
+}
+
+function CoverageNotice({ rows }: { readonly rows: readonly string[] }): ReactElement | null {
+  if (rows.length === 0) return null;
+  return (
+    <Box flexShrink={0}>
+      <Text color="yellow">{` ▲ ${rows.join('\n   ')}`}</Text>
+    </Box>
+  );
 }
 
 const emptyPage: VisibleLogPage = { places: [], cursor: null, unseen: 0 };
@@ -184,7 +196,8 @@ export const LogPane = memo(function LogPane({ columns, rows, focused, joint }: 
           joint={joint}
         />
       )}
-      {log.sources.length === 0 ? (
+      <CoverageNotice rows={listCoverageRows(log, view, { columns, rows }, nodeNames)} />
+      {log.sources.length === 0 && !view.picked ? (
         <NoLogPlaceholder columns={columns} rows={Math.max(1, rows - 1)} />
       ) : page.places.length === 0 ? (
         <PlainLogLines lines={getPlainLines()} columns={columns} rows={format.rows} />

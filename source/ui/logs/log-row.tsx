@@ -9,15 +9,9 @@ import { ListRow } from '../components/lines.tsx';
 import type { LogReader } from '../core/log-view.ts';
 import { levelColours } from '../core/theme.ts';
 import type { Tone } from '../text/lines.ts';
-import {
-  buildLinePrefix,
-  describeLogMark,
-  getMaxLineRows,
-  type LinePrefix,
-  type LogLayout,
-  parseLogLineAt,
-} from './format.ts';
-import { buildLineBody, buildRowWithMatch, buildWrappedRows, type LogSpan, type LogSpanRow } from './line-rows.ts';
+import { buildLineRows, hasSearchHit } from './entry-rows.ts';
+import { buildLinePrefix, describeLogMark, type LinePrefix, type LogLayout, parseLogLineAt } from './format.ts';
+import type { LogSpan, LogSpanRow } from './line-rows.ts';
 
 interface RenderedLine {
   readonly head: LinePrefix;
@@ -51,7 +45,7 @@ export function createLineRenderer(reader: LogReader, nodeNames: (address: strin
   let cachedKey = '';
 
   function draw(position: LinePosition, mark: LogMark | null, format: LogLayout): RenderedLogEntry {
-    const { view, bodyWidth, names, sourceWidth } = format;
+    const { view, names, sourceWidth } = format;
     if (mark) {
       const { source } = position.ring;
       const text = describeLogMark(mark, nodeNames(source.address));
@@ -60,17 +54,12 @@ export function createLineRenderer(reader: LogReader, nodeNames: (address: strin
       return { mark: sourceName === '' || text.startsWith(sourceName) ? text : `${sourceName}: ${text}` };
     }
     const line = parseLogLineAt(position);
-    const body = buildLineBody(line.text, line, view.raw);
-    const hits = reader.hitsIn(view, body.text);
-    const maxRows = getMaxLineRows(format, position.ring.level(position.line));
+    const rows = buildLineRows(position, format, line);
     return {
       head: buildLinePrefix(position, line, format),
-      level: line.level,
-      rows:
-        maxRows > 1
-          ? buildWrappedRows(body, hits, bodyWidth, maxRows)
-          : [buildRowWithMatch(body, hits, view.shift, bodyWidth)],
-      isHit: hits.length > 0 || reader.hitsIn(view, line.text).length > 0,
+      level: position.ring.level(position.line),
+      rows,
+      isHit: hasSearchHit(rows) || reader.hitsIn(view, line.text).length > 0,
     };
   }
 

@@ -7,10 +7,13 @@ import {
   type LogMoment,
   type LogSource,
 } from '../../domain/logs/source.ts';
+import { selectNodes } from '../../state/selectors.ts';
 import type { Screen } from '../core/screen.ts';
 import { closeAllPages } from '../pages/commands.ts';
+import { showTabLog } from '../tabs/commands.ts';
 import { resumeFollowing, updateLogView } from './commands.ts';
 import { goToLogTime } from './fields.ts';
+import { listNodeLogs, maxNodesForAllLogs } from './picker.ts';
 
 export const isEarlierBootShown = (screen: Screen): boolean =>
   screen.log().sources.some(({ source }) => source.kind === 'earlier-boot');
@@ -25,8 +28,7 @@ export function togglePreviousBoot(screen: Screen): void {
 function getLogSourceForTime(screen: Screen, address: string, id: string, moment: LogMoment): LogSource {
   const node = screen.cluster().nodes.byId[address];
   const booted = node ? getBootTime(node) : null;
-  // Only the kernel log is read from earlier boots.
-  if (moment.isBeforeBoot || (booted !== null && moment.at < booted))
+  if (moment.isBeforeBoot || (['kernel', 'events'].includes(id) && booted !== null && moment.at < booted))
     return createEarlierBootLogSource(address, moment);
   const source =
     id === 'kernel'
@@ -46,6 +48,7 @@ function seekToTime(screen: Screen, source: LogSource, at: number, attempts = 0)
   screen.later(seekRetryDelayMs, () => {
     const { picked, pause } = screen.view.getState().log;
     if (picked?.[0] !== source || pause !== null) return;
+    if (screen.loadEarlierLines()) return seekToTime(screen, source, at, attempts);
     const problem = goToLogTime(screen, at);
     if (problem === null) return;
     const status = screen.log().sources[0]?.status;
@@ -73,4 +76,20 @@ export function openLogAt(screen: Screen, address: string, log: LogMoment & { re
   // An earlier filter could hide the lines that matter.
   updateLogView(screen, { picked: [source], isFull: true, filter: '', level: 0 });
   if (!isBeforeBoot) seekToTime(screen, source, at);
+}
+
+/** Opens all logs of all nodes at this time. A large cluster shows only those of the nodes in `involved`. */
+export function openAllLogsAt(screen: Screen, at: number, involved: readonly string[]): void {
+  const all = selectNodes(screen.cluster().nodes);
+  const nodes =
+    all.length > maxNodesForAllLogs
+      ? all.filter(({ address }) => involved.includes(address)).slice(0, maxNodesForAllLogs)
+      : all;
+  const sources = nodes.flatMap(listNodeLogs).map((source) => ({ ...source, moment: { at, isBeforeBoot: false } }));
+  if (nodes.length < all.length)
+    screen.showNote(`more than ${maxNodesForAllLogs} nodes, so only this event’s nodes are read`);
+  if (!sources[0]) return;
+  updateLogView(screen, { filter: '', level: 0 });
+  showTabLog(screen, sources);
+  seekToTime(screen, sources[0], at);
 }

@@ -108,11 +108,25 @@ function createNamespaceChoice(id: string): LogPickerEntry {
   return createChoice(`namespace ${namespace}`, '', [{ kind: 'selection', by: 'namespace', namespace }]);
 }
 
+/** Offers each container that several workloads have, such as a sidecar. */
+function listSharedContainerChoices(ids: readonly string[]): readonly LogPickerEntry[] {
+  return [...Map.groupBy(ids.map(parseContainerId), ({ container }) => container)].flatMap(([container, uses]) => {
+    const workloads = new Set(uses.map(({ pod }) => findWorkloadChoice(pod)?.name ?? pod));
+    return container && workloads.size > 1
+      ? createChoice(`container ${container}`, '', [parseSelection(`:${container}:`)])
+      : [];
+  });
+}
+
 /** Offers workloads, then namespaces. They come from the nodes' containers, so Kubernetes may be down. */
 const listSelectionChoices = memoize((lists: LogPickerState['containers']): readonly LogPickerEntry[] => {
   const containers = Object.values(lists).flatMap((list) => (list.state === 'read' ? list.containers : []));
   const pods = [...new Set(containers.map(({ id }) => parseContainerId(id).pod))].toSorted();
-  const choices = [...pods.flatMap((pod) => findWorkloadChoice(pod) ?? []), ...pods.map(createNamespaceChoice)];
+  const choices = [
+    ...pods.flatMap((pod) => findWorkloadChoice(pod) ?? []),
+    ...pods.map(createNamespaceChoice),
+    ...listSharedContainerChoices(containers.map(({ id }) => id)),
+  ];
   return [...Map.groupBy(choices, ({ sources }) => sources.map(getPickedKey).join()).values()].flatMap(([choice]) =>
     choice ? { ...choice, place: 'its pods, now and later' } : [],
   );

@@ -1,4 +1,5 @@
 import type { LogArchive } from '../../domain/logs/archive.ts';
+import { listEntryLines } from '../../domain/logs/entry.ts';
 import type { LinePosition, LogSequence } from '../../domain/logs/order.ts';
 import { isSameLinePosition, type LogReader, type LogView } from '../core/log-view.ts';
 
@@ -39,7 +40,11 @@ export function* iteratePositions(order: LogSequence, after: LinePosition | null
   }
 }
 
-/** Yields the lines to copy or save. A selection wins over marked lines, and marked lines win over the cursor's line. */
+/** Returns all lines of the entry to which a line belongs, such as an error and its trace. */
+export const listEntryPositions = (position: LinePosition): readonly LinePosition[] =>
+  listEntryLines(position).map((line) => ({ ring: position.ring, line }));
+
+/** Yields the lines to copy or save. A selection wins over marked lines, and marked lines win over the cursor's entry. */
 export function* iterateExportPositions(reader: LogReader, view: LogView): Generator<LinePosition> {
   const { archive, lines, cursor } = reader;
   const bounds = getSelectionBounds(reader, view);
@@ -53,7 +58,13 @@ export function* iterateExportPositions(reader: LogReader, view: LogView): Gener
   }
   const marks = listKeptMarks(archive, view);
   const cursorLine = cursor(view);
-  yield* marks.length === 0 && cursorLine ? [cursorLine] : marks;
+  const heads: LinePosition[] = [];
+  for (const position of marks.length === 0 && cursorLine ? [cursorLine] : marks) {
+    const [head = position, ...others] = listEntryPositions(position);
+    if (heads.some((earlier) => isSameLinePosition(earlier, head))) continue;
+    heads.push(head);
+    yield* [head, ...others];
+  }
 }
 
 export function listKeptMarks(archive: LogArchive, { marks }: LogView): readonly LinePosition[] {

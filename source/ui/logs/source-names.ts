@@ -1,5 +1,7 @@
 import { hashText } from '../../domain/base/hash.ts';
 import { getLogSourceKey, type LogSource, parseContainerId } from '../../domain/logs/source.ts';
+import type { FollowedLog } from '../../state/logs/track.ts';
+import { memoize } from '../../state/selectors.ts';
 import { inferPodWorkload } from './pod-workload.ts';
 
 export interface SourceLabel {
@@ -83,7 +85,9 @@ function nameTalosLogs(
   const isOneService = countDistinct(services) === 1 && !hasContainers;
   const hasLongNodeName = nodes.some((node) => node.length > 12);
   return sources.map((source, index) => {
-    const [node = '', shortNode = '', shortService = ''] = [nodes[index], shortNodes[index], shortServices[index]];
+    const node = nodes[index] ?? '';
+    const shortNode = shortNodes[index] ?? '';
+    const shortService = shortServices[index] ?? '';
     if (isOneNode) return { source, text: source.name, shortText: shortService, colourKey: source.name };
     const colourKey = source.address;
     if (isOneService) return { source, text: node, shortText: hasLongNodeName ? shortNode : node, colourKey };
@@ -151,6 +155,16 @@ export function buildSourceLabels(
     ]),
   );
 }
+
+/** The labels are cached: every key press and new line needs them, but they change only with the logs or their status. */
+export const getFollowedLogLabels = memoize((logs: readonly FollowedLog[]) =>
+  memoize((nodeNames: NodeNameLookup) =>
+    buildSourceLabels(
+      logs.map(({ source }) => source),
+      nodeNames,
+    ),
+  ),
+);
 
 const maxListedNames = 4;
 

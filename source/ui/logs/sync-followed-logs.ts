@@ -4,6 +4,7 @@ import { createKernelLogSource, createServiceLogSource, type LogSource } from '.
 import { resetForNewLogs } from '../core/log-view.ts';
 import { getServiceCursorIndex } from '../core/services.ts';
 import { getSelectedService, type ViewStore } from '../core/view-state.ts';
+import { findFilterStart } from './coverage.ts';
 import { getPickedKey } from './targets.ts';
 
 export interface LogSyncOptions {
@@ -55,7 +56,7 @@ export function createLogSync(options: LogSyncOptions): () => void {
     if (keys === followedKeys) return;
     followedKeys = keys;
     view.setState(({ log, shownLog, dialog }) => ({
-      log: resetForNewLogs(log),
+      log: { ...resetForNewLogs(log), since: findFilterStart(log.filter) },
       // The dialog for the selected line closes, because that line disappears with its log.
       dialog: dialog === 'line' ? 'none' : dialog,
       shownLog:

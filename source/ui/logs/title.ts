@@ -1,6 +1,7 @@
 import { formatClockTime } from '../../domain/base/clock-time.ts';
 import { pluralize } from '../../domain/base/count-text.ts';
 import { keyLabel } from '../../domain/base/custom-keys.ts';
+import { formatDuration } from '../../domain/base/duration.ts';
 import { getLoadError } from '../../domain/base/loaded.ts';
 import type { NodeInventory } from '../../domain/cluster/inventory/inventory.ts';
 import { failureThreshold, isUnresponsive, type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
@@ -11,17 +12,14 @@ import type { FollowedLog } from '../../state/logs/track.ts';
 import { displayWidth, truncate } from '../../text/width.ts';
 import type { LogReader, LogView, ScanProgress, VisibleLogPage } from '../core/log-view.ts';
 import { iterateExportPositions, listKeptMarks } from './range.ts';
-import { buildSourceLabels } from './source-names.ts';
+import { getFollowedLogLabels } from './source-names.ts';
 import { describePickedLogs } from './targets.ts';
 
 type NodeNameLookup = (address: string) => string;
 
 /** Returns e.g. "following", or "following, opening m1mac" if some of the logs are not open yet. */
 export function describeFollowStatus(sources: readonly FollowedLog[], nodeNames: NodeNameLookup): string {
-  const names = buildSourceLabels(
-    sources.map(({ source }) => source),
-    nodeNames,
-  );
+  const names = getFollowedLogLabels(sources)(nodeNames);
   const describePending = (verb: string, pendingStatus: FollowedLog['status']): string | null => {
     const missing = sources.filter(({ status }) => status === pendingStatus);
     const [first, ...others] = missing;
@@ -55,6 +53,8 @@ export function describeSilentNodes(sources: readonly FollowedLog[], { byId }: N
   const subject = sources.length === 1 ? '' : silent.size === 1 ? `${nodeName(first)} ` : `${silent.size} nodes `;
   return `${subject}not responding since ${formatClockTime(first.contact.since ?? 0)}`;
 }
+
+export const describeLag = (lag: LogState['lag']): string | null => (lag ? `${formatDuration(lag.ms)} behind` : null);
 
 export const formatLineCount = (value: number): string => value.toLocaleString('en-US');
 
@@ -111,7 +111,7 @@ interface TitleOptions {
  * results. If space is short, the log names are cut first.
  */
 export function formatLogTitle(
-  { sources, earlier }: LogState,
+  { sources, earlier, lag }: LogState,
   view: LogView,
   reader: LogReader,
   { cursor, unseen }: VisibleLogPage,
@@ -123,7 +123,8 @@ export function formatLogTitle(
     nodeNames,
   );
   const paused = unseen === 0 ? 'paused' : `paused, ${formatLineCount(unseen)} new`;
-  const status = cursor || view.pause ? paused : (silence ?? describeFollowStatus(sources, nodeNames));
+  const status =
+    cursor || view.pause ? paused : (silence ?? describeLag(lag) ?? describeFollowStatus(sources, nodeNames));
   const dropped = reader.archive.rings.reduce((sum, ring) => sum + ring.dropped, 0);
   const earlierLabel = earlier && earlierLinesLabels[earlier];
   const formatDetails = (queryWidth: number): string =>
@@ -172,9 +173,18 @@ export function explainMissingLog(node: NodeRecord | undefined): string {
 export const explainHiddenLines = (): string =>
   `All lines are hidden. In the log, press ${keyLabel('patterns', 'c')} and then ${keyLabel('unhide-patterns', 'X')} to show them.`;
 
-export function explainEmptyLog({ sources }: LogState, passed: ScanProgress | null, hidesRequests: boolean): string {
+export function explainEmptyLog(
+  { sources, earlier, waiting }: LogState,
+  passed: ScanProgress | null,
+  hidesRequests: boolean,
+): string {
+  if (sources.length === 0)
+    return waiting?.length
+      ? 'No container matches yet. Its lines will appear when one starts.'
+      : 'Reading the containers …';
   if (sources.some(({ error }) => error !== null)) return '';
   if (sources.some(({ status }) => status === 'starting')) return 'Waiting for the first line …';
+  if (earlier === 'loading') return 'Reading earlier lines …';
   if (!passed) return hidesRequests ? `Only API requests; ${getRawModeKey()} shows them.` : 'The log is empty.';
   return passed.progress < 1 ? 'No matching lines so far …' : 'No lines match the filter. Esc clears it.';
 }

@@ -1,12 +1,12 @@
 import type { LogArchive } from '../../domain/logs/archive.ts';
 import type { LinePosition, LogSequence } from '../../domain/logs/order.ts';
 import type { LogState } from '../../state/logs/log-tail.ts';
-import type { FollowedLog } from '../../state/logs/track.ts';
-import { memoize } from '../../state/selectors.ts';
 import { isSameLinePosition, type LineHeightGetter, type LogView, type LogWindowSize } from '../core/log-view.ts';
 import { getLogTextHeight } from '../format/layout.ts';
-import { computeLogLayout, createLineHeightGetter, type LogLayout } from './format.ts';
-import { buildSourceLabels } from './source-names.ts';
+import { listCoverageRows } from './coverage.ts';
+import { createLineHeightGetter } from './entry-rows.ts';
+import { computeLogLayout, type LogLayout } from './format.ts';
+import { getFollowedLogLabels } from './source-names.ts';
 import { describeLogErrors } from './title.ts';
 
 /** The window holds the visible lines. The last line may be cut off at the bottom. */
@@ -149,25 +149,17 @@ interface LogFormatContext {
   readonly clock: number;
 }
 
-/** The labels are cached: every key press and new line needs them, but they change only with the logs or their status. */
-const getCachedSourceLabels = memoize((logs: readonly FollowedLog[]) =>
-  memoize((nodeNames: LogFormatContext['nodeNames']) =>
-    buildSourceLabels(
-      logs.map(({ source }) => source),
-      nodeNames,
-    ),
-  ),
-);
-
 /** The size of the pane includes its title, and the answer of the log page. */
 export function buildLogPaneLayout(
-  { sources }: LogState,
+  log: LogState,
   view: LogView,
   pane: { readonly columns: number; readonly rows: number },
   { nodeNames, clock }: LogFormatContext,
 ): LogLayout {
-  const rows = getLogTextHeight(pane.rows - (view.isFull ? 1 : 0), describeLogErrors(sources, nodeNames) !== null);
-  const names = getCachedSourceLabels(sources)(nodeNames);
+  const { sources } = log;
+  const rowsAbove = Number(view.isFull) + listCoverageRows(log, view, pane, nodeNames).length;
+  const rows = getLogTextHeight(pane.rows - rowsAbove, describeLogErrors(sources, nodeNames) !== null);
+  const names = getFollowedLogLabels(sources)(nodeNames);
   return computeLogLayout(view, names, { columns: pane.columns, rows }, clock);
 }
 

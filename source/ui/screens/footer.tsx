@@ -7,7 +7,7 @@ import { Spans } from '../components/lines.tsx';
 import { findTextTarget, useMouseArea } from '../components/mouse-areas.tsx';
 import { TextField } from '../components/text-field.tsx';
 import type { KeyBinding, Screen } from '../core/screen.ts';
-import { useCluster, useSurvey, useView } from '../core/stores.tsx';
+import { useCluster, useHasLogs, useSurvey, useView } from '../core/stores.tsx';
 import { getFocus, type KeyboardFocus } from '../core/view-state.ts';
 import type { KeyName } from '../input/keys.ts';
 import { type ActiveField, getActiveField } from '../keys/handle-key.ts';
@@ -196,6 +196,7 @@ export function Footer({ screen, columns, colours }: FooterProps): ReactElement 
   useView((view) => view);
   // Re-renders when the cluster's health changes, because the footer offers the doctor while something is wrong.
   useCluster((state) => selectClusterVerdict(state).health);
+  useHasLogs();
   useSurvey(screen);
   useRun(screen.upgrade.run);
   usePageSources(screen);

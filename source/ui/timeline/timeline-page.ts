@@ -1,7 +1,7 @@
 import type { TimelineEntry } from '../../domain/timeline/types.ts';
 import { isActiveSince } from '../../views/timeline/format.ts';
 import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
-import { openLogAt } from '../logs/open-at.ts';
+import { openAllLogsAt, openLogAt } from '../logs/open-at.ts';
 import { getViewRowAtCursor } from '../pages/view-table.ts';
 import { createViewPage } from '../views/view-page.ts';
 import { timelineStripLines } from './strips.ts';
@@ -27,6 +27,22 @@ const timelineBindings: readonly KeyBinding[] = [
       if (!log || !node) return 'this event has no log';
       if (!screen.cluster().nodes.byId[node.address]) return `${node.name} is no longer among the nodes`;
       return () => openLogAt(screen, node.address, log);
+    }),
+  },
+  {
+    name: 'logs',
+    keys: ['L'],
+    yields: true,
+    focus: ['timeline'],
+    footer: 'all logs',
+    description: 'open what all nodes logged around that moment',
+    ...defineKeyAction((screen) => {
+      const entry = getSelectedEntry(screen);
+      if (!entry) return 'no event is selected';
+      const addresses = entry.nodes.map(({ address }) => address);
+      // A crash that nobody watched is dated by the next boot, but its cause is near the node's last line.
+      const at = entry.log?.isBeforeBoot ? (entry.notBefore ?? entry.at) : entry.at;
+      return () => openAllLogsAt(screen, at, addresses);
     }),
   },
 ];

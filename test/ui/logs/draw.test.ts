@@ -70,7 +70,7 @@ describe('rendered log lines', () => {
   });
 
   it('truncate long source names in the middle, to the same width', () => {
-    const long = ['a', 'b'].map((end) => createServiceLogSource(`${'节点'.repeat(20)}-${end}`, 'etcd'));
+    const long = ['a', 'b'].map((end) => createServiceLogSource(`${'节点'.repeat(20)}_${end}`, 'etcd'));
     const { add, draw, format, place } = setUp();
     for (const source of long) add(numbered(1, 1), source);
     const drawn = draw(
@@ -78,8 +78,8 @@ describe('rendered log lines', () => {
       format({}, long),
     );
     const heads = drawn.map((one) => ('head' in one ? (one.head.source?.text ?? '') : ''));
-    expect(heads[0]).toMatch(/….*-a *$/);
-    expect(heads[1]).toMatch(/….*-b *$/);
+    expect(heads[0]).toMatch(/….*_a *$/);
+    expect(heads[1]).toMatch(/….*_b *$/);
     expect(heads.map(displayWidth)).toEqual([21, 21]);
   });
 

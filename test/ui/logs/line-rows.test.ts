@@ -7,7 +7,6 @@ import {
   buildLineBody,
   buildTruncatedRow,
   buildWrappedRows,
-  countWrappedRows,
   type LineBody,
   type LogSpanRow,
 } from '../../../source/ui/logs/line-rows.ts';
@@ -105,16 +104,15 @@ describe('a wrapped line', () => {
 
   it('takes one row if it is empty', () => {
     expect(buildWrappedRows(plain(''), [], 10, 5)).toEqual([[]]);
-    expect(countWrappedRows(plain(''), 10, 5)).toBe(1);
+    expect(buildWrappedRows(plain(''), [], 10, 5)).toHaveLength(1);
   });
 
-  it('keeps all its text, fits the width, and has the height that countWrappedRows returns', () => {
+  it('keeps all its text, and fits the width', () => {
     fc.assert(
       fc.property(bodies, hitPlaces, columns, (body, places, width) => {
         const rows = buildWrappedRows(body, hitsIn(body.text, places), width, 200);
         expect(rows.map(textOf).join('')).toBe(body.text);
         for (const row of rows) expect(widthOf(row)).toBeLessThanOrEqual(Math.max(2, width));
-        expect(countWrappedRows(body, width, 200)).toBe(rows.length);
       }),
     );
   });
@@ -124,10 +122,9 @@ describe('a wrapped line', () => {
       fc.property(bodies, columns, fc.integer({ min: 1, max: 4 }), (body, width, max) => {
         const rows = buildWrappedRows(body, [], width, max);
         expect(rows.length).toBeLessThanOrEqual(max);
-        expect(countWrappedRows(body, width, max)).toBe(rows.length);
         for (const row of rows) expect(widthOf(row)).toBeLessThanOrEqual(Math.max(2, width));
         const isCut = rows.at(-1)?.some(({ kind }) => kind === 'sign') ?? false;
-        expect(isCut).toBe(countWrappedRows(body, width, 200) > max);
+        expect(isCut).toBe(buildWrappedRows(body, [], width, 200).length > max);
       }),
     );
   });

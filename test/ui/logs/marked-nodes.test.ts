@@ -10,6 +10,8 @@ it.each([0, 1, 2, 3])(
   (count) => {
     const marked = addresses.slice(3 - count);
     const [first] = filterLogChoices(listLogChoices(nodes, addresses[0] ?? null, {}, marked), 'kubelet');
-    expect(first?.sources.map(({ address }) => address)).toEqual(count === 0 ? addresses : marked);
+    expect(first?.sources.map((source) => 'address' in source && source.address)).toEqual(
+      count === 0 ? addresses : marked,
+    );
   },
 );

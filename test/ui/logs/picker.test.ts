@@ -46,9 +46,9 @@ describe('log choices', () => {
     ]);
     expect(all.slice(12, 18)).toEqual([
       'dashboard · intel',
+      'controller-runtime · intel',
       'kernel · intel',
       'events · intel',
-      'controller-runtime · intel',
       'Kubernetes containers · intel (↵ lists them)',
       'all logs · ryzen',
     ]);
@@ -75,9 +75,9 @@ describe('log choices', () => {
       'events · all nodes',
       ...['worker-1', 'worker-2'].flatMap((name) => [
         `all logs · ${name}`,
+        `controller-runtime · ${name}`,
         `kernel · ${name}`,
         `events · ${name}`,
-        `controller-runtime · ${name}`,
         `Kubernetes containers · ${name} (↵ lists them)`,
       ]),
     ]);
@@ -132,7 +132,11 @@ describe('choosing', () => {
     const chosen = toggleLogChoice([], one);
     expect(chosen).toEqual([createServiceLogSource('192.168.1.102', 'etcd')]);
     const more = toggleLogChoice(chosen, everywhere);
-    expect(more.map(({ address }) => address)).toEqual(['192.168.1.102', '192.168.1.101', '192.168.1.103']);
+    expect(more.map((source) => 'address' in source && source.address)).toEqual([
+      '192.168.1.102',
+      '192.168.1.101',
+      '192.168.1.103',
+    ]);
     expect(toggleLogChoice(more, one)).toHaveLength(2);
     expect(toggleLogChoice(more, everywhere)).toEqual([]);
   });

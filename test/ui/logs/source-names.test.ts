@@ -34,7 +34,7 @@ describe('the names of logs', () => {
     [
       'of two nodes of one name',
       [createServiceLogSource('a', 'etcd'), createServiceLogSource('c', 'etcd')],
-      ['a/etcd', 'c/etcd'],
+      ['a', 'c'],
     ],
     [
       'of a container',
@@ -49,7 +49,7 @@ describe('the names of logs', () => {
     [
       'of a container that was started once more',
       [createContainerLogSource('a', pod('etcd', '1')), createContainerLogSource('a', pod('etcd', '2'))],
-      [pod('etcd', '1'), pod('etcd', '2')],
+      ['etcd', 'etcd'],
     ],
     [
       'of a pod alone',
@@ -72,6 +72,41 @@ describe('the names of logs', () => {
     // Those of a warning and an error.
     expect(coloursOf(many).filter((name) => /red|yellow/.test(name ?? ''))).toEqual([]);
   });
+});
+
+const listLabels = (sources: readonly LogSource[]) => [...buildSourceLabels(sources, nodeNames).values()];
+const labelContainers = (...ids: string[]) => listLabels(ids.map((id) => createContainerLogSource('a', id)));
+const carts = ['x2x7k', 'q9q4m', 'b5b6c', 'd7d8f'].map((suffix) => `shop/cart-5d8f7c9b6-${suffix}:app:1`);
+
+it('names a pod by its workload, and adds only what tells it from others', () => {
+  const labels = labelContainers(...carts.slice(0, 2), 'shop/db-0:pg:1', 'shop/db-0:proxy:1', 'shop/cache-0:app:1');
+  expect(labels.map(({ text }) => text)).toEqual(['cart-x2x7k', 'cart-q9q4m', 'db:pg', 'db:proxy', 'cache']);
+});
+
+it('keeps the names and colours of pods when new ones appear', () => {
+  expect(labelContainers(...carts).slice(0, 2)).toEqual(labelContainers(...carts.slice(0, 2)));
+});
+
+it.each([
+  [
+    ['ryzen', 'intel'],
+    ['ryz/etcd', 'ryz/kubelet', 'int/etcd', 'int/kubelet'],
+  ],
+  [
+    ['talos-cp-1', 'talos-worker-1'],
+    ['c1/etcd', 'c1/kubelet', 'w1/etcd', 'w1/kubelet'],
+  ],
+  [
+    ['marsh', 'mars'],
+    ['marsh/etcd', 'marsh/kubelet', 'mars/etcd', 'mars/kubelet'],
+  ],
+])('shortens the nodes %j as far as they stay distinct, with one colour each', (nodes, expected) => {
+  const labels = listLabels(
+    nodes.flatMap((node) => ['etcd', 'kubelet'].map((name) => createServiceLogSource(node, name))),
+  );
+  expect(labels.map(({ shortText }) => shortText)).toEqual(expected);
+  expect(labels[0]?.colour).toBe(labels[1]?.colour);
+  expect(labels[0]?.colour).not.toBe(labels[2]?.colour);
 });
 
 describe('describeSources', () => {

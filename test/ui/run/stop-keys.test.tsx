@@ -24,10 +24,13 @@ const crashed = (name: string, node: string, at = readAt) =>
 const log = createContainerLogSource('192.168.1.103', 'apps/web-1:main:7');
 
 async function openStop(pods: readonly AppPod[], keys: CustomKeysByAction = {}) {
-  const findLogs = vi.fn(async () => [log]);
+  const findCrashLogs = vi.fn(async () => [log]);
   const apps = { status: 'ok', value: openRecorder(...pods).at(0), at: 0 } as const;
-  const sources = { apps: { ...fakeSources().apps, findLogs } };
-  return { findLogs, ...(await openRunPage(podsFail, { sources, keys }, {}, { ...clusterOf(homelabNodes), apps })) };
+  const sources = { apps: { ...fakeSources().apps, findCrashLogs } };
+  return {
+    findCrashLogs,
+    ...(await openRunPage(podsFail, { sources, keys }, {}, { ...clusterOf(homelabNodes), apps })),
+  };
 }
 
 /** The key at the start of the line with this text. */
@@ -36,11 +39,11 @@ const findKey = (frame: string, text: string): string =>
 
 it('P opens the log of the crash that stopped the run, and Esc returns to the stop', async () => {
   const pod = crashed('web-1', 'm1mac', readAt - 1000);
-  const { app, listAsked, findLogs } = await openStop([crashed('api-1', 'm1mac'), crashed('web-2', 'intel'), pod]);
+  const { app, listAsked, findCrashLogs } = await openStop([crashed('api-1', 'm1mac'), crashed('web-2', 'intel'), pod]);
   const stop = app.lastFrame();
   expect(stop).toContain('─ P crash log ─');
   await app.press('P');
-  expect(findLogs).toHaveBeenCalledWith([pod], true);
+  expect(findCrashLogs).toHaveBeenCalledWith(pod);
   expect(app.screen.view.getState().log).toMatchObject({ picked: [log], isFull: true });
   await app.press('\u001b');
   expect(getFocus(app.screen.view.getState())).toBe('run');
@@ -49,9 +52,9 @@ it('P opens the log of the crash that stopped the run, and Esc returns to the st
 });
 
 it('offers no log of a crash from before the run', async () => {
-  const { app, findLogs } = await openStop([crashed('web-1', 'm1mac', 0)]);
+  const { app, findCrashLogs } = await openStop([crashed('web-1', 'm1mac', 0)]);
   await app.press('P');
-  expect(findLogs).not.toHaveBeenCalled();
+  expect(findCrashLogs).not.toHaveBeenCalled();
 });
 
 it.each<CustomKeysByAction>([
@@ -88,13 +91,13 @@ it.each<[OfferedChoice, CustomKeysByAction, string, RunState | undefined]>([
 });
 
 it('names the palette if other actions have taken Z and P, and the palette starts both', async () => {
-  const { app, listAsked, findLogs } = await openStop([crashed('web-1', 'm1mac')], {
+  const { app, listAsked, findCrashLogs } = await openStop([crashed('web-1', 'm1mac')], {
     'run-retry': 'Z',
     'run-watch': 'P',
   });
   expect(app.lastFrame()).toMatch(/─ : crash log ─.*^ : go back/ms);
   for (const keys of [':', 'crash log', '\r', '\u001b', ':', 'roll back', '\r']) await app.press(keys);
-  expect(findLogs).toHaveBeenCalledOnce();
+  expect(findCrashLogs).toHaveBeenCalledOnce();
   expect(listAsked().at(-1)).toBe('choose rollback');
 });
 

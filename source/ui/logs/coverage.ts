@@ -1,0 +1,37 @@
+import { describeLateBeginnings } from '../../domain/logs/coverage.ts';
+import { parseLogFilter } from '../../domain/logs/filter.ts';
+import { getLogSourceKey, type LogSource } from '../../domain/logs/source.ts';
+import { formatLogDateTime } from '../../domain/logs/times.ts';
+import type { LogState } from '../../state/logs/log-tail.ts';
+import { truncate, wrapWords } from '../../text/width.ts';
+import type { LogView } from '../core/log-view.ts';
+import { getFollowedLogLabels } from './source-names.ts';
+
+/** Returns a text such as "2026-11-23 04:20:31". */
+export const formatLocalDateTime = (time: number): string =>
+  formatLogDateTime(time, 'local').slice(0, 'YYYY-MM-DD HH:MM:SS'.length);
+
+/** Returns the time of the filter's `since:`, or null. */
+export function findFilterStart(filter: string): number | null {
+  const parsed = parseLogFilter(filter, Date.now());
+  return 'problem' in parsed ? null : (parsed.since ?? null);
+}
+
+/** Says which logs begin later than the user has asked. The rows stand above the lines, in at most a fifth of the pane. */
+export function listCoverageRows(
+  { sources, beginnings = [] }: LogState,
+  view: LogView,
+  pane: { readonly columns: number; readonly rows: number },
+  nodeNames: (address: string) => string,
+): readonly string[] {
+  const since = view.since ?? sources[0]?.source.moment?.at;
+  if (since === undefined) return [];
+  const labels = getFollowedLogLabels(sources)(nodeNames);
+  const nameOf = (source: LogSource): string => labels.get(getLogSourceKey(source))?.text ?? source.name;
+  const text = describeLateBeginnings(beginnings, since, nameOf, formatLocalDateTime).join('; ');
+  if (text === '') return [];
+  const width = pane.columns - 4;
+  const rows = wrapWords(`${text}.`, width);
+  const last = Math.min(rows.length, Math.ceil(pane.rows / 5)) - 1;
+  return [...rows.slice(0, last), truncate(rows.slice(last).join(' '), width)];
+}
