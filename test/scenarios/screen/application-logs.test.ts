@@ -33,7 +33,8 @@ it('follows a Deployment across a rollout, and keeps the pause and the filter', 
   const { lab, terminal } = await openHomelab();
   await press(terminal, 'p', 'default/web');
   await press(terminal, '/traefik\rL', /deploy\/traefik · 2 logs[\s\S]*GET/);
-  await press(terminal, '&GET\rk', 'Paused');
+  await press(terminal, '&GET\r', /& GET: [\d,]+ lines ─/);
+  await press(terminal, 'k', 'Paused');
   const pausedRow = getCursorRow(terminal);
   lab.fault('app-rollout');
   await terminal.waitFor('4 logs · & GET', { timeoutMs: 30_000 });
