@@ -94,6 +94,7 @@ export function isSameLogLine(a: string, b: string): boolean {
   return getComparedEnd(long).endsWith(getComparedEnd(short.slice(cri.end)));
 }
 
-/** Whether a follower has received the line with which a log ends. After an unfinished line, that cannot be told. */
+/** Whether a follower has received the line with which a log ends. An unfinished line proves no lag. */
 export const hasReachedLine = (lastReceived: string | null, lastWritten: string): boolean =>
-  lastReceived !== null && (isUnfinishedLine(lastReceived) || isSameLogLine(lastReceived, lastWritten));
+  isUnfinishedLine(lastWritten) ||
+  (lastReceived !== null && (isUnfinishedLine(lastReceived) || isSameLogLine(lastReceived, lastWritten)));

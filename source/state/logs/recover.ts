@@ -56,6 +56,8 @@ export async function readLogTail(
   });
   const end = await raceWithAbort(reading, combinedSignal);
   clearTimeout(timer);
+  // A container's last words may have no line feed.
+  if (end?.exitCode === 0) intake.flush();
   const { printed } = intake;
   if (signal.aborted) return { lines, printed, outcome: 'failed' };
   if (!end) return { lines, printed, outcome: 'hung' };

@@ -80,3 +80,7 @@ it.each([
 ])('says whether a follower at %s has reached the last piece', (received, hasReached) => {
   expect(hasReachedLine(received, toCriLine('end'))).toBe(hasReached);
 });
+
+it('does not count a follower as behind a line that is still being written', () => {
+  expect(hasReachedLine(toCriLine('earlier'), piece('begun', 1))).toBe(true);
+});

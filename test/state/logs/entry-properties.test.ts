@@ -5,6 +5,7 @@ import { listEntryLines } from '../../../source/domain/logs/entry.ts';
 import type { LogRing } from '../../../source/domain/logs/ring.ts';
 import { createContainerLogSource } from '../../../source/domain/logs/source.ts';
 import { createLogDispatcher, decodeLogFile, type LogDispatcher } from '../../../source/state/logs/output-parser.ts';
+import { readLogTail } from '../../../source/state/logs/recover.ts';
 import { createLogTrack } from '../../../source/state/logs/track.ts';
 import { readAt } from '../../helpers/nodes.ts';
 import { readTrace, toCriLine, traceNames } from '../../helpers/traces.ts';
@@ -167,4 +168,19 @@ it('shows an unfinished line once, however often the log is read again', () => {
   }
   expect(ring.count).toBe(2);
   expect(ring.text(1)).toBe(toCriLine('last words', 1, 'stderr P'));
+});
+
+it('keeps last words without a line feed when a log is read once', async () => {
+  const text = toCriLine('last words', 0, 'stderr P');
+  const { lines } = await readLogTail(
+    async (_, { onBytes }) => {
+      onBytes(Buffer.from(`${source.address}: ${text}\n`));
+      return { stderr: '', exitCode: 0, durationMs: 0, failure: null };
+    },
+    [source],
+    -1,
+    1000,
+    new AbortController().signal,
+  );
+  expect(lines).toEqual([[text]]);
 });
