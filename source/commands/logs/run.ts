@@ -25,8 +25,7 @@ import { createLogOutput, createLogPrinter, type LogOutput } from './printer.ts'
 import { countSpareLines, isTailFiltered, type LogsQuery, parseLogsQuery, shouldHideApiRequests } from './query.ts';
 import { noLogChosenError, resolveLogSources } from './sources.ts';
 
-// - A line without a time follows the line before it and has its level. A log without any times is ordered by when it
-//   was read.
+// - A line without a time follows the line before it. A log without any times is ordered by when it was read.
 // - `-k` matches a container's whole ID, otherwise its start, otherwise any part of a running container's ID.
 //   `kube-apiserver`, `kube-controller-manager` and `kube-scheduler` also work with `-s`.
 // - A reader that stops early (`| head`) is not an error, nor is a service that some nodes do not have.

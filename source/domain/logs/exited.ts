@@ -23,12 +23,6 @@ export const listFinishedContainers = (histories: readonly ContainerHistory[]): 
       exits.map(({ hash }) => ({ id: exits.length > 1 ? `${id}:${hash}` : id, isRunning: false })),
     );
 
-/** The IDs of the last runs that have ended in a pod, "NAMESPACE/NAME". Talos reads them even if the sandbox is gone. */
-export const listLastExits = (pod: string, histories: readonly ContainerHistory[]): readonly string[] =>
-  histories
-    .filter(({ id }) => id.startsWith(`${pod}:`))
-    .flatMap(({ id, exits }) => exits.slice(-1).map(({ hash }) => `${id}:${hash}`));
-
 /** Talos lists an init container that ended well just like one that crashed, unless that one runs again. */
 export const mayBeInitContainer = ({ id, isRunning }: ListedContainer, listed: readonly ListedContainer[]): boolean =>
   !isRunning &&

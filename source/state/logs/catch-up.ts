@@ -1,3 +1,4 @@
+import { minuteMs } from '../../domain/base/duration.ts';
 import { isSameLogLine } from '../../domain/logs/cri.ts';
 import { defaultCallTimeoutMs } from '../call-limits.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
@@ -95,4 +96,22 @@ export async function catchUpContainer(options: CatchUpOptions): Promise<CatchUp
   if (signal.aborted) return 'failed';
   track.fill(texts.slice(from));
   return 'done';
+}
+
+/** A container whose node could not be listed at first counts as new, but may have days of files. */
+const maxFirstFileAgeMs = 10 * minuteMs;
+
+/** Adds the files that were rotated before a new container was found. It must be its pod's last run. */
+export async function addFirstFiles({
+  track,
+  follow,
+  lister,
+  signal,
+}: Omit<CatchUpOptions, 'wasDrained'>): Promise<void> {
+  for (const file of (await listRotatedFiles(lister, track.source, signal)) ?? []) {
+    if (!file.isOfLastRun || file.rotatedAt < Date.now() - maxFirstFileAgeMs) continue;
+    const lines = await readRotatedFile(follow, track.source.address, file, signal);
+    if (lines === null) track.markMissing(file.rotatedAt);
+    else track.fill(lines);
+  }
 }

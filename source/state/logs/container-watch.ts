@@ -1,6 +1,6 @@
 import type { OpenTargets } from '../../domain/logs/open-targets.ts';
 import type { ClusterFeed } from '../feed/feed.ts';
-import { abortableDelay } from '../pause.ts';
+import { abortableDelay, runWithTimeout } from '../pause.ts';
 import { createFinishedPodFinder } from './finished-pods.ts';
 import type { NodeLister } from './node-listings.ts';
 
@@ -13,6 +13,8 @@ export interface ContainerWatchOptions {
 
 /** 4 s for a home cluster, 9 s for 50 nodes and 54 s for 500: always fewer than ten nodes a second. */
 const getListingIntervalMs = (nodeCount: number): number => 4000 + 100 * nodeCount;
+/** A slow cluster is listed less often, but a deleted pod takes its log with it. */
+const maxTurnWaitMs = 10_000;
 /** A finished pod's folder stays, so the folders are listed less often. */
 const roundsPerFolderListing = 3;
 
@@ -46,7 +48,8 @@ export function createContainerWatch(
       onListed();
       if (round % roundsPerFolderListing === 0) await finishedPods.readFolders([...listings.keys()], signal);
       await abortableDelay(getListingIntervalMs(addresses.length), signal);
-      await awaitTurn?.('health', signal);
+      if (awaitTurn)
+        await runWithTimeout(maxTurnWaitMs, signal, (until) => awaitTurn('health', until).then(() => ({})));
     }
   }
 

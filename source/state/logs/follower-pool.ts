@@ -1,4 +1,5 @@
-import { getLogSourceKey } from '../../domain/logs/source.ts';
+import { getLogSourceKey, hasContainerHash } from '../../domain/logs/source.ts';
+import { addFirstFiles } from './catch-up.ts';
 import { getLogProcessLimit, type LogProcessGroup, planContainerProcesses, planLogProcesses } from './commands.ts';
 import { followContainer } from './container-follower.ts';
 import { loadEarlierBootLog } from './earlier-boot.ts';
@@ -49,6 +50,8 @@ export function createFollowerPool(options: FollowerPoolOptions) {
     const [first] = followed;
     if (first?.source.kind === 'earlier-boot') return loadEarlierBootLog(first, options.follow, signal);
     if (first?.source.kind !== 'container') return followLogs(follower);
+    const isLastRun = !ended.has(getPlanKey(plan)) || !hasContainerHash(first.source.name);
+    if (first.isNew && isLastRun && first.lastText === null) await addFirstFiles({ ...follower, track: first });
     await followContainer(first, end.promise, follower);
     if (signal.aborted) return;
     stop(getPlanKey(plan));

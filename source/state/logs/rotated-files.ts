@@ -9,6 +9,7 @@ export interface RotatedFile {
   readonly path: string;
   /** The path before the rotation, which differs for each run of the container. */
   readonly run: string;
+  readonly isOfLastRun: boolean;
   /** In ms since the epoch, rounded down to a second. */
   readonly rotatedAt: number;
 }
@@ -37,6 +38,7 @@ export async function listRotatedFiles(
       files.push({
         path: `${directory}/${file}`,
         run: `${directory}/${file.replace(rotatedNamePattern, '$1')}`,
+        isOfLastRun: !names.some((other) => Number.parseInt(other, 10) > Number.parseInt(file, 10)),
         rotatedAt: Date.parse(file.replace(rotatedNamePattern, '$2-$3-$4T$5:$6:$7Z')),
       });
     }

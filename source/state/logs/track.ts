@@ -19,6 +19,7 @@ export interface FollowedLog {
 /** Represents one log on the screen, and writes its lines to the archive without gaps or duplicates. */
 export interface LogTrack {
   readonly source: LogSource;
+  readonly isNew: boolean;
   readonly followed: FollowedLog;
   /** The last line, whether shown or not, or null if there is none. */
   readonly lastText: string | null;
@@ -175,6 +176,7 @@ export function createLogTrack(options: LogTrackOptions): LogTrack {
 
   return {
     source,
+    isNew: options.isNew === true,
     get followed() {
       return status.get();
     },

@@ -141,6 +141,15 @@ describe('a rotated log', () => {
     expect(lab.shown()[first]).toEqual(expected);
   });
 
+  it('is read from its first line if it was rotated before its container was found', async () => {
+    await select('db');
+    const container = lab.start('a', first, '1');
+    container.rotate();
+    container.write('2');
+    await pass(10);
+    expect(lab.shown()[first]).toEqual(['<started>', '1', '2']);
+  });
+
   it('gives each line once, whenever it is rotated and ends', async () => {
     const step = fc.record({
       lines: fc.constantFrom(1, 3, 300),
