@@ -2,7 +2,7 @@ import type { LogArchive } from '../../domain/logs/archive.ts';
 import { describeLateBeginnings, type LogBeginning } from '../../domain/logs/coverage.ts';
 import type { LogRing } from '../../domain/logs/ring.ts';
 import { formatLogDateTime } from '../../domain/logs/times.ts';
-import type { FailoverChannel } from '../../state/feed/channel.ts';
+import type { FailoverChannel } from '../../state/feed/feed.ts';
 import { createEarlierLines } from '../../state/logs/earlier-lines.ts';
 import { formatLogSourceLabel } from './format.ts';
 import { findStartLine, type LogMergerOptions } from './merger.ts';
