@@ -578,7 +578,7 @@ describe('the log picker', () => {
     await app.press(`${clear}pod:a`);
     await app.waitFor(/container kube-system\/pod:a:1 +ryzen/);
     await app.press('\r');
-    expect(picked(app)).toEqual(['kube-system/pod:a']);
+    expect(picked(app)).toEqual(['192.168.1.101 kube-system/pod:a:1']);
     // They may be others by the next time.
     await app.press('acontainers ryz');
     expect(app.lastFrame()).toContain('(loading …)');

@@ -4,7 +4,6 @@ import type { LinkTarget, SheetRow } from '../../views/sheet.ts';
 import { findServiceActionBlocker, startServiceAction } from '../actions/commands.ts';
 import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
 import { explainNoServices } from '../core/services.ts';
-import { selectPodContainer } from '../logs/targets.ts';
 import { getPageViewState, updatePageView } from '../pages/commands.ts';
 import { showTab, showTabLog, updateTabChoices } from '../tabs/commands.ts';
 import { showFolder, updateFilesChoices } from '../tabs/files-bindings.ts';
@@ -97,9 +96,7 @@ function getSelectedRowLog(screen: Screen) {
   const [kind, ...rest] = row?.key.split(':') ?? [];
   const id = rest.join(':');
   if (kind === 'talos') return createServiceLogSource(getOpenNodeAddress(screen), id);
-  if (kind !== 'pod' || row?.depth !== 1) return null;
-  // A container that has stopped is opened by its ID, to show that start and not only the newest.
-  return row.tone === 'dim' ? createContainerLogSource(getOpenNodeAddress(screen), id) : selectPodContainer(id);
+  return kind === 'pod' && row?.depth === 1 ? createContainerLogSource(getOpenNodeAddress(screen), id) : null;
 }
 
 export const containersBindings: readonly KeyBinding[] = [

@@ -26,6 +26,13 @@ function labelledLines(label: string, text: string, columns: number): readonly L
   ]);
 }
 
+const maxIndent = 4;
+
+function wrapIndented(text: string, columns: number): readonly string[] {
+  const indent = Math.min(maxIndent, text.length - text.trimStart().length);
+  return wrapWords(text, columns - indent).map((row) => ' '.repeat(indent) + row);
+}
+
 const sectionLines = (
   heading: string,
   text: string,
@@ -38,7 +45,7 @@ const sectionLines = (
         blankLine,
         toLine(` ${heading}`, 'dim'),
         ...split(text)
-          .flatMap((part) => wrapWords(part, columns - 4))
+          .flatMap((part) => wrapIndented(part, columns - 4))
           .map((line) => toLine(`   ${line}`)),
       ];
 

@@ -16,7 +16,7 @@ import { memoize } from '../../state/selectors.ts';
 import { parseRowFilter } from '../../text/row-filter.ts';
 import type { ContainerListState, LogPickerEntry, LogPickerState } from '../core/log-view.ts';
 import { inferPodWorkload } from './pod-workload.ts';
-import { getPickedKey, selectPodContainer } from './targets.ts';
+import { getPickedKey } from './targets.ts';
 
 const createChoice = (name: string, place: string, sources: readonly LogTarget[]): LogPickerEntry => ({
   name,
@@ -85,7 +85,7 @@ function containerChoices(node: NodeRecord, containers: ContainerListState | und
       return containers.containers.map(({ id, isRunning }) =>
         // Only a stopped container needs its hash to distinguish it from others with the same name.
         isRunning
-          ? createChoice(`container ${id.replace(/:[0-9a-f]{12}$/, '')}`, name, [selectPodContainer(id)])
+          ? createChoice(`container ${id.replace(/:[0-9a-f]{12}$/, '')}`, name, [createContainerLogSource(address, id)])
           : createChoice(`container ${id}`, `${name}, not running`, [createContainerLogSource(address, id)]),
       );
   }

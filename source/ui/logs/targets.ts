@@ -5,7 +5,7 @@ import {
   getSelectionKey,
   type LogTarget,
 } from '../../domain/logs/container-selection.ts';
-import { getLogSourceKey, type LogSource, parseContainerId } from '../../domain/logs/source.ts';
+import { getLogSourceKey, type LogSource } from '../../domain/logs/source.ts';
 import { describeSources } from './source-names.ts';
 
 export const getPickedKey = (target: LogTarget): string =>
@@ -13,12 +13,6 @@ export const getPickedKey = (target: LogTarget): string =>
 
 export const listSelections = (targets: readonly LogTarget[] | null): readonly ContainerSelection[] =>
   targets?.filter((target) => target.kind === 'selection') ?? [];
-
-/** Selects the container with this ID, and those that replace it in a pod of the same name. */
-export function selectPodContainer(id: string): ContainerSelection {
-  const { pod, container } = parseContainerId(id);
-  return { kind: 'selection', by: 'pod', pod, ...(container && { container }) };
-}
 
 /** A selection keeps its name while its pods change, as in "shop/deploy/cart · 3 logs". */
 export function describePickedLogs(

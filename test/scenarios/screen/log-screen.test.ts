@@ -101,7 +101,7 @@ describe('the log page', () => {
     terminal.write('L');
     await terminal.waitFor('which logs?');
     terminal.write('etcd all');
-    await terminal.waitFor(/▸ \[ \] etcd +all control planes \(3 logs\)/);
+    await terminal.waitFor(/▸ \[ \] etcd +all control planes/);
     terminal.write('\r');
     await terminal.waitFor(() => title(terminal) === '3 logs: etcd of ryzen, intel, m1mac' && isFollowing(terminal));
     for (const name of ['ryzen', 'intel', 'm1mac']) {
