@@ -10,7 +10,6 @@ import {
 import { selectNodes } from '../../state/selectors.ts';
 import type { Screen } from '../core/screen.ts';
 import { closeAllPages } from '../pages/commands.ts';
-import { showTabLog } from '../tabs/commands.ts';
 import { resumeFollowing, updateLogView } from './commands.ts';
 import { goToLogTime } from './fields.ts';
 import { listNodeLogs, maxNodesForAllLogs } from './picker.ts';
@@ -58,6 +57,14 @@ function seekToTime(screen: Screen, source: LogSource, at: number, attempts = 0)
   });
 }
 
+function showOverTimeline(screen: Screen, sources: readonly LogSource[]): void {
+  closeAllPages(screen);
+  screen.view.setState(({ node }) => ({ pane: 'log', node: { ...node, behindLog: { page: 'timeline' } } }));
+  resumeFollowing(screen);
+  // An earlier filter could hide the lines that matter.
+  updateLogView(screen, { picked: sources, isFull: true, filter: '', level: 0 });
+}
+
 /**
  * Opens a node's log full screen, either at a given time or at the last lines before the boot that started then.
  * Leaving the log returns to the timeline.
@@ -66,15 +73,8 @@ function seekToTime(screen: Screen, source: LogSource, at: number, attempts = 0)
 export function openLogAt(screen: Screen, address: string, log: LogMoment & { readonly id: string }): void {
   const { id, at, isBeforeBoot } = log;
   const source = getLogSourceForTime(screen, address, id, { at, isBeforeBoot });
-  closeAllPages(screen);
-  screen.view.setState(({ node }) => ({
-    pane: 'log',
-    selected: address,
-    node: { ...node, behindLog: { page: 'timeline' } },
-  }));
-  resumeFollowing(screen);
-  // An earlier filter could hide the lines that matter.
-  updateLogView(screen, { picked: [source], isFull: true, filter: '', level: 0 });
+  screen.view.setState({ selected: address });
+  showOverTimeline(screen, [source]);
   if (!isBeforeBoot) seekToTime(screen, source, at);
 }
 
@@ -89,7 +89,6 @@ export function openAllLogsAt(screen: Screen, at: number, involved: readonly str
   if (nodes.length < all.length)
     screen.showNote(`more than ${maxNodesForAllLogs} nodes, so only this event’s nodes are read`);
   if (!sources[0]) return;
-  updateLogView(screen, { filter: '', level: 0 });
-  showTabLog(screen, sources);
+  showOverTimeline(screen, sources);
   seekToTime(screen, sources[0], at);
 }
