@@ -38,6 +38,12 @@ export const mutationGroups = [
     ['domain/logs/{cri,entry}', 'commands/logs/entries'],
     85,
   ),
+  group(
+    'earlier lines',
+    ['state/logs/{earlier-join,earlier-read,lag}'],
+    ['state/logs/{earlier-lines,saved-files,lag}'],
+    75,
+  ),
   group('news', ['domain/changes/news'], ['domain/changes/news']),
   group(
     'Lease',

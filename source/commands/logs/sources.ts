@@ -159,7 +159,7 @@ async function resolveContainerLogs(
     if (!test) {
       const error = buildUnknownContainerError(text, ids);
       if (!follow) throw error;
-      warn(error.message);
+      warn(`${error.message}; waiting for a match`);
       return [];
     }
     const findLogs = ({ address, containers }: NodeContainerList): readonly LogSource[] => {

@@ -3,13 +3,13 @@ import type { LogSource } from './source.ts';
 
 const reasonTexts = {
   oldest: 'the node keeps nothing older',
-  'no-file': 'the node has no file of it (Talos 1.12 and newer keep one)',
+  'no-file': 'the node has no file (needs Talos 1.12)',
   role: "reading the node's files needs the role os:admin",
   failed: "the node's files could not be read",
   gap: "the node's file ends earlier, so lines are missing",
   memory: 'older lines do not fit in memory',
   events: 'Talos keeps only the latest events of this boot',
-  'no-times': 'its lines have no times',
+  'no-times': 'the lines have no times',
 } as const;
 
 export type BeginningReason = keyof typeof reasonTexts;
@@ -22,12 +22,15 @@ export interface LogBeginning {
   readonly reason: BeginningReason;
 }
 
+const maxNamedLogs = 3;
+
 function describeGroup(
   group: readonly LogBeginning[],
   nameOf: (source: LogSource) => string,
   formatTime: (at: number) => string,
 ): string {
-  const names = formatNameList(group.map(({ source }) => nameOf(source)));
+  const names =
+    group.length > maxNamedLogs ? `${group.length} logs` : formatNameList(group.map(({ source }) => nameOf(source)));
   const times = group.flatMap(({ at }) => at ?? []);
   if (times.length === 0) return `${names} cannot be read back to that time`;
   const [first, last] = [Math.min(...times), Math.max(...times)].map((at) => formatTime(at));

@@ -1,5 +1,5 @@
 import { minuteMs } from '../../domain/base/duration.ts';
-import { isSameLogLine } from '../../domain/logs/cri.ts';
+import { isSameLogLine, parseCriPrefix } from '../../domain/logs/cri.ts';
 import { defaultCallTimeoutMs } from '../call-limits.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
 import { isContainerGone } from './log-interruptions.ts';
@@ -22,10 +22,9 @@ type CatchUpResult = 'done' | 'gone' | 'failed';
 
 const shortTailLines = 200;
 const rotationPrecisionMs = 1000;
-const runtimeTimePattern = /^\S+(?= std(?:out|err) )/;
 
 /** The runtime's time, in nanoseconds, makes a line unique. Returns NaN for a line without it. */
-const getRuntimeTime = (text: string | null): number => Date.parse(runtimeTimePattern.exec(text ?? '')?.[0] ?? '');
+const getRuntimeTime = (text: string | null): number => parseCriPrefix(text ?? '')?.time ?? Number.NaN;
 
 const getLastKnownLine = (track: LogTrack): string | null => track.known().at(-1)?.key ?? null;
 

@@ -183,6 +183,7 @@ export async function followLogs(options: FollowerOptions): Promise<void> {
       isAnswering,
       lastChunkAt,
       graceMs: grace,
+      isLinkFull,
       signal: processSignal,
     });
     if (!stalled || processSignal.aborted) return;

@@ -24,7 +24,7 @@ export function createProbeRateLimiter(awaitTurn?: ClusterFeed['awaitTurn']): Pr
  * A follower is checked after `first` ms of silence. Each false alarm adds `more` ms, up to `longest`, so that a
  * log with a line every few seconds is not checked constantly.
  */
-const silenceThresholdsMs = { first: 3000, more: 1000, longest: 5000 };
+const silenceThresholdsMs = { first: 3000, more: 1000, longest: 5000, onFullLink: 90_000 };
 /** The longer a silence lasts, the less often it is rechecked. Times are in ms. */
 const recheckSchedule = [
   { until: 60_000, every: 6000 },
@@ -45,6 +45,8 @@ export interface StallWatchOptions {
   readonly lastChunkAt: () => number;
   /** The extra time that the process gets for its first output, because an earlier one was stopped too soon. */
   readonly graceMs: number;
+  /** Then a working stream has long pauses, and a probe adds to them. */
+  readonly isLinkFull: boolean;
   readonly signal: AbortSignal;
 }
 
@@ -79,6 +81,9 @@ async function checkSilence(options: StallWatchOptions): Promise<StallProbeResul
   return isInterrupted() ? null : finding;
 }
 
+const getFirstThresholdMs = ({ isLinkFull }: StallWatchOptions): number =>
+  isLinkFull ? silenceThresholdsMs.onFullLink : silenceThresholdsMs.first;
+
 function getRecheckDelayMs(silence: number): number {
   return recheckSchedule.find(({ until }) => silence < until)?.every ?? 0;
 }
@@ -97,7 +102,7 @@ async function waitForFirstOutput({ lastChunkAt, graceMs, signal }: StallWatchOp
 export async function watchForStall(options: StallWatchOptions): Promise<boolean> {
   const { lastChunkAt, signal } = options;
   await waitForFirstOutput(options);
-  let wait: number = silenceThresholdsMs.first;
+  let wait = getFirstThresholdMs(options);
   let silentSince = lastChunkAt();
   let next = performance.now() + wait;
   let before: StallProbeResult | null = null;

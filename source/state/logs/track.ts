@@ -138,7 +138,9 @@ function createLifeMarks({ source, archive, isNew = false }: LogTrackOptions) {
     end(): void {
       if (source.kind !== 'container') return;
       start();
-      archive.mark(ring, { kind: 'ended', from: Date.now(), to: Date.now() });
+      // The end is noticed seconds later, often after the next run has started.
+      const lastAt = ring.time(ring.next - 1) || Date.now();
+      archive.mark(ring, { kind: 'ended', from: lastAt, to: lastAt });
     },
   };
 }

@@ -1,4 +1,5 @@
 import { keyLabel } from '../../domain/base/custom-keys.ts';
+import { stripCriPrefix } from '../../domain/logs/cri.ts';
 import type { LogLevel } from '../../domain/logs/level.ts';
 import type { LinePosition } from '../../domain/logs/order.ts';
 import { getLogSourceKey } from '../../domain/logs/source.ts';
@@ -167,7 +168,7 @@ export function clearNextLogSetting(screen: Screen): boolean {
 }
 
 /** The returned function gives a line's original text, prefixed with the log's name if several logs are shown. */
-function createExportLineFormatter(screen: Screen): (position: LinePosition) => string {
+function createExportLineFormatter(screen: Screen, isCopy: boolean): (position: LinePosition) => string {
   const { sources } = screen.log();
   const prefixes = new Map(
     sources.map(({ source }) => [
@@ -175,15 +176,17 @@ function createExportLineFormatter(screen: Screen): (position: LinePosition) => 
       sources.length === 1 ? '' : `${screen.nodeName(source.address)} ${source.name}: `,
     ]),
   );
+  // A file keeps the runtime's times, but a trace is pasted as the application wrote it.
+  const isBare = isCopy && !getLogView(screen).raw;
   return ({ ring, line }) => {
     const mark = ring.mark(line);
     const text = mark ? `── ${describeLogMark(mark, screen.nodeName(ring.source.address))} ──` : ring.text(line);
-    return (prefixes.get(getLogSourceKey(ring.source)) ?? '') + text;
+    return (prefixes.get(getLogSourceKey(ring.source)) ?? '') + (isBare ? stripCriPrefix(text) : text);
   };
 }
 
-function* exportLineTexts(screen: Screen, places: Iterable<LinePosition>): Generator<string> {
-  const exportLine = createExportLineFormatter(screen);
+function* exportLineTexts(screen: Screen, places: Iterable<LinePosition>, isCopy = false): Generator<string> {
+  const exportLine = createExportLineFormatter(screen, isCopy);
   for (const position of places) yield exportLine(position);
 }
 
@@ -215,7 +218,7 @@ export async function copyLogLines(screen: Screen): Promise<void> {
   if (!hasSelectedOrMarkedLines(screen)) pauseAtNewestLine(screen);
   const log = getLogView(screen);
   const texts: string[] = [];
-  for (const text of exportLineTexts(screen, iterateExportPositions(screen.reader, log))) {
+  for (const text of exportLineTexts(screen, iterateExportPositions(screen.reader, log), true)) {
     if (texts.push(text) <= maxCopiedLines) continue;
     screen.showNote(
       `more than ${maxCopiedLines.toLocaleString('en-US')} lines; select fewer, or press ${keyLabel('save', 's')} to save them`,
@@ -229,7 +232,7 @@ export async function copyLogLines(screen: Screen): Promise<void> {
 export async function copyCursorLine(screen: Screen): Promise<void> {
   const cursor = screen.reader.cursor(getLogView(screen));
   if (!cursor) return;
-  const texts = [...exportLineTexts(screen, listEntryPositions(cursor))];
+  const texts = [...exportLineTexts(screen, listEntryPositions(cursor), true)];
   screen.showNote(await screen.exporter.copy(`${texts.join('\n')}\n`));
 }
 

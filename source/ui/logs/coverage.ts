@@ -1,7 +1,7 @@
 import { describeLateBeginnings } from '../../domain/logs/coverage.ts';
 import { parseLogFilter } from '../../domain/logs/filter.ts';
 import { getLogSourceKey, type LogSource } from '../../domain/logs/source.ts';
-import { formatLogDateTime } from '../../domain/logs/times.ts';
+import { formatLogDateTime, formatShortLogTime } from '../../domain/logs/times.ts';
 import type { LogState } from '../../state/logs/log-tail.ts';
 import { truncate, wrapWords } from '../../text/width.ts';
 import type { LogView } from '../core/log-view.ts';
@@ -28,7 +28,9 @@ export function listCoverageRows(
   if (since === undefined) return [];
   const labels = getFollowedLogLabels(sources)(nodeNames);
   const nameOf = (source: LogSource): string => labels.get(getLogSourceKey(source))?.text ?? source.name;
-  const text = describeLateBeginnings(beginnings, since, nameOf, formatLocalDateTime).join('; ');
+  const text = describeLateBeginnings(beginnings, since, nameOf, (at) =>
+    formatShortLogTime(at, 'local', Date.now()),
+  ).join('; ');
   if (text === '') return [];
   const width = pane.columns - 4;
   const rows = wrapWords(`${text}.`, width);

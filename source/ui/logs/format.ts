@@ -128,7 +128,7 @@ export function describeLogMark(mark: LogMark, nodeName: string): string {
     case 'started':
       return `the container started (${formatTimeOfDay(mark.to)})`;
     case 'ended':
-      return `the container ended (${formatTimeOfDay(mark.to)})`;
+      return `the container ended (last line at ${formatTimeOfDay(mark.to)})`;
     case 'skipped':
       return `lines not loaded, because they do not fit the memory (${timeRange})`;
     case 'cut':

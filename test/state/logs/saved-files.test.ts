@@ -101,7 +101,7 @@ describe('a service that is asked for an earlier time', () => {
 
   it.each([
     ['minute 4: the node keeps nothing older', range(4, 10)],
-    ['minute 8: the node has no file of it (Talos 1.12 and newer keep one)', undefined],
+    ['minute 8: the node has no file (needs Talos 1.12)', undefined],
     [
       "minute 8: reading the node's files needs the role os:admin",
       'rpc error: code = PermissionDenied desc = not authorized',
@@ -145,7 +145,7 @@ describe('a service that is asked for an earlier time', () => {
 
   it('says so if its lines have no times, or are events', async () => {
     expect((await open(['a'], {}).ask(0)).notes).toEqual([
-      'etcd cannot be read back to that time: its lines have no times',
+      'etcd cannot be read back to that time: the lines have no times',
     ]);
     const { notes } = await open(range(8, 9), {}, { source: createEventLogSource(address) }).ask(0);
     expect(notes).toEqual(['events begins at minute 8: Talos keeps only the latest events of this boot']);
