@@ -2,8 +2,8 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } 
 import { withDrainFirst } from '../../source/domain/run/drain/drain-first.ts';
 import { advanceRun, initRunState } from '../../source/domain/run/machine/state-machine.ts';
 import type { RunState } from '../../source/domain/run/types.ts';
+import { listDetachingVolumes } from '../../source/kubernetes/cluster/attached-volumes.ts';
 import { readStorageSystems } from '../../source/kubernetes/cluster/read-kubernetes.ts';
-import { listDetachingVolumes } from '../../source/kubernetes/drain/attached-volumes.ts';
 import { cordonNode, evictPods } from '../../source/kubernetes/drain/change-nodes.ts';
 import { readKubernetesReport } from '../../source/kubernetes/forecast/read-report.ts';
 import { createMemoryRecord } from '../../source/state/drain/change-keeper.ts';

@@ -133,6 +133,19 @@ describe('a node that does not respond', () => {
     await watch.read();
     expect(app()?.state).toBe(state);
   });
+
+  it.each([
+    ['up', 'timeout', true],
+    ['down', 'timeout', false],
+    ['up', 'endpoint', true],
+    ['up', 'certificate-expired', true],
+  ] as const)('leaves its pods %s after the failure "%s", if Ready is %s', async (state, kind, isReady) => {
+    const contact = { state: 'failing', failures: 2, error: { ...refused, kind }, since: Date.now() } as const;
+    const { nodes } = clusterOf([...homelabNodes, { ...worker, contact }]);
+    const { watch, app } = openWatch({ nodes, answeredAt, ...listed(isReady) });
+    await watch.read();
+    expect(app()?.state).toBe(state);
+  });
 });
 
 describe('the watch', () => {

@@ -139,6 +139,21 @@ function judgeNewPod(shortfall: Shortfall, scope: Scope): RunFinding {
   return { ...awaitPods({ ...shortfall, failing }, scope), text, brief, isOldPodServing: true };
 }
 
+/** The pod's new node has had no chance to run it, so it is not blamed. */
+function awaitVolume({ key, expected, ready, failing }: Shortfall): RunFinding {
+  const app = getAppName(key);
+  const holders = formatNameList([...new Set(failing.flatMap(({ volumeHolder }) => volumeHolder ?? []))]);
+  return {
+    ...describeWorkload(key),
+    ...stopAfterPatience,
+    subject: { kind: 'volume', app },
+    extent: expected - ready,
+    progress: String(ready),
+    brief: `${app} waits for its volume`,
+    text: `${key} cannot start: its volume is still attached to ${holders}; check the storage driver there`,
+  };
+}
+
 /** @param down - a workload that is down as forecast, which others may need */
 function judgeShortfall(shortfall: Shortfall, down: string | undefined, scope: Scope): RunFinding {
   const { key, expected, ready, excused, failing } = shortfall;
@@ -157,6 +172,8 @@ function judgeShortfall(shortfall: Shortfall, down: string | undefined, scope: S
   const { counts = true, why = '' } = isElsewhere ? judgeElsewhere(shortfall, scope) : {};
   const text = `${key} has ${ready} of ${expected} ready: ${explainShortfall(key, failing, scope)}${why}`;
   if (!counts) return pass(text);
+  if (areAll(({ volumeHolder }) => volumeHolder !== undefined && !returned.has(volumeHolder)))
+    return awaitVolume(shortfall);
   return { ...awaitPods(shortfall, scope), isElsewhere, text, brief: `${getAppName(key)} is not ready` };
 }
 

@@ -18,6 +18,9 @@ export interface Subject {
   readonly app?: string | undefined;
 }
 
+/** An application waits for a volume that an unchanged node still holds, which says nothing about the change. */
+export const isHeldVolume = ({ kind, app }: Subject): boolean => kind === 'volume' && app !== undefined;
+
 const kindsByOwner: Readonly<Record<string, Subject['kind']>> = {
   DaemonSet: 'DaemonSet pod',
   PodDisruptionBudget: 'budget',

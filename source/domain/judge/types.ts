@@ -90,6 +90,8 @@ export interface WorkloadPod {
   readonly stage: string;
   readonly hasStarted: boolean;
   readonly isPulling?: boolean;
+  /** The other node to which one of its volumes is still attached. */
+  readonly volumeHolder?: string;
   readonly readySince?: number | undefined;
   /** It keeps crashing, or is new and has crashed already, even if it is ready at this moment. */
   readonly isUnstable?: boolean;

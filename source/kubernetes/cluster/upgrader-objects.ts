@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { parseTimestamp } from '../../domain/base/age.ts';
+import { parseGoDuration } from '../../domain/base/duration.ts';
 import { shortenText } from '../../domain/logs/shorten-text.ts';
 import {
   tupprSuspendAnnotation,
@@ -86,6 +87,15 @@ function getEditTime({ metadata: { creationTimestamp, managedFields } }: TupprOb
   );
 }
 
+const checksTimeoutPattern = /exceeded maximum timeout of (\w+)/;
+
+/** tuppr writes its status when its health checks time out, so their wait began that much earlier. */
+function getWaitStart({ status }: TupprObject): number | null {
+  if (!status?.lastUpdated) return null;
+  const [, timeout = ''] = checksTimeoutPattern.exec(status.message ?? '') ?? [];
+  return status.lastUpdated - (parseGoDuration(timeout) ?? 0);
+}
+
 function getTupprPhase(listed: TupprObject, isSuspended: boolean): Pick<UpgraderProgress, 'phase' | 'since'> {
   const { status } = listed;
   const progressing = status?.conditions.find(({ type }) => type === 'Progressing');
@@ -93,7 +103,7 @@ function getTupprPhase(listed: TupprObject, isSuspended: boolean): Pick<Upgrader
   const stated = phasesOfTuppr[status?.phase ?? ''] ?? 'idle';
   // startedAt includes the health checks. The condition is true only during the work on a node.
   const workingSince = progressing?.status === 'True' ? parseTimestamp(progressing.lastTransitionTime) : null;
-  const statedAt = workingSince ?? status?.completedAt ?? status?.startedAt ?? status?.lastUpdated;
+  const statedAt = workingSince ?? status?.completedAt ?? status?.startedAt ?? getWaitStart(listed);
   return {
     phase: stated === 'waiting' && (isSuspended || restingReasons.includes(reason)) ? 'idle' : stated,
     since: statedAt && !retriedReasons.includes(reason) ? statedAt : getEditTime(listed),

@@ -212,3 +212,18 @@ describe('a pod that starts before its old one leaves', () => {
     expect(differences.map(({ verdict }) => verdict)).toEqual(['settling', 'settling']);
   });
 });
+
+describe('a pod whose volume is attached to another node', () => {
+  const waiting = { ...failing, volumeHolder: 'ryzen' };
+
+  it('blames no changed node if that node is unchanged', () => {
+    const [difference] = compare(withWeb(well, waiting)).differences;
+    expect(difference?.verdict).toBe('settling');
+    expect(difference?.text).toContain('its volume is still attached to ryzen');
+    expect(difference?.failsOn).toBeUndefined();
+  });
+
+  it('does not excuse another pod that fails', () => {
+    expect(compare(withWeb(failing, waiting)).differences[0]?.failsOn).toEqual(['intel']);
+  });
+});

@@ -39,3 +39,28 @@ it.each([
   );
   expect(workloads.get('StatefulSet shop/db')?.pods).toMatchObject([{ problem: null, isUnstable }]);
 });
+
+it.each([
+  ['ryzen', ['ryzen']],
+  [undefined, ['ryzen', 'intel']],
+  [undefined, []],
+])('names %s as the holder if the volume of a waiting pod on intel is attached to %j', async (holder, nodes) => {
+  const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }];
+  const itemsByPath: Readonly<Record<string, readonly object[]>> = {
+    '/api/v1/pods': [{ ...buildPod(2, null, 0), spec: { nodeName: 'intel', volumes }, status: { phase: 'Pending' } }],
+    '/api/v1/persistentvolumes': [
+      { metadata: { name: 'pv' }, spec: { claimRef: { namespace: 'shop', name: 'data' } } },
+    ],
+    '/apis/storage.k8s.io/v1/volumeattachments': nodes.map((nodeName) => ({
+      metadata: { name: nodeName },
+      spec: { nodeName, source: { persistentVolumeName: 'pv' } },
+    })),
+  };
+  const server = await openApiServer((request, response) =>
+    json(response, { metadata: {}, items: itemsByPath[request.url?.split('?')[0] ?? ''] ?? [] }),
+  );
+  const kubeconfig = kubeconfigOf({ server: `https://127.0.0.1:${server.port}` });
+  const limits = { signal: new AbortController().signal, timeoutMs: 15_000 };
+  const { workloads } = await readWorkloads(kubeconfig, { 'StatefulSet shop/db': 1 }, new Map(), limits);
+  expect(workloads.get('StatefulSet shop/db')?.pods.map(({ volumeHolder }) => volumeHolder)).toEqual([holder]);
+});

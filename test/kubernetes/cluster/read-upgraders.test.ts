@@ -38,6 +38,8 @@ it.each([
   [{ phase: 'HealthChecking', startedAt: noon }, 'checking', noon],
   [{ phase: 'HealthChecking', startedAt: noon, conditions: progressing('False') }, 'checking', noon],
   [{ phase: 'Upgrading', startedAt: noon, conditions: progressing('True') }, 'working', night],
+  [{ phase: 'HealthChecking', message: 'Running health checks' }, 'checking', night],
+  [{ phase: 'HealthChecking', message: 'exceeded maximum timeout of 10m0s' }, 'checking', '2026-12-02T02:50:00Z'],
   [{ phase: 'Upgrading', startedAt: noon }, 'working', noon],
   [{ phase: 'Rebooting' }, 'working', night],
   [{ phase: 'Failed', completedAt: noon }, 'failed', noon],

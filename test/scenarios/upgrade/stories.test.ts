@@ -200,3 +200,35 @@ it('names a certificate that expires during a reboot, instead of sending the use
   });
   expect(transcript).toContain('what to do: it may be up, but a certificate has expired');
 });
+
+it('names the old node that holds a volume, and advises no way back', async () => {
+  const { transcript, choices } = await play({
+    hasStorage: true,
+    user: 'repairs',
+    leftOut: ['m1mac'],
+    faults: [{ ...lasting('never detaches a volume', ''), node: null }],
+  });
+  expect(transcript).toContain('its volume is still attached to ryzen');
+  expect(choices).toEqual(['retry']);
+});
+
+it('says that the status of a member cannot be read, if its response is cut short', async () => {
+  const { transcript } = await play({
+    user: 'aborts',
+    faults: [lasting('cuts its responses short', 'ryzen', [1, 'drain', 0])],
+  });
+  expect(transcript).toContain('ryzen has a status that cannot be read, so etcd');
+});
+
+it('counts the crashes on a node that was skipped after its upgrade', async () => {
+  const { transcript } = await play({
+    controlPlanes: 1,
+    workers: 2,
+    applications: ['valkey'],
+    step: 'from 1.13',
+    user: 'repairs',
+    faults: [lasting('crashes its CNI with the new version', 'ryzen')],
+    whims: [{ does: 'skip', time: [1, 'stop', 1] }],
+  });
+  expect(transcript).toMatch(/worker-001: verified.*crashes: [1-9]\d* on new nodes/s);
+});

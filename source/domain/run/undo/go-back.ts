@@ -1,5 +1,5 @@
 import { minuteMs } from '../../base/duration.ts';
-import { type Assessment, type Difference, toWorkloadSubject } from '../../judge/findings.ts';
+import { type Assessment, type Difference, isHeldVolume, toWorkloadSubject } from '../../judge/findings.ts';
 import { isWorthRollingBack } from '../choices/choice-rules.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
 import { stepDefinitionByKind } from '../kinds.ts';
@@ -26,9 +26,11 @@ import { getGoBackPlan, listEmptied, needsInstallation, withGoBack } from './und
 // blame go first. If none is, all upgraded nodes are suspects: a client on an old node may have lost its server on a
 // new one. The other upgraded nodes follow only while something still fails.
 
-/** What is wrong, as opposed to what could not be read or tried. */
+/** What is wrong, as opposed to what could not be read or tried. A pod without its volume has tried nothing. */
 const listSymptoms = (state: RunState): readonly Difference[] =>
-  listStoppingDifferences(state).filter(({ subject }) => subject.kind !== 'unread' && subject.kind !== 'untried');
+  listStoppingDifferences(state).filter(
+    ({ subject }) => subject.kind !== 'unread' && subject.kind !== 'untried' && !isHeldVolume(subject),
+  );
 
 /** The same without what may still heal. */
 export const listFaults = (state: RunState): readonly Difference[] =>

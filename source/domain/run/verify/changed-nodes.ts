@@ -37,6 +37,14 @@ export function listChangedNodes(run: RunState): readonly RunPlanNode[] {
   });
 }
 
+/** The nodes that were skipped after they had booted the new version. The judge leaves them out. */
+export function listSkippedUpgradedNodes({ plan, nodes }: RunState): readonly RunPlanNode[] {
+  return plan.nodes.filter((node, index) => {
+    const { state, observation } = nodes[index] ?? {};
+    return state === 'skipped' && observation?.version === node.toVersion && hasRebootedInStep(nodes[index]);
+  });
+}
+
 const hasRebootedInStep = ({ before, observation }: Partial<RunNodeState> = {}): boolean =>
   Boolean(before && observation && hasRebooted(before, observation));
 

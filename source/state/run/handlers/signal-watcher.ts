@@ -18,7 +18,11 @@ import { getAppName } from '../../../domain/kubernetes/workload.ts';
 import { prefer } from '../../../domain/pod-network/choose-calls.ts';
 import { getCurrentStep } from '../../../domain/run/machine/transitions.ts';
 import type { RunNodeRef, RunState } from '../../../domain/run/types.ts';
-import { getNodeInProgress, listChangedNodes } from '../../../domain/run/verify/changed-nodes.ts';
+import {
+  getNodeInProgress,
+  listChangedNodes,
+  listSkippedUpgradedNodes,
+} from '../../../domain/run/verify/changed-nodes.ts';
 import { countApps, findLatestNetworkTest, type RunEvidence } from '../../../domain/run/verify/evidence.ts';
 import { hasRebooted } from '../../../domain/run/verify/health.ts';
 import type { ClusterState } from '../../cluster.ts';
@@ -166,11 +170,15 @@ export class SignalWatcher {
     this.#watched.record.disruptions.failingJobs = failing;
   }
 
-  #listNewNodes(run: RunState, { record, watchedAt }: Watched): RunContext['newNodes'] {
+  #listNewNodes(
+    run: RunState,
+    { record, watchedAt }: Watched,
+    changed = listChangedNodes(run),
+  ): RunContext['newNodes'] {
     const { steps } = record.disruptions.current;
     const earlier = (run.plan.upgradedBefore ?? []).map((node) => ({ node, since: (node.bootedAt ?? 0) + bootMs }));
     // A resumed run may have no record of a node's step.
-    const own = listChangedNodes(run).map((node) => {
+    const own = changed.map((node) => {
       const hasStep = steps.some((step) => step.node === this.#getName(node) && step.downAt !== null);
       return { node, since: hasStep ? undefined : watchedAt };
     });
@@ -180,7 +188,8 @@ export class SignalWatcher {
   #collectEvidence(watched: Watched): RunEvidence | undefined {
     const { cluster, now, patienceMs } = this.#options;
     const { record, begunAt, getState } = watched;
-    const newNodes = this.#listNewNodes(getState(), watched);
+    const run = getState();
+    const newNodes = this.#listNewNodes(run, watched, [...listChangedNodes(run), ...listSkippedUpgradedNodes(run)]);
     if (newNodes.size === 0) return undefined;
     const apps = record.collector.hasListed ? getCurrentApps(cluster.getState()) : null;
     const { signals, ...disruptions } = record.current;
