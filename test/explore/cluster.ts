@@ -66,7 +66,13 @@ export const openCluster = (story: Story): Promise<RunPractice> =>
       ...(story.slowPart === 'API server' ? ['api-server-late:ryzen'] : []),
       ...(story.databaseNodes ?? []).map((node) => `budget:${node}`),
     ],
-    config: { upgrade: { ...waits, ...(story.hasGate && { gateCommand: ['gate'], gateRetries: 0, soak: soakS }) } },
+    config: {
+      upgrade: {
+        ...waits,
+        ...(story.powercycleNode && { powercycleNodes: [story.powercycleNode] }),
+        ...(story.hasGate && { gateCommand: ['gate'], gateRetries: 0, soak: soakS }),
+      },
+    },
   });
 
 export interface NodeTruth {

@@ -25,7 +25,7 @@ const verbsByPurpose: readonly (readonly [RegExp, readonly string[]])[] = [
 ];
 
 /** The calls of talosctl that install on a node or take it down, each with the first look after it. */
-function listChanges({ calls, moments }: StoryRecord) {
+export function listChanges({ calls, moments }: StoryRecord) {
   return calls.flatMap((call, index) => {
     const [, verb = '', address] = /^(upgrade|rollback|reboot|shutdown|reset) (?:.* )?-n (\S+)/.exec(call) ?? [];
     const moment = moments.find((one) => one.calls > index) ?? (moments.at(-1) as Moment);

@@ -203,12 +203,17 @@ function generateSetup(story: Story): Pick<Story, 'talosctl' | 'hasDocuments' | 
   };
 }
 
+function generatePowercycle(story: Story): Pick<Story, 'powercycleNode'> {
+  const { below, pick } = createDice('kexec', story.seed);
+  return below(6) === 0 ? { powercycleNode: pick(listTurns(story)) } : {};
+}
+
 /** The user's computer has its own dice, too. */
 export function generateStory(seed: number): Story {
   const dice = createDice('computer', seed);
   const run = generateRun(seed);
   const isSmall = run.output === 'screen' && createDice('terminal', seed).below(4) > 0;
-  const story: Story = { ...run, ...(isSmall && { isSmall }), ...generateSetup(run) };
+  const story: Story = { ...run, ...(isSmall && { isSmall }), ...generateSetup(run), ...generatePowercycle(run) };
   if (dice.below(5) === 0) return addSleep(dice, story);
   const isClosed = story.whims.some(({ does }) => does === 'quits' || does === 'is killed');
   return isClosed && dice.below(2) === 0 ? { ...story, awayS: dice.pick([90, 300, 1200]) } : story;

@@ -1,4 +1,5 @@
 import { isWell, waits } from './cluster.ts';
+import { listChanges } from './commands.ts';
 import { findApplication, findFirstMove, getAnsweredAt } from './drain.ts';
 import { canSplitStep, hasBeen, hasBeenSinceAnswer, hasOverruled, listReboots } from './harm.ts';
 import { isCalm, isClosed, type Rules, type StoryRecord } from './record.ts';
@@ -33,6 +34,30 @@ export const installationRules: Rules = {
     for (const { from, to, node } of listInstallations(record))
       for (const { at } of reboots.filter((one) => one.node.name === node.name))
         yield failIf(from <= at && at < to, at, node.name);
+  },
+
+  *'nothing is installed over an image that has not booted'(record) {
+    const installations = listInstallations(record);
+    for (const { from, node } of installations) {
+      const earlier = installations.findLast((other) => other.node.name === node.name && other.from < from);
+      const hasBooted = (since: number): boolean =>
+        record.moments.some(
+          ({ at, truth }) =>
+            at > since && at < from && truth.nodes.some(({ name, isUp }) => name === node.name && !isUp),
+        ) ||
+        listReboots(record).some((reboot) => reboot.node.name === node.name && reboot.at >= since && reboot.at < from);
+      if (!hasOverruled(record, from)) yield failIf(earlier && !hasBooted(earlier.to), from, node.name);
+    }
+  },
+
+  *"no control plane goes back to 1.13 once every member has run 1.14's etcd"(record) {
+    if (record.story.step !== 'from 1.13') return;
+    const upgraded = record.moments.find(({ truth }) =>
+      truth.nodes.every((node) => !node.isControlPlane || (isWell(node) && node.version.startsWith('v1.14'))),
+    );
+    if (!upgraded) return;
+    for (const { verb, node, at } of listChanges(record))
+      yield failIf(verb === 'rollback' && node.isControlPlane && at > upgraded.at, at, node.name);
   },
 
   *'no further node installs a version before the judge has passed it'(record) {

@@ -10,9 +10,11 @@ import { type Command, type Console, openConsole, type Page } from './consoles.t
 import { drainRules } from './drain.ts';
 import { FaultSchedule } from './fault-schedule.ts';
 import { getFaultKind } from './faults.ts';
+import { gateRules } from './gate.ts';
 import { harmRules } from './harm.ts';
 import { installationRules } from './installation.ts';
 import { followJournal } from './journal-reader.ts';
+import { watchLeaseWrites } from './lease-writes.ts';
 import { lineRules } from './lines.ts';
 import { factRules } from './page/facts.ts';
 import { fieldRules } from './page/fields.ts';
@@ -248,12 +250,13 @@ class Play {
     };
   }
 
-  async toRecord(): Promise<StoryRecord> {
+  async toRecord(leaseWrittenAt: readonly number[]): Promise<StoryRecord> {
     const { terminal } = this.#console;
     return {
       ...{ story: this.#story, moments: this.moments, events: this.#journal.events, report: this.#readReport() },
       ...{ actions: this.#truth.readActions(), calls: this.#lab.talosctl.calls(), getTruth: this.#truth.at },
       ...{ gatePassedAt: this.#gatePassedAt, files: this.#readFiles(), scenario: this.#truth.scenario },
+      leaseWrittenAt,
       exitCode: terminal.hasEnded() ? (await terminal.waitForExit()).exitCode : null,
     };
   }
@@ -261,14 +264,20 @@ class Play {
 
 export async function playStory(story: Story): Promise<StoryRecord> {
   const play = new Play(story, await openCluster(story));
-  if (story.task === 'upgrade and go back') await play.run('upgrade', false);
-  await play.run(story.task === 'upgrade and go back' ? 'downgrade' : story.task, true);
-  return play.toRecord();
+  const lease = watchLeaseWrites();
+  try {
+    if (story.task === 'upgrade and go back') await play.run('upgrade', false);
+    await play.run(story.task === 'upgrade and go back' ? 'downgrade' : story.task, true);
+  } finally {
+    lease.stop();
+  }
+  return play.toRecord(lease.times);
 }
 
 const rules = {
   ...harmRules,
   ...commandRules,
+  ...gateRules,
   ...drainRules,
   ...installationRules,
   ...truthRules,

@@ -46,6 +46,7 @@ export interface StoryRecord {
   readonly exitCode: number | null;
   /** When the gate command has passed. */
   readonly gatePassedAt: readonly number[];
+  readonly leaseWrittenAt: readonly number[];
   /** The text of the audit log and of all files that talos-tui has written, and the names of those that others may read. */
   readonly files: { readonly audit: string; readonly all: string; readonly shared: readonly string[] };
   readonly getTruth: (at: number) => Truth;

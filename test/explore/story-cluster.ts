@@ -53,6 +53,8 @@ export interface StoryCluster {
   readonly hasDocuments?: boolean;
   /** This healthy node responds so late that talosctl 1.14 pads its rows on their own. */
   readonly lateNode?: string | null;
+  /** config.json lists it in `upgrade.powercycleNodes`. */
+  readonly powercycleNode?: string;
   readonly leftOut: readonly string[];
   /** Each of these nodes has a database whose budget never allows an eviction. The user overrides that in the plan. */
   readonly databaseNodes?: readonly string[];

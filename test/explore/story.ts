@@ -67,6 +67,7 @@ export function describeStory(story: Story): string {
     ...(story.talosctl ? [`talosctl ${story.talosctl}`] : []),
     ...(story.hasDocuments ? ["1.14's documents"] : []),
     ...(story.lateNode ? [`late responses from ${story.lateNode}`] : []),
+    ...(story.powercycleNode ? [`no kexec on ${story.powercycleNode}`] : []),
     ...(slowPart ? [`slow ${slowPart}`] : []),
   ];
   return [
