@@ -104,6 +104,8 @@ export interface ServiceSlice {
     /** Its pod is terminating, but passes its probe. kube-proxy uses such endpoints if none is ready. */
     readonly isStillServing?: boolean;
   }[];
+  /** The addresses of all its endpoints, if it leads to etcd's client port. */
+  readonly etcdAddresses?: readonly string[];
 }
 
 /** A Service that selects an application's pods, with the number of all its endpoints and of the ready ones. */

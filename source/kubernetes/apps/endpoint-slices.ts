@@ -4,6 +4,8 @@ import { listSchema, oneLineSchema, optionalLineSchema } from '../client/schemas
 
 export const endpointSlicesPath = '/apis/discovery.k8s.io/v1/endpointslices';
 
+const etcdClientPort = 2379;
+
 const flagSchema = z.boolean().nullish();
 
 const sliceSchema = z.object({
@@ -12,8 +14,10 @@ const sliceSchema = z.object({
     name: oneLineSchema,
     labels: z.object({ 'kubernetes.io/service-name': optionalLineSchema }).nullish(),
   }),
+  ports: listSchema(z.object({ port: z.number().nullish() })),
   endpoints: listSchema(
     z.object({
+      addresses: listSchema(z.string()),
       conditions: z.object({ ready: flagSchema, serving: flagSchema, terminating: flagSchema }).nullish(),
       nodeName: optionalLineSchema,
       targetRef: z
@@ -32,6 +36,9 @@ export function parseEndpointSlice(item: unknown): ServiceSlice | null {
   return {
     id: `${namespace}/${name}`,
     service: service ? `${namespace}/${service}` : null,
+    ...(data.ports.some(({ port }) => port === etcdClientPort) && {
+      etcdAddresses: data.endpoints.flatMap(({ addresses }) => addresses),
+    }),
     endpoints: data.endpoints.flatMap(({ conditions, nodeName, targetRef }) =>
       targetRef?.kind === 'Pod'
         ? // The API says that a missing condition means "ready".

@@ -19,7 +19,9 @@ import { shortenText } from '../../domain/logs/shorten-text.ts';
 import { findUnsupportedKinds } from '../../domain/preflight/documents.ts';
 import type { ConfigReplacement } from '../../domain/run/types.ts';
 import { hiddenSecretText } from '../../domain/tabs/secrets.ts';
+import { explainRefusedEtcdFlags } from '../../domain/talos/etcd-flags.ts';
 import { getMinorDistance, getMinorVersion } from '../../domain/talos/minor-versions.ts';
+import { readSetting } from '../../domain/talos/setting-places.ts';
 import type { ProgramRunner } from '../../talosctl/child-process.ts';
 import type { TalosctlExecutable } from '../../talosctl/commands.ts';
 import { computeConfigDigest } from '../../talosctl/parse/configuration-digest.ts';
@@ -157,7 +159,25 @@ interface ChangeInput extends ProposedConfig {
   /** The configuration that is saved on the node's disk. */
   readonly kept: readonly ConfigDocument[];
   readonly talosVersion: string | null;
+  /** The minor of the etcd that comes with that Talos, if it is known. */
+  readonly bundledEtcd?: string | null | undefined;
   readonly publicKeyOf: PublicKeyGetter;
+}
+
+const listEtcdFlags = (documents: ConfigDocuments): readonly string[] =>
+  Object.keys(readSetting(documents, 'etcdFlags') ?? {});
+
+/** A flag that the node already has must not block another repair. */
+function findEtcdFlagBlocker(documents: ConfigDocuments, { kept, talosVersion, bundledEtcd = null }: ChangeInput) {
+  const before = listEtcdFlags(kept);
+  const added = listEtcdFlags(documents).filter((flag) => !before.includes(flag));
+  const refusal = explainRefusedEtcdFlags(
+    added,
+    talosVersion,
+    readSetting(documents, 'etcdImage') ? null : bundledEtcd,
+  );
+  if (refusal === null) return null;
+  return { reason: sanitizeLine(`etcd would not start: ${refusal}`), remedy: "remove that from etcd's extraArgs" };
 }
 
 /** Returns the reason why the node must not receive these documents, or null if it may. */
@@ -208,7 +228,7 @@ export function prepareConfigChange(
     const reason = `the new configuration is not valid: ${read.reason}${location}`;
     return { kind: 'blocked', reason, remedy: null };
   }
-  const blocker = findConfigBlocker(read.documents, kept, talosVersion);
+  const blocker = findConfigBlocker(read.documents, kept, talosVersion) ?? findEtcdFlagBlocker(read.documents, input);
   if (blocker) return { kind: 'blocked', ...blocker };
   const all = compareConfigurations(read.documents, kept, publicKeyOf);
   const valueDifferences = inForm === kept ? all : compareConfigurations(read.documents, inForm, publicKeyOf);

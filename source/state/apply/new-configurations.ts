@@ -6,7 +6,7 @@ import { getPersistedDocuments } from '../../domain/drift/node-drift.ts';
 import type { PublicKeyGetter } from '../../domain/drift/placeholder-values.ts';
 import type { ApplyTask } from '../../domain/power/types.ts';
 import type { ConfigReplacement, NodeObservation } from '../../domain/run/types.ts';
-import type { ReleaseTable } from '../../domain/talos/releases.ts';
+import { findRelease, type ReleaseTable } from '../../domain/talos/releases.ts';
 import { parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { splitIntoChunks } from '../batches.ts';
@@ -143,6 +143,7 @@ async function buildNodeChange(
     ...prepared,
     kept: getPersistedDocuments(current) ?? [],
     talosVersion,
+    bundledEtcd: findRelease(options.releases, talosVersion ?? '')?.etcd,
     publicKeyOf,
   });
   return 'status' in change ? validateChange(options, change, { node, kept: current.kept }, signal) : change;

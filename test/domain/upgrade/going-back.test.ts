@@ -34,6 +34,7 @@ import {
   listFailingSinceUpgrade,
 } from '../../../source/domain/upgrade/going-back.ts';
 import { buildUpgradePlan } from '../../../source/domain/upgrade/make-plan.ts';
+import { parseEndpointSlice } from '../../../source/kubernetes/apps/endpoint-slices.ts';
 import { fieldsOfKinds } from '../../helpers/config-fields.ts';
 import { denied, ok } from '../../helpers/nodes.ts';
 import { checkOf, controlPlanes, makeInput, quietKubernetes, readSurvey, workers } from '../../helpers/plans.ts';
@@ -482,10 +483,43 @@ it.each([
   ['v1.13.14', { etcdFlags: ['experimental-warning-apply-duration'] }, /^$/],
   ['v1.14.0', { etcdFlags: ['warning-apply-duration', 'discovery-token'] }, /^$/],
   ['v1.14.0', { etcdFlags: ['experimental-memory-mlock'], ...pinned('v3.6.5').configuration }, /^$/],
-  ['v1.14.0', { etcdFlags: ['experimental-initial-corrupt-check'], ...pinned('v3.6.5').configuration }, 'conflicts'],
-  ['v1.13.14', { etcdFlags: ['experimental-initial-corrupt-check'] }, /^$/],
+  [
+    'v1.14.0',
+    { etcdFlags: ['experimental-initial-corrupt-check'], ...pinned('v3.6.5').configuration },
+    'does not allow',
+  ],
+  ['v1.13.14', { etcdFlags: ['experimental-initial-corrupt-check'] }, 'does not allow'],
+  ['v1.14.0', { etcdFlags: ['feature-gates', 'tls-min-version'] }, 'does not allow --feature-gates, --tls-min-version'],
+  ['v1.14.0', { etcdFlags: ['watch-progress-notify-interval'] }, 'does not allow'],
+  ['v1.14.0', { etcdFlags: ['listen-client-http-urls'], ...pinned('latest').configuration }, 'does not allow'],
+  ['v1.13.14', { etcdFlags: ['feature-gates', 'tls-min-version', 'listen-client-http-urls'] }, /^$/],
+  ['v1.14.0', { etcdFlags: ['initial-cluster', 'advertise-client-urls', 'quota-backend-bytes'] }, /^$/],
   ['v1.14.0', pinned('v3.5.21').configuration, 'it pins etcd 3.5, and Talos v1.14.0 needs etcd 3.6'],
   ['v1.13.14', pinned('v3.5.21').configuration, /^$/],
 ])('checks that etcd would start on %s with %j', (to, configuration, text) => {
   expect(listBlockers(planFor(to, { versions: ['v1.13.9'], configuration }), 'etcd-version')).toMatch(text);
 });
+
+it.each([
+  ['v1.14.0', '192.168.1.101', 2379, [], true],
+  ['v1.14.0', '192.168.1.101', 2379, ['listen-metrics-urls'], false],
+  ['v1.14.0', '192.168.1.101', 2381, [], false],
+  ['v1.14.0', '10.244.0.7', 2379, [], false],
+  ['v1.13.14', '192.168.1.101', 2379, [], false],
+])(
+  "warns of etcd's metrics on %s with a Service to %s:%i and the flags %j: %s",
+  (to, address, port, etcdFlags, isWarned) => {
+    const input = inputFor(to, { configuration: { etcdFlags } });
+    const metadata = { namespace: 'kube-system', name: 'kube-etcd' };
+    const slice =
+      parseEndpointSlice({ metadata, ports: [{ port }], endpoints: [{ addresses: [address] }] }) ??
+      expect.unreachable();
+    const report = getLastValue(input.survey.cluster.kubernetes) ?? expect.unreachable();
+    const kubernetes = ok({ ...report, placement: { nodes: [], pods: [], slices: [slice] } });
+    const plan = buildUpgradePlan({
+      ...input,
+      survey: { ...input.survey, cluster: { ...input.survey.cluster, kubernetes } },
+    });
+    expect(checkOf(plan, 'etcd-version').findings.some(({ reason }) => reason.includes('2383'))).toBe(isWarned);
+  },
+);

@@ -144,3 +144,25 @@ it.each([
   expect(change?.differences).toEqual([]);
   expect(change && listAffectedStaticPods(change, 'controlplane')).toEqual(pods);
 });
+
+it.each([
+  ['feature-gates', '', 'v1.14.0', '3.7', 'Talos v1.14.0 does not allow --feature-gates'],
+  ['experimental-memory-mlock', '', 'v1.14.0', '3.7', 'etcd 3.7 has removed --experimental-memory-mlock'],
+  ['tls-min-version', '', 'v1.13.3', '3.6', null],
+  ['log-level', 'feature-gates: a', 'v1.14.0', '3.7', null],
+])(
+  'blocks the new etcd flag %s beside "%s" only if it stops etcd on %s',
+  (flag, before, talosVersion, bundledEtcd, reason) => {
+    const withFlags = (flags: string) => `cluster: {etcd: {extraArgs: {${flags}}}}`;
+    const text = withFlags(`${flag}: a, ${before}`);
+    const made = prepareConfigChange({
+      text,
+      kept: documentsOf(withFlags(before)),
+      talosVersion,
+      bundledEtcd,
+      notes: [],
+      publicKeyOf,
+    });
+    expect(made).toMatchObject(reason ? { reason: `etcd would not start: ${reason}` } : { status: { kind: 'ready' } });
+  },
+);

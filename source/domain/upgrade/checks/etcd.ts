@@ -1,4 +1,3 @@
-import { formatNameList } from '../../base/count-text.ts';
 import { getLastValue } from '../../base/loaded.ts';
 import { formatNodePlanNames } from '../../preflight/answers.ts';
 import { checkEtcdMembers } from '../../preflight/check-etcd.ts';
@@ -7,10 +6,12 @@ import { makeFinding, makeWarning } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput, TalosUpgradeStep } from '../../preflight/plan.ts';
 import { upgradePolicy } from '../../preflight/policy.ts';
 import { type Finding, getNodeSurvey } from '../../preflight/survey.ts';
+import { explainRefusedEtcdFlags } from '../../talos/etcd-flags.ts';
 import { compareMinors, getMinorVersion } from '../../talos/minor-versions.ts';
 import { findRelease } from '../../talos/releases.ts';
 import { isDowngrade } from '../path.ts';
 import { getUpgradeTargets, listTargetsGoingDown, type PlanDraft, type UpgradeRule } from './check.ts';
+import { warnOfMovedEtcdMetrics } from './etcd-metrics.ts';
 import { checkEtcdDowngrade } from './going-back.ts';
 
 export const etcdCheck: UpgradeRule = (input, draft) => {
@@ -63,18 +64,8 @@ function checkEtcdVersionChange(input: PlanInput, draft: PlanDraft): readonly Fi
 const getBundledEtcdVersion = (releases: PlanInput['releases'], version: string): string | null =>
   findRelease(releases, version)?.etcd ?? null;
 
-/** etcd exits on a flag that it does not know. From the flags in the source of 3.5.33, 3.6.14 and 3.7.1. */
-const removedFlags = [
-  { since: '3.6', pattern: /^(enable-v2|experimental-enable-v2v3|proxy(-.+)?)$/ },
-  { since: '3.7', pattern: /^(experimental-.+|discovery(-proxy)?)$/ },
-];
-
 /** From this minor on, Talos passes `--feature-gates`, which an older etcd does not know. */
 const oldestEtcd = { talos: '1.14', etcd: '3.6' };
-
-/** That Talos also passes the successors of these, and etcd 3.6 refuses a flag beside its successor. */
-const replacedFlagPattern =
-  /^experimental-(initial-corrupt-check|compact-hash-check-enabled|watch-progress-notify-interval)$/;
 
 function listEtcdStartBlockers(input: PlanInput, node: NodePlan, target: string): readonly Finding[] {
   const { address, name } = node;
@@ -82,30 +73,21 @@ function listEtcdStartBlockers(input: PlanInput, node: NodePlan, target: string)
   const version = etcdImage ? findPinnedEtcd(input, node) : getBundledEtcdVersion(input.releases, target);
   const needsNewEtcd = compareMinors(getMinorVersion(target) ?? '0.0', oldestEtcd.talos) >= 0;
   const needs = `Talos ${target} needs etcd ${oldestEtcd.etcd} or newer`;
-  if (version === null) {
+  const findings: Finding[] = [];
+  const block = (reason: string, remedy: string) =>
+    findings.push(makeFinding('blocked', `etcd would not start on ${name}: ${reason}`, remedy, { address }));
+  if (needsNewEtcd && version === null && etcdImage) {
     const reason = `could not check which version of etcd ${name} pins`;
-    return etcdImage && needsNewEtcd ? [makeWarning('etcd-pin-unknown', reason, needs, { address })] : [];
+    findings.push(makeWarning('etcd-pin-unknown', reason, needs, { address }));
   }
-  const block = (why: string, remedy: string) => [
-    makeFinding('blocked', `etcd would not start on ${name}: ${why}`, remedy, { address }),
-  ];
-  if (needsNewEtcd && compareMinors(version, oldestEtcd.etcd) < 0)
-    return block(
+  if (needsNewEtcd && version !== null && compareMinors(version, oldestEtcd.etcd) < 0)
+    block(
       `it pins etcd ${version}, and ${needs}`,
       `first pin etcd ${oldestEtcd.etcd}, and reboot the control planes one by one`,
     );
-  const removed = etcdFlags.filter((flag) =>
-    removedFlags.some(({ since, pattern }) => compareMinors(version, since) >= 0 && pattern.test(flag)),
-  );
-  const replaced = needsNewEtcd && etcdFlags.find((flag) => replacedFlagPattern.test(flag));
-  if (removed.length === 0)
-    return replaced
-      ? block(`--${replaced} conflicts with a flag of Talos ${target}`, "remove it from etcd's extraArgs first")
-      : [];
-  return block(
-    `etcd ${version} has removed ${formatNameList(removed.map((flag) => `--${flag}`))}`,
-    "remove that from etcd's extraArgs first; most experimental flags live on without the prefix, or as feature gates",
-  );
+  const refusal = explainRefusedEtcdFlags(etcdFlags, target, version);
+  if (refusal !== null) block(refusal, "remove that from etcd's extraArgs first");
+  return findings;
 }
 
 export const etcdVersionCheck: UpgradeRule = (input, draft) => {
@@ -125,6 +107,7 @@ export const etcdVersionCheck: UpgradeRule = (input, draft) => {
         step && isEtcdNode(node) ? listEtcdStartBlockers(input, node, step.to) : [],
       ),
       ...(pinned && images.every(Boolean) ? [] : checkEtcdVersionChange(input, draft)),
+      ...(step ? warnOfMovedEtcdMetrics(input, getUpgradeTargets(draft).filter(isEtcdNode), step.to) : []),
       ...(isDowngrade(step) ? checkEtcdDowngrade(input, draft) : []),
     ],
   };
