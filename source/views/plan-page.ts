@@ -121,7 +121,7 @@ function listRunFacts(input: PlanPageInput): readonly Fact[] {
       { label: 'then', mood: 'plain', items: [`you confirm ${input.plan.nodes.length === 1 ? 'the' : 'each'} node`] },
     ];
   const isTalos = input.kind === 'talos';
-  const preparation = isTalos ? getPreparation(input.plan.nodes) : 'snapshot';
+  const preparation = isTalos ? getPreparation(input.plan.nodes) : 'snapshot and images';
   const later = isTalos ? input.plan.path.steps.length - 1 : 0;
   const next = later > 0 ? `, and later plan ${pluralize(later, 'more step')}` : '';
   return [

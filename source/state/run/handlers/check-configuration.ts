@@ -28,6 +28,7 @@ import type { UnreadyStatus } from '../../apply/from-folder.ts';
 import type { ControlPlaneReader } from '../../upgrade-k8s/control-plane-reader.ts';
 import type { HandlerOptions, StatusReporter, StepCheckResult } from '../effect-handlers.ts';
 import { runStepCheck, toBlockedResult } from './check.ts';
+import { pullBeforeFirstWorker } from './kubernetes-images.ts';
 import { findImageUpgradeBlockers } from './kubernetes-step-blockers.ts';
 import { observeRunNode } from './observe.ts';
 import type { PodWatch } from './pod-watch.ts';
@@ -112,6 +113,8 @@ export function createConfigurationChecks(
       const pods = task.upgrade ? [] : listAffectedStaticPods(change, node.role);
       const { blocked, warnings } = await checkPods(task.upgrade, pods, node, report, signal);
       if (blocked.length > 0) return { ...result, blocked };
+      const failedPulls = await pullBeforeFirstWorker(options, state, report, signal);
+      if (failedPulls.length > 0) return { ...result, blocked: failedPulls };
       report(`${node.name} is validating its new configuration`);
       const { found } = result;
       const via = { endpoint: found.command.endpoint, timeoutMs: readTimeoutMs, signal };

@@ -1,21 +1,14 @@
 import { talosctlLine } from '../../../domain/base/command-line.ts';
-import { minuteMs } from '../../../domain/base/duration.ts';
 import { getLastValue, loadingState } from '../../../domain/base/loaded.ts';
 import { getKubernetesVersion } from '../../../domain/cluster/nodes/node-facts.ts';
 import { isServiceDown } from '../../../domain/cluster/status/health.ts';
 import type { RunPlanNode } from '../../../domain/run/types.ts';
 import { compareVersions } from '../../../domain/talos/versions.ts';
-import {
-  getConfiguredImage,
-  type KubernetesUpgrade,
-  withoutTagVariant,
-  withUpgradeRemedy,
-} from '../../../domain/upgrade-k8s/images.ts';
+import { getConfiguredImage, type KubernetesUpgrade, withoutTagVariant } from '../../../domain/upgrade-k8s/images.ts';
 import { type ControlPlaneStatus, findKubernetesStepBlockers } from '../../../domain/upgrade-k8s/step-blockers.ts';
 import { parseConfigDocuments } from '../../../talosctl/parse/configuration-documents.ts';
 import type { HandlerOptions, StatusReporter } from '../effect-handlers.ts';
-
-const imagePullTimeoutMs = 15 * minuteMs;
+import { pullKubernetesImage } from './kubernetes-images.ts';
 
 /** Reports an unhealthy kubelet, which could not start anything new. An unknown state does not block. */
 function findKubeletBlockers(
@@ -41,7 +34,7 @@ export async function findImageUpgradeBlockers(
   report: StatusReporter,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
-  const { client, feed, configurations } = options;
+  const { configurations } = options;
   const { address, name } = node;
   const part = upgrade?.part;
   if (!part) return [];
@@ -50,12 +43,8 @@ export async function findImageUpgradeBlockers(
   const read = parseConfigDocuments(configurations.textFor(address) ?? '');
   const image = 'documents' in read ? getConfiguredImage(read.documents, part) : null;
   if (image === null) return [`the new image of ${part} is unknown`];
+  // The kubelet may have removed the unused image since the run's preparation.
   report(`pulling ${image} on ${name}`);
-  const namespace = part === 'kubelet' ? 'system' : 'cri';
-  const pulled = await feed.readFromNodes([address], (_, via) => client.pullImage(address, image, via, namespace), {
-    signal,
-    timeoutMs: imagePullTimeoutMs,
-  });
-  if (pulled.values.has(address)) return [];
-  return [withUpgradeRemedy(`${name} cannot pull ${image}: ${pulled.errors.get(address)?.message ?? 'no response'}`)];
+  const problem = await pullKubernetesImage(options, node, part, image, signal);
+  return problem === null ? [] : [problem];
 }

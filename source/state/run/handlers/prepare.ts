@@ -11,6 +11,7 @@ import { refreshLiveData } from '../../preflight/read-live.ts';
 import { takeEtcdSnapshot } from '../../recovery/etcd-snapshot-file.ts';
 import type { HandlerOptions, PrepareResult, StatusReporter } from '../effect-handlers.ts';
 import { listEndedRuns } from '../find-run.ts';
+import { pullKubernetesImages } from './kubernetes-images.ts';
 import { isSnapshotIntact, removeOldSnapshots } from './old-snapshots.ts';
 import { abortedMessage, getCurrentPlanInput, readWithRetries, waitForSurvey } from './read.ts';
 
@@ -128,11 +129,11 @@ export async function prepareRun(
   const pause = 'problem' in result ? explainSnapshotPause(state, result.problem) : null;
   if (pause !== null) return { problems: [pause], ...taken };
   if (taken.snapshot) await removeEarlierSnapshots(options, state, taken.snapshot, report);
-  if (!signal.aborted) onPull();
-  const problems = signal.aborted
-    ? [abortedMessage]
-    : remaining.length === 0
-      ? []
+  if (signal.aborted) return { problems: [abortedMessage], ...taken };
+  onPull();
+  const problems =
+    remaining.length === 0
+      ? await pullKubernetesImages(options, state, report, signal)
       : await pullNodeImages(options, remaining, { isAgain: false, notify: report, signal });
   return { problems, ...taken };
 }

@@ -1,0 +1,30 @@
+import { expect, it } from 'vitest';
+import { attendRun } from '../helpers/attended-run.ts';
+
+const task = { kind: 'apply', source: 'upgrade', trial: 300, kubernetes: true, upgrade: { to: 'v1.37.1' } } as const;
+const names = ['ryzen', 'intel', 'm1mac'];
+
+it('pulls every image into its namespace before the first step', async () => {
+  const run = await attendRun(task, names);
+  await run.until(({ isPrepared }) => isPrepared);
+  for (const name of names) {
+    const pulled = run.lab.runner.world().pulled.filter(({ node }) => node === run.getNode(name).node.address);
+    expect([...new Set(pulled.map(({ namespace, image }) => `${namespace} ${image}`))]).toEqual([
+      'cri registry.k8s.io/kube-apiserver:v1.37.1',
+      'cri registry.k8s.io/kube-controller-manager:v1.37.1',
+      'cri registry.k8s.io/kube-scheduler:v1.37.1',
+      'system ghcr.io/siderolabs/kubelet:v1.37.1',
+    ]);
+  }
+  expect(run.started()).toEqual([]);
+});
+
+it('changes nothing until the last node can pull its images too', async () => {
+  const run = await attendRun(task, names, { faults: ['kubernetes-unpublished:ryzen'] });
+  await run.stop();
+  expect(run.state().reasons[0]?.text).toMatch(/^ryzen cannot pull .*Check that this version exists/);
+  expect(run.started()).toEqual([]);
+  run.lab.runner.clear('kubernetes-unpublished', run.getNode('ryzen').node.address);
+  run.resume();
+  await run.until(() => run.started().length > 0);
+});
