@@ -31,6 +31,7 @@ import { keepMaintenanceModeMarked } from './maintenance-mode.ts';
 import { openMeters } from './meters/meters.ts';
 import { openRecoveries } from './recovery/recoveries.ts';
 import { describeSavedSnapshot, openSnapshotService, type SnapshotService } from './recovery/snapshots.ts';
+import { watchUnfinishedRun } from './run/watch-unfinished-run.ts';
 import { openSupportSource } from './support/support.ts';
 import { openPodReports } from './tabs/pod-reports.ts';
 import { openTimeline } from './timeline/timeline.ts';
@@ -184,6 +185,7 @@ export function openPageSources(
   timeline.keepUpdated();
   const doctor = openLiveDoctor(engine, setup, timeline);
   keepMaintenanceModeMarked(engine, setup);
+  watchUnfinishedRun(engine, setup.stateFolder, opened.upgrade.run);
   return {
     actions: openActions(engine, setup, (address) => getNodeBusyReason(opened, address)),
     power: opened.power,

@@ -19,6 +19,7 @@ import type { DiagnosedCluster } from '../domain/doctor/diagnose.ts';
 import type { DiagnosedNode } from '../domain/doctor/diagnosed-node.ts';
 import type { WantedVersions } from '../domain/drift/drift-state.ts';
 import type { FullCheck } from '../domain/health/healthy-answer.ts';
+import type { UnfinishedRun } from '../domain/health/unfinished-run.ts';
 import type { ClusterMeters } from '../domain/meters/meters.ts';
 import type { StorageReading } from '../domain/storage/types.ts';
 import type { PodReport } from '../domain/tabs/pods.ts';
@@ -105,6 +106,8 @@ export interface ClusterState {
   readonly pastChanges?: readonly PastChange[];
   /** Undefined until a run is opened, or the doctor has read its journal. */
   readonly lastRun?: LastRun;
+  /** Only a live view looks for it. */
+  readonly unfinishedRun?: UnfinishedRun | undefined;
   /** In the live view, this is true until the API servers have been read once. */
   readonly isCheckingApi?: boolean;
   /** The kubeconfig, or an API server that this computer reaches, did not respond in time. */

@@ -1,5 +1,9 @@
 import type { PastChange } from '../domain/cluster/history/history.ts';
-import { listPendingBoots, type PendingBoot } from '../domain/cluster/history/pending-boots.ts';
+import {
+  findBootAfterInstallation,
+  listPendingBoots,
+  type PendingBoot,
+} from '../domain/cluster/history/pending-boots.ts';
 import { isTakenDownByOther } from '../domain/upgraders/outside-upgrade.ts';
 import type { ClusterState } from './cluster.ts';
 import { memoize, memoizeStable, selectNodes } from './selectors.ts';
@@ -14,7 +18,10 @@ const selectBootChanges = memoize((changes: readonly PastChange[]) =>
 /** Leaves out the nodes that somebody else is upgrading or rebooting. */
 export const selectPendingBoots = memoizeStable((state: ClusterState): readonly PendingBoot[] => {
   const changes = state.pastChanges ? selectBootChanges(state.pastChanges) : [];
-  if (changes.length === 0) return [];
+  const installation = state.unfinishedRun?.kind === 'abandoned' ? state.unfinishedRun.installation : null;
+  if (changes.length === 0 && !installation) return [];
   const nodes = selectNodes(state.nodes).filter((node) => !isTakenDownByOther(node, state.outsideUpgrade));
-  return listPendingBoots(nodes, changes, state.clock);
+  const audited = listPendingBoots(nodes, changes, state.clock);
+  const ofRun = installation && findBootAfterInstallation(nodes, installation);
+  return ofRun ? [ofRun, ...audited.filter(({ address }) => address !== ofRun.address)] : audited;
 });

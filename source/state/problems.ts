@@ -8,16 +8,19 @@ import {
   type ClusterProblem,
   collectSymptoms,
   formatWithSubject,
+  isAboutCluster,
   type NodeVerdict,
   type Symptom,
   toClusterVerdict,
   toNodeVerdict,
 } from '../domain/health/problems.ts';
 import { describeUnknownStorage } from '../domain/health/storage-checks.ts';
+import { toRunProblem } from '../domain/health/unfinished-run.ts';
 import { listUnreadStorage } from '../domain/storage/blockers.ts';
 import type { ClusterState } from './cluster.ts';
 import { selectLiveProblems, selectReportedDiagnosis, selectUnavailableData } from './findings.ts';
 import { describeLinkLoss, selectLinkLoss } from './link-loss.ts';
+import { selectPendingBoots } from './pending-boots.ts';
 import { selectPlannedAddresses } from './planned-nodes.ts';
 import { memoize, memoizeStable, selectEtcd, selectNodes } from './selectors.ts';
 
@@ -48,6 +51,11 @@ function selectFailingApps(state: ClusterState): readonly Application[] {
   return [...listTroubledApps(state), ...down];
 }
 
+function selectRunProblem(state: ClusterState): ClusterProblem | null {
+  const run = state.unfinishedRun;
+  return run?.kind === 'abandoned' ? toRunProblem(run, selectNodes(state.nodes), selectPendingBoots(state)) : null;
+}
+
 export function toProblemSources(state: ClusterState): ProblemSources {
   const { starting, muted } = selectReportedDiagnosis(state);
   const loss = selectLinkLoss(state);
@@ -62,6 +70,7 @@ export function toProblemSources(state: ClusterState): ProblemSources {
     planned: selectPlannedAddresses(state),
     starting: new Set(starting.map(({ address }) => address)),
     apps: selectFailingApps(state),
+    run: selectRunProblem(state),
     linkLoss: loss && describeLinkLoss(loss),
   };
 }
@@ -103,7 +112,7 @@ export const selectClusterVerdict = (state: ClusterState): HealthVerdict => getC
 
 /** Says why machines look unhealthy although the doctor finds no problem: they are starting, or it is muted. */
 export const selectExcuse = memoize((state: ClusterState): { kind: 'starting' | 'muted'; count: number } | null => {
-  const problems = selectProblems(state).filter(({ subject }) => subject.kind !== 'app');
+  const problems = selectProblems(state).filter(isAboutCluster);
   if (problems.some(({ finding }) => finding) || problems.every(({ severity }) => severity === 'unknown')) return null;
   const { starting, muted } = selectReportedDiagnosis(state);
   const count = starting.filter(({ address }) => selectNodeVerdict(state, address).health !== 'healthy').length;

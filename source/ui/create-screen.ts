@@ -32,7 +32,6 @@ import {
   createViewStore,
   getCursorIndex,
   getFocus,
-  isOverviewFocused,
   type KeyboardFocus,
   type ViewState,
   type ViewStore,
@@ -62,7 +61,6 @@ import { getRestoreNotice, subscribeToRecovery } from './recovery/commands.ts';
 import { openFaultPicker } from './rehearsal/bindings.ts';
 import { pageDefinitionsByName } from './router/registry.ts';
 import { openNodeConfirmIfReady } from './run/commands.ts';
-import { createRunNoticeGetter } from './run/notices.ts';
 import { createPromptGuard, type PromptGuard } from './run/prompt-guard.ts';
 import { quitDialogLines } from './run/quit.ts';
 import { helpDialogLines } from './screens/help.tsx';
@@ -271,7 +269,6 @@ const listMatchingLogChoices = (
 function createNoticeReader(
   { warnings, upgrade, sources }: ScreenOptions,
   view: Screen['view'],
-  unfinished: ReturnType<typeof createRunNoticeGetter>,
 ): LayoutReaderOptions['notice'] {
   return (state) => {
     const focus = getFocus(view.getState());
@@ -282,7 +279,7 @@ function createNoticeReader(
     const restore = getRestoreNotice(sources.recovery.getState().session);
     const isClientSide = state.accessFailure !== null && isClientSideFailure(state.accessFailure);
     const outageText = getSoleControlPlaneNotice(state, outages) ?? (restore && !isClientSide ? `▲ ${restore}` : null);
-    const note = pickTableNote(withRenewKeyHint(state, focus), all, unfinished(state), outageText);
+    const note = pickTableNote(withRenewKeyHint(state, focus), all, outageText);
     // A list needs the note only if it explains why nothing can be read.
     return note !== null && isShowingPage(focus) && outageText === null && !isErrorNotice(note) ? null : note;
   };
@@ -318,13 +315,7 @@ export function createScreen(options: ScreenOptions): Screen {
   const view = createViewStore();
   view.setState((state) => ({ ...start, upgrade: { ...state.upgrade, choices: upgrade.defaults } }));
   const getPlan = createPlanReader(cluster, upgrade);
-  const unfinished = createRunNoticeGetter({
-    run: upgrade.run,
-    clusterId: () => getLastValue(upgrade.survey.getState().cluster.clusterId),
-    hasKey: () => isOverviewFocused(view.getState()),
-    now,
-  });
-  const notice = deploy ? () => null : createNoticeReader(options, view, unfinished);
+  const notice = deploy ? () => null : createNoticeReader(options, view);
   const shown = () => selectVisibleNodes(cluster.getState(), view.getState());
   const shownIds = () => selectNodeAddresses(shown());
   const selectedNode = () => shown()[getCursorIndex(shownIds(), view.getState().selected)];

@@ -67,7 +67,7 @@ export interface FakeRun extends RunSource {
 }
 
 /** A run that answers as the machine does, and does nothing in any cluster. */
-export function fakeRun(initial: RunView = { kind: 'none' }, unfinished: string | null = null): FakeRun {
+export function fakeRun(initial: RunView = { kind: 'none' }): FakeRun {
   const store = createStore<RunView>()(() => initial);
   const asked: string[] = [];
   const state = (): RunState | null => {
@@ -93,7 +93,7 @@ export function fakeRun(initial: RunView = { kind: 'none' }, unfinished: string 
     send: (event) => void send(event),
     getState: store.getState,
     subscribe: store.subscribe,
-    unfinished: () => unfinished,
+    unfinished: () => null,
     open: () => asked.push('open'),
     begin: () => {
       asked.push('begin');

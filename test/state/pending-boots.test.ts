@@ -34,6 +34,6 @@ it('is named by --once and by the notice, but not while a run works on the node'
   const state = stateAfter(installed);
   const text = 'intel is installed, not rebooted: its next boot starts v1.13.9';
   expect(buildNodesTableOutput(state, readAt)).toEqual({ text: expect.stringContaining(text), exitCode: 0 });
-  expect(pickTableNote(state, listPendingBootNotices(state, []), null)).toBe(`! ${text}`);
+  expect(pickTableNote(state, listPendingBootNotices(state, []))).toBe(`! ${text}`);
   expect(listPendingBootNotices(state, [{ address }])).toEqual([]);
 });

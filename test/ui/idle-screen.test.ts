@@ -20,7 +20,7 @@ it('keeps the screen text unchanged over ten minutes of polling an idle cluster'
     const services = Object.values(state.nodes.byId).flatMap((node) => getLastValue(node.facts.services) ?? []);
     return JSON.stringify({
       header: headerTexts(state),
-      notice: pickTableNote(state, [], null),
+      notice: pickTableNote(state, []),
       cells,
       services: services.map((one) => [serviceStateLine(one, 80), formatTimeSince(one.changedAt, state.clock)]),
     });

@@ -38,6 +38,7 @@ export interface IncidentSummary {
   readonly facts: readonly Fact[];
   readonly lead: IncidentApp | null;
   readonly log: LogSource | null;
+  readonly hasUnfinishedRun?: boolean;
 }
 
 /** Row 2 may cut a longer cause. */
@@ -82,6 +83,7 @@ const isSilence = ({ finding }: ClusterProblem): boolean => finding?.name === 'n
 
 /** Leaves out what row 2 says about a single problem. */
 function listCauses(problem: ClusterProblem, isSingle: boolean): readonly string[] {
+  if (problem.subject.kind === 'run') return isSingle ? [] : [problem.short];
   // The rest of that text is the error.
   const text = isSilence(problem) ? problem.short : formatHealthReason(problem);
   if (!isSingle) return [formatWithSubject({ subject: problem.subject, text })];
@@ -131,7 +133,8 @@ const maxOthersInFull = 3;
 
 function listOthers(others: readonly ClusterProblem[]): readonly string[] {
   const [first] = others;
-  if (!first || others.length <= maxOthersInFull) return others.map(formatWithSubject);
+  if (!first || others.length <= maxOthersInFull)
+    return others.map((other) => (other.subject.kind === 'run' ? other.short : formatWithSubject(other)));
   return [formatWithSubject({ subject: first.subject, text: first.short }) + andMore(others.length - 1, ', ')];
 }
 
@@ -154,6 +157,7 @@ export function buildIncident({ problems: all, selected, apps, quorum, now }: In
   const causes = isApp && lead ? listAppCauses(lead.app, now) : listCauses(problem, others.length === 0);
   const errors = new Set(listErrors(problem));
   errors.delete(problem.text);
+  const run = problems.map(({ subject }) => subject).find((subject) => subject.kind === 'run');
   const facts: readonly Fact[] = [
     { label: 'cause', mood: 'plain', items: causes },
     { label: 'error', mood: 'plain', items: [...errors] },
@@ -170,8 +174,15 @@ export function buildIncident({ problems: all, selected, apps, quorum, now }: In
     },
     { label: 'risk', mood: 'warning', items: listRisks(problems, quorum) },
     { label: 'also', mood: 'warning', items: listOthers(others) },
+    { label: 'left over', mood: 'warning', items: run?.leftovers ?? [] },
     { label: 'degraded', mood: 'warning', items: listDegradedApps(apps), isList: true },
     { label: 'effect', mood: 'plain', items: listEffects(problem, apps), isList: true },
   ];
-  return { problem, facts: facts.filter(({ items }) => items.length > 0), lead, log: findLog(problem) };
+  return {
+    problem,
+    facts: facts.filter(({ items }) => items.length > 0),
+    lead,
+    log: findLog(problem),
+    hasUnfinishedRun: run !== undefined,
+  };
 }

@@ -23,6 +23,8 @@ export interface ProblemSources extends SymptomSources {
   readonly starting: ReadonlySet<string | null>;
   /** The applications that are down or in trouble. */
   readonly apps: readonly Application[];
+  /** The run that nobody drives, if there is one. */
+  readonly run: ClusterProblem | null;
   /** Describes the lost link, if it is lost. */
   readonly linkLoss: string | null;
 }
@@ -196,7 +198,7 @@ const toLinkProblem = (text: string): ClusterProblem => ({
 /** The doctor also calls unknown what the health leaves out on purpose (docs/dev/health.md, row 16). */
 const isShown = ({ finding, symptoms }: ClusterProblem): boolean => finding?.name !== 'unknown' || symptoms.length > 0;
 
-/** Lists one problem for each fault: a lost link, then the cluster's, worst first, then those of applications. */
+/** Lists one problem for each fault: a lost link, the cluster's (worst first), an unfinished run, then applications'. */
 export function listProblems(sources: ProblemSources): readonly ClusterProblem[] {
   const chains = sources.chains.filter((chain) => listFindings(chain).length > 0);
   const findings = chains.flatMap(listFindings);
@@ -219,6 +221,7 @@ export function listProblems(sources: ProblemSources): readonly ClusterProblem[]
   return [
     ...(sources.linkLoss === null ? [] : [toLinkProblem(sources.linkLoss)]),
     ...ofCluster.map((one) => withAppEffects(one, otherApps.get(one))),
+    ...(sources.run ? [sources.run] : []),
     ...(otherApps.get(undefined) ?? []).filter(({ isTroubled }) => isTroubled).map((app) => toAppProblem(app, sources)),
   ];
 }

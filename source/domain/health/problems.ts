@@ -5,6 +5,8 @@ import { staticPodNames } from '../logs/source.ts';
 export type ProblemSubject =
   | { readonly kind: 'node'; readonly address: string; readonly name: string }
   | { readonly kind: 'app'; readonly name: string }
+  /** An unfinished run, with a sentence for each thing that it has left behind. */
+  | { readonly kind: 'run'; readonly leftovers: readonly string[] }
   | { readonly kind: 'etcd' | 'storage' | 'link' | 'cluster' };
 
 export type ProblemSeverity = Exclude<Health, 'healthy'>;
@@ -83,9 +85,12 @@ export const toNodeVerdict = (symptoms: readonly Symptom[]): NodeVerdict => ({
   ...(symptoms[0]?.causeLabel && { causeLabel: symptoms[0].causeLabel }),
 });
 
-/** Applications are judged apart. Planned work and a starting machine count, so that scripts can wait for them. */
+/** Applications are judged apart, and only this computer knows of an unfinished run. */
+export const isAboutCluster = ({ subject }: ProblemPart): boolean => subject.kind !== 'app' && subject.kind !== 'run';
+
+/** Planned work and a starting machine count, so that scripts can wait for them. */
 export function toClusterVerdict(problems: readonly ClusterProblem[]): HealthVerdict {
-  const counted = problems.filter(({ subject, excuse }) => subject.kind !== 'app' && excuse !== 'muted');
+  const counted = problems.filter((problem) => isAboutCluster(problem) && problem.excuse !== 'muted');
   const symptoms = collectSymptoms(counted).filter(({ origin }) => origin !== 'member');
   const reasons = symptoms.length > 0 ? symptoms : counted;
   return { health: getWorstSeverity(counted), reasons: reasons.map(formatWithSubject) };

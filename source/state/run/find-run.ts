@@ -10,7 +10,7 @@ import { isLockedByOtherProcess } from './lock.ts';
 import { hasRunReport } from './report-files.ts';
 import { replayJournal } from './run-progress.ts';
 
-const maxJournalsToRead = 50;
+export const maxJournalsToRead = 50;
 /** The first line of a journal holds the plan. This limit exceeds the size of any real plan. */
 const maxHeaderBytes = 4 * 1024 * 1024;
 
@@ -54,7 +54,7 @@ interface ReplayedRun {
 /** `run` is null if the run never started. */
 type ReadRunResult = { readonly run: ReplayedRun | null } | { readonly problem: unknown };
 
-function readRun(file: string): ReadRunResult {
+export function readRun(file: string): ReadRunResult {
   try {
     const record = readJournal(file);
     return { run: record && { record, state: replayJournal(record.plan, record.entries).state } };
@@ -114,7 +114,7 @@ export function findLatestRun(stateFolder: string, clusterName: string): RunStat
   return null;
 }
 
-function isKnownToBeLocked(stateFolder: string, clusterId: string): boolean {
+export function isKnownToBeLocked(stateFolder: string, clusterId: string): boolean {
   try {
     return isLockedByOtherProcess(stateFolder, clusterId);
   } catch {

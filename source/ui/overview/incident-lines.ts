@@ -21,15 +21,22 @@ function toAppChoice({ app, pod, isCause }: IncidentApp): KeyChoice {
 }
 
 /** The most useful comes first. */
-function listChoices({ problem, lead, log }: IncidentSummary, hasLog: boolean): readonly KeyChoice[] {
+function listChoices({ problem, lead, log, hasUnfinishedRun }: IncidentSummary, hasLog: boolean): readonly KeyChoice[] {
   const fix = problem.remedy?.fix;
   const choices: KeyChoice[] = [];
   const add = (key: string, goal: string, cost = '', isRecommended = false) =>
     choices.push({ key, goal, cost, isRecommended });
+  const addRun = (isRecommended: boolean) =>
+    add(keyLabel('upgrade', 'u'), 'open the run', 'asks before it goes on', isRecommended);
+  if (problem.subject.kind === 'run') {
+    addRun(true);
+    return choices;
+  }
   const evidence = problem.remedy?.run ? 'has the command, and all the evidence' : 'has all the evidence';
   if (lead?.isCause) choices.push(toAppChoice(lead));
   const isFixBest = fix !== undefined && !lead?.isCause;
   add(keyLabel('health', 'h'), 'open the doctor', fix ? `offers a fix: ${fix.action}` : evidence, isFixBest);
+  if (hasUnfinishedRun) addRun(false);
   if (log && hasLog) add(keyLabel('log-pane', 'l'), `read the ${log.name} log`);
   if (problem.subject.kind === 'etcd') add(keyLabel('etcd', 'e'), 'open etcd', 'members, alarms and maintenance');
   if (lead && !lead.isCause) choices.push(toAppChoice(lead));

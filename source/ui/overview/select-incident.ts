@@ -1,4 +1,5 @@
 import { buildIncident, type IncidentSummary } from '../../domain/health/incident.ts';
+import { isAboutCluster } from '../../domain/health/problems.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectLinkLoss } from '../../state/link-loss.ts';
 import { selectProblems } from '../../state/problems.ts';
@@ -18,7 +19,7 @@ export function selectIncident(
   if (all.length === 0 || state.accessFailure || selectLinkLoss(state)) return null;
   const isPlanned = describeOnlyPlannedOutages(state, planned) !== null;
   const problems = isPlanned
-    ? all.filter(({ subject, symptoms }) => subject.kind === 'app' || symptoms.some(({ origin }) => origin === 'data'))
+    ? all.filter((problem) => !isAboutCluster(problem) || problem.symptoms.some(({ origin }) => origin === 'data'))
     : all;
   const { quorum } = selectEtcd(state);
   return getIncident(

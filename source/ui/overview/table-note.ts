@@ -1,4 +1,5 @@
 import { andMore } from '../../domain/base/count-text.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { describePendingBoot } from '../../domain/cluster/history/pending-boots.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectLinkLoss } from '../../state/link-loss.ts';
@@ -26,8 +27,10 @@ export function listPendingBootNotices(
   state: ClusterState,
   planned: readonly { readonly address: string }[],
 ): readonly string[] {
+  // The list of problems names those of an unfinished run.
+  const listed = state.unfinishedRun?.kind === 'abandoned' ? state.unfinishedRun.addresses : [];
   const [first, ...others] = selectPendingBoots(state).filter(
-    (one) => !planned.some(({ address }) => address === one.address),
+    (boot) => !listed.includes(boot.address) && !planned.some(({ address }) => address === boot.address),
   );
   return first ? [`${describePendingBoot(first)}${andMore(others.length, ', ')}`] : [];
 }
@@ -41,13 +44,11 @@ function tipNotice(state: ClusterState): string | null {
 
 /**
  * Returns the note below the table, which never rates the cluster: errors of the connection first, then start-up warnings, then tips.
- * @param unfinished - the text about an unfinished run, if any
  * @param outageText - the notice while the user has taken down the only control plane, or our restore has stopped etcd
  */
 export function pickTableNote(
   state: ClusterState,
   warnings: readonly string[],
-  unfinished: string | null,
   outageText: string | null = null,
 ): string | null {
   const lost = linkLossNotice(state);
@@ -55,7 +56,8 @@ export function pickTableNote(
   if (outageText !== null) return outageText;
   const failure = state.accessFailure ?? state.reloadFailure;
   if (failure) return `${errorGlyph} ${failure.message}${failure.hint ? ` → ${failure.hint}` : ''}`;
-  if (unfinished !== null) return `▲ ${unfinished}`;
+  if (state.unfinishedRun?.kind === 'driven')
+    return `${plannedOutageGlyph} another talos-tui runs ${state.unfinishedRun.task}; ${keyLabel('upgrade', 'u')} shows it`;
   return warnings[0] ? `! ${warnings[0]}` : tipNotice(state);
 }
 

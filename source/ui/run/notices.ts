@@ -1,16 +1,12 @@
 import { talosTuiLine } from '../../domain/base/command-line.ts';
-import { keyLabel } from '../../domain/base/custom-keys.ts';
-import { getLastValue } from '../../domain/base/loaded.ts';
 import { formatRunTitle, getActionNoun, getRunUnit, getStepLabel, infoByAction } from '../../domain/run/kinds.ts';
 import { getCurrentStep, getTaskAt, isInFinalCheck, isRunComplete } from '../../domain/run/machine/transitions.ts';
 import { describeRunNode } from '../../domain/run/overview/run-text.ts';
 import { describeRunLeftovers } from '../../domain/run/recheck/leftovers.ts';
 import type { RunPhase, RunState } from '../../domain/run/types.ts';
 import { isMovingBack } from '../../domain/run/undo/undo-state.ts';
-import type { ClusterState } from '../../state/cluster.ts';
 import { describeMissingReport, formatSummaryItem, getRunOverview, summarizeRun } from '../../state/run/run-summary.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
-import type { RunSource } from '../core/screen.ts';
 import { getRunProgress } from '../pages/run-view.ts';
 
 const phaseLabels: Partial<Readonly<Record<RunPhase, string>>> = {
@@ -37,42 +33,6 @@ export function describeRunForHeader(view: RunView): string | null {
   }
   if (isInFinalCheck(state)) return `${noun}: final check`;
   return `${noun} ${Math.min(state.at + 1, state.plan.nodes.length)}/${state.plan.nodes.length}: ${getRunOverview(run).stop?.brief ?? describeStatus(run)}`;
-}
-
-interface RunNoticeGetterOptions {
-  readonly run: Pick<RunSource, 'getState' | 'unfinished'>;
-  /** Returns null while the id is unknown. */
-  readonly clusterId: () => string | null;
-  readonly hasKey: () => boolean;
-  /** Returns the current time in ms since the epoch. */
-  readonly now: () => number;
-}
-
-/** While the cluster id is unknown, the journal is read at most this often. */
-const journalRereadIntervalMs = 5000;
-
-/** Creates a function that returns a notice about an unfinished run, or null if there is none or the user has seen it. */
-export function createRunNoticeGetter({
-  run,
-  clusterId,
-  hasKey,
-  now,
-}: RunNoticeGetterOptions): (state: ClusterState) => string | null {
-  let isShown = false;
-  let cached: { readonly of: string; readonly at: number; readonly text: string | null } | null = null;
-  return ({ clusterName }) => {
-    const { kind } = run.getState();
-    isShown ||= kind === 'ours' || kind === 'theirs' || kind === 'broken';
-    const name = getLastValue(clusterName);
-    if (isShown || name === null) return null;
-    const id = clusterId();
-    const of = JSON.stringify([name, id]);
-    const isStale = cached?.text && id === null && now() - cached.at > journalRereadIntervalMs;
-    if (cached?.of !== of || isStale) cached = { of, at: now(), text: run.unfinished(name) };
-    return cached.text === null
-      ? null
-      : `${cached.text}${hasKey() ? `; press ${keyLabel('upgrade', 'u')} to see it` : ''}`;
-  };
 }
 
 /** Lists the untouched nodes in a single line, and every other unfinished node with its result. */

@@ -17,7 +17,7 @@ let printed: string[];
 
 const pass = (seconds: number) => vi.advanceTimersByTimeAsync(seconds * 1000);
 const header = () => headerTexts(lab.state()).join(' | ');
-const notice = () => pickTableNote(lab.state(), [], null);
+const notice = () => pickTableNote(lab.state(), []);
 const forever = Number.POSITIVE_INFINITY;
 /** What talosctl 1.13.3 prints if its endpoint has frozen. */
 const dialTimeout = {

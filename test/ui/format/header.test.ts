@@ -119,11 +119,9 @@ describe('a virtual endpoint', () => {
 
   it('is marked in the header, and explained in a lowest-priority notice', () => {
     expect(textOf(virtual, 200)).toContain('via 192.168.1.100 (virtual)');
-    expect(pickTableNote(virtual, [], null)).toMatch(
-      /endpoint 192\.168\.1\.100 .* set the control planes as endpoints$/,
-    );
-    expect(pickTableNote(virtual, ['something'], null)).toBe('! something');
-    expect(pickTableNote({ ...virtual, endpoint: '192.168.1.101' }, [], null)).toBeNull();
+    expect(pickTableNote(virtual, [])).toMatch(/endpoint 192\.168\.1\.100 .* set the control planes as endpoints$/);
+    expect(pickTableNote(virtual, ['something'])).toBe('! something');
+    expect(pickTableNote({ ...virtual, endpoint: '192.168.1.101' }, [])).toBeNull();
   });
 });
 

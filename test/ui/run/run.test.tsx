@@ -26,7 +26,6 @@ interface Options {
   readonly readOnly?: boolean;
   readonly blocked?: boolean;
   readonly faults?: PracticeFaults;
-  readonly unfinished?: string;
   readonly columns?: number;
   readonly keys?: CustomKeysByAction;
 }
@@ -37,8 +36,8 @@ interface Opened {
 }
 
 async function start(view: RunView, options: Options = {}): Promise<Opened> {
-  const { readOnly = false, blocked = false, faults, unfinished = null, columns = 120, keys = {} } = options;
-  const run = fakeRun(view, unfinished);
+  const { readOnly = false, blocked = false, faults, columns = 120, keys = {} } = options;
+  const run = fakeRun(view);
   const checks = blocked ? checksWith(check('quorum', [finding('blocked', 'no quorum')])) : checksWith();
   const upgrade = fakeUpgrade((chosen) => planFor(homelabNodes, chosen, checks), choices, null, run);
   const app = await renderApp(clusterOf(homelabNodes, { readOnly }), {
@@ -284,31 +283,19 @@ describe('the run', () => {
     expect(reported(run)).toEqual([]);
   });
 
-  const showHint = 'press u to see it';
-
   it('is looked for when the wizard opens, and shown when it is found', async () => {
-    const { app, run } = await open({ kind: 'looking' }, '', {
-      unfinished: 'an upgrade of homelab is unfinished',
-    });
+    const { app, run } = await open({ kind: 'looking' });
     expect(run.asked).toEqual(['open']);
     expect(app.lastFrame()).toContain('▸1 target');
-    expect(app.lastFrame()).not.toContain(showHint);
     run.store.setState(runViews.confirming, true);
     await app.press('');
     expect(app.lastFrame()).toContain('Upgrade intel to v1.13.3?');
     expect(app.lastFrame()).toContain('… preparing the question');
   });
 
-  it('is announced at startup if it is unfinished, until it is loaded', async () => {
-    const { app, run } = await start({ kind: 'looking' }, { unfinished: 'an upgrade of homelab is unfinished' });
-    expect(app.lastFrame()).toContain(`▲ an upgrade of homelab is unfinished; ${showHint}`);
-    run.store.setState(runViews.confirming, true);
-    await app.press('');
-    expect(app.lastFrame()).not.toContain('is unfinished');
+  it('is named in the header of the live view', async () => {
+    const { app } = await start(runViews.confirming);
     expect(header(app)).toContain('upgrade 2/3: intel · waiting for confirmation');
-    run.store.setState({ kind: 'none' }, true);
-    await app.press('');
-    expect(app.lastFrame()).not.toContain('is unfinished');
   });
 
   it('reports that the only node is rebooting, instead of the resulting connection errors', async () => {

@@ -7,6 +7,7 @@ import { readChangeHistory, withChangeHistory } from '../../../program/history.t
 import { keepMaintenanceModeMarked } from '../../../program/maintenance-mode.ts';
 import type { ProgramOptions } from '../../../program/program-options.ts';
 import { syncReleasesToStore } from '../../../program/releases/sync-releases.ts';
+import { watchUnfinishedRun } from '../../../program/run/watch-unfinished-run.ts';
 import { openTimeline } from '../../../program/timeline/timeline.ts';
 import { isHealthKnown } from '../../../state/changes/observe-problems.ts';
 import type { ClusterState } from '../../../state/cluster.ts';
@@ -43,6 +44,7 @@ export function clusterSummaryLines(state: ClusterState): readonly string[] {
 function watchOtherProblems(engine: Engine, setup: ClusterSetup): void {
   const { store } = engine;
   keepMaintenanceModeMarked(engine, setup);
+  watchUnfinishedRun(engine, setup.stateFolder);
   const timeline = openTimeline(engine, setup);
   timeline.keepUpdated();
   openLiveDoctor(engine, setup, timeline);

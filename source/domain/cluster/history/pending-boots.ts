@@ -54,3 +54,25 @@ export function describePendingBoot({ name, version, isCertain }: PendingBoot): 
     ? `${name} is installed, not rebooted: its next boot starts ${image}`
     : `${name} has an unfinished upgrade: its next boot may start ${image}`;
 }
+
+/** An installation that a run has started. The audit log lacks its end if talos-tui was killed meanwhile. */
+export interface RunInstallation {
+  readonly address: string;
+  readonly fromVersion: string;
+  readonly toVersion: string;
+  /** When it was last known to run, in ms since the epoch. */
+  readonly at: number;
+  readonly isCertain: boolean;
+}
+
+/** Returns null once the node has rebooted, or may be rebooting. */
+export function findBootAfterInstallation(
+  nodes: readonly NodeRecord[],
+  { address, fromVersion, toVersion, at, isCertain }: RunInstallation,
+): PendingBoot | null {
+  const node = nodes.find((candidate) => candidate.address === address);
+  if (!node || isUnresponsive(node) || getTalosVersion(node) !== fromVersion) return null;
+  const bootedAt = getBootTime(node);
+  if (bootedAt === null || bootedAt > at) return null;
+  return { address, name: nodeName(node), version: toVersion === fromVersion ? null : toVersion, isCertain };
+}

@@ -1,0 +1,61 @@
+import { joinFirst } from '../base/count-text.ts';
+import { getLastValue } from '../base/loaded.ts';
+import type { PendingBoot, RunInstallation } from '../cluster/history/pending-boots.ts';
+import { type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
+import type { ClusterProblem } from './problems.ts';
+
+/** No talos-tui drives this run, so it goes no further. */
+export interface AbandonedRun {
+  readonly kind: 'abandoned';
+  /** E.g. "an upgrade of homelab to v1.13.3". */
+  readonly task: string;
+  /** The time of its last event, in ms since the epoch. */
+  readonly since: number;
+  /** These two hold addresses: of all its nodes, and of those that it may have left cordoned. */
+  readonly addresses: readonly string[];
+  readonly drained: readonly string[];
+  readonly installation: RunInstallation | null;
+  /** E.g. "talosctl reboot of intel", while that has outlived talos-tui. */
+  readonly runningCommand: string | null;
+}
+
+/** A run that has not ended, and that this process does not drive. */
+export type UnfinishedRun = AbandonedRun | { readonly kind: 'driven'; readonly task: string };
+
+function describeNode(node: NodeRecord, { drained }: AbandonedRun, boots: readonly PendingBoot[]): string | null {
+  const name = nodeName(node);
+  const isCordoned = drained.includes(node.address) && getLastValue(node.facts.kubernetes)?.cordoned === true;
+  const boot = boots.find(({ address }) => address === node.address);
+  if (!boot) return isCordoned ? `${name} is cordoned` : null;
+  const next = `next boot ${boot.isCertain ? 'starts' : 'may start'} ${boot.version ?? 'a new image'}`;
+  return isCordoned ? `${name} is cordoned, and its ${next}` : `${name}: its ${next}`;
+}
+
+const maxLeftoversInText = 3;
+
+/** The journal says where to look, and the nodes say what is still true. */
+export function toRunProblem(
+  run: AbandonedRun,
+  nodes: readonly NodeRecord[],
+  boots: readonly PendingBoot[],
+): ClusterProblem {
+  const leftovers = nodes
+    .filter(({ address }) => run.addresses.includes(address))
+    .flatMap((node) => describeNode(node, run, boots) ?? []);
+  if (run.runningCommand) leftovers.push(`${run.runningCommand} is still running`);
+  const short = `${run.task.charAt(0).toUpperCase()}${run.task.slice(1)} is unfinished`;
+  return {
+    key: 'unfinished run',
+    subject: { kind: 'run', leftovers },
+    severity: 'degraded',
+    short,
+    text: leftovers.length === 0 ? short : `${short}: ${joinFirst(leftovers, maxLeftoversInText)}`,
+    since: run.since,
+    evidence: [],
+    remedy: null,
+    effects: [],
+    symptoms: [],
+    takesDown: { apps: [], data: [] },
+    excuse: null,
+  };
+}
