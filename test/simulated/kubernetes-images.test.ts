@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { attendRun } from '../helpers/attended-run.ts';
 
-const task = { kind: 'apply', source: 'upgrade', trial: 300, kubernetes: true, upgrade: { to: 'v1.37.1' } } as const;
+const task = { kind: 'apply', source: 'upgrade', trial: 300, kubernetes: true, upgrade: { to: 'v1.35.8' } } as const;
 const names = ['ryzen', 'intel', 'm1mac'];
 
 it('pulls every image into its namespace before the first step', async () => {
@@ -10,10 +10,10 @@ it('pulls every image into its namespace before the first step', async () => {
   for (const name of names) {
     const pulled = run.lab.runner.world().pulled.filter(({ node }) => node === run.getNode(name).node.address);
     expect([...new Set(pulled.map(({ namespace, image }) => `${namespace} ${image}`))]).toEqual([
-      'cri registry.k8s.io/kube-apiserver:v1.37.1',
-      'cri registry.k8s.io/kube-controller-manager:v1.37.1',
-      'cri registry.k8s.io/kube-scheduler:v1.37.1',
-      'system ghcr.io/siderolabs/kubelet:v1.37.1',
+      'cri registry.k8s.io/kube-apiserver:v1.35.8',
+      'cri registry.k8s.io/kube-controller-manager:v1.35.8',
+      'cri registry.k8s.io/kube-scheduler:v1.35.8',
+      'system ghcr.io/siderolabs/kubelet:v1.35.8',
     ]);
   }
   expect(run.started()).toEqual([]);

@@ -153,6 +153,20 @@ it('each known step failure is diagnosed and can be recovered from', async () =>
   expect(await runToEnd(lab, program)).toMatchObject({ phase: 'ended', outcome: 'complete' });
 });
 
+it('changes no worker if a later one cannot pull its kubelet', async () => {
+  const lab = await openLastStep(2);
+  const program = lab.open();
+  const plan = await kubernetesRun(lab, program, 'v1.35.8');
+  lab.runner.fault({ name: 'kubernetes-unpublished', node: plan.nodes[1]?.address ?? null });
+  expect(program.runner.begin(plan)).toBeNull();
+  await lab.until(() => stateIn(program).phase === 'paused', 'paused');
+  expect(stateIn(program).reasons[0]?.text).toContain(`${plan.nodes[1]?.name} cannot pull`);
+  expect(lab.steps.started).toEqual([]);
+  expect([...new Set(lab.runner.world().pulled.map(({ image }) => image))]).toEqual([
+    'ghcr.io/siderolabs/kubelet:v1.35.8',
+  ]);
+});
+
 it('one confirmation upgrades worker kubelets in sequence, until one fails', async () => {
   const lab = await openLastStep(4);
   const program = lab.open();

@@ -34,6 +34,7 @@ const listSteps = ({ steps }: ReportedProgress, wanted: string) =>
   steps.filter(({ state }) => state === wanted).map(({ name }) => name);
 
 it('reads an installation without a reboot as installed, with the node still up', () => {
+  // The parser takes its steps from the whole command, of which this call is the first part.
   const { afterLine, last } = follow('upgrade-no-reboot.stderr', 'upgrade', '--drain-timeout', '5m');
   expect(listSteps(withRebootAhead(last), 'done')).toEqual(['pull', 'install']);
   expect(last.problems).toEqual([]);

@@ -22,13 +22,12 @@ import type {
 } from '../../../domain/run/types.ts';
 import { type HealthFault, listHealthFaults } from '../../../domain/run/verify/health.ts';
 import { type KubernetesUpgrade, shouldDrainForStep, withUpgradeRemedy } from '../../../domain/upgrade-k8s/images.ts';
-import { listOtherDownApiServers } from '../../../domain/upgrade-k8s/step-blockers.ts';
+import { type ControlPlaneStatus, listOtherDownApiServers } from '../../../domain/upgrade-k8s/step-blockers.ts';
 import type { RequestOptions } from '../../../talosctl/reading.ts';
 import type { UnreadyStatus } from '../../apply/from-folder.ts';
 import type { ControlPlaneReader } from '../../upgrade-k8s/control-plane-reader.ts';
 import type { HandlerOptions, StatusReporter, StepCheckResult } from '../effect-handlers.ts';
 import { runStepCheck, toBlockedResult } from './check.ts';
-import { pullBeforeFirstWorker } from './kubernetes-images.ts';
 import { findImageUpgradeBlockers } from './kubernetes-step-blockers.ts';
 import { observeRunNode } from './observe.ts';
 import type { PodWatch } from './pod-watch.ts';
@@ -62,6 +61,14 @@ export type ConfigurationCheck = (
 
 const keepWarningText = 'If the change has caused this, type nothing: it reverts by itself.';
 
+/** This does not block, because the API servers that are down may need this same change to recover. */
+function warnOfDownApiServers(all: readonly ControlPlaneStatus[], node: RunPlanNode): readonly KeyedWarning[] {
+  const down = listOtherDownApiServers(all, node);
+  const text = `this may restart the API server of ${node.name} while the one on ${formatNameList(down)} is not serving`;
+  const keys = down.map((name) => ({ id: `api-server-restart/${name}`, node: node.address, extent: 0 }));
+  return down.length > 0 ? [{ text, keys }] : [];
+}
+
 export function createConfigurationChecks(
   options: HandlerOptions,
   planes: ControlPlaneReader,
@@ -76,21 +83,21 @@ export function createConfigurationChecks(
   async function checkPods(
     upgrade: KubernetesUpgrade | undefined,
     pods: StaticPodGroups,
-    node: RunPlanNode,
+    step: { readonly state: RunState; readonly node: RunPlanNode },
     report: StatusReporter,
     signal: AbortSignal,
   ): Promise<{ readonly blocked: readonly string[]; readonly warnings: readonly KeyedWarning[] }> {
     if (!upgrade && pods.length === 0) return { blocked: [], warnings: [] };
+    const { node } = step;
     report('checking the static pods and API servers');
     const all = upgrade || pods.includes('control plane') ? await planes.readAll(signal) : [];
     await watch.noteBefore(node, all.find(({ address }) => address === node.address)?.server, signal);
     if (upgrade)
-      return { blocked: await findImageUpgradeBlockers(options, upgrade, { node, all }, report, signal), warnings: [] };
-    // This warns but does not block, because the API servers that are down may need this same change to recover.
-    const down = listOtherDownApiServers(all, node);
-    const restart = `this may restart the API server of ${node.name} while the one on ${formatNameList(down)} is not serving`;
-    const keys = down.map((name) => ({ id: `api-server-restart/${name}`, node: node.address, extent: 0 }));
-    return { blocked: [], warnings: down.length > 0 ? [{ text: restart, keys }] : [] };
+      return {
+        blocked: await findImageUpgradeBlockers(options, upgrade, { ...step, all }, report, signal),
+        warnings: [],
+      };
+    return { blocked: [], warnings: warnOfDownApiServers(all, node) };
   }
 
   /** The node validates the configuration in one apply mode only, because any other would end somebody else's trial. */
@@ -111,10 +118,8 @@ export function createConfigurationChecks(
       const { change } = prepared.status;
       changedPathsByAddress.set(node.address, change.differences.map(formatConfigLocation));
       const pods = task.upgrade ? [] : listAffectedStaticPods(change, node.role);
-      const { blocked, warnings } = await checkPods(task.upgrade, pods, node, report, signal);
+      const { blocked, warnings } = await checkPods(task.upgrade, pods, { state, node }, report, signal);
       if (blocked.length > 0) return { ...result, blocked };
-      const failedPulls = await pullBeforeFirstWorker(options, state, report, signal);
-      if (failedPulls.length > 0) return { ...result, blocked: failedPulls };
       report(`${node.name} is validating its new configuration`);
       const { found } = result;
       const via = { endpoint: found.command.endpoint, timeoutMs: readTimeoutMs, signal };

@@ -2,13 +2,13 @@ import { talosctlLine } from '../../../domain/base/command-line.ts';
 import { getLastValue, loadingState } from '../../../domain/base/loaded.ts';
 import { getKubernetesVersion } from '../../../domain/cluster/nodes/node-facts.ts';
 import { isServiceDown } from '../../../domain/cluster/status/health.ts';
-import type { RunPlanNode } from '../../../domain/run/types.ts';
+import type { RunPlanNode, RunState } from '../../../domain/run/types.ts';
 import { compareVersions } from '../../../domain/talos/versions.ts';
 import { getConfiguredImage, type KubernetesUpgrade, withoutTagVariant } from '../../../domain/upgrade-k8s/images.ts';
 import { type ControlPlaneStatus, findKubernetesStepBlockers } from '../../../domain/upgrade-k8s/step-blockers.ts';
 import { parseConfigDocuments } from '../../../talosctl/parse/configuration-documents.ts';
 import type { HandlerOptions, StatusReporter } from '../effect-handlers.ts';
-import { pullKubernetesImage } from './kubernetes-images.ts';
+import { pullBeforeFirstWorker, pullKubernetesImage } from './kubernetes-images.ts';
 
 /** Reports an unhealthy kubelet, which could not start anything new. An unknown state does not block. */
 function findKubeletBlockers(
@@ -30,7 +30,11 @@ function findKubeletBlockers(
 export async function findImageUpgradeBlockers(
   options: HandlerOptions,
   upgrade: KubernetesUpgrade | undefined,
-  { node, all }: { readonly node: RunPlanNode; readonly all: readonly ControlPlaneStatus[] },
+  {
+    state,
+    node,
+    all,
+  }: { readonly state: RunState; readonly node: RunPlanNode; readonly all: readonly ControlPlaneStatus[] },
   report: StatusReporter,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
@@ -46,5 +50,5 @@ export async function findImageUpgradeBlockers(
   // The kubelet may have removed the unused image since the run's preparation.
   report(`pulling ${image} on ${name}`);
   const problem = await pullKubernetesImage(options, node, part, image, signal);
-  return problem === null ? [] : [problem];
+  return problem === null ? pullBeforeFirstWorker(options, state, report, signal) : [problem];
 }

@@ -139,7 +139,13 @@ describe('before a configuration is applied', () => {
       );
       const all = await planes.readAll(signal);
       expect(
-        await findImageUpgradeBlockers(options, upgradeOf(part), { node: m1mac, all }, report, signal),
+        await findImageUpgradeBlockers(
+          options,
+          upgradeOf(part),
+          { state: runOf([{}]), node: m1mac, all },
+          report,
+          signal,
+        ),
       ).toHaveLength(count);
     },
   );
