@@ -2,7 +2,7 @@ import { minuteMs } from '../base/duration.ts';
 import type { PastChange } from '../cluster/history/history.ts';
 import type { TimelineContext } from './drafts.ts';
 import { type KnownBoot, listKnownBoots } from './known-boots.ts';
-import { filterByKind, type MachineNotes, type MachineSnapshot } from './notes.ts';
+import { filterByKind, type MachineNotes, type MachineSnapshot, type NoteOfKind } from './notes.ts';
 import { type MergedPeriod, mergePeriods } from './periods.ts';
 
 /** Describes one occasion on which a machine was down. It has a boot, an observed period, or both. */
@@ -60,6 +60,16 @@ const findUpgrader = (notes: MachineNotes['notes'], boot: KnownBoot): string | n
     ({ at, version }) => version === getBootedVersion(boot) && Math.abs(at - boot.at) < sameBootMs,
   )?.program ?? null;
 
+/**
+ * Silence is noticed late, often after the next kernel has started. If the machine's last response said that it was
+ * going down, the silence is part of that shutdown.
+ */
+function findAbsenceStart(period: NoteOfKind<'spell'>, away: readonly NoteOfKind<'spell'>[]): number {
+  if (period.what !== 'silent') return period.at;
+  const shutdown = away.findLast(({ what, at, until }) => what === 'leaving' && at <= period.at && period.at <= until);
+  return shutdown?.at ?? period.at - minuteMs / 2;
+}
+
 /** Finds each time that the machine was down. Those that ended with a boot are listed first. */
 export function findAbsences(
   { machine, notes }: MachineNotes,
@@ -70,9 +80,10 @@ export function findAbsences(
   const away = filterByKind(notes, 'spell').filter(({ what }) => what === 'silent' || what === 'leaving');
   const times = boots.map(({ at }) => at);
   // Periods on opposite sides of a boot are separate absences, however close they are.
-  const byBoot = Map.groupBy(away, ({ at, what }) =>
-    times.findLast((boot) => boot < at - (what === 'silent' ? minuteMs / 2 : 0)),
-  );
+  const byBoot = Map.groupBy(away, (period) => {
+    const startedAt = findAbsenceStart(period, away);
+    return times.findLast((boot) => boot < startedAt);
+  });
   const unmatched = new Set([...byBoot.values()].flatMap((some) => mergePeriods(some, minuteMs, spans)));
   const absences: MachineAbsence[] = [];
   let from: string | null = null;

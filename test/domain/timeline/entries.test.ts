@@ -78,6 +78,31 @@ it('raises no alarm for an etcd member that is down during an upgrade and its ro
   expect(entries(notes, changes).map(({ gravity }) => gravity)).toEqual(['calm', 'calm']);
 });
 
+describe('a planned power cycle whose silence is noticed after the kernel has started', () => {
+  const notes = [
+    watch(600),
+    old('intel'),
+    spell('intel', 'leaving', 300, 298.45, { subject: 'rebooting' }),
+    spell('intel', 'silent', 298.5, 296.8),
+    boot('intel', 298.3),
+    log('intel', logged(299.3, 299.6, 'requested')),
+  ];
+  const changes = [pastChange(ago(300.1), addresses.intel, 'reboot --mode powercycle', succeeded)];
+
+  it('is one calm entry with the whole downtime', () => {
+    expect(entries(notes, changes)).toMatchObject([{ gravity: 'calm', details: ['It was down for 3 min.'] }]);
+  });
+
+  it('hides no outage of another node, and none after its return', () => {
+    const outages = [spell('ryzen', 'silent', 299, 297), spell('intel', 'silent', 296.3, 293.3)];
+    expect(lines([...notes, ...outages], changes)).toEqual([
+      'calm [intel] rebooted, by you',
+      'bad [ryzen] not responding for 2 min',
+      'bad [intel] not responding for 3 min',
+    ]);
+  });
+});
+
 describe('a node outage', () => {
   const crash = [
     watch(600),
