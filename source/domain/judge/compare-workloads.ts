@@ -121,8 +121,10 @@ function judgeElsewhere({ key, failing }: Shortfall, scope: Scope): { readonly c
 
 function awaitPods({ key, expected, ready, failing }: Shortfall, scope: Scope): Omit<RunFinding, 'text'> {
   const failsOn = [...new Set(failing.flatMap(({ node }) => scope.returned.get(node) ?? []))];
+  const isStarting = failing.every((pod) => pod.isStarting || !scope.returned.has(pod.node));
   const blame = failsOn.length > 0 && {
     failsOn,
+    ...(isStarting && { isStarting }),
     cause: `on ${formatNameList(failsOn)}: ${getProblem(key, failing, scope)}`,
   };
   const progress = [ready, ...new Set(failing.map(({ stage }) => stage).sort())].join();

@@ -50,6 +50,8 @@ interface Description {
   readonly cause?: string | undefined;
   /** Only a new pod fails, and the one that it was to replace still runs. */
   readonly isOldPodServing?: boolean | undefined;
+  /** Its pods on those nodes are only starting. */
+  readonly isStarting?: boolean | undefined;
   /** The workload has no ready pod. */
   readonly isDown?: boolean | undefined;
   /** When it was first seen, in ms since the epoch. */

@@ -89,6 +89,8 @@ export interface WorkloadPod {
   /** How far it has come, e.g. "pulling". There are few stages, so a crash loop cannot look like progress for long. */
   readonly stage: string;
   readonly hasStarted: boolean;
+  /** It is new and not ready yet, and nothing has failed. */
+  readonly isStarting?: boolean;
   readonly isPulling?: boolean;
   /** The other node to which one of its volumes is still attached. */
   readonly volumeHolder?: string;

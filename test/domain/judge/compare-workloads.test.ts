@@ -227,3 +227,9 @@ describe('a pod whose volume is attached to another node', () => {
     expect(compare(withWeb(failing, waiting)).differences[0]?.failsOn).toEqual(['intel']);
   });
 });
+
+it('calls a workload starting only if none of its pods on a returned node fails', () => {
+  const starting = podOn('intel', 'ContainerCreating', { isStarting: true });
+  expect(compare(withWeb(well, starting)).differences[0]).toMatchObject({ verdict: 'settling', isStarting: true });
+  expect(compare(withWeb(failing, starting)).differences[0]).not.toHaveProperty('isStarting');
+});

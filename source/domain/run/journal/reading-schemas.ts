@@ -83,6 +83,7 @@ export const comparisonSchema = schemaOf<Comparison>()(
           isNote: z.boolean().optional(),
           isInDoubt: z.boolean().optional(),
           isOldPodServing: z.boolean().optional(),
+          isStarting: z.boolean().optional(),
           isDown: z.boolean().optional(),
         })
         .transform(({ subject, ...one }) => ({ ...one, subject: subject ?? toOldSubject(one.key) })),

@@ -1,6 +1,7 @@
 import { pluralize } from '../../base/count-text.ts';
+import { minuteMs } from '../../base/duration.ts';
 import type { Answer } from '../../base/frame.ts';
-import { listDecisiveDifferences } from '../../judge/findings.ts';
+import { type Difference, listDecisiveDifferences } from '../../judge/findings.ts';
 import { isRolledBackByUser } from '../choices/choice-rules.ts';
 import { listOffers, type Offer } from '../choices/offers.ts';
 import { describeStop, type RunStop } from '../choices/stop-text.ts';
@@ -120,11 +121,17 @@ function findFault(
   return isExplained ? null : describeNodeFault(state, node);
 }
 
-function listNodeOverviews(facts: RunFacts, stop: Stop | null, ahead: number): readonly NodeOverview[] {
+/** Most pods pull their image and become ready within this time. */
+const usualPodStartMs = 2 * minuteMs;
+
+const isStartingInTime = ({ verdict, isStarting = false, since = 0 }: Difference, now: number): boolean =>
+  verdict === 'settling' && isStarting && now - since < usualPodStartMs;
+
+function listNodeOverviews(facts: RunFacts, stop: Stop | null, ahead: number, now: number): readonly NodeOverview[] {
   const { state } = facts;
   const doubted = new Set(
     listDecisiveDifferences(state.comparison)
-      .filter(isAboutPods)
+      .filter((difference) => isAboutPods(difference) && !isStartingInTime(difference, now))
       .flatMap(({ failsOn = [] }) => failsOn),
   );
   const earlier = (state.plan.upgradedBefore ?? []).flatMap((node): NodeOverview | [] => {
@@ -157,7 +164,7 @@ export function buildRunOverview(facts: RunFacts, now: number): RunOverview {
   const { state, reported, evidence } = facts;
   const stop = describeStop(state, reported, facts.milestones?.verifiedAt);
   const ahead = countUnaskedSteps(state, facts.isUserPresent !== false);
-  const nodes = listNodeOverviews(facts, classifyStop(state, reported), ahead);
+  const nodes = listNodeOverviews(facts, classifyStop(state, reported), ahead, now);
   return {
     progress: describeProgress(facts, nodes, now),
     row: describeRow(state, ahead),
