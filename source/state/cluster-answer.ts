@@ -24,7 +24,7 @@ export const selectLinkAnswer = memoizeStable((state: ClusterState): Answer | nu
 
 function findLimit(state: ClusterState): AnswerSources['limit'] {
   const error = getLoadError(state.kubernetesNodes);
-  if (error && error.kind !== 'permission') return 'no kubernetes';
+  if (error && error.kind !== 'permission') return state.apps?.status === 'ok' ? 'no node list' : 'no kubernetes';
   const { ready, total } = countReadyApps(state);
   if (ready === total) return null;
   return ready === null ? 'apps unseen' : 'apps down';

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { AppCheck } from '../domain/apps/app-checks.ts';
 import type { Failure } from '../domain/base/failure.ts';
 import { forgetAtBoot, type ReadResult, withResult } from '../domain/base/freshness.ts';
-import { getLastValue, type Loaded, withError, withValue } from '../domain/base/loaded.ts';
+import { getLastList, getLastValue, type Loaded, withError, withValue } from '../domain/base/loaded.ts';
 import { mergeInventory } from '../domain/cluster/inventory/inventory.ts';
 import { withSharedNames } from '../domain/cluster/inventory/shared-hostnames.ts';
 import { getCpuPercent } from '../domain/cluster/nodes/cpu.ts';
@@ -17,6 +17,7 @@ import {
 import { stabilizeMemory, stabilizePercent } from '../domain/cluster/nodes/smoothing.ts';
 import type { VersionChange } from '../domain/cluster/nodes/version-change.ts';
 import { withClockSkew } from '../domain/cluster/status/clocks.ts';
+import { withOngoingCrashes } from '../domain/cluster/status/restarts.ts';
 import type { LastRun } from '../domain/doctor/causes/last-run.ts';
 import { getReadingTerms } from '../talosctl/readings/table.ts';
 import type { ClusterState } from './cluster.ts';
@@ -78,6 +79,11 @@ function getFactComparator<K extends FactName>(fact: K): (a: FactValues[K], b: F
   };
 }
 
+function withHistory<K extends FactName>(node: NodeRecord, fact: K, value: FactValues[K], at: number): FactValues[K] {
+  if (fact !== 'services') return value;
+  return withOngoingCrashes(getLastList(node.facts.services), value as FactValues['services'], at) as FactValues[K];
+}
+
 function withFact<K extends FactName>(node: NodeRecord, fact: K, next: Loaded<FactValues[K]>): NodeRecord {
   if (node.facts[fact] === next) return node;
   return { ...node, facts: { ...node.facts, [fact]: next } };
@@ -99,7 +105,7 @@ export function applyReading<K extends FactName>(
     const next = withFact(
       withResourceUsage(node, fact, value),
       fact,
-      withValue(previous, value, at, getFactComparator(fact)),
+      withValue(previous, withHistory(node, fact, value, at), at, getFactComparator(fact)),
     );
     changed.push(forgetEarlierBoot(node, next));
   }

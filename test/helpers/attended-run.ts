@@ -63,6 +63,7 @@ export async function attendRun(
   return {
     ...{ lab, state, until, fault, output, getNode },
     progress: () => getRunProgress(program.runner.getState()),
+    survey: () => program.surveyStore.getState(),
     resume: () => program.runner.resume(),
     /** The commands so far, e.g. "upgrade". */
     started: () => lab.steps.started.map(({ command }) => command.arguments[0]),

@@ -82,7 +82,7 @@ import { findFailedJobs, findRepeatedWarnings, findStuckPodProblems } from './po
 import { listSurplusNotices, withoutSurplusPods } from './pods/surplus-pods.ts';
 import { checkSystemPods } from './pods/system-pods.ts';
 import { withPodObstacles } from './pods/waiting-pods.ts';
-import { withFittingRemedies, withSpecificRemedies } from './remedies/remedies.ts';
+import { withFittingRemedies, withServiceCure, withSpecificRemedies } from './remedies/remedies.ts';
 import { listAdvisedNodes, withUsedPlaces } from './remedies/used-places.ts';
 
 /** Runs the checks of the diagnostics tab, in the order in which it shows them. */
@@ -316,7 +316,10 @@ function splitMutedFindings(findings: readonly DoctorFinding[], muted: readonly 
 
 /** Finds the problems, without log evidence and without grouping them across nodes. */
 export function findProblems(cluster: DiagnosedCluster, muted: readonly string[]) {
-  const { starting, left } = collectCurrentFindings(cluster, collectFindings(runClusterChecks(cluster)));
+  const { starting, left } = collectCurrentFindings(
+    cluster,
+    collectFindings(runClusterChecks(cluster)).map(withServiceCure),
+  );
   const { open, hidden } = splitMutedFindings(
     left.map((one) => withUsedPlaces(one, cluster.diagnosedNodes)),
     muted,

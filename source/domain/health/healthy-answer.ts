@@ -14,7 +14,7 @@ export interface FullCheck {
 export interface HealthyAnswerSources {
   readonly problems: readonly ClusterProblem[];
   /** Only the nodes can be called healthy without Kubernetes, or while an application is briefly down. */
-  readonly limit: 'no kubernetes' | 'apps unseen' | 'apps down' | null;
+  readonly limit: 'no kubernetes' | 'no node list' | 'apps unseen' | 'apps down' | null;
   /** The age of the data, if it is late. */
   readonly age: string | null;
   readonly fullCheck: FullCheck | null;
@@ -25,6 +25,7 @@ export interface HealthyAnswerSources {
 }
 
 const textsByLimit = {
+  'no node list': 'their Node objects cannot be read',
   'no kubernetes': 'Kubernetes is not reached',
   'apps unseen': 'the apps are not seen',
   'apps down': 'not every app is up',

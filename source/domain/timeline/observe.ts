@@ -4,7 +4,7 @@ import { type Failure, isClientSideFailure } from '../base/failure.ts';
 import { getLastList, getLastValue } from '../base/loaded.ts';
 import type { EtcdMember, EtcdSummary } from '../cluster/etcd/etcd.ts';
 import { getKubernetesName } from '../cluster/inventory/kubernetes-nodes.ts';
-import { getBootMarker, isUnresponsive, type NodeRecord } from '../cluster/nodes/node.ts';
+import { getBootMarker, isUnresponsive, type NodeRecord, shutdownStages } from '../cluster/nodes/node.ts';
 import { findLeaderAddress, getKubernetesVersion, getTalosVersion } from '../cluster/nodes/node-facts.ts';
 import type { FindingName } from '../cluster/status/finding-kinds.ts';
 import { formatLastEvent, hasServiceFailed } from '../cluster/status/health.ts';
@@ -82,8 +82,6 @@ function listKnownTopics({ nodes, etcd, problem, apps }: TimelineObservation): r
     ]),
   ];
 }
-
-const shutdownStages = ['upgrading', 'rebooting', 'shutting down', 'resetting'];
 
 function findNodeConditions(node: NodeRecord): readonly ObservedCondition[] {
   const machine = toMachineSnapshot(node);

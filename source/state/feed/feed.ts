@@ -69,6 +69,8 @@ export interface ClusterFeed {
   readNow(signal: AbortSignal): Promise<void>;
   /** Stores values that were just read elsewhere, as if the feed had read them. */
   readonly note: FactReader['note'];
+  /** Counts a request that got no response elsewhere as a failed attempt of the feed. */
+  readonly noteSilence: ContactTracker['lost'];
   /** Stores the nodes that Kubernetes lists, or the error, and probes any new ones. */
   saveKubernetesNodes(result: { readonly value: readonly KubernetesMachine[] } | { readonly problem: Failure }): void;
   /** Searches for an unresponsive node that something is waiting for, because it may have a new address. */
@@ -302,10 +304,10 @@ export function createClusterFeed(options: FeedOptions): ClusterFeed {
       parts.facts.note(fact, values);
       if (values.size > 0) parts.link.noteOutput();
       // The feed seldom retries the run's node, so it learns here that it is back.
-      const { nodes, runNode = '' } = options.store.getState();
-      const isBack = fact === 'machineStatus' && values.has(runNode);
-      if (isBack && nodes.byId[runNode]?.contact.state === 'failing') void contacts.probe(runNode);
+      const { runNode = '' } = options.store.getState();
+      if (fact === 'machineStatus' && values.has(runNode)) contacts.found(runNode);
     },
+    noteSilence: contacts.lost,
     saveKubernetesNodes(result) {
       const { store, fixedNodes } = options;
       updateStore(store, (state) => applyClusterList(state, 'kubernetesNodes', result, Date.now(), fixedNodes));

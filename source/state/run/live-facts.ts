@@ -2,6 +2,7 @@ import { getCurrentApps } from '../../domain/apps/summary.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { isUnresponsive, type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
 import { findAbsentSoleControlPlane } from '../../domain/cluster/status/planned-outage.ts';
+import { isGoingDown } from '../../domain/doctor/machine/machine.ts';
 import type { PlanSurvey } from '../../domain/preflight/survey.ts';
 import { isDownAfterTask } from '../../domain/run/kinds.ts';
 import { getCurrentStep, getTaskAt, isStopped } from '../../domain/run/machine/transitions.ts';
@@ -46,6 +47,8 @@ function listNodeProblems(cluster: ClusterState, { plan, nodes }: RunState): Rea
 function listLiveRisks(cluster: ClusterState, state: RunState): readonly string[] {
   if (selectLinkAnswer(cluster)) return [];
   const sole = findAbsentSoleControlPlane(selectNodes(cluster.nodes));
+  // Its API server responds some time before the node is ready.
+  if (sole?.contact.failures === 0 && !isGoingDown(sole) && getCurrentApps(cluster)) return [];
   if (sole) return [`${nodeName(sole)} is the only control plane: Kubernetes is down until it is back`];
   const problems = selectProblems(cluster);
   const current = state.phase === 'ended' ? null : getCurrentStep(state)?.node.address;
@@ -56,6 +59,14 @@ function listLiveRisks(cluster: ClusterState, state: RunState): readonly string[
       : [],
   );
   return [...problems.flatMap(({ takesDown }) => takesDown.data), ...ofOthers];
+}
+
+function getCurrentContact({ nodes, moved, answeredAt }: ClusterState, state: RunState): LiveFacts['contact'] {
+  const address = getCurrentStep(state)?.node.address ?? '';
+  const node = nodes.byId[moved[address] ?? address];
+  if (!node) return undefined;
+  const respondedAt = node.contact.failures === 0 ? answeredAt[node.address] : null;
+  return { isUnresponsive: isUnresponsive(node), respondedAt: respondedAt ?? null };
 }
 
 function getLiveFacts(cluster: ClusterState, survey: PlanSurvey, state: RunState): LiveFacts {
@@ -72,6 +83,7 @@ function getLiveFacts(cluster: ClusterState, survey: PlanSurvey, state: RunState
       down: apps.flatMap((app) => (app.state === 'down' ? app.key : [])),
     },
     etcdSpare: quorum && isReduced ? quorum.tolerates - Number(!quorum.held) : null,
+    contact: getCurrentContact(cluster, state),
     lostLink: selectLinkAnswer(cluster),
     risks: listLiveRisks(cluster, state),
     blocked: getLastValue(survey.cluster.kubernetes)?.blocked ?? [],

@@ -114,6 +114,7 @@ it("finds a worker's new address in the Kubernetes node list", async () => {
 it.each([
   ['refused', 3],
   ['timeout', 3],
+  ['other', 3],
   ['permission', 2],
 ] as const)(
   'if the second request fails with "%s", has made %i requests in total a minute later',

@@ -10,8 +10,15 @@ import {
   getNodeRole,
   isUnresponsive,
   type NodeRecord,
+  shutdownStages,
 } from '../nodes/node.ts';
-import { awaitingBootstrapMessage, formatBootstrapHint, isAwaitingBootstrap, isEtcdNotRunning } from './bootstrap.ts';
+import {
+  awaitingBootstrapMessage,
+  formatBootstrapHint,
+  getEtcdService,
+  isAwaitingBootstrap,
+  isEtcdNotRunning,
+} from './bootstrap.ts';
 import { computeQuorum, type Quorum } from './quorum.ts';
 
 /** One row of `talosctl etcd members`. */
@@ -121,10 +128,19 @@ export function getEtcdMemberName(member: EtcdMember, members: readonly EtcdMemb
   return isShared ? (member.hosts[0] ?? member.id) : member.hostname;
 }
 
-/** Returns the etcd status if the node responds, the last read succeeded, and we have not taken it down since. */
+/** On a machine that is going down, the first sign is enough. A read of etcd would take half a minute to fail. */
+function hasEtcdGoneDown(node: NodeRecord): boolean {
+  if (node.isTakenDown) return true;
+  if (!shutdownStages.includes(getLastValue(node.facts.machineStatus)?.stage ?? '')) return false;
+  return node.contact.failures > 0 || getEtcdService(node)?.state === 'Finished';
+}
+
+/** Returns the etcd status if the node responds, the last read succeeded, and etcd has not gone down since. */
 export function getFreshEtcdStatus(node: NodeRecord): EtcdStatus | null {
   const loaded = node.facts.etcdStatus;
-  return loaded.status === 'ok' && node.contact.failures < failureThreshold && !node.isTakenDown ? loaded.value : null;
+  return loaded.status === 'ok' && node.contact.failures < failureThreshold && !hasEtcdGoneDown(node)
+    ? loaded.value
+    : null;
 }
 
 /** Returns true for a responding node that is, or may be, a control plane. */
@@ -159,7 +175,7 @@ const hasFailedOnOurSide = ({ facts, contact }: NodeRecord): boolean =>
 
 const isMemberSlow = (node: NodeRecord): boolean =>
   (hasStatusTimedOut(node) || isStatusUnreadable(node)) &&
-  !node.isTakenDown &&
+  !hasEtcdGoneDown(node) &&
   !isUnresponsive(node) &&
   !isEtcdNotRunning(node) &&
   getLastValue(node.facts.services)?.find(({ id }) => id === 'etcd')?.health !== 'Fail';

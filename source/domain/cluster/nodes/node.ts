@@ -52,6 +52,8 @@ export interface TalosService {
   readonly message: string;
   /** The time of that event in epoch milliseconds, accurate to a few seconds, or null if it is not reported. */
   readonly changedAt: number | null;
+  /** The store sets this until a crashed service recovers: the last crash's event, and the time of the first. */
+  readonly crash?: { readonly message: string; readonly since: number | null };
 }
 
 /** The node's own view of its Kubernetes Node object, from `get nodestatus`, which also works on workers. */
@@ -269,6 +271,8 @@ export function createNodeRecord(address: string, sources: readonly NodeSource[]
 
 /** An unresponsive node is reported only as such, because its last readings may be outdated. */
 export const isUnresponsive = ({ contact }: NodeRecord): boolean => contact.failures >= failureThreshold;
+
+export const shutdownStages = ['rebooting', 'shutting down', 'resetting', 'upgrading'];
 
 /** Returns true if Talos runs in a container, e.g. in Docker. */
 export function isContainerNode(node: NodeRecord): boolean {

@@ -80,14 +80,25 @@ export const formatServiceState = (service: TalosService): string =>
 /** Talos appends the end of the log to an exit event. A multi-line one is usage text or a stack trace. */
 const multilineLogPattern = / \(last log ".*\\n.*\\n.*/;
 
+/** A Kubernetes component's last line. Its time and process id differ at each crash, and push the error out of sight. */
+const commandErrorPattern = /(?<=\(last log ")[EF]\d{4} [^\]]*\] \\"command failed\\" err=\\"(.*)\\"(?="\)$)/;
+
 /** Returns the service's last event without the text that Talos wraps around a process error. */
 export const formatLastEvent = ({ message }: Pick<TalosService, 'message'>): string =>
   message
     .replace(restartMessagePattern, '')
     .replace(/^.*?task "[^"]*" failed: /, '')
-    .replace(multilineLogPattern, '');
+    .replace(multilineLogPattern, '')
+    .replace(commandErrorPattern, '$1');
 
-function toServiceReason(service: TalosService): HealthReason {
+/** Returns a service that has not recovered from a crash as it was at that crash, and any other as it is. */
+export function getServiceAtCrash(service: TalosService): TalosService {
+  const { crash } = service;
+  return crash ? { ...service, state: 'Waiting', message: crash.message, changedAt: crash.since } : service;
+}
+
+function toServiceReason(listed: TalosService): HealthReason {
+  const service = getServiceAtCrash(listed);
   const { id, state } = service;
   const key = `service ${id} ${state}`;
   const short = `${id} ${state === 'Running' ? 'not healthy' : formatServiceState(service)}`;

@@ -2,7 +2,7 @@ import { formatGibibytes } from '../../base/bytes.ts';
 import { formatNameList, pluralize } from '../../base/count-text.ts';
 import { minuteMs } from '../../base/duration.ts';
 import { getLastList, getLastValue, type Loaded } from '../../base/loaded.ts';
-import { isUnresponsive, type NodeRecord } from '../../cluster/nodes/node.ts';
+import { isUnresponsive, type NodeRecord, shutdownStages } from '../../cluster/nodes/node.ts';
 import { describeClockSkew } from '../../cluster/status/clocks.ts';
 import { listSymptoms } from '../../cluster/status/health.ts';
 import { isMemoryFull } from '../../tabs/diagnostics.ts';
@@ -127,8 +127,6 @@ const staleNodeStatusAdvice = [
 ] as const;
 
 const seeEventsAdvice = ['The events show what the machine is doing.', { tab: 'events' }] as const;
-
-const shutdownStages = ['rebooting', 'shutting down', 'resetting', 'upgrading'];
 
 export const isGoingDown = ({ facts }: NodeRecord): boolean =>
   shutdownStages.includes(getLastValue(facts.machineStatus)?.stage ?? '');

@@ -7,6 +7,7 @@ import {
   countServices,
   describeServiceProblem,
   formatLastEvent,
+  getServiceAtCrash,
   hasServiceFailed,
   isServiceDown,
 } from '../../cluster/status/health.ts';
@@ -244,7 +245,8 @@ function findServiceProblems(service: TalosService, machine: NodeContext): Findi
   // This runs for every service of every node, whenever one of them changes.
   if (!isServiceDown(service) && !isUnexpectedExit(service) && !hasServiceEvents(service, machine)) return [];
   const loop = findRestartLoop(service, machine);
-  if (loop || isUnexpectedExit(service)) return buildExitFinding(service, loop);
+  const crashed = getServiceAtCrash(service);
+  if (loop || isUnexpectedExit(crashed)) return buildExitFinding(crashed, loop);
   const stopStartLoop = findStopStartLoop(service, machine);
   if (stopStartLoop) return buildStopStartFinding(service, stopStartLoop, machine);
   return isServiceDown(service) ? buildDownFinding(service, machine) : findFlappingService(service, machine);

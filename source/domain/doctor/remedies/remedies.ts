@@ -69,6 +69,12 @@ function findKnownRemedy(finding: DoctorFinding, { node }: DiagnosedNode): Remed
     ?.remedy;
 }
 
+/** A crashed service's event quotes its error, so its cure needs none of the doctor's readings. */
+export function withServiceCure(finding: DoctorFinding): DoctorFinding {
+  const cure = finding.name === 'service' && finding.quotesError ? findErrorCure(finding) : null;
+  return cure ? withRemedy(finding, cure) : finding;
+}
+
 /** Replaces general advice if the quoted errors, the release or the node's other findings allow better. */
 export const withSpecificRemedies: FindingPass = (findings, nodes) => {
   const byAddress = new Map<string | null, DiagnosedNode>(nodes.map((one) => [one.node.address, one]));

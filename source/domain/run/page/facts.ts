@@ -9,6 +9,7 @@ import { isUnwellAfterBoot } from '../verify/changed-nodes.ts';
 import { describeAccepted } from '../verify/comparison.ts';
 import { formatEvidence, isEvidenceNotable, listEvidenceRows } from '../verify/evidence.ts';
 import { describeTried } from '../verify/tried.ts';
+import { isCurrentNodeSilent } from './contact.ts';
 import type { RunPageInput } from './types.ts';
 
 // The facts that several phases of a run share.
@@ -43,13 +44,13 @@ const unreadText = 'unknown (Kubernetes cannot be read)';
 /** What is down now. What the question has not announced comes first. */
 export function getDownFact(input: RunPageInput): Fact {
   const { state, live } = input;
-  const { node, nodeState } = getCurrentStep(state) ?? {};
+  const { node } = getCurrentStep(state) ?? {};
   const bound = listAnnouncedOutages(state);
   const down = listDownApps(input);
   const name = createAppNamer(live?.apps?.all ?? down ?? bound);
   const fact = { label: 'down', mood: 'warning', isList: true, keep: minOutageNames } as const;
   if (down === null) {
-    const likely = nodeState?.observation?.answers === false ? bound.map((key) => `probably ${name(key)}`) : [];
+    const likely = isCurrentNodeSilent(input) ? bound.map((key) => `probably ${name(key)}`) : [];
     if (likely.length > 0) return { ...fact, items: [...likely, `others ${unreadText}`] };
     return { ...fact, mood: 'unknown', items: live || input.evidence ? [unreadText] : [] };
   }

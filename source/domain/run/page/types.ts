@@ -13,6 +13,8 @@ export interface LiveFacts {
   readonly apps: { readonly all: readonly string[]; readonly down: readonly string[] } | null;
   /** How many more etcd members may fail, or -1 without a quorum. Null if none has failed, or that is unknown. */
   readonly etcdSpare: number | null;
+  /** The current node. `respondedAt` is null if a request has failed since its last response. */
+  readonly contact?: { readonly isUnresponsive: boolean; readonly respondedAt: number | null } | undefined;
   /** Set while the cluster cannot be reached. */
   readonly lostLink?: Answer | null;
   /** Unavailable data, and what is wrong with other nodes. */

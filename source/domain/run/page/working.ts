@@ -16,6 +16,7 @@ import type { RunState } from '../types.ts';
 import { formatBlamedNodes } from '../undo/move-back-text.ts';
 import { isMovingBack } from '../undo/undo-state.ts';
 import { listServicesDown } from '../verify/health.ts';
+import { isCurrentNodeSilent } from './contact.ts';
 import { getDownFact, getLiveRiskFact, getSoFarFact, toWholeFact } from './facts.ts';
 import type { PageStep, PageTopic, RunPageData, RunPageInput } from './types.ts';
 
@@ -55,19 +56,17 @@ function describeStep(state: RunState, turn: CurrentStep, step: PageStep | undef
 const isLeftUnfinished = (state: RunState, running: PageStep | undefined): boolean =>
   !running && Boolean(state.step?.end);
 
-function answerForStep(
-  { state, milestones = null }: RunPageInput,
-  turn: CurrentStep,
-  step: PageStep | undefined,
-  now: number,
-): Answer {
+const adviseOnSilence = (input: RunPageInput, now: number): string | null =>
+  isCurrentNodeSilent(input) ? describeMissingNode(input.state, input.milestones ?? null, now) : null;
+
+function answerForStep(input: RunPageInput, turn: CurrentStep, step: PageStep | undefined, now: number): Answer {
+  const { state } = input;
   const { name } = turn.node;
-  const services = listAwaitedServices(turn, step);
+  const services = isCurrentNodeSilent(input) ? [] : listAwaitedServices(turn, step);
   const doing = describeStep(state, turn, step);
   if (turn.nodeState.observation?.isCertificateExpired)
     return { mood: 'warning', text: `${name} cannot be read, because a certificate has expired.` };
-  if (describeMissingNode(state, milestones, now) !== null)
-    return { mood: 'warning', text: `${name} has not come back yet.` };
+  if (adviseOnSilence(input, now) !== null) return { mood: 'warning', text: `${name} has not come back yet.` };
   if (isLeftUnfinished(state, step))
     return {
       mood: 'warning',
@@ -106,25 +105,45 @@ function describeLateWait({ node }: CurrentStep, step: PageStep | undefined): re
   return step.name === 'reboot' ? [`for ${node.name} to go down`] : [];
 }
 
+function describeSilence(
+  { milestones }: RunPageInput,
+  { node }: CurrentStep,
+  step: PageStep | undefined,
+  now: number,
+): readonly string[] {
+  const hasJustStarted =
+    (step?.name === 'start' || step?.name === 'verify') && now - (step.startedAt ?? 0) < readingLagMs;
+  if (hasJustStarted) return [];
+  return [`for ${node.name} to respond; ${describeLastSeen(milestones?.answeredAt ?? null, now, false)}`];
+}
+
+/** Leaves out the differences, which the page lists from the comparison. */
+function listNodeReasons({ comparison }: RunState, { nodeState }: CurrentStep): readonly string[] {
+  const { reasons, ownReasons = reasons } = nodeState;
+  return listDecisiveDifferences(comparison).length > 0 ? ownReasons : reasons;
+}
+
 function listNodeWaits(
-  { state, milestones }: RunPageInput,
+  input: RunPageInput,
   turn: CurrentStep,
   step: PageStep | undefined,
   now: number,
 ): readonly string[] {
-  const { observation, reasons } = turn.nodeState;
+  const { state } = input;
+  const { observation, condition } = turn.nodeState;
+  if (!isDownAfterTask(turn.task)) {
+    if (isCurrentNodeSilent(input)) return describeSilence(input, turn, step, now);
+    if (observation?.answers === false || (!observation && condition === 'does not answer'))
+      return [`for a full reading of ${turn.node.name}`];
+  }
   const services = listAwaitedServices(turn, step);
   if (services.length > 0) return [`for ${joinFirst(services, 4)} to be healthy`];
-  const hasJustStarted =
-    (step?.name === 'start' || step?.name === 'verify') && now - (step.startedAt ?? 0) < readingLagMs;
-  if (hasJustStarted && observation?.answers === false) return [];
-  if (observation?.answers === false && milestones && !isDownAfterTask(turn.task))
-    return [`for ${turn.node.name} to respond; ${describeLastSeen(milestones.answeredAt, now, false)}`];
-  const isInComparison =
-    listDecisiveDifferences(state.comparison).length > 0 &&
-    reasons.length <= (observation?.workloads?.problems.length ?? 0);
   const isDue = isLeftUnfinished(state, step) || step?.name === 'verify' || (step?.name === 'start' && step.isLate);
-  return [...describeLateWait(turn, step), ...(isDue && !isInComparison ? reasons : []), ...(observation?.lacks ?? [])];
+  return [
+    ...describeLateWait(turn, step),
+    ...(isDue ? listNodeReasons(state, turn) : []),
+    ...(observation?.lacks ?? []),
+  ];
 }
 
 function listDrainFacts({ reported, live }: RunPageInput, now: number): readonly Fact[] {
@@ -143,11 +162,11 @@ export function buildWorkingTopic(
   { nodes, steps }: Pick<RunPageData, 'nodes' | 'steps'>,
   now: number,
 ): PageTopic {
-  const { state, reported, milestones = null } = input;
+  const { state, reported } = input;
   const step = steps.find((one) => one.state === 'running');
   const doubted = nodes.flatMap(({ mark, node }) => (mark === 'doubtful' ? node.name : []));
   const isHeld = doubted.length > 0 && state.step?.isStarted === false;
-  const advice = describeMissingNode(state, milestones, now);
+  const advice = adviseOnSilence(input, now);
   const pause =
     state.pauseWanted && ['the run pauses after this node', joinReasons(state.pauseWanted)].filter(Boolean).join(': ');
   const answer: Answer = isHeld

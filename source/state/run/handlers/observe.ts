@@ -59,6 +59,17 @@ function explainSilence(
   return toCanonicalHost(endpoint) === toCanonicalHost(address) ? {} : { through: endpoint };
 }
 
+/** Once is enough, because the feed then retries the node itself. */
+function reportNewSilence(
+  { cluster, feed }: HandlerOptions,
+  { nodes, at }: RunState,
+  address: string,
+  error: NodeFailure,
+): void {
+  const isNew = address === cluster.getState().runNode && nodes[at]?.observation?.answers !== false;
+  if (isNew && isNoResponseError(error) && error.kind !== 'cancelled') feed.noteSilence(address, error);
+}
+
 export interface ObserverMemory {
   last?: FactsReading | undefined;
 }
@@ -115,6 +126,7 @@ export async function observeRunNode(
   if (first === null) return silent;
   const { via } = first;
   if (error && (isNoResponseError(error) || error.kind === 'certificate')) {
+    reportNewSilence(options, run, address, error);
     // For a wiped machine, the other control planes report whether its etcd member has left.
     const isAwayForGood = isDownAfterTask(getTaskAt(plan, at));
     if (!isAwayForGood) feed.seek(address);

@@ -6,6 +6,7 @@ import type { LiveFacts, RunPageData, RunPageInput } from '../../../../source/do
 import { toQuestionWarnings } from '../../../../source/domain/run/recheck/question-warnings.ts';
 import { buildRunReport } from '../../../../source/domain/run/report/report.ts';
 import type { RunState } from '../../../../source/domain/run/types.ts';
+import { buildObservation } from '../../../../source/domain/run/verify/health.ts';
 import { appKey } from '../../../helpers/apps.ts';
 import { workloadWith } from '../../../helpers/interruptions.ts';
 import { afterFirstNode, askWith, causeOn, diagnosed, failingOn, stopAtGate, workersPlan } from '../overview-lab.ts';
@@ -299,4 +300,49 @@ it('answers with a lost link, and calls the step the last known one', () => {
   expect(page.answer).toMatchObject(lostLink);
   expect(itemsOf(page, 'now')).toEqual([`last known: ${pageOf(run.state()).answer.text}`]);
   expect(itemsOf(page, 'risk')).toEqual([]);
+});
+
+describe('whether the node responds', () => {
+  const silent = buildObservation({ member: null });
+  const milestones = { address: '', answeredAt: 0, downAt: 1000, bootedAt: null, runningAt: null, verifiedAt: null };
+  function pageAfter(observation: typeof silent, contact: LiveFacts['contact']) {
+    const run = working();
+    run.see(observation);
+    return pageOf(run.state(), { milestones, ...seeing([], { contact }) }, 200_000);
+  }
+
+  it('follows a response that is newer than the observation', () => {
+    const page = pageAfter(silent, { isUnresponsive: false, respondedAt: 190_000 });
+    expect(itemsOf(page, 'waiting')).toEqual(['for a full reading of m1mac']);
+    expect(itemsOf(page, 'what to do')).toEqual([]);
+  });
+
+  it.each([500, null])('ignores a response that is older than a failure: %s', (respondedAt) => {
+    expect(pageAfter(silent, { isUnresponsive: false, respondedAt }).answer.text).toBe('m1mac has not come back yet.');
+  });
+
+  it('follows the live view if that has lost the node since', () => {
+    const page = pageAfter({ ...upgraded, servicesDown: ['kubelet'] }, { isUnresponsive: true, respondedAt: null });
+    expect(itemsOf(page, 'waiting')).toEqual(['for m1mac to respond; last seen 3 min ago']);
+  });
+});
+
+it.each([
+  ['starts', true, 119, 'done'],
+  ['is late', true, 120, 'doubtful'],
+  ['fails', false, 1, 'doubtful'],
+])('marks a finished node whose new pod %s', (_, isStarting, seconds, mark) => {
+  const run = afterFirstNode();
+  const differences = [failingOn('m1mac', { verdict: 'settling', isStarting, since: 0 })];
+  run.send({ type: 'compared', comparison: { workloads: null, differences } });
+  expect(pageOf(run.state(), {}, seconds * 1000).nodes[0]?.mark).toBe(mark);
+});
+
+it('lists a difference once while it verifies a node that is not ready', () => {
+  const run = working();
+  const text = 'static pod kube-apiserver is missing';
+  const differences = [failingOn('m1mac', { verdict: 'settling', node: 'm1mac', text })];
+  const comparison = { workloads: null, differences };
+  run.see({ ...upgraded, ready: false, workloads: { state: 'starting', problems: [text], comparison } });
+  expect(itemsOf(pageOf(run.state()), 'waiting')).toEqual(['not ready', `m1mac: ${text}`]);
 });

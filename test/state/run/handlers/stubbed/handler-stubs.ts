@@ -116,7 +116,7 @@ function createCollaborators() {
     feed: {
       request: (node, read) => read(node, via),
       readFromNodes: (nodes, read, options) => read(nodes, { ...via, ...options } as RequestOptions),
-      ...{ readNow: vi.fn(async () => {}), note: vi.fn(), seek: vi.fn() },
+      ...{ readNow: vi.fn(async () => {}), note: vi.fn(), noteSilence: vi.fn(), seek: vi.fn() },
     } satisfies HandlerOptions['feed'],
     survey: {
       ...{ start: vi.fn(), pull: vi.fn(), doubtKubeconfig: vi.fn(), listPending: () => [], programVersion: vi.fn() },
