@@ -10,7 +10,7 @@ function buildPod(age: number, crashAge: number | null, restartCount: number): o
   const owner = { apiVersion: 'apps/v1', kind: 'StatefulSet', name: 'db', controller: true };
   return {
     metadata: { namespace: 'shop', name: 'db-0', creationTimestamp: minutesAgo(age), ownerReferences: [owner] },
-    spec: { nodeName: 'intel' },
+    spec: { nodeName: 'intel', containers: [{ name: 'db' }] },
     status: {
       phase: 'Running',
       conditions: [{ type: 'Ready', status: 'True' }],
@@ -19,14 +19,7 @@ function buildPod(age: number, crashAge: number | null, restartCount: number): o
   };
 }
 
-it.each([
-  ['is young and has crashed once', 9, 1, 1, true],
-  ['is young and has never crashed', 9, null, 0, false],
-  ['is older and has just crashed for the fourth time', 11, 1, 4, false],
-  ['is older and has just crashed for the fifth time', 11, 1, 5, true],
-  ['has run for ten minutes since its fifth crash', 60, 11, 5, false],
-])('tells whether a ready pod is unstable if it %s', async (_, age, crashAge, restarts, isUnstable) => {
-  const pods = [buildPod(age, crashAge, restarts)];
+async function readPods(pods: readonly object[]) {
   const server = await openApiServer((request, response) =>
     json(response, { metadata: {}, items: request.url?.startsWith('/api/v1/pods') ? pods : [] }),
   );
@@ -37,7 +30,30 @@ it.each([
     new Map(),
     limits,
   );
-  expect(workloads.get('StatefulSet shop/db')?.pods).toMatchObject([{ problem: null, isUnstable }]);
+  return workloads.get('StatefulSet shop/db')?.pods;
+}
+
+it.each([
+  ['is young and has crashed once', 9, 1, 1, true],
+  ['is young and has never crashed', 9, null, 0, false],
+  ['is older and has just crashed for the fourth time', 11, 1, 4, false],
+  ['is older and has just crashed for the fifth time', 11, 1, 5, true],
+  ['has run for ten minutes since its fifth crash', 60, 11, 5, false],
+])('tells whether a ready pod is unstable if it %s', async (_, age, crashAge, restarts, isUnstable) => {
+  const pods = [buildPod(age, crashAge, restarts)];
+  expect(await readPods(pods)).toMatchObject([{ problem: null, isUnstable }]);
+});
+
+it.each([
+  ['is being created', 1, { waiting: { reason: 'ContainerCreating' } }, 0, true],
+  ['has just begun to run', 1, { running: {} }, 0, true],
+  ['cannot pull its image', 1, { waiting: { reason: 'ErrImagePull' } }, 0, undefined],
+  ['has restarted', 1, { running: {} }, 1, undefined],
+  ['is old', 60, { running: {} }, 0, undefined],
+])('tells whether an unready pod is starting if it %s', async (_, age, state, restartCount, isStarting) => {
+  const status = { phase: 'Running', containerStatuses: [{ name: 'db', ready: false, state, restartCount }] };
+  const pods = await readPods([{ ...buildPod(age, null, 0), status }]);
+  expect(pods?.map((pod) => pod.isStarting)).toEqual([isStarting]);
 });
 
 it.each([

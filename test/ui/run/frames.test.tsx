@@ -1,5 +1,6 @@
 import { afterEach, it } from 'vitest';
 import type { RunView } from '../../../source/state/run/run-view.ts';
+import { getRunProgress } from '../../../source/ui/pages/run-view.ts';
 import { reboot, rollback } from '../../domain/run/power-lab.ts';
 import { renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
@@ -15,7 +16,10 @@ afterEach(unmountAllFrames);
 async function page(view: RunView, size: Size) {
   const run = fakeRun(view);
   const upgrade = fakeUpgrade((chosen) => planFor(homelabNodes, chosen), choices, null, run);
-  const app = await renderApp(clusterOf(homelabNodes), { ...size, upgrade });
+  const cluster = clusterOf(homelabNodes);
+  const seen = getRunProgress(view)?.milestones;
+  const answeredAt = { ...cluster.answeredAt, ...(seen?.answeredAt && { [seen.address]: seen.answeredAt }) };
+  const app = await renderApp({ ...cluster, answeredAt }, { ...size, upgrade });
   await app.press('u5');
   await app.elapse(400);
   return app;
