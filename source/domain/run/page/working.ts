@@ -131,14 +131,14 @@ function listNodeWaits(
 ): readonly string[] {
   const { state } = input;
   const { observation, condition } = turn.nodeState;
+  const isDue = isLeftUnfinished(state, step) || step?.name === 'verify' || (step?.name === 'start' && step.isLate);
   if (!isDownAfterTask(turn.task)) {
     if (isCurrentNodeSilent(input)) return describeSilence(input, turn, step, now);
-    if (observation?.answers === false || (!observation && condition === 'does not answer'))
+    if (observation?.answers === false || (isDue && condition === 'does not answer'))
       return [`for a full reading of ${turn.node.name}`];
   }
   const services = listAwaitedServices(turn, step);
   if (services.length > 0) return [`for ${joinFirst(services, 4)} to be healthy`];
-  const isDue = isLeftUnfinished(state, step) || step?.name === 'verify' || (step?.name === 'start' && step.isLate);
   return [
     ...describeLateWait(turn, step),
     ...(isDue ? listNodeReasons(state, turn) : []),
