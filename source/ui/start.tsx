@@ -161,6 +161,21 @@ function createRenderGates(options: StartScreenOptions) {
   };
 }
 
+type RunSource = StartScreenOptions['upgrade']['run'];
+
+/** A choice shows at once. Otherwise a slow terminal would keep offering it for seconds. */
+function throttleRun(run: RunSource, gate: ReturnType<typeof createRenderGates>['run']): RunSource {
+  return {
+    ...run,
+    ...gate,
+    choose(...choice) {
+      const result = run.choose(...choice);
+      gate.hurry();
+      return result;
+    },
+  };
+}
+
 /** Returns the same sources, with their updates limited to the screen's render rate. */
 function throttlePageSources(
   sources: StartScreenOptions['sources'],
@@ -214,7 +229,7 @@ export function startScreen(options: StartScreenOptions): ScreenHandle {
     readContainers: options.readContainers,
     exporter: options.exporter(async (callback) => suspension?.handOver(callback)),
     faults: options.faults,
-    upgrade: { ...options.upgrade, survey: gates.survey, run: { ...options.upgrade.run, ...gates.run } },
+    upgrade: { ...options.upgrade, survey: gates.survey, run: throttleRun(options.upgrade.run, gates.run) },
     sources: throttlePageSources(sources, gates),
     warnings,
     deploy: options.deploy ?? null,

@@ -39,11 +39,7 @@ export function listOffers(state: RunState, reported: ReportedProgress | null): 
   const { diagnosis = pendingDiagnosis } = state;
   const open = listOpenChoices(state);
   const remedies = isStopped(state) ? listRemedies(state, diagnosis, reported) : [];
-  // talosctl may take a few seconds to end.
-  const isUnderWay = diagnosis.remedy === 'end talosctl' && state.step?.isEndChosen;
-  const recommended = remedies.find(
-    (choice) => diagnosis.status === 'ready' && choice === diagnosis.remedy && !isUnderWay,
-  );
+  const recommended = remedies.find((one) => diagnosis.status === 'ready' && one === diagnosis.remedy);
   // Accepting the differences does not finish a node that has failed in another way.
   const canAcceptHelp = ['not well', 'untouched', 'upgraded'].includes(
     getCurrentStep(state)?.nodeState.condition ?? '',
