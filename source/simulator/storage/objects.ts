@@ -53,13 +53,13 @@ export function findInstanceStatus(world: World, path: string): object | null {
 
 /** Wraps `list` so that it returns an empty array for a cluster without storage. */
 const createStorageLister =
-  <Item>(list: (operators: OperatorState) => readonly Item[]) =>
+  <Item>(list: (operators: OperatorState, world: World) => readonly Item[]) =>
   (world: World): readonly Item[] =>
-    hasStorage(world) ? list(replayOperators(world, world.now)) : [];
+    hasStorage(world) ? list(replayOperators(world, world.now), world) : [];
 
 const getClaimId = ({ claim, id, owner }: WorkloadPod): string | null => claim ?? (owner === 'Cluster' ? id : null);
 
-export const listStoragePods = createStorageLister((operators) =>
+export const listStoragePods = createStorageLister((operators, { actions, now }) =>
   listStorageWorkloads(operators).flatMap((pod) => {
     const { id, owner, labels, graceSeconds = 30 } = pod;
     const { node, replacements } = getPodPlacement(operators.pods, pod);
@@ -67,10 +67,14 @@ export const listStoragePods = createStorageLister((operators) =>
     if (node === null && owner === 'InstanceManager') return [];
     const claim = getClaimId(pod);
     const metadata = parseNamespacedName(id);
+    const eviction = actions.findLast(
+      (action) => 'evictedPod' in action && action.evictedPod === id && action.at <= now,
+    );
     return {
       metadata: {
         ...metadata,
         uid: `practice-${metadata.name}-${replacements}`,
+        ...(eviction && replacements > 0 && { creationTimestamp: toKubernetesTimestamp(eviction.at) }),
         labels,
         ownerReferences: [{ kind: owner, name: labels['cnpg.io/cluster'] ?? metadata.name, controller: true }],
       },

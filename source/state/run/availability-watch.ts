@@ -11,6 +11,9 @@ import type { RunState } from '../../domain/run/types.ts';
 import { abortableDelay } from '../pause.ts';
 import type { EffectContext } from './effect-context.ts';
 
+/** An outage is dated by its samples, which come from memory. */
+const maxSampleIntervalMs = 1000;
+
 /** Jobs, and workloads that had no ready pod before, are not in the baseline. */
 function listWorkloadsAtRisk(run: RunState): readonly string[] {
   if (run.phase !== 'working' && run.phase !== 'failed') return [];
@@ -63,7 +66,7 @@ export function createAvailabilityWatch(
           ...Object.groupBy(changed, getStatus),
           ...(missed.length > 0 && { missed }),
         });
-      await abortableDelay(tools.limits.observe, signal);
+      await abortableDelay(Math.min(tools.limits.observe, maxSampleIntervalMs), signal);
     }
   }
 
