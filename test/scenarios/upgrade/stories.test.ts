@@ -205,7 +205,6 @@ it('names the old node that holds a volume, and advises no way back', async () =
   const { transcript, choices } = await play({
     hasStorage: true,
     user: 'repairs',
-    leftOut: ['m1mac'],
     faults: [{ ...lasting('never detaches a volume', ''), node: null }],
   });
   expect(transcript).toContain('its volume is still attached to ryzen');
