@@ -54,6 +54,9 @@ function watchFileChanges(path: string, callback: () => void): { stop(): void } 
   return { stop: () => unwatchFile(path, listener) };
 }
 
+/** An engine with a run may take this long to stop, because the run lifts its cordon first. */
+export const runStopTimeoutMs = 20_000;
+
 /** The engine keeps the cluster's state up to date. It is independent of the UI and runs without it. */
 export interface Engine {
   readonly store: ClusterStore;

@@ -22,6 +22,7 @@ export type CleanUpPhase = (typeof cleanUpPhases)[number];
 interface CleanUpTask {
   readonly phase: CleanUpPhase;
   readonly run: () => unknown;
+  readonly timeoutMs: number;
 }
 
 /** A clean-up that exceeds its limit counts as hung. Stopping processes needs over a second (SIGTERM, then SIGKILL). */
@@ -70,7 +71,7 @@ export interface Shutdown {
    * Registers a clean-up. Those of one phase run one at a time, in order of registration. One that throws or hangs does
    * not stop the next from running.
    */
-  onCleanUp(phase: CleanUpPhase, run: () => unknown): void;
+  onCleanUp(phase: CleanUpPhase, run: () => unknown, timeoutMs?: number): void;
   /**
    * Starts a scope that can end before the program does.
    * @returns a function that runs and removes the clean-ups registered since this call
@@ -112,7 +113,7 @@ export function createShutdown(effects: ShutdownEffects): Shutdown {
   };
 
   return {
-    onCleanUp: (phase, run) => cleanUps.push({ phase, run }),
+    onCleanUp: (phase, run, timeoutMs = timeoutMsByPhase[phase]) => cleanUps.push({ phase, run, timeoutMs }),
     startScope() {
       const from = cleanUps.length;
       return async () => {
@@ -190,8 +191,8 @@ async function runCleanUps(
 ): Promise<ReadonlySet<CleanUpPhase>> {
   const failed = new Set<CleanUpPhase>();
   for (const phase of cleanUpPhases) {
-    for (const { run } of cleanUps.filter((cleanUp) => cleanUp.phase === phase)) {
-      if (!(await tryCleanUp(phase, run, errors))) failed.add(phase);
+    for (const task of cleanUps.filter((cleanUp) => cleanUp.phase === phase)) {
+      if (!(await tryCleanUp(task, errors))) failed.add(phase);
     }
     if (phase === 'screen' && failed.has(phase)) effects.restoreTerminal();
   }
@@ -204,10 +205,10 @@ function listenForExitEvents(process: ShutdownProcess, begin: (reason: ShutdownR
   process.on('unhandledRejection', (error) => begin({ kind: 'bug', error }));
 }
 
-async function tryCleanUp(phase: CleanUpPhase, run: () => unknown, errors: unknown[]): Promise<boolean> {
+async function tryCleanUp({ phase, run, timeoutMs }: CleanUpTask, errors: unknown[]): Promise<boolean> {
   let timer: NodeJS.Timeout | undefined;
   const limit = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(new Error(`Cleaning up (${phase}) took too long.`)), timeoutMsByPhase[phase]);
+    timer = setTimeout(() => reject(new Error(`Cleaning up (${phase}) took too long.`)), timeoutMs);
   });
   try {
     await Promise.race([run(), limit]);

@@ -9,7 +9,7 @@ export interface DrainOrder {
   readonly stateless: readonly string[];
   /** These may have nowhere to go, so they run until the others have shown that the returned nodes work. */
   readonly last: readonly string[];
-  /** Those of `last` that can be left to a drain by talosctl, which waits for no volume to detach. */
+  /** Those of `last` that can be left to the drain of an older talosctl, which waits for no volume to detach. */
   readonly deferrable: readonly string[];
 }
 
@@ -37,16 +37,21 @@ export function selectEachPodOnce(keepsUnmanaged = false): PodSelector {
 interface SpecialPods {
   /** Their budgets would refuse a drain by talosctl. */
   readonly stopped?: readonly string[];
+  /** These are not evicted if they can stay, because their budgets refuse it. */
+  readonly refused?: readonly string[];
   /** An operator lets these go only when it is ready, such as Longhorn once no volume is attached. */
   readonly held: readonly string[];
   readonly withClaims: readonly string[];
 }
 
-export function planDrainOrder(forecast: DrainForecast, { held, withClaims, stopped = [] }: SpecialPods): DrainOrder {
+export function planDrainOrder(
+  forecast: DrainForecast,
+  { held, withClaims, stopped = [], refused = [] }: SpecialPods,
+): DrainOrder {
   const pods = forecast.flatMap(({ key, outcome, pods: own }) =>
     own.map(({ name, fate }) => ({
       name,
-      fate,
+      fate: refused.includes(name) ? 'stays' : fate,
       isStateless: isOfKind(key, 'Deployment') && !withClaims.includes(name),
       isSpare: outcome === 'keeps running',
       hasClaims: withClaims.includes(name),
@@ -103,8 +108,8 @@ export type DrainPurpose =
       readonly order: DrainOrder;
       /** These may outlast a drain, which must fail before anything is installed. */
       readonly slow: readonly string[];
-      /** talosctl drains too, and waits for the pods that are still stopping. */
-      readonly isFinishedByTalosctl: boolean;
+      /** Who evicts the pods with nowhere to go. talosctl also waits for the pods that are still stopping. */
+      readonly lastDrainer: 'run' | 'talosctl' | 'nobody';
       /** Set if the installation is a call of its own. */
       readonly install?: InstallMoment | undefined;
     };
@@ -140,14 +145,17 @@ function planStepStages(
   // Nothing needs these gone before the node goes down, so they stop while the drain goes on.
   const lingering = [...replaced, ...stateless].filter((pod) => !purpose.slow.includes(pod));
   const first = spare.filter((pod) => !replaced.includes(pod));
-  const rest = purpose.isFinishedByTalosctl
-    ? last.filter((pod) => !deferrable.includes(pod))
-    : [...last, ...stateless, ...replaced];
+  const rest = {
+    run: [...last, ...stateless, ...replaced],
+    talosctl: last.filter((pod) => !deferrable.includes(pod)),
+    nobody: [...stateless, ...replaced],
+  }[purpose.lastDrainer];
   const isEarly = purpose.install === 'at once' && purpose.slow.length === 0;
   const install: readonly DrainStage[] = isEarly
     ? [{ kind: 'await install' }]
     : [{ kind: 'begin install' }, { kind: 'await install' }, { kind: 'judge' }];
-  const check: readonly DrainStage[] = purpose.install ? [{ kind: 'check' }] : [];
+  const check: readonly DrainStage[] =
+    purpose.install && rest.some((pod) => last.includes(pod)) ? [{ kind: 'check' }] : [];
   return [
     ...(isEarly ? [{ kind: 'begin install' } as const] : []),
     ...(first.length + replaced.length > 0 ? startFirst({ only: first }, lingering) : []),

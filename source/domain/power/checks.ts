@@ -37,13 +37,7 @@ import {
   isBootingDefaultEntry,
   isBootingStoredConfig,
 } from './node-checks.ts';
-import {
-  checkAddOnConflicts,
-  checkDrainDuration,
-  checkDrainRoute,
-  checkStorageOutages,
-  checkWipedReplicas,
-} from './outages.ts';
+import { checkAddOnConflicts, checkDrainDuration, checkStorageOutages, checkWipedReplicas } from './outages.ts';
 import type { PowerCheck, PowerNodePlan, PowerRequest, PowerTask } from './types.ts';
 
 /** Returns the text that each check shows if it has no findings. */
@@ -177,7 +171,6 @@ export function listPowerChecks(
       ...(isTalosctlPending ? [] : down.flatMap((one) => checkPodImpact(input, request, one))),
       ...all((one) => checkKubeletDrain(input, task, one)),
       ...checkDrainDuration(input, task, going),
-      ...checkDrainRoute(input, task, going),
       ...checkAddOnConflicts(input, task, going),
       ...checkUnreadyNodes(input, going),
     ],

@@ -3,6 +3,7 @@ import { getKubernetesName } from '../cluster/inventory/kubernetes-nodes.ts';
 import { describeDrainWaits } from '../preflight/drain-waits.ts';
 import { findEtcdBlockers } from '../preflight/etcd.ts';
 import type { PlanInput } from '../preflight/plan.ts';
+import { chooseDrainScope } from '../preflight/planned-commands.ts';
 import { hasFeature } from '../talos/talos-features.ts';
 import { describeApplySteps } from './apply.ts';
 import { decideDrain, type NodeGoingDown } from './going-down.ts';
@@ -23,8 +24,6 @@ const waitFlags = ['--wait', '--timeout', '30m'];
 interface PowerCommandInput {
   /** If the version is unknown (null), only flags that every talosctl has are used. */
   readonly talosctlVersion: string | null;
-  /** Null if talosctl does not drain. It applies only to a reboot, as otherwise the node drains itself. */
-  readonly drainSeconds: number | null;
 }
 
 /**
@@ -45,13 +44,12 @@ export function buildPowerCommand(task: PowerCommandTask, input: PowerCommandInp
 }
 
 /** The mode `default` is not passed, because every version uses it anyway. */
-function buildRebootCommand(mode: string, { talosctlVersion, drainSeconds }: PowerCommandInput): readonly string[] {
-  const isNewProgram = hasFeature('rebootDrain', talosctlVersion) === true;
+function buildRebootCommand(mode: string, { talosctlVersion }: PowerCommandInput): readonly string[] {
+  const isNewProgram = hasFeature('rebootProgress', talosctlVersion) === true;
   return [
     'reboot',
     ...waitFlags,
     ...(mode === 'default' ? [] : ['--mode', mode]),
-    ...(isNewProgram && drainSeconds !== null ? ['--drain', '--drain-timeout', `${drainSeconds}s`] : []),
     ...(isNewProgram ? ['--progress', 'plain'] : []),
   ];
 }
@@ -69,13 +67,17 @@ function buildResetCommand({ graceful, reboot, wipeMode, labels, userDisks }: Re
   ];
 }
 
+const drainTextByScope = {
+  all: 'Its pods are evicted (cordon and drain).',
+  movable: 'The pods that can move are evicted; the others stop with it.',
+};
+
 /** Returns one sentence for each thing that happens to the node, in order. */
 export function describeNodeEffects(input: PlanInput, task: PowerTask, going: NodeGoingDown): readonly string[] {
   if (task.kind === 'apply') return describeApplySteps(input, task, going.record.address);
   const { isDrained } = decideDrain(input, task, going);
-  const drained = isDrained
-    ? ['Its pods are evicted (cordon and drain).']
-    : ['The node is not drained; its pods stop with it.'];
+  const scope = task.kind === 'reboot' ? chooseDrainScope(input, going.record) : 'all';
+  const drained = [isDrained ? drainTextByScope[scope] : 'The node is not drained; its pods stop with it.'];
   switch (task.kind) {
     case 'reboot':
       // The drain's waits are listed here because the user confirms a reboot from this plan, not during the run.

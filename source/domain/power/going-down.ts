@@ -1,12 +1,11 @@
 import { getLastValue, getLoadError } from '../base/loaded.ts';
 import { computeQuorum } from '../cluster/etcd/quorum.ts';
 import { getNodeRole, type NodeRecord, nodeName } from '../cluster/nodes/node.ts';
-import { findNodeMemberId, getTalosVersion, isControlPlane, isKubeletStopped } from '../cluster/nodes/node-facts.ts';
+import { findNodeMemberId, getTalosVersion, isKubeletStopped } from '../cluster/nodes/node-facts.ts';
 import type { EtcdNodeOutage } from '../preflight/etcd.ts';
 import type { PlanInput } from '../preflight/plan.ts';
-import { chooseTalosctl } from '../preflight/planned-commands.ts';
+import { chooseTalosctl, isOnlyNode, onlyNodeMessage } from '../preflight/planned-commands.ts';
 import { findPermissionBlocker } from '../talos/roles.ts';
-import { hasFeature } from '../talos/talos-features.ts';
 import { isEphemeralWiped, isRejoiningAfterReset, type PowerTask } from './types.ts';
 
 export interface NodeGoingDown {
@@ -72,14 +71,14 @@ export function isLastControlPlane(
 }
 
 interface DrainDecision {
-  /** Whether talosctl or the node itself evicts the pods before the node goes down. */
+  /** Whether the run or the node itself evicts the pods before the node goes down. */
   readonly isDrained: boolean;
   /** The reason why a requested drain is skipped, or null if the node is drained or no drain was requested. */
   readonly blocker: string | null;
 }
 
 /**
- * For a reboot, talosctl 1.13 or newer drains the node, and only on request. For a shutdown or a graceful reset, the
+ * For a reboot, the run drains the node. For a shutdown or a graceful reset, the
  * node drains itself (according to machined's sequences and the recordings).
  */
 export function decideDrain(input: PlanInput, task: PowerTask, going: NodeGoingDown): DrainDecision {
@@ -109,8 +108,6 @@ function findQuorumBlocker({ etcd }: PlanInput, { loss }: NodeGoingDown): string
 
 export function findDrainBlocker(input: PlanInput, record: NodeGoingDown['record']): string | null {
   const { survey } = input;
-  const { version } = chooseTalosctl(getTalosVersion(record), survey.cluster.programs);
-  if (hasFeature('rebootDrain', getLastValue(version)) !== true) return 'this needs talosctl 1.13 or newer';
   if (getLoadError(survey.cluster.kubernetes)) {
     return findPermissionBlocker(input, 'kubeconfig') ?? 'the Kubernetes API cannot be reached from here';
   }
@@ -119,19 +116,12 @@ export function findDrainBlocker(input: PlanInput, record: NodeGoingDown['record
   const name = own?.name ?? nodeName(record);
   const listed = getLastValue(survey.cluster.kubernetes)?.nodes.find((node) => node.name === name);
   if (own?.cordoned || listed?.cordoned) {
-    return 'it is already cordoned, and talosctl would uncordon it after the drain';
+    return 'it is already cordoned';
   }
-  return isOnlyControlPlane(record, input) ? cannotUncordonMessage : null;
+  return isOnlyNode(input, record) ? onlyNodeMessage : null;
 }
 
-export const cannotUncordonMessage = 'no other control plane could uncordon it';
-
-/** The user may have selected only some nodes, but etcd lists all its members. */
-export function isOnlyControlPlane(record: NodeRecord, { nodes, etcd }: Pick<PlanInput, 'nodes' | 'etcd'>): boolean {
-  return isControlPlane(record) && Math.max(nodes.filter(isControlPlane).length, etcd.memberCount ?? 0) === 1;
-}
-
-/** Until talosctl has reported its version, it is open how it can reboot the node, and whether it drains it. */
+/** Until talosctl has reported its version, it is open how it can reboot the node. */
 export function isWaitingForTalosctl(
   { survey, accessFailure }: PlanInput,
   task: PowerTask,

@@ -8,7 +8,12 @@ import { describeAvailability, requestRunForecast } from '../preflight/availabil
 import { findRollbackTarget } from '../preflight/next-boot.ts';
 import { estimateDrainCosts, orderNodes } from '../preflight/order.ts';
 import type { CheckStatus, PlanInput } from '../preflight/plan.ts';
-import { chooseTalosctl, planCommandOnNode, shouldPowercycle } from '../preflight/planned-commands.ts';
+import {
+  chooseDrainScope,
+  chooseTalosctl,
+  planCommandOnNode,
+  shouldPowercycle,
+} from '../preflight/planned-commands.ts';
 import { buildNodeApplyCommand, getChangeStatus, kubernetesUpgradeFollowUps } from './apply.ts';
 import { listPowerChecks } from './checks.ts';
 import { buildPowerCommand, describeNodeEffects } from './effects-on-node.ts';
@@ -99,11 +104,14 @@ function buildNodeCommand(input: PlanInput, task: PowerTask, going: NodeGoingDow
   const { isDrained } = decideDrain(input, task, going);
   // A node that cannot drain itself refuses to shut down unless told not to drain (Talos' sequencer).
   const fitting = task.kind === 'shutdown' ? { ...task, force: !isDrained } : task;
-  const command = buildPowerCommand(fitting, {
-    talosctlVersion: getLastValue(version),
-    drainSeconds: isDrained ? input.choices.drainTimeout : null,
-  });
-  return planCommandOnNode(input, record, command);
+  const planned = planCommandOnNode(
+    input,
+    record,
+    buildPowerCommand(fitting, { talosctlVersion: getLastValue(version) }),
+  );
+  return planned && isDrained && task.kind === 'reboot'
+    ? { ...planned, drainByRun: chooseDrainScope(input, record) }
+    : planned;
 }
 
 const withNodeRebootMode = (input: PlanInput, task: PowerTask, record: NodeRecord): PowerTask =>

@@ -1,5 +1,4 @@
 import { getLastValue } from '../base/loaded.ts';
-import { checkForwardedDrain } from '../preflight/check-endpoints.ts';
 import { checkSlowPods } from '../preflight/evictions.ts';
 import { makeWarning } from '../preflight/finding.ts';
 import { getKubernetesNodeName } from '../preflight/kubernetes-state.ts';
@@ -58,20 +57,6 @@ export function checkDrainDuration(
     .map(({ kubernetes }) => ({ kubernetes, drainsItself: isSelfDraining(task) }));
   const downAtOnce = isPermanentOutage(task) ? targets.length : 1;
   return report ? checkSlowPods(report, drained, input.choices.drainTimeout, downAtOnce) : [];
-}
-
-/** Warns if talosctl cannot reach Kubernetes for the drain before a reboot. */
-export function checkDrainRoute(
-  input: PlanInput,
-  task: PowerTask,
-  targets: readonly NodeGoingDown[],
-): readonly Finding[] {
-  const rebooted = isSelfDraining(task) ? [] : targets.filter((one) => !isDrainedForKubelet(input, task, one));
-  const drained = listNodeOutages(input, task, rebooted).filter(({ isDrained }) => isDrained);
-  return checkForwardedDrain(
-    input,
-    drained.map(({ address, kubernetes }) => ({ address, name: kubernetes })),
-  );
 }
 
 /** Reports virtual machines that will not migrate and controllers that may undo the task. */

@@ -3,8 +3,8 @@ import type { NodePlan } from './plan.ts';
 import type { KubernetesReport } from './survey.ts';
 
 /**
- * Who drains a node, at the latest. talosctl does from Talos 1.13 on; with an older Talos or talosctl, the node drains
- * itself. The run goes ahead of both if it can, and is the only one that drains before a rollback.
+ * Who drains a node, at the latest. The run does, if it can start the reboot by itself. Otherwise talosctl 1.13 does,
+ * or an older Talos drains itself, and the run only goes ahead of them.
  */
 export type DrainMode = 'talosctl' | 'node' | 'run' | 'nobody';
 
@@ -18,7 +18,7 @@ export function getUpgradeDrainMode(command: readonly string[]): DrainMode {
 export function getDrainMode({ command, from, isRollback, isDrainedByRun }: NodePlan): DrainMode {
   if (isRollback) return isDrainedByRun ? 'run' : 'nobody';
   if (command === null) return hasFeature('clientDrivenUpgrade', from) ? 'talosctl' : 'node';
-  return getUpgradeDrainMode(command.command);
+  return command.drainByRun ? 'run' : getUpgradeDrainMode(command.command);
 }
 
 /**
@@ -30,3 +30,7 @@ export function canRunDrain({ nodes, storage }: KubernetesReport, name: string |
   const own = nodes.find((node) => node.name === name);
   return Boolean(own && (own.ready || own.hasVolumes || storage)) && nodes.length > downAtOnce;
 }
+
+/** Whether the node stays up until every pod has been evicted. */
+export const isFullyDrained = (node: NodePlan): boolean =>
+  getDrainMode(node) === 'talosctl' || node.command?.drainByRun === 'all';

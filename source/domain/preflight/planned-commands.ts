@@ -3,6 +3,7 @@ import type { NodeRecord } from '../cluster/nodes/node.ts';
 import { getTalosVersion, hasNameOrAddress, isControlPlane, isKubeletStopped } from '../cluster/nodes/node-facts.ts';
 import { getMinorDistance, getMinorVersion } from '../talos/minor-versions.ts';
 import { hasFeature } from '../talos/talos-features.ts';
+import { getUpgradeDrainMode } from './drain-mode.ts';
 import { chooseEndpointForNode } from './endpoint.ts';
 import type {
   KubernetesUpgradeStep,
@@ -14,7 +15,7 @@ import type {
   UpgradePath,
 } from './plan.ts';
 import { needsSnapshot } from './preparation.ts';
-import { getCall, listCalls, splitUpgrade } from './split-upgrade.ts';
+import { getCall, listCallsByHand, splitUpgrade } from './split-upgrade.ts';
 import { getNodeSurvey, type TalosctlProgram } from './survey.ts';
 
 /**
@@ -114,16 +115,24 @@ export function isCordoned(input: PlanInput, node: NodeRecord): boolean {
   return (kubernetes?.cordoned ?? false) || (listed?.cordoned ?? false);
 }
 
-/**
- * Returns null to skip the drain in three cases: nothing could uncordon a sole control plane; a drain would lift an
- * administrator's cordon; or the Kubernetes API or kubelet is down, so the drain would fail after the installation
- * (docs/dev/talos.md, "Upgrades").
- */
-function chooseDrainOptions(input: PlanInput, node: NodeRecord): { readonly timeoutSeconds: number } | null {
-  const isOnlyControlPlane = isControlPlane(node) && input.nodes.filter(isControlPlane).length === 1;
+/** The user may have selected only some nodes, but etcd lists all its members. */
+export function isOnlyControlPlane(record: NodeRecord, { nodes, etcd }: Pick<PlanInput, 'nodes' | 'etcd'>): boolean {
+  return isControlPlane(record) && Math.max(nodes.filter(isControlPlane).length, etcd.memberCount ?? 0) === 1;
+}
+
+/** The only control plane is uncordoned before it goes down, so a pod with nowhere to go would just come back. */
+export const chooseDrainScope = (input: PlanInput, node: NodeRecord): 'all' | 'movable' =>
+  isOnlyControlPlane(node, input) ? 'movable' : 'all';
+
+export const onlyNodeMessage = 'no other node could take its pods';
+
+export const isOnlyNode = (input: PlanInput, node: NodeRecord): boolean =>
+  isOnlyControlPlane(node, input) && (getLastValue(input.survey.cluster.kubernetes)?.nodes ?? input.nodes).length < 2;
+
+/** An administrator's cordon says that the pods are where they should be. Without the API or the kubelet, a drain fails. */
+function canDrain(input: PlanInput, node: NodeRecord): boolean {
   const isUnreachable = getLoadError(input.survey.cluster.kubernetes) !== null;
-  if (isOnlyControlPlane || isUnreachable || isCordoned(input, node) || isKubeletStopped(node)) return null;
-  return { timeoutSeconds: input.choices.drainTimeout };
+  return !(isOnlyNode(input, node) || isUnreachable || isCordoned(input, node) || isKubeletStopped(node));
 }
 
 /**
@@ -165,18 +174,23 @@ export function planUpgradeCommand(
   const nodeVersion = getTalosVersion(node);
   if (nodeVersion === null) return null;
   const program = chooseTalosctl(nodeVersion, input.survey.cluster.programs);
+  const scope = canDrain(input, node) ? chooseDrainScope(input, node) : null;
   const command = buildUpgradeArgs({
     nodeVersion,
     imageVersion,
     talosctlVersion: getLastValue(program.version),
     image,
-    drain: chooseDrainOptions(input, node),
+    drain: scope === 'all' ? { timeoutSeconds: input.choices.drainTimeout } : null,
     isLegacyForced: isLegacyForced(input, node),
     isStaged: isBlindToItsNode(node),
   });
   const mode = shouldPowercycle(input, node) ? ['--reboot-mode', 'powercycle'] : [];
   const planned = command && planCommandOnNode(input, node, [...command, ...mode]);
-  return planned && splitUpgrade(planned, nodeVersion, getLastValue(program.version));
+  if (!planned) return null;
+  const split = splitUpgrade(planned, nodeVersion, getLastValue(program.version));
+  return scope === 'movable' && getUpgradeDrainMode(planned.command) === 'nobody'
+    ? { ...split, drainByRun: scope }
+    : split;
 }
 
 /** The pull uses the same endpoint and talosctl as the upgrade. */
@@ -251,7 +265,7 @@ export function planUpgradeSteps(
     ...upgrading.flatMap((node, index): readonly PlannedStep[] => {
       const last = upgrading[index - 1];
       const title = `${index + 1} of ${upgrading.length}: ${node.name}`;
-      const own = { title, commands: node.command ? listCalls(node.command) : [] };
+      const own = { title, commands: node.command ? listCallsByHand(node.command) : [] };
       return last ? [planHealthGateStep(input, node, last, gate), own] : [own];
     }),
   ];

@@ -25,22 +25,33 @@ export function splitUpgrade(
   const getValue = (flag: string) => (command.includes(flag) ? command[command.indexOf(flag) + 1] : undefined);
   const image = getValue('--image') ?? '';
   const mode = getValue('--reboot-mode');
-  const timeout = getValue('--drain-timeout');
   const progress = ['--progress', 'plain'];
   const install = ['upgrade', '--image', image, '--no-reboot', ...progress];
-  const reboot = [
-    'reboot',
-    ...(mode ? ['--mode', mode] : []),
-    ...progress,
-    ...(timeout ? ['--drain', '--drain-timeout', timeout] : []),
-  ];
-  return { ...planned, parts: { install, reboot } };
+  const reboot = ['reboot', ...(mode ? ['--mode', mode] : []), ...progress];
+  return {
+    ...planned,
+    parts: { install, reboot },
+    ...(getUpgradeDrainMode(command) === 'talosctl' && { drainByRun: 'all' }),
+  };
 }
 
 /** A command without parts is its own only call. */
-export const getCall = ({ parts, ...whole }: PlannedCommand, part: 'install' | 'reboot'): PlannedCommand =>
-  parts ? { ...whole, command: parts[part] } : whole;
+export const getCall = (
+  { parts, drainByRun: _, ...whole }: PlannedCommand,
+  part: 'install' | 'reboot',
+): PlannedCommand => (parts ? { ...whole, command: parts[part] } : whole);
 
 /** The talosctl calls that run for a command, in order. */
 export const listCalls = (command: PlannedCommand): readonly PlannedCommand[] =>
   command.parts ? [getCall(command, 'install'), getCall(command, 'reboot')] : [command];
+
+/** A script has no run to drain the node, so its reboot does. */
+export function listCallsByHand(planned: PlannedCommand): readonly PlannedCommand[] {
+  const { command, parts } = planned;
+  const at = command.indexOf('--drain-timeout');
+  if (!parts || at < 0) return listCalls(planned);
+  return listCalls({
+    ...planned,
+    parts: { ...parts, reboot: [...parts.reboot, '--drain', ...command.slice(at, at + 2)] },
+  });
+}

@@ -150,6 +150,8 @@ export interface StepAttempt {
   readonly isEndChosen?: boolean | undefined;
   /** If true, talosctl disappeared during the drain, so nothing has requested the reboot. */
   readonly isLostInDrain?: boolean | undefined;
+  /** If true, the run has lifted the cordon of its drain, so any later one is somebody else's. */
+  readonly isCordonLifted?: boolean | undefined;
   /** Set once the first of the command's two parts may have started. `isStarted` and `end` are about the second. */
   readonly install?: Pick<StepAttempt, 'end' | 'installed'> | undefined;
   /** Why the step has ended with that installation. It was `interrupted` if talos-tui was closed. */

@@ -42,8 +42,8 @@ export const firstMinorWith = {
 
   /** talosctl pulls, installs, drains and reboots, each with its own request. */
   clientDrivenUpgrade: '1.13',
-  /** `talosctl reboot` has `--drain` and `--progress`. */
-  rebootDrain: '1.13',
+  /** `talosctl reboot` has `--progress`. */
+  rebootProgress: '1.13',
   manifestPruning: '1.13',
   /** talosctl accepts `-` as the path. In the recordings, 1.6.4 and 1.9.5 do not. */
   kubeconfigToStdout: '1.13',

@@ -3,7 +3,7 @@ import { getNodeRole, type NodeRecord, nodeName } from '../cluster/nodes/node.ts
 import { findLeaderAddress, findNodeMemberId, getTalosVersion } from '../cluster/nodes/node-facts.ts';
 import { findSoleServingAddress } from '../preflight/api-servers.ts';
 import { describeAvailability, requestRunForecast } from '../preflight/availability.ts';
-import { canRunDrain, getDrainMode } from '../preflight/drain-mode.ts';
+import { canRunDrain, getDrainMode, isFullyDrained } from '../preflight/drain-mode.ts';
 import { getKubernetesNodeName } from '../preflight/kubernetes-state.ts';
 import { estimateDrainCosts, orderNodes } from '../preflight/order.ts';
 import type {
@@ -132,7 +132,14 @@ function planNodeUpgrade(input: PlanInput, step: TalosUpgradeStep, node: NodeRec
     place: change.isRollback ? ['boots its previous installation', ...(place ? [place] : [])].join(', ') : place,
     meanwhile: describeAvailability(etcd, { ...member, address: node.address }, nodes),
   };
-  return { ...plan, forecastRequest: requestRunForecast(input, node, evictedByDrainMode[getDrainMode(plan)]) };
+  return {
+    ...plan,
+    forecastRequest: requestRunForecast(
+      input,
+      node,
+      isFullyDrained(plan) ? 'all' : evictedByDrainMode[getDrainMode(plan)],
+    ),
+  };
 }
 
 /**

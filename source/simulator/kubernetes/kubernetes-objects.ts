@@ -83,13 +83,15 @@ function buildReadyCondition(state: NodeState): object {
   return { type: 'Ready', status: isNodeReady(state) ? 'True' : 'False', lastTransitionTime };
 }
 
-function listTaints(world: World, { hostname, cordoned, node }: NodeState): readonly object[] {
+function listTaints(world: World, state: NodeState): readonly object[] {
+  const { hostname, cordoned, node } = state;
   const cordonedAt = cordoned ? findFaultIntervals(world.history, 'cordoned', node.address).at(-1)?.from : undefined;
   const prefersOthers = (key: string, names: readonly string[]) =>
     names.includes(hostname) ? [{ key, effect: 'PreferNoSchedule' }] : [];
   return [
     ...prefersOthers(drainTaintKey, listTaintedNodes(world, world.now)),
     ...prefersOthers(tupprNodeKeys.outdated, listOutdatedNodes(world)),
+    ...(isNodeReady(state) ? [] : [{ key: 'node.kubernetes.io/not-ready', effect: 'NoSchedule' }]),
     ...(cordonedAt === undefined
       ? []
       : [

@@ -1,4 +1,5 @@
 import { makeKeyedWarning } from '../../domain/preflight/warning-keys.ts';
+import { holdsOwnCordon } from '../../domain/run/drain/own-cordon.ts';
 import { getCurrentStep, getStepDisturbances } from '../../domain/run/machine/transitions.ts';
 import { isRunDrainingNode } from '../../domain/run/recheck/leftovers.ts';
 import { withWarnings } from '../../domain/run/recheck/question-warnings.ts';
@@ -12,10 +13,12 @@ import { type EffectContext, type EffectOfType, getCurrentRunNode, isStepActive 
 import type { StatusReporter, StepCheckResult } from './effect-handlers.ts';
 import { createOutageGuard, findTargetMismatch, type OutageGuard } from './guards.ts';
 import { LeaseKeeper } from './lease-keeper.ts';
+import { findOtherCordon, liftCordonWhenDown } from './lift-cordon.ts';
 import { checkEmptiedNodes, movePodsBack } from './move-back.ts';
 import { createRunNodeWatcher } from './node-watcher.ts';
 import { createDrainController, type DrainController, shouldDrainBeforeStep } from './own-drain.ts';
 import { createQuestionExpiry } from './question-expiry.ts';
+import { watchRunningStep } from './stop-in-time.ts';
 
 /**
  * Watches a trial configuration while the user decides whether to keep it, because somebody else may change the node,
@@ -87,6 +90,7 @@ export function createEffectRunner(context: EffectContext): EffectRunner {
         case 'watch':
           if (state().step?.isStarted) lease.resume();
           marks.watch(effect.ticket);
+          liftCordonWhenDown(context);
           return watching.begin(effect, before);
         case 'grace':
           return startGracePeriod(context, effect);
@@ -218,6 +222,7 @@ function runStep(
     const reason =
       (await guard.takeLease(target, signal)) ??
       (await guard.awaitSettled(target, 'start', signal)) ??
+      (await findOtherCordon(context, signal)) ??
       (await undoLeftovers(context, signal)) ??
       (await findMismatch());
     const clearance = reason === null ? await guard.clear(target, false, signal) : { problem: reason };
@@ -240,8 +245,9 @@ function runStep(
       const resumed = isRunDrainingNode(state()) ? drain.withUndo(target, signal) : target;
       await (effect.type === 'start' ? start(signal) : stepHandler.attach(resumed, signal));
       lease.resume();
+      liftCordonWhenDown(context);
       if (lease.warning !== null && state().step?.isStarted) context.showMessage(lease.warning);
-      await guard.watch(target, shouldDrainBeforeStep(state()), signal);
+      await watchRunningStep(context, lease, { target, isDrained: shouldDrainBeforeStep(state()) }, signal);
     },
   );
 }
@@ -277,6 +283,8 @@ function setCordon(
     async (signal) => {
       const reason = await tools.handlers.setCordon(node, type === 'cordon', signal).catch(explainError);
       if (signal.aborted) return;
+      if (reason === null && type === 'uncordon' && holdsOwnCordon(state()))
+        dispatch({ type: 'cordon lifted', address, ticket });
       if (reason === null) observeAgain();
       else dispatch({ type: 'cordon failed', address, ticket, reason });
     },

@@ -1,6 +1,6 @@
 import { hideSecrets } from '../../domain/logs/secrets.ts';
 import { isBeforeReboot, joinProgress, withRebootAhead } from '../../domain/run/machine/installation.ts';
-import { getCommandTraits, type ReportedProgress } from '../../domain/run/machine/progress.ts';
+import { getCallTraits, type ReportedProgress } from '../../domain/run/machine/progress.ts';
 import type { StepAttempt } from '../../domain/run/types.ts';
 import type { StepState } from '../../run-step/step-state.ts';
 import { createInstallerOutputFilter } from '../../talosctl/parse/upgrade-installer.ts';
@@ -96,7 +96,7 @@ export function followStepOutput(options: FollowStepOptions): StepFollower {
   const isReboot = step.command.parts !== undefined && !isInstallation;
   const earlier = isReboot && options.earlier?.ticket === step.ticket ? options.earlier : undefined;
   const progress = createUpgradeProgressParser(
-    getCommandTraits(isReboot ? 'reboot' : step.action, step.command.command),
+    getCallTraits(isReboot ? { ...step, action: 'reboot' } : step),
     startedAt,
   );
   function getProgress(): ReportedProgress {

@@ -4,7 +4,7 @@ import type { Comparison } from '../../domain/judge/findings.ts';
 import { findBlockersAfterDrain, findLastCopyBlockers, findNodeBlockers } from '../../domain/run/drain/storage-wait.ts';
 import { findRebootBlocker } from '../../domain/run/machine/installation.ts';
 import { findStartDisturbance, getCurrentStep, shouldAwaitStorage } from '../../domain/run/machine/transitions.ts';
-import { getNextQuorumRound, getStopOpportunity, type QuorumRound } from '../../domain/run/recheck/etcd.ts';
+import type { QuorumRound } from '../../domain/run/recheck/etcd.ts';
 import { needsUnchangedNodes } from '../../domain/run/recheck/since-check.ts';
 import type { RunState } from '../../domain/run/types.ts';
 import { describeSettling } from '../../domain/run/verify/settling.ts';
@@ -14,23 +14,17 @@ import { abortableDelay } from '../pause.ts';
 import { awaitSettled } from './await-settled.ts';
 import { readRunStorage } from './await-storage.ts';
 import { type EffectContext, isStepActive } from './effect-context.ts';
-import type { QuorumCheckResult, StatusReporter } from './effect-handlers.ts';
+import type { StatusReporter } from './effect-handlers.ts';
 import type { LeaseKeeper } from './lease-keeper.ts';
 import type { StepTarget } from './step-process.ts';
 
 // - Quorum, the API servers and the storage are read together: after the confirmation, after the wait for backups,
-//   and after the drain and the detaching. While talosctl can still be stopped, they are polled. The last good
-//   replica stops it at once; anything else must show twice, and counts only if some etcd member responds.
+//   and after the drain and the detaching.
 // - A drain degrades data by itself. After it, these still count: the last good replica, a copy that has failed on
 //   another node, unavailable data that had a copy elsewhere, and an unknown state. Except for the first, they get
 //   `upgrade.patience` to clear.
 // - An override ends at the first check that no longer finds its blocker. Accepted storage damage ends, or shrinks,
 //   with the first reading that shows less.
-
-/** One failure is tolerated: an API server may miss a request, or an operator may be in a switchover. */
-const failuresBeforeStop = 2;
-/** Once a stop is requested, talosctl's progress is checked this often for a safe moment to stop it. */
-const stopPollIntervalMs = 100;
 
 interface OutageBlocker {
   readonly reason: string;
@@ -64,8 +58,6 @@ export interface OutageGuard {
   readonly cancel: () => boolean;
   /** Resolves with a reason if the drain would evict the last good copy of data, or with null on abort. */
   readonly watchDrain: (signal: AbortSignal) => Promise<string | null>;
-  /** Repeats the check until the node reboots, and stops talosctl before the reboot if quorum, API or data is at risk. */
-  readonly watch: (target: StepTarget, isDrained: boolean, signal: AbortSignal) => Promise<void>;
 }
 
 const describeStorageChange = (blockers: readonly StorageBlocker[]): string =>
@@ -85,13 +77,18 @@ async function findStorageBlocker(
   return { reason: describeStorageChange(others), certainty: 'problem' in answer ? 'blind' : 'likely' };
 }
 
-const readQuorum = ({ tools, state }: EffectContext, { node }: StepTarget, signal: AbortSignal, round?: QuorumRound) =>
+export const readQuorum = (
+  { tools, state }: EffectContext,
+  { node }: StepTarget,
+  signal: AbortSignal,
+  round?: QuorumRound,
+) =>
   tools.handlers.checkQuorum(state(), node, signal, round).catch((error: unknown) => ({
     blocker: `could not check the other etcd members: ${explainError(error)}`,
     hasResponse: false,
   }));
 
-const findServerAndDataBlockers = (
+export const findServerAndDataBlockers = (
   context: EffectContext,
   { node, step }: StepTarget,
   isDrained: boolean,
@@ -101,38 +98,6 @@ const findServerAndDataBlockers = (
     context.tools.handlers.findRestartBlocker(context.state(), node, step.action, signal).catch(explainError),
     findStorageBlocker(context, isDrained, signal),
   ]);
-
-/**
- * Returns two checks that find a reason to stop a running talosctl. Quorum has its own, so that slow reads of anything
- * else cannot delay it. Failed reads stop nothing while no member responds: this computer may be the one that is cut off.
- */
-function createStopChecks(context: EffectContext, target: StepTarget, isDrained: boolean, signal: AbortSignal) {
-  const { now } = context.tools;
-  let round: QuorumRound = 'first';
-  let members: Promise<QuorumCheckResult> | undefined;
-  let failures = 0;
-
-  async function findQuorumLoss(): Promise<string | null> {
-    const startedAt = now();
-    members = readQuorum(context, target, signal, round);
-    const { blocker, hasResponse } = await members;
-    const next = getNextQuorumRound(round, hasResponse && blocker !== null, now() - startedAt);
-    if (next === null) return blocker;
-    round = next;
-    return null;
-  }
-
-  async function findOtherOutage(): Promise<string | null> {
-    const [server, data] = await findServerAndDataBlockers(context, target, isDrained, signal);
-    if (data?.certainty === 'certain') return data.reason;
-    const damage = data?.certainty === 'likely' ? data.reason : null;
-    const reason = server !== null && (await members)?.hasResponse ? server : damage;
-    failures = reason === null ? 0 : failures + 1;
-    return failures >= failuresBeforeStop ? reason : null;
-  }
-
-  return [findQuorumLoss, findOtherOutage] as const;
-}
 
 /** Runs the checks between a confirmation and talosctl's start, which end if the user stops the step or the run. */
 function createStartChecks({ tasks, state }: EffectContext) {
@@ -162,52 +127,6 @@ function createStartChecks({ tasks, state }: EffectContext) {
       return pending !== null;
     },
   };
-}
-
-const isStepOver = (run: RunState, { step: { ticket } }: StepTarget, signal: AbortSignal): boolean =>
-  signal.aborted || !isStepActive(run, ticket) || run.step?.end !== null;
-
-async function watchRunningStep(
-  context: EffectContext,
-  lease: LeaseKeeper,
-  { target, isDrained }: { target: StepTarget; isDrained: boolean },
-  signal: AbortSignal,
-): Promise<void> {
-  const { tools, state, stepHandler, dispatch, showMessage } = context;
-  let isStopped = false;
-
-  /** @param isUrgent - does not wait for the installer: the drain after it may be too short to catch, and its cordon would alarm another run */
-  function getStoppability(isUrgent = false) {
-    if (isStopped || isStepOver(state(), target, signal) || stepHandler.followed()?.isInstallation) return 'no';
-    const followed = stepHandler.followed();
-    const isEmpty = getCurrentStep(state())?.nodeState.before?.isDrainedFirst === true;
-    return getStopOpportunity(followed?.ticket === target.step.ticket ? followed.reported : null, isEmpty || isUrgent);
-  }
-
-  async function stopWhen(
-    findReason: () => Promise<string | null>,
-    intervalMs: number,
-    isUrgent: boolean,
-  ): Promise<void> {
-    let reason: string | null = null;
-    while (reason === null && getStoppability() !== 'no') {
-      await abortableDelay(intervalMs, signal);
-      if (getStoppability() !== 'no') reason = await findReason();
-    }
-    while (getStoppability(isUrgent) === 'later') await abortableDelay(stopPollIntervalMs, signal);
-    if (getStoppability(isUrgent) !== 'now') return;
-    isStopped = true;
-    dispatch({ type: 'disturbed', reasons: [`talosctl was stopped before the reboot: ${reason}`] });
-    const problem = await stepHandler.end(target);
-    if (problem !== null && !signal.aborted) showMessage(problem);
-  }
-
-  const [findQuorumLoss, findOtherOutage] = createStopChecks(context, target, isDrained, signal);
-  await Promise.all([
-    stopWhen(findQuorumLoss, tools.limits.members, true),
-    stopWhen(findOtherOutage, tools.limits.members, false),
-    stopWhen(() => lease.findRival(signal), tools.limits.members / 5, true),
-  ]);
 }
 
 /** Busy control planes are read this many times less often, so that they can recover. */
@@ -318,6 +237,5 @@ export function createOutageGuard(context: EffectContext, lease: LeaseKeeper): O
       }
       return null;
     },
-    watch: (target, isDrained, signal) => watchRunningStep(context, lease, { target, isDrained }, signal),
   };
 }

@@ -1,4 +1,5 @@
-import { ignoresFailedDrain, shouldLeaveCordonToTalos } from '../../domain/run/drain/drain-first.ts';
+import { ignoresFailedDrain } from '../../domain/run/drain/drain-first.ts';
+import { shouldUncordonBeforeStart } from '../../domain/run/drain/own-cordon.ts';
 import { hasInstalled } from '../../domain/run/machine/installation.ts';
 import { getCurrentStep, shouldDrainForKubelet } from '../../domain/run/machine/transitions.ts';
 import type { RunState } from '../../domain/run/types.ts';
@@ -10,6 +11,7 @@ import type { DrainCallbacks } from './effect-handlers.ts';
 import type { OutageGuard } from './guards.ts';
 import { findTargetMismatch } from './guards.ts';
 import { abortedMessage } from './handlers/read.ts';
+import { liftOwnCordon } from './lift-cordon.ts';
 import type { ClearedStep, StepTarget } from './step-process.ts';
 
 /** Returns true if the run itself drains the node before it starts talosctl for the current step. */
@@ -35,11 +37,11 @@ export interface DrainController {
 
 interface StepRefusal {
   readonly reason: string;
-  /** Whether our drain failed, in which case the user may choose to let Talos drain the node instead. */
+  /** Whether our drain failed, in which case the user may choose to go on without it. */
   readonly isDrainFailed?: boolean;
 }
 
-type DrainHooks = Pick<DrainCallbacks, 'warn' | 'afterStart'>;
+type DrainHooks = Pick<DrainCallbacks, 'warn'>;
 
 /** Resolves when the installation has ended, with the reason why no reboot may follow, or null. */
 async function install(
@@ -123,35 +125,15 @@ async function drain(
   return problem === null ? null : { reason: problem, isDrainFailed: ignoresFailedDrain(target.step) };
 }
 
-function runBesideTalosctl(
-  { tasks, state, showMessage }: EffectContext,
-  { step }: StepTarget,
-  work: (signal: AbortSignal) => Promise<string | null>,
-): void {
-  const isRunning = (run: RunState): boolean =>
-    isStepActive(run, step.ticket) && run.step?.isStarted === true && run.step.end === null;
-  if (!isRunning(state())) return;
-  tasks.begin('drain', isRunning, async (signal) => {
-    const problem = await work(signal).catch(explainError);
-    if (problem !== null && !signal.aborted) showMessage(problem);
-  });
-}
-
 export function createDrainController(context: EffectContext, guard: OutageGuard): DrainController {
-  const { tools, tasks, stepHandler, state, showMessage } = context;
-  const { handlers } = tools;
+  const { tasks, stepHandler, state, showMessage } = context;
   let preparing: AbortController | null = null;
   let starting = Promise.resolve();
 
-  /** A cordon that an administrator set before the step is left in place. */
-  const uncordon = async ({ node }: StepTarget, signal: AbortSignal): Promise<string | null> =>
-    getCurrentStep(state())?.nodeState.before?.cordoned === true
-      ? null
-      : handlers.setCordon(node, false, signal).catch(explainError);
   const withUndo: DrainController['withUndo'] = (target, signal) => ({
     ...target,
     async undo() {
-      const problems = [await uncordon(target, signal), await undoTemporaryChanges(context, signal)];
+      const problems = [await liftOwnCordon(context, signal), await undoTemporaryChanges(context, signal)];
       return problems.filter((one) => one !== null).join('; ') || null;
     },
   });
@@ -176,10 +158,10 @@ export function createDrainController(context: EffectContext, guard: OutageGuard
     return isNeeded(state()) ? refusal : { reason: 'the run has ended' };
   }
 
-  /** Removes our cordon, because Talos sets its own within seconds. Returns a reason not to start, or null. */
+  /** Removes our cordon, if that cannot wait until the node is down. Returns a reason not to start, or null. */
   async function handOver(target: StepTarget, warn: (problem: string) => void, signal: AbortSignal) {
-    if (!shouldLeaveCordonToTalos(target.step)) return null;
-    const uncordonError = await uncordon(target, signal);
+    if (!shouldDrainBeforeStep(state()) || !shouldUncordonBeforeStart(target.step)) return null;
+    const uncordonError = await liftOwnCordon(context, signal);
     if (uncordonError !== null) warn(uncordonError);
     return isStepActive(state(), target.step.ticket) ? null : 'the run has ended';
   }
@@ -187,10 +169,9 @@ export function createDrainController(context: EffectContext, guard: OutageGuard
   const start: DrainController['start'] = async (target, findBlocker, signal) => {
     const warnings: string[] = [];
     const warn = (problem: string) => warnings.push(problem);
-    const deferred: Parameters<DrainHooks['afterStart']>[0][] = [];
     const isDrained = shouldDrainBeforeStep(state());
     const undoable = isDrained ? withUndo(target, signal) : target;
-    const refused = await prepare(target, { warn, afterStart: (work) => deferred.push(work) });
+    const refused = await prepare(target, { warn });
     if (signal.aborted) return;
     const reason =
       refused?.reason ??
@@ -207,7 +188,6 @@ export function createDrainController(context: EffectContext, guard: OutageGuard
       });
     if (warnings.length > 0) showMessage(warnings.join('; '));
     await stepHandler.start({ ...undoable, ...clearance }, signal);
-    for (const work of deferred) runBesideTalosctl(context, target, work);
   };
 
   return {

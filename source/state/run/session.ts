@@ -12,6 +12,7 @@ import { createBackgroundTasks, type EffectContext } from './effect-context.ts';
 import type { SignalWatch } from './effect-handlers.ts';
 import { createEffectRunner, type EffectRunner } from './effects.ts';
 import type { Journal } from './journal.ts';
+import { liftCordonOnQuit } from './lift-cordon.ts';
 import { finishRunReport } from './report-files.ts';
 import {
   advanceTracker,
@@ -74,7 +75,7 @@ export interface RunSession {
   readonly nudge: (address: string) => void;
   /** Returns true once the run has ended and its report is written, at which point the lock is released. */
   readonly isFinished: () => boolean;
-  /** Stops watching and releases the lock. Running steps continue. */
+  /** Stops watching, lifts the run's cordon and releases the lock. Running steps continue. */
   readonly close: () => Promise<void>;
 }
 
@@ -226,6 +227,8 @@ function createSession(options: RunSessionOptions, entries: readonly TimedEvent[
       watch.stop();
       stepHandler.close();
       await tasks.stop();
+      if (!finish.isDone())
+        await liftCordonOnQuit({ tools, state, dispatch: (event) => recordLastEvent(options, event) });
       finish.now();
     },
   };
@@ -233,6 +236,14 @@ function createSession(options: RunSessionOptions, entries: readonly TimedEvent[
     for (const effect of initialEffects) effects.begin(effect, first);
   };
   return { session, live, stepHandler, dispatcher, startEffects, tidyUp: effects.tidyUp };
+}
+
+function recordLastEvent({ journal, tools }: RunSessionOptions, event: RunEvent): void {
+  try {
+    journal.append({ at: tools.now(), event });
+  } catch {
+    // A resumed run then repeats what the event would have told it.
+  }
 }
 
 async function runReportEffect(

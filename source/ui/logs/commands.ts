@@ -168,7 +168,7 @@ export function clearNextLogSetting(screen: Screen): boolean {
 }
 
 /** The returned function gives a line's original text, prefixed with the log's name if several logs are shown. */
-function createExportLineFormatter(screen: Screen, isCopy: boolean): (position: LinePosition) => string {
+function createExportLineFormatter(screen: Screen, isCopy = false): (position: LinePosition) => string {
   const { sources } = screen.log();
   const prefixes = new Map(
     sources.map(({ source }) => [

@@ -1,14 +1,12 @@
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { getNodeRole, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
-import { cannotUncordonMessage, isOnlyControlPlane } from '../../domain/power/going-down.ts';
 import type { PowerPlan, PowerRequest } from '../../domain/power/types.ts';
-import { chooseTalosctl } from '../../domain/preflight/planned-commands.ts';
+import { chooseTalosctl, onlyNodeMessage } from '../../domain/preflight/planned-commands.ts';
 import type { PlanSurvey } from '../../domain/preflight/survey.ts';
 import { compareMinors, getMinorVersion } from '../../domain/talos/minor-versions.ts';
 import { firstMinorWith } from '../../domain/talos/talos-features.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import type { RunView } from '../../state/run/run-view.ts';
-import { selectEtcd, selectNodes } from '../../state/selectors.ts';
 import type { PowerViewState } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
 
@@ -34,17 +32,13 @@ function getTalosctlVersion(screen: Screen, node: NodeRecord): string | null {
 }
 
 function findDrainBlocker(screen: Screen, nodes: readonly NodeRecord[]): string | null {
-  const versions = nodes.map((node) => getTalosctlVersion(screen, node));
-  const old = versions.find((version) => isOlderThanMinor(version, firstMinorWith.rebootDrain));
-  if (old != null) return `talosctl ${old} cannot drain before a reboot, ${firstMinorWith.rebootDrain} can`;
   const isUnknown = nodes.every(({ facts: { kubernetes } }) => {
     const isRead = kubernetes.status === 'ok' || kubernetes.status === 'stale';
     return isRead && kubernetes.value === null;
   });
   if (isUnknown && nodes.length > 0) return 'none of the nodes is in Kubernetes';
-  const state = screen.cluster();
-  const all = { nodes: selectNodes(state.nodes), etcd: selectEtcd(state) };
-  return nodes.length === 1 && nodes.every((node) => isOnlyControlPlane(node, all)) ? cannotUncordonMessage : null;
+  const listed = getLastValue(screen.upgrade.survey.getState().cluster.kubernetes)?.nodes;
+  return listed?.length === 1 ? onlyNodeMessage : null;
 }
 
 function findForceBlocker(screen: Screen, nodes: readonly NodeRecord[]): string | null {

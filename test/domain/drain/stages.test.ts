@@ -84,9 +84,15 @@ it('leaves no pod to talosctl that must be stopped despite its budget', () => {
   expect([plan([]), plan(['db'])]).toEqual([['db'], []]);
 });
 
+it('counts a pod whose budget refuses its eviction among those that stay', () => {
+  const forecast = [{ key: 'db', outcome: 'down', reason: null, pods: [{ name: 'db', fate: 'moves' }] }] as const;
+  const plan = (refused: string[]) => planDrainOrder(forecast, { held: [], withClaims: [], refused }).last;
+  expect([plan([]), plan(['db'])]).toEqual([[], ['db']]);
+});
+
 describe('the stages', () => {
   const pods = { spare: ['web', 'wiki'], stateless: ['web', 'slow'], last: ['db', 'agent'], deferrable: ['db'] };
-  const step = { kind: 'step', order: pods, slow: ['slow'], isFinishedByTalosctl: true } as const;
+  const step = { kind: 'step', order: pods, slow: ['slow'], lastDrainer: 'talosctl' } as const;
   const evicting = (evicted: object, lingering: string[] = []) => ({ kind: 'evict', evicted, lingering });
 
   it('of a step take nothing down before the new pods serve and the images are there, and wait for a slow pod to stop', () => {
@@ -101,7 +107,7 @@ describe('the stages', () => {
   });
 
   it('end with every pod gone if talosctl does not drain afterwards', () => {
-    expect(planDrainStages({ ...step, isFinishedByTalosctl: false }, ['wiki']).at(-1)).toEqual(
+    expect(planDrainStages({ ...step, lastDrainer: 'run' }, ['wiki']).at(-1)).toEqual(
       evicting({ only: ['db', 'agent', 'web', 'slow', 'wiki'] }),
     );
   });
@@ -124,6 +130,12 @@ describe('the stages', () => {
         .map(({ kind }) => kind)
         .join(', '),
     ).toBe(kinds);
+  });
+
+  it('leave the pods with nowhere to go on the only control plane', () => {
+    expect(planDrainStages({ ...step, lastDrainer: 'nobody' }, ['wiki']).at(-1)).toEqual(
+      evicting({ only: ['web', 'slow', 'wiki'] }),
+    );
   });
 
   it('leave out what has no pods', () => {

@@ -65,7 +65,16 @@ const observations: fc.Arbitrary<NodeObservation> = fc.oneof(
 const anyType: readonly Draw['type'][] = [
   ...(['prepared', 'checked', 'confirmed', 'started', 'not started', 'step ended', 'observed'] as const),
   ...(['time is up', 'cordon failed', 'chosen', 'gate passed', 'gate failed', 'disturbed'] as const),
-  ...(['paused', 'continued', 'resumed', 'again', 'sequence done', 'compared', 'lease awaited'] as const),
+  ...([
+    'paused',
+    'continued',
+    'resumed',
+    'again',
+    'sequence done',
+    'cordon lifted',
+    'compared',
+    'lease awaited',
+  ] as const),
   ...(['moved back', 'pod watch', 'temporary changes'] as const),
 ];
 
@@ -204,6 +213,7 @@ type StepType =
   | 'started'
   | 'not started'
   | 'step ended'
+  | 'cordon lifted'
   | 'sequence done'
   | 'observed'
   | 'time is up'

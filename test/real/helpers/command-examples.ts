@@ -60,7 +60,7 @@ function listManifestUpdates(): Lines {
 export const listNodeCommands = (talosctlVersion: string): Lines => [
   ...listUpgrades(talosctlVersion),
   ...listManifestUpdates(),
-  ...powerTasks.map((task) => buildPowerCommand(task, { talosctlVersion, drainSeconds: 300 })),
+  ...powerTasks.map((task) => buildPowerCommand(task, { talosctlVersion })),
   ...(['trial', 'staged', 'written'] as const).map((method) => buildApplyConfigCommand(method, 120)),
   ...(['kernel', 'events', 'container', 'service'] as const).flatMap((kind) =>
     both.map((follow) => buildLogCommand({ kind, name: 'etcd', address: '' }, { follow, tail: follow ? 10 : null })),

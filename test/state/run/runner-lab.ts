@@ -99,6 +99,8 @@ export function createHandlers(world: World, watches: Set<(reasons: readonly str
     findMoveBlocker: async () => null,
     evict: async () => null,
     readCordons: async () => [],
+    readTaints: async () => [],
+    isCordonedByOther: async () => false,
     async setCordon({ address }, cordoned) {
       calls.push(`${cordoned ? 'cordon' : 'uncordon'} ${address}`);
       return null;

@@ -17,12 +17,13 @@ import type { PendingConfirmation, RunAction, RunPlan, RunState, RunTask, StepAt
 import { hasNodeToTry } from '../verify/comparison.ts';
 import { listAcceptedBlockers } from './storage-wait.ts';
 
+// - The run drains, checks, and starts a bare reboot. Only an upgrade that cannot install apart ends with a drain by
+//   talosctl.
 // - Talos ignores a refused eviction in a shutdown, a reset, and an upgrade that the node performs itself. So
 //   talos-tui also drains first for those, on any Ready node with pods.
-// - A drain that fails stops the step. If Talos would continue, the user can override that with the node's name; a
+// - A drain that fails stops the step. Unless talosctl drains too, the user can override that with the node's name; a
 //   new confirmation then names the pods and the data.
-// - If the step is aborted or fails before the reboot, the node is uncordoned. Before a shutdown or reset it is
-//   uncordoned too, so that Talos sets its own cordon, which ends with the next boot.
+// - If the step is aborted or fails before the reboot, the node is uncordoned. See also own-cordon.ts.
 // - A downgrade's rollback is drained if its plan says so.
 // - A node that the user has cordoned is drained only if Talos would drain it or a pod must be stopped, and keeps
 //   its cordon.
@@ -40,17 +41,17 @@ export function isDrainedByTalos({ action, command }: StepCommand): boolean {
 }
 
 /** Whether the command takes the node down whatever becomes of its pods, so that only our own drain protects them. */
-export const ignoresFailedDrain = (step: StepCommand): boolean => step.action === 'rollback' || isDrainedByTalos(step);
+export const ignoresFailedDrain = (step: StepCommand): boolean =>
+  step.command.drainByRun !== undefined || step.action === 'rollback' || isDrainedByTalos(step);
 
-/**
- * The command of an upgrade that drains what is left, reboots and uncordons, all without talos-tui. Pods with nowhere to
- * go are left to it, so that a closed terminal cannot leave them down.
- */
-export function getLastDrainer(run: RunState): 'upgrade' | 'reboot' | null {
-  const { step, plan, at } = run;
-  if (!step || getTaskAt(plan, at).kind !== 'upgrade' || getUpgradeDrainMode(step.command.command) !== 'talosctl')
-    return null;
-  return step.action === 'upgrade' && !step.command.parts ? 'upgrade' : 'reboot';
+/** A full drain also deletes the pods that have no controller, as talosctl's does. */
+export const keepsUnmanagedPods = (step: StepCommand): boolean =>
+  ignoresFailedDrain(step) && step.command.drainByRun !== 'all';
+
+/** A single call installs before it drains, so the pods with nowhere to go are left to it and serve meanwhile. */
+export function getLastDrainer({ step }: RunState): 'run' | 'talosctl' | 'nobody' {
+  if (step?.command.drainByRun) return step.command.drainByRun === 'all' ? 'run' : 'nobody';
+  return step?.action === 'upgrade' && getUpgradeDrainMode(step.command.command) === 'talosctl' ? 'talosctl' : 'run';
 }
 
 /** Only the first node installs beside its drain. On any other, that drain's pods must first pass on the new version. */
@@ -61,16 +62,13 @@ export function getInstallMoment(run: RunState): InstallMoment | undefined {
   return isFirst ? 'at once' : 'once judged';
 }
 
-/** Talos removes only its own cordon. One set by talos-tui would remain when the machine is started again. */
-export const shouldLeaveCordonToTalos = ({ action }: StepCommand): boolean =>
-  action === 'shutdown' || action === 'reset';
-
 /** Only a downgrade drains before a rollback. An older journal does not say so, and drains unless pods have failed. */
 export const isRollbackDrained = (plan: RunPlan, task: RunTask): boolean =>
   (task.kind === 'rollback' ? task.drain : undefined) ?? (isDowngrade(plan.step) && !plan.failing?.length);
 
 /** Whether anybody drains the node for this step. */
 function isStepDrained({ plan, at }: RunState, step: StepCommand): boolean {
+  if (step.command.drainByRun) return true;
   const task = getTaskAt(plan, at);
   if (step.action === 'apply') return shouldDrainForStep(getKubeUpgrade(task));
   if (step.action === 'rollback') return isRollbackDrained(plan, task);
@@ -94,7 +92,11 @@ export function shouldPullAppImages(run: RunState): boolean {
 /** Only a drain by talos-tui honours disruption budgets. It needs a ready kubelet, or no pod could be evicted. */
 function describeBudgetWait(step: StepCommand, report: KubernetesReport, node: string | null): readonly string[] {
   const own = report.nodes.find(({ name }) => name === node);
-  const isGuarded = own?.ready === true && (report.evictable[own.name] ?? 0) > 0 && ignoresFailedDrain(step);
+  const isGuarded =
+    own?.ready === true &&
+    (report.evictable[own.name] ?? 0) > 0 &&
+    ignoresFailedDrain(step) &&
+    !step.command.drainByRun;
   return isGuarded ? ['If a pod cannot be evicted, the run stops before the node goes down.'] : [];
 }
 
@@ -133,6 +135,19 @@ function listStoppedPods(run: RunState, report: KubernetesReport, node: string):
   return listAllStoppablePods(report, node).flatMap(({ key, pod }) => (keys.includes(key) ? pod : []));
 }
 
+function allowsDrain(
+  run: RunState,
+  step: StepCommand,
+  pending: PendingConfirmation,
+  stoppedPods: readonly string[],
+): boolean {
+  // On a retry, the original cordon state counts, because the earlier attempt may have left a cordon.
+  const { starts = 0, before } = run.nodes[run.at] ?? {};
+  const { cordoned } = starts > 0 && before ? before : pending.before;
+  // Talos drains a cordoned node too, so its budgets need the same protection.
+  return cordoned === false || (cordoned === true && (isDrainedByTalos(step) || stoppedPods.length > 0));
+}
+
 /** Describes what the user accepts by continuing after a failed drain. */
 function formatFailedDrainWarning({ action }: StepCommand, reason: string): string {
   const wipe = action === 'reset' ? ', and the data that they keep on this node is wiped' : '';
@@ -158,20 +173,18 @@ export function withDrainFirst(
     const warning = makeKeyedWarning('drain-overridden', pending.command.node, text);
     return { ...pending, ...toQuestionWarnings([warning, ...listKeyedWarnings(pending)]) };
   }
-  if (!report) return pending;
+  // Nobody else would drain, so a failed read must not skip it. An unregistered node has no pods.
+  const isRequired = pending.command.drainByRun !== undefined && pending.before.cordoned !== null;
+  if (!report) return isRequired ? { ...pending, before: { ...pending.before, isDrainedFirst: true } } : pending;
   const stoppedPods = node === null ? [] : listStoppedPods(run, report, node);
   const waits = [
     ...describeMainWait(run, step, report, node),
     ...(hasPulls ? [pullFirstText] : []),
     ...stoppedPods.map(describeStoppedPod),
   ];
-  if (waits.length === 0) return pending;
-  // On a retry, the original cordon state counts, because the earlier attempt may have left a cordon.
-  const { starts = 0, before } = run.nodes[run.at] ?? {};
-  const { cordoned } = starts > 0 && before ? before : pending.before;
-  // Talos drains a cordoned node too, so its budgets need the same protection.
-  const isDrained = cordoned === false || (cordoned === true && (isDrainedByTalos(step) || stoppedPods.length > 0));
-  if (!isDrained || !isWorthDraining(run, step, report, node)) return pending;
+  const isUseful =
+    waits.length > 0 && allowsDrain(run, step, pending, stoppedPods) && isWorthDraining(run, step, report, node);
+  if (!isRequired && !isUseful) return pending;
   // The plan of a reboot already includes these sentences, so duplicates are removed.
   const does = [...new Set([...pending.does, ...waits])];
   return {

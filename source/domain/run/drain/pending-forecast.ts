@@ -1,5 +1,5 @@
 import { type Interruption, listInterruptions } from '../../forecast/interruptions.ts';
-import { getCommandTraits } from '../machine/progress.ts';
+import { getCallTraits } from '../machine/progress.ts';
 import type { RunState } from '../types.ts';
 import { isDrainedByTalos } from './drain-first.ts';
 
@@ -10,6 +10,6 @@ export function listPendingInterruptions({ action, pendingConfirmation }: RunSta
   const { forecast, isDrainedFirst } = pendingConfirmation.before;
   if (isDrainedByTalos({ action, command }) || (action === 'rollback' && isDrainedFirst))
     return listInterruptions(forecast, 'owned', isDrainedFirst === true);
-  const isDrained = isDrainedFirst || getCommandTraits(action, command.command).isDrained;
+  const isDrained = isDrainedFirst || getCallTraits({ action, command }).isDrained;
   return listInterruptions(forecast, isDrained ? 'all' : 'none', isDrainedFirst === true);
 }

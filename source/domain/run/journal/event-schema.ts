@@ -140,6 +140,7 @@ export const eventSchema = z.discriminatedUnion('type', [
     ...nodeEventFields,
   }),
   z.object({ type: z.literal('sequence done'), ...nodeEventFields }),
+  z.object({ type: z.literal('cordon lifted'), ...nodeEventFields }),
   z.object({ type: z.literal('observed'), observation: observationSchema, ...nodeEventFields }),
   z.object({ type: z.literal('time is up'), ...nodeEventFields }),
   z.object({ type: z.literal('trial over'), ...nodeEventFields }),

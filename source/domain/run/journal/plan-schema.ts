@@ -13,6 +13,7 @@ export const commandSchema = schemaOf<PlannedCommand>()(
     endpoint: z.string(),
     node: z.string(),
     parts: z.object({ install: textsSchema, reboot: textsSchema }).optional(),
+    drainByRun: z.enum(['all', 'movable']).optional(),
   }),
 );
 

@@ -4,9 +4,9 @@ import { compareMinors, getMinorVersion } from '../../talos/minor-versions.ts';
 import { toReplacementKey } from '../../talos/schematic-change.ts';
 import {
   formatOldSystem,
-  listRepairDrainFlags,
   mayAwaitFirstBoot,
   resolveInstallStatus,
+  shouldDrainForRepair,
 } from '../machine/installation.ts';
 import type {
   InstallStatus,
@@ -84,7 +84,7 @@ export const upgradeStepDefinition: StepKindDefinition = {
 function describeRepairReboot(turn: CurrentStep): string {
   const doubt = turn.nodeState.condition === 'perhaps installed' ? ', if that is installed' : '';
   const reboots = `reboots it into ${turn.node.toVersion}${doubt}.`;
-  return listRepairDrainFlags(turn).length > 0
+  return shouldDrainForRepair(turn)
     ? `drains it if possible, and ${reboots}`
     : `${reboots} It goes down without a drain: its pods stop, despite any disruption budget.`;
 }

@@ -90,9 +90,14 @@ export const describePlannedSteps = ({ steps, nodes }: UpgradePlan, format: (com
   steps.map(({ title, commands }) => {
     const down = nodes.filter(
       ({ command, meanwhile }) =>
-        command && commands.some((one) => one.command === getCall(command, 'reboot').command) && meanwhile.length > 0,
+        command && commands.some((one) => one.command === getCall(command, 'install').command) && meanwhile.length > 0,
     );
-    const notes = down.map(({ name, meanwhile }) => `while ${name} is down: ${meanwhile.join('; ')}`);
+    const notes = down.flatMap(({ name, command, meanwhile }) => [
+      `while ${name} is down: ${meanwhile.join('; ')}`,
+      ...(command?.drainByRun === 'all'
+        ? [`talos-tui drains ${name} itself, and then reboots it without --drain`]
+        : []),
+    ]);
     return {
       title,
       down,

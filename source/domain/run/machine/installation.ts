@@ -30,21 +30,16 @@ export const mayAwaitFirstBoot = ({ node, nodeState: { condition } }: CurrentSte
   condition === 'installed, not rebooted' ||
   (condition === 'perhaps installed' && canInstallWithoutReboot(node.fromVersion));
 
-function listDrainTimeoutFlags({ command: { command } }: RunPlanNode): readonly string[] {
-  const at = command.indexOf('--drain-timeout');
-  return at === -1 ? [] : command.slice(at, at + 2);
-}
-
-export const isDrainPlanned = ({ node }: Pick<CurrentStep, 'node'>): boolean => listDrainTimeoutFlags(node).length > 0;
+export const isDrainPlanned = ({ node: { command } }: Pick<CurrentStep, 'node'>): boolean =>
+  command.drainByRun !== undefined || command.command.includes('--drain-timeout');
 
 /**
- * The reboot that finishes an upgrade drains as the upgrade would have. A node that is still cordoned has had its
- * drain, and if that is stuck, this reboot is the way past it.
+ * The reboot that finishes an upgrade drains as the upgrade would have. A node that talosctl has left cordoned has
+ * had its drain, and if that is stuck, this reboot is the way past it.
  */
-export function listRepairDrainFlags({ node, nodeState }: CurrentStep): readonly string[] {
-  const shouldDrain = isDrainPlanned({ node }) && nodeState.observation?.cordoned === false;
-  return shouldDrain ? ['--drain', ...listDrainTimeoutFlags(node)] : [];
-}
+export const shouldDrainForRepair = (turn: CurrentStep): boolean =>
+  isDrainPlanned(turn) &&
+  (turn.nodeState.observation?.cordoned === false || turn.node.command.drainByRun !== undefined);
 
 type VersionChange = Pick<RunPlanNode, 'fromVersion' | 'toVersion'>;
 

@@ -3,8 +3,9 @@ import type { CurrentStep } from '../kinds/kind.ts';
 import { infoByAction, stepDefinitionByKind } from '../kinds.ts';
 import type { RunState, StepAttempt } from '../types.ts';
 import { hasRebooted, isSuccessfulExit } from '../verify/health.ts';
+import { isBeforeReboot } from './installation.ts';
 import {
-  getCommandTraits,
+  getCallTraits,
   getProgressStepNames,
   type ProgressState,
   type ProgressStep,
@@ -209,6 +210,8 @@ function isRollbackRebooting({ name, state }: StepRow, { action, end }: StepAtte
 function findRunningRowIndex(rows: readonly StepRow[], step: StepAttempt): number {
   const running = rows.findIndex(({ state }) => state === 'running');
   if (running >= 0) return running;
+  // The last evictions and checks belong to the reboot.
+  if (isBeforeReboot(step) && step.install?.installed === 'yes') return rows.findIndex(({ name }) => name === 'reboot');
   const rollback = rows.findIndex((row) => isRollbackRebooting(row, step));
   const isRebootSeen = rows.some(({ name, state }) => name === 'down' && state !== 'waiting');
   if (rollback >= 0 && !isRebootSeen) return rollback;
@@ -236,8 +239,8 @@ interface NodeStepsInput {
 }
 
 /** Returns the steps that talosctl is expected to report, for use before it has printed any. */
-const getExpectedStepNames = ({ action, command: { command } }: StepAttempt): readonly ProgressStepName[] =>
-  getProgressStepNames(getCommandTraits(action, command));
+const getExpectedStepNames = (step: StepAttempt): readonly ProgressStepName[] =>
+  getProgressStepNames(getCallTraits(step));
 
 const createWaitingRow = (name: StepRow['name']): StepRow => ({
   name,

@@ -1,4 +1,4 @@
-import type { InstallStatus, RunAction, TalosctlExit } from '../types.ts';
+import type { InstallStatus, RunAction, StepAttempt, TalosctlExit } from '../types.ts';
 import { isSuccessfulExit } from '../verify/health.ts';
 
 /** Since 1.13, talosctl drives an upgrade. With an older talosctl or `--legacy`, the node's machined drives it. */
@@ -130,6 +130,12 @@ export function getCommandTraits(action: RunAction, command: readonly string[]):
     generation: drain === undefined ? 'legacy' : 'client-driven',
     isDrained: drain !== undefined && drain !== '--drain=false',
   };
+}
+
+/** The same for the calls that really run, which leave out a drain that the run does. */
+export function getCallTraits({ action, command }: Pick<StepAttempt, 'action' | 'command'>): CommandTraits {
+  const traits = getCommandTraits(action, command.command);
+  return command.drainByRun ? { ...traits, isDrained: false } : traits;
 }
 
 /**

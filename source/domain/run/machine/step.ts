@@ -19,7 +19,7 @@ import { getGoBackPlan, isEmptied, withGoBack, withoutEmptied } from '../undo/un
 import { createPendingVerdict, hasRebooted, isLeftCordoned, isStayingUp, isSuccessfulExit } from '../verify/health.ts';
 import { withObservedVersion } from './direction.ts';
 import { hasInstalled } from './installation.ts';
-import { getCommandTraits } from './progress.ts';
+import { getCallTraits } from './progress.ts';
 import {
   failCurrentNode,
   getCurrentStep,
@@ -45,6 +45,7 @@ export type StepEvent = RunEventOfType<
   | 'sequence done'
   | 'observed'
   | 'time is up'
+  | 'cordon lifted'
   | 'cordon failed'
 >;
 
@@ -77,6 +78,8 @@ export function advanceStep(state: RunState, event: StepEvent): RunTransition {
       return handleObservation(state, event.observation, current);
     case 'time is up':
       return phase === 'working' ? handleTimeout(state, current) : withoutEffects(state);
+    case 'cordon lifted':
+      return withoutEffects({ ...state, step: { ...step, isCordonLifted: true } });
     case 'cordon failed':
       // If the node has reached its goal, the cordon has already been restored and the failure is obsolete.
       return withoutEffects(
@@ -256,13 +259,16 @@ function getObservationEffects(
 
 /** A talosctl that we have killed cannot lift the cordon of its drain. */
 function isDrainerStopped({ end, action, command }: StepAttempt): boolean {
-  const { generation, isDrained } = getCommandTraits(action, command.command);
+  const { generation, isDrained } = getCallTraits({ action, command });
   return end?.isStopped === true && generation === 'client-driven' && isDrained;
 }
 
+const isCordonHeld = ({ nodeState, step }: Pick<ActiveStep, 'nodeState' | 'step'>): boolean =>
+  nodeState.before?.isDrainedFirst === true && !step.isCordonLifted;
+
 const isCordonFromOwnDrain = ({ task, nodeState, step }: ActiveStep, condition: NodeCondition): boolean =>
   condition === 'left cordoned' &&
-  (shouldDrainForStep(getKubeUpgrade(task)) || nodeState.before?.isDrainedFirst === true || isDrainerStopped(step));
+  (shouldDrainForStep(getKubeUpgrade(task)) || isCordonHeld({ nodeState, step }) || isDrainerStopped(step));
 
 /** A node that was verified had no cordon then, so a later one is an administrator's, unless its pods were moved back. */
 function isCordonFromFailedUpgrade(state: RunState, { node, step }: ActiveStep): boolean {
@@ -278,7 +284,7 @@ function isDrainedWithoutReboot(current: ActiveStep, verdict: StepVerdict, now: 
     step.isLostInDrain === true ||
     (step.end?.kind === 'code' && !isSuccessfulExit(step.end));
   // A user who ends a stuck drain keeps the cordon, because the reboot then goes past that drain.
-  const isOurs = nodeState.before?.isDrainedFirst === true || (isDrainerStopped(step) && !step.isEndChosen);
+  const isOurs = isCordonHeld(current) || (isDrainerStopped(step) && !step.isEndChosen);
   const isCordonLeft = isOurs && isLeftCordoned(nodeState.before, now);
   return hasFailed && isCordonLeft && isStayingUp(nodeState.before, now) && isCommandNotApplied(current, verdict, now);
 }

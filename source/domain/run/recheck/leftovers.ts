@@ -14,13 +14,18 @@ function isOwnCordonLeft({ starts, state, before, observation, mayBeCordoned = f
 }
 
 /** Maps the address of each node that the run touched to whether the run left it cordoned. */
-export function getLeftoverCordons({ plan, nodes }: Pick<RunState, 'plan' | 'nodes'>): ReadonlyMap<string, boolean> {
+export function getLeftoverCordons({
+  plan,
+  nodes,
+  at,
+  step,
+}: Pick<RunState, 'plan' | 'nodes'> & Partial<RunState>): ReadonlyMap<string, boolean> {
   const left = new Map<string, boolean>();
   for (const [index, { address }] of plan.nodes.entries()) {
     const own = nodes[index];
     if (!own || (own.starts === 0 && !own.mayBeCordoned)) continue;
     const isStill = left.get(address) === true && own.observation?.cordoned !== false;
-    left.set(address, isStill || isOwnCordonLeft(own));
+    left.set(address, !(index === at && step?.isCordonLifted) && (isStill || isOwnCordonLeft(own)));
   }
   return left;
 }
@@ -92,6 +97,8 @@ function findStepCordon(state: RunState, at: number): 'stays' | 'in doubt' | nul
   const own = state.nodes[at];
   if (!node || !own || isEmptied(state, node)) return null;
   if (listLaterSteps(state, at).some(({ observation }) => typeof observation?.cordoned === 'boolean')) return null;
+  // A node that is going down no longer learns of the uncordon.
+  if (at === state.at && state.step?.isCordonLifted && own.condition !== 'left cordoned') return null;
   if (isCordonedNow(own) && !(at === state.at && isRunDrainingNode(state))) return 'stays';
   return isCordonInDoubt(state, node, own, at) ? 'in doubt' : null;
 }

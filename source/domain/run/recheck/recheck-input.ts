@@ -29,6 +29,7 @@ export function buildRetryOverrides({ address }: RunPlanNode): readonly UpgradeO
 
 /** Whether an earlier attempt or step cordoned the node, rather than an administrator. */
 export function isOwnCordon(run: RunState, { node, nodeState }: CurrentStep): boolean {
+  if (nodeState.starts > 0 && run.step?.isCordonLifted) return false;
   return (
     (nodeState.starts > 0 && nodeState.before?.cordoned === false) || getLeftoverCordons(run).get(node.address) === true
   );

@@ -5,7 +5,7 @@ import { findDrainBlocker } from '../../power/going-down.ts';
 import { checkKexec } from '../../power/kexec.ts';
 import type { PowerCheck } from '../../power/types.ts';
 import { describeAvailability, getEtcdSpare } from '../../preflight/availability.ts';
-import { checkEndpoints, checkForwardedDrain } from '../../preflight/check-endpoints.ts';
+import { checkEndpoints } from '../../preflight/check-endpoints.ts';
 import { checkStage } from '../../preflight/check-nodes.ts';
 import { type EtcdBlockers, findEtcdBlockers } from '../../preflight/etcd.ts';
 import { findPinBlocker } from '../../preflight/etcd-storage.ts';
@@ -14,7 +14,12 @@ import { getDefaultBootVersion } from '../../preflight/next-boot.ts';
 import { checkConfigForOlderTalos } from '../../preflight/older-talos.ts';
 import { checkSurveyPendingConfig } from '../../preflight/pending.ts';
 import type { Check, PlanInput, UpgradePlan } from '../../preflight/plan.ts';
-import { chooseTalosctl, planCommandOnNode, shouldPowercycle } from '../../preflight/planned-commands.ts';
+import {
+  chooseDrainScope,
+  chooseTalosctl,
+  planCommandOnNode,
+  shouldPowercycle,
+} from '../../preflight/planned-commands.ts';
 import { repairPolicy } from '../../preflight/policy.ts';
 import { type Finding, getNodeSurvey } from '../../preflight/survey.ts';
 import { type KeyedWarning, listFindingKeys, makeKeyedWarning } from '../../preflight/warning-keys.ts';
@@ -24,7 +29,7 @@ import { hasFeature } from '../../talos/talos-features.ts';
 import { findKubeDefaultChanges, formatPinImagesRemedy } from '../../upgrade-k8s/talos-default.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
 import { hasOldEtcd } from '../kinds/upgrade.ts';
-import { listRepairDrainFlags } from '../machine/installation.ts';
+import { shouldDrainForRepair } from '../machine/installation.ts';
 import { getCurrentStep } from '../machine/transitions.ts';
 import type { PendingConfirmation, RunAction, RunState } from '../types.ts';
 import { captureStateBefore } from './cordons.ts';
@@ -221,18 +226,14 @@ function findKubeDowngradeBlockers(restart: RebootOrRollbackContext): readonly s
     .map(({ message }) => `${node.name}: ${message}; ${formatPinImagesRemedy()}`);
 }
 
-/** A drain that cannot work is left out, because talosctl would then never reboot the node. */
+/** A drain that cannot work is left out, because the node would then never be rebooted. */
 function planRepairDrain(restart: RebootOrRollbackContext, action: RestartAction) {
-  const flags = action === 'reboot' ? listRepairDrainFlags(restart) : [];
-  const blocker =
-    flags.length > 0 &&
-    (findDrainBlocker(restart.input, restart.record) ??
-      checkForwardedDrain(restart.input, [restart.node])[0]?.reason ??
-      null);
-  if (blocker === null) return { flags, warnings: [] };
+  const { input, record } = restart;
+  const blocker = action === 'reboot' && shouldDrainForRepair(restart) && findDrainBlocker(input, record);
+  if (blocker === null) return { scope: chooseDrainScope(input, record), warnings: [] };
   const reason = blocker ? ` (${blocker})` : '';
   const warning = `the node is not drained${reason}; its remaining pods stop with it, and disruption budgets are ignored`;
-  return { flags: [], warnings: [makeKeyedWarning('undrained', restart.node.address, warning)] };
+  return { scope: null, warnings: [makeKeyedWarning('undrained', restart.node.address, warning)] };
 }
 
 const toWarnings = (check: RunCheck['id'], findings: readonly Finding[]): readonly KeyedWarning[] =>
@@ -246,12 +247,12 @@ function buildRestartConfirmation(
   const { input, record, role, node, bootId } = restart;
   const before = captureStateBefore(input, record, bootId);
   const drain = planRepairDrain(restart, action);
-  const command = planCommandOnNode(input, record, [...buildRestartArgs(restart, action), ...drain.flags]);
+  const command = planCommandOnNode(input, record, buildRestartArgs(restart, action));
   if (!before || !command) return null;
   const goingDown = { role, memberId: before.memberId, address: record.address };
   return {
     before,
-    command,
+    command: drain.scope ? { ...command, drainByRun: drain.scope } : command,
     does: [],
     meanwhile: describeAvailability(input.etcd, goingDown, input.nodes),
     ...getEtcdSpare(input.etcd, goingDown.address),
@@ -270,7 +271,7 @@ function buildRestartConfirmation(
 function buildRestartArgs({ input, record }: RebootOrRollbackContext, action: RestartAction): readonly string[] {
   if (action === 'rollback') return ['rollback'];
   const { version } = chooseTalosctl(getTalosVersion(record), input.survey.cluster.programs);
-  const isNewProgram = hasFeature('rebootDrain', getLastValue(version)) === true;
+  const isNewProgram = hasFeature('rebootProgress', getLastValue(version)) === true;
   const mode = shouldPowercycle(input, record) ? ['--mode', 'powercycle'] : [];
   return ['reboot', ...mode, '--wait', '--timeout', '30m', ...(isNewProgram ? ['--progress', 'plain'] : [])];
 }

@@ -8,7 +8,7 @@ import {
   groupReadResults,
 } from '../../preflight/answers.ts';
 import { checkForwardedDrain } from '../../preflight/check-endpoints.ts';
-import { canRunDrain, getDrainMode } from '../../preflight/drain-mode.ts';
+import { canRunDrain, getDrainMode, isFullyDrained } from '../../preflight/drain-mode.ts';
 import { checkSlowPods, listRefusedEvictions, talosRefusalText } from '../../preflight/evictions.ts';
 import { type CheckResult, makeFinding, makeWarning, warnAbout } from '../../preflight/finding.ts';
 import {
@@ -105,8 +105,15 @@ function warnKubernetesUnreachable(targets: readonly NodePlan[], cause: string):
   ];
 }
 
+function describeRefusal(node: NodePlan, timeoutSeconds: number): string {
+  if (isFullyDrained(node))
+    return `; the drain would time out after ${timeoutSeconds} s, with the new Talos installed but not booted`;
+  if (node.command?.drainByRun === 'movable') return '; it stays, and stops with the node';
+  return getDrainMode(node) === 'node' ? `; ${talosRefusalText}` : '';
+}
+
 /**
- * talosctl 1.13 and newer installs before it drains, so after a failed drain any reboot starts the new Talos
+ * Talos 1.13 and newer is installed before a drain ends, so after a failed drain any reboot starts the new Talos
  * (docs/dev/talos.md, "Upgrades"). That case blocks. With an older Talos, the run drains first and asks the user if
  * that fails, so only a pod that can be stopped instead is a blocker.
  */
@@ -116,19 +123,16 @@ function checkBlockedEvictions(
   report: KubernetesReport,
   { choices }: PlanInput,
 ): readonly Finding[] {
-  const isByTalosctl = getDrainMode(node) === 'talosctl';
+  const isRequired = isFullyDrained(node);
   const isByRun = getDrainMode(node) === 'node' && canRunDrain(report, kubernetes);
-  const talosEnd = getDrainMode(node) === 'node' && !isByRun ? `; ${talosRefusalText}` : '';
-  const end = isByTalosctl
-    ? `; the drain would time out after ${choices.drainTimeout} s, with the new Talos installed but not booted`
-    : talosEnd;
-  const stoppable = isByTalosctl || isByRun ? listStoppablePods(report, kubernetes) : [];
+  const end = isByRun ? '' : describeRefusal(node, choices.drainTimeout);
+  const stoppable = isRequired || isByRun ? listStoppablePods(report, kubernetes) : [];
   const others = listRefusedEvictions(report, kubernetes).filter(
     ({ pod }) => !stoppable.some((one) => one.pod === pod),
   );
   const findings = others.map((eviction) =>
     makeFinding(
-      isByTalosctl && !eviction.hasStandby ? 'blocked' : 'warning',
+      isRequired && !eviction.hasStandby ? 'blocked' : 'warning',
       `${eviction.pod} on ${node.name} cannot be evicted now because of disruption budget ${eviction.budget}${eviction.hasStandby ? ', until another pod takes its role' : end}`,
       eviction.remedy,
       {
@@ -158,7 +162,7 @@ function checkNodeDrain(node: NodePlan, input: PlanInput, report: KubernetesRepo
     const { name, address } = node;
     return [
       ...checkBlockedEvictions(node, kubernetes, report, input),
-      ...checkVirtualMachines(report, { address, kubernetes }, getDrainMode(node) === 'talosctl'),
+      ...checkVirtualMachines(report, { address, kubernetes }, isFullyDrained(node)),
       ...checkUnmovablePods(report, { name, address, kubernetes }),
     ];
   }

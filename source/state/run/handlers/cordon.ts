@@ -1,14 +1,16 @@
 import { kubectlLine } from '../../../domain/base/command-line.ts';
 import { getLastValue } from '../../../domain/base/loaded.ts';
 import { nodeName } from '../../../domain/cluster/nodes/node.ts';
+import { getCurrentStep } from '../../../domain/run/machine/transitions.ts';
 import type { CordonedNode } from '../../../domain/run/recheck/leftovers.ts';
 import type { RunNodeRef } from '../../../domain/run/types.ts';
 import { asAppErrorOrRethrow } from '../../../text/errors.ts';
 import { splitIntoChunks } from '../../batches.ts';
 import { changeCordon } from '../../drain/change-object.ts';
 import { runWithTimeout, waitForState } from '../../pause.ts';
+import { createKubernetesReader, type KubernetesCall } from '../../preflight/call-kubernetes.ts';
 import { selectNodes } from '../../selectors.ts';
-import type { HandlerOptions } from '../effect-handlers.ts';
+import type { EffectHandlers, HandlerOptions } from '../effect-handlers.ts';
 import { abortedMessage } from './read.ts';
 
 const talosctlVersionTimeoutMs = 30_000;
@@ -61,6 +63,38 @@ export async function setCordon(
   } catch (error) {
     return describeFailure(asAppErrorOrRethrow(error).message);
   }
+}
+
+/** The API server that answers may be on the node that is going down. */
+const taintsTimeoutMs = 3000;
+
+export function createCordonReaders(
+  options: HandlerOptions,
+): Pick<EffectHandlers, 'readCordons' | 'readTaints' | 'isCordonedByOther'> {
+  const getName = (node: RunNodeRef): string => getNodeObjectName(options, node);
+  async function readList<T>(call: KubernetesCall<readonly T[]>, signal: AbortSignal): Promise<readonly T[] | null> {
+    const found = await createKubernetesReader(options)(call, signal);
+    return 'problem' in found ? null : found;
+  }
+  const readCordons: EffectHandlers['readCordons'] = async (nodes, signal) =>
+    (await readList((kubeconfig, limits) => options.readCordons(kubeconfig, nodes.map(getName), limits), signal)) ??
+    nodes.map(() => null);
+  return {
+    readCordons,
+    readTaints: async (node, signal) =>
+      (await readList(
+        (kubeconfig) => options.readTaints(kubeconfig, getName(node), { signal, timeoutMs: taintsTimeoutMs }),
+        signal,
+      )) ?? [],
+    async isCordonedByOther(state, signal) {
+      const turn = getCurrentStep(state);
+      const { kubernetes } = options.surveyStore.getState().cluster;
+      if (turn?.nodeState.before?.cordoned !== false) return false;
+      // If the check saw a cordon too, it knew that an earlier attempt had left it.
+      const checked = getLastValue(kubernetes)?.nodes.find(({ name }) => name === getName(turn.node));
+      return checked?.cordoned === false && (await readCordons([turn.node], signal))[0] === true;
+    },
+  };
 }
 
 const nodesPerCall = 50;

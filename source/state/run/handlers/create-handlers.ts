@@ -24,7 +24,7 @@ import { type ConfigurationCheck, createConfigurationChecks } from './check-conf
 import { trackCheckedNodes } from './checked-nodes.ts';
 import { createClusterChecker } from './cluster-checker.ts';
 import { Comparer } from './comparer.ts';
-import { getNodeObjectName, listCordons, setCordon } from './cordon.ts';
+import { createCordonReaders, getNodeObjectName, listCordons, setCordon } from './cordon.ts';
 import { createDiagnosisHandlers } from './diagnose.ts';
 import { drainRunNode, readAwaitedJobs } from './drain.ts';
 import { EarlyCheck } from './early-check.ts';
@@ -142,6 +142,7 @@ export function createEffectHandlers(
     changeGate: options.changeGate,
     ...createOtherRunHandlers(options),
     ...createMoveBackHandlers(options),
+    ...createCordonReaders(options),
     ...createLeftoverHandlers(options),
     checkQuorum,
     assessPeers: (node, action) =>

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { hasOldEtcd, upgradeStepDefinition } from '../../../../source/domain/run/kinds/upgrade.ts';
-import { listRepairDrainFlags } from '../../../../source/domain/run/machine/installation.ts';
+import { shouldDrainForRepair } from '../../../../source/domain/run/machine/installation.ts';
 import { getCurrentStep } from '../../../../source/domain/run/machine/transitions.ts';
 import type {
   NodeObservation,
@@ -94,9 +94,9 @@ describe('a rollback across minors of etcd', () => {
 });
 
 it.each([
-  [unchanged, ['--drain', '--drain-timeout', '9m']],
-  [null, []],
-])('the reboot after an installation drains only a node that is known to take pods', (observation, flags) => {
+  [unchanged, true],
+  [null, false],
+])('the reboot after an installation drains only a node that is known to take pods', (observation, isDrained) => {
   const command = { ...node.command, command: ['upgrade', '--drain-timeout', '9m', '--wait', '--debug'] };
-  expect(listRepairDrainFlags(turnOf(runOf({ command }, { observation })))).toEqual(flags);
+  expect(shouldDrainForRepair(turnOf(runOf({ command }, { observation })))).toEqual(isDrained);
 });

@@ -138,6 +138,7 @@ function createCollaborators() {
     listDetaching: mock('listDetaching', []),
     readStorage: mock('readStorage', []),
     readCordons: mock('readCordons', []),
+    readTaints: mock('readTaints', []),
     readWorkloads: mock('readWorkloads', workloadReading()),
     requestReadyz: mock('requestReadyz', { kind: 'serving' }),
   };
