@@ -94,6 +94,8 @@ export interface NodeTruth {
   readonly applications: readonly string[];
   /** The names of its application pods that could run elsewhere. */
   readonly movablePods: readonly string[];
+  /** When the last application pod was put on it. */
+  readonly lastScheduledAt: number;
 }
 
 /** What the simulator knows at one moment. */
@@ -136,6 +138,7 @@ function toNodeTruth(world: World, state: NodeState): NodeTruth {
     hasCrashingPods:
       isUp && (isSystemPodCrashing(world, state, 'flannel') || pods.some((pod) => isPodCrashing(world, state, pod))),
     applications: pods.map(({ application: { id } }) => id.slice(id.indexOf('/') + 1)),
+    lastScheduledAt: Math.max(0, ...state.applicationPods.map(({ from }) => from)),
     movablePods: pods.flatMap(({ id, application }) => (application.needs ? [] : id)),
   };
 }

@@ -26,7 +26,7 @@ const lookMs = 9000;
 
 export const findApplication = (pod: string) => storyApplications.find(({ id }) => pod.startsWith(`${id}-`));
 
-const isCordonedByOthers = ({ story }: StoryRecord, name: string): boolean =>
+export const isCordonedByOthers = ({ story }: StoryRecord, name: string): boolean =>
   story.faults.some(({ node, kind }) => node === name && kind === 'is cordoned by somebody');
 
 export const getAnsweredAt = (record: StoryRecord, at: number): number => Number(findAnswer(record, at)?.at);
@@ -54,7 +54,7 @@ export const drainRules: Rules = {
     for (const { at, node, others, run } of listReboots(record)) {
       const hasDrain = !node.isControlPlane || others.some((one) => one.isControlPlane);
       const { isCordoned } = record.getTruth(at + 1).nodes.find(({ name }) => name === node.name) as NodeTruth;
-      // The first drain leaves some pods to talosctl, and the simulated one evicts none.
+      // With an older version, the first drain leaves some pods to talosctl, and the simulated one evicts none.
       const hasPodsLeft =
         run?.nodes[run.at]?.before?.isDrainedFirst &&
         run.nodes.some(({ state }) => state === 'done') &&
@@ -205,7 +205,7 @@ export const drainRules: Rules = {
         isFirstTry &&
         !isSkipped &&
         isStepCalm(record, action.at) &&
-        hasHeld(record, action.at + 3000, waitedS + 8, isRunning)
+        hasHeld(record, action.at + 3000, waitedS + 3, isRunning)
       )
         yield failIf(waitedS < waits.jobWaitTime, action.at, String(name));
     }

@@ -156,7 +156,7 @@ function generateCluster({ below, pick }: Dice, seed: number, needsRow: boolean)
 /** It has its own dice, so the rest of a story is the same with and without them. */
 function generateDatabases(story: Story): Pick<Story, 'databaseNodes'> {
   const { below, pick } = createDice('databases', story.seed);
-  // The only control plane is not drained.
+  // The only control plane keeps the pods that a budget holds.
   const turns = listTurns(story).slice(story.controlPlanes === 1 ? 1 : 0);
   const isDrained = turns.length > 0 && (story.task === 'upgrade' || story.task === 'reboot');
   const hasBudgetFault = story.faults.some((one) => getFaultKind(one).sets.includes('budget'));
@@ -213,7 +213,14 @@ export function generateStory(seed: number): Story {
   const dice = createDice('computer', seed);
   const run = generateRun(seed);
   const isSmall = run.output === 'screen' && createDice('terminal', seed).below(4) > 0;
-  const story: Story = { ...run, ...(isSmall && { isSmall }), ...generateSetup(run), ...generatePowercycle(run) };
+  const hangsUp = run.whims.some(({ does }) => does === 'quits') && createDice('hangup', seed).below(3) === 0;
+  const story: Story = {
+    ...run,
+    ...(hangsUp && { hangsUp }),
+    ...(isSmall && { isSmall }),
+    ...generateSetup(run),
+    ...generatePowercycle(run),
+  };
   if (dice.below(5) === 0) return addSleep(dice, story);
   const isClosed = story.whims.some(({ does }) => does === 'quits' || does === 'is killed');
   return isClosed && dice.below(2) === 0 ? { ...story, awayS: dice.pick([90, 300, 1200]) } : story;

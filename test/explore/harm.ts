@@ -133,13 +133,11 @@ export const harmRules: Rules = {
 
   *'no reboot costs etcd its quorum'(record) {
     for (const { at, node, others } of listReboots(record)) {
-      const startedAt = getStartedAt(record, at);
       const isLost = (one: NodeTruth): boolean => one.isControlPlane && (!one.isUp || !one.hasEtcd);
       const wasLost = ({ name }: NodeTruth, time: number): boolean =>
         record.getTruth(time).nodes.some((one) => one.name === name && isLost(one));
-      // The command of an older version also installs. Otherwise, only its drain follows the last check.
-      const installedAt = record.actions.findLast((one) => 'startedAt' in one && one.at <= at)?.at ?? 0;
-      const checkedAt = canSplitStep(record.story, node) ? Math.max(startedAt, installedAt) : startedAt;
+      // The command of an older version also installs. Otherwise, the last check comes just before the reboot.
+      const checkedAt = canSplitStep(record.story, node) ? getDecidedAt(record, at) : getStartedAt(record, at);
       const isMissedByCheck = (other: NodeTruth): boolean =>
         [checkedAt - lastCheckMs, checkedAt, at - 1].every((time) => wasLost(other, time));
       const isMissedByGuard = (other: NodeTruth): boolean =>

@@ -11,6 +11,7 @@ import { drainRules } from './drain.ts';
 import { FaultSchedule } from './fault-schedule.ts';
 import { getFaultKind } from './faults.ts';
 import { gateRules } from './gate.ts';
+import { goingDownRules } from './going-down.ts';
 import { harmRules } from './harm.ts';
 import { installationRules } from './installation.ts';
 import { followJournal } from './journal-reader.ts';
@@ -181,7 +182,8 @@ class Play {
     } else if (act.kind === 'mistypes') for (const word of act.words) await this.#console.mistype(word);
     else if ('word' in act) await this.#console.choose(act.word);
     else if (act.kind === 'quits') {
-      await this.#console.quit();
+      if (this.#story.hangsUp) this.#console.terminal.hangUp();
+      else await this.#console.quit();
       await this.#awaitWaking();
       await this.#console.terminal.waitForExit();
       await this.#look();
@@ -279,6 +281,7 @@ const rules = {
   ...commandRules,
   ...gateRules,
   ...drainRules,
+  ...goingDownRules,
   ...installationRules,
   ...truthRules,
   ...fieldRules,

@@ -44,6 +44,8 @@ export interface Story extends StoryCluster {
   readonly faults: readonly StoryFault[];
   /** How long the user stays away after quitting or a kill. By default, it is 5 to 35 s. */
   readonly awayS?: number;
+  /** The user quits by closing the terminal. */
+  readonly hangsUp?: boolean;
   /** For what the user does by chance. */
   readonly seed: number;
 }
@@ -75,6 +77,7 @@ export function describeStory(story: Story): string {
     ...faults.map(describeFault),
     `the user ${user}`,
     ...whims.map(describeWhim),
+    ...(story.hangsUp ? ['to quit, the user closes the terminal'] : []),
     ...(story.awayS ? [`the user stays away for ${story.awayS} s`] : []),
   ].join('; ');
 }

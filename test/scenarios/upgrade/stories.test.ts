@@ -231,3 +231,26 @@ it('counts the crashes on a node that was skipped after its upgrade', async () =
   });
   expect(transcript).toMatch(/worker-001: verified.*crashes: [1-9]\d* on new nodes/s);
 });
+
+it.each<[string, Partial<Story>]>([
+  ['no evicted pod starts on a node that is going down', {}],
+  [
+    'a quit or a hangup leaves no cordon that only the run would lift',
+    { hangsUp: true, whims: [{ does: 'quits', time: [1, 'installation', 1] }] },
+  ],
+  [
+    "the run never lifts the user's cordon, not even for a moment",
+    { user: 'repairs', faults: [lasting('is cordoned by somebody', 'intel')] },
+  ],
+  [
+    'pods with nowhere to go are evicted last, and never from the only control plane',
+    { controlPlanes: 1, workers: 1, applications: ['postgres', 'web'], leftOut: ['worker-001'] },
+  ],
+])('keeps the promise that %s', async (rule, story) => {
+  const { record, transcript } = await play({
+    applications: ['web', 'postgres'],
+    leftOut: ['ryzen', 'm1mac'],
+    ...story,
+  });
+  expect(judgeStory(record).counts[rule], transcript).toBeGreaterThan(0);
+});
