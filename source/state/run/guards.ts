@@ -26,6 +26,9 @@ import type { StepTarget } from './step-process.ts';
 // - An override ends at the first check that no longer finds its blocker. Accepted storage damage ends, or shrinks,
 //   with the first reading that shows less.
 
+/** One failure is tolerated: an API server may miss a request, or an operator may be in a switchover. */
+export const failuresBeforeStop = 2;
+
 interface OutageBlocker {
   readonly reason: string;
   /** `certain` stops the step at once. `likely` may clear in a moment. `blind` means that the check itself failed. */
@@ -128,6 +131,9 @@ function createStartChecks({ tasks, state }: EffectContext) {
     },
   };
 }
+
+export const isStepOver = (run: RunState, { step: { ticket } }: StepTarget, signal: AbortSignal): boolean =>
+  signal.aborted || !isStepActive(run, ticket) || run.step?.end !== null;
 
 /** Busy control planes are read this many times less often, so that they can recover. */
 const busyIntervalFactor = 4;

@@ -146,11 +146,10 @@ export function createDrainController(context: EffectContext, guard: OutageGuard
     preparing = stop;
     tasks.begin('drain', isNeeded, async (taskSignal) => {
       const signal = AbortSignal.any([taskSignal, stop.signal]);
-      ended.resolve(
-        await (shouldDrainBeforeStep(state())
-          ? drain(context, guard, target, hooks, signal)
-          : installOnly(context, target, signal)),
-      );
+      const work = shouldDrainBeforeStep(state())
+        ? drain(context, guard, target, hooks, signal)
+        : installOnly(context, target, signal);
+      ended.resolve(await work.catch((error: unknown) => ({ reason: explainError(error) })));
     });
     const refusal = await ended.promise;
     preparing = null;

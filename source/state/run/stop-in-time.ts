@@ -1,19 +1,16 @@
 import { getCallTraits } from '../../domain/run/machine/progress.ts';
 import { getCurrentStep } from '../../domain/run/machine/transitions.ts';
 import { getNextQuorumRound, getStopOpportunity, type QuorumRound } from '../../domain/run/recheck/etcd.ts';
-import type { RunState } from '../../domain/run/types.ts';
 import { abortableDelay } from '../pause.ts';
-import { type EffectContext, isStepActive } from './effect-context.ts';
+import type { EffectContext } from './effect-context.ts';
 import type { QuorumCheckResult } from './effect-handlers.ts';
-import { findServerAndDataBlockers, readQuorum } from './guards.ts';
+import { failuresBeforeStop, findServerAndDataBlockers, isStepOver, readQuorum } from './guards.ts';
 import type { LeaseKeeper } from './lease-keeper.ts';
 import type { StepTarget } from './step-process.ts';
 
 // talosctl 1.13.0 to 1.13.6 installs, drains and reboots in one call, so our checks can only race it. The last good
 // replica stops it at once; anything else must show twice, and counts only if some etcd member responds.
 
-/** One failure is tolerated: an API server may miss a request, or an operator may be in a switchover. */
-const failuresBeforeStop = 2;
 /** Once a stop is requested, talosctl's progress is checked this often for a safe moment to stop it. */
 const stopPollIntervalMs = 100;
 
@@ -48,9 +45,6 @@ function createStopChecks(context: EffectContext, target: StepTarget, isDrained:
 
   return [findQuorumLoss, findOtherOutage] as const;
 }
-
-const isStepOver = (run: RunState, { step: { ticket } }: StepTarget, signal: AbortSignal): boolean =>
-  signal.aborted || !isStepActive(run, ticket) || run.step?.end !== null;
 
 /** Repeats the checks until the node reboots, and stops talosctl if quorum, the API or data is at risk. */
 export async function watchRunningStep(

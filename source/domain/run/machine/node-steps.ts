@@ -3,7 +3,6 @@ import type { CurrentStep } from '../kinds/kind.ts';
 import { infoByAction, stepDefinitionByKind } from '../kinds.ts';
 import type { RunState, StepAttempt } from '../types.ts';
 import { hasRebooted, isSuccessfulExit } from '../verify/health.ts';
-import { isBeforeReboot } from './installation.ts';
 import {
   getCallTraits,
   getProgressStepNames,
@@ -210,8 +209,6 @@ function isRollbackRebooting({ name, state }: StepRow, { action, end }: StepAtte
 function findRunningRowIndex(rows: readonly StepRow[], step: StepAttempt): number {
   const running = rows.findIndex(({ state }) => state === 'running');
   if (running >= 0) return running;
-  // The last evictions and checks belong to the reboot.
-  if (isBeforeReboot(step) && step.install?.installed === 'yes') return rows.findIndex(({ name }) => name === 'reboot');
   const rollback = rows.findIndex((row) => isRollbackRebooting(row, step));
   const isRebootSeen = rows.some(({ name, state }) => name === 'down' && state !== 'waiting');
   if (rollback >= 0 && !isRebootSeen) return rollback;

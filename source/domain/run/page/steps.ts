@@ -1,6 +1,7 @@
 import { secondMs } from '../../base/duration.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
 import { infoByAction, isDownAfterTask } from '../kinds.ts';
+import { isBeforeReboot } from '../machine/installation.ts';
 import { buildNodeStepRows, getStepDurationKind, type StepRow } from '../machine/node-steps.ts';
 import { getCurrentStep } from '../machine/transitions.ts';
 import type { PageStep, RunPageInput } from './types.ts';
@@ -81,6 +82,10 @@ function listTimedSteps(
       one.name === 'verify' && one.state === 'waiting' ? { ...one, state: 'running', startedAt } : one,
     );
   if (!turn.nodeState.before?.isDrainedFirst) return steps;
+  // The last evictions and checks belong to the reboot.
+  const isLastDrain = isBeforeReboot(state.step) && state.step?.install?.installed === 'yes';
+  const withLastDrain = (one: TimedStep): TimedStep =>
+    isLastDrain && one.name === 'reboot' ? { ...one, state: 'running', startedAt: steps[0]?.endedAt ?? null } : one;
   const isMoving = state.step?.isStarted === false && !state.step.install;
   return [
     {
@@ -90,7 +95,7 @@ function listTimedSteps(
       startedAt,
       endedAt: steps[0]?.startedAt ?? null,
     },
-    ...steps,
+    ...steps.map(withLastDrain),
   ];
 }
 
