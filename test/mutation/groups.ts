@@ -44,6 +44,7 @@ export const mutationGroups = [
     ['state/logs/{earlier-lines,saved-files,lag}'],
     75,
   ),
+  group('cordon', ['domain/run/drain/own-cordon', 'state/run/lift-cordon'], ['state/run/own-drain'], 70),
   group('news', ['domain/changes/news'], ['domain/changes/news']),
   group(
     'Lease',
@@ -51,7 +52,7 @@ export const mutationGroups = [
     ['domain/run/machine/lease', 'state/gate-turn', 'state/run/lease-keeper'],
   ),
   group('problems', ['domain/health/list-problems'], ['state/problems'], 85),
-  group('guards', ['state/run/{guards,question-expiry}'], ['state/run/guards']),
+  group('guards', ['state/run/{guards,stop-in-time,question-expiry}'], ['state/run/guards']),
   group(
     'last replicas',
     ['domain/preflight/replicas', 'domain/storage/blockers', 'domain/run/drain/{storage-wait,primary-wait}'],

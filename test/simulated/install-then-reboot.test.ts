@@ -33,7 +33,7 @@ it('installs and reboots with two commands after one confirmation, and reports b
   ]);
   expect(run.state().nodes[0]?.confirmations).toBe(1);
   await run.until(() => Boolean(run.progress()?.report));
-  expect(run.progress()?.report).toMatch(/ upgrade --image \S+ --no-reboot.* reboot --progress plain --drain /s);
+  expect(run.progress()?.report).toMatch(/ upgrade --image \S+ --no-reboot.* reboot --progress plain(?! --drain)/s);
 });
 
 it('starts no reboot if another member dies during the installation, and finishes once that is back', async () => {
@@ -46,7 +46,7 @@ it('starts no reboot if another member dies during the installation, and finishe
       .reasons.map(({ text }) => text)
       .join(),
   ).toContain('m1mac');
-  expect(run.progress()?.step?.reported.steps.find(({ name }) => name === 'drain')?.state).toBe('waiting');
+  expect(run.progress()?.step?.reported.steps.find(({ name }) => name === 'reboot')?.state).toBe('waiting');
   run.lab.runner.clear('node-refused', run.getNode('m1mac').node.address);
   await vi.advanceTimersByTimeAsync(120_000);
   await run.choose('reboot');
@@ -73,7 +73,7 @@ it.each([0, 600_000])(
     await run.restart(cluster.connect());
     await run.until(({ phase }) => phase !== 'working' && phase !== 'checking');
     expect([run.state().phase, run.started()]).toEqual(['confirming', ['upgrade']]);
-    expect(run.state().pendingConfirmation?.command.command).toEqual(expect.arrayContaining(['reboot', '--drain']));
+    expect(run.state().pendingConfirmation?.command.drainByRun).toBe('all');
     expect([await run.stop(), [...cluster.outages]]).toEqual([['ended', 'upgraded', 'upgraded'], []]);
   },
 );

@@ -126,7 +126,10 @@ export const chooseDrainScope = (input: PlanInput, node: NodeRecord): 'all' | 'm
 
 export const onlyNodeMessage = 'no other node could take its pods';
 
-export const isOnlyNode = (input: PlanInput, node: NodeRecord): boolean =>
+export const isOnlyNode = (
+  input: Pick<PlanInput, 'nodes' | 'etcd'> & { readonly survey: Pick<PlanInput['survey'], 'cluster'> },
+  node: NodeRecord,
+): boolean =>
   isOnlyControlPlane(node, input) && (getLastValue(input.survey.cluster.kubernetes)?.nodes ?? input.nodes).length < 2;
 
 /** An administrator's cordon says that the pods are where they should be. Without the API or the kubelet, a drain fails. */

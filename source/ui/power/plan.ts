@@ -1,12 +1,13 @@
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { getNodeRole, type NodeRecord } from '../../domain/cluster/nodes/node.ts';
 import type { PowerPlan, PowerRequest } from '../../domain/power/types.ts';
-import { chooseTalosctl, onlyNodeMessage } from '../../domain/preflight/planned-commands.ts';
+import { chooseTalosctl, isOnlyNode, onlyNodeMessage } from '../../domain/preflight/planned-commands.ts';
 import type { PlanSurvey } from '../../domain/preflight/survey.ts';
 import { compareMinors, getMinorVersion } from '../../domain/talos/minor-versions.ts';
 import { firstMinorWith } from '../../domain/talos/talos-features.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import type { RunView } from '../../state/run/run-view.ts';
+import { selectEtcd, selectNodes } from '../../state/selectors.ts';
 import type { PowerViewState } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
 
@@ -37,8 +38,9 @@ function findDrainBlocker(screen: Screen, nodes: readonly NodeRecord[]): string 
     return isRead && kubernetes.value === null;
   });
   if (isUnknown && nodes.length > 0) return 'none of the nodes is in Kubernetes';
-  const listed = getLastValue(screen.upgrade.survey.getState().cluster.kubernetes)?.nodes;
-  return listed?.length === 1 ? onlyNodeMessage : null;
+  const state = screen.cluster();
+  const all = { nodes: selectNodes(state.nodes), etcd: selectEtcd(state), survey: screen.upgrade.survey.getState() };
+  return nodes.some((node) => isOnlyNode(all, node)) ? onlyNodeMessage : null;
 }
 
 function findForceBlocker(screen: Screen, nodes: readonly NodeRecord[]): string | null {

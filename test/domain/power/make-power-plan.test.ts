@@ -153,25 +153,22 @@ describe('a reboot plan', () => {
     });
   });
 
-  it('for the only control plane warns of the outage and skips the drain', () => {
+  it('for the only node warns of the outage and skips the drain', () => {
     const plan = planOf(drained, ['10.0.0.1'], { nodes: controlPlanes(1) });
     expect(plan.verdict).toBe('ready');
     expect(check(plan, 'quorum').summary).toBe(
       'the only etcd member, so etcd and Kubernetes are down until it is back',
     );
-    expect(plan.nodes[0]?.command?.command).not.toContain('--drain');
-    expect(check(plan, 'kubernetes').summary).toContain('no other control plane could uncordon it');
+    expect(plan.nodes[0]?.command?.drainByRun).toBeUndefined();
+    expect(check(plan, 'kubernetes').summary).toContain('no other node could take its pods');
   });
 
-  it('drains only with talosctl 1.13 or newer, a reachable Kubernetes and an uncordoned node', () => {
-    expect(planOf(drained, ['10.0.0.2']).nodes[0]?.command?.command).toContain('--drain');
+  it('drains with any talosctl, unless the node is cordoned', () => {
+    expect(planOf(drained, ['10.0.0.2']).nodes[0]?.command?.drainByRun).toBe('all');
     const old = { nodes: controlPlanes(3), cluster: { programs: [talosctl('v1.12.1')] } };
-    expect(planOf(drained, ['10.0.0.2'], old).nodes[0]?.command?.command).not.toContain('--drain');
-    expect(check(planOf(drained, ['10.0.0.2'], old), 'kubernetes').summary).toBe(
-      'cp-2 is not drained: this needs talosctl 1.13 or newer',
-    );
+    expect(planOf(drained, ['10.0.0.2'], old).nodes[0]?.command?.drainByRun).toBe('all');
     const cordoned = controlPlanes(3, { kubernetes: { name: 'cp-2', ready: true, cordoned: true } });
-    expect(planOf(drained, ['10.0.0.2'], { nodes: cordoned }).nodes[0]?.command?.command).not.toContain('--drain');
+    expect(planOf(drained, ['10.0.0.2'], { nodes: cordoned }).nodes[0]?.command?.drainByRun).toBeUndefined();
   });
 
   it('warns of pods that cannot run elsewhere only when the node is drained', () => {
@@ -193,7 +190,7 @@ describe('a reboot plan', () => {
     if (!shown) throw new Error('a control plane is needed');
     const { etcd } = makeInput({ nodes: [shown, ...others] });
     const [node] = planOf(drained, [shown.address], { nodes: [shown], etcd }).nodes;
-    expect(node?.command?.command).toContain('--drain');
+    expect(node?.command?.drainByRun).toBe('all');
   });
 
   it('requires Talos and talosctl 1.12 for force mode', () => {
@@ -687,7 +684,7 @@ it('allows rebooting a node that is stuck booting, with a warning that gives the
     nodes: [...controlPlanes(3), ...workers(1, { machineStatus: ok(machineStatus), services: ok(services) })],
   });
   // Without a kubelet no pod ends: the drain would time out, and nothing would reboot.
-  expect(plan.nodes[0]?.command?.command).not.toContain('--drain');
+  expect(plan.nodes[0]?.command?.drainByRun).toBeUndefined();
   expect(check(plan, 'kubernetes').summary).toContain('is not drained: its kubelet is not running');
   expect(check(plan, 'nodes')).toMatchObject({
     status: 'warning',

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { listCalls, splitUpgrade } from '../../../source/domain/preflight/split-upgrade.ts';
+import { listCalls, listCallsByHand, splitUpgrade } from '../../../source/domain/preflight/split-upgrade.ts';
 
 const split = (flags: string, node = 'v1.13.2', talosctl: string | null = 'v1.13.7') =>
   listCalls(
@@ -11,9 +11,9 @@ const split = (flags: string, node = 'v1.13.2', talosctl: string | null = 'v1.13
   ).map(({ command }) => command.join(' '));
 
 it.each([
-  ['--drain-timeout 300s', 'reboot --progress plain --drain --drain-timeout 300s'],
+  ['--drain-timeout 300s', 'reboot --progress plain'],
   ['--drain=false --reboot-mode powercycle', 'reboot --mode powercycle --progress plain'],
-])('gives %s to the reboot', (flags, reboot) => {
+])('splits an upgrade with %s into an installation and a bare reboot', (flags, reboot) => {
   expect(split(flags)).toEqual(['upgrade --image x --no-reboot --progress plain', reboot]);
 });
 
@@ -35,4 +35,13 @@ it.each([
   ['--drain=false', 'v1.13.0-alpha.2'],
 ])('keeps one call for %s on %s, where the legacy API would reboot anyway', (flags, node) => {
   expect(split(flags, node)).toEqual([`upgrade --image x ${flags}`]);
+});
+
+it('keeps the drain in the commands for a script', () => {
+  const command = ['upgrade', '--image', 'x', '--drain-timeout', '9s'];
+  const planned = splitUpgrade({ program: 'talosctl', endpoint: 'a', node: 'b', command }, 'v1.13.2', 'v1.13.7');
+  expect([planned.drainByRun, listCallsByHand(planned)[1]?.command.slice(-3)]).toEqual([
+    'all',
+    ['--drain', '--drain-timeout', '9s'],
+  ]);
 });

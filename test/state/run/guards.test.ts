@@ -5,6 +5,7 @@ import type { EffectHandlers, QuorumCheckResult } from '../../../source/state/ru
 import { createOutageGuard } from '../../../source/state/run/guards.ts';
 import type { LeaseKeeper } from '../../../source/state/run/lease-keeper.ts';
 import { createQuestionExpiry } from '../../../source/state/run/question-expiry.ts';
+import { watchRunningStep } from '../../../source/state/run/stop-in-time.ts';
 import { before, exit, runNode, runPlan, working } from '../../domain/run/run-lab.ts';
 import { runWith } from '../../domain/run/state-lab.ts';
 import { inTurn, never, openContext, passSeconds, timeResult } from './context-lab.ts';
@@ -74,7 +75,9 @@ function openGuard(scene: Scene = {}) {
     scene.isDrained ?? false,
     never,
   ] as const;
-  return { ...lab, guard, stops, args };
+  const watch = () =>
+    watchRunningStep(lab.context, lease as unknown as LeaseKeeper, { target: args[0], isDrained: args[1] }, never);
+  return { ...lab, guard, watch, stops, args };
 }
 
 const busy = { assessPeers: () => ({ blocker: Date.now() === 0 ? 'busy' : null, isOnlyBusy: true }) };
@@ -160,8 +163,8 @@ describe('a running talosctl', () => {
     ['two reasons come together', 1, 'laptop', { rival: 'laptop', storage: [last] }],
     ['a rival appears, even while it installs', 1, 'laptop', { rival: 'laptop', times: [8, 42] }],
   ])('is stopped once if %s, after %i s', async (_, seconds, reason, scene) => {
-    const { guard, args, stops, events, messages } = openGuard(scene);
-    await timeResult(guard.watch(...args));
+    const { watch, stops, events, messages } = openGuard(scene);
+    await timeResult(watch());
     expect([stops, events, messages]).toEqual([[seconds], [{ type: 'disturbed', reasons: [saying(reason)] }], []]);
   });
 
@@ -175,20 +178,20 @@ describe('a running talosctl', () => {
     ['it has exited', { storage: [last], run: { step: { ...step, end: exit(0) } } }],
     ['the run has ended', { storage: [last], run: { phase: 'ended' } }],
   ])('is left alone if %s', async (_, scene) => {
-    const { guard, args, stops, events } = openGuard(scene);
-    await timeResult(guard.watch(...args));
+    const { watch, stops, events } = openGuard(scene);
+    await timeResult(watch());
     expect([stops, events]).toEqual([[], []]);
   });
 
   it('is no longer checked once the node reboots', async () => {
     const checkQuorum = vi.fn(inTurn(kept));
-    const { guard, args } = openGuard({ checkQuorum, times: [0, 7] });
-    expect([await timeResult(guard.watch(...args)), checkQuorum.mock.calls.length]).toEqual([[undefined, 10], 1]);
+    const { watch } = openGuard({ checkQuorum, times: [0, 7] });
+    expect([await timeResult(watch()), checkQuorum.mock.calls.length]).toEqual([[undefined, 10], 1]);
   });
 
   it('that cannot be stopped is reported', async () => {
-    const { guard, args, messages } = openGuard({ rival: 'laptop', stopProblem: 'still runs' });
-    await timeResult(guard.watch(...args));
+    const { watch, messages } = openGuard({ rival: 'laptop', stopProblem: 'still runs' });
+    await timeResult(watch());
     expect(messages).toEqual(['still runs']);
   });
 });

@@ -38,7 +38,7 @@ it.each([
   if (isUki) expect(describeRunLeftovers(failed).join()).toMatch(/starts v1.13.3 at its next boot.*reboots it at once/);
   runner.choose('reboot');
   await lab.until(() => stateIn(program).phase === 'confirming', 'asked again', 60_000);
-  expect(stateIn(program).pendingConfirmation?.command.command).toContain('--drain');
+  expect(stateIn(program).pendingConfirmation?.before.isDrainedFirst).toBe(true);
   expect(await runToEnd(lab, program)).toMatchObject({ outcome: 'complete', nodes: [{ condition: 'upgraded' }] });
   expect(countInstalls()).toBe(1);
 });

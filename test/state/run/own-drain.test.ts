@@ -4,6 +4,7 @@ import { describeRunLeftovers } from '../../../source/domain/run/recheck/leftove
 import type { NodeObservation, RunPlan } from '../../../source/domain/run/types.ts';
 import { abortableDelay } from '../../../source/state/pause.ts';
 import { listOwnCordons } from '../../../source/state/run/own-cordons.ts';
+import type { RunDriver } from '../../../source/state/run/run-driver.ts';
 import { powerPlan, reboot, reset, shutdown } from '../../domain/run/power-lab.ts';
 import { foundAt, unchanged, upgraded } from '../../domain/run/run-lab.ts';
 import { clusterId, type Lab, openLab, plan, runOf, stateOf, until } from './runner-lab.ts';
@@ -53,6 +54,126 @@ async function draining(given: RunPlan = plan) {
   expect([deeds, runOf(runner).activity?.text]).toEqual([['drain'], 'waiting for volumes']);
   return runner;
 }
+
+/** Unlike a quit, this gets nothing through to the cluster. */
+async function kill(runner: RunDriver): Promise<void> {
+  const { setCordon } = lab.handlers;
+  lab.handlers.setCordon = async () => 'killed';
+  await runner.close();
+  lab.handlers.setCordon = setCordon;
+}
+
+function drainAlone(drainByRun: 'all' | 'movable' = 'all', cordoned = false): void {
+  lab.handlers.check = async (_state, node) => {
+    const found = foundAt(node.address, { isDrainedFirst: true, cordoned });
+    return { blocked: [], found: { ...found, command: { ...found.command, drainByRun } }, checks: [] };
+  };
+}
+
+const taint = (key: string) => {
+  lab.handlers.readTaints = async () => ['other', `node.kubernetes.io/${key}`];
+};
+
+describe('the cordon of a drain by the run alone', () => {
+  async function rebooting() {
+    const runner = await draining();
+    taint('unschedulable');
+    await pass(60_000);
+    expect(deeds).toEqual(['drain', 'talosctl']);
+    return runner;
+  }
+
+  beforeEach(() => drainAlone());
+
+  it.each([
+    ['is not ready', () => taint('not-ready')],
+    ['is unreachable', () => taint('unreachable')],
+    ['is back, though not yet healthy', () => change({ ...upgraded, ready: false, cordoned: true })],
+  ])('is lifted once the node %s', async (_, happen) => {
+    await rebooting();
+    happen();
+    await pass(13_000);
+    expect(deeds).toEqual(['drain', 'talosctl', 'uncordon']);
+  });
+
+  it('is lifted again after the API has refused', async () => {
+    await rebooting();
+    vi.spyOn(lab.handlers, 'setCordon').mockResolvedValueOnce('no leader');
+    taint('not-ready');
+    await pass(4000);
+    expect(deeds.at(-1)).toBe('uncordon');
+  });
+
+  it('is not confused with one that the user sets while the node is down', async () => {
+    const runner = await rebooting();
+    taint('not-ready');
+    await pass(3000);
+    change({ ...upgraded, cordoned: true });
+    for (const step of lab.world.started) step.state = exited(0);
+    await until(runner, 'failed', 900_000);
+    expect(deeds).toEqual(['drain', 'talosctl', 'uncordon']);
+  });
+
+  it("is not lifted if it was the user's before", async () => {
+    drainAlone('all', true);
+    const runner = await rebooting();
+    taint('not-ready');
+    await pass(3000);
+    await runner.close();
+    expect(deeds).toEqual(['drain', 'talosctl']);
+  });
+
+  it('is never set if the user cordons the node during the question', async () => {
+    lab.handlers.isCordonedByOther = async () => true;
+    const runner = lab.open();
+    runner.begin(plan);
+    runner.confirm((await until(runner, 'confirming')).ticket, 'm1mac');
+    expect([(await until(runner, 'failed')).reasons[0]?.text, deeds]).toEqual([
+      'm1mac has been cordoned by somebody else',
+      [],
+    ]);
+  });
+
+  it('is lifted before the only control plane goes down', async () => {
+    drainAlone('movable');
+    await draining();
+    await pass(32_000);
+    expect(deeds).toEqual(['drain', 'uncordon', 'talosctl']);
+  });
+
+  it('is lifted by a quit during the drain, and not again by the resumed run', async () => {
+    await Promise.all([(await draining()).close(), pass(1100)]);
+    expect(deeds).toEqual(['drain', 'uncordon']);
+    const resumed = lab.open();
+    resumed.open(clusterId);
+    await until(resumed, 'confirming');
+    expect(deeds).toEqual(['drain', 'uncordon']);
+  });
+
+  it('is lifted by a quit after the start, which first waits for the taint', async () => {
+    const closed = (await rebooting()).close();
+    await pass(7000);
+    expect(deeds.at(-1)).toBe('talosctl');
+    await Promise.all([closed, pass(2100)]);
+    expect(deeds.at(-1)).toBe('uncordon');
+  });
+});
+
+it('keeps the cordon on a quit while talosctl drains', async () => {
+  const runner = await draining();
+  await pass(31_000);
+  await runner.close();
+  expect(deeds).toEqual(['drain', 'talosctl']);
+});
+
+it('uncordons the node if its drain throws', async () => {
+  lab.handlers.drain = () => expect.unreachable();
+  const runner = lab.open();
+  runner.begin(plan);
+  runner.confirm((await until(runner, 'confirming')).ticket, 'm1mac');
+  await until(runner, 'failed');
+  expect(deeds).toEqual(['uncordon']);
+});
 
 it('removes its own cordon after the reboot, because Talos would not', async () => {
   const runner = await draining();
@@ -112,11 +233,11 @@ it('uncordons the node before the report of an aborted run', async () => {
 });
 
 it('uncordons the node when a killed run is resumed, even if that is killed too', async () => {
-  await (await draining()).close();
+  await kill(await draining());
   const second = lab.open();
   second.open(clusterId);
   await pass(500);
-  await second.close();
+  await kill(second);
   expect(deeds).toEqual(['drain']);
   const third = lab.open();
   third.open(clusterId);

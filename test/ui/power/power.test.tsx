@@ -176,11 +176,11 @@ describe('the power page', () => {
 });
 
 describe('draining before a reboot', () => {
-  it('is disabled for the only control plane, as no other could uncordon it', async () => {
+  it('is disabled for the only node', async () => {
     const changes = { etcdMembers: ok(homelabMembers.slice(0, 1)) };
     const opened = await at('R', 2, { nodes: [homelabNode('ryzen')], changes });
     expect(taskOf(opened)).toEqual({ kind: 'reboot', mode: 'default', drain: false });
-    expect(opened.app.lastFrame()).toContain('not now: no other control plane could uncordon it');
+    expect(opened.app.lastFrame()).toContain('not now: no other node could take its pods');
   });
 
   const unknown = homelabNodes.map(({ address }, index) =>
@@ -198,13 +198,13 @@ describe('draining before a reboot', () => {
     expect(footer(opened.app)).toBe(' Space: none of the nodes is in Kubernetes');
   });
 
-  it('is disabled as soon as talosctl is found not to support it', async () => {
+  it('stays on with an old talosctl, which only lacks the mode force', async () => {
     const opened = await open('R');
     expect(taskOf(opened)).toMatchObject({ drain: true });
     const old = { ...opened.upgrade.survey.getState().cluster, programs: [talosctl('v1.11.6')] };
     opened.upgrade.survey.setState({ cluster: old });
     await opened.app.press('j');
-    expect(taskOf(opened)).toMatchObject({ drain: false, mode: 'default' });
+    expect(taskOf(opened)).toMatchObject({ drain: true, mode: 'default' });
     // powercycle, then round: force is left out.
     await opened.app.press(' ');
     expect(taskOf(opened)).toMatchObject({ mode: 'powercycle' });

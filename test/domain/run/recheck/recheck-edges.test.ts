@@ -274,7 +274,7 @@ describe('the recheck of a repair', () => {
 });
 
 it.each([true, false])(
-  'a repair drains through a loopback API only without forward mode (forwarded: %s)',
+  'a repair drains through a loopback API in either mode of the jump host (forwarded: %s)',
   (isForwarded) => {
     const configuration = ok({
       installImage: null,
@@ -285,7 +285,7 @@ it.each([true, false])(
     const nodes = homelabPlan.nodes.map((node) => ({ ...node, command: askedFor(node.address).command }));
     const input = { ...makeInput({ nodes: homelabNodes, survey: { configuration } }), isForwarded };
     const run = working((one) => one.see({ ...unchanged, cordoned: false }), { ...homelabPlan, nodes }).state();
-    expect(recheckStep(run, 'reboot', input, 'boot-1').found?.command.command.includes('--drain')).toBe(!isForwarded);
+    expect(recheckStep(run, 'reboot', input, 'boot-1').found?.command.drainByRun).toBe('all');
   },
 );
 

@@ -290,7 +290,7 @@ describe('recheck of a reboot', () => {
   ])('drains only if it can: Kubernetes %s', (_, cluster, isDrained) => {
     const states = { 'cp-2': { observation: { cordoned: false } as NodeObservation } };
     const { blocked, found } = reboot({ nodes: controlPlanes(3), cluster } as InputOptions, { states });
-    expect([blocked, found?.command.command.includes('--drain')]).toEqual([[], isDrained]);
+    expect([blocked, found?.command.drainByRun === 'all']).toEqual([[], isDrained]);
     expect(found?.warnings.join().includes('not drained (the Kubernetes API')).toBe(!isDrained);
   });
 
