@@ -43,12 +43,10 @@ it('a script can cordon, drain and uncordon a node with --yes and the exact node
 });
 
 it('a reboot continues after Ctrl+C, and rerunning the command watches it to completion', async () => {
-  const lab = await openRunPractice({ config: { upgrade: { drainTimeout: 3600 } } });
+  const lab = await openRunPractice({ faults: ['upgrade-never-comes-back:m1mac'] });
   const terminal = lab.open(['reboot', 'm1mac']);
   await answerPlainly(terminal, /Type m1mac to reboot it/, 'm1mac', /m1mac is being rebooted/);
-  // The drain is held until the reboot was seen by everybody.
-  lab.fault('upgrade-drain-blocked:m1mac');
-  await terminal.waitFor(/m1mac: move pods: evicting pod/);
+  await terminal.waitFor(/m1mac: reboot: started/);
   const busy = await lab.run('reboot', 'intel', '--yes', 'intel');
   expect([busy.exitCode, busy.stdout]).toEqual([1, expect.stringContaining('another talos-tui is rebooting')]);
   terminal.write('\x03');
@@ -63,7 +61,22 @@ it('a reboot continues after Ctrl+C, and rerunning the command watches it to com
   expect(audited(lab).match(/"reboot"/g)).toHaveLength(1);
 });
 
-it('a blocked reboot starts nothing, and a failed one reports the leftover cordon and exits', async () => {
+it('Ctrl+C during the drain of a reboot uncordons the node, and rerunning the command finishes it', async () => {
+  const lab = await openRunPractice({});
+  const terminal = lab.open(['reboot', 'm1mac', '--yes', 'm1mac']);
+  await terminal.waitFor('m1mac is being rebooted');
+  lab.fault('upgrade-drain-blocked:m1mac');
+  await terminal.waitFor(/1 pod left/);
+  expect((await lab.run('nodes')).stdout).toContain('cordoned');
+  terminal.write('\x03');
+  expect((await terminal.waitForExit()).exitCode).toBe(130);
+  expect((await lab.run('nodes')).stdout).not.toContain('cordoned');
+  lab.practice.clearFaults();
+  const again = await lab.run('reboot', 'm1mac', '--yes', 'm1mac');
+  expect([again.exitCode, again.stdout]).toEqual([0, expect.stringContaining('1 node rebooted')]);
+});
+
+it('a blocked reboot starts nothing, and a failed one uncordons the node and exits', async () => {
   const lab = await openRunPractice({ faults: ['etcd-behind:ryzen'] });
   const blocked = await lab.run('reboot', 'm1mac', '--yes', 'm1mac');
   expect([blocked.exitCode, blocked.stdout]).toEqual([1, expect.stringContaining('blocked: ')]);
@@ -75,10 +88,9 @@ it('a blocked reboot starts nothing, and a failed one reports the leftover cordo
   lab.fault('budget:m1mac');
   expect([(await failed.waitForExit()).exitCode, failed.text()]).toEqual([
     1,
-    expect.stringContaining('left: m1mac stays cordoned'),
+    expect.stringContaining('Stopped before m1mac goes down.'),
   ]);
-  const uncordoned = await lab.run('uncordon', 'm1mac', '--yes', 'm1mac');
-  expect(uncordoned.exitCode).toBe(0);
+  expect((await lab.run('nodes')).stdout).not.toContain('cordoned');
 });
 
 it('a reboot power cycles a node that config.json lists', async () => {
