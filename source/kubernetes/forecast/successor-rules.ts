@@ -5,6 +5,7 @@ import { harmWeights } from '../../domain/forecast/types.ts';
 import { templateHashLabel } from '../../domain/kubernetes/drain-marks.ts';
 import { matchesLabelSelector } from '../../domain/kubernetes/label-selector.ts';
 import { formatWorkloadKey } from '../../domain/kubernetes/workload.ts';
+import { isStorageDaemon } from '../../domain/storage/daemons.ts';
 import type { KubernetesClient } from '../client/api.ts';
 import { listSchema, quantitySchema, stringRecordSchema } from '../client/schemas.ts';
 import { readResourceList } from '../cluster/read-kubernetes.ts';
@@ -107,10 +108,10 @@ function createHarmScale(placed: ReadonlyMap<PlacementPod, ListedPlacementPod>) 
       .map(({ metadata }) => metadata.namespace)
       .filter((one) => !['kube-system', 'default'].includes(one)),
   );
-  return ({ namespace, hostPorts, hasClaims }: PlacementPod, own: readonly Service[]): number | undefined => {
+  return ({ namespace, labels, hostPorts, hasClaims }: PlacementPod, own: readonly Service[]): number | undefined => {
     if (own.some(({ spec }) => spec.type === 'LoadBalancer' || spec.type === 'NodePort'))
       return harmWeights.takesOutsideTraffic;
-    if (ofStorage.has(namespace)) return harmWeights.storageDaemon;
+    if (ofStorage.has(namespace) || isStorageDaemon(labels)) return harmWeights.storageDaemon;
     if (hostPorts.length > 0) return harmWeights.takesOutsideTraffic;
     if (hasClaims) return harmWeights.holdsData;
     return own.length > 0 ? harmWeights.hasService : undefined;
