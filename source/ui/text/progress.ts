@@ -1,6 +1,7 @@
 import { formatDuration } from '../../domain/base/duration.ts';
 import type { ProgressState } from '../../domain/run/machine/progress.ts';
 import { displayWidth, padEnd, padStart } from '../../text/width.ts';
+import { factIndent } from './frame-lines.ts';
 import { type Line, type Span, span, type Tone } from './lines.ts';
 
 /** Describes one phase of an operation. Times are in ms since the epoch, or null if unknown. */
@@ -11,6 +12,7 @@ export interface ProgressPhase {
   readonly endedAt: number | null;
   /** How long the phase usually takes, or null if that cannot be predicted. */
   readonly usualMs: number | null;
+  readonly isLate?: boolean;
   /** This text describes the current activity. It is shown while the phase runs, if the phase has its own row. */
   readonly text?: string | null;
 }
@@ -111,4 +113,32 @@ export function progressLines(
   if (phases.length <= rows) return phases.map(row);
   const flow = compactPhaseLines(phases, now, columns);
   return flow.length < rows ? [...flow, ...phases.filter(({ state }) => state === 'running').map(row)] : flow;
+}
+
+export const minWidthForBars = 100;
+const barWidth = 40;
+
+function stepLine(step: ProgressPhase, now: number, titleWidth: number, columns: number): Line {
+  const { name, state, isLate, usualMs } = step;
+  const hasBar = columns >= minWidthForBars;
+  const outcome = state === 'failed' || state === 'not seen' ? state : '';
+  const time = hasBar || state === 'running' ? formatElapsed(step, now) : '';
+  const usual = isLate && usualMs !== null ? `usually ${formatDuration(usualMs)}` : '';
+  return [
+    span(
+      padEnd(`   ${isLate ? `▲ ${name}` : formatPhaseTitle(step, now)}`, titleWidth),
+      isLate ? 'warning' : tonesByState[state],
+    ),
+    ...(hasBar ? [...progressBarSpans(step, now, barWidth), span('  ')] : []),
+    span([outcome, time, usual].filter(Boolean).join(', '), isLate ? 'warning' : 'dim'),
+  ];
+}
+
+/** The indent and the mark before a step's name, and the space after it. */
+const stepMarginWidth = 6;
+
+/** One row for each step. A wide terminal also gets bars. */
+export function stepLines(steps: readonly ProgressPhase[], now: number, columns: number): readonly Line[] {
+  const titleWidth = Math.max(factIndent + 1, ...steps.map(({ name }) => displayWidth(name) + stepMarginWidth));
+  return steps.map((step) => stepLine(step, now, titleWidth, columns));
 }
