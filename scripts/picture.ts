@@ -179,7 +179,7 @@ async function doctor(terminal: Terminal): Promise<void> {
 }
 
 async function deploy(terminal: Terminal): Promise<void> {
-  await terminal.waitFor(/c continue/);
+  await terminal.waitFor(/↵ continue/);
   still(terminal, 'deploy.svg', 'Three machines waiting for a configuration, with the hardware of the first');
 }
 
@@ -189,7 +189,7 @@ const scenes = [
   { play: logs, rows: 22, args: '--demo' },
   { play: patterns, rows: 22, args: '--demo' },
   { play: doctor, rows: 16, args: '--demo --fault clock-off:intel --fault disk-full:ryzen' },
-  { play: deploy, rows: 20, args: 'deploy --demo=bare 192.168.1.101-103' },
+  { play: deploy, rows: 24, args: 'deploy --demo=bare 192.168.1.101-103' },
 ];
 
 async function record({ play, width = columns, rows, args }: (typeof scenes)[number]): Promise<void> {

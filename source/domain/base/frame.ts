@@ -33,7 +33,16 @@ export type FactLabel =
   | 'what to do'
   | 'was down'
   | 'changed'
-  | 'left over';
+  | 'left over'
+  | 'excluded'
+  | 'files'
+  | 'talosconfig'
+  | 'file'
+  | 'taken from'
+  | 'size'
+  | 'contents'
+  | 'SHA-256'
+  | 'deleted';
 
 export interface Fact {
   readonly label: FactLabel;

@@ -1,3 +1,4 @@
+import type { FactLabel } from '../base/frame.ts';
 import type { MessageLine } from '../base/lines.ts';
 import type { GuardedCommand } from '../talos/roles.ts';
 
@@ -39,7 +40,7 @@ export interface RecoveryResult {
   readonly kind: 'complete' | 'incomplete' | 'unreachable' | 'stopped';
   readonly lines: readonly MessageLine[];
   /** Only the full-screen page shows these facts. */
-  readonly facts?: readonly (readonly [label: string, text: string])[];
+  readonly facts?: readonly (readonly [label: FactLabel, text: string])[];
 }
 
 /**

@@ -22,6 +22,12 @@ function formatVisibleRange(from: number, to: number, total: number, lineNumbers
 const getWantedTop = ({ isCursorOnTop, cursor }: ListPageContent, previous: number): number =>
   isCursorOnTop ? cursor : previous;
 
+function spacedHeadLines(content: ListPageContent, height: number, gap: readonly Line[]): readonly Line[] {
+  const head = content.head.slice(0, height);
+  const spaced = content.gapAfter ? head.toSpliced(content.gapAfter, 0, ...gap) : head;
+  return content.isHeadOnTop ? spaced : [...gap, ...spaced];
+}
+
 interface ListPageProps {
   readonly content: ListPageContent;
   readonly first: Line | null;
@@ -54,9 +60,7 @@ export function ListPage({ content, first, last = [], field, scrolled, columns, 
       ? `${keyLabel('details', 'd')}: the rest`
       : '';
   const gap = layout.hasGaps ? [blankLine] : [];
-  const head = content.head.slice(0, layout.head);
-  const spaced = content.gapAfter ? head.toSpliced(content.gapAfter, 0, ...gap) : head;
-  const above = [...(first ? [first] : []), ...gap, ...spaced];
+  const above = [...(first ? [first] : []), ...spacedHeadLines(content, layout.head, gap)];
   const visible = { heights, top, end, cursor: content.cursor };
   const area = useMouseArea({
     pane: null,

@@ -1,4 +1,5 @@
-import { keyLabel } from '../../domain/base/custom-keys.ts';
+import { formatKey, keyLabel } from '../../domain/base/custom-keys.ts';
+import type { Answer, Fact } from '../../domain/base/frame.ts';
 import { isSingleIpAddress, parseEndpointHost, withLeadingV } from '../../domain/deploy/addresses.ts';
 import {
   buildDefaultChoices,
@@ -13,9 +14,10 @@ import { type ChoiceProblem, validateDeployChoices } from '../../domain/deploy/p
 import type { Screen } from '../core/screen.ts';
 import { choiceDetailLines, choiceLines, submitChoiceField } from '../pages/choice-rows.ts';
 import { getPageViewState } from '../pages/commands.ts';
-import type { PageContent, PageDefinition } from '../pages/page.ts';
-import { type Line, wrapHanging } from '../text/lines.ts';
-import { deployStatusLines, getDeploySession } from './deploy-view.ts';
+import type { PageDefinition } from '../pages/page.ts';
+import { continueRowKey, type TaskPage, toKeyChoice } from '../pages/task-page.ts';
+import { factLines } from '../text/frame-lines.ts';
+import { defineDeployPage, getDeploySession } from './deploy-view.ts';
 import { type ChoicesContext, type DeployChoiceRow, machineChoiceRows, nextInCycle } from './machine-rows.ts';
 
 function clusterChoiceRows({ choices, releases, problems, machines }: ChoicesContext): readonly DeployChoiceRow[] {
@@ -180,7 +182,11 @@ export function getChoicesContext(screen: Screen): ChoicesContext | null {
 export function deployChoiceRows(screen: Screen): readonly DeployChoiceRow[] {
   const input = getChoicesContext(screen);
   if (input === null) return [];
-  return input.choices.cluster.isPrepared ? preparedMachineRows(input) : newConfigurationRows(input);
+  const settings = input.choices.cluster.isPrepared ? preparedMachineRows(input) : newConfigurationRows(input);
+  return [
+    ...settings,
+    { key: continueRowKey, label: 'continue', value: '', help: 'The next page shows the files.', isHeading: true },
+  ];
 }
 
 export function getSelectedDeployChoice(screen: Screen): DeployChoiceRow | undefined {
@@ -194,37 +200,46 @@ export function setDeployChoices(screen: Screen, choices: DeployChoices): void {
   screen.view.setState(({ deploy }) => ({ deploy: { ...deploy, choices } }));
 }
 
-function headerLines({ choices, problems, skipped }: ChoicesContext, columns: number): readonly Line[] {
+function listFacts({ choices, skipped }: ChoicesContext): readonly Fact[] {
   const { joins, isPrepared } = choices.cluster;
-  const tolerance = joins || isPrepared ? '' : ` ${describeFaultTolerance(listChosenControlPlanes(choices).length)}.`;
-  const count = problems.length === 1 ? 'one choice needs' : `${problems.length} choices need`;
+  const tolerance = describeFaultTolerance(listChosenControlPlanes(choices).length);
   return [
-    ...(problems.length === 0
-      ? wrapHanging(' ', `No changes are needed: press ${keyLabel('continue', 'c')} to continue.${tolerance}`, columns)
-      : wrapHanging(' ✖ ', `${count} a change`, columns, 'blocked')),
-    ...(skipped.length === 0
-      ? []
-      : wrapHanging(' ▲ ', `not included, because not ready: ${skipped.join(', ')}`, columns, 'warning')),
+    { label: 'effect', mood: 'plain', items: joins || isPrepared ? [] : [tolerance] },
+    { label: 'excluded', mood: 'warning', items: skipped.length === 0 ? [] : [`not ready: ${skipped.join(', ')}`] },
   ];
 }
 
-function buildPageContent(screen: Screen, columns: number): PageContent {
+function getAnswer(problemCount: number): Answer {
+  if (problemCount === 0) return { mood: 'done', text: 'No changes are needed.' };
+  return {
+    mood: 'failure',
+    text: `${problemCount === 1 ? 'One choice needs' : `${problemCount} choices need`} a change.`,
+  };
+}
+
+function buildPage(screen: Screen, columns: number): TaskPage {
   const input = getChoicesContext(screen);
   const rows = deployChoiceRows(screen);
   const row = getSelectedDeployChoice(screen);
-  const statusLines = deployStatusLines(getDeploySession(screen).source.store.getState(), columns);
+  const problemCount = input?.problems.length ?? 0;
+  const nextKey = row?.key === continueRowKey ? formatKey('enter') : keyLabel('continue', 'c');
   return {
-    head: [...statusLines, ...(input ? headerLines(input, columns) : [])],
-    rows: choiceLines(rows),
-    keys: rows.map(({ key }) => key),
+    answer: getAnswer(problemCount),
+    facts: input ? factLines(listFacts(input), columns) : [],
+    list: { rows: choiceLines(rows), keys: rows.map(({ key }) => key) },
     title: row?.label.trim() ?? '',
     details: row ? choiceDetailLines(row, columns) : [],
+    choices: [
+      problemCount === 0
+        ? toKeyChoice(nextKey, 'continue', 'writes nothing yet')
+        : toKeyChoice(nextKey, 'go to the next problem'),
+    ],
   };
 }
 
 /** On this page the user chooses the cluster's settings and each machine's configuration. */
 export const deployChoicesPage: PageDefinition = {
-  content: buildPageContent,
+  ...defineDeployPage('deploy-choices', buildPage),
   field: {
     label: () => ' new value:',
     hint: () => 'Esc cancels',

@@ -1,6 +1,9 @@
+import type { Fact } from '../../domain/base/frame.ts';
 import type { DeployState } from '../../state/deploy/deploy-state.ts';
+import type { DeployPageName } from '../core/page-names.ts';
 import type { DeploySession, Screen } from '../core/screen.ts';
-import { type Line, toLine, wrapHanging } from '../text/lines.ts';
+import { defineTaskPage, type TaskPage } from '../pages/task-page.ts';
+import { factLines, sectionLine } from '../text/frame-lines.ts';
 
 /** Only the deployment's pages may call this. */
 export function getDeploySession({ deploy }: Screen): DeploySession {
@@ -8,15 +11,27 @@ export function getDeploySession({ deploy }: Screen): DeploySession {
   return deploy;
 }
 
-/** Shows the running operation, or why the last one failed and what to do about it. */
-export function deployStatusLines({ busy, lastFailure }: DeployState, columns: number): readonly Line[] {
-  if (busy !== null) return [toLine(` ${busy} …`)];
-  if (lastFailure === null) return [];
-  return [
-    ...wrapHanging(' ✖ ', lastFailure.message, columns, 'blocked'),
-    ...(lastFailure.hint === null ? [] : wrapHanging('   ', lastFailure.hint, columns)),
+/** The running operation, or the failure of the last one, takes the place of the page's answer. */
+export function withDeployStatus({ busy, lastFailure }: DeployState, page: TaskPage, columns: number): TaskPage {
+  if (busy !== null) return { ...page, answer: { mood: 'planned', text: `Now ${busy}.` }, choices: [] };
+  if (lastFailure === null) return page;
+  const { message, hint } = lastFailure;
+  const facts: readonly Fact[] = [
+    { label: 'error', mood: 'failure', items: [message] },
+    { label: 'what to do', mood: 'plain', items: hint === null ? [] : [hint] },
   ];
+  return {
+    ...page,
+    answer: { mood: 'failure', text: 'The last step failed.' },
+    title: 'what happened',
+    details: [...factLines(facts, columns), sectionLine(page.title, '', columns), ...page.details],
+  };
 }
+
+export const defineDeployPage = (name: DeployPageName, build: (screen: Screen, columns: number) => TaskPage) =>
+  defineTaskPage(name, (screen, columns) =>
+    withDeployStatus(getDeploySession(screen).source.store.getState(), build(screen, columns), columns),
+  );
 
 /** Talos skips the installation if it is already on a disk, and its ISO then halts (`talos.halt_if_installed`). */
 export const alreadyInstalledText =

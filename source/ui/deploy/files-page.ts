@@ -1,14 +1,16 @@
-import { keyLabel } from '../../domain/base/custom-keys.ts';
+import { formatKey } from '../../domain/base/custom-keys.ts';
 import type { DeployChoices } from '../../domain/deploy/choices.ts';
 import { type DeployFile, isChangedDeployFile, isNewDeployFile } from '../../domain/deploy/patches.ts';
 import { displayWidth, padEnd } from '../../text/width.ts';
 import type { DeploySource, Screen } from '../core/screen.ts';
 import { getPageViewState } from '../pages/commands.ts';
 import { defineConfirmField } from '../pages/confirm-field.ts';
-import type { PageContent, PageDefinition } from '../pages/page.ts';
+import type { PageDefinition } from '../pages/page.ts';
+import { type TaskPage, toKeyChoice } from '../pages/task-page.ts';
+import { factLines } from '../text/frame-lines.ts';
 import { type Line, span, type Tone, toLine, wrapHanging } from '../text/lines.ts';
 import { writeDeployFiles } from './commands.ts';
-import { deployStatusLines, getDeploySession } from './deploy-view.ts';
+import { defineDeployPage, getDeploySession } from './deploy-view.ts';
 
 /** Only comments are wrapped, because indentation is significant in the other lines. */
 const formatFileLine = (line: string, columns: number): readonly Line[] =>
@@ -45,13 +47,16 @@ function describeSideEffects({ factory, isPractice }: DeploySource, { cluster }:
     : `${images}Your talosconfig gets the context ${cluster.name}, which becomes the current one.`;
 }
 
-function buildPageContent(screen: Screen, columns: number): PageContent {
+function buildPage(screen: Screen, columns: number): TaskPage {
   const { source } = getDeploySession(screen);
   const { choices } = screen.view.getState().deploy;
-  const head = deployStatusLines(source.store.getState(), columns);
   if (!choices || choices.cluster.isPrepared) {
-    const message = `The configurations come from ${source.folder}. Nothing is written there. Press ${keyLabel('write', 'w')} to continue.`;
-    return { head, rows: [], keys: [], title: 'files', details: wrapHanging(' ', message, columns) };
+    return {
+      answer: { mood: 'done', text: 'Your files already configure these machines.' },
+      title: 'before you start',
+      details: factLines([{ label: 'files', mood: 'plain', items: [source.folder] }], columns),
+      choices: [toKeyChoice(formatKey('enter'), 'continue', 'leaves your files as they are')],
+    };
   }
   const files = source.store.getState().files ?? [];
   const { cursor } = getPageViewState(screen, 'deploy-files');
@@ -59,21 +64,13 @@ function buildPageContent(screen: Screen, columns: number): PageContent {
   const width = Math.max(0, ...files.map((one) => displayWidth(one.file))) + 2;
   const hasSecrets = choices.cluster.joins && source.running?.isInFolder;
   const secrets = hasSecrets ? '' : ' and secrets.yaml';
+  const rows = files.map((listed) => [span(padEnd(listed.file, width)), span(...describeFileStatus(listed))]);
+  const cost = files.some(isChangedDeployFile) ? 'asks before it replaces your files' : 'changes no machine yet';
   return {
-    head: [
-      ...head,
-      ...wrapHanging(
-        ' ',
-        `Press ${keyLabel('write', 'w')} to write these files${secrets} to ${source.folder}.`,
-        columns,
-      ),
-      ...wrapHanging(' ', describeSideEffects(source, choices), columns, 'dim'),
-    ],
-    rows: files.map((one) => {
-      const [message, tone] = describeFileStatus(one);
-      return [span(padEnd(one.file, width)), span(message, tone)];
-    }),
-    keys: files.map((one) => one.file),
+    answer: { mood: 'plain', text: `Write these files${secrets} to ${source.folder}?` },
+    facts: factLines([{ label: 'effect', mood: 'plain', items: [describeSideEffects(source, choices)] }], columns),
+    list: { rows, keys: files.map((listed) => listed.file) },
+    choices: [toKeyChoice(formatKey('enter'), 'write the files', cost)],
     title: file?.file ?? '',
     details: file ? filePreviewLines(file, columns) : [],
   };
@@ -81,7 +78,7 @@ function buildPageContent(screen: Screen, columns: number): PageContent {
 
 /** This page previews the files that will be written into the folder. */
 export const deployFilesPage: PageDefinition = {
-  content: buildPageContent,
+  ...defineDeployPage('deploy-files', buildPage),
   field: defineConfirmField('deploy-files', {
     ask: () => ({ word: 'replace', purpose: 'overwrite your files' }),
     confirmed: writeDeployFiles,

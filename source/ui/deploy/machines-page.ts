@@ -1,5 +1,6 @@
 import { pluralize } from '../../domain/base/count-text.ts';
-import { keyLabel } from '../../domain/base/custom-keys.ts';
+import { formatKey, keyLabel } from '../../domain/base/custom-keys.ts';
+import type { Answer, Fact } from '../../domain/base/frame.ts';
 import { listOtherCustomizations } from '../../domain/deploy/extensions.ts';
 import {
   type BareMachine,
@@ -16,10 +17,12 @@ import { isLinkUp, isVirtualLink } from '../../domain/tabs/network.ts';
 import type { DeployState } from '../../state/deploy/deploy-state.ts';
 import { fitToWidth } from '../../text/width.ts';
 import type { Screen } from '../core/screen.ts';
-import type { PageContent, PageDefinition } from '../pages/page.ts';
+import type { PageDefinition } from '../pages/page.ts';
+import { type TaskPage, toKeyChoice } from '../pages/task-page.ts';
+import { factLines } from '../text/frame-lines.ts';
 import { blankLine, type Line, labelledLines, span, type Tone, toLine, wrapHanging } from '../text/lines.ts';
-import { getSelectedDeployAddress, submitAddresses } from './commands.ts';
-import { alreadyInstalledText, deployStatusLines, getDeploySession } from './deploy-view.ts';
+import { findChoicesPageBlocker, getSelectedDeployAddress, submitAddresses } from './commands.ts';
+import { alreadyInstalledText, defineDeployPage, getDeploySession } from './deploy-view.ts';
 
 const joinWithCommas = (...text: readonly (string | null | undefined | false)[]): string =>
   text.filter(Boolean).join(', ');
@@ -112,11 +115,18 @@ function describeFailedReads({ unread: [first, ...rest] }: BareMachine): string 
   return `talos-tui ${first && describeReadFailure(first)}.${others} To read it again, remove it (${keyLabel('exclude', 'x')}) and add it again. If that does not help, use a talosctl that matches its Talos version.`;
 }
 
-/** Shown until the first address has been added. */
-const getIntroParagraphs = () => [
-  'Boot each machine from the Talos ISO or a USB stick. Its console then shows its address.',
-  'https://factory.talos.dev builds the image: choose "Bare-metal Machine", and for a Mac the ARM64 image for a virtual machine.',
-  `Then press ${keyLabel('add', 'a')} and type the addresses, e.g. 192.168.1.21-23. Only these are contacted.`,
+const getExampleAddresses = (screen: Screen): string =>
+  getDeploySession(screen).source.isPractice ? '192.168.1.101-103' : '192.168.1.21-23';
+
+const bootFacts: readonly Fact[] = [
+  {
+    label: 'first',
+    mood: 'plain',
+    items: [
+      'get an image from https://factory.talos.dev: choose "Bare-metal Machine", or for a Mac the ARM64 image for a virtual machine',
+    ],
+  },
+  { label: 'then', mood: 'plain', items: ['boot each machine from it; its console shows its address'] },
 ];
 
 /** Returns the row's status text and tone, and any warning beyond the usual explanation of the situation. */
@@ -144,22 +154,38 @@ function machineRow(state: DeployState, address: string): Line {
   ];
 }
 
-function buildPageContent(screen: Screen, columns: number): PageContent {
+function getAnswer(state: DeployState): Answer {
+  const { addresses } = state;
+  const tones = addresses.map((address) => getMachineStatus(state, address)[1]);
+  const total = pluralize(addresses.length, 'machine');
+  if (tones.includes('reading')) return { mood: 'planned', text: `Connecting to ${total}.` };
+  const problems = tones.filter((tone) => tone === 'warning').length;
+  if (problems === 0) return { mood: 'done', text: `Found ${total} in maintenance mode.` };
+  return { mood: 'warning', text: `${problems} of ${total} ${problems === 1 ? 'needs' : 'need'} attention.` };
+}
+
+function buildPage(screen: Screen, columns: number): TaskPage {
   const state = getDeploySession(screen).source.store.getState();
   const { addresses, observations, machines, fingerprints } = state;
-  const head = deployStatusLines(state, columns);
   const address = getSelectedDeployAddress(screen);
   if (address === undefined) {
-    const details = getIntroParagraphs().flatMap((text) => [...wrapHanging(' ', text, columns), blankLine]);
-    return { head, rows: [], keys: [], title: 'new machines', details };
+    const example = `e.g. ${getExampleAddresses(screen)}; only these are contacted`;
+    return {
+      answer: { mood: 'plain', text: 'Which machines should get Talos?' },
+      title: 'before you start',
+      details: factLines(bootFacts, columns),
+      choices: [toKeyChoice(keyLabel('add', 'a'), 'add addresses', example)],
+    };
   }
   const one = observations[address];
   const machine = machines[address];
   const [, , warning] = getMachineStatus(state, address);
   return {
-    head,
-    rows: addresses.map((each) => machineRow(state, each)),
-    keys: addresses,
+    answer: getAnswer(state),
+    list: { rows: addresses.map((each) => machineRow(state, each)), keys: addresses },
+    choices: findChoicesPageBlocker(screen)
+      ? []
+      : [toKeyChoice(formatKey('enter'), 'continue', 'choose names, roles and disks')],
     title: address,
     details: [
       ...(one
@@ -178,10 +204,10 @@ function buildPageContent(screen: Screen, columns: number): PageContent {
 }
 
 export const deployMachinesPage: PageDefinition = {
-  content: buildPageContent,
+  ...defineDeployPage('deploy-machines', buildPage),
   field: {
     label: () => ' addresses:',
-    hint: () => 'e.g. 192.168.1.21-23',
+    hint: (_field, screen) => `e.g. ${getExampleAddresses(screen)}`,
     submit: submitAddresses,
     confirms: () => false,
   },

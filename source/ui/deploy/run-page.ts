@@ -1,3 +1,4 @@
+import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { type DeployedMachine, deployStateTexts } from '../../domain/deploy/next-step.ts';
 import { listDeployPhases } from '../../domain/deploy/phases.ts';
 import { type DeployState, listDeployedMachines, type MemberObservation } from '../../state/deploy/deploy-state.ts';
@@ -5,18 +6,18 @@ import { displayWidth, fitToWidth } from '../../text/width.ts';
 import type { Screen } from '../core/screen.ts';
 import { combineFieldsByKind, getPageViewState } from '../pages/commands.ts';
 import { defineConfirmField } from '../pages/confirm-field.ts';
-import type { PageContent, PageDefinition } from '../pages/page.ts';
+import type { PageDefinition } from '../pages/page.ts';
+import { countSpareRows, type TaskPage, toUntimedStep } from '../pages/task-page.ts';
 import { fullCommandLines } from '../text/command-lines.ts';
-import { blankLine, span, type Tone, toLine, wrapHanging } from '../text/lines.ts';
-import { progressLines } from '../text/progress.ts';
+import { blankLine, span, type Tone, wrapHanging } from '../text/lines.ts';
 import { getDeployQuestion, getSelectedDeployMachine, openDeployConfirm } from './commands.ts';
-import { deployStatusLines, getDeploySession } from './deploy-view.ts';
-import { buildDeployCommand, deployStepLines } from './step-lines.ts';
+import { defineDeployPage, getDeploySession, withDeployStatus } from './deploy-view.ts';
+import { buildDeployCommand, describeDeployStep } from './step-lines.ts';
 
 const wipeFlags = ['STATE', 'EPHEMERAL'].flatMap((label) => ['--system-labels-to-wipe', label]);
 
 /** Explains what remains after a deployment is given up, and how to reuse its machines. */
-function buildGiveUpContent({ record }: DeployState, columns: number): PageContent {
+function buildGiveUpPage({ record }: DeployState, columns: number): TaskPage {
   const configured = record?.machines.filter(({ configuredAt }) => configuredAt !== null) ?? [];
   const reset = configured.flatMap(({ address }) =>
     record
@@ -27,10 +28,8 @@ function buildGiveUpContent({ record }: DeployState, columns: number): PageConte
       : [],
   );
   return {
-    head: [],
-    rows: [],
-    keys: [],
-    title: 'abandon this deployment',
+    answer: { mood: 'warning', text: 'Give up this deployment?' },
+    title: 'before you confirm',
     details: [
       ...wrapHanging(
         ' ',
@@ -85,56 +84,40 @@ const getDeployPhases = (screen: Screen) => {
   return listDeployPhases(listDeployedMachines(state), source.step(), state.record?.isAddition === true);
 };
 
-/** This many lines are taken by the breadcrumbs, the phases, a blank line and the title of the details. */
-const reservedLineCount = 4;
-
-function buildPageContent(screen: Screen, columns: number): PageContent {
+function buildPage(screen: Screen, columns: number): TaskPage {
   const { source } = getDeploySession(screen);
   const state = source.store.getState();
   const { field } = getPageViewState(screen, 'deploy-run');
-  if (field?.kind === 'give up') return buildGiveUpContent(state, columns);
+  if (field?.kind === 'give up') return buildGiveUpPage(state, columns);
   const step = source.step();
   const route = 'address' in step ? source.routeTo?.(step.address) : undefined;
   const { busy, observations } = state;
-  const statusLines = deployStatusLines(state, columns);
-  const details = [
-    ...statusLines,
-    ...(statusLines.length === 0 || busy !== null ? [] : [blankLine]),
-    ...(busy === null ? deployStepLines(state, step, columns, route) : []),
-    ...(field ? [blankLine, toLine(' To exclude a machine, press Esc first.', 'dim')] : []),
-  ];
-  const all = listDeployedMachines(state);
-  // The user must see the command before confirming it, so the other machines are hidden if space is short.
-  const isTight = field !== null && all.length + details.length + reservedLineCount > screen.layout().page;
-  const machines = isTight && 'address' in step ? all.filter(({ address }) => address === step.address) : all;
-  const phases = getDeployPhases(screen).map((one) => ({
-    ...one,
-    name: phaseLabels[one.phase],
-    startedAt: null,
-    endedAt: null,
-    usualMs: null,
-  }));
+  const machines = listDeployedMachines(state);
   const columnWidth = (texts: readonly string[]): number => Math.min(20, Math.max(0, ...texts.map(displayWidth))) + 2;
   const nameWidth = columnWidth(machines.map(({ hostname }) => hostname));
   const addressWidth = columnWidth(machines.map(({ address }) => address));
-  return {
-    head: [...progressLines(phases, screen.now(), columns, 0), blankLine],
-    rows: machines.map((machine) => {
-      const one = observations[machine.address];
-      const [statusText, tone] = one ? getMachineStatus(machine, one.member) : ['connecting', 'reading' as const];
-      const role = machine.role === 'controlplane' ? 'control plane' : 'worker';
-      return [
-        span(fitToWidth(machine.hostname, nameWidth)),
-        span(fitToWidth(machine.address, addressWidth), 'dim'),
-        span(fitToWidth(role, 15), 'dim'),
-        span(statusText, tone),
-      ];
-    }),
-    keys: machines.map(({ address }) => address),
-    initial: getSelectedDeployMachine(screen)?.address ?? '',
-    title: step.kind === 'finished' ? 'done' : 'next',
-    details,
+  const rows = machines.map((machine) => {
+    const one = observations[machine.address];
+    const [statusText, tone] = one ? getMachineStatus(machine, one.member) : ['connecting', 'reading' as const];
+    const role = machine.role === 'controlplane' ? 'control plane' : 'worker';
+    return [
+      span(fitToWidth(machine.hostname, nameWidth)),
+      span(fitToWidth(machine.address, addressWidth), 'dim'),
+      span(fitToWidth(role, 15), 'dim'),
+      span(statusText, tone),
+    ];
+  });
+  const keys = machines.map(({ address }) => address);
+  const page = {
+    ...describeDeployStep(state, step, columns, route),
+    ...(busy !== null && { details: [] }),
+    steps: getDeployPhases(screen).map(({ phase, state }) => toUntimedStep(phaseLabels[phase], state)),
+    list: { rows, keys, initial: getSelectedDeployMachine(screen)?.address ?? '' },
   };
+  if (!field || !('address' in step)) return page;
+  if (countSpareRows(screen, 'deploy-run', withDeployStatus(state, page, columns), true) >= 0) return page;
+  // The user must see the command before confirming it, so the other machines are hidden if space is short.
+  return { ...page, list: { rows: rows.filter((_, index) => keys[index] === step.address), keys: [step.address] } };
 }
 
 const confirmPurposeByKind = { configure: 'install Talos on it', bootstrap: 'bootstrap etcd on it' } as const;
@@ -166,7 +149,11 @@ const giveUpConfirmField = defineConfirmField('deploy-run', {
 
 /** On this page the machines get their configurations, one after another. */
 export const deployRunPage: PageDefinition = {
-  content: buildPageContent,
+  ...defineDeployPage('deploy-run', buildPage),
+  fieldFooter: (_screen, { kind }) =>
+    kind === 'confirm'
+      ? `After Esc:  ${keyLabel('exclude', 'x')} exclude   ${keyLabel('give-up', 'g')} give up   ${keyLabel('quit', 'q')} quit`
+      : null,
   isTicking: (screen) => getDeployPhases(screen).some(({ state }) => state === 'running'),
   field: combineFieldsByKind({ 'give up': giveUpConfirmField }, machineConfirmField),
 };

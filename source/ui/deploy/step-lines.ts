@@ -1,13 +1,15 @@
 import { formatKey, keyLabel } from '../../domain/base/custom-keys.ts';
+import type { Fact, KeyChoice } from '../../domain/base/frame.ts';
 import { quoteForShell } from '../../domain/base/shell-quote.ts';
 import type { Route } from '../../domain/cluster/inventory/endpoint-failure.ts';
 import { hasDisk, hasTalosPartitions } from '../../domain/deploy/machine.ts';
 import { type DeployStep, explainDeployState } from '../../domain/deploy/next-step.ts';
 import type { DeployState } from '../../state/deploy/deploy-state.ts';
 import type { DeployedMachineRecord, DeployRecord } from '../../state/deploy/record.ts';
+import { type TaskPage, toKeyChoice } from '../pages/task-page.ts';
 import { fullCommandLines } from '../text/command-lines.ts';
-import { blankLine, type Line, wrapHanging } from '../text/lines.ts';
-import { resultSummaryLines } from '../text/summary.ts';
+import { factLines } from '../text/frame-lines.ts';
+import { blankLine, type Line } from '../text/lines.ts';
 import { alreadyInstalledText } from './deploy-view.ts';
 
 /** The command names the talosconfig and context explicitly, because the new cluster is not the one currently open. */
@@ -41,11 +43,11 @@ const installingText =
   'A machine downloads Talos, installs it and restarts in a few minutes. After 15 minutes, this page says what to check.';
 
 /** Shows what the deployment is waiting for, and each machine that is itself waiting for something. */
-function waitStepLines(
+function describeWait(
   { record, observations, machines }: DeployState,
   { text: message, isEtcdStarting }: Extract<DeployStep, { kind: 'wait' }>,
   columns: number,
-): readonly Line[] {
+): TaskPage {
   const warnings = (record?.machines ?? []).flatMap(({ address, hostname, isLeftOut }) => {
     if (isLeftOut) return [];
     if (observations[address]?.situation === 'installing' && machines[address]?.disks.some(hasTalosPartitions))
@@ -58,138 +60,146 @@ function waitStepLines(
     (record?.machines ?? []).some(
       ({ address, isLeftOut }) => !isLeftOut && observations[address]?.situation === 'installing',
     );
-  return [
-    ...wrapHanging(' ', `${message} …`, columns),
-    ...(isInstalling ? wrapHanging(' ', installingText, columns, 'dim') : []),
-    ...warnings.flatMap((text) => [blankLine, ...wrapHanging(' ▲ ', text, columns, 'warning')]),
+  const facts: readonly Fact[] = [
+    { label: 'waiting', mood: 'warning', items: warnings },
+    { label: 'now', mood: 'plain', items: isInstalling ? [installingText] : [] },
   ];
+  return {
+    answer: { mood: warnings.length > 0 ? 'warning' : 'planned', text: `${message}.` },
+    title: 'meanwhile',
+    details: factLines(facts, columns),
+  };
 }
 
-function stuckStepLines(
+function describeStuckMachine(
   { observations, machines, record }: DeployState,
   { address, hostname, diskMark }: DeployedMachineRecord,
   columns: number,
   route: Route | undefined,
-): readonly Line[] {
+): TaskPage {
   const situation = observations[address]?.situation;
-  const text = (message: string): readonly Line[] => wrapHanging(' ', message, columns);
-  const heading = wrapHanging(' ▲ ', `${hostname} needs attention.`, columns, 'warning');
+  const page = { answer: { mood: 'warning', text: `${hostname} needs attention.` }, title: 'what happened' } as const;
   if (record && situation === 'member' && observations[address]?.member?.etcd === 'timed out') {
-    return [
-      ...heading,
-      ...text(
-        `etcd on ${hostname} stopped trying to join after 30 minutes. To make it try again, reboot it in another terminal:`,
-      ),
-      blankLine,
-      ...fullCommandLines(buildDeployCommand(record, address, 'reboot', '--wait=false'), columns),
+    const facts: readonly Fact[] = [
+      { label: 'cause', mood: 'plain', items: ['its etcd stopped trying to join after 30 minutes'] },
+      { label: 'what to do', mood: 'plain', items: ['reboot it in another terminal, so that it tries again'] },
     ];
+    return {
+      ...page,
+      details: factsAndCommandLines(facts, buildDeployCommand(record, address, 'reboot', '--wait=false'), columns),
+    };
   }
   const isBack = situation === 'returned';
   const machine = machines[address];
-  const next = isBack
-    ? `Then select ${hostname} and press ${keyLabel('add', 'a')} to send the configuration again.`
-    : `This continues as soon as ${hostname} responds.`;
-  const canExclude = record?.machines.some((one) => one.address !== address && !one.isLeftOut);
-  return [
-    ...heading,
-    ...text(situation ? explainDeployState(situation, route) : ''),
-    ...(isBack && machine && diskMark !== null && !hasDisk(machine, diskMark)
-      ? wrapHanging(' ▲ ', describeMissingDisk(hostname), columns, 'warning')
-      : []),
-    blankLine,
-    ...text(canExclude ? `${next} To continue without it, select it and press ${keyLabel('exclude', 'x')}.` : next),
+  const isDiskMissing = isBack && machine && diskMark !== null && !hasDisk(machine, diskMark);
+  const facts: readonly Fact[] = [
+    { label: 'now', mood: 'plain', items: situation ? [explainDeployState(situation, route)] : [] },
+    { label: 'cause', mood: 'warning', items: isDiskMissing ? [describeMissingDisk(hostname)] : [] },
+    { label: 'then', mood: 'plain', items: isBack ? [] : [`This continues as soon as ${hostname} responds.`] },
   ];
+  const choices: KeyChoice[] = [];
+  if (isBack)
+    choices.push(toKeyChoice(keyLabel('add', 'a'), 'try again', 'sends the selected machine its configuration'));
+  if (record?.machines.some((other) => other.address !== address && !other.isLeftOut)) {
+    choices.push(toKeyChoice(keyLabel('exclude', 'x'), 'exclude', 'continues without the selected machine'));
+  }
+  return { ...page, details: factLines(facts, columns), choices };
 }
+
+const factsAndCommandLines = (facts: readonly Fact[], command: string, columns: number): readonly Line[] => [
+  ...factLines(facts, columns),
+  blankLine,
+  ...fullCommandLines(command, columns),
+];
+
+const toQuestionPage = (hostname: string, text: string, details: readonly Line[]): TaskPage => ({
+  answer: { mood: 'plain', text: `Next: ${text}.` },
+  title: 'before you confirm',
+  details,
+  choices: [toKeyChoice(formatKey('enter'), 'continue', `asks you to type ${hostname}`)],
+});
 
 const describeMissingDisk = (hostname: string): string =>
   `The machine no longer has the disk that was chosen for Talos. Check its cables, or set another disk in patches/nodes/${hostname}.yaml.`;
 
-function configureStepLines(
+function describeConfigure(
   { fingerprints, machines }: DeployState,
   { address, hostname, disk }: DeployedMachineRecord,
   columns: number,
-): readonly Line[] {
+): TaskPage {
   const fingerprint = fingerprints[address];
-  const text = (message: string): readonly Line[] => wrapHanging(' ', message, columns);
-  return [
-    ...text(`${hostname} gets its configuration, installs Talos and restarts.`),
-    ...wrapHanging(' ▲ ', `Everything on this disk is erased: ${disk}`, columns, 'warning'),
-    ...(machines[address]?.disks.some(hasTalosPartitions)
-      ? wrapHanging(' ▲ ', alreadyInstalledText, columns, 'warning')
-      : []),
-    ...(fingerprint
-      ? [
-          blankLine,
-          ...text('The configuration has the secrets of the cluster. Compare the fingerprint on its console:'),
-          ...wrapHanging('   ', fingerprint, columns, 'bold'),
-        ]
-      : []),
-    blankLine,
-    ...fullCommandLines(
-      quoteForShell(['talosctl', 'apply-config', '--insecure', '-n', address, '-f', `${hostname}.yaml`]),
-      columns,
-    ),
+  const risks = [`Everything on this disk is erased: ${disk}`];
+  if (machines[address]?.disks.some(hasTalosPartitions)) risks.push(alreadyInstalledText);
+  const advice = 'It gets your secrets, so compare the fingerprint on its console:';
+  const facts: readonly Fact[] = [
+    { label: 'risk', mood: 'warning', items: risks },
+    { label: 'first', mood: 'plain', items: fingerprint ? [advice, fingerprint] : [] },
   ];
+  const command = quoteForShell(['talosctl', 'apply-config', '--insecure', '-n', address, '-f', `${hostname}.yaml`]);
+  return toQuestionPage(
+    hostname,
+    `${hostname} gets its configuration and installs Talos`,
+    factsAndCommandLines(facts, command, columns),
+  );
 }
 
-function bootstrapStepLines(
+function describeBootstrap(
   { silent, alreadyBootstrapped }: Extract<DeployStep, { kind: 'bootstrap' }>,
   record: DeployRecord,
   { address, hostname }: DeployedMachineRecord,
   columns: number,
-): readonly Line[] {
+): TaskPage {
   const splitClusterWarning = (name: string): string =>
     `${name} was told to start etcd before. If it has done so, you get two clusters with the same secrets. Press Esc, then select ${name} and press ${keyLabel('add', 'a')} to include it again. Continue only if ${name} was reset or never starts again.`;
   const risk = `Not responding: ${silent.join(', ')}. If one of them already runs etcd for this cluster, you get two clusters with the same secrets. Continue only if you are sure that none was bootstrapped before.`;
-  return [
-    ...wrapHanging(
-      ' ',
-      `${hostname} starts etcd, and with it the cluster. This is done once${record.machines.length > 1 ? '; the other machines join it' : ''}.`,
-      columns,
-    ),
-    ...alreadyBootstrapped.flatMap((name) => [
-      blankLine,
-      ...wrapHanging(' ▲ ', splitClusterWarning(name), columns, 'warning'),
-    ]),
-    ...(silent.length === 0 ? [] : [blankLine, ...wrapHanging(' ▲ ', risk, columns, 'warning')]),
-    blankLine,
-    ...fullCommandLines(buildDeployCommand(record, address, 'bootstrap'), columns),
+  const risks = alreadyBootstrapped.map(splitClusterWarning);
+  if (silent.length > 0) risks.push(risk);
+  const facts: readonly Fact[] = [
+    { label: 'risk', mood: 'warning', items: risks },
+    { label: 'then', mood: 'plain', items: record.machines.length > 1 ? ['the other machines join it'] : [] },
   ];
+  return toQuestionPage(
+    hostname,
+    `${hostname} starts etcd, and with it the cluster`,
+    factsAndCommandLines(facts, buildDeployCommand(record, address, 'bootstrap'), columns),
+  );
 }
 
-function finishedStepLines({ record }: DeployState, columns: number): readonly Line[] {
+function describeEnd({ record }: DeployState, columns: number): TaskPage {
   const isAddition = record?.isAddition === true;
   const headline = isAddition ? 'The new machines are part of the cluster.' : 'The cluster is running.';
-  const then = isAddition ? '' : `; there, ${keyLabel('kubeconfig', 'K')} writes your kubeconfig`;
-  const facts = record
-    ? ([
-        ['files', record.folder],
-        ['talosconfig', `${record.talosconfig}, context ${record.name}`],
-      ] as const)
-    : [];
-  const next = [{ key: formatKey('enter'), does: `open the live view${then}` }];
-  const backupAdvice =
-    'Keep a copy of the secrets in that folder somewhere safe. You need them to recover the cluster.';
+  const then = isAddition ? '' : `there, ${keyLabel('kubeconfig', 'K')} writes your kubeconfig`;
+  const backupAdvice = 'Keep a copy of the cluster’s secrets somewhere safe. You need them to recover it.';
   const added = record?.machines.filter(({ role, isLeftOut }) => role === 'controlplane' && !isLeftOut) ?? [];
   const endpointAdvice = `Add the new control planes to the endpoints of your talosconfig, so that upgrades can use them: talosctl config endpoint EXISTING ${added.map(({ address }) => address).join(' ')}`;
   const advice = isAddition ? (added.length > 0 ? endpointAdvice : null) : backupAdvice;
-  return [
-    ...resultSummaryLines({ isComplete: true, headline, left: [], facts, next }, columns),
-    ...(advice === null ? [] : [blankLine, ...wrapHanging(' ', advice, columns)]),
+  const facts: readonly Fact[] = [
+    { label: 'what to do', mood: 'plain', items: advice === null ? [] : [advice] },
+    { label: 'files', mood: 'plain', items: record ? [record.folder] : [] },
+    { label: 'talosconfig', mood: 'plain', items: record ? [`${record.talosconfig}, context ${record.name}`] : [] },
   ];
+  return {
+    answer: { mood: 'done', text: headline },
+    title: 'what happened',
+    details: factLines(facts, columns),
+    choices: [toKeyChoice(formatKey('enter'), 'open the live view', then)],
+  };
 }
 
-export function deployStepLines(state: DeployState, step: DeployStep, columns: number, route?: Route): readonly Line[] {
-  if (step.kind === 'wait') return waitStepLines(state, step, columns);
-  if (step.kind === 'finished') return finishedStepLines(state, columns);
-  if (step.kind === 'empty') {
-    const message = `No control plane is left for this cluster. Select a machine and press ${keyLabel('add', 'a')} to include it again.`;
-    return wrapHanging(' ', message, columns);
+export function describeDeployStep(state: DeployState, step: DeployStep, columns: number, route?: Route): TaskPage {
+  if (step.kind === 'wait') return describeWait(state, step, columns);
+  if (step.kind === 'finished') return describeEnd(state, columns);
+  const machine = state.record?.machines.find(({ address }) => 'address' in step && address === step.address);
+  if (step.kind === 'empty' || !state.record || !machine) {
+    return {
+      answer: { mood: 'failure', text: 'No control plane is left for this cluster.' },
+      title: '',
+      details: [],
+      choices: [toKeyChoice(keyLabel('add', 'a'), 'include', 'brings back the selected machine')],
+    };
   }
-  const machine = state.record?.machines.find(({ address }) => address === step.address);
-  if (!state.record || !machine) return [];
-  if (step.kind === 'stuck') return stuckStepLines(state, machine, columns, route);
+  if (step.kind === 'stuck') return describeStuckMachine(state, machine, columns, route);
   return step.kind === 'configure'
-    ? configureStepLines(state, machine, columns)
-    : bootstrapStepLines(step, state.record, machine, columns);
+    ? describeConfigure(state, machine, columns)
+    : describeBootstrap(step, state.record, machine, columns);
 }

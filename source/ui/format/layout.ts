@@ -314,6 +314,8 @@ export interface ListPageContent {
   readonly head: readonly Line[];
   /** A tall page has a blank line after this many lines of the head. */
   readonly gapAfter?: number;
+  /** The head begins with the page's answer, so even a tall page has no blank line above it. */
+  readonly isHeadOnTop?: true;
   /** The list, with one line per row. It is empty on a page that has only text. */
   readonly rows: readonly Line[];
   readonly cursor: number;

@@ -24,6 +24,7 @@ import {
 import { getDeploySession } from '../deploy/deploy-view.ts';
 import { cycleOrEditChoice, findChoiceBlocker } from '../pages/choice-rows.ts';
 import { openPageField } from '../pages/commands.ts';
+import { continueRowKey, isOnContinueRow } from '../pages/task-page.ts';
 import { movePageCursor } from '../router/content.ts';
 import { stepsToEnd } from './move.ts';
 
@@ -36,13 +37,14 @@ const createPageBinding = (page: DeployPageName, binding: Omit<KeyBinding, 'focu
 
 function editSelectedChoice(screen: Screen): void {
   const row = getSelectedDeployChoice(screen);
-  if (row) cycleOrEditChoice(screen, 'deploy-choices', row, (choices) => setDeployChoices(screen, choices));
+  if (row?.key === continueRowKey) continueToFilesPage(screen);
+  else if (row) cycleOrEditChoice(screen, 'deploy-choices', row, (choices) => setDeployChoices(screen, choices));
 }
 
 export const deployBindings: readonly KeyBinding[] = [
   createPageBinding('deploy-machines', {
     name: 'continue',
-    keys: ['c', 'enter'],
+    keys: ['enter', 'c'],
     footer: 'continue',
     description: 'choose what the machines become',
     unavailable: findChoicesPageBlocker,
@@ -52,7 +54,7 @@ export const deployBindings: readonly KeyBinding[] = [
     name: 'add',
     keys: ['a'],
     footer: 'add addresses',
-    description: 'add machines by their addresses, e.g. 192.168.1.21-23',
+    description: 'add machines by their addresses, or by a range',
     run: (screen) => openPageField(screen, 'deploy-machines', 'addresses'),
   }),
   createPageBinding('deploy-machines', {
@@ -66,8 +68,10 @@ export const deployBindings: readonly KeyBinding[] = [
   createPageBinding('deploy-choices', {
     keys: ['enter', ' '],
     footer: 'change',
-    description: 'edit this row, or switch its value',
-    unavailable: (screen) => findChoiceBlocker(getSelectedDeployChoice(screen)),
+    footerNow: (screen) => (isOnContinueRow(screen, 'deploy-choices') ? 'continue' : 'change'),
+    description: 'change this setting; on the last row, continue',
+    unavailable: (screen) =>
+      isOnContinueRow(screen, 'deploy-choices') ? null : findChoiceBlocker(getSelectedDeployChoice(screen)),
     run: editSelectedChoice,
   }),
   createPageBinding('deploy-choices', {
@@ -80,16 +84,16 @@ export const deployBindings: readonly KeyBinding[] = [
   }),
   createPageBinding('deploy-files', {
     name: 'write',
-    keys: ['w'],
-    footer: 'write the folder',
-    footerNow: (screen) => (getDeploySession(screen).source.prepared.length > 0 ? 'continue' : 'write the folder'),
-    description: 'write the folder; asks before replacing your files',
+    keys: ['enter', 'w'],
+    footer: 'write the files',
+    footerNow: (screen) => (getDeploySession(screen).source.prepared.length > 0 ? 'continue' : 'write the files'),
+    description: 'write the files; asks before replacing yours',
     run: confirmAndWriteFiles,
   }),
   createPageBinding('deploy-run', {
     keys: ['enter'],
-    footer: 'confirm',
-    footerNow: (screen) => (isDeploymentFinished(screen) ? 'live view' : 'confirm'),
+    footer: 'continue',
+    footerNow: (screen) => (isDeploymentFinished(screen) ? 'live view' : 'continue'),
     description: 'answer the question; once the cluster runs, open the live view',
     unavailable: findDeployConfirmBlocker,
     run: confirmOrOpenLiveView,

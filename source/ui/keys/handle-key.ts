@@ -83,7 +83,7 @@ function createFieldFromDefinition<F extends FieldState>(
     state: field.state,
     problem: field.problem,
     label: definition.label(screen, field),
-    hint: definition.hint(field),
+    hint: definition.hint(field, screen),
     isQuestion,
     press(key, isAlone) {
       const step = ({ up: -1, down: 1 } as const)[key];

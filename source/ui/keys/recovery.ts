@@ -10,6 +10,7 @@ import { getSingleTargetNode } from '../actions/marks.ts';
 import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
 import { cycleOrEditChoice } from '../pages/choice-rows.ts';
 import { closePage, getTopPage } from '../pages/commands.ts';
+import { continueRowKey, isOnContinueRow } from '../pages/task-page.ts';
 import { getViewRowAtCursor } from '../pages/view-table.ts';
 import {
   getActiveRecovery,
@@ -108,27 +109,32 @@ const taskBindings: readonly KeyBinding[] = [
   },
 ];
 
+function resolveStart(screen: Screen): string | (() => void) {
+  const draft = getRecoveryDraft(screen);
+  return draft?.path ? () => startRecovery(screen, draft) : 'choose a snapshot first';
+}
+
 const planPageBindings: readonly KeyBinding[] = [
   {
     name: 'continue',
     keys: ['c'],
     focus: ['recovery-plan'],
-    footer: 'start',
+    footer: null,
+    footerNow: (screen) => (isOnContinueRow(screen, 'recovery-plan') ? null : 'start'),
     description: 'start with these settings',
-    ...defineKeyAction((screen) => {
-      const draft = getRecoveryDraft(screen);
-      return draft?.path ? () => startRecovery(screen, draft) : 'choose a snapshot first';
-    }),
+    ...defineKeyAction(resolveStart),
   },
   {
     keys: ['enter'],
     focus: ['recovery-plan'],
     footer: 'change',
-    description: 'edit this row',
-    run(screen) {
+    footerNow: (screen) => (isOnContinueRow(screen, 'recovery-plan') ? 'start' : 'change'),
+    description: 'edit this setting; on the last row, start',
+    ...defineKeyAction((screen) => {
       const row = getSelectedDraftRow(screen);
-      if (row) cycleOrEditChoice(screen, 'recovery-plan', row, screen.sources.recovery.setDraft);
-    },
+      if (!row || row.key === continueRowKey) return resolveStart(screen);
+      return () => cycleOrEditChoice(screen, 'recovery-plan', row, screen.sources.recovery.setDraft);
+    }),
   },
 ];
 
@@ -136,10 +142,14 @@ const sessionPageBindings: readonly KeyBinding[] = [
   {
     keys: ['enter'],
     focus: ['recovery'],
-    footer: 'confirm',
-    description: 'answer the question',
-    unavailable: (screen) => (getRecoverySession(screen)?.question ? null : 'nothing to confirm now'),
-    run: openRecoveryConfirmField,
+    footer: 'continue',
+    footerNow: (screen) => (getRecoverySession(screen)?.result ? 'close' : 'continue'),
+    description: 'answer the question; once all is done, close the page',
+    ...defineKeyAction((screen) => {
+      const session = getRecoverySession(screen);
+      if (session?.result?.kind === 'complete') return () => closePage(screen);
+      return session?.question ? () => openRecoveryConfirmField(screen) : 'nothing to confirm now';
+    }),
   },
   {
     name: 'abort',

@@ -77,7 +77,7 @@ export function combineFieldsByKind(
   const definitionFor = ({ kind }: PageField): FieldDefinition => fields[kind] ?? fallback;
   return {
     label: (screen, field) => definitionFor(field).label(screen, field),
-    hint: (field) => definitionFor(field).hint(field),
+    hint: (field, screen) => definitionFor(field).hint(field, screen),
     submit: (screen, field) => definitionFor(field).submit(screen, field),
     typed: (screen, field) => definitionFor(field).typed?.(screen, field),
     cancelled: (screen, field) => definitionFor(field).cancelled?.(screen, field),

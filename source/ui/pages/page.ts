@@ -15,7 +15,7 @@ export interface PageContent extends Omit<ListPageContent, 'cursor'> {
 export interface FieldDefinition<F extends FieldState = PageField> {
   label(screen: Screen, field: F): string;
   /** Returns the text shown after the field while it is empty. */
-  hint(field: F): string;
+  hint(field: F, screen: Screen): string;
   submit(screen: Screen, field: F): void;
   /** Called after each change, for text that takes effect while the user types. */
   typed?(screen: Screen, field: F): void;

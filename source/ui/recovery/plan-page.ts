@@ -1,15 +1,18 @@
-import { keyLabel } from '../../domain/base/custom-keys.ts';
+import { formatKey, keyLabel } from '../../domain/base/custom-keys.ts';
+import type { KeyChoice } from '../../domain/base/frame.ts';
+import { recoveryPhasesByTask } from '../../domain/recovery/guide.ts';
 import { hasSecretKey } from '../../domain/recovery/secret-key.ts';
 import { formatRecoveryCommand } from '../../domain/recovery/session.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { truncateMiddle } from '../../text/width.ts';
-import { clusterTitle, type Screen } from '../core/screen.ts';
+import type { Screen } from '../core/screen.ts';
 import { type ChoiceRow, choiceDetailLines, choiceLines, submitChoiceField } from '../pages/choice-rows.ts';
 import { getPageViewState } from '../pages/commands.ts';
-import type { PageContent, PageDefinition } from '../pages/page.ts';
-import { plannedStepLines } from '../text/command-lines.ts';
-import { blankLine, toLine, wrapHanging } from '../text/lines.ts';
+import type { PageDefinition } from '../pages/page.ts';
+import { continueRowKey, defineTaskPage, type TaskPage, toKeyChoice, toUntimedStep } from '../pages/task-page.ts';
+import { fullCommandLines } from '../text/command-lines.ts';
 import type { RecoveryDraft } from './commands.ts';
+import { stepNameByPhase } from './session-lines.ts';
 
 type DraftRow = ChoiceRow<RecoveryDraft>;
 type DraftForTask<Task> = Extract<RecoveryDraft, { readonly task: Task }>;
@@ -83,7 +86,11 @@ export const getRecoveryDraft = ({ sources }: Screen): RecoveryDraft | null => s
 function listDraftRows(screen: Screen): readonly DraftRow[] {
   const draft = getRecoveryDraft(screen);
   if (draft === null) return [];
-  return draft.task === 'backup' ? backupSettingRows(draft) : restoreSettingRows(draft);
+  const settings = draft.task === 'backup' ? backupSettingRows(draft) : restoreSettingRows(draft);
+  return [
+    ...settings,
+    { key: continueRowKey, label: 'start', value: '', help: 'The same, as a command:', isHeading: true },
+  ];
 }
 
 export function getSelectedDraftRow(screen: Screen): DraftRow | undefined {
@@ -92,56 +99,43 @@ export function getSelectedDraftRow(screen: Screen): DraftRow | undefined {
 }
 
 const planTextsByTask = {
-  backup: {
-    title: 'Back up etcd',
-    start: 'The cluster is not changed.',
-    notes: [
-      '1. Save a snapshot from a healthy control plane, and verify it.',
-      '2. Look for the cluster’s secrets, which a recovery also needs.',
-    ],
-  },
-  restore: {
-    title: 'Restore etcd',
-    start: 'Nothing is changed before you type a name.',
-    notes: [
-      '1. Check the snapshot, and that etcd has lost quorum.',
-      '2. Save what each control plane still has.',
-      '3. Wipe etcd on each control plane.',
-      '4. Restore the snapshot on one control plane.',
-    ],
-  },
+  backup: { question: 'Back up etcd with these settings?', cost: 'does not change the cluster' },
+  restore: { question: 'Restore etcd from this snapshot?', cost: 'checks first, and asks before each change' },
 } as const;
 
 /** The width of the cursor plus the longest label, in columns. */
 const valueColumnOffset = 18;
 
-function buildPlanContent(screen: Screen, columns: number): PageContent {
+function buildPlanPage(screen: Screen, columns: number): TaskPage {
   const draft = getRecoveryDraft(screen);
   const rows = listDraftRows(screen);
   const row = getSelectedDraftRow(screen);
-  if (!draft || !row) return { head: [], rows: [], keys: [], title: '', details: [] };
-  const { title, start, notes } = planTextsByTask[draft.task];
-  const idle = draft.path ? `${keyLabel('continue', 'c')} to start` : '↵ to choose a snapshot';
-  const next = getPageViewState(screen, 'recovery-plan').field ? '↵ to accept, or Esc to cancel' : idle;
-  const steps = [
-    { title: 'The plan', notes, commands: [] },
-    { title: 'Equivalent command', commands: [sanitizeLine(formatRecoveryCommand(draft))] },
-  ];
+  if (!draft || !row) return { answer: { mood: 'plain', text: '' }, title: '', details: [] };
+  const { question, cost } = planTextsByTask[draft.task];
+  const isOnStart = row.key === continueRowKey;
+  const choices: KeyChoice[] = [];
+  if (draft.path) choices.push(toKeyChoice(isOnStart ? formatKey('enter') : keyLabel('continue', 'c'), 'start', cost));
+  if (!isOnStart) choices.push(toKeyChoice(formatKey('enter'), 'change this row'));
+  // Paths are clipped in the middle so that the file name stays visible.
+  const clipped = rows.map((setting) => ({
+    ...setting,
+    value: truncateMiddle(setting.value, columns - valueColumnOffset),
+  }));
   return {
-    head: [
-      toLine(` ${title} · ${clusterTitle(screen)}`, 'bold'),
-      ...wrapHanging(' ', `Press ${next}. ${start}`, columns),
-    ],
-    // Paths are clipped in the middle so that the file name stays visible.
-    rows: choiceLines(rows.map((one) => ({ ...one, value: truncateMiddle(one.value, columns - valueColumnOffset) }))),
-    keys: rows.map(({ key }) => key),
+    answer: { mood: 'plain', text: draft.path ? question : 'Restore etcd from which snapshot?', aside: '' },
+    list: { rows: choiceLines(clipped), keys: rows.map(({ key }) => key) },
+    steps: recoveryPhasesByTask[draft.task].map((phase) => toUntimedStep(stepNameByPhase[phase], 'waiting')),
     title: row.label,
-    details: [...choiceDetailLines(row, columns), blankLine, ...plannedStepLines(steps, columns).slice(0, -1)],
+    details: [
+      ...choiceDetailLines(row, columns),
+      ...fullCommandLines(sanitizeLine(formatRecoveryCommand(draft)), columns),
+    ],
+    choices,
   };
 }
 
 export const recoveryPlanPage: PageDefinition = {
-  content: buildPlanContent,
+  ...defineTaskPage('recovery-plan', buildPlanPage),
   field: {
     label: (screen) => ` ${getSelectedDraftRow(screen)?.label}:`,
     hint: () => 'Esc cancels',

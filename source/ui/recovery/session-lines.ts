@@ -1,10 +1,10 @@
-import { keyLabel } from '../../domain/base/custom-keys.ts';
+import type { Answer, Fact } from '../../domain/base/frame.ts';
 import type { MessageLine } from '../../domain/base/lines.ts';
-import type { RecoveryChange, RecoveryNoteKind, RecoveryResult } from '../../domain/recovery/guide.ts';
+import type { RecoveryChange, RecoveryNoteKind, RecoveryPhase, RecoveryResult } from '../../domain/recovery/guide.ts';
 import { type RecoveryNote, type RecoverySession, recoveryNounByTask } from '../../domain/recovery/session.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { capitalize } from '../actions/action-view.ts';
 import { fullCommandLines } from '../text/command-lines.ts';
+import { factLines } from '../text/frame-lines.ts';
 import {
   blankLine,
   joinParagraphs,
@@ -15,7 +15,18 @@ import {
   type Tone,
   wrapHanging,
 } from '../text/lines.ts';
-import { nextKeyLines, resultSummaryLines } from '../text/summary.ts';
+import { getRestoreNotice } from './commands.ts';
+
+export const stepNameByPhase: Readonly<Record<RecoveryPhase, string>> = {
+  check: 'check',
+  snapshot: 'save a snapshot',
+  save: 'save current data',
+  wipe: 'wipe etcd',
+  restore: 'restore',
+  join: 'rejoin the nodes',
+  'remove member': 'remove etcd member',
+  'delete node': 'delete Node object',
+};
 
 const statusByNoteKind = {
   info: null,
@@ -50,42 +61,47 @@ function noteLines({ kind, lines }: RecoveryNote, columns: number): readonly Lin
 }
 
 /** The command comes last, right above the field that confirms it. */
-const changeLines = ({ title, does, warnings, command }: RecoveryChange, columns: number): readonly Line[] => [
-  ...messageLines(capitalize(title), columns, ' ', 'bold'),
-  ...does.flatMap((text) => messageLines(text, columns)),
-  ...warnings.flatMap((text) => noteLines({ kind: 'warning', lines: [text] }, columns)),
+const changeLines = ({ does, warnings, command }: RecoveryChange, columns: number): readonly Line[] => [
+  ...factLines(
+    [
+      { label: 'effect', mood: 'plain', items: does },
+      { label: 'risk', mood: 'warning', items: warnings },
+    ],
+    columns,
+  ),
   ...(command === null ? [] : [blankLine, ...messageLines({ command }, columns)]),
 ];
 
+function getVerdict({ kind, lines: [first] }: RecoveryResult): string | null {
+  return kind !== 'stopped' && typeof first === 'string' ? first : null;
+}
+
+export function getSessionAnswer({ request, question, result, isHalfDone }: RecoverySession): Answer {
+  if (result) {
+    const stopped = `The ${recoveryNounByTask[request.task]} has stopped${isHalfDone ? ', and is not finished' : ''}.`;
+    return { mood: result.kind === 'complete' ? 'done' : 'failure', text: getVerdict(result) ?? stopped };
+  }
+  if (question) return { mood: 'plain', text: `Next: ${question.purpose}.` };
+  const subject = request.task === 'replace' ? request.name : 'etcd';
+  const verb = { backup: 'Backing up', restore: 'Restoring', replace: 'Replacing' }[request.task];
+  return { mood: 'planned', text: `${verb} ${subject}.` };
+}
+
 function sessionResultLines(
-  session: RecoverySession,
-  { kind, lines, facts = [] }: RecoveryResult,
+  { notes, answered }: RecoverySession,
+  result: RecoveryResult,
   columns: number,
 ): readonly Line[] {
-  const { request, notes, answered, isHalfDone } = session;
-  const [first, ...rest] = lines;
-  const hasVerdict = kind !== 'stopped' && typeof first === 'string';
-  const stopped = `The ${recoveryNounByTask[request.task]} has stopped${isHalfDone ? ', and is not finished' : ''}.`;
-  const headline = hasVerdict ? sanitizeLine(first) : stopped;
-  const isComplete = kind === 'complete';
-  const next = [
-    ...(isComplete
-      ? []
-      : [{ key: keyLabel('retry', 'r'), does: `start again${isHalfDone ? '; what is done is not repeated' : ''}` }]),
-    ...(notes.length === 0 ? [] : [{ key: keyLabel('details', 'd'), does: 'show all messages' }]),
-  ];
-  // If the session was stopped, its last notes are shown as they say why. For other results, only warnings are
-  // repeated.
+  const { kind, lines, facts = [] } = result;
+  // The last notes say why a session has stopped. For other results, only warnings are repeated.
   const shown = notes.slice(answered).filter((note) => kind === 'stopped' || note.kind === 'warning');
-  const clean = facts.map(([label, text]) => [label, sanitizeLine(text)] as const);
-  const verdict = resultSummaryLines({ isComplete, headline, left: [], facts: clean, next: [] }, columns);
-  // The key hints come last, because the text above tells the user whether they are needed.
-  const keys = nextKeyLines(next, columns);
   return joinParagraphs([
-    verdict,
+    factLines(
+      facts.map(([label, text]) => ({ label, mood: 'plain', items: [text] })),
+      columns,
+    ),
     shown.flatMap((note) => noteLines(note, columns)),
-    ...(hasVerdict ? rest : lines).map((line) => messageLines(line, columns)),
-    keys,
+    ...lines.slice(getVerdict(result) === null ? 0 : 1).map((line) => messageLines(line, columns)),
   ]);
 }
 
@@ -101,7 +117,12 @@ export function recoverySessionLines(session: RecoverySession, columns: number):
   const { notes, answered, question, running, result } = session;
   if (result) return sessionResultLines(session, result, columns);
   const change = question?.change ?? running;
+  const facts: readonly Fact[] = [
+    { label: 'now', mood: 'plain', items: question ? [] : [session.text] },
+    { label: 'down', mood: 'warning', items: getRestoreNotice(session) ? ['Kubernetes, until etcd runs again'] : [] },
+  ];
   return joinParagraphs([
+    factLines(facts, columns),
     ...notes.slice(answered).map((note) => noteLines(shortenDoneNote(note), columns)),
     change ? changeLines(change, columns) : [],
   ]);

@@ -1,6 +1,6 @@
 import { formatDuration } from '../../domain/base/duration.ts';
 import type { ProgressState } from '../../domain/run/machine/progress.ts';
-import { displayWidth, padEnd, padStart } from '../../text/width.ts';
+import { displayWidth, padEnd } from '../../text/width.ts';
 import { factIndent } from './frame-lines.ts';
 import { type Line, type Span, span, type Tone } from './lines.ts';
 
@@ -13,8 +13,6 @@ export interface ProgressPhase {
   /** How long the phase usually takes, or null if that cannot be predicted. */
   readonly usualMs: number | null;
   readonly isLate?: boolean;
-  /** This text describes the current activity. It is shown while the phase runs, if the phase has its own row. */
-  readonly text?: string | null;
 }
 
 const spinnerFrames = ['⠋', '⠙', '⠸', '⠴', '⠦', '⠇'] as const;
@@ -25,7 +23,7 @@ export const getSpinnerFrame = (now: number): string =>
 
 const glyphsByState = { waiting: '·', done: '✔', failed: '✖', 'not seen': '○' } as const;
 
-export const tonesByState: Readonly<Record<ProgressState, Tone>> = {
+const tonesByState: Readonly<Record<ProgressState, Tone>> = {
   waiting: 'dim',
   running: 'accent',
   done: 'passed',
@@ -33,7 +31,7 @@ export const tonesByState: Readonly<Record<ProgressState, Tone>> = {
   'not seen': 'dim',
 };
 
-export const formatPhaseTitle = ({ name, state }: ProgressPhase, now: number): string =>
+const formatPhaseTitle = ({ name, state }: ProgressPhase, now: number): string =>
   `${state === 'running' ? getSpinnerFrame(now) : glyphsByState[state]} ${name}`;
 
 function getElapsedMs({ state, startedAt, endedAt }: ProgressPhase, now: number): number | null {
@@ -41,78 +39,17 @@ function getElapsedMs({ state, startedAt, endedAt }: ProgressPhase, now: number)
   return state === 'waiting' || startedAt === null || end === null ? null : end - startedAt;
 }
 
-export function formatElapsed(phase: ProgressPhase, now: number): string {
+function formatElapsed(phase: ProgressPhase, now: number): string {
   const elapsedMs = getElapsedMs(phase, now);
   return elapsedMs === null ? '' : formatDuration(elapsedMs);
 }
 
-const describeOutcome = ({ state }: ProgressPhase): string => (state === 'failed' || state === 'not seen' ? state : '');
-
 /** The bar compares the elapsed time with the typical time. It is full only once the phase is done. */
-export function progressBarSpans(phase: ProgressPhase, now: number, width: number): readonly Span[] {
+function progressBarSpans(phase: ProgressPhase, now: number, width: number): readonly Span[] {
   const { state, usualMs } = phase;
   const share = usualMs === null || state === 'not seen' ? 0 : (getElapsedMs(phase, now) ?? 0) / usualMs;
   const full = state === 'done' ? width : Math.max(0, Math.min(width - 1, Math.floor(share * width)));
   return [span('━'.repeat(full), tonesByState[state]), span('─'.repeat(width - full), 'dim')];
-}
-
-const isPhaseSlow = (phase: ProgressPhase, now: number): boolean =>
-  phase.state === 'running' && phase.usualMs !== null && (getElapsedMs(phase, now) ?? 0) > 3 * phase.usualMs;
-
-function phaseNoteSpan(phase: ProgressPhase, now: number): Span {
-  const { state, usualMs } = phase;
-  return usualMs !== null && isPhaseSlow(phase, now)
-    ? span(`slower than the usual ${formatDuration(usualMs)}`, 'warning')
-    : span(describeOutcome(phase), tonesByState[state]);
-}
-
-const rowIndentText = '   ';
-/** This is wide enough for "12 min 41 s", so that no column moves. */
-const elapsedTimeWidth = 11;
-const getBarWidth = (columns: number): number => Math.max(8, Math.min(40, Math.floor(columns / 4)));
-
-function phaseBarLine(phase: ProgressPhase, now: number, nameWidth: number, columns: number): Line {
-  const { state, text } = phase;
-  return [
-    span(rowIndentText + padEnd(formatPhaseTitle(phase, now), nameWidth + 4), tonesByState[state]),
-    ...progressBarSpans(phase, now, getBarWidth(columns)),
-    span(` ${padStart(formatElapsed(phase, now), elapsedTimeWidth)}  `, state === 'running' ? 'plain' : 'dim'),
-    phaseNoteSpan(phase, now),
-    ...(state === 'running' && text ? [span(` · ${text}`, 'dim')] : []),
-  ];
-}
-
-/** Lists the phases one after another without bars, wrapping onto as many lines as necessary. */
-function compactPhaseLines(phases: readonly ProgressPhase[], now: number, columns: number): readonly Line[] {
-  const lines: Span[][] = [];
-  let freeWidth = 0;
-  for (const phase of phases) {
-    const outcome = describeOutcome(phase);
-    const time = formatElapsed(phase, now);
-    const text = [formatPhaseTitle(phase, now), outcome, outcome && time && 'after', time].filter(Boolean).join(' ');
-    const width = displayWidth(text) + 2;
-    if (width > freeWidth) {
-      lines.push([span(' ')]);
-      freeWidth = columns - 2;
-    }
-    lines.at(-1)?.push(span(`  ${text}`, tonesByState[phase.state]));
-    freeWidth -= width;
-  }
-  return lines;
-}
-
-/** Gives each phase a row with a bar. If there are too few rows, only the running phase gets one. */
-export function progressLines(
-  phases: readonly ProgressPhase[],
-  now: number,
-  columns: number,
-  rows: number,
-): readonly Line[] {
-  const nameWidth = Math.max(0, ...phases.map(({ name }) => displayWidth(name)));
-  const row = (phase: ProgressPhase): Line => phaseBarLine(phase, now, nameWidth, columns);
-  if (phases.length <= rows) return phases.map(row);
-  const flow = compactPhaseLines(phases, now, columns);
-  return flow.length < rows ? [...flow, ...phases.filter(({ state }) => state === 'running').map(row)] : flow;
 }
 
 export const minWidthForBars = 100;

@@ -12,7 +12,7 @@ export interface ResultSummary {
   readonly next: readonly { readonly key: string; readonly does: string }[];
 }
 
-export function nextKeyLines(next: ResultSummary['next'], columns: number): readonly Line[] {
+function nextKeyLines(next: ResultSummary['next'], columns: number): readonly Line[] {
   const keyWidth = Math.max(0, ...next.map(({ key }) => displayWidth(key)));
   return next.flatMap(({ key, does }) =>
     labelledLines('', does, columns, 'plain', keyWidth).map((line, index) =>

@@ -95,7 +95,7 @@ describe.skipIf(whyNoJumpServer !== null).concurrent('the local talosctl in forw
       columns: 120,
       rows: 40,
     });
-    await terminal.waitFor('c continue');
+    await terminal.waitFor('↵ continue');
     expect(terminal.text()).toContain('ready for a configuration');
     expect(new Set(readFileSync(log, 'utf8').trim().split('\n'))).toEqual(
       new Set([expect.stringMatching(/^http:\/\/talos-tui:\w+@127\.0\.0\.1:\d+$/)]),

@@ -20,14 +20,14 @@ async function confirm(terminal: Terminal, question: string, name: string): Prom
 }
 
 async function toFolder(terminal: Terminal): Promise<void> {
-  await terminal.waitFor('c continue');
+  await terminal.waitFor('↵ continue');
   terminal.write('c');
   await terminal.waitFor('No changes are needed');
 }
 
 async function writeFolder(terminal: Terminal): Promise<void> {
   terminal.write('c');
-  await terminal.waitFor('w write the folder');
+  await terminal.waitFor('↵ write the files');
   terminal.write('w');
 }
 

@@ -58,13 +58,13 @@ describe('a dead control plane is replaced, and its successor votes in etcd', ()
     const terminal = lab.view({ args: ['replace', 'm1mac'], columns: 120, rows: 40 });
     await answerPlainly(terminal, /Type m1mac to remove/, 'm1mac', /etcd has 2 members now/);
     await answerPlainly(terminal, /Type m1mac to delete/, 'm1mac', /Nothing is left of m1mac/);
-    await answerPlainly(terminal, /address of the new machine/, '192.168.1.104', /c continue/);
+    await answerPlainly(terminal, /address of the new machine/, '192.168.1.104', /↵ continue/);
     terminal.write('c');
     await terminal.waitFor(/role +control plane/);
     terminal.write(`j\r\x15${name}\r`);
     await terminal.waitFor(new RegExp(`192\\.168\\.1\\.104 +${name}`));
     terminal.write('c');
-    await terminal.waitFor('w write the folder');
+    await terminal.waitFor('↵ write the files');
     terminal.write('w');
     await terminal.waitFor(`${name} gets its configuration`);
     await terminal.waitFor('on it:');

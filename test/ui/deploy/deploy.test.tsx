@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { createStore } from 'zustand/vanilla';
 import type { CustomKeysByAction } from '../../../source/domain/base/custom-keys.ts';
 import { builtInReleases } from '../../../source/domain/talos/releases.ts';
@@ -152,14 +152,14 @@ describe('the deploy pages', () => {
     const { press, text } = await openPages({ state: { machines: { [address]: machineOf({ image }) } } });
     await press('c');
     expect(text()).toContain('zfs; lacks amd-ucode; signed for Secure Boot');
-    await press(end, '\r', clear, 'x', '\r');
+    await press(end, 'k', '\r', clear, 'x', '\r');
     expect(text()).toContain('x; the rest of its image is lost');
   });
 
   it('do not add qemu-guest-agent automatically, and warn if it is chosen', async () => {
     const system = { manufacturer: 'QEMU', product: 'Standard PC', version: null, serial: null };
     const { press, text } = await openPages({ state: { machines: { [address]: machineOf({ system }) } } });
-    await press('c', end);
+    await press('c', end, 'k');
     expect(text()).toMatch(/Add\s+qemu-guest-agent\s+only/);
     await press('\r', clear, 'qemu-guest-agent', '\r');
     expect(text()).toContain('qemu-guest-agent; may hold up the boot');
@@ -191,11 +191,34 @@ describe('the deploy pages', () => {
     } as const;
     const { press, text } = await openPages({ state: { addresses: [address, other], observations } });
     await press('c', 'j', '\r', clear, 'a/b', '\r', 'g');
-    expect(text()).toContain(`not included, because not ready: ${other}`);
+    expect(text()).toContain(`excluded    not ready: ${other}`);
     expect(text()).toContain('c next problem');
     await press('c');
     expect(text()).toMatch(/▸ endpoint +/);
     expect(text()).toContain('not an address or host name');
+  });
+
+  it.each([
+    [true, '192.168.1.101-103'],
+    [false, '192.168.1.21-23'],
+  ])('give an example of addresses (practice: %s)', async (isPractice, example) => {
+    const { press, text } = await openPages({ state: { addresses: [] }, source: { isPractice } });
+    expect(text()).toContain(`e.g. ${example}`);
+    await press('a');
+    expect(text().split('\n').at(-1)).toContain(`e.g. ${example}`);
+  });
+
+  it('continue on Enter, but replace a file only after the typed word', async () => {
+    const prepare = vi.fn(async () => false);
+    const { press, text } = await openPages({
+      state: { files: [{ file: 'cluster.yaml', text: 'new', before: 'old', isPresent: true }] },
+      source: { planFiles: async () => true, prepare },
+    });
+    await press('\r', end, '\r', '\r', '\r', '\r');
+    expect(text()).toContain('Type replace');
+    expect(prepare).not.toHaveBeenCalled();
+    await press('replace', '\r');
+    expect(prepare).toHaveBeenCalledOnce();
   });
 
   it('accept pasted addresses', async () => {
@@ -209,10 +232,10 @@ describe('the deploy pages', () => {
   it('show the user’s custom keys in their hints', async () => {
     const keys: CustomKeysByAction = { add: 'n', continue: 'w' };
     const empty = await openPages({ keys, state: { addresses: [] } });
-    expect(empty.text()).toContain('Then press n and type the addresses');
+    expect(empty.text()).toMatch(/what now ─+\n n add addresses/);
     const { press, text } = await openPages({ keys });
     await press('w');
-    expect(text()).toContain('press w to continue');
+    expect(text()).toMatch(/what now ─+\n w continue/);
   });
 
   it('list their keys, including custom ones, in the help and the palette', async () => {
@@ -226,7 +249,7 @@ describe('the deploy pages', () => {
     await press(esc);
     expect(text()).toContain('ready for a configuration');
     await press(':', 'choose');
-    expect(text()).toMatch(/▸ +continue +c +choose what the machines become/);
+    expect(text()).toMatch(/▸ +continue +↵ +choose what the machines become/);
     expect(text()).not.toContain(inSource('tab of the selected node'));
     await press('\r');
     expect(page()).toBe('deploy-choices');
@@ -292,7 +315,7 @@ describe('a deployment run', () => {
   });
 
   it('offers other keys while the prompt is closed', async () => {
-    const hint = 'To exclude a machine, press Esc';
+    const hint = 'After Esc:  x exclude';
     const { app, press, text, events } = await openPages({ state: asked });
     await app.elapse(readMs);
     await press('intel', '\r');

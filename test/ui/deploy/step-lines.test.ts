@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { createInitialDeployState, getNextDeployStep } from '../../../source/state/deploy/deploy-state.ts';
-import { deployStepLines } from '../../../source/ui/deploy/step-lines.ts';
+import { describeDeployStep } from '../../../source/ui/deploy/step-lines.ts';
 
 const address = '192.168.1.101';
 
@@ -36,7 +36,7 @@ it('shows the reboot command that retries a timed-out etcd join', () => {
       },
     },
   } as const;
-  expect(JSON.stringify(deployStepLines(state, getNextDeployStep(state, 2), 200))).toContain(
+  expect(JSON.stringify(describeDeployStep(state, getNextDeployStep(state, 2), 200))).toContain(
     `talosctl reboot -n ${address} -e ${address}`,
   );
 });

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { afterEach, describe, expect, it } from 'vitest';
 import type { RecoveryChange, RecoveryResult, RecoveryUi } from '../../../source/domain/recovery/guide.ts';
 import type { RecoveryRequest } from '../../../source/domain/recovery/session.ts';
@@ -86,6 +87,26 @@ describe('the plan', () => {
     expect(recovery.getState().draft).toMatchObject({ ageIdentity: null });
   });
 
+  it.each([24, 50])('has its answer in row 2 of %i, and starts on Enter in its last row', async (rows) => {
+    const { type, lastFrame, begun, done, elapse } = await open(undefined, { rows });
+    await type('b');
+    expect(lastFrame().split('\n')[1]).toContain('Back up etcd');
+    await type('G', '\r');
+    expect(begun).toHaveLength(1);
+    await elapse(400);
+    await type('\r', escapeKey, '\r', '\r');
+    expect(done).toEqual([]);
+  });
+
+  it('for a restore lists the same steps as the manual', async () => {
+    const { type, lastFrame } = await open();
+    await type('V');
+    const manual = readFileSync('docs/backup.md', 'utf8').split('The restore has five steps')[1] ?? '';
+    const steps = manual.toLowerCase().match(/(?<=^\d\. \*\*)[a-z ]+/gm);
+    expect(steps).toHaveLength(5);
+    expect(lastFrame().match(/(?<=^ {3}· ).*\w/gm)).toEqual(steps);
+  });
+
   it('is refused in read-only mode, except for a backup', async () => {
     const { type, note, focus } = await open(clusterOf(homelabNodes, { readOnly: true }));
     for (const key of ['V', 'P']) {
@@ -116,7 +137,7 @@ describe('a recovery step', () => {
     const { start, type, screen, done, lastFrame } = await open();
     await start();
     expect(lastFrame()).toContain(wipe.command);
-    expect(lastFrame()).toContain('▲ nothing of its data was saved');
+    expect(lastFrame()).toContain('risk        nothing of its data was saved');
     await type('\r', 'intel', '\r');
     handlePaste('ryzen', screen);
     await type('\r', 'ryzen');
@@ -128,12 +149,12 @@ describe('a recovery step', () => {
   });
 
   it('ignores type-ahead and responses to an earlier prompt', async () => {
-    const { start, type, finish, done, elapse, recovery, lastFrame, screen } = await open();
+    const { start, type, finish, done, elapse, recovery, lastFrame, focus } = await open();
     await start();
     const ticket = recovery.getState().session?.question?.ticket ?? 0;
     await type('ryzen', '\r');
     await finish();
-    expect(screen.notice(screen.cluster())).toContain('▲ etcd is being restored');
+    expect(lastFrame()).toMatch(/down +Kubernetes, until etcd runs again/);
     recovery.answer(ticket, 'ryzen');
     await type('\r', 'ryzen', '\r');
     expect(done).toEqual(['first']);
@@ -141,6 +162,8 @@ describe('a recovery step', () => {
     await type('ryzen', '\r');
     await finish();
     expect(lastFrame()).toMatch(/✔ etcd is restored\.[\s\S]*kubectl rollout restart/);
+    await type('\r');
+    expect(focus()).toBe('table');
   });
 
   it('is not confirmed while its command is below the edge of the screen', async () => {
@@ -176,6 +199,7 @@ describe('leaving', () => {
     expect(note()).toMatch(/^x: .* is in progress/);
     await type('q');
     expect(note()).toBe('the restore is not finished; press V to return to it');
+    expect(screen.notice(screen.cluster())).toContain('▲ etcd is being restored');
     await type('b');
     expect(note()).toMatch(/^b: the restore is in progress/);
     await type('q');

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { fullCommandLines, plannedStepLines } from '../../../source/ui/text/command-lines.ts';
 import { lineToText } from '../../../source/ui/text/lines.ts';
-import { type ProgressPhase, progressLines } from '../../../source/ui/text/progress.ts';
+import { type ProgressPhase, stepLines } from '../../../source/ui/text/progress.ts';
 
 const hash = '613e1592'.repeat(8);
 const flags = "--talosconfig '/home/kim/my files/config' --context homelab";
@@ -40,9 +40,12 @@ it('a bar is never full before its phase is done, and a slow phase says so', () 
     endedAt: null,
     usualMs: 60_000,
   };
-  const at = (now: number): string => progressLines([drain], now, 80, 5).map(lineToText).join();
-  expect(at(30_000)).toMatch(/ ━{10}─{10} +30 s *$/);
-  expect(at(600_000)).toMatch(/━─ +10 min {2}slower than the usual 1 min/);
+  const at = (now: number, isLate = false): string =>
+    stepLines([{ ...drain, isLate }], now, 120)
+      .map(lineToText)
+      .join();
+  expect(at(30_000)).toMatch(/ ━{20}─{20} +30 s$/);
+  expect(at(600_000, true)).toMatch(/━─ +10 min, usually 1 min/);
 });
 
 it('a plan collapses many commands that differ only by node into one with a node list', () => {
