@@ -89,7 +89,7 @@ function listDraftRows(screen: Screen): readonly DraftRow[] {
   const settings = draft.task === 'backup' ? backupSettingRows(draft) : restoreSettingRows(draft);
   return [
     ...settings,
-    { key: continueRowKey, label: 'start', value: '', help: 'The same, as a command:', isHeading: true },
+    { key: continueRowKey, label: 'start', value: '', help: 'Equivalent command:', isHeading: true },
   ];
 }
 
@@ -128,7 +128,7 @@ function buildPlanPage(screen: Screen, columns: number): TaskPage {
     title: row.label,
     details: [
       ...choiceDetailLines(row, columns),
-      ...fullCommandLines(sanitizeLine(formatRecoveryCommand(draft)), columns),
+      ...(isOnStart ? fullCommandLines(sanitizeLine(formatRecoveryCommand(draft)), columns) : []),
     ],
     choices,
   };

@@ -26,7 +26,7 @@ it('backs up and restores etcd in the UI, only once even if talos-tui is killed 
   await step(first, 'b', 'Back up etcd');
   await step(first, '\r', 'save to:');
   await step(first, '\x15backups/', 'save to: backups/');
-  await step(first, '\r', 'etcd snapshot backups/');
+  await step(first, '\r', /save to +backups\//);
   await step(first, 'c', 'snapshot is saved and verified');
   await step(first, 'q', /NODE +ADDRESS/);
   // The cordon makes what the members have newer than the backup.
@@ -36,7 +36,7 @@ it('backs up and restores etcd in the UI, only once even if talos-tui is killed 
     await step(terminal, 'V', 'Restore etcd');
     await step(terminal, '\r', 'snapshot:');
     await step(terminal, '\x15backups', /snapshot: backups/);
-    await step(terminal, '\r', 'etcd restore backups');
+    await step(terminal, '\r', /snapshot +backups/);
     terminal.write('c');
   }
   await restore(first);

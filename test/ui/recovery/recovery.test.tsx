@@ -71,7 +71,7 @@ describe('the plan', () => {
     const { type, lastFrame, begun } = await open();
     await type('b', 'j', '\r', '0', '\r');
     expect(lastFrame()).toContain('type a number from 1 to 9999');
-    await type('\u007f', '7', '\r', 'j', '\r', 'age1abc', '\r');
+    await type('\u007f', '7', '\r', 'j', '\r', 'age1abc', '\r', 'j');
     expectFits(lastFrame(), { columns: 80, rows: 24 });
     expect(lastFrame()).toMatch(/etcd snapshot \/state\/snapshots\/ --keep 7\s+--age-recipient age1abc/);
     await type('c');
