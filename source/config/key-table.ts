@@ -245,12 +245,12 @@ copy | y | share
 write | w | share
 - | enter space | share-parts | yields
 edit | E | table node-overview node-services node-disks node-processes node-containers node-etcd node-network node-configuration node-files node-images node-diagnostics node-resources node-events node-security
-continue | c enter | deploy-machines
+continue | enter c | deploy-machines
 add | a | deploy-machines
 exclude | x | deploy-machines
 - | enter space | deploy-choices
 continue | c | deploy-choices
-write | w | deploy-files
+write | enter w | deploy-files
 - | enter | deploy-run
 exclude | x | deploy-run
 add | a | deploy-run

@@ -23,7 +23,7 @@ import { exitCodes } from '../text/errors.ts';
 import { unknownText } from './format.ts';
 import type { DetailLine, SheetColumn, SheetRow, SheetSection, SheetTone } from './sheet.ts';
 import type { TabDefinition } from './tabs/tab.ts';
-import type { CommandReport, ReportSection, ViewDefinition } from './view.ts';
+import type { CommandReport, ReportSection, ViewDefinition, ViewVerdict } from './view.ts';
 
 /** The glyph, colour and label all convey the same status, so that each works without the others. */
 const styleByMemberStatus: Readonly<Record<EtcdMemberHealth, readonly [glyph: string, tone: SheetTone]>> = {
@@ -52,6 +52,11 @@ function dbInUseText(status: EtcdStatus): string {
   return `${formatBytes(status.inUseBytes)}${fragmentation === null ? '' : ` (${percentText(1 - fragmentation)})`}`;
 }
 
+const raftColumns: readonly SheetColumn[] = [
+  { title: 'LAG', align: 'right', dropOrder: 3 },
+  { title: 'TERM', align: 'right', dropOrder: 6 },
+];
+
 const memberColumns: readonly SheetColumn[] = [
   { title: 'MEMBER', max: 24, isName: true },
   { title: 'NODE', dropOrder: 8 },
@@ -60,8 +65,7 @@ const memberColumns: readonly SheetColumn[] = [
   { title: 'DB SIZE', align: 'right', dropOrder: 1 },
   { title: 'IN USE', align: 'right', dropOrder: 5 },
   { title: 'FRAG', align: 'right', dropOrder: 2 },
-  { title: 'LAG', align: 'right', dropOrder: 3 },
-  { title: 'TERM', align: 'right', dropOrder: 6 },
+  ...raftColumns,
   { title: 'ETCD', dropOrder: 7 },
 ];
 
@@ -137,9 +141,13 @@ function memberDetails(view: EtcdMemberView, clock: number, all: readonly EtcdMe
     ['peers', peerHosts.join(', ') || null],
     ['clients', clientHosts.join(', ') || null],
   ];
+  // One full member stops the writes of all, so each shows the remedy.
+  const isAnotherFull =
+    !view.alarms.includes('NOSPACE') && all.some((member) => hasAlarm(member) && member.alarms.includes('NOSPACE'));
   return [
     ...memberProblemDetails(view, clock, all),
-    ...facts.flatMap(([label, text]) => (text === null ? [] : [{ label, text }])),
+    ...(isAnotherFull ? [{ label: 'what to do', text: getAlarmRemedy('NOSPACE') }] : []),
+    ...facts.flatMap(([label, text]) => (text === null ? [] : [{ label, text, isMinor: label !== 'database' }])),
   ];
 }
 
@@ -156,6 +164,16 @@ function memberStatusSection(members: readonly EtcdMemberView[], clock: number, 
     };
   };
   return { key: 'status', columns: memberColumns, rows: members.map(toRow) };
+}
+
+/** The page leaves these figures to a member's details. The command and a node's tab list them. */
+function withoutRaftColumns(section: SheetSection): SheetSection {
+  const isShown = section.columns.map((column) => !raftColumns.includes(column));
+  return {
+    ...section,
+    columns: section.columns.filter((_, index) => isShown[index]),
+    rows: section.rows.map((row) => ({ ...row, cells: row.cells.filter((_, index) => isShown[index]) })),
+  };
 }
 
 const buildReportSection = (
@@ -197,6 +215,19 @@ function alarmListSection(cluster: ClusterState, members: readonly EtcdMemberVie
     footnotes: [...new Set(advice)],
     isAlone: true,
   };
+}
+
+/** Members with an alarm still count as healthy, so the alarm replaces their count. Only a lost quorum is worse. */
+function getVerdict(cluster: ClusterState): ViewVerdict {
+  const etcd = selectEtcd(cluster);
+  const status = describeEtcd(etcd, selectEtcdDoubt(cluster));
+  const alarms = new Set([
+    ...(etcd.alarms ?? []).map(({ alarm }) => alarm),
+    ...selectMembers(cluster).flatMap((member) => (hasAlarm(member) ? member.alarms : [])),
+  ]);
+  if (alarms.size === 0 || !etcd.quorum?.held) return status;
+  const effect = alarms.has('NOSPACE') || alarms.has('CORRUPT') ? ', so Kubernetes cannot write' : '';
+  return { text: `alarm ${[...alarms].join(' and ')}${effect}`, severity: 'grave' };
 }
 
 const unreadMemberListText = 'member list not readable; there may be more members';
@@ -314,15 +345,14 @@ export const etcdView: ViewDefinition<EtcdMemberView> & CommandReport = {
   getTitle: ({ name, address, role }) => [...new Set([name, address, role])].filter(Boolean).join(' · '),
   none: 'no etcd members found yet',
   waiting: () => [{ label: null, text: 'Waiting for etcd status from a control plane.', tone: 'dim' }],
-  verdict: ({ cluster }) => describeEtcd(selectEtcd(cluster), selectEtcdDoubt(cluster)),
+  verdict: ({ cluster }) => getVerdict(cluster),
   remarks: ({ cluster }) => [buildSummaryRemark(cluster)],
-  table: ({ cluster, now }) => memberStatusSection(selectMembers(cluster), now),
+  table: ({ cluster, now }) => withoutRaftColumns(memberStatusSection(selectMembers(cluster), now)),
   head({ cluster }) {
-    const etcd = selectEtcd(cluster);
-    const { notAllowed, list } = etcd;
+    const { notAllowed, list } = selectEtcd(cluster);
     const leader = selectMembers(cluster).find(({ role }) => role === 'leader');
     return [
-      `etcd of ${getLastValue(cluster.clusterName) ?? cluster.context}: ${describeEtcd(etcd, selectEtcdDoubt(cluster)).text}`,
+      `etcd of ${getLastValue(cluster.clusterName) ?? cluster.context}: ${getVerdict(cluster).text}`,
       `leader: ${leader?.name ?? 'unknown'}`,
       ...(notAllowed ? [etcdNotAllowedMessage] : []),
       ...(list === 'failed' ? [unreadMemberListText] : []),
@@ -343,6 +373,7 @@ export const etcdView: ViewDefinition<EtcdMemberView> & CommandReport = {
       key: 'f',
       name: 'defragment',
       footer: 'defragment',
+      goal: 'defragment this member',
       description: 'defragment this member',
       needs: 'etcd defragment',
       request: (view) => buildMemberRequest(view, (address) => ({ kind: 'defragment', addresses: [address] })),
@@ -351,6 +382,7 @@ export const etcdView: ViewDefinition<EtcdMemberView> & CommandReport = {
       key: 'A',
       name: 'defragment-all',
       footer: 'all',
+      goal: 'defragment all members',
       description: 'defragment all members, one at a time, the leader last',
       needs: 'etcd defragment',
       request: (_, cluster) => buildDefragmentAllRequest(cluster),
@@ -359,6 +391,7 @@ export const etcdView: ViewDefinition<EtcdMemberView> & CommandReport = {
       key: 'o',
       name: 'hand-over',
       footer: 'hand over',
+      goal: 'hand over leadership',
       description: 'move leadership to another member',
       searchNames: ['move leader', 'leader', 'leadership', 'forfeit', 'forfeit-leadership'],
       needs: 'etcd forfeit leadership',
@@ -368,6 +401,7 @@ export const etcdView: ViewDefinition<EtcdMemberView> & CommandReport = {
       key: 'm',
       name: 'disarm',
       footer: 'disarm',
+      goal: 'disarm the alarms',
       description: 'disarm the alarms',
       searchNames: ['disarm', 'alarm'],
       isRemedy: true,
@@ -381,6 +415,7 @@ export const etcdView: ViewDefinition<EtcdMemberView> & CommandReport = {
       key: 'x',
       name: 'remove-member',
       footer: 'remove',
+      goal: 'remove this dead member',
       description: 'remove a dead member from etcd',
       needs: 'etcd remove member',
       request: ({ id, name }) =>
@@ -403,7 +438,7 @@ export const etcdTab: TabDefinition = {
     const members = selectMembers(cluster).toSorted(
       (a, b) => Number(b.address === node.address) - Number(a.address === node.address),
     );
-    const { text } = describeEtcd(selectEtcd(cluster), selectEtcdDoubt(cluster));
+    const { text } = getVerdict(cluster);
     const section = memberStatusSection(members, cluster.clock, node.address);
     return {
       summary: getNodeRole(node) === 'worker' ? `workers do not run etcd; ${text}` : text,

@@ -34,6 +34,8 @@ export interface DetailLine {
    * copied.
    */
   readonly kind?: 'value' | 'command';
+  /** A view's page shows this line only in the row's full details. */
+  readonly isMinor?: boolean;
 }
 
 /** A value with more than `maxLines` lines is truncated, and ends with a line that gives the total. */

@@ -52,6 +52,8 @@ export interface ViewAction<Row> {
   /** Users rebind the key by this name under `keys` in config.json. */
   readonly name: string;
   readonly footer: string;
+  /** Stands beside the key under "what now". */
+  readonly goal: string;
   readonly description: string;
   readonly searchNames?: PaletteEntryNames;
   /** Set if the action is available only when something is wrong. Its key then comes first in the footer. */

@@ -1,3 +1,4 @@
+import type { KeyChoice } from '../../domain/base/frame.ts';
 import { parseSnapshotName } from '../../domain/cluster/etcd/snapshot-names.ts';
 import { guardedCommandByTask, type RecoveryTask } from '../../domain/recovery/guide.ts';
 import {
@@ -8,6 +9,7 @@ import {
 } from '../../domain/recovery/session.ts';
 import { findPermissionBlocker } from '../../domain/talos/roles.ts';
 import type { RecoveryManagerState } from '../../state/recovery/recoveries.ts';
+import { selectEtcd } from '../../state/selectors.ts';
 import { noPromptState } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
 import { getFocus } from '../core/view-state.ts';
@@ -21,6 +23,7 @@ import {
   updatePageView,
 } from '../pages/commands.ts';
 import { createTypeAheadGuard } from '../pages/key-hold.ts';
+import { toKeyChoice } from '../pages/task-page.ts';
 
 export type RecoveryDraft = NonNullable<RecoveryManagerState['draft']>;
 
@@ -36,6 +39,16 @@ export function getRestoreNotice(session: RecoverySession | null): string | null
   const phase = session?.phases.find(({ state }) => state === 'running')?.phase;
   const isRestoring = session?.isHalfDone && (phase === 'wipe' || phase === 'restore');
   return isRestoring ? 'etcd is being restored: Kubernetes is down until etcd runs again' : null;
+}
+
+/** The etcd page offers a restore once quorum is lost. */
+export function listRestoreChoices(screen: Screen): readonly KeyChoice[] {
+  const cluster = screen.cluster();
+  if (selectEtcd(cluster).quorum?.held !== false) return [];
+  if (findPermissionBlocker(cluster, guardedCommandByTask.restore) !== null) return [];
+  return [
+    toKeyChoice(getRecoveryKeyLabel('restore'), 'restore a snapshot', 'only if the lost members cannot come back'),
+  ];
 }
 
 export function startRecovery(screen: Screen, request: RecoveryRequest): void {

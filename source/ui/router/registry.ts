@@ -16,6 +16,7 @@ import { patternsPage } from '../logs/patterns-page.ts';
 import type { PageDefinition } from '../pages/page.ts';
 import { palettePage } from '../palette/palette-page.ts';
 import { powerPage } from '../power/power-page.ts';
+import { listRestoreChoices } from '../recovery/commands.ts';
 import { recoveryPlanPage } from '../recovery/plan-page.ts';
 import { recoveryPage } from '../recovery/session-page.ts';
 import { runPageDefinitions } from '../run/pages.ts';
@@ -44,6 +45,7 @@ export const pageDefinitionsByName: Readonly<Record<PageName, PageDefinition>> =
   etcd: createViewPage('etcd', {
     bindings: [snapshotBinding],
     head: latestSnapshotLines,
+    firstChoices: listRestoreChoices,
     progress: snapshotProgressLines,
     field: snapshotPathField,
   }),

@@ -1,4 +1,4 @@
-import type { ActionPlan, ActionRequest } from '../../domain/actions/types.ts';
+import type { ActionRequest } from '../../domain/actions/types.ts';
 import { createServiceLogSource } from '../../domain/logs/source.ts';
 import { findPermissionBlocker } from '../../domain/talos/roles.ts';
 import type { ViewAction } from '../../views/view.ts';
@@ -37,12 +37,11 @@ function selectFailingPod(screen: Screen): void {
 /** This describes what an action would do now. `reason` is the blocker, or null if the action is available. */
 interface ActionPreview {
   readonly request: ActionRequest | null;
-  readonly plan: ActionPlan | null;
   readonly reason: string | null;
 }
 
 export function previewViewAction(screen: Screen, name: ViewName, action: ViewAction<unknown>): ActionPreview {
-  const toBlocked = (reason: string): ActionPreview => ({ request: null, plan: null, reason });
+  const toBlocked = (reason: string): ActionPreview => ({ request: null, reason });
   const reason = findPermissionBlocker(screen.cluster(), action.needs);
   if (reason !== null) return toBlocked(reason);
   const row = getViewRowAtCursor(screen, name);
@@ -50,10 +49,10 @@ export function previewViewAction(screen: Screen, name: ViewName, action: ViewAc
   if (typeof request === 'string') return toBlocked(request);
   const plan = screen.sources.actions.plan(request);
   const [first] = plan.steps;
-  if (!first) return { request, plan, reason: 'nothing to do' };
+  if (!first) return { request, reason: 'nothing to do' };
   // One unblocked step is enough, because each step is checked again before it runs.
   const isAnyUnblocked = plan.steps.some(({ blocked }) => blocked.length === 0);
-  return { request, plan, reason: isAnyUnblocked ? null : (first.blocked[0] ?? null) };
+  return { request, reason: isAnyUnblocked ? null : (first.blocked[0] ?? null) };
 }
 
 /** The request is checked again and needs a confirmation before anything runs. */

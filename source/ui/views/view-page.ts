@@ -1,4 +1,5 @@
 import { keyLabel } from '../../domain/base/custom-keys.ts';
+import type { KeyChoice } from '../../domain/base/frame.ts';
 import { displayWidth } from '../../text/width.ts';
 import type { DetailLine } from '../../views/sheet.ts';
 import type { ViewVerdict } from '../../views/view.ts';
@@ -7,9 +8,10 @@ import { clusterTitle, type Screen } from '../core/screen.ts';
 import { layoutListPage } from '../format/layout.ts';
 import { defineFilterField, getPageViewState } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
+import { toKeyChoice } from '../pages/task-page.ts';
 import { getFilteredViewTable, getViewInput, getViewRowAtCursor } from '../pages/view-table.ts';
 import { cursorIndentSpan, getSectionLines, getTableWidth, sheetDetailLines } from '../tabs/sheet-lines.ts';
-import { keyHintLines } from '../text/key-lines.ts';
+import { keyChoiceLines, sectionLine } from '../text/frame-lines.ts';
 import { blankLine, type Line, span, type Tone, wrapHanging } from '../text/lines.ts';
 import { previewViewAction } from './commands.ts';
 
@@ -31,6 +33,8 @@ interface ViewPageExtras extends Omit<PageDefinition, 'content'> {
   progress?(screen: Screen, columns: number): readonly Line[];
   /** Shows what the view's keys would do, below the row's details. */
   keyEffectLines?(screen: Screen, columns: number): readonly Line[];
+  /** These come before the view's actions under "what now". */
+  firstChoices?(screen: Screen): readonly KeyChoice[];
   /** Returns at most `rows` lines for the end of the page, to fill the space that the other content leaves empty. */
   filler?(screen: Screen, columns: number, rows: number): readonly Line[];
 }
@@ -51,29 +55,16 @@ function titleLines(screen: Screen, name: ViewName, columns: number): readonly L
     : [[span(heading, 'bold')], ...wrapHanging(` ${glyph} `, text, columns, tone)];
 }
 
-/** Shows what each key would do to the selected row. Blocked keys come last, grouped by reason. */
-function actionPreviewLines(screen: Screen, name: ViewName, columns: number): readonly Line[] {
-  const previews = getViewDefinition(name).actions.map((action) => ({
-    key: keyLabel(action.name, action.key),
-    words: action.description,
-    footer: action.footer,
-    ...previewViewAction(screen, name, action),
-  }));
-  const { open = [], blocked = [] } = Object.groupBy(previews, ({ reason }) => (reason === null ? 'open' : 'blocked'));
-  const reasons = [...Map.groupBy(blocked, ({ reason }) => reason)].flatMap(([reason, same]) => {
-    const keys = same.map(({ key, words, footer }) => `${key} ${same.length === 1 ? words : footer}`);
-    return wrapHanging(' ', `${keys.join(', ')} · not now: ${reason}`, columns, 'dim', 3);
-  });
-  // Identical plans are shown once, e.g. those for "this" and "all" if there is only one member.
-  const distinct = [...Map.groupBy(open, ({ key, plan }) => JSON.stringify(plan?.steps ?? key)).values()];
-  const plans = distinct
-    .flatMap((same) => same.slice(0, 1))
-    .flatMap(({ key, words, plan }) => {
-      const [step, ...others] = plan?.steps ?? [];
-      const effect = others.length > 0 ? `${others.length + 1} steps; you confirm each` : step?.does[0];
-      return keyHintLines(key, [words, effect].filter(Boolean).join(' · '), columns);
-    });
-  return [...plans, ...reasons];
+/** Lists what can be done with the selected row. Any other key says why not when it is pressed. */
+function whatNowLines(screen: Screen, name: ViewName, extras: ViewPageExtras, columns: number): readonly Line[] {
+  const { actions } = getViewDefinition(name);
+  if (actions.length === 0 || getPageViewState(screen, name).isWhole) return [];
+  const choices = actions
+    .filter((action) => previewViewAction(screen, name, action).reason === null)
+    .map((action) => toKeyChoice(keyLabel(action.name, action.key), action.goal));
+  const first = extras.firstChoices?.(screen) ?? [];
+  const details = toKeyChoice(keyLabel('details', 'd'), 'see all details');
+  return [blankLine, sectionLine('what now', '', columns), ...keyChoiceLines([...first, ...choices, details], columns)];
 }
 
 function emptyPageDetails(screen: Screen, name: ViewName): readonly DetailLine[] {
@@ -113,8 +104,9 @@ function viewPageContent(screen: Screen, name: ViewName, extras: ViewPageExtras,
   const { titles, rows } = getSectionLines(table, getTableWidth(columns));
   const key = view.getKey(row);
   const selected = table.rows.find((one) => one.key === key);
-  const rowDetails = selected?.details?.() ?? [];
-  const maxLines = getPageViewState(screen, name).isWhole ? Number.POSITIVE_INFINITY : maxLinesPerDetail;
+  const { isWhole } = getPageViewState(screen, name);
+  const rowDetails = (selected?.details?.() ?? []).filter(({ isMinor }) => isWhole || !isMinor);
+  const maxLines = isWhole ? Number.POSITIVE_INFINITY : maxLinesPerDetail;
   const title = selected?.title ?? view.getTitle(row);
   // Both the row and the divider truncate a long title, so the details repeat it in full.
   const isTruncated = displayWidth(title) > columns - 4 && rowDetails.every(({ text }) => !text.includes(title));
@@ -130,7 +122,7 @@ function viewPageContent(screen: Screen, name: ViewName, extras: ViewPageExtras,
       ...(isTruncated ? wrapHanging(' ', title, columns) : []),
       ...withoutRepeatedLabels(rowDetails).flatMap((detail) => sheetDetailLines(detail, columns, undefined, maxLines)),
       ...(extras.keyEffectLines?.(screen, columns) ?? []),
-      ...(view.actions.length === 0 ? [] : [blankLine, ...actionPreviewLines(screen, name, columns)]),
+      ...whatNowLines(screen, name, extras, columns),
     ],
   };
   return withFiller(screen, content, extras, columns);

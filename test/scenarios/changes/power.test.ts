@@ -180,7 +180,7 @@ it('reports the dead member left by a non-graceful reset, and removes it on the 
   await sees(/^ . intel .*✖ not responding/m);
   await moveTo(run, /^ ▸ intel /);
   // One try that failed is not enough to call it dead.
-  await sees('x remove a dead member from etcd · The member');
+  await sees('x remove this dead member');
   key('x');
   await sees(/Type intel to .*Esc: other keys/);
   key('intel');

@@ -91,7 +91,7 @@ describe('the etcd page', () => {
     lab.fault('node-down:m1mac');
     await terminal.waitFor(/▸ m1mac .*✖ not responding/);
     // One answer that was missed is not enough.
-    await terminal.waitFor('x remove a dead member from etcd · The member');
+    await terminal.waitFor('x remove this dead member');
     terminal.write('x');
     await confirm(terminal, 'm1mac');
     await terminal.waitFor(/✔ etcd member m1mac +done/);

@@ -255,8 +255,21 @@ describe('other keys and details', () => {
     const app = await openPage(etcdStates.alarm);
     await app.press('jy');
     expect(app.asked.at(-1)).toBe(
-      `copy ${memberId('intel')}  intel  ${intel}  member  ▲ alarm NOSPACE  59 MB  21 MB (36 %)  64 %  0  7  3.6.5`,
+      `copy ${memberId('intel')}  intel  ${intel}  member  ▲ alarm NOSPACE  59 MB  21 MB (36 %)  64 %  3.6.5`,
     );
+  });
+
+  it('an alarm is the verdict, and its remedy shows on every member', async () => {
+    const app = await openPage(etcdStates.alarm);
+    expect(app.lastFrame()).toContain('✖ alarm NOSPACE, so Kubernetes cannot write');
+    expect(app.lastFrame()).toMatch(/▸ ryzen[\s\S]*Defragment every member/);
+  });
+
+  it('raft figures show only after d', async () => {
+    const app = await openPage(etcdStates.healthy);
+    expect(app.lastFrame()).not.toMatch(/raft|TERM/);
+    await app.press('d');
+    expect(app.lastFrame()).toMatch(/raft +term 7/);
   });
 
   it('an alarm says what to do about it', async () => {
