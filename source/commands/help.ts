@@ -45,7 +45,7 @@ const optionRows = (options: OptionSpecs): readonly string[] => Object.entries(o
 const titleByCommandGroup: Readonly<Record<CommandGroup, string>> = {
   cluster: 'Cluster',
   change: 'Change a node (you confirm by typing its name)',
-  machine: 'Inspect nodes (all of them, unless you name some)',
+  machine: 'Inspect nodes (all of them, unless you name some; each has its own --help)',
   setup: 'Setup',
 };
 
@@ -56,14 +56,21 @@ const formatCommandRow = ({ name, text = '', summary }: HelpPage): string =>
 const sectionLines = (title: string, lines: readonly string[]): readonly string[] =>
   lines.length === 0 ? [] : [title, ...lines, ''];
 
-const commandGroupLines = (group: CommandGroup): readonly string[] =>
-  sectionLines(
-    titleByCommandGroup[group],
-    allCommands
-      .filter((one) => one.group === group)
-      .flatMap(withSubcommands)
-      .map(formatCommandRow),
-  );
+/** These stand at the top, beside the live view. */
+const mainCommandNames = ['upgrade', 'logs'];
+
+function commandGroupLines(group: CommandGroup): readonly string[] {
+  const pages = allCommands
+    .filter((command) => command.group === group && !mainCommandNames.includes(command.name))
+    .flatMap(withSubcommands);
+  const names = wrapWords(pages.map(({ name }) => name).join(', '), helpWidth - 2).map((line) => `  ${line}`);
+  return sectionLines(titleByCommandGroup[group], group === 'machine' ? names : pages.map(formatCommandRow));
+}
+
+const mainCommandRows = (): readonly string[] =>
+  mainCommandNames
+    .flatMap((name) => allCommands.filter((command) => command.name === name))
+    .map((command) => formatCommandRow({ ...command, name: `talos-tui ${command.name}` }));
 
 const exampleRows = (name: string): readonly string[] =>
   (examplesByHelpPage[name] ?? []).flatMap(([purpose, line]) => ['', `  # ${purpose}`, `  $ ${line}`]).slice(1);
@@ -82,6 +89,7 @@ function formatProgramHelp(): string {
     '',
     'Usage',
     formatHelpRow('talos-tui [OPTIONS]', liveViewCommand.summary),
+    ...mainCommandRows(),
     ...Object.entries(liveViewCommand.options).map(([name, { help }]) => formatHelpRow(`talos-tui --${name}`, help)),
     formatHelpRow('talos-tui COMMAND …', 'run one of the commands below'),
     formatHelpRow('talos-tui COMMAND --help', 'show the options and examples of a command'),

@@ -213,7 +213,7 @@ function unreadCheckDetails(unread: ReturnType<typeof summarizeChecks>, input: D
   const byReason = Map.groupBy(unread, ({ name, error }) => (explained.includes(name) ? null : error));
   return [...byReason].map(([error, all]) => {
     const names = all.map(({ name }) => name).join(', ');
-    return { label: 'not read', text: error === null ? names : `${names}: ${withoutRpcWrapping(error)}` };
+    return { label: 'not checked', text: error === null ? names : `${names}: ${withoutRpcWrapping(error)}` };
   });
 }
 
@@ -239,7 +239,7 @@ function pendingCheckDetails(input: DoctorInput): readonly DetailLine[] {
   const open = summarizeChecks(toDiagnosis(input)).filter(
     ({ reading }) => reading > 0 && input.viewState.readAt === null,
   );
-  return open.length === 0 ? [] : [{ label: 'reading', text: pluralize(open.length, 'more check') }];
+  return open.length === 0 ? [] : [{ label: 'pending', text: pluralize(open.length, 'more check') }];
 }
 
 /** Lists the checks that could not be read, the nodes still starting or recovering, and muted findings. */

@@ -34,11 +34,15 @@ it.each([null, ...pages].map((page) => [page?.name ?? 'view', page] as const))(
   },
 );
 
+it('leads with the live view, upgrades and logs', () => {
+  expect(formatHelp(null)).toMatch(/^.*\n\nUsage\n.*live view.*\n {2}talos-tui upgrade .*\n {2}talos-tui logs /);
+});
+
 it('lists every command and option, in at most 80 columns', () => {
   const whole = formatHelp(null);
   for (const name of Object.keys(sharedOptions)) expect(whole).toContain(`--${name}`);
   for (const page of pages) {
-    expect(whole).toContain(`\n  ${page.name} `);
+    expect(whole).toMatch(new RegExp(`(\\n  (talos-tui )?|, )${page.name}[ ,\\n]`));
     for (const name of Object.keys(getOwnOptions(page))) expect(formatHelp(page)).toContain(`--${name}`);
   }
   const lines = [null, ...pages].flatMap((page) => formatHelp(page).split('\n'));

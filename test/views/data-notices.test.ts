@@ -83,7 +83,7 @@ describe('the doctor', () => {
   it('says which system it could not read', () => {
     const { text, exitCode } = examine({ cluster: withStorage(unreadable) });
     expect(text).toContain('doctor: cannot read Longhorn; no other problem found');
-    expect(text).toContain('not read: Longhorn: forbidden');
+    expect(text).toContain('not checked: Longhorn: forbidden');
     expect(exitCode).toBe(1);
   });
 });

@@ -147,5 +147,5 @@ it('omits the reason for a failed read if a reported problem already explains it
     warnings: failed,
   });
   const { text } = buildReportText(doctorReport, { ...input, nodes: [], now: readAt });
-  expect(text).toMatch(/^not read: .*pods that cannot start$/m);
+  expect(text).toMatch(/^not checked: .*pods that cannot start$/m);
 });

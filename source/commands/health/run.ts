@@ -63,7 +63,7 @@ async function runHealthChecks({ engine, talosOnly, print: printLines }: HealthC
   printLines?.([`Talos checks of ${cluster}`, ...talos.flatMap((one) => formatHealthCheck(one, nameOf))]);
   const outcome = { cluster, context: state.context, isAnswered: isAnyNodeResponding(state), talos, talosctl: null };
   if (talosOnly) return outcome;
-  printLines?.(['', 'talosctl health']);
+  printLines?.(['', 'talosctl health waits for:']);
   const talosctl = await runTalosctlHealth(engine, (one) => printLines?.(formatHealthCheck(one, nameOf)));
   const { steps, error } = talosctl;
   printLines?.(steps.filter((one) => one.state !== 'passed').flatMap((one) => formatHealthCheck(one, nameOf)));

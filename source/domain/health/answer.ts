@@ -48,6 +48,8 @@ function describeCause(first: ClusterProblem, problems: readonly ClusterProblem[
   const who = nameOrCount(names, 'node');
   const verb = names.length === 1 ? 'is' : 'are';
   if (problems.every(({ excuse }) => excuse === 'starting')) return `${who} ${verb} starting`;
+  const ofNodes = problems.filter((problem) => problem.subject.kind === 'node');
+  if (ofNodes.every((problem) => problem.finding?.name === 'not-responding')) return `${who} ${verb} not responding`;
   if (names.length > 1)
     return first.severity === 'unknown' ? `The health of ${who} is unknown` : `${who} need attention`;
   if (finding?.name === 'cni') return `${who} has no pod network`;

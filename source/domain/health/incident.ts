@@ -38,6 +38,7 @@ export interface IncidentSummary {
   readonly facts: readonly Fact[];
   readonly lead: IncidentApp | null;
   readonly log: LogSource | null;
+  readonly isQuorumLost?: boolean;
   readonly hasUnfinishedRun?: boolean;
 }
 
@@ -80,6 +81,8 @@ function findLog({ finding }: ClusterProblem): LogSource | null {
 }
 
 const isSilence = ({ finding }: ClusterProblem): boolean => finding?.name === 'not-responding';
+
+const isLostQuorum = ({ finding }: Pick<ClusterProblem, 'finding'>): boolean => finding?.name === 'etcd-quorum';
 
 /** Leaves out what row 2 says about a single problem. */
 function listCauses(problem: ClusterProblem, isSingle: boolean): readonly string[] {
@@ -131,10 +134,14 @@ function listRisks(problems: readonly ClusterProblem[], quorum: Quorum | null): 
 
 const maxOthersInFull = 3;
 
+function describeOther(other: ClusterProblem): string {
+  if (other.subject.kind === 'run') return other.short;
+  return formatWithSubject(isSilence(other) ? { subject: other.subject, text: other.short } : other);
+}
+
 function listOthers(others: readonly ClusterProblem[]): readonly string[] {
   const [first] = others;
-  if (!first || others.length <= maxOthersInFull)
-    return others.map((other) => (other.subject.kind === 'run' ? other.short : formatWithSubject(other)));
+  if (!first || others.length <= maxOthersInFull) return others.map(describeOther);
   return [formatWithSubject({ subject: first.subject, text: first.short }) + andMore(others.length - 1, ', ')];
 }
 
@@ -173,7 +180,7 @@ export function buildIncident({ problems: all, selected, apps, quorum, now }: In
       isList: true,
     },
     { label: 'risk', mood: 'warning', items: listRisks(problems, quorum) },
-    { label: 'also', mood: 'warning', items: listOthers(others) },
+    { label: 'also', mood: 'warning', items: listOthers(others.filter((other) => !isLostQuorum(other))) },
     { label: 'left over', mood: 'warning', items: run?.leftovers ?? [] },
     { label: 'degraded', mood: 'warning', items: listDegradedApps(apps), isList: true },
     { label: 'effect', mood: 'plain', items: listEffects(problem, apps), isList: true },
@@ -183,6 +190,7 @@ export function buildIncident({ problems: all, selected, apps, quorum, now }: In
     facts: facts.filter(({ items }) => items.length > 0),
     lead,
     log: findLog(problem),
+    isQuorumLost: problems.flatMap((cause) => [cause, ...cause.effects]).some(isLostQuorum),
     hasUnfinishedRun: run !== undefined,
   };
 }

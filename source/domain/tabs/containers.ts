@@ -79,8 +79,9 @@ export function getContainerCpuPercents({
 const statusLabels: Readonly<Record<string, string>> = {
   RUNNING: 'running',
   CONTAINER_RUNNING: 'running',
-  SANDBOX_READY: 'ready',
-  SANDBOX_NOTREADY: 'not ready',
+  // Only Kubernetes knows whether the pod is ready.
+  SANDBOX_READY: 'running',
+  SANDBOX_NOTREADY: 'stopped',
   CONTAINER_EXITED: 'ended',
   CONTAINER_CREATED: 'created',
   CONTAINER_UNKNOWN: 'unknown',
@@ -90,12 +91,11 @@ export function formatContainerStatus(status: string): string {
   return statusLabels[status] ?? status.toLowerCase().replaceAll('_', ' ');
 }
 
-export const isContainerRunning = ({ status }: Container): boolean =>
-  ['running', 'ready'].includes(formatContainerStatus(status));
+export const isContainerRunning = ({ status }: Container): boolean => formatContainerStatus(status) === 'running';
 
 /**
  * Returns the IDs of pods in which only the sandbox runs, because their image cannot be pulled or they keep exiting.
- * The sandbox of such a pod is still reported as "ready".
+ * The sandbox of such a pod is still reported as running.
  */
 export function findSandboxOnlyPods(containers: readonly Container[]): ReadonlySet<string> {
   const running = containers.filter((one) => one.isInPod && isContainerRunning(one)).map(({ id }) => id.split(':')[0]);

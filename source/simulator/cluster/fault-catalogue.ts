@@ -93,8 +93,8 @@ export const faultsByName = {
   maintenance: { where: 'node', symptom: 'The node awaits a configuration; when this ends, it boots.' },
   'shutting-down': { where: 'node', symptom: 'The node is on its way down for a shutdown.' },
   resetting: { where: 'node', symptom: 'The node is being reset.' },
-  'shutdown-hangs': { where: 'node', symptom: 'A shutdown never comes to its end: the node stays up.' },
-  'reboot-fails': { where: 'node', symptom: 'A reboot never comes to its end: the node stays up.' },
+  'shutdown-hangs': { where: 'node', symptom: 'A shutdown never finishes: the node stays up.' },
+  'reboot-fails': { where: 'node', symptom: 'A reboot never finishes: the node stays up.' },
   'reset-fails': { where: 'node', symptom: 'A reset cannot wipe the disk: the node stays up without services.' },
   'request-pending': {
     where: 'node',
@@ -141,7 +141,7 @@ export const faultsByName = {
   },
   'manifests-dns-address': {
     where: 'cluster',
-    symptom: 'The DNS service has another address than its new manifest.',
+    symptom: 'The DNS service has a different address from its new manifest.',
   },
   'manifests-hang': {
     where: 'cluster',

@@ -2,7 +2,8 @@ import { kubectlLine, talosctlLine } from '../../domain/base/command-line.ts';
 import { formatKey } from '../../domain/base/custom-keys.ts';
 import type { ServiceVerb } from '../../domain/talos/service-verbs.ts';
 import { fitToWidth, maxWidth } from '../../text/width.ts';
-import { clusterTitle, type KeyBinding, type Screen } from '../core/screen.ts';
+import type { KeyBinding, Screen } from '../core/screen.ts';
+import { clusterTitle } from '../core/screen.ts';
 import type { KeyboardFocus } from '../core/view-state.ts';
 import type { KeyName } from '../input/keys.ts';
 import { closePage, getPageViewState, updatePageView } from '../pages/commands.ts';
@@ -55,7 +56,7 @@ function createEntry(
   return { key, focus: 'table', group, title: () => title, commands: () => commands, saferAlternative };
 }
 
-/** This lists all node and cluster actions in display order. */
+/** All node and cluster actions. The usual ones come first, so that they fit on a small terminal. */
 export const actionCatalogue: readonly CatalogueEntry[] = [
   createServiceEntry('T', 'restart'),
   createServiceEntry('U', 'start'),
@@ -91,6 +92,48 @@ export const actionCatalogue: readonly CatalogueEntry[] = [
     'Checks the snapshot and every control plane before the first wipe, and saves what each still has. You confirm each step. It continues after an interruption.',
   ),
   createEntry(
+    'R',
+    'node',
+    'reboot',
+    ['talosctl reboot'],
+    'Checks quorum and health, then reboots one node at a time. You type its name to confirm, and it is watched until it is back. talosctl reboots all given nodes at once.',
+  ),
+  createEntry(
+    'O',
+    'node',
+    'drain',
+    ['kubectl drain NAME'],
+    'Lists the pods that a disruption budget protects, and those that do not come back. You type the node’s name to confirm.',
+  ),
+  createEntry(
+    'o',
+    'node',
+    'cordon, uncordon',
+    ['kubectl cordon NAME', 'kubectl uncordon NAME'],
+    'Warns if new pods have nowhere else to go. You type the node’s name to confirm.',
+  ),
+  createEntry(
+    'A',
+    'node',
+    'apply configuration',
+    ['talosctl apply-config -f FILE'],
+    'Brings nodes in line with your config files, one at a time. New values start in try mode: they revert unless you keep them, even if they make the node unreachable. A reboot asks first, and drains the node.',
+  ),
+  createEntry(
+    'E',
+    'node',
+    'edit configuration',
+    ['talosctl edit machineconfig'],
+    'Hides secrets from the editor. Checks what you have written before the node gets it; if there is a mistake, the editor opens again at its line. Then it is applied like your config files: in try mode first, or with a reboot that you confirm.',
+  ),
+  createEntry(
+    'u',
+    'cluster',
+    'upgrade',
+    ['talosctl upgrade --image IMAGE'],
+    'Plans the whole cluster, then upgrades one node at a time. Checks before each node; you type its name to confirm. talosctl takes all given nodes down at once.',
+  ),
+  createEntry(
     'h',
     'cluster',
     'doctor',
@@ -102,7 +145,7 @@ export const actionCatalogue: readonly CatalogueEntry[] = [
     'cluster',
     'drift',
     ['talosctl get machineconfig -o yaml'],
-    'Compares all nodes with your folder, ignoring formatting; secrets stay hidden.',
+    'Compares all nodes with your config files, ignoring formatting; secrets stay hidden.',
   ),
   createEntry(
     'K',
@@ -112,34 +155,6 @@ export const actionCatalogue: readonly CatalogueEntry[] = [
     'Asks before it overwrites anything. Only you can read the file (0600). You choose the context name, and see what was written.',
   ),
   createEntry(
-    'u',
-    'cluster',
-    'upgrade',
-    ['talosctl upgrade --image IMAGE'],
-    'Plans the whole cluster, then upgrades one node at a time. Checks before each node; you type its name to confirm. talosctl takes all given nodes down at once.',
-  ),
-  createEntry(
-    'A',
-    'node',
-    'apply configuration',
-    ['talosctl apply-config -f FILE'],
-    'Brings nodes in line with your folder, one at a time. New values are on trial first: they revert unless you keep them, even if they make the node unreachable. A reboot asks first, and drains the node.',
-  ),
-  createEntry(
-    'E',
-    'node',
-    'edit configuration',
-    ['talosctl edit machineconfig'],
-    'Hides secrets from the editor. Checks what you have written before the node gets it; if there is a mistake, the editor opens again at its line. Then it is applied like the folder’s configuration: on trial first, or with a reboot that you confirm.',
-  ),
-  createEntry(
-    'B',
-    'node',
-    'support bundle',
-    ['talosctl support -O FILE'],
-    'Writes one file per node that only you can read (0600). Shows what it holds, and what could not be collected.',
-  ),
-  createEntry(
     'L',
     'node',
     'logs',
@@ -147,11 +162,11 @@ export const actionCatalogue: readonly CatalogueEntry[] = [
     'Merges the logs of several nodes and services, with search and filter. No line is lost or repeated when a log stream is interrupted.',
   ),
   createEntry(
-    'R',
+    'B',
     'node',
-    'reboot',
-    ['talosctl reboot'],
-    'Checks quorum and health, then reboots one node at a time. You type its name to confirm, and it is watched until it is back. talosctl reboots all given nodes at once.',
+    'support bundle',
+    ['talosctl support -O FILE'],
+    'Writes one file per node that only you can read (0600). Shows what it holds, and what could not be collected.',
   ),
   createEntry(
     'X',
@@ -173,20 +188,6 @@ export const actionCatalogue: readonly CatalogueEntry[] = [
     'reset: wipe',
     ['talosctl reset'],
     'Shows what is wiped and how the machine ends up before it asks. Offers an etcd snapshot first, keeps quorum, and lists what is left in etcd and Kubernetes.',
-  ),
-  createEntry(
-    'o',
-    'node',
-    'cordon, uncordon',
-    ['kubectl cordon NAME', 'kubectl uncordon NAME'],
-    'Warns if new pods have nowhere else to go. You type the node’s name to confirm.',
-  ),
-  createEntry(
-    'O',
-    'node',
-    'drain',
-    ['kubectl drain NAME'],
-    'Lists the pods that a disruption budget protects, and those that do not come back. You type the node’s name to confirm.',
   ),
   createEntry(
     'D',
@@ -215,14 +216,16 @@ interface BoundAction {
 
 const getActionId = ({ entry: { focus, key } }: BoundAction): string => `${focus} ${key}`;
 
+/** What is possible comes first. */
 function listBoundActions(screen: Screen): readonly BoundAction[] {
-  return actionCatalogue.flatMap((entry) => {
+  const actions = actionCatalogue.flatMap((entry) => {
     const binding = screen.bindingOf(entry.key, entry.focus);
     if (!binding) return [];
     const { keys } = binding;
     const key = keys.includes(entry.key) ? entry.key : (keys[0] ?? null);
     return { entry, key, binding, blocker: binding.unavailable?.(screen) ?? null };
   });
+  return actions.toSorted((a, b) => Number(a.blocker !== null) - Number(b.blocker !== null));
 }
 
 function getSelectedAction(screen: Screen): BoundAction | undefined {
@@ -305,8 +308,8 @@ function actionDetailLines(screen: Screen, { entry, binding, blocker }: BoundAct
   return [
     ...(blocker === null ? [] : wrapHanging(' – ', `not now: ${blocker}`, columns, 'warning')),
     ...wrapHanging(' ', `${capitalize(binding.description)}.`, columns),
-    ...entry.commands(screen).flatMap((text, index) => labelledLines(index === 0 ? 'instead of' : '', text, columns)),
     ...labelledLines('safer here', entry.saferAlternative, columns),
+    ...entry.commands(screen).flatMap((text, index) => labelledLines(index === 0 ? 'instead of' : '', text, columns)),
   ];
 }
 

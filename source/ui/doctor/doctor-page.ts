@@ -20,6 +20,7 @@ import type { PowerTask } from '../../domain/power/types.ts';
 import { shouldShowNotice } from '../../domain/releases/notices.ts';
 import { findPermissionBlocker, type GuardedCommand } from '../../domain/talos/roles.ts';
 import { createDetailsLookup } from '../../state/doctor/select-diagnosis.ts';
+import { selectFindings } from '../../state/findings.ts';
 import { selectReleaseNotices } from '../../state/release-notices.ts';
 import { selectNodeNameLookup } from '../../state/selectors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
@@ -236,7 +237,25 @@ const unmuteAllAction = defineKeyAction((screen) =>
     : () => saveMuteChange(screen, null, 'unmuted all but the names in config.json'),
 );
 
+const isQuorumLost = (screen: Screen): boolean =>
+  selectFindings(screen.cluster()).some(({ name }) => name === 'etcd-quorum');
+
+const restoreAction = defineKeyAction((screen) => {
+  const restore = screen.bindingOf('V', 'table');
+  if (!restore || !isQuorumLost(screen)) return 'etcd has not lost its quorum';
+  return restore.unavailable?.(screen) ?? (() => restore.run(screen));
+});
+
 const doctorBindings: readonly KeyBinding[] = [
+  {
+    name: 'restore',
+    keys: ['V'],
+    yields: true,
+    focus: ['doctor'],
+    footer: 'restore',
+    description: 'restore etcd from a backup, if its quorum is lost for good',
+    ...restoreAction,
+  },
   {
     name: 'fix',
     keys: ['f'],
@@ -293,6 +312,7 @@ const doctorBindings: readonly KeyBinding[] = [
     yields: true,
     focus: ['doctor', 'node-security'],
     footer: 'upgrade',
+    footerNow: (screen) => (isQuorumLost(screen) ? null : 'upgrade'),
     description: 'plan an upgrade, if Talos or Kubernetes is behind',
     unavailable: (screen) =>
       selectReleaseNotices(screen.cluster()).some(shouldShowNotice) ? null : 'no upgrade is known to be due',

@@ -29,7 +29,7 @@ interface RowPatch {
 
 /** A patch is unsafe in these states, because talosctl patches the active configuration and saves it to disk. */
 const patchBlockerByPendingState = {
-  trial: 'on trial: a patch would make the whole trial permanent',
+  trial: 'in try mode: a patch would make all of it permanent',
   staged: 'a configuration is staged: a patch would drop it',
 } as const;
 

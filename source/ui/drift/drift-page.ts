@@ -177,16 +177,16 @@ function getQuestionDetails(screen: Screen): readonly DetailLine[] | null {
 function describeFix({ difference }: Extract<DriftRow['finding'], { kind: 'difference' }>): string {
   const apply = keyLabel('apply', 'A');
   if (findOlderSide(difference) === 'folder')
-    return `press ${keyLabel('write-versions', 'v')} to write the newer version into the folder; you see the line first`;
+    return `press ${keyLabel('write-versions', 'v')} to write the newer version into your files; you see the line first`;
   if (isSchematicDifference(difference))
-    return `press ${keyLabel('write-versions', 'v')} to write the running schematic into the folder; or ${apply}, then ${keyLabel('upgrade', 'u')}, to install that of the folder`;
+    return `press ${keyLabel('write-versions', 'v')} to write the running schematic into your files; or ${apply}, then ${keyLabel('upgrade', 'u')}, to install theirs`;
   if (isTalosUpgradeDifference(difference))
-    return `press ${apply}, then ${keyLabel('upgrade', 'u')}, to upgrade to the image that the folder names`;
+    return `press ${apply}, then ${keyLabel('upgrade', 'u')}, to upgrade to the image that your files name`;
   if (difference.folder === undefined && canChangeKubernetesVersion(difference))
-    return `add the image to the folder; applying never removes it, because that would change the Kubernetes version`;
+    return `add the image to your files; applying never removes it, because that would change the Kubernetes version`;
   return difference.folder === undefined
     ? `applying keeps what only the node has; \`talos-tui apply --remove\` removes it`
-    : `press ${apply} to apply the folder’s configuration; you see the changes first`;
+    : `press ${apply} to apply your config files; you see the changes first`;
 }
 
 /** Shows the keys that fix a difference, and the patch command or the reason why there is none. */
@@ -200,7 +200,7 @@ function fixAdviceLines(screen: Screen, columns: number): readonly Line[] {
     ...fixLines,
     ...labelledLines(
       'or',
-      `press ${keyLabel('copy', 'y')} to copy a patch that gives the node what the folder has; save it as FILE and run${patch.each}:`,
+      `press ${keyLabel('copy', 'y')} to copy a patch that gives the node what your files have; save it as FILE and run${patch.each}:`,
       columns,
     ),
     ...fullCommandLines(patch.command, columns),

@@ -19,7 +19,7 @@ export interface ClusterRow extends Answer {
   readonly label: string;
 }
 
-const unread: Answer = { mood: 'unknown', text: 'not read' };
+const unread: Answer = { mood: 'unknown', text: 'not checked' };
 
 function describeApps(state: ClusterState): Answer {
   const { ready, total } = countReadyApps(state);
@@ -39,7 +39,7 @@ function describeFullestDisk(state: ClusterState): Answer {
   const text = `fullest /var: ${formatPercentCell(fullest.usedPercent)}, on ${selectNodeNameLookup(state)(fullest.address)}`;
   if (fullest.fullness) return { mood: 'warning', text };
   const missing = state.nodes.ids.length - disks.length;
-  return missing === 0 ? { mood: 'healthy', text } : { mood: 'unknown', text: `${text}; ${missing} not read` };
+  return missing === 0 ? { mood: 'healthy', text } : { mood: 'unknown', text: `${text}; ${missing} not checked` };
 }
 
 function describeStorage(state: ClusterState): Answer {

@@ -21,7 +21,10 @@ function toAppChoice({ app, pod, isCause }: IncidentApp): KeyChoice {
 }
 
 /** The most useful comes first. */
-function listChoices({ problem, lead, log, hasUnfinishedRun }: IncidentSummary, hasLog: boolean): readonly KeyChoice[] {
+function listChoices(
+  { problem, lead, log, hasUnfinishedRun, isQuorumLost }: IncidentSummary,
+  hasLog: boolean,
+): readonly KeyChoice[] {
   const fix = problem.remedy?.fix;
   const choices: KeyChoice[] = [];
   const add = (key: string, goal: string, cost = '', isRecommended = false) =>
@@ -36,6 +39,7 @@ function listChoices({ problem, lead, log, hasUnfinishedRun }: IncidentSummary, 
   if (lead?.isCause) choices.push(toAppChoice(lead));
   const isFixBest = fix !== undefined && !lead?.isCause;
   add(keyLabel('health', 'h'), 'open the doctor', fix ? `offers a fix: ${fix.action}` : evidence, isFixBest);
+  if (isQuorumLost) add(keyLabel('restore', 'V'), 'restore a backup', 'only if those members are gone for good');
   if (hasUnfinishedRun) addRun(false);
   if (log && hasLog) add(keyLabel('log-pane', 'l'), `read the ${log.name} log`);
   if (problem.subject.kind === 'etcd') add(keyLabel('etcd', 'e'), 'open etcd', 'members, alarms and maintenance');

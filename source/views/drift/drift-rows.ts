@@ -38,7 +38,7 @@ export function driftFindingSummary(finding: DriftFinding): string {
     case 'difference':
       return formatConfigLocation(finding.difference);
     case 'pending':
-      return finding.pending === 'trial' ? 'on trial: it will revert' : 'staged for the next reboot';
+      return finding.pending === 'trial' ? 'in try mode: it will revert' : 'staged for the next reboot';
     case 'no file':
       return 'no file in the folder';
     case 'other cluster':
@@ -221,7 +221,7 @@ const countLabelByStatus: Readonly<Record<DriftStatus, string>> = {
   'in part': 'compared in part',
   differs: 'differ',
   staged: 'staged',
-  'on trial': 'on trial',
+  'on trial': 'in try mode',
   'no file': 'without a file',
   'several files': 'with several files',
   'other cluster': 'for another cluster',

@@ -121,7 +121,7 @@ function emptyPageDetails({ viewState, nodes: addresses, cluster }: DriftInput):
   const [only = ''] = addresses;
   const subject =
     addresses.length === 1 ? `${selectNodeNameLookup(cluster)(only)} is` : `All ${addresses.length} nodes are`;
-  return [textDetail(`✔ ${subject} in sync with the folder.`, 'good')];
+  return [textDetail(`✔ ${subject} in sync with your config files.`, 'good')];
 }
 
 /** Reports how many of the folder's files still need converting to the Talos 1.14 form. */
@@ -149,7 +149,7 @@ function headerRemarks({ viewState }: DriftInput): readonly DetailLine[] {
     ...(viewState.proofs ?? []).map(({ text, isSame }) =>
       isSame ? textDetail(`✔ ${text}`, 'good') : textDetail(`▲ ${text}`, 'warning'),
     ),
-    ...(given.length === 0 ? [] : [textDetail(`not in the folder, taken from the nodes: ${given.join(', ')}`)]),
+    ...(given.length === 0 ? [] : [textDetail(`not in your files, taken from the nodes: ${given.join(', ')}`)]),
     ...(folder.assignments?.isConfirmed === false
       ? [textDetail(`▲ press ${keyLabel('assign-patches', 'P')} to confirm which nodes get which patch`, 'warning')]
       : []),
@@ -426,7 +426,7 @@ export const driftView: ViewDefinition<DriftRow, DriftState> & CommandReport<Dri
   keyName: 'compare',
   description: 'show drift: compare the nodes with your config files',
   searchNames: ['drift', 'diff', 'compare'],
-  refresh: 'read the folder and the nodes again',
+  refresh: 'read your files and the nodes again',
   filter: 'filter the differences by place or node',
   rows: ({ viewState, nodes }) => (isForOtherCluster(viewState) ? [] : listDriftRows(viewState, nodes)),
   getKey: ({ key }) => key,
@@ -455,7 +455,7 @@ export const driftView: ViewDefinition<DriftRow, DriftState> & CommandReport<Dri
     const given = folder.given.join(', ');
     return [
       `${clusterNameText(cluster)}, compared with ${folder.path}`,
-      ...(given === '' ? [] : [`Not in the folder, taken from the nodes: ${given}`]),
+      ...(given === '' ? [] : [`Not in your files, taken from the nodes: ${given}`]),
     ];
   },
   sections: (input) => [{ key: 'differences', columns: [], rows: groupedDifferenceRows(input), isList: true }],

@@ -185,7 +185,7 @@ export function buildSharedReport(input: SharedReportInput): SharedReport {
   const firstExtra = parts.filter(hasLines).length;
   const safe = hidePrivateText(all, diagnosed, [...(getCurrentApps(input.cluster)?.keys() ?? [])]);
   return {
-    intro: `Collected by talos-tui at ${formatUtcDateTime(input.now)}. Public addresses (now 198.18.x.x and 2001:db8::), domains, serial numbers and random-looking words (\`[id1]\`) have stand-ins. \`…\` marks what is left out.`,
+    intro: `Collected by talos-tui at ${formatUtcDateTime(input.now)}. Public addresses (now 198.18.x.x and 2001:db8::), domains, serial numbers and random-looking words (\`[id1]\`) have placeholders. \`…\` marks what is left out.`,
     parts: safe.slice(0, firstExtra),
     extras: safe.slice(firstExtra).map(withUniqueName),
   };

@@ -51,7 +51,7 @@ function differenceMarkText(differences: readonly ConfigDifference[]): string {
   const [first, ...others] = differences;
   if (!first) return '';
   if (others.length > 0) return `▲ ${differences.length} differ`;
-  if (first.folder === undefined) return '▲ not in the folder';
+  if (first.folder === undefined) return '▲ not in your files';
   if (first.node === undefined) return '▲ folder has more';
   return `▲ folder: ${shortenValuePair(first.folder, first.node, maxValueWidth)[0]}`;
 }
@@ -78,10 +78,10 @@ function comparisonSuffixText(comparison: NodeComparison | undefined): string {
   if (comparison?.kind !== 'compared') return '';
   const { pending, isThisCluster, differences } = comparison.drift;
   if (!isThisCluster) return '';
-  if (pending !== null) return pending === 'trial' ? ', on trial' : ', another one is staged for the next reboot';
+  if (pending !== null) return pending === 'trial' ? ', in try mode' : ', another one is staged for the next reboot';
   if (differences.length === 0)
-    return comparison.isPart ? ', partly compared with the folder' : ', same as in the folder';
-  return `, ${pluralize(differences.length, 'difference')} from the folder: ${keyLabel('compare', 'c')} ${differences.length === 1 ? 'shows it' : 'lists them'}`;
+    return comparison.isPart ? ', partly compared with your files' : ', same as in your files';
+  return `, ${pluralize(differences.length, 'difference')} from your files: ${keyLabel('compare', 'c')} ${differences.length === 1 ? 'shows it' : 'lists them'}`;
 }
 
 const secretsHiddenNote: DetailLine = {

@@ -9,9 +9,9 @@ export function formatDayOrTime(at: number, now: number): string {
   return now - at < dayMs ? text.slice(-5) : text.replace(/ .*/, '');
 }
 
-/** Prefixes the time with "by" if the event may have happened much earlier, while the cluster was not being watched. */
+/** Prefixes the time with "before" if the event may have happened much earlier, while the cluster was not being watched. */
 export const formatEntryTime = ({ at, notBefore = at }: TimelineEntry, format: (at: number) => string): string =>
-  `${at - notBefore > 10 * minuteMs ? 'by ' : ''}${format(at)}`;
+  `${at - notBefore > 10 * minuteMs ? 'before ' : ''}${format(at)}`;
 
 export const timelineEntryGlyph = ({ kind, gravity }: TimelineEntry): string =>
   kind === 'unwatched' ? '·' : { bad: '✖', warning: '▲', calm: '●' }[gravity];

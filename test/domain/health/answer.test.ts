@@ -33,8 +33,8 @@ it.each<[string, string, Partial<AnswerSources>]>([
   ['intel is not responding, and jellyfin is down.', 'failure', { problems: [taking('media/jellyfin')] }],
   ['intel is not responding, and a/db and b/db are down.', 'failure', { problems: [taking('a/db', 'b/db')] }],
   ['intel is not responding, and etcd has no quorum.', 'failure', { problems: [taking('a/db')], hasLostQuorum: true }],
-  ['a and b need attention.', 'failure', { problems: ['a', 'b'].map(on) }],
-  ['3 nodes need attention.', 'failure', { problems: ['a', 'b', 'c'].map(on) }],
+  ['a and b are not responding.', 'failure', { problems: ['a', 'b'].map(on) }],
+  ['3 nodes are not responding.', 'failure', { problems: ['a', 'b', 'c'].map(on) }],
 ])('answers: %s', (text, mood, sources) => {
   expect(answerForCluster({ ...calm, ...sources })).toMatchObject({ text, mood });
 });

@@ -127,7 +127,7 @@ describe('talos-tui doctor', { timeout: 300_000 }, () => {
   it('finds no problems in a healthy cluster, and completes every check but that of the pod network', async () => {
     const { stdout, exitCode } = await runProgram(openSandbox(), ['doctor', '--demo']);
     expect(stdout).toMatch(/^doctor: nothing is wrong$/m);
-    expect(stdout).not.toContain('not read');
+    expect(stdout.match(/^not checked: /gm)).toHaveLength(1);
     expect(stdout).toMatch(/not checked: .*pod network \(no ready pod on another node has an HTTP probe\)/);
     expect(exitCode).toBe(0);
   });

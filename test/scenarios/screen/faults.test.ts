@@ -185,3 +185,14 @@ describe('--demo', () => {
     await quit(terminal);
   });
 });
+
+it('offers a restore for a lost quorum, in the live view and in the doctor', async () => {
+  const faults = ['--fault', 'node-down:intel', '--fault', 'node-down:m1mac'];
+  const terminal = openProgram(openSandbox(), ['--demo', ...faults], size);
+  await terminal.waitFor('V restore a backup');
+  terminal.write('h');
+  await terminal.waitFor(/^ V restore {3}/m);
+  expect(terminal.text()).not.toContain('u upgrade');
+  terminal.write('V');
+  await terminal.waitFor(/choose a snapshot/i);
+});

@@ -325,7 +325,7 @@ describe('the actions page', () => {
 
   it('shows why an action is unavailable, and stays open', async () => {
     const { app, actions } = await open();
-    await app.press('agjj\r');
+    await app.press('ax\r');
     expect(note(app)).toMatch(/^↵: Talos does not let you stop kubelet through its API/);
     expect(focus(app)).toBe('actions');
     expect(actions.asked).toEqual([]);

@@ -142,7 +142,7 @@ describe('the drift page', () => {
     const app = await renderApp(clusterOf(homelabNodes), { sources: { drift: drift.source } });
     await app.press('G');
     await app.press('c');
-    expect(app.lastFrame()).toMatch(/▸ ▲ on trial.*m1mac/);
+    expect(app.lastFrame()).toMatch(/▸ ▲ in try mode.*m1mac/);
     await app.press('q');
     await app.press('g');
     await app.press(' ');
@@ -193,7 +193,7 @@ describe('drift page keys', () => {
     const app = await openDrift({ nodes: { [ryzen]: compared(folder, onNode, 'trial') } });
     await app.press('j');
     await app.press('y');
-    expect(app.lastFrame()).toContain('y: on trial: a patch would make the whole trial permanent');
+    expect(app.lastFrame()).toContain('y: in try mode: a patch would make all of it permanent');
     expect(app.asked).not.toContainEqual(expect.stringContaining('copy'));
   });
 
@@ -202,7 +202,7 @@ describe('drift page keys', () => {
     const app = await openDrift({ nodes });
     await app.press('j');
     await app.press('y');
-    expect(app.lastFrame()).toContain('y: on trial: a patch would make the whole trial permanent');
+    expect(app.lastFrame()).toContain('y: in try mode: a patch would make all of it permanent');
     const old = { ...compared(folder, onNode), oldForm: ['v1alpha1'] };
     const other = await openDrift({ nodes: { [ryzen]: old } });
     await other.press('j');
@@ -233,7 +233,7 @@ describe('drift page keys', () => {
   });
 
   it('/ filters the rows by node', async () => {
-    const otherRow = 'on trial: it';
+    const otherRow = 'in try mode';
     const app = await openDrift(differing);
     await app.press('/');
     await app.press('intel');

@@ -93,8 +93,8 @@ it.each(['planned', 'starting', 'muted'] as const)('does not give the screen to 
 
 it('claims in the cluster’s rows only what was read', async () => {
   const { lastFrame } = await renderApp(withIntel(), small);
-  expect(lastFrame()).toMatch(/p apps +○ not read/);
-  expect(lastFrame()).toMatch(/h storage +○ not read/);
+  expect(lastFrame()).toMatch(/p apps +○ not checked/);
+  expect(lastFrame()).toMatch(/h storage +○ not checked/);
   expect(lastFrame()).toMatch(/e etcd +● can lose 1 member/);
   expect(lastFrame()).toMatch(/c config +not compared/);
 });

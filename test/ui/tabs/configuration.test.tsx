@@ -78,13 +78,13 @@ describe('drift from the folder', () => {
 
   it('is shown in the title and next to the differing lines', async () => {
     const frame = (await renderDiffering(null)).lastFrame();
-    expect(frame).toContain('2 differences from the folder: c lists them');
+    expect(frame).toContain('2 differences from your files: c lists them');
     expect(frame).toMatch(/ image: ghcr\.io\/siderolabs\/kubelet:\S+ +▲ folder: ghcr\.io/);
   });
 
   it('is not marked while a configuration is on trial', async () => {
     const frame = (await renderDiffering('trial')).lastFrame();
-    expect(frame).toContain('lines, on trial');
+    expect(frame).toContain('lines, in try mode');
     expect(frame).not.toContain('▲ folder');
   });
 });

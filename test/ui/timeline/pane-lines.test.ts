@@ -32,7 +32,7 @@ it('separates new events from earlier ones, and marks approximate times', () => 
   const entries = [entry(30, 'upgraded'), entry(5, 'stopped', { gravity: 'bad', notBefore: now - 9 * hour })];
   expect(shown({ entries })).toEqual([
     'since you last looked, Mon 22:00',
-    'by 03:00 ✖ intel  stopped',
+    'before 03:00 ✖ intel  stopped',
     '',
     'earlier',
     'Mon ● intel  upgraded',

@@ -60,14 +60,14 @@ describe('the pods of a node', () => {
 
   it('sum the usage of their containers, and can be sorted', () => {
     const choices = { ...initialTabChoices, containers: { sort: 'memory' } };
-    expect(podsOf({ choices })).toEqual(['a/web | ready | – | 256 MiB', 'a/db | ready | – | 100 MiB']);
+    expect(podsOf({ choices })).toEqual(['a/web | running | – | 256 MiB', 'a/db | running | – | 100 MiB']);
   });
 
   it('show limits, restarts and OOM kills, and include pods that never started', () => {
     expect(podsOf({ state: { ...clusterOf([homelabNode('ryzen')]), podReports } })).toEqual([
       'a/new | ▲ ContainerCreating | – | – | 128 MiB | 0',
-      'a/db | ready | – | 100 MiB | 128 MiB | ▲ OOMKilled 4',
-      'a/web | ready | – | 256 MiB | – | –',
+      'a/db | running | – | 100 MiB | 128 MiB | ▲ OOMKilled 4',
+      'a/web | running | – | 256 MiB | – | –',
     ]);
   });
 });
@@ -95,7 +95,7 @@ describe('a container', () => {
     // Those of Talos were not told: there are not none of them.
     expect(sheet.summary).toBe('1 pod, 1 container, 1 not running');
     expect(sheet.sections[0]?.rows.map(({ cells, tone }) => [cells[0], cells[1], tone])).toEqual([
-      ['default/web', '▲ not ready', 'warning'],
+      ['default/web', '▲ stopped', 'warning'],
       ['└─ web', '▲ ended', 'dim'],
     ]);
   });
@@ -106,7 +106,7 @@ describe('a container', () => {
     const pods = [pod('a/b'), running, pod('default/web'), container, pod('kube-system/kube-apiserver-ryzen')];
     const rows = sheetOf('containers', { [getPartRequestKey('pods')]: reported(pods) }).sections[0]?.rows ?? [];
     expect(rows.filter(({ depth }) => depth === 0).map(({ cells }) => cells.slice(0, 2))).toEqual([
-      ['a/b', 'ready'],
+      ['a/b', 'running'],
       ['default/web', '▲ no container is running'],
       ['kube-system/kube-apiserver-ryzen', '▲ no container is running'],
     ]);

@@ -174,9 +174,9 @@ export function findPeerLeads(
   const leads = [
     ...(isAlike ? ['none: only this node has it, but comparing versions, extensions and settings showed nothing'] : []),
     ...(error ? [`only this node keeps logging: ${error}`] : []),
-  ].map((text) => ({ label: 'lead', text }));
+  ].map((text) => ({ label: 'hint', text }));
   const text = `perhaps related: only this node ${differences.join('; ')}`;
-  return differences.length > 0 ? [...leads, { label: 'lead', text, hasSettings: true }] : leads;
+  return differences.length > 0 ? [...leads, { label: 'hint', text, hasSettings: true }] : leads;
 }
 
 /** Nodes differ in many harmless ways, so a setting counts only if the component that logs the error reads it. */

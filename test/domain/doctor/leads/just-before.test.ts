@@ -47,9 +47,9 @@ describe('a problem without a cause', () => {
 
   it('has the last three events before it as leads', () => {
     expect(leadsOf({ events: [28, 26, 23, 19.6, 19].map((at) => event(at)) })).toEqual([
-      'lead: just before, intel did 19.6',
-      'lead: 3 min before, intel did 23',
-      'lead: 6 min before, intel did 26',
+      'hint: just before, intel did 19.6',
+      'hint: 3 min before, intel did 23',
+      'hint: 6 min before, intel did 26',
     ]);
   });
 
@@ -60,14 +60,14 @@ describe('a problem without a cause', () => {
   });
 
   it('has the events of the last hour as leads if its start is unknown', () => {
-    expect(leadsOf({ events: [event(60), event(40)] }, { since: null })).toEqual(['lead: 40 min ago, intel did 40']);
+    expect(leadsOf({ events: [event(60), event(40)] }, { since: null })).toEqual(['hint: 40 min ago, intel did 40']);
   });
 
   it('has a service that exited as a lead', () => {
     const exit = 'service[cri](Waiting): Error running Process(containerd), going to restart forever: signal: hangup';
     const kernelLog = [talos(22, exit), talos(21, 'service[cri](Running): Health check successful')];
     expect(leadsOf({ read: { intel: { kernelLog } } })).toEqual([
-      'lead: 2 min before, intel lost its service cri: signal: hangup',
+      'hint: 2 min before, intel lost its service cri: signal: hangup',
     ]);
   });
 
@@ -79,7 +79,7 @@ describe('a problem without a cause', () => {
   it('has a link that went down as a lead', () => {
     const kernelLog = ['Down', 'Up'].map((state) => `kern: info: [${iso(22)}]: igc eth0: NIC Link is ${state}`);
     expect(leadsOf({ read: { intel: { kernelLog } } })).toEqual([
-      'lead: 2 min before, intel lost a link: igc eth0: NIC Link is Down',
+      'hint: 2 min before, intel lost a link: igc eth0: NIC Link is Down',
     ]);
   });
 
@@ -87,7 +87,7 @@ describe('a problem without a cause', () => {
     const services = [{ id: 'cri', state: 'Running', health: 'OK', message: 'Started', changedAt: ago(21) }] as const;
     const machineStatus = { stage: 'running', ready: true, unmetConditions: [], bootMarker: iso(22) };
     expect(leadsOf({ cluster: withIntel({ services }) })).toEqual([
-      'lead: 1 min before, intel had a change in its service cri: Started',
+      'hint: 1 min before, intel had a change in its service cri: Started',
     ]);
     expect(leadsOf({ cluster: withIntel({ services }) }, { key: 'service:cri' })).toEqual([]);
     expect(leadsOf({ cluster: withIntel({ services, machineStatus }) })).toEqual([]);
@@ -115,7 +115,7 @@ describe('a silent machine', () => {
   ])('that %s ago may not survive kexec', (text, past) => {
     expect(explainSilence(past)).toEqual({
       next: expect.stringMatching(/^Look\. Power-cycle it.*kexec/),
-      leads: [`lead: it ${text} ago, and has not come back from the reboot`],
+      leads: [`hint: it ${text} ago, and has not come back from the reboot`],
     });
   });
 
