@@ -24,7 +24,7 @@ function hasWholeTail(ring: LogRing, limits: LogMergerOptions): boolean {
   return limits.tail !== null && findStartLine(ring, limits) > ring.first;
 }
 
-/** Reads the nodes' files back to `--since`, or else to `--until`. Returns the logs that still begin later. */
+/** Reads the nodes' files back to `--since`, or all of them if a log begins after `--until`. Returns the logs that still begin later. */
 export async function loadHistory(
   archive: LogArchive,
   follow: FailoverChannel['follow'],
@@ -32,8 +32,9 @@ export async function loadHistory(
 ): Promise<readonly LogBeginning[]> {
   const since = limits.since ?? limits.until;
   if (since === null || archive.rings.every((ring) => hasWholeTail(ring, limits))) return [];
+  if (archive.rings.every((ring) => ring.count > 0 && ring.time(ring.first) <= since)) return [];
   const earlier = createEarlierLines({ archive, follow, tailLines: -1 }, () => {});
-  await earlier.load({ since, until: limits.until ?? undefined });
+  await earlier.load({ since: limits.since ?? 0, until: limits.until ?? undefined });
   return earlier.getBeginnings().filter(({ at }) => at === null || at > since);
 }
 

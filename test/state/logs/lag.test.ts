@@ -30,6 +30,7 @@ it.each([
   ['has caught up', [0, 8, 12, 1], null],
   ['comes from a node whose clock is late', [90, 90, 90], null],
   ['is still sending its past lines', [9000, 5000, 300], null],
+  ['has written nothing new', [0, 10, 20], null],
   ['had one late line', [0, 0, 8], null],
 ])('measures a log that %s', (_, delays, seconds) => {
   expect(receive(delays)()).toBe(seconds);

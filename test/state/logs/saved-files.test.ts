@@ -1,6 +1,8 @@
 import { gzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { loadHistory } from '../../../source/commands/logs/history.ts';
+import type { LogMergerOptions } from '../../../source/commands/logs/merger.ts';
 import { createLogArchive } from '../../../source/domain/logs/archive.ts';
 import { describeLateBeginnings } from '../../../source/domain/logs/coverage.ts';
 import { findContainerFolders, sortContainerFiles } from '../../../source/domain/logs/saved-files.ts';
@@ -63,7 +65,7 @@ function open(
     const notes = describeLateBeginnings(earlier.getBeginnings(), at(minute), ({ name }) => name, formatTime);
     return { lines: shownOf(archive, source), notes };
   }
-  return { ...earlier, archive, ask, reads };
+  return { ...earlier, archive, ask, reads, follow };
 }
 
 describe('a service that is asked for an earlier time', () => {
@@ -136,6 +138,18 @@ describe('a service that is asked for an earlier time', () => {
     expect(lines).toEqual([...range(0, 3), serviceLine(8)]);
   });
 
+  it('is read from its first line if only the end of the range is given', async () => {
+    const { archive, follow } = open(range(899, 900), { [file]: range(0, 900) });
+    await loadHistory(archive, follow, { since: null, until: at(500), tail: null } as LogMergerOptions);
+    expect(shownOf(archive, etcd)).toEqual([...range(0, 501), serviceLine(899)]);
+  });
+
+  it('keeps the lines without a time, in both files', async () => {
+    const older = [serviceLine(0), 'no time', serviceLine(1)];
+    const { ask } = open(range(8, 9), { [`${file}.1`]: older, [file]: range(2, 9) });
+    expect((await ask(0, { until: at(9) })).lines).toEqual([...older, ...range(2, 9)]);
+  });
+
   it('is read unasked if it was opened at a moment', async () => {
     const source = { ...etcd, moment: { at: at(2), isBeforeBoot: false } };
     const { load, archive } = open(range(8, 9), { [file]: range(0, 9) }, { source });
@@ -181,6 +195,14 @@ describe('a container that is asked for an earlier time', () => {
     appendLines(archive, earlierRun, range(1, 2, containerLine));
     expect(await ask(0)).toEqual({ lines: range(2, 8, containerLine), notes: [] });
     expect(shownOf(archive, earlierRun)).toEqual(range(0, 2, containerLine));
+  });
+
+  it('stops at a file that has gone since the listing, and says so', async () => {
+    const rest = { ...files, [`${folder}/10.log.20260101-000600`]: undefined };
+    expect(await open(range(6, 8, containerLine), rest, { source }).ask(0)).toEqual({
+      lines: range(6, 8, containerLine),
+      notes: [expect.stringContaining('could not be read')],
+    });
   });
 
   it('reads a file once while the kubelet compresses it', () => {

@@ -233,7 +233,7 @@ describe('drift page keys', () => {
   });
 
   it('/ filters the rows by node', async () => {
-    const otherRow = 'in try mode';
+    const otherRow = 'in try mode:';
     const app = await openDrift(differing);
     await app.press('/');
     await app.press('intel');
