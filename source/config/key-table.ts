@@ -356,6 +356,9 @@ quit | q | table services log
 - | ctrl+z | table services log logs line dialog faults rehearsal actions action power doctor apps timeline etcd drift extensions contexts recovery-plan recovery kubeconfig support certificate share share-parts manifests patterns palette target plan preflight commands run report sheet pull node-overview node-services node-disks node-processes node-containers node-etcd node-network node-configuration node-files node-images node-diagnostics node-resources node-events node-security deploy-machines deploy-choices deploy-files deploy-run sources quit
 redraw | ctrl+l | table services log logs line dialog faults rehearsal actions action power doctor apps timeline etcd drift extensions contexts recovery-plan recovery kubeconfig support certificate share share-parts manifests patterns palette target plan preflight commands run report sheet pull node-overview node-services node-disks node-processes node-containers node-etcd node-network node-configuration node-files node-images node-diagnostics node-resources node-events node-security deploy-machines deploy-choices deploy-files deploy-run sources quit
 - | enter | node-overview node-processes node-etcd node-network node-configuration node-images node-events node-security etcd | yields
+- | T | actions | yields
+start-service | U | actions | yields
+stop-service | x | actions | yields
 etcd | e | actions
 backup | b | actions | yields
 restore | V | actions | yields
@@ -370,9 +373,6 @@ compare | c | actions
 kubeconfig | K | actions
 logs | L | actions
 support | B | actions
-- | T | actions | yields
-start-service | U | actions | yields
-stop-service | x | actions | yields
 shutdown | X | actions
 rollback | Z | actions
 reset | W | actions
