@@ -1,4 +1,9 @@
-import { holdsOwnCordon, isClosedToPods, isNodeBack, shouldUncordonOnQuit } from '../../domain/run/drain/own-cordon.ts';
+import {
+  holdsOwnCordon,
+  isClosedToPods,
+  isReadyAfterReboot,
+  shouldUncordonOnQuit,
+} from '../../domain/run/drain/own-cordon.ts';
 import { getCurrentStep } from '../../domain/run/machine/transitions.ts';
 import type { RunState } from '../../domain/run/types.ts';
 import { explainError } from '../../text/file-text.ts';
@@ -38,7 +43,7 @@ function pause({ tools, state }: CordonContext, signal: AbortSignal): Promise<vo
 async function waitUntilDownOrBack(context: CordonContext, signal: AbortSignal): Promise<void> {
   const { tools, state } = context;
   const node = getCurrentStep(state())?.node;
-  while (node && !signal.aborted && !isNodeBack(state())) {
+  while (node && !signal.aborted && !isReadyAfterReboot(state())) {
     if (isClosedToPods(await tools.handlers.readTaints(node, signal))) return;
     await pause(context, signal);
   }

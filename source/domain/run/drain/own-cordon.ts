@@ -27,7 +27,7 @@ const downTaintKeys = ['node.kubernetes.io/not-ready', 'node.kubernetes.io/unrea
 export const isClosedToPods = (taints: readonly string[]): boolean => taints.some((key) => downTaintKeys.includes(key));
 
 /** A fast reboot may never show a taint. */
-export function isNodeBack(run: RunState): boolean {
+export function isReadyAfterReboot(run: RunState): boolean {
   const { before, observation } = getCurrentStep(run)?.nodeState ?? {};
   return Boolean(before && observation?.kubernetesReady && hasRebooted(before, observation));
 }
