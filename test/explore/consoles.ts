@@ -37,6 +37,8 @@ export interface Console {
 export type Command = 'upgrade' | 'downgrade' | 'reboot' | 'Kubernetes upgrade' | 'resume';
 
 const toQuestion = (line = ''): Page['question'] => {
+  const [, harmless] = /^ Press Enter to ([^:]*):/.exec(line) ?? [];
+  if (harmless) return { word: '', purpose: harmless, isOfChoice: true };
   const [, word, purpose = ''] =
     /^ ?Type ((?:go back|take over|all \d+)|[^\s"]+)(?: or [^\s"]+)* to ([^:,]*)/.exec(line) ?? [];
   const isOfChoice = !/^(ryzen|intel|m1mac|worker-\d+|y)$/.test(word ?? '') || purpose.startsWith('override');
@@ -94,7 +96,7 @@ function openScreen(terminal: Terminal, story: Story, command: Command): Console
       last = lines;
       terminal.pause();
       return {
-        ...{ lines, news, question: toQuestion(lines.findLast((line) => /^ Type /.test(line))) },
+        ...{ lines, news, question: toQuestion(lines.findLast((line) => /^ (Type|Press Enter to) /.test(line))) },
         offers: choices.map((line) => line.charAt(1)),
         recommended: choices.find((line) => line.endsWith(' recommended'))?.charAt(1) ?? null,
         built: isRunShown ? readBuilt(lines) : undefined,

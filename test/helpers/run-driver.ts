@@ -83,7 +83,7 @@ export function drive(lab: RunPractice, terminal: Terminal): RunDriver {
     async choose(key, word) {
       if (inputRow(terminal).includes('Esc: other keys')) await otherKeys();
       terminal.write(key);
-      await sees(`Type ${word} to `);
+      await sees(/^ (Type .+|Press Enter) to .* Esc cancels/m);
       await type(word, 'Esc cancels');
     },
     async quit() {

@@ -3,6 +3,7 @@ import { getLastValue } from '../../domain/base/loaded.ts';
 import { isUnresponsive, type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
 import { findAbsentSoleControlPlane } from '../../domain/cluster/status/planned-outage.ts';
 import { isGoingDown } from '../../domain/doctor/machine/machine.ts';
+import { getAppName } from '../../domain/kubernetes/workload.ts';
 import type { PlanSurvey } from '../../domain/preflight/survey.ts';
 import { isDownAfterTask } from '../../domain/run/kinds.ts';
 import { getCurrentStep, getTaskAt, isStopped } from '../../domain/run/machine/transitions.ts';
@@ -69,6 +70,15 @@ function getCurrentContact({ nodes, moved, answeredAt }: ClusterState, state: Ru
   return { isUnresponsive: isUnresponsive(node), respondedAt: respondedAt ?? null };
 }
 
+function listCrashes(cluster: ClusterState, state: RunState): NonNullable<LiveFacts['crashes']> {
+  const host = getCurrentStep(state)?.nodeState.before?.workloads?.baseline?.kubernetesName;
+  if (!host || state.phase !== 'working') return [];
+  return [...(getCurrentApps(cluster)?.values() ?? [])].flatMap(({ key, pods }) => {
+    const reason = pods.find((pod) => pod.node === host && pod.isInCrashLoop && pod.crash)?.problem;
+    return reason ? { app: getAppName(key), reason } : [];
+  });
+}
+
 function getLiveFacts(cluster: ClusterState, survey: PlanSurvey, state: RunState): LiveFacts {
   const record = getCurrentApps(cluster);
   const apps = [...(record?.values() ?? [])].filter(({ isFiller }) => !isFiller);
@@ -84,6 +94,7 @@ function getLiveFacts(cluster: ClusterState, survey: PlanSurvey, state: RunState
     },
     etcdSpare: quorum && isReduced ? quorum.tolerates - Number(!quorum.held) : null,
     contact: getCurrentContact(cluster, state),
+    crashes: listCrashes(cluster, state),
     lostLink: selectLinkAnswer(cluster),
     risks: listLiveRisks(cluster, state),
     blocked: getLastValue(survey.cluster.kubernetes)?.blocked ?? [],

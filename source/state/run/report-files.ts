@@ -88,8 +88,8 @@ export async function finishRunReport(
   });
   live.ended = report;
   const reported = getOwnStep({ step, state: track.state })?.reported ?? null;
-  // The page would only point to the report's own section on these images.
-  const ended = { ...report, installImages: { stale: [], notRead: [] } };
+  // The page would only point to the report's own section on these images, and repeat its opening.
+  const ended = { ...report, broke: [], installImages: { stale: [], notRead: [] } };
   const page = buildRunPage({ ...track, reported, ended }, endedAt);
   const evidence = live.evidence ? listEvidenceRows(live.evidence) : [];
   live.report = formatReportMarkdown(report, describeDowngradeOption(track.state), page, evidence);

@@ -11,7 +11,7 @@ export interface ConfirmPrompt {
   readonly purpose: string;
 }
 
-interface ConfirmOptions extends Partial<Pick<FieldDefinition, 'cancelled' | 'hint' | 'isUndoable'>> {
+interface ConfirmOptions extends Partial<Pick<FieldDefinition, 'cancelled' | 'hint' | 'isUndoable' | 'label'>> {
   /** Returns null if there is nothing left to confirm. */
   ask(screen: Screen, field: PageField): ConfirmPrompt | null;
   /** This runs after the field has closed. If it returns a string, the field reopens with that error. */

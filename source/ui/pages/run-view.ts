@@ -9,12 +9,12 @@ export const getChoiceBindingName = (choice: RunUserChoice): string => `run-${ch
 
 export const minWidthForBothLogs = 160;
 
-/** Until the user chooses a log, only a node that is late has one: its kernel log. */
-export function getVisibleRunLog({ log }: RunPageState, view: RunView, isLate = false): RunLogName {
+/** Until the user chooses a log, the page shows the kernel log where that is useful. */
+export function getVisibleRunLog({ log }: RunPageState, view: RunView, isUseful = false): RunLogName {
   const run = getRunProgress(view);
   const hasOutput = run !== null && Boolean(getOwnStep(run)?.output.length);
   if (log !== null) return log === 'talosctl' && !hasOutput ? 'kernel' : log;
-  return isLate ? 'kernel' : 'none';
+  return isUseful ? 'kernel' : 'none';
 }
 
 /** Returns the run to show, whether this or another talos-tui owns it, or null if there is none. */

@@ -18,9 +18,10 @@ export function getActionKey({ bindings }: Screen, ...names: readonly string[]):
   return key === undefined ? keyLabel('palette', ':') : formatKey(key);
 }
 
-/** `--plain` and the report keep the word that is typed. */
-export const getChoiceFooter = (choice: RunUserChoice): string =>
-  choice === 'abort' ? 'end the run' : runChoices[choice].footer;
+/** `--plain` and the report keep the words of the journal. */
+const footersByChoice: Partial<Record<RunUserChoice, string>> = { abort: 'end the run', 'go back': 'downgrade' };
+
+export const getChoiceFooter = (choice: RunUserChoice): string => footersByChoice[choice] ?? runChoices[choice].footer;
 
 export const getChoiceKey = (screen: Screen, choice: OfferedChoice): string =>
   getActionKey(
@@ -75,7 +76,7 @@ function listNextSteps(screen: Screen, { state, report, ended }: RunProgress): r
     [
       findGoBackBlocker(screen) === null,
       keyLabel('go-back', 'D'),
-      `go back to ${state.plan.step?.from}`,
+      `downgrade to ${state.plan.step?.from}`,
       'shows a plan first',
     ],
   ] as const;
@@ -88,7 +89,9 @@ function listNextSteps(screen: Screen, { state, report, ended }: RunProgress): r
 /** The page's choices with their keys, or what follows a run that has ended. */
 export function listKeyChoices(screen: Screen, run: RunProgress, { choices }: RunPageData): readonly KeyChoice[] {
   if (run.state.phase === 'ended') return listNextSteps(screen, run);
-  return findRunControlBlocker(screen) === null
-    ? choices.map((one) => ({ ...one, key: getChoiceKey(screen, one.choice) }))
-    : [];
+  if (findRunControlBlocker(screen) !== null) return [];
+  const keyed = choices.map((offer) => ({ ...offer, key: getChoiceKey(screen, offer.choice) }));
+  if (run.state.phase !== 'failed' || choices.length !== 1) return keyed;
+  const help = { goal: 'ask for help', cost: 'writes a report that you can paste', isRecommended: false };
+  return [...keyed, { ...help, key: getActionKey(screen, 'share') }];
 }

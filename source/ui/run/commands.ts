@@ -1,9 +1,9 @@
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { listAvailableChoices, runChoices } from '../../domain/run/choices/choices.ts';
-import { isInFinalCheck } from '../../domain/run/machine/transitions.ts';
+import { canChoose, endsTalosctlFirst } from '../../domain/run/choices/screen-choices.ts';
+import { getKubeUpgrade, isInFinalCheck } from '../../domain/run/machine/transitions.ts';
 import { getRunConfirmationText } from '../../domain/run/overview/run-text.ts';
-import { canEndTalosctlToGoBack } from '../../domain/run/page/choices.ts';
 import type { RunPhase, RunUserChoice } from '../../domain/run/types.ts';
 import { getGoBackChoices } from '../../domain/run/undo/go-back-text.ts';
 import { isDowngradeChosen } from '../../domain/run/undo/undo-state.ts';
@@ -88,27 +88,32 @@ export function openNodeConfirmIfReady(screen: Screen): void {
 /** Returns what the user must type to confirm the current node, or null if there is no prompt. */
 export function getNodeConfirmPrompt(screen: Screen): ConfirmPrompt | null {
   const state = getRunState(screen);
-  return state && getRunConfirmationText(state);
+  const prompt = state && getRunConfirmationText(state);
+  if (!prompt || state.action !== 'apply' || !getKubeUpgrade(state.plan.task)) return prompt;
+  return { ...prompt, purpose: 'start this step' };
 }
 
 export function findRunChoiceBlocker(screen: Screen, choice: RunUserChoice): string | null {
   const blocker = findRunControlBlocker(screen);
   const state = getRunState(screen);
   if (blocker !== null || !state) return blocker;
-  if (choice === 'rollback' && canEndTalosctlToGoBack(state)) return null;
-  return listAvailableChoices(state).includes(choice) ? null : runChoices[choice].unavailable;
+  return canChoose(state, choice) ? null : runChoices[choice].unavailable;
 }
 
 export function submitRunChoice(screen: Screen, choice: RunUserChoice): void {
   updateRunPageView(screen, { isNewsRead: true });
   const state = getRunState(screen);
-  if (choice === 'rollback' && state && canEndTalosctlToGoBack(state)) void endTalosctlAndGoBack(screen);
-  else screen.upgrade.run.choose(choice);
+  if (state && endsTalosctlFirst(state, choice)) void chooseAfterTalosctl(screen, choice);
+  else choose(screen, choice);
+}
+
+function choose(screen: Screen, choice: RunUserChoice): void {
+  screen.upgrade.run.choose(choice);
   if (choice === 'go back') void goBackAfterReport(screen);
 }
 
-/** The rollback still checks and asks first. If the node turns out to be well, the run goes on instead. */
-async function endTalosctlAndGoBack(screen: Screen): Promise<void> {
+/** The choice waits until talosctl has exited, and is dropped if it is no longer open by then. */
+async function chooseAfterTalosctl(screen: Screen, choice: RunUserChoice): Promise<void> {
   const { run } = screen.upgrade;
   const ticket = getRunState(screen)?.step?.ticket;
   run.choose('end talosctl');
@@ -119,7 +124,8 @@ async function endTalosctlAndGoBack(screen: Screen): Promise<void> {
     return phase !== 'working' && (phase !== 'failed' || isObserved);
   });
   const state = getRunState(screen);
-  if (state?.phase === 'failed' && state.step?.ticket === ticket) run.choose('rollback');
+  const isSameStop = state?.phase === 'failed' && state.step?.ticket === ticket;
+  if (isSameStop && listAvailableChoices(state).includes(choice)) choose(screen, choice);
 }
 
 /** The plan needs the report, which says what each node ran before. */

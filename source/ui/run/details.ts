@@ -6,6 +6,7 @@ import { formatRunHeading } from '../../domain/run/kinds.ts';
 import { describeChoiceEffects, describeStepQuestion } from '../../domain/run/machine/dialogue.ts';
 import { getCurrentStep } from '../../domain/run/machine/transitions.ts';
 import { canConfirmRow } from '../../domain/run/machine/worker-row.ts';
+import { toPageChoice } from '../../domain/run/page/choices.ts';
 import { listAllFacts } from '../../domain/run/page/page.ts';
 import type { RunState } from '../../domain/run/types.ts';
 import { describeComparison } from '../../domain/run/verify/comparison.ts';
@@ -19,7 +20,7 @@ import { findingLines } from '../pages/plan-lines.ts';
 import { getRunProgress } from '../pages/run-view.ts';
 import { fullCommandLines } from '../text/command-lines.ts';
 import { forecastListLines } from '../text/forecast-lines.ts';
-import { factLines } from '../text/frame-lines.ts';
+import { factLines, keyChoiceLines } from '../text/frame-lines.ts';
 import {
   blankLine,
   bulletLines,
@@ -88,10 +89,11 @@ function listDetails(screen: Screen, run: RunProgress, columns: number): readonl
   const whole = listAllFacts(buildScreenRunPage(screen, run, screen.now())).map((one) =>
     one.label === 'cause' ? { ...one, items: [...new Set([...one.items, ...(stop?.causes ?? [])])] } : one,
   );
-  const choices = (stop && findRunControlBlocker(screen) === null ? offers : []).flatMap(({ choice, label, does }) => [
-    [span(` ${getChoiceKey(screen, choice)}  `, 'accent'), span(label)],
-    ...wrapHanging('    ', does, columns, 'dim'),
-  ]);
+  const turn = getCurrentStep(state);
+  const choices =
+    stop && turn && findRunControlBlocker(screen) === null
+      ? offers.map((offer) => ({ ...toPageChoice(state, turn, offer), key: getChoiceKey(screen, offer.choice) }))
+      : [];
   const checks = run.checks.flatMap(({ status, title, summary, findings }): readonly Line[] => [
     ...wrapHanging(` ${statusGlyphs[status]} `, `${title}: ${summary}`, columns, status),
     ...findings.flatMap((one) => findingLines(one, one.address && screen.nodeName(one.address), columns)),
@@ -102,8 +104,8 @@ function listDetails(screen: Screen, run: RunProgress, columns: number): readonl
     .map(formatSummaryItem);
   return [
     ...listQuestionDetails(screen, state, columns),
+    withTitle('What you can do, after Esc:', keyChoiceLines(choices, columns)),
     factLines(whole, columns),
-    withTitle('What you can do, after Esc:', choices),
     withTitle(
       'Temporary changes:',
       itemLines(describeTemporaryChanges(state.temporary ?? noTemporaryChanges), columns),

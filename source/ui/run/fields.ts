@@ -1,5 +1,6 @@
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { getChoicePrompt, isRunChoice, listAvailableChoices } from '../../domain/run/choices/choices.ts';
+import { getScreenPrompt } from '../../domain/run/choices/screen-choices.ts';
 import type { PageField } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
 import { createTextField } from '../input/text-field.ts';
@@ -29,13 +30,17 @@ const nodeConfirmField = defineConfirmField('run', {
 });
 
 /** The field's `kind` is the choice being confirmed. */
+function getFieldPrompt(screen: Screen, { kind }: PageField) {
+  const state = getRunProgress(screen.upgrade.run.getState())?.state;
+  return state && isRunChoice(kind) ? getScreenPrompt(state, kind) : null;
+}
+
 const choiceConfirmField = defineConfirmField('run', {
-  ask(screen, { kind }) {
-    const state = getRunProgress(screen.upgrade.run.getState())?.state;
-    return state && isRunChoice(kind) && listAvailableChoices(state).includes(kind)
-      ? getChoicePrompt(kind, state)
-      : null;
+  ask(screen, field) {
+    const prompt = getFieldPrompt(screen, field);
+    return prompt && { word: prompt.answers, purpose: prompt.purpose };
   },
+  label: (screen, field) => ` ${getFieldPrompt(screen, field)?.text ?? 'nothing to confirm any more'}:`,
   confirmed: (screen, { kind }) => isRunChoice(kind) && submitRunChoice(screen, kind),
   // After a cancelled choice, the node still needs its confirmation, so that field opens again.
   cancelled: openNodeConfirmIfReady,

@@ -1,4 +1,5 @@
-import { isRunChoice, listAvailableChoices } from '../../domain/run/choices/choices.ts';
+import { isRunChoice } from '../../domain/run/choices/choices.ts';
+import { canChoose } from '../../domain/run/choices/screen-choices.ts';
 import type { RunView } from '../../state/run/run-view.ts';
 import { createActionPromptAdapter } from '../actions/action-view.ts';
 import type { ActionsSource } from '../core/data-sources.ts';
@@ -37,7 +38,7 @@ function getVisiblePromptTicket(state: ViewState, view: RunView): number | null 
 
 function isFieldStillRelevant({ kind, ticket }: PageField, view: RunView, question: number | null): boolean {
   if (view.kind !== 'ours') return false;
-  return isRunChoice(kind) ? listAvailableChoices(view.run.state).includes(kind) : ticket === question;
+  return isRunChoice(kind) ? canChoose(view.run.state, kind) : ticket === question;
 }
 
 /** Returns true if the wizard is open, with no text field open and no details sheet on top of its page. */

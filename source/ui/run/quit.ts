@@ -2,13 +2,14 @@ import { isActionInProgress } from '../../domain/actions/state-machine.ts';
 import { talosTuiLine } from '../../domain/base/command-line.ts';
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { describeUnfinishedWork, recoveryNounByTask } from '../../domain/recovery/session.ts';
+import { describeQuitWithUncordon } from '../../domain/run/recheck/leftovers.ts';
 import type { RecoveryManager } from '../../state/recovery/recoveries.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { wrapWords } from '../../text/width.ts';
 import { isWizardPage } from '../core/page-names.ts';
 import type { RunSource, Screen } from '../core/screen.ts';
 import { closePageField } from '../pages/commands.ts';
-import { isOwnRunInProgress } from '../pages/run-view.ts';
+import { getRunProgress, isOwnRunInProgress } from '../pages/run-view.ts';
 import { getActiveRecovery } from '../recovery/commands.ts';
 import { formatRunExitSummary } from './notices.ts';
 
@@ -51,12 +52,13 @@ export function describeWhatKeepsRunning({ upgrade }: Screen): readonly string[]
 }
 
 function listRunQuitWarnings(screen: Screen): readonly string[] {
-  if (!isOwnRunInProgress(screen.upgrade.run.getState())) return [];
+  const view = screen.upgrade.run.getState();
+  const run = getRunProgress(view);
+  if (!run || !isOwnRunInProgress(view)) return [];
+  const left = describeQuitWithUncordon(run.state) ?? describeWhatKeepsRunning(screen);
   return [
     'A run is in progress. If you quit now:',
-    ...(screen.faults === null
-      ? [...describeWhatKeepsRunning(screen).map((text) => `· ${text}`), formatResumeHint()]
-      : [practiceDiscardedText]),
+    ...(screen.faults === null ? [...left.map((text) => `· ${text}`), formatResumeHint()] : [practiceDiscardedText]),
   ];
 }
 

@@ -3,10 +3,10 @@ import { shortenText } from '../../domain/logs/shorten-text.ts';
 import { listCalls } from '../../domain/preflight/split-upgrade.ts';
 import { isRunChoice } from '../../domain/run/choices/choices.ts';
 import { shortenRepeatedCommand } from '../../domain/run/machine/dialogue.ts';
-import { getRunConfirmationText } from '../../domain/run/overview/run-text.ts';
+import { isStopped } from '../../domain/run/machine/transitions.ts';
 import { limitFacts } from '../../domain/run/page/page.ts';
 import { listRowFacts } from '../../domain/run/page/question.ts';
-import type { PageStep, RunPageData } from '../../domain/run/page/types.ts';
+import type { ChecklistRow, PageStep, RunPageData } from '../../domain/run/page/types.ts';
 import type { RunPhase } from '../../domain/run/types.ts';
 import type { RunProgress } from '../../state/run/run-view.ts';
 import type { RunLogName } from '../core/page-states.ts';
@@ -17,17 +17,23 @@ import { getVisibleRunLog } from '../pages/run-view.ts';
 import { compactCommandLines } from '../text/command-lines.ts';
 import { answerLines, factIndent, factLines, keyChoiceLines } from '../text/frame-lines.ts';
 import { type Line, toLine } from '../text/lines.ts';
+import { adviceLines } from './advice-lines.ts';
 import { listKeyChoices } from './choice-keys.ts';
+import { getNodeConfirmPrompt } from './commands.ts';
 import { countUrgentNodeRows, fitNodeTable, type RunNodeTable } from './node-list.ts';
 import { buildScreenRunPage } from './overview.ts';
+import { nodeProgressLines } from './step-lines.ts';
 
 /** What stands below the nodes. A part without content has no section. */
 export interface RunSections {
   readonly steps: readonly PageStep[];
+  readonly checklist: readonly ChecklistRow[];
   readonly facts: readonly Fact[];
   /** What confirming all remaining workers adds. If that does not fit, it needs a question of its own. */
   readonly rowFacts: readonly Fact[];
   readonly command: readonly Line[];
+  /** It stands above the choices if none of them is recommended. */
+  readonly advice: readonly string[];
   readonly choices: readonly KeyChoice[];
 }
 
@@ -48,7 +54,7 @@ export interface RunLayout extends RunSections {
 }
 
 function confirmPromptLine(screen: Screen, run: RunProgress): Line | null {
-  const prompt = getRunConfirmationText(run.state);
+  const prompt = getNodeConfirmPrompt(screen);
   const { question, isHeld } = screen.view.getState().upgrade.run;
   const { field } = getPageViewState(screen, 'run');
   if (!prompt || screen.upgrade.run.getState().kind !== 'ours' || screen.cluster().readOnly) return null;
@@ -68,15 +74,15 @@ function pendingCommandLines(screen: Screen, { state }: RunProgress, columns: nu
 
 /** The least height of each section, with its title. */
 const measureSections = (
-  { steps, facts, rowFacts, command, choices }: RunSections,
+  { steps, checklist, facts, rowFacts, command, advice, choices }: RunSections,
   columns: number,
 ): readonly number[] =>
   [
-    steps,
+    nodeProgressLines(steps, checklist, 0, columns),
     factLines(facts, columns, 0),
     factLines(rowFacts, columns, 0),
     command,
-    keyChoiceLines(choices, columns),
+    [...adviceLines(advice, columns), ...keyChoiceLines(choices, columns)],
   ].flatMap(({ length }) => (length > 0 ? length + 1 : []));
 
 const getHeight = (sections: RunSections, columns: number): number =>
@@ -85,6 +91,7 @@ const getHeight = (sections: RunSections, columns: number): number =>
 /** A long error must not push the choices out of sight. The details have all of it. */
 const withShortTexts = (sections: RunSections, maxLength: number): RunSections => ({
   ...sections,
+  advice: sections.advice.slice(0, 1).map((text) => shortenText(text, maxLength, 'middle')),
   facts: sections.facts.map((fact) =>
     fact.label === 'risk' ? fact : { ...fact, items: fact.items.map((text) => shortenText(text, maxLength, 'middle')) },
   ),
@@ -93,7 +100,8 @@ const withShortTexts = (sections: RunSections, maxLength: number): RunSections =
 /** The offer for all workers gives way first, then the steps that are not running, then the facts that may be cut. */
 function fitSections(whole: RunSections, columns: number, rows: number, noteRows = 0, logRows = 0): RunSections {
   const withoutRow = { ...whole, rowFacts: [] };
-  const least = { ...withoutRow, steps: whole.steps.filter(({ state }) => state === 'running' || state === 'failed') };
+  const isOpen = ({ state }: PageStep | ChecklistRow): boolean => state === 'running' || state === 'failed';
+  const least = { ...withoutRow, steps: whole.steps.filter(isOpen), checklist: whole.checklist.filter(isOpen) };
   const fewer = whole.facts.map((_, at) => ({ ...least, facts: limitFacts(whole.facts, whole.facts.length - at - 1) }));
   const fewest = fewer.at(-1) ?? least;
   const shorter =
@@ -121,24 +129,40 @@ const nodesHeightShare = 0.4;
 const shouldShowLog = (phase: RunPhase, log: RunLogName): boolean =>
   phase === 'working' || phase === 'failed' ? log !== 'none' : phase !== 'ended' && log === 'kernel';
 
+function splitAdvice(
+  { facts, moreFacts, choices, outlook }: RunPageData,
+  isStop: boolean,
+): Pick<RunSections, 'facts' | 'advice'> {
+  const advice = [...facts, ...moreFacts].find(({ label }) => label === 'what to do');
+  if (!isStop || !advice || choices.some(({ isRecommended }) => isRecommended)) return { facts, advice: [] };
+  return {
+    facts: facts.filter((fact) => fact !== advice),
+    advice: outlook ? [...advice.items, outlook] : advice.items,
+  };
+}
+
+/** A page of this height has room for the node's log during every step. */
+const tallPageRows = 32;
+
+/** A slow drain waits for pods, of which the kernel log says nothing. */
+const isKernelLogUseful = ({ steps }: RunPageData, rows: number): boolean =>
+  steps.some(({ isLate, name }) => rows >= tallPageRows || (isLate && name !== 'move pods'));
+
 export function layoutRunPage(screen: Screen, run: RunProgress, columns: number, rows: number, now: number): RunLayout {
   const { state } = run;
   const page = buildScreenRunPage(screen, run, now);
+  const { checklist = [] } = page;
   const view = screen.view.getState().upgrade.run;
   const isChoosing = isRunChoice(getPageViewState(screen, 'run').field?.kind ?? '');
   const isAsking = state.phase === 'confirming' && !isChoosing;
   const prompt = confirmPromptLine(screen, run);
-  // A slow drain waits for pods, of which the kernel log says nothing.
-  const log = getVisibleRunLog(
-    view,
-    screen.upgrade.run.getState(),
-    page.steps.some(({ isLate, name }) => isLate && name !== 'move pods'),
-  );
+  const log = getVisibleRunLog(view, screen.upgrade.run.getState(), isKernelLogUseful(page, rows));
   const wantsLog = !isChoosing && shouldShowLog(state.phase, log);
   const askedLogRows = wantsLog && view.log !== null ? Math.floor(rows * logHeightShare) : 0;
   const whole = {
     steps: page.steps,
-    facts: page.facts,
+    checklist,
+    ...splitAdvice(page, isStopped(state)),
     rowFacts: isAsking ? listRowFacts(state) : [],
     command: isAsking ? pendingCommandLines(screen, run, columns) : [],
     choices: listKeyChoices(screen, run, page),

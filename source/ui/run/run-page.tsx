@@ -15,13 +15,14 @@ import { ShortTable } from '../components/short-table.tsx';
 import type { PageProps } from '../core/screen.ts';
 import { getPageViewState } from '../pages/commands.ts';
 import { getRunPageName, getRunProgress } from '../pages/run-view.ts';
+import { adviceLines } from './advice-lines.ts';
 import { getActionKey } from './choice-keys.ts';
 import { findPodWithCrashLog } from './crash-log.ts';
 import { RunLogPanes } from './log-panes.tsx';
 import { getRunPageText } from './page-text.ts';
 import { quitDialogLines } from './quit.ts';
 import { layoutRunPage, type RunLayout } from './run-layout.ts';
-import { StepList, withRunBar } from './step-list.tsx';
+import { nodeProgressLines, withRunBar } from './step-lines.ts';
 import { useNow, useRun } from './use-run.ts';
 
 /** A step, the wait for the storage and a trial each have a clock. A question or a stop has none, and is drawn once. */
@@ -35,11 +36,12 @@ interface RunSectionListProps extends Omit<PageProps, 'rows'> {
 }
 
 function RunSectionList({ screen, run, layout, now, columns }: RunSectionListProps): ReactElement {
-  const { page, steps, facts, factRows, rowFacts, command, choices, gap } = layout;
+  const { page, steps, checklist, facts, factRows, rowFacts, command, advice, choices, gap } = layout;
   const { state } = run;
   const frame = { gap, columns };
   const countMore = (count: number): string => (count > 0 ? `${getActionKey(screen, 'details')} ${count} more` : '');
   const crashHint = findPodWithCrashLog(screen, run) && `${getActionKey(screen, 'run-crash-log')} crash log`;
+  const hiddenFacts = page.facts.length + page.moreFacts.length - facts.length - Number(advice.length > 0);
   const usualTime = describeTypicalDuration(listDoneNodeDurations(run), getStepDurationKind(state));
   return (
     <>
@@ -49,15 +51,13 @@ function RunSectionList({ screen, run, layout, now, columns }: RunSectionListPro
           hint={isDownAfterTask(state.plan.task) ? '' : usualTime}
           {...frame}
         >
-          <StepList steps={steps} now={now} columns={columns} />
+          <LineList lines={nodeProgressLines(steps, checklist, now, columns)} />
         </Section>
       )}
       {facts.length > 0 && (
         <Section
           title={layout.table ? page.title : `▸ ${getCurrentStep(state)?.node.name} · ${page.title}`}
-          hint={[crashHint, countMore(page.facts.length + page.moreFacts.length - facts.length)]
-            .filter(Boolean)
-            .join('   ')}
+          hint={[crashHint, countMore(hiddenFacts)].filter(Boolean).join('   ')}
           {...frame}
         >
           <FactList facts={facts} columns={columns} rows={factRows} />
@@ -80,12 +80,13 @@ function RunSectionList({ screen, run, layout, now, columns }: RunSectionListPro
           <LineList lines={command} />
         </Section>
       )}
-      {choices.length > 0 && (
+      {advice.length + choices.length > 0 && (
         <Section
           title={isStopped(state) || state.phase === 'ended' ? 'what now' : 'if you cannot wait'}
           hint={countMore(page.moreChoices)}
           {...frame}
         >
+          <LineList lines={adviceLines(advice, columns)} />
           <ChoiceList choices={choices} columns={columns} />
         </Section>
       )}

@@ -23,7 +23,7 @@ export const getSpinnerFrame = (now: number): string =>
 
 const glyphsByState = { waiting: '·', done: '✔', failed: '✖', 'not seen': '○' } as const;
 
-const tonesByState: Readonly<Record<ProgressState, Tone>> = {
+export const tonesByState: Readonly<Record<ProgressState, Tone>> = {
   waiting: 'dim',
   running: 'accent',
   done: 'passed',
@@ -31,7 +31,7 @@ const tonesByState: Readonly<Record<ProgressState, Tone>> = {
   'not seen': 'dim',
 };
 
-const formatPhaseTitle = ({ name, state }: ProgressPhase, now: number): string =>
+export const formatPhaseTitle = ({ name, state }: Pick<ProgressPhase, 'name' | 'state'>, now: number): string =>
   `${state === 'running' ? getSpinnerFrame(now) : glyphsByState[state]} ${name}`;
 
 function getElapsedMs({ state, startedAt, endedAt }: ProgressPhase, now: number): number | null {
@@ -39,7 +39,7 @@ function getElapsedMs({ state, startedAt, endedAt }: ProgressPhase, now: number)
   return state === 'waiting' || startedAt === null || end === null ? null : end - startedAt;
 }
 
-function formatElapsed(phase: ProgressPhase, now: number): string {
+export function formatElapsed(phase: ProgressPhase, now: number): string {
   const elapsedMs = getElapsedMs(phase, now);
   return elapsedMs === null ? '' : formatDuration(elapsedMs);
 }

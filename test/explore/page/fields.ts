@@ -120,7 +120,9 @@ export const fieldRules: Rules = {
   *'nodes: none has a tick while it is broken, unless a fact names it'(record) {
     for (const { at, name, mark, look } of listRows(listFreshLooks(record, lagsS.view))) {
       const isAccepted = listChoices(record, 0, at).some((one) => one.startsWith('accept'));
-      const isNamed = look.data.facts.some(({ items }) => items.some((one) => one.includes(name)));
+      const isNamed =
+        look.data.facts.some(({ items }) => items.some((one) => one.includes(name))) ||
+        look.data.checklist?.some(({ text }) => text.includes(name));
       if (mark === 'done' && !isNamed && !isAccepted && look.run.plan.task.kind !== 'apply')
         yield failIf(!wasTrue(record, at, lagsS.view, isNode(name, isSound)), at, name);
     }
@@ -172,9 +174,20 @@ export const fieldRules: Rules = {
 
   *'steps: one that is late raises an alarm, and says what it waits for'(record) {
     for (const { at, data } of listLooks(record).filter((one) => one.data.steps.some(({ isLate }) => isLate))) {
-      const isExplained = data.facts.some(({ label }) => ['waiting', 'now', 'error'].includes(label));
+      const isExplained =
+        data.facts.some(({ label }) => ['waiting', 'now', 'error'].includes(label)) ||
+        data.checklist?.some(({ state }) => state === 'running' || state === 'failed');
       yield failIf(!isExplained || data.answer.mood === 'planned', at, data.answer.text);
     }
+  },
+
+  *'checklist: Talos and etcd have a tick only if they run on the node'(record) {
+    for (const { at, data, current } of listFreshLooks(record, lagsS.run))
+      for (const { name, state } of data.checklist ?? []) {
+        if (state !== 'done' || (name !== 'Talos' && name !== 'etcd')) continue;
+        const isSo = isNode(current, (node) => node.isUp && (name === 'etcd' ? node.hasEtcd : node.hasKubelet));
+        yield failIf(!wasTrue(record, at, lagsS.view, isSo), at, `${name} of ${current}`);
+      }
   },
 
   *'choices: at most one is recommended'(record) {

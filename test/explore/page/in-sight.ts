@@ -24,7 +24,7 @@ function* findHidden(record: StoryRecord, label: FactLabel, matters: (item: stri
 
 export const inSightRules: Rules = {
   'an outage is in sight at 80×24': (record) =>
-    findHidden(record, 'down', (item, index) => index < minNames && !item.startsWith('no app')),
+    findHidden(record, 'down', (item, index) => index < minNames && !item.startsWith('nothing')),
 
   'a risk to the quorum or to data is in sight at 80×24': (record) =>
     findHidden(record, 'risk', (item) => /etcd (stops|has)|quorum|data|replica|volume/.test(item)),
@@ -41,7 +41,7 @@ export const inSightRules: Rules = {
     for (const { at, data, page } of listLooks(record).filter(
       (one) => one.data.steps.length > 0 && isShown(one, `▸ ${one.current}`),
     ))
-      for (const [line, name] of page.lines.join('\n').matchAll(/^ {3}✔ (move pods|\w+)/gm))
+      for (const [line, name] of page.lines.join('\n').matchAll(/ {3}✔ (move pods|install|reboot|start|verify)\b/g))
         yield failIf(!data.steps.some((one) => one.name === name && one.state === 'done'), at, line);
   },
 };

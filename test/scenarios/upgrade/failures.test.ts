@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { pass } from '../../helpers/computer.ts';
 import { driveRun } from '../../helpers/run-driver.ts';
 
 const intel = '192.168.1.102';
@@ -27,7 +28,7 @@ it('a version that breaks the network stops the run at its first node, until tha
   });
   await run.begin();
   await run.confirm('intel');
-  await run.sees(/waiting .*kube-flannel/);
+  await run.sees(/▲ flannel is crashing on intel with v1.13.3.*✖ pod network +flannel: CrashLoopBackOff/s);
   await run.sees('W stop waiting');
   run.key('W');
   await run.sees('✖ Stopped: flannel is not ready on intel since v1.13.3.');
@@ -36,7 +37,7 @@ it('a version that breaks the network stops the run at its first node, until tha
   run.key('P');
   await run.sees('cannot open a socket');
   run.key('\x1b');
-  await run.sees('Z go back to v1.13.1');
+  await run.sees('Z roll back to v1.13.1');
   run.key('Z');
   await run.confirm('intel');
   await run.sees(/✔ intel is back on v1\.13\.1, and the apps work again/);
@@ -50,7 +51,7 @@ it('the first page marks a version that has just broken the cluster', async () =
   run.key('\r');
   await run.begin();
   await run.confirm('intel');
-  await run.sees('Z go back to v1.13.1');
+  await run.sees('Z roll back to v1.13.1');
   run.key('Z');
   await run.confirm('intel');
   await run.sees(/✔ intel is back on v1\.13\.1, and the apps work again/);
@@ -61,9 +62,19 @@ it('the first page marks a version that has just broken the cluster', async () =
   await run.sees('latest patch of 1.13, failed here before');
 });
 
-it('a node that stays away gets advice before the run gives up', async () => {
-  const run = await driveRun({ args: only('intel'), faults: ['upgrade-never-comes-back:intel'] });
+it('a node that stays away gets advice before and after the run gives up, and the stop notices its return', async () => {
+  const run = await driveRun({
+    args: only('intel'),
+    faults: ['upgrade-never-comes-back:intel'],
+    terminal: { columns: 80, rows: 24 },
+  });
   await run.begin();
   await run.confirm('intel');
   await run.sees('check its console; the run gives up after');
+  await pass(14 * 60_000);
+  await run.sees(/✖ Stopped: intel has not come back from its reboot\..*error +not responding: dial/s);
+  await run.sees(/─ what now .*\n +Look at intel’s console\. .* recommended/);
+  expect(run.terminal.text()).not.toContain('talosctl');
+  run.lab.practice.clearFaults();
+  await run.sees(/^ [wU] .* recommended/m);
 });

@@ -21,7 +21,7 @@ it('the first page goes back after a finished upgrade, and names the version as 
   const run = await driveRun({ args: ['upgrade', '--to', 'v1.13.3', '--nodes', 'intel'] });
   await run.begin();
   await run.confirm('intel');
-  await run.sees(/D +go back to v1\.13\.1/);
+  await run.sees(/D +downgrade to v1\.13\.1/);
   await run.sees('read the report');
   run.lab.fault('upgrade-crashes-apps:intel');
   run.key('n');
@@ -49,7 +49,7 @@ it('a stop leads to a downgrade, which says that the applications work again', a
   await run.begin();
   await run.confirm('intel');
   await seesScreenOfManual(run, 'run');
-  await run.sees('Z go back to v1.13.1');
+  await run.sees('Z roll back to v1.13.1');
   await seesScreenOfManual(run, 'stop');
   await run.choose('D', 'go back');
   await run.begin();
@@ -86,7 +86,7 @@ it("a stop's rollback names the file and line of a field that the old Talos does
   const run = drive(lab, lab.open(['upgrade', '--to', 'v1.13.3', '--nodes', 'intel']));
   await run.begin();
   await run.confirm('intel');
-  await run.sees('Z go back to v1.12.12');
+  await run.sees('Z roll back to v1.12.12');
   const args = ['--talosconfig', lab.practice.talosconfigPath, '-n', '192.168.1.102', 'apply-config', '-f', file];
   computer.spawn({ command: lab.talosctl.path, args, cwd: folder, env: {} });
   await pass(5000);
@@ -106,9 +106,9 @@ it('a rollback that leaves the kubelet in its restart loop stops as early as the
   });
   await run.begin();
   await run.confirm('intel');
-  await run.sees('ends talosctl; intel reboots');
+  await run.sees('intel reboots');
   await run.sees('w check again');
-  await run.sees(/Z go back to v1\.13\.1 .* recommended/);
+  await run.sees(/Z roll back to v1\.13\.1 .* recommended/);
   run.key('Z');
   await run.confirm('intel');
   const confirmedAt = Date.now();

@@ -178,9 +178,9 @@ it('shows the cause of a stop at 80×24, and the rules object to false and hidde
   expect(lie(({ answer }) => ({ answer: { ...answer, mood: 'done' } }))).toMatch(/^answer:/m);
   expect(lie(({ nodes }) => ({ nodes: nodes.map((one) => ({ ...one, versions: ['v1.13.2'] })) }))).toMatch(/^nodes:/m);
   expect(lie(({ steps }) => ({ steps: steps.map((one) => ({ ...one, state: 'done' })) }))).toMatch(/^steps:/m);
-  expect(lie(({ choices: all }) => ({ choices: all.map((one) => ({ ...one, goal: 'go back to v1.13.3' })) }))).toMatch(
-    /^choices:/m,
-  );
+  expect(
+    lie(({ choices: all }) => ({ choices: all.map((one) => ({ ...one, goal: 'roll back to v1.13.3' })) })),
+  ).toMatch(/^choices:/m);
   expect(lie(() => ({ facts: [] }))).toMatch(/^down:.*^risk:.*^waiting for:/ms);
   expect(listBroken(({ lines }) => ({ lines: lines.slice(0, 6) }))).toMatch(/^an outage.*^a risk.*^the cause/ms);
 });

@@ -324,7 +324,7 @@ describe('the run', () => {
 
   it.each([
     ['s', 'skip', 'skip', runViews.confirming],
-    ['x', 'abort', 'abort', runViews.working],
+    ['x', 'abort', 'end', runViews.working],
     ['E', 'end talosctl', 'end', runViews.working],
   ] as const)('explains what %s does, and requires a confirmation word', async (key, choice, word, view) => {
     const { app, run } = await open(view, key);
@@ -452,13 +452,13 @@ describe('the logs of the run', () => {
     expect(app.logs.at(-1)).toBe('192.168.1.101 kubelet');
   });
 
-  it('stay hidden until the node is late', async () => {
-    const { app } = await open(runViews.working);
+  it.each([[30, false], [40, true]])('with %i rows, show before the node is late: %s', async (rows, isShown) => {
+    const { app } = await open(runViews.working, '', { rows });
     app.showLines(createKernelLogSource(intel), [
       '192.168.1.102: kern:    info: [2026-11-23T04:21:07Z]: nvme nvme0: ready',
     ]);
     await app.elapse(1000);
-    expect(app.lastFrame()).not.toContain('kernel log');
+    expect(app.lastFrame().includes('kernel log')).toBe(isShown);
     await app.elapse(180_000);
     expect(app.lastFrame()).toContain('kernel log · intel');
   });

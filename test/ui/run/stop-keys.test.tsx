@@ -95,7 +95,7 @@ it('names the palette if other actions have taken Z and P, and the palette start
     'run-retry': 'Z',
     'run-watch': 'P',
   });
-  expect(app.lastFrame()).toMatch(/─ : crash log ─.*^ : go back/ms);
+  expect(app.lastFrame()).toMatch(/─ : crash log ─.*^ : roll back/ms);
   for (const keys of [':', 'crash log', '\r', '\u001b', ':', 'roll back', '\r']) await app.press(keys);
   expect(findCrashLogs).toHaveBeenCalledOnce();
   expect(listAsked().at(-1)).toBe('choose rollback');

@@ -18,9 +18,10 @@ const isStepDone = (progress: ReportedProgress, name: ProgressStepName): boolean
   progress.steps.some((step) => step.name === name && step.state === 'done');
 
 /** talosctl 1.13 and newer performs every step itself, so the result depends on how far it got. */
-function describeClientDrivenStop(name: string, progress: ReportedProgress): string {
+function describeClientDrivenStop(name: string, progress: ReportedProgress, isCordonLifted = false): string {
   if (hasStepStarted(progress, 'reboot')) {
-    const cordon = hasStepStarted(progress, 'drain') ? '; it stays cordoned until you uncordon it' : '';
+    const cordon =
+      hasStepStarted(progress, 'drain') && !isCordonLifted ? '; it stays cordoned until you uncordon it' : '';
     const reboot = isStepDone(progress, 'down')
       ? 'has already rebooted'
       : 'is rebooting or about to, and continues on its own';
@@ -52,7 +53,7 @@ export function describeStoppingTalosctl(state: RunState, progress: ReportedProg
   if (progress === null) {
     return `Its progress is unknown: ${name} may stay cordoned, be installed but not rebooted, or still be in progress.`;
   }
-  if (progress.generation === 'client-driven') return describeClientDrivenStop(name, progress);
+  if (progress.generation === 'client-driven') return describeClientDrivenStop(name, progress, step.isCordonLifted);
   if (step.action !== 'upgrade') {
     return `talosctl only watches: if ${name} has already accepted the ${infoByAction[step.action].noun}, it continues on its own.`;
   }

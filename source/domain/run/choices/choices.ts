@@ -198,9 +198,9 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
   revert: {
     keys: ['V'],
     footer: 'let it revert',
-    help: 'revert the trial configuration',
+    help: 'revert the configuration in try mode',
     offered: { 'on trial': true },
-    unavailable: 'no configuration is on trial',
+    unavailable: 'no configuration is in try mode',
     label: () => 'let it revert',
     does: (_state, { node }) =>
       `Stops asking, and watches ${node.name} until its previous configuration is back. Nothing is started.`,
@@ -208,9 +208,9 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
   keep: {
     keys: ['K'],
     footer: 'keep',
-    help: 'keep the trial configuration; checks and asks first',
+    help: 'keep the configuration in try mode; checks and asks first',
     offered: { stopped: canKeep },
-    unavailable: 'no configuration is on trial',
+    unavailable: 'no configuration is in try mode',
     label: () => 'keep the new configuration',
     does: (_state, { node }) => `Asks first, then makes the new configuration of ${node.name} permanent.`,
   },
@@ -257,7 +257,7 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
   abort: {
     keys: ['x'],
     footer: 'abort',
-    help: 'abort the run; undoes nothing',
+    help: 'end the run; undoes nothing',
     offered: {
       waiting: true,
       working: true,
@@ -270,7 +270,7 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
       'on trial': true,
       'final check has problems': true,
     },
-    unavailable: 'nothing to abort',
+    unavailable: 'no run to end',
     label: () => 'abort the run',
     does: describeAbort,
     prompt: () => ({ word: 'abort', purpose: 'end the run' }),

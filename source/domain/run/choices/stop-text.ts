@@ -9,6 +9,7 @@ import { formatOldSystem, isBeforeReboot } from '../machine/installation.ts';
 import type { ReportedProgress } from '../machine/progress.ts';
 import { getCurrentStep } from '../machine/transitions.ts';
 import { describeStepCondition, isBackOnOldVersion } from '../overview/condition-text.ts';
+import { isSilentSinceReboot } from '../stop/absence.ts';
 import { adviseOnStop } from '../stop/advice.ts';
 import { classifyStop, isPassingAgain, type Stop } from '../stop/classify.ts';
 import { formatCause, formatCrash, pendingDiagnosis } from '../stop/diagnosis.ts';
@@ -249,7 +250,7 @@ function listNotes(
     ...toFactItems('what to do', hint === null ? [] : [hint]),
     ...toFactItems('what to do', isUnchecked ? ['Check that they start on the old nodes. The run stays stopped.'] : []),
     ...toFactItems('now', describeNodeState(stop, state, turn, reported)),
-    ...describeRunningTalosctl(state, turn),
+    ...(isSilentSinceReboot(state, reported) ? [] : describeRunningTalosctl(state, turn)),
     ...toFactItems('what to do', [...describeBlame(state), ...adviseOnUntried(state)]),
   ];
 }

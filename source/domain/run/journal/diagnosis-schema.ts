@@ -5,6 +5,8 @@ import { textsSchema } from './fields.ts';
 /** The doctor's root cause. */
 const causeSchema = z.object({
   key: z.string(),
+  /** The name of its finding. Older journals lack it. */
+  kind: z.string().optional(),
   /** The names of its nodes. A problem of the whole cluster has none. */
   nodes: textsSchema,
   /** It does not name the node. */

@@ -1,48 +1,49 @@
 import { joinFirst } from '../../base/count-text.ts';
 import { hasReachedTarget } from '../choices/choice-rules.ts';
-import { canRollBackAfterTalosctl, withoutTalosctl } from '../choices/choices.ts';
+import { withoutTalosctl } from '../choices/choices.ts';
 import type { Offer } from '../choices/offers.ts';
+import { endsTalosctlFirst } from '../choices/screen-choices.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
 import { getRunUnit, infoByAction, isDownAfterTask } from '../kinds.ts';
 import { formatOldSystem } from '../machine/installation.ts';
+import type { ReportedProgress } from '../machine/progress.ts';
 import { getCurrentStep, isInFinalCheck, isStopped } from '../machine/transitions.ts';
 import { countDoneSteps } from '../overview/run-text.ts';
-import { describeRunLeftovers } from '../recheck/leftovers.ts';
+import { describeRunLeftovers, findStepCordon } from '../recheck/leftovers.ts';
+import { findAbsence } from '../stop/absence.ts';
 import { pendingDiagnosis } from '../stop/diagnosis.ts';
 import { listRemedies } from '../stop/remedies.ts';
 import type { OfferedChoice, RunState } from '../types.ts';
 import { planGoBack } from '../undo/go-back.ts';
-import { hasRebooted } from '../verify/health.ts';
+import { listEmptied } from '../undo/undo-state.ts';
 import type { PageChoice } from './types.ts';
 
 type GoalAndCost = readonly [goal: string, cost: string];
 
-/** Once its node has rebooted, talosctl only waits. Going back may then end it without a question of its own. */
-export function canEndTalosctlToGoBack(state: RunState): boolean {
-  const { before, observation } = getCurrentStep(state)?.nodeState ?? {};
-  const isWaiting = state.phase === 'failed' && state.step?.end === null;
-  return (
-    isWaiting && Boolean(before && observation && hasRebooted(before, observation)) && canRollBackAfterTalosctl(state)
-  );
-}
-
 function describeWayBack(state: RunState, turn: CurrentStep): GoalAndCost {
-  const endsTalosctl = canEndTalosctlToGoBack(state);
+  const endsTalosctl = endsTalosctlFirst(state, 'rollback');
   const { steps = [state.at] } = planGoBack(endsTalosctl ? withoutTalosctl(state) : state) ?? {};
   const nodes = steps.flatMap((at) => state.plan.nodes[at] ?? []);
   const reboots = `${joinFirst(
     nodes.map(({ name }) => name),
     2,
   )} ${nodes.length > 1 ? 'reboot' : 'reboots'}`;
-  return [`go back to ${formatOldSystem(nodes[0] ?? turn.node)}`, endsTalosctl ? `ends talosctl; ${reboots}` : reboots];
+  return [`roll back to ${formatOldSystem(nodes[0] ?? turn.node)}`, reboots];
 }
 
-function describeEnding(state: RunState): string {
-  const { step, nodes } = state.plan;
+function describeEnding(state: RunState, { node: { name }, nodeState }: CurrentStep): string {
+  const { step, nodes, upgradedBefore = [] } = state.plan;
   const { done } = countDoneSteps(state);
-  if (describeRunLeftovers(state).length > 0) return 'leaves work unfinished; says which first';
+  const cordon = findStepCordon(state, state.at);
+  if (cordon) return `${name} ${cordon === 'stays' ? 'stays' : 'may stay'} cordoned`;
+  if (listEmptied(state).length > 0) return 'the drained nodes stay cordoned';
+  if (nodeState.condition === 'does not answer') return `stops waiting for ${name}`;
+  if (state.step?.end === null) return 'talosctl keeps running';
+  if (describeRunLeftovers(state).length > 0) return 'first shows what is unfinished';
   if (!step || step.from === step.to) return 'undoes nothing';
-  return done === 0 ? 'no node is upgraded by it' : `${done} of ${nodes.length} nodes stay on ${step.to}`;
+  if (done > 0) return `${done} of ${nodes.length} nodes stay on ${step.to}`;
+  const isUniform = upgradedBefore.length === 0 && nodes.every(({ fromVersion }) => fromVersion === step.from);
+  return isUniform ? `all nodes stay on ${step.from}` : 'all nodes keep their versions';
 }
 
 function describeGoalAndCost(choice: OfferedChoice, state: RunState, turn: CurrentStep): GoalAndCost {
@@ -60,8 +61,8 @@ function describeGoalAndCost(choice: OfferedChoice, state: RunState, turn: Curre
     watch: () => [hasReachedTarget(turn) ? 'go on' : 'check again', `goes on once ${name} is verified`],
     'move back': () => ['move the pods back', 'nothing reboots'],
     rollback: () => describeWayBack(state, turn),
-    'go back': () => [`go back to ${state.plan.step?.from}`, 'ends this run; shows a plan first'],
-    'end talosctl': () => ['end talosctl', 'opens the other choices'],
+    'go back': () => [`downgrade to ${state.plan.step?.from}`, 'ends this run; shows a plan first'],
+    'end talosctl': () => ['stop waiting for talosctl', `ends it; ${name} stays as it is`],
     'stop waiting': () => [
       'stop waiting',
       isInFinalCheck(state) ? 'the run ends with this problem' : 'shows what you can do',
@@ -82,7 +83,7 @@ function describeGoalAndCost(choice: OfferedChoice, state: RunState, turn: Curre
       `skip ${getRunUnit(state.plan.nodes) === 'step' ? 'this step' : name}`,
       next ? `${next} is next` : 'the run ends',
     ],
-    abort: () => ['end the run', describeEnding(state)],
+    abort: () => ['end the run', describeEnding(state, turn)],
     'skip watch': () => ['skip the watch', 'a late crash may go unseen'],
     'skip jobs': () => ['skip the Jobs', 'they are interrupted'],
   };
@@ -91,24 +92,41 @@ function describeGoalAndCost(choice: OfferedChoice, state: RunState, turn: Curre
 
 type ShownOffer = Pick<Offer, 'choice' | 'isRecommended'>;
 
-/** The user's goal is to go back, and ending talosctl is only the way there. */
-function withWayBack(offer: ShownOffer, state: RunState): ShownOffer {
-  if (offer.choice !== 'end talosctl' || !canEndTalosctlToGoBack(state)) return offer;
+/** Ending talosctl is only the way to the user's goal. */
+function withGoal(offer: ShownOffer, state: RunState): ShownOffer {
+  if (offer.choice !== 'end talosctl') return offer;
   const [best] = listRemedies(withoutTalosctl(state), state.diagnosis ?? pendingDiagnosis, null);
-  return best === 'rollback' ? { ...offer, choice: best } : offer;
+  return best && endsTalosctlFirst(state, best) ? { ...offer, choice: best } : offer;
 }
 
 /** While the run goes on by itself, only these shorten a wait. */
 const shortcuts: readonly OfferedChoice[] = ['skip watch', 'skip jobs', 'take over', 'override'];
 
-export function listPageChoices(state: RunState, offers: readonly Offer[]): readonly PageChoice[] {
+function pickOffers(
+  state: RunState,
+  offers: readonly Offer[],
+  reported: ReportedProgress | null,
+): readonly ShownOffer[] {
+  if (findAbsence(state, reported)) return offers.filter(({ choice }) => choice === 'abort');
+  if (!isStopped(state) && !state.finalProblems?.length)
+    return offers.filter(({ choice }) => shortcuts.includes(choice));
+  const isLastResort = ({ choice, isRecommended }: ShownOffer): boolean => choice === 'end talosctl' && !isRecommended;
+  return offers
+    .filter(({ isInSight }) => isInSight)
+    .map((offer) => withGoal(offer, state))
+    .sort((a, b) => Number(isLastResort(a)) - Number(isLastResort(b)));
+}
+
+export function toPageChoice(state: RunState, turn: CurrentStep, { choice, isRecommended }: ShownOffer): PageChoice {
+  const [goal, cost] = describeGoalAndCost(choice, state, turn);
+  return { choice, goal, cost, isRecommended };
+}
+
+export function listPageChoices(
+  state: RunState,
+  offers: readonly Offer[],
+  reported: ReportedProgress | null = null,
+): readonly PageChoice[] {
   const turn = getCurrentStep(state);
-  if (!turn) return [];
-  const isShown = ({ choice, isInSight }: Offer): boolean =>
-    isStopped(state) || state.finalProblems?.length ? isInSight : shortcuts.includes(choice);
-  return offers.filter(isShown).map((offer) => {
-    const { choice, isRecommended } = withWayBack(offer, state);
-    const [goal, cost] = describeGoalAndCost(choice, state, turn);
-    return { choice, goal, cost, isRecommended };
-  });
+  return turn ? pickOffers(state, offers, reported).map((offer) => toPageChoice(state, turn, offer)) : [];
 }

@@ -54,7 +54,7 @@ export function getDownFact(input: RunPageInput): Fact {
     if (likely.length > 0) return { ...fact, items: [...likely, `others ${unreadText}`] };
     return { ...fact, mood: 'unknown', items: live || input.evidence ? [unreadText] : [] };
   }
-  if (down.length === 0) return { label: 'down', mood: 'plain', items: ['no app'], keep: 1 };
+  if (down.length === 0) return { label: 'down', mood: 'plain', items: ['nothing'], keep: 1 };
   const items = down.toSorted((a, b) => Number(bound.includes(a)) - Number(bound.includes(b))).map(name);
   const isAnnounced = state.phase === 'working' && down.every((key) => bound.includes(key));
   return { ...fact, items: isAnnounced ? items.with(-1, `${items.at(-1)}, until ${node?.name} is back`) : items };

@@ -6,14 +6,17 @@ import { getActionParticiple, getRunUnit, getStepLabel, isDownAfterTask } from '
 import { getStepDirection, hasStayed } from '../machine/direction.ts';
 import { getCurrentStep, getKubeUpgrade, isAwaitingStorage, isStopped } from '../machine/transitions.ts';
 import { describeTrialCountdown } from '../machine/trial.ts';
+import { getNodeConditionLabel } from '../overview/condition-text.ts';
 import { buildRunOverview, type NodeOverview, type RunOverview } from '../overview/overview.ts';
+import { findAbsence } from '../stop/absence.ts';
 import type { RunState } from '../types.ts';
 import { isMovingBack } from '../undo/undo-state.ts';
 import { listPageChoices } from './choices.ts';
 import { getDownFact, getLiveRiskFact, toWholeFact } from './facts.ts';
-import { buildEndTopic, buildStopTopic } from './outcome.ts';
+import { buildEndTopic } from './outcome.ts';
 import { buildChoiceTopic, buildQuestionTopic } from './question.ts';
 import { listPageSteps } from './steps.ts';
+import { buildStopTopic } from './stop.ts';
 import type { PageNode, PageStep, PageTopic, RunPageData, RunPageInput } from './types.ts';
 import { buildWaitingTopic, buildWorkingTopic } from './working.ts';
 
@@ -34,6 +37,7 @@ const labelOrder: readonly FactLabel[] = [
   'what to do',
   'now',
   'was down',
+  'also',
   'left over',
   'changed',
   'then',
@@ -67,11 +71,13 @@ function shortenStatus(
   const { task, nodeState } = turn;
   const participle = getActionParticiple(task.kind, state.plan);
   if (mark === 'done') return describeDone(turn, participle);
-  if (mark === 'rolled back') return 'went back';
+  if (mark === 'rolled back') return 'rolled back';
+  if (mark === 'faulty' && state.phase === 'confirming' && nodeState.state === 'failed')
+    return getNodeConditionLabel(turn.node, nodeState);
   if (mark !== 'current' && mark !== 'waiting') return null;
   if (isStopped(state) || isMovingBack(state)) return nodeState.starts === 0 ? `not ${participle}` : null;
   if (mark === 'waiting') return null;
-  if (state.phase !== 'working') return state.action === 'keep' ? 'on trial' : 'next';
+  if (state.phase !== 'working') return state.action === 'keep' ? 'in try mode' : 'next';
   return running ? statusByStep[running.name] : null;
 }
 
@@ -84,12 +90,13 @@ function listVersions(state: RunState, turn: CurrentStep, at: number): readonly 
   return hasStayed(state, turn, at) ? [from] : [from, to];
 }
 
-function toPageNode({ state, turns }: RunPageInput, one: NodeOverview, steps: readonly PageStep[]): PageNode {
+function toPageNode({ state, turns, reported }: RunPageInput, one: NodeOverview, steps: readonly PageStep[]): PageNode {
   const { plan, nodes } = state;
   const { at } = one;
   const turn = at === null ? null : getCurrentStep({ plan, nodes, at });
   if (at === null || !turn)
     return { ...one, isCurrent: false, versions: plan.step ? [plan.step.to] : [], tookMs: null };
+  const isStartingLate = at === state.at && findAbsence(state, reported) === 'starting';
   const short = shortenStatus(
     state,
     one,
@@ -101,6 +108,7 @@ function toPageNode({ state, turns }: RunPageInput, one: NodeOverview, steps: re
   return {
     ...one,
     status: short === null ? one.status : label + short,
+    ...(isStartingLate && { mark: 'doubtful', status: `${label}starting` }),
     isCurrent: at === state.at && state.phase !== 'ended',
     versions: listVersions(state, turn, at),
     tookMs: one.mark === 'done' && startedAt && endedAt ? endedAt - startedAt : null,
@@ -200,19 +208,19 @@ export function buildRunPage(input: RunPageInput, now: number): RunPageData {
   const overview = buildRunOverview(input, now);
   const steps = listPageSteps(input, now);
   const nodes = overview.nodes.map((one) => toPageNode(input, one, steps));
-  const { answer, title, facts: own } = buildTopic(input, overview, { nodes, steps }, now);
+  const { answer, facts: own, details = [], ...topic } = buildTopic(input, overview, { nodes, steps }, now);
   const all = mergeFacts([...listStandingFacts(input, overview.row, now), ...own]);
   const facts = pickMainFacts(all);
-  const choices = pendingChoice ? [] : listPageChoices(state, overview.offers);
+  const choices = pendingChoice ? [] : listPageChoices(state, overview.offers, input.reported);
   const place = `${getRunUnit(state.plan.nodes)} ${state.at + 1} of ${state.nodes.length}`;
   const timeLeft = answer.mood === 'planned' && !isAwaitingStorage(state) ? overview.progress.slice(1) : [];
   return {
     answer: state.nodes.length > 1 && !overview.stop ? { aside: [place, ...timeLeft].join(' · '), ...answer } : answer,
-    title,
+    ...topic,
     nodes,
     steps: pendingChoice ? [] : steps,
     facts,
-    moreFacts: all.filter((one) => !facts.includes(one)),
+    moreFacts: mergeFacts([...all.filter((one) => !facts.includes(one)), ...details]),
     choices,
     moreChoices: overview.stop ? overview.offers.length - choices.length : 0,
   };

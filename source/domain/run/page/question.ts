@@ -1,4 +1,4 @@
-import { pluralize } from '../../base/count-text.ts';
+import { joinFirst, pluralize } from '../../base/count-text.ts';
 import { type Fact, listTextsOf } from '../../base/frame.ts';
 import { type Interruption, listInterruptions } from '../../forecast/interruptions.ts';
 import { getShownReason, groupInterruptions, isBriefInterruption } from '../../forecast/text.ts';
@@ -33,13 +33,13 @@ function askAbout(state: RunState, turn: CurrentStep): string {
   const isSame = fromVersion === toVersion;
   const kubernetes = getKubeUpgrade(turn.task);
   const questions: Record<RunAction, string> = {
-    upgrade: `${isDowngrade(state.plan.step) ? `Take ${name} back` : `Upgrade ${name}`} to ${isSame ? 'the new image' : to}? It will reboot.`,
-    rollback: `Take ${name} back to ${isSame ? 'its other installation' : to}? It will reboot.`,
+    upgrade: `${isDowngrade(state.plan.step) ? 'Downgrade' : 'Upgrade'} ${name} to ${isSame ? 'the new image' : to}? It will reboot.`,
+    rollback: `Roll ${name} back to ${isSame ? 'its other installation' : to}? It will reboot.`,
     reboot: isSame ? `Reboot ${name}?` : `Reboot ${name} into ${to}?`,
     shutdown: `Shut down ${name}? It will stay off.`,
     reset: `Reset ${name}? This cannot be undone.`,
     apply: kubernetes
-      ? `Upgrade ${name} to Kubernetes ${kubernetes.to} (${getStepLabel(turn.task, state.plan)})?`
+      ? `Upgrade the ${getStepLabel(turn.task, state.plan)} to ${kubernetes.to} on ${joinFirst([name, ...listAutoConfirmedNodes(state)], 3)}?`
       : `Apply the new configuration to ${name}?`,
     keep: `Keep the new configuration of ${name}?`,
   };
@@ -70,7 +70,7 @@ export function listOutageFacts(all: readonly Interruption[] | null, downNow: re
   return [
     down.length > 0
       ? { label: 'down', mood: 'warning', items: down, isList: true, keep: minOutageNames }
-      : { label: 'down', mood: 'plain', items: ['no app'], keep: 1 },
+      : { label: 'down', mood: 'plain', items: ['nothing'], keep: 1 },
     {
       label: 'restarts',
       mood: 'plain',

@@ -15,6 +15,8 @@ export interface LiveFacts {
   readonly etcdSpare: number | null;
   /** The current node. `respondedAt` is null if a request has failed since its last response. */
   readonly contact?: { readonly isUnresponsive: boolean; readonly respondedAt: number | null } | undefined;
+  /** The applications, as "NAMESPACE/NAME", that are in a crash loop on the current node. */
+  readonly crashes?: readonly { readonly app: string; readonly reason: string }[];
   /** Set while the cluster cannot be reached. */
   readonly lostLink?: Answer | null;
   /** Unavailable data, and what is wrong with other nodes. */
@@ -53,6 +55,14 @@ export interface PageStep extends Omit<StepRow, 'name'> {
   readonly isLate: boolean;
 }
 
+export interface ChecklistRow {
+  readonly name: 'Talos' | 'etcd' | 'control plane' | 'pod network' | 'storage' | 'apps';
+  readonly state: 'waiting' | 'running' | 'done' | 'failed';
+  readonly text: string;
+  /** The page's headline, if the row has failed. */
+  readonly alarm?: string;
+}
+
 export interface PageChoice extends Omit<KeyChoice, 'key'> {
   readonly choice: OfferedChoice;
 }
@@ -63,9 +73,15 @@ export interface PageTopic {
   /** What the facts are about. */
   readonly title: string;
   readonly facts: readonly Fact[];
+  /** These are never on the page itself. */
+  readonly details?: readonly Fact[];
+  /** What a stopped run does while a person acts. */
+  readonly outlook?: string | undefined;
+  /** Set while a node is verified after its reboot. */
+  readonly checklist?: readonly ChecklistRow[];
 }
 
-export interface RunPageData extends PageTopic {
+export interface RunPageData extends Omit<PageTopic, 'details'> {
   readonly nodes: readonly PageNode[];
   /** Empty unless a node is in progress. */
   readonly steps: readonly PageStep[];

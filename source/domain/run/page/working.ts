@@ -16,6 +16,7 @@ import type { RunState } from '../types.ts';
 import { formatBlamedNodes } from '../undo/move-back-text.ts';
 import { isMovingBack } from '../undo/undo-state.ts';
 import { listServicesDown } from '../verify/health.ts';
+import { buildChecklist } from './checklist.ts';
 import { isCurrentNodeSilent } from './contact.ts';
 import { getDownFact, getLiveRiskFact, getSoFarFact, toWholeFact } from './facts.ts';
 import type { PageStep, PageTopic, RunPageData, RunPageInput } from './types.ts';
@@ -169,21 +170,29 @@ export function buildWorkingTopic(
   const advice = adviseOnSilence(input, now);
   const pause =
     state.pauseWanted && ['the run pauses after this node', joinReasons(state.pauseWanted)].filter(Boolean).join(': ');
+  const hasFallenBack = state.action !== 'rollback' && turn.nodeState.condition === 'rolled back';
+  const checklist = step?.name === 'verify' || hasFallenBack ? buildChecklist(input, turn) : [];
+  const alarm = checklist.find((row) => row.alarm)?.alarm;
+  const isExplained = checklist.some((row) => row.state === 'running' || row.state === 'failed');
+  const waits = listWaitFacts(input, listNodeWaits(input, turn, step, now));
   const answer: Answer = isHeld
     ? { mood: 'warning', text: `${turn.node.name} stays up until the pods on ${joinFirst(doubted, 2)} are ready.` }
     : answerForStep(input, turn, step, now);
   return {
-    answer,
+    answer: alarm ? { mood: 'warning', text: alarm } : answer,
     title: 'meanwhile',
+    checklist,
+    details: isExplained ? [...waits, getSoFarFact(input)] : [],
     facts: [
       { label: 'error', mood: 'warning', items: listTalosctlErrors(reported?.problems), keep: 1 },
       ...listDrainFacts(input, now),
-      ...listWaitFacts(input, listNodeWaits(input, turn, step, now)),
+      ...(isExplained ? [] : waits),
       getDownFact(input),
       getLiveRiskFact(input),
       toWholeFact('what to do', 'plain', advice === null ? [] : [advice]),
       toWholeFact('then', 'warning', pause ? [pause] : []),
-      ...(answer.mood === 'planned' ? [getSoFarFact(input)] : []),
+      { label: 'then', mood: 'plain', items: alarm ? ['the run stops here if that lasts'] : [] },
+      ...(answer.mood === 'planned' && !isExplained ? [getSoFarFact(input)] : []),
     ],
   };
 }
@@ -196,7 +205,7 @@ function answerBetweenSteps(state: RunState, { node: { name } }: CurrentStep): A
   if (isInFinalCheck(state)) return answerAsPlanned('Checking the cluster after the last node.');
   if (state.awaitedLease) return { mood: 'warning', text: `Waiting for another run before ${name}.` };
   if (isAwaitingStorage(state)) return answerAsPlanned(`Waiting for the storage before ${name}.`);
-  if (state.action === 'keep') return answerAsPlanned(`Comparing ${name} with its state before the trial.`);
+  if (state.action === 'keep') return answerAsPlanned(`Comparing ${name} with its state before the change.`);
   return answerAsPlanned(`Checking the cluster before ${name}.`);
 }
 

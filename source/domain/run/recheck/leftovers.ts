@@ -1,5 +1,6 @@
 import { kubectlLine, talosctlLine } from '../../base/command-line.ts';
 import { describeTemporaryChanges, noTemporaryChanges } from '../../drain/temporary-changes.ts';
+import { shouldUncordonOnQuit } from '../drain/own-cordon.ts';
 import { isDownAfterTask } from '../kinds.ts';
 import { formatNewSystem, isBeforeReboot, isDrainPlanned } from '../machine/installation.ts';
 import { getCurrentStep, getTaskAt } from '../machine/transitions.ts';
@@ -44,6 +45,16 @@ export function describeRunLeftovers(state: RunState): readonly string[] {
   ];
 }
 
+/** What a quit would leave behind after lifting the run's cordon. Returns null if it would lift none. */
+export function describeQuitWithUncordon(state: RunState): readonly string[] | null {
+  const { step } = state;
+  if (!step || !shouldUncordonOnQuit(state)) return null;
+  return [
+    `talos-tui uncordons ${getCurrentStep(state)?.node.name} before it exits`,
+    ...describeRunLeftovers({ ...state, step: { ...step, isCordonLifted: true } }),
+  ];
+}
+
 const describeEmptiedNodes = (state: RunState): readonly string[] =>
   listEmptied(state).map((address) => {
     const { plan } = state;
@@ -63,12 +74,14 @@ function describeRunningStep(state: RunState): readonly string[] {
     const status = step.install?.installed === 'yes' ? `has installed ${system}` : `goes on installing ${system}`;
     return [
       `${name} ${status}, and does not reboot by itself; its next boot starts ${system}`,
-      ...(isRunDrainingNode(state) ? [`if ${name} stays cordoned: ${kubectlLine('uncordon', name)}`] : []),
+      ...(isRunDrainingNode(state) && !step.isCordonLifted
+        ? [`if ${name} stays cordoned: ${kubectlLine('uncordon', name)}`]
+        : []),
     ];
   }
   if (isRunDrainingNode(state)) {
-    const uncordonCommand = kubectlLine('uncordon', name);
-    return [`the drain stops, unless ${talosctl} has just started; if the node stays cordoned: ${uncordonCommand}`];
+    const cordon = step.isCordonLifted ? '' : `; if the node stays cordoned: ${kubectlLine('uncordon', name)}`;
+    return [`the drain stops, unless ${talosctl} has just started${cordon}`];
   }
   if (step.end === null && !step.isStarted) return [`${talosctl} may be running and continues on its own`];
   if (step.end === null) return [`${talosctl} is running and continues on its own`];
@@ -92,7 +105,7 @@ const listLaterSteps = ({ plan, nodes }: RunState, at: number): readonly RunNode
   nodes.filter((_, index) => index > at && plan.nodes[index]?.address === plan.nodes[at]?.address);
 
 /** The cordon that a step reports. It is null if there is none, or if something that happened later knows better. */
-function findStepCordon(state: RunState, at: number): 'stays' | 'in doubt' | null {
+export function findStepCordon(state: RunState, at: number): 'stays' | 'in doubt' | null {
   const node = state.plan.nodes[at];
   const own = state.nodes[at];
   if (!node || !own || isEmptied(state, node)) return null;

@@ -19,7 +19,7 @@ const openConditions: readonly NodeCondition[] = ['not well', 'does not answer',
 const checkingText = 'Checking what can help…';
 const fixFirstText = 'Fix that first.';
 const waitText = 'Wait a few minutes, to see whether that happens again.';
-const watchNote: FactItem = { label: 'now', text: 'The run keeps watching, and says when it can go on.' };
+export const watchNote: FactItem = { label: 'now', text: 'The run keeps watching, and says when it can go on.' };
 
 const adviseToRepeat = (choice: OfferedChoice): string =>
   `Fix the cause, then choose ${getChoiceName(choice)}. No check can show that it is fixed.`;

@@ -68,6 +68,7 @@ function toStopCause({ cause, each, nodes, addresses }: FindingGroup, state: Run
   const needsNewData = fix?.action === 'wipe' || cause.key === removedMemberKey;
   return {
     key: cause.key,
+    kind: name,
     nodes,
     text: hideSecrets(text),
     ...(quote && { error: hideSecrets(`${quote.label}: ${quote.text}`) }),

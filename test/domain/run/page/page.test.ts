@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Fact, FactLabel, Mood } from '../../../../source/domain/base/frame.ts';
 import { toWholeFact } from '../../../../source/domain/run/page/facts.ts';
-import { buildRunPage, limitFacts, mergeFacts } from '../../../../source/domain/run/page/page.ts';
+import { buildRunPage, formatPageFacts, limitFacts, mergeFacts } from '../../../../source/domain/run/page/page.ts';
 import type { LiveFacts, RunPageData, RunPageInput } from '../../../../source/domain/run/page/types.ts';
 import { toQuestionWarnings } from '../../../../source/domain/run/recheck/question-warnings.ts';
 import { buildRunReport } from '../../../../source/domain/run/report/report.ts';
@@ -69,7 +69,7 @@ describe('a question', () => {
 
 describe('a node in progress', () => {
   it.each([
-    [[], ['no app']],
+    [[], ['nothing']],
     [[appKey('db')], ['db, until m1mac is back']],
     [
       [appKey('db'), appKey('web')],
@@ -141,15 +141,31 @@ describe('a stop', () => {
   it('moves a long cause from the answer to a fact that is never cut', () => {
     const text = 'a long cause '.repeat(8).trim();
     const state = diagnosed(stopAtGate(afterFirstNode(), crashing('web')).state(), {
-      cause: causeOn('m1mac', { text }),
+      cause: causeOn('m1mac', { text, kind: 'disk-full' }),
     });
     const { answer, facts } = pageOf(state);
-    expect(answer.text).toBe('Stopped because of a problem on m1mac.');
+    expect(answer.text).toBe('Stopped: the disk is full on m1mac.');
     expect(limitFacts(facts, 0)[0]?.items[0]).toBe(`m1mac: ${text}`);
   });
 
+  it('keeps a raw error out of the answer, however short it is', () => {
+    const cause = causeOn('m1mac', { kind: 'not-responding', text: 'not responding: EOF' });
+    const page = pageOf(diagnosed(stopAtGate(afterFirstNode(), crashing('web')).state(), { cause }));
+    expect(page.answer.text).toBe('Stopped: Talos is not responding on m1mac.');
+    expect(itemsOf(page, 'cause')[0]).toBe('m1mac: not responding: EOF');
+  });
+
+  it('does not advise a power cycle if the node went silent before its reboot', () => {
+    const run = working();
+    run.see(buildObservation({ member: null }));
+    run.timeIsUp();
+    const page = pageOf(run.state());
+    expect(page.answer.text).toBe('Stopped: m1mac is not responding.');
+    expect(itemsOf(page, 'what to do').join()).not.toContain('power');
+  });
+
   it.each([
-    ['has rebooted', { ...upgraded, ready: false, servicesDown: ['kubelet'] }, `go back to ${oldVersion}`],
+    ['has rebooted', { ...upgraded, ready: false, servicesDown: ['kubelet'] }, `roll back to ${oldVersion}`],
     ['has not rebooted', unchanged, undefined],
   ])('offers to end talosctl and go back in one step only if the node has rebooted: it %s', (_, observation, goal) => {
     const run = working();
@@ -344,5 +360,5 @@ it('lists a difference once while it verifies a node that is not ready', () => {
   const differences = [failingOn('m1mac', { verdict: 'settling', node: 'm1mac', text })];
   const comparison = { workloads: null, differences };
   run.see({ ...upgraded, ready: false, workloads: { state: 'starting', problems: [text], comparison } });
-  expect(itemsOf(pageOf(run.state()), 'waiting')).toEqual(['not ready', `m1mac: ${text}`]);
+  expect(formatPageFacts(pageOf(run.state()), ['waiting'])).toEqual(['waiting: not ready', `waiting: m1mac: ${text}`]);
 });

@@ -31,7 +31,13 @@ describe('findRootCause', () => {
     ];
     const kubelet = group('service', changed, { evidence, run: 'one\ntwo' }, 'pods', 'kubernetes');
     expect(find([kubelet, group('cni', changed)])).toEqual({
-      ...{ key: 'service', nodes: ['m1mac'], text: 'service is broken', error: 'last event: exit code 1' },
+      ...{
+        key: 'service',
+        kind: 'service',
+        nodes: ['m1mac'],
+        text: 'service is broken',
+        error: 'last event: exit code 1',
+      },
       ...{ cure: 'Fix service.', commands: ['one', 'two'], isUnrelated: false },
     });
   });

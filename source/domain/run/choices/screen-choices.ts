@@ -1,0 +1,46 @@
+import { getCurrentStep, isStopped } from '../machine/transitions.ts';
+import { describeRunLeftovers } from '../recheck/leftovers.ts';
+import type { OfferedChoice, RunState, RunUserChoice } from '../types.ts';
+import { hasRebooted } from '../verify/health.ts';
+import { getChoicePrompt, listAvailableChoices, withoutTalosctl } from './choices.ts';
+
+// The screen asks for less than `--plain`, whose prompts scripts rely on.
+
+const repairs: readonly OfferedChoice[] = ['rollback', 'uncordon', 'move back', 'go back'];
+
+/** Once its node has rebooted, talosctl only waits. A repair may then end it without a question of its own. */
+export function endsTalosctlFirst(state: RunState, choice: OfferedChoice): boolean {
+  const { before, observation } = getCurrentStep(state)?.nodeState ?? {};
+  if (state.phase !== 'failed' || state.step?.end !== null || !repairs.includes(choice)) return false;
+  if (!before || !observation || !hasRebooted(before, observation)) return false;
+  return listAvailableChoices(withoutTalosctl(state)).some((open) => open === choice);
+}
+
+export const canChoose = (state: RunState, choice: RunUserChoice): boolean =>
+  listAvailableChoices(state).includes(choice) || endsTalosctlFirst(state, choice);
+
+function isHarmless(state: RunState, choice: RunUserChoice): boolean {
+  if (choice === 'uncordon') return true;
+  const endsRun = choice === 'abort' || choice === 'go back';
+  return endsRun && isStopped(state) && describeRunLeftovers(state).length === 0;
+}
+
+const shownWords: Partial<Record<RunUserChoice, string>> = { abort: 'end', 'go back': 'downgrade' };
+
+interface ScreenPrompt {
+  /** E.g. "Press Enter to uncordon intel". */
+  readonly text: string;
+  readonly purpose: string;
+  /** The word of `--plain` is always among them. */
+  readonly answers: readonly string[];
+}
+
+/** Returns null if the choice is not open, or needs only its key. */
+export function getScreenPrompt(state: RunState, choice: RunUserChoice): ScreenPrompt | null {
+  const prompt = canChoose(state, choice) && getChoicePrompt(choice, state);
+  if (!prompt) return null;
+  const { word, purpose } = prompt;
+  const shown = shownWords[choice] ?? word;
+  if (isHarmless(state, choice)) return { text: `Press Enter to ${purpose}`, purpose, answers: ['', shown, word] };
+  return { text: `Type ${shown} to ${purpose}`, purpose, answers: [shown, word] };
+}

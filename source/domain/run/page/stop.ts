@@ -1,0 +1,158 @@
+import { formatClockTime } from '../../base/clock-time.ts';
+import { joinFirst } from '../../base/count-text.ts';
+import { type Answer, listTextsOf } from '../../base/frame.ts';
+import { createAppNamer } from '../../kubernetes/workload.ts';
+import type { RunStop } from '../choices/stop-text.ts';
+import type { CurrentStep } from '../kinds/kind.ts';
+import { formatOldSystem } from '../machine/installation.ts';
+import { findAbsence } from '../stop/absence.ts';
+import { watchNote } from '../stop/advice.ts';
+import { mayQuoteError, shortenCause } from '../stop/cause-briefs.ts';
+import { classifyStop } from '../stop/classify.ts';
+import { formatCause } from '../stop/diagnosis.ts';
+import type { RunState, StopCause } from '../types.ts';
+import { assessMoveBack, assessRollback, type UndoResult } from '../undo/go-back-text.ts';
+import { hasSameCauseAfterRollback } from '../undo/lasting-fault.ts';
+import { isUnread, listStoppingDifferences } from '../undo/move-back.ts';
+import { formatBlamedNodes } from '../undo/move-back-text.ts';
+import { getDownFact, getLiveRiskFact, listDownApps, toWholeFact } from './facts.ts';
+import type { PageTopic, RunPageInput } from './types.ts';
+
+/** A longer sentence would not fit in one row of 80 columns. */
+const maxAnswerLength = 76;
+
+const listFailingApps = (state: RunState): readonly string[] => [
+  ...new Set(listStoppingDifferences(state).flatMap(({ subject }) => subject.app ?? [])),
+];
+
+/** One fault has one sentence, however many applications it harms. */
+function answerForWorseCluster({ state, live }: RunPageInput): Answer | null {
+  const differences = listStoppingDifferences(state).filter((one) => !isUnread(one));
+  const [first] = differences;
+  if (!first?.brief) return null;
+  const apps = listFailingApps(state);
+  const { app } = first.subject;
+  const own = app ? first.brief.replace(app, createAppNamer(live?.apps?.all)) : first.brief;
+  const isMany = app !== undefined && apps.length > 1;
+  const nodes = [...new Set((isMany ? differences : [first]).flatMap(({ failsOn, node }) => failsOn ?? node ?? []))];
+  const { step } = state.plan;
+  const version = step && step.from !== step.to && state.step?.action !== 'rollback' ? ` since ${step.to}` : '';
+  const where = nodes.length > 0 ? ` on ${joinFirst(nodes, 2)}${version}` : '';
+  const text = `Stopped: ${isMany ? `${apps.length} apps fail` : own}${where}.`;
+  return { mood: 'failure', text, ...(first.since && { aside: formatClockTime(first.since) }) };
+}
+
+export const describeVerdict = ({ isLikelyCause, version, text }: UndoResult): string =>
+  isLikelyCause ? `probably ${version}, because undoing it has helped` : text;
+
+function splitCause(state: RunState, cause: StopCause, headline: Answer): readonly [Answer, ...string[]] {
+  const brief = shortenCause(cause);
+  if (!brief || (headline.text.length <= maxAnswerLength && !mayQuoteError(cause))) return [headline];
+  const opening = hasSameCauseAfterRollback(state) ? 'The rollback did not help' : 'Stopped';
+  return [{ ...headline, text: `${opening}: ${brief}.` }, formatCause(cause)];
+}
+
+/** Returns the answer, and what it has left out of the headline. */
+function splitHeadline(
+  input: RunPageInput,
+  { node }: CurrentStep,
+  { headline }: RunStop,
+): readonly [Answer, ...string[]] {
+  const { state, reported } = input;
+  const { kind, lead, isProblem } = classifyStop(state, reported) ?? {};
+  const undone = kind === 'went back' ? assessRollback(state, null) : assessMoveBack(state);
+  if (undone && lead === 'run') {
+    const act =
+      kind === 'went back'
+        ? `${node.name} is back on ${formatOldSystem(node)}`
+        : `The pods have left ${formatBlamedNodes(state)}`;
+    const text = `${act}, ${isProblem ? 'but a problem remains' : 'and the apps work again'}.`;
+    return [{ ...headline, text }, describeVerdict(undone)];
+  }
+  const cause = lead === 'doctor' ? state.diagnosis?.cause : null;
+  if (!cause) return [(kind === 'worse' && lead === 'run' && answerForWorseCluster(input)) || headline];
+  return splitCause(state, cause, headline);
+}
+
+function buildFaultTopic(input: RunPageInput, turn: CurrentStep, stop: RunStop): PageTopic {
+  const { state, live } = input;
+  const [answer, ...rest] = splitHeadline(input, turn, stop);
+  const notes = [...stop.notes, ...stop.outlook].filter((note) => note !== watchNote);
+  const apps = answer.mood === 'failure' ? listFailingApps(state) : [];
+  const down = getDownFact(input);
+  const isServed = listTextsOf(notes, 'down').length > 0 && listDownApps(input)?.length === 0;
+  const inspection = stop.nodeToInspect
+    ? [`Read the log of ${stop.nodeToInspect}, ask the doctor, or share a report.`]
+    : [];
+  const mood = answer.mood === 'failure' ? 'failure' : 'plain';
+  return {
+    answer,
+    title: 'what happened',
+    outlook: stop.outlook.includes(watchNote) ? watchNote.text : undefined,
+    facts: [
+      // The other applications' causes would say the same again.
+      {
+        label: 'cause',
+        mood,
+        items: [...rest, ...stop.causes.slice(0, apps.length > 1 ? 1 : 3)],
+        keep: rest.length + 1,
+      },
+      toWholeFact('error', 'failure', listTextsOf(notes, 'error')),
+      {
+        label: 'failing',
+        mood,
+        items: apps.length > 1 ? apps.map(createAppNamer(live?.apps?.all ?? apps)) : [],
+        isList: true,
+      },
+      isServed ? { ...down, items: ['nothing; the old pods still serve'] } : down,
+      toWholeFact('risk', 'warning', listTextsOf(notes, 'risk')),
+      getLiveRiskFact(input),
+      { label: 'what to do', mood: 'plain', items: [...listTextsOf(notes, 'what to do'), ...inspection], keep: 1 },
+      { label: 'now', mood: 'plain', items: listTextsOf(notes, 'now') },
+    ],
+  };
+}
+
+function buildMissingTopic(input: RunPageInput, { node: { name } }: CurrentStep, stop: RunStop): PageTopic {
+  const cause = input.state.diagnosis?.cause;
+  const since = input.milestones?.downAt;
+  return {
+    answer: {
+      mood: 'failure',
+      text: `Stopped: ${name} has not come back from its reboot.`,
+      ...(since && { aside: `since ${formatClockTime(since)}` }),
+    },
+    title: 'what happened',
+    facts: [
+      toWholeFact('error', 'failure', cause ? [cause.text] : stop.causes.slice(0, 1)),
+      getDownFact(input),
+      getLiveRiskFact(input),
+      toWholeFact('what to do', 'plain', [`Look at ${name}’s console. If it hangs, power it off and on.`]),
+    ],
+    details: [
+      toWholeFact('cause', 'plain', stop.causes),
+      toWholeFact('what to do', 'plain', cause ? [cause.cure] : []),
+    ],
+    outlook: 'This page will tell you when it is back.',
+  };
+}
+
+const buildStartingTopic = (input: RunPageInput, { node: { name } }: CurrentStep, stop: RunStop): PageTopic => ({
+  answer: { mood: 'warning', text: `${name} is back, but not verified yet.` },
+  title: 'meanwhile',
+  facts: [
+    { label: 'waiting', mood: 'plain', items: stop.causes.slice(0, 1), keep: 1 },
+    getDownFact(input),
+    getLiveRiskFact(input),
+    toWholeFact('what to do', 'plain', [`Give ${name} a few minutes to start.`]),
+  ],
+  details: [toWholeFact('waiting', 'plain', stop.causes.slice(1))],
+  outlook: watchNote.text,
+});
+
+/** What broke, and what should I do? */
+export function buildStopTopic(input: RunPageInput, turn: CurrentStep, stop: RunStop): PageTopic {
+  const absence = findAbsence(input.state, input.reported);
+  if (absence === 'missing') return buildMissingTopic(input, turn, stop);
+  return (absence === 'starting' ? buildStartingTopic : buildFaultTopic)(input, turn, stop);
+}

@@ -1,0 +1,47 @@
+import { expect, it } from 'vitest';
+import { listAvailableChoices } from '../../../../source/domain/run/choices/choices.ts';
+import { endsTalosctlFirst, getScreenPrompt } from '../../../../source/domain/run/choices/screen-choices.ts';
+import { describeQuitWithUncordon } from '../../../../source/domain/run/recheck/leftovers.ts';
+import type { NodeObservation } from '../../../../source/domain/run/types.ts';
+import { afterFirstNode, failingOn, stopAtGate } from '../overview-lab.ts';
+import { drive, unchanged, upgraded, working } from '../run-lab.ts';
+
+function stopCordoned(seen: NodeObservation) {
+  const run = working();
+  run.see({ ...seen, cordoned: true });
+  run.timeIsUp();
+  return run.state();
+}
+
+it('ends talosctl as a part of an uncordon once the node has rebooted', () => {
+  const state = stopCordoned(upgraded);
+  expect(listAvailableChoices(state)).not.toContain('uncordon');
+  expect(endsTalosctlFirst(state, 'uncordon')).toBe(true);
+  expect(getScreenPrompt(state, 'uncordon')?.text).toBe('Press Enter to uncordon m1mac');
+});
+
+it('offers no uncordon while talosctl may still reboot the node', () => {
+  expect(getScreenPrompt(stopCordoned(unchanged), 'uncordon')).toBeNull();
+});
+
+it('ends a stopped run on Enter if it leaves nothing behind, and still takes its words', () => {
+  const state = stopAtGate(afterFirstNode(), failingOn('m1mac')).state();
+  expect(getScreenPrompt(state, 'abort')?.answers).toEqual(['', 'end', 'abort']);
+});
+
+it('needs a word to end a run that leaves something behind', () => {
+  expect(getScreenPrompt(stopCordoned(upgraded), 'abort')?.answers).toEqual(['end', 'abort']);
+});
+
+it.each([
+  [
+    false,
+    ['talos-tui uncordons m1mac before it exits', 'the drain stops, unless talosctl upgrade of m1mac has just started'],
+  ],
+  [true, null],
+])('promises an uncordon on a quit only for the cordon of the run: cordoned before is %s', (cordoned, expected) => {
+  const run = drive();
+  run.toQuestion({ isDrainedFirst: true, cordoned });
+  run.confirm();
+  expect(describeQuitWithUncordon(run.state())).toEqual(expected);
+});
