@@ -27,6 +27,7 @@ interface Options {
   readonly blocked?: boolean;
   readonly faults?: PracticeFaults;
   readonly columns?: number;
+  readonly rows?: number;
   readonly keys?: CustomKeysByAction;
 }
 
@@ -36,13 +37,13 @@ interface Opened {
 }
 
 async function start(view: RunView, options: Options = {}): Promise<Opened> {
-  const { readOnly = false, blocked = false, faults, columns = 120, keys = {} } = options;
+  const { readOnly = false, blocked = false, faults, columns = 120, rows = 40, keys = {} } = options;
   const run = fakeRun(view);
   const checks = blocked ? checksWith(check('quorum', [finding('blocked', 'no quorum')])) : checksWith();
   const upgrade = fakeUpgrade((chosen) => planFor(homelabNodes, chosen, checks), choices, null, run);
   const app = await renderApp(clusterOf(homelabNodes, { readOnly }), {
     columns,
-    rows: 40,
+    rows,
     keys,
     upgrade,
     ...(faults ? { faults } : {}),
@@ -452,7 +453,10 @@ describe('the logs of the run', () => {
     expect(app.logs.at(-1)).toBe('192.168.1.101 kubelet');
   });
 
-  it.each([[30, false], [40, true]])('with %i rows, show before the node is late: %s', async (rows, isShown) => {
+  it.each([
+    [30, false],
+    [40, true],
+  ])('with %i rows, show before the node is late: %s', async (rows, isShown) => {
     const { app } = await open(runViews.working, '', { rows });
     app.showLines(createKernelLogSource(intel), [
       '192.168.1.102: kern:    info: [2026-11-23T04:21:07Z]: nvme nvme0: ready',
