@@ -135,9 +135,8 @@ async function upgrade(terminal: Terminal): Promise<void> {
 
   await terminal.waitFor(/● Everything is healthy/);
   await press(terminal, 'u', /▸ {3}Talos v/);
-  await press(terminal, '\r3', /✔ Ready/, /▸3 preflight/);
-  await keep('plan', /\d+ checks passed/);
-  await press(terminal, '4', /R start/);
+  await press(terminal, '\r', /✔ Ready/);
+  await keep('plan', /R start +backs up/);
   await press(terminal, 'R', /Type intel /);
   await confirm(terminal, 'intel');
   await keep('run', /intel is rebooting.*down +jellyfin/s);

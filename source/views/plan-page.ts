@@ -1,35 +1,23 @@
 import { pluralize } from '../domain/base/count-text.ts';
 import type { Answer, Fact } from '../domain/base/frame.ts';
 import type { PowerPlan, PowerTask } from '../domain/power/types.ts';
-import { describeWipeTargets } from '../domain/power/wipe-text.ts';
 import type { UpgradePlan } from '../domain/preflight/plan.ts';
-import { getPreparation } from '../domain/preflight/preparation.ts';
+import { describeOldTalosctl } from '../domain/preflight/split-upgrade.ts';
 import type { Finding } from '../domain/preflight/survey.ts';
 import { isDowngrade } from '../domain/upgrade/path.ts';
-import type { KubernetesUpgrade } from '../domain/upgrade-k8s/images.ts';
-import { checkCountsText } from './check-text.ts';
-import { listNodeCosts, type NodeCost } from './plan-costs.ts';
+import { listOverriddenFindings } from './check-text.ts';
+import { listPlanRows, type PlanPageInput, type PlanRow } from './plan-rows.ts';
 
-/** What a run will cost. It stays above the plan's nodes, checks and commands. */
+/** What a run will cost, or what stops it. */
 export interface PlanPage {
   readonly answer: Answer;
   readonly kind: 'talos' | 'kubernetes' | PowerTask['kind'];
-  /** The nodes that change, in their order. */
-  readonly nodes: readonly NodeCost[];
+  readonly hasReboot: boolean;
+  readonly nodes: readonly PlanRow[];
+  readonly blockers: readonly Pick<Finding, 'reason' | 'remedy'>[];
   /** The most important first. */
   readonly facts: readonly Fact[];
 }
-
-export type PlanPageInput =
-  | { readonly kind: 'talos'; readonly plan: UpgradePlan; readonly duration: string | null }
-  | { readonly kind: 'power'; readonly plan: PowerPlan }
-  | {
-      readonly kind: 'kubernetes';
-      readonly plan: PowerPlan;
-      readonly upgrade: KubernetesUpgrade;
-      /** The components that get a new image, in the order of the plan's nodes. */
-      readonly components: readonly (readonly string[])[];
-    };
 
 type AnyPlan = PlanPageInput['plan'];
 
@@ -48,31 +36,67 @@ const verbsByTask: Readonly<Record<PowerTask['kind'], string>> = {
   apply: 'apply the configuration to',
 };
 
-function describePowerGoal({ request, nodes }: PowerPlan): string {
-  return `${verbsByTask[request.task.kind]} ${nodes.length === 1 ? nodes[0]?.name : pluralize(nodes.length, 'node')}`;
+function describePowerGoal({ request }: PowerPlan, nodes: readonly PlanRow[]): string {
+  const [first] = nodes;
+  if (nodes.length === 1 && first?.diff) return `apply ${pluralize(first.diff.length, 'change')} to ${first.name}`;
+  return `${verbsByTask[request.task.kind]} ${nodes.length === 1 ? first?.name : pluralize(nodes.length, 'node')}`;
 }
 
-function describeGoal(input: PlanPageInput): string {
-  if (input.kind === 'power') return describePowerGoal(input.plan);
+function describeGoal(input: PlanPageInput, nodes: readonly PlanRow[]): string {
+  if (input.kind === 'power') return describePowerGoal(input.plan, nodes);
   if (input.kind === 'kubernetes') return `upgrade Kubernetes to ${input.upgrade.to}`;
   const { step, path } = input.plan;
-  if (step === null) return 'upgrade Kubernetes first';
-  if (isDowngrade(step)) return `go back from ${step.from} to ${step.to}`;
+  if (step === null) return 'upgrade Talos';
+  if (isDowngrade(step)) return `downgrade ${step.from} → ${step.to}`;
   if (step.from === step.to) return `install another image of ${step.to}`;
   return `upgrade ${step.from} → ${step.to}${path.steps.length > 1 ? `, step 1 of ${path.steps.length}` : ''}`;
 }
 
-function buildAnswer(input: PlanPageInput): Answer {
-  const { plan } = input;
-  if (plan.verdict === 'nothing to do') return { mood: 'done', text: 'Nothing to do: everything is at the target.' };
-  if (plan.verdict === 'reading') return { mood: 'unknown', text: 'Checking the cluster …' };
-  if (plan.verdict === 'ready') {
-    const aside = input.kind === 'talos' ? input.duration : null;
-    return { mood: 'done', text: `Ready to ${describeGoal(input)}.`, ...(aside && { aside }) };
+/** The first blocker of each check comes first, so that a long list cannot hide another kind of problem. */
+function listBlockers(plan: AnyPlan): PlanPage['blockers'] {
+  const byCheck = plan.checks.map(({ findings }) => findings.filter(isBlocker));
+  const ordered = [...byCheck.flatMap((all) => all.slice(0, 1)), ...byCheck.flatMap((all) => all.slice(1))];
+  const remedies = new Map(ordered.map((finding) => [describeFinding(plan, finding), finding.fix ?? finding.remedy]));
+  return [...remedies].map(([reason, remedy]) => ({ reason, remedy }));
+}
+
+const findHealthyStorage = ({ checks }: AnyPlan) =>
+  checks.find(({ id, status }) => id === 'storage' && status === 'passed');
+
+function describeAside(input: PlanPageInput): string {
+  const blocked = input.plan.checks.filter(({ status }) => status === 'blocked');
+  if (blocked.length > 0) return blocked.map(({ title }) => title).join(', ');
+  const overridden = listOverriddenFindings(input.plan.checks).length;
+  if (overridden > 0) return `${overridden} overridden`;
+  if (input.kind !== 'talos' || !input.duration) return '';
+  return findHealthyStorage(input.plan) ? `${input.duration}, plus rebuilds` : input.duration;
+}
+
+function describeReboots(nodes: readonly PlanRow[]): string {
+  const count = nodes.filter(({ isStaged }) => isStaged).length;
+  if (count === 0) return '';
+  return ` It needs ${count === 1 ? 'a reboot' : `${count} reboots`}.`;
+}
+
+function buildAnswer(input: PlanPageInput, nodes: readonly PlanRow[], blockerCount: number): Answer {
+  const goal = describeGoal(input, nodes);
+  switch (input.plan.verdict) {
+    case 'nothing to do':
+      if (input.kind === 'power') return { mood: 'plain', text: 'There is nothing to apply.' };
+      return { mood: 'done', text: 'Nothing to do: everything is at the target.' };
+    case 'reading':
+      return { mood: 'unknown', text: 'Checking the cluster …', aside: goal };
+    case 'ready':
+      return { mood: 'done', text: `Ready to ${goal}.${describeReboots(nodes)}`, aside: describeAside(input) };
+    case 'blocked':
+      if (blockerCount === 0)
+        return { mood: 'failure', text: 'Blocked: --nodes, --leave-out or --canary names an unknown node.' };
+      return {
+        mood: 'failure',
+        text: `Blocked: fix ${pluralize(blockerCount, 'problem')} before you ${goal}.`,
+        aside: describeAside(input),
+      };
   }
-  const first = plan.checks.flatMap(({ findings }) => findings).find(isBlocker);
-  const reason = first ? describeFinding(plan, first) : '--nodes, --leave-out or --canary names an unknown node';
-  return { mood: 'failure', text: `Blocked: ${reason}.` };
 }
 
 const quorumAndDataChecks: ReadonlySet<string> = new Set(['quorum', 'storage', 'etcd-version', 'wipe']);
@@ -86,7 +110,7 @@ function describeNoWayBack(input: PlanPageInput): readonly string[] {
   if (task.kind === 'shutdown') return ['a node that is off cannot be started from here'];
   if (task.kind !== 'reset') return [];
   const isFatal = input.plan.nodes.some(({ confirmation }) => confirmation === 'cluster');
-  return [...(isFatal ? ['this destroys the cluster'] : []), `wipes ${describeWipeTargets(task)} for good`];
+  return isFatal ? ['this destroys the cluster'] : [];
 }
 
 /** Overridden blockers and the risks to quorum or data come first, and are never cut. */
@@ -98,61 +122,48 @@ function buildRisks(input: PlanPageInput): Fact {
       .map((one) => ({ text: describeFinding(plan, one), isGrave: one.isOverridden || quorumAndDataChecks.has(id) })),
   );
   const grave = new Set([
-    ...warnings.flatMap(({ text, isGrave }) => (isGrave ? text : [])),
     ...describeNoWayBack(input),
+    ...warnings.flatMap(({ text, isGrave }) => (isGrave ? text : [])),
   ]);
   const items = [...new Set([...grave, ...warnings.map(({ text }) => text)])];
+  if (input.kind === 'talos') items.push(...describeOldTalosctl(input.plan.nodes));
   return { label: 'risk', mood: 'warning', items, keep: grave.size };
 }
-
-const textsByPreparation = {
-  snapshot: 'etcd is backed up',
-  'snapshot and images': 'etcd is backed up, and the images are pulled',
-} as const;
 
 function listKept({ nodes }: UpgradePlan): readonly string[] {
   const outcomes = nodes.flatMap(({ image }) => image?.extensionsAfter ?? []).filter((one) => one !== 'none');
   return outcomes.length > 0 && outcomes.every((one) => one === 'kept') ? ['every node’s extensions'] : [];
 }
 
-function listRunFacts(input: PlanPageInput): readonly Fact[] {
+function listFacts(input: PlanPageInput): readonly Fact[] {
+  const { plan } = input;
+  if (plan.verdict === 'nothing to do' && input.kind === 'power') return [];
+  const facts = [buildRisks(input)];
+  if (plan.verdict === 'blocked') return facts;
+  const storage = findHealthyStorage(plan);
+  if (storage && input.kind === 'talos') facts.push({ label: 'storage', mood: 'done', items: [storage.summary] });
+  if (input.kind === 'talos') facts.push({ label: 'kept', mood: 'done', items: listKept(input.plan) });
   if (input.kind === 'power')
-    return [
-      { label: 'then', mood: 'plain', items: [`you confirm ${input.plan.nodes.length === 1 ? 'the' : 'each'} node`] },
-    ];
-  const isTalos = input.kind === 'talos';
-  const preparation = isTalos ? getPreparation(input.plan.nodes) : 'snapshot and images';
-  const later = isTalos ? input.plan.path.steps.length - 1 : 0;
-  const next = later > 0 ? `, and later plan ${pluralize(later, 'more step')}` : '';
-  return [
-    { label: 'kept', mood: 'done', items: isTalos ? listKept(input.plan) : [] },
-    { label: 'first', mood: 'plain', items: preparation ? [textsByPreparation[preparation]] : [] },
-    { label: 'then', mood: 'plain', items: [`you confirm each ${isTalos ? 'node' : 'component and kubelet'}${next}`] },
-  ];
-}
-
-function listNodes(input: PlanPageInput): readonly NodeCost[] {
-  // An apply has no forecast. Its own list of nodes says what changes.
-  if (input.kind === 'power') return input.plan.request.task.kind === 'apply' ? [] : listNodeCosts(input.plan.nodes);
-  if (input.kind === 'talos') return listNodeCosts(input.plan.nodes.filter(({ part }) => part === 'upgrade'));
-  return listNodeCosts(input.plan.nodes).map(({ name, down, restarts }, at) => {
-    const components = input.components[at] ?? [];
-    return input.upgrade.drain
-      ? { name, down, restarts: [...restarts, ...components] }
-      : { name, down: [], restarts: components };
-  });
+    facts.push({ label: 'then', mood: 'plain', items: input.plan.afterwards.map(({ words }) => words) });
+  return facts;
 }
 
 export function buildPlanPage(input: PlanPageInput): PlanPage {
-  const { verdict, checks } = input.plan;
-  if (input.kind === 'power' && verdict === 'nothing to do')
-    return { kind: 'apply', answer: { mood: 'plain', text: 'There is nothing to apply.' }, nodes: [], facts: [] };
-  const nodes = listNodes(input);
-  const facts: readonly Fact[] = [
-    buildRisks(input),
-    { label: 'checks', mood: verdict === 'ready' ? 'done' : 'plain', items: [checkCountsText(checks)] },
-    ...(verdict === 'blocked' || (input.kind !== 'power' && nodes.length === 0) ? [] : listRunFacts(input)),
-  ];
+  const findings = input.plan.checks.flatMap((check) => check.findings).filter(isBlocker);
+  const blocked = new Set<string | undefined>(findings.flatMap(({ concerns }) => concerns));
+  const nodes = listPlanRows(input).map((row, index) => ({
+    ...row,
+    isBlocked: blocked.has(input.plan.nodes[index]?.address),
+  }));
+  const blockers = listBlockers(input.plan);
   const kind = input.kind === 'power' ? input.plan.request.task.kind : input.kind;
-  return { kind, answer: buildAnswer(input), nodes, facts: facts.filter(({ items }) => items.length > 0) };
+  const hasReboot = ['talos', 'reboot', 'rollback'].includes(kind) || nodes.some(({ isStaged }) => isStaged);
+  return {
+    kind,
+    hasReboot,
+    nodes,
+    blockers,
+    answer: buildAnswer(input, nodes, blockers.length),
+    facts: listFacts(input),
+  };
 }

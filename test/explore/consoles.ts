@@ -75,7 +75,7 @@ function openScreen(terminal: Terminal, story: Story, command: Command): Console
     else await press(':upgrade-k8s', '\r');
   }
   async function turnPage(text: string): Promise<boolean> {
-    if (text.includes('▸2 nodes')) await press('3');
+    if (command !== 'reboot' && text.includes('3 see the checks')) await press('3');
     else if (/▸3 preflight[^\n]*(✔ ready|▲ )/.test(text)) await press('4');
     else return false;
     return true;
@@ -107,7 +107,8 @@ function openScreen(terminal: Terminal, story: Story, command: Command): Console
     choose: (key) => press(...(last.some((line) => line.includes('Esc: other keys')) ? ['\x1b'] : []), key),
     async goToRun({ lines }) {
       const text = lines.join('\n');
-      if (story.databaseNodes && /(▸3 preflight|^─ Reboot )[^\n]*✖/m.test(text)) return overrideBudget(text);
+      if (story.databaseNodes && /▸3 preflight[^\n]*✖|✖ Blocked: .* you reboot /.test(text))
+        return overrideBudget(text);
       if (/NODE .* CPU/.test(text) && /etcd \d\/\d/.test(text) && !hasLeftLiveView) await leaveLiveView();
       else if (/R start/.test(lines.at(-1) ?? '')) await press('R');
       else if (text.includes('▸1 target') && /▸ +Kubernetes v.* step/.test(text)) await press('\r');

@@ -68,7 +68,7 @@ export function drive(lab: RunPractice, terminal: Terminal): RunDriver {
     start,
     key: (keys) => terminal.write(keys),
     async begin() {
-      await sees('▸2 nodes');
+      await sees('3 see the checks');
       terminal.write('3');
       await sees(/▸3 preflight[^\n]*(✔ ready|▲ )/);
       terminal.write('4');

@@ -16,8 +16,10 @@ import { exitCodes } from '../../text/errors.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
 import { roleText } from '../../ui/format/cells.ts';
 import { findingLines, longVerdictLabel, upgradePathLines, upgradePathText } from '../../ui/pages/plan-lines.ts';
+import { buildPlanTable } from '../../ui/pages/plan-table.ts';
 import { lineToText } from '../../ui/text/lines.ts';
 import { checkCountsText, checkTextLines, isCheckDeferred, statusGlyphs } from '../../views/check-text.ts';
+import { buildPlanPage } from '../../views/plan-page.ts';
 import type { CommandOutput } from '../shared/print.ts';
 
 export interface DryRunOutcome {
@@ -101,6 +103,14 @@ export interface PlanClusterInfo {
   readonly isPractice: boolean;
 }
 
+const tableWidth = 80;
+
+function tableLines(plan: UpgradePlan): readonly string[] {
+  if (!plan.nodes.some(({ part }) => part === 'upgrade')) return [];
+  const { heading, rows } = buildPlanTable(buildPlanPage({ kind: 'talos', plan, duration: null }), tableWidth);
+  return [...[heading, ...rows.flat()].map((line) => lineToText(line).trimEnd()), ''];
+}
+
 function pathSectionLines({ path, step }: UpgradePlan): readonly string[] {
   if (path.steps.length === 0) return [];
   return [
@@ -157,6 +167,7 @@ export function buildUpgradePlanText(outcome: DryRunOutcome, clusterInfo: PlanCl
   const lines = [
     `${what} of ${clusterInfo.clusterName} to ${goal}: dry run, changes nothing`,
     '',
+    ...tableLines(plan),
     ...pathSectionLines(plan),
     ...nodeSectionLines(plan),
     '',

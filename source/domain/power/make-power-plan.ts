@@ -14,7 +14,13 @@ import {
   planCommandOnNode,
   shouldPowercycle,
 } from '../preflight/planned-commands.ts';
-import { buildNodeApplyCommand, getChangeStatus, kubernetesUpgradeFollowUps } from './apply.ts';
+import {
+  buildNodeApplyCommand,
+  getChangeStatus,
+  isRebootFree,
+  kubernetesUpgradeFollowUps,
+  stagedRebootTask,
+} from './apply.ts';
 import { listPowerChecks } from './checks.ts';
 import { buildPowerCommand, describeNodeEffects } from './effects-on-node.ts';
 import {
@@ -150,10 +156,11 @@ function requestPowerForecast(
   earlier: readonly NodeRecord[],
   count: number,
 ) {
-  if (task.kind === 'apply') return undefined;
+  if (isRebootFree(input, task, going.record.address)) return undefined;
   const staysAway = task.kind === 'shutdown' || (task.kind === 'reset' && !isRejoiningAfterReset(task));
   const drained = isSelfDraining(task) ? 'owned' : 'all';
-  const evicted = decideDrain(input, task, going).isDrained ? drained : 'none';
+  const { isDrained } = decideDrain(input, task.kind === 'apply' ? stagedRebootTask : task, going);
+  const evicted = isDrained ? drained : 'none';
   const request = requestRunForecast(input, going.record, evicted, staysAway ? earlier : []);
   // If no node stays up, the run leaves the drains to Talos.
   return request && staysAway && count >= request.placement.nodes.length ? { ...request, isOwnDrain: false } : request;

@@ -10,7 +10,7 @@ import {
   type NodeLabel,
 } from './answers.ts';
 import { chooseEndpointForNode, getVirtualIps, listUndecidedEndpoints } from './endpoint.ts';
-import { makeFinding, makeWarning } from './finding.ts';
+import { type CheckResult, makeFinding, makeWarning } from './finding.ts';
 import type { NodePlan, PlanInput } from './plan.ts';
 import type { NodeDownPolicy, RuleResult } from './policy.ts';
 import { type Finding, getNodeSurvey } from './survey.ts';
@@ -206,4 +206,14 @@ export function checkClusterEndpoint(
     remedy,
     owner,
   );
+}
+
+/** The quorum check says that a single node takes the cluster down, which covers its endpoints. */
+export function foldSingleNodeWarnings({ nodes, etcd }: PlanInput, result: CheckResult): CheckResult {
+  if (nodes.length !== 1 || etcd.members?.length !== 1) return result;
+  const isImplied = ({ topics = [] }: Finding): boolean =>
+    topics.some(({ id }) => id === 'only-endpoint' || id.startsWith('cluster-endpoint/'));
+  if (!result.findings.some(isImplied)) return result;
+  const findings = result.findings.filter((finding) => !isImplied(finding));
+  return { ...result, findings, isNeeded: false, skipped: 'goes down with the only node' };
 }

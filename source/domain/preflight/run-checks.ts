@@ -1,3 +1,4 @@
+import { foldSingleNodeWarnings } from './check-endpoints.ts';
 import { type CheckedTask, type CheckId, checkList, type PowerCheckId } from './check-list.ts';
 import { buildCheck, type CheckResult } from './finding.ts';
 import type { BlockerOverride, PlanInput } from './plan.ts';
@@ -11,7 +12,9 @@ export function runChecks<Id extends CheckId | PowerCheckId>(
 ) {
   return checkList
     .filter(({ tasks }) => tasks.some((one) => one === task))
-    .map(({ id, title }) => buildCheck({ id: id as Id, title, ...judge(id as Id) }, overrides))
+    .map(({ id, title }) =>
+      buildCheck({ id: id as Id, title, ...foldSingleNodeWarnings(input, judge(id as Id)) }, overrides),
+    )
     .filter(({ id, status }) => !['api-servers', 'extensions'].includes(id) || status !== 'skipped')
     .filter(({ id, findings }) => id !== 'storage' || isStorageCheckShown(input, findings));
 }

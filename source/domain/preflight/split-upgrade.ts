@@ -1,6 +1,6 @@
 import { compareVersions } from '../talos/versions.ts';
 import { getUpgradeDrainMode } from './drain-mode.ts';
-import type { PlannedCommand } from './plan.ts';
+import type { NodePlan, PlannedCommand } from './plan.ts';
 
 // One talosctl call that installs and then reboots can only be raced. With two, no reboot comes unless we start it.
 
@@ -33,6 +33,19 @@ export function splitUpgrade(
     parts: { install, reboot },
     ...(getUpgradeDrainMode(command) === 'talosctl' && { drainByRun: 'all' }),
   };
+}
+
+/** Names the risk if only the version of talosctl keeps a control plane's upgrade in one call. */
+export function describeOldTalosctl(nodes: readonly NodePlan[]): readonly string[] {
+  const controlPlanes = nodes.filter(({ role }) => role === 'controlplane');
+  const couldSplit = ({ command, from }: NodePlan): boolean =>
+    command?.command[0] === 'upgrade' &&
+    !command.parts &&
+    from !== null &&
+    hasLifecycleApi(from) &&
+    !command.command.includes('--legacy');
+  if (controlPlanes.length < 2 || !controlPlanes.some(couldSplit)) return [];
+  return ['talosctl 1.13.7 or newer is safer: yours cannot wait for a check between installing and rebooting'];
 }
 
 /** A command without parts is its own only call. */

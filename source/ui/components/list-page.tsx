@@ -1,7 +1,7 @@
 import { Box } from 'ink';
 import { type ReactElement, useRef } from 'react';
 import { keyLabel } from '../../domain/base/custom-keys.ts';
-import { getRowsAroundCursor, type ListPageContent, layoutListPage, listFollowingSections } from '../format/layout.ts';
+import { getRowsAroundCursor, type ListPageContent, layoutListPage } from '../format/layout.ts';
 import { blankLine, type Line } from '../text/lines.ts';
 import { LineList, LineText, TitleRule } from './lines.tsx';
 import { findRowTarget, findTextTarget, rowWheelSteps, scrollWheelSteps, useMouseArea } from './mouse-areas.tsx';
@@ -94,14 +94,6 @@ export function ListPage({ content, first, last = [], field, scrolled, columns, 
       <LineList lines={content.details.slice(from, to)} />
       <LineList lines={last} />
       {field}
-      {listFollowingSections(content, layout.hasGaps ? layout.details - content.details.length : 0).map(
-        ({ title, details }) => (
-          <Box key={title} flexDirection="column" marginTop={1}>
-            <TitleRule title={title} columns={columns} />
-            <LineList lines={details} />
-          </Box>
-        ),
-      )}
     </Box>
   );
 }

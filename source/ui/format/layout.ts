@@ -326,28 +326,6 @@ export interface ListPageContent {
   readonly details: readonly Line[];
   /** If the details are a file's wrapped lines, the number of the line that each belongs to. */
   readonly lineNumbers?: readonly number[];
-  /** Each row's title and details. A tall page also shows those of the following rows, as far as they fit. */
-  readonly describeRow?: (index: number) => DetailSection | null;
-}
-
-export interface DetailSection {
-  readonly title: string;
-  readonly details: readonly Line[];
-}
-
-/** A section takes a blank line and a title besides its details. */
-const sectionHeadHeight = 2;
-
-/** Lists the sections of the rows after the cursor that fit into `height` in full. */
-export function listFollowingSections(content: ListPageContent, height: number): readonly DetailSection[] {
-  const { describeRow, cursor, rows } = content;
-  const sections: DetailSection[] = [];
-  for (let index = cursor + 1, left = height; describeRow && index < rows.length && left > sectionHeadHeight; index++) {
-    const section = describeRow(index);
-    left -= section ? section.details.length + sectionHeadHeight : 0;
-    if (section && left >= 0) sections.push(section);
-  }
-  return sections;
 }
 
 /** A page this tall has a blank line above its head, and one below its list. */

@@ -15,6 +15,7 @@ import {
   goToNextPowerFinding,
   openPowerPage,
   refreshPowerPlan,
+  showPowerPart,
   showRunPage,
   startPowerRun,
 } from '../power/commands.ts';
@@ -115,6 +116,15 @@ export const powerBindings: readonly KeyBinding[] = [
     unavailable: findRunOrUpgradeBlocker,
     run: openRunOrFolderUpgrade,
   },
+  ...(['plan', 'checks', 'command'] as const).map(
+    (part, index): KeyBinding => ({
+      keys: [String(index + 2)],
+      focus: ['power'],
+      footer: null,
+      description: `show the ${part}`,
+      run: (screen) => showPowerPart(screen, part),
+    }),
+  ),
   {
     name: 'next-finding',
     keys: ['n'],

@@ -1,12 +1,11 @@
 import { keyLabel } from '../../domain/base/custom-keys.ts';
-import type { KubernetesUpgradeStep } from '../../domain/preflight/plan.ts';
 import type { PaletteEntryNames } from '../../views/view.ts';
 import { type WizardPage, wizardPages, wizardStepPageNames } from '../core/page-names.ts';
 import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
 import { cycleOrEditChoice } from '../pages/choice-rows.ts';
 import { closePage, goBackOneStep, openPage } from '../pages/commands.ts';
-import { findRunStartBlocker, getUpgradeView, goToWizardPage } from '../pages/upgrade-view.ts';
-import { findPowerStartBlocker, refreshPowerPlan, setPowerTask, startPowerRun } from '../power/commands.ts';
+import { getUpgradeView, goToWizardPage } from '../pages/upgrade-view.ts';
+import { refreshPowerPlan, setPowerTask, startPowerRun } from '../power/commands.ts';
 import { findRunUncordonBlocker, startPlannedRun, startUncordonAction } from '../run/commands.ts';
 import {
   findCanaryBlocker,
@@ -35,7 +34,6 @@ import {
 import { copyUpgradeCommands } from '../upgrade/commands-page.ts';
 import {
   chooseKubernetesTarget,
-  findKubernetesBlocker,
   getNextUpgradeTowards,
   goToKubernetesTargets,
   openKubernetesPlan,
@@ -43,6 +41,7 @@ import {
 import { manifestsBindings } from '../upgrade/kubernetes/manifests-page.ts';
 import { getOptionAtCursor } from '../upgrade/kubernetes/plan-pages.ts';
 import { discardKubernetesPlan, getKubernetesPlan } from '../upgrade/kubernetes/planned-upgrade.ts';
+import { findWizardStartBlocker, getLeadingKubernetesStep } from '../upgrade/plan-choices.ts';
 import { getCheckAtCursor, preflightOverrides } from '../upgrade/preflight-page.ts';
 
 const descriptionByPage: Readonly<Record<WizardPage, string>> = {
@@ -62,17 +61,6 @@ const searchNamesByPage: Readonly<Record<WizardPage, PaletteEntryNames>> = {
 };
 
 const findNextPageBlocker = (screen: Screen): string | null => findPageTurnBlocker(screen, 1);
-
-/** Returns the Kubernetes upgrade that must come before the Talos upgrade, or null if there is none. */
-function getLeadingKubernetesStep(screen: Screen): KubernetesUpgradeStep | null {
-  const [first] = screen.plan().path.steps;
-  return first?.kind === 'kubernetes' ? first : null;
-}
-
-function findWizardStartBlocker(screen: Screen): string | null {
-  if (getKubernetesPlan(screen)) return findPowerStartBlocker(screen);
-  return getLeadingKubernetesStep(screen) ? findKubernetesBlocker(screen) : findRunStartBlocker(screen);
-}
 
 /** Starts the run, or plans the Kubernetes upgrade that Talos needs first. */
 function startUpgrade(screen: Screen): void {
@@ -251,8 +239,9 @@ const pageBindings: readonly KeyBinding[] = [
   {
     name: 'start-run',
     keys: ['R'],
-    focus: ['commands'],
+    focus: ['plan', 'preflight', 'commands'],
     footer: 'start run',
+    footerNow: (screen) => (getUpgradeView(screen).page === 'commands' ? 'start run' : null),
     description: 'start the run; asks before each node',
     urgent: (screen) => findWizardStartBlocker(screen) === null,
     unavailable: findWizardStartBlocker,
@@ -321,6 +310,7 @@ const navigationBindings: readonly KeyBinding[] = [
     keys: ['tab', 'right'],
     focus: wizardStepPageNames,
     footer: 'next page',
+    footerNow: (screen) => (getUpgradeView(screen).page === 'nodes' ? null : 'next page'),
     description: 'go to the next page',
     unavailable: findNextPageBlocker,
     run: (screen) => goToAdjacentPage(screen, 1),

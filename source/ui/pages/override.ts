@@ -14,7 +14,7 @@ import { findReadOnlyBlocker, getUpgradeView, updateUpgradeChoices } from './upg
 
 type PlanPage = 'power' | 'preflight';
 
-export function listScreenOverrides(screen: Screen, check: RunCheck | undefined) {
+function listScreenOverrides(screen: Screen, check: RunCheck | undefined) {
   if (!check?.findings.some(({ canOverride }) => canOverride)) return [];
   const nodes = screen.cluster().nodes.ids.map((address) => ({ address, name: screen.nodeName(address) }));
   return listOverrideOffers<RunCheck['id']>(check, nodes, getClusterDisplayName(screen));

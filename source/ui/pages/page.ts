@@ -1,14 +1,25 @@
-import type { PlanPageInput } from '../../views/plan-page.ts';
+import type { Fact, KeyChoice } from '../../domain/base/frame.ts';
+import type { PlanPageInput } from '../../views/plan-rows.ts';
 import type { FieldState, PageField } from '../core/page-states.ts';
 import type { PageControls, Screen } from '../core/screen.ts';
 import type { ListPageContent } from '../format/layout.ts';
 import type { Line } from '../text/lines.ts';
+
+export interface PlanControls {
+  /** What the user has chosen. */
+  readonly facts: readonly Fact[];
+  readonly choices: readonly KeyChoice[];
+}
 
 /** `keys` holds one key for each row. */
 export interface PageContent extends Omit<ListPageContent, 'cursor'> {
   readonly keys: readonly string[];
   /** This row is selected until the cursor moves. The default is the first row. */
   readonly initial?: string;
+  /** If set, the plan itself is shown. `rows` are its options, and the keys after theirs belong to its nodes. */
+  readonly controls?: PlanControls | undefined;
+  /** This many keys come before that of the first row. They belong to the plan, which the rows cover. */
+  readonly coveredRows?: number;
 }
 
 /** Defines the label and behaviour of a text field. `F` is the type of the field's state. */
@@ -36,7 +47,7 @@ export interface FieldDefinition<F extends FieldState = PageField> {
 
 export interface PageDefinition extends PageControls {
   content(screen: Screen, columns: number): PageContent;
-  /** Returns the plan whose costs stand above the page. */
+  /** Returns the plan whose answer stands above the page. */
   plan?(screen: Screen): PlanPageInput | null;
   /** Returns a line that always stays at the top, e.g. the steps of a wizard. */
   first?(screen: Screen, columns: number): Line;

@@ -1,27 +1,39 @@
-import { Box, Text } from 'ink';
-import type { ReactElement } from 'react';
-import { AnswerRow, FactList, Section } from '../components/frame.tsx';
-import { ShortTable } from '../components/short-table.tsx';
-import type { PlanLayout } from './plan-layout.ts';
+import { Box } from 'ink';
+import { type ReactElement, useRef } from 'react';
+import type { PlanPage } from '../../views/plan-page.ts';
+import { LineText } from '../components/lines.tsx';
+import { findRowTarget, useMouseArea } from '../components/mouse-areas.tsx';
+import { span } from '../text/lines.ts';
+import { layoutPlanPage, type PlanContent } from './plan-layout.ts';
 
 interface PlanFrameProps {
-  readonly layout: PlanLayout;
+  readonly page: PlanPage;
+  readonly content: PlanContent;
   readonly columns: number;
+  readonly rows: number;
 }
 
-/** The upper half of a page that plans a run. */
-export function PlanFrame({ layout, columns }: PlanFrameProps): ReactElement {
-  const { answer, table, facts, factRows, gap, height } = layout;
+export function PlanFrame({ page, content, columns, rows }: PlanFrameProps): ReactElement {
+  const previousTop = useRef(0);
+  const { lines, top } = layoutPlanPage(page, content, columns, rows, previousTop.current);
+  previousTop.current = top;
+  const { cursor } = content;
+  const area = useMouseArea({
+    pane: null,
+    targetAt(line) {
+      const row = lines[line]?.row;
+      return row === undefined ? null : findRowTarget({ heights: [], top: row, end: row + 1, cursor }, 0);
+    },
+    wheelSteps: (direction) => direction,
+  });
+  const selected = lines.findIndex(({ row }) => row === cursor);
   return (
-    <Box flexDirection="column" flexShrink={0} height={height} overflow="hidden">
-      <AnswerRow answer={answer} columns={columns} />
-      {table.rows.length > 0 && <ShortTable headings={table.headings} rows={table.rows} columns={columns} />}
-      {table.folded !== null && <Text dimColor wrap="truncate">{`   ${table.folded}`}</Text>}
-      {facts.length > 0 && (
-        <Section title="before you start" gap={gap} columns={columns}>
-          <FactList facts={facts} columns={columns} rows={factRows} />
-        </Section>
-      )}
+    <Box ref={area} flexDirection="column" height={rows} overflow="hidden">
+      {lines.map(({ line, row }, index) => {
+        const mark = span(index === selected ? ' ▸ ' : '   ');
+        // biome-ignore lint/suspicious/noArrayIndexKey: by place: a text changes, no row moves.
+        return <LineText key={index} line={row === undefined ? line : [mark, ...line]} isSelected={row === cursor} />;
+      })}
     </Box>
   );
 }

@@ -1,155 +1,140 @@
 import { pluralize } from '../../domain/base/count-text.ts';
-import type { Answer, Fact } from '../../domain/base/frame.ts';
-import { displayWidth, maxWidth, padEnd, truncate, truncateMiddle } from '../../text/width.ts';
-import { formatAppOutage, listOutageNames, type NodeCost, rankOutage } from '../../views/plan-costs.ts';
+import { keyLabel } from '../../domain/base/custom-keys.ts';
+import type { Fact } from '../../domain/base/frame.ts';
+import { listOutageNames } from '../../views/plan-costs.ts';
 import type { PlanPage } from '../../views/plan-page.ts';
-import { answerLines, factLines } from '../text/frame-lines.ts';
-import { type Span, span, wrapText } from '../text/lines.ts';
+import type { PlanRow } from '../../views/plan-rows.ts';
+import { getRowsAroundCursor, type ListPageContent } from '../format/layout.ts';
+import { factLines, keyChoiceLines, sectionLine } from '../text/frame-lines.ts';
+import { blankLine, type Line, toLine, wrapHanging } from '../text/lines.ts';
+import type { PlanControls } from './page.ts';
+import { buildPlanTable } from './plan-table.ts';
 
-interface PlanTable {
-  readonly headings: readonly string[];
-  readonly rows: readonly (readonly Span[])[];
-  /** Counts the nodes without a row. */
-  readonly folded: string | null;
-  /** The outages that the rows do not name. */
-  readonly unnamed: readonly string[];
+export type PlanContent = ListPageContent & PlanControls;
+
+export interface PlanLine {
+  readonly line: Line;
+  /** The index of the option or node that the line belongs to. */
+  readonly row?: number;
 }
 
-export interface PlanLayout {
-  readonly answer: Answer;
-  readonly table: PlanTable;
-  readonly facts: readonly Fact[];
-  readonly factRows: number;
-  /** The number of empty rows above and below the facts. */
-  readonly gap: number;
-  readonly height: number;
+/** The cursor's mark, and a blank at the right edge. */
+const tableMargin = 4;
+/** A heading, three nodes, and the count of the others. */
+const minTableHeight = 5;
+const minRowsForDetails = 30;
+const tonesBySign = { '+': 'passed', '-': 'blocked', '~': 'warning' } as const;
+
+const withTitle = (title: string, lines: readonly Line[], columns: number, hint = ''): readonly Line[] =>
+  lines.length === 0 ? [] : [sectionLine(title, hint, columns), ...lines];
+
+/** Shows the first items that fit, and says which key shows the others. */
+function fitSection(title: string, items: readonly (readonly Line[])[], key: string, columns: number, rows: number) {
+  const height = Math.max(1, rows - 1);
+  const { end } = getRowsAroundCursor(
+    items.map(({ length }) => length),
+    0,
+    0,
+    height,
+  );
+  const lines = items.slice(0, end).flat();
+  const isCut = end < items.length || lines.length > height;
+  return withTitle(title, lines.slice(0, height), columns, isCut ? `${key} shows all ${items.length}` : '');
 }
 
-function getHeadings(kind: PlanPage['kind']): readonly [down: string, restarts: string] {
-  if (kind === 'kubernetes') return ['DOWN', 'RESTARTS'];
-  return [kind === 'shutdown' || kind === 'reset' ? 'DOWN WITH IT' : 'DOWN WHILE IT REBOOTS', 'RESTARTS ELSEWHERE'];
-}
-
-const nameWidths = { min: 10, max: 24 };
-const tablePadding = 6;
-/** The lower pane gets half of the page, but gives up all except these rows for outages and grave risks. */
-const minPaneRows = 8;
-/** A smaller page has only the answer above its pane. */
-const minSize = { rows: 17, columns: 50 };
-const minRowsForGaps = 32;
-const noTable: PlanTable = { headings: [], rows: [], folded: null, unnamed: [] };
-
-const joinCounted = (names: readonly string[], count: number): string =>
-  [...names.slice(0, count), ...(count < names.length ? [`+${names.length - count}`] : [])].join(', ');
-
-function countFitting(names: readonly string[], width: number): number {
-  let count = Math.min(names.length, width);
-  while (count > 0 && displayWidth(joinCounted(names, count)) > width) count -= 1;
-  return count;
-}
-
-const hasOutage = ({ down }: NodeCost): boolean => down !== null && down.length > 0;
-
-function describeFolded(nodes: readonly NodeCost[]): string | null {
-  if (nodes.length === 0) return null;
-  const count = nodes.filter(hasOutage).length;
-  const unknown = nodes.filter(({ down }) => down === null).length;
-  const parts = [
-    ...(count > 0 ? [`${count} with an outage`] : []),
-    ...(unknown > 0 ? [`outages unknown${unknown < nodes.length ? ` for ${unknown}` : ''}`] : []),
-  ];
-  return `+${pluralize(nodes.length, 'node')}, ${parts.join(', ') || 'with nothing down'}`;
-}
-
-const getTableHeight = ({ rows, folded }: PlanTable): number =>
-  rows.length === 0 ? 0 : 1 + rows.length + (folded === null ? 0 : 1);
-
-/** `reasons` and `names` wrap to name every outage. With `counts`, a node has one row. */
-type Detail = 'reasons' | 'names' | 'counts';
-
-/** Shows the `count` nodes that cost most, in the order of the run. */
-function buildTable({ kind, nodes }: PlanPage, columns: number, count: number, detail: Detail): PlanTable {
-  const ranked = nodes.toSorted((a, b) => rankOutage(a.down?.[0]) - rankOutage(b.down?.[0]));
-  const hidden = ranked.slice(count);
-  const shown = nodes.filter((node) => ranked.indexOf(node) < count);
-  const [downHeading, restartsHeading] = getHeadings(kind);
-  const digits = String(nodes.length).length;
-  const nameWidth = Math.min(nameWidths.max, Math.max(nameWidths.min, maxWidth(shown.map(({ name }) => name))));
-  const room = columns - tablePadding - digits - 1 - nameWidth;
-  const listDown = ({ down }: NodeCost) => (down ?? []).map((one) => formatAppOutage(one, detail === 'reasons'));
-  const wanted = maxWidth([downHeading, 'nothing', ...shown.map((node) => listDown(node).join(', '))]);
-  const downWidth = Math.min(wanted, Math.max(room - restartsHeading.length, Math.ceil(room * 0.6)));
-  const unnamed = hidden.flatMap(({ down }) => down ?? []);
-  const rows = shown.flatMap((node) => {
-    const names = listDown(node);
-    const named = detail === 'counts' ? countFitting(names, downWidth) : names.length;
-    unnamed.push(...(node.down ?? []).slice(named));
-    const down = joinCounted(names, named) || (node.down === null ? 'unknown' : 'nothing');
-    const label = `${String(nodes.indexOf(node) + 1).padStart(digits)} ${truncateMiddle(node.name, nameWidth)}`;
-    const restarts = joinCounted(node.restarts, countFitting(node.restarts, room - downWidth));
-    return wrapText(down, downWidth).map((text, row) => [
-      span(row === 0 ? label : ''),
-      span(text, hasOutage(node) ? 'warning' : 'dim'),
-      span(row === 0 ? restarts : ''),
+/** The blockers or, if there are none, the changes to the selected node's configuration. */
+function subjectLines({ blockers, nodes }: PlanPage, cursor: number, columns: number, rows: number): readonly Line[] {
+  if (blockers.length > 0) {
+    const items = blockers.map(({ reason, remedy }) => [
+      ...wrapHanging(' ✖ ', reason, columns, 'blocked'),
+      ...(remedy === null ? [] : wrapHanging('   → ', remedy, columns)),
     ]);
-  });
-  const headings = [
-    ' '.repeat(digits + 1) + padEnd('NODE', nameWidth),
-    truncate(downHeading, downWidth),
-    truncate(restartsHeading, room - downWidth),
-  ];
-  return { headings, rows, folded: describeFolded(hidden), unnamed: listOutageNames(unnamed) };
-}
-
-const minNodeRows = 3;
-
-/** Nodes without an outage fill `usual` rows. Outages may take `max`, and then lose their reasons first. */
-function fitTable(page: PlanPage, columns: number, usual: number, max: number): PlanTable {
-  const total = page.nodes.length;
-  const needed = Math.max(1, page.nodes.filter(hasOutage).length);
-  const wanted = Math.max(needed, minNodeRows, usual - 2);
-  // A single folded node would save no row.
-  const counts = [wanted + 1 >= total ? total : wanted, needed].filter((count) => count < max);
-  for (const count of counts) {
-    for (const detail of ['reasons', 'names'] as const) {
-      const table = buildTable(page, columns, count, detail);
-      if (getTableHeight(table) <= max) return table;
-    }
+    return fitSection('fix first', items, '3', columns, rows);
   }
-  // A row of the fact "down" holds more names than a row of the table.
-  return buildTable(page, columns, Math.max(1, Math.min(needed, Math.floor(max / 2) - 1)), 'counts');
+  const { name, diff = [] } = nodes[Math.max(0, cursor)] ?? {};
+  const items = diff.map(({ sign, text }) => wrapHanging(` ${sign} `, text, columns, tonesBySign[sign]));
+  return fitSection(`changes on ${name}`, items, keyLabel('details', 'd'), columns, rows);
 }
 
-/** Counts the last of the grave risks only if even the whole space cannot hold them. */
+function describeHidden(nodes: readonly PlanRow[]): string {
+  const count = nodes.filter(({ down }) => down?.length).length;
+  const unknown = nodes.filter(({ down }) => down === null).length;
+  const parts: string[] = [];
+  if (count > 0) parts.push(`${count} with an outage`);
+  if (unknown > 0) parts.push(`outages unknown${unknown < nodes.length ? ` for ${unknown}` : ''}`);
+  return `   +${pluralize(nodes.length, 'node')}, ${parts.join(', ') || 'with nothing down'}`;
+}
+
+/** Counts the last of the grave risks only if even `rows` cannot hold them. */
 function limitKept(fact: Fact, columns: number, rows: number): Fact {
   let keep = Math.min(fact.keep ?? 0, rows);
   while (keep > 0 && factLines([{ ...fact, keep }], columns, 1).length > rows) keep -= 1;
   return { ...fact, keep };
 }
 
-/** Fits the plan into the upper part of a page of `rows`. */
-export function layoutPlanPage(page: PlanPage, columns: number, rows: number): PlanLayout {
-  const isSmall = rows < minSize.rows || columns < minSize.columns;
-  // The checks have a long blocker in full.
-  const answer = { ...page.answer, text: truncate(page.answer.text, isSmall ? columns - 4 : 2 * columns - 20) };
-  const answerRows = answerLines(answer, columns).length;
-  if (isSmall) return { answer, table: noTable, facts: [], factRows: 0, gap: 0, height: answerRows };
-  const gap = rows >= minRowsForGaps ? 1 : 0;
-  const fixed = answerRows + 1 + 2 * gap;
-  const usual = Math.floor(rows / 2) - fixed;
-  const max = rows - minPaneRows - fixed;
-  const own = page.facts.map((fact) => limitKept(fact, columns, Math.floor(max / 2) - 1));
-  const vital = own.filter(({ label }) => label === 'risk' || label === 'checks');
-  const vitalRows = factLines(vital, columns, 1).length;
-  const table = fitTable(page, columns, usual - factLines(own, columns, Math.floor(usual / 2)).length, max - vitalRows);
-  const tableRows = getTableHeight(table);
-  const isCrowded = table.unnamed.length > 0;
-  const room = Math.max(vitalRows, (isCrowded ? max : usual) - tableRows);
-  const down: Fact = { label: 'down', mood: 'warning', items: table.unnamed, isList: true };
-  const withoutKept = own.filter(({ label }) => label !== 'kept');
-  const facts = isCrowded
-    ? [down, ...vital]
-    : ([own, withoutKept].find((some) => factLines(some, columns, 1).length <= room) ?? vital);
-  const factRows = factLines(facts, columns, room).length;
-  return { answer, table, facts, factRows, gap, height: fixed + tableRows + factRows };
+/** A long table scrolls with the cursor, and leaves rows to name the outages that are out of sight. */
+function fitTable(page: PlanPage, content: PlanContent, columns: number, rows: number, previousTop: number) {
+  const { nodes } = page;
+  const listOutages = (some: readonly PlanRow[]): Fact => ({
+    label: 'down',
+    mood: 'warning',
+    isList: true,
+    items: listOutageNames(some.flatMap(({ down }) => down ?? [])),
+  });
+  let maxLines = nodes.length < rows ? rows - nodes.length : 2;
+  let table = buildPlanTable(page, columns - tableMargin, maxLines);
+  while (table.rows.flat().length >= rows && maxLines > 2)
+    table = buildPlanTable(page, columns - tableMargin, --maxLines);
+  const isWhole = table.rows.flat().length < rows;
+  const height = isWhole ? rows : rows - 2 - factLines([listOutages(nodes)], columns, Math.floor(rows / 2)).length;
+  const first = content.rows.length;
+  const { top, end } = getRowsAroundCursor(
+    table.rows.map(({ length }) => length),
+    content.cursor - first,
+    previousTop,
+    height,
+  );
+  const hidden = nodes.toSpliced(top, end - top);
+  const lines: PlanLine[] = table.rows
+    .slice(top, end)
+    .flatMap((node, index) => node.map((line) => ({ line, row: first + top + index })));
+  if (nodes.length > 0) lines.unshift({ line: [...toLine('   '), ...table.heading] });
+  if (hidden.length > 0) lines.push({ line: toLine(describeHidden(hidden), 'dim') });
+  return { lines, top, outages: listOutages(hidden) };
+}
+
+/** Lays out all that stands below the answer. `top` is the first node in sight. */
+export function layoutPlanPage(page: PlanPage, content: PlanContent, columns: number, rows: number, previousTop = 0) {
+  const options = content.rows.map((line, row): PlanLine => ({ line, row }));
+  const choices = withTitle('what now', keyChoiceLines(content.choices, columns), columns);
+  const room = rows - content.head.length - options.length - choices.length;
+  const minTable = Math.min(minTableHeight, 2 * page.nodes.length + 1);
+  const all = [...content.facts, ...page.facts].filter(({ items }) => items.length > 0);
+  const maxRiskRows = page.blockers.length > 0 ? 2 : room - minTable - all.length;
+  const facts = all.map((fact) => limitKept(fact, columns, maxRiskRows));
+  const measureFacts = (max: number): number => 1 + factLines(facts, columns, max).length;
+  const nodeIndex = content.cursor - options.length;
+  const subject = subjectLines(page, nodeIndex, columns, room - minTable - measureFacts(1));
+  const tableRoom = room - subject.length - measureFacts(Math.floor(room / 3));
+  const table = fitTable(page, content, columns, Math.max(minTable, tableRoom), previousTop);
+  const factRoom = room - subject.length - table.lines.length;
+  const before = withTitle('before you start', factLines([table.outages, ...facts], columns, factRoom - 1), columns);
+  const sections = [subject, before, choices].filter(({ length }) => length > 0);
+  let spare = factRoom - before.length;
+  // An option needs its explanation. A node's details only fill a tall screen.
+  const details = withTitle(content.title, content.details, columns);
+  if (details.length <= spare && (nodeIndex < 0 || rows >= minRowsForDetails)) {
+    sections.push(details);
+    spare -= details.length;
+  }
+  const gap = spare >= sections.length ? [blankLine] : [];
+  const below = sections.flatMap((section) => [...gap, ...section]);
+  const lines: readonly PlanLine[] = [
+    ...content.head.map((line) => ({ line })),
+    ...options,
+    ...table.lines,
+    ...below.map((line) => ({ line })),
+  ];
+  const from = Math.max(0, lines.findIndex(({ row }) => row === content.cursor) + 1 - rows);
+  return { lines: lines.slice(from, from + rows), top: table.top };
 }

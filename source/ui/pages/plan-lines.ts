@@ -1,5 +1,6 @@
 import { pluralize } from '../../domain/base/count-text.ts';
 import { keyLabel } from '../../domain/base/custom-keys.ts';
+import type { KeyChoice } from '../../domain/base/frame.ts';
 import type { PowerNodePlan, PowerPlan } from '../../domain/power/types.ts';
 import type { NodePlan, PathStep, TalosUpgradeStep, UpgradePath, UpgradePlan } from '../../domain/preflight/plan.ts';
 import type { Finding } from '../../domain/preflight/survey.ts';
@@ -31,14 +32,6 @@ export function listNodeFindings({ checks }: AnyPlan, address: string): readonly
     one.address === address || (one.status === 'blocked' && one.concerns.includes(address));
   const rank = ({ status }: Finding): number => Number(status !== 'blocked');
   return checks.flatMap(({ findings }) => findings.filter(isAbout)).toSorted((a, b) => rank(a) - rank(b));
-}
-
-/** Returns a label such as "✖ 1 blocked" or "▲ 2 warnings", which is empty if there are no findings. */
-export function summarizeNodeFindings(findings: readonly Finding[]): VerdictLabel {
-  const blocked = findings.filter(({ status, isOverridden }) => status === 'blocked' && !isOverridden).length;
-  if (blocked > 0) return { text: `${statusGlyphs.blocked} ${blocked} blocked`, tone: 'blocked' };
-  if (findings.length === 0) return { text: '', tone: 'plain' };
-  return { text: `${statusGlyphs.warning} ${pluralize(findings.length, 'warning')}`, tone: 'warning' };
 }
 
 const stepReasonLabels: Readonly<Record<TalosUpgradeStep['why'], string>> = {
@@ -82,25 +75,6 @@ export function upgradePathText({ steps, problems }: UpgradePath, planned: Talos
 
 function isPlannedStep(step: PathStep, planned: TalosUpgradeStep | null): boolean {
   return step.kind === 'talos' && planned !== null && step.to === planned.to && step.from === planned.from;
-}
-
-/** Shows the path and its planned step, or just the step if the path has no others. */
-export function pathSummaryLines(
-  path: UpgradePath,
-  planned: TalosUpgradeStep | null,
-  columns: number,
-): readonly Line[] {
-  const { steps } = path;
-  const [first] = steps;
-  if (planned && steps.length === 1) return labelledLines('upgrade', pathStepText(planned, true), columns, 'bold');
-  const whole = labelledLines('path', upgradePathText(path, planned), columns);
-  if (!first) return whole;
-  if (planned === null) return [...whole, ...labelledLines('first', pathStepText(first), columns, 'warning')];
-  const number = steps.findIndex((step) => isPlannedStep(step, planned)) + 1;
-  const later = steps.length - number;
-  const rest = later > 0 ? `; ${pluralize(later, 'step')} after it` : '';
-  const text = `${pathStepText(planned)} (${number} of ${steps.length}${rest})`;
-  return [...whole, ...labelledLines('this step', text, columns, 'bold')];
 }
 
 interface VerdictLabel {
@@ -150,14 +124,6 @@ export function longVerdictLabel(plan: AnyPlan): VerdictLabel {
   return { text: `${statusGlyphs.blocked} blocked by: ${by}`, tone };
 }
 
-export const planPartLabels: Readonly<Record<NodePlan['part'], string>> = {
-  upgrade: 'is upgraded',
-  'at target': 'at the target',
-  newer: 'newer than the target',
-  'left out': 'excluded',
-  'not known': 'version unknown',
-};
-
 const confirmationHints: Readonly<Record<PowerNodePlan['confirmation'], string>> = {
   y: 'type y',
   name: 'type the node’s name',
@@ -180,3 +146,16 @@ export const nodeTurnLines = ({ meanwhile, place, confirmation }: NodePlan | Pow
     confirmation === 'cluster' ? 'warning' : 'dim',
   ),
 ];
+
+export const toChoice = (key: string, goal: string, cost = ''): KeyChoice => ({
+  key,
+  goal,
+  cost,
+  isRecommended: false,
+});
+
+/** Every plan offers these. @param startText - what the start does, or why it is refused */
+export function listPlanChoices({ verdict, checks }: AnyPlan, startText: string): readonly KeyChoice[] {
+  const seeChecks = toChoice('3', 'see the checks', checkCountsText(checks));
+  return verdict === 'ready' ? [toChoice(keyLabel('start-run', 'R'), 'start', startText), seeChecks] : [seeChecks];
+}

@@ -14,7 +14,7 @@ import { goToWizardPage, isWizardOpen, openWizard } from '../pages/upgrade-view.
 import { listUnfoldedChecks } from '../text/check-lines.ts';
 import { listPowerOptions, type PowerOption } from './options.ts';
 import { getPowerPageData } from './plan.ts';
-import { getPowerRows, getSelectedPowerRow, type PowerRow } from './rows.ts';
+import { getPowerRows, getSelectedPowerRow, isOnPlan, type PowerRow } from './rows.ts';
 import { defaultTasksByKind, type PowerKind } from './tasks.ts';
 
 function describeExistingRun(screen: Screen): string | null {
@@ -183,6 +183,16 @@ export function findPowerNextFindingBlocker(screen: Screen): string | null {
 
 export function goToNextPowerFinding(screen: Screen): void {
   updatePageView(screen, 'power', { cursor: findNextFindingKey(screen), top: 0 });
+}
+
+/** A command is among the details of its node. */
+export function showPowerPart(screen: Screen, part: 'plan' | 'checks' | 'command'): void {
+  const data = getPowerPageData(screen);
+  const rows = data ? getPowerRows(data, screen.layout().needs.columns) : [];
+  const isWanted = (row: PowerRow): boolean => (part === 'checks' ? !isOnPlan(row) : row.kind === 'node');
+  const blocker = rows.find((row) => row.kind === 'check' && row.check.status === 'blocked');
+  const target = [getSelectedRow(screen), blocker, ...rows].find((row) => row && isWanted(row));
+  if (target) updatePageView(screen, 'power', { cursor: target.key, isWhole: part === 'command', top: 0 });
 }
 
 /** Returns the upgrade that the config folder requires for the first node that needs one, or null. */

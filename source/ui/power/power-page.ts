@@ -1,29 +1,29 @@
-import { pluralize } from '../../domain/base/count-text.ts';
 import { keyLabel } from '../../domain/base/custom-keys.ts';
+import type { Fact, KeyChoice } from '../../domain/base/frame.ts';
 import { forecastInterruptions } from '../../domain/forecast/interruptions.ts';
 import type { PowerNodePlan, PowerPlan } from '../../domain/power/types.ts';
-import { displayWidth } from '../../text/width.ts';
-import { listOverriddenFindings } from '../../views/check-text.ts';
-import { clusterTitle, type Screen } from '../core/screen.ts';
+import type { Screen } from '../core/screen.ts';
 import { choiceDetailLines } from '../pages/choice-rows.ts';
 import { combineFieldsByKind, getPageViewState } from '../pages/commands.ts';
-import { checkDetailLines, defineOverrides, listScreenOverrides } from '../pages/override.ts';
+import { checkDetailLines, defineOverrides } from '../pages/override.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import {
   findingLines,
   labelledListLines,
   listNodeFindings,
+  listPlanChoices,
   nodeTurnLines,
-  shortVerdictLabel,
+  toChoice,
 } from '../pages/plan-lines.ts';
 import { checkSentenceLines, foldedRowText } from '../text/check-lines.ts';
 import { dimFlagsAndHashes, fullCommandLines } from '../text/command-lines.ts';
 import { splitForecastLines } from '../text/forecast-lines.ts';
-import { joinParagraphs, type Line, labelledLines, span, statusGlyphs, wrapHanging } from '../text/lines.ts';
+import { sectionLine } from '../text/frame-lines.ts';
+import { joinParagraphs, type Line, labelledLines, wrapHanging } from '../text/lines.ts';
 import { findFolderUpgradeTarget, findPowerStartBlocker, handlePowerPageClose, submitPowerOption } from './commands.ts';
 import { getPowerPageData, type PowerPageData } from './plan.ts';
-import { getPowerRows, getSelectedPowerRow, type PowerRow } from './rows.ts';
-import { explainPowerTask, getPowerTaskTitle } from './tasks.ts';
+import { getPowerRows, getSelectedPowerRow, isOnPlan, type PowerRow } from './rows.ts';
+import { explainPowerTask } from './tasks.ts';
 
 function taskExplanationLines(
   screen: Screen,
@@ -93,33 +93,23 @@ function getRowTitle({ request: { task } }: PowerPageData, row: PowerRow): strin
   }
 }
 
-/** The verdict includes the number of warnings, because their rows may be off screen. */
-function verdictLine({ plan }: PowerPageData): Line {
-  const overrides = listOverriddenFindings(plan.checks).length;
-  const note = overrides === 0 ? '' : `, ${overrides} overridden`;
-  if (plan.verdict === 'nothing to do') return [span('nothing to apply', 'bold')];
-  const { text, tone } = shortVerdictLabel(plan);
-  const warnings = plan.verdict === 'ready' ? plan.checks.flatMap(({ findings }) => findings).length - overrides : 0;
-  const count = span(`  ${statusGlyphs.warning} ${pluralize(warnings, 'warning')}`, 'warning');
-  return [span(text + note, tone), ...(warnings > 0 ? [count] : [])];
+function listChoices(screen: Screen, { plan }: PowerPageData): readonly KeyChoice[] {
+  // While a field is open, a key would only type into it.
+  if (getPageViewState(screen, 'power').field) return [];
+  const target = plan.nodes.length === 0 && findFolderUpgradeTarget(screen);
+  if (target) return [toChoice(keyLabel('upgrade', 'u'), 'open the upgrade', target.image ?? '')];
+  if (plan.verdict === 'nothing to do') return [];
+  const question = plan.nodes.length === 1 ? 'asks you to confirm first' : 'asks before each node';
+  return [...listPlanChoices(plan, findPowerStartBlocker(screen) ?? question), toChoice('4', 'see the command')];
 }
 
-function describeNextStep(screen: Screen, { plan }: PowerPageData): string | null {
-  // While a field is open, no shortcut is suggested, because its key would only type into the field.
-  if (getPageViewState(screen, 'power').field) return 'answer below, or press Esc';
-  const startBlocker = findPowerStartBlocker(screen);
-  if (startBlocker === null || plan.verdict === 'reading') return null;
-  const target = findFolderUpgradeTarget(screen);
-  if (plan.nodes.length === 0 && target) {
-    return `${keyLabel('upgrade', 'u')} opens the upgrade${target.image === null ? '' : ` to ${target.image}`}`;
-  }
-  if (plan.verdict === 'nothing to do') return null;
-  // The blocking check is named because its row may be off screen.
-  const blocker = plan.checks.find(({ status }) => status === 'blocked');
-  if (!blocker) return startBlocker;
-  const overrideSuffix =
-    listScreenOverrides(screen, blocker).length > 0 ? `, then ${keyLabel('override', 'o')} overrides it` : '';
-  return `blocked by the check "${blocker.title}"; ${keyLabel('next-finding', 'n')} shows why${overrideSuffix}`;
+function listRollbackFacts({ request, nodes }: PowerPlan): readonly Fact[] {
+  if (request.task.kind !== 'rollback') return [];
+  const items = nodes.map(
+    ({ name, version, rollbackVersion }) =>
+      `${name}: ${version ?? 'unknown'} → ${rollbackVersion ?? 'unknown version'}`,
+  );
+  return [{ label: 'change', mood: 'plain', items }];
 }
 
 /** Explains why no node gets a new configuration. */
@@ -129,35 +119,31 @@ const nothingToApplyLines = ({ checks }: PowerPlan, columns: number): readonly L
     ...(remedy === null ? [] : wrapHanging('   → ', remedy, columns)),
   ]);
 
-function headerLines(screen: Screen, data: PowerPageData, columns: number): readonly Line[] {
-  const { task, addresses } = data.request;
-  const [only] = addresses.length === 1 ? addresses : [];
-  const heading = only
-    ? `${getPowerTaskTitle(task)} ${task.kind === 'apply' ? 'to ' : ''}${screen.nodeName(only)} · ${clusterTitle(screen)}`
-    : [getPowerTaskTitle(task), clusterTitle(screen), pluralize(addresses.length, 'node')].join(' · ');
-  const next = describeNextStep(screen, data);
-  const title = [span('─', 'dim'), span(` ${heading} · `), ...verdictLine(data), span(' ')];
-  const ruleWidth = columns - displayWidth(title.map(({ text }) => text).join(''));
-  return [
-    [...title, span('─'.repeat(Math.max(0, ruleWidth)), 'dim')],
-    ...(next === null ? [] : [[span(` ${next}`)]]),
-    ...(data.plan.verdict === 'nothing to do' ? nothingToApplyLines(data.plan, columns) : []),
-  ];
-}
-
 function buildPowerContent(screen: Screen, columns: number): PageContent {
   const data = getPowerPageData(screen);
   if (!data) return { head: [], rows: [], keys: [], title: '', details: [] };
   const rows = getPowerRows(data, columns);
   const row = getSelectedPowerRow(screen, rows);
-  const head = headerLines(screen, data, columns);
-  return {
-    head,
-    gapAfter: head.length,
-    rows: rows.map(({ line }) => line),
+  const shared = {
     keys: rows.map(({ key }) => key),
     title: row ? getRowTitle(data, row) : '',
     details: row ? rowDetailLines(screen, data, row, columns) : [],
+  };
+  const planRows = rows.filter(isOnPlan);
+  if (row && !isOnPlan(row)) {
+    const checks = rows.slice(planRows.length).map(({ line }) => line);
+    return {
+      ...shared,
+      head: [sectionLine('checks', '2 shows the plan', columns)],
+      rows: checks,
+      coveredRows: planRows.length,
+    };
+  }
+  return {
+    ...shared,
+    head: data.plan.verdict === 'nothing to do' ? nothingToApplyLines(data.plan, columns) : [],
+    rows: planRows.filter(({ kind }) => kind !== 'node').map(({ line }) => line),
+    controls: { facts: listRollbackFacts(data.plan), choices: listChoices(screen, data) },
   };
 }
 
@@ -169,7 +155,7 @@ export const powerOverrides = defineOverrides('power', (screen) =>
 export const powerPage: PageDefinition = {
   plan(screen) {
     const data = getPageViewState(screen, 'power').isWhole ? null : getPowerPageData(screen);
-    return data && { kind: 'power', plan: data.plan };
+    return data && { kind: 'power', plan: data.plan, changes: screen.upgrade.survey.getState().changes ?? {} };
   },
   content: buildPowerContent,
   field: combineFieldsByKind(

@@ -14,16 +14,6 @@ import type { PowerCapabilities } from './plan.ts';
 
 export type PowerKind = PowerTask['kind'];
 
-const titlesByKind: Readonly<Record<PowerKind, string>> = {
-  reboot: 'Reboot',
-  shutdown: 'Shut down',
-  rollback: 'Roll back',
-  reset: 'Reset',
-  apply: 'Apply',
-};
-
-export const getPowerTaskTitle = (task: PowerTask): string => titlesByKind[task.kind];
-
 export const defaultApplyTask: ApplyTask = { kind: 'apply', source: 'folder', trial: 120, kubernetes: false };
 
 // `reboot` is true here, unlike in talosctl, which powers the machine off by default.

@@ -1,43 +1,41 @@
 import { selectLinkAnswer } from '../../state/cluster-answer.ts';
-import { buildPlanPage } from '../../views/plan-page.ts';
+import { buildPlanPage, type PlanPage } from '../../views/plan-page.ts';
 import type { PageName } from '../core/page-names.ts';
 import type { PageField } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
 import { type ListPageContent, layoutListPage } from '../format/layout.ts';
 import { getPageViewState, getTopPage, updatePageView } from '../pages/commands.ts';
 import type { FieldDefinition, PageContent } from '../pages/page.ts';
-import { layoutPlanPage, type PlanLayout } from '../pages/plan-layout.ts';
+import { answerLines } from '../text/frame-lines.ts';
 import { pageDefinitionsByName } from './registry.ts';
 
 /** If the selected row no longer exists, the cursor falls back to the initial or first row. */
-export function buildPageContent(
-  screen: Screen,
-  name: PageName,
-  columns: number,
-): ListPageContent & Pick<PageContent, 'keys'> {
+export function buildPageContent(screen: Screen, name: PageName, columns: number): ListPageContent & PageContent {
   const { keys, initial, ...content } = pageDefinitionsByName[name].content(screen, columns);
   const { cursor, isWhole } = getPageViewState(screen, name);
-  const shown = isWhole ? { ...content, head: [], gapAfter: 0, rows: [] } : content;
+  const shown = isWhole ? { ...content, head: [], gapAfter: 0, rows: [], controls: undefined } : content;
   const at = [cursor, initial].map((key) => keys.indexOf(key ?? '')).find((index) => index >= 0);
   return { ...shown, keys, cursor: at ?? 0 };
 }
 
-/** Returns null if the page has no plan above it. */
-export function layoutPlanAbove(screen: Screen, name: PageName, columns: number, rows: number): PlanLayout | null {
+/** Returns null if the page belongs to no plan. */
+export function getPlanPage(screen: Screen, name: PageName): PlanPage | null {
   const input = pageDefinitionsByName[name].plan?.(screen);
   if (!input) return null;
   const page = buildPlanPage(input);
-  return layoutPlanPage({ ...page, answer: selectLinkAnswer(screen.cluster()) ?? page.answer }, columns, rows);
+  return { ...page, answer: selectLinkAnswer(screen.cluster()) ?? page.answer };
 }
 
 /** Returns how many lines the page has for its rows or, if it has no rows, for its text. */
-function countVisibleLines(screen: Screen, name: PageName, content: ListPageContent): number {
+function countVisibleLines(screen: Screen, name: PageName, content: ListPageContent & PageContent): number {
   const { page, needs } = screen.layout();
+  if (content.controls) return Math.floor(page / 3);
   const { first, last, detailRows } = pageDefinitionsByName[name];
   if (detailRows) return detailRows(screen, needs.columns, page);
   const fixedRows =
     (first ? 1 : 0) + (last?.(screen, needs.columns).length ?? 0) + (getFieldFooter(screen) === null ? 0 : 1);
-  const planRows = layoutPlanAbove(screen, name, needs.columns, page)?.height ?? 0;
+  const plan = getPlanPage(screen, name);
+  const planRows = plan ? answerLines(plan.answer, needs.columns).length : 0;
   const { rows, details } = layoutListPage(content, page - planRows - fixedRows);
   return content.rows.length === 0 ? details : rows;
 }
@@ -51,7 +49,7 @@ export function movePageCursor(screen: Screen, steps: number): void {
   const { columns } = screen.layout().needs;
   const content = buildPageContent(screen, name, columns);
   const { cursor, rows, keys, details } = content;
-  if (rows.length === 0) {
+  if (rows.length === 0 && !content.controls) {
     const overflow = Math.max(0, details.length - countVisibleLines(screen, name, content));
     updatePageView(screen, name, { top: clampIndex(getPageViewState(screen, name).top + steps, overflow) });
     return;

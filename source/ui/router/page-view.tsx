@@ -1,4 +1,5 @@
 import { type ReactElement, useMemo, useSyncExternalStore } from 'react';
+import { LineList } from '../components/lines.tsx';
 import { ListPage } from '../components/list-page.tsx';
 import type { PageName } from '../core/page-names.ts';
 import { initialPageViewState } from '../core/page-states.ts';
@@ -7,7 +8,8 @@ import { useCluster, useSurvey, useView } from '../core/stores.tsx';
 import { PlanFrame } from '../pages/plan-frame.tsx';
 import { RunPage } from '../run/run-page.tsx';
 import { useNow, useRun } from '../run/use-run.ts';
-import { buildPageContent, getFieldFooter, layoutPlanAbove } from './content.ts';
+import { answerLines } from '../text/frame-lines.ts';
+import { buildPageContent, getFieldFooter, getPlanPage } from './content.ts';
 import { pageDefinitionsByName } from './registry.ts';
 
 /** Re-renders the component whenever any page's source changes, because pages and the footer share their data. */
@@ -38,19 +40,25 @@ export function Page({ name, field, screen, columns, rows }: PageViewProps): Rea
   // These JSX pages are rendered here, not from the registry, because scripts load the registry without a JSX compiler.
   if (name === 'run' || name === 'report')
     return <RunPage field={ownField} screen={screen} columns={columns} rows={rows} />;
-  const plan = layoutPlanAbove(screen, name, columns, rows);
+  const plan = getPlanPage(screen, name);
+  const answer = plan ? answerLines(plan.answer, columns) : [];
+  const { controls, coveredRows = 0, ...content } = buildPageContent(screen, name, columns);
   return (
     <>
-      {plan && <PlanFrame layout={plan} columns={columns} />}
-      <ListPage
-        content={buildPageContent(screen, name, columns)}
-        first={pageDefinitionsByName[name].first?.(screen, columns) ?? null}
-        last={pageDefinitionsByName[name].last?.(screen, columns) ?? []}
-        field={ownField}
-        scrolled={top}
-        columns={columns}
-        rows={rows - (plan?.height ?? 0)}
-      />
+      <LineList lines={answer} />
+      {plan && controls ? (
+        <PlanFrame page={plan} content={{ ...content, ...controls }} columns={columns} rows={rows - answer.length} />
+      ) : (
+        <ListPage
+          content={{ ...content, cursor: content.cursor - coveredRows }}
+          first={pageDefinitionsByName[name].first?.(screen, columns) ?? null}
+          last={pageDefinitionsByName[name].last?.(screen, columns) ?? []}
+          field={ownField}
+          scrolled={top}
+          columns={columns}
+          rows={rows - answer.length}
+        />
+      )}
     </>
   );
 }

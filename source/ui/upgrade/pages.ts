@@ -1,4 +1,4 @@
-import type { PlanPageInput } from '../../views/plan-page.ts';
+import type { PlanPageInput } from '../../views/plan-rows.ts';
 import type { Screen } from '../core/screen.ts';
 import { combineFieldsByKind } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
@@ -26,6 +26,7 @@ export const planDetailsContent = (page: keyof typeof contentByPage, screen: Scr
   head: [],
   rows: [],
   keys: [],
+  controls: undefined,
 });
 
 /** Adds a blank line below the header if the page is tall enough. */
@@ -36,7 +37,7 @@ const withHeaderGap =
     return { ...content, gapAfter: content.head.length };
   };
 
-/** The steps become the rule between the plan and the pane below it. */
+/** The steps become the rule between the plan's answer and its checks or commands. */
 function stepsRuleLine(screen: Screen, columns: number): Line {
   const toRule = (one: Span): Span =>
     one.text.length > 2 && one.text.trim() === '' ? span(` ${'─'.repeat(one.text.length - 2)} `, 'dim') : one;
@@ -64,7 +65,7 @@ export const wizardPageDefinitions = {
     content: withHeaderGap(targetPageContent),
     field: combineFieldsByKind({ kubernetes: kubernetesVersionField }, upgradeTargetField),
   },
-  plan: definePlanPane(nodesPageContent),
+  plan: { plan: getPlanPageInput, onClose: cleanUpWizard, content: nodesPageContent },
   preflight: { ...definePlanPane(preflightContent), field: preflightOverrides.field },
   commands: { ...definePlanPane(commandsPageContent), field: saveCommandsField },
   pull: { first: wizardStepsLine, content: pullPromptContent, field: pullConfirmField },

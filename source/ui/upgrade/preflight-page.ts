@@ -3,7 +3,7 @@ import { keyLabel } from '../../domain/base/custom-keys.ts';
 import type { Check, CheckStatus, NodePlan, PlannedCommand, UpgradePlan } from '../../domain/preflight/plan.ts';
 import type { ImagePullState, PlanSurvey } from '../../domain/preflight/survey.ts';
 import type { RunCheck } from '../../domain/run/recheck/recheck-repair.ts';
-import { statusGlyphs } from '../../views/check-text.ts';
+import { checkCountsText, statusGlyphs } from '../../views/check-text.ts';
 import type { Screen } from '../core/screen.ts';
 import { getPageViewState } from '../pages/commands.ts';
 import { checkDetailLines, defineOverrides } from '../pages/override.ts';
@@ -152,7 +152,7 @@ export function preflightContent(screen: Screen, columns: number): PageContent {
   );
   const folded = all.filter(isCheckFolded);
   return {
-    head: pulls === null ? [] : [toLine(` ${pulls}`)],
+    head: [toLine(` ${checkCountsText(all)}`, 'dim'), ...(pulls === null ? [] : [toLine(` ${pulls}`)])],
     rows: [...formatCheckRows(own, columns), formatFoldedRow(folded)],
     keys: [...own.map(({ id }) => id), foldedRowKey],
     initial: check?.id ?? foldedRowKey,

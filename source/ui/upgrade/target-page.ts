@@ -142,6 +142,7 @@ function suggestionNoteText({ version, note }: TargetSuggestion, screen: Screen)
   if (findFailedUpgrade(screen.upgrade.survey.getState(), version)) return `${note}, failed here before`;
   const [broken] = listBrokenSubjects(getRegressionInput(screen), version);
   if (broken) return `${note}, breaks ${broken}`;
+  if (countBlamedApps(screen) > 0) return note;
   const all = listSoundSuggestions(screen);
   return version === all[0]?.version ? `${note}, ${all.length > 1 ? 'start here' : 'recommended'}` : note;
 }
@@ -159,7 +160,7 @@ function targetRowCells({ target, suggestion, kubernetes, upgradedOn }: TargetRo
   const range = release?.kubernetesRange;
   return [
     target.image ?? `Talos ${target.version}`,
-    upgradedOn ? 'go back' : pathSummaryText(getUpgradePathTo(screen, target), target),
+    upgradedOn ? 'downgrade' : pathSummaryText(getUpgradePathTo(screen, target), target),
     suggestion
       ? suggestionNoteText(suggestion, screen)
       : upgradedOn

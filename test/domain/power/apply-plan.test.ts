@@ -23,13 +23,7 @@ function checkNodes(method: ApplyMethod, nodes: readonly NodeRecord[]) {
 
 it.each([
   ['trial', []],
-  [
-    'staged',
-    [
-      'cp-1 is the only control plane and the only endpoint, so the cluster is not visible while it is down',
-      'the only etcd member, so etcd and Kubernetes are down until it is back',
-    ],
-  ],
+  ['staged', ['the only etcd member, so etcd and Kubernetes are down until it is back']],
 ] as const)(
   'warns of downtime on the only control plane only if the change needs a reboot (%s)',
   (method, expected) => {

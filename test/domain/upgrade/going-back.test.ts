@@ -151,6 +151,9 @@ it('names what has failed since the upgrade, and takes its node back first', () 
   expect(listBrokenNodes(broken)).toHaveLength(1);
   const plan = buildUpgradePlan(input);
   const upgrade = { ...plan, step: plan.step && { ...plan.step, to: 'v1.13.14' } };
+  const leaderFirst = { ...plan, nodes: plan.nodes.toReversed() };
+  expect(quorumCheck(broken, leaderFirst).findings).toEqual([]);
+  expect(quorumCheck(input, leaderFirst).findings).toMatchObject([{ topics: [{ id: 'leader-not-last' }] }]);
   expect([checkGoingBack(broken, plan), checkGoingBack(input, plan), checkGoingBack(broken, upgrade)]).toMatchObject([
     [{ status: 'warning', reason: expect.stringContaining('shop/web') }],
     [],

@@ -43,7 +43,7 @@ it('applies configuration drift from the TUI: one node with a reboot, one on tri
   key('\r');
   await sees(/A apply/);
   key('A');
-  await sees(/Apply · homelab · \d nodes · ✔ ready/);
+  await sees(/✔ Ready to apply/);
   await run.start('R start');
   await run.asked('intel');
   await sees('machine.nodeLabels.gpu: i915 (new)');

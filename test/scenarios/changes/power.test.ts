@@ -46,7 +46,7 @@ async function openPage(run: RunDriver, name: string, page: string, title: strin
   await run.sees(new RegExp(`^─ ${title} ${name} · \\w+ · ${verdict.source}`, 'm'));
 }
 
-const readyVerdict = /✔ ready/;
+const readyVerdict = /✔ Ready/;
 
 /** Chooses the value of the option. */
 async function choose(run: RunDriver, option: string, value: string): Promise<void> {
@@ -109,7 +109,7 @@ it('reboots two marked nodes in turn, confirms each separately, and resumes afte
   const { lab, sees, key } = run;
   await markTwo(run);
   key('R');
-  await sees(/Reboot · homelab · 2 nodes · ✔ ready/);
+  await sees(/✔ Ready to reboot 2 nodes/);
   const rebootIntel = lab.talosctl.hold('reboot');
   await begin(run, 'intel');
   await sees(/▸ intel +◆/);
@@ -221,7 +221,7 @@ it('breaking quorum needs a typed override; a reboot that never starts can be ab
       await sees((shown) => !shown.text().includes(`to override it: ${typed}`));
     }
   }
-  await sees(/Reboot \S+ · homelab · ✔ ready, 2 overridden/);
+  await sees(/✔ Ready to reboot \S+ +2 overridden/);
   await begin(run, 'intel');
   await sees(/▸ intel +◆/);
   // The node has begun: it is on its way, and stays so.

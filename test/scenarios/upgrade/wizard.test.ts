@@ -14,7 +14,7 @@ const size = { columns: 120, rows: 40 };
 
 /** The names in the rows of the node page, in order, with the number of each. */
 function nodeRows(terminal: Terminal): readonly string[] {
-  return [...terminal.text().matchAll(/^ [▸ ] (\d|–) {2}(\w+) /gm)].map(([, place, name]) => `${place} ${name}`);
+  return [...terminal.text().matchAll(/^ [▸ ] (\d|–) (\w+) /gm)].map(([, place, name]) => `${place} ${name}`);
 }
 
 const footer = (terminal: Terminal): string => terminal.screen().at(-1) ?? '';
@@ -187,7 +187,7 @@ describe('the upgrade wizard under different conditions', () => {
     terminal.write('u');
     await terminal.waitFor('▸1 target');
     terminal.write('\r');
-    await terminal.waitFor('▸2 nodes');
+    await terminal.waitFor('3 see the checks');
     for (const { columns, rows } of [
       { columns: 80, rows: 24 },
       { columns: 60, rows: 15 },
@@ -257,12 +257,12 @@ describe('leaving the wizard', () => {
   it('twenty times leaves no child processes except the streams', async () => {
     const { lab, terminal } = await openView();
     terminal.write('u\r');
-    await terminal.waitFor('▸2 nodes');
+    await terminal.waitFor('3 see the checks');
     for (let index = 0; index < 20; index++) {
       terminal.write('q');
       await terminal.waitFor(/^ ▸ ryzen /m);
       terminal.write('u');
-      await terminal.waitFor('▸2 nodes');
+      await terminal.waitFor('3 see the checks');
     }
     terminal.write('q');
     await terminal.waitFor(/^ ▸ ryzen /m);

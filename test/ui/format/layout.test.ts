@@ -5,7 +5,6 @@ import { serviceStateLine } from '../../../source/ui/core/services.ts';
 import {
   defaultTableSharePercent,
   layoutScreen,
-  listFollowingSections,
   panesInTabOrder,
   type ScreenLayoutInput,
   stepTableShare,
@@ -121,14 +120,6 @@ describe('service labels', () => {
     expect(lineToText(serviceStateLine({ ...up, health: '?' }, 44)).trimEnd()).toBe('● running');
     expect(lineToText(serviceStateLine({ ...up, state: 'Finished' }, 44)).trimEnd()).toBe('○ finished · fine');
   });
-});
-
-it('fills spare room with the details of following rows, but only those that fit in full', () => {
-  const lines = (count: number) => Array.from({ length: count }, () => []);
-  const describeRow = (index: number) => (index === 2 ? null : { title: `row ${index}`, details: lines(3) });
-  const content = { head: [], rows: lines(500), cursor: 0, title: '', details: [], describeRow };
-  const titlesIn = (height: number) => listFollowingSections(content, height).map(({ title }) => title);
-  expect([4, 5, 9, 10].map(titlesIn)).toEqual([[], ['row 1'], ['row 1'], ['row 1', 'row 3']]);
 });
 
 it('gives the rows of an unused log to nodes that are left out, and + still grows the table', () => {

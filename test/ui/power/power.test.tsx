@@ -93,7 +93,7 @@ describe('the power page', () => {
     ],
   ])('opens with %s for %s', async (key, title, task) => {
     const opened = await open(key);
-    expect(opened.app.lastFrame()).toContain(` ${title} ryzen · homelab · ✔ ready`);
+    expect(opened.app.lastFrame()).toContain(`✔ Ready to ${title.toLowerCase()} ryzen.`);
     expect(opened.power.planned).toEqual([{ task, addresses: [ryzen], overrides: [] }]);
     expect(opened.upgrade.asked).toEqual(['start']);
     expect(opened.run.asked).toEqual(['open']);
@@ -107,7 +107,7 @@ describe('the power page', () => {
   it('targets the marked nodes that still exist', async () => {
     const { power, app } = await open('R', { marked: [intel, '10.9.9.9', ryzen] });
     expect(power.planned.at(-1)?.addresses).toEqual([intel, ryzen]);
-    expect(app.lastFrame()).toContain('Reboot · homelab · 2 nodes');
+    expect(app.lastFrame()).toContain('Ready to reboot 2 nodes');
   });
 
   it.each([
@@ -363,7 +363,7 @@ const refused = (request: PowerRequest): PlanParts => ({
 describe('overriding', () => {
   it('requires exactly “break quorum” for the quorum check, and the node name for others', async () => {
     const { app, power } = await open('Rno', { parts: refused, marked: [intel] });
-    expect(app.lastFrame()).toContain('✖ 2 blocked');
+    expect(app.lastFrame()).toContain('✖ Blocked: fix 2 problems');
     expect(footer(app)).toContain('Type break quorum to override it:');
     for (const key of 'intel\r') await app.press(key);
     expect(footer(app)).toContain('"intel" does not match');
@@ -374,7 +374,7 @@ describe('overriding', () => {
     for (const key of 'no') await app.press(key);
     expect(footer(app)).toContain('Type intel to override it:');
     for (const key of 'intel\r') await app.press(key);
-    expect(app.lastFrame()).toContain('✔ ready, 2 overridden');
+    expect(app.lastFrame()).toMatch(/✔ Ready .* 2 overridden/);
     await app.press('O');
     expect(power.planned.at(-1)?.overrides).toEqual([{ check: 'quorum', address: intel }]);
     expect(app.lastFrame()).toContain('✖ 1 blocked, 1 overridden');
@@ -539,6 +539,15 @@ it('shows the command as unknown while the configuration is still loading', asyn
 it('says once that there is nothing to apply, and why, without checks or a warning', async () => {
   const checks = [powerCheck('configuration', [finding('warning', 'ryzen: no file in the folder')])];
   const { app } = await open('A', { parts: () => ({ checks, verdict: 'nothing to do' }) });
-  expect(app.lastFrame()).toMatch(/· nothing to apply ─+\n ryzen: no file in the folder\n/);
+  expect(app.lastFrame()).toMatch(/There is nothing to apply\.\n ryzen: no file in the folder\n/);
   expect(app.lastFrame()).not.toMatch(/▲|passed|next finding/);
+});
+
+it('opens the checks and the command over the plan, and returns to it', async () => {
+  const { app } = await open('R3');
+  expect(cursorLine(app)).toContain('checks passed');
+  await app.press('4');
+  expect(app.lastFrame()).toMatch(/command +talosctl reboot/);
+  await app.press('2');
+  expect(cursorLine(app)).toContain('1 ryzen');
 });

@@ -1,32 +1,53 @@
 import { render } from 'ink-testing-library';
 import { expect, it } from 'vitest';
 import { PlanFrame } from '../../../source/ui/pages/plan-frame.tsx';
-import { layoutPlanPage } from '../../../source/ui/pages/plan-layout.ts';
 import { buildPlanPage } from '../../../source/views/plan-page.ts';
 import { homelabNodes } from '../../helpers/cluster.ts';
 import { makeChoices } from '../../helpers/plans.ts';
 import { check, checksWith, finding, planFor } from '../../helpers/upgrade.ts';
 
 /** Draws the plan as on a screen of 80×24. */
-function draw(count: number, listDown: (place: number) => readonly string[] | null, checks = checksWith()): string {
+function draw(
+  count: number,
+  listDown: (place: number) => readonly string[] | null,
+  checks = checksWith(),
+  cursor = 0,
+): string {
   const page = buildPlanPage({ kind: 'talos', plan: planFor(homelabNodes, makeChoices(), checks), duration: null });
   const nodes = Array.from({ length: count }, (_, at) => ({
     name: `node-${at + 1}`,
     down: listDown(at + 1)?.map((name) => ({ name, kind: 'down', reason: 'local volume' }) as const) ?? null,
     restarts: ['valkey', 'vaultwarden', 'prometheus'],
   }));
-  const layout = layoutPlanPage({ ...page, nodes }, 80, 22);
-  const { lastFrame, unmount } = render(<PlanFrame layout={layout} columns={80} />);
+  const choices = ['R', '3', '4'].map((key) => ({ key, goal: `choice ${key}`, cost: '', isRecommended: false }));
+  const content = { head: [], rows: [], cursor, title: '', details: [], facts: [], choices };
+  const { lastFrame, unmount } = render(
+    <PlanFrame page={{ ...page, nodes }} content={content} columns={80} rows={21} />,
+  );
   const frame = lastFrame() ?? '';
   unmount();
-  expect(layout.height).toBeLessThanOrEqual(14);
+  expect(frame).toContain('choice 4');
   return frame;
 }
 
-it('keeps the nodes with an outage in sight, and folds the others', () => {
-  const frame = draw(50, (place) => (place % 10 === 0 ? [`db-${place}`] : []));
-  for (const place of [10, 20, 30, 40, 50]) expect(frame).toMatch(new RegExp(`node-${place} .*db-${place} \\(local`));
-  expect(frame).toContain('+45 nodes, with nothing down');
+it('names the outages of the nodes that are out of sight', () => {
+  const frame = draw(50, (place) => (place % 20 === 0 ? [`db-${place}`] : []));
+  expect(frame).toMatch(/\+\d+ nodes, 2 with an outage/);
+  expect(frame).toMatch(/down .*db-20, db-40/);
+});
+
+it('scrolls the table to the cursor', () => {
+  expect(draw(50, () => [], checksWith(), 39)).toMatch(/▸ .*40 node-40/);
+});
+
+it('shows each blocker with its remedy, below 50 nodes', () => {
+  const checks = checksWith(
+    check('nodes', [{ ...finding('blocked', 'w1 has not responded'), remedy: 'bring it back' }]),
+    check('space', [{ ...finding('blocked', 'w2 is full'), remedy: 'free some space' }]),
+  );
+  expect(draw(50, () => [], checks)).toMatch(
+    /w1 has not responded.*\n.*bring it back.*\n.*w2 is full.*\n.*free some space/,
+  );
 });
 
 it('does not call unknown pods harmless', () => {

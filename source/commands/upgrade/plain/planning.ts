@@ -17,8 +17,9 @@ import { runWithTimeout, waitForState } from '../../../state/pause.ts';
 import { selectEtcd, selectNodes } from '../../../state/selectors.ts';
 import type { UpgradeSource } from '../../../ui/core/screen.ts';
 import { roleText } from '../../../ui/format/cells.ts';
-import { planPartLabels, upgradePathLines, upgradePathText } from '../../../ui/pages/plan-lines.ts';
+import { upgradePathLines, upgradePathText } from '../../../ui/pages/plan-lines.ts';
 import { lineToText } from '../../../ui/text/lines.ts';
+import { planPartLabels } from '../../../views/plan-rows.ts';
 import type { Dialogue } from '../../shared/dialogue.ts';
 import { createOption, createQuestion, type QuestionOption } from '../../shared/question.ts';
 

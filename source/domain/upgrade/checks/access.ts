@@ -4,6 +4,7 @@ import { formatNodePlanNames } from '../../preflight/answers.ts';
 import { makeFinding, makeWarning } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { chooseTalosctl, getVersionSkew } from '../../preflight/planned-commands.ts';
+import { describeOldTalosctl } from '../../preflight/split-upgrade.ts';
 import type { Finding, TalosctlProgram } from '../../preflight/survey.ts';
 import { getMinorVersion, isFullVersion } from '../../talos/minor-versions.ts';
 import { findLatestStablePatch, type ReleaseTable } from '../../talos/releases.ts';
@@ -127,7 +128,7 @@ export const talosctlCheck: UpgradeRule = (input, draft) => {
   const reading = assignments.filter(({ program }) => program.version.status === 'loading');
   const paths = reading.map(({ program }) => program.path).join(', ');
   return {
-    passed: talosctlPassedText(assignments),
+    passed: [talosctlPassedText(assignments), ...describeOldTalosctl(draft.nodes)].join('; '),
     isNeeded: assignments.length > 0,
     findings,
     reading: reading.length === 0 ? null : `the version of ${paths}`,

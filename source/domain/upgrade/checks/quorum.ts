@@ -8,6 +8,8 @@ import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { upgradePolicy } from '../../preflight/policy.ts';
 import { needsSnapshot } from '../../preflight/preparation.ts';
 import type { Finding } from '../../preflight/survey.ts';
+import { listBrokenNodes } from '../going-back.ts';
+import { isDowngrade } from '../path.ts';
 import { getUpgradeTargets, listTargetsGoingDown, type PlanDraft, type UpgradeRule } from './check.ts';
 
 /** An older Talos always drains itself, even if no node can take its pods. */
@@ -35,6 +37,8 @@ function checkLeaderIsLast(input: PlanInput, draft: PlanDraft): readonly Finding
   }
   const leader = controlPlanes.find(({ address }) => address === leaderAddress);
   if (!leader || leader === controlPlanes.at(-1)) return [];
+  // A downgrade begins where pods fail, which is worth an election.
+  if (isDowngrade(draft.step) && listBrokenNodes(input).includes(leader.address)) return [];
   const remedy = `move it after the other control planes, or give up its leadership: ${talosctlLine('-n', leader.address, 'etcd', 'forfeit-leadership')}`;
   return warnAbout(
     leader.address,

@@ -2,6 +2,7 @@ import { imageTrialSeconds, permanentApplyArgs } from '../../../domain/apply/cha
 import { talosTuiLine } from '../../../domain/base/command-line.ts';
 import { pluralize } from '../../../domain/base/count-text.ts';
 import { formatTrialDuration } from '../../../domain/base/duration.ts';
+import type { Fact, KeyChoice } from '../../../domain/base/frame.ts';
 import type { PowerNodePlan } from '../../../domain/power/types.ts';
 import { orderKubernetesSteps } from '../../../domain/run/plan-run.ts';
 import { findChangedParts, kubernetesPartLabels, withoutTagVariant } from '../../../domain/upgrade-k8s/images.ts';
@@ -9,15 +10,13 @@ import { type KubernetesPart, kubernetesParts } from '../../../domain/upgrade-k8
 import { sanitizeLine } from '../../../text/sanitize.ts';
 import { displayWidth } from '../../../text/width.ts';
 import type { Screen } from '../../core/screen.ts';
-import { fitNodeNames, roleText } from '../../format/cells.ts';
 import { choiceDetailLines, choiceLines } from '../../pages/choice-rows.ts';
 import { getPageViewState } from '../../pages/commands.ts';
 import type { PageContent } from '../../pages/page.ts';
-import { findingLines, listNodeFindings, summarizeNodeFindings } from '../../pages/plan-lines.ts';
+import { findingLines, listNodeFindings } from '../../pages/plan-lines.ts';
 import { listPowerOptions, type PowerOption } from '../../power/options.ts';
-import { type ColumnLayout, columnGap, formatCell, layoutColumns } from '../../text/columns.ts';
 import type { PlannedStepText } from '../../text/command-lines.ts';
-import { type Line, labelledLines, lineToText, span, statusGlyphs } from '../../text/lines.ts';
+import { type Line, labelledLines } from '../../text/lines.ts';
 import { getKubernetesPlan, type KubernetesPlanState } from './planned-upgrade.ts';
 import { getNodeVersions } from './targets.ts';
 
@@ -50,33 +49,6 @@ export function getNodeAtCursor(screen: Screen, { plan: { nodes } }: KubernetesP
   return getOptionAtCursor(screen) ? undefined : (nodes.find(({ address }) => address === cursor) ?? nodes[0]);
 }
 
-const maxNameWidth = 20;
-const cursorMarkWidth = 3;
-/** The columns are the position in the order, the name, the role and the components. */
-const nodeColumnLayouts: readonly ColumnLayout[] = [{ align: 'right' }, {}, { dropOrder: 1 }, {}];
-
-function nodeRows(screen: Screen, state: KubernetesPlanState, columns: number): readonly Line[] {
-  const { nodes, checks } = state.plan;
-  const names = fitNodeNames(nodes, maxNameWidth);
-  const components = listPlannedComponents(screen, state);
-  const isReading = checks.some(({ id, status }) => id === 'configuration' && status === 'reading');
-  const rows = nodes.map((node, index) => {
-    const { text, tone } = summarizeNodeFindings(listNodeFindings(state.plan, node.address));
-    const parts = (components[index] ?? []).join(', ');
-    const rest = [
-      ...(text === '' ? [] : [span(`${text}  `, tone)]),
-      parts === '' && isReading ? span(`${statusGlyphs.reading} reading`, 'reading') : span(parts),
-    ];
-    return { cells: [String(index + 1), names[index] ?? node.name, roleText(node.role), lineToText(rest)], rest };
-  });
-  const all = rows.map(({ cells }) => cells);
-  const placed = layoutColumns(nodeColumnLayouts, all, columns - cursorMarkWidth).slice(0, -1);
-  return rows.map(({ cells, rest }) => [
-    ...placed.map((column) => span(formatCell(cells, column) + ' '.repeat(columnGap))),
-    ...rest,
-  ]);
-}
-
 function nodeDetailLines(
   screen: Screen,
   state: KubernetesPlanState,
@@ -103,36 +75,33 @@ function nodeDetailLines(
   ];
 }
 
-function headerLines(screen: Screen, { upgrade }: KubernetesPlanState, columns: number) {
+function listChosenFacts(screen: Screen, { upgrade }: KubernetesPlanState): readonly Fact[] {
   const running = new Set(
     getNodeVersions(screen).kubernetes.flatMap((one) => (one === null ? [] : withoutTagVariant(one))),
   );
   const goal = upgrade.way ? `, on the way to ${upgrade.way.to}` : '';
+  const revert = `Talos reverts an image that is not healthy within ${formatTrialDuration(imageTrialSeconds)}`;
   return [
-    ...labelledLines(
-      upgrade.way ? 'this step' : 'upgrade',
-      `Kubernetes ${[...running].join(', ')} → ${upgrade.to}${goal}`,
-      columns,
-      'bold',
-    ),
-    ...labelledLines('order', 'one image on one node at a time; page 4 lists the steps', columns),
-    ...labelledLines(
-      'on trial',
-      `Talos reverts an image that is not healthy within ${formatTrialDuration(imageTrialSeconds)}`,
-      columns,
-    ),
+    { label: 'path', mood: 'plain', items: [`Kubernetes ${[...running].join(', ')} → ${upgrade.to}${goal}`] },
+    { label: 'order', mood: 'plain', items: ['one image on one node at a time', revert] },
   ];
 }
 
 /** Lists the options, then the nodes with the components that get a new image. */
-export function kubernetesNodesContent(screen: Screen, state: KubernetesPlanState, columns: number): PageContent {
+export function kubernetesNodesContent(
+  screen: Screen,
+  state: KubernetesPlanState,
+  choices: readonly KeyChoice[],
+  columns: number,
+): PageContent {
   const options = getPlanOptions(state);
   const addresses = state.plan.nodes.map(({ address }) => address);
   const option = getOptionAtCursor(screen);
   const node = getNodeAtCursor(screen, state);
   return {
-    head: headerLines(screen, state, columns),
-    rows: [...choiceLines(options), ...nodeRows(screen, state, columns)],
+    head: [],
+    rows: choiceLines(options),
+    controls: { facts: listChosenFacts(screen, state), choices },
     keys: [...options.map(({ key }) => key), ...addresses],
     ...(node && { initial: node.address }),
     title: node ? [...new Set([node.name, node.address])].join(' · ') : (option?.label ?? ''),

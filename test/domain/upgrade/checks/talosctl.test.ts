@@ -12,10 +12,13 @@ function talosctlCheck(programs: readonly TalosctlProgram[], options: InputOptio
   return checkOf(buildUpgradePlan(makeInput({ ...options, cluster: { programs } })), 'talosctl');
 }
 
+const advice = 'talosctl 1.13.7 or newer is safer: yours cannot wait for a check between installing and rebooting';
+
 describe('talosctl', () => {
   it.each([
-    ['v1.13.3', 'passed', 'talosctl v1.13.3: the same minor'],
-    ['v1.12.8', 'passed', 'talosctl v1.12.8: at most one minor apart'],
+    ['v1.13.3', 'passed', `talosctl v1.13.3: the same minor; ${advice}`],
+    ['v1.13.7', 'passed', 'talosctl v1.13.7: the same minor'],
+    ['v1.12.8', 'passed', `talosctl v1.12.8: at most one minor apart; ${advice}`],
     ['v1.14.0', 'passed', 'talosctl v1.14.0: at most one minor apart'],
     ['v1.11.2', 'blocked', 'talosctl v1.11.2 and Talos v1.13.1 on intel are more than one minor apart'],
     ['v1.15.0', 'blocked', 'talosctl v1.15.0 and Talos v1.13.1 on intel are more than one minor apart'],
