@@ -92,9 +92,9 @@ async function story(terminal: Terminal): Promise<void> {
   await terminal.waitFor(/● Everything is healthy/);
 
   await press(terminal, 'u', /▸ {3}Talos v/);
-  await press(terminal, '\r3', /✔ Ready/, /\d+ passed/);
+  await press(terminal, '\r', /✔ Ready/, /\d+ passed/);
   show('Press u to upgrade: the whole cluster is checked first', 3);
-  await press(terminal, '4', /R start/);
+  await press(terminal, '4', /R start run/);
   await press(terminal, 'R', /Type intel /, /while intel reboots/);
   show('Before each node, a forecast says what will be down', 4);
   await press(terminal, escapeKey, /^(?![\s\S]*Esc: other keys)/);

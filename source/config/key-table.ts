@@ -106,7 +106,7 @@ undo-blocker | O x | preflight | yields
 uncordon | U | preflight
 next-finding | n | preflight
 refresh | r | preflight
-start-run | R | commands
+start-run | R | plan preflight commands
 - | enter | commands
 copy | y | commands
 write | w | commands
@@ -163,6 +163,9 @@ start-run | R | power
 - | left | power
 upgrade | u | action
 upgrade | u | power
+- | 2 | power
+- | 3 | power
+- | 4 | power
 next-finding | n | power
 override | o | power
 undo-override | O | power

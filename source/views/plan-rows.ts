@@ -41,9 +41,10 @@ export const planPartLabels: Readonly<Record<NodePlan['part'], string>> = {
 
 function listUpgradeRows({ nodes }: UpgradePlan): readonly PlanRow[] {
   const costs = listNodeCosts(nodes);
-  return nodes.map(({ name, part, from, to }, index) => {
+  return nodes.map(({ name, part, from, to, place }, index) => {
     const row = { name, down: [], restarts: [] };
-    if (part !== 'upgrade') return { ...row, skipReason: planPartLabels[part], note: from ?? '' };
+    if (part !== 'upgrade')
+      return { ...row, skipReason: (part === 'not known' && place) || planPartLabels[part], note: from ?? '' };
     return { ...row, ...costs[index], note: `${from ?? '?'} → ${to ?? '?'}` };
   });
 }

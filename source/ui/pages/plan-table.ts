@@ -53,9 +53,12 @@ export function buildPlanTable(page: PlanPage, columns: number, maxLines = Infin
     const restarts = wrapNames(node.restarts, restartsWidth, maxLines);
     const place = node.skipReason ? '–' : String(index + 1);
     const label = `${place.padStart(digits)} ${truncateMiddle(node.name, nameWidth)}`;
+    const start = [
+      span(padEnd(label, labelWidth - gap), node.skipReason ? 'dim' : 'plain'),
+      span(node.isBlocked ? '✖ ' : '  ', 'blocked'),
+    ];
     return Array.from({ length: Math.max(down.length, restarts.length) }, (_, line) => [
-      span(padEnd(line === 0 ? label : '', labelWidth - gap), node.skipReason ? 'dim' : 'plain'),
-      span(padEnd(line === 0 && node.isBlocked ? '✖' : '', gap), 'blocked'),
+      ...(line === 0 ? start : [span(' '.repeat(labelWidth))]),
       span(padEnd(down[line] ?? '', downWidth + gap), node.down?.length ? 'warning' : 'dim'),
       span(padEnd(restarts[line] ?? '', restartsWidth)),
       span(hasNotes && line === 0 && node.note ? `  ${node.note}` : '', 'dim'),

@@ -250,7 +250,7 @@ function listApplyOptions({ removes = false, ...rest }: ApplyTask): readonly Pow
   const help = 'Changes that take effect immediately revert after this time, unless you keep them.';
   const trial = buildChoiceRow(
     task,
-    { key: 'trial', label: 'trial', help },
+    { key: 'trial', label: 'try mode', help },
     [60, 120, 300, 600].map((seconds) => ({
       value: formatTrialDuration(seconds),
       change: { trial: seconds },
@@ -262,13 +262,13 @@ function listApplyOptions({ removes = false, ...rest }: ApplyTask): readonly Pow
     buildChoiceRow(task, { key: 'removes', label: 'only on the node' }, [
       {
         value: 'keep',
-        short: 'settings not in the folder are kept',
+        short: 'settings not in your files are kept',
         explanation: 'The checks list them.',
         change: { removes: false },
       },
       {
         value: 'remove',
-        short: 'settings not in the folder are removed',
+        short: 'settings not in your files are removed',
         explanation: 'Each removal is listed first among the changes of its node.',
         change: { removes: true },
       },

@@ -2,6 +2,7 @@ import { keyLabel } from '../../domain/base/custom-keys.ts';
 import type { Fact, KeyChoice } from '../../domain/base/frame.ts';
 import { forecastInterruptions } from '../../domain/forecast/interruptions.ts';
 import type { PowerNodePlan, PowerPlan } from '../../domain/power/types.ts';
+import { checkCountsText } from '../../views/check-text.ts';
 import type { Screen } from '../core/screen.ts';
 import { choiceDetailLines } from '../pages/choice-rows.ts';
 import { combineFieldsByKind, getPageViewState } from '../pages/commands.ts';
@@ -134,7 +135,7 @@ function buildPowerContent(screen: Screen, columns: number): PageContent {
     const checks = rows.slice(planRows.length).map(({ line }) => line);
     return {
       ...shared,
-      head: [sectionLine('checks', '2 shows the plan', columns)],
+      head: [sectionLine(`checks: ${checkCountsText(data.plan.checks)}`, '2 shows the plan', columns)],
       rows: checks,
       coveredRows: planRows.length,
     };

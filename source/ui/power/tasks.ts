@@ -104,13 +104,13 @@ function explainReboot({ mode }: Extract<PowerTask, { readonly kind: 'reboot' }>
 }
 
 function explainApply({ trial, source }: ApplyTask): TaskExplanation {
-  const what = source === 'folder' ? 'the folder’s configuration' : 'your edited configuration';
+  const what = source === 'folder' ? 'your config files' : 'your edited configuration';
   return {
-    short: `applies ${what}, on trial if possible`,
+    short: `applies ${what}, in try mode if possible`,
     isIrreversible: false,
     sentences: [
-      `Applies ${what}. Changes that take effect immediately are on trial first, for ${formatTrialDuration(trial)}.`,
-      'During the trial you see what has changed on the node, and keep it or let it revert. If you do not answer, it reverts, even if the node is unreachable.',
+      `Applies ${what}. Changes that take effect immediately are in try mode first, for ${formatTrialDuration(trial)}.`,
+      'Meanwhile you see what has changed on the node, and keep it or let it revert. If you do not answer, it reverts, even if the node is unreachable.',
       'Changes that need a reboot are staged. The reboot is a separate step, which you confirm.',
     ],
   };

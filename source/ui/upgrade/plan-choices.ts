@@ -1,6 +1,6 @@
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import type { KeyChoice } from '../../domain/base/frame.ts';
-import type { KubernetesUpgradeStep } from '../../domain/preflight/plan.ts';
+import { isTargetSet, type KubernetesUpgradeStep } from '../../domain/preflight/plan.ts';
 import { getPreparation } from '../../domain/preflight/preparation.ts';
 import type { Screen } from '../core/screen.ts';
 import { listPlanChoices, toChoice } from '../pages/plan-lines.ts';
@@ -30,7 +30,8 @@ export function listUpgradeChoices(screen: Screen): readonly KeyChoice[] {
   const refusal = findWizardStartBlocker(screen);
   const choices = listPlanChoices(plan, refusal ?? describeStart(screen));
   if (plan.verdict === 'ready') return [...choices, toChoice('4', 'see the commands')];
-  if (plan.verdict === 'nothing to do') return [toChoice('1', 'choose a version'), ...choices];
+  const needsTarget = 'target' in plan && !isTargetSet(plan.target);
+  if (needsTarget || plan.verdict === 'nothing to do') return [toChoice('1', 'choose a version'), ...choices];
   if (getKubernetesPlan(screen) || !getLeadingKubernetesStep(screen)) return choices;
   return [toChoice(keyLabel('start-run', 'R'), 'upgrade Kubernetes', refusal ?? 'opens its plan'), ...choices];
 }

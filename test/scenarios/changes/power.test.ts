@@ -43,14 +43,14 @@ async function moveTo({ terminal, sees, key }: RunDriver, wanted: RegExp, by = '
 async function openPage(run: RunDriver, name: string, page: string, title: string, verdict: RegExp) {
   await moveTo(run, new RegExp(`^ ▸ ${name} `));
   run.key(page);
-  await run.sees(new RegExp(`^─ ${title} ${name} · \\w+ · ${verdict.source}`, 'm'));
+  await run.sees(new RegExp(`^ ${verdict.source} .*${title.toLowerCase()} ${name}`, 'm'));
 }
 
 const readyVerdict = /✔ Ready/;
 
 /** Chooses the value of the option. */
 async function choose(run: RunDriver, option: string, value: string): Promise<void> {
-  await moveTo(run, new RegExp(`^ ▸ +(options +)?${option} `));
+  await moveTo(run, new RegExp(`^ ▸ +${option} `));
   await moveTo(run, new RegExp(` ${option} +${value}`), ' ');
 }
 
@@ -199,7 +199,7 @@ it('breaking quorum needs a typed override; a reboot that never starts can be ab
   await sees(/^ ▸ m1mac /m);
   key('g');
   await sees(/^ ▸ ryzen /m);
-  await openPage(run, 'intel', 'R', 'Reboot', /✖ 2 blocked/);
+  await openPage(run, 'intel', 'R', 'Reboot', /✖ Blocked: fix 2 problems/);
   // What is ended in the midst of a drain would be left cordoned.
   await choose(run, 'drain first', 'no');
   await sees('etcd would have no quorum without intel');

@@ -92,7 +92,7 @@ describe('a dry run on recordings', () => {
 
   it('prints the upgrade path and commands for talosctl 1.9.5', async ({ expect }) => {
     const ended = await replayed('v1.9.5/healthy', '--to', 'v1.13.14');
-    expect(short(ended.stdout).split('\n\n')[1]).toMatchInlineSnapshot(`
+    expect(short(ended.stdout).split('\n\n')[2]).toMatchInlineSnapshot(`
       "Path: v1.9.3 → [v1.9.6] → v1.10.9 → v1.11.6 → v1.12.12 → v1.13.14
         1  Talos v1.9.3 → v1.9.6: latest patch of its minor, before the next one
         2  Talos v1.9.6 → v1.10.9: next minor
@@ -133,7 +133,7 @@ describe('a dry run on recordings', () => {
 
   it('prints the upgrade path and commands for talosctl 1.6.4', async ({ expect }) => {
     const ended = await replayed('v1.6.4/healthy', '--to', '1.13');
-    expect(short(ended.stdout).split('\n\n')[1]).toMatchInlineSnapshot(`
+    expect(short(ended.stdout).split('\n\n')[2]).toMatchInlineSnapshot(`
       "Path: v1.6.1 → [v1.6.8] → v1.7.7 → v1.8.4 → v1.9.6 → v1.10.9 → v1.11.6 → Kubernetes v1.30.14 → v1.12.12 → Kubernetes v1.31.14 → v1.13.14
          1  Talos v1.6.1 → v1.6.8: latest patch of its minor, before the next one
          2  Talos v1.6.8 → v1.7.7: next minor

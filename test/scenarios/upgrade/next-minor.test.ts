@@ -11,7 +11,7 @@ it('upgrades from the latest 1.13 to 1.14 with talosctl 1.13, given only the min
     args: ['upgrade', '--to', '1.14', '--nodes', 'intel'],
     scenario: { nodes },
   });
-  await run.sees(new RegExp(`upgrade +Talos ${talosVersion} → ${target}`));
+  await run.sees(new RegExp(`upgrade ${talosVersion} → ${target}`));
   await run.begin();
   await run.confirm('intel');
   await run.sees('✔ Complete: 1 node upgraded');

@@ -94,7 +94,7 @@ describe('the upgrade wizard', () => {
     await terminal.waitFor(/order .*moved by hand/);
     terminal.write('jc');
     await when(terminal, nodeRows, ['1 ryzen', '2 m1mac', '3 intel']);
-    await terminal.waitFor(/1 {2}ryzen .* canary/);
+    await terminal.waitFor(/order .*ryzen as canary/);
     terminal.write('o');
     await terminal.waitFor('your manual order was reset');
     terminal.write('3');
@@ -193,9 +193,9 @@ describe('the upgrade wizard under different conditions', () => {
       { columns: 60, rows: 15 },
     ]) {
       terminal.resize(columns, rows);
-      for (const page of ['1 target', '2 nodes', '3 preflight', '4 commands']) {
-        terminal.write(page.slice(0, 1));
-        await terminal.waitFor(() => terminal.text().includes(`▸${page}`) && footer(terminal).includes('? help'));
+      for (const [index, text] of ['▸1 target', '3 see the checks', '▸3 preflight', '▸4 commands'].entries()) {
+        terminal.write(String(index + 1));
+        await terminal.waitFor(() => terminal.text().includes(text) && footer(terminal).includes('? help'));
         expect(terminal.screen()).toHaveLength(rows);
       }
     }

@@ -377,7 +377,7 @@ describe('overriding', () => {
     expect(app.lastFrame()).toMatch(/✔ Ready .* 2 overridden/);
     await app.press('O');
     expect(power.planned.at(-1)?.overrides).toEqual([{ check: 'quorum', address: intel }]);
-    expect(app.lastFrame()).toContain('✖ 1 blocked, 1 overridden');
+    expect(app.lastFrame()).toContain('1 blocked, 1 overridden');
     await app.press('O');
     expect(footer(app)).toBe(' O: no override to undo for this check');
   });
@@ -547,7 +547,7 @@ it('opens the checks and the command over the plan, and returns to it', async ()
   const { app } = await open('R3');
   expect(cursorLine(app)).toContain('checks passed');
   await app.press('4');
-  expect(app.lastFrame()).toMatch(/command +talosctl reboot/);
+  expect(app.lastFrame()).toMatch(/command +talosctl .* reboot/);
   await app.press('2');
   expect(cursorLine(app)).toContain('1 ryzen');
 });

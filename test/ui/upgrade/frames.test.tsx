@@ -103,8 +103,8 @@ it('keeps columns aligned for names with wide or combining characters', async ()
   const rows = app
     .lastFrame()
     .split('\n')
-    .filter((line) => line.includes('→ v1.13.9  schematic b8e8fbbe'));
-  const places = rows.map((line) => displayWidth(line.slice(0, line.indexOf('control plane'))));
+    .filter((line) => /^ [▸ ] \d /.test(line));
+  const places = rows.map((line) => displayWidth(line.slice(0, line.indexOf('v1.13.1'))));
   expect(places).toHaveLength(3);
   expect(new Set(places).size).toBe(1);
 });

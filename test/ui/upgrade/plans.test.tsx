@@ -42,7 +42,7 @@ it('shows the upgrade path from an old release, including Kubernetes upgrades', 
   expect(app.lastFrame()).toMatch(/^ 2 {2}Talos v1\.6\.8 → v1\.7\.7: the target/m);
   await app.press('2');
   expect(app.lastFrame()).toContain('v1.6.4 → [v1.6.8] → v1.7.7 → v1.8.4');
-  expect(app.lastFrame()).toContain('(1 of 10; 9 steps after it');
+  expect(app.lastFrame()).toContain('step 1 of 10');
 });
 
 it('shows what is still loading, and no commands until it has loaded', async () => {
@@ -60,8 +60,8 @@ it('shows what is still loading, and no commands until it has loaded', async () 
 
 it('shows an empty plan with an explanation until a target is chosen', async () => {
   const app = await openWizard(homelabNodes, null, '2');
-  expect(app.lastFrame()).toContain('no target yet');
-  expect(app.lastFrame()).toMatch(/^ path +none: the target version is unknown/m);
+  expect(app.lastFrame()).toContain('1 choose a version');
+  expect(app.lastFrame()).toMatch(/^ ✖ the target version is unknown/m);
   await app.press('3');
   expect(app.lastFrame()).toMatch(/▸ ✖ blocked +Path/);
   await app.press('4');
@@ -72,8 +72,8 @@ it('shows an empty plan with an explanation until a target is chosen', async () 
 
 it('has nothing to do when all nodes already run the target version', async () => {
   const app = await openWizard(homelabNodes, 'v1.13.1', '2');
-  expect(app.lastFrame()).toContain('✔ nothing to do');
-  expect(app.lastFrame()).toContain('0 of 3 nodes');
+  expect(app.lastFrame()).toContain('✔ Nothing to do');
+  expect(app.lastFrame()).toMatch(/– ryzen +at the target/);
   await app.press('3');
   expect(app.lastFrame()).toMatch(/^ .*, 11 skipped$/m);
   expect(app.lastFrame()).toMatch(/^ – Space: no node to upgrade$/m);
