@@ -23,13 +23,16 @@ describe('a practice cluster', () => {
     expect(real.lastFrame()).not.toContain('PRACTICE');
   });
 
+  it.each(['R', 'X', 'Z', 'W'])('is marked above the plan that %s opens', async (key) => {
+    const sources = { power: fakePower(homelabNodes) };
+    const { press, lastFrame } = await renderApp(homelab, { columns: 80, rows: 24, faults, sources });
+    await press(key);
+    expect(lastFrame()).toMatch(/^ PRACTICE homelab.*\n ✔ Ready to /);
+  });
+
   it.each([
     ['a', 'Actions'],
     ['e', 'etcd'],
-    ['R', 'Reboot ryzen'],
-    ['X', 'Shut down ryzen'],
-    ['Z', 'Roll back ryzen'],
-    ['W', 'Reset ryzen'],
   ])('is marked in the title of the page that %s opens', async (key, title) => {
     const sources = { power: fakePower(homelabNodes) };
     const { press, lastFrame } = await renderApp(homelab, { columns: 80, rows: 24, faults, sources });
