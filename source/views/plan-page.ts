@@ -52,11 +52,16 @@ function describeGoal(input: PlanPageInput, nodes: readonly PlanRow[]): string {
   return `upgrade ${step.from} → ${step.to}${path.steps.length > 1 ? `, step 1 of ${path.steps.length}` : ''}`;
 }
 
+function describeRemedy({ fix, remedy, canOverride }: Finding): string | null {
+  if (!canOverride) return remedy;
+  return `${fix ?? remedy ?? 'wait'} (to override, press 3 first)`;
+}
+
 /** The first blocker of each check comes first, so that a long list cannot hide another kind of problem. */
 function listBlockers(plan: AnyPlan): PlanPage['blockers'] {
   const byCheck = plan.checks.map(({ findings }) => findings.filter(isBlocker));
   const ordered = [...byCheck.flatMap((all) => all.slice(0, 1)), ...byCheck.flatMap((all) => all.slice(1))];
-  const remedies = new Map(ordered.map((finding) => [describeFinding(plan, finding), finding.fix ?? finding.remedy]));
+  const remedies = new Map(ordered.map((finding) => [describeFinding(plan, finding), describeRemedy(finding)]));
   return [...remedies].map(([reason, remedy]) => ({ reason, remedy }));
 }
 
@@ -138,8 +143,10 @@ function listKept({ nodes }: UpgradePlan): readonly string[] {
 function listFacts(input: PlanPageInput): readonly Fact[] {
   const { plan } = input;
   if (plan.verdict === 'nothing to do' && input.kind === 'power') return [];
-  const facts = [buildRisks(input)];
-  if (plan.verdict === 'blocked') return facts;
+  const risks = buildRisks(input);
+  // Beside a blocker, most warnings are its consequences.
+  if (plan.verdict === 'blocked') return [{ ...risks, items: risks.items.slice(0, risks.keep) }];
+  const facts = [risks];
   const storage = findHealthyStorage(plan);
   if (storage && input.kind === 'talos') facts.push({ label: 'storage', mood: 'done', items: [storage.summary] });
   if (input.kind === 'talos') facts.push({ label: 'kept', mood: 'done', items: listKept(input.plan) });

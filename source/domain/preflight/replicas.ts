@@ -54,14 +54,19 @@ export function describeLostReplicas(
     ...uncheckedStorage.map(({ title }) => unknown(`talos-tui does not check ${title}`)),
     ...(unread?.drivers === undefined ? [] : [unknown(unread.drivers)]),
   ];
-  const known = storage.flatMap((reading) => {
+  const atRisk: string[] = [];
+  const safe: string[] = [];
+  for (const reading of storage) {
     const { title } = reading;
-    if (!('state' in reading)) return [`unknown which ${title} data is lost with ${node}: ${reading.problem}`];
+    if (!('state' in reading)) {
+      atRisk.push(`unknown which ${title} data is lost with ${node}: ${reading.problem}`);
+      continue;
+    }
     const subjectsByRisk = groupDataByRisk(reading.state, node, earlier);
-    return riskDescriptions.flatMap(([risk, describe]) => {
-      const subjects = subjectsByRisk.get(risk);
-      return subjects ? [`${node} loses ${title} data ${describe(subjects)}`] : [];
-    });
-  });
-  return [...known, ...unchecked];
+    for (const [risk, describe] of riskDescriptions.filter(([risk]) => subjectsByRisk.has(risk))) {
+      const list = risk === 'safe' ? safe : atRisk;
+      list.push(`${node} loses ${title} data ${describe(subjectsByRisk.get(risk) ?? [])}`);
+    }
+  }
+  return [...atRisk, ...unchecked, ...safe];
 }
