@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import type { ApplyMethod } from '../../../source/domain/apply/change.ts';
 import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import { buildPowerPlan } from '../../../source/domain/power/make-power-plan.ts';
+import { buildPlanPage } from '../../../source/views/plan-page.ts';
 import { ok, readAt } from '../../helpers/nodes.ts';
 import { controlPlanes, makeInput, workers } from '../../helpers/plans.ts';
 
@@ -66,4 +67,14 @@ it('has nothing to do, and is not blocked, if every node is up to date', () => {
   expect(plan(worker).verdict).toBe('nothing to do');
   expect(plan(worker).checks.filter(({ status }) => status === 'blocked')).toEqual([]);
   expect(plan(worker, '10.9.9.9').verdict).toBe('blocked');
+});
+
+it.each([
+  ['trial', false, []],
+  ['staged', true, null],
+] as const)('shows the change, and promises no outage only without a reboot (%s)', (method, hasReboot, down) => {
+  const plan = planFor(method, [...controlPlanes(3), ...workers(1)], worker);
+  const change = { differences: [], lines: ['machine.env: A → B'], notes: [], method };
+  const page = buildPlanPage({ kind: 'power', plan, changes: { [worker]: { kind: 'ready', change } } });
+  expect(page).toMatchObject({ hasReboot, nodes: [{ down, diff: [{ sign: '~', text: 'machine.env: A → B' }] }] });
 });

@@ -25,7 +25,7 @@ it('the first page goes back after a finished upgrade, and names the version as 
   await run.sees('read the report');
   run.lab.fault('upgrade-crashes-apps:intel');
   run.key('n');
-  await run.sees(/Talos v1\.13\.1 +go back +ran until/);
+  await run.sees(/Talos v1\.13\.1 +downgrade +ran until/);
   await run.sees('no target yet');
   await run.quit();
   const { stdout } = await run.lab.run('upgrade', '--to', 'v1.13.1', '--dry-run');

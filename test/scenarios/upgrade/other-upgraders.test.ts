@@ -55,7 +55,7 @@ it('on the morning after, u goes back, the broken node first, and the applicatio
   const run = drive(lab, lab.open([], { columns: 160 }));
   await run.sees(/✖ \S+ is down since \S+ got v1\.13\.3/);
   run.key('u');
-  await run.sees(/▸ +Talos v1\.13\.2 +go back/);
+  await run.sees(/▸ +Talos v1\.13\.2 +downgrade/);
   run.key('\r');
   await run.begin();
   await run.confirm('intel');
