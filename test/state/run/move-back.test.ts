@@ -97,7 +97,9 @@ it('rolls the blamed node back after a question of its own, and then uncordons i
   await runToEnd(lab, program);
   const awaitDiagnosis = () => lab.until(() => stateIn(program).diagnosis !== undefined, 'diagnosed');
   await awaitDiagnosis();
-  expect(listOffers(stateIn(program), null).find((one) => one.isRecommended)?.label).toBe('roll intel back to v1.13.1');
+  expect(listOffers(stateIn(program), null).find((one) => one.isRecommended)?.does).toContain(
+    'reboots intel into v1.13.1',
+  );
   program.runner.choose('rollback');
   await lab.until(() => ['confirming', 'paused'].includes(stateIn(program).phase), 'asked');
   expect([stateIn(program).reasons, lab.steps.started.length]).toEqual([[], 1]);

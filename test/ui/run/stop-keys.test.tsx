@@ -8,6 +8,7 @@ import { listPageChoices } from '../../../source/domain/run/page/choices.ts';
 import type { OfferedChoice, RunState } from '../../../source/domain/run/types.ts';
 import { getFocus } from '../../../source/ui/core/view-state.ts';
 import { afterFirstNode, failedIn, failingOn, stopAtGate } from '../../domain/run/overview-lab.ts';
+import { upgraded, working } from '../../domain/run/run-lab.ts';
 import { appPod, crashLoop, openRecorder } from '../../helpers/apps.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { readAt } from '../../helpers/nodes.ts';
@@ -109,4 +110,24 @@ it.each([
   const { app } = await openRunPage(podsFail, { keys });
   expect(keyLabel('override-blocker', 'o')).toBe(key);
   expect(app.screen.bindings.find(({ name }) => name === 'override-blocker')?.keys).toContain(key);
+});
+
+it.each(['', 'end', 'abort'])('x ends a stopped run that leaves nothing behind after "%s" and Enter', async (word) => {
+  const { app, listAsked, type } = await openRunPage(podsFail);
+  await app.press('x');
+  expect(app.lastFrame()).toContain('Press Enter to end the run');
+  expect(listAsked()).toEqual([]);
+  await type(word);
+  expect(listAsked()).toEqual(['choose abort']);
+});
+
+it('U ends a talosctl that still waits, and chooses nothing else while that lives', async () => {
+  const run = working();
+  run.see({ ...upgraded, cordoned: true });
+  run.timeIsUp();
+  const { app, listAsked, type } = await openRunPage(run.state());
+  expect(findKey(app.lastFrame(), 'uncordon m1mac')).toBe('U');
+  await app.press('U');
+  await type('');
+  expect(listAsked()).toEqual(['choose end talosctl']);
 });

@@ -3,7 +3,7 @@ import { formatCoarseDuration } from '../../base/duration.ts';
 import { getEvictionRemedy } from '../../preflight/disruptions.ts';
 import type { BlockedEviction } from '../../preflight/survey.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
-import { getActionNoun, getRunUnit, infoByAction, stepDefinitionByKind } from '../kinds.ts';
+import { getRunUnit, infoByAction, stepDefinitionByKind } from '../kinds.ts';
 import { isBeforeReboot } from '../machine/installation.ts';
 import type { PendingEviction, ProgressStepName, ReportedProgress } from '../machine/progress.ts';
 import { getCurrentStep } from '../machine/transitions.ts';
@@ -148,19 +148,3 @@ export const describeRetry = ({ task, nodeState }: CurrentStep): string =>
   nodeState.starts === 0
     ? 'No node goes down before you confirm it.'
     : `Checks and asks first, then starts the ${infoByAction[task.kind].noun} from the beginning.`;
-
-export function formatRetryLabel(state: RunState, turn: CurrentStep): string {
-  const { node, nodeState, task } = turn;
-  if (nodeState.starts === 0) return `retry: go on with ${node.name} if the checks pass`;
-  if (nodeState.condition === 'reverted') return `try the change on ${node.name} again`;
-  const isNewVersion = nodeState.condition === 'rolled back' && node.fromVersion !== node.toVersion;
-  return isNewVersion
-    ? `retry ${node.toVersion} on ${node.name}`
-    : `retry the ${getActionNoun(task.kind, state.plan)} of ${node.name}, once the cause is fixed`;
-}
-
-export function formatRollbackLabel({ node, nodeState }: CurrentStep): string {
-  const version = node.fromVersion === node.toVersion ? '' : ` to ${node.fromVersion}`;
-  // Such a node runs the old version already, but its next boot would not.
-  return `roll ${node.name} back${version}${nodeState.condition === 'rolled back' ? ' for good' : ''}`;
-}

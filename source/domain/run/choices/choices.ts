@@ -2,14 +2,13 @@ import { formatNameList, pluralize } from '../../base/count-text.ts';
 import { listDecisiveDifferences } from '../../judge/findings.ts';
 import { summarizeBlockers } from '../../storage/blockers.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
-import { getRunUnit } from '../kinds.ts';
 import { formatLeaseOwner } from '../machine/lease.ts';
 import type { ReportedProgress } from '../machine/progress.ts';
 import { getCurrentStep, isInFinalCheck, isStopped } from '../machine/transitions.ts';
 import { canConfirmRow, listRowWorkers } from '../machine/worker-row.ts';
 import type { OfferedChoice, RunEventOfType, RunState, RunUserChoice } from '../types.ts';
 import { isAtRest, needsDowngrade, planGoBack } from '../undo/go-back.ts';
-import { describeGoBack, formatGoBackLabel, getGoBackCommand } from '../undo/go-back-text.ts';
+import { describeGoBack, getGoBackCommand } from '../undo/go-back-text.ts';
 import { planMoveBack } from '../undo/move-back.ts';
 import { describeMoveBack } from '../undo/move-back-text.ts';
 import { canAcceptDifferences } from '../verify/comparison.ts';
@@ -20,20 +19,12 @@ import {
   canSkipFailedNode,
   canSkipWaitingNode,
   getRunSituation,
-  hasReachedTarget,
   isCordonLeft,
   isWorthCheckingAgain,
   isWorthRebooting,
   type RunSituation,
 } from './choice-rules.ts';
-import {
-  describeAbort,
-  describeRepair,
-  describeRetry,
-  describeSkip,
-  describeStoppingTalosctl,
-  formatRetryLabel,
-} from './choice-text.ts';
+import { describeAbort, describeRepair, describeRetry, describeSkip, describeStoppingTalosctl } from './choice-text.ts';
 import { runUserChoices } from './choice-words.ts';
 
 // A new choice needs its word in `runUserChoices`, a record here, and a case in the state machine. Then run `npm run docs`.
@@ -56,11 +47,9 @@ export interface RunChoice {
   readonly offered: Partial<Readonly<Record<RunSituation, true | FromStep<boolean>>>>;
   /** Why its key does nothing at other times. */
   readonly unavailable: string;
-  /** A few words for a list of choices. */
-  readonly label: FromStep<string>;
   /** What it does, and what it leaves behind. `progress` is that of the running talosctl, if known. */
   readonly does: (state: RunState, turn: CurrentStep, progress: ReportedProgress | null) => string;
-  /** Set if it ends, skips or changes something at once, so that the user must type a word first. The label has that word. */
+  /** Set if it ends, skips or changes something at once, so that the user must type a word first. */
   readonly prompt?: FromStep<ChoicePrompt>;
 }
 
@@ -75,7 +64,7 @@ export const withoutTalosctl = (state: RunState): RunState => ({
   step: state.step && { ...state.step, end: { kind: 'unknown' } },
 });
 
-export const canRollBackAfterTalosctl = (state: RunState): boolean =>
+const canRollBackAfterTalosctl = (state: RunState): boolean =>
   state.step !== null && canRollBack(withoutTalosctl(state));
 /** Otherwise the user overrides the wait for the storage. */
 const overridesDrain = ({ phase }: RunState): boolean => phase === 'failed';
@@ -87,7 +76,6 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
     help: 'drain the upgraded node on which pods fail',
     offered: { waiting: canMoveBack, stopped: canMoveBack },
     unavailable: 'no pods can move back to an old node',
-    label: () => 'move the pods back to the old nodes',
     does: describeMoveBack,
     prompt: () => ({ word: 'move', purpose: 'move the pods back' }),
   },
@@ -97,7 +85,6 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
     help: 'retry this node; checks and asks first',
     offered: { stopped: canRetry },
     unavailable: 'no failed node can be retried',
-    label: formatRetryLabel,
     does: (_state, turn) => describeRetry(turn),
   },
   watch: {
@@ -106,7 +93,6 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
     help: 'go on once the node is well, and wait for it until then; starts nothing',
     offered: { stopped: isWorthCheckingAgain, 'stopped while talosctl runs': true },
     unavailable: 'no failed node to wait for',
-    label: (_state, turn) => (hasReachedTarget(turn) ? 'go on' : `watch ${turn.node.name} again`),
     does: (_state, { node }) => `Changes nothing. The run goes on once ${node.name} is verified.`,
   },
   'end talosctl': {
@@ -115,7 +101,6 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
     help: 'stop the running talosctl',
     offered: { working: ({ step }) => step?.end === null, 'stopped while talosctl runs': true },
     unavailable: 'no talosctl is running',
-    label: () => 'end talosctl',
     does: (state, _turn, progress) =>
       `Stops the running talosctl. ${describeStoppingTalosctl(state, progress)}${canRollBackAfterTalosctl(state) ? ' Then you can roll back.' : ''}`,
     prompt: () => ({ word: 'end', purpose: 'stop talosctl' }),
@@ -126,7 +111,6 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
     help: 'stop waiting; talosctl has exited, so use what is known of the node',
     offered: { working: ({ step }) => step?.end !== null, 'final check has problems': true },
     unavailable: 'not waiting for a node whose talosctl has exited',
-    label: () => 'stop waiting',
     does: (state, { node }) =>
       isInFinalCheck(state)
         ? 'Ends the run now. Its summary names what is still wrong.'
@@ -139,7 +123,6 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
     help: 'confirm the remaining workers',
     offered: { waiting: canConfirmRow },
     unavailable: 'possible at a worker’s question, once another is verified',
-    label: () => 'upgrade the remaining workers in a row',
     does: (state) =>
       `Upgrades ${formatNameList(listRowWorkers(state).map(({ name }) => name))}, one at a time and with every check. It stops at any difference, and asks before a warning or an outage that is not shown here.`,
     prompt: (state) => ({ word: `all ${listRowWorkers(state).length}`, purpose: 'upgrade these workers' }),
@@ -150,7 +133,6 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
     help: 'accept the differences that stopped the run',
     offered: { waiting: canAcceptDifferences, stopped: canAcceptDifferences },
     unavailable: 'no difference has stopped the run',
-    label: () => 'accept this, and go on',
     does: (state) =>
       isStoppedAsUntried(state)
         ? 'Goes on untried, and does not ask again. The report will say so.'
@@ -163,7 +145,6 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
     help: 'accept the same differences on every node',
     offered: { waiting: canAcceptDifferences, stopped: canAcceptDifferences },
     unavailable: 'no difference has stopped the run',
-    label: () => 'accept this on all nodes',
     does: () => 'Goes on, and does not stop for the same on another node.',
     prompt: () => ({ word: 'all', purpose: 'accept these differences on every node' }),
   },
@@ -173,7 +154,6 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
     help: 'stop waiting for the storage before this node',
     offered: { 'waiting for storage': true, stopped: ({ failedDrain }) => failedDrain !== undefined },
     unavailable: 'the run is not waiting for the storage',
-    label: (state) => (overridesDrain(state) ? 'override the failed drain' : 'stop waiting, at the risk of data loss'),
     does: (state, { node }) =>
       overridesDrain(state)
         ? `Leaves the drain to Talos, which ignores disruption budgets and stops the pods that are left. You still confirm ${node.name}.`
@@ -190,7 +170,6 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
     help: "take the cluster's lease from another run",
     offered: { 'waiting for the lease': true },
     unavailable: 'no other run holds the lease',
-    label: () => 'take over the lease',
     does: ({ awaitedLease }) =>
       `Do this only if the run of ${awaitedLease ? formatLeaseOwner(awaitedLease) : 'the other user'} has ended, and its talosctl too. Otherwise two nodes may go down together.`,
     prompt: () => ({ word: 'take over', purpose: 'take the lease from the other run' }),
@@ -201,7 +180,6 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
     help: 'revert the configuration in try mode',
     offered: { 'on trial': true },
     unavailable: 'no configuration is in try mode',
-    label: () => 'let it revert',
     does: (_state, { node }) =>
       `Stops asking, and watches ${node.name} until its previous configuration is back. Nothing is started.`,
   },
@@ -211,7 +189,6 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
     help: 'keep the configuration in try mode; checks and asks first',
     offered: { stopped: canKeep },
     unavailable: 'no configuration is in try mode',
-    label: () => 'keep the new configuration',
     does: (_state, { node }) => `Asks first, then makes the new configuration of ${node.name} permanent.`,
   },
   reboot: {
@@ -221,7 +198,6 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
     help: 'reboot the node to finish; checks and asks first',
     offered: { stopped: isWorthRebooting },
     unavailable: 'no node is waiting to boot its new system',
-    label: (_state, { node }) => `reboot ${node.name}`,
     does: (_state, turn) => describeRepair('reboot', turn),
   },
   uncordon: {
@@ -230,7 +206,6 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
     help: 'uncordon the node, so that pods can be scheduled on it',
     offered: { stopped: isCordonLeft },
     unavailable: 'this run left no node cordoned',
-    label: (_state, { node }) => `uncordon ${node.name}`,
     does: (_state, { node }) => `Lets Kubernetes schedule pods on ${node.name} again.`,
     prompt: (_state, { node }) => ({ word: 'uncordon', purpose: `uncordon ${node.name}` }),
   },
@@ -241,7 +216,6 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
     help: 'boot the previous installation; checks and asks before each node',
     offered: { waiting: canRollBack, stopped: canRollBack, 'stopped before a rollback': true },
     unavailable: 'no node can be rolled back now',
-    label: formatGoBackLabel,
     does: describeGoBack,
   },
   skip: {
@@ -250,7 +224,6 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
     help: 'skip this node and continue with the next',
     offered: { waiting: canSkipWaitingNode, stopped: canSkipFailedNode, 'stopped before a rollback': true },
     unavailable: 'only a waiting or failed node can be skipped',
-    label: ({ plan }, { node }) => `skip ${getRunUnit(plan.nodes) === 'step' ? 'this step' : node.name}`,
     does: describeSkip,
     prompt: (_state, { node }) => ({ word: 'skip', purpose: `skip ${node.name}` }),
   },
@@ -271,7 +244,6 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
       'final check has problems': true,
     },
     unavailable: 'no run to end',
-    label: () => 'abort the run',
     does: describeAbort,
     prompt: () => ({ word: 'abort', purpose: 'end the run' }),
   },
@@ -281,7 +253,6 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
     help: 'stop watching the moved pods, and go on',
     offered: { working: ({ podWatch }) => podWatch === 'running' },
     unavailable: 'no moved pods are being watched',
-    label: () => 'skip the watch',
     does: (_state, { node }) => `Goes on with ${node.name} without watching the moved pods any longer.`,
   },
   'skip jobs': {
@@ -291,7 +262,6 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
     help: 'stop waiting for the Jobs',
     offered: { working: ({ isAwaitingJobs, step }) => isAwaitingJobs === true && !step?.isStarted },
     unavailable: 'the run is not waiting for a Job',
-    label: () => 'stop waiting for the Jobs',
     does: (_state, { node }) => `Stops waiting. The Jobs on ${node.name} will be interrupted.`,
   },
   'go back': {
@@ -301,7 +271,6 @@ export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
     help: 'end the run, and plan a downgrade to the previous version',
     offered: { waiting: canGoBack, stopped: canGoBack, 'stopped before a rollback': canGoBack },
     unavailable: 'possible at a stop, once a node runs the new version',
-    label: ({ plan }) => `go back to ${plan.step?.from} in a new run`,
     does: ({ plan }) =>
       `Ends this run, and plans one that takes every node on ${plan.step?.to} back to ${plan.step?.from}. You can exclude nodes, and confirm each.`,
     prompt: () => ({ word: 'go back', purpose: 'end this run and plan the downgrade' }),
@@ -346,10 +315,7 @@ export function describeRunChoice(
   choice: RunUserChoice,
   state: RunState,
   progress: ReportedProgress | null = null,
-): { readonly label: string; readonly does: string } {
+): string {
   const turn = getCurrentStep(state);
-  const { label, does, footer } = runChoices[choice];
-  return turn
-    ? { label: label(state, turn), does: does(state, turn, progress) }
-    : { label: footer, does: 'The run is over.' };
+  return turn ? runChoices[choice].does(state, turn, progress) : 'The run is over.';
 }

@@ -8,7 +8,6 @@ import { describeRunChoice, listOpenChoices } from './choices.ts';
 
 export interface Offer {
   readonly choice: OfferedChoice;
-  readonly label: string;
   readonly does: string;
   readonly isRecommended: boolean;
   /** The others work too, but are listed only on request. */
@@ -32,7 +31,7 @@ const orderOfOthers: readonly OfferedChoice[] = [
   'skip',
 ];
 
-const continueText = { label: 'continue', does: 'Checks the cluster again. No node goes down before you confirm it.' };
+const continueText = 'Checks the cluster again. No node goes down before you confirm it.';
 
 /** The choices that are open now, most useful first. Only one that has passed its checks is recommended. */
 export function listOffers(state: RunState, reported: ReportedProgress | null): readonly Offer[] {
@@ -53,7 +52,7 @@ export function listOffers(state: RunState, reported: ReportedProgress | null): 
     .filter((choice) => open.includes(choice))
     .map((choice, index) => ({
       choice,
-      ...(choice === 'continue' ? continueText : describeRunChoice(choice, state, reported)),
+      does: choice === 'continue' ? continueText : describeRunChoice(choice, state, reported),
       isRecommended: choice === recommended,
       isInSight: index < maxOffersInSight,
     }));

@@ -148,7 +148,7 @@ export function listRowFacts(state: RunState): readonly Fact[] {
 
 /** What a choice does, before the user types its word. */
 export function buildChoiceTopic({ state, reported }: RunPageInput, choice: RunUserChoice): PageTopic {
-  const { does } = describeRunChoice(choice, state, reported);
+  const does = describeRunChoice(choice, state, reported);
   const purpose = getChoicePrompt(choice, state)?.purpose ?? choice;
   const isRow = choice === 'all workers';
   const effects = describeChoiceEffects(choice, state);

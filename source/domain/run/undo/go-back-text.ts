@@ -4,7 +4,7 @@ import { formatCoarseDuration } from '../../base/duration.ts';
 import type { Comparison } from '../../judge/findings.ts';
 import type { UpgradeChoices } from '../../preflight/plan.ts';
 import { isDowngrade } from '../../upgrade/path.ts';
-import { describeRepair, formatRollbackLabel } from '../choices/choice-text.ts';
+import { describeRepair } from '../choices/choice-text.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
 import { formatNewSystem, formatOldSystem } from '../machine/installation.ts';
 import { getCurrentStep, isRunComplete } from '../machine/transitions.ts';
@@ -31,11 +31,6 @@ function summarizeGoBack(state: RunState, turn: CurrentStep) {
   const { steps = [state.at], reserve = [] } = planGoBack(state) ?? {};
   const first = getCurrentStep({ plan: state.plan, nodes: state.nodes, at: steps[0] ?? state.at }) ?? turn;
   return { first, names: formatSteps(state, steps), isOne: steps.length === 1, reserve };
-}
-
-export function formatGoBackLabel(state: RunState, turn: CurrentStep): string {
-  const { first, names, isOne } = summarizeGoBack(state, turn);
-  return isOne ? formatRollbackLabel(first) : `roll ${names} back to ${formatOldSystem(first.node)}`;
 }
 
 export function describeGoBack(state: RunState, turn: CurrentStep): string {

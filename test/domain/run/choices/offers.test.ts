@@ -183,11 +183,11 @@ it('lists continuing first in a pause of the user, and recommends nothing there 
   ]);
 });
 
-it('describes each choice with its own label and text', () => {
+it('describes each choice with its own text', () => {
   const run = afterFirstNode();
   run.send({ type: 'paused' });
-  const texts = listOffers(run.state(), null).flatMap(({ label, does }) => [label, does]);
-  expect(new Set(texts.filter(Boolean)).size).toBe(8);
+  const texts = listOffers(run.state(), null).map(({ does }) => does);
+  expect(new Set(texts.filter(Boolean)).size).toBe(4);
 });
 
 it('lists every open choice once, with only the first three in sight', () => {

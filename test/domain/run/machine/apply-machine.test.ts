@@ -95,10 +95,10 @@ describe('the choices for a configuration that is not permanent', () => {
     endless.send({ type: 'trial over', address, ticket });
     endless.see(onTrial);
     expect(endless.state().nodes[0]).toMatchObject({ condition: 'on trial, without an end' });
-    expect(describeRunChoice('reboot', endless.state()).does).toBe(
+    expect(describeRunChoice('reboot', endless.state())).toBe(
       'Asks first, then drains and reboots it. It has its previous configuration after that.',
     );
-    expect(describeRunChoice('abort', endless.state()).does).toMatch(
+    expect(describeRunChoice('abort', endless.state())).toMatch(
       / are configured\. pi has its new configuration on trial until its next reboot\.$/,
     );
   });

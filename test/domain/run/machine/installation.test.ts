@@ -143,7 +143,7 @@ describe('the repair of an interrupted installation', () => {
     [['--drain=false'], false, 'without a drain'],
   ])('planned with %j, cordoned %s: %s', (flags, cordoned, text) => {
     const command = { program: 'talosctl', command: ['upgrade', ...flags], endpoint: '', node: '' };
-    expect(describeRunChoice('reboot', interrupted({ cordoned }, { command }).state()).does).toContain(text);
+    expect(describeRunChoice('reboot', interrupted({ cordoned }, { command }).state())).toContain(text);
   });
 });
 

@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { describeRunChoice, listAvailableChoices } from '../../../../source/domain/run/choices/choices.ts';
+import { getCurrentStep } from '../../../../source/domain/run/machine/transitions.ts';
 import { describeRunNode, describeRunPhase } from '../../../../source/domain/run/overview/run-text.ts';
+import { toPageChoice } from '../../../../source/domain/run/page/choices.ts';
 import { describeRunLeftovers } from '../../../../source/domain/run/recheck/leftovers.ts';
 import { buildRunReport } from '../../../../source/domain/run/report/report.ts';
 import { formatReportMarkdown } from '../../../../source/domain/run/report/report-markdown.ts';
@@ -88,7 +90,8 @@ describe('steps that alternate between two nodes', () => {
 describe('a step that failed', () => {
   it("can be skipped, and the run then pauses before that node's next step", () => {
     const run = failed();
-    expect(describeRunChoice('skip', run.state()).label).toBe('skip this step');
+    const turn = getCurrentStep(run.state()) ?? expect.unreachable();
+    expect(toPageChoice(run.state(), turn, { choice: 'skip', isRecommended: false }).goal).toBe('skip this step');
     run.choose('skip');
     expect(run.state()).toMatchObject({ phase: 'between', at: 1 });
     take(run, rolledBack);
@@ -112,7 +115,7 @@ describe('a step that failed', () => {
     ]);
     const run = record(plan);
     run.check();
-    expect(describeRunChoice('skip', run.state()).does).toContain('its next step waits until you continue');
+    expect(describeRunChoice('skip', run.state())).toContain('its next step waits until you continue');
     run.choose('skip');
     expect(run.state()).toMatchObject({ phase: 'paused', at: 1 });
   });

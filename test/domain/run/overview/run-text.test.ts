@@ -108,7 +108,7 @@ describe.each(keysOf(conditions))('the condition "%s"', (condition) => {
     const texts = states.flatMap((state) => {
       const own: RunNodeState = { ...base.nodes[0], state, condition } as RunNodeState;
       const at: RunState = { ...base, phase, nodes: [own, ...base.nodes.slice(1)] };
-      const said = listAvailableChoices(at).map((choice) => describeRunChoice(choice, at).does);
+      const said = listAvailableChoices(at).map((choice) => describeRunChoice(choice, at));
       return [describeRunPhase(at), ...nodesOfLab.map((_node, index) => describeRunNode(at, index)), ...said];
     });
     expect(texts.filter((text) => text.trim() === '' || bad.test(text))).toEqual([]);
@@ -149,15 +149,14 @@ describe('describeCondition', () => {
 });
 
 describe('the text for run choices and phases', () => {
-  it.each(keysOf(choices))('gives "%s" a label and a description', (choice) => {
-    const { label, does } = describeRunChoice(choice, atWork().state());
-    expect(label).not.toBe('');
+  it.each(keysOf(choices))('gives "%s" a description', (choice) => {
+    const does = describeRunChoice(choice, atWork().state());
     expect(does).toMatch(/^[A-Z].*\.$/);
     expect(does).not.toMatch(bad);
   });
 
   it('says what an abort leaves behind', () => {
-    expect(describeRunChoice('abort', atWork().state()).does).toBe(
+    expect(describeRunChoice('abort', atWork().state())).toBe(
       'You cannot resume it later. So far, 0 of 3 nodes run v1.13.3. talosctl upgrade of m1mac is running and continues on its own.',
     );
   });
@@ -166,14 +165,14 @@ describe('the text for run choices and phases', () => {
     const run = atWork();
     run.end(exit(1), 'yes');
     run.see({ ...upgraded, cordoned: true });
-    expect(describeRunChoice('abort', run.state()).does).toContain(' 1 of 3 nodes run v1.13.3. ');
+    expect(describeRunChoice('abort', run.state())).toContain(' 1 of 3 nodes run v1.13.3. ');
   });
 
   it('says what a skip leaves behind, and does not call a run with skipped nodes complete', () => {
     const run = atWork();
     run.end(exit(1), 'yes');
     run.see({ ...unchanged, cordoned: true });
-    expect(describeRunChoice('skip', run.state()).does).toMatch(
+    expect(describeRunChoice('skip', run.state())).toMatch(
       /^Leaves m1mac as it is \(installed, not rebooted\): m1mac boots .*; m1mac stays cordoned: kubectl uncordon m1mac; you are asked about intel/,
     );
     for (const _ of nodesOfLab) {
@@ -218,9 +217,9 @@ describe('the text for run choices and phases', () => {
     const run = record(runPlan());
     run.prepare(null);
     run.check();
-    expect(describeRunChoice('skip', run.state()).does).toBe('Leaves m1mac as it is; you are asked about intel next.');
-    expect(describeRunChoice('skip', { ...run.state(), phase: 'paused' }).does).toContain('the run stays paused');
-    expect(describeRunChoice('skip', { ...run.state(), at: 2 }).does).toContain('the last node');
+    expect(describeRunChoice('skip', run.state())).toBe('Leaves m1mac as it is; you are asked about intel next.');
+    expect(describeRunChoice('skip', { ...run.state(), phase: 'paused' })).toContain('the run stays paused');
+    expect(describeRunChoice('skip', { ...run.state(), at: 2 })).toContain('the last node');
   });
 });
 

@@ -86,7 +86,7 @@ it.each([
 it('takes all suspects back with one choice, without waiting for pods in between, and names the likely cause', () => {
   const run = stopAfterTwo(client);
   expect(overviewOf(run.state()).offers[0]).toMatchObject({
-    label: `roll w1, w0 back to ${oldVersion}`,
+    choice: 'rollback',
     does: `Asks first, then reboots w1, w0 into ${oldVersion}, one at a time.`,
   });
   run.choose('rollback');

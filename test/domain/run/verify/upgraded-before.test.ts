@@ -87,7 +87,7 @@ describe('if pods fail on a node that was upgraded before', () => {
     expect(describeRunPhase(stop())).toContain('canary has a new problem');
     expect(listOffers(stop(), null).slice(0, 2)).toMatchObject([
       { choice: 'move back' },
-      { choice: 'go back', label: 'go back to v1.13.1 in a new run' },
+      { choice: 'go back', does: expect.stringContaining('back to v1.13.1') },
     ]);
   });
 
