@@ -146,7 +146,7 @@ function findPathBlocker(target: string | null, running: readonly string[]): Fin
   if (compareVersions(target, oldest) > 0 || !isTooFar) return null;
   return makeClusterBlocker(
     `${target} is too far back from the running Talos ${minor}: an installer accepts only one newer minor`,
-    `go back to Talos ${previous ?? minor} first`,
+    `downgrade to Talos ${previous ?? minor} first`,
   );
 }
 

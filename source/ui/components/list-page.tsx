@@ -8,7 +8,7 @@ import { findRowTarget, findTextTarget, rowWheelSteps, scrollWheelSteps, useMous
 
 const rowPrefixes = { cursor: ' ▸ ', other: '   ' } as const;
 
-/** Returns a title such as "intel · rows 1–9 of 21 · d: the rest". */
+/** Returns a title such as "intel · rows 1–9 of 21 · d details". */
 function formatDetailsTitle(content: ListPageContent, rows: string, details: string): string {
   const part = rows === '' ? '' : `rows ${rows}`;
   return [content.title, part, details].filter(Boolean).join(' · ');
@@ -57,7 +57,7 @@ export function ListPage({ content, first, last = [], field, scrolled, columns, 
   const moreHint = isText
     ? formatVisibleRange(from, to, content.details.length, content.lineNumbers)
     : to < content.details.length
-      ? `${keyLabel('details', 'd')}: the rest`
+      ? `${keyLabel('details', 'd')} details`
       : '';
   const gap = layout.hasGaps ? [blankLine] : [];
   const above = [...(first ? [first] : []), ...spacedHeadLines(content, layout.head, gap)];

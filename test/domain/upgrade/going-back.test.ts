@@ -175,7 +175,7 @@ it('offers no previous version after going back', () => {
 
 it('goes back one minor, but not two', () => {
   expect(listVerbs(planFor('v1.12.6', { record: null }))).toHaveLength(3);
-  expect(listBlockers(planFor('v1.11.5'), 'path')).toContain('go back to Talos 1.12 first');
+  expect(listBlockers(planFor('v1.11.5'), 'path')).toContain('downgrade to Talos 1.12 first');
 });
 
 it.each([
