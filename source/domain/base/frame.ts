@@ -57,6 +57,8 @@ export interface Fact {
   readonly isList?: boolean;
   /** This many of the items are never cut. */
   readonly keep?: number;
+  /** An error has its cause at the end, so it is cut before that. */
+  readonly keepsEnd?: boolean;
 }
 
 export interface KeyChoice {

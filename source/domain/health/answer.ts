@@ -53,7 +53,11 @@ function describeCause(first: ClusterProblem, problems: readonly ClusterProblem[
   if (names.length > 1)
     return first.severity === 'unknown' ? `The health of ${who} is unknown` : `${who} need attention`;
   if (finding?.name === 'cni') return `${who} has no pod network`;
-  return finding?.name === 'not-responding' ? `${who} is not responding` : formatWithSubject({ subject, text: short });
+  if (finding?.name === 'not-responding') return `${who} is not responding`;
+  const text = formatWithSubject({ subject, text: short });
+  return text.length > maxSentenceLength && finding?.name === 'extension'
+    ? `An extension is not running on ${who}`
+    : text;
 }
 
 /** Names those that fail like the worst one, and counts the others. */

@@ -103,7 +103,9 @@ function listAppCauses({ key, reason, blame }: Application, now: number): readon
 function listErrors(problem: ClusterProblem): readonly string[] {
   const { evidence, symptoms, finding } = problem;
   if (evidence.length > 0 && !isSilence(problem)) {
-    const added = evidence.filter(({ label, text }) => label !== 'largest' && !problem.text.includes(text));
+    const added = evidence.filter(
+      ({ label, text }) => label !== 'largest' && !problem.text.toLowerCase().includes(text.toLowerCase()),
+    );
     return added.map(({ label, text }) => (label === 'error' ? text : `${label}: ${text}`));
   }
   const reports = symptoms.filter(({ origin }) => origin !== 'rule' && origin !== 'data' && origin !== 'member');
@@ -117,7 +119,7 @@ function listErrors(problem: ClusterProblem): readonly string[] {
 function listEffects({ effects, finding: cause }: ClusterProblem, apps: readonly Application[]): readonly string[] {
   return effects.flatMap((effect) => {
     const { finding, subject, short } = effect;
-    if (!finding || finding.name === 'etcd-quorum' || hasTrait(finding.name, 'echo')) return [];
+    if (!finding || ['etcd-quorum', 'stage'].includes(finding.name) || hasTrait(finding.name, 'echo')) return [];
     if (apps.some((app) => isFindingAbout(finding, app))) return [];
     return finding.node === cause?.node ? short : formatWithSubject({ subject, text: short });
   });
@@ -167,7 +169,7 @@ export function buildIncident({ problems: all, selected, apps, quorum, now }: In
   const run = problems.map(({ subject }) => subject).find((subject) => subject.kind === 'run');
   const facts: readonly Fact[] = [
     { label: 'cause', mood: 'plain', items: causes },
-    { label: 'error', mood: 'plain', items: [...errors] },
+    { label: 'error', mood: 'plain', items: [...errors], keepsEnd: true },
     {
       label: 'largest',
       mood: 'plain',

@@ -1,5 +1,6 @@
 import { formatNameList } from '../base/count-text.ts';
-import { compareMinors, getMinorVersion } from './minor-versions.ts';
+import { compareMinors } from './minor-versions.ts';
+import { hasFeature } from './talos-features.ts';
 
 /*
  * Talos refuses to start etcd if extraArgs has a flag that it sets itself, and its validation does not notice.
@@ -26,10 +27,7 @@ const alwaysReserved = [
   'experimental-watch-progress-notify-interval',
 ];
 
-const laterReserved = {
-  since: '1.14',
-  flags: ['feature-gates', 'listen-client-http-urls', 'tls-min-version', 'watch-progress-notify-interval'],
-};
+const laterReserved = ['feature-gates', 'listen-client-http-urls', 'tls-min-version', 'watch-progress-notify-interval'];
 
 /** etcd exits on a flag that it does not know. From the flags in the source of 3.5.33, 3.6.14 and 3.7.1. */
 const removedFlags = [
@@ -38,8 +36,8 @@ const removedFlags = [
 ];
 
 function isReserved(flag: string, talos: string | null): boolean {
-  const isLater = compareMinors(getMinorVersion(talos ?? '') ?? '0.0', laterReserved.since) >= 0;
-  return alwaysReserved.includes(flag) || (isLater && laterReserved.flags.includes(flag));
+  const isLater = hasFeature('etcdFeatureGates', talos) === true;
+  return alwaysReserved.includes(flag) || (isLater && laterReserved.includes(flag));
 }
 
 const isRemoved = (flag: string, etcd: string | null): boolean =>

@@ -50,6 +50,8 @@ export const firstMinorWith = {
 
   /** There is no ghcr.io/siderolabs/installer. */
   factoryOnlyInstallers: '1.14',
+  /** Talos sets etcd's feature gates, and some more of its flags, itself. */
+  etcdFeatureGates: '1.14',
   factoryResource: '1.14',
   /** Kubernetes and most other settings have documents of their own. */
   allDocuments: '1.14',

@@ -1,6 +1,6 @@
 import type { Answer, Fact, KeyChoice, Mood } from '../../domain/base/frame.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { displayWidth, padEnd, truncate } from '../../text/width.ts';
+import { displayWidth, padEnd, truncate, truncateMiddle } from '../../text/width.ts';
 import { type Line, span, type Tone, wrapText } from './lines.ts';
 
 export const stylesByMood: Readonly<Record<Mood, { readonly mark: string; readonly tone: Tone }>> = {
@@ -55,7 +55,8 @@ function fitItems(fact: Fact, width: number, rows: number): readonly string[] {
   const wrapped = wrapItems(fact, count, width);
   if (keep > 0 || wrapped.length <= rows) return wrapped;
   const more = items.length > 1 ? ` +${items.length - 1}` : '';
-  return [...wrapped.slice(0, rows - 1), truncate(wrapped.slice(rows - 1).join(' '), width - more.length) + more];
+  const cut = fact.keepsEnd ? truncateMiddle : truncate;
+  return [...wrapped.slice(0, rows - 1), cut(wrapped.slice(rows - 1).join(' '), width - more.length) + more];
 }
 
 /** Each fact gets a row, and all that it must keep, even beyond `rows`. Further rows are shared in turn. */

@@ -146,7 +146,7 @@ it.each([3, 6, 15, 90, 1500])('a real boot is no problem when its log is read %i
 it('a node that is not Ready has "no cause" only once its kubelet’s log is read', () => {
   const node = homelabNode('ryzen', { kubernetes: { name: 'ryzen', ready: false, cordoned: false } });
   expect(causesOf(later(0, {}, node))[0]?.next).toMatch(/^Check that the node reaches/);
-  expect(causesOf(later(0, { kubeletLog: [] }, node))[0]?.next).toMatch(/^No cause was found/);
+  expect(causesOf(later(0, { kubeletLog: [] }, node))[0]?.next).toMatch(/^No root cause was found/);
 });
 
 it('a log is not parsed again when only the clock moves', () => {

@@ -10,7 +10,7 @@ const admit = (text: string, advice: string): Remedy => ({ next: `${text} ${advi
 export const admitNoCure = (advice = ''): Remedy => admit('No fix is known for this error.', advice);
 
 /** The same for a symptom that may have no error. */
-export const admitNoCause = (advice = ''): Remedy => admit('No cause was found.', advice);
+export const admitNoCause = (advice = ''): Remedy => admit('No root cause was found.', advice);
 
 /** Where the machine config sets a component's flags, and its configuration file. */
 const placesByComponent: readonly (readonly [component: RegExp, flags: string, file?: string])[] = [

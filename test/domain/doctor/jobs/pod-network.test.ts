@@ -185,7 +185,7 @@ describe('the check', () => {
   it('calls the cause unknown unless a setting differs', () => {
     const getRemedy = (mtu: number) =>
       check(cutOff, { read: { intel: setupOf('eth0', { mtu }), ryzen: setupOf('eth0') } })[0]?.findings[0]?.next;
-    expect(getRemedy(1450)).toMatch(/^No cause was found/);
+    expect(getRemedy(1450)).toMatch(/^No root cause was found/);
     expect(getRemedy(8950)).toMatch(/^Try the settings/);
   });
 });
