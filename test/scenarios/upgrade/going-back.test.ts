@@ -43,9 +43,7 @@ it('a stop leads to a downgrade, which says that the applications work again', a
   const args = ['upgrade', '--to', 'v1.13.3', '--nodes', 'intel,m1mac'];
   const run = await driveRun({ args, faults: ['upgrade-crashes-apps:intel'] });
   await run.sees('3 see the checks');
-  run.key('3');
   await seesScreenOfManual(run, 'plan');
-  run.key('2');
   await run.begin();
   await run.confirm('intel');
   await seesScreenOfManual(run, 'run');
