@@ -194,5 +194,5 @@ it('offers a restore for a lost quorum, in the live view and in the doctor', asy
   await terminal.waitFor(/^ V restore {3}/m);
   expect(terminal.text()).not.toContain('u upgrade');
   terminal.write('V');
-  await terminal.waitFor(/choose a snapshot/i);
+  await terminal.waitFor('Restore etcd from which snapshot?');
 });
