@@ -61,7 +61,10 @@ function describeRemedy({ fix, remedy, canOverride }: Finding): string | null {
 function listBlockers(plan: AnyPlan): PlanPage['blockers'] {
   const byCheck = plan.checks.map(({ findings }) => findings.filter(isBlocker));
   const ordered = [...byCheck.flatMap((all) => all.slice(0, 1)), ...byCheck.flatMap((all) => all.slice(1))];
-  const remedies = new Map(ordered.map((finding) => [describeFinding(plan, finding), describeRemedy(finding)]));
+  const byCause = Map.groupBy(ordered, ({ cause }) => cause);
+  const describe = (finding: Finding): string =>
+    finding.cause && byCause.get(finding.cause)?.length !== 1 ? finding.cause : describeFinding(plan, finding);
+  const remedies = new Map(ordered.map((finding) => [describe(finding), describeRemedy(finding)]));
   return [...remedies].map(([reason, remedy]) => ({ reason, remedy }));
 }
 

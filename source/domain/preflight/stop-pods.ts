@@ -90,10 +90,12 @@ export function listAllStoppablePods(report: KubernetesReport, node: string): re
 export const describeStoppedPod = (pod: string): string =>
   `${pod} is stopped gracefully, although its disruption budget forbids that.`;
 
-export const makeStopPodBlocker = ({ pod, budget, key }: StoppablePod, { name, address }: NodeLabel): Finding =>
-  makeFinding(
+export const makeStopPodBlocker = ({ pod, budget, key }: StoppablePod, { name, address }: NodeLabel): Finding => ({
+  ...makeFinding(
     'blocked',
     `disruption budget ${budget} never allows the eviction of ${pod} from ${name}; with an override in the plan, the drain stops that pod gracefully instead`,
     permanentBudgetRemedy,
     { address, key, topics: `budget/${budget}` },
-  );
+  ),
+  cause: `disruption budget ${budget} never allows an eviction, so the drain cannot move its pods`,
+});

@@ -299,6 +299,8 @@ export interface Finding {
   readonly reason: string;
   /** What nodes with this finding have in common, if `reason` differs by more than their names. */
   readonly common?: string;
+  /** Blockers with the same cause are one problem, which a plan states once in these words. */
+  readonly cause?: string;
   /** Null if waiting is the best option. */
   readonly remedy: string | null;
   /** The remedy without its offer to override. It is shown during a run, where overrides are not possible. */

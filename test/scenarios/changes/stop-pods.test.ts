@@ -51,3 +51,11 @@ it('the drain command also stops a CloudNativePG database with one instance, and
   await answerPlainly(terminal, /Type m1mac to drain/, 'm1mac', /is drained|not drained/);
   expect([(await terminal.waitForExit()).exitCode, listDeleted(lab).length]).toEqual([0, 1]);
 });
+
+it('a plan counts one budget as one problem, although it blocks every node', async () => {
+  const lab = await openRunPractice({ faults: ['upgrade-drain-blocked:intel'] });
+  const terminal = lab.open(['upgrade', '--to', '1.13'], { columns: 80, rows: 24 });
+  await terminal.waitFor('Blocked: fix 1 problem before');
+  expect(terminal.text().match(/budget default\/web never allows/g)).toHaveLength(1);
+  expect(terminal.text()).toContain('to override, press 3');
+});
