@@ -6,6 +6,7 @@ import type { NodeLabel } from '../../domain/preflight/answers.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import type { Engine } from '../../program/engine.ts';
+import { wrapWords } from '../../text/width.ts';
 import { findingTextWithRemedy } from '../../views/check-text.ts';
 import type { Dialogue } from '../shared/dialogue.ts';
 import { formatJson } from '../shared/print.ts';
@@ -107,20 +108,33 @@ function formatHeading(change: RequestedChange, { name, address }: NodeLabel): s
   return `${what} ${name}${name === address ? '' : ` (${address})`}`;
 }
 
-/** Lists the effects of the change, the exact command, and any blockers and warnings. */
+/**
+ * Lists the blockers or else the effects of the change, then the exact command and any warnings.
+ * @param columns - the width of the terminal, if there is one. The command stays whole, so that it can be copied.
+ */
 export function previewLines(
   change: RequestedChange,
   target: NodeLabel,
   { verdict, command, does, findings, forecast = [] }: ChangePreview,
+  columns?: number,
 ): readonly string[] {
   // A Node object is changed through the Kubernetes API, so the kubectl command is only an equivalent.
   const label = change.kind === 'reboot' || change.kind === 'restart' ? 'command' : 'same as';
+  const wrap = (line: string): readonly string[] =>
+    columns ? wrapWords(line, columns - 2).map((part, index) => (index === 0 ? part : `  ${part}`)) : [line];
+  const findingLines = (status: PreviewFinding['status']): readonly string[] =>
+    findings
+      .filter((finding) => finding.status === status)
+      .flatMap((finding) =>
+        wrap(findingTextWithRemedy({ ...finding, isOverridden: status === 'warning' && !!finding.key })),
+      );
   return [
     formatHeading(change, target),
-    ...(verdict === 'blocked' ? [] : does),
+    ...findingLines('blocked'),
+    ...(verdict === 'blocked' ? [] : does.flatMap(wrap)),
     ...(command === null ? [] : [`${label}: ${command}`]),
-    ...findings.map((one) => findingTextWithRemedy({ ...one, isOverridden: one.status === 'warning' && !!one.key })),
-    ...describeInterruptions(forecast, target.name),
+    ...findingLines('warning'),
+    ...describeInterruptions(forecast, target.name).flatMap(wrap),
   ];
 }
 

@@ -133,7 +133,10 @@ async function changeNode(
 
   async function confirmPreview(preview: ChangePreview): Promise<number | null> {
     if (program.json) await openStdoutPrinter(shutdown)(previewJson(change, target, preview));
-    else await prompter.print(previewLines(change, target, preview));
+    else
+      await prompter.print(
+        previewLines(change, target, preview, process.stdout.isTTY ? process.stdout.columns : undefined),
+      );
     if (dryRun || preview.verdict !== 'ready') return getExitCode(preview);
     await prompter.confirm(target.name, confirmPurposeByKind[change.kind]);
     return null;

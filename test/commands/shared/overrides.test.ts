@@ -54,3 +54,12 @@ it('asks for the name of the node for each override, until the user quits', asyn
   expect([isTyped, words]).toEqual([true, ['w-1', 'w-1']]);
   expect(await confirmOverrides({ ask: async () => ({ kind: 'option', index: 0 }) }, plan)).toBe(false);
 });
+
+it('puts a blocker first and wraps it at words on a terminal, but keeps the command whole', () => {
+  const command = 'talosctl reboot --wait --timeout 30m --progress plain';
+  const preview = buildRebootPreview(overriding('ceph/unknown'), () => command);
+  const lines = previewLines(task, node, preview, 40);
+  expect(lines[1]).toMatch(/^blocked: /);
+  expect(lines.filter(({ length }) => length > 40)).toEqual([`command: ${command}`]);
+  expect(lines.join('\n').replaceAll('\n  ', ' ')).toBe(previewLines(task, node, preview).join('\n'));
+});
