@@ -253,6 +253,7 @@ function listApplyOptions({ removes = false, ...rest }: ApplyTask): readonly Pow
     { key: 'trial', label: 'try mode', help },
     [60, 120, 300, 600].map((seconds) => ({
       value: formatTrialDuration(seconds),
+      short: 'not used on a node that needs a reboot',
       change: { trial: seconds },
     })),
   );
