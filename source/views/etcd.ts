@@ -18,6 +18,7 @@ import {
 } from '../domain/cluster/etcd/etcd-text.ts';
 import { type EtcdStatus, getNodeRole } from '../domain/cluster/nodes/node.ts';
 import type { ClusterState } from '../state/cluster.ts';
+import { selectFindings } from '../state/findings.ts';
 import { selectEtcd, selectEtcdDoubt, selectMembers } from '../state/selectors.ts';
 import { exitCodes } from '../text/errors.ts';
 import { unknownText } from './format.ts';
@@ -217,6 +218,17 @@ function alarmListSection(cluster: ClusterState, members: readonly EtcdMemberVie
   };
 }
 
+const findQuotaWarning = (cluster: ClusterState) => selectFindings(cluster).find(({ name }) => name === 'etcd-space');
+
+function buildQuotaRemarks(cluster: ClusterState): readonly DetailLine[] {
+  const warning = findQuotaWarning(cluster);
+  if (!warning) return [];
+  return [
+    { label: null, text: warning.text, tone: 'warning' },
+    { label: null, text: `→ ${warning.next}` },
+  ];
+}
+
 /** Members with an alarm still count as healthy, so the alarm replaces their count. Only a lost quorum is worse. */
 function getVerdict(cluster: ClusterState): ViewVerdict {
   const etcd = selectEtcd(cluster);
@@ -225,6 +237,8 @@ function getVerdict(cluster: ClusterState): ViewVerdict {
     ...(etcd.alarms ?? []).map(({ alarm }) => alarm),
     ...selectMembers(cluster).flatMap((member) => (hasAlarm(member) ? member.alarms : [])),
   ]);
+  if (alarms.size === 0 && status.severity === 'fine' && findQuotaWarning(cluster))
+    return { text: `low on space; ${status.text}`, severity: 'warning' };
   if (alarms.size === 0 || !etcd.quorum?.held) return status;
   const effect = alarms.has('NOSPACE') || alarms.has('CORRUPT') ? ', so Kubernetes cannot write' : '';
   return { text: `alarm ${[...alarms].join(' and ')}${effect}`, severity: 'grave' };
@@ -346,7 +360,7 @@ export const etcdView: ViewDefinition<EtcdMemberView> & CommandReport = {
   none: 'no etcd members found yet',
   waiting: () => [{ label: null, text: 'Waiting for etcd status from a control plane.', tone: 'dim' }],
   verdict: ({ cluster }) => getVerdict(cluster),
-  remarks: ({ cluster }) => [buildSummaryRemark(cluster)],
+  remarks: ({ cluster }) => [...buildQuotaRemarks(cluster), buildSummaryRemark(cluster)],
   table: ({ cluster, now }) => withoutRaftColumns(memberStatusSection(selectMembers(cluster), now)),
   head({ cluster }) {
     const { notAllowed, list } = selectEtcd(cluster);
@@ -373,7 +387,7 @@ export const etcdView: ViewDefinition<EtcdMemberView> & CommandReport = {
       key: 'f',
       name: 'defragment',
       footer: 'defragment',
-      goal: 'defragment this member',
+      goal: ({ name }) => `defragment ${name}`,
       description: 'defragment this member',
       needs: 'etcd defragment',
       request: (view) => buildMemberRequest(view, (address) => ({ kind: 'defragment', addresses: [address] })),
@@ -382,7 +396,7 @@ export const etcdView: ViewDefinition<EtcdMemberView> & CommandReport = {
       key: 'A',
       name: 'defragment-all',
       footer: 'all',
-      goal: 'defragment all members',
+      goal: () => 'defragment all members',
       description: 'defragment all members, one at a time, the leader last',
       needs: 'etcd defragment',
       request: (_, cluster) => buildDefragmentAllRequest(cluster),
@@ -391,7 +405,7 @@ export const etcdView: ViewDefinition<EtcdMemberView> & CommandReport = {
       key: 'o',
       name: 'hand-over',
       footer: 'hand over',
-      goal: 'hand over leadership',
+      goal: () => 'hand over leadership',
       description: 'move leadership to another member',
       searchNames: ['move leader', 'leader', 'leadership', 'forfeit', 'forfeit-leadership'],
       needs: 'etcd forfeit leadership',
@@ -401,7 +415,7 @@ export const etcdView: ViewDefinition<EtcdMemberView> & CommandReport = {
       key: 'm',
       name: 'disarm',
       footer: 'disarm',
-      goal: 'disarm the alarms',
+      goal: () => 'disarm the alarms',
       description: 'disarm the alarms',
       searchNames: ['disarm', 'alarm'],
       isRemedy: true,
@@ -415,7 +429,7 @@ export const etcdView: ViewDefinition<EtcdMemberView> & CommandReport = {
       key: 'x',
       name: 'remove-member',
       footer: 'remove',
-      goal: 'remove this dead member',
+      goal: () => 'remove this dead member',
       description: 'remove a dead member from etcd',
       needs: 'etcd remove member',
       request: ({ id, name }) =>

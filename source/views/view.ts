@@ -53,7 +53,7 @@ export interface ViewAction<Row> {
   readonly name: string;
   readonly footer: string;
   /** Stands beside the key under "what now". */
-  readonly goal: string;
+  goal(row: Row): string;
   readonly description: string;
   readonly searchNames?: PaletteEntryNames;
   /** Set if the action is available only when something is wrong. Its key then comes first in the footer. */

@@ -1,3 +1,4 @@
+import { talosTuiLine } from '../../domain/base/command-line.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { describeRestoreSecrets } from '../../program/deploy/cluster-secrets.ts';
 import type { Engine } from '../../program/engine.ts';
@@ -20,7 +21,13 @@ export async function runEtcdSnapshot(
     etcdView.exitCode({ cluster, viewState: null, nodes: [], now: Date.now() }) === exitCodes.nothingRead;
   if (process.stderr.isTTY) printWarning('saving an etcd snapshot');
   const saved = await backUpEtcd(engine, setup, request, printWarning);
-  if (saved === null) return { text: '', exitCode: isUnread ? exitCodes.nothingRead : exitCodes.notHealthy };
+  if (!('snapshot' in saved)) {
+    if (saved.nodeError !== undefined) {
+      printWarning('nothing was saved: no control plane sent a snapshot');
+      printWarning(`→ try again, or look for the cause: ${talosTuiLine('doctor')}`);
+    }
+    return { text: '', exitCode: isUnread ? exitCodes.nothingRead : exitCodes.notHealthy };
+  }
   const { node, snapshot, info, decrypted, deleted, earlier, unproven, secrets } = saved;
   if (isJson && secrets?.isOfCluster === false) printWarning(describeRestoreSecrets(secrets));
   if (!isJson) return { text: `${describeBackup(saved).join('\n')}\n`, exitCode: exitCodes.healthy };

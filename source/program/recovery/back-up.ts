@@ -50,7 +50,8 @@ export async function takeBackupFromAny(
   for (const node of sources) {
     const taken = await snapshots.take(node, path, options);
     if ('snapshot' in taken) return { ...taken, node };
-    warn(taken.problem);
+    const isRepeated = taken.nodeError !== undefined && taken.nodeError === last?.nodeError;
+    warn(isRepeated ? `${node} failed in the same way` : taken.problem);
     if (taken.isRefused) return taken;
     last = taken;
   }
@@ -63,19 +64,19 @@ export async function takeBackupFromAny(
 /** A snapshot is useless without its cluster's secrets. */
 type SavedBackup = BackupWithSource & { readonly secrets: Awaited<ReturnType<typeof findClusterSecrets>> };
 
-/** Saves a snapshot from the healthiest control plane. Returns null, after warnings, if none was saved. */
+/** Saves a snapshot from the healthiest control plane. Returns the last failure, after warnings, if none was saved. */
 export async function backUpEtcd(
   engine: Engine,
   setup: ClusterSetup,
   { path, ...options }: BackupRequest,
   warn: WarningHandler,
-): Promise<SavedBackup | null> {
+): Promise<SavedBackup | SnapshotFailure> {
   const { nodes, endpoints } = setup.settings;
   const members = selectMembers(engine.store.getState());
   const sources = rankSnapshotSources(members, nodes.length > 0 ? nodes : endpoints.map(toCanonicalHost));
   warnIfCertificateExpires(setup, sources[0] ?? 'CONTROL-PLANE', warn);
   const taken = await takeBackupFromAny(sources, openSnapshotService(engine, setup), warn, path, options);
-  if (!('snapshot' in taken)) return null;
+  if (!('snapshot' in taken)) return taken;
   const { node, earlier, unproven, notDeleted } = taken;
   if (members.some(({ address, health }) => address === node && health === 'unhealthy')) {
     warn(`etcd on ${node} is not healthy, so this snapshot may lack the newest changes`);

@@ -33,7 +33,7 @@ async function runBackupTask(
   guide.phase('snapshot');
   await guide.announce('saving an etcd snapshot');
   const saved = await backUpEtcd(engine, setup, request, (message) => void guide.notify('warning', message));
-  if (!saved) return createStoppedResult('No snapshot was saved.');
+  if (!('snapshot' in saved)) return createStoppedResult('No snapshot was saved.');
   if (!areSecretsUsable(saved.secrets)) await guide.notify('warning', describeRestoreSecrets(saved.secrets));
   const source = engine.store.getState().nodes.byId[saved.node];
   return buildBackupResult(saved, source ? nodeName(source) : saved.node);

@@ -39,6 +39,8 @@ export interface SnapshotFailure {
   readonly isRefused?: true;
   /** Set if this computer could not write the file. */
   readonly writeError?: unknown;
+  /** talosctl's error, if the node sent no snapshot. */
+  readonly nodeError?: string;
 }
 
 /** Creates the folder if needed, private to the user. Returns the reason the path is unusable, or null. */
@@ -217,7 +219,7 @@ async function saveAndVerify(job: SnapshotJob, unverified: string): Promise<Veri
     const reason = errors.get(node)?.message ?? 'talosctl gave no reason';
     const local = localWriteErrorPattern.exec(reason)?.[1];
     const problem = `could not take an etcd snapshot from ${node}: ${reason}`;
-    return local === undefined ? { problem } : { problem, writeError: new Error(local) };
+    return local === undefined ? { problem, nodeError: reason } : { problem, writeError: new Error(local) };
   }
   const result = await verifySavedSnapshot(job, unverified, saved);
   return 'snapshot' in result ? ((await moveSnapshotIntoPlace(job.path, unverified)) ?? result) : result;

@@ -59,9 +59,10 @@ function titleLines(screen: Screen, name: ViewName, columns: number): readonly L
 function whatNowLines(screen: Screen, name: ViewName, extras: ViewPageExtras, columns: number): readonly Line[] {
   const { actions } = getViewDefinition(name);
   if (actions.length === 0 || getPageViewState(screen, name).isWhole) return [];
+  const row = getViewRowAtCursor(screen, name);
   const choices = actions
-    .filter((action) => previewViewAction(screen, name, action).reason === null)
-    .map((action) => toKeyChoice(keyLabel(action.name, action.key), action.goal));
+    .filter((action) => row !== undefined && previewViewAction(screen, name, action).reason === null)
+    .map((action) => toKeyChoice(keyLabel(action.name, action.key), action.goal(row)));
   const first = extras.firstChoices?.(screen) ?? [];
   const details = toKeyChoice(keyLabel('details', 'd'), 'see all details');
   return [blankLine, sectionLine('what now', '', columns), ...keyChoiceLines([...first, ...choices, details], columns)];

@@ -45,7 +45,7 @@ describe('the etcd database', () => {
 
   it('is one problem near its quota, with a command for each member if defragmenting helps', () => {
     const causes = causesOf(withDatabase({ dbBytes: 1.9e9, inUseBytes: 4e8 }));
-    expect(causes).toMatchObject([{ text: 'the etcd database is close to its quota: 1.9 GB of 2.1 GB' }]);
+    expect(causes).toMatchObject([{ text: 'the etcd database of ryzen is close to its quota: 1.9 GB of 2.1 GB' }]);
     expect(causes[0]?.run?.match(/etcd defrag/g)).toHaveLength(3);
     expect(causes[0]?.evidence).toContainEqual({ label: 'ryzen', text: '400 MB in use; defragmenting frees 1.5 GB' });
   });

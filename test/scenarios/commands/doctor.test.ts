@@ -137,6 +137,6 @@ it('an etcd near its quota is a problem, but blocks no upgrade', async () => {
   const lab = openLab({ faults: ['etcd-nearly-full:intel'] });
   const doctor = await lab.run('doctor');
   expect(doctor.exitCode).toBe(1);
-  expect(doctor.stdout).toContain('the etcd database is close to its quota: 1.9 GB of 2.1 GB');
+  expect(doctor.stdout).toContain('the etcd database of intel is close to its quota: 1.9 GB of 2.1 GB');
   expect((await lab.run('upgrade', '--dry-run')).exitCode).toBe(0);
 });

@@ -168,6 +168,8 @@ describe('talos-tui etcd', () => {
     const { exitCode, stdout, stderr } = await lab.run('etcd', 'snapshot', 'new/etcd.db');
     expect([exitCode, stdout]).toEqual([1, '']);
     expect(stderr).toContain('could not take an etcd snapshot from 192.168.1.101');
+    expect(stderr.match(/EOF/g)).toHaveLength(1);
+    expect(stderr).toMatch(/103 failed in the same way\n.*nothing was saved.*\n.*→ try again.* doctor/);
     expect(readdirSync(path.join(lab.sandbox.workingDirectory, 'new'))).toEqual([]);
   });
 
@@ -177,4 +179,15 @@ describe('talos-tui etcd', () => {
     expect((await lab.run('etcd')).exitCode).toBe(2);
     expect((await lab.run('etcd', 'snapshot', 'etcd.db')).exitCode).toBe(2);
   });
+});
+
+it('the page names a member that is near its quota, and the member that f defragments', async () => {
+  const terminal = openLab({ faults: ['etcd-nearly-full:intel'] }).view(size);
+  await terminal.waitFor(/NODE +ADDRESS +ROLE +HEALTH/);
+  await pass(60_000);
+  terminal.write('e');
+  await terminal.waitFor('▲ low on space; 3 of 3 members healthy');
+  expect(terminal.text()).toContain('of intel is close to its quota: 1.9 GB of 2.1 GB');
+  expect(terminal.text()).toContain('f defragment ryzen');
+  await leave(terminal);
 });

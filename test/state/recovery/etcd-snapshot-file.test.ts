@@ -115,7 +115,8 @@ describe('a snapshot', () => {
     ],
   ])('%s is reported as a failure and leaves no file behind', async (_, does, words) => {
     const { taken } = await take(path.join(folder, 'it.db'), does);
-    expect(taken).toEqual({ problem: expect.stringContaining(words) });
+    const nodeError = words.split(`${node}: `)[1];
+    expect(taken).toEqual({ problem: expect.stringContaining(words), nodeError });
     expect(readdirSync(folder)).toEqual([]);
   });
 
@@ -123,7 +124,10 @@ describe('a snapshot', () => {
     const denied = readRecordings(version, 'role-reader').find(({ argv }) => argv.includes('snapshot'));
     if (!denied) throw new Error('no recording');
     const { taken } = await take(path.join(folder, 'it.db'), () => answer(denied));
-    expect(taken).toEqual({ problem: expect.stringContaining('not authorized') });
+    expect(taken).toEqual({
+      problem: expect.stringContaining('not authorized'),
+      nodeError: expect.stringContaining('not authorized'),
+    });
   });
 
   it('never overwrites an existing file', async () => {

@@ -81,7 +81,7 @@ export function findEtcdNearQuota(controlPlanes: readonly DiagnosedNode[], { ala
   return {
     name: 'etcd-space',
     key: 'etcd:space',
-    text: `the etcd database is close to its quota: ${formatBytes(fullest.dbBytes)} of ${formatBytes(fullest.quotaBytes)}`,
+    text: `the etcd database of ${nodeName(fullest.node)} is close to its quota: ${formatBytes(fullest.dbBytes)} of ${formatBytes(fullest.quotaBytes)}`,
     ...getRemedy(databases),
     isAlone: true,
     opens: { tab: 'etcd' },
