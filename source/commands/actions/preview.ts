@@ -120,8 +120,7 @@ export function previewLines(
 ): readonly string[] {
   // A Node object is changed through the Kubernetes API, so the kubectl command is only an equivalent.
   const label = change.kind === 'reboot' || change.kind === 'restart' ? 'command' : 'same as';
-  const wrap = (line: string): readonly string[] =>
-    columns ? wrapWords(line, columns - 2).map((part, index) => (index === 0 ? part : `  ${part}`)) : [line];
+  const wrap = (line: string): readonly string[] => (columns ? wrapWords(line, columns) : [line]);
   const findingLines = (status: PreviewFinding['status']): readonly string[] =>
     findings
       .filter((finding) => finding.status === status)

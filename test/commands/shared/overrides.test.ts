@@ -61,5 +61,5 @@ it('puts a blocker first and wraps it at words on a terminal, but keeps the comm
   const lines = previewLines(task, node, preview, 40);
   expect(lines[1]).toMatch(/^blocked: /);
   expect(lines.filter(({ length }) => length > 40)).toEqual([`command: ${command}`]);
-  expect(lines.join('\n').replaceAll('\n  ', ' ')).toBe(previewLines(task, node, preview).join('\n'));
+  expect(lines.join(' ')).toBe(previewLines(task, node, preview).join(' '));
 });
