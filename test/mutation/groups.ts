@@ -44,7 +44,7 @@ export const mutationGroups = [
     ['state/logs/{earlier-lines,saved-files,lag}'],
     75,
   ),
-  group('cordon', ['domain/run/drain/own-cordon', 'state/run/lift-cordon'], ['state/run/own-drain'], 70),
+  group('cordon', ['domain/run/drain/own-cordon'], ['domain/run/drain/own-cordon']),
   group('news', ['domain/changes/news'], ['domain/changes/news']),
   group(
     'Lease',

@@ -62,8 +62,8 @@ describe('restarting a service', () => {
     await terminal.waitFor(/^ ▸ apid /m);
     terminal.write('R');
     await terminal.waitFor(/R: Talos does not let you restart apid through its API/);
-    terminal.write('a');
-    await terminal.waitFor(/^ {3}T {2}service +restart apid +– Talos does not let/m);
+    terminal.write('aG');
+    await terminal.waitFor(/^ [ ▸] T {2}service +restart apid +– Talos does not let/m);
     terminal.write('q');
     await terminal.waitFor(/^ ▸ apid /m);
     expect(lab.talosctl.calls().filter((call) => call.includes('restart'))).toEqual([]);
