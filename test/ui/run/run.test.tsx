@@ -256,7 +256,7 @@ describe('the confirmation prompt', () => {
 describe('the run', () => {
   it('starts with R on the commands page, and opens the run page', async () => {
     const { app, run } = await open({ kind: 'none' }, '4');
-    expect(app.lastFrame()).toContain('you confirm each node');
+    expect(app.lastFrame()).toContain('R start run');
     await app.press('\r');
     expect(inputRow(app)).toContain('press R to start the run');
     await app.press('R');
