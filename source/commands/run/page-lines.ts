@@ -14,7 +14,7 @@ export type PageReader = (run: RunProgress, pendingChoice?: RunUserChoice) => Ru
 export const createPageReader =
   (now: () => number, toInput: (run: RunProgress) => RunPageInput = toRunFacts): PageReader =>
   (run, pendingChoice) =>
-    buildRunPage({ ...toInput(run), trialEndsAt: null, meanwhile: [], pendingChoice }, now());
+    buildRunPage({ ...toInput(run), trialEndsAt: null, meanwhile: [], pendingChoice, isPlain: true }, now());
 
 /** Pressing Enter shows the rest. */
 export const maxPrintedItems = 12;

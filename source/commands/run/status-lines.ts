@@ -17,7 +17,7 @@ const trialReminderIntervalMs = 30_000;
 function trialCountdownLine(view: RunView, now: number): string | null {
   const run = getRunProgress(view);
   if (run?.trialEndsAt == null) return null;
-  return describeTrialCountdown(run.state, run.trialEndsAt - now);
+  return describeTrialCountdown(run.state, run.trialEndsAt - now, 'on trial');
 }
 
 /** Returns a function to call often. It periodically prints the time left until an unconfirmed change is reverted. */

@@ -261,7 +261,7 @@ describe('what is down or at risk', () => {
     expect(describePageNews(null, pageWith(outage))).toEqual(harm);
     expect(describePageNews(pageWith({}), pageWith(outage))).toEqual(harm);
     expect(describePageNews(pageWith(outage), pageWith(outage))).toEqual([]);
-    expect(describePageNews(pageWith(outage), pageWith({}))).toEqual(['down: nothing']);
+    expect(describePageNews(pageWith(outage), pageWith({}))).toEqual(['down: no app']);
   });
 
   it('is not repeated after a line that says it', () => {

@@ -10,7 +10,7 @@ import type { ReportedProgress } from '../machine/progress.ts';
 import { getCurrentStep } from '../machine/transitions.ts';
 import { describeStepCondition, isBackOnOldVersion } from '../overview/condition-text.ts';
 import { isSilentSinceReboot } from '../stop/absence.ts';
-import { adviseOnStop } from '../stop/advice.ts';
+import { adviseOnStop, type StopNote } from '../stop/advice.ts';
 import { classifyStop, isPassingAgain, type Stop } from '../stop/classify.ts';
 import { formatCause, formatCrash, pendingDiagnosis } from '../stop/diagnosis.ts';
 import { listReasonTexts } from '../stop/reasons.ts';
@@ -33,9 +33,9 @@ export interface RunStop {
   /** The first is the cause. The others are further faults, or follow from it. */
   readonly causes: readonly string[];
   /** The state of the node, and what the choices cannot do. */
-  readonly notes: readonly FactItem[];
+  readonly notes: readonly StopNote[];
   /** What a person must do, and what the run does meanwhile. */
-  readonly outlook: readonly FactItem[];
+  readonly outlook: readonly StopNote[];
   /** Going back has not helped, so a person must find the cause on this node. */
   readonly nodeToInspect?: string | undefined;
 }
@@ -236,7 +236,7 @@ function listNotes(
   state: RunState,
   turn: CurrentStep,
   reported: ReportedProgress | null,
-): readonly FactItem[] {
+): readonly StopNote[] {
   const { lead, kind, reasons, hint } = stop;
   if (lead === 'recovery')
     return toFactItems(
@@ -250,7 +250,9 @@ function listNotes(
     ...toFactItems('what to do', hint === null ? [] : [hint]),
     ...toFactItems('what to do', isUnchecked ? ['Check that they start on the old nodes. The run stays stopped.'] : []),
     ...toFactItems('now', describeNodeState(stop, state, turn, reported)),
-    ...(isSilentSinceReboot(state, reported) ? [] : describeRunningTalosctl(state, turn)),
+    ...describeRunningTalosctl(state, turn).map((note) =>
+      isSilentSinceReboot(state, reported) ? { ...note, isPlainOnly: true } : note,
+    ),
     ...toFactItems('what to do', [...describeBlame(state), ...adviseOnUntried(state)]),
   ];
 }

@@ -64,6 +64,7 @@ export type ReportedProblemKind =
 export interface ReportedProblem {
   readonly kind: ReportedProblemKind;
   readonly message: string;
+  /** Its command may have the placeholders NODE and IMAGE. */
   readonly hint: string | null;
   /** True if the command was refused before anything started on the node. */
   readonly isRefusal: boolean;

@@ -42,7 +42,11 @@ export function getTrialDeadline(state: RunState, appliedAt: number | null): num
     : null;
 }
 
-export function describeTrialCountdown(state: RunState, remainingMs: number): string {
+export function describeTrialCountdown(
+  state: RunState,
+  remainingMs: number,
+  mode: 'in try mode' | 'on trial' = 'in try mode',
+): string {
   const { node, nodeState, task } = getCurrentStep(state) ?? {};
   const name = node?.name ?? 'the node';
   const seconds = Math.max(0, Math.ceil(remainingMs / 1000));
@@ -55,7 +59,7 @@ export function describeTrialCountdown(state: RunState, remainingMs: number): st
   }
   const unless = task && getKubeUpgrade(task) ? 'unless it is healthy' : 'unless you keep it';
   const end = state.step?.isRevertChosen ? 'as you chose' : unless;
-  return `The new configuration of ${name} is in try mode. It reverts in ${clock}, ${end}.`;
+  return `The new configuration of ${name} is ${mode}. It reverts in ${clock}, ${end}.`;
 }
 
 /**

@@ -111,7 +111,8 @@ function findFault(
   stop: Stop | null,
 ): string | null {
   const hasStarted = Boolean(state.nodes[at ?? -1]?.starts);
-  const live = ((stop || state.phase === 'ended') && nodeProblems?.get(node.address)) || null;
+  const hasDisturbedRun = state.pauseWanted?.some((reason) => reason.node === node.name);
+  const live = ((stop || hasDisturbedRun || state.phase === 'ended') && nodeProblems?.get(node.address)) || null;
   if (!hasStarted) return live;
   if (mark === 'done') return describeNodeFault(state, node) ?? live;
   if (at === state.at && hasSameCauseAfterRollback(state)) return 'rolled back, and still fails';

@@ -4,10 +4,12 @@ import type { Fact, FactLabel, Mood } from '../../base/frame.ts';
 import { formatDifference, listDecisiveDifferences } from '../../judge/findings.ts';
 import { createAppNamer } from '../../kubernetes/workload.ts';
 import { getCurrentStep } from '../machine/transitions.ts';
+import type { StopReason } from '../stop/reasons.ts';
 import type { RunState } from '../types.ts';
 import { isUnwellAfterBoot } from '../verify/changed-nodes.ts';
 import { describeAccepted } from '../verify/comparison.ts';
 import { formatEvidence, isEvidenceNotable, listEvidenceRows } from '../verify/evidence.ts';
+import { hasRebooted } from '../verify/health.ts';
 import { describeTried } from '../verify/tried.ts';
 import { isCurrentNodeSilent } from './contact.ts';
 import type { RunPageInput } from './types.ts';
@@ -25,6 +27,10 @@ export function describeEtcdSpare(spare: number | null | undefined): readonly st
   if (spare === -1) return ['etcd has no quorum, so the Kubernetes API is down'];
   return spare === 0 ? ['etcd stops if one more node fails'] : [];
 }
+
+/** An old count of etcd's members must not read as the current one. */
+export const formatReason = ({ key, text }: StopReason, { live }: RunPageInput): string =>
+  key === 'quorum' && live && live.etcdSpare !== -1 ? `earlier, ${text}` : text;
 
 /** This many names of an outage are always in sight. */
 export const minOutageNames = 3;
@@ -44,7 +50,7 @@ const unreadText = 'unknown (Kubernetes cannot be read)';
 /** What is down now. What the question has not announced comes first. */
 export function getDownFact(input: RunPageInput): Fact {
   const { state, live } = input;
-  const { node } = getCurrentStep(state) ?? {};
+  const { node, nodeState } = getCurrentStep(state) ?? {};
   const bound = listAnnouncedOutages(state);
   const down = listDownApps(input);
   const name = createAppNamer(live?.apps?.all ?? down ?? bound);
@@ -54,9 +60,11 @@ export function getDownFact(input: RunPageInput): Fact {
     if (likely.length > 0) return { ...fact, items: [...likely, `others ${unreadText}`] };
     return { ...fact, mood: 'unknown', items: live || input.evidence ? [unreadText] : [] };
   }
-  if (down.length === 0) return { label: 'down', mood: 'plain', items: ['nothing'], keep: 1 };
+  if (down.length === 0) return { label: 'down', mood: 'plain', items: ['no app'], keep: 1 };
   const items = down.toSorted((a, b) => Number(bound.includes(a)) - Number(bound.includes(b))).map(name);
-  const isAnnounced = state.phase === 'working' && down.every((key) => bound.includes(key));
+  const { before, observation } = nodeState ?? {};
+  const isBack = before && observation && hasRebooted(before, observation);
+  const isAnnounced = state.phase === 'working' && !isBack && down.every((key) => bound.includes(key));
   return { ...fact, items: isAnnounced ? items.with(-1, `${items.at(-1)}, until ${node?.name} is back`) : items };
 }
 

@@ -13,6 +13,7 @@ import type { RunState } from '../types.ts';
 import { isMovingBack } from '../undo/undo-state.ts';
 import { listPageChoices } from './choices.ts';
 import { getDownFact, getLiveRiskFact, toWholeFact } from './facts.ts';
+import { withFilledHints } from './hints.ts';
 import { buildEndTopic } from './outcome.ts';
 import { buildChoiceTopic, buildQuestionTopic } from './question.ts';
 import { listPageSteps } from './steps.ts';
@@ -203,7 +204,8 @@ function buildTopic(
 }
 
 /** @param now - in ms since the epoch */
-export function buildRunPage(input: RunPageInput, now: number): RunPageData {
+export function buildRunPage(given: RunPageInput, now: number): RunPageData {
+  const input = withFilledHints(given);
   const { state, pendingChoice } = input;
   const overview = buildRunOverview(input, now);
   const steps = listPageSteps(input, now);

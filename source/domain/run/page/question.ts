@@ -27,14 +27,17 @@ import type { PageTopic, RunPageInput } from './types.ts';
 /** The warnings of these checks are about an outage, the quorum or data, so they show at every question. */
 const graveChecks = /^(etcd|quorum|api-servers|cluster-endpoint|storage|drain|wipe)/;
 
-function askAbout(state: RunState, turn: CurrentStep): string {
+function askAbout({ state, isPlain }: RunPageInput, turn: CurrentStep): string {
   const { name, fromVersion, toVersion } = turn.node;
   const { to } = getActionDirection(turn, state.action);
   const isSame = fromVersion === toVersion;
   const kubernetes = getKubeUpgrade(turn.task);
+  const downgrade = isPlain ? `Take ${name} back` : `Downgrade ${name}`;
+  if (isPlain && kubernetes && state.action === 'apply')
+    return `Upgrade ${name} to Kubernetes ${kubernetes.to} (${getStepLabel(turn.task, state.plan)})?`;
   const questions: Record<RunAction, string> = {
-    upgrade: `${isDowngrade(state.plan.step) ? 'Downgrade' : 'Upgrade'} ${name} to ${isSame ? 'the new image' : to}? It will reboot.`,
-    rollback: `Roll ${name} back to ${isSame ? 'its other installation' : to}? It will reboot.`,
+    upgrade: `${isDowngrade(state.plan.step) ? downgrade : `Upgrade ${name}`} to ${isSame ? 'the new image' : to}? It will reboot.`,
+    rollback: `${isPlain ? 'Take' : 'Roll'} ${name} back to ${isSame ? 'its other installation' : to}? It will reboot.`,
     reboot: isSame ? `Reboot ${name}?` : `Reboot ${name} into ${to}?`,
     shutdown: `Shut down ${name}? It will stay off.`,
     reset: `Reset ${name}? This cannot be undone.`,
@@ -70,7 +73,7 @@ export function listOutageFacts(all: readonly Interruption[] | null, downNow: re
   return [
     down.length > 0
       ? { label: 'down', mood: 'warning', items: down, isList: true, keep: minOutageNames }
-      : { label: 'down', mood: 'plain', items: ['nothing'], keep: 1 },
+      : { label: 'down', mood: 'plain', items: ['no app'], keep: 1 },
     {
       label: 'restarts',
       mood: 'plain',
@@ -122,7 +125,7 @@ export function buildQuestionTopic(input: RunPageInput, pending: PendingConfirma
   // An upgrade's effects only say how it drains.
   const effects = turn.task.kind === 'upgrade' ? [] : pending.does;
   return {
-    answer: { mood: 'plain', text: askAbout(state, turn) },
+    answer: { mood: 'plain', text: askAbout(input, turn) },
     title: takesDown ? `while ${name} ${isDownAfterTask(turn.task) ? 'is down' : 'reboots'}` : name,
     facts: [
       toWholeFact('cause', 'plain', describeRowEnd(state)),

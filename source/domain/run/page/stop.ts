@@ -6,7 +6,7 @@ import type { RunStop } from '../choices/stop-text.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
 import { formatOldSystem } from '../machine/installation.ts';
 import { findAbsence } from '../stop/absence.ts';
-import { watchNote } from '../stop/advice.ts';
+import { type StopNote, watchNote } from '../stop/advice.ts';
 import { mayQuoteError, shortenCause } from '../stop/cause-briefs.ts';
 import { classifyStop } from '../stop/classify.ts';
 import { formatCause } from '../stop/diagnosis.ts';
@@ -15,7 +15,8 @@ import { assessMoveBack, assessRollback, type UndoResult } from '../undo/go-back
 import { hasSameCauseAfterRollback } from '../undo/lasting-fault.ts';
 import { isUnread, listStoppingDifferences } from '../undo/move-back.ts';
 import { formatBlamedNodes } from '../undo/move-back-text.ts';
-import { getDownFact, getLiveRiskFact, listDownApps, toWholeFact } from './facts.ts';
+import { toPageChoice } from './choices.ts';
+import { formatReason, getDownFact, getLiveRiskFact, listDownApps, toWholeFact } from './facts.ts';
 import type { PageTopic, RunPageInput } from './types.ts';
 
 /** A longer sentence would not fit in one row of 80 columns. */
@@ -74,10 +75,27 @@ function splitHeadline(
   return splitCause(state, cause, headline);
 }
 
+function withChoiceGoal(note: StopNote, state: RunState, turn: CurrentStep): StopNote {
+  if (!note.afterFix) return note;
+  const { goal } = toPageChoice(state, turn, { choice: note.afterFix, isRecommended: false });
+  return { ...note, text: `Fix the cause, then choose "${goal}".` };
+}
+
+/** Leaves out that a node went silent, if that is the headline. */
+function listCauses(input: RunPageInput): readonly string[] {
+  const stop = classifyStop(input.state, input.reported);
+  if (!stop || stop.lead === 'recovery') return [];
+  const cause = stop.lead === 'doctor' ? input.state.diagnosis?.cause : null;
+  const repeated = cause?.kind === 'not-responding' ? cause.nodes.map((name) => `silent ${name}`) : [];
+  return stop.reasons.filter(({ key }) => !repeated.includes(key)).map((reason) => formatReason(reason, input));
+}
+
 function buildFaultTopic(input: RunPageInput, turn: CurrentStep, stop: RunStop): PageTopic {
   const { state, live } = input;
   const [answer, ...rest] = splitHeadline(input, turn, stop);
-  const notes = [...stop.notes, ...stop.outlook].filter((note) => note !== watchNote);
+  const notes = [...stop.notes, ...stop.outlook]
+    .filter((note) => note !== watchNote && !note.isPlainOnly)
+    .map((note) => withChoiceGoal(note, state, turn));
   const apps = answer.mood === 'failure' ? listFailingApps(state) : [];
   const down = getDownFact(input);
   const isServed = listTextsOf(notes, 'down').length > 0 && listDownApps(input)?.length === 0;
@@ -94,7 +112,7 @@ function buildFaultTopic(input: RunPageInput, turn: CurrentStep, stop: RunStop):
       {
         label: 'cause',
         mood,
-        items: [...rest, ...stop.causes.slice(0, apps.length > 1 ? 1 : 3)],
+        items: [...rest, ...listCauses(input).slice(0, apps.length > 1 ? 1 : 3)],
         keep: rest.length + 1,
       },
       toWholeFact('error', 'failure', listTextsOf(notes, 'error')),
@@ -104,7 +122,7 @@ function buildFaultTopic(input: RunPageInput, turn: CurrentStep, stop: RunStop):
         items: apps.length > 1 ? apps.map(createAppNamer(live?.apps?.all ?? apps)) : [],
         isList: true,
       },
-      isServed ? { ...down, items: ['nothing; the old pods still serve'] } : down,
+      isServed ? { ...down, items: ['no app; the old pods still serve'] } : down,
       toWholeFact('risk', 'warning', listTextsOf(notes, 'risk')),
       getLiveRiskFact(input),
       { label: 'what to do', mood: 'plain', items: [...listTextsOf(notes, 'what to do'), ...inspection], keep: 1 },

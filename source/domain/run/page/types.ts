@@ -38,6 +38,8 @@ export interface RunPageInput extends RunFacts {
   readonly live?: LiveFacts;
   /** These are about the talos-tui that shows the run. */
   readonly programFacts?: readonly Fact[];
+  /** Scripts wait for the questions of `--plain`, so those keep their released words. */
+  readonly isPlain?: boolean;
   /** The user is about to type the word for this choice. */
   readonly pendingChoice?: RunUserChoice | undefined;
 }

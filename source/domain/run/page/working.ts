@@ -11,14 +11,13 @@ import { getActionParticiple, isDownAfterTask } from '../kinds.ts';
 import { isAwaitingStorage, isInFinalCheck } from '../machine/transitions.ts';
 import { describeMissingNode } from '../recheck/missing-node.ts';
 import { listTalosctlErrors } from '../stop/classify.ts';
-import { joinReasons } from '../stop/reasons.ts';
 import type { RunState } from '../types.ts';
 import { formatBlamedNodes } from '../undo/move-back-text.ts';
 import { isMovingBack } from '../undo/undo-state.ts';
 import { listServicesDown } from '../verify/health.ts';
 import { buildChecklist } from './checklist.ts';
 import { isCurrentNodeSilent } from './contact.ts';
-import { getDownFact, getLiveRiskFact, getSoFarFact, toWholeFact } from './facts.ts';
+import { formatReason, getDownFact, getLiveRiskFact, getSoFarFact, toWholeFact } from './facts.ts';
 import type { PageStep, PageTopic, RunPageData, RunPageInput } from './types.ts';
 
 const answerAsPlanned = (text: string): Answer => ({ mood: 'planned', text });
@@ -73,6 +72,8 @@ function answerForStep(input: RunPageInput, turn: CurrentStep, step: PageStep | 
       mood: 'warning',
       text: `talosctl has ended, but ${name} is not ${getActionParticiple(state.action, state.plan)} yet.`,
     };
+  if (step?.name === 'start' && !step.isLate && services.length > 0)
+    return answerAsPlanned(`${name} has booted. Waiting for ${joinFirst(services, 2)}.`);
   if (!step?.isLate) return answerAsPlanned(step?.name === 'reboot' ? `${doing}, as planned.` : `${doing}.`);
   const unwell = `${name} is back, but its ${joinFirst(services, 2)} ${services.length > 1 ? 'are' : 'is'} not healthy.`;
   return { mood: 'warning', text: services.length > 0 ? unwell : `${doing}, for longer than usual.` };
@@ -156,6 +157,21 @@ function listDrainFacts({ reported, live }: RunPageInput, now: number): readonly
   ];
 }
 
+/** The other nodes that have disturbed the run, and are still unwell. */
+function listFailedBystanders({ state, nodeProblems }: RunPageInput, turn: CurrentStep): readonly string[] {
+  const unwell = state.plan.nodes.filter(({ address }) => address !== turn.node.address && nodeProblems?.has(address));
+  return [...new Set(unwell.map(({ name }) => name))].filter((name) =>
+    state.pauseWanted?.some(({ node }) => node === name),
+  );
+}
+
+function describePause(input: RunPageInput, namedInHeadline: readonly string[]): readonly string[] {
+  const reasons = input.state.pauseWanted?.filter(({ node }) => node === null || !namedInHeadline.includes(node));
+  if (!reasons) return [];
+  const why = reasons.map((reason) => formatReason(reason, input)).join('; ');
+  return [`the run pauses after this node${why && `: ${why}`}`];
+}
+
 /** How far is the node, and is it going well? */
 export function buildWorkingTopic(
   input: RunPageInput,
@@ -168,18 +184,19 @@ export function buildWorkingTopic(
   const doubted = nodes.flatMap(({ mark, node }) => (mark === 'doubtful' ? node.name : []));
   const isHeld = doubted.length > 0 && state.step?.isStarted === false;
   const advice = adviseOnSilence(input, now);
-  const pause =
-    state.pauseWanted && ['the run pauses after this node', joinReasons(state.pauseWanted)].filter(Boolean).join(': ');
+  const failed = listFailedBystanders(input, turn);
   const hasFallenBack = state.action !== 'rollback' && turn.nodeState.condition === 'rolled back';
-  const checklist = step?.name === 'verify' || hasFallenBack ? buildChecklist(input, turn) : [];
-  const alarm = checklist.find((row) => row.alarm)?.alarm;
+  const isVerifying = step?.name === 'verify' || hasFallenBack;
+  const checklist = isVerifying || step?.name === 'start' ? buildChecklist(input, turn) : [];
+  const alarm = isVerifying && checklist.find((row) => row.alarm)?.alarm;
+  const warning = failed.length > 0 ? `${joinFirst(failed, 2)} failed during ${turn.node.name}’s turn.` : alarm;
   const isExplained = checklist.some((row) => row.state === 'running' || row.state === 'failed');
   const waits = listWaitFacts(input, listNodeWaits(input, turn, step, now));
   const answer: Answer = isHeld
     ? { mood: 'warning', text: `${turn.node.name} stays up until the pods on ${joinFirst(doubted, 2)} are ready.` }
     : answerForStep(input, turn, step, now);
   return {
-    answer: alarm ? { mood: 'warning', text: alarm } : answer,
+    answer: warning ? { mood: 'warning', text: warning } : answer,
     title: 'meanwhile',
     checklist,
     details: isExplained ? [...waits, getSoFarFact(input)] : [],
@@ -190,9 +207,9 @@ export function buildWorkingTopic(
       getDownFact(input),
       getLiveRiskFact(input),
       toWholeFact('what to do', 'plain', advice === null ? [] : [advice]),
-      toWholeFact('then', 'warning', pause ? [pause] : []),
+      toWholeFact('then', 'warning', describePause(input, failed)),
       { label: 'then', mood: 'plain', items: alarm ? ['the run stops here if that lasts'] : [] },
-      ...(answer.mood === 'planned' && !isExplained ? [getSoFarFact(input)] : []),
+      ...(answer.mood === 'planned' && !warning && !isExplained ? [getSoFarFact(input)] : []),
     ],
   };
 }

@@ -8,6 +8,13 @@ import type { Stop } from './classify.ts';
 import { needsDiagnosis, pendingDiagnosis } from './diagnosis.ts';
 import { listReasonTexts } from './reasons.ts';
 
+export interface StopNote extends FactItem {
+  /** The choice to make once the cause is fixed. The screen names it by its goal. */
+  readonly afterFix?: OfferedChoice;
+  /** Only `--plain` prints it, because scripts may wait for it. */
+  readonly isPlainOnly?: boolean;
+}
+
 const maxCommands = 2;
 
 const getChoiceName = (choice: OfferedChoice): string =>
@@ -18,11 +25,15 @@ const openConditions: readonly NodeCondition[] = ['not well', 'does not answer',
 
 const checkingText = 'Checking what can help…';
 const fixFirstText = 'Fix that first.';
+const calmText = 'Wait a minute or two, to see whether the checks keep passing.';
 const waitText = 'Wait a few minutes, to see whether that happens again.';
 export const watchNote: FactItem = { label: 'now', text: 'The run keeps watching, and says when it can go on.' };
 
-const adviseToRepeat = (choice: OfferedChoice): string =>
-  `Fix the cause, then choose ${getChoiceName(choice)}. No check can show that it is fixed.`;
+const adviseToRepeat = (choice: OfferedChoice): StopNote => ({
+  label: 'what to do',
+  text: `Fix the cause, then choose ${getChoiceName(choice)}. No check can show that it is fixed.`,
+  afterFix: choice,
+});
 
 function adviseOnBlockers(remedy: OfferedChoice, blockers: readonly string[], { reasons, refusals }: Stop): string {
   // This only spares the reader a repeated line.
@@ -45,11 +56,10 @@ interface ShownStop {
 }
 
 /** No choice can help, and the doctor has found nothing. */
-function adviseOnNode(state: RunState, { hasAdvice, nodes }: ShownStop): readonly FactItem[] {
+function adviseOnNode(state: RunState, { hasAdvice, nodes }: ShownStop): readonly StopNote[] {
   const { node, nodeState } = getCurrentStep(state) ?? {};
   const { condition = 'untouched' } = nodeState ?? {};
-  if (!openConditions.includes(condition) && listOpenChoices(state).includes('retry'))
-    return toFactItems('what to do', [adviseToRepeat('retry')]);
+  if (!openConditions.includes(condition) && listOpenChoices(state).includes('retry')) return [adviseToRepeat('retry')];
   if (hasAdvice) return [watchNote];
   // Something outside the node has interrupted its step.
   if (state.reasons.length > 0) return [{ label: 'what to do', text: fixFirstText }, watchNote];
@@ -65,7 +75,7 @@ const isOutdated = ({ diagnosis }: RunState, { kind }: Stop): boolean =>
   kind === 'done late' && diagnosis?.status === 'blocked' && !diagnosis.cause && !diagnosis.remedy;
 
 /** What a person must do, and what the run does meanwhile. */
-export function adviseOnStop(state: RunState, stop: Stop, shown: ShownStop): readonly FactItem[] {
+export function adviseOnStop(state: RunState, stop: Stop, shown: ShownStop): readonly StopNote[] {
   if (!needsDiagnosis(state)) return [];
   const { cause, remedy, status, blockers } = state.diagnosis ?? pendingDiagnosis;
   const cure = cause ? [cause.cure, ...cause.commands.slice(0, maxCommands).map((one) => `Run: ${one}`)] : [];
@@ -79,9 +89,12 @@ export function adviseOnStop(state: RunState, stop: Stop, shown: ShownStop): rea
         { label: 'now', text: cause ? checkingText : 'Looking for the cause…' },
       ];
     case 'passing':
-      return toFactItems('what to do', ['Wait a minute or two, to see whether the checks keep passing.']);
+      // Waiting does not cure an error that has a remedy of its own.
+      return [
+        { label: 'what to do', text: calmText, ...(stop.hint !== null && remedy === 'retry' && { afterFix: remedy }) },
+      ];
     case 'failed':
-      return toFactItems('what to do', [...cure, adviseToRepeat(remedy ?? 'continue')]);
+      return [...toFactItems('what to do', cure), adviseToRepeat(remedy ?? 'continue')];
     case 'blocked':
       if (cause) return [...toFactItems('what to do', cure), watchNote];
       if (isOnlyInDoubt(state)) return [{ label: 'what to do', text: waitText }, watchNote];

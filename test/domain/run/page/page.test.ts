@@ -9,7 +9,16 @@ import type { RunState } from '../../../../source/domain/run/types.ts';
 import { buildObservation } from '../../../../source/domain/run/verify/health.ts';
 import { appKey } from '../../../helpers/apps.ts';
 import { workloadWith } from '../../../helpers/interruptions.ts';
-import { afterFirstNode, askWith, causeOn, diagnosed, failingOn, stopAtGate, workersPlan } from '../overview-lab.ts';
+import {
+  afterFirstNode,
+  askWith,
+  causeOn,
+  diagnosed,
+  failedIn,
+  failingOn,
+  stopAtGate,
+  workersPlan,
+} from '../overview-lab.ts';
 import { drive, foundAt, newVersion, oldVersion, unchanged, upgraded, working } from '../run-lab.ts';
 
 const pageOf = (state: RunState, more: Partial<RunPageInput> = {}, now = 0) =>
@@ -69,7 +78,7 @@ describe('a question', () => {
 
 describe('a node in progress', () => {
   it.each([
-    [[], ['nothing']],
+    [[], ['no app']],
     [[appKey('db')], ['db, until m1mac is back']],
     [
       [appKey('db'), appKey('web')],
@@ -88,7 +97,7 @@ describe('a node in progress', () => {
   });
 
   it.each([
-    [120, 'planned', 'm1mac is starting its services.'],
+    [120, 'planned', 'm1mac has booted. Waiting for kubelet.'],
     [121, 'warning', 'm1mac is back, but its kubelet is not healthy.'],
   ])('names the service that it waits for, %i s after the boot', (seconds, mood, text) => {
     const run = working();
@@ -97,12 +106,37 @@ describe('a node in progress', () => {
     const milestones = { address, downAt: 0, bootedAt: 1000, runningAt: 2000, verifiedAt: null, answeredAt: 0 };
     const page = pageOf(run.state(), { milestones }, 1000 + seconds * 1000);
     expect(page.answer).toMatchObject({ mood, text });
-    expect(itemsOf(page, 'waiting')).toEqual(['for kubelet to be healthy']);
+    expect(page.checklist?.[0]).toEqual({
+      name: 'Talos',
+      state: 'running',
+      text: `${newVersion}, waiting for kubelet`,
+    });
     expect(page.steps.slice(-3).map(({ name, state }) => `${name} ${state}`)).toEqual([
       'reboot done',
       'start running',
       'verify waiting',
     ]);
+  });
+
+  it('does not say "until it is back" once the node is back', () => {
+    const run = drive();
+    run.toQuestion({ forecast: [workloadWith('db', 'down')] });
+    run.confirm();
+    run.see({ ...upgraded, ready: false });
+    expect(itemsOf(pageOf(run.state(), seeing([appKey('db')])), 'down')).toEqual(['db']);
+  });
+
+  it('leads with another node that has failed, until that has recovered', () => {
+    const calm = working().state();
+    const { name, address } = calm.plan.nodes[1] ?? expect.unreachable();
+    const state: RunState = {
+      ...calm,
+      pauseWanted: [{ key: `silent ${name}`, origin: 'cluster', node: name, text: 'silent' }],
+    };
+    const page = pageOf(state, { nodeProblems: new Map([[address, 'not responding']]) });
+    expect(page.answer).toMatchObject({ mood: 'warning', text: `${name} failed during m1mac’s turn.` });
+    expect(page.nodes[1]).toMatchObject({ mark: 'faulty', status: 'not responding' });
+    expect(pageOf(state).answer.mood).toBe('planned');
   });
 
   it("begins with the run's own drain", () => {
@@ -361,4 +395,18 @@ it('lists a difference once while it verifies a node that is not ready', () => {
   const comparison = { workloads: null, differences };
   run.see({ ...upgraded, ready: false, workloads: { state: 'starting', problems: [text], comparison } });
   expect(formatPageFacts(pageOf(run.state()), ['waiting'])).toEqual(['waiting: not ready', `waiting: m1mac: ${text}`]);
+});
+
+it('names a choice in its advice as the list of choices does', () => {
+  const page = pageOf(diagnosed(failedIn('untouched', { observation: unchanged }), { status: 'failed' }));
+  expect(itemsOf(page, 'what to do')).toEqual([`Fix the cause, then choose "${page.choices[0]?.goal}".`]);
+});
+
+it.each([
+  [true, 'Take'],
+  [false, 'Roll'],
+])('keeps the released question about a rollback only in --plain: %s', (isPlain, verb) => {
+  const run = drive();
+  run.toQuestion();
+  expect(pageOf({ ...run.state(), action: 'rollback' }, { isPlain }).answer.text).toContain(`${verb} m1mac back to`);
 });
