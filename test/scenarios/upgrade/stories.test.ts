@@ -181,7 +181,7 @@ it('shows the cause of a stop at 80×24, and the rules object to false and hidde
   expect(
     lie(({ choices: all }) => ({ choices: all.map((one) => ({ ...one, goal: 'roll back to v1.13.3' })) })),
   ).toMatch(/^choices:/m);
-  expect(lie(() => ({ facts: [] }))).toMatch(/^down:.*^risk:.*^waiting for:/ms);
+  expect(lie(() => ({ facts: [], moreFacts: [] }))).toMatch(/^down:.*^risk:.*^waiting for:/ms);
   expect(listBroken(({ lines }) => ({ lines: lines.slice(0, 6) }))).toMatch(/^an outage.*^a risk.*^the cause/ms);
 });
 
