@@ -35,7 +35,7 @@ it('reports an unrelated file as not an etcd snapshot, rather than as incomplete
 });
 
 it('does not report a local write error as a cluster failure', async () => {
-  const stderr = 'error creating temporary file: open etcd.db.part: read-only file system\n';
+  const stderr = 'error creating temporary file: open etcd.db.unverified.part: read-only file system\n';
   const runner: TalosctlRunner = {
     run: () => Promise.resolve(answer({ exitCode: 1, stderr })),
     follow: () => Promise.reject(new Error('not asked for')),
@@ -49,6 +49,7 @@ it('does not report a local write error as a cluster failure', async () => {
   const snapshots = openSnapshotService(engine, { stateFolder: folder } as ClusterSetup);
   expect(await snapshots.take(node, join(folder, 'etcd.db'))).toEqual({
     problem: expect.stringContaining('read-only file system') as string,
+    isRefused: true,
   });
   expect(onFailure).not.toHaveBeenCalled();
 });
