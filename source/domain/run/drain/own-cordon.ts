@@ -1,6 +1,7 @@
 import { infoByAction } from '../kinds.ts';
 import { getCurrentStep } from '../machine/transitions.ts';
 import type { RunState } from '../types.ts';
+import { isEmptied } from '../undo/undo-state.ts';
 import { hasRebooted } from '../verify/health.ts';
 
 // The run's cordon only has to last until Kubernetes itself keeps pods off the node. Lifting it then means that the
@@ -9,7 +10,10 @@ import { hasRebooted } from '../verify/health.ts';
 /** Whether the current step has cordoned its node for a drain, as far as the journal knows. */
 export function holdsOwnCordon(run: RunState): boolean {
   const { step, phase } = run;
-  const before = getCurrentStep(run)?.nodeState.before;
+  const turn = getCurrentStep(run);
+  // The cordon of a node whose pods were moved back must stay.
+  if (!turn || isEmptied(run, turn.node)) return false;
+  const { before } = turn.nodeState;
   if (!step || step.isCordonLifted || step.withheldReboot || (phase !== 'working' && phase !== 'failed')) return false;
   return before?.isDrainedFirst === true && before.cordoned === false && infoByAction[step.action].takesDown;
 }

@@ -25,6 +25,7 @@ it.each([
   [{ run: { phase: 'failed' } }, true],
   [{ run: { phase: 'ended' } }, false],
   [{ run: { step: null } }, false],
+  [{ run: { undo: { pods: { emptied: ['10.0.0.3'] } } } }, false],
   [{ step: { isCordonLifted: true } }, false],
   [{ step: { withheldReboot: 'refused' } }, false],
   [{ step: { action: 'apply' } }, false],
