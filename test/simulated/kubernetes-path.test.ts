@@ -48,7 +48,7 @@ it('upgrades Kubernetes by three minors, with Talos in between', async () => {
   const worker = createFleetScenario(4, 0).nodes.slice(-1);
   const nodes = [...createHomelabScenario(0).nodes.slice(0, 1), ...worker].map((node) => ({ ...node, ...versions }));
   const lab = await openWholeLab({ nodes, endpoints: ['192.168.1.101'] });
-  const done: string[] = [];
+  const done: { stage: string; drained: string[] }[] = [];
   for (let stage = await nextStage(lab); stage; stage = await nextStage(lab)) {
     const { kind, to } = stage;
     const program = lab.open();
@@ -57,17 +57,16 @@ it('upgrades Kubernetes by three minors, with Talos in between', async () => {
     const end = await runToEnd(lab, program);
     expect([end.phase, end.outcome, end.reasons], `${kind} ${to}`).toEqual(['ended', 'complete', []]);
     await passUntil(program.close());
-    done.push(`${kind} ${to}`);
+    done.push({ stage: `${kind} ${to}`, drained: lab.drained.splice(0) });
   }
   expect(done).toEqual([
-    'kubernetes v1.35.9',
-    'talos v1.13.14',
-    'kubernetes v1.36.6',
-    'talos v1.14.9',
-    'kubernetes v1.37.1',
+    { stage: 'kubernetes v1.35.9', drained: [] },
+    { stage: 'talos v1.13.14', drained: [] },
+    { stage: 'kubernetes v1.36.6', drained: [] },
+    // From 1.13 on, Talos no longer drains. talosctl drains the worker, but not the only control plane.
+    { stage: 'talos v1.14.9', drained: ['ryzen'] },
+    { stage: 'kubernetes v1.37.1', drained: ['ryzen', 'worker-001'] },
   ]);
-  // As wanted for the last step.
-  expect(lab.drained.toSorted()).toEqual(['ryzen', 'worker-001']);
   expect(lab.runner.world().nodes.filter(({ cordoned }) => cordoned)).toEqual([]);
 });
 

@@ -170,7 +170,8 @@ describe('the Kubernetes API of the practice cluster', () => {
       const headers = { authorization: `Bearer ${token}`, connection: 'close' };
       return (await fetch(`${server}/api/v1/nodes/intel`, { method, headers })).status;
     };
-    expect((await read()).nodes[1]).toEqual({ ...intel, cordoned: true, taints: [cordonTaint], ready: false });
+    const taints = [{ ...cordonTaint, key: 'node.kubernetes.io/not-ready' }, cordonTaint];
+    expect((await read()).nodes[1]).toEqual({ ...intel, cordoned: true, taints, ready: false });
     expect([await ask('GET'), await ask('DELETE'), await ask('GET'), await ask('DELETE')]).toEqual([
       200, 200, 404, 404,
     ]);

@@ -95,7 +95,7 @@ export const describePlannedSteps = ({ steps, nodes }: UpgradePlan, format: (com
     const notes = down.flatMap(({ name, command, meanwhile }) => [
       `while ${name} is down: ${meanwhile.join('; ')}`,
       ...(command?.drainByRun === 'all'
-        ? [`--drain is for running this by hand: talos-tui drains ${name} itself`]
+        ? [`talos-tui drains ${name} itself; --drain is for running this by hand`]
         : []),
     ]);
     return {
