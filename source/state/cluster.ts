@@ -17,6 +17,7 @@ import {
 import type { LastRun } from '../domain/doctor/causes/last-run.ts';
 import type { DiagnosedCluster } from '../domain/doctor/diagnose.ts';
 import type { DiagnosedNode } from '../domain/doctor/diagnosed-node.ts';
+import type { DoctorFinding } from '../domain/doctor/finding.ts';
 import type { WantedVersions } from '../domain/drift/drift-state.ts';
 import type { FullCheck } from '../domain/health/healthy-answer.ts';
 import type { UnfinishedRun } from '../domain/health/unfinished-run.ts';
@@ -56,9 +57,10 @@ export interface DoctorReadings extends Partial<DiagnosedCluster> {
 
 export interface RoundResult {
   readonly readings: DoctorReadings;
-  /** These two hold the IDs of findings. Only confirmed ones count. */
+  /** The IDs of the findings that count. */
   readonly confirmed: ReadonlySet<string>;
-  readonly suspected: ReadonlySet<string>;
+  /** The findings that wait for a second reading, by ID. */
+  readonly suspected: ReadonlyMap<string, DoctorFinding>;
   readonly fullCheck: FullCheck | null;
 }
 

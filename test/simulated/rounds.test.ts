@@ -5,6 +5,8 @@ import { selectClusterAnswer } from '../../source/state/cluster-answer.ts';
 import { selectFindings } from '../../source/state/findings.ts';
 import { selectMeters } from '../../source/state/meters/select-meters.ts';
 import { getPartReading } from '../../source/state/tabs/tab-store.ts';
+import { listClusterRows } from '../../source/ui/overview/cluster-rows.ts';
+import { noDrift } from '../helpers/sources.ts';
 import { openWatchedCluster } from '../helpers/watched-faults.ts';
 
 const minute = 60_000;
@@ -116,4 +118,19 @@ it('does not call a full disk repaired just because its node has rebooted', asyn
   lab.practice.applyFault({ name: 'rebooting', node: 'intel' });
   expect((await lab.watch(6 * minute)).notifications).toEqual([]);
   expect(listProblems(lab)).toEqual(['disk-full']);
+});
+
+it('names a possible problem in the cluster pane until it is confirmed', async () => {
+  const lab = await openWatchedCluster(3);
+  const findRow = () => listClusterRows(lab.store.getState(), noDrift, null).find(({ label }) => label === 'doctor');
+  expect(findRow()).toBeUndefined();
+  lab.practice.applyFault({ name: 'name-servers-down', node: 'intel' });
+  await passUntilCall(lab, /dnsupstreams/);
+  await lab.pass(5000);
+  expect(findRow()).toMatchObject({
+    mood: 'unknown',
+    text: expect.stringMatching(/^seen once on intel: .*(name|DNS) server/),
+  });
+  await lab.pass(5 * minute);
+  expect(findRow()).toBeUndefined();
 });

@@ -52,6 +52,7 @@ function describeCause(first: ClusterProblem, problems: readonly ClusterProblem[
   if (ofNodes.every((problem) => problem.finding?.name === 'not-responding')) return `${who} ${verb} not responding`;
   if (names.length > 1)
     return first.severity === 'unknown' ? `The health of ${who} is unknown` : `${who} need attention`;
+  if (finding?.name === 'maintenance') return `${who} is in maintenance mode`;
   if (finding?.name === 'cni') return `${who} has no pod network`;
   if (finding?.name === 'not-responding') return `${who} is not responding`;
   const text = formatWithSubject({ subject, text: short });

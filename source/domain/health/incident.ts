@@ -104,7 +104,8 @@ function listErrors(problem: ClusterProblem): readonly string[] {
   const { evidence, symptoms, finding } = problem;
   if (evidence.length > 0 && !isSilence(problem)) {
     const added = evidence.filter(
-      ({ label, text }) => label !== 'largest' && !problem.text.toLowerCase().includes(text.toLowerCase()),
+      ({ label, text }) =>
+        label !== 'largest' && label !== finding?.cleanLog && !problem.text.toLowerCase().includes(text.toLowerCase()),
     );
     return added.map(({ label, text }) => (label === 'error' ? text : `${label}: ${text}`));
   }

@@ -6,6 +6,7 @@ import {
   listChainFindings,
   type TrackedFindings,
 } from '../../domain/doctor/confirmation.ts';
+import type { DoctorFinding } from '../../domain/doctor/finding.ts';
 import type { FullCheck } from '../../domain/health/healthy-answer.ts';
 import { toDiskMeter } from '../../domain/meters/gauges.ts';
 import { emptyMeters, getNodeMeters } from '../../domain/meters/meters.ts';
@@ -13,7 +14,6 @@ import { withGauges } from '../../domain/meters/record.ts';
 import type { ClusterState, DoctorReadings } from '../cluster.ts';
 import { selectFullDiagnosis } from '../findings.ts';
 import { selectNodeNameLookup, selectNodes } from '../selectors.ts';
-
 import { type DoctorState, toDoctorReadings } from './select-diagnosis.ts';
 
 const listValues = ({ nodes, ...rest }: DoctorState): readonly unknown[] => [
@@ -54,10 +54,10 @@ function selectFullCheck(state: ClusterState, read: DoctorState): FullCheck | nu
 export function withRoundResult(state: ClusterState, read: DoctorState, tracked: TrackedFindings): ClusterState {
   const readings = toDoctorReadings(read);
   const confirmed = new Set<string>();
-  const suspected = new Set<string>();
+  const suspected = new Map<string, DoctorFinding>();
   for (const [id, { finding, dueAt, isExplanation }] of tracked) {
     if (dueAt === null) confirmed.add(id);
-    else if (!isExplanation && isClusterProblem(finding)) suspected.add(id);
+    else if (!isExplanation && isClusterProblem(finding)) suspected.set(id, finding);
   }
   const round = { readings, confirmed, suspected, fullCheck: selectFullCheck(state, read) };
   const isSame = readings === state.round?.readings && isDeepStrictEqual(round, state.round);
@@ -68,5 +68,5 @@ export function withRoundResult(state: ClusterState, read: DoctorState, tracked:
 export function withFreshReadings(state: ClusterState, read: DoctorState): ClusterState {
   const readings = toDoctorReadings(read);
   const confirmed = new Set(selectFullDiagnosis(state, readings).chains.flatMap(listChainFindings).map(getFindingId));
-  return { ...state, round: { readings, confirmed, suspected: new Set(), fullCheck: selectFullCheck(state, read) } };
+  return { ...state, round: { readings, confirmed, suspected: new Map(), fullCheck: selectFullCheck(state, read) } };
 }

@@ -13,16 +13,21 @@ import { type ClusterRow, listClusterRows } from './cluster-rows.ts';
 const labelWidth = 10;
 const stabilizeRows = memoizeStable((rows: readonly ClusterRow[]) => rows);
 
-/** The first row is left out if one must be, because the header counts the applications too. */
+/**
+ * The first row is left out if one must be, because the header counts the applications too. What is unknown may
+ * push out the last rows, unless they warn.
+ */
 function clusterLines(rows: readonly ClusterRow[], columns: number, height: number): readonly Line[] {
   const keyWidth = maxWidth(rows.map(({ key }) => key)) + 2;
   const indent = keyWidth + labelWidth + 2;
   const width = Math.max(1, columns - indent - 1);
   let spare = Math.max(0, height - rows.length);
-  return rows.slice(-height).flatMap(({ key, label, mood, text }) => {
+  const calmAtEnd = rows.length - 1 - rows.findLastIndex(({ mood }) => mood !== 'plain' && mood !== 'healthy');
+  const lines = rows.slice(-height).flatMap(({ key, label, mood, text }) => {
     const { mark, tone } = stylesByMood[mood];
     const wrapped = wrapText(sanitizeLine(text), width);
-    const [first = '', ...rest] = wrapped.length - 1 <= spare ? wrapped : [truncate(wrapped.join(' '), width)];
+    const room = mood === 'unknown' ? spare + calmAtEnd : spare;
+    const [first = '', ...rest] = wrapped.length - 1 <= room ? wrapped : [truncate(wrapped.join(' '), width)];
     spare -= rest.length;
     const head = [span(padEnd(` ${key}`, keyWidth), 'accent'), span(padEnd(label, labelWidth), 'dim')];
     return [
@@ -30,6 +35,7 @@ function clusterLines(rows: readonly ClusterRow[], columns: number, height: numb
       ...rest.map((row) => [span(' '.repeat(indent) + row)]),
     ];
   });
+  return lines.slice(0, height);
 }
 
 interface ClusterPaneProps {

@@ -2,7 +2,7 @@ import { formatTimeSince } from '../../domain/base/age.ts';
 import { formatNameList, pluralize } from '../../domain/base/count-text.ts';
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import type { Answer } from '../../domain/base/frame.ts';
-import { getLastList, loadingState } from '../../domain/base/loaded.ts';
+import { getLastList, getLoadError, loadingState } from '../../domain/base/loaded.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
 import { describeUnknownStorage } from '../../domain/health/storage-checks.ts';
 import { getNodeMeters } from '../../domain/meters/meters.ts';
@@ -23,7 +23,8 @@ const unread: Answer = { mood: 'unknown', text: 'not checked' };
 
 function describeApps(state: ClusterState): Answer {
   const { ready, total } = countReadyApps(state);
-  if (ready === null) return unread;
+  const error = getLoadError(state.apps ?? loadingState) ?? getLoadError(state.kubernetesNodes);
+  if (ready === null) return error ? { mood: 'unknown', text: `not checked: ${error.message}` } : unread;
   return ready === total
     ? { mood: 'healthy', text: `${ready} up` }
     : { mood: 'warning', text: `${ready} of ${total} up` };
@@ -88,6 +89,15 @@ function describeRelease(state: ClusterState): Answer {
   return { mood: 'plain', text: `${due.product} ${news}` };
 }
 
+/** Names the possible problem of row 2, without raising an alarm. */
+function listSuspicionRows(state: ClusterState): readonly ClusterRow[] {
+  const [finding] = state.round?.suspected.values() ?? [];
+  if (!finding) return [];
+  const where = finding.node === null ? '' : ` on ${selectNodeNameLookup(state)(finding.node)}`;
+  const text = `seen once${where}: ${finding.text}`;
+  return [{ key: keyLabel('health', 'h'), label: 'doctor', mood: 'unknown', text }];
+}
+
 /**
  * Says what has been read about each subject, and reads nothing itself.
  * @param backupAt - the time of the last etcd snapshot: null if there is none, and undefined if that is unknown
@@ -98,6 +108,7 @@ export const listClusterRows = (
   backupAt: number | null | undefined,
 ): readonly ClusterRow[] => [
   { key: keyLabel('apps', 'p'), label: 'apps', ...describeApps(state) },
+  ...listSuspicionRows(state),
   { key: keyLabel('health', 'h'), label: 'storage', ...describeStorage(state) },
   { key: keyLabel('etcd', 'e'), label: 'etcd', ...describeEtcd(state, backupAt) },
   { key: keyLabel('compare', 'c'), label: 'config', ...describeConfig(state, drift) },

@@ -47,3 +47,9 @@ it("names the upgrade that has broken an application beside a node's problem, an
   expect(getAside(down, app)).toBe(getAside(down));
   expect(getAside({ ...app, isSinceUpgrade: true })).toBeUndefined();
 });
+
+it('does not call a node silent that is known to be in maintenance mode', () => {
+  const intel = homelabNode('intel', {}, { contact: failingContact(2), isInMaintenance: true });
+  const problems = selectProblems(clusterOf([homelabNode('ryzen'), intel, homelabNode('m1mac')]));
+  expect(answerForCluster({ ...calm, problems }).text).toBe('intel is in maintenance mode.');
+});

@@ -64,7 +64,8 @@ const stillReadyRemedy =
 /** What is known beyond the silence, from a direct request without credentials or from the endpoint. */
 function explainLostContact({ node, withoutCredentials }: Pick<DiagnosedNode, 'node' | 'withoutCredentials'>) {
   const { kind, message = 'no response', hint } = node.contact.error ?? {};
-  if (withoutCredentials === 'answers') return findingsByInsecureProbe.answers;
+  const isInMaintenance = withoutCredentials ? withoutCredentials === 'answers' : node.isInMaintenance;
+  if (isInMaintenance) return findingsByInsecureProbe.answers;
   // No endpoint has forwarded the request, so the machine is not to blame.
   if (kind === 'endpoint') return { text: `cannot be read: ${message}`, next: hint ?? checkPowerRemedy };
   if (withoutCredentials !== 'configured') return withoutCredentials && findingsByInsecureProbe[withoutCredentials];
