@@ -36,10 +36,12 @@ function stepProgressLines(before: RunProgress | null, now: RunProgress, at: num
   const turn = getCurrentStep(now.state);
   if (!turn) return [];
   const isSameStep = before !== null && before.state.step?.ticket === now.state.step?.ticket;
-  const changes = describeStepChanges(
-    isSameStep ? listPageSteps(toRunFacts(before), at) : [],
-    listPageSteps(toRunFacts(now), at),
+  const facts = toRunFacts(now);
+  // An error of talosctl has a line of its own.
+  const steps = listPageSteps(facts, at).map((step) =>
+    step.state === 'failed' && facts.reported?.problems.length ? { ...step, text: '' } : step,
   );
+  const changes = describeStepChanges(isSameStep ? listPageSteps(toRunFacts(before), at) : [], steps);
   return [...changes.map((text) => `${turn.node.name}: ${text}`), ...talosctlErrorLines(before, now)];
 }
 

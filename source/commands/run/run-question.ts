@@ -85,7 +85,7 @@ type CommandFormatter = (command: PlannedCommand) => string;
 
 const describeRowOffer = (state: RunState, page: RunPageData, word: string): readonly string[] => [
   `With "${word}", the remaining workers follow without a question:`,
-  ...formatPageFacts({ ...page, facts: listRowFacts(state), moreFacts: [] }),
+  ...formatPageFacts({ ...page, facts: listRowFacts(state, true), moreFacts: [] }),
 ];
 
 function buildStepConfirmation(

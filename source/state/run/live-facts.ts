@@ -8,7 +8,7 @@ import type { PlanSurvey } from '../../domain/preflight/survey.ts';
 import { isDownAfterTask } from '../../domain/run/kinds.ts';
 import { getCurrentStep, getTaskAt, isStopped } from '../../domain/run/machine/transitions.ts';
 import type { LiveFacts, RunPageInput } from '../../domain/run/page/types.ts';
-import type { RunState } from '../../domain/run/types.ts';
+import type { RunNodeRef, RunState } from '../../domain/run/types.ts';
 import { findMissingMembers } from '../../domain/run/verify/final-check.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectLinkAnswer } from '../cluster-answer.ts';
@@ -53,9 +53,12 @@ function listLiveRisks(cluster: ClusterState, state: RunState): readonly string[
   if (sole) return [`${nodeName(sole)} is the only control plane: Kubernetes is down until it is back`];
   const problems = selectProblems(cluster);
   const current = state.phase === 'ended' ? null : getCurrentStep(state)?.node.address;
-  // A stop names the nodes at fault itself.
+  // A stop names the nodes at fault itself, and so does a step that they have disturbed.
+  const isNamed = ({ name, address }: Pick<RunNodeRef, 'name' | 'address'>): boolean =>
+    address === current ||
+    (state.pauseWanted?.some(({ node }) => node === name) === true && listNodeProblems(cluster, state).has(address));
   const ofOthers = (isStopped(state) ? [] : problems).flatMap(({ subject, short, excuse, severity }) =>
-    subject.kind === 'node' && subject.address !== current && excuse === null && severity !== 'unknown'
+    subject.kind === 'node' && !isNamed(subject) && excuse === null && severity !== 'unknown'
       ? `${subject.name}: ${short}`
       : [],
   );

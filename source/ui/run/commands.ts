@@ -9,6 +9,7 @@ import { getGoBackChoices } from '../../domain/run/undo/go-back-text.ts';
 import { isDowngradeChosen } from '../../domain/run/undo/undo-state.ts';
 import { findPermissionBlocker } from '../../domain/talos/roles.ts';
 import { waitForState } from '../../state/pause.ts';
+import { toRunFacts } from '../../state/run/run-summary.ts';
 import { stillLookingText } from '../../state/run/run-view.ts';
 import { findRunningActionBlocker, startAction } from '../actions/commands.ts';
 import type { RunPageState } from '../core/page-states.ts';
@@ -95,15 +96,15 @@ export function getNodeConfirmPrompt(screen: Screen): ConfirmPrompt | null {
 
 export function findRunChoiceBlocker(screen: Screen, choice: RunUserChoice): string | null {
   const blocker = findRunControlBlocker(screen);
-  const state = getRunState(screen);
-  if (blocker !== null || !state) return blocker;
-  return canChoose(state, choice) ? null : runChoices[choice].unavailable;
+  const run = getRunProgress(screen.upgrade.run.getState());
+  if (blocker !== null || !run) return blocker;
+  return canChoose(run.state, choice, toRunFacts(run).reported) ? null : runChoices[choice].unavailable;
 }
 
 export function submitRunChoice(screen: Screen, choice: RunUserChoice): void {
   updateRunPageView(screen, { isNewsRead: true });
-  const state = getRunState(screen);
-  if (state && endsTalosctlFirst(state, choice)) void chooseAfterTalosctl(screen, choice);
+  const run = getRunProgress(screen.upgrade.run.getState());
+  if (run && endsTalosctlFirst(run.state, choice, toRunFacts(run).reported)) void chooseAfterTalosctl(screen, choice);
   else choose(screen, choice);
 }
 

@@ -1,6 +1,8 @@
 import { formatClockTime } from '../../domain/base/clock-time.ts';
 import { describeTemporaryChanges, noTemporaryChanges } from '../../domain/drain/temporary-changes.ts';
 import { listCalls } from '../../domain/preflight/split-upgrade.ts';
+import { runUserChoices } from '../../domain/run/choices/choice-words.ts';
+import { endsTalosctlFirst } from '../../domain/run/choices/screen-choices.ts';
 import { listPendingInterruptions } from '../../domain/run/drain/pending-forecast.ts';
 import { formatRunHeading } from '../../domain/run/kinds.ts';
 import { describeChoiceEffects, describeStepQuestion } from '../../domain/run/machine/dialogue.ts';
@@ -11,7 +13,7 @@ import { listAllFacts } from '../../domain/run/page/page.ts';
 import type { RunState } from '../../domain/run/types.ts';
 import { describeComparison } from '../../domain/run/verify/comparison.ts';
 import { type EvidenceRow, hasNewNodes } from '../../domain/run/verify/evidence.ts';
-import { formatSummaryItem, getRunOverview, summarizeRun } from '../../state/run/run-summary.ts';
+import { formatSummaryItem, getRunOverview, summarizeRun, toRunFacts } from '../../state/run/run-summary.ts';
 import type { RunProgress } from '../../state/run/run-view.ts';
 import { padEnd, padStart } from '../../text/width.ts';
 import type { Screen } from '../core/screen.ts';
@@ -90,11 +92,23 @@ function listDetails(screen: Screen, run: RunProgress, columns: number): readonl
     one.label === 'cause' ? { ...one, items: [...new Set([...one.items, ...(stop?.causes ?? [])])] } : one,
   );
   const turn = getCurrentStep(state);
+  const afterTalosctl = runUserChoices
+    .filter((choice) => endsTalosctlFirst(state, choice, toRunFacts(run).reported))
+    .map((choice) => ({ choice, isRecommended: false }));
   const choices =
     stop && turn && findRunControlBlocker(screen) === null
-      ? offers.map((offer) => ({ ...toPageChoice(state, turn, offer), key: getChoiceKey(screen, offer.choice) }))
+      ? [...afterTalosctl, ...offers].map((offer) => ({
+          ...toPageChoice(state, turn, offer),
+          key: getChoiceKey(screen, offer.choice),
+        }))
       : [];
-  const checks = run.checks.flatMap(({ status, title, summary, findings }): readonly Line[] => [
+  // The details of a stop leave out what has not caused it, and what its causes say already.
+  const shownChecks = stop ? run.checks.filter(({ status }) => status === 'blocked') : run.checks;
+  const shownNodes = stop ? [] : nodes;
+  const compared = describeComparison(state.comparison, null).filter(
+    (line) => !stop?.causes.some((cause) => line.endsWith(cause)),
+  );
+  const checks = shownChecks.flatMap(({ status, title, summary, findings }): readonly Line[] => [
     ...wrapHanging(` ${statusGlyphs[status]} `, `${title}: ${summary}`, columns, status),
     ...findings.flatMap((one) => findingLines(one, one.address && screen.nodeName(one.address), columns)),
     ...(findings.length > 0 ? [blankLine] : []),
@@ -111,11 +125,11 @@ function listDetails(screen: Screen, run: RunProgress, columns: number): readonl
       itemLines(describeTemporaryChanges(state.temporary ?? noTemporaryChanges), columns),
     ),
     evidenceTableLines(state, evidence),
-    withTitle('Compared with the start:', itemLines(describeComparison(state.comparison, null), columns)),
+    withTitle('Compared with the start:', itemLines(compared, columns)),
     withTitle('The last checks:', checks),
     withTitle(
       `${formatRunHeading(state.plan)}, started ${formatClockTime(startedAt)}:`,
-      itemLines([...files, ...nodes.map(({ node, status }) => `${node.name}: ${status}`)], columns),
+      itemLines([...files, ...shownNodes.map(({ node, status }) => `${node.name}: ${status}`)], columns),
     ),
   ];
 }

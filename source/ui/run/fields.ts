@@ -1,6 +1,7 @@
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { getChoicePrompt, isRunChoice, listAvailableChoices } from '../../domain/run/choices/choices.ts';
 import { getScreenPrompt } from '../../domain/run/choices/screen-choices.ts';
+import { toRunFacts } from '../../state/run/run-summary.ts';
 import type { PageField } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
 import { createTextField } from '../input/text-field.ts';
@@ -31,8 +32,8 @@ const nodeConfirmField = defineConfirmField('run', {
 
 /** The field's `kind` is the choice being confirmed. */
 function getFieldPrompt(screen: Screen, { kind }: PageField) {
-  const state = getRunProgress(screen.upgrade.run.getState())?.state;
-  return state && isRunChoice(kind) ? getScreenPrompt(state, kind) : null;
+  const run = getRunProgress(screen.upgrade.run.getState());
+  return run && isRunChoice(kind) ? getScreenPrompt(run.state, kind, toRunFacts(run).reported) : null;
 }
 
 const choiceConfirmField = defineConfirmField('run', {

@@ -1,5 +1,6 @@
 import { isRunChoice } from '../../domain/run/choices/choices.ts';
 import { canChoose } from '../../domain/run/choices/screen-choices.ts';
+import { toRunFacts } from '../../state/run/run-summary.ts';
 import type { RunView } from '../../state/run/run-view.ts';
 import { createActionPromptAdapter } from '../actions/action-view.ts';
 import type { ActionsSource } from '../core/data-sources.ts';
@@ -38,7 +39,7 @@ function getVisiblePromptTicket(state: ViewState, view: RunView): number | null 
 
 function isFieldStillRelevant({ kind, ticket }: PageField, view: RunView, question: number | null): boolean {
   if (view.kind !== 'ours') return false;
-  return isRunChoice(kind) ? canChoose(view.run.state, kind) : ticket === question;
+  return isRunChoice(kind) ? canChoose(view.run.state, kind, toRunFacts(view.run).reported) : ticket === question;
 }
 
 /** Returns true if the wizard is open, with no text field open and no details sheet on top of its page. */

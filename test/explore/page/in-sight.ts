@@ -24,7 +24,7 @@ function* findHidden(record: StoryRecord, label: FactLabel, matters: (item: stri
 
 export const inSightRules: Rules = {
   'an outage is in sight at 80×24': (record) =>
-    findHidden(record, 'down', (item, index) => index < minNames && !item.startsWith('no app')),
+    findHidden(record, 'down', (item, index) => index < minNames && !item.startsWith('none of your apps')),
 
   'a risk to the quorum or to data is in sight at 80×24': (record) =>
     findHidden(record, 'risk', (item) => /etcd (stops|has)|quorum|data|replica|volume/.test(item)),

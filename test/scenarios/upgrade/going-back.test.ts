@@ -111,7 +111,7 @@ it('a rollback that leaves the kubelet in its restart loop stops as early as the
   await run.confirm('intel');
   const confirmedAt = Date.now();
   await run.sees(/intel +◆ .* → v1.13.1/);
-  await run.sees('The rollback did not help: intel: kubelet');
+  await run.sees('The rollback did not help: kubelet is not healthy on intel');
   expect(Date.now() - confirmedAt).toBeLessThan(90_000);
   await run.sees('so v1.13.3 is probably not the cause');
   await run.sees(/intel .* rolled back, and still fails/);

@@ -29,7 +29,7 @@ it('exits with 1 if the run is aborted after only one of its nodes was upgraded'
   expect((await terminal.waitForExit()).exitCode).toBe(1);
   expect(lab.installs()).toEqual({ [intel]: 1 });
   const report = readFileSync(/^report: (\S+)/m.exec(terminal.raw())?.[1] ?? '', 'utf8');
-  expect(report).toMatch(/## In short\n\nEnded early.*\n\n- error: .*install/);
+  expect(report).toMatch(/## In short\n\n- error: .*install/);
 });
 
 it('finishes an interrupted run, and then upgrades the node that the command line names', async () => {

@@ -189,14 +189,20 @@ function describeLead(stop: Stop, state: RunState, turn: CurrentStep, endedAt: n
       };
 }
 
+/** The screen mentions talosctl only while it can still do harm. */
 function describeRunningTalosctl(
-  { step }: RunState,
+  state: RunState,
   { node, nodeState: { before, observation } }: CurrentStep,
-): readonly FactItem[] {
+  reported: ReportedProgress | null,
+): readonly StopNote[] {
+  const { step } = state;
   if (step?.end !== null || isBeforeReboot(step) || !infoByAction[step.action].takesDown) return [];
-  return before && observation && hasRebooted(before, observation)
-    ? toFactItems('now', [`talosctl still waits for ${node.name}. That is harmless: it reboots nothing more.`])
-    : toFactItems('risk', [`talosctl is still running, and may still take ${node.name} down.`]);
+  if (before && observation && hasRebooted(before, observation)) {
+    const text = `talosctl still waits for ${node.name}. That is harmless: it reboots nothing more.`;
+    return [{ label: 'now', text, isPlainOnly: true }];
+  }
+  const text = `talosctl is still running, and may still take ${node.name} down.`;
+  return [{ label: 'risk', text, ...(isSilentSinceReboot(state, reported) && { isPlainOnly: true }) }];
 }
 
 function describeNodeState(
@@ -250,9 +256,7 @@ function listNotes(
     ...toFactItems('what to do', hint === null ? [] : [hint]),
     ...toFactItems('what to do', isUnchecked ? ['Check that they start on the old nodes. The run stays stopped.'] : []),
     ...toFactItems('now', describeNodeState(stop, state, turn, reported)),
-    ...describeRunningTalosctl(state, turn).map((note) =>
-      isSilentSinceReboot(state, reported) ? { ...note, isPlainOnly: true } : note,
-    ),
+    ...describeRunningTalosctl(state, turn, reported),
     ...toFactItems('what to do', [...describeBlame(state), ...adviseOnUntried(state)]),
   ];
 }

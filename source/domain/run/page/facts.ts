@@ -45,6 +45,9 @@ function listAnnouncedOutages(state: RunState): readonly string[] {
   return (forecast ?? []).flatMap(({ key, outcome }) => (outcome === 'down' ? key : []));
 }
 
+export const describeNoOutage = ({ isPlain }: Pick<RunPageInput, 'isPlain'>): string =>
+  isPlain ? 'no app' : 'none of your apps';
+
 const unreadText = 'unknown (Kubernetes cannot be read)';
 
 /** What is down now. What the question has not announced comes first. */
@@ -60,7 +63,7 @@ export function getDownFact(input: RunPageInput): Fact {
     if (likely.length > 0) return { ...fact, items: [...likely, `others ${unreadText}`] };
     return { ...fact, mood: 'unknown', items: live || input.evidence ? [unreadText] : [] };
   }
-  if (down.length === 0) return { label: 'down', mood: 'plain', items: ['no app'], keep: 1 };
+  if (down.length === 0) return { label: 'down', mood: 'plain', items: [describeNoOutage(input)], keep: 1 };
   const items = down.toSorted((a, b) => Number(bound.includes(a)) - Number(bound.includes(b))).map(name);
   const { before, observation } = nodeState ?? {};
   const isBack = before && observation && hasRebooted(before, observation);

@@ -97,7 +97,7 @@ export function buildEndTopic(input: RunPageInput, mood: Mood): PageTopic {
   const down = listDownApps(input) ?? downtime.flatMap(({ workload, last }) => (last === 'down' ? workload : []));
   const hasFallenBack =
     hasFailed && state.nodes[state.at]?.condition === 'rolled back' && state.step?.action !== 'rollback';
-  const fallback = hasFallenBack ? [describeStepCondition(state, state.at).heading] : [];
+  const faults = hasFallenBack ? [describeStepCondition(state, state.at).heading] : broke;
   const chosen = [
     ...describeAccepted(state).map((text) => `accepted: ${text}`),
     ...overrides.map((text) => `overridden: ${text}`),
@@ -109,7 +109,7 @@ export function buildEndTopic(input: RunPageInput, mood: Mood): PageTopic {
       {
         label: 'cause',
         mood: 'plain',
-        items: [...(wayBack ? [describeVerdict(wayBack)] : []), ...fallback, ...broke, ...reasons],
+        items: [...(wayBack ? [describeVerdict(wayBack)] : []), ...faults, ...reasons],
         keep: wayBack ? 2 : 1,
       },
       { label: 'error', mood: 'failure', items: hasFailed ? listTalosctlErrors(reported?.problems) : [], keep: 1 },

@@ -62,6 +62,19 @@ function describeDone({ task, nodeState }: CurrentStep, participle: string): str
   return (task.kind === 'rollback' && describeRollbackResult(nodeState.direction)) || participle;
 }
 
+function shortenFailure(
+  state: RunState,
+  mark: NodeOverview['mark'],
+  { node, nodeState }: CurrentStep,
+  participle: string,
+): string | null {
+  const isAtRest = isStopped(state) || state.phase === 'ended';
+  // A failed step may have drained its node, which is then not "untouched".
+  if (mark !== 'faulty') return isAtRest && nodeState.condition === 'untouched' ? `not ${participle}` : null;
+  const hasFallenBack = nodeState.condition === 'rolled back' && state.step?.action !== 'rollback';
+  return hasFallenBack || state.phase === 'confirming' ? getNodeConditionLabel(node, nodeState) : null;
+}
+
 /** Returns null if the overview's own words are short enough. */
 function shortenStatus(
   state: RunState,
@@ -73,8 +86,8 @@ function shortenStatus(
   const participle = getActionParticiple(task.kind, state.plan);
   if (mark === 'done') return describeDone(turn, participle);
   if (mark === 'rolled back') return 'rolled back';
-  if (mark === 'faulty' && state.phase === 'confirming' && nodeState.state === 'failed')
-    return getNodeConditionLabel(turn.node, nodeState);
+  const failure = nodeState.state === 'failed' && shortenFailure(state, mark, turn, participle);
+  if (failure) return failure;
   if (mark !== 'current' && mark !== 'waiting') return null;
   if (isStopped(state) || isMovingBack(state)) return nodeState.starts === 0 ? `not ${participle}` : null;
   if (mark === 'waiting') return null;

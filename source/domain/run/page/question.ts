@@ -6,7 +6,8 @@ import { createAppNamer } from '../../kubernetes/workload.ts';
 import { describeStoppedPod } from '../../preflight/stop-pods.ts';
 import { isWarningSeen } from '../../preflight/warning-keys.ts';
 import { isDowngrade } from '../../upgrade/path.ts';
-import { describeRunChoice, getChoicePrompt } from '../choices/choices.ts';
+import { describeRunChoice, getChoicePrompt, withoutTalosctl } from '../choices/choices.ts';
+import { endsTalosctlFirst } from '../choices/screen-choices.ts';
 import { listPendingInterruptions } from '../drain/pending-forecast.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
 import { getStepLabel, infoByAction, isDownAfterTask } from '../kinds.ts';
@@ -21,7 +22,14 @@ import { listKeyedWarnings } from '../recheck/question-warnings.ts';
 import type { RunCheck } from '../recheck/recheck-repair.ts';
 import type { PendingConfirmation, RunAction, RunState, RunUserChoice } from '../types.ts';
 import { describeUndoneChanges } from '../undo/move-back-text.ts';
-import { describeEtcdSpare, getSoFarFact, listDownApps, minOutageNames, toWholeFact } from './facts.ts';
+import {
+  describeEtcdSpare,
+  describeNoOutage,
+  getSoFarFact,
+  listDownApps,
+  minOutageNames,
+  toWholeFact,
+} from './facts.ts';
 import type { PageTopic, RunPageInput } from './types.ts';
 
 /** The warnings of these checks are about an outage, the quorum or data, so they show at every question. */
@@ -55,7 +63,11 @@ const notesByOutcome: Partial<Record<Interruption['outcome'], string>> = {
   unknown: 'unknown if it can move',
 };
 
-export function listOutageFacts(all: readonly Interruption[] | null, downNow: readonly string[] = []): readonly Fact[] {
+export function listOutageFacts(
+  all: readonly Interruption[] | null,
+  downNow: readonly string[] = [],
+  isPlain = false,
+): readonly Fact[] {
   if (!all) return [{ label: 'down', mood: 'unknown', items: ['unknown, because the pods cannot be read'], keep: 1 }];
   const name = createAppNamer(all.flatMap(({ key, clients = [] }) => [key, ...clients]));
   const groups = groupInterruptions(all, '').filter(({ isNoticed }) => isNoticed);
@@ -73,7 +85,7 @@ export function listOutageFacts(all: readonly Interruption[] | null, downNow: re
   return [
     down.length > 0
       ? { label: 'down', mood: 'warning', items: down, isList: true, keep: minOutageNames }
-      : { label: 'down', mood: 'plain', items: ['no app'], keep: 1 },
+      : { label: 'down', mood: 'plain', items: [describeNoOutage({ isPlain })], keep: 1 },
     {
       label: 'restarts',
       mood: 'plain',
@@ -129,7 +141,7 @@ export function buildQuestionTopic(input: RunPageInput, pending: PendingConfirma
     title: takesDown ? `while ${name} ${isDownAfterTask(turn.task) ? 'is down' : 'reboots'}` : name,
     facts: [
       toWholeFact('cause', 'plain', describeRowEnd(state)),
-      ...(takesDown ? listOutageFacts(listPendingInterruptions(state), listDownApps(input) ?? []) : []),
+      ...(takesDown ? listOutageFacts(listPendingInterruptions(state), listDownApps(input) ?? [], input.isPlain) : []),
       ...listRiskFacts(input, pending, turn),
       turn.task.kind === 'reboot'
         ? { label: 'effect', mood: 'plain', items: effects }
@@ -141,16 +153,19 @@ export function buildQuestionTopic(input: RunPageInput, pending: PendingConfirma
 }
 
 /** What the user must see to confirm all remaining workers with one word, beyond the question about this one. */
-export function listRowFacts(state: RunState): readonly Fact[] {
+export function listRowFacts(state: RunState, isPlain = false): readonly Fact[] {
   const pending = state.pendingConfirmation;
   if (!pending || !canConfirmRow(state)) return [];
   const warnings = listTextsOf(describeRowExtras(state, 0), 'risk');
-  const outages = listOutageFacts(pending.ahead ? listInterruptions(getRowForecast(pending), 'all') : null);
+  const interruptions = pending.ahead ? listInterruptions(getRowForecast(pending), 'all') : null;
+  const outages = listOutageFacts(interruptions, [], isPlain);
   return [...outages, toWholeFact('risk', 'warning', warnings)];
 }
 
 /** What a choice does, before the user types its word. */
-export function buildChoiceTopic({ state, reported }: RunPageInput, choice: RunUserChoice): PageTopic {
+export function buildChoiceTopic(input: RunPageInput, choice: RunUserChoice): PageTopic {
+  const { reported } = input;
+  const state = endsTalosctlFirst(input.state, choice, reported) ? withoutTalosctl(input.state) : input.state;
   const does = describeRunChoice(choice, state, reported);
   const purpose = getChoicePrompt(choice, state)?.purpose ?? choice;
   const isRow = choice === 'all workers';
@@ -165,7 +180,7 @@ export function buildChoiceTopic({ state, reported }: RunPageInput, choice: RunU
     facts: [
       toWholeFact('failing', 'failure', listTextsOf(effects, 'error')),
       toWholeFact('risk', 'warning', listTextsOf(effects, 'risk')),
-      ...(isRow ? listRowFacts(state) : []),
+      ...(isRow ? listRowFacts(state, input.isPlain) : []),
       toWholeFact('effect', 'plain', [does, ...(isRow ? [] : listTextsOf(effects, 'effect')), ...undone]),
       { label: 'now', mood: 'plain', items: left.filter((text) => !does.includes(text)) },
     ],

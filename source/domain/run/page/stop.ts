@@ -7,20 +7,18 @@ import type { CurrentStep } from '../kinds/kind.ts';
 import { formatOldSystem } from '../machine/installation.ts';
 import { findAbsence } from '../stop/absence.ts';
 import { type StopNote, watchNote } from '../stop/advice.ts';
-import { mayQuoteError, shortenCause } from '../stop/cause-briefs.ts';
-import { classifyStop } from '../stop/classify.ts';
+import { summarizeCause } from '../stop/cause-briefs.ts';
+import { classifyStop, type Stop } from '../stop/classify.ts';
 import { formatCause } from '../stop/diagnosis.ts';
-import type { RunState, StopCause } from '../types.ts';
+import type { StopReason } from '../stop/reasons.ts';
+import type { NodeCondition, RunState, StopCause } from '../types.ts';
 import { assessMoveBack, assessRollback, type UndoResult } from '../undo/go-back-text.ts';
 import { hasSameCauseAfterRollback } from '../undo/lasting-fault.ts';
 import { isUnread, listStoppingDifferences } from '../undo/move-back.ts';
 import { formatBlamedNodes } from '../undo/move-back-text.ts';
 import { toPageChoice } from './choices.ts';
-import { formatReason, getDownFact, getLiveRiskFact, listDownApps, toWholeFact } from './facts.ts';
+import { describeNoOutage, formatReason, getDownFact, getLiveRiskFact, listDownApps, toWholeFact } from './facts.ts';
 import type { PageTopic, RunPageInput } from './types.ts';
-
-/** A longer sentence would not fit in one row of 80 columns. */
-const maxAnswerLength = 76;
 
 const listFailingApps = (state: RunState): readonly string[] => [
   ...new Set(listStoppingDifferences(state).flatMap(({ subject }) => subject.app ?? [])),
@@ -47,10 +45,9 @@ export const describeVerdict = ({ isLikelyCause, version, text }: UndoResult): s
   isLikelyCause ? `probably ${version}, because undoing it has helped` : text;
 
 function splitCause(state: RunState, cause: StopCause, headline: Answer): readonly [Answer, ...string[]] {
-  const brief = shortenCause(cause);
-  if (!brief || (headline.text.length <= maxAnswerLength && !mayQuoteError(cause))) return [headline];
+  const { brief, detail } = summarizeCause(cause);
   const opening = hasSameCauseAfterRollback(state) ? 'The rollback did not help' : 'Stopped';
-  return [{ ...headline, text: `${opening}: ${brief}.` }, formatCause(cause)];
+  return [{ ...headline, text: `${opening}: ${brief}.` }, ...(detail === null ? [] : [detail])];
 }
 
 /** Returns the answer, and what it has left out of the headline. */
@@ -81,13 +78,28 @@ function withChoiceGoal(note: StopNote, state: RunState, turn: CurrentStep): Sto
   return { ...note, text: `Fix the cause, then choose "${goal}".` };
 }
 
-/** Leaves out that a node went silent, if that is the headline. */
-function listCauses(input: RunPageInput): readonly string[] {
+/** Whether the reason is only the run's own view of what the doctor has found. */
+function isSymptom({ key, origin, node }: StopReason, cause: StopCause, { kind }: Stop): boolean {
+  if (origin === 'check') return kind === 'held';
+  if (key === 'quorum') return cause.kind === 'etcd-quorum';
+  if (node === null || !cause.nodes.includes(node)) return false;
+  return origin === 'node' || origin === 'talosctl' || (cause.kind === 'not-responding' && key === `silent ${node}`);
+}
+
+/** In these conditions, the headline says what was seen of the node. */
+const evidentConditions: readonly NodeCondition[] = ['rolled back', 'installed, not rebooted'];
+
+/** Leaves out the reasons that repeat the headline. The details have them all. */
+function listCauses(input: RunPageInput, { nodeState }: CurrentStep): readonly string[] {
   const stop = classifyStop(input.state, input.reported);
   if (!stop || stop.lead === 'recovery') return [];
   const cause = stop.lead === 'doctor' ? input.state.diagnosis?.cause : null;
-  const repeated = cause?.kind === 'not-responding' ? cause.nodes.map((name) => `silent ${name}`) : [];
-  return stop.reasons.filter(({ key }) => !repeated.includes(key)).map((reason) => formatReason(reason, input));
+  const isEvident = stop.kind === 'node failed' && evidentConditions.includes(nodeState.condition);
+  const isRepeated = (reason: StopReason, index: number): boolean =>
+    cause ? isSymptom(reason, cause, stop) : isEvident && index > 0 && reason.origin === 'node';
+  return stop.reasons
+    .filter((reason, index) => !isRepeated(reason, index))
+    .map((reason) => formatReason(reason, input));
 }
 
 function buildFaultTopic(input: RunPageInput, turn: CurrentStep, stop: RunStop): PageTopic {
@@ -96,6 +108,7 @@ function buildFaultTopic(input: RunPageInput, turn: CurrentStep, stop: RunStop):
   const notes = [...stop.notes, ...stop.outlook]
     .filter((note) => note !== watchNote && !note.isPlainOnly)
     .map((note) => withChoiceGoal(note, state, turn));
+  const { cause } = state.diagnosis ?? {};
   const apps = answer.mood === 'failure' ? listFailingApps(state) : [];
   const down = getDownFact(input);
   const isServed = listTextsOf(notes, 'down').length > 0 && listDownApps(input)?.length === 0;
@@ -107,12 +120,15 @@ function buildFaultTopic(input: RunPageInput, turn: CurrentStep, stop: RunStop):
     answer,
     title: 'what happened',
     outlook: stop.outlook.includes(watchNote) ? watchNote.text : undefined,
+    details: [
+      { label: 'cause', mood, items: cause && summarizeCause(cause).detail === null ? [formatCause(cause)] : [] },
+    ],
     facts: [
       // The other applications' causes would say the same again.
       {
         label: 'cause',
         mood,
-        items: [...rest, ...listCauses(input).slice(0, apps.length > 1 ? 1 : 3)],
+        items: [...rest, ...listCauses(input, turn).slice(0, apps.length > 1 ? 1 : 3)],
         keep: rest.length + 1,
       },
       toWholeFact('error', 'failure', listTextsOf(notes, 'error')),
@@ -122,7 +138,7 @@ function buildFaultTopic(input: RunPageInput, turn: CurrentStep, stop: RunStop):
         items: apps.length > 1 ? apps.map(createAppNamer(live?.apps?.all ?? apps)) : [],
         isList: true,
       },
-      isServed ? { ...down, items: ['no app; the old pods still serve'] } : down,
+      isServed ? { ...down, items: [`${describeNoOutage(input)}; the old pods still serve`] } : down,
       toWholeFact('risk', 'warning', listTextsOf(notes, 'risk')),
       getLiveRiskFact(input),
       { label: 'what to do', mood: 'plain', items: [...listTextsOf(notes, 'what to do'), ...inspection], keep: 1 },
@@ -142,7 +158,7 @@ function buildMissingTopic(input: RunPageInput, { node: { name } }: CurrentStep,
     },
     title: 'what happened',
     facts: [
-      toWholeFact('error', 'failure', cause ? [cause.text] : stop.causes.slice(0, 1)),
+      toWholeFact('error', 'failure', cause ? [summarizeCause(cause).detail ?? cause.text] : stop.causes.slice(0, 1)),
       getDownFact(input),
       getLiveRiskFact(input),
       toWholeFact('what to do', 'plain', [`Look at ${name}’s console. If it hangs, power it off and on.`]),

@@ -81,8 +81,10 @@ const getReportParticiple = (report: RunReport): string =>
 const isDowngradeStep = ({ versionBefore, versionPlanned }: ReportNode): boolean =>
   goesBack({ from: versionBefore, to: versionPlanned });
 
-const formatCondition = (node: ReportNode): string =>
-  node.condition === 'upgraded' && isDowngradeStep(node) ? 'downgraded' : getConditionLabel(node.condition);
+function formatCondition(node: ReportNode): string {
+  if (node.condition === 'untouched' && node.commands.length > 0) return `not ${infoByAction[node.task].participle}`;
+  return node.condition === 'upgraded' && isDowngradeStep(node) ? 'downgraded' : getConditionLabel(node.condition);
+}
 
 function summaryLines(report: RunReport): readonly string[] {
   const { outcome, title, nodes } = report;
@@ -104,10 +106,8 @@ function summaryLines(report: RunReport): readonly string[] {
 /** The later sections have the rest. */
 const maxItemsInShort = 8;
 
-const pageLines = (page: RunPageData): readonly string[] => {
-  const facts = bulletLines(formatPageFacts(page, undefined, maxItemsInShort).map(escapeText));
-  return [escapeText(page.answer.text), ...(facts.length > 0 ? ['', ...facts] : [])];
-};
+const pageLines = (page: RunPageData): readonly string[] =>
+  bulletLines(formatPageFacts(page, undefined, maxItemsInShort).map(escapeText));
 
 function listRunFacts({ cluster, snapshot, startedAt, endedAt, seconds, journal }: RunReport): readonly string[] {
   const taken =

@@ -1,11 +1,12 @@
 import { joinFirst } from '../../base/count-text.ts';
 import type { FindingName } from '../../cluster/status/finding-kinds.ts';
+import { removedMemberKey } from '../../doctor/etcd/etcd-member.ts';
+import { getConditionLabel } from '../overview/condition-text.ts';
 import type { StopCause } from '../types.ts';
 
-type Briefs = Readonly<Partial<Record<FindingName, string>>>;
+// Any text of the doctor may quote another program's error, so a headline is made only of the words here.
 
-/** The doctor's text for these may quote another program's error, which has no place in a headline. */
-const briefsOfQuotingKinds: Briefs = {
+const briefsByKind: Readonly<Partial<Record<FindingName, string>>> = {
   access: 'the Talos API cannot be reached',
   'not-responding': 'Talos is not responding',
   'api-down': 'the Kubernetes API is down',
@@ -15,10 +16,6 @@ const briefsOfQuotingKinds: Briefs = {
   controller: 'a Talos controller fails',
   task: 'a boot task has failed',
   condition: 'Talos is not ready',
-};
-
-const briefsByKind: Briefs = {
-  ...briefsOfQuotingKinds,
   talosconfig: 'the talosconfig does not work',
   'other-secrets': 'the talosconfig is refused',
   maintenance: 'Talos is in maintenance mode',
@@ -43,13 +40,54 @@ const briefsByKind: Briefs = {
   kubernetes: 'Kubernetes is not ready',
   'data-unavailable': 'data is unavailable',
   'data-degraded': 'data is degraded',
+  reboots: 'Talos keeps rebooting',
+  hardware: 'the hardware reports errors',
+  'image-damaged': 'an image is damaged',
+  'network-card': 'a network card fails',
+  link: 'a network link fails',
+  'address-overlap': 'network addresses overlap',
+  route: 'routing fails',
+  kubespan: 'KubeSpan fails',
+  mtu: 'the MTU does not fit',
+  'virtual-ip': 'the virtual IP does not work',
+  'out-of-memory': 'memory has run out',
+  memory: 'memory is low',
+  kernel: 'the kernel reports errors',
+  setting: 'a setting does not work',
+  diagnostic: 'Talos warns about its setup',
+  stage: 'Talos is not fully running',
+  bootstrap: 'etcd is not bootstrapped',
+  'etcd-slow': 'etcd is slow',
+  'etcd-leftover': 'etcd has a leftover member',
+  'kubelet-certificate': 'the kubelet has no valid certificate',
+  'node-condition': 'Kubernetes reports a bad node condition',
+  'lost-node': 'a node is missing',
+  storage: 'the storage is not healthy',
+  cordon: 'scheduling is disabled',
 };
 
-export const mayQuoteError = ({ kind = '' }: StopCause): boolean => Object.hasOwn(briefsOfQuotingKinds, kind);
+interface CauseSummary {
+  /** For the headline. */
+  readonly brief: string;
+  /** What the doctor's text adds to that. */
+  readonly detail: string | null;
+}
 
-/** The cause in a few words. Returns null if only the doctor's own text describes it. */
-export function shortenCause({ kind, nodes }: StopCause): string | null {
-  const brief = Object.entries(briefsByKind).find(([name]) => name === kind)?.[1];
-  if (!brief) return null;
-  return nodes.length > 0 ? `${brief} on ${joinFirst(nodes, 2)}` : brief;
+const silenceLabel = getConditionLabel('does not answer');
+
+export function summarizeCause({ kind, key, nodes, text, error }: StopCause): CauseSummary {
+  const names = joinFirst(nodes, 2);
+  const where = nodes.length > 0 ? ` on ${names}` : '';
+  if (kind === 'not-responding' && nodes.length > 0) {
+    const brief = `${names} ${nodes.length > 1 ? 'are' : 'is'} ${silenceLabel}`;
+    return { brief, detail: text.replace(`${silenceLabel}: `, '') };
+  }
+  if (key === removedMemberKey && nodes.length === 1)
+    return { brief: `${names} is no longer an etcd member`, detail: null };
+  const [keyType, service] = key.split(':');
+  if (keyType === 'service' && (kind === 'service' || kind === 'extension'))
+    return { brief: `${service} is not healthy${where}`, detail: error ? null : text };
+  // Older journals do not record the kind.
+  const brief = Object.entries(briefsByKind).find(([name]) => name === kind)?.[1] ?? 'a health check fails';
+  return { brief: brief + where, detail: kind === 'etcd-quorum' ? null : text };
 }

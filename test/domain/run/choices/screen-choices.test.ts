@@ -3,6 +3,7 @@ import { listAvailableChoices } from '../../../../source/domain/run/choices/choi
 import { endsTalosctlFirst, getScreenPrompt } from '../../../../source/domain/run/choices/screen-choices.ts';
 import { describeQuitWithUncordon } from '../../../../source/domain/run/recheck/leftovers.ts';
 import type { NodeObservation } from '../../../../source/domain/run/types.ts';
+import { buildObservation } from '../../../../source/domain/run/verify/health.ts';
 import { afterFirstNode, failingOn, stopAtGate } from '../overview-lab.ts';
 import { drive, unchanged, upgraded, working } from '../run-lab.ts';
 
@@ -22,6 +23,13 @@ it('ends talosctl as a part of an uncordon once the node has rebooted', () => {
 
 it('offers no uncordon while talosctl may still reboot the node', () => {
   expect(getScreenPrompt(stopCordoned(unchanged), 'uncordon')).toBeNull();
+});
+
+it('offers no skip while talosctl may still reboot a silent node', () => {
+  const run = working();
+  run.see(buildObservation({ member: null }));
+  run.timeIsUp();
+  expect(getScreenPrompt(run.state(), 'skip')).toBeNull();
 });
 
 it('ends a stopped run on Enter if it leaves nothing behind, and still takes its words', () => {

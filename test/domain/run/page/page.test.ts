@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Fact, FactLabel, Mood } from '../../../../source/domain/base/frame.ts';
+import { findingNames } from '../../../../source/domain/cluster/status/finding-kinds.ts';
 import { toWholeFact } from '../../../../source/domain/run/page/facts.ts';
 import { buildRunPage, formatPageFacts, limitFacts, mergeFacts } from '../../../../source/domain/run/page/page.ts';
 import type { LiveFacts, RunPageData, RunPageInput } from '../../../../source/domain/run/page/types.ts';
@@ -78,7 +79,7 @@ describe('a question', () => {
 
 describe('a node in progress', () => {
   it.each([
-    [[], ['no app']],
+    [[], ['none of your apps']],
     [[appKey('db')], ['db, until m1mac is back']],
     [
       [appKey('db'), appKey('web')],
@@ -179,14 +180,23 @@ describe('a stop', () => {
     });
     const { answer, facts } = pageOf(state);
     expect(answer.text).toBe('Stopped: the disk is full on m1mac.');
-    expect(limitFacts(facts, 0)[0]?.items[0]).toBe(`m1mac: ${text}`);
+    expect(limitFacts(facts, 0)[0]?.items[0]).toBe(text);
   });
 
   it('keeps a raw error out of the answer, however short it is', () => {
     const cause = causeOn('m1mac', { kind: 'not-responding', text: 'not responding: EOF' });
     const page = pageOf(diagnosed(stopAtGate(afterFirstNode(), crashing('web')).state(), { cause }));
-    expect(page.answer.text).toBe('Stopped: Talos is not responding on m1mac.');
-    expect(itemsOf(page, 'cause')[0]).toBe('m1mac: not responding: EOF');
+    expect(page.answer.text).toBe('Stopped: m1mac is not responding.');
+    expect(itemsOf(page, 'cause')[0]).toBe('EOF');
+  });
+
+  it('never quotes the doctor in the answer, whatever the kind of the cause', () => {
+    const stopped = stopAtGate(afterFirstNode(), crashing('web')).state();
+    for (const kind of [...findingNames, undefined]) {
+      const page = pageOf(diagnosed(stopped, { cause: causeOn('m1mac', { kind, text: 'EOF' }) }));
+      expect(page.answer.text, kind).not.toContain('EOF');
+      expect(formatPageFacts(page).join(), kind).toContain('EOF');
+    }
   });
 
   it('does not advise a power cycle if the node went silent before its reboot', () => {
