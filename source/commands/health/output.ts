@@ -16,6 +16,25 @@ const glyphByHealthState: Readonly<Record<HealthCheckState, string>> = {
   failed: statusGlyphs.blocked,
 };
 
+/** talosctl names a step for what it waits for. JSON keeps those names. */
+const titlesByStep: ReadonlyMap<string, string> = new Map([
+  ['etcd to be healthy', 'etcd is healthy'],
+  ['etcd members to be consistent across nodes', 'all nodes list the same etcd members'],
+  ['etcd members to be control plane nodes', 'etcd members are control planes'],
+  ['apid to be ready', 'apid is ready'],
+  ['all nodes memory sizes', 'nodes have enough memory'],
+  ['all nodes disk sizes', 'disks are large enough'],
+  ['kubelet to be healthy', 'kubelets are healthy'],
+  ['all nodes to finish boot sequence', 'nodes have booted'],
+  ['all k8s nodes to report', 'nodes are registered in Kubernetes'],
+  ['all control plane static pods to be running', 'control plane static pods are running'],
+  ['all control plane components to be ready', 'control plane components are ready'],
+  ['all k8s nodes to report ready', 'nodes are Ready'],
+  ['kube-proxy to report ready', 'kube-proxy is ready'],
+  ['coredns to report ready', 'coredns is ready'],
+  ['all k8s nodes to report schedulable', 'nodes are schedulable'],
+]);
+
 const stateColumnWidth = 'not allowed'.length;
 
 /** Returns the talos-tui command that shows more about a finding. */
@@ -28,7 +47,8 @@ function getDetailsCommand(lookAt: InspectTarget, nodeName: (address: string) =>
 
 /** Each finding appears below its check, with its remedy and the command that shows more. */
 export function formatHealthCheck(check: HealthCheck, nodeName: (address: string) => string): readonly string[] {
-  const { state, title, summary, findings } = check;
+  const { state, summary, findings } = check;
+  const title = titlesByStep.get(check.id) ?? check.title;
   const before = `${glyphByHealthState[state]} ${state.padEnd(stateColumnWidth)}  `;
   const indent = ' '.repeat(before.length);
   const own = findings.length > 0 || summary === '' ? title : `${title}: ${summary}`;

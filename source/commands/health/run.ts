@@ -63,7 +63,7 @@ async function runHealthChecks({ engine, talosOnly, print: printLines }: HealthC
   printLines?.([`Talos checks of ${cluster}`, ...talos.flatMap((one) => formatHealthCheck(one, nameOf))]);
   const outcome = { cluster, context: state.context, isAnswered: isAnyNodeResponding(state), talos, talosctl: null };
   if (talosOnly) return outcome;
-  printLines?.(['', 'talosctl health waits for:']);
+  printLines?.(['', 'talosctl health (waits up to a minute if something is unhealthy)']);
   const talosctl = await runTalosctlHealth(engine, (one) => printLines?.(formatHealthCheck(one, nameOf)));
   const { steps, error } = talosctl;
   printLines?.(steps.filter((one) => one.state !== 'passed').flatMap((one) => formatHealthCheck(one, nameOf)));
@@ -103,7 +103,7 @@ export async function runHealthCommand(program: ProgramOptions, talosOnly: boole
     const engine = await readClusterOnce({ ...setup, readsStorage: true }, shutdown);
     await engine.apiServers.read();
     await engine.storage.whenRead();
-    if (!talosOnly && process.stderr.isTTY)
+    if (!talosOnly && program.json && process.stderr.isTTY)
       printWarning('talosctl health waits up to a minute if something is unhealthy');
     const outcome = await runHealthChecks({ engine, talosOnly, print: program.json ? null : printer.print });
     printer.print(program.json ? [formatHealthJson(outcome).trimEnd()] : ['', healthSummary(outcome)]);

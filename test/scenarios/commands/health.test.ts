@@ -18,8 +18,8 @@ describe('talos-tui health', () => {
       const { exitCode, stdout } = await replayed(`${version}/degraded`, 'health');
       expect(exitCode).toBe(1);
       expect(stdout).toMatch(/^✖ failed +services are up$/m);
-      expect(stdout).toMatch(/^✔ passed +apid to be ready$/m);
-      expect(stdout).toMatch(/^✖ failed +kubelet to be healthy$/m);
+      expect(stdout).toMatch(/^✔ passed +apid is ready$/m);
+      expect(stdout).toMatch(/^✖ failed +kubelets are healthy$/m);
       expect(stdout).toContain('→ talos-tui logs ryzen -s kubelet');
     },
   );
