@@ -17,9 +17,11 @@ import {
   getClusterAlarmRemedy,
 } from '../domain/cluster/etcd/etcd-text.ts';
 import { type EtcdStatus, getNodeRole } from '../domain/cluster/nodes/node.ts';
+import { listChainFindings } from '../domain/doctor/confirmation.ts';
+import { findEtcdQuota, isNearDefaultQuota } from '../domain/doctor/etcd/etcd-space.ts';
 import type { ClusterState } from '../state/cluster.ts';
-import { selectFindings } from '../state/findings.ts';
-import { selectEtcd, selectEtcdDoubt, selectMembers } from '../state/selectors.ts';
+import { selectFullDiagnosis, toFullDoctorInput } from '../state/findings.ts';
+import { selectEtcd, selectEtcdDoubt, selectMembers, selectNodes } from '../state/selectors.ts';
 import { exitCodes } from '../text/errors.ts';
 import { unknownText } from './format.ts';
 import type { DetailLine, SheetColumn, SheetRow, SheetSection, SheetTone } from './sheet.ts';
@@ -218,7 +220,20 @@ function alarmListSection(cluster: ClusterState, members: readonly EtcdMemberVie
   };
 }
 
-const findQuotaWarning = (cluster: ClusterState) => selectFindings(cluster).find(({ name }) => name === 'etcd-space');
+/** The page shows the size, so it does not wait for a second round to confirm the warning. */
+function findQuotaWarning(cluster: ClusterState) {
+  const chains = cluster.round ? selectFullDiagnosis(cluster, cluster.round.readings).chains : [];
+  return chains.flatMap(listChainFindings).find(({ name }) => name === 'etcd-space');
+}
+
+/** A large database is only fine once it is known to have a larger quota. */
+function isQuotaInDoubt(cluster: ClusterState): boolean {
+  if (!selectNodes(cluster.nodes).some(isNearDefaultQuota)) return false;
+  if (!cluster.round) return true;
+  return toFullDoctorInput(cluster, cluster.round.readings).diagnosedNodes.some(
+    (diagnosed) => isNearDefaultQuota(diagnosed.node) && findEtcdQuota(diagnosed) === null,
+  );
+}
 
 function buildQuotaRemarks(cluster: ClusterState): readonly DetailLine[] {
   const warning = findQuotaWarning(cluster);
@@ -237,8 +252,10 @@ function getVerdict(cluster: ClusterState): ViewVerdict {
     ...(etcd.alarms ?? []).map(({ alarm }) => alarm),
     ...selectMembers(cluster).flatMap((member) => (hasAlarm(member) ? member.alarms : [])),
   ]);
-  if (alarms.size === 0 && status.severity === 'fine' && findQuotaWarning(cluster))
-    return { text: `low on space; ${status.text}`, severity: 'warning' };
+  if (alarms.size === 0 && status.severity === 'fine') {
+    if (findQuotaWarning(cluster)) return { text: `low on space; ${status.text}`, severity: 'warning' };
+    if (isQuotaInDoubt(cluster)) return { text: `quota not checked; ${status.text}`, severity: 'not known' };
+  }
   if (alarms.size === 0 || !etcd.quorum?.held) return status;
   const effect = alarms.has('NOSPACE') || alarms.has('CORRUPT') ? ', so Kubernetes cannot write' : '';
   return { text: `alarm ${[...alarms].join(' and ')}${effect}`, severity: 'grave' };

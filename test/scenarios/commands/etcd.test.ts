@@ -184,8 +184,9 @@ describe('talos-tui etcd', () => {
 it('the page names a member that is near its quota, and the member that f defragments', async () => {
   const terminal = openLab({ faults: ['etcd-nearly-full:intel'] }).view(size);
   await terminal.waitFor(/NODE +ADDRESS +ROLE +HEALTH/);
-  await pass(60_000);
   terminal.write('e');
+  await terminal.waitFor('1.9 GB');
+  expect(terminal.text()).not.toContain('✔ 3 of 3');
   await terminal.waitFor('▲ low on space; 3 of 3 members healthy');
   expect(terminal.text()).toContain('of intel is close to its quota: 1.9 GB of 2.1 GB');
   expect(terminal.text()).toContain('f defragment ryzen');
