@@ -1,6 +1,6 @@
 import { describeStartFirst } from '../../domain/drain/moves.ts';
 import { forecastInterruptions } from '../../domain/forecast/interruptions.ts';
-import { describeInterruptions } from '../../domain/forecast/text.ts';
+import { describeStartingFirst } from '../../domain/forecast/text.ts';
 import type { ImageChoice, NodePlan, UpgradePlan } from '../../domain/preflight/plan.ts';
 import type { Finding } from '../../domain/preflight/survey.ts';
 import { formatStepsAsScript } from '../../domain/run/machine/dialogue.ts';
@@ -51,13 +51,11 @@ function schematicDetailLines(choice: ImageChoice): readonly string[] {
   ];
 }
 
+/** The commands name the image, so this only says where an unusual one comes from. */
 function imageDetailLines(choice: ImageChoice): readonly string[] {
-  const { image, notes } = choice;
+  const { image, how, notes } = choice;
   return [
-    formatLabelledLine(
-      'image',
-      image === null ? describeImageOrigin(choice) : `${image} (${describeImageOrigin(choice)})`,
-    ),
+    ...(image !== null && how === 'schematic' ? [] : [formatLabelledLine('image', describeImageOrigin(choice))]),
     ...(image === null ? [] : schematicDetailLines(choice)),
     ...notes.map((note) => formatLabelledLine('note', note)),
   ];
@@ -73,9 +71,8 @@ function upgradedNodeLines(node: NodePlan, number: string): readonly string[] {
   return [
     `  ${number}  ${formatNodeHeading(node, versions)}`,
     ...(node.image ? imageDetailLines(node.image) : []),
-    ...(node.meanwhile.length > 0 ? [formatLabelledLine('while down', node.meanwhile.join('; '))] : []),
-    ...describeInterruptions(forecastInterruptions(node.forecastRequest), node.name).map((text, index) =>
-      formatLabelledLine(index === 0 ? 'workloads' : '', text),
+    ...describeStartingFirst(forecastInterruptions(node.forecastRequest) ?? [], node.name).map((text) =>
+      formatLabelledLine('workloads', text),
     ),
   ];
 }
@@ -112,7 +109,8 @@ function tableLines(plan: UpgradePlan): readonly string[] {
 }
 
 function pathSectionLines({ path, step }: UpgradePlan): readonly string[] {
-  if (path.steps.length === 0) return [];
+  // The nodes show the versions of a single step.
+  if (path.steps.every((other) => other === step && !other.etcd)) return [];
   return [
     `Path: ${upgradePathText(path, step)}`,
     ...upgradePathLines(path, unlimitedWidth).map((line) => ` ${lineToText(line)}`),
@@ -123,15 +121,25 @@ function pathSectionLines({ path, step }: UpgradePlan): readonly string[] {
 const indentedFindingLines = (finding: Finding, name: string | null): readonly string[] =>
   findingLines(finding, name, unlimitedWidth).map((line) => `   ${lineToText(line)}`);
 
+/** Their summaries are worth reading even if they pass. */
+const informativeChecks: ReadonlySet<string> = new Set(['talosctl', 'drain', 'storage', 'extensions']);
+
+/** Checks that simply passed share a line. */
 function checksSectionLines({ checks, nodes }: UpgradePlan): readonly string[] {
-  const lines = checks.flatMap((check) =>
-    checkTextLines(
-      `  ${statusGlyphs[isCheckDeferred(check) ? 'skipped' : check.status]} ${check.title}`,
-      check,
-      nodes,
-      indentedFindingLines,
-    ),
+  const passed = checks.filter(
+    (check) => check.status === 'passed' && !isCheckDeferred(check) && !informativeChecks.has(check.id),
   );
+  const lines = checks
+    .filter((check) => !passed.includes(check))
+    .flatMap((check) =>
+      checkTextLines(
+        `  ${statusGlyphs[isCheckDeferred(check) ? 'skipped' : check.status]} ${check.title}`,
+        check,
+        nodes,
+        indentedFindingLines,
+      ),
+    );
+  if (passed.length > 0) lines.push(`  ${statusGlyphs.passed} ${passed.map(({ title }) => title).join(', ')}`);
   return [`Checks: ${checkCountsText(checks)}`, ...lines, ''];
 }
 

@@ -113,6 +113,13 @@ export function formatInterruptionGroup(
 const maxMildNames = 3;
 const maxClientLines = 3;
 
+/** Returns a line for the apps whose new pods start first, if there are any. */
+export const describeStartingFirst = (all: readonly Interruption[], node: string): readonly string[] =>
+  groupInterruptions(
+    all.filter((workload) => getShownOutcome(workload) === startsFirstLabel),
+    node,
+  ).map((group) => formatInterruptionGroup(group, all, Infinity));
+
 /** Returns a line for each outcome, and by default names every workload that is interrupted. */
 export const describeInterruptions = (
   all: readonly Interruption[] | null,

@@ -16,12 +16,12 @@ const applications = homelabApplications.filter(({ id }) =>
 const upgrade = ['upgrade', '--to', 'v1.13.3'];
 
 it.each([
-  [true, ['restarts elsewhere: mosquitto (Recreate)', 'starts elsewhere first: grafana']],
-  [false, ['restarts elsewhere: mosquitto, grafana']],
+  [true, [/^\d \w+ +nothing +mosquitto(?!,)/m, /starts elsewhere first: grafana/]],
+  [false, [/^\d \w+ +nothing +mosquitto, grafana/m]],
 ])('the plan says which pods start first if startPodsFirst is %s', async (startPodsFirst, lines) => {
   const lab = await openRunPractice({ scenario: { applications }, config: { upgrade: { startPodsFirst } } });
   const { stdout } = await lab.run(...upgrade, '--dry-run');
-  for (const line of lines) expect(stdout).toContain(line);
+  for (const line of lines) expect(stdout).toMatch(line);
   expect(stdout.includes('temporary pod labels and node taints')).toBe(startPodsFirst);
 });
 
