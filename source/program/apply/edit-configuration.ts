@@ -32,7 +32,7 @@ const createEndedEditResult = (sentence: string): EditResult => ({ kind: 'ended'
 
 const pendingConfigMessages = {
   staged: 'a configuration is staged for the next reboot: reboot the node first',
-  trial: 'a configuration is on trial: wait until it reverts, or apply it permanently',
+  trial: 'a configuration is in try mode: wait until it reverts, or apply it permanently',
 } as const;
 
 export function getEditFilePath(

@@ -93,7 +93,7 @@ export async function readDerivedState(
     const isPending =
       configurations.active?.documents && computeConfigDigest(configurations.active.documents) !== configuration;
     return isPending
-      ? { problem: 'a configuration is staged or on trial: first reboot it, or let the trial end' }
+      ? { problem: 'a configuration is staged or in try mode: first reboot it, or wait until it reverts' }
       : { configuration, derived: {}, updatedAt: configurations.active?.updatedAt ?? null };
   });
   for (const type of Object.keys(comparedResourceLabels)) {

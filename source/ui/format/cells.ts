@@ -38,7 +38,7 @@ export function summarizeDrift(nodes: readonly NodeComparison[]): string | null 
   const parts = [
     [differing, differing === 1 ? 'node has config drift' : 'nodes have config drift'],
     [count(({ pending }) => pending === 'staged'), 'staged'],
-    [count(({ pending }) => pending === 'trial'), 'on trial'],
+    [count(({ pending }) => pending === 'trial'), 'in try mode'],
   ] as const;
   const phrases = parts.flatMap(([number, text]) => (number === 0 ? [] : `${number} ${text}`));
   return phrases.length === 0 ? null : phrases.join(', ');

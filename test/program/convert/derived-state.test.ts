@@ -48,7 +48,7 @@ it("saves a node's derived state once per boot, without secrets", async () => {
 it('saves no baseline while a config is applied in try mode', async () => {
   const trial = documentsOf('machine: {type: worker, sysctls: {a: b}}');
   const failed = await saveDerivedState(engineWith('kubelet:v1', trial), folder, [node]);
-  expect(failed.get(node.address)).toContain('on trial');
+  expect(failed.get(node.address)).toContain('in try mode');
   expect(await readBaseline(folder, node)).toBeNull();
 });
 

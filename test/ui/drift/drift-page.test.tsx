@@ -344,7 +344,7 @@ describe('the node table', () => {
     expect(wide).not.toContain(notice);
     const narrow = await table(80);
     expect(narrow).not.toContain('DRIFT');
-    expect(narrow).toContain(` c config      2 nodes ${notice}, 1 on trial`);
+    expect(narrow).toContain(` c config      2 nodes ${notice}, 1 in try mode`);
   });
 
   it.each<[string, Partial<DriftState>]>([
