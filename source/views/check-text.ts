@@ -36,6 +36,8 @@ export function checkTextLines(
   return [hasOwnSummary(check) ? `${heading}: ${check.summary}` : heading, ...findings];
 }
 
+export const isOpenBlocker = ({ status, isOverridden }: Finding): boolean => status === 'blocked' && !isOverridden;
+
 export const listOverriddenFindings = (checks: readonly CheckResult[]): readonly Finding[] =>
   checks.flatMap(({ findings }) => findings.filter(({ isOverridden }) => isOverridden));
 

@@ -3,9 +3,9 @@ import type { Answer, Fact } from '../domain/base/frame.ts';
 import type { PowerPlan, PowerTask } from '../domain/power/types.ts';
 import type { UpgradePlan } from '../domain/preflight/plan.ts';
 import { describeOldTalosctl } from '../domain/preflight/split-upgrade.ts';
-import type { Finding } from '../domain/preflight/survey.ts';
 import { isDowngrade } from '../domain/upgrade/path.ts';
-import { listOverriddenFindings } from './check-text.ts';
+import { isOpenBlocker, listOverriddenFindings } from './check-text.ts';
+import { describePlanFinding, findPlanProblems, type PlanProblem } from './plan-blockers.ts';
 import { listPlanRows, type PlanPageInput, type PlanRow } from './plan-rows.ts';
 
 /** What a run will cost, or what stops it. */
@@ -14,19 +14,12 @@ export interface PlanPage {
   readonly kind: 'talos' | 'kubernetes' | PowerTask['kind'];
   readonly hasReboot: boolean;
   readonly nodes: readonly PlanRow[];
-  readonly blockers: readonly Pick<Finding, 'reason' | 'remedy'>[];
+  readonly blockers: readonly PlanProblem[];
   /** The most important first. */
   readonly facts: readonly Fact[];
 }
 
 type AnyPlan = PlanPageInput['plan'];
-
-const isBlocker = ({ status, isOverridden }: Finding): boolean => status === 'blocked' && !isOverridden;
-
-function describeFinding({ nodes }: AnyPlan, { address, concerns, reason }: Finding): string {
-  const name = nodes.find((node) => node.address === address)?.name;
-  return name === undefined || concerns.length === 0 || reason.includes(name) ? reason : `${name}: ${reason}`;
-}
 
 const verbsByTask: Readonly<Record<PowerTask['kind'], string>> = {
   reboot: 'reboot',
@@ -52,28 +45,10 @@ function describeGoal(input: PlanPageInput, nodes: readonly PlanRow[]): string {
   return `upgrade ${step.from} → ${step.to}${path.steps.length > 1 ? `, step 1 of ${path.steps.length}` : ''}`;
 }
 
-function describeRemedy({ fix, remedy, canOverride }: Finding): string | null {
-  if (!canOverride) return remedy;
-  return `${fix ?? remedy ?? 'wait'} (to override, press 3 first)`;
-}
-
-/** The first blocker of each check comes first, so that a long list cannot hide another kind of problem. */
-function listBlockers(plan: AnyPlan): PlanPage['blockers'] {
-  const byCheck = plan.checks.map(({ findings }) => findings.filter(isBlocker));
-  const ordered = [...byCheck.flatMap((all) => all.slice(0, 1)), ...byCheck.flatMap((all) => all.slice(1))];
-  const byCause = Map.groupBy(ordered, ({ cause }) => cause);
-  const describe = (finding: Finding): string =>
-    finding.cause && byCause.get(finding.cause)?.length !== 1 ? finding.cause : describeFinding(plan, finding);
-  const remedies = new Map(ordered.map((finding) => [describe(finding), describeRemedy(finding)]));
-  return [...remedies].map(([reason, remedy]) => ({ reason, remedy }));
-}
-
 const findHealthyStorage = ({ checks }: AnyPlan) =>
   checks.find(({ id, status }) => id === 'storage' && status === 'passed');
 
 function describeAside(input: PlanPageInput): string {
-  const blocked = input.plan.checks.filter(({ status }) => status === 'blocked');
-  if (blocked.length > 0) return blocked.map(({ title }) => title).join(', ');
   const overridden = listOverriddenFindings(input.plan.checks).length;
   if (overridden > 0) return `${overridden} overridden`;
   if (input.kind !== 'talos' || !input.duration) return '';
@@ -102,7 +77,6 @@ function buildAnswer(input: PlanPageInput, nodes: readonly PlanRow[], blockerCou
       return {
         mood: 'failure',
         text: `Blocked: fix ${pluralize(blockerCount, 'problem')} before you ${goal}.`,
-        aside: describeAside(input),
       };
   }
 }
@@ -122,19 +96,26 @@ function describeNoWayBack(input: PlanPageInput): readonly string[] {
 }
 
 /** Overridden blockers and the risks to quorum or data come first, and are never cut. */
-function buildRisks(input: PlanPageInput): Fact {
+function buildRisks(input: PlanPageInput, quorumRisks: readonly string[], blocked: ReadonlySet<string>): Fact {
   const { plan } = input;
   const warnings = plan.checks.flatMap(({ id, findings }) =>
     findings
-      .filter((one) => !isBlocker(one))
-      .map((one) => ({ text: describeFinding(plan, one), isGrave: one.isOverridden || quorumAndDataChecks.has(id) })),
+      .filter((finding) => !isOpenBlocker(finding))
+      .map((finding) => ({ ...finding, id, text: describePlanFinding(plan, finding) })),
   );
   const grave = new Set([
     ...describeNoWayBack(input),
-    ...warnings.flatMap(({ text, isGrave }) => (isGrave ? text : [])),
+    ...quorumRisks,
+    ...warnings.filter(({ id, isOverridden }) => isOverridden || quorumAndDataChecks.has(id)).map(({ text }) => text),
   ]);
-  const items = [...new Set([...grave, ...warnings.map(({ text }) => text)])];
-  if (input.kind === 'talos') items.push(...describeOldTalosctl(input.plan.nodes));
+  const isBlocked = plan.verdict === 'blocked';
+  const others = warnings
+    // Beside a blocker, most warnings are its consequences. But trouble on another node may be its cause.
+    .filter(({ id, address }) => !isBlocked || (id === 'stages' && address !== null && !blocked.has(address)))
+    // Every plan of this cluster has the same warning about its endpoint.
+    .toSorted((a, b) => Number(a.id === 'cluster-endpoint') - Number(b.id === 'cluster-endpoint'));
+  const items = [...new Set([...grave, ...others.map(({ text }) => text)])];
+  if (input.kind === 'talos' && !isBlocked) items.push(...describeOldTalosctl(input.plan.nodes));
   return { label: 'risk', mood: 'warning', items, keep: grave.size };
 }
 
@@ -143,29 +124,28 @@ function listKept({ nodes }: UpgradePlan): readonly string[] {
   return outcomes.length > 0 && outcomes.every((one) => one === 'kept') ? ['every node’s extensions'] : [];
 }
 
-function listFacts(input: PlanPageInput): readonly Fact[] {
+function listFacts(input: PlanPageInput, risks: Fact): readonly Fact[] {
   const { plan } = input;
   if (plan.verdict === 'nothing to do' && input.kind === 'power') return [];
-  const risks = buildRisks(input);
-  // Beside a blocker, most warnings are its consequences.
-  if (plan.verdict === 'blocked') return [{ ...risks, items: risks.items.slice(0, risks.keep) }];
+  if (plan.verdict === 'blocked') return [risks];
   const facts = [risks];
   const storage = findHealthyStorage(plan);
-  if (storage && input.kind === 'talos') facts.push({ label: 'storage', mood: 'done', items: [storage.summary] });
+  if (storage) facts.push({ label: 'storage', mood: 'done', items: [storage.summary] });
   if (input.kind === 'talos') facts.push({ label: 'kept', mood: 'done', items: listKept(input.plan) });
+  if (input.kind === 'power' && input.plan.request.task.kind === 'apply')
+    facts.push({ label: 'first', mood: 'plain', items: ['a dry run, in which the node may still refuse the change'] });
   if (input.kind === 'power')
     facts.push({ label: 'then', mood: 'plain', items: input.plan.afterwards.map(({ words }) => words) });
   return facts;
 }
 
 export function buildPlanPage(input: PlanPageInput): PlanPage {
-  const findings = input.plan.checks.flatMap((check) => check.findings).filter(isBlocker);
-  const blocked = new Set<string | undefined>(findings.flatMap(({ concerns }) => concerns));
+  const { problems: blockers, quorumRisks } = findPlanProblems(input);
+  const blocked = new Set(blockers.flatMap(({ concerns }) => concerns));
   const nodes = listPlanRows(input).map((row, index) => ({
     ...row,
-    isBlocked: blocked.has(input.plan.nodes[index]?.address),
+    isBlocked: blocked.has(input.plan.nodes[index]?.address ?? ''),
   }));
-  const blockers = listBlockers(input.plan);
   const kind = input.kind === 'power' ? input.plan.request.task.kind : input.kind;
   const hasReboot = ['talos', 'reboot', 'rollback'].includes(kind) || nodes.some(({ isStaged }) => isStaged);
   return {
@@ -174,6 +154,6 @@ export function buildPlanPage(input: PlanPageInput): PlanPage {
     nodes,
     blockers,
     answer: buildAnswer(input, nodes, blockers.length),
-    facts: listFacts(input),
+    facts: listFacts(input, buildRisks(input, quorumRisks, blocked)),
   };
 }

@@ -1,8 +1,9 @@
-import type { ConfigChangeStatus, NodeConfigChange } from '../domain/apply/change.ts';
+import type { ConfigChangeStatus } from '../domain/apply/change.ts';
 import type { PowerPlan } from '../domain/power/types.ts';
 import type { NodePlan, UpgradePlan } from '../domain/preflight/plan.ts';
 import type { KubernetesUpgrade } from '../domain/upgrade-k8s/images.ts';
 import { listNodeCosts, type NodeCost } from './plan-costs.ts';
+import { type DiffLine, listFlatChanges, listNestedChanges } from './plan-diff.ts';
 
 export type PlanPageInput =
   | { readonly kind: 'talos'; readonly plan: UpgradePlan; readonly duration: string | null }
@@ -15,11 +16,6 @@ export type PlanPageInput =
       readonly components: readonly (readonly string[])[];
     };
 
-interface DiffLine {
-  readonly sign: '+' | '-' | '~';
-  readonly text: string;
-}
-
 export interface PlanRow extends NodeCost {
   /** Set if the run leaves the node alone. */
   readonly skipReason?: string;
@@ -27,6 +23,7 @@ export interface PlanRow extends NodeCost {
   readonly note?: string;
   readonly isBlocked?: boolean;
   readonly diff?: readonly DiffLine[];
+  readonly nestedDiff?: readonly DiffLine[];
   /** Set if its new configuration needs a reboot. */
   readonly isStaged?: boolean;
 }
@@ -49,17 +46,16 @@ function listUpgradeRows({ nodes }: UpgradePlan): readonly PlanRow[] {
   });
 }
 
-const listDiffLines = ({ lines, differences }: NodeConfigChange): readonly DiffLine[] =>
-  lines.map((text, index) => {
-    const difference = differences[index];
-    if (difference && difference.node === undefined) return { sign: '+', text };
-    return { sign: difference && difference.folder === undefined ? '-' : '~', text };
-  });
-
 function withChange(cost: NodeCost, status: ConfigChangeStatus | undefined): PlanRow {
   if (status?.kind !== 'ready') return cost;
   const isStaged = status.change.method === 'staged';
-  return { ...cost, down: isStaged ? cost.down : [], isStaged, diff: listDiffLines(status.change) };
+  return {
+    ...cost,
+    down: isStaged ? cost.down : [],
+    isStaged,
+    diff: listFlatChanges(status.change),
+    nestedDiff: listNestedChanges(status.change),
+  };
 }
 
 /** Returns a row for each node of the plan, in its order. */

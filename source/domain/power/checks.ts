@@ -10,6 +10,7 @@ import type { PlanInput } from '../preflight/plan.ts';
 import { type RuleResult, repairPolicy } from '../preflight/policy.ts';
 import { checkKnownProblems } from '../preflight/problems.ts';
 import { runChecks } from '../preflight/run-checks.ts';
+import { formatStoragePassed } from '../preflight/storage.ts';
 import { type Finding, getNodeSurvey } from '../preflight/survey.ts';
 import { checkConfigChanges, findPendingChangeNode, isRebootFree, stagedRebootTask } from './apply.ts';
 import {
@@ -37,14 +38,22 @@ import {
   isBootingDefaultEntry,
   isBootingStoredConfig,
 } from './node-checks.ts';
-import { checkAddOnConflicts, checkDrainDuration, checkStorageOutages, checkWipedReplicas } from './outages.ts';
+import {
+  checkAddOnConflicts,
+  checkDrainDuration,
+  checkStorageOutages,
+  checkWipedReplicas,
+  listNodeOutages,
+} from './outages.ts';
 import type { PowerCheck, PowerNodePlan, PowerRequest, PowerTask } from './types.ts';
 
 /** Returns the text that each check shows if it has no findings. */
 function getPassedMessages(
-  { etcd }: PlanInput,
+  input: PlanInput,
+  task: PowerTask,
   going: readonly NodeGoingDown[],
 ): Readonly<Record<PowerCheckId, string>> {
+  const { etcd } = input;
   const name = going.length === 1 ? going[0]?.name : undefined;
   const hasMember = going.some(({ loss }) => loss.role !== 'worker');
   const ofMembers = (others: string, all: string): string =>
@@ -57,7 +66,7 @@ function getPassedMessages(
     quorum: ofMembers('the other members keep quorum', 'no etcd member is affected'),
     'api-servers': apiServersPassedText,
     kubernetes: 'nothing blocks the pods',
-    storage: 'nothing puts the data at risk',
+    storage: listNodeOutages(input, task, going).length > 0 ? formatStoragePassed(input) : 'not affected',
     configuration: 'nothing blocks it',
     wipe: 'the settings are consistent',
   };
@@ -186,7 +195,7 @@ export function listPowerChecks(
     ...(isTalosctlPending && { kubernetes: 'the version of talosctl' }),
   };
   const results: Partial<Record<PowerCheckId, RuleResult>> = shared;
-  const passed = getPassedMessages(input, going);
+  const passed = getPassedMessages(input, task, going);
   return runChecks(task.kind, input, overrides, (id) => ({
     passed: passed[id],
     findings: found[id],

@@ -23,7 +23,11 @@ export function isDrainedForKubelet(input: PlanInput, task: PowerTask, { record 
 }
 
 /** Lists the nodes that go down or are drained, in execution order. */
-function listNodeOutages(input: PlanInput, task: PowerTask, targets: readonly NodeGoingDown[]): readonly NodeOutage[] {
+export function listNodeOutages(
+  input: PlanInput,
+  task: PowerTask,
+  targets: readonly NodeGoingDown[],
+): readonly NodeOutage[] {
   return targets.flatMap((one) => {
     const { address } = one.record;
     const node = { address, kubernetes: getKubernetesNodeName(input, { address, name: one.name }) };

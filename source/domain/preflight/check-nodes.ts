@@ -22,12 +22,14 @@ interface CheckedNode {
   readonly part?: NodeParticipation;
 }
 
+const silentNodeFix = 'bring it back or remove it from the cluster';
+
 function chooseUnresponsiveRemedy(isWorker: boolean, part: NodeParticipation | undefined): string {
   if (part === undefined) return 'power-cycle it, or check its console';
-  if (!isWorker) return 'bring it back or remove it from the cluster first';
+  if (!isWorker) return `${silentNodeFix} first`;
   return part === 'upgrade'
     ? 'bring it back, remove it from the cluster, or exclude it'
-    : 'bring it back or remove it from the cluster, or type its name to continue without it';
+    : `${silentNodeFix}, or type its name to continue without it`;
 }
 
 /** A single failure may be a lost packet, and the node will be tried again. */
@@ -41,9 +43,13 @@ function checkNodeResponds({ record, part }: CheckedNode, now: number): NodeOutc
   const isWorker = getNodeRole(record) === 'worker';
   const canOverride = isWorker && part !== undefined && part !== 'upgrade';
   if (contact.isPending && !canOverride) return 'overdue';
-  const reason = `${nodeName(record)} has not responded${since}${why}`;
+  const brief = `${nodeName(record)} has not responded${since}`;
   const about = { address, key: canOverride ? 'not-responding' : undefined };
-  return makeFinding('blocked', reason, chooseUnresponsiveRemedy(isWorker, part), about);
+  return {
+    ...makeFinding('blocked', `${brief}${why}`, chooseUnresponsiveRemedy(isWorker, part), about),
+    brief,
+    ...(canOverride && { fix: silentNodeFix }),
+  };
 }
 
 function checkVersionKnown({ record, part }: CheckedNode, policy: NodeDownPolicy): NodeOutcome {

@@ -149,7 +149,8 @@ function warnUnreachableStorage(input: PlanInput, { message, hint }: Failure): F
   const titles = formatNameList(getStorageSystems(input).map(({ title }) => title));
   if (titles !== '') return makeWarning('unreachable', `could not check ${titles}: ${message}`, hint);
   const remedy = 'if the cluster has replicated storage, check its health yourself before each node';
-  return makeWarning('unreachable', `the state of the storage is unknown: ${message}`, remedy);
+  const brief = 'the storage is not checked, because Kubernetes cannot be read';
+  return { ...makeWarning('unreachable', `the state of the storage is unknown: ${message}`, remedy), brief };
 }
 
 /**

@@ -297,6 +297,8 @@ export interface RecordedHistory {
 export interface Finding {
   readonly status: 'warning' | 'blocked';
   readonly reason: string;
+  /** The plan's page shows this instead of a `reason` that quotes an error or explains a mechanism. */
+  readonly brief?: string;
   /** What nodes with this finding have in common, if `reason` differs by more than their names. */
   readonly common?: string;
   /** Blockers with the same cause are one problem, which a plan states once in these words. */

@@ -108,7 +108,7 @@ export function createConfigValidator({ run, programFor }: ValidatorOptions): Co
 
 const maxValueLength = 60;
 
-function formatShortValue(value: unknown): string {
+export function formatShortValue(value: unknown): string {
   if (value === undefined) return 'nothing';
   if (value === '') return '""';
   const text = typeof value === 'string' ? value : JSON.stringify(value);

@@ -2,6 +2,7 @@ import { pluralize } from '../../domain/base/count-text.ts';
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import type { Fact } from '../../domain/base/frame.ts';
 import { listOutageNames } from '../../views/plan-costs.ts';
+import type { DiffLine } from '../../views/plan-diff.ts';
 import type { PlanPage } from '../../views/plan-page.ts';
 import type { PlanRow } from '../../views/plan-rows.ts';
 import { getRowsAroundCursor, type ListPageContent } from '../format/layout.ts';
@@ -23,7 +24,7 @@ const tableMargin = 4;
 /** A heading, three nodes, and the count of the others. */
 const minTableHeight = 5;
 const minRowsForDetails = 30;
-const tonesBySign = { '+': 'passed', '-': 'blocked', '~': 'warning' } as const;
+const tonesBySign = { '+': 'passed', '-': 'blocked', '~': 'warning', ' ': 'dim' } as const;
 
 const withTitle = (title: string, lines: readonly Line[], columns: number, hint = ''): readonly Line[] =>
   lines.length === 0 ? [] : [sectionLine(title, hint, columns), ...lines];
@@ -51,8 +52,12 @@ function subjectLines({ blockers, nodes }: PlanPage, cursor: number, columns: nu
     ]);
     return fitSection('fix first', items, '3', columns, rows);
   }
-  const { name, diff = [] } = nodes[Math.max(0, cursor)] ?? {};
-  const items = diff.map(({ sign, text }) => wrapHanging(` ${sign} `, text, columns, tonesBySign[sign]));
+  const { name, diff = [], nestedDiff = [] } = nodes[Math.max(0, cursor)] ?? {};
+  const draw = ({ sign, depth, text }: DiffLine) =>
+    wrapHanging(` ${sign} ${'  '.repeat(depth)}`, text, columns, tonesBySign[sign]);
+  const nested = nestedDiff.map(draw);
+  // Parent keys must not take the rows that changes need.
+  const items = nested.flat().length < rows ? nested : diff.map(draw);
   return fitSection(`changes on ${name}`, items, keyLabel('details', 'd'), columns, rows);
 }
 

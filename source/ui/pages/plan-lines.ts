@@ -5,7 +5,7 @@ import type { PowerNodePlan, PowerPlan } from '../../domain/power/types.ts';
 import type { NodePlan, PathStep, TalosUpgradeStep, UpgradePath, UpgradePlan } from '../../domain/preflight/plan.ts';
 import type { Finding } from '../../domain/preflight/survey.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
-import { checkCountsText, countChecks, findingText } from '../../views/check-text.ts';
+import { checkCountsText, countChecks, findingText, isOpenBlocker } from '../../views/check-text.ts';
 import { type Line, labelledLines, statusGlyphs, type Tone, wrapHanging } from '../text/lines.ts';
 
 /** @param name - the name of the affected node, or null if the node is obvious */
@@ -156,6 +156,11 @@ export const toChoice = (key: string, goal: string, cost = ''): KeyChoice => ({
 
 /** Every plan offers these. @param startText - what the start does, or why it is refused */
 export function listPlanChoices({ verdict, checks }: AnyPlan, startText: string): readonly KeyChoice[] {
+  const blockers = checks.flatMap(({ findings }) => findings.filter(isOpenBlocker));
+  if (blockers.length > 0) {
+    const canOverride = blockers.every((blocker) => blocker.canOverride);
+    return [toChoice('3', 'see the checks', canOverride ? 'for details, or to override' : 'for details')];
+  }
   const seeChecks = toChoice('3', 'see the checks', checkCountsText(checks));
   return verdict === 'ready' ? [toChoice(keyLabel('start-run', 'R'), 'start', startText), seeChecks] : [seeChecks];
 }

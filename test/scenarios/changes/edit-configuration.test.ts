@@ -27,7 +27,7 @@ it('reopens the editor until the configuration is valid, with secrets masked', a
   await whenHealthy(terminal);
   await selectNode(terminal, 'intel');
   terminal.write('E');
-  await terminal.waitFor(/✔ Ready to apply 1 change to \w+[\s\S]*machine\.install\.wipe: false → true/);
+  await terminal.waitFor(/✔ Ready to apply 1 change to \w+[\s\S]*install:\s+~ +wipe: false → true/);
   const state = lab.sandbox.environment.XDG_STATE_HOME ?? '';
   const text = readFileSync(join(state, 'talos-tui/edits/homelab/intel.yaml'), 'utf8');
   expect(text).toMatch(/^#: Begun [\s\S]*token: <secret machine\.token>[\s\S]*wipe: true/m);

@@ -57,5 +57,5 @@ it('a plan counts one budget as one problem, although it blocks every node', asy
   const terminal = lab.open(['upgrade', '--to', '1.13'], { columns: 80, rows: 24 });
   await terminal.waitFor('Blocked: fix 1 problem before');
   expect(terminal.text().match(/budget default\/web never allows/g)).toHaveLength(1);
-  expect(terminal.text()).toContain('to override, press 3');
+  expect(terminal.text()).toContain('or to override');
 });

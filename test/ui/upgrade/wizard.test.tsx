@@ -610,9 +610,9 @@ describe('the commands', () => {
     expect(app.lastFrame()).toContain('Before the first node');
   });
 
-  it('name the blocking checks', async () => {
+  it('say that they are blocked, and which key shows why', async () => {
     const { app } = await open('4', { checks: refusals });
-    expect(app.lastFrame()).toMatch(/✖ Blocked: fix 2 problems .* images/);
+    expect(app.lastFrame()).toMatch(/✖ Blocked: fix 1 problem before[\s\S]*Press 3 to see the blockers/);
   });
 
   it('are copied in full, one per line', async () => {
@@ -674,7 +674,7 @@ describe('Kubernetes upgrades', () => {
     await app.press('\r');
     const task = { upgrade: { to: expect.stringMatching(/^v1\.35/), drain: false } };
     expect(app.screen.view.getState().power).toMatchObject({ request: { task } });
-    expect(app.lastFrame()).toMatch(/3 see the checks .* 1 blocked/);
+    expect(app.lastFrame()).toMatch(/3 see the checks .* or to override/);
     await app.press('g x');
     expect(app.lastFrame()).toMatch(/drain first +yes[\s\S]*upgraded on all nodes/);
     await app.press('4R');

@@ -86,13 +86,14 @@ function warnKubernetesUnreachable(targets: readonly NodePlan[], cause: string):
   const isUndrained = (node: NodePlan) => getDrainMode(node) !== 'node';
   const prefix = `the Kubernetes API cannot be reached from here (${cause})`;
   return [
-    ...createGroupFinding(targets.filter(isUndrained), (names) =>
-      makeWarning(
+    ...createGroupFinding(targets.filter(isUndrained), (names) => ({
+      ...makeWarning(
         'undrained',
         `${prefix}, so ${names} will not be drained: pods stop with the node, and disruption budgets are ignored`,
         `run this from a machine that reaches the API server, or drain by hand: ${kubectlLine('drain', 'NODE', '--ignore-daemonsets', '--delete-emptydir-data')}`,
       ),
-    ),
+      brief: `${names} will not be drained without the Kubernetes API: pods stop with the node, and disruption budgets are ignored`,
+    })),
     ...createGroupFinding(
       targets.filter((node) => !isUndrained(node)),
       (names) =>
@@ -130,8 +131,8 @@ function checkBlockedEvictions(
   const others = listRefusedEvictions(report, kubernetes).filter(
     ({ pod }) => !stoppable.some((one) => one.pod === pod),
   );
-  const findings = others.map((eviction) =>
-    makeFinding(
+  const findings = others.map((eviction) => ({
+    ...makeFinding(
       isRequired && !eviction.hasStandby ? 'blocked' : 'warning',
       `${eviction.pod} on ${node.name} cannot be evicted now because of disruption budget ${eviction.budget}${eviction.hasStandby ? ', until another pod takes its role' : end}`,
       eviction.remedy,
@@ -141,7 +142,9 @@ function checkBlockedEvictions(
         topics: `budget/${eviction.budget}`,
       },
     ),
-  );
+    ...(isRequired &&
+      !eviction.hasStandby && { brief: `disruption budget ${eviction.budget} would block the drain of ${node.name}` }),
+  }));
   return [...stoppable.map((one) => makeStopPodBlocker(one, node)), ...findings];
 }
 

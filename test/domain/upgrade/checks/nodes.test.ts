@@ -27,6 +27,7 @@ describe('nodes', () => {
     expect(check.findings).toEqual([
       {
         status: 'blocked',
+        brief: 'm1mac has not responded for 5 min',
         reason: 'm1mac has not responded for 5 min: dial tcp 192.168.1.103:50000: connect: no route to host',
         remedy: 'bring it back or remove it from the cluster first',
         address: '192.168.1.103',
