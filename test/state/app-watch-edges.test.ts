@@ -2,7 +2,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { getCurrentApps } from '../../source/domain/apps/summary.ts';
 import type { Failure } from '../../source/domain/base/failure.ts';
 import { getLoadError, loadingState } from '../../source/domain/base/loaded.ts';
-import { getKubernetesName } from '../../source/domain/cluster/inventory/kubernetes-nodes.ts';
+import { getKubernetesName, type KubernetesMachine } from '../../source/domain/cluster/inventory/kubernetes-nodes.ts';
 import type { NodeRecord } from '../../source/domain/cluster/nodes/node.ts';
 import { AppWatch, type AppWatchOptions } from '../../source/state/apps/app-watch.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
@@ -24,7 +24,7 @@ function openWatch(changes: Partial<ClusterState> = {}, options: Partial<AppWatc
   const server = {
     error: null as AppError | null,
     requests: [] as { timeoutMs: number; signal?: AbortSignal | undefined; server?: object | undefined }[],
-    events: { onCurrent() {}, onExpired() {} },
+    events: { onCurrent() {}, onExpired() {}, onNodes(_machines: readonly KubernetesMachine[]) {} },
     end() {},
   };
   const doubtKubeconfig = vi.fn();
@@ -201,6 +201,27 @@ describe('the watch', () => {
     expect(app()).toMatchObject({ state: 'down', isTroubled: false });
     await pass(40);
     expect(app()?.isTroubled).toBe(true);
+  });
+
+  it('counts the pods of a rebooted node again once Kubernetes has seen it go and return', async () => {
+    const { cluster, server, app } = await startWatch();
+    async function markTakenDown(isTakenDown: boolean): Promise<void> {
+      cluster.setState({ nodes: clusterOf([...homelabNodes, { ...worker, isTakenDown }]).nodes });
+      await pass(1);
+    }
+    async function reportReady(ready: boolean): Promise<void> {
+      server.events.onNodes([{ name, ready, role: 'worker', addresses: [] }]);
+      await pass(1);
+    }
+    await markTakenDown(true);
+    await reportReady(true);
+    expect(app()?.state).toBe('down');
+    await reportReady(false);
+    await reportReady(true);
+    expect(app()?.state).toBe('up');
+    await markTakenDown(false);
+    await markTakenDown(true);
+    expect(app()?.state).toBe('down');
   });
 
   it('keeps its connection when a worker follows a control plane that is down already', async () => {

@@ -38,6 +38,11 @@ it.each([
   expect(sample(['web', 'half'], runOf([{ observation: { ...unchanged, answers } }]))).toEqual({ web, half: 'up' });
 });
 
+it('believes a pod on the current node if only an expired certificate keeps it from responding', () => {
+  const observation = { ...unchanged, answers: false, isCertificateExpired: true } as const;
+  expect(sample(['web'], runOf([{ observation }]))).toEqual({ web: 'up' });
+});
+
 it('adds the workloads that were well before and are down now, also after the last node', () => {
   const workloadBaseline = { [appKey('broken')]: 1, [appKey('web')]: 1 };
   expect(sample([], runOf([{}], { workloadBaseline, at: 3 }))).toEqual({ broken: 'down' });
