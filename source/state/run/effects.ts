@@ -5,7 +5,7 @@ import { isRunDrainingNode } from '../../domain/run/recheck/leftovers.ts';
 import { withWarnings } from '../../domain/run/recheck/question-warnings.ts';
 import type { RunEffect, RunEvent, RunState } from '../../domain/run/types.ts';
 import { explainError } from '../../text/file-text.ts';
-import { abortableDelay } from '../pause.ts';
+import { abortableDelay, detectSleep } from '../pause.ts';
 import { awaitSettled, runFinalCheck } from './await-settled.ts';
 import { EarlyStorageMarks, startStorageWait } from './await-storage.ts';
 import { createJournalRecord, undoAfterResume, undoTemporaryChanges } from './drain-record.ts';
@@ -134,6 +134,12 @@ async function runGate(
   return reason === null ? { type: 'gate passed', ticket } : { type: 'gate failed', ticket, reason };
 }
 
+/** A sleep makes a good reading old, and a request time out. */
+async function repeatAfterSleep(check: () => Promise<StepCheckResult>, signal: AbortSignal): Promise<StepCheckResult> {
+  const { result, hasSlept } = await detectSleep(check);
+  return hasSlept && !signal.aborted ? check() : result;
+}
+
 /** Runs a preparation, check or gate. An internal error becomes a failure, because it must stop the run. */
 async function runCheckEffect(
   context: EffectContext,
@@ -160,10 +166,9 @@ async function runCheckEffect(
   const warnings = (await lease.awaitFree(report, signal)).map((text) => makeKeyedWarning('no-lease', null, text));
   const { blocked: cordons, uncordoned } = await checkEmptiedNodes(context, signal);
   const worse = cordons.length > 0 ? cordons : await awaitSettled(context, 'check', signal);
+  const check = () => handlers.check(run, getCurrentRunNode(run, address), action, report, signal).catch(toFailedCheck);
   const result: StepCheckResult =
-    worse.length > 0
-      ? { blocked: worse, found: null, checks: [] }
-      : await handlers.check(run, getCurrentRunNode(run, address), action, report, signal).catch(toFailedCheck);
+    worse.length > 0 ? { blocked: worse, found: null, checks: [] } : await repeatAfterSleep(check, signal);
   if (!signal.aborted) onChecks(result.checks);
   const { blocked, found, endedOverrides, baseline, owners, network, needsInstall } = result;
   const isStorageFound = run.storage === undefined && handlers.hasStorage();

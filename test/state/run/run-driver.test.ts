@@ -262,6 +262,15 @@ describe('a run', () => {
     expect(runner.confirm(again.ticket, 'm1mac')).toBe(true);
   });
 
+  it('checks again instead of stopping if the computer sleeps during the check', async () => {
+    const check = vi.spyOn(lab.handlers, 'check').mockImplementationOnce(async () => {
+      vi.setSystemTime(Date.now() + 120 * minute);
+      return { blocked: ['no response within 30 s'], found: null, checks: [] };
+    });
+    await until(begun(), 'confirming');
+    expect(check).toHaveBeenCalledTimes(2);
+  });
+
   it('rejects a confirmation if the prompt expired while the computer was asleep', async () => {
     const runner = begun();
     const { ticket } = await until(runner, 'confirming');
