@@ -27,8 +27,11 @@ export const promiseRules: Rules = {
   *'after a pause, no other node is asked about or begun until the user continues'({ events, moments }) {
     for (const { at } of events.filter(({ event }) => event.type === 'paused')) {
       const until = events.find((one) => one.at >= at && ['continued', 'chosen'].includes(one.event.type))?.at;
-      const during = moments.filter((one) => one.at > at && one.at < (until ?? Number.POSITIVE_INFINITY));
-      const node = moments.findLast((one) => one.at <= at)?.run?.at;
+      const paused = moments.findLast((one) => one.at <= at)?.run;
+      const node = paused?.at;
+      const during = moments.filter(
+        (one) => one.at > at && one.at < (until ?? Number.POSITIVE_INFINITY) && hasSamePlan(one.run, paused),
+      );
       const next = during.find(({ run }) => run?.at !== node && ['confirming', 'working'].includes(run?.phase ?? ''));
       if (during[0]?.run?.at === node) yield failIf(next, next?.at ?? at, `it is ${next?.run?.phase}`);
     }

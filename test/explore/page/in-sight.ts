@@ -29,7 +29,15 @@ export const inSightRules: Rules = {
   'a risk to the quorum or to data is in sight at 80×24': (record) =>
     findHidden(record, 'risk', (item) => /etcd (stops|has)|quorum|data|replica|volume/.test(item)),
 
-  'the cause of a stop is in sight at 80×24': (record) => findHidden(record, 'cause', (_, index) => index === 0),
+  *'the cause of a stop is in sight at 80×24'(record) {
+    for (const look of listSmallLooks(record).filter((one) => listItems(one, 'cause').length > 0)) {
+      // A stop may lead with the error itself, and explain it in its details.
+      const [lead = ''] = [...look.data.facts, ...look.data.moreFacts]
+        .filter(({ label }) => label === 'cause' || label === 'error')
+        .flatMap(({ items }) => items);
+      yield failIf(!isShown(look, lead), look.at, lead);
+    }
+  },
 
   *'the answer and the choices are in sight at 80×24'(record) {
     for (const look of listSmallLooks(record))
