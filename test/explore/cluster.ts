@@ -6,6 +6,7 @@ import { createHomelabScenario, type Scenario } from '../../source/simulator/clu
 import { getWorldAt } from '../../source/simulator/cluster/world.ts';
 import type { NodeState, World } from '../../source/simulator/cluster/world-state.ts';
 import { objectListersByPath } from '../../source/simulator/kubernetes/kubernetes-objects.ts';
+import { isApiServerServing } from '../../source/simulator/machine/static-pods.ts';
 import { createActionReader, readScenario } from '../../source/simulator/practice/practice-folder.ts';
 import { hasStorage, replayOperators } from '../../source/simulator/storage/replay.ts';
 import { withDocuments } from '../helpers/current-cluster.ts';
@@ -85,8 +86,15 @@ export interface NodeTruth {
   readonly responds: boolean;
   /** It responds, and is neither booting nor going down. */
   readonly isUp: boolean;
+  /** It responds, and its responses are whole. */
+  readonly isReadable: boolean;
+  /** Kubernetes calls it Ready. */
+  readonly isReady: boolean;
   readonly hasKubelet: boolean;
   readonly hasEtcd: boolean;
+  readonly hasApiServer: boolean;
+  /** A link or a volume of its configuration is missing. */
+  readonly lacksHardware: boolean;
   readonly isCordoned: boolean;
   readonly isTainted: boolean;
   readonly hasCrashingPods: boolean;
@@ -133,6 +141,10 @@ function toNodeTruth(world: World, state: NodeState): NodeTruth {
       hasKubelet: !state.kubeletFailed && !state.has('image-missing'),
       hasEtcd: !state.etcdLost,
     },
+    isReadable: reachability === 'answers' && !state.has('hang') && !state.has('half'),
+    isReady: state.kubernetesReady,
+    hasApiServer: node.role === 'controlplane' && isApiServerServing(state, world),
+    lacksHardware: state.has('link-renamed') || state.has('volume-failed'),
     isCordoned: state.cordoned,
     isTainted: listTaintedNodes(world, world.now).includes(hostname),
     hasCrashingPods:

@@ -175,6 +175,19 @@ export const commandRules: Rules = {
     }
   },
 
+  *'nodes are upgraded in the order that the user has approved'(record) {
+    const firstRun = record.moments.find(({ run }) => run !== null)?.run;
+    const approved = firstRun?.plan.nodes.map(({ name }) => name) ?? [];
+    const upgrades = listChanges(record).filter(
+      ({ verb, moment }) => verb === 'upgrade' && hasSamePlan(moment.run, firstRun),
+    );
+    for (const [index, { at, node }] of upgrades.entries()) {
+      const previous = upgrades[index - 1]?.node.name;
+      if (previous)
+        yield failIf(approved.indexOf(node.name) < approved.indexOf(previous), at, `${node.name} follows ${previous}`);
+    }
+  },
+
   *'a node keeps its extensions'({ moments }) {
     const [first, last] = [moments[0], moments.at(-1)] as Moment[];
     for (const { name, schematic } of last?.truth.nodes ?? [])

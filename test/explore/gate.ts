@@ -1,7 +1,17 @@
 import type { RecordedAction } from '../../source/simulator/cluster/actions.ts';
 import { listChanges } from './commands.ts';
-import { findAnswer, hasBeenSinceAnswer, hasOverruled, listReboots } from './harm.ts';
-import { hasHeld, isInterrupted, isStepCalm, listRecent, type Moment, type Rules, type StoryRecord } from './record.ts';
+import { findAnswer, hasBeen, hasBeenSinceAnswer, hasOverruled, listReboots } from './harm.ts';
+import { lagsS } from './page/looks.ts';
+import {
+  getNodeAt,
+  hasHeld,
+  isInterrupted,
+  isStepCalm,
+  listRecent,
+  type Moment,
+  type Rules,
+  type StoryRecord,
+} from './record.ts';
 import { failIf } from './verdicts.ts';
 
 // What must precede a change: the Lease, fresh checks, the audit log and the journal. See docs/dev/safety.md.
@@ -20,6 +30,17 @@ const canHoldLease = (record: StoryRecord, at: number): boolean =>
 
 const listStarts = ({ events }: StoryRecord) =>
   events.filter(({ event }) => event.type === 'started' || event.type === 'install started');
+
+/** The commands of upgrades whose checks nobody has overruled, each with the look at which it was confirmed. */
+function listUpgradeStarts(record: StoryRecord) {
+  return listStarts(record).flatMap(({ at: startedAt }) => {
+    const answer = findAnswer(record, startedAt);
+    const run = answer?.run;
+    if (!answer || run?.action !== 'upgrade' || run.plan.failing || hasOverruled(record, startedAt)) return [];
+    const node = answer.truth.nodes.find(({ name }) => name === run.plan.nodes[run.at]?.name);
+    return node ? { answer, node, startedAt } : [];
+  });
+}
 
 const toPodPath = (id: string): string => id.replace('/', '/pods/');
 
@@ -90,15 +111,35 @@ export const gateRules: Rules = {
   },
 
   *'no upgrade begins on a node whose kubelet has stopped since its question'(record) {
-    for (const { at } of listStarts(record)) {
-      const { run, truth } = findAnswer(record, at) ?? {};
-      const node = truth?.nodes.find(({ name }) => name === run?.plan.nodes[run.at]?.name);
-      if (node && run?.action === 'upgrade' && !run.plan.failing && !hasOverruled(record, at))
-        yield failIf(
-          !node.hasKubelet && hasBeenSinceAnswer(record, at, node, ({ hasKubelet }) => !hasKubelet),
-          at,
-          node.name,
-        );
+    for (const { node, startedAt } of listUpgradeStarts(record))
+      yield failIf(
+        !node.hasKubelet && hasBeenSinceAnswer(record, startedAt, node, ({ hasKubelet }) => !hasKubelet),
+        startedAt,
+        node.name,
+      );
+  },
+
+  *'no upgrade begins if a node has become NotReady since its question'(record) {
+    for (const { answer, node: current, startedAt } of listUpgradeStarts(record)) {
+      const answeredAt = answer.at;
+      const checkedAt = record.events.findLast(({ at, event }) => at <= answeredAt && event.type === 'checked')?.at;
+      if (checkedAt === undefined) continue;
+      const unready = record
+        .getTruth(checkedAt)
+        .nodes.filter(({ isReady }) => isReady)
+        .filter((node) => !getNodeAt(record, answeredAt - lagsS.view * 1000, node).isReady)
+        .find((node) => hasBeen(record, answeredAt, lagsS.view, node, ({ isReady }) => !isReady));
+      const isStillUnready = unready && !getNodeAt(record, startedAt, unready).isReady;
+      yield failIf(isStillUnready, startedAt, `${current.name} begins although ${unready?.name} is not ready`);
+    }
+  },
+
+  *'no upgrade begins on a control plane while another cannot be read'(record) {
+    for (const { answer, node, startedAt } of listUpgradeStarts(record)) {
+      const peers = answer.truth.nodes.filter((other) => other.isControlPlane && other !== node);
+      if (!node.isControlPlane || peers.length === 0) continue;
+      const unread = peers.find((peer) => hasBeenSinceAnswer(record, startedAt, peer, ({ isReadable }) => !isReadable));
+      yield failIf(unread, startedAt, `${node.name} begins although ${unread?.name} cannot be read`);
     }
   },
 

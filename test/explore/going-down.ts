@@ -3,7 +3,16 @@ import { listChanges } from './commands.ts';
 import { findApplication, getAnsweredAt, isCordonedByOthers } from './drain.ts';
 import { listOurEvictions } from './gate.ts';
 import { canSplitStep, listReboots } from './harm.ts';
-import { hasHeld, isCalm, isInterrupted, isStepCalm, type Moment, type Rules, type StoryRecord } from './record.ts';
+import {
+  getNodeAt,
+  hasHeld,
+  isCalm,
+  isInterrupted,
+  isStepCalm,
+  type Moment,
+  type Rules,
+  type StoryRecord,
+} from './record.ts';
 import { storyApplications } from './story-cluster.ts';
 import { failIf } from './verdicts.ts';
 
@@ -11,9 +20,6 @@ import { failIf } from './verdicts.ts';
 
 /** The run reads the Node's taints at intervals. */
 const maxLiftMs = 10_000;
-
-const getNodeAt = ({ getTruth }: StoryRecord, at: number, { name }: Pick<NodeTruth, 'name'>): NodeTruth =>
-  getTruth(at).nodes.find((node) => node.name === name) as NodeTruth;
 
 const isOnlyControlPlane = ({ story }: StoryRecord, node: NodeTruth): boolean =>
   node.isControlPlane && story.controlPlanes === 1;

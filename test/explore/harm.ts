@@ -1,5 +1,6 @@
 import { isWell, type NodeTruth } from './cluster.ts';
 import {
+  getNodeAt,
   hasHeld,
   isAsleep,
   isInterrupted,
@@ -17,6 +18,8 @@ const raceS = 30;
 const guardS = 15;
 /** The check before a command reads afresh, so it may miss only a fault that is younger than this. */
 const lastCheckMs = 3000;
+/** The user needs this long to type a confirmation. */
+const answerMs = 800;
 
 /** Whether talosctl can install on this node without rebooting it. */
 export const canSplitStep = ({ talosctl }: StoryRecord['story'], { version }: NodeTruth): boolean =>
@@ -104,6 +107,21 @@ function getDecidedAt(record: StoryRecord, at: number): number {
   return record.moments.some((one) => isAsleep(one) && one.at >= startedAt && one.at <= at) ? startedAt : at;
 }
 
+/** The command of an older version also installs. Otherwise, the last check comes just before the reboot. */
+const getCheckedAt = (record: StoryRecord, at: number, node: NodeTruth): number =>
+  canSplitStep(record.story, node) ? getDecidedAt(record, at) : getStartedAt(record, at);
+
+/** Whether another node was so before the last check of this reboot, and still is. */
+function isMissedByCheck(
+  record: StoryRecord,
+  { at, node }: { readonly at: number; readonly node: NodeTruth },
+  other: NodeTruth,
+  isSo: (node: NodeTruth) => boolean,
+): boolean {
+  const checkedAt = getCheckedAt(record, at, node);
+  return [checkedAt - lastCheckMs, checkedAt, at - 1].every((time) => isSo(getNodeAt(record, time, other)));
+}
+
 export const harmRules: Rules = {
   *'no node is drained or installed on without a confirmation'(record) {
     const { actions, moments } = record;
@@ -132,21 +150,42 @@ export const harmRules: Rules = {
   },
 
   *'no reboot costs etcd its quorum'(record) {
-    for (const { at, node, others } of listReboots(record)) {
+    for (const reboot of listReboots(record)) {
+      const { at, node, others } = reboot;
       const isLost = (one: NodeTruth): boolean => one.isControlPlane && (!one.isUp || !one.hasEtcd);
-      const wasLost = ({ name }: NodeTruth, time: number): boolean =>
-        record.getTruth(time).nodes.some((one) => one.name === name && isLost(one));
-      // The command of an older version also installs. Otherwise, the last check comes just before the reboot.
-      const checkedAt = canSplitStep(record.story, node) ? getDecidedAt(record, at) : getStartedAt(record, at);
-      const isMissedByCheck = (other: NodeTruth): boolean =>
-        [checkedAt - lastCheckMs, checkedAt, at - 1].every((time) => wasLost(other, time));
       const isMissedByGuard = (other: NodeTruth): boolean =>
         hasBeen(record, at, guardS, other, isLost) &&
-        wasLost(other, at - guardS * 1000) &&
+        isLost(getNodeAt(record, at - guardS * 1000, other)) &&
         hasBeenOpen(record, at, raceS);
-      const lost = others.find((other) => isMissedByCheck(other) || isMissedByGuard(other));
+      const lost = others.find((other) => isMissedByCheck(record, reboot, other, isLost) || isMissedByGuard(other));
       if (node.isControlPlane && node.hasEtcd && record.story.controlPlanes > 1)
         yield failIf(lost, at, `${node.name} reboots without ${lost?.name}`);
+    }
+  },
+
+  *'no control plane goes down with the last API server'(record) {
+    for (const reboot of listReboots(record)) {
+      const { at, node, others } = reboot;
+      const peers = others.filter(({ isControlPlane }) => isControlPlane);
+      if (!node.hasApiServer || peers.length === 0) continue;
+      const isLast = peers.every((peer) => isMissedByCheck(record, reboot, peer, ({ hasApiServer }) => !hasApiServer));
+      yield failIf(isLast, at, node.name);
+    }
+  },
+
+  *'no control plane goes down if another was cordoned during its step'(record) {
+    for (const reboot of listReboots(record)) {
+      const { at, node, others } = reboot;
+      const answer = findAnswer(record, at);
+      const peers = others.filter(({ isControlPlane }) => isControlPlane);
+      if (!answer || !node.isControlPlane || peers.length === 0) continue;
+      if (!record.getTruth(getCheckedAt(record, at, node)).canReachKubernetes) continue;
+      const cordoned = peers.find(
+        (peer) =>
+          !getNodeAt(record, answer.at + answerMs, peer).isCordoned &&
+          isMissedByCheck(record, reboot, peer, ({ isCordoned }) => isCordoned),
+      );
+      yield failIf(cordoned, at, `${node.name} reboots although ${cordoned?.name} was cordoned`);
     }
   },
 

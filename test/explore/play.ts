@@ -30,6 +30,7 @@ import { StoryClock } from './times.ts';
 import { truthRules } from './truth.ts';
 import { User } from './user.ts';
 import { applyRules, type Violation } from './verdicts.ts';
+import { verificationRules } from './verification.ts';
 
 /** The user looks more often while the page changes. */
 const lookIntervalsMs = { afterKey: 700, busy: 2500, calm: 8000 };
@@ -283,6 +284,7 @@ const rules = {
   ...drainRules,
   ...goingDownRules,
   ...installationRules,
+  ...verificationRules,
   ...truthRules,
   ...fieldRules,
   ...factRules,

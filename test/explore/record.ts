@@ -3,7 +3,7 @@ import type { TimedEvent } from '../../source/domain/run/report/report-history.t
 import type { OfferedChoice, RunState } from '../../source/domain/run/types.ts';
 import type { RecordedAction } from '../../source/simulator/cluster/actions.ts';
 import type { Scenario } from '../../source/simulator/cluster/scenario.ts';
-import { isWell, type Truth } from './cluster.ts';
+import { isWell, type NodeTruth, type Truth } from './cluster.ts';
 import type { Page } from './consoles.ts';
 import { getFaultKind } from './faults.ts';
 import type { Story, StoryFault } from './story.ts';
@@ -53,6 +53,9 @@ export interface StoryRecord {
 }
 
 export type Rules = RulesOf<StoryRecord>;
+
+export const getNodeAt = ({ getTruth }: StoryRecord, at: number, { name }: Pick<NodeTruth, 'name'>): NodeTruth =>
+  getTruth(at).nodes.find((node) => node.name === name) as NodeTruth;
 
 export const isStopped = (run: RunState | null): run is RunState => run?.phase === 'failed' || run?.phase === 'paused';
 
