@@ -81,7 +81,9 @@ function openScreen(terminal: Terminal, story: Story, command: Command): Console
     return true;
   }
   async function overrideBudget(text: string): Promise<boolean> {
-    await press(/to override it, press o| o override /.test(text) && text.includes('never allows') ? 'o' : 'n');
+    // A long name moves the end of the line into these words.
+    const isBudget = /never\s+allows/.test(text);
+    await press(isBudget && /to override it, press o| o override /.test(text) ? 'o' : 'n');
     return true;
   }
   return {
