@@ -11,6 +11,7 @@ import {
   nodePlacePattern,
   pythonFramePattern,
   resumeTrace,
+  supplementPattern,
   type TracePhase,
   tracebackPattern,
   traceCluePattern,
@@ -81,7 +82,7 @@ class StreamGrouper {
   #loose: LooseLine[] = [];
 
   place(line: number, shape: LineShape): LinePlacement {
-    if (shape.isRecord) return this.#open(line, shape, 'logged', shape.statedLevel);
+    if (shape.isRecord) return this.#placeRecord(line, shape);
     if (this.#entry && line - this.#entry.last > maxLinesBetween) this.#entry = null;
     while (line - (this.#loose[0]?.line ?? line) > maxLinesBetween) this.#loose.shift();
     const placement = this.#continue(line, shape) ?? this.#startTrace(line, shape);
@@ -90,6 +91,14 @@ class StreamGrouper {
     this.#loose.push({ line, content: shape.content });
     const mayBeAdopted = this.#entry !== null && !nodePlacePattern.test(shape.content);
     return { head: line, level: noLevel, adopted: noLines, kind: mayBeAdopted ? 'loose' : 'first' };
+  }
+
+  #placeRecord(line: number, shape: LineShape): LinePlacement {
+    const owner = shape.statedLevel === noLevel ? this.#findOwner(shape, this.#loose) : null;
+    if (owner && line - owner.last <= maxLinesBetween && supplementPattern.test(shape.content)) {
+      return this.#join(owner, line, shape, 'logged');
+    }
+    return this.#open(line, shape, 'logged', shape.statedLevel);
   }
 
   #continue(line: number, shape: LineShape): LinePlacement | null {

@@ -22,6 +22,9 @@ export const isFrame = (text: string): boolean =>
 export const nodePlacePattern = /^\S+:\d+$/;
 export const caretPattern = /^\s*\^+$/;
 
+/** PostgreSQL dates each part of an error, and puts two spaces after its label (`send_message_to_server_log`). */
+export const supplementPattern = /^.{0,200}?\b(?:DETAIL|HINT|QUERY|CONTEXT|LOCATION|STATEMENT|BACKTRACE): {2}/;
+
 /** Whatever starts a trace, or is a frame, has this. Most plain lines do not, which saves the other tests. */
 export const traceCluePattern = /^(?:\s|panic|fatal|goroutine|runtime|Traceback|[\w$.]*(?:Error|Exception|Throwable))/;
 

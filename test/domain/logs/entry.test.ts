@@ -12,6 +12,7 @@ const shop = createContainerLogSource('192.0.2.1', 'shop/cart:app');
 const error = '2026-11-23 04:00:00 ERROR order failed';
 const exception = 'java.io.IOException: closed';
 const frame = '\tat Shop.main(Shop.java:1)';
+const postgres = (text: string) => `2026-11-23 04:00:00.123 UTC [13] ${text}`;
 const repeat = (text: string, count: number) => Array<string>(count).fill(text);
 
 /** Gives each entry's level and line count, as in "E3 -1". */
@@ -78,6 +79,17 @@ it.each([
   ['a sentence that starts like a frame', ['next backup', '  at 04:00'], '-1 -1'],
   ['an address above an exception', ['db:5432', 'a', 'b', exception, frame], '-1 -1 -1 E2'],
   ['a traceback that a log line interrupts', [...readTrace('python').slice(0, 2), 'INFO: ready'], 'E2 I1'],
+  [
+    'a PostgreSQL error and its parts',
+    [postgres('ERROR:  duplicate key'), postgres('DETAIL:  Key exists'), postgres('STATEMENT:  insert'), '\tinto a'],
+    'E4',
+  ],
+  ['a PostgreSQL error and routine', [postgres('ERROR:  no'), postgres('LOG:  a'), postgres('DETAIL:  b')], 'E1 -1 -1'],
+  [
+    'two PostgreSQL errors, of which one quotes a label',
+    [postgres('ERROR:  a'), postgres('ERROR:  HINT:  b')],
+    'E1 E1',
+  ],
 ])('groups %s', (_, lines, summary) => {
   expect(summarize(toCriLines(lines))).toBe(summary);
 });
