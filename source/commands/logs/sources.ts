@@ -94,9 +94,11 @@ async function addFinishedPods(cluster: LogsConnection, listed: readonly NodeCon
   const selections = query.containers.map(parseSelection);
   const isNeeded = selections.some((selection) => needsKubernetes(selection, listed, query.isExited));
   const histories = isNeeded && !query.follow ? await cluster.readContainerHistories() : null;
-  if (histories) return { histories, lists: listed.map((list) => withFinishedPods(list, histories)) };
-  const isWanted = isNeeded || query.since !== null || selections.some(isJob);
-  return { histories, lists: isWanted ? await addPodsFromFolders(cluster, listed, selections) : listed };
+  const known = histories ? listed.map((list) => withFinishedPods(list, histories)) : listed;
+  // A pod's folder outlives its object in Kubernetes.
+  const isUnmatched = selections.some((selection) => !findIdMatcher(selection, listIds(known)));
+  const needsFolders = isUnmatched || query.since !== null || (!histories && (isNeeded || selections.some(isJob)));
+  return { histories, lists: needsFolders ? await addPodsFromFolders(cluster, known, selections) : known };
 }
 
 /** @throws AppError `configuration` if there is none */

@@ -1,4 +1,4 @@
-import { type ListedContainer, parseContainerId, staticPodNames } from './source.ts';
+import { type ListedContainer, parseContainerId, staticPodNames, stripContainerHash } from './source.ts';
 
 /** What Kubernetes knows of a container, and Talos' list does not. */
 export interface ContainerHistory {
@@ -13,8 +13,6 @@ export interface ContainerHistory {
   readonly exits: readonly { readonly hash: string; readonly isFailed: boolean }[];
 }
 
-const getName = (id: string): string => id.split(':', 2).join(':');
-
 /** A finished pod's containers, as Talos would list them. Without a hash, Talos picks any of several runs. */
 export const listFinishedContainers = (histories: readonly ContainerHistory[]): readonly ListedContainer[] =>
   histories
@@ -27,7 +25,7 @@ export const listFinishedContainers = (histories: readonly ContainerHistory[]): 
 export const mayBeInitContainer = ({ id, isRunning }: ListedContainer, listed: readonly ListedContainer[]): boolean =>
   !isRunning &&
   !staticPodNames.includes(parseContainerId(id).container ?? '') &&
-  !listed.some((one) => one.isRunning && getName(one.id) === getName(id));
+  !listed.some((one) => one.isRunning && stripContainerHash(one.id) === stripContainerHash(id));
 
 /** @param histories - null if Kubernetes cannot be read */
 export function classifyExit(
@@ -36,7 +34,7 @@ export function classifyExit(
   histories: readonly ContainerHistory[] | null,
 ): 'previous' | 'completed init' | 'unknown' {
   if (!mayBeInitContainer(container, listed)) return 'previous';
-  const history = histories?.find(({ id }) => id === getName(container.id));
+  const history = histories?.find(({ id }) => id === stripContainerHash(container.id));
   if (!history) return 'unknown';
   const isFailed = history.exits.some(({ hash, isFailed }) => isFailed && container.id === `${history.id}:${hash}`);
   return history.isCompletedInit && !isFailed ? 'completed init' : 'previous';

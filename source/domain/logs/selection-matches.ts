@@ -1,5 +1,11 @@
 import { type ContainerSelection, findIdMatcher, type IdMatcher } from './container-selection.ts';
-import { createContainerLogSource, type ListedContainer, type LogSource, parseContainerId } from './source.ts';
+import {
+  createContainerLogSource,
+  type ListedContainer,
+  type LogSource,
+  parseContainerId,
+  stripContainerHash,
+} from './source.ts';
 
 /** The containers by node address. A node that could not be read is absent. */
 export type ContainerListings = ReadonlyMap<string, readonly ListedContainer[]>;
@@ -10,12 +16,15 @@ export interface ContainerMatch {
   readonly isNew: boolean;
 }
 
-/** Of one node's matches, an exited one only counts if nothing runs: on the node for a name, otherwise in its pod. */
+/**
+ * Of one node's matches, an exited container counts unless it runs again. So a workload includes its init containers,
+ * and a container that has crashed beside a running sidecar. A name only includes them if none of its matches runs.
+ */
 export function pickCurrentContainers(
   selection: ContainerSelection,
   matching: readonly ListedContainer[],
 ): readonly ListedContainer[] {
-  const groups = Map.groupBy(matching, ({ id }) => (selection.by === 'name' ? '' : parseContainerId(id).pod));
+  const groups = Map.groupBy(matching, ({ id }) => (selection.by === 'name' ? '' : stripContainerHash(id)));
   return [...groups.values()].flatMap((group) => {
     const running = group.filter(({ isRunning }) => isRunning);
     return running.length > 0 ? running : group;

@@ -71,6 +71,9 @@ export function parseContainerId(id: string): { readonly pod: string; readonly c
   return { pod, container: container || null };
 }
 
+/** Returns "NAMESPACE/POD:CONTAINER", which all runs of a container share. */
+export const stripContainerHash = (id: string): string => id.split(':', 2).join(':');
+
 export const hasContainerHash = (id: string): boolean => id.split(':').length > 2;
 
 /** A container that `talosctl containers -k` lists. */

@@ -1,7 +1,7 @@
 import type { OpenTargets } from '../../domain/logs/open-targets.ts';
 import { podLogsFolder } from '../../domain/logs/saved-files.ts';
 import type { ContainerListings } from '../../domain/logs/selection-matches.ts';
-import { type ListedContainer, parseContainerId } from '../../domain/logs/source.ts';
+import { type ListedContainer, parseContainerId, stripContainerHash } from '../../domain/logs/source.ts';
 import { getPodOfFolder, listFolderContainers, type NodeLister } from './node-listings.ts';
 
 interface NodePods {
@@ -53,7 +53,7 @@ export function createFinishedPodFinder(lister: NodeLister, isWanted: OpenTarget
     const node: NodePods = nodes.get(address) ?? { listed: new Set(), seen: new Set(), folders: null };
     nodes.set(address, node);
     node.listed = new Set(containers.map(({ id }) => parseContainerId(id).pod));
-    for (const { id, isPending } of containers) if (!isPending) node.seen.add(id.split(':', 2).join(':'));
+    for (const { id, isPending } of containers) if (!isPending) node.seen.add(stripContainerHash(id));
     const finished: string[] = [];
     for (const [name, folder] of node.folders ?? []) {
       if (node.listed.has(getPodOfFolder(name))) folder.containers = [];

@@ -33,9 +33,24 @@ function listRows(node: string): string[][] {
   return rows;
 }
 
+const foldersOfD: Readonly<Record<string, string>> = {
+  '/var/log/pods': 'shop_report-29123456-fffff_uid',
+  '/var/log/pods/shop_report-29123456-fffff_uid': 'main',
+};
+
+/** As `list -l` prints it. */
+function formatFolder(nodes: readonly string[], path: string): string {
+  const names = nodes.includes('d') && foldersOfD[path] ? ['.', foldersOfD[path]] : [];
+  const rows = names.map((name) => ['d', 'drwxr-xr-x', '0', '0', '4096', 'Dec 18 01:33:30', name]);
+  return formatGoTable([['NODE', 'MODE', 'UID', 'GID', 'SIZE(B)', 'LASTMOD', 'NAME'], ...rows]);
+}
+
 const runner: TalosctlRunner = {
-  async run({ nodes }) {
-    const stdout = formatGoTable([['NODE', 'NAMESPACE', 'ID', 'IMAGE', 'PID', 'STATUS'], ...nodes.flatMap(listRows)]);
+  async run({ nodes, command }) {
+    const stdout =
+      command[0] === 'list'
+        ? formatFolder(nodes, command.at(-1) ?? '')
+        : formatGoTable([['NODE', 'NAMESPACE', 'ID', 'IMAGE', 'PID', 'STATUS'], ...nodes.flatMap(listRows)]);
     return { stdout, stderr: '', exitCode: 0, durationMs: 1, failure: null };
   },
   follow: () => Promise.reject(new Error('nothing is followed')),
@@ -145,6 +160,18 @@ describe('containers that have ended', () => {
   ])('are found through Kubernetes for -k %j', async (args, ids) => {
     readContainerHistories.mockResolvedValue(histories);
     expect((await chosen(nodes, '-k', ...args)).keys).toEqual(ids.map((id) => `container d shop/${id}`));
+  });
+
+  it('are part of a namespace, beside the running containers of their pod', async () => {
+    const { keys } = await chosen({ d: null }, '-k', 'ns/shop');
+    expect(keys).toContain('container d shop/notes:setup:11');
+    expect(keys).toContain('container d shop/wiki:main:23');
+  });
+
+  it('are found in the kubelet’s folders if Kubernetes has forgotten their pod', async () => {
+    readContainerHistories.mockResolvedValue(histories);
+    const { keys } = await chosen({ d: null }, '-k', 'cronjob/report');
+    expect(keys).toEqual(['container d shop/report-29123456-fffff:main']);
   });
 
   it('are no previous container if they are init containers that succeeded', async () => {

@@ -71,6 +71,15 @@ describe('a selection', () => {
     });
   });
 
+  it('shows a container that has crashed beside a running sidecar, but not an earlier run of the sidecar', async () => {
+    lab.start('a', first, 'panic').state = 'exited';
+    lab.start('a', 'shop/db-0:proxy:3', 'earlier').state = 'exited';
+    lab.start('a', 'shop/db-0:proxy:4', 'listening');
+    await select('sts/db');
+    await pass(10);
+    expect(lab.shown()).toEqual({ [first]: ['panic', '<ended>'], 'shop/db-0:proxy:4': ['listening'] });
+  });
+
   it('does not loosen a name while its pods are away', async () => {
     const container = lab.start('a', first, '1');
     lab.start('a', 'workshop/db-0:app:9', 'other');
