@@ -1,9 +1,9 @@
 import { getHostEnv } from '../../config/paths.ts';
+import { builtInTalosServices } from '../../domain/logs/source.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { allCommands } from '../all.ts';
 import type { AnyCommand, OptionSpec } from '../command.ts';
-import { builtInTalosServices } from '../logs/command.ts';
 import { parsePartialCommandLine, sharedOptions } from '../options.ts';
 import { openStdoutPrinter } from '../shared/print.ts';
 import { liveViewCommand } from '../view/command.ts';

@@ -1,4 +1,4 @@
-import { logsWithoutService, staticPodNames } from '../../domain/logs/source.ts';
+import { builtInTalosServices, logsWithoutService, staticPodNames } from '../../domain/logs/source.ts';
 import { defineCommand, type OptionValues, type SharedValues } from '../command.ts';
 import { splitCommaLists } from '../usage.ts';
 
@@ -52,12 +52,6 @@ const logsOptions = {
     help: 'mark patterns that began after this time; with --dmesg, also: boot',
   },
 } as const;
-
-/** The services built into Talos. A node may have more, which its extensions add. */
-export const builtInTalosServices: readonly string[] = [
-  ...['apid', 'auditd', 'containerd', 'cri', 'dashboard', 'etcd'],
-  ...['kubelet', 'machined', 'syslogd', 'trustd', 'udevd'],
-];
 
 type LogsOptionValues = OptionValues<typeof logsOptions> & SharedValues;
 

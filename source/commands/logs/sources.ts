@@ -8,6 +8,8 @@ import {
 import { type ContainerHistory, classifyExit, mayBeInitContainer } from '../../domain/logs/exited.ts';
 import { pickCurrentContainers } from '../../domain/logs/selection-matches.ts';
 import {
+  builtInTalosServices,
+  controlPlaneServices,
   createContainerLogSource,
   createEarlierBootLogSource,
   createEventLogSource,
@@ -21,7 +23,6 @@ import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { usageError } from '../usage.ts';
 import type { LogsConnection } from './cluster.ts';
-import { builtInTalosServices } from './command.ts';
 import { addPodsFromFolders, type NodeContainerList, readContainerLists, withFinishedPods } from './container-lists.ts';
 import { getShortLogName } from './format.ts';
 import { type LogTargetNode, readServiceLogNames } from './nodes.ts';
@@ -188,9 +189,6 @@ async function resolveAllLogs(
     listAllLogs(address, values.get(address)?.map(({ id }) => id) ?? builtInTalosServices),
   );
 }
-
-/** Talos runs these services only on control planes (recorded: workers/services), so workers are skipped. */
-const controlPlaneServices: readonly string[] = ['etcd', 'trustd'];
 
 /** Builds the usage error for a command that selects no log. It lists the services that the nodes report. */
 export async function noLogChosenError(cluster: LogsConnection, nodes: readonly LogTargetNode[]): Promise<AppError> {

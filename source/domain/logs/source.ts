@@ -46,6 +46,15 @@ export function getLogSourceKey({ kind, address, name, moment }: LogSource): str
   return `${kind} ${address} ${name}${moment ? ` ${moment.at}` : ''}`;
 }
 
+/** The services built into Talos. A node may have more, which its extensions add. */
+export const builtInTalosServices: readonly string[] = [
+  ...['apid', 'auditd', 'containerd', 'cri', 'dashboard', 'etcd'],
+  ...['kubelet', 'machined', 'syslogd', 'trustd', 'udevd'],
+];
+
+/** Talos runs these services only on control planes (recorded: workers/services). */
+export const controlPlaneServices: readonly string[] = ['etcd', 'trustd'];
+
 /** These Talos logs have no service of the same name (see `talosctl logs controller-runtime` in the Talos docs). */
 export const logsWithoutService: readonly string[] = ['controller-runtime'];
 

@@ -3,6 +3,8 @@ import { getLastList } from '../../domain/base/loaded.ts';
 import { getNodeRole, type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
 import { type LogTarget, parseSelection } from '../../domain/logs/container-selection.ts';
 import {
+  builtInTalosServices,
+  controlPlaneServices,
   createContainerLogSource,
   createEventLogSource,
   createKernelLogSource,
@@ -33,11 +35,16 @@ function listServiceLogs({ address, facts }: NodeRecord): readonly LogSource[] {
 /** Each node has a dozen logs, and all their streams go through the endpoints. */
 export const maxNodesForAllLogs = 50;
 
-export const listNodeLogs = ({ address, facts }: NodeRecord): readonly LogSource[] =>
-  listAllLogs(
-    address,
-    getLastList(facts.services).map(({ id }) => id),
-  );
+const listKnownServices = ({ facts }: NodeRecord): readonly string[] => getLastList(facts.services).map(({ id }) => id);
+
+/** Until a node's services have been read, the usual ones are tried, so that none is left out silently. */
+export function listNodeLogs(node: NodeRecord): readonly LogSource[] {
+  const known = listKnownServices(node);
+  if (known.length > 0) return listAllLogs(node.address, known);
+  const isWorker = getNodeRole(node) === 'worker';
+  const usual = builtInTalosServices.filter((name) => !isWorker || !controlPlaneServices.includes(name));
+  return listAllLogs(node.address, usual);
+}
 
 /** Offers all logs of several nodes together, then each service, their kernel logs and their events. */
 function multiNodeChoices(nodes: readonly NodeRecord[], allLabel = 'all nodes'): readonly LogPickerEntry[] {
@@ -134,9 +141,9 @@ const listSelectionChoices = memoize((lists: LogPickerState['containers']): read
 
 function singleNodeChoices(node: NodeRecord, containers: ContainerListState | undefined): readonly LogPickerEntry[] {
   const name = nodeName(node);
-  const logs = listNodeLogs(node);
+  const logs = listAllLogs(node.address, listKnownServices(node));
   return [
-    createChoice('all logs', name, logs),
+    createChoice('all logs', name, listNodeLogs(node)),
     ...logs.map((source) => createChoice(source.name, name, [source])),
     ...containerChoices(node, containers),
   ];

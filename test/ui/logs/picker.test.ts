@@ -13,6 +13,7 @@ import {
   listLogChoices,
   toggleLogChoice,
 } from '../../../source/ui/logs/picker.ts';
+import { getPickedKey } from '../../../source/ui/logs/targets.ts';
 import { homelabNodes } from '../../helpers/cluster.ts';
 import { homelabNode, makeNode } from '../../helpers/nodes.ts';
 
@@ -58,6 +59,16 @@ describe('log choices', () => {
     const all = choices(homelabNodes);
     const each = ['ryzen', 'intel', 'm1mac'].flatMap((name) => named(all, `all logs · ${name}`).sources);
     expect(new Set(named(all, 'all logs · all nodes').sources)).toEqual(new Set(each));
+  });
+
+  it.each([
+    ['controlplane', true],
+    ['worker', false],
+  ] as const)('include the usual services in all logs of a %s whose services are unknown', (machineType, hasEtcd) => {
+    const node = makeNode('10.0.0.1', { machineType, services: loadingState, hostname: 'new' });
+    const keys = named(choices([node]), 'all logs · new').sources.map(getPickedKey);
+    expect(keys).toContain('service 10.0.0.1 kubelet');
+    expect(keys.includes('service 10.0.0.1 etcd')).toBe(hasEtcd);
   });
 
   it('omit multi-node logs in a single-node cluster', () => {
