@@ -116,6 +116,17 @@ it.each([
 });
 
 it.each([
+  [49, 2],
+  [50, 1],
+])('joins a part of a PostgreSQL error after %i lines of the other stream into %i lines', (count, length) => {
+  const others = (lines: number) => repeat(toCriLine('GET /', 0, 'stdout F'), lines);
+  const head = toCriLine(postgres('ERROR:  no'));
+  const hint = toCriLine(postgres('HINT:  retry'));
+  const { ring } = store([...others(1), head, ...others(count), hint]);
+  expect(listEntryLines({ ring, line: 1 })).toHaveLength(length);
+});
+
+it.each([
   ['lines', frame, 2000],
   ['bytes', `  ${'x'.repeat(1022)}`, 256],
 ])('marks where an entry has too many %s, and loses none', (_, line, limit) => {
