@@ -1,5 +1,6 @@
 import type { FailoverChannel } from '../../source/state/feed/feed.ts';
 import type { NodeLister } from '../../source/state/logs/node-listings.ts';
+import type { StreamResult } from '../../source/talosctl/runner.ts';
 import { ended, openTail, shownOf } from './log-lab.ts';
 
 function createContainer(address: string, id: string) {
@@ -21,6 +22,8 @@ function createContainer(address: string, id: string) {
         for (const send of this.followers) send(line);
       }
     },
+    /** Ends the stream that was opened last. */
+    endStream: (_end: StreamResult): void => {},
     /** Followers stay on the renamed file. */
     rotate(): void {
       const stamp = new Date().toISOString().slice(0, 19).replace(/[-:]/g, '').replace('T', '-');
@@ -81,9 +84,13 @@ export function openKubeletLogs() {
     if (!command.includes('-f') || signal.aborted) return ended('', 0);
     container.followers.push(send);
     cluster.streams++;
-    await new Promise((resolve) => signal.addEventListener('abort', resolve));
+    const end = await new Promise<StreamResult>((resolve) => {
+      container.endStream = resolve;
+      signal.addEventListener('abort', () => resolve(ended()));
+    });
+    container.followers = container.followers.filter((follower) => follower !== send);
     cluster.streams--;
-    return ended();
+    return end;
   };
 
   const listNodes = () => cluster.nodes.map((address) => ({ address, isDown: false }));

@@ -5,7 +5,7 @@ import type { ClusterFeed, FailoverChannel } from '../feed/feed.ts';
 import { abortableDelay } from '../pause.ts';
 import { catchUpContainer, hasRuntimeTimes } from './catch-up.ts';
 import { explainLogStreamEnd, isContainerGone, parseNodeLogError } from './log-interruptions.ts';
-import { runFollowProcess } from './log-process.ts';
+import { type LogProcessOptions, runFollowProcess } from './log-process.ts';
 import type { NodeLister } from './node-listings.ts';
 import { recoverStalledLog } from './recover.ts';
 import { type ProbeRateLimiter, watchForStall } from './stall-watch.ts';
@@ -134,6 +134,16 @@ async function awaitRestartTurn(
   if (!tracks.some(({ hasLines }) => hasLines) && failure?.kind !== 'jump-host') await awaitTurn?.('health', signal);
 }
 
+/** On a full link, a read of all missed lines would show nothing for minutes, and end further behind. */
+type LinkLoad = Pick<LogProcessOptions, 'isLinkFull' | 'maySkip'>;
+
+/** A log may skip from when it gives way until its lines come again, even if a process fails in between. */
+function getNextLinkLoad(before: LinkLoad, tracks: readonly LogTrack[], end: StreamResult | null): LinkLoad {
+  const isStillSilent = before.maySkip && !tracks.some(({ hasLines }) => hasLines);
+  const maySkip = end?.hasGivenWay === true || isStillSilent;
+  return { isLinkFull: end ? maySkip : before.isLinkFull, maySkip };
+}
+
 /** Only service and container logs can make talosctl hang. Kernel messages and events cannot. */
 function canStall([first]: readonly LogTrack[]): boolean {
   return first?.source.kind === 'service' || first?.source.kind === 'container';
@@ -157,10 +167,10 @@ export async function followLogs(options: FollowerOptions): Promise<void> {
 
   let currentProcess: AbortController | null = null;
 
-  /** On a full link, a read of all missed lines would show nothing for minutes, and end further behind. */
-  let isLinkFull = false;
+  let link: LinkLoad = { isLinkFull: false, maySkip: false };
 
-  const mayHaveMissedLines = () => shouldRecover || (!isLinkFull && tracks.some(({ needsLongTail }) => needsLongTail));
+  const mayHaveMissedLines = () =>
+    shouldRecover || (!link.isLinkFull && tracks.some(({ needsLongTail }) => needsLongTail));
   const renew = (): void => renewal.abort();
   /** The stream is kept as long as lines arrive, because a new one could miss some. */
   async function restartIfSilent(track: LogTrack): Promise<void> {
@@ -183,7 +193,7 @@ export async function followLogs(options: FollowerOptions): Promise<void> {
       isAnswering,
       lastChunkAt,
       graceMs: grace,
-      isLinkFull,
+      isLinkFull: link.isLinkFull,
       signal: processSignal,
     });
     if (!stalled || processSignal.aborted) return;
@@ -205,7 +215,7 @@ export async function followLogs(options: FollowerOptions): Promise<void> {
         tracks,
         follow,
         wanted: attemptSignal,
-        isLinkFull,
+        ...link,
         onChunk: touch,
         onTooShort() {
           shouldRecover ||= tracks.some(({ needsRecovery }) => needsRecovery);
@@ -236,11 +246,11 @@ export async function followLogs(options: FollowerOptions): Promise<void> {
     const startedAt = performance.now();
     const end = await runOnce(attemptSignal);
     if (performance.now() - startedAt > retryDelaysMs.longest) backoff.reset();
+    link = getNextLinkLoad(link, tracks, end);
     if (!end) {
       for (const track of tracks) track.interrupt(null);
       continue;
     }
-    isLinkFull = end.hasGivenWay === true;
     const outcome = reportStreamEnd(tracks, end);
     if (!outcome) break;
     await abortableDelay(backoff.next(outcome.isSlow), attemptSignal);

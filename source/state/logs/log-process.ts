@@ -27,6 +27,8 @@ export interface LogProcessOptions {
   readonly follow: FailoverChannel['follow'];
   readonly wanted: AbortSignal;
   readonly isLinkFull: boolean;
+  /** Missed lines become a gap, instead of being fetched with a longer backlog. */
+  readonly maySkip: boolean;
   readonly onChunk: () => void;
   /** Called with each complete line of standard error. */
   readonly onError: (line: string) => void;
@@ -84,7 +86,7 @@ export async function runFollowProcess(options: LogProcessOptions): Promise<Stre
   const isLong = tracks.some(({ needsLongTail }) => needsLongTail);
   const wantedTail = getLongestTail(tracks.map((track) => track.requestedTail()));
   const tail = isLong && wantedTail >= 0 ? getLongTailPerLog(tracks.length) : wantedTail;
-  for (const track of tracks) track.begin(tail, isLong);
+  for (const track of tracks) track.begin(tail, isLong, options.maySkip);
   const feed = createLogDispatcher(tracks);
   const errors = createLineSplitter();
   let errorLines = 0;

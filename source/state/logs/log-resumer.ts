@@ -120,10 +120,10 @@ export function createLogResumer(kind: LogKind, recorder: LogRecorder) {
     isOn: () => join !== null,
     needsLongTail: () => needsLongTail,
     needsRecovery: () => recovery === 'needed',
-    /** `isLong` is true if the maximum backlog was requested. */
-    begin(tail: number, isLong: boolean): void {
+    /** `isLong` is true if the maximum backlog was requested. With `maySkip`, no longer one is asked for. */
+    begin(tail: number, isLong: boolean, maySkip: boolean): void {
       if (recovery === 'needed') recovery = 'tried';
-      hasRequestedLong = needsLongTail && isLong;
+      hasRequestedLong = maySkip || (needsLongTail && isLong);
       pending = createPendingLineBuffer();
       recorder.learnBoot();
       const known = recorder.known();

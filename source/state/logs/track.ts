@@ -39,8 +39,11 @@ export interface LogTrack {
   readonly initialBacklog: number;
   /** Returns the last lines that have no gap between them, or just the last line if no backlog is shown. */
   known(): readonly LogLineKey[];
-  /** Call this when a process starts with `tail` past lines (all if negative). `isLong` means the largest tail. */
-  begin(tail: number, isLong?: boolean): void;
+  /**
+   * Call this when a process starts with `tail` past lines (all if negative). `isLong` means the largest tail. With
+   * `maySkip`, lines that the tail does not reach become a gap.
+   */
+  begin(tail: number, isLong?: boolean, maySkip?: boolean): void;
   /** Adds a line. `bytes[from, to)` holds the same content as `text`. `key` identifies an event by its ID. */
   line(bytes: Uint8Array, from: number, to: number, text: string, key?: LogLineKey): void;
   /** Appends lines that are known to follow the existing ones. Lines before index `from` are not shown. */
@@ -209,9 +212,9 @@ export function createLogTrack(options: LogTrackOptions): LogTrack {
       return [toLogLineKey(source.kind, lastText, Date.now())];
     },
     requestedTail: () => (resumer.needsLongTail() ? longTailLineCount : getResumeTailSize(recorder, tailLines)),
-    begin(tail, isLong = false) {
+    begin(tail, isLong = false, maySkip = false) {
       hasLines = false;
-      resumer.begin(tail < 0 ? longTailLineCount : tail, isLong);
+      resumer.begin(tail < 0 ? longTailLineCount : tail, isLong, maySkip);
     },
     line(bytes, from, to, text, key) {
       if (!closed) add(bytes, from, to, text, key);

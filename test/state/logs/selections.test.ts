@@ -132,6 +132,36 @@ it('follows the next run of a chosen container, but no other pod', async () => {
   expect(lab.shown()).toEqual({ [first]: ['1', '<ended>'], 'shop/db-0:app:3': ['<started>', '2'] });
 });
 
+describe('a log that has given way on a full link', () => {
+  const failure = { kind: 'jump-host', message: 'the link has a problem', hint: null } as const;
+  const lost = { stderr: '', exitCode: null, durationMs: 0, failure };
+  const numbered = (prefix: string) => Array.from({ length: 300 }, (_, index) => `${prefix} ${index}`);
+
+  async function giveWay() {
+    const container = lab.start('a', first, 'up');
+    await select('db');
+    container.endStream({ ...lost, hasGivenWay: true });
+    await pass(0.1);
+    container.write(...numbered('missed'));
+    await pass(5);
+    return container;
+  }
+
+  it('marks a gap and goes on with its latest lines, instead of reading all that it missed', async () => {
+    await giveWay();
+    expect(lab.shown()[first]).toEqual(['up', '<gap>', ...numbered('missed').slice(-50)]);
+  });
+
+  it('fetches all missed lines again after a later interruption', async () => {
+    const container = await giveWay();
+    container.endStream(lost);
+    await pass(0.1);
+    container.write(...numbered('later'));
+    await pass(40);
+    expect(lab.shown()[first]?.filter((line) => line.startsWith('later'))).toEqual(numbered('later'));
+  });
+});
+
 describe('a rotated log', () => {
   it.each([
     [1, ['0', '1']],
