@@ -28,3 +28,11 @@ it('changes nothing until the last node can pull its images too', async () => {
   run.resume();
   await run.until(() => run.started().length > 0);
 });
+
+it('misses the images of a patch whose number begins with that of the running one', async () => {
+  const patch = { ...task, upgrade: { to: 'v1.34.12' } };
+  const run = await attendRun(patch, names, { faults: ['kubernetes-unpublished:ryzen'] });
+  expect(run.getNode('ryzen').node.kubernetesVersion).toMatch(/1\.34\.1$/);
+  await run.stop();
+  expect(run.state().reasons[0]?.text).toMatch(/^ryzen cannot pull \S+:v1\.34\.12/);
+});

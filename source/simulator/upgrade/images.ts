@@ -89,6 +89,10 @@ function getEtcdImage(state: NodeState): string {
   return `gcr.io/etcd-development/etcd:${minor < 11 ? 'v3.5.11' : 'v3.6.5'}`;
 }
 
+/** A kubelet's tag may have a suffix, such as "-slim". */
+const hasKubernetesTag = (image: string, version: string): boolean =>
+  image.endsWith(version) || image.includes(`${version}-`);
+
 /** Returns containerd's error message, or null if the machine can pull the image. */
 export function findImagePullError(world: World, state: NodeState, image: string): string | null {
   const unresolved = `failed to resolve reference "${image}"`;
@@ -99,7 +103,7 @@ export function findImagePullError(world: World, state: NodeState, image: string
   const isMissing =
     isFaultActive(world.faults, 'kubernetes-unpublished', state.node.address) &&
     /\bkube/.test(image) &&
-    !image.includes(state.node.kubernetesVersion);
+    !hasKubernetesTag(image, state.node.kubernetesVersion);
   return isImagePublished(image) && !isMissing ? null : `${unresolved}: ${image}: not found`;
 }
 
