@@ -221,6 +221,10 @@ export function createExpiredCertFailure(notAfter: number): Failure {
   };
 }
 
+/** containerd repeats the image at each level of its error. Whoever has asked for the pull knows the image. */
+const pullChainPattern =
+  /^(?:error pulling image: )?failed to pull image "(\S+)": (?:failed to resolve reference "\1": )?(?:\1: |failed to do request: Head "\S+": )?/;
+
 /** Returns the useful part of an error, without the prefixes that gRPC and talosctl add. */
 export function stripErrorPrefixes(text: string): string {
   const line = sanitizeMessage(text)
@@ -230,9 +234,10 @@ export function stripErrorPrefixes(text: string): string {
     .replace(/^\S+: error ((getting|parsing) server version|applying configuration): /, '')
     .replace(/^error constructing client: /, '')
     .replace(/(?<=^|[:=] )\d+ error(s|\(s\))? occurred: (\* )?/g, '')
+    .replace(/^error applying new configuration: \S+: (?=rpc error: )/, '')
     .replace(/^rpc error: code = \w+ desc = /, '')
     .replace(/^error [a-z ]+: rpc error: code = \w+ desc = /, '')
-    .replace(/^error pulling image: failed to pull image "(\S+)": (failed to resolve reference "\1": )?(\1: )?/, '')
+    .replace(pullChainPattern, '')
     .replace(/^connection error: desc = "(.*)"$/, '$1')
     .replace(/^transport: Error while dialing: /, '')
     .replace(/^transport: /, '')

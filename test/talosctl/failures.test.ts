@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { splitResponseByNode } from '../../source/talosctl/attribute-response.ts';
-import { classifyFailure, parseErrorReport } from '../../source/talosctl/failures.ts';
+import { classifyFailure, parseErrorReport, stripErrorPrefixes } from '../../source/talosctl/failures.ts';
 import { parseServices } from '../../source/talosctl/parsers.ts';
 import { answer } from '../helpers/fake-runner.ts';
 import { readRecordings, recordedScenarios, recordedVersions } from '../helpers/recordings.ts';
@@ -205,6 +205,19 @@ describe('an error of several lines', () => {
     const own = 'rpc error: code = Unknown desc = 2 errors occurred:\n\t* one\n\t* two\n\n';
     const { byNode, unnamed } = parseErrorReport(`2 errors occurred:\n\t* 10.0.0.1: ${own}\t* 10.0.0.2: ${own}`);
     expect([...byNode.values(), ...unnamed].map(({ message }) => message)).toEqual(['one; two', 'one; two']);
+  });
+
+  it.each(['', 'error pulling image: '])('keeps only the cause of a failed pull that begins with "%s"', (prefix) => {
+    const chain = 'failed to pull image "r/a:v1": failed to resolve reference "r/a:v1": failed to do request';
+    const { byNode } = parseErrorReport(
+      `error from node 10.0.0.1: rpc error: code = Unknown desc = ${prefix}${chain}: Head "https://r/v2/": dial tcp: lookup r: no such host\n`,
+    );
+    expect(byNode.get('10.0.0.1')?.message).toBe('dial tcp: lookup r: no such host');
+  });
+
+  it('keeps only the reason why a node refuses a configuration', () => {
+    const text = 'error applying new configuration: 10.0.0.1: rpc error: code = Unknown desc = no';
+    expect(stripErrorPrefixes(text)).toBe('no');
   });
 
   it('does not mistake an unreachable registry for an unreachable node', () => {
