@@ -2,7 +2,7 @@ import { secondMs } from '../../base/duration.ts';
 import type { Difference } from '../../judge/findings.ts';
 import { patternMemoryMs } from '../../judge/streaks.ts';
 import { isOutdatedStatus } from '../../storage/blockers.ts';
-import { getCurrentStep, isStopped } from '../machine/transitions.ts';
+import { getCurrentStep, getKubeUpgrade, isStopped } from '../machine/transitions.ts';
 import type { StateTransition } from '../report/report-history.ts';
 import type { OfferedChoice, RunState, StopDiagnosis } from '../types.ts';
 import { calmTimeMs } from './diagnosis.ts';
@@ -18,10 +18,18 @@ function getStopKey(state: RunState, { event }: StateTransition): string {
   return JSON.stringify([state.at, condition, direction, reason]);
 }
 
+/** The checks found a command, but its configuration cannot be applied. A stopped run does not build that again. */
+function isConfigurationRefused({ event, after }: StateTransition): boolean {
+  const task = getCurrentStep(after)?.task;
+  const isUserConfiguration = after.action === 'apply' && task !== undefined && getKubeUpgrade(task) === null;
+  return isUserConfiguration && event.type === 'checked' && event.blocked.length > 0 && Boolean(event.found);
+}
+
 /** No check shows whether a preparation or a gate would pass, or whether the storage would refresh its status. */
-function isBeyondChecks({ event, after: { storage } }: StateTransition): boolean {
+function isBeyondChecks(stop: StateTransition): boolean {
+  const { storage } = stop.after;
   if (storage?.isStalled) return storage.awaited.some(isOutdatedStatus);
-  return event.type === 'prepared' || event.type === 'gate failed';
+  return stop.event.type === 'prepared' || stop.event.type === 'gate failed' || isConfigurationRefused(stop);
 }
 
 /** The choices that have led from a stop to the same stop again. */

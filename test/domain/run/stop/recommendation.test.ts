@@ -12,6 +12,7 @@ import {
 } from '../../../../source/domain/run/stop/recommendation.ts';
 import type { OfferedChoice, RunEvent } from '../../../../source/domain/run/types.ts';
 import { acceptedWith, vault } from '../../../state/run/storage-world.ts';
+import { apply } from '../apply-lab.ts';
 import { exit, foundAt, runPlan, silent, unchanged, upgraded } from '../run-lab.ts';
 
 const fresh: RemedyMemory = { failed: [], blocked: [], passingSince: null };
@@ -112,6 +113,15 @@ describe('listFailedChoices', () => {
   it('has a retry that has ended as the first attempt did, but not one that got further', () => {
     expect(listFailed(...firstFailure, choose('retry'), ...attempt(5, 'no', unchanged))).toEqual(['retry']);
     expect(listFailed(...firstFailure, choose('retry'), ...attempt(5, 'yes', unchanged))).toEqual([]);
+  });
+
+  it('has a continue after a refused configuration, which a stopped run does not offer to the node again', () => {
+    const stopAt = (found: object | null) => {
+      const checked = { type: 'checked', blocked: ['refused'], found, address, ticket: 2 };
+      return listFailedChoices(replay([prepared, checked], runPlan({ task: { ...apply, overrides: [] } })));
+    };
+    expect(stopAt(foundAt(address))).toEqual(['continue']);
+    expect(stopAt(null)).toEqual([]);
   });
 
   it('tells a blocked check from a failed attempt', () => {
