@@ -41,3 +41,11 @@ it('calls a node "not upgraded" after its installation has failed', async () => 
   await run.choose('abort');
   expect(run.readPage().nodes[0]?.status).toBe('not upgraded');
 });
+
+it('does not list an app as failing if it is listed as down', async () => {
+  const run = await openRun('not-ready-after:intel');
+  await run.until(({ diagnosis }) => diagnosis !== undefined && diagnosis.status !== 'checking');
+  const listItems = (label: string) => run.readPage().facts.find((fact) => fact.label === label)?.items ?? [];
+  expect(listItems('down')).not.toEqual([]);
+  expect(listItems('failing').filter((name) => listItems('down').includes(name))).toEqual([]);
+});

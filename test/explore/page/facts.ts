@@ -24,7 +24,7 @@ import {
 
 function getSaidSpare(look: Look): number {
   const risks = listItems(look, 'risk').join('\n');
-  return /^etcd (has|will have) no quorum, so/m.test(risks)
+  return /^etcd (has|will have) no quorum, so|the only etcd member, so/m.test(risks)
     ? -1
     : Number(!risks.includes('etcd stops if one more node fails'));
 }

@@ -42,10 +42,13 @@ function checkTalos({ input, task, node, before, seen }: RebootedNode): Status {
   return { state: problem ? 'running' : 'done', text: `${version}, ${problem ?? 'services healthy'}` };
 }
 
-function checkEtcd({ node, seen: { member } }: RebootedNode): Status {
+function checkEtcd({ node, task, seen: { member, stage } }: RebootedNode): Status {
   if (member === 'healthy') return { state: 'done', text: 'in sync' };
   if (member === 'behind') return { state: 'running', text: 'not in sync yet' };
-  return member === 'gone' ? { state: 'running', text: `${node.name} is not a member` } : notChecked;
+  if (member !== 'gone') return notChecked;
+  // A reset leaves etcd on purpose. So does an upgrade of an older Talos, which joins again while it boots.
+  if (task.kind === 'reset' || stage === 'booting') return { state: 'running', text: 'not a member yet' };
+  return { state: 'failed', text: 'not a member', alarm: `${node.name} is back, but is not an etcd member.` };
 }
 
 function findCrash(differences: readonly Difference[], { input: { live, state }, node }: RebootedNode): Status | null {

@@ -16,6 +16,7 @@ import { listRemedies } from '../stop/remedies.ts';
 import type { OfferedChoice, RunState } from '../types.ts';
 import { planGoBack } from '../undo/go-back.ts';
 import { listEmptied } from '../undo/undo-state.ts';
+import { hasRebooted } from '../verify/health.ts';
 import type { PageChoice } from './types.ts';
 
 type GoalAndCost = readonly [goal: string, cost: string];
@@ -31,6 +32,12 @@ function describeWayBack(state: RunState, turn: CurrentStep): GoalAndCost {
   return [`roll back to ${formatOldSystem(nodes[0] ?? turn.node)}`, reboots];
 }
 
+/** Once the node has rebooted, talosctl only waits for it. */
+function describeEndingInStep(name: string, { before, observation }: CurrentStep['nodeState']): string {
+  const isBack = before && observation && hasRebooted(before, observation);
+  return isBack ? `${name} stays as it is` : 'talosctl keeps running';
+}
+
 function describeEnding(state: RunState, { node: { name }, nodeState }: CurrentStep): string {
   const { step, nodes, upgradedBefore = [] } = state.plan;
   const { done } = countDoneSteps(state);
@@ -38,10 +45,10 @@ function describeEnding(state: RunState, { node: { name }, nodeState }: CurrentS
   if (cordon) return `${name} ${cordon === 'stays' ? 'stays' : 'may stay'} cordoned`;
   if (listEmptied(state).length > 0) return 'the drained nodes stay cordoned';
   if (nodeState.condition === 'does not answer') return `stops waiting for ${name}`;
-  if (state.step?.end === null) return 'talosctl keeps running';
+  if (state.step?.end === null) return describeEndingInStep(name, nodeState);
   if (describeRunLeftovers(state).length > 0) return 'first shows what is unfinished';
   if (!step || step.from === step.to) return 'undoes nothing';
-  if (done > 0) return `${done} of ${nodes.length} nodes stay on ${step.to}`;
+  if (done > 0) return `${done} of ${nodes.length} nodes ${done === 1 ? 'stays' : 'stay'} on ${step.to}`;
   const isUniform = upgradedBefore.length === 0 && nodes.every(({ fromVersion }) => fromVersion === step.from);
   return isUniform ? `all nodes stay on ${step.from}` : 'all nodes keep their versions';
 }

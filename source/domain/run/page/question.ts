@@ -35,6 +35,9 @@ import type { PageTopic, RunPageInput } from './types.ts';
 /** The warnings of these checks are about an outage, the quorum or data, so they show at every question. */
 const graveChecks = /^(etcd|quorum|api-servers|cluster-endpoint|storage|drain|wipe)/;
 
+/** Where no quorum is left, this warning says so, and why. */
+const soleMemberKey = 'quorum/no-spare-member';
+
 function askAbout({ state, isPlain }: RunPageInput, turn: CurrentStep): string {
   const { name, fromVersion, toVersion } = turn.node;
   const { to } = getActionDirection(turn, state.action);
@@ -108,6 +111,7 @@ function listRiskFacts(
   const grave = all.filter(({ keys }) => keys.some(({ id }) => graveChecks.test(id)));
   const unseen = all.filter((one) => !grave.includes(one) && !isWarningSeen(one, state.accepted ?? []));
   const folded = all.length - grave.length - unseen.length;
+  const isSoleMember = etcdSpare === -1 && grave.some(({ keys }) => keys.some(({ id }) => id === soleMemberKey));
   const quorum =
     etcdSpare === -1 ? ['etcd will have no quorum, so the Kubernetes API will be down'] : describeEtcdSpare(etcdSpare);
   const isQuorumUnknown = etcdSpare === undefined && node.role !== 'worker';
@@ -120,7 +124,8 @@ function listRiskFacts(
   ];
   return [
     toWholeFact('risk', 'warning', [
-      ...(isQuorumUnknown ? meanwhile : quorum),
+      ...(isQuorumUnknown ? meanwhile : []),
+      ...(isQuorumUnknown || isSoleMember ? [] : quorum),
       ...(before.stoppedPods ?? []).map(describeStoppedPod),
       ...[...grave, ...unseen].map(({ text }) => text),
     ]),

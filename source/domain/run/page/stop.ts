@@ -111,6 +111,8 @@ function buildFaultTopic(input: RunPageInput, turn: CurrentStep, stop: RunStop):
   const { cause } = state.diagnosis ?? {};
   const apps = answer.mood === 'failure' ? listFailingApps(state) : [];
   const down = getDownFact(input);
+  const nameApp = createAppNamer(live?.apps?.all ?? apps);
+  const downNames = (listDownApps(input) ?? []).map(nameApp);
   const isServed = listTextsOf(notes, 'down').length > 0 && listDownApps(input)?.length === 0;
   const inspection = stop.nodeToInspect
     ? [`Read the log of ${stop.nodeToInspect}, ask the doctor, or share a report.`]
@@ -135,7 +137,7 @@ function buildFaultTopic(input: RunPageInput, turn: CurrentStep, stop: RunStop):
       {
         label: 'failing',
         mood,
-        items: apps.length > 1 ? apps.map(createAppNamer(live?.apps?.all ?? apps)) : [],
+        items: apps.length > 1 ? apps.map(nameApp).filter((name) => !downNames.includes(name)) : [],
         isList: true,
       },
       isServed ? { ...down, items: [`${describeNoOutage(input)}; the old pods still serve`] } : down,

@@ -51,3 +51,13 @@ it('ticks no row of pods while something cannot be read', () => {
   expect(rowOf(verify({ kind: 'unread' }), 'storage')).toMatchObject({ state: 'waiting', text: 'not checked yet' });
   expect(rowOf(verify(flannel), 'storage')?.state).toBe('done');
 });
+
+it('makes a lost etcd member the headline, once the node has booted', () => {
+  const page = verify(flannel, [], { member: 'gone' });
+  expect(page.answer).toMatchObject({ mood: 'warning', text: 'm1mac is back, but is not an etcd member.' });
+  expect(rowOf(page, 'etcd')?.state).toBe('failed');
+});
+
+it('waits for a node that is still booting to join etcd', () => {
+  expect(rowOf(verify(flannel, [], { member: 'gone', stage: 'booting' }), 'etcd')?.state).toBe('running');
+});

@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Fact, FactLabel, Mood } from '../../../../source/domain/base/frame.ts';
 import { findingNames } from '../../../../source/domain/cluster/status/finding-kinds.ts';
+import { getCurrentStep } from '../../../../source/domain/run/machine/transitions.ts';
+import { toPageChoice } from '../../../../source/domain/run/page/choices.ts';
 import { toWholeFact } from '../../../../source/domain/run/page/facts.ts';
 import { buildRunPage, formatPageFacts, limitFacts, mergeFacts } from '../../../../source/domain/run/page/page.ts';
 import type { LiveFacts, RunPageData, RunPageInput } from '../../../../source/domain/run/page/types.ts';
@@ -40,6 +42,12 @@ describe('a question', () => {
     const run = afterFirstNode();
     askWith(run, { etcdSpare, meanwhile: ['unknown how many etcd members stay up'], warnings: [] });
     expect(itemsOf(pageOf(run.state()), 'risk')).toEqual(risks);
+  });
+
+  it('says once that the only etcd member goes down', () => {
+    const run = afterFirstNode();
+    askWith(run, { etcdSpare: -1, ...toQuestionWarnings([warningOf('quorum/no-spare-member')]) });
+    expect(itemsOf(pageOf(run.state()), 'risk')).toEqual(['quorum/no-spare-member']);
   });
 
   it('says that an app restarts only if that may interrupt it', () => {
@@ -419,4 +427,15 @@ it.each([
   const run = drive();
   run.toQuestion();
   expect(pageOf({ ...run.state(), action: 'rollback' }, { isPlain }).answer.text).toContain(`${verb} m1mac back to`);
+});
+
+it.each([
+  ['before', unchanged, 'talosctl keeps running'],
+  ['after', upgraded, 'm1mac stays as it is'],
+])('words the cost of ending a run whose talosctl still runs %s the reboot', (_, observation, cost) => {
+  const run = working();
+  run.see(observation);
+  const state = run.state();
+  const turn = getCurrentStep(state) ?? expect.unreachable();
+  expect(toPageChoice(state, turn, { choice: 'abort', isRecommended: false }).cost).toBe(cost);
 });
