@@ -31,6 +31,8 @@ const effectsOfNoAccess: readonly CheckId[] = ['path', 'certificate', 'etcd', 'q
 
 function isEffectOf(effect: Blocker, cause: Blocker): boolean {
   if (cause.check === 'nodes' && cause.concerns.length === 0) return effectsOfNoAccess.includes(effect.check);
+  // Without the role, no machine configuration can be read, so the source of an image is unknown.
+  if (cause.check === 'access') return effect.check === 'images';
   if (effect.address === null) return false;
   if (effect.check === 'quorum') return cause.check === 'etcd';
   return effect.address === cause.address && (effectsByCheck[cause.check] ?? []).includes(effect.check);

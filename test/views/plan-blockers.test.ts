@@ -50,3 +50,8 @@ it('shows only the cause if no node can be read', () => {
   const expired = check('nodes', [makeFinding('blocked', 'expired', 'renew it')]);
   expect(listReasons(expired, check('path', [makeFinding('blocked', 'no version', null)]))).toEqual(['expired']);
 });
+
+it('shows only the missing role, and not the images that it hides', () => {
+  const role = check('access', [makeFinding('blocked', 'not an admin', 'use another talosconfig')]);
+  expect(listReasons(role, check('images', [block('intel', 'has an unknown image')]))).toEqual(['not an admin']);
+});
