@@ -179,6 +179,9 @@ const joinHostnames = (machines: readonly DeployedMachine[]): string =>
 const isStuck = ({ situation }: DeployedMachine): boolean =>
   ['returned', 'late', 'foreign', 'expired', 'too old', 'occupied', 'refused', 'silent'].includes(situation);
 
+export const listStuckMachines = (all: readonly DeployedMachine[]): readonly DeployedMachine[] =>
+  all.filter((machine) => !machine.isLeftOut && isStuck(machine));
+
 function getBootstrapStep(
   all: readonly DeployedMachine[],
   { bootstrap, hasNewSecrets, others }: DeployHistory,
@@ -218,7 +221,7 @@ export function decideNextDeployStep(all: readonly DeployedMachine[], history: D
   if (!hasCore) return { kind: 'empty' };
   const waiting = machines.find(({ situation }) => situation === 'waiting');
   if (waiting) return { kind: 'configure', address: waiting.address };
-  const stuck = machines.find(isStuck);
+  const [stuck] = listStuckMachines(all);
   const step = history.isAddition ? null : getBootstrapStep(all, history, now);
   // One broken machine does not stop the others.
   if (step !== null && (step.kind !== 'wait' || !stuck)) return step;

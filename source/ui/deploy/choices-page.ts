@@ -210,7 +210,7 @@ function listFacts({ choices, skipped }: ChoicesContext): readonly Fact[] {
 }
 
 function getAnswer(problemCount: number): Answer {
-  if (problemCount === 0) return { mood: 'done', text: 'No changes are needed.' };
+  if (problemCount === 0) return { mood: 'done', text: 'These choices are ready to use.' };
   return {
     mood: 'failure',
     text: `${problemCount === 1 ? 'One choice needs' : `${problemCount} choices need`} a change.`,

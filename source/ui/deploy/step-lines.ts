@@ -1,10 +1,16 @@
+import { joinFirst } from '../../domain/base/count-text.ts';
 import { formatKey, keyLabel } from '../../domain/base/custom-keys.ts';
 import type { Fact, KeyChoice } from '../../domain/base/frame.ts';
 import { quoteForShell } from '../../domain/base/shell-quote.ts';
 import type { Route } from '../../domain/cluster/inventory/endpoint-failure.ts';
 import { hasDisk, hasTalosPartitions } from '../../domain/deploy/machine.ts';
-import { type DeployStep, explainDeployState } from '../../domain/deploy/next-step.ts';
-import type { DeployState } from '../../state/deploy/deploy-state.ts';
+import {
+  type DeployedMachine,
+  type DeployStep,
+  explainDeployState,
+  listStuckMachines,
+} from '../../domain/deploy/next-step.ts';
+import { type DeployState, listDeployedMachines } from '../../state/deploy/deploy-state.ts';
 import type { DeployedMachineRecord, DeployRecord } from '../../state/deploy/record.ts';
 import { type TaskPage, toKeyChoice } from '../pages/task-page.ts';
 import { fullCommandLines } from '../text/command-lines.ts';
@@ -147,6 +153,7 @@ function describeBootstrap(
   { silent, alreadyBootstrapped }: Extract<DeployStep, { kind: 'bootstrap' }>,
   record: DeployRecord,
   { address, hostname }: DeployedMachineRecord,
+  stuck: readonly DeployedMachine[],
   columns: number,
 ): TaskPage {
   const splitClusterWarning = (name: string): string =>
@@ -154,15 +161,26 @@ function describeBootstrap(
   const risk = `Not responding: ${silent.join(', ')}. If one of them already runs etcd for this cluster, you get two clusters with the same secrets. Continue only if you are sure that none was bootstrapped before.`;
   const risks = alreadyBootstrapped.map(splitClusterWarning);
   if (silent.length > 0) risks.push(risk);
+  const stuckNames = joinFirst(
+    stuck.map((machine) => machine.hostname),
+    2,
+  );
+  const then = stuck.length > 0 ? `this page says what to do about ${stuckNames}` : 'the other machines join it';
   const facts: readonly Fact[] = [
     { label: 'risk', mood: 'warning', items: risks },
-    { label: 'then', mood: 'plain', items: record.machines.length > 1 ? ['the other machines join it'] : [] },
+    { label: 'then', mood: 'plain', items: record.machines.length > 1 ? [then] : [] },
   ];
-  return toQuestionPage(
+  const page = toQuestionPage(
     hostname,
     `${hostname} starts etcd, and with it the cluster`,
     factsAndCommandLines(facts, buildDeployCommand(record, address, 'bootstrap'), columns),
   );
+  if (stuck.length === 0) return page;
+  const need = stuck.length === 1 ? 'needs' : 'need';
+  return {
+    ...page,
+    answer: { mood: 'warning', text: `${stuckNames} ${need} attention, but ${hostname} can start etcd.` },
+  };
 }
 
 function describeEnd({ record }: DeployState, columns: number): TaskPage {
@@ -201,5 +219,5 @@ export function describeDeployStep(state: DeployState, step: DeployStep, columns
   if (step.kind === 'stuck') return describeStuckMachine(state, machine, columns, route);
   return step.kind === 'configure'
     ? describeConfigure(state, machine, columns)
-    : describeBootstrap(step, state.record, machine, columns);
+    : describeBootstrap(step, state.record, machine, listStuckMachines(listDeployedMachines(state)), columns);
 }

@@ -22,7 +22,7 @@ async function confirm(terminal: Terminal, question: string, name: string): Prom
 async function toFolder(terminal: Terminal): Promise<void> {
   await terminal.waitFor('↵ continue');
   terminal.write('c');
-  await terminal.waitFor('No changes are needed');
+  await terminal.waitFor('These choices are ready to use');
 }
 
 async function writeFolder(terminal: Terminal): Promise<void> {

@@ -40,3 +40,37 @@ it('shows the reboot command that retries a timed-out etcd join', () => {
     `talosctl reboot -n ${address} -e ${address}`,
   );
 });
+
+it('names a failed installation above the question about the bootstrap', () => {
+  const common = { role: 'controlplane', disk: 'sda', diskMark: null, configuredAt: 1, isLeftOut: false } as const;
+  const failed = '192.168.1.102';
+  const state = {
+    ...createInitialDeployState({
+      version: 1,
+      folder: '/talos',
+      name: 'homelab',
+      talosconfig: '/config',
+      hasNewSecrets: true,
+      isAddition: false,
+      isPrepared: false,
+      machines: [
+        { ...common, address, hostname: 'ryzen' },
+        { ...common, address: failed, hostname: 'intel' },
+      ],
+      others: [],
+      bootstrap: null,
+      isFinished: false,
+    }),
+    observations: {
+      [address]: {
+        situation: 'member',
+        member: { response: 'answers', stage: 'booting', isReady: false, waitsFor: null, etcd: 'waiting' },
+      },
+      [failed]: { situation: 'returned', member: null },
+    },
+  } as const;
+  expect(describeDeployStep(state, getNextDeployStep(state, 2), 80).answer).toEqual({
+    mood: 'warning',
+    text: 'intel needs attention, but ryzen can start etcd.',
+  });
+});
