@@ -2,6 +2,7 @@ import type { ActionRequest } from '../domain/actions/types.ts';
 import { formatTimeSince } from '../domain/base/age.ts';
 import { formatBytes } from '../domain/base/bytes.ts';
 import { getLastValue } from '../domain/base/loaded.ts';
+import { maxRaftLagEntries } from '../domain/cluster/etcd/etcd.ts';
 import {
   type EtcdMemberHealth,
   type EtcdMemberView,
@@ -10,6 +11,7 @@ import {
 } from '../domain/cluster/etcd/etcd-members.ts';
 import {
   allCorruptRemedy,
+  catchUpRemedy,
   describeEtcd,
   etcdNotAllowedMessage,
   formatAlarmTarget,
@@ -109,6 +111,9 @@ function versionText({ protocolVersion, storageVersion }: EtcdStatus): string | 
   return `${protocolVersion}, storage ${storageVersion}`;
 }
 
+const isCatchingUp = ({ health, lag, silentSince }: EtcdMemberView): boolean =>
+  health === 'unhealthy' && silentSince === null && lag !== null && lag > maxRaftLagEntries;
+
 function memberProblemDetails(
   view: EtcdMemberView,
   clock: number,
@@ -117,6 +122,7 @@ function memberProblemDetails(
   const { health, reason, label, status, alarms, silentSince } = view;
   const hasResponded = silentSince !== null && status !== null;
   const since = hasResponded ? `; last seen ${formatTimeSince(silentSince, clock)} ago` : '';
+  const gap = isCatchingUp(view) ? ` by ${view.lag} entries` : '';
   const getAdvice = (alarm: string): string =>
     alarm === 'CORRUPT' && all.every((one) => one.alarms.includes(alarm)) ? allCorruptRemedy : getAlarmRemedy(alarm);
   const others = status?.errors.filter((error) => error !== reason) ?? [];
@@ -128,7 +134,10 @@ function memberProblemDetails(
   });
   return [
     ...(health === 'not allowed' ? [textDetail(`– ${etcdNotAllowedMessage}`)] : []),
-    ...(health === 'healthy' || health === 'not allowed' ? [] : [textDetail(`${glyph} ${label ?? ''}${since}`, tone)]),
+    ...(health === 'healthy' || health === 'not allowed'
+      ? []
+      : [textDetail(`${glyph} ${label ?? ''}${gap}${since}`, tone)]),
+    ...(isCatchingUp(view) ? [{ label: 'what to do', text: catchUpRemedy }] : []),
     ...others.map((error) => textDetail(`✖ ${error}`, 'bad')),
     ...alarms.flatMap((alarm) => [textDetail(`▲ alarm ${alarm}`, 'warning'), textDetail(`  → ${getAdvice(alarm)}`)]),
   ];

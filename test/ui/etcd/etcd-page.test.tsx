@@ -287,3 +287,9 @@ describe('other keys and details', () => {
     }
   });
 });
+
+it('says how far a member lags, and what to do', async () => {
+  const app = await openPage(etcdStates.degraded);
+  await app.press('j');
+  expect(app.lastFrame()).toMatch(/lags behind by \d+ entries\n what to do +Wait until it catches up/);
+});

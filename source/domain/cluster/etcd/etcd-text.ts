@@ -99,3 +99,5 @@ export function describeUnknownEtcd(etcd: EtcdSummary): string {
 }
 
 export const noMemberListMessage = 'the etcd member list is unknown, so there may be more voting members';
+
+export const catchUpRemedy = 'Wait until it catches up; if it does not, check its disk and network.';

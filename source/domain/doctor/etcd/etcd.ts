@@ -4,6 +4,7 @@ import type { Failure } from '../../base/failure.ts';
 import { describeTooFewRead, type EtcdMemberCondition, type EtcdSummary } from '../../cluster/etcd/etcd.ts';
 import {
   allCorruptRemedy,
+  catchUpRemedy,
   describeEtcd,
   describeUnknownEtcd,
   formatAlarmTarget,
@@ -64,7 +65,7 @@ export function buildUnhealthyProblem(reason: string | null, hasStatus: boolean,
   const wording = (reason ?? 'is not healthy').replace(/^etcdserver: no/, 'sees no');
   const problem = { name: 'etcd-member', wording } as const;
   if (hasStatus) {
-    return { ...problem, next: 'Wait until it catches up; if it does not, check its disk and network.' };
+    return { ...problem, next: catchUpRemedy };
   }
   return remove === undefined
     ? { ...problem, next: 'Check its disk, and that the other members reach its port 2380.' }
