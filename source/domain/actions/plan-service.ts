@@ -17,7 +17,7 @@ import type { ActionStep, ServiceTarget } from './types.ts';
 /** Both start and restart bring up a service that is in one of these states. */
 const stoppedServiceStates = ['Finished', 'Failed', 'Skipped'];
 
-const isServiceActive = ({ state }: TalosService): boolean => !stoppedServiceStates.includes(state);
+export const isServiceActive = ({ state }: TalosService): boolean => !stoppedServiceStates.includes(state);
 
 /** Returns the reasons that the verb cannot be applied to the service in its current state. */
 function findServiceBlockers(

@@ -1,6 +1,7 @@
 import { kubectlLine, talosctlLine } from '../../domain/base/command-line.ts';
 import { formatKey } from '../../domain/base/custom-keys.ts';
 import type { ServiceVerb } from '../../domain/talos/service-verbs.ts';
+import { isNodeCordoned } from '../../domain/upgraders/outside-upgrade.ts';
 import { fitToWidth, maxWidth } from '../../text/width.ts';
 import type { KeyBinding, Screen } from '../core/screen.ts';
 import { clusterTitle } from '../core/screen.ts';
@@ -10,8 +11,8 @@ import { closePage, getPageViewState, updatePageView } from '../pages/commands.t
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { type Line, labelledLines, span, toLine, wrapHanging } from '../text/lines.ts';
 import { capitalize } from './action-view.ts';
-import { getTargetServiceIds } from './commands.ts';
-import { getTargetAddresses } from './marks.ts';
+import { areTargetServicesActive, getTargetServiceIds } from './commands.ts';
+import { getSingleTargetNode, getTargetAddresses } from './marks.ts';
 
 /** Describes an action: its key, the equivalent talosctl commands, and why it is safer than running those directly. */
 interface CatalogueEntry {
@@ -22,6 +23,8 @@ interface CatalogueEntry {
   title(screen: Screen): string;
   /** Returns the commands without their node and cluster flags. */
   commands(screen: Screen): readonly string[];
+  /** Returns why the action would do nothing, although its key works. */
+  findIdleReason?(screen: Screen): string | null;
   readonly saferAlternative: string;
 }
 
@@ -37,6 +40,7 @@ function createServiceEntry(key: KeyName, verb: ServiceVerb): CatalogueEntry {
     focus: 'services',
     group: 'service',
     title: (screen) => `${verb} ${describeTargetServices(screen)}`,
+    findIdleReason: (screen) => (verb === 'start' && areTargetServicesActive(screen) ? 'already running' : null),
     commands: (screen) => {
       const services = getTargetServiceIds(screen);
       return (services.length === 0 ? ['ID'] : services).map((id) => `talosctl service ${id} ${verb}`);
@@ -54,6 +58,11 @@ function createEntry(
   saferAlternative: string,
 ): CatalogueEntry {
   return { key, focus: 'table', group, title: () => title, commands: () => commands, saferAlternative };
+}
+
+function getCordonVerb(screen: Screen): 'cordon' | 'uncordon' {
+  const node = getSingleTargetNode(screen);
+  return node && isNodeCordoned(node) ? 'uncordon' : 'cordon';
 }
 
 /** All node and cluster actions. The usual ones come first, so that they fit on a small terminal. */
@@ -105,13 +114,15 @@ export const actionCatalogue: readonly CatalogueEntry[] = [
     ['kubectl drain NAME'],
     'Lists the pods that a disruption budget protects, and those that do not come back. You type the node’s name to confirm.',
   ),
-  createEntry(
-    'o',
-    'node',
-    'cordon, uncordon',
-    ['kubectl cordon NAME', 'kubectl uncordon NAME'],
-    'Warns if new pods have nowhere else to go. You type the node’s name to confirm.',
-  ),
+  {
+    key: 'o',
+    focus: 'table',
+    group: 'node',
+    title: getCordonVerb,
+    commands: (screen) =>
+      [...new Set([getCordonVerb(screen), 'cordon', 'uncordon'])].map((verb) => `kubectl ${verb} NAME`),
+    saferAlternative: 'Warns if new pods have nowhere else to go. You type the node’s name to confirm.',
+  },
   createEntry(
     'A',
     'node',
@@ -223,7 +234,7 @@ function listBoundActions(screen: Screen): readonly BoundAction[] {
     if (!binding) return [];
     const { keys } = binding;
     const key = keys.includes(entry.key) ? entry.key : (keys[0] ?? null);
-    return { entry, key, binding, blocker: binding.unavailable?.(screen) ?? null };
+    return { entry, key, binding, blocker: binding.unavailable?.(screen) ?? entry.findIdleReason?.(screen) ?? null };
   });
   return actions.toSorted((a, b) => Number(a.blocker !== null) - Number(b.blocker !== null));
 }

@@ -1,3 +1,4 @@
+import { isServiceActive } from '../../domain/actions/plan-service.ts';
 import { isActionInProgress } from '../../domain/actions/state-machine.ts';
 import type { ActionRequest, ActionState, ServiceTarget } from '../../domain/actions/types.ts';
 import { keyLabel } from '../../domain/base/custom-keys.ts';
@@ -167,6 +168,14 @@ function listServiceTargets(screen: Screen): readonly ServiceTarget[] {
   return getTargetAddresses(screen).flatMap((address) =>
     services.filter((service) => mayHaveService(screen, address, service)).map((service) => ({ address, service })),
   );
+}
+
+export function areTargetServicesActive(screen: Screen): boolean {
+  return listServiceTargets(screen).every(({ address, service }) => {
+    const node = screen.cluster().nodes.byId[address];
+    const current = node && getLastValue(node.facts.services)?.find(({ id }) => id === service);
+    return current !== undefined && isServiceActive(current);
+  });
 }
 
 /** Returns null if the verb can be applied to at least one of the services. */

@@ -3,6 +3,7 @@ import { getLastValue } from '../../domain/base/loaded.ts';
 import { type NodeRecord, nodeName } from '../../domain/cluster/nodes/node.ts';
 import { findPermissionBlocker } from '../../domain/talos/roles.ts';
 import type { ServiceVerb } from '../../domain/talos/service-verbs.ts';
+import { isNodeCordoned } from '../../domain/upgraders/outside-upgrade.ts';
 import { getUnfinishedAction } from '../actions/action-view.ts';
 import { findSelectedActionBlocker, runSelectedAction } from '../actions/actions-page.ts';
 import {
@@ -26,9 +27,6 @@ import { findServicesBlocker } from '../core/services.ts';
 import type { KeyName } from '../input/keys.ts';
 import { closePage } from '../pages/commands.ts';
 
-const isCordoned = (node: NodeRecord | undefined): boolean =>
-  node !== undefined && getLastValue(node.facts.kubernetes)?.cordoned === true;
-
 /** Builds the key behaviour of an action that applies to only one node at a time. */
 const defineSingleNodeAction = (
   kind: 'cordon' | 'uncordon' | 'drain',
@@ -47,12 +45,12 @@ const defineSingleNodeAction = (
 
 /** A cordoned node is uncordoned, no matter who cordoned it. */
 const buildUncordonRequest = (node: NodeRecord): ActionRequest | string =>
-  isCordoned(node)
+  isNodeCordoned(node)
     ? { kind: 'uncordon', addresses: [node.address], includesManualCordons: true }
     : `${nodeName(node)} is not cordoned`;
 
 const buildCordonToggleRequest = (node: NodeRecord): ActionRequest | string =>
-  isCordoned(node) ? buildUncordonRequest(node) : { kind: 'cordon', address: node.address };
+  isNodeCordoned(node) ? buildUncordonRequest(node) : { kind: 'cordon', address: node.address };
 
 const deleteNodeAction = defineKeyAction((screen) => {
   const reason = findPermissionBlocker(screen.cluster(), 'delete node') ?? findRunningActionBlocker(screen);

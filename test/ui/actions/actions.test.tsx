@@ -269,6 +269,22 @@ describe('U (uncordon)', () => {
   });
 });
 
+describe('the list of actions', () => {
+  it('offers to uncordon a cordoned node', async () => {
+    const cordoned = homelabNode('intel', { kubernetes: { name: 'intel', ready: true, cordoned: true } });
+    const { app } = await open(fakeActions(), clusterOf([cordoned]));
+    await app.press('a');
+    expect(app.lastFrame()).toMatch(/o +node +uncordon +kubectl uncordon NAME/);
+  });
+
+  it('does not lead with starting a service that is running', async () => {
+    const { app } = await open();
+    await app.press('a');
+    expect(app.lastFrame()).toContain('restart kubelet');
+    expect(app.lastFrame()).not.toContain('talosctl service kubelet start');
+  });
+});
+
 describe('D (delete node)', () => {
   it('is refused while the cluster cannot be read', async () => {
     const { app } = await open(fakeActions(), states['the view lost']);
