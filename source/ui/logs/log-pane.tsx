@@ -7,7 +7,6 @@ import { selectLinkLoss } from '../../state/link-loss.ts';
 import type { LogState } from '../../state/logs/log-tail.ts';
 import { selectNodeNameLookup } from '../../state/selectors.ts';
 import { truncate } from '../../text/width.ts';
-import { getUnresponsiveAdvice } from '../../views/format.ts';
 import { AnswerRow } from '../components/frame.tsx';
 import { PaneLines, type PaneProps, TitleRule } from '../components/lines.tsx';
 import { scrollWheelSteps, useMouseArea } from '../components/mouse-areas.tsx';
@@ -108,10 +107,7 @@ function PlainLogLines({
 /** A separate component, so that a log with lines does not re-render when its node changes. */
 function NoLogPlaceholder({ columns, rows }: Omit<PaneProps, 'focused'>): ReactElement {
   const node = useSelectedNode();
-  const texts = [explainMissingLog(node), node && getUnresponsiveAdvice(node)].filter(
-    (text) => typeof text === 'string',
-  );
-  const lines = texts.flatMap((text) => wrapHanging('', text, columns - 2, 'dim'));
+  const lines = wrapHanging('', explainMissingLog(node), columns - 2, 'dim');
   return <PaneLines lines={lines.slice(0, rows)} columns={columns} />;
 }
 

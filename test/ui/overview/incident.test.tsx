@@ -98,3 +98,8 @@ it('claims in the cluster’s rows only what was read', async () => {
   expect(lastFrame()).toMatch(/e etcd +● can lose 1 member/);
   expect(lastFrame()).toMatch(/c config +not compared/);
 });
+
+it('gives the advice for a silent node once', async () => {
+  const app = await renderApp(clusterOf([homelabNode('intel', {}, { contact: failingContact(2) })]), small);
+  expect(app.lastFrame().match(/Check its power/g)).toHaveLength(1);
+});
