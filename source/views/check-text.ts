@@ -47,15 +47,15 @@ export const countChecks = (checks: readonly CheckResult[], status: CheckStatus)
 /** A deferred check passed only because the run will do the work, such as pulling an image. */
 export const isCheckDeferred = (check: Pick<Check, 'status'>): boolean => check.status === 'passed' && 'notes' in check;
 
-/** Returns e.g. "17 passed, 2 warnings, 1 blocked, 1 reading, 1 overridden", omitting counts of zero. */
-export function checkCountsText(checks: readonly CheckResult[], readingLabel = 'reading'): string {
+/** Returns e.g. "17 passed, 2 warnings, 1 blocked, 1 pending, 1 overridden", omitting counts of zero. */
+export function checkCountsText(checks: readonly CheckResult[]): string {
   const warnings = countChecks(checks, 'warning');
   const deferred = checks.filter(isCheckDeferred).length;
   const parts = [
     [countChecks(checks, 'passed') - deferred, 'passed'],
     [warnings, warnings === 1 ? 'warning' : 'warnings'],
     [countChecks(checks, 'blocked'), 'blocked'],
-    [countChecks(checks, 'reading'), readingLabel],
+    [countChecks(checks, 'reading'), 'pending'],
     [deferred, 'checked later'],
     [countChecks(checks, 'skipped'), 'skipped'],
     [listOverriddenFindings(checks).length, 'overridden'],

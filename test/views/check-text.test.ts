@@ -29,8 +29,7 @@ it('counts an overridden blocker as a warning, and omits counts of zero', () => 
     buildCheck(draft, [{ check: 'etcd', address }]),
     buildCheck({ ...draft, findings: [], reading: 'the members' }, []),
   ];
-  expect(checkCountsText(checks)).toBe('1 passed, 1 warning, 1 reading, 1 overridden');
-  expect(checkCountsText(checks, 'unknown')).toBe('1 passed, 1 warning, 1 unknown, 1 overridden');
+  expect(checkCountsText(checks)).toBe('1 passed, 1 warning, 1 pending, 1 overridden');
 });
 
 it('counts a check deferred to the run as checked later, not as passed', () => {

@@ -73,10 +73,10 @@ export function buildNodeApplyCommand(input: PlanInput, task: ApplyTask, address
 const describersByMethod: Readonly<Record<ApplyMethod, (task: ApplyTask) => string>> = {
   trial: ({ trial, upgrade }) =>
     upgrade
-      ? `on trial: an image that is not healthy within ${formatTrialDuration(trial)} reverts`
-      : `on trial for ${formatTrialDuration(trial)}; reverts automatically unless you keep it`,
+      ? `in try mode: an image that is not healthy within ${formatTrialDuration(trial)} reverts`
+      : `in try mode for ${formatTrialDuration(trial)}; reverts automatically unless you keep it`,
   staged: () => 'active after a reboot with a drain, which you confirm separately',
-  written: () => 'without a trial: only an upgrade or installation uses it',
+  written: () => 'without try mode: only an upgrade or installation uses it',
 };
 
 /** Returns a sentence on how the configuration is applied, followed by one for each change. */

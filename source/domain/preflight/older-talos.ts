@@ -123,7 +123,7 @@ export function checkConfigForOlderTalos(survey: PlanSurvey, node: NodeGoingBack
   const summary = getLastValue(configuration);
   if (summary?.pending) {
     // Only timestamps in whole seconds tell staged from on trial, so the advice must be safe for both.
-    const reason = `${name} cannot go back: its saved configuration differs from the active one (staged, or on trial)`;
+    const reason = `${name} cannot go back: its saved configuration differs from the active one (staged, or in try mode)`;
     return [
       makeFinding('blocked', reason, 'first apply the one that it should keep, with --mode no-reboot', { address }),
     ];

@@ -12,7 +12,7 @@ const getPendingWarnings = (
     'has a staged configuration, which takes effect when it boots',
     `to see both, run: ${talosctlLine('get', 'machineconfig', '-o', 'yaml', '-n', address)}`,
   ],
-  trial: ['has a configuration on trial, which is lost when it boots', 'keep it first, or wait until it reverts'],
+  trial: ['has a configuration in try mode, which is lost when it boots', 'keep it first, or wait until it reverts'],
 });
 
 export type PendingConfiguration = Loaded<Pick<MachineConfigSummary, 'pending'>>;
@@ -30,7 +30,7 @@ export function checkPendingConfig(configuration: PendingConfiguration, node: No
   const { name, address } = node;
   const error = getLoadError(configuration);
   if (!error) return checkKnownPending(configuration, node);
-  const reason = `unknown whether ${name} has a configuration staged or on trial: ${error.message}`;
+  const reason = `unknown whether ${name} has a configuration staged or in try mode: ${error.message}`;
   return warnAbout(address, 'pending-unknown', reason, null);
 }
 

@@ -105,10 +105,10 @@ function findPendingConfigBlocker({ controlPlanes, unread }: ManifestsInput): st
     controlPlanes.filter(({ pending }) => pending === kind).map(({ name }) => name),
   );
   const reasons = [
-    ...(trial?.length ? [`the configuration on trial on ${formatNameList(trial)} would become permanent`] : []),
+    ...(trial?.length ? [`the configuration in try mode on ${formatNameList(trial)} would become permanent`] : []),
     ...(staged?.length ? [`the configuration staged on ${formatNameList(staged)} would be lost`] : []),
     ...(unread.length > 0
-      ? [`unknown whether a configuration is staged or on trial on ${formatNameList(unread)}`]
+      ? [`unknown whether a configuration is staged or in try mode on ${formatNameList(unread)}`]
       : []),
   ];
   return reasons.length === 0 ? null : reasons.join('; ');
@@ -162,8 +162,8 @@ export const withoutNoPruneFlag = (command: readonly string[]): readonly string[
 export function describeUpdateSafety({ controlPlanes }: ManifestsInput): string {
   const unknown = controlPlanes.filter(({ pending }) => pending === 'unknown').map(({ name }) => name);
   return unknown.length === 0
-    ? 'Nothing is staged or on trial, so talosctl can update them now.'
-    : `Talos before 1.10 does not report whether a configuration is staged or on trial. Continue only if none is on ${formatNameList(unknown)}: talosctl drops a staged one and makes a trial permanent, even in a dry run.`;
+    ? 'Nothing is staged or in try mode, so talosctl can update them now.'
+    : `Talos before 1.10 does not report whether a configuration is staged or in try mode. Continue only if none is on ${formatNameList(unknown)}: talosctl drops a staged one and makes a trial permanent, even in a dry run.`;
 }
 
 /** Returns a safe talosctl command that deletes nothing, lines to print instead, or null if no update is needed. */

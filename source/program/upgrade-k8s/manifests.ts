@@ -151,7 +151,7 @@ function createGuardedRunner(job: ManifestsJob, offered: readonly string[], plan
     }
     const { end, printed } = passed.result;
     if (end.kind === 'taken') return printed;
-    const retryHint = 'If nothing is staged or on trial, it is safe to run it again; this deletes nothing:';
+    const retryHint = 'If nothing is staged or in try mode, it is safe to run it again; this deletes nothing:';
     const retryCommand = upgrade.shown({ ...target, command: words.includes('--dry-run') ? words : offered });
     await guide.print([`talosctl failed: ${describeManifestsFailure(end.failure)}`, retryHint, retryCommand]);
     return null;

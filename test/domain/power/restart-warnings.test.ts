@@ -32,7 +32,7 @@ const reset = {
 
 describe.each([
   ['staged', /warning: cp-2 has a staged configuration/],
-  ['trial', /warning: cp-2 has a configuration on trial/],
+  ['trial', /warning: cp-2 has a configuration in try mode/],
 ] as const)('a pending %s configuration', (pending, words) => {
   const configuration = ok({ ...plain, pending });
 
@@ -59,7 +59,7 @@ it('a reboot waits for the configuration, and warns if it cannot be read', () =>
   const error = { kind: 'permission', message: 'not authorized', hint: null } as const;
   const plan = planOf(reboot, { status: 'failed', error, at: 0 });
   expect(plan.verdict).toBe('ready');
-  expect(said(plan)).toMatch(/warning: unknown whether cp-2 has a configuration staged or on trial/);
+  expect(said(plan)).toMatch(/warning: unknown whether cp-2 has a configuration staged or in try mode/);
 });
 
 const task = {

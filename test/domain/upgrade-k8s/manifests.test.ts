@@ -55,11 +55,11 @@ describe('the manifests after an upgrade of Kubernetes', () => {
     expect(said[4]).toBe(said[2]?.replace('--dry-run', '--manifests-no-prune'));
   });
 
-  it('are left alone while a configuration is staged or on trial anywhere', () => {
+  it('are left alone while a configuration is staged or in try mode anywhere', () => {
     const nodes = [node('intel', old), node('m1mac', old, 'trial'), node('mini', old, 'staged')];
     const said = lines(nodes, 'v1.14.8', ['ryzen']).join('\n');
     expect(said).toMatch(
-      /Do not run .* on trial on m1mac would become .* staged on mini would be lost; unknown .* ryzen/,
+      /Do not run .* in try mode on m1mac would become .* staged on mini would be lost; unknown .* ryzen/,
     );
     expect(said).not.toMatch(/--pre-pull-images/);
   });

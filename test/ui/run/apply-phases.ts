@@ -25,7 +25,7 @@ function toApply(run: Drive): void {
     before: beforeApply('trial'),
     command: command('try', '--timeout', '120s'),
     does: [
-      '1 change, on trial for 2 minutes; reverts automatically unless you keep it',
+      '1 change, in try mode for 2 minutes; reverts automatically unless you keep it',
       'machine.sysctls["vm.swappiness"]: 60 → 10',
     ],
     meanwhile: [],

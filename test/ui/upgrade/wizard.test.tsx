@@ -580,7 +580,7 @@ describe('the preflight', () => {
     const { app, upgrade } = await open('3', {
       checks: (_, { pulls }) => (pulls.done ? checksWith() : checksWith(check('health', [], 'the health'))),
     });
-    expect(app.lastFrame()).toContain('22 passed, 1 reading');
+    expect(app.lastFrame()).toContain('22 passed, 1 pending');
     expect(stepsLine(app)).toContain('… reading');
     upgrade.survey.setState({ pulls: { done: { image, pull: { state: 'pulled' } } } });
     await app.press('');
