@@ -102,13 +102,20 @@ it('there are no import cycles between files, even for types', () => {
   expect(inCircles(new Map(files.map((file) => [file, staticImports(file)])))).toEqual([]);
 });
 
+const importsCodeOf = (file: string): readonly string[] =>
+  [...readFileSync(join('source', file), 'utf8').matchAll(imports)]
+    .filter(([statement]) => !statement.startsWith('import type '))
+    .map(([, name, loaded]) => normalize(join(dirname(file), name ?? loaded ?? '')));
+
+it('state imports only types from kubernetes', () => {
+  const stateFiles = files.filter((file) => topOf(file) === 'state');
+  expect(stateFiles.filter((file) => importsCodeOf(file).some((name) => topOf(name) === 'kubernetes'))).toEqual([]);
+});
+
 it('only one file calls the Kubernetes API', () => {
   const isCall = (name: string): boolean =>
     /^kubernetes\/(?!kubeconfig\/|client\/(proxy|tunnel|requests)\.ts)/.test(name);
-  const callers = files.filter(
-    (file) =>
-      topOf(file) !== 'kubernetes' && importsOf(file).some((name) => isCall(normalize(join(dirname(file), name)))),
-  );
+  const callers = files.filter((file) => topOf(file) !== 'kubernetes' && importsCodeOf(file).some(isCall));
   expect(callers).toEqual(['program/kubernetes-calls.ts']);
 });
 
@@ -125,7 +132,7 @@ it.each([
   [
     'evict or delete a pod, or delete a Node',
     /(?<!function )\b(?:evictPods|deleteNode|deletePod)\(/,
-    ['program/kubernetes-calls.ts', 'state/actions/node-objects.ts', 'state/drain/evict.ts'],
+    ['state/actions/node-objects.ts', 'state/drain/evict.ts'],
   ],
   [
     'write to Kubernetes',

@@ -25,6 +25,7 @@ import { createControlPlaneReader } from '../../source/state/upgrade-k8s/control
 import { createTalosClient } from '../../source/talosctl/client.ts';
 import type { CallResult, RunnerCall } from '../../source/talosctl/runner.ts';
 import { createAddresses } from './addresses.ts';
+import { toAccess } from './api-access.ts';
 import { callText } from './fake-runner.ts';
 import { type FeedLab, startLab } from './feed-lab.ts';
 import { finishFileWork } from './finish-file-work.ts';
@@ -166,7 +167,7 @@ export function openHandlers(
     listNamespaces: async () => [],
     listDetaching: async () => [],
     readStorage: async () =>
-      (await readKubernetes('', { signal: new AbortController().signal, timeoutMs: 0 })).storage ?? [],
+      (await readKubernetes(toAccess('', { signal: new AbortController().signal, timeoutMs: 0 }))).storage ?? [],
     readWorkloads: async () => workloadReading(),
     changeGate: openGate(),
     readCordons: async () => [],

@@ -86,7 +86,7 @@ export function createMovingCluster(
         blocked: [],
         placement: await read(),
       }),
-      async evictPods(_kubeconfig, name, _limits, _before, select = (all) => all) {
+      async evictPods(_access, name, _before, select = (all) => all) {
         const here = pods.filter(({ node }) => node === name);
         const chosen = select(
           here.map((pod) => ({

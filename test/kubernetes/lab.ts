@@ -1,6 +1,7 @@
 import type { ServerResponse } from 'node:http';
 import { readKubernetesReport } from '../../source/kubernetes/forecast/read-report.ts';
 import { AppError } from '../../source/text/errors.ts';
+import { toAccess } from '../helpers/api-access.ts';
 import type { Answer } from '../helpers/api-server.ts';
 import { budgets, nodes, pods } from './objects.ts';
 
@@ -34,7 +35,7 @@ export function nodesAre(answer: Answer): Answer {
 const never = new AbortController().signal;
 
 export function read(kubeconfig: string, signal: AbortSignal = never, timeoutMs = 15_000) {
-  return readKubernetesReport(kubeconfig, { signal, timeoutMs });
+  return readKubernetesReport(toAccess(kubeconfig, { signal, timeoutMs }));
 }
 
 /** The failure that has to come. */

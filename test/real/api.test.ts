@@ -9,6 +9,7 @@ import {
 } from '../../source/kubernetes/cluster/read-kubernetes.ts';
 import { readRemovedApiUsage } from '../../source/kubernetes/cluster/removed-apis.ts';
 import { cordonNode, deleteNode, listNodes } from '../../source/kubernetes/drain/change-nodes.ts';
+import { toAccess } from '../helpers/api-access.ts';
 import { openHttpProxy, openSocksProxy } from '../helpers/proxy-server.ts';
 import { failureOf } from '../kubernetes/lab.ts';
 import { createAuthority } from './helpers/certificates.ts';
@@ -21,7 +22,7 @@ import { lacksKubernetes } from './helpers/programs.ts';
 let cluster: RealKubernetes;
 
 const nodeNamed = async (name: string) =>
-  (await listNodes(cluster.kubeconfig, unhurried)).find((node) => node.name === name);
+  (await listNodes(toAccess(cluster.kubeconfig, unhurried))).find((node) => node.name === name);
 
 describe.skipIf(lacksKubernetes)('with a real API server', () => {
   beforeAll(async () => {
@@ -36,7 +37,7 @@ describe.skipIf(lacksKubernetes)('with a real API server', () => {
       await addNode(cluster, 'plane', { labels, address: '2001:db8::1' });
       await addNode(cluster, 'worker', { isReady: false });
       const taints = ['node.kubernetes.io/not-ready'];
-      expect(await listKubernetesMachines(cluster.kubeconfig, unhurried)).toEqual(
+      expect(await listKubernetesMachines(toAccess(cluster.kubeconfig, unhurried))).toEqual(
         expect.arrayContaining([
           { name: 'plane', role: 'controlplane', ready: true, addresses: ['2001:db8::1'] },
           { name: 'worker', role: 'worker', ready: false, addresses: ['192.0.2.1'], taints },
@@ -49,17 +50,17 @@ describe.skipIf(lacksKubernetes)('with a real API server', () => {
       const taints = [{ key: 'dedicated', value: 'storage', effect: 'NoSchedule' }];
       await cluster.must('PATCH', '/api/v1/nodes/tainted', { spec: { taints } });
       for (const cordoned of [true, true, false]) {
-        await cordonNode(cluster.kubeconfig, 'tainted', cordoned, unhurried);
+        await cordonNode(toAccess(cluster.kubeconfig, unhurried), 'tainted', cordoned);
         expect(await nodeNamed('tainted')).toMatchObject({ cordoned, taints });
       }
     });
 
     it('is deleted idempotently, and cannot be cordoned afterwards', async () => {
       for (const name of ['old.example.com', 'kept']) await addNode(cluster, name);
-      await deleteNode(cluster.kubeconfig, 'old.example.com', unhurried);
-      await deleteNode(cluster.kubeconfig, 'old.example.com', unhurried);
+      await deleteNode(toAccess(cluster.kubeconfig, unhurried), 'old.example.com');
+      await deleteNode(toAccess(cluster.kubeconfig, unhurried), 'old.example.com');
       expect([await nodeNamed('old.example.com'), await nodeNamed('kept')]).toEqual([undefined, expect.anything()]);
-      const { kind } = await failureOf(cordonNode(cluster.kubeconfig, 'old.example.com', true, unhurried));
+      const { kind } = await failureOf(cordonNode(toAccess(cluster.kubeconfig, unhurried), 'old.example.com', true));
       expect(kind).toBe('unimplemented');
     });
   });
@@ -76,7 +77,7 @@ describe.skipIf(lacksKubernetes)('with a real API server', () => {
 
     /** The names that the client reads, and which of its requests were answered with a page. */
     function readPods(afterFirstPage: () => Promise<void>) {
-      return withKubernetesClient(cluster.kubeconfig, unhurried, async (api) => {
+      return withKubernetesClient(toAccess(cluster.kubeconfig, unhurried), async (api) => {
         const pages: boolean[] = [];
         async function get(path: string, resource: string): Promise<unknown> {
           if (pages.length === 1) await afterFirstPage();
@@ -108,13 +109,13 @@ describe.skipIf(lacksKubernetes)('with a real API server', () => {
     const release = await occupySeat(access);
     await addNode(cluster, 'patient');
     const rejected = async () => {
-      const metrics = await withKubernetesClient(cluster.kubeconfig, unhurried, (api) =>
+      const metrics = await withKubernetesClient(toAccess(cluster.kubeconfig, unhurried), (api) =>
         api.text('/metrics', 'metrics'),
       );
       return Number(/^apiserver_flowcontrol_rejected_requests_total\{.*one-seat.*\} (\d+)/m.exec(metrics ?? '')?.[1]);
     };
     const before = await rejected();
-    const cordoning = cordonNode(realKubeconfig(access), 'patient', true, unhurried);
+    const cordoning = cordonNode(toAccess(realKubeconfig(access), unhurried), 'patient', true);
     await expect.poll(rejected).toBeGreaterThan(before);
     release();
     await cordoning;
@@ -130,7 +131,7 @@ describe.skipIf(lacksKubernetes)('with a real API server', () => {
         type,
         metadata: { name: type.toLowerCase() },
       });
-    const found = await readWarningEvents(cluster.kubeconfig, unhurried);
+    const found = await readWarningEvents(toAccess(cluster.kubeconfig, unhurried));
     // A new API server warns about its own service if its repair loop sees that before the address is allocated.
     expect(found.filter(({ object }) => object !== 'Service/kubernetes')).toMatchObject([
       { object: 'ReplicaSet/web', reason: 'FailedCreate' },
@@ -141,10 +142,9 @@ describe.skipIf(lacksKubernetes)('with a real API server', () => {
     const schemas = 'flowcontrol.apiserver.k8s.io/v1/flowschemas';
     const { items } = await cluster.must<{ items: unknown[] }>('GET', `/apis/${schemas}`);
     const { lost } = await readRemovedApiUsage(
-      cluster.kubeconfig,
+      toAccess(cluster.kubeconfig, unhurried),
       ['1.34', '1.35'],
       [schemas, 'no.such.io/v1/things'],
-      unhurried,
     );
     expect(lost).toEqual([`${items.length} objects of ${schemas}`]);
   });
@@ -152,7 +152,7 @@ describe.skipIf(lacksKubernetes)('with a real API server', () => {
   it('the credentials or the CA of another cluster are refused', async () => {
     const other = createAuthority();
     const kindWith = async (change: Partial<Access>) =>
-      (await failureOf(listNodes(realKubeconfig({ ...cluster.access, ...change }), unhurried))).kind;
+      (await failureOf(listNodes(toAccess(realKubeconfig({ ...cluster.access, ...change }), unhurried)))).kind;
     expect(await kindWith({ user: other.client('admin', 'system:masters') })).toBe('permission');
     expect(await kindWith({ authority: other.certificate })).toBe('certificate');
   });
@@ -168,7 +168,9 @@ describe.skipIf(lacksKubernetes)('with a real API server', () => {
       vi.stubEnv('HTTPS_PROXY', `${scheme}://${proxy.host}`);
       const target = `api.cluster.test:${new URL(cluster.access.url).port}`;
       const kubeconfig = realKubeconfig({ ...cluster.access, url: `https://${target}` });
-      expect(await listNodes(kubeconfig, unhurried)).toEqual(await listNodes(cluster.kubeconfig, unhurried));
+      expect(await listNodes(toAccess(kubeconfig, unhurried))).toEqual(
+        await listNodes(toAccess(cluster.kubeconfig, unhurried)),
+      );
       expect(proxy.targets).toEqual([target]);
     });
   });

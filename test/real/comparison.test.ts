@@ -4,6 +4,7 @@ import { judge, listBaselineChanges } from '../../source/domain/judge/judge.ts';
 import type { WorkloadBaseline } from '../../source/domain/judge/types.ts';
 import { createAppSource } from '../../source/kubernetes/apps/app-source.ts';
 import { readWorkloads } from '../../source/kubernetes/apps/workloads.ts';
+import { toAccess } from '../helpers/api-access.ts';
 import { toComparison } from '../helpers/findings.ts';
 import { addNode, podSpec, podsOn, podsPath, reportPod, stopTerminatingPods } from './helpers/kubelet.ts';
 import { type RealKubernetes, startKubernetes } from './helpers/kubernetes.ts';
@@ -20,7 +21,7 @@ describe.skipIf(lacksKubernetes)('the before/after workload comparison, with rea
   afterAll(() => cluster?.stop());
 
   const read = (baseline: WorkloadBaseline = {}, daemonNodes = new Map<string, string[]>()) =>
-    readWorkloads(cluster.kubeconfig, baseline, daemonNodes, unhurried);
+    readWorkloads(toAccess(cluster.kubeconfig, unhurried), baseline, daemonNodes);
 
   /** Starts a workload called app. Its namespace and its node both get the given name. */
   async function startApp(name: string, kind: string, replicas: number, spec: object = {}) {
@@ -77,10 +78,9 @@ describe.skipIf(lacksKubernetes)('the before/after workload comparison, with rea
     await createAppSource(recorder).list(cluster.kubeconfig, unhurried);
     const { workloads, placement = expect.unreachable() } = await read();
     const recorded = await readWorkloads(
-      cluster.kubeconfig,
+      toAccess(cluster.kubeconfig, unhurried),
       {},
       new Map(),
-      unhurried,
       {},
       { pods: recorder.listPods(), placement },
     );
@@ -151,7 +151,9 @@ describe.skipIf(lacksKubernetes)('the before/after workload comparison, with rea
       spec: { size: 3 },
     });
     const readOwner = async (owners: Record<string, string>) =>
-      (await readWorkloads(cluster.kubeconfig, { [key]: 3 }, new Map(), unhurried, owners)).workloads.get(key);
+      (await readWorkloads(toAccess(cluster.kubeconfig, unhurried), { [key]: 3 }, new Map(), owners)).workloads.get(
+        key,
+      );
     for (const owners of [{ [key]: 'shop.test/v2' }, { [key]: 'shop.test/v1' }, {}])
       await expect.poll(() => readOwner(owners)).toMatchObject({ wanted: 3 });
     await cluster.must('DELETE', `${path}/edge`);

@@ -4,6 +4,7 @@ import { forecastDrain } from '../../source/domain/forecast/forecast.ts';
 import type { DrainOutcome, PodFate } from '../../source/domain/forecast/types.ts';
 import { withKubernetesClient } from '../../source/kubernetes/client/api.ts';
 import { readPodsAndNodes } from '../../source/kubernetes/forecast/placement.ts';
+import { toAccess } from '../helpers/api-access.ts';
 import { nodeObject, podObject } from '../helpers/scheduling.ts';
 import { podsPath } from './helpers/kubelet.ts';
 import { type RealKubernetes, startKubernetes } from './helpers/kubernetes.ts';
@@ -77,7 +78,7 @@ async function settle(pods: readonly PodTemplate[], before = ''): Promise<Readon
 
 /** No kubelet runs, so a pod counts as ready once it has a node. */
 async function readPlacement() {
-  const { placement } = await withKubernetesClient(cluster.kubeconfig, unhurried, (api) =>
+  const { placement } = await withKubernetesClient(toAccess(cluster.kubeconfig, unhurried), (api) =>
     readPodsAndNodes(api, z.unknown(), z.unknown()),
   );
   return { ...placement, pods: placement.pods.map((pod) => ({ ...pod, isReady: pod.node !== null })) };

@@ -10,6 +10,7 @@ import type { Transport } from '../../source/program/transport.ts';
 import { cordonAndDrainNode } from '../../source/state/actions/node-objects.ts';
 import { type ActionDependencies, defaultActionTimings } from '../../source/state/actions/options.ts';
 import { createSurveyStore } from '../../source/state/preflight/survey-store.ts';
+import { toAccess } from '../helpers/api-access.ts';
 import { permit } from '../helpers/gate.ts';
 import { accessTo } from '../helpers/kubernetes-access.ts';
 import { apartFrom, appTerm, nodeObject, requesting } from '../helpers/scheduling.ts';
@@ -47,7 +48,7 @@ const listPods = async (app: string) =>
   (await listAll()).filter(({ metadata }) => metadata.labels.app === app && !metadata.deletionTimestamp);
 const listNodes = async (app: string) => (await listPods(app)).map(({ spec }) => spec.nodeName).toSorted();
 const readPlacement = async () =>
-  (await readKubernetesReport(real.kubeconfig, unhurried)).placement ?? expect.unreachable();
+  (await readKubernetesReport(toAccess(real.kubeconfig, unhurried))).placement ?? expect.unreachable();
 
 async function runKubelets(): Promise<void> {
   for (let address = 1; !isOver; await sleep(100)) {
@@ -143,7 +144,7 @@ async function drain(name: string, drainMs = 30_000) {
 async function release(node: string) {
   await real.must('PATCH', `/api/v1/nodes/${node}`, { spec: { unschedulable: true } });
   const [pod = expect.unreachable()] = listPodsToRelease(await readPlacement(), node);
-  expect(await calls.moves.release(real.kubeconfig, pod, unhurried)).toBeNull();
+  expect(await calls.moves.release(toAccess(real.kubeconfig, unhurried), pod)).toBeNull();
   return pod;
 }
 
@@ -182,7 +183,7 @@ describe.skipIf(lacksKubernetes)('starting the new pod first, under the real con
       spec: { maxReplicas: 1, scaleTargetRef: { apiVersion: 'apps/v1', kind: 'Deployment', name: 'scaled' } },
     });
     await addOthers();
-    const report = await readKubernetesReport(real.kubeconfig, unhurried);
+    const report = await readKubernetesReport(toAccess(real.kubeconfig, unhurried));
     expect(report.blocked).toEqual([]);
     expect(forecastDrain(await readPlacement(), first).filter(({ startsFirst }) => !startsFirst)).toMatchObject([
       { blocker: 'Recreate' },
@@ -238,7 +239,7 @@ describe.skipIf(lacksKubernetes)('starting the new pod first, under the real con
     const relabel = () =>
       real.request('PATCH', `${pods}/${pod?.metadata.name}?dryRun=All`, { metadata: { labels: { a: 'b' } } });
     await expect.poll(relabel).toMatchObject({ status: 422 });
-    const { placement = expect.unreachable() } = await calls.readKubernetes(real.kubeconfig, unhurried);
+    const { placement = expect.unreachable() } = await calls.readKubernetes(toAccess(real.kubeconfig, unhurried));
     expect(forecastDrain(placement, first)).toMatchObject([{ blocker: 'a policy refuses its relabeling' }]);
     expect(findTemporaryChanges(await readPlacement()).pods).toEqual([]);
     expect((await drain(first)).kind).toBe('taken');
@@ -268,7 +269,7 @@ describe.skipIf(lacksKubernetes)('starting the new pod first, under the real con
     expect(findTemporaryChanges(await readPlacement()).pods).toMatchObject([
       { name: pod.name, workload: 'Deployment default/rolled' },
     ]);
-    await calls.moves.restore(real.kubeconfig, pod, unhurried);
+    await calls.moves.restore(toAccess(real.kubeconfig, unhurried), pod);
     await expect.poll(() => listNodes('rolled')).toEqual([expect.not.stringMatching(first)]);
   });
 
@@ -281,12 +282,12 @@ describe.skipIf(lacksKubernetes)('starting the new pod first, under the real con
     for (const name of others) await real.must('PATCH', `/api/v1/nodes/${name}`, { spec: { taints: [own] } });
     const readTaints = async () =>
       (await real.must<{ spec: { taints: object[] } }>('GET', `/api/v1/nodes/${avoided}`)).spec.taints;
-    await calls.moves.setTaints(real.kubeconfig, [avoided, 'no-such-node'], true, unhurried);
+    await calls.moves.setTaints(toAccess(real.kubeconfig, unhurried), [avoided, 'no-such-node'], true);
     expect(await readTaints()).toEqual([own, { key: upcomingDrainTaint.key, effect: 'PreferNoSchedule' }]);
 
     await real.must('PATCH', `/api/v1/nodes/${first}`, { spec: { unschedulable: true } });
     for (const pod of listPodsToRelease(await readPlacement(), first))
-      await calls.moves.release(real.kubeconfig, pod, unhurried);
+      await calls.moves.release(toAccess(real.kubeconfig, unhurried), pod);
     const listPlaces = async () =>
       (await listAll()).flatMap(({ metadata, spec }) => (metadata.name.startsWith('steered-') ? spec.nodeName : []));
     await expect

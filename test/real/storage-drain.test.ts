@@ -13,6 +13,7 @@ import { drainRunNode } from '../../source/state/run/handlers/drain.ts';
 import { createClusterStore } from '../../source/state/store.ts';
 import { createReadPace } from '../../source/talosctl/read-pace.ts';
 import { foundAt, runNode, runPlan } from '../domain/run/run-lab.ts';
+import { toAccess } from '../helpers/api-access.ts';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
 import { withoutInstall } from '../helpers/drain-callbacks.ts';
 import { permit } from '../helpers/gate.ts';
@@ -41,7 +42,7 @@ const isCordoned = async () =>
 /** Checks and confirms an upgrade of the node, and starts the drain of the run. A kubelet stops the evicted pods. */
 async function startDrain(command = byTalosctl) {
   const { kubeconfig } = cluster;
-  const report = await readKubernetesReport(kubeconfig, unhurried);
+  const report = await readKubernetesReport(toAccess(kubeconfig, unhurried));
   const node = runNode(name, homelabNode(name).address);
   const { address } = node;
   const found = foundAt(address);
@@ -122,7 +123,7 @@ describe.skipIf(lacksKubernetes)('the drain of a node with storage', () => {
   });
   afterAll(() => cluster?.stop());
   afterEach(async () => {
-    await cordonNode(cluster.kubeconfig, name, false, unhurried);
+    await cordonNode(toAccess(cluster.kubeconfig, unhurried), name, false);
     for (const { metadata } of await podsOn(cluster, name)) {
       await cluster.request('DELETE', `${podsPath(metadata.namespace)}/${metadata.name}?gracePeriodSeconds=0`);
     }

@@ -1,6 +1,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { forecastDrain } from '../../source/domain/forecast/forecast.ts';
 import { readKubernetesReport } from '../../source/kubernetes/forecast/read-report.ts';
+import { toAccess } from '../helpers/api-access.ts';
 import { homelabNode } from '../helpers/nodes.ts';
 import { drive } from '../helpers/run-driver.ts';
 import { closeRunPractices, openRunPractice } from '../helpers/run-practice.ts';
@@ -42,7 +43,7 @@ describe.skipIf(lacksKubernetes)('a whole upgrade under the real controllers', (
     await addApp(real, 'deployments', 'pinned', 1, { nodeName: 'm1mac' });
     await expect.poll(() => listRunningPods(real)).toHaveLength(8);
     const database = (await listRunningPods(real)).find(({ name }) => name === 'database-0');
-    const { placement } = await readKubernetesReport(real.kubeconfig, unhurried);
+    const { placement } = await readKubernetesReport(toAccess(real.kubeconfig, unhurried));
     expect(placement && forecastDrain(placement, 'm1mac').filter(({ reason }) => reason)).toMatchObject([
       { key: 'StatefulSet default/database', outcome: 'down', reason: 'local volume' },
       { key: 'Deployment default/pinned', outcome: 'down', reason: 'pinned to this node' },

@@ -72,9 +72,9 @@ it('an abort during a drain gives the pods back and removes the taints before th
 it('a run undoes what another computer has left, and takes over the pods of its own node', async () => {
   const { run, cluster } = await openUpgrade();
   const { moves } = cluster.connect();
-  await moves.setTaints('', ['ryzen'], true, undefined as never);
+  await moves.setTaints(undefined as never, ['ryzen'], true);
   for (const name of ['wiki-0', 'photos-1'])
-    await moves.release('', { name: `default/${name}` } as never, undefined as never);
+    await moves.release(undefined as never, { name: `default/${name}` } as never);
   await run.until(() => run.started().length > 0);
   expect([cluster.listLeftovers(), [...cluster.outages]]).toEqual([[], []]);
   expect(['wiki', 'photos'].map(cluster.listNodesOf)).toEqual([['ryzen'], ['m1mac']]);

@@ -33,7 +33,7 @@ function openWatch(changes: Partial<ClusterState> = {}, options: Partial<AppWatc
     withKubeconfig: createKubeconfigLender(async () => ({ value: '' }), doubtKubeconfig),
     getApiServerPort: () => 6443,
     async openSource(recorder) {
-      async function list(_: string, limits: (typeof server.requests)[number]) {
+      async function list(limits: (typeof server.requests)[number]) {
         server.requests.push(limits);
         if (server.error) throw server.error;
         recorder.putPod(appPod('web-1', name), Date.now());
@@ -41,8 +41,8 @@ function openWatch(changes: Partial<ClusterState> = {}, options: Partial<AppWatc
       return {
         forgetVersions() {},
         list,
-        async watch(kubeconfig, limits, events) {
-          await list(kubeconfig, limits);
+        async watch(limits, events) {
+          await list(limits);
           server.events = events;
           events.onCurrent();
           await new Promise<void>((end) => {

@@ -24,7 +24,7 @@ async function startWatch() {
     getApiServerPort: () => 6443,
     openSource: async (recorder) => ({
       ...source,
-      watch: (_, { signal, server: own }, { onCurrent, onExpired }) =>
+      watch: ({ signal, server: own }, { onCurrent, onExpired }) =>
         new Promise((end, fail) => {
           server.asked.push(own?.host);
           if (!server.isUp) return fail(new AppError('unavailable', 'refused'));

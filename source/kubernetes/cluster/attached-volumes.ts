@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { type ApiRequestOptions, type KubernetesClient, withKubernetesClient } from '../client/api.ts';
+import { type KubernetesClient, withKubernetesClient } from '../client/api.ts';
+import type { ApiAccess } from '../client/requests.ts';
 import { listSchema } from '../client/schemas.ts';
 import { podsListRequest, readResourceList } from './read-kubernetes.ts';
 
@@ -91,17 +92,12 @@ export async function readVolumeHolders(
 /**
  * Lists the volumes that are still attached to a node although no pod there uses them. Volumes of pods that a drain
  * leaves in place, e.g. DaemonSet pods, never detach and are not listed.
- * @param kubeconfig - the output of `talosctl kubeconfig`, which is never stored
  * @param node - the node's name in Kubernetes
  * @returns the NAMESPACE/NAME of each claim, or the volume's name if it has no claim
  * @throws AppError with a remedy and without secrets
  */
-export function listDetachingVolumes(
-  kubeconfig: string,
-  node: string,
-  limits: ApiRequestOptions,
-): Promise<readonly string[]> {
-  return withKubernetesClient(kubeconfig, limits, async (api) => {
+export function listDetachingVolumes(access: ApiAccess, node: string): Promise<readonly string[]> {
+  return withKubernetesClient(access, async (api) => {
     const attached = (await readResourceList(api, attachmentsListRequest)).filter(({ spec }) => spec.nodeName === node);
     if (attached.length === 0) return [];
     const [volumes, pods] = await Promise.all([readAttachedClaims(api, attached), readPodClaims(api, node)]);

@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { minuteMs } from '../../domain/base/duration.ts';
 import type { ReadResult } from '../../domain/base/freshness.ts';
+import type { SecretKubeconfig } from '../../kubernetes/client/requests.ts';
 import { cancelledFailure } from '../../talosctl/runner.ts';
 import { raceWithAbort } from '../pause.ts';
 
@@ -67,7 +68,7 @@ export function keepKubeconfig(fetchKubeconfig: KeptKubeconfig['read']): KeptKub
 
 /** Returns the work's result, or the reason why there is no kubeconfig. The work's errors are thrown. */
 export type KubeconfigLender = <T>(
-  work: (kubeconfig: string) => Promise<T>,
+  work: (kubeconfig: SecretKubeconfig) => Promise<T>,
   signal: AbortSignal,
 ) => Promise<ReadResult<T>>;
 
@@ -78,7 +79,7 @@ export const createKubeconfigLender =
     const kubeconfig = await read(signal);
     if ('problem' in kubeconfig) return kubeconfig;
     try {
-      return { value: await work(kubeconfig.value) };
+      return { value: await work(() => kubeconfig.value) };
     } catch (error) {
       if (!signal.aborted) doubt();
       throw error;

@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { checkPodStartFailures } from '../../../source/domain/doctor/kubernetes/kubernetes.ts';
 import { parseAppPod } from '../../../source/kubernetes/apps/app-objects.ts';
 import { readWarningEvents } from '../../../source/kubernetes/apps/list-warnings.ts';
+import { toAccess } from '../../helpers/api-access.ts';
 import { kubeconfigOf, openApiServer } from '../../helpers/api-server.ts';
 
 const now = Date.parse('2026-12-21T12:00:00Z');
@@ -41,7 +42,7 @@ it('reports pods still waiting for an image after their events have expired', as
   const kubeconfig = kubeconfigOf({ server: `https://127.0.0.1:${port}` });
   const limits = { signal: new AbortController().signal, timeoutMs: 10_000 };
   const value = [
-    ...(await readWarningEvents(kubeconfig, limits)),
+    ...(await readWarningEvents(toAccess(kubeconfig, limits))),
     ...(items['/api/v1/pods'] ?? []).flatMap((one) => parseAppPod(one)?.warnings ?? []),
   ];
   expect(checkPodStartFailures({ status: 'ok', value, at: now }, now).findings).toMatchObject([

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { readWorkloads } from '../../../source/kubernetes/apps/workloads.ts';
+import { toAccess } from '../../helpers/api-access.ts';
 import { kubeconfigOf, openApiServer } from '../../helpers/api-server.ts';
 import { json } from '../lab.ts';
 
@@ -25,10 +26,9 @@ async function readPods(pods: readonly object[]) {
   );
   const limits = { signal: new AbortController().signal, timeoutMs: 15_000 };
   const { workloads } = await readWorkloads(
-    kubeconfigOf({ server: `https://127.0.0.1:${server.port}` }),
+    toAccess(kubeconfigOf({ server: `https://127.0.0.1:${server.port}` }), limits),
     {},
     new Map(),
-    limits,
   );
   return workloads.get('StatefulSet shop/db')?.pods;
 }
@@ -77,6 +77,6 @@ it.each([
   );
   const kubeconfig = kubeconfigOf({ server: `https://127.0.0.1:${server.port}` });
   const limits = { signal: new AbortController().signal, timeoutMs: 15_000 };
-  const { workloads } = await readWorkloads(kubeconfig, { 'StatefulSet shop/db': 1 }, new Map(), limits);
+  const { workloads } = await readWorkloads(toAccess(kubeconfig, limits), { 'StatefulSet shop/db': 1 }, new Map());
   expect(workloads.get('StatefulSet shop/db')?.pods.map(({ volumeHolder }) => volumeHolder)).toEqual([holder]);
 });

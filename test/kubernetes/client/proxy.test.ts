@@ -4,6 +4,7 @@ import { getProxyFromEnvironment } from '../../../source/kubernetes/client/proxy
 import { evictPods } from '../../../source/kubernetes/drain/change-nodes.ts';
 import { readKubernetesReport } from '../../../source/kubernetes/forecast/read-report.ts';
 import { checkReadyz } from '../../../source/kubernetes/probes/readyz.ts';
+import { toAccess } from '../../helpers/api-access.ts';
 import { kubeconfigOf, listen, openApiServer } from '../../helpers/api-server.ts';
 import { openHttpProxy, openSocksProxy } from '../../helpers/proxy-server.ts';
 import { failureOf, healthy, json, read } from '../lab.ts';
@@ -81,7 +82,7 @@ describe.each([
       server: `https://127.0.0.1:${port}`,
       proxy: `${scheme}://${proxy.host}`,
     });
-    expect(await evictPods(kubeconfig, 'ryzen', limits, () => {})).toHaveLength(20);
+    expect(await evictPods(toAccess(kubeconfig, limits), 'ryzen', () => {})).toHaveLength(20);
     expect(proxy.targets).toEqual(Array(3).fill(`127.0.0.1:${port}`));
   });
 
@@ -120,7 +121,7 @@ it('a proxy that is down is not taken for an API server that is down', async () 
   const kubeconfig = kubeconfigOf({ server: `https://127.0.0.1:${port}`, proxy });
   const problem = expect.stringMatching(/the proxy at .* refused the connection$/);
   expect(await failureOf(read(kubeconfig))).toMatchObject({ kind: 'no-route', message: problem });
-  expect(await checkReadyz(kubeconfig, { host: '127.0.0.1', port }, limits)).toMatchObject({ problem });
+  expect(await checkReadyz(toAccess(kubeconfig, limits), { host: '127.0.0.1', port })).toMatchObject({ problem });
 });
 
 it('times out and closes the connection when the proxy does not respond', async () => {
@@ -151,10 +152,12 @@ it('no proxy is used with a jump host, or without TLS', async () => {
   const plain = await openApiServer(healthy, { certificate: null });
   const parts = { proxy: `http://${proxy.host}`, token: 'practice' };
   const dial = () => connect(secure.port, '127.0.0.1');
-  await readKubernetesReport(kubeconfigOf({ ...parts, server: `https://127.0.0.1:${secure.port}` }), {
-    ...limits,
-    dial,
-  });
+  await readKubernetesReport(
+    toAccess(kubeconfigOf({ ...parts, server: `https://127.0.0.1:${secure.port}` }), {
+      ...limits,
+      dial,
+    }),
+  );
   await read(kubeconfigOf({ ...parts, server: `http://127.0.0.1:${plain.port}` }));
   expect([secure.requests.length, plain.requests.length, proxy.targets]).toEqual([16, 16, []]);
 });

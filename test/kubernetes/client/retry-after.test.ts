@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { cordonNode, evictPods, listNodes } from '../../../source/kubernetes/drain/change-nodes.ts';
+import { toAccess } from '../../helpers/api-access.ts';
 import { kubeconfigOf, openApiServer } from '../../helpers/api-server.ts';
 import { failureOf, json } from '../lab.ts';
 import { podObject } from '../objects.ts';
@@ -16,9 +17,9 @@ async function busyServer(times: number, code: number, retryAfter: string) {
 }
 
 it.each([429, 503])('retries both reads and writes after HTTP %i with Retry-After', async (code) => {
-  expect(await listNodes((await busyServer(2, code, '0')).kubeconfig, limits)).toEqual([]);
+  expect(await listNodes(toAccess((await busyServer(2, code, '0')).kubeconfig, limits))).toEqual([]);
   const { kubeconfig, requests } = await busyServer(2, code, '0');
-  await cordonNode(kubeconfig, 'intel', true, limits);
+  await cordonNode(toAccess(kubeconfig, limits), 'intel', true);
   expect(requests).toHaveLength(3);
 });
 
@@ -29,14 +30,14 @@ it.each([
   ['at once if the server is not busy', 400, '0', 1],
 ])('the refusal is reported %s', async (_, code, retryAfter, count) => {
   const { kubeconfig, requests } = await busyServer(100, code, retryAfter);
-  expect((await failureOf(listNodes(kubeconfig, limits))).message).toContain(`returned ${code}`);
+  expect((await failureOf(listNodes(toAccess(kubeconfig, limits)))).message).toContain(`returned ${code}`);
   expect(requests).toHaveLength(count);
 });
 
 it('the wait can be canceled', async () => {
   const { kubeconfig, requests } = await busyServer(1, 429, '50');
   const stop = new AbortController();
-  const failure = failureOf(listNodes(kubeconfig, { ...limits, signal: stop.signal }));
+  const failure = failureOf(listNodes(toAccess(kubeconfig, { ...limits, signal: stop.signal })));
   await expect.poll(() => requests).toHaveLength(1);
   stop.abort();
   expect((await failure).kind).toBe('cancelled');
@@ -52,6 +53,10 @@ it.each([
     response.setHeader('retry-after', '10');
     json(response, { message: 'not now', details: { causes: [{ reason, message }] } }, code);
   });
-  const left = await evictPods(kubeconfigOf({ server: `https://127.0.0.1:${port}` }), 'ryzen', limits, () => {});
+  const left = await evictPods(
+    toAccess(kubeconfigOf({ server: `https://127.0.0.1:${port}` }), limits),
+    'ryzen',
+    () => {},
+  );
   expect([left, requests.length]).toEqual([[{ pod: 'default/web', uid: '', refusal: message }], 2]);
 });

@@ -2,6 +2,7 @@ import { json as readJson } from 'node:stream/consumers';
 import { expect, it } from 'vitest';
 import type { LeaseRequest } from '../../../source/domain/run/machine/lease.ts';
 import { readCordons, requestLease } from '../../../source/kubernetes/cluster/lease.ts';
+import { toAccess } from '../../helpers/api-access.ts';
 import { kubeconfigOf, openApiServer } from '../../helpers/api-server.ts';
 
 const limits = { signal: new AbortController().signal, timeoutMs: 60_000 };
@@ -40,7 +41,13 @@ async function open(object: object | null, conflicts = 0) {
     token: 'token',
   });
   const request = (more: Partial<LeaseRequest> = {}) =>
-    requestLease(kubeconfig, { action: 'hold', identity: 'me', node: 'intel', durationMs: 120_000, ...more }, limits);
+    requestLease(toAccess(kubeconfig, limits), {
+      action: 'hold',
+      identity: 'me',
+      node: 'intel',
+      durationMs: 120_000,
+      ...more,
+    });
   return { writes, request, kubeconfig };
 }
 
@@ -110,7 +117,7 @@ it.each([
   [{}, false],
   [null, null],
 ])('reads the cordon of the Node %j as %s', async (node, isCordoned) => {
-  expect(await readCordons((await open(node)).kubeconfig, ['intel'], limits)).toEqual([isCordoned]);
+  expect(await readCordons(toAccess((await open(node)).kubeconfig, limits), ['intel'])).toEqual([isCordoned]);
 });
 
 it.each([
@@ -131,11 +138,12 @@ it.each([
     client: null,
     token: 'token',
   });
-  const reading = await requestLease(
-    kubeconfig,
-    { action: 'read', identity: 'me', node: 'intel', durationMs: 1000 },
-    limits,
-  );
+  const reading = await requestLease(toAccess(kubeconfig, limits), {
+    action: 'read',
+    identity: 'me',
+    node: 'intel',
+    durationMs: 1000,
+  });
   expect(writes).toEqual([expect.stringMatching(/\?dryRun=All$/)]);
   expect(reading.writeProblem).toEqual(isRefused ? expect.stringContaining('failed calling webhook') : undefined);
 });

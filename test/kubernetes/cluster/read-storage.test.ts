@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { getStorageReadProblem } from '../../../source/domain/storage/blockers.ts';
 import { readStorageSystems } from '../../../source/kubernetes/cluster/read-kubernetes.ts';
 import { AppError } from '../../../source/text/errors.ts';
+import { toAccess } from '../../helpers/api-access.ts';
 import { type Answer, kubeconfigOf, openApiServer } from '../../helpers/api-server.ts';
 import {
   apiObject,
@@ -25,7 +26,7 @@ async function open(answer: Answer) {
     token: 'secret-token',
   });
   const storage = (signal = new AbortController().signal) =>
-    readStorageSystems(kubeconfig, { signal, timeoutMs: 15_000 });
+    readStorageSystems(toAccess(kubeconfig, { signal, timeoutMs: 15_000 }));
   return { kubeconfig, requests, storage };
 }
 

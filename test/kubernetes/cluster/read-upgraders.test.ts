@@ -8,6 +8,7 @@ import {
 } from '../../../source/domain/upgraders/controller.ts';
 import { readUpgraders } from '../../../source/kubernetes/cluster/read-upgraders.ts';
 import { createTupprSchema, upgradePlanSchema } from '../../../source/kubernetes/cluster/upgrader-objects.ts';
+import { toAccess } from '../../helpers/api-access.ts';
 import { kubeconfigOf, openApiServer } from '../../helpers/api-server.ts';
 import { apiObject, kubeBudget, kubePod } from '../../helpers/storage-objects.ts';
 import { status } from '../lab.ts';
@@ -79,7 +80,10 @@ async function read(
   );
   const kubeconfig = kubeconfigOf({ server: `http://127.0.0.1:${port}`, client: null, token: 'token' });
   const limits = { signal: new AbortController().signal, timeoutMs: 60_000 };
-  return { upgraders: await readUpgraders(kubeconfig, [{ program, namespace: 'ops' }], known, limits), asked };
+  return {
+    upgraders: await readUpgraders(toAccess(kubeconfig, limits), [{ program, namespace: 'ops' }], known),
+    asked,
+  };
 }
 
 const objects = '/apis/tuppr.home-operations.com/v1alpha1/talosupgrades';

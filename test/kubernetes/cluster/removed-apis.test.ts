@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { readRemovedApiUsage } from '../../../source/kubernetes/cluster/removed-apis.ts';
+import { toAccess } from '../../helpers/api-access.ts';
 import { type Answer, kubeconfigOf, openApiServer } from '../../helpers/api-server.ts';
 import { failureOf, json, status } from '../lab.ts';
 
@@ -18,7 +19,7 @@ async function inUse(answer: Answer) {
   const { port } = await openApiServer(answer);
   const limits = { signal: new AbortController().signal, timeoutMs: 15_000 };
   const kubeconfig = kubeconfigOf({ server: `https://127.0.0.1:${port}` });
-  return readRemovedApiUsage(kubeconfig, ['1.36', '1.37'], [workloads, groups], limits);
+  return readRemovedApiUsage(toAccess(kubeconfig, limits), ['1.36', '1.37'], [workloads, groups]);
 }
 
 it('lists removed APIs that are still requested, and counts the objects that would be lost', async () => {

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { cordonNode } from '../../../source/kubernetes/drain/change-nodes.ts';
+import { toAccess } from '../../helpers/api-access.ts';
 import { type Answer, kubeconfigOf, openApiServer } from '../../helpers/api-server.ts';
 import { failureOf, json, status } from '../lab.ts';
 
@@ -16,7 +17,7 @@ async function cordon(answer: Answer, cordoned = true, name = 'intel', timeoutMs
     answer(request, response);
   });
   const kubeconfig = kubeconfigOf({ server: `https://127.0.0.1:${port}` });
-  return { asked, done: cordonNode(kubeconfig, name, cordoned, { signal: never, timeoutMs }) };
+  return { asked, done: cordonNode(toAccess(kubeconfig, { signal: never, timeoutMs }), name, cordoned) };
 }
 
 const taken: Answer = (_, response) => json(response, { kind: 'Node' });

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { deleteNode, listNodes } from '../../../source/kubernetes/drain/change-nodes.ts';
+import { toAccess } from '../../helpers/api-access.ts';
 import { type Answer, kubeconfigOf, openApiServer } from '../../helpers/api-server.ts';
 import { failureOf, healthy, json, status } from '../lab.ts';
 import { nodes } from '../objects.ts';
@@ -14,7 +15,7 @@ async function remove(answer: Answer, name = 'intel', timeoutMs = 15_000) {
     answer(request, response);
   });
   const kubeconfig = kubeconfigOf({ server: `https://127.0.0.1:${port}` });
-  return { asked, done: deleteNode(kubeconfig, name, { signal: never, timeoutMs }) };
+  return { asked, done: deleteNode(toAccess(kubeconfig, { signal: never, timeoutMs }), name) };
 }
 
 it.each([
@@ -59,7 +60,7 @@ describe('a failed deletion', () => {
 it('lists the Node objects, and nothing else', async () => {
   const { port, requests } = await openApiServer(healthy);
   const kubeconfig = kubeconfigOf({ server: `https://127.0.0.1:${port}` });
-  const listed = await listNodes(kubeconfig, { signal: never, timeoutMs: 15_000 });
+  const listed = await listNodes(toAccess(kubeconfig, { signal: never, timeoutMs: 15_000 }));
   expect(listed).toHaveLength(nodes.length);
   expect(requests.every((url) => url.startsWith('/api/v1/nodes?'))).toBe(true);
 });

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { evictPods } from '../../../source/kubernetes/drain/change-nodes.ts';
+import { toAccess } from '../../helpers/api-access.ts';
 import { kubeconfigOf, openApiServer } from '../../helpers/api-server.ts';
 import { failureOf, json, status } from '../lab.ts';
 import { podObject } from '../objects.ts';
@@ -15,7 +16,7 @@ async function evict(pods: readonly object[], code: number, words = 'its\u001b[3
   });
   const kubeconfig = kubeconfigOf({ server: `https://127.0.0.1:${server.port}` });
   const limits = { signal: new AbortController().signal, timeoutMs: 15_000 };
-  const done = evictPods(kubeconfig, 'ryzen', limits, (one) => reported.push(one));
+  const done = evictPods(toAccess(kubeconfig, limits), 'ryzen', (one) => reported.push(one));
   return { ...server, told: reported, done };
 }
 

@@ -4,6 +4,7 @@ import type { KubernetesClient } from '../../../source/kubernetes/client/api.ts'
 import { setUpcomingDrainTaints } from '../../../source/kubernetes/drain/move-pods.ts';
 import { ReleaseRehearsal } from '../../../source/kubernetes/drain/rehearse-releases.ts';
 import { callPodPorts } from '../../../source/kubernetes/probes/reach-pods.ts';
+import { toAccess } from '../../helpers/api-access.ts';
 import { type Answer, kubeconfigOf, openApiServer } from '../../helpers/api-server.ts';
 import { deployedPod, deploymentObject, nodeObject, readWithSurge } from '../../helpers/scheduling.ts';
 import { json, status } from '../lab.ts';
@@ -65,7 +66,7 @@ it("tells a pod's own response from the errors of the API server's proxy", async
     else json(response, {}, port === '1' ? 404 : 503);
   });
   const ports = [1, 2, 3, 4, 5].map((port) => ({ pod: 'apps/dns-1', port }));
-  expect(await callPodPorts(kubeconfig, ports, limits)).toEqual([
+  expect(await callPodPorts(toAccess(kubeconfig, limits), ports)).toEqual([
     'responds',
     'fails',
     'refuses',

@@ -3,6 +3,7 @@ import type { JobTarget } from '../../../source/domain/doctor/jobs/job-tests.ts'
 import { exclusionLabel } from '../../../source/domain/doctor/jobs/load-balancers.ts';
 import { callTargets } from '../../../source/kubernetes/probes/call-targets.ts';
 import { readJobTargets } from '../../../source/kubernetes/probes/job-targets.ts';
+import { toAccess } from '../../helpers/api-access.ts';
 import { type Answer, kubeconfigOf, openApiServer } from '../../helpers/api-server.ts';
 import { type ApiObject, apiObject, serveObjects } from '../../helpers/storage-objects.ts';
 import { json, status } from '../lab.ts';
@@ -24,7 +25,8 @@ describe('MetalLB', () => {
   );
   const labelled = apiObject('v1', 'Node', 'ryzen', {}, { labels: { [exclusionLabel]: '' } });
   const read = async (...objects: readonly ApiObject[]) =>
-    (await readJobTargets(await open(serveObjects([service, labelled, ...objects])), limits)).loadBalancers.metalLb;
+    (await readJobTargets(toAccess(await open(serveObjects([service, labelled, ...objects])), limits))).loadBalancers
+      .metalLb;
 
   it.each([
     ['ryzen', 'v0.14.9', [], true],
@@ -52,7 +54,7 @@ describe('MetalLB', () => {
 describe('a call', () => {
   const call = async (kind: JobTarget['kind'], answer: Answer, silenceMs = 15_000) => {
     const target = { kind, name: 'a', path: '/target' } as JobTarget;
-    return callTargets(await open(answer), [target], { ...limits, silenceMs });
+    return callTargets(toAccess(await open(answer), { ...limits, silenceMs }), [target]);
   };
   const refuse =
     (code: number, headers: Record<string, string> = { 'audit-id': '1' }): Answer =>

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { readStorageSystems } from '../../../source/kubernetes/cluster/read-kubernetes.ts';
 import { getFromPods } from '../../../source/kubernetes/probes/pod-proxy.ts';
+import { toAccess } from '../../helpers/api-access.ts';
 import { type Answer, kubeconfigOf, openApiServer } from '../../helpers/api-server.ts';
 import { loadInstanceStatus, loadPostgresRecording } from '../../helpers/postgres-recordings.ts';
 import { type ApiObject, serveObjects } from '../../helpers/storage-objects.ts';
@@ -20,7 +21,7 @@ it('returns what each pod sent, although others refuse, are missing or stay sile
     if (status) response.writeHead(status).end('pong');
   });
   const requests = ['silent', 'web', 'denied', 'gone'].map(requestTo);
-  expect(await getFromPods(kubeconfig, requests, { signal, timeoutMs: 1000 })).toEqual([
+  expect(await getFromPods(toAccess(kubeconfig, { signal, timeoutMs: 1000 }), requests)).toEqual([
     { problem: 'the pod apps/silent did not respond to the API server on port 80' },
     { text: 'pong' },
     { problem: expect.stringContaining('does not allow reading the pod apps/denied') },
@@ -31,7 +32,7 @@ it('returns what each pod sent, although others refuse, are missing or stay sile
 it('throws if it is cancelled', async () => {
   const abort = new AbortController();
   const { kubeconfig } = await open(() => abort.abort());
-  const responses = getFromPods(kubeconfig, [requestTo('web')], { signal: abort.signal, timeoutMs: 15_000 });
+  const responses = getFromPods(toAccess(kubeconfig, { signal: abort.signal, timeoutMs: 15_000 }), [requestTo('web')]);
   await expect(responses).rejects.toMatchObject({ kind: 'cancelled' });
 });
 
@@ -41,7 +42,7 @@ it('a read of the storage asks only the primary of a database which replicas str
   const { kubeconfig, requests } = await open((request, response) =>
     request.url === path ? response.end(JSON.stringify(loadInstanceStatus('shop-3'))) : lists(request, response),
   );
-  expect(await readStorageSystems(kubeconfig, { signal, timeoutMs: 15_000 })).toMatchObject([
+  expect(await readStorageSystems(toAccess(kubeconfig, { signal, timeoutMs: 15_000 }))).toMatchObject([
     { state: { damages: [{ key: 'postgres/not-streaming/apps/shop' }] } },
   ]);
   expect(requests.filter((one) => one.includes('/proxy/'))).toEqual([path]);

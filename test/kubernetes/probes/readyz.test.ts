@@ -3,6 +3,7 @@ import { Duplex } from 'node:stream';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { ApiRequestOptions } from '../../../source/kubernetes/client/api.ts';
 import { checkReadyz } from '../../../source/kubernetes/probes/readyz.ts';
+import { toAccess } from '../../helpers/api-access.ts';
 import { type Answer, kubeconfigOf, listen, openApiServer } from '../../helpers/api-server.ts';
 
 /** Its cluster endpoint is never asked. */
@@ -13,12 +14,12 @@ const at = (port: number) => ({ host: '127.0.0.1', port });
 
 async function answered(answer: Answer) {
   const { port } = await openApiServer(answer, { certificate: 'kubernetes' });
-  return checkReadyz(kubeconfig, at(port), limits);
+  return checkReadyz(toAccess(kubeconfig, limits), at(port));
 }
 
 it('requests /readyz from the node directly, with the TLS name kubernetes and the client certificate', async () => {
   const { port, requests } = await openApiServer(ok, { certificate: 'kubernetes' });
-  expect(await checkReadyz(kubeconfig, at(port), limits)).toEqual({ kind: 'serving' });
+  expect(await checkReadyz(toAccess(kubeconfig, limits), at(port))).toEqual({ kind: 'serving' });
   expect(requests).toEqual(['/readyz']);
 });
 
@@ -29,7 +30,7 @@ it('goes through a jump host', async () => {
     dialled.push(to);
     return connect(port, '127.0.0.1');
   };
-  expect(await checkReadyz(kubeconfig, { host: '::1', port: 443 }, { ...limits, dial })).toEqual({
+  expect(await checkReadyz(toAccess(kubeconfig, { ...limits, dial }), { host: '::1', port: 443 })).toEqual({
     kind: 'serving',
   });
   expect(dialled).toEqual(['[::1]:443']);
@@ -37,7 +38,7 @@ it('goes through a jump host', async () => {
 
 it('gives up early on a connection that does not open', async () => {
   const dial = () => new Duplex({ read() {}, write() {} });
-  expect(await checkReadyz(kubeconfig, at(1), { ...limits, dial, connectMs: 50 })).toEqual({
+  expect(await checkReadyz(toAccess(kubeconfig, { ...limits, dial, connectMs: 50 }), at(1))).toEqual({
     kind: 'silent',
     problem: expect.stringContaining('within 0.05 s'),
   });
@@ -51,7 +52,9 @@ it('waits for the response once it is connected', async () => {
     response.end('ok');
   };
   const { port } = await openApiServer(slow, { certificate: 'kubernetes' });
-  expect(await checkReadyz(kubeconfig, at(port), { ...limits, connectMs: 1000 })).toEqual({ kind: 'serving' });
+  expect(await checkReadyz(toAccess(kubeconfig, { ...limits, connectMs: 1000 }), at(port))).toEqual({
+    kind: 'serving',
+  });
 });
 
 it('names the checks that fail', async () => {
@@ -65,7 +68,7 @@ it('names the checks that fail', async () => {
 
 it('returns "silent" if the port is open but nothing responds, as when waiting for etcd', async () => {
   const port = await listen(createServer());
-  expect(await checkReadyz(kubeconfig, at(port), { ...limits, timeoutMs: 50 })).toMatchObject({
+  expect(await checkReadyz(toAccess(kubeconfig, { ...limits, timeoutMs: 50 }), at(port))).toMatchObject({
     kind: 'silent',
   });
 });
@@ -73,7 +76,7 @@ it('returns "silent" if the port is open but nothing responds, as when waiting f
 it('returns "unasked" if the server rejects the user or belongs to another cluster', async () => {
   expect(await answered((_, response) => response.writeHead(401).end())).toMatchObject({ kind: 'unasked' });
   const { port, requests } = await openApiServer(ok);
-  expect(await checkReadyz(kubeconfig, at(port), limits)).toMatchObject({ kind: 'unasked' });
+  expect(await checkReadyz(toAccess(kubeconfig, limits), at(port))).toMatchObject({ kind: 'unasked' });
   expect(requests).toEqual([]);
-  expect(await checkReadyz('', at(port), limits)).toMatchObject({ kind: 'unasked' });
+  expect(await checkReadyz(toAccess('', limits), at(port))).toMatchObject({ kind: 'unasked' });
 });

@@ -4,6 +4,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { parseContextNames } from '../../../source/config/talosconfig.ts';
 import { readKubernetesReport } from '../../../source/kubernetes/forecast/read-report.ts';
 import { openPracticeClusters } from '../../../source/program/practice/practice.ts';
+import { toAccess } from '../../helpers/api-access.ts';
 import { failureOf } from '../../kubernetes/lab.ts';
 
 describe('a practice cluster', () => {
@@ -13,7 +14,8 @@ describe('a practice cluster', () => {
     const { practice, openApi } = get(first);
     await Promise.all([openApi(), openApi()]);
     const kubeconfig = readFileSync(join(practice.directory, 'kubeconfig'), 'utf8');
-    const read = () => readKubernetesReport(kubeconfig, { signal: new AbortController().signal, timeoutMs: 15_000 });
+    const read = () =>
+      readKubernetesReport(toAccess(kubeconfig, { signal: new AbortController().signal, timeoutMs: 15_000 }));
     const { nodes } = await read();
     expect(nodes.map(({ name, cordoned }) => [name, cordoned])).toEqual([
       ['ryzen', false],

@@ -10,6 +10,7 @@ import { readKubernetesReport } from '../../../source/kubernetes/forecast/read-r
 import { defaultActionTimings } from '../../../source/state/actions/options.ts';
 import { evictUntilEmpty } from '../../../source/state/drain/evict.ts';
 import type { DrainOptions } from '../../../source/state/drain/options.ts';
+import { toAccess } from '../../helpers/api-access.ts';
 import { permit } from '../../helpers/gate.ts';
 import { accessTo } from '../../helpers/kubernetes-access.ts';
 import { realKubeconfig } from '../helpers/client.ts';
@@ -175,8 +176,8 @@ describe.skipIf(lacksKubernetes)('with a real API server and real disruption bud
     for (let index = 0; index < others; index += 1) await addWeb(place, `other-${index}`, { node: 'spare' });
     for (const [index, spec] of budgets.entries())
       await addBudget(cluster, { namespace: place, name: `budget-${index}`, healthy }, spec);
-    const { blocked } = await readKubernetesReport(cluster.kubeconfig, unhurried);
-    const [left] = await evictPods(cluster.kubeconfig, place, unhurried, () => {});
+    const { blocked } = await readKubernetesReport(toAccess(cluster.kubeconfig, unhurried));
+    const [left] = await evictPods(toAccess(cluster.kubeconfig, unhurried), place, () => {});
     const [after] = await podsOn(cluster, place);
     expect({
       predicted: blocked.some(({ node }) => node === place) ? 'held' : 'evicted',
@@ -193,7 +194,7 @@ describe.skipIf(lacksKubernetes)('with a real API server and real disruption bud
     const template = { metadata: { labels }, spec: podSpec('spare') };
     const replicas = { metadata: { name: 'web' }, spec: { replicas: 2, selector, template } };
     await cluster.must('POST', `/apis/apps/v1/namespaces/${place}/replicasets`, replicas);
-    await cordonNode(cluster.kubeconfig, place, true, unhurried);
+    await cordonNode(toAccess(cluster.kubeconfig, unhurried), place, true);
     const { said, ended } = startDrain(place);
 
     await expect.poll(() => said.at(-1)).toMatch(/^2 pods left: .* The disruption budget web needs 1 healthy/);
@@ -215,9 +216,12 @@ describe.skipIf(lacksKubernetes)('with a real API server and real disruption bud
     const place = await newPlace();
     await addWeb(place, 'db-0');
     await addBudget(cluster, { namespace: place, name: 'db', healthy: 1 }, one);
-    const readUid = async () => String((await evictPods(cluster.kubeconfig, place, unhurried, () => {}))[0]?.uid);
+    const readUid = async () =>
+      String((await evictPods(toAccess(cluster.kubeconfig, unhurried), place, () => {}))[0]?.uid);
     async function isStoppedBy(uid: string): Promise<boolean> {
-      await withKubernetesClient(cluster.kubeconfig, unhurried, (api) => deletePod(api, `${place}/db-0`, uid));
+      await withKubernetesClient(toAccess(cluster.kubeconfig, unhurried), (api) =>
+        deletePod(api, `${place}/db-0`, uid),
+      );
       return Boolean((await podsOn(cluster, place))[0]?.metadata.deletionTimestamp);
     }
     const first = await readUid();
@@ -291,7 +295,7 @@ describe.skipIf(lacksKubernetes)('with a real API server and real disruption bud
       roleRef: { kind: 'ClusterRole', ...metadata },
     });
     const reader = realKubeconfig({ ...cluster.access, user: cluster.authority.client('reader', 'readers') });
-    await expect.poll(() => evictPods(reader, 'no-such-node', unhurried, () => {})).toEqual([]);
+    await expect.poll(() => evictPods(toAccess(reader, unhurried), 'no-such-node', () => {})).toEqual([]);
     const { said, ended } = startDrain(place, reader);
     expect(await ended).toEqual({
       kind: 'refused',

@@ -5,6 +5,7 @@ import { networkInterfaces } from 'node:os';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { callTargets } from '../../../source/kubernetes/probes/call-targets.ts';
 import { readJobTargets } from '../../../source/kubernetes/probes/job-targets.ts';
+import { toAccess } from '../../helpers/api-access.ts';
 import { addPod, podsPath } from '../helpers/kubelet.ts';
 import type { RealKubernetes } from '../helpers/kubernetes.ts';
 import { unhurried } from '../helpers/objects.ts';
@@ -49,9 +50,9 @@ describe.skipIf(lacksKubernetes)('the tests of jobs, on a real API server', () =
   }
 
   async function tryAll(prefix: string) {
-    const all = await readJobTargets(cluster.kubeconfig, unhurried);
+    const all = await readJobTargets(toAccess(cluster.kubeconfig, unhurried));
     const targets = all.targets.filter(({ name }) => name.startsWith(prefix));
-    const results = await callTargets(cluster.kubeconfig, targets, { ...unhurried, silenceMs: 60_000 });
+    const results = await callTargets(toAccess(cluster.kubeconfig, { ...unhurried, silenceMs: 60_000 }), targets);
     return Object.fromEntries(targets.map(({ name }, at) => [name, results[at]]));
   }
 
@@ -70,7 +71,7 @@ describe.skipIf(lacksKubernetes)('the tests of jobs, on a real API server', () =
         },
       }),
     ]);
-    const { targets, loadBalancers } = await readJobTargets(cluster.kubeconfig, unhurried);
+    const { targets, loadBalancers } = await readJobTargets(toAccess(cluster.kubeconfig, unhurried));
     expect(targets).toMatchObject([
       { name: 'alias.hook.test', backend: null, path: null },
       { name: 'empty.hook.test', backend: { state: 'no ready endpoint', changedAt: expect.any(Number) }, path: null },

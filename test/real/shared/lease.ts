@@ -2,6 +2,7 @@ import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { LeaseRequest } from '../../../source/domain/run/machine/lease.ts';
 import { leaseDurationMs } from '../../../source/domain/run/machine/lease.ts';
 import { readCordons, requestLease } from '../../../source/kubernetes/cluster/lease.ts';
+import { toAccess } from '../../helpers/api-access.ts';
 import { addNode } from '../helpers/kubelet.ts';
 import type { RealKubernetes } from '../helpers/kubernetes.ts';
 import { unhurried } from '../helpers/objects.ts';
@@ -19,11 +20,13 @@ describe.skipIf(lacksKubernetes)('the lease, on a real API server', () => {
 
   const send = async (identity: string, action: LeaseRequest['action'], takeFrom?: LeaseRequest['takeFrom'] | null) =>
     (
-      await requestLease(
-        cluster.kubeconfig,
-        { identity, action, durationMs: leaseDurationMs, node: `node of ${identity}`, takeFrom: takeFrom ?? undefined },
-        unhurried,
-      )
+      await requestLease(toAccess(cluster.kubeconfig, unhurried), {
+        identity,
+        action,
+        durationMs: leaseDurationMs,
+        node: `node of ${identity}`,
+        takeFrom: takeFrom ?? undefined,
+      })
     ).holder;
 
   it('goes to exactly one of eight runs that race for it, whether it is new or released', async () => {
@@ -63,16 +66,20 @@ describe.skipIf(lacksKubernetes)('the lease, on a real API server', () => {
   it('reports the last renewal, and a takeover', async () => {
     await send('a', 'hold');
     const request = { identity: 'b', action: 'hold', node: '', durationMs: 1000 } as const;
-    const { holder, renewedAt } = await requestLease(cluster.kubeconfig, request, unhurried);
+    const { holder, renewedAt } = await requestLease(toAccess(cluster.kubeconfig, unhurried), request);
     expect(renewedAt).toBe((holder?.until ?? 0) - leaseDurationMs);
     expect(
-      await requestLease(cluster.kubeconfig, { ...request, takeFrom: holder ?? undefined }, unhurried),
+      await requestLease(toAccess(cluster.kubeconfig, unhurried), { ...request, takeFrom: holder ?? undefined }),
     ).toMatchObject({ isTakenOver: true });
   });
 
   it('reads the cordons of named nodes', async () => {
     await Promise.all([addNode(cluster, 'open'), addNode(cluster, 'closed')]);
     await cluster.must('PATCH', '/api/v1/nodes/closed', { spec: { unschedulable: true } });
-    expect(await readCordons(cluster.kubeconfig, ['open', 'closed', 'gone'], unhurried)).toEqual([false, true, null]);
+    expect(await readCordons(toAccess(cluster.kubeconfig, unhurried), ['open', 'closed', 'gone'])).toEqual([
+      false,
+      true,
+      null,
+    ]);
   });
 });

@@ -4,6 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { reachPods } from '../../../source/kubernetes/probes/reach-pods.ts';
+import { toAccess } from '../../helpers/api-access.ts';
 import { addPod, podsPath } from '../helpers/kubelet.ts';
 import type { RealKubernetes } from '../helpers/kubernetes.ts';
 import { unhurried } from '../helpers/objects.ts';
@@ -37,7 +38,7 @@ describe.skipIf(lacksKubernetes)("the test of the pod network, through a real AP
   it('knows nothing of a pod that is gone, or that the API server refuses to call', async () => {
     await addPodAt('local', '127.0.0.1');
     const pods = [pod('gone', 80), pod('local', await freePort())];
-    expect(await reachPods(cluster.kubeconfig, pods, { ...unhurried, silenceMs: 60_000 })).toEqual([
+    expect(await reachPods(toAccess(cluster.kubeconfig, { ...unhurried, silenceMs: 60_000 }), pods)).toEqual([
       'unknown',
       'unknown',
     ]);
@@ -56,11 +57,11 @@ describe.skipIf(lacksKubernetes)("the test of the pod network, through a real AP
       const { port } = server.address() as AddressInfo;
       const responding = ['/200', '/404', '/503'].map((path) => pod('web', port, path));
       const pods = [...responding, pod('web', await freePort()), pod('web', port, '/200', 'https')];
-      expect(await reachPods(cluster.kubeconfig, pods, { ...unhurried, silenceMs: 60_000 })).toEqual(
+      expect(await reachPods(toAccess(cluster.kubeconfig, { ...unhurried, silenceMs: 60_000 }), pods)).toEqual(
         pods.map(() => 'reached'),
       );
       expect(
-        await reachPods(cluster.kubeconfig, [pod('web', port, '/silent')], { ...unhurried, silenceMs: 500 }),
+        await reachPods(toAccess(cluster.kubeconfig, { ...unhurried, silenceMs: 500 }), [pod('web', port, '/silent')]),
       ).toEqual(['lost']);
       expect([...callers]).toEqual(['kube-probe/talos-tui undefined']);
     },

@@ -7,6 +7,7 @@ import { readKubernetesReport } from '../../../source/kubernetes/forecast/read-r
 import { parseApiConnection } from '../../../source/kubernetes/kubeconfig/kubeconfig.ts';
 import { startKubernetesApi } from '../../../source/simulator/kubernetes/kubernetes-api.ts';
 import { createPracticeCluster, parseFault } from '../../../source/simulator/practice/practice.ts';
+import { toAccess } from '../../helpers/api-access.ts';
 import { addNode, addPod } from '../helpers/kubelet.ts';
 import type { RealKubernetes } from '../helpers/kubernetes.ts';
 import { addBudget, unhurried } from '../helpers/objects.ts';
@@ -40,12 +41,12 @@ const byJson = <T>(list: readonly T[]): readonly T[] =>
 
 /** What our client makes of a drain and of deleting a Node, step by step. */
 async function session(kubeconfig: string) {
-  const report = await readKubernetesReport(kubeconfig, unhurried);
-  await cordonNode(kubeconfig, 'intel', true, unhurried);
-  const cordoned = await listNodes(kubeconfig, unhurried);
-  const left = await evictPods(kubeconfig, 'intel', unhurried, () => {});
-  await deleteNode(kubeconfig, 'm1mac', unhurried);
-  const remaining = await listNodes(kubeconfig, unhurried);
+  const report = await readKubernetesReport(toAccess(kubeconfig, unhurried));
+  await cordonNode(toAccess(kubeconfig, unhurried), 'intel', true);
+  const cordoned = await listNodes(toAccess(kubeconfig, unhurried));
+  const left = await evictPods(toAccess(kubeconfig, unhurried), 'intel', () => {});
+  await deleteNode(toAccess(kubeconfig, unhurried), 'm1mac');
+  const remaining = await listNodes(toAccess(kubeconfig, unhurried));
   // The controller manager taints a cordoned Node, and none runs here. Each server makes its own uids.
   const nodes = [report.nodes, cordoned, remaining].map((list) =>
     list.map((node) => (node.cordoned ? { ...node, taints: null } : node)),

@@ -6,6 +6,7 @@ import { readKubernetesReport } from '../../../source/kubernetes/forecast/read-r
 import { homelabApplications } from '../../../source/simulator/applications/homelab.ts';
 import { startKubernetesApi } from '../../../source/simulator/kubernetes/kubernetes-api.ts';
 import { createPracticeCluster } from '../../../source/simulator/practice/practice.ts';
+import { toAccess } from '../../helpers/api-access.ts';
 import { controlledBy } from '../../helpers/scheduling.ts';
 import { addNode, addPod, type PodParts, podsPath } from '../helpers/kubelet.ts';
 import type { RealKubernetes } from '../helpers/kubernetes.ts';
@@ -30,7 +31,7 @@ const addService = ({ must }: RealKubernetes, namespace: string, name: string, s
   });
 
 const readPlacement = async (kubeconfig: string) =>
-  (await readKubernetesReport(kubeconfig, unhurried)).placement ?? expect.unreachable();
+  (await readKubernetesReport(toAccess(kubeconfig, unhurried))).placement ?? expect.unreachable();
 
 describe.skipIf(lacksKubernetes)("the controller's EndpointSlices", () => {
   it("make the forecast name the leader's Service, on the leader's node alone", async () => {

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { readStorageSystems } from '../../../source/kubernetes/cluster/read-kubernetes.ts';
+import { toAccess } from '../../helpers/api-access.ts';
 import { cephCluster, postgresCluster } from '../../helpers/storage-objects.ts';
 import { addNode, addPod } from '../helpers/kubelet.ts';
 import type { RealKubernetes } from '../helpers/kubernetes.ts';
@@ -24,7 +25,7 @@ async function define({ must, request }: RealKubernetes, group: string, kind: st
 describe.skipIf(lacksKubernetes)('storage systems on a real API server', () => {
   it('are found once they have objects, and their pods are selected', async () => {
     const real = await takeSharedKubernetes();
-    const read = () => readStorageSystems(real.kubeconfig, unhurried);
+    const read = () => readStorageSystems(toAccess(real.kubeconfig, unhurried));
     expect(await read()).toEqual([]);
     await define(real, 'ceph.rook.io', 'CephCluster');
     await define(real, 'postgresql.cnpg.io', 'Cluster');

@@ -14,6 +14,7 @@ import {
   createPracticeCluster,
   parseFault,
 } from '../../../source/simulator/practice/practice.ts';
+import { toAccess } from '../../helpers/api-access.ts';
 import { compileCache } from '../../helpers/sandbox.ts';
 import { failureOf } from '../../kubernetes/lab.ts';
 
@@ -28,7 +29,7 @@ async function open(options: Parameters<typeof createPracticeCluster>[0] = {}) {
   const path = join(practice.directory, 'kubeconfig');
   const kubeconfig = readFileSync(path, 'utf8');
   const read = (text = kubeconfig) =>
-    readKubernetesReport(text, { signal: new AbortController().signal, timeoutMs: 15_000 });
+    readKubernetesReport(toAccess(text, { signal: new AbortController().signal, timeoutMs: 15_000 }));
   return { practice, api, path, kubeconfig, read };
 }
 
@@ -62,7 +63,7 @@ describe('the Kubernetes API of the practice cluster', () => {
     const { kubeconfig } = await open();
     const limits = { signal: new AbortController().signal, timeoutMs: 15_000 };
     const lost = ['scheduling.k8s.io/v1alpha2/workloads'];
-    expect(await readRemovedApiUsage(kubeconfig, ['1.36', '1.37'], lost, limits)).toEqual({
+    expect(await readRemovedApiUsage(toAccess(kubeconfig, limits), ['1.36', '1.37'], lost)).toEqual({
       requested: [],
       lost: [],
     });
@@ -84,7 +85,7 @@ describe('the Kubernetes API of the practice cluster', () => {
     const begun = Date.now();
     const { kubeconfig } = await open(faults('node-down:m1mac'));
     const limits = { signal: new AbortController().signal, timeoutMs: 15_000 };
-    const [, , m1mac] = await listKubernetesMachines(kubeconfig, limits);
+    const [, , m1mac] = await listKubernetesMachines(toAccess(kubeconfig, limits));
     expect(m1mac?.changedAt).toBeGreaterThan(begun - 60_000);
   });
 
@@ -102,8 +103,8 @@ describe('the Kubernetes API of the practice cluster', () => {
   it('evicts the pods of a cordoned node, except one protected by a disruption budget', async () => {
     const { practice, kubeconfig } = await open(faults('budget:intel'));
     const limits = { signal: new AbortController().signal, timeoutMs: 15_000 };
-    await cordonNode(kubeconfig, 'intel', true, limits);
-    const evict = () => evictPods(kubeconfig, 'intel', limits, () => {});
+    await cordonNode(toAccess(kubeconfig, limits), 'intel', true);
+    const evict = () => evictPods(toAccess(kubeconfig, limits), 'intel', () => {});
     const refusal = expect.stringContaining('disruption budget');
     expect(await evict()).toMatchObject([
       { pod: expect.stringMatching(/^default\/web-/), refusal: null },
@@ -113,7 +114,7 @@ describe('the Kubernetes API of the practice cluster', () => {
       .poll(evict, { timeout: 60_000 })
       .toEqual([{ pod: 'default/database-intel-0', uid: 'practice-database-intel-0', refusal }]);
     practice.clearFaults();
-    await cordonNode(kubeconfig, 'intel', true, limits);
+    await cordonNode(toAccess(kubeconfig, limits), 'intel', true);
     await expect.poll(evict, { timeout: 60_000 }).toEqual([]);
   });
 
@@ -186,14 +187,13 @@ describe('the Kubernetes API of the practice cluster', () => {
     const { kubeconfig, read } = await open(faults('budget:intel'));
     const limits = { signal: new AbortController().signal, timeoutMs: 15_000 };
     const [{ pod = '', uid = '' } = {}] = await evictPods(
-      kubeconfig,
+      toAccess(kubeconfig, limits),
       'intel',
-      limits,
       () => {},
       (pods) => pods.filter(({ controller }) => controller === 'StatefulSet'),
     );
     async function isLeftBy(given: string): Promise<boolean> {
-      await withKubernetesClient(kubeconfig, limits, (api) => deletePod(api, pod, given));
+      await withKubernetesClient(toAccess(kubeconfig, limits), (api) => deletePod(api, pod, given));
       return (await read()).blocked.some((one) => one.pod === pod);
     }
     expect([await isLeftBy('its predecessor'), await isLeftBy(uid)]).toEqual([true, false]);

@@ -21,11 +21,11 @@ async function startLab(rounds: number): Promise<ActionsLab> {
     evictable: { intel: 1 },
     blocked: [],
   }));
-  lab.setCordon.mockImplementation(async (_kubeconfig, _name, wanted) => {
+  lab.setCordon.mockImplementation(async (_access, _name, wanted) => {
     isCordoned = wanted;
   });
   let round = 0;
-  lab.evictPods.mockImplementation(async (_kubeconfig, _name, _limits, before) => {
+  lab.evictPods.mockImplementation(async (_access, _name, before) => {
     round += 1;
     if (round > rounds) return [];
     before(path);

@@ -34,7 +34,7 @@ it('deletes the Node after its name is typed, audit-logs it, and verifies that i
   const lab = await startLab();
   await confirm(lab);
   expect(wordsOf(await lab.until('over'))).toEqual([['done', 'the Node object is deleted']]);
-  expect(lab.deleteNode.mock.calls.map(([kubeconfig, name]) => [kubeconfig, name])).toEqual([
+  expect(lab.deleteNode.mock.calls.map(([access, name]) => [access.kubeconfig(), name])).toEqual([
     ['kind: Config\n', 'gone'],
   ]);
   expect(lab.notes).toEqual([

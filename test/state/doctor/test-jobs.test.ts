@@ -3,6 +3,7 @@ import type { NodeRecord } from '../../../source/domain/cluster/nodes/node.ts';
 import type { JobTarget } from '../../../source/domain/doctor/jobs/job-tests.ts';
 import { type JobTestOptions, testJobs } from '../../../source/state/doctor/test-jobs.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
+import { toAccess } from '../../helpers/api-access.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { addresses, doctorInput } from '../../helpers/doctor.ts';
 import { homelabNode, readAt } from '../../helpers/nodes.ts';
@@ -20,10 +21,10 @@ async function listCalls(more: Partial<JobTestOptions>, nodes: readonly NodeReco
     cluster: createClusterStore(cluster),
     client: { getApiServerPort: () => ({ port: 6443 }) as never },
     requestReadyz: async () => ({ kind: 'serving' }),
-    readKubernetes: (read, signal) => read('', { signal, timeoutMs: 1 }),
+    readKubernetes: (read, signal) => read(toAccess('', { signal, timeoutMs: 1 })),
     reachPods: async () => [],
     readJobTargets: async () => ({ targets, loadBalancers: { services: [], metalLb: null } }),
-    async callTargets(_, called, { server }) {
+    async callTargets({ server }, called) {
       const [from = 'endpoint'] = Object.entries(addresses).find(([, address]) => address === server?.host) ?? [];
       calls.push(...called.flatMap(({ name, path }) => (path === null ? [] : `${from}>${name}`)));
       return called.map(() => ({ kind: 'ok' }));

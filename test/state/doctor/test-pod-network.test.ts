@@ -6,6 +6,7 @@ import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.t
 import { type PodNetworkTestOptions, testPodNetwork } from '../../../source/state/doctor/test-pod-network.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import { probe } from '../../domain/pod-network/network-lab.ts';
+import { toAccess } from '../../helpers/api-access.ts';
 import { appPod } from '../../helpers/apps.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { addresses, doctorInput } from '../../helpers/doctor.ts';
@@ -48,8 +49,8 @@ async function examine({ nodes = homelabNodes, pods = podsOf(everywhere), lost, 
     cluster: createClusterStore(cluster),
     client: { getApiServerPort: () => ({ port: 6443 }) as never },
     requestReadyz: async () => ({ kind: 'serving' }),
-    readKubernetes: (read, signal) => read('', { signal, timeoutMs: 1 }),
-    async reachPods(_, called, { server, silenceMs, afterReachedMs }) {
+    readKubernetes: (read, signal) => read(toAccess('', { signal, timeoutMs: 1 })),
+    async reachPods({ server, silenceMs, afterReachedMs }, called) {
       const [from = 'endpoint'] = Object.entries(addresses).find(([, address]) => address === server?.host) ?? [];
       const waitMs = afterReachedMs ?? silenceMs;
       waits.push(waitMs);

@@ -12,7 +12,7 @@ function openServer(port: number) {
   const asker = createApiServerProber({
     client: { read: vi.fn() },
     readFromNodes: readFromNodes as unknown as ApiServerProberOptions['readFromNodes'],
-    withKubeconfig: async (work) => ({ value: await work('kubeconfig') }),
+    withKubeconfig: async (work) => ({ value: await work(() => 'kubeconfig') }),
     requestReadyz: async (_, at) =>
       server.isReachable && at.port === server.port ? { kind: 'serving' } : { kind: 'silent', problem: 'refused' },
     timeoutMs: 1000,

@@ -44,9 +44,9 @@ function start(list: () => readonly KubernetesMachine[], roles = ['os:admin']): 
   kubernetesNodes = createKubernetesNodePoller({
     cluster: lab.store,
     feed: lab.feed,
-    withKubeconfig: async (work) => ({ value: await work('kubeconfig') }),
-    async listMachines(kubeconfig) {
-      expect(kubeconfig).toBe('kubeconfig');
+    withKubeconfig: async (work) => ({ value: await work(() => 'kubeconfig') }),
+    async listMachines({ kubeconfig }) {
+      expect(kubeconfig()).toBe('kubeconfig');
       asked += 1;
       return list();
     },

@@ -354,7 +354,7 @@ describe('the cluster-wide survey', () => {
     const lab = begin({ readProgramVersion: async () => ({ value: version }) });
     await complete(lab);
     expect(callsOf(lab, 'kubeconfig')).toEqual([`${command} -n ${ryzen} -e 127.0.0.1`]);
-    expect(lab.readKubernetes.mock.calls[0]?.[0]).toBe('kubeconfig');
+    expect(lab.readKubernetes.mock.calls[0]?.[0].kubeconfig()).toBe('kubeconfig');
   });
 
   it('fetches no kubeconfig if the talosctl version is unknown', async () => {

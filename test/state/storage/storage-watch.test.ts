@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { StorageReading } from '../../../source/domain/storage/types.ts';
+import type { ApiAccess } from '../../../source/kubernetes/client/requests.ts';
 import { selectUnavailableData } from '../../../source/state/findings.ts';
 import { lendKubeconfig } from '../../../source/state/preflight/call-kubernetes.ts';
 import { watchStorage } from '../../../source/state/storage/storage-watch.ts';
@@ -16,7 +17,7 @@ const minutes = (count: number) => vi.advanceTimersByTimeAsync(count * 60_000);
 
 async function start(first: readonly StorageReading[]) {
   const store = createClusterStore(clusterOf(homelabNodes));
-  const read = vi.fn(async (_kubeconfig: string) => first);
+  const read = vi.fn(async (_access: ApiAccess) => first);
   const watch = watchStorage(store, lendKubeconfig(accessTo('kubeconfig')), read);
   void watch.read(1000);
   await watch.whenRead();
@@ -40,5 +41,5 @@ it('keeps a faulted volume while the API is down, and drops it once it has recov
   expect(unavailable()).toEqual([]);
   watch.stop();
   await minutes(60);
-  expect(read.mock.calls.map(([kubeconfig]) => kubeconfig)).toEqual(Array(3).fill('kubeconfig'));
+  expect(read.mock.calls.map(([access]) => access.kubeconfig())).toEqual(Array(3).fill('kubeconfig'));
 });

@@ -5,6 +5,7 @@ import { selectProblems } from '../../../source/state/problems.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import { createUpgraderWatch } from '../../../source/state/upgraders/upgrader-watch.ts';
 import { describeOnlyPlannedOutages, listPlannedOutages } from '../../../source/ui/overview/planned-outage.ts';
+import { toAccess } from '../../helpers/api-access.ts';
 import { appKey, appPod } from '../../helpers/apps.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { ok } from '../../helpers/nodes.ts';
@@ -21,7 +22,7 @@ async function watchCluster(app: string, changes: readonly PastChange[] = []) {
   const watch = createUpgraderWatch({
     cluster,
     readKubernetes: async (read, signal) =>
-      server.isDown ? { problem: 'refused' } : read('', { signal, timeoutMs: 1 }),
+      server.isDown ? { problem: 'refused' } : read(toAccess('', { signal, timeoutMs: 1 })),
     async readUpgraders() {
       server.reads += 1;
       return [server.tuppr];

@@ -77,13 +77,12 @@ export function createCordonReaders(
     return 'problem' in found ? null : found;
   }
   const readCordons: EffectHandlers['readCordons'] = async (nodes, signal) =>
-    (await readList((kubeconfig, limits) => options.readCordons(kubeconfig, nodes.map(getName), limits), signal)) ??
-    nodes.map(() => null);
+    (await readList((access) => options.readCordons(access, nodes.map(getName)), signal)) ?? nodes.map(() => null);
   return {
     readCordons,
     readTaints: async (node, signal) =>
       (await readList(
-        (kubeconfig) => options.readTaints(kubeconfig, getName(node), { signal, timeoutMs: taintsTimeoutMs }),
+        (access) => options.readTaints({ ...access, timeoutMs: taintsTimeoutMs }, getName(node)),
         signal,
       )) ?? [],
     async isCordonedByOther(state, signal) {

@@ -84,7 +84,7 @@ describe('a drain with a forecast', () => {
       isTerminating: false,
     }));
     const lab = await startHandlerLab({
-      evictPods: async (_kubeconfig, _node, _limits, _before, select) =>
+      evictPods: async (_access, _node, _before, select) =>
         (select?.(pods) ?? []).map((pod) => {
           steps.push(pod.name);
           Object.assign(pod, { uid: `${pod.uid}1` });

@@ -25,7 +25,7 @@ describe('a cordon', () => {
     const lab = await startHandlerLab();
     expect(await setCordon(lab, true)).toBeNull();
     expect(await setCordon(lab, false)).toBeNull();
-    expect(lab.setCordon.mock.calls.map(([kubeconfig, ...rest]) => [kubeconfig, ...rest.slice(0, 2)])).toEqual([
+    expect(lab.setCordon.mock.calls.map(([access, ...rest]) => [access.kubeconfig(), ...rest])).toEqual([
       ['kind: Config\n', 'intel', true],
       ['kind: Config\n', 'intel', false],
     ]);

@@ -48,7 +48,7 @@ describe('a read of Kubernetes', () => {
     expect(await handlers.readStorage({ ...m1mac, name: 'mac' }, signal)).toEqual({ readings: [], node: 'm1mac' });
     client.pace.patienceMs.mockReturnValue(45_000);
     await handlers.readStorage(m1mac, signal);
-    expect(readStorage.mock.calls.map(([, limits]) => limits.timeoutMs)).toEqual([20_000, 45_000]);
+    expect(readStorage.mock.calls.map(([access]) => access.timeoutMs)).toEqual([20_000, 45_000]);
   });
 
   it('doubts the kubeconfig after a failure, unless it was aborted, and hides no bug', async () => {
@@ -171,7 +171,11 @@ describe('a cordon', () => {
       cluster: { programs: [{ ...talosctl(''), version: loadingState }] },
     });
     expect([await finish(handlers.setCordon(ryzen, true, signal)), Date.now() - readAt]).toEqual([null, 30_000]);
-    expect(setCordon).toHaveBeenCalledWith('kubeconfig', 'ryzen', true, { signal, timeoutMs: 20_000 });
+    expect(setCordon).toHaveBeenCalledWith(
+      { kubeconfig: expect.any(Function), signal, timeoutMs: 20_000 },
+      'ryzen',
+      true,
+    );
   });
 
   it('is not set after an abort', async () => {
@@ -239,7 +243,10 @@ describe('the watch of the other control planes', () => {
     const watch = handlers.watchPeers(runOf());
     readCordons.mockResolvedValue([true, false]);
     expect(await watch(signal)).toBeNull();
-    expect(readCordons).toHaveBeenCalledWith('kubeconfig', ['ryzen.lan', 'intel'], { signal, timeoutMs: 3000 });
+    expect(readCordons).toHaveBeenCalledWith({ kubeconfig: expect.any(Function), signal, timeoutMs: 3000 }, [
+      'ryzen.lan',
+      'intel',
+    ]);
     readCordons.mockResolvedValue([true, true]);
     expect(await watch(signal)).toContain('intel was cordoned');
   });

@@ -70,7 +70,7 @@ it('uses the cluster endpoint if no API server responds at its own address', asy
   const { tester, reachPods, requestReadyz } = open(null);
   requestReadyz.mockResolvedValue({ kind: 'silent', problem: 'timed out' });
   expect(await tester.record(runOf(), reading, m1mac, signal)).toEqual({ network: { web: reached } });
-  expect(reachPods.mock.calls.map(([, , { server }]) => server)).toEqual([undefined, undefined]);
+  expect(reachPods.mock.calls.map(([{ server }]) => server)).toEqual([undefined, undefined]);
 });
 
 it('records that the next node is cut off already', async () => {

@@ -14,7 +14,7 @@ async function openAfterList() {
   return async (pod: AppPod, { isFresh = false, heardMs = 1000, ticket = runOf().ticket } = {}) => {
     options.cluster.setState({ apps: { status: 'ok', value: openRecorder(pod).at(0), at: Date.now() + heardMs } });
     await reader.read({ ...runOf(), ticket }, [], isFresh, signal);
-    return readWorkloads.mock.lastCall?.[5]?.pods;
+    return readWorkloads.mock.lastCall?.[4]?.pods;
   };
 }
 const running = appPod('web-1', 'intel');
