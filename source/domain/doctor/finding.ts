@@ -2,14 +2,12 @@ import { kubectlLine, talosctlLine } from '../base/command-line.ts';
 import type { Failure } from '../base/failure.ts';
 import { getLoadError, type Loaded } from '../base/loaded.ts';
 import { isUnresponsive, type NodeRecord } from '../cluster/nodes/node.ts';
-import type { FindingName } from '../cluster/status/finding-kinds.ts';
+import { type FindingName, type FindingTab, findingRulesByName, hasTrait } from '../cluster/status/finding-kinds.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 
 /** The view that shows more about a finding: a node tab, a service log or a resource. */
 export type FindingLink =
-  | {
-      readonly tab: 'overview' | 'services' | 'containers' | 'etcd' | 'network' | 'disks' | 'processes' | 'events';
-    }
+  | { readonly tab: FindingTab }
   | { readonly log: string }
   | { readonly type: string; readonly id: string };
 
@@ -33,8 +31,114 @@ export interface EvidenceLog {
   readonly about?: string;
 }
 
+/** What the user should do. */
+export interface Remedy {
+  /** This sentence tells the user what to do. */
+  readonly next: string;
+  /** These are complete commands for the user to copy, one per line. */
+  readonly run?: string;
+  readonly fix?: FindingFix;
+  /** The setting that its remedy advises. */
+  readonly advises?: 'registry CA' | 'registry login' | 'no host DNS' | 'KubePrism' | 'no NTS' | undefined;
+  /** It is only a symptom. If nothing explains it, the doctor says what it has ruled out. */
+  readonly isCauseUnknown?: true;
+}
+
+/** What a finding is about, besides its node. */
+interface FindingScope {
+  /** The addresses of other nodes whose problems may cause this finding. */
+  readonly concerns?: readonly string[];
+  readonly namespace?: string;
+  /** The pods that it is about, as NAMESPACE/NAME. */
+  readonly pods?: readonly string[];
+  /** The Kubernetes name of the node, if all pods of a cluster-wide finding are on one. */
+  readonly podHost?: string;
+  /** The pods in which the kernel has killed processes. Its log names them only by their UIDs. */
+  readonly killed?: { readonly podUids: readonly string[]; readonly lastAt: number };
+  /** The network link that it is about. */
+  readonly link?: string;
+  /** The host, and port if any, at which the node fails to reach Kubernetes. */
+  readonly endpoint?: string;
+  /** The remedy may harm another node, so the finding is never merged with theirs. */
+  readonly isPerNode?: true;
+}
+
+/** What kind of fault it is, where its name does not say so. The rules for causes and remedies read these. */
+interface FindingNature {
+  /** Marks a crash or a restart loop, which cannot be blamed on a recent start or a lost quorum. */
+  readonly hasFailed?: true;
+  /** The stored data whose damage this finding shows. */
+  readonly damaged?: 'image' | 'EPHEMERAL';
+  /** No machine has responded at all. */
+  readonly isSilence?: true;
+  /** The machine is going down, so it stops its services on purpose. */
+  readonly isShutdown?: true;
+  /** That link carries neither the node's address nor its default route. */
+  readonly isSpare?: true;
+  /** It comes from load, and Talos' record of it starts with each boot, so no change is to blame. */
+  readonly isFromLoad?: boolean;
+}
+
+/** Its place among the causes and effects, where that differs from the rules of its kind. */
+interface FindingCauses {
+  /** It is never the cause of another finding. Some kinds never are, so ask `isAlone()`. */
+  readonly isAlone?: true;
+  /** The key of a finding that its error shows to be its cause, whatever their kinds. */
+  readonly causeKey?: string;
+  /** Only these kinds can be its cause, however mild they are. */
+  readonly causedBy?: readonly FindingName[];
+  /** Its evidence has the error with which it fails, so only a fault that gives this error can be its cause. */
+  readonly quotesError?: true;
+  /** Its application has been failing since an upgrade, so no other lead is needed. */
+  readonly isSinceUpgrade?: true;
+}
+
+/** When it happened. */
+interface FindingTimes {
+  /** The start time in ms since the epoch, if known. */
+  readonly since?: number | null;
+  /** It may have begun before `since`. */
+  readonly mayBeOlder?: boolean;
+  /** It has stopped happening, and has left no damage. */
+  readonly isOver?: true;
+  /** Since then, its evidence could not be read again. */
+  readonly staleSince?: number;
+}
+
+/** How it is known, and where to read more. */
+interface FindingEvidence {
+  /** `hasSettings` marks a lead that may quote values from the machine config. */
+  readonly evidence?: readonly { readonly label: string; readonly text: string; readonly hasSettings?: true }[];
+  /** The first of these logs that has an error is quoted as evidence. The default is the log in `opens`. */
+  readonly evidenceLogs?: readonly EvidenceLog[];
+  /** The label of a log that was read for this finding and had no errors. */
+  readonly cleanLog?: string;
+  /** It is a notice only because no reading confirms the log. A run still stops if it is new since the reboot. */
+  readonly isUnconfirmed?: true;
+  /** The ID of the container in whose log it was found. */
+  readonly container?: string;
+  /** The `command` of the check that produced the finding. */
+  readonly command?: string;
+  /** The view that shows more, if that is not the tab of its kind. */
+  readonly opens?: FindingLink;
+}
+
+/** How it is muted. See `getMuteId`. */
+interface FindingMuting {
+  readonly cannotBeMuted?: true;
+  /** The severity in the ID under which it is muted, if that differs from its own. */
+  readonly mutedAs?: 'notice' | 'warning';
+}
+
 /** A problem, or a notice that users should see. */
-export interface DoctorFinding {
+export interface DoctorFinding
+  extends Remedy,
+    FindingScope,
+    FindingNature,
+    FindingCauses,
+    FindingTimes,
+    FindingEvidence,
+    FindingMuting {
   readonly name: FindingName;
   /** The key is unique on its node and stable between readings, e.g. "service:kubelet". */
   readonly key: string;
@@ -42,84 +146,14 @@ export interface DoctorFinding {
   readonly subject?: string;
   /** The node's address, or null for a cluster-wide finding. */
   readonly node: string | null;
-  /** The addresses of other nodes whose problems may cause this finding. */
-  readonly concerns?: readonly string[];
-  readonly namespace?: string;
-  /** A `notice` means that everything still works. It counts as a problem if it explains one, unless `isAlone` is set. */
+  /** A `notice` means that everything still works. It counts as a problem if it is the cause of one. */
   readonly severity: 'bad' | 'warning' | 'notice';
   /** The text omits the node's name, e.g. "its clock is 2 h behind". */
   readonly text: string;
-  /** This sentence tells the user what to do. */
-  readonly next: string;
-  /** These are complete commands for the user to copy, one per line. */
-  readonly run?: string;
-  readonly fix?: FindingFix;
-  /** This finding is never the cause of another one. */
-  readonly isAlone?: true;
-  /** It has stopped happening, and has left no damage. */
-  readonly isOver?: true;
-  /** It is a notice only because no reading confirms the log. A run still stops if it is new since the reboot. */
-  readonly isUnconfirmed?: true;
-  /** No machine has responded at all. */
-  readonly isSilence?: true;
-  /** The network link that it is about. */
-  readonly link?: string;
-  /** That link carries neither the node's address nor its default route. */
-  readonly isSpare?: true;
-  /** Its evidence has the error with which it fails, so only a fault that gives this error can be its cause. */
-  readonly quotesError?: true;
-  /** It is only a symptom. If nothing explains it, the doctor says what it has ruled out. */
-  readonly isCauseUnknown?: true;
-  /** Its application has been failing since an upgrade, so no other lead is needed. */
-  readonly isSinceUpgrade?: true;
-  /** Marks a crash or a restart loop, which cannot be blamed on a recent start or a lost quorum. */
-  readonly hasFailed?: true;
-  /** The stored data whose damage this finding shows. */
-  readonly damaged?: 'image' | 'EPHEMERAL';
-  /** The remedy may harm another node, so the finding is never merged with theirs. */
-  readonly isPerNode?: true;
-  /** The Kubernetes name of the node, if all pods of a cluster-wide finding are on one. */
-  readonly podHost?: string;
-  readonly cannotBeMuted?: true;
-  /** The severity in the ID under which it is muted, if that differs from its own. */
-  readonly mutedAs?: 'notice' | 'warning';
-  /** The key of a finding that its error shows to be its cause, whatever their kinds. */
-  readonly causeKey?: string;
-  /** Only these kinds can be its cause, however mild they are. */
-  readonly causedBy?: readonly FindingName[];
-  /** The machine is going down, so it stops its services on purpose. */
-  readonly isShutdown?: true;
-  /** The pods that it is about, as NAMESPACE/NAME. */
-  readonly pods?: readonly string[];
-  /** The pods in which the kernel has killed processes. Its log names them only by their UIDs. */
-  readonly killed?: { readonly podUids: readonly string[]; readonly lastAt: number };
-  /** The setting that its remedy advises. */
-  readonly advises?: 'registry CA' | 'registry login' | 'no host DNS' | 'KubePrism' | 'no NTS' | undefined;
-  /** The host, and port if any, at which the node fails to reach Kubernetes. */
-  readonly endpoint?: string;
-  /** If it is not the tab of its kind. */
-  readonly opens?: FindingLink;
-  /** The start time in ms since the epoch, if known. */
-  readonly since?: number | null;
-  /** Since then, its evidence could not be read again. */
-  readonly staleSince?: number;
-  /** It comes from load, and Talos' record of it starts with each boot, so no change is to blame. */
-  readonly isFromLoad?: boolean;
-  /** It may have begun before `since`. */
-  readonly mayBeOlder?: boolean;
-  /** `hasSettings` marks a lead that may quote values from the machine config. */
-  readonly evidence?: readonly { readonly label: string; readonly text: string; readonly hasSettings?: true }[];
-  /** The first of these logs that has an error is quoted as evidence. The default is the log in `opens`. */
-  readonly evidenceLogs?: readonly EvidenceLog[];
-  /** The ID of the container in whose log it was found. */
-  readonly container?: string;
-  /** The label of a log that was read for this finding and had no errors. */
-  readonly cleanLog?: string;
-  /** The `command` of the check that produced the finding. */
-  readonly command?: string;
 }
 
-export type Remedy = Pick<DoctorFinding, 'next' | 'run' | 'fix' | 'advises' | 'isCauseUnknown'>;
+export const isAlone = (finding: Pick<DoctorFinding, 'name' | 'isAlone'>): boolean =>
+  finding.isAlone === true || hasTrait(finding.name, 'alone');
 
 /** Also drops the command and the action of the old remedy, which would contradict the new one. */
 export const withRemedy = (
@@ -155,17 +189,8 @@ export function completeFindings(found: Findings, node?: string): readonly Docto
   return 'name' in found ? [completeFinding(found, node)] : found.flatMap((one) => completeFindings(one, node));
 }
 
-const kindsByTab: readonly (readonly [Extract<FindingLink, { tab: string }>['tab'], readonly FindingName[]])[] = [
-  ['containers', ['application', 'pods', 'api-down', 'static-pods', 'no-component', 'image-damaged']],
-  ['etcd', ['bootstrap', 'etcd-quorum', 'etcd-data', 'etcd-split', 'etcd-leftover', 'etcd-peers', 'etcd-alarm']],
-  ['network', ['mtu', 'link', 'bond', 'clock', 'dns', 'kubespan', 'virtual-ip', 'route', 'network-card']],
-  ['disks', ['disk-full', 'volume', 'disk']],
-  ['processes', ['memory', 'out-of-memory']],
-  ['events', ['stuck', 'stage', 'old-version']],
-];
-
 export const getFindingLink = ({ name, opens }: FindingDraft): FindingLink =>
-  opens ?? { tab: kindsByTab.find(([, kinds]) => kinds.includes(name))?.[0] ?? 'overview' };
+  opens ?? { tab: findingRulesByName[name].tab ?? 'overview' };
 
 /** Formats the remedy to follow a sentence, as in "…; wait until it catches up", for checks before an action. */
 export function formatRemedyClause({ next, run }: Pick<DoctorFinding, 'next' | 'run'>): string {

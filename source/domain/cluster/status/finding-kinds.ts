@@ -21,9 +21,15 @@ export interface FindingKindRules<Name extends string = string> {
   /** The mildest transition in which the finding is normal. Booting includes joining etcd and restarting the kubelet. */
   readonly normalWhile?: 'reconfigured' | 'joining' | 'booting';
   readonly traits?: readonly FindingTrait[];
+  /** The node's tab that shows more about it. The default is the overview. */
+  readonly tab?: FindingTab;
 }
 
+export type FindingTab = 'overview' | 'services' | 'containers' | 'etcd' | 'network' | 'disks' | 'processes' | 'events';
+
 type FindingTrait =
+  /** It is never the cause of another finding. */
+  | 'alone'
   /** Clusters often run with this problem for a long time, so it is listed last unless it causes others. */
   | 'lasting'
   /** A machine usually survives it, so it only explains problems that started at about the same time. */
@@ -46,7 +52,7 @@ const defineKind = <const Name extends string = never>(
   beforeDown: FindingKindRules['beforeDown'],
   afterStep: FindingKindRules['afterStep'],
   duringRun: FindingKindRules['duringRun'],
-  more: Pick<FindingKindRules<Name>, 'causes' | 'normalWhile' | 'traits'> = {},
+  more: Pick<FindingKindRules<Name>, 'causes' | 'normalWhile' | 'traits' | 'tab'> = {},
 ): FindingKindRules<Name> => ({ health, beforeDown, afterStep, duringRun, ...more });
 
 const noticeKind = defineKind('notice', 'ignore', 'ignore', 'ignore');
@@ -84,42 +90,66 @@ const rulesByName = {
     traits: ['self-reported'],
   }),
   maintenance: defineKind('degraded', 'guard', 'wait', 'pause', { causes: accessCauses, traits: ['self-reported'] }),
-  stuck: defineKind('degraded', 'guard', 'wait', 'pause', { traits: ['self-reported', 'dated'] }),
-  'etcd-leftover': defineKind('degraded', 'guard', 'ignore', 'ignore', { traits: ['self-reported'] }),
+  stuck: defineKind('degraded', 'guard', 'wait', 'pause', { traits: ['self-reported', 'dated'], tab: 'events' }),
+  'etcd-leftover': defineKind('degraded', 'guard', 'ignore', 'ignore', { traits: ['self-reported'], tab: 'etcd' }),
   'not-responding': defineKind('unhealthy', 'guard', 'wait', 'pause', {
     traits: ['self-reported', 'dated'],
     causes: [...accessCauses, 'stuck', 'etcd-leftover'],
   }),
   reboots: defineKind('degraded', 'warn', 'ignore', 'pause', { traits: ['lasting'] }),
   hardware: defineKind('degraded', 'warn', 'stop', 'ignore', { traits: ['incident', 'logged once'] }),
-  disk: defineKind('unhealthy', 'warn', 'stop', 'ignore'),
+  disk: defineKind('unhealthy', 'warn', 'stop', 'ignore', { tab: 'disks' }),
   'file-system': defineKind('unhealthy', 'warn', 'stop', 'ignore', { causes: ['disk'] }),
-  'image-damaged': defineKind('degraded', 'warn', 'ignore', 'ignore', { causes: diskCauses }),
-  'network-card': defineKind('degraded', 'warn', 'stop', 'ignore', { traits: ['incident'] }),
+  'image-damaged': defineKind('degraded', 'warn', 'ignore', 'ignore', { causes: diskCauses, tab: 'containers' }),
+  'network-card': defineKind('degraded', 'warn', 'stop', 'ignore', { traits: ['incident'], tab: 'network' }),
   'address-overlap': defineKind('degraded', 'warn', 'ignore', 'ignore'),
-  route: defineKind('degraded', 'warn', 'ignore', 'ignore', { causes: ladder.link, normalWhile: 'booting' }),
-  clock: defineKind('degraded', 'warn', 'ignore', 'ignore', { causes: below('time'), traits: ['self-reported'] }),
-  'disk-full': defineKind('degraded', 'warn', 'ignore', 'ignore', { traits: ['lasting'] }),
-  volume: defineKind('degraded', 'warn', 'stop', 'ignore', { causes: ['stuck', ...diskCauses, 'disk-full'] }),
-  link: defineKind('degraded', 'warn', 'stop', 'ignore', { causes: ['network-card'], traits: ['lasting'] }),
-  bond: defineKind('degraded', 'warn', 'stop', 'ignore', { causes: ['network-card'], traits: ['lasting'] }),
+  route: defineKind('degraded', 'warn', 'ignore', 'ignore', {
+    causes: ladder.link,
+    normalWhile: 'booting',
+    tab: 'network',
+  }),
+  clock: defineKind('degraded', 'warn', 'ignore', 'ignore', {
+    causes: below('time'),
+    traits: ['self-reported'],
+    tab: 'network',
+  }),
+  'disk-full': defineKind('degraded', 'warn', 'ignore', 'ignore', { traits: ['lasting'], tab: 'disks' }),
+  volume: defineKind('degraded', 'warn', 'stop', 'ignore', {
+    causes: ['stuck', ...diskCauses, 'disk-full'],
+    tab: 'disks',
+  }),
+  link: defineKind('degraded', 'warn', 'stop', 'ignore', {
+    causes: ['network-card'],
+    traits: ['lasting'],
+    tab: 'network',
+  }),
+  bond: defineKind('degraded', 'warn', 'stop', 'ignore', {
+    causes: ['network-card'],
+    traits: ['lasting'],
+    tab: 'network',
+  }),
   dns: defineKind('degraded', 'warn', 'ignore', 'ignore', {
     causes: below('names'),
     normalWhile: 'booting',
     traits: ['lasting'],
+    tab: 'network',
   }),
-  'out-of-memory': defineKind('degraded', 'warn', 'ignore', 'ignore', { traits: ['incident'] }),
-  memory: defineKind('degraded', 'warn', 'ignore', 'ignore', { causes: ['out-of-memory'] }),
+  'out-of-memory': defineKind('degraded', 'warn', 'ignore', 'ignore', { traits: ['incident'], tab: 'processes' }),
+  memory: defineKind('degraded', 'warn', 'ignore', 'ignore', { causes: ['out-of-memory'], tab: 'processes' }),
   kernel: defineKind('degraded', 'warn', 'stop', 'ignore', {
     traits: ['incident', 'logged once'],
     causes: [...hardwareCauses, 'out-of-memory'],
   }),
   task: defineKind('degraded', 'warn', 'ignore', 'ignore', { causes: [...diskCauses, 'disk-full'] }),
   setting: defineKind('degraded', 'warn', 'ignore', 'ignore'),
-  'etcd-split': defineKind('unhealthy', 'warn', 'ignore', 'ignore'),
-  'etcd-data': defineKind('unhealthy', 'guard', 'ignore', 'ignore', { causes: [...diskCauses, 'disk-full'] }),
+  'etcd-split': defineKind('unhealthy', 'warn', 'ignore', 'ignore', { tab: 'etcd' }),
+  'etcd-data': defineKind('unhealthy', 'guard', 'ignore', 'ignore', {
+    causes: [...diskCauses, 'disk-full'],
+    tab: 'etcd',
+  }),
   'etcd-peers': defineKind('degraded', 'warn', 'ignore', 'ignore', {
     causes: ['etcd-split', 'etcd-data', ...below('disks'), 'kubespan'],
+    tab: 'etcd',
   }),
   'image-pull': defineKind('degraded', 'warn', 'ignore', 'ignore', {
     causes: [...below('disks'), 'image-damaged', ...hardwareCauses, 'disk-full'],
@@ -134,7 +164,7 @@ const rulesByName = {
     traits: ['self-reported'],
   }),
   'boot-default': defineKind('degraded', 'guard', 'ignore', 'ignore'),
-  'old-version': defineKind('degraded', 'ignore', 'wait', 'ignore'),
+  'old-version': defineKind('degraded', 'ignore', 'wait', 'ignore', { tab: 'events' }),
   service: defineKind('degraded', 'warn', 'wait', 'ignore', {
     causes: ['stuck', ...below('etcd'), 'bootstrap', ...etcdFaultCauses, 'etcd-quorum', 'etcd-slow'],
     normalWhile: 'reconfigured',
@@ -143,12 +173,13 @@ const rulesByName = {
   bootstrap: defineKind('unhealthy', 'guard', 'wait', 'ignore', {
     causes: ['clock', 'image-pull'],
     traits: ['self-reported'],
+    tab: 'etcd',
   }),
   'etcd-slow': defineKind('degraded', 'warn', 'ignore', 'ignore', {
     causes: [...hardwareCauses, 'disk-full', 'memory'],
   }),
-  'etcd-space': defineKind('degraded', 'ignore', 'ignore', 'ignore', { traits: ['lasting'] }),
-  'etcd-alarm': defineKind('degraded', 'guard', 'ignore', 'ignore'),
+  'etcd-space': defineKind('degraded', 'ignore', 'ignore', 'ignore', { traits: ['alone', 'lasting'], tab: 'etcd' }),
+  'etcd-alarm': defineKind('degraded', 'guard', 'ignore', 'ignore', { tab: 'etcd' }),
   'etcd-join': defineKind('degraded', 'guard', 'wait', 'ignore', {
     causes: [...below('kubelet'), ...etcdFaultCauses, 'bootstrap', 'etcd-quorum', 'etcd-join'],
     normalWhile: 'joining',
@@ -162,17 +193,20 @@ const rulesByName = {
   'etcd-quorum': defineKind('unhealthy', 'guard', 'wait', 'pause', {
     causes: [...nodeDownCauses, ...below('control plane')],
     traits: ['self-reported'],
+    tab: 'etcd',
   }),
   'virtual-ip': defineKind('unhealthy', 'warn', 'ignore', 'ignore', {
     traits: ['indirect'],
     causes: ['bootstrap', 'etcd-quorum', 'link'],
+    tab: 'network',
   }),
   kubespan: defineKind('degraded', 'warn', 'ignore', 'ignore', {
     traits: ['indirect'],
     causes: [...nodeDownCauses, ...below('disks')],
     normalWhile: 'booting',
+    tab: 'network',
   }),
-  mtu: noticeKind,
+  mtu: defineKind('notice', 'ignore', 'ignore', 'ignore', { traits: ['alone'], tab: 'network' }),
   // No check produces these two any more. They stay because config.json may still name them.
   dhcp: noticeKind,
   flannel: noticeKind,
@@ -180,12 +214,14 @@ const rulesByName = {
     causes: ['stuck', ...below('control plane'), 'etcd-slow'],
     normalWhile: 'reconfigured',
     traits: ['self-reported'],
+    tab: 'containers',
   }),
   'api-down': defineKind('unhealthy', 'guard', 'ignore', 'ignore', {
     traits: ['self-reported', 'indirect', 'echo'],
     causes: [...ladder.etcd, 'static-pods', 'virtual-ip', 'service', ...nodeDownCauses, 'unknown'],
+    tab: 'containers',
   }),
-  'no-component': defineKind('unhealthy', 'warn', 'ignore', 'ignore', { traits: ['indirect'] }),
+  'no-component': defineKind('unhealthy', 'warn', 'ignore', 'ignore', { traits: ['indirect'], tab: 'containers' }),
   'api-access': defineKind('degraded', 'warn', 'ignore', 'ignore', {
     traits: ['echo'],
     causes: ['setting', ...below('control plane'), 'virtual-ip', ...ladder['control plane'], 'kubelet-certificate'],
@@ -240,15 +276,19 @@ const rulesByName = {
     causes: below('pods'),
     normalWhile: 'reconfigured',
     traits: ['self-reported'],
+    tab: 'events',
   }),
   diagnostic: defineKind('degraded', 'warn', 'ignore', 'ignore', { causes: ['clock', 'dns'] }),
   driver: defineKind('degraded', 'warn', 'stop', 'ignore', { traits: ['logged once'] }),
-  'log-errors': defineKind('degraded', 'ignore', 'ignore', 'ignore', { traits: ['lasting'] }),
-  cpu: defineKind('degraded', 'ignore', 'ignore', 'ignore', { traits: ['lasting'] }),
+  'log-errors': defineKind('degraded', 'ignore', 'ignore', 'ignore', { traits: ['alone', 'lasting'] }),
+  cpu: defineKind('degraded', 'ignore', 'ignore', 'ignore', { traits: ['alone', 'lasting'] }),
   storage: defineKind('degraded', 'guard', 'ignore', 'ignore'),
-  'load-balancer': defineKind('degraded', 'ignore', 'ignore', 'ignore'),
-  events: defineKind('degraded', 'ignore', 'ignore', 'ignore'),
-  pods: defineKind('degraded', 'warn', 'ignore', 'ignore', { causes: [...nodeDownCauses, ...below('pods')] }),
+  'load-balancer': defineKind('degraded', 'ignore', 'ignore', 'ignore', { traits: ['alone'], tab: 'network' }),
+  events: defineKind('degraded', 'ignore', 'ignore', 'ignore', { traits: ['alone'] }),
+  pods: defineKind('degraded', 'warn', 'ignore', 'ignore', {
+    causes: [...nodeDownCauses, ...below('pods')],
+    tab: 'containers',
+  }),
   'two-nodes': defineKind('degraded', 'guard', 'ignore', 'ignore', { traits: ['lasting'] }),
   taint: defineKind('degraded', 'ignore', 'ignore', 'ignore', { causes: ['two-nodes', 'network-pod', 'cni'] }),
   device: defineKind('degraded', 'ignore', 'ignore', 'ignore', { causes: ['driver'] }),
@@ -268,11 +308,13 @@ const rulesByName = {
   unexplained: defineKind('degraded', 'guard', 'wait', 'ignore', { traits: ['self-reported'] }),
   application: defineKind('apart', 'ignore', 'ignore', 'ignore', {
     causes: [...nodeDownCauses, ...below('pods'), 'pods-unreachable'],
+    traits: ['alone'],
+    tab: 'containers',
   }),
-  'upgrade-stuck': defineKind('degraded', 'warn', 'ignore', 'ignore'),
-  'released-pod': defineKind('degraded', 'warn', 'ignore', 'ignore'),
+  'upgrade-stuck': defineKind('degraded', 'warn', 'ignore', 'ignore', { traits: ['alone'] }),
+  'released-pod': defineKind('degraded', 'warn', 'ignore', 'ignore', { traits: ['alone'] }),
   cordon: defineKind('notice', 'ignore', 'ignore', 'pause'),
-  'drain-leftover': noticeKind,
+  'drain-leftover': defineKind('notice', 'ignore', 'ignore', 'ignore', { traits: ['alone'] }),
   withdrawn: noticeKind,
   unsupported: noticeKind,
   behind: noticeKind,

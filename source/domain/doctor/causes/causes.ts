@@ -9,7 +9,7 @@ import {
 } from '../../cluster/status/finding-kinds.ts';
 import { parseTimeAndLevel } from '../../logs/line.ts';
 import type { DiagnosedNode } from '../diagnosed-node.ts';
-import { compareBySeverity, type DoctorFinding, type FindingPass, isPermanentFailure } from '../finding.ts';
+import { compareBySeverity, type DoctorFinding, type FindingPass, isAlone, isPermanentFailure } from '../finding.ts';
 import { beganBefore, dependsOn, fitsInTime, maxReportDelayMs } from './dependence.ts';
 
 /** Logs lose their oldest lines, and start anew with each boot. */
@@ -90,7 +90,7 @@ function getUrgencyRank({ cause, follows }: CauseWithEffects): number {
  */
 export function groupByRootCause(findings: readonly DoctorFinding[]): readonly CauseWithEffects[] {
   const index = Map.groupBy(
-    findings.filter(({ isAlone }) => !isAlone),
+    findings.filter((finding) => !isAlone(finding)),
     (one) => toIndexKey(getCausalName(one), one.node),
   );
   const findRoot = (finding: DoctorFinding, visited: readonly DoctorFinding[] = []): DoctorFinding => {

@@ -21,7 +21,6 @@ export function checkOutsideUpgrade({ outsideUpgrade }: UpgradeSources): readonl
     name: 'upgrade-stuck',
     key: `upgrade-stuck:${kind}`,
     node: address,
-    isAlone: true,
   });
 }
 

@@ -83,8 +83,6 @@ export function findEtcdNearQuota(controlPlanes: readonly DiagnosedNode[], { ala
     key: 'etcd:space',
     text: `the etcd database of ${nodeName(fullest.node)} is close to its quota: ${formatBytes(fullest.dbBytes)} of ${formatBytes(fullest.quotaBytes)}`,
     ...getRemedy(databases),
-    isAlone: true,
-    opens: { tab: 'etcd' },
     concerns: databases.map(({ node }) => node.address),
     evidence: databases.flatMap(({ node }) => describeDatabaseUse(node, nodeName(node))),
   };

@@ -40,8 +40,6 @@ export const exclusionLabel = 'node.kubernetes.io/exclude-from-external-load-bal
 /** A cloud needs some minutes to create a load balancer. */
 const maxPendingMs = 5 * minuteMs;
 
-const common = { name: 'load-balancer', opens: { tab: 'network' }, isAlone: true } as const;
-
 const formatServices = (services: readonly BalancedService[]): string =>
   formatNameList(services.map(({ name }) => name));
 
@@ -57,7 +55,7 @@ function findPending(all: readonly BalancedService[], warnings: readonly PodWarn
   const messages = [...events.map(({ message }) => message), ...pending.flatMap(({ message }) => message ?? [])];
   const isUnserved = messages.length === 0 && !all.some(({ hasAddress }) => hasAddress);
   return {
-    ...common,
+    name: 'load-balancer',
     key: 'load-balancer:pending',
     subject: formatServices(pending),
     // Many charts ask for a load balancer by default, and their users reach the node port instead.
@@ -77,7 +75,7 @@ function findUnannounced(all: readonly BalancedService[], { speakers, silentPool
   const own = all.filter(({ hasAddress, pool }) => hasAddress && pool !== null);
   if (speakers.length === 0) return null;
   const describe = (key: string, services: readonly BalancedService[], why: string): Omit<FindingDraft, 'next'> => ({
-    ...common,
+    name: 'load-balancer',
     key: `load-balancer:${key}`,
     text: `no node announces the address of ${formatServices(services)}: ${why}`,
   });

@@ -87,7 +87,7 @@ const describeKilledPods = (kills: readonly MemoryKill[], { node }: DiagnosedNod
   lastAt: Number(kills.at(-1)?.at) - node.clockDifferenceMs,
 });
 
-const applicationFindingFields = { name: 'application', severity: 'warning', isAlone: true } as const;
+const applicationFindingFields = { name: 'application', severity: 'warning' } as const;
 
 /** A pod that hit its own limit only once or twice is not a cluster problem, and is not reported. */
 function findKernelOomKills(messages: readonly KernelMessage[], diagnosed: DiagnosedNode): Findings {

@@ -44,18 +44,23 @@ function formatCleanUpCommand(left: LeftPod): string {
 function toFinding(node: string, left: readonly LeftPod[], isMoving: boolean): FindingDraft {
   const names = formatNameList(left.map(({ pod }) => pod.id));
   const common = {
-    isAlone: true,
     run: left.map(formatCleanUpCommand).join('\n'),
     fix: { action: 'clean up', name: node },
   } as const;
   return isMoving
     ? {
-        ...{ ...common, name: 'drain-leftover', key: `drain-leftover:pods:${node}`, severity: 'notice' },
+        ...common,
+        name: 'drain-leftover',
+        key: `drain-leftover:pods:${node}`,
+        severity: 'notice',
         text: `a drain by talos-tui keeps ${names} running until the new pod serves`,
         next: 'If no drain is in progress, you can undo this now.',
       }
     : {
-        ...{ ...common, name: 'released-pod', key: `released-pod:${node}`, severity: 'warning' },
+        ...common,
+        name: 'released-pod',
+        key: `released-pod:${node}`,
+        severity: 'warning',
         text: `a drain left ${names} running on ${node}`,
         next: 'The drain was interrupted. No rollout or scaling reaches such a pod, so it keeps serving its old version. Clean it up; the next run or drain does so too.',
       };
@@ -76,7 +81,9 @@ export function checkDrainLeftovers(
     ),
   );
   const ofNodes: FindingDraft = {
-    ...{ name: 'drain-leftover', key: 'drain-leftover:taints', severity: 'notice', isAlone: true },
+    name: 'drain-leftover',
+    key: 'drain-leftover:taints',
+    severity: 'notice',
     text: `a drain by talos-tui has left a taint on ${formatNameList(nodes)}, so new pods prefer other nodes`,
     next: 'The next run or drain undoes this, and so does a resumed run. If no drain is in progress, you can undo it now.',
     run: formatUntaintCommand(nodes),

@@ -81,7 +81,6 @@ function findBusyProcess(own: DiagnosedNode, name: string, cores: number, peers:
         }
       : admitNoCure('Check what this node has that the others lack.')),
     opens: controller ? { log: 'controller-runtime' } : { tab: 'processes' },
-    isAlone: true,
     evidence: [
       { label: 'since the boot', text: `${cores.toFixed(1)} cores on average` },
       ...(isAlone ? [{ label: 'other nodes', text: `${Math.max(...peers).toFixed(2)} at most` }] : []),

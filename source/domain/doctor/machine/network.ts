@@ -225,7 +225,6 @@ function findMtuMismatch(links: readonly NetworkLink[]): Findings {
   return {
     name: 'mtu',
     severity: 'notice',
-    isAlone: true,
     text: `large pod packets are fragmented in KubeSpan: ${overlay.name} has an MTU of ${overlay.mtu}, and kubespan ${outer}`,
     next: `If large transfers between pods stall, set the MTU of the pod network to ${outer - vxlanOverheadBytes} or less. Talos 1.14 does that for its own Flannel.`,
   };

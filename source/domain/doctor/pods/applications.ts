@@ -40,7 +40,6 @@ const toFinding = (app: Application): FindingDraft => ({
   key: `application:${app.key}`,
   text: `${getAppName(app.key)} is ${app.state === 'down' ? 'down' : 'degraded'}: ${app.reason.replace(preemptionPattern, '')}`,
   ...getPodCure([app.reason, ...listCrashReasons(app)].join('\n'), admitNoCause('Read the logs of its pods.')),
-  isAlone: true,
   // The creation of a running pod says nothing about when it failed.
   since:
     app.state === 'up' || app.pods.some((one) => one.phase === 'Running' && one.changedAt === null) ? null : app.since,

@@ -221,7 +221,6 @@ export function findRepeatedWarnings(warnings: readonly PodWarning[], now: numbe
       group.map(({ message }) => message).join('\n'),
       admitNoCure('Check the controller that manages these objects.'),
     ),
-    isAlone: true,
     since: Math.min(...group.map(({ at }) => at ?? now)),
     evidence: group.slice(0, 3).map(({ object, message }) => ({
       label: 'event',
@@ -245,7 +244,6 @@ export function findFailedJobs(warnings: readonly PodWarning[]): Findings {
     severity: runs.length >= minFailedRuns ? 'warning' : 'notice',
     text: `job ${job} has failed${runs.length === 1 ? '' : ` ${runs.length} times`}`,
     next: 'Check the log of its last pod.',
-    isAlone: true,
     since: runs[0]?.at ?? null,
     evidence: runs.slice(-1).map(({ message }) => ({ label: 'event', text: cleanMessage(message) })),
   }));

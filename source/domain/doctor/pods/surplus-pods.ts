@@ -20,7 +20,7 @@ export function withoutSurplusPods(warnings: readonly PodWarning[], sources: Sur
   return warnings.filter(({ namespace, object }) => !surplus.has(object.replace('Pod', namespace)));
 }
 
-const common = { name: 'application', severity: 'notice', isAlone: true } as const;
+const common = { name: 'application', severity: 'notice' } as const;
 
 const buildReplicaNotice = ({ key, ready, wanted, since, pods }: Application): FindingDraft => ({
   ...common,
