@@ -1,5 +1,5 @@
 import { distance } from 'fastest-levenshtein';
-import { mayQuoteSecret } from '../domain/logs/secret-values.ts';
+import { mayQuoteSecret } from '../domain/secrets/secret-values.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 

@@ -1,5 +1,5 @@
 import { isPlainObject } from '../domain/base/plain-object.ts';
-import { isLikelySecret } from '../domain/logs/secret-values.ts';
+import { isLikelySecret } from '../domain/secrets/secret-values.ts';
 import { getFieldsForKind } from '../domain/tabs/known-fields.ts';
 import { getOldPlace } from '../domain/talos/setting-places.ts';
 import { sanitizeLine, sanitizeText } from '../text/sanitize.ts';

@@ -1,4 +1,4 @@
-import { hideSecrets } from '../domain/logs/secrets.ts';
+import { hideSecrets } from '../domain/secrets/secrets.ts';
 import { displayWidth } from './width.ts';
 
 /**

@@ -3,7 +3,7 @@
  * only once for each argument. Each must be a pure function declaration, with one parameter, that returns plain data.
  */
 export const rememberedFunctions: Readonly<Record<string, string>> = {
-  'domain/logs/secrets.ts': 'hideSecrets',
+  'domain/secrets/secrets.ts': 'hideSecrets',
   'domain/timeline/boot-log.ts': 'splitKernelLogByBoot',
   'talosctl/configuration-client.ts': 'parseNodeConfiguration',
   'talosctl/parse/configuration-documents.ts': 'parseConfigDocuments',

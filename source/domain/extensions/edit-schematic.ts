@@ -1,5 +1,5 @@
 import { formatSchematicYaml, parseSchematicExtensions } from '../deploy/extensions.ts';
-import { hideSecrets } from '../logs/secrets.ts';
+import { hideSecrets } from '../secrets/secrets.ts';
 import { normalizeExtension, type SchematicEdit } from '../talos/schematic-change.ts';
 
 // - The running text comes from the node (`extraInfo`, Talos 1.7 and newer), else from its list of extensions, else

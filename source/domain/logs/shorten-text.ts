@@ -1,4 +1,4 @@
-import { hideSecrets } from './secrets.ts';
+import { hideSecrets } from '../secrets/secrets.ts';
 
 // Nothing recognises half a domain, or a secret without its name, so a report to share would keep them. Text from
 // outside therefore loses its secrets before it is cut, and is cut only between words.

@@ -1,6 +1,6 @@
 import { splitIntoWords } from '../doctor/leads/peer-leads.ts';
 import type { ConfigDifference, ConfigDocument, KeyPathSegment } from '../drift/difference.ts';
-import { isSecretFieldName } from '../logs/secret-names.ts';
+import { isSecretFieldName } from '../secrets/secret-names.ts';
 import { formatFieldKey, matchSettings } from '../talos/setting-places.ts';
 
 // Chooses the settings for a short report, and says which of their values it may show.

@@ -1,5 +1,5 @@
 import { compareStrings } from '../base/order.ts';
-import { hasSecretWord } from '../logs/secret-names.ts';
+import { hasSecretWord } from '../secrets/secret-names.ts';
 import type { Mount } from '../talos/file-systems.ts';
 
 export type FileKind = 'folder' | 'file' | 'link' | 'device' | 'pipe' | 'socket' | 'other';

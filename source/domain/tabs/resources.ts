@@ -1,5 +1,5 @@
-import { isSecretFieldName } from '../logs/secret-names.ts';
-import { containsSecret } from '../logs/secret-values.ts';
+import { isSecretFieldName } from '../secrets/secret-names.ts';
+import { containsSecret } from '../secrets/secret-values.ts';
 
 /** Describes a resource type from `talosctl get rd`. */
 export interface ResourceType {

@@ -1,6 +1,6 @@
 import type { PlainObject } from '../base/plain-object.ts';
-import { isSecretFieldName, isSecretFlag } from '../logs/secret-names.ts';
-import { containsSecret, isLikelySecret } from '../logs/secret-values.ts';
+import { isSecretFieldName, isSecretFlag } from '../secrets/secret-names.ts';
+import { containsSecret, isLikelySecret } from '../secrets/secret-values.ts';
 import { getFieldsForKind, type KnownConfigField } from './known-fields.ts';
 
 export const hiddenSecretText = '●●● hidden';

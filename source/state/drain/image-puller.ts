@@ -15,7 +15,7 @@ import {
 import { findStuckPullReason, isDiskIdle, pullCheckIntervalMs } from '../../domain/drain/stuck-pull.ts';
 import { cacheResults } from '../../domain/forecast/lookup.ts';
 import { getAppName } from '../../domain/kubernetes/workload.ts';
-import { hideSecrets } from '../../domain/logs/secrets.ts';
+import { hideSecrets } from '../../domain/secrets/secrets.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { explainError } from '../../text/file-text.ts';
 import type { ClusterFeed } from '../feed/feed.ts';

@@ -1,7 +1,7 @@
-import { hideSecrets } from '../../domain/logs/secrets.ts';
 import { isBeforeReboot, joinProgress, withRebootAhead } from '../../domain/run/machine/installation.ts';
 import { getCallTraits, type ReportedProgress } from '../../domain/run/machine/progress.ts';
 import type { StepAttempt } from '../../domain/run/types.ts';
+import { hideSecrets } from '../../domain/secrets/secrets.ts';
 import type { StepState } from '../../run-step/step-state.ts';
 import { createInstallerOutputFilter } from '../../talosctl/parse/upgrade-installer.ts';
 import { createUpgradeProgressParser } from '../../talosctl/parse/upgrade-progress.ts';

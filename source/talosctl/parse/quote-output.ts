@@ -1,5 +1,5 @@
-import { containsSecret } from '../../domain/logs/secret-values.ts';
 import { shortenText } from '../../domain/logs/shorten-text.ts';
+import { containsSecret } from '../../domain/secrets/secret-values.ts';
 import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
 
 const maxQuoteLength = 100;

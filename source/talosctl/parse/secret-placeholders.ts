@@ -1,6 +1,6 @@
 import * as YAML from 'yaml';
-import { isSecretFieldName } from '../../domain/logs/secret-names.ts';
-import { isLikelySecret } from '../../domain/logs/secret-values.ts';
+import { isSecretFieldName } from '../../domain/secrets/secret-names.ts';
+import { isLikelySecret } from '../../domain/secrets/secret-values.ts';
 
 /* For editing, the secrets of a configuration are replaced by placeholders, even in comments. */
 

@@ -1,6 +1,6 @@
 import { keyLabel } from '../../domain/base/custom-keys.ts';
-import { containsSecret } from '../../domain/logs/secret-values.ts';
 import type { Check } from '../../domain/preflight/plan.ts';
+import { containsSecret } from '../../domain/secrets/secret-values.ts';
 import { truncate } from '../../text/width.ts';
 import type { TabName } from '../../views/sheet.ts';
 import { getSelectedActionCommands } from '../actions/actions-page.ts';

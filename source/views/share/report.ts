@@ -5,8 +5,8 @@ import { getKubernetesName } from '../../domain/cluster/inventory/kubernetes-nod
 import { nodeName } from '../../domain/cluster/nodes/node.ts';
 import type { DiagnosedNode } from '../../domain/doctor/diagnosed-node.ts';
 import { joinQuotes } from '../../domain/doctor/finding.ts';
-import { hideSecrets } from '../../domain/logs/secrets.ts';
 import { shortenText } from '../../domain/logs/shorten-text.ts';
+import { hideSecrets } from '../../domain/secrets/secrets.ts';
 import { anonymize } from '../../domain/share/anonymize.ts';
 import { excerptLog, mentionsFailure } from '../../domain/share/log-excerpt.ts';
 import type { ExtraPart, ReportPart, SharedReport } from '../../domain/share/markdown.ts';

@@ -1,7 +1,7 @@
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
-import { isSecretFieldName } from '../../domain/logs/secret-names.ts';
-import { containsSecret } from '../../domain/logs/secret-values.ts';
+import { isSecretFieldName } from '../../domain/secrets/secret-names.ts';
+import { containsSecret } from '../../domain/secrets/secret-values.ts';
 import {
   isSafeGetArgument,
   isSensitiveTypeName,

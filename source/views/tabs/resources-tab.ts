@@ -3,8 +3,8 @@ import { pluralize } from '../../domain/base/count-text.ts';
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { getLastValue } from '../../domain/base/loaded.ts';
 import { compareNames } from '../../domain/base/order.ts';
-import { isSecretFieldName, isSecretFlag } from '../../domain/logs/secret-names.ts';
-import { containsSecret } from '../../domain/logs/secret-values.ts';
+import { isSecretFieldName, isSecretFlag } from '../../domain/secrets/secret-names.ts';
+import { containsSecret } from '../../domain/secrets/secret-values.ts';
 import {
   isSafeGetArgument,
   isSensitiveTypeName,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { isSecretFieldName } from '../../../source/domain/logs/secret-names.ts';
-import { containsSecret } from '../../../source/domain/logs/secret-values.ts';
+import { isSecretFieldName } from '../../../source/domain/secrets/secret-names.ts';
+import { containsSecret } from '../../../source/domain/secrets/secret-values.ts';
 import {
   applyWatchEvents,
   diffResourceFields,

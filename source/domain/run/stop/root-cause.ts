@@ -6,7 +6,7 @@ import { removedMemberKey } from '../../doctor/etcd/etcd-member.ts';
 import type { DoctorFinding } from '../../doctor/finding.ts';
 import type { Difference } from '../../judge/findings.ts';
 import { toSubject } from '../../judge/signals.ts';
-import { hideSecrets } from '../../logs/secrets.ts';
+import { hideSecrets } from '../../secrets/secrets.ts';
 import { isDownAfterTask } from '../kinds.ts';
 import { getCurrentStep } from '../machine/transitions.ts';
 import type { RunState, StopCause } from '../types.ts';

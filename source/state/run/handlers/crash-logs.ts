@@ -5,10 +5,10 @@ import { getKubernetesName } from '../../../domain/cluster/inventory/kubernetes-
 import { findKeyErrorLines } from '../../../domain/doctor/logs/log-errors.ts';
 import type { Difference } from '../../../domain/judge/findings.ts';
 import { toSubject } from '../../../domain/judge/signals.ts';
-import { hideSecrets } from '../../../domain/logs/secrets.ts';
 import { isSafeLogName } from '../../../domain/logs/source.ts';
 import { clockErrorMs, findCrashedPod } from '../../../domain/run/stop/root-cause.ts';
 import type { RunState, StopDiagnosis } from '../../../domain/run/types.ts';
+import { hideSecrets } from '../../../domain/secrets/secrets.ts';
 import { createDetailsLookup } from '../../doctor/select-diagnosis.ts';
 import { selectNodes } from '../../selectors.ts';
 import { readTabs } from '../../tabs/read-tabs.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { isSecretFieldName } from '../../../source/domain/logs/secret-names.ts';
-import { containsSecret } from '../../../source/domain/logs/secret-values.ts';
-import { hideSecrets } from '../../../source/domain/logs/secrets.ts';
+import { isSecretFieldName } from '../../../source/domain/secrets/secret-names.ts';
+import { containsSecret } from '../../../source/domain/secrets/secret-values.ts';
+import { hideSecrets } from '../../../source/domain/secrets/secrets.ts';
 import { hiddenSecretText } from '../../../source/domain/tabs/secrets.ts';
 
 const random = 'q7Zk2LpX9vRt4NwB8yHs3JdF6gMc1VaE';
@@ -54,6 +54,10 @@ const withSecrets = [
   'map[X-Api-Key:[«hunter»]]',
   '<password>«hunter»</password>',
   'login with password "«hunter»" failed',
+  'line 9: Unknown command: neighbor 192.0.2.1 password «hunter»',
+  '{"msg":"bad line: enable password «hunter»","level":"error"}',
+  'machine nas login bob password «hunter» account home',
+  'CREATE USER bob PASSWORD «hunter»;',
   'invalid token «hunter2hunter» for bob',
   'invalid API key: «hunter22»',
   'Authorization: Bearer «hunter»',
@@ -91,6 +95,12 @@ const ordinary = [
   'open /var/run/secrets/kubernetes.io/serviceaccount/token: input/output error',
   'open /etc/passwd: no such file or directory',
   'password authentication failed for user "bob"',
+  'login failed: password mismatch',
+  'user bob password expired',
+  'Failed password for root from 192.0.2.1 port 22',
+  'password strength is too low',
+  'could not read the password file',
+  'second pass complete',
   'invalid password: too short',
   'resync pass: 2 done, TOKEN_TTL=60 key=dedicated',
   'secret "cilium-ca" not found',

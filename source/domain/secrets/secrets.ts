@@ -135,11 +135,25 @@ function isSecretAfterColon({ name, isPassword, isQuoted, value, before, after }
   return isPassword || isField || !isSentence;
 }
 
+/** These follow "password" in a sentence, as in "password mismatch" or "password for bob". */
+const proseWordPattern =
+  /^(?:[a-z]+(?:ed|ing|tion)|again|auth|before|but|change|check|does|failure|fields?|files?|first|format|found|from|given|hash|here|input|instead|later|length|login|manager|mismatch|only|policy|prompt|reset|secret|sent|shown|that|timeout|used|username|when|which|will|with|without)$/i;
+
+/** A setting such as "neighbor 192.0.2.1 password WORD" ends with its value, or names an account just before. */
+function isPasswordSetting({ separator, value, before, after }: SecretCandidate): boolean {
+  if (separator !== ' ' || !/^[a-z\d][^\s`]{3}/i.test(value)) return false;
+  if (errorWordPattern.test(value) || proseWordPattern.test(value)) return false;
+  const endsStatement = /^;?(?:$|\\*["'\n]|\\+n)/.test(after.slice(value.length));
+  return endsStatement || /\b(?:user(?:name)?|login|neighbor) \S+ $/i.test(before);
+}
+
 /** Decides on a word after a space: a flag's value is secret, but in prose, "secret" precedes an object's name. */
-function isSecretNextWord({ name, isPassword, separator, isQuoted, value, before }: SecretCandidate): boolean {
+function isSecretNextWord(candidate: SecretCandidate): boolean {
+  const { name, isPassword, separator, isQuoted, value, before } = candidate;
   if (/(?:^|[\s"'])--?(?:\w[\w-]*)?$/.test(before)) return !value.startsWith('-');
   if (separator.includes(',') || name.toLowerCase() === 'secret') return false;
-  return isPassword ? isQuoted || hasRandomWord(value, 6) : hasRandomWord(value, 10);
+  if (!isPassword) return hasRandomWord(value, 10);
+  return isQuoted || hasRandomWord(value, 6) || (/^pass(?:word|phrase)$/i.test(name) && isPasswordSetting(candidate));
 }
 
 function isFollowedBySecret(text: string, match: RegExpExecArray): boolean {
