@@ -3,6 +3,8 @@ import { basename, dirname, join } from 'node:path';
 // Vitest's own --changed follows only imports. Our tests also read recordings, the manual and the source, and start the bundle.
 
 const importPattern = /(?:from |import\(?|import )'(\.[^']+)'/g;
+/** A changed type cannot fail a test, and the type checker covers it. */
+const typeImportPattern = /^(?:import|export) type [^;']*from '[^']+'/gm;
 const setupPattern =
   /^(package(-lock)?\.json|vitest\.config\.ts|test\/helpers\/(load-tsx|load-remembering|resolve-directly|keep-ink-caches|property-seed|plain-commands|ink-for-commonjs|no-owner-stacks|simulation\/setup)\.ts)$/;
 const programPattern = /^(source|bin|scripts)\//;
@@ -22,7 +24,7 @@ export function listAffectedTests(changed: readonly string[], code: ReadonlyMap<
   const tests = [...code.keys()].filter((file) => /\.test\.tsx?$/.test(file));
   if (changed.some((file) => setupPattern.test(file))) return { direct: tests, throughProgram: [] };
   const imports = [...code].flatMap(([file, text]) =>
-    [...text.matchAll(importPattern)].map(([, path = '']) => ({ file, imported: join(dirname(file), path) })),
+    [...text.replace(typeImportPattern, '').matchAll(importPattern)].map(([, path = '']) => ({ file, imported: join(dirname(file), path) })),
   );
   const importers = Map.groupBy(imports, ({ imported }) => imported);
 
