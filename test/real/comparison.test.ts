@@ -75,7 +75,7 @@ describe.skipIf(lacksKubernetes)('the before/after workload comparison, with rea
   it('reads the same workloads from the record as from a list', async () => {
     await startApp('record', 'StatefulSet', 2);
     const recorder = new AppRecorder();
-    await createAppSource(recorder).list(cluster.kubeconfig, unhurried);
+    await createAppSource(recorder).list(toAccess(cluster.kubeconfig, unhurried));
     const { workloads, placement = expect.unreachable() } = await read();
     const recorded = await readWorkloads(
       toAccess(cluster.kubeconfig, unhurried),

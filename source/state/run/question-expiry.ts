@@ -18,8 +18,8 @@ export function createQuestionExpiry({ tools, tasks, state, dispatch }: EffectCo
 
   function end(): void {
     const name = getCurrentStep(state())?.node.name ?? '';
-    const message = `${name} was checked more than ${Math.round(limit / 60_000)} min ago and must be checked again`;
-    dispatch({ type: 'disturbed', reasons: [message] });
+    const text = `${name} was checked more than ${Math.round(limit / 60_000)} min ago and must be checked again`;
+    dispatch({ type: 'disturbed', reasons: [{ key: 'question expired', node: null, text }] });
   }
 
   return {

@@ -78,7 +78,8 @@ export async function watchRunningStep(
     while (getStoppability(isUrgent) === 'later') await abortableDelay(stopPollIntervalMs, signal);
     if (getStoppability(isUrgent) !== 'now') return;
     isStopped = true;
-    dispatch({ type: 'disturbed', reasons: [`talosctl was stopped before the reboot: ${reason}`] });
+    const text = `talosctl was stopped before the reboot: ${reason}`;
+    dispatch({ type: 'disturbed', reasons: [{ key: 'talosctl stopped', node: null, text }] });
     const problem = await stepHandler.end(target);
     if (problem !== null && !signal.aborted) showMessage(problem);
   }

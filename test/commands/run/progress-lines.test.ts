@@ -36,6 +36,7 @@ import {
   working,
 } from '../../domain/run/run-lab.ts';
 import { randomFor } from '../../helpers/property-seed.ts';
+import { disturbedBy } from '../../helpers/reasons.ts';
 import { followed, ours, startedAt } from '../upgrade/plain/plain-lab.ts';
 
 const none: RunView = { kind: 'none' };
@@ -183,7 +184,7 @@ describe('progress lines of a run', () => {
   it('report a pending pause and then the pause, each with the reason', () => {
     const run = working();
     const before = ours(run.state());
-    run.send({ type: 'disturbed', reasons: ['ryzen does not answer'] });
+    run.send(disturbedBy('ryzen does not answer'));
     const wanted = ours(run.state());
     expect(news(before, wanted).join()).toContain('pauses afterwards: ryzen does not answer');
     run.end(exit(0), 'yes');
@@ -196,7 +197,7 @@ describe('progress lines of a run', () => {
   it('hold a stop back until its diagnosis, unless another talos-tui owns the run', () => {
     const run = afterFirstNode();
     const before = ours(run.state());
-    run.send({ type: 'disturbed', reasons: ['ryzen does not answer'] });
+    run.send(disturbedBy('ryzen does not answer'));
     const waiting = ours(run.state(), { state: run.state() });
     expect(news(before, waiting)).toEqual(['checking what can be done next']);
     expect(news(waiting, waiting)).toEqual([]);

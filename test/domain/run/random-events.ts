@@ -175,7 +175,7 @@ export function eventOf(draw: Draw, state: RunState, past: readonly RunEvent[]):
     case 'chosen':
       return { type, address, choice: choiceOf(draw, state) };
     case 'disturbed':
-      return { type, reasons: ['etcd 2/3'] };
+      return { type, reasons: [{ key: 'quorum', node: null, text: 'etcd 2/3' }] };
     case 'paused':
     case 'jobs awaited':
       return { type, isWaiting: draw.isBlocked };

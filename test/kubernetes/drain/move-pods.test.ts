@@ -42,7 +42,7 @@ it('tries each release once as a dry run, and blocks only what is refused', asyn
   const placement = await readWithSurge([nodeObject('a'), ...apps]);
   const rehearsal = new ReleaseRehearsal();
   const listBlockers = async () =>
-    (await rehearsal.apply(kubeconfig, placement, limits)).pods.map(({ surge }) => surge?.blocker);
+    (await rehearsal.apply(toAccess(kubeconfig, limits), placement)).pods.map(({ surge }) => surge?.blocker);
   for (const _ of ['first', 'second'])
     expect(await listBlockers()).toEqual([null, 'a policy refuses its relabeling', null, null]);
   expect(requests.map((url) => url.split('/').at(-1)).toSorted()).toEqual(

@@ -12,10 +12,10 @@ it('lends the text of the kubeconfig to a call that asks for it', async () => {
   expect(await lend(async (kubeconfig) => kubeconfig(), signal)).toEqual({ value: 'client-key-data: c2VjcmV0' });
 });
 
-it.each([
+it.each<[string, (access: object) => string]>([
   ['as JSON', JSON.stringify],
   ['by console.log', inspect],
-  ['as text', (access: object) => Object.values(access).join()],
+  ['as text', (access) => Object.values(access).join()],
 ])("keeps the key out of a call's first argument that is printed %s", async (_, print) => {
   const printed = await lend(async (kubeconfig) => print({ kubeconfig, timeoutMs: 20_000 }), signal);
   expect(printed).toEqual({ value: expect.stringContaining('20000') });

@@ -1,6 +1,7 @@
 import type { RunEvent, RunPlan, RunTask } from '../../../source/domain/run/types.ts';
 import { apply } from '../../domain/run/apply-lab.ts';
 import { reboot, reset, rollback, shutdown } from '../../domain/run/power-lab.ts';
+import { disturbedBy } from '../../helpers/reasons.ts';
 
 export const plan: RunPlan = {
   clusterId: 'cluster-1',
@@ -153,7 +154,7 @@ export const examples: { readonly [Type in RunEvent['type']]: Extract<RunEvent, 
     awaited: [{ key: 'k', extent: 1, message: 'm', remedy: null }],
   },
   'storage whole': { type: 'storage whole', ticket: 5 },
-  disturbed: { type: 'disturbed', reasons: ['quorum'] },
+  disturbed: disturbedBy('quorum'),
   diagnosed: {
     type: 'diagnosed',
     ticket: 3,

@@ -165,7 +165,11 @@ describe('a running talosctl', () => {
   ])('is stopped once if %s, after %i s', async (_, seconds, reason, scene) => {
     const { watch, stops, events, messages } = openGuard(scene);
     await timeResult(watch());
-    expect([stops, events, messages]).toEqual([[seconds], [{ type: 'disturbed', reasons: [saying(reason)] }], []]);
+    expect([stops, events, messages]).toEqual([
+      [seconds],
+      [{ type: 'disturbed', reasons: [{ key: 'talosctl stopped', node: null, text: saying(reason) }] }],
+      [],
+    ]);
   });
 
   it.each<[string, Scene]>([
@@ -215,7 +219,12 @@ describe('a question', () => {
     expiry.begin(7);
     return { ...lab, expiry };
   }
-  const withdrawn = [{ type: 'disturbed', reasons: [saying('m1mac was checked more than 2 min ago')] }];
+  const withdrawn = [
+    {
+      type: 'disturbed',
+      reasons: [{ key: 'question expired', node: null, text: saying('m1mac was checked more than 2 min ago') }],
+    },
+  ];
 
   it.each<[Partial<RunState>, object[]]>([
     [{}, withdrawn],

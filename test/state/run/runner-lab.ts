@@ -40,6 +40,8 @@ export interface Lab {
   readonly remove: () => Promise<void>;
 }
 
+type Watcher = Parameters<EffectHandlers['watchCluster']>[1];
+
 /** Takes `ms`, or less when it is aborted. */
 function take(ms: number, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
@@ -51,7 +53,7 @@ function take(ms: number, signal: AbortSignal): Promise<void> {
   });
 }
 
-export function createHandlers(world: World, watches: Set<(reasons: readonly string[]) => void>): LabHandlers {
+export function createHandlers(world: World, watches: Set<Watcher>): LabHandlers {
   const calls: string[] = [];
   const snapshot = { path: '/snapshots/etcd.db', bytes: 1234, sha256: 'ab' };
   return {
@@ -145,15 +147,15 @@ export function openLab(): Lab {
   vi.useFakeTimers({ now: beginning });
   const folder = mkdtempSync(path.join(tmpdir(), 'talos-tui-run-'));
   const world = createWorld(plan.nodes.map(({ address }) => address));
-  const watches = new Set<(reasons: readonly string[]) => void>();
+  const watches = new Set<Watcher>();
   const handlers = createHandlers(world, watches);
   const runners: RunDriver[] = [];
   return {
     folder,
     world,
     handlers,
-    disturb: (reasons) => {
-      for (const watch of watches) watch(reasons);
+    disturb: (texts) => {
+      for (const watch of watches) watch(texts.map((text) => ({ key: text, node: null, text })));
     },
     open(isReadOnly = false) {
       const runner = createRunDriver({

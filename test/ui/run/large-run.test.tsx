@@ -5,7 +5,7 @@ import type { RunView } from '../../../source/state/run/run-view.ts';
 import { type Drive, exit, foundAt, rolledBack, runNode, upgraded } from '../../domain/run/run-lab.ts';
 import { renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
-import { byCheck } from '../../helpers/reasons.ts';
+import { byCheck, disturbedBy } from '../../helpers/reasons.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
 import { askedFor, fakeRun, homelabPlan, progressOf } from '../../helpers/runs.ts';
 import { choices, fakeUpgrade, planFor } from '../../helpers/upgrade.ts';
@@ -93,7 +93,7 @@ it.each([
     [],
     'recommended',
   ],
-  ['a pause', () => progressOf(afterFirst((run) => run.send({ type: 'disturbed', reasons }))), [], 'x end the run    '],
+  ['a pause', () => progressOf(afterFirst((run) => run.send(disturbedBy(...reasons)))), [], 'x end the run    '],
   ['the summary', endedRun, [], 'read the report'],
 ])('%s fits 80×24 with 300 nodes and 100 workloads', async (_, create, typed, end) => {
   const app = await openRun({ kind: 'ours', run: create() });

@@ -6,6 +6,7 @@ import { reset } from '../../domain/run/power-lab.ts';
 import { type Drive, drive, exit, rolledBack, silent, unchanged, upgraded } from '../../domain/run/run-lab.ts';
 import { homelabForecast } from '../../helpers/interruptions.ts';
 import { readAt } from '../../helpers/nodes.ts';
+import { disturbedBy } from '../../helpers/reasons.ts';
 import { askedFor, homelabPlan, progressOf } from '../../helpers/runs.ts';
 import { check, checksWith, finding } from '../../helpers/upgrade.ts';
 
@@ -205,10 +206,7 @@ export const runViews = {
   paused: ours(
     ranTo((run) => {
       firstDone(run);
-      run.send({
-        type: 'disturbed',
-        reasons: ['ryzen has not answered for 42 s', 'etcd has lost its quorum'],
-      });
+      run.send(disturbedBy('ryzen has not answered for 42 s', 'etcd has lost its quorum'));
     }),
     { checks: checksWith(check('quorum', [finding('blocked', 'etcd would lose its quorum')])) },
   ),

@@ -10,7 +10,7 @@ import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { noteOrFooter } from '../../helpers/footer.ts';
 import { inSource } from '../../helpers/in-source.ts';
 import { failingContact, homelabNode, readAt } from '../../helpers/nodes.ts';
-import { byCheck } from '../../helpers/reasons.ts';
+import { byCheck, disturbedBy } from '../../helpers/reasons.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
 import { askedFor, type FakeRun, fakeRun, homelabPlan, progressOf } from '../../helpers/runs.ts';
 import { check, checksWith, choices, fakeUpgrade, finding, planFor } from '../../helpers/upgrade.ts';
@@ -218,7 +218,7 @@ describe('the confirmation prompt', () => {
   it('closes when the run moves on, and discards keys that were meant for it', async () => {
     const { app, run } = await open(runViews.confirming);
     await type(app, 'int');
-    run.send({ type: 'disturbed', reasons: ['ryzen does not answer'] });
+    run.send(disturbedBy('ryzen does not answer'));
     await app.press('');
     expect(inputRow(app)).toContain('the run has moved on');
     await type(app, 'xps\r');

@@ -198,7 +198,11 @@ export const eventSchema = z.discriminatedUnion('type', [
   z.object({
     type: z.literal('disturbed'),
     reasons: z.array(
-      z.union([z.string(), z.object({ key: z.string(), node: nullableSchemas.text, text: z.string() })]),
+      z.union([
+        z.object({ key: nullableSchemas.text, node: nullableSchemas.text, text: z.string() }),
+        // Older journals have only the sentence.
+        z.string().transform((text) => ({ key: null, node: null, text })),
+      ]),
     ),
   }),
   /** What the watch of a stop has found. It is written only when that changes. */

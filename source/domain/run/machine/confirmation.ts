@@ -3,7 +3,7 @@ import { shouldDrainForStep } from '../../upgrade-k8s/images.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
 import { getLeftoverCordons } from '../recheck/leftovers.ts';
 import { findUnseenWarning, listWarningKeys } from '../recheck/question-warnings.ts';
-import { toReasons } from '../stop/reasons.ts';
+import { toUnkeyedReasons } from '../stop/reasons.ts';
 import type {
   PendingConfirmation,
   RunEffect,
@@ -52,10 +52,10 @@ export function handleChecked(state: RunState, event: RunEventOfType<'checked'>)
   if (!found)
     return haltForUser(
       state,
-      toReasons('check', [`${node.name} could not be checked, or there is no command for it`], node.name),
+      toUnkeyedReasons('check', [`${node.name} could not be checked, or there is no command for it`], node.name),
     );
   const reason = findConfirmationBlocker(state, node, found);
-  if (reason !== null) return haltForUser(state, toReasons('check', [reason], node.name));
+  if (reason !== null) return haltForUser(state, toUnkeyedReasons('check', [reason], node.name));
   const ticket = state.ticket + 1;
   const ask: RunEffect = { type: 'ask', address: node.address, action: state.action, ticket };
   const pendingConfirmation: PendingConfirmation = {

@@ -4,7 +4,7 @@ import { stepDefinitionByKind } from '../kinds.ts';
 import { describeRunLeftovers } from '../recheck/leftovers.ts';
 import { withHealedBlockers, withoutOverrides } from '../recheck/overrides.ts';
 import { withCurrentDiagnosis, withDiagnosed } from '../stop/diagnosis.ts';
-import { joinReasons, mergeReasons, type StopReason, toReasons } from '../stop/reasons.ts';
+import { joinReasons, mergeReasons, type StopReason, toReasons, toUnkeyedReasons } from '../stop/reasons.ts';
 import type {
   RunEvent,
   RunEventOfType,
@@ -79,7 +79,7 @@ function withJudgeMark({ comparison }: RunState, event: RunEvent): RunEvent {
 
 /** The temporary changes are undone before the report. */
 const abortRun = (state: RunState): RunTransition =>
-  endRun(state, 'aborted', toReasons('leftover', describeRunLeftovers({ ...state, temporary: undefined })));
+  endRun(state, 'aborted', toUnkeyedReasons('leftover', describeRunLeftovers({ ...state, temporary: undefined })));
 
 /** A choice that is not currently offered is ignored. */
 function handleChoice(state: RunState, { address, choice, wayBack, avoided }: RunEventOfType<'chosen'>): RunTransition {
@@ -210,7 +210,7 @@ function advanceMoveBack(state: RunState, event: RunEvent): RunTransition {
     case 'paused':
       return endMoveBack(state, 'you stopped it');
     case 'disturbed':
-      return endMoveBack(state, joinReasons(toReasons('cluster', event.reasons)));
+      return endMoveBack(state, joinReasons(event.reasons));
     case 'chosen':
       return handleChoice(state, event);
     default:
@@ -230,7 +230,7 @@ function handleEvent(state: RunState, event: RunEvent): RunTransition {
       return isExpectedResponse(state, 'between', event)
         ? haltForUser(
             withStorageWait(state, { isStalled: isAwaitingStorage(state) }),
-            toReasons('check', [event.reason]),
+            toUnkeyedReasons('check', [event.reason]),
           )
         : withoutEffects(state);
     case 'storage awaited':
@@ -267,7 +267,7 @@ function handleEvent(state: RunState, event: RunEvent): RunTransition {
     case 'disturbed':
       return handleDisturbed(state, event);
     case 'paused':
-      return pauseRun(state, toReasons('user', ['paused by you']));
+      return pauseRun(state, [{ key: 'paused', origin: 'user', node: null, text: 'paused by you' }]);
     case 'continued':
       return handleUnpaused(state);
     case 'resumed':
@@ -345,7 +345,7 @@ function handlePrepared(
     ...((snapshotProblem || state.snapshotProblem) && { snapshotProblem }),
   };
   return problems.length > 0
-    ? haltForUser(next, toReasons('check', problems))
+    ? haltForUser(next, toUnkeyedReasons('check', problems))
     : goToNextPhase({ ...next, isPrepared: true });
 }
 

@@ -1,7 +1,7 @@
 import { shouldDrainForStep } from '../../upgrade-k8s/images.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
 import { stepDefinitionByKind } from '../kinds.ts';
-import { toReasons } from '../stop/reasons.ts';
+import { toUnkeyedReasons } from '../stop/reasons.ts';
 import type {
   NodeCondition,
   NodeObservation,
@@ -83,7 +83,9 @@ export function advanceStep(state: RunState, event: StepEvent): RunTransition {
     case 'cordon failed':
       // If the node has reached its goal, the cordon has already been restored and the failure is obsolete.
       return withoutEffects(
-        isGoalReached(current) ? state : failCurrentNode(state, toReasons('check', [event.reason], turn.node.name)),
+        isGoalReached(current)
+          ? state
+          : failCurrentNode(state, toUnkeyedReasons('check', [event.reason], turn.node.name)),
       );
   }
 }

@@ -2,7 +2,7 @@ import { listDecisiveDifferences } from '../../judge/findings.ts';
 import { type KubernetesUpgrade, shouldDrainForStep } from '../../upgrade-k8s/images.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
 import { infoByAction, isDownAfterTask } from '../kinds.ts';
-import { joinReasons, type StopReason, toJudgeReasons, toReasons } from '../stop/reasons.ts';
+import { joinReasons, type StopReason, toJudgeReasons, toUnkeyedReasons } from '../stop/reasons.ts';
 import type {
   NodeCondition,
   RunEffect,
@@ -138,7 +138,7 @@ export const toRefusals = (
   texts: readonly string[],
   isByJudge = false,
 ): readonly StopReason[] =>
-  isByJudge ? toJudgeReasons(listDecisiveDifferences(comparison)) : toReasons('check', texts);
+  isByJudge ? toJudgeReasons(listDecisiveDifferences(comparison)) : toUnkeyedReasons('check', texts);
 
 /** Waits for the user, in the phase `failed` during a repair and `paused` otherwise. */
 export function haltForUser(state: RunState, reasons: readonly StopReason[]): RunTransition {
@@ -217,7 +217,7 @@ export function moveToNextStep(state: RunState, patch: Partial<RunNodeState>): R
     const isCheckDue = next.plan.baseline !== undefined && next.nodes.some(({ starts }) => starts > 0);
     return isCheckDue ? goToNextPhase({ ...next, at: state.at, finalProblems: [] }) : endRun(next, 'complete', []);
   }
-  const skipped = toReasons('check', describeSkippedStep(next));
+  const skipped = toUnkeyedReasons('check', describeSkippedStep(next));
   if (state.pauseWanted || skipped.length > 0) {
     return haltForUser(next, [...(state.pauseWanted ?? []), ...skipped]);
   }

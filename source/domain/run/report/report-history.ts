@@ -8,7 +8,7 @@ import { initRunState, replayRunEvent } from '../machine/state-machine.ts';
 import { getCurrentStep } from '../machine/transitions.ts';
 import { describeRunPhase } from '../overview/run-text.ts';
 import { formatCause, formatCrash } from '../stop/diagnosis.ts';
-import { joinReasons, toReasons } from '../stop/reasons.ts';
+import { joinReasons } from '../stop/reasons.ts';
 import type {
   Direction,
   InstallStatus,
@@ -212,7 +212,7 @@ function describeIncident({ event, before, after }: StateTransition): string | n
     case 'diagnosed':
       return describeNewFindings(before.diagnosis, event.diagnosis);
     case 'disturbed':
-      return `paused because: ${joinReasons(toReasons('cluster', event.reasons))}`;
+      return `paused because: ${joinReasons(event.reasons)}`;
     case 'paused':
       return 'paused by you';
     case 'continued':

@@ -15,7 +15,14 @@ import {
 } from '../undo/move-back.ts';
 import { listServiceProblems } from '../verify/health.ts';
 import { needsDiagnosis, pendingDiagnosis } from './diagnosis.ts';
-import { listReasonTexts, mergeReasons, type StopReason, toJudgeReasons, toReasons } from './reasons.ts';
+import {
+  listReasonTexts,
+  mergeReasons,
+  type StopReason,
+  toJudgeReasons,
+  toReasons,
+  toUnkeyedReasons,
+} from './reasons.ts';
 import { isGoingOn } from './remedies.ts';
 
 // Decides once what a stop is. Its headline, the marks of the nodes and the choices all read the result.
@@ -86,7 +93,7 @@ const isUntouched = ({ phase }: RunState, { nodeState }: CurrentStep): boolean =
 const listOwnReasons = (state: RunState, turn: CurrentStep): readonly StopReason[] =>
   isUntouched(state, turn) || isBlameElsewhere(state)
     ? []
-    : toReasons('node', turn.nodeState.ownReasons ?? turn.nodeState.reasons, turn.node.name);
+    : toUnkeyedReasons('node', turn.nodeState.ownReasons ?? turn.nodeState.reasons, turn.node.name);
 
 /** Returns null unless the run waits because of something that the user chose, and that has been done. */
 function findChosenKind(state: RunState, turn: CurrentStep): StopKind | null {
@@ -130,16 +137,16 @@ function explainFailedStep(
   reported: ReportedProgress | null,
 ): Account {
   const { condition } = nodeState;
-  const observed = toReasons('node', condition === 'left cordoned' ? [] : nodeState.reasons);
+  const observed = toUnkeyedReasons('node', condition === 'left cordoned' ? [] : nodeState.reasons);
   const own = listReasonTexts(mergeReasons(state.reasons, observed).filter(({ origin }) => origin === 'node'));
   const heading = detailedConditions.includes(condition) ? [describeStepCondition(state, state.at).heading] : [];
   const joined = own.length > 0 ? [own.slice(0, maxJoinedReasons).join('; '), ...own.slice(maxJoinedReasons)] : [];
-  const seen = toReasons('node', [...heading, ...joined], node.name);
+  const seen = toUnkeyedReasons('node', [...heading, ...joined], node.name);
   const isAbandoned = abandonedConditions.includes(condition);
   const isErrorTheCause = state.reasons.length === 0 && (isAbandoned || seen.length === 0);
   const { problems = [] } = reported ?? {};
   const withoutHint = problems.map((one, index) => (index === 0 && isErrorTheCause ? { ...one, hint: null } : one));
-  const errors = toReasons('talosctl', listTalosctlErrors(withoutHint), node.name);
+  const errors = toUnkeyedReasons('talosctl', listTalosctlErrors(withoutHint), node.name);
   return {
     reasons: [...state.reasons, ...(isAbandoned ? [...errors, ...seen] : [...seen, ...errors])],
     hint: (isErrorTheCause && problems[0]?.hint) || null,
@@ -160,7 +167,7 @@ function explain(kind: StopKind, state: RunState, turn: CurrentStep, reported: R
         (!isUntouched(state, turn) && before && observation && listServiceProblems(before, observation)) || [];
       return {
         reasons: mergeReasons(
-          toReasons('node', services, turn.node.name),
+          toUnkeyedReasons('node', services, turn.node.name),
           judged,
           state.reasons,
           listOwnReasons(state, turn),

@@ -2,7 +2,8 @@ import { type Difference, formatDifferences } from '../../judge/findings.ts';
 
 /** One thing that holds a run up, or has ended it. Rules read its key, origin and node; only output reads its text. */
 export interface StopReason {
-  readonly key: string;
+  /** It stays the same when the text changes. Null if no rule needs to recognise this reason. */
+  readonly key: string | null;
   readonly origin:
     | 'user'
     /** A check or guard before a command, a gate, or a failed part of the run itself. */
@@ -21,25 +22,35 @@ export interface StopReason {
   readonly text: string;
 }
 
-export type KeyedReason = Omit<StopReason, 'origin'>;
+/** A reason whose origin is still to be named. */
+export type BareReason = Omit<StopReason, 'origin'>;
 
-/** A bare sentence, as from a check or an old journal, has only itself as its key. */
-export const toReasons = (
+export interface KeyedReason extends BareReason {
+  readonly key: string;
+}
+
+export const toReasons = (origin: StopReason['origin'], all: readonly BareReason[]): readonly StopReason[] =>
+  all.map((reason) => ({ ...reason, origin }));
+
+/** For sentences that are only shown. No rule can tell them apart. */
+export const toUnkeyedReasons = (
   origin: StopReason['origin'],
-  all: readonly (string | KeyedReason)[],
+  texts: readonly string[],
   node: string | null = null,
-): readonly StopReason[] =>
-  all.map((one) => (typeof one === 'string' ? { key: one, origin, node, text: one } : { ...one, origin }));
+): readonly StopReason[] => texts.map((text) => ({ key: null, origin, node, text }));
 
-export const listReasonTexts = (all: readonly KeyedReason[]): readonly string[] => all.map(({ text }) => text);
+export const listReasonTexts = (all: readonly BareReason[]): readonly string[] => all.map(({ text }) => text);
 
-export const joinReasons = (all: readonly KeyedReason[]): string => listReasonTexts(all).join('; ');
+export const joinReasons = (all: readonly BareReason[]): string => listReasonTexts(all).join('; ');
 
-/** Leaves out those whose key an earlier list has. */
+const isRepeated = (reason: StopReason, earlier: StopReason): boolean =>
+  reason.key === null ? reason.text === earlier.text : reason.key === earlier.key;
+
+/** Leaves out what an earlier list has already said. */
 export const mergeReasons = (...lists: readonly (readonly StopReason[])[]): readonly StopReason[] =>
-  lists.flatMap((list, at) => {
-    const known = new Set(lists.slice(0, at).flatMap((earlier) => earlier.map(({ key }) => key)));
-    return list.filter(({ key }) => !known.has(key));
+  lists.flatMap((list, index) => {
+    const known = lists.slice(0, index).flat();
+    return list.filter((reason) => !known.some((earlier) => isRepeated(reason, earlier)));
   });
 
 /** Differences that share a cause are one reason. */

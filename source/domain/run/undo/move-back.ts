@@ -5,7 +5,7 @@ import { type Difference, getOverallVerdict, listDecisiveDifferences } from '../
 import type { CurrentStep } from '../kinds/kind.ts';
 import { getCurrentStep, haltForUser } from '../machine/transitions.ts';
 import { getLeftoverCordons } from '../recheck/leftovers.ts';
-import { toReasons } from '../stop/reasons.ts';
+import { toUnkeyedReasons } from '../stop/reasons.ts';
 import type { MovedApps, RunNodeRef, RunPlanNode, RunState, RunTransition } from '../types.ts';
 import { listHealthProblems } from '../verify/health.ts';
 import { isEmptied, listEmptied, withMoveBack } from './undo-state.ts';
@@ -171,7 +171,7 @@ export function endMoveBack(state: RunState, problem: string | null, apps?: Move
     problem === null
       ? `the run stays stopped; the pods have left ${formatNameList(listBlamedNodes(state).map(({ name }) => name))}`
       : `moving the pods back did not finish: ${problem}`;
-  const halted = haltForUser(next, toReasons(problem === null ? 'user' : 'check', [reason])).state;
+  const halted = haltForUser(next, toUnkeyedReasons(problem === null ? 'user' : 'check', [reason])).state;
   const isWatched = turn && step && halted.phase === 'failed';
   return {
     state: halted,

@@ -3,7 +3,7 @@ import { describeStop, type RunStop } from '../../../../source/domain/run/choice
 import { describeStepCondition } from '../../../../source/domain/run/overview/condition-text.ts';
 import { classifyStop, listTalosctlErrors } from '../../../../source/domain/run/stop/classify.ts';
 import type { NodeCondition, RunState } from '../../../../source/domain/run/types.ts';
-import { byCheck } from '../../../helpers/reasons.ts';
+import { byCheck, disturbedBy } from '../../../helpers/reasons.ts';
 import { applyPlan } from '../apply-lab.ts';
 import {
   afterFirstNode,
@@ -33,7 +33,7 @@ describe('what the user chose is no problem:', () => {
     run.send({ type: 'paused' });
     expect(stopOf(run.state())).toMatchObject({ headline: { mood: 'plain' }, causes: [], notes: [] });
     expect(moodOf({ ...run.state(), ...comparing(failingOn('m1mac')) })).toBe('failure');
-    run.send({ type: 'disturbed', reasons: ['etcd has lost a member'] });
+    run.send(disturbedBy('etcd has lost a member'));
     expect(moodOf(run.state())).toBe('failure');
     expect(stopOf(run.state()).causes).toContain('etcd has lost a member');
   });

@@ -3,7 +3,7 @@ import { listAvailableChoices } from '../../../../source/domain/run/choices/choi
 import { getConfirmationWord } from '../../../../source/domain/run/machine/confirmation.ts';
 import { advanceRun, initRunState } from '../../../../source/domain/run/machine/state-machine.ts';
 import type { RunEvent } from '../../../../source/domain/run/types.ts';
-import { saying } from '../../../helpers/reasons.ts';
+import { disturbedBy, saying } from '../../../helpers/reasons.ts';
 import { replayRun } from '../../../helpers/replay-run.ts';
 import {
   type Drive,
@@ -170,7 +170,7 @@ describe('before starting a node, the run', () => {
   });
 
   it('applies a pause that was deferred while the previous node was in progress', () => {
-    const run = working((late) => late.send({ type: 'disturbed', reasons: ['etcd 1/3'] }));
+    const run = working((late) => late.send(disturbedBy('etcd 1/3')));
     run.send({ type: 'paused' });
     expect(run.state().phase).toBe('working');
     run.end(exit(0), 'yes');

@@ -4,7 +4,7 @@ import { getAutoConfirmation } from '../../../../source/domain/run/machine/confi
 import type { RunFacts } from '../../../../source/domain/run/overview/overview.ts';
 import type { RunState } from '../../../../source/domain/run/types.ts';
 import type { KubernetesPart } from '../../../../source/domain/upgrade-k8s/pods.ts';
-import { byCheck } from '../../../helpers/reasons.ts';
+import { byCheck, disturbedBy } from '../../../helpers/reasons.ts';
 import { beforeApply, has } from '../apply-lab.ts';
 import { afterFirstNode, failingOn, finishNode, overviewOf, stopAtGate, workersPlan } from '../overview-lab.ts';
 import { stepsPlan } from '../power-lab.ts';
@@ -100,7 +100,7 @@ describe('the mark of a node', () => {
     const nodeProblems = new Map(['10.0.0.3', '10.0.0.4'].map((address) => [address, 'not responding']));
     const run = afterFirstNode();
     expect(marksOf(run.state(), { nodeProblems })).toEqual(['done', 'current', 'waiting']);
-    run.send({ type: 'disturbed', reasons: ['pi is not responding'] });
+    run.send(disturbedBy('pi is not responding'));
     expect(overviewOf(run.state(), { nodeProblems }).nodes).toMatchObject([
       { mark: 'faulty', status: 'not responding' },
       { mark: 'current' },

@@ -5,6 +5,7 @@ import {
   describeRunLeftovers,
   getLeftoverCordons,
 } from '../../../../source/domain/run/recheck/leftovers.ts';
+import { disturbedBy } from '../../../helpers/reasons.ts';
 import { failedIn } from '../overview-lab.ts';
 import { drive, runPlan, silent, upgraded, working } from '../run-lab.ts';
 
@@ -63,7 +64,7 @@ it.each([
 });
 
 it('keeps a node up for what has happened to another since its confirmation, but not for a pause or in a repair', () => {
-  const disturbed = working((run) => run.send({ type: 'disturbed', reasons: ['ryzen stopped responding'] })).state();
+  const disturbed = working((run) => run.send(disturbedBy('ryzen stopped responding'))).state();
   const paused = working((run) => run.send({ type: 'paused' })).state();
   expect([disturbed, paused, { ...disturbed, action: 'rollback' as const }].map(findStartDisturbance)).toEqual([
     'ryzen stopped responding',

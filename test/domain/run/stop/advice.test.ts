@@ -3,7 +3,7 @@ import { describeStop } from '../../../../source/domain/run/choices/stop-text.ts
 import { advanceRun } from '../../../../source/domain/run/machine/state-machine.ts';
 import { getDiagnosisKey, pendingDiagnosis } from '../../../../source/domain/run/stop/diagnosis.ts';
 import type { RunEvent, RunState } from '../../../../source/domain/run/types.ts';
-import { byCheck } from '../../../helpers/reasons.ts';
+import { byCheck, disturbedBy } from '../../../helpers/reasons.ts';
 import { afterFirstNode, causeOn, comparing, diagnosed, failedIn, failingOn } from '../overview-lab.ts';
 import { rolledBack, unchanged } from '../run-lab.ts';
 
@@ -19,7 +19,7 @@ const isWatching = (state: RunState, found = {}) =>
 
 function disturbed() {
   const run = afterFirstNode();
-  run.send({ type: 'disturbed', reasons: ['ryzen stopped responding'] });
+  run.send(disturbedBy('ryzen stopped responding'));
   return run.state();
 }
 
@@ -134,7 +134,7 @@ describe('a diagnosis', () => {
   const keptAfter = (event: RunEvent) => advanceRun(state, event).state.diagnosis;
 
   it('ends with its stop, and with the turn of its node', () => {
-    expect(keptAfter({ type: 'disturbed', reasons: ['more'] })).toBe(state.diagnosis);
+    expect(keptAfter(disturbedBy('more'))).toBe(state.diagnosis);
     expect(keptAfter({ type: 'continued' })).toBeUndefined();
     expect(keptAfter({ type: 'chosen', choice: 'skip', address: '10.0.0.2' })).toBeUndefined();
   });
