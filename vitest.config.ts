@@ -16,10 +16,10 @@ if (process.env.SEED === 'random') {
 /** The Kubernetes client reads these, and the machine's own must not decide a test. */
 const withoutProxy = { HTTPS_PROXY: '', https_proxy: '', NO_PROXY: '', no_proxy: '' };
 
-/**
- * `npm test` runs the fast tests, `test:slow` the scenarios and others that compute for long, `test:e2e` those with real
- * processes, and `test:real` those that need a real Kubernetes, etcd or talosctl. CI runs all four.
- */
+/** A test's group follows from its name, or else from its folder (docs/dev/tests.md). All others are fast. */
+const named = (group: string): string => `test/**/*.${group}.test.{ts,tsx}`;
+const inFolders = (...folders: string[]): string[] => folders.map((folder) => `test/${folder}/**/*.test.{ts,tsx}`);
+
 const shared = {
   deps: { interopDefault: false },
   // Each project would otherwise transform the same sources again.
@@ -73,41 +73,6 @@ const screens = {
   ],
 };
 
-/** These draw hundreds of frames, so they are left to `test:slow`. */
-const slowScreens = [
-  'test/ui/**/frames.test.tsx',
-  'test/ui/{log-screen,panes}.test.tsx',
-  'test/ui/{drift/drift-page,etcd/etcd-page,palette/palette,tabs/resources}.test.tsx',
-  'test/ui/{actions/actions,power/power,run/{run,large-run,row-question},upgrade/wizard}.test.tsx',
-];
-
-/** These let a cluster live for long in simulated time, or try thousands of cases. */
-const simulated = [
-  'test/commands/{recovery/guided-restore,run/progress-lines}.test.ts',
-  'test/domain/base/command-line.test.ts',
-  'test/domain/{doctor/troubles,judge/corpus,run/overview/overview-properties}.test.ts',
-  'test/domain/recovery/*-properties.test.ts',
-  'test/domain/run/machine/machine-properties.test.ts',
-  'test/folder/{convert/folders,forms/forms}.test.ts',
-  'test/state/{actions,feed,run}/**/*.test.ts',
-  'test/state/{change-gate,judges,deploy/deployment,logs/simulated-logs}.test.ts',
-  'test/state/{meters/meters,preflight/kubernetes-nodes}.test.ts',
-  'test/{simulated,simulator}/**/*.test.ts',
-];
-
-/** These test one part with real processes: a supervisor, talosctl, sshd or a terminal. Or they wait for the kernel. */
-const withProcesses = [
-  'test/helpers/pty.test.ts',
-  'test/folder/list-files.test.ts',
-  'test/jump/{carry-step,remote-runner}.test.ts',
-  'test/jump/with-sshd/*.test.ts',
-  'test/run-step/**/*.test.ts',
-  'test/simulator/{bare/deploy-process,upgrade/upgrade-process,practice/practice}.test.ts',
-  'test/state/run/{lock,real-steps}.test.ts',
-  'test/talosctl/process-runner.test.ts',
-  'test/terminal/in-pty/*.test.ts',
-];
-
 /** These only compute, so they take many times as long on a busy computer. */
 const computing = { testTimeout: 1_200_000 };
 
@@ -116,8 +81,6 @@ const simulating = {
   env: { ...screens.env, TMPDIR: findMemoryFolder() ?? tmpdir() },
   execArgv: [...native.execArgv, '--import=./test/helpers/load-remembering.ts'],
 };
-
-const slowWithOwnModules = ['test/state/run/survive.test.ts'];
 
 const search = 'test/explore/search.test.ts';
 
@@ -131,13 +94,6 @@ const realTime = {
   maxConcurrency: 2,
   sequence: { groupOrder: 1 },
 };
-
-/** They put something else in the place of a module. */
-const withOwnModules = [
-  'test/commands/main.test.ts',
-  'test/program/machine-names.test.ts',
-  'test/state/run/journal.test.ts',
-];
 
 const secondsByFile: Readonly<Record<string, number>> = storedTimes.files;
 
@@ -163,21 +119,17 @@ export default defineConfig({
           name: 'fast',
           include: ['test/**/*.test.{ts,tsx}'],
           exclude: [
-            'test/{scenarios,e2e,real,release}/**',
+            ...['slow', 'e2e', 'mocked'].map(named),
+            ...inFolders('simulated', 'simulator', 'scenarios', 'e2e', 'real', 'release'),
             search,
-            ...simulated,
-            ...withProcesses,
-            ...slowScreens,
-            ...slowWithOwnModules,
-            ...withOwnModules,
           ],
         },
       },
       {
         test: {
           ...shared,
-          name: 'own modules',
-          include: withOwnModules,
+          name: 'mocked',
+          include: [named('mocked')],
         },
       },
       {
@@ -186,18 +138,8 @@ export default defineConfig({
           ...computing,
           ...simulating,
           name: 'slow',
-          include: [...simulated, ...slowScreens],
-          exclude: [...withProcesses, ...withOwnModules, ...slowWithOwnModules],
-        },
-      },
-      {
-        test: {
-          ...shared,
-          ...computing,
-          name: 'slow, own modules',
-          include: slowWithOwnModules,
-          env: screens.env,
-          setupFiles: screens.setupFiles,
+          include: [named('slow'), ...inFolders('simulated', 'simulator')],
+          exclude: [named('e2e'), named('mocked')],
         },
       },
       {
@@ -206,7 +148,7 @@ export default defineConfig({
           ...computing,
           ...simulating,
           name: 'scenarios',
-          include: ['test/scenarios/**/*.test.ts'],
+          include: inFolders('scenarios'),
           globalSetup: [buildOnce, 'test/helpers/simulation/bundles.ts'],
           setupFiles: [...native.setupFiles, 'test/helpers/simulation/setup.ts'],
         },
@@ -217,7 +159,7 @@ export default defineConfig({
           ...realTime,
           name: 'e2e',
           globalSetup: [buildOnce, 'test/helpers/build-terminal-programs.ts'],
-          include: ['test/e2e/**/*.test.{ts,tsx}', ...withProcesses],
+          include: [named('e2e'), ...inFolders('e2e')],
         },
       },
       {
@@ -225,7 +167,7 @@ export default defineConfig({
           ...native,
           ...realTime,
           name: 'real',
-          include: ['test/real/**/*.test.ts'],
+          include: inFolders('real'),
           globalSetup: [buildOnce, 'test/real/helpers/programs.ts'],
         },
       },
@@ -240,7 +182,7 @@ export default defineConfig({
                 ...shared,
                 name: 'release',
                 testTimeout: 900_000,
-                include: ['test/release/**/*.test.ts'],
+                include: inFolders('release'),
                 fileParallelism: false,
               },
             },

@@ -8,8 +8,7 @@ const typeImportPattern = /^(?:import|export) type [^;']*from '[^']+'/gm;
 const setupPattern =
   /^(package(-lock)?\.json|vitest\.config\.ts|test\/helpers\/(load-tsx|load-remembering|resolve-directly|keep-ink-caches|property-seed|plain-commands|ink-for-commonjs|no-owner-stacks|simulation\/setup)\.ts)$/;
 const programPattern = /^(source|bin|scripts)\//;
-const wholeProgramTestPattern =
-  /^test\/(scenarios\/|e2e\/|real\/|terminal\/in-pty\/|simulator\/(\w+-process|practice)\.)/;
+const wholeProgramTestPattern = /^test\/((scenarios|e2e|real)\/|(terminal|simulator)\/.*\.e2e\.)/;
 
 /** What a test that reads this file has in its code. */
 function listMentions(file: string): readonly string[] {
@@ -24,7 +23,10 @@ export function listAffectedTests(changed: readonly string[], code: ReadonlyMap<
   const tests = [...code.keys()].filter((file) => /\.test\.tsx?$/.test(file));
   if (changed.some((file) => setupPattern.test(file))) return { direct: tests, throughProgram: [] };
   const imports = [...code].flatMap(([file, text]) =>
-    [...text.replace(typeImportPattern, '').matchAll(importPattern)].map(([, path = '']) => ({ file, imported: join(dirname(file), path) })),
+    [...text.replace(typeImportPattern, '').matchAll(importPattern)].map(([, path = '']) => ({
+      file,
+      imported: join(dirname(file), path),
+    })),
   );
   const importers = Map.groupBy(imports, ({ imported }) => imported);
 

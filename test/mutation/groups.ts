@@ -4,7 +4,7 @@ const group = (name: string, rules: readonly string[], tests: readonly string[],
   name,
   minPercent,
   rules: globSync(rules.map((pattern) => `source/${pattern}.ts`)).filter((file) => !file.endsWith('/text.ts')),
-  tests: globSync(tests.map((pattern) => `test/${pattern}.test.ts`)),
+  tests: globSync(tests.map((pattern) => `test/${pattern}{,.slow,.e2e,.mocked}.test.ts`)),
 });
 
 /** Code with effects has more checks that only the types need. */

@@ -22,7 +22,7 @@ async function openView(options: Omit<TerminalOptions, 'args' | 'command' | 'cwd
 
 const waitForSelected = (terminal: Terminal, name: string) => terminal.waitFor(() => selectedNode(terminal) === name);
 
-/** ui/frames.test.tsx draws the sizes in between. */
+/** ui/frames.slow.test.tsx draws the sizes in between. */
 const sizes = [
   [60, 15],
   [200, 50],

@@ -180,7 +180,7 @@ describe('a run', () => {
     return { lab, api, program, state, confirm: () => program.runner.confirm(state().ticket, words[0] ?? '') };
   }
 
-  // run/lease.test.ts has the Talos upgrade.
+  // run/lease.slow.test.ts has the Talos upgrade.
   it.each(
     Object.entries<PowerTask>({
       reboot,
