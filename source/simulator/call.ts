@@ -120,8 +120,11 @@ export async function dialEndpoint(call: TalosctlCall): Promise<string | null> {
   return problem;
 }
 
+/** Talos listens on port 50000, so an endpoint with any other port is refused. */
+const withoutApiPort = (endpoint: string): string => endpoint.replace(/^(?:\[(.+)\]|([^:]+)):50000$/, '$1$2');
+
 function getEndpoints({ line, world }: TalosctlCall): readonly string[] {
-  return line.endpoints.length > 0 ? line.endpoints : world.scenario.endpoints;
+  return (line.endpoints.length > 0 ? line.endpoints : world.scenario.endpoints).map(withoutApiPort);
 }
 
 export function findRespondingEndpoint(call: TalosctlCall): string | null {
@@ -136,7 +139,7 @@ export function getEndpointReachability(world: World, endpoint: string): Reachab
   if (dead) return 'refused';
   if (node) return findNodeState(world, node.address)?.reachability ?? getNonMemberReachability(world, endpoint);
   if (world.scenario.bare) return getVipReachability(world, endpoint);
-  return world.scenario.endpoints.includes(endpoint) ? 'answers' : 'refused';
+  return world.scenario.endpoints.map(withoutApiPort).includes(endpoint) ? 'answers' : 'refused';
 }
 
 /** No control plane holds the virtual IP address until etcd is running. */

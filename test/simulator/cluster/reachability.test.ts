@@ -3,6 +3,14 @@ import { createHomelabScenario } from '../../../source/simulator/cluster/scenari
 import { all, during, minute, off, on } from '../../helpers/fault-actions.ts';
 import { documents, simulate, start } from '../../helpers/simulate.ts';
 
+it.each([
+  ['192.168.1.101:50000', 0],
+  ['192.168.1.101:50001', 1],
+])('a call through the endpoint %s exits with %i', async (endpoint, expected) => {
+  const { exitCode } = await simulate(`get machinestatus -e ${endpoint} -n 192.168.1.102`);
+  expect(exitCode).toBe(expected);
+});
+
 describe('a node that cannot be reached', () => {
   it.each([
     ['node-down', 'connect: no route to host', 0],
