@@ -4,7 +4,7 @@ import type { DiagnosedNode } from '../../domain/doctor/diagnosed-node.ts';
 import { findEtcdQuota, isNearDefaultQuota } from '../../domain/doctor/etcd/etcd-space.ts';
 import { listFoldersToMeasure } from '../../domain/doctor/machine/largest-users.ts';
 import { isMemoryFull } from '../../domain/tabs/diagnostics.ts';
-import type { DoctorPartRequest } from './part-requests.ts';
+import { type DoctorPartRequest, onlyFrom } from './part-requests.ts';
 
 /** A node looks at every file to measure a folder. Further nodes get their turn in the next pass. */
 const maxWalksPerPass = 4;
@@ -24,13 +24,13 @@ function needsProcesses(diagnosed: DiagnosedNode): boolean {
 const planWalks = ({ node, now, getDetail }: DiagnosedNode): readonly DoctorPartRequest[] =>
   listFoldersToMeasure(getLastList(getDetail('mounts')))
     .filter((path) => isDue(getDetail('briefUsage', path), hourMs, now))
-    .map((path) => ['briefUsage', ({ address }) => address === node.address, path]);
+    .map((path) => ['briefUsage', onlyFrom([node.address]), path]);
 
 /** Returns the reads that explain a full disk, memory or etcd database. There are none while nothing is full. */
 export function planFullRequests(diagnosedNodes: readonly DiagnosedNode[]): readonly DoctorPartRequest[] {
   const responding = diagnosedNodes.filter(({ node }) => node.contact.state === 'answering');
   const requests = responding.flatMap(planWalks).slice(0, maxWalksPerPass);
   const addresses = responding.filter(needsProcesses).map(({ node }) => node.address);
-  if (addresses.length > 0) requests.push(['processes', ({ address }) => addresses.includes(address)]);
+  if (addresses.length > 0) requests.push(['processes', onlyFrom(addresses)]);
   return requests;
 }

@@ -14,7 +14,7 @@ import {
   type TabsState,
   withoutParts,
 } from '../tabs/tab-store.ts';
-import type { DoctorPartRequest } from './part-requests.ts';
+import { type DoctorPartRequest, toPartRequest } from './part-requests.ts';
 import type { DoctorStore } from './select-diagnosis.ts';
 
 export interface PartSources extends Pick<ReadTabsOptions, 'client' | 'readFromNodes' | 'now'> {
@@ -102,9 +102,10 @@ export class PartReader {
     this.#store.setState({ nodes });
   }
 
-  #takeNodes([part, shouldRead = () => true, word]: DoctorPartRequest): readonly NodeRecord[] {
+  #takeNodes(wanted: DoctorPartRequest): readonly NodeRecord[] {
     const { addresses, pace } = this.#scope;
-    const request = { part, args: word === undefined ? [] : [word] };
+    const [, shouldRead = () => true] = wanted;
+    const request = toPartRequest(wanted);
     const all = selectNodes(this.#sources.cluster.getState().nodes);
     const nodes: NodeRecord[] = [];
     for (const node of all.filter(({ address }) => addresses?.includes(address) ?? true)) {
@@ -124,8 +125,7 @@ export class PartReader {
     const signal = this.#signal;
     const nodes = signal.aborted ? [] : this.#takeNodes(request);
     if (nodes.length === 0) return;
-    const [part, , word] = request;
-    const args = word === undefined ? [] : [word];
+    const { part, args } = toPartRequest(request);
     const queue = getReadingTerms(part).maxAgeMs === 0 ? { maxAgeMs: cluster.getState().allowance.sharedAgeMs } : {};
     const options = { client, readFromNodes: this.#readFromNodes, signal, now, queue };
     const results = await readTabs(nodes, [{ part, args }], options, this.#store.getState().nodes);

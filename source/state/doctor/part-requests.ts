@@ -12,6 +12,7 @@ import { findEndpointOutliers } from '../../domain/doctor/machine/compare-nodes.
 import { isAwaitingConnectivity } from '../../domain/doctor/machine/network.ts';
 import { listServicesToInspect } from '../../domain/doctor/machine/service-loop.ts';
 import { lacksRoomForTalos } from '../../domain/doctor/machine/storage.ts';
+import type { PartRequest } from '../../talosctl/readings/table.ts';
 import { memoize } from '../selectors.ts';
 import { getPartKey, getPartReading, type TabsState, withoutParts } from '../tabs/tab-store.ts';
 
@@ -57,6 +58,11 @@ const shouldCompareNode: NodeFilter = (node, context) => isKeyNode(node, context
 
 /** A part to read, a filter for the nodes to read it from (all by default), and the part's argument. */
 export type DoctorPartRequest = readonly [part: ReadingName, filter?: NodeFilter, argument?: string | undefined];
+
+export const toPartRequest = ([part, , argument]: DoctorPartRequest): PartRequest => ({
+  part,
+  args: argument === undefined ? [] : [argument],
+});
 
 export const onlyFrom =
   (addresses: readonly string[]): NodeFilter =>
@@ -105,9 +111,7 @@ export const listUnscannedWorkers = (all: readonly NodeRecord[]): readonly strin
 
 /** Failed readings stay, so that the check is not called complete. */
 export function withoutWorkerDetails(read: TabsState): TabsState {
-  const keys = planWorkerDetails([]).map(([part, , word]) =>
-    getPartKey({ part, args: word === undefined ? [] : [word] }),
-  );
+  const keys = planWorkerDetails([]).map(toPartRequest).map(getPartKey);
   return withoutParts(
     read,
     keys.filter((key) => read.readings[key]?.loaded.status === 'ok'),
