@@ -51,6 +51,8 @@ export interface ConditionHistory {
   readonly installed: InstallStatus;
   /** The last observation of the node. */
   readonly observation: NodeObservation | null;
+  /** Whether the run drains the node before it starts talosctl. */
+  readonly isDrainedFirst: boolean;
 }
 
 /** A repair finishes or undoes a step that has failed. */

@@ -68,9 +68,10 @@ export const upgradeStepDefinition: StepKindDefinition = {
     },
   },
   wording: {
-    untouched: ({ fromVersion }) => [
+    untouched: ({ fromVersion }, { isDrainedFirst }) => [
       `Untouched: runs ${fromVersion} as before.`,
       'Nothing was installed, and it has not rebooted.',
+      ...(isDrainedFirst ? ['But its drain may have moved pods to other nodes.'] : []),
     ],
     'not as planned': (_node, { action, direction }) => [
       'Not as planned: it does not run what was planned.',

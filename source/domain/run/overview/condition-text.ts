@@ -128,6 +128,7 @@ export function describeCondition(
     isPostCheckPassed = false,
     installed = 'not known',
     observation = null,
+    isDrainedFirst = false,
     direction = getPlannedDirection(node),
   }: ConditionContext = {},
 ): ConditionText {
@@ -135,7 +136,7 @@ export function describeCondition(
     stepDefinitionByKind[task].wording?.[condition] ?? describerByCondition[condition];
   const [heading, ...sentences] = describe(
     node,
-    { action, direction, installed, observation },
+    { action, direction, installed, observation, isDrainedFirst },
     infoByAction[task].noun,
   );
   const isSuccessReported = isPostCheckPassed && task === 'upgrade' && action === 'upgrade';
@@ -165,6 +166,7 @@ export function describeStepCondition(state: RunState, at: number, isPostCheckPa
     installed: task === 'upgrade' && action === 'reboot' ? own.installed : installed,
     isPostCheckPassed,
     observation: own.observation,
+    isDrainedFirst: own.before?.isDrainedFirst === true,
     direction: own.direction,
   });
 }

@@ -131,6 +131,13 @@ describe('describeCondition', () => {
     );
   });
 
+  it('says that pods may have moved only if the run drained a node that was not upgraded', () => {
+    expect(describeCondition('untouched', m1mac).explanation).toBe('Nothing was installed, and it has not rebooted.');
+    expect(describeCondition('untouched', m1mac, { isDrainedFirst: true }).explanation).toBe(
+      'Nothing was installed, and it has not rebooted. But its drain may have moved pods to other nodes.',
+    );
+  });
+
   it('blames the installer if the new system was never installed', () => {
     expect(describeCondition('rolled back', m1mac, { installed: 'no' }).heading).toBe(
       'Installer failed: nothing new was installed, and Talos booted v1.13.1 again.',
