@@ -103,6 +103,9 @@ function replaceIpv6(text: string): string {
 
 const ipv4Pattern = /(?<![\d]|\d\.|\bv)(\d{1,3}(?:\.\d{1,3}){3})(?!\d|\.\d{1,3}\b(?!\d))(\.in-addr\.arpa)?/g;
 
+/** Without such a prefix, four numbers with dashes may as well be a version or a time. */
+const cloudNameAddressPattern = /(?<=\b(?:ip|ec2|host|static)-)\d{1,3}(?:-\d{1,3}){3}(?![\da-z]|-\d)/gi;
+
 const versionLabelPattern = /(?:version|firmware|\b(?:fw[ _]?)?(?:ver|rev))["']?[ :=(]{1,3}["']?$/i;
 
 const getTextBefore = (text: string, at: number): string => text.slice(Math.max(0, at - 100), at);
@@ -127,7 +130,8 @@ function replaceIpv4(text: string, nodes: readonly string[]): string {
   });
   // Clouds name a machine after its address.
   const inNames = nodes.flatMap((name) => name.match(/(?<![\da-z])\d{1,3}(?:-\d{1,3}){3}(?![\da-z]|-\d)/gi) ?? []);
-  for (const address of inNames.map((one) => one.replaceAll('-', '.')).filter(isPublicIpv4)) getStandIn(address);
+  const dashed = [...inNames, ...(text.match(cloudNameAddressPattern) ?? [])];
+  for (const address of dashed.map((one) => one.replaceAll('-', '.')).filter(isPublicIpv4)) getStandIn(address);
   return replaceAll(replaced, withDashes, String.raw`\d`);
 }
 
