@@ -66,6 +66,20 @@ describe('a step', () => {
     expect(lab.starts()).toBe(1);
   });
 
+  it('must start within 15 seconds', async () => {
+    const before = Date.now();
+    await startStep(lab.folder, lab.command);
+    const { startBy } = JSON.parse(readFileSync(getStepFiles(lab.folder).begun, 'utf8'));
+    expect(startBy).toBeGreaterThanOrEqual(before + 15_000);
+    expect(startBy).toBeLessThanOrEqual(Date.now() + 15_000);
+  });
+
+  it('does not start once that time has passed, as after a sleep', async () => {
+    const state = await startStep(lab.folder, { ...lab.command, startBy: Date.now() - 1 });
+    expect(state).toEqual({ kind: 'not started', reason: 'this computer stood still after the last check' });
+    expect(existsSync(getStepFiles(lab.folder).child)).toBe(false);
+  });
+
   it('says why a talosctl cannot be started', async () => {
     const state = await startStep(lab.folder, { ...lab.command, file: '/nowhere/talosctl' });
     expect(state).toEqual({ kind: 'not started', reason: 'spawn /nowhere/talosctl ENOENT' });

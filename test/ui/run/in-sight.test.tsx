@@ -62,3 +62,22 @@ it('shortens a text that would push the choices out of sight, but not on a large
   expect(JSON.stringify(small.facts)).toMatch(/first word.* … .*word last/);
   expect(JSON.stringify(layoutRunPage(screen, run, 200, 48, screen.now()).facts)).toContain(text);
 });
+
+it.each([
+  ['a note', false],
+  ['a note and the log', true],
+])('keeps every choice in sight beside %s, however long a text is', async (_, hasLog) => {
+  for (const words of [75, 90, 105]) {
+    const run = { ...paused, meanwhile: ['word '.repeat(words)] };
+    const { app } = await openRunPage(run.state, {}, run);
+    if (hasLog) await app.press('l');
+    app.screen.showNote('nothing to skip');
+    await app.elapse(100);
+    const frame = app.lastFrame();
+    expect(frame).toContain('nothing to skip');
+    expect(frame).toMatch(/p continue +asks about intel/);
+    expect(frame).toMatch(/s skip intel +ryzen is next/);
+    expect(frame.includes('kernel log · intel')).toBe(hasLog);
+    unmountAllFrames();
+  }
+});
