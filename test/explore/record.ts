@@ -1,4 +1,4 @@
-import { formatPageFacts } from '../../source/domain/run/page/page.ts';
+import { formatFacts } from '../../source/domain/run/page/page.ts';
 import type { TimedEvent } from '../../source/domain/run/report/report-history.ts';
 import type { OfferedChoice, RunState } from '../../source/domain/run/types.ts';
 import type { RecordedAction } from '../../source/simulator/cluster/actions.ts';
@@ -147,7 +147,7 @@ export function listStops({ moments }: StoryRecord): readonly (readonly Moment[]
 
 /** What a stop says, without the header and the rows of the nodes. */
 export function getStopText({ page: { lines, built } }: Moment): string {
-  if (built) return [built.data.answer.text, ...formatPageFacts({ ...built.data, moreFacts: [] })].join('\n');
+  if (built) return [built.data.answer.text, ...formatFacts(built.data.facts)].join('\n');
   const at = lines.findLastIndex((line) =>
     /^(Stopped|The run can go on|You stopped|Paused|Rolled back to|The pods have left)\b/.test(line),
   );

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { createPageReader } from '../../source/commands/run/page-lines.ts';
 import { describeRunChanges } from '../../source/commands/run/progress-lines.ts';
 import { initialDoctorState } from '../../source/state/doctor/doctor.ts';
 import { renderApp } from '../helpers/app.tsx';
@@ -41,7 +42,13 @@ it.each([
 it('a single-node run uses the singular', () => {
   const { nodes } = homelabPlan;
   const state = ranTo(toQuestion, { ...homelabPlan, nodes: nodes.slice(0, 1) });
-  const lines = describeRunChanges({ kind: 'none' }, { kind: 'ours', run: progressOf(state) }, readAt);
+  const lines = describeRunChanges(
+    { kind: 'none' },
+    { kind: 'ours', run: progressOf(state) },
+    readAt,
+    false,
+    createPageReader(() => readAt),
+  );
   expect(lines[0]).toMatch(/, 1 node$/);
   expect(miscounted(lines)).toEqual([]);
 });

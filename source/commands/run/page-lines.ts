@@ -1,6 +1,6 @@
 import { formatDuration } from '../../domain/base/duration.ts';
 import type { FactLabel } from '../../domain/base/frame.ts';
-import { buildRunPage, formatPageFacts, listAllFacts } from '../../domain/run/page/page.ts';
+import { buildRunPage, formatFacts, listAllFacts } from '../../domain/run/page/page.ts';
 import type { PageStep, RunPageData, RunPageInput } from '../../domain/run/page/types.ts';
 import type { RunUserChoice } from '../../domain/run/types.ts';
 import { toRunFacts } from '../../state/run/run-summary.ts';
@@ -21,18 +21,19 @@ export const maxPrintedItems = 12;
 
 export const answerAndFactLines = (page: RunPageData): readonly string[] => [
   page.answer.text,
-  ...formatPageFacts(page, undefined, maxPrintedItems),
+  ...formatFacts(listAllFacts(page), maxPrintedItems),
 ];
 
 const harmLabels: readonly FactLabel[] = ['failing', 'down', 'risk'];
 
 /** What fails, is down or is at risk, unless one of the `printed` lines says so already. */
 export function harmLines(page: RunPageData, printed: readonly string[] = []): readonly string[] {
-  const facts = listAllFacts(page).map((fact) => ({
+  const harms = listAllFacts(page).filter(({ label }) => harmLabels.includes(label));
+  const facts = harms.map((fact) => ({
     ...fact,
     items: fact.isList ? fact.items : fact.items.filter((text) => !printed.some((line) => line.endsWith(text))),
   }));
-  return formatPageFacts({ ...page, facts, moreFacts: [] }, harmLabels, maxPrintedItems);
+  return formatFacts(facts, maxPrintedItems);
 }
 
 /** A step that has become late, and every change of what is down or at risk. `before` is null at the first look. */

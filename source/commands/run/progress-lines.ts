@@ -29,7 +29,7 @@ import {
 } from '../../state/run/run-summary.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { getRunProgress } from '../../ui/pages/run-view.ts';
-import { createPageReader, describeStepChanges, harmLines, type PageReader } from './page-lines.ts';
+import { describeStepChanges, harmLines, type PageReader } from './page-lines.ts';
 
 /** Lists the current node's progress and the errors that talosctl printed. */
 function stepProgressLines(before: RunProgress | null, now: RunProgress, at: number): readonly string[] {
@@ -300,8 +300,8 @@ export function describeRunChanges(
   before: RunView,
   now: RunView,
   at: number,
-  isUnattended = false,
-  readPage = createPageReader(() => at),
+  isUnattended: boolean,
+  readPage: PageReader,
 ): readonly string[] {
   const run = getRunProgress(now);
   const isOwn = now.kind === 'ours';

@@ -75,7 +75,7 @@ function createStatusPrinter({ dialogue, run, readPage, now }: FollowRunOptions)
     reportTrial(view, now());
     if (news.length > 0) void dialogue.print(news);
     else if (now() - dialogue.printedAt() >= heartbeatIntervalMs)
-      void dialogue.print(heartbeatLinesForRun(view, now(), readPage));
+      void dialogue.print(heartbeatLinesForRun(view, now(), page));
   };
 }
 
@@ -146,7 +146,7 @@ export function followRun(options: FollowRunOptions): Promise<FollowRunResult> {
 
     const show = (): void => {
       const view = run.getState();
-      const lines = describeRunChanges(printedView, view, now(), dialogue.isUnattended, readPage);
+      const lines = describeRunChanges(printedView, view, now(), dialogue.isUnattended === true, readPage);
       printedView = view;
       void dialogue.print(lines);
       const end = getFollowResult(view, isReportAwaited);

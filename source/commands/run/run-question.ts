@@ -6,7 +6,7 @@ import { getAwaitedBlockers } from '../../domain/run/drain/storage-wait.ts';
 import { getCurrentStep, isInFinalCheck } from '../../domain/run/machine/transitions.ts';
 import { canConfirmRow } from '../../domain/run/machine/worker-row.ts';
 import { getRunConfirmationText } from '../../domain/run/overview/run-text.ts';
-import { formatPageFacts } from '../../domain/run/page/page.ts';
+import { formatFacts } from '../../domain/run/page/page.ts';
 import { listRowFacts } from '../../domain/run/page/question.ts';
 import type { RunPageData } from '../../domain/run/page/types.ts';
 import { getDiagnosisKey, isAwaitingDiagnosis } from '../../domain/run/stop/diagnosis.ts';
@@ -15,7 +15,7 @@ import { planMoveBack } from '../../domain/run/undo/move-back.ts';
 import { getRunOverview } from '../../state/run/run-summary.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { createOption, type Question, type QuestionOption } from '../shared/question.ts';
-import { answerAndFactLines, createPageReader, type PageReader } from './page-lines.ts';
+import { answerAndFactLines, maxPrintedItems, type PageReader } from './page-lines.ts';
 
 export type AnswerIntent =
   | { readonly kind: 'confirm'; readonly ticket: number; readonly word: string }
@@ -83,9 +83,9 @@ const withTypedWord = (asked: RunQuestion, typed: Question['typed'], intent: Ans
 
 type CommandFormatter = (command: PlannedCommand) => string;
 
-const describeRowOffer = (state: RunState, page: RunPageData, word: string): readonly string[] => [
+const describeRowOffer = (state: RunState, word: string): readonly string[] => [
   `With "${word}", the remaining workers follow without a question:`,
-  ...formatPageFacts({ ...page, facts: listRowFacts(state, true), moreFacts: [] }),
+  ...formatFacts(listRowFacts(state, true), maxPrintedItems),
 ];
 
 function buildStepConfirmation(
@@ -111,7 +111,7 @@ function buildStepConfirmation(
     ...lines,
     ...listCalls(pendingConfirmation.command).map((call) => `Will run: ${formatCommand(call)}`),
     ...(lines.some((line) => line.endsWith(confirm.scope)) ? [] : [confirm.scope]),
-    ...(rowWord ? describeRowOffer(state, page, rowWord) : []),
+    ...(rowWord ? describeRowOffer(state, rowWord) : []),
   ];
   const { ticket } = state;
   const { word, prompt } = confirm;
@@ -210,7 +210,7 @@ export function getRunQuestion(
   view: RunView,
   pendingChoice: PendingRunChoice | null,
   formatCommand: CommandFormatter,
-  readPage = createPageReader(Date.now),
+  readPage: PageReader,
 ): RunQuestion | null {
   if (view.kind === 'ours') return ownRunQuestion(view.run, pendingChoice, formatCommand, readPage);
   if (view.kind !== 'theirs') return null;

@@ -1,8 +1,9 @@
 import { describeTypicalDuration } from '../../domain/base/duration.ts';
+import type { FactLabel } from '../../domain/base/frame.ts';
 import { describeStepQuestion } from '../../domain/run/machine/dialogue.ts';
 import { getStepDurationKind } from '../../domain/run/machine/node-steps.ts';
 import { describeTrialCountdown } from '../../domain/run/machine/trial.ts';
-import { formatPageFacts } from '../../domain/run/page/page.ts';
+import { formatFacts, listAllFacts } from '../../domain/run/page/page.ts';
 import type { RunPageData } from '../../domain/run/page/types.ts';
 import { formatEvidence } from '../../domain/run/verify/evidence.ts';
 import { getRunOverview, listDoneNodeDurations } from '../../state/run/run-summary.ts';
@@ -39,16 +40,17 @@ export function readBusyPage(view: RunView, readPage: PageReader): RunPageData |
   return run && !['paused', 'failed', 'confirming', 'ended'].includes(run.state.phase) ? readPage(run) : null;
 }
 
-/** Returns a short progress report, or no lines if nothing is in progress. */
-export function heartbeatLinesForRun(view: RunView, at: number, readPage: PageReader): readonly string[] {
+const heartbeatLabels: readonly FactLabel[] = ['waiting', 'now', 'what to do'];
+
+/**
+ * Returns a short progress report, or no lines if nothing is in progress.
+ * @param page - the result of `readBusyPage`
+ */
+export function heartbeatLinesForRun(view: RunView, at: number, page: RunPageData | null): readonly string[] {
   if (view.kind === 'looking') return ['still looking for an unfinished upgrade'];
-  const page = readBusyPage(view, readPage);
   if (!page) return [];
-  return [
-    page.answer.text,
-    ...runningStepLines(page, at),
-    ...formatPageFacts(page, ['waiting', 'now', 'what to do'], maxPrintedItems),
-  ];
+  const facts = listAllFacts(page).filter(({ label }) => heartbeatLabels.includes(label));
+  return [page.answer.text, ...runningStepLines(page, at), ...formatFacts(facts, maxPrintedItems)];
 }
 
 /** What the screen has in its details. */
@@ -82,7 +84,7 @@ export function fullRunStatusLines(view: RunView, at: number, readPage: PageRead
     aside ? `${text} (${aside})` : text,
     ...page.nodes.map(({ node, status }) => prefixWithNodeName(node.name, status)),
     ...runningStepLines(page, at),
-    ...formatPageFacts(page),
+    ...formatFacts(listAllFacts(page)),
   ];
   return [...lines, ...detailLines(run).filter((detail) => !lines.some((line) => line.endsWith(detail)))];
 }

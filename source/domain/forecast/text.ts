@@ -101,13 +101,12 @@ export function formatInterruptionGroup(
   all: readonly Interruption[],
   maxNames: number,
 ): string {
-  if (maxNames === 0 && workloads.length > 1) return `${label}: ${workloads.length} applications`;
   const listNames = createNamer(all);
   const names = workloads.flatMap((one) => {
     const reason = getShownReason(one);
     return listNames(one).map((name) => (reason === null ? name : `${name} (${reason})`));
   });
-  return `${label}: ${joinFirst(names, Math.max(1, maxNames))}`;
+  return `${label}: ${joinFirst(names, maxNames)}`;
 }
 
 const maxMildNames = 3;
@@ -120,12 +119,8 @@ export const describeStartingFirst = (all: readonly Interruption[], node: string
     node,
   ).map((group) => formatInterruptionGroup(group, all, Infinity));
 
-/** Returns a line for each outcome, and by default names every workload that is interrupted. */
-export const describeInterruptions = (
-  all: readonly Interruption[] | null,
-  node: string,
-  maxNames = Infinity,
-): readonly string[] =>
+/** Returns a line for each outcome, and names every workload that is interrupted. */
+export const describeInterruptions = (all: readonly Interruption[] | null, node: string): readonly string[] =>
   groupInterruptions(all, node, maxClientLines).map((group) =>
-    formatInterruptionGroup(group, all ?? [], group.isNoticed ? maxNames : maxMildNames),
+    formatInterruptionGroup(group, all ?? [], group.isNoticed ? Infinity : maxMildNames),
   );

@@ -51,7 +51,8 @@ const readLive = (live: Partial<LiveFacts>) =>
       live: { apps: { all: [], down: [] }, etcdSpare: null, risks: [], blocked: [], ...live },
     }),
   );
-const news = (before: RunView, now: RunView) => describeRunChanges(before, now, at).map(toPlainLine);
+const news = (before: RunView, now: RunView) => describeRunChanges(before, now, at, false, readPage).map(toPlainLine);
+const heartbeat = (view: RunView, read = readPage) => heartbeatLinesForRun(view, at, readBusyPage(view, read));
 
 function step(name: ProgressStep['name'], patch: Partial<ProgressStep> = {}): ProgressStep {
   return { name, state: 'waiting', text: null, startedAt: null, endedAt: null, ...patch };
@@ -305,10 +306,7 @@ describe('the status of a run', () => {
       'pi: waiting',
       'm1mac: move pods since 14 s',
     ]);
-    expect(heartbeatLinesForRun(view, at, readPage)).toEqual([
-      'Moving the pods off m1mac.',
-      'm1mac: move pods since 14 s',
-    ]);
+    expect(heartbeat(view)).toEqual(['Moving the pods off m1mac.', 'm1mac: move pods since 14 s']);
   });
 
   it('names the pods that have blocked a drain for a long time', () => {
@@ -326,7 +324,7 @@ describe('the status of a run', () => {
       },
     });
     const blocked = [{ node: 'm1mac', pod: 'default/web', budget: 'default/web' }];
-    const lines = heartbeatLinesForRun(view, at, readLive({ blocked }));
+    const lines = heartbeat(view, readLive({ blocked }));
     expect(lines.join('\n')).toContain(
       'waiting: default/web has been waiting for 1 min: disruption budget default/web allows no eviction',
     );
@@ -337,7 +335,7 @@ describe('the status of a run', () => {
   it('prints no heartbeat while waiting for the user', () => {
     const run = drive();
     run.toQuestion();
-    expect(heartbeatLinesForRun(ours(run.state()), at, readPage)).toEqual([]);
+    expect(heartbeat(ours(run.state()))).toEqual([]);
   });
 });
 
@@ -354,9 +352,9 @@ it('prints only well-formed ASCII for any event, even with hostile node names', 
     for (let event = 0; event < 25; event++) {
       const now = ours(state, { step: state.step ? followed(state) : null });
       const lines = [
-        ...describeRunChanges(before, now, at),
+        ...describeRunChanges(before, now, at, false, readPage),
         ...fullRunStatusLines(now, at, readPage),
-        ...heartbeatLinesForRun(now, at, readPage),
+        ...heartbeat(now),
       ].map(toPlainLine);
       for (const line of lines) {
         expect(line).toMatch(/^[\x20-\x7e]+$/);

@@ -1,21 +1,30 @@
 import { describe, expect, it } from 'vitest';
+import { createPageReader } from '../../../source/commands/run/page-lines.ts';
 import { getRunQuestion, getRunStateKey } from '../../../source/commands/run/run-question.ts';
 import { questionLines } from '../../../source/commands/shared/question.ts';
 import type { RunState, RunUserChoice } from '../../../source/domain/run/types.ts';
 import type { RunView } from '../../../source/state/run/run-view.ts';
-import { afterFirstNode, comparing, failingOn, stopAtGate } from '../../domain/run/overview-lab.ts';
+import {
+  afterFirstNode,
+  askWith,
+  comparing,
+  failingOn,
+  stopAtGate,
+  workersPlan,
+} from '../../domain/run/overview-lab.ts';
 import { drive, exit, foundAt, rolledBack, unchanged, upgraded, working } from '../../domain/run/run-lab.ts';
 import { workloadWith } from '../../helpers/interruptions.ts';
 import { ours } from '../upgrade/plain/plain-lab.ts';
 
 const shown = () => 'talosctl upgrade -n 10.0.0.3';
-const ask = (view: RunView) => getRunQuestion(view, null, shown);
+const readPage = createPageReader(Date.now);
+const ask = (view: RunView) => getRunQuestion(view, null, shown, readPage);
 const lines = (view: RunView): readonly string[] => {
   const asked = ask(view);
   return asked ? questionLines(asked.question) : [];
 };
 const wanted = (state: RunState, choice: RunUserChoice) =>
-  getRunQuestion(ours(state), { choice, stateKey: getRunStateKey(state, choice) }, shown);
+  getRunQuestion(ours(state), { choice, stateKey: getRunStateKey(state, choice) }, shown, readPage);
 
 describe('the prompt of a run', () => {
   it("shows all findings before a node goes down, and is confirmed only by the node's name", () => {
@@ -53,6 +62,20 @@ describe('the prompt of a run', () => {
     run.choose('skip');
     run.toQuestion();
     expect(lines(ours(run.state())).at(-1)).toBe('Type y to upgrade it, or "skip", "pause" or "abort".');
+  });
+
+  it('names twelve outages in the offer for all workers, and every warning', () => {
+    const run = afterFirstNode(workersPlan(27));
+    const numbers = Array.from({ length: 20 }, (_, index) => index + 10);
+    askWith(run, {
+      ahead: numbers.map((number) => workloadWith(`db${number}`, 'down')),
+      laterWarnings: numbers.map((number) => ({ text: `w${number} is unsigned`, keys: [] })),
+    });
+    const printed = lines(ours(run.state()));
+    const outages = printed.findLast((line) => line.startsWith('down: '));
+    expect(outages?.match(/db\d+/g)).toHaveLength(12);
+    expect(outages).toContain('8 more');
+    expect(printed.filter((line) => line.endsWith('is unsigned'))).toHaveLength(20);
   });
 
   it('has a new key for each confirmation', () => {
@@ -102,7 +125,7 @@ describe('the prompt of a run', () => {
     const stateKey = getRunStateKey(run.state());
     run.end(exit(0), 'yes');
     run.see(upgraded);
-    const later = getRunQuestion(ours(run.state()), { choice: 'abort', stateKey }, shown);
+    const later = getRunQuestion(ours(run.state()), { choice: 'abort', stateKey }, shown, readPage);
     expect(later?.question.typed).toBeNull();
   });
 
@@ -133,7 +156,7 @@ describe('a difference that changes at a stop', () => {
     ['accept all', false],
   ] as const)('leaves the confirmation of "%s" open: %s', (choice, isOpen) => {
     const pending = { choice, stateKey: getRunStateKey(stopped, choice) };
-    const [before, after] = [stopped, changed].map((state) => getRunQuestion(ours(state), pending, shown));
+    const [before, after] = [stopped, changed].map((state) => getRunQuestion(ours(state), pending, shown, readPage));
     expect(before?.typed).toEqual({ kind: 'choose', choice });
     expect(after?.question.key === before?.question.key).toBe(isOpen);
   });

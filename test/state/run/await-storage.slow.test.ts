@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { createPageReader } from '../../../source/commands/run/page-lines.ts';
 import { describeRunChanges } from '../../../source/commands/run/progress-lines.ts';
 import { getRunQuestion, getRunStateKey } from '../../../source/commands/run/run-question.ts';
 import { listAvailableChoices } from '../../../source/domain/run/choices/choices.ts';
@@ -40,7 +41,15 @@ describe('the wait for storage between two nodes', () => {
     const { length } = lab.entries();
     reported = vault({ damages: [degraded('media/photos', 1, ', 62%')] });
     await seconds(6);
-    expect(describeRunChanges(view, runner.getState(), 0)).toEqual(['Vault is rebuilding media/photos, 62%']);
+    expect(
+      describeRunChanges(
+        view,
+        runner.getState(),
+        0,
+        false,
+        createPageReader(() => 0),
+      ),
+    ).toEqual(['Vault is rebuilding media/photos, 62%']);
     expect(lab.entries()).toHaveLength(length);
     reported = vault();
     expect((await until(runner, 'confirming')).at).toBe(1);
@@ -94,7 +103,7 @@ describe('an override', () => {
   it('asks for the name of the node, and asks again if it would cover more', async () => {
     const runner = await afterFirst(vault({ damages: [degraded('a')] }));
     const wanted = { choice: 'override', stateKey: getRunStateKey(stateOf(runner), 'override') } as const;
-    const typed = () => getRunQuestion(runner.getState(), wanted, () => '')?.question.typed;
+    const typed = () => getRunQuestion(runner.getState(), wanted, () => '', createPageReader(Date.now))?.question.typed;
     expect(typed()).toEqual({ word: 'intel', prompt: 'Type intel to override the wait' });
     reported = vault({ damages: [degraded('a'), degraded('b')] });
     await seconds(6);

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { createPageReader } from '../../../source/commands/run/page-lines.ts';
 import { getRunQuestion, getRunStateKey } from '../../../source/commands/run/run-question.ts';
 import { listOffers } from '../../../source/domain/run/choices/offers.ts';
 import { hasRunSucceeded } from '../../../source/domain/run/machine/transitions.ts';
@@ -37,7 +38,9 @@ async function stopRun() {
 it('moves the pods back, and takes no node down until the blamed one is uncordoned', async () => {
   const { lab, world, plan, program, isCordoned } = await stopRun();
   const pending = { choice: 'move back', stateKey: getRunStateKey(stateIn(program), 'move back') } as const;
-  expect(getRunQuestion(program.runner.getState(), pending, String)?.question).toMatchObject({
+  expect(
+    getRunQuestion(program.runner.getState(), pending, String, createPageReader(Date.now))?.question,
+  ).toMatchObject({
     typed: { word: 'move' },
     text: expect.arrayContaining([expect.stringContaining('intel stays cordoned')]),
   });

@@ -24,11 +24,7 @@ export function describeStepQuestion(state: RunState, maxWarnings = Infinity): r
 }
 
 /** What the user must see before typing the word for a choice. */
-export function describeChoiceEffects(
-  choice: RunUserChoice,
-  state: RunState,
-  maxNames = Infinity,
-): readonly FactItem[] {
+export function describeChoiceEffects(choice: RunUserChoice, state: RunState): readonly FactItem[] {
   const { pendingConfirmation: pending, comparison } = state;
   if (choice === 'move back') return toFactItems('effect', listMoveBackEffects(state));
   if (choice === 'accept' || choice === 'accept all')
@@ -37,7 +33,7 @@ export function describeChoiceEffects(
       listDecisiveDifferences(comparison).map((one) => formatDifference(one)),
     );
   if (choice !== 'all workers' || !pending) return [];
-  const lines = describeInterruptions(listInterruptions(getRowForecast(pending), 'all'), 'its node', maxNames);
+  const lines = describeInterruptions(listInterruptions(getRowForecast(pending), 'all'), 'its node');
   return [
     ...toFactItems('risk', listRowWarnings(pending)),
     ...toFactItems(
@@ -52,12 +48,6 @@ export function describeChoiceEffects(
     ),
   ];
 }
-
-/** What a row interrupts, and those of its warnings that the current worker's question does not have. */
-export const describeRowExtras = (state: RunState, maxNames: number): readonly FactItem[] =>
-  describeChoiceEffects('all workers', state, maxNames).filter(
-    ({ text }) => !state.pendingConfirmation?.warnings.includes(text),
-  );
 
 const splitImage = ({ command }: PlannedCommand) => {
   const at = command.indexOf('--image') + 1;

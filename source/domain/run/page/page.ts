@@ -246,10 +246,8 @@ export const listAllFacts = ({ facts, moreFacts }: RunPageData): readonly Fact[]
   mergeFacts([...facts, ...moreFacts]);
 
 /** The facts as text. Items that may be cut are counted beyond `maxItems`. */
-export const formatPageFacts = (page: RunPageData, labels = labelOrder, maxItems = Infinity): readonly string[] =>
-  listAllFacts(page)
-    .filter(({ label }) => labels.includes(label))
-    .flatMap(({ label, items, isList, keep = 0 }) => {
-      const shown = limitLines(items, Math.max(keep, maxItems));
-      return (isList ? [shown.join(', ')] : shown).map((text) => `${label}: ${text}`);
-    });
+export const formatFacts = (facts: readonly Fact[], maxItems = Infinity): readonly string[] =>
+  mergeFacts(facts).flatMap(({ label, items, isList, keep = 0 }) => {
+    const shown = limitLines(items, Math.max(keep, maxItems));
+    return (isList ? [shown.join(', ')] : shown).map((text) => `${label}: ${text}`);
+  });

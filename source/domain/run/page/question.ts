@@ -12,10 +12,10 @@ import { listPendingInterruptions } from '../drain/pending-forecast.ts';
 import type { CurrentStep } from '../kinds/kind.ts';
 import { getStepLabel, infoByAction, isDownAfterTask } from '../kinds.ts';
 import { listAutoConfirmedNodes } from '../machine/confirmation.ts';
-import { describeChoiceEffects, describeRowExtras } from '../machine/dialogue.ts';
+import { describeChoiceEffects } from '../machine/dialogue.ts';
 import { getActionDirection } from '../machine/direction.ts';
 import { getKubeUpgrade } from '../machine/transitions.ts';
-import { canConfirmRow, describeRowEnd, getRowForecast } from '../machine/worker-row.ts';
+import { canConfirmRow, describeRowEnd, getRowForecast, listRowWarnings } from '../machine/worker-row.ts';
 import { getRunConfirmationText } from '../overview/run-text.ts';
 import { describeRunLeftovers } from '../recheck/leftovers.ts';
 import { listKeyedWarnings } from '../recheck/question-warnings.ts';
@@ -161,7 +161,7 @@ export function buildQuestionTopic(input: RunPageInput, pending: PendingConfirma
 export function listRowFacts(state: RunState, isPlain = false): readonly Fact[] {
   const pending = state.pendingConfirmation;
   if (!pending || !canConfirmRow(state)) return [];
-  const warnings = listTextsOf(describeRowExtras(state, 0), 'risk');
+  const warnings = listRowWarnings(pending).filter((text) => !pending.warnings.includes(text));
   const interruptions = pending.ahead ? listInterruptions(getRowForecast(pending), 'all') : null;
   const outages = listOutageFacts(interruptions, [], isPlain);
   return [...outages, toWholeFact('risk', 'warning', warnings)];

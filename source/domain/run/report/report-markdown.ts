@@ -5,7 +5,7 @@ import { isDowngrade } from '../../upgrade/path.ts';
 import { kubernetesPartLabels } from '../../upgrade-k8s/images.ts';
 import { getRunUnit, infoByAction } from '../kinds.ts';
 import { getConditionLabel } from '../overview/condition-text.ts';
-import { formatPageFacts } from '../page/page.ts';
+import { formatFacts, listAllFacts } from '../page/page.ts';
 import type { PageNode, RunPageData } from '../page/types.ts';
 import { describeDamage } from '../verify/breakage.ts';
 import { describeComparison } from '../verify/comparison.ts';
@@ -107,7 +107,7 @@ function summaryLines(report: RunReport): readonly string[] {
 const maxItemsInShort = 8;
 
 const pageLines = (page: RunPageData): readonly string[] =>
-  bulletLines(formatPageFacts(page, undefined, maxItemsInShort).map(escapeText));
+  bulletLines(formatFacts(listAllFacts(page), maxItemsInShort).map(escapeText));
 
 function listRunFacts({ cluster, snapshot, startedAt, endedAt, seconds, journal }: RunReport): readonly string[] {
   const taken =

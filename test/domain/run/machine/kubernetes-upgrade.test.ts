@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { createPageReader } from '../../../../source/commands/run/page-lines.ts';
 import { describeRunChanges } from '../../../../source/commands/run/progress-lines.ts';
 import type { PowerTask } from '../../../../source/domain/power/types.ts';
 import { makeKeyedWarning } from '../../../../source/domain/preflight/warning-keys.ts';
@@ -229,7 +230,13 @@ it('a finished step reports its component and duration, not the Talos version', 
   const before = ours(run.state());
   run.see({ ...has('new', 'new'), lacks: [] });
   const turns = [{ startedAt, endedAt: startedAt + 57_000 }];
-  const [line] = describeRunChanges(before, ours(run.state(), { turns }), startedAt);
+  const [line] = describeRunChanges(
+    before,
+    ours(run.state(), { turns }),
+    startedAt,
+    false,
+    createPageReader(() => startedAt),
+  );
   expect(line).toMatch(/^\S+: API server: verified: .*; took 57 s$/);
 });
 

@@ -4,7 +4,13 @@ import { findingNames } from '../../../../source/domain/cluster/status/finding-k
 import { getCurrentStep } from '../../../../source/domain/run/machine/transitions.ts';
 import { toPageChoice } from '../../../../source/domain/run/page/choices.ts';
 import { toWholeFact } from '../../../../source/domain/run/page/facts.ts';
-import { buildRunPage, formatPageFacts, limitFacts, mergeFacts } from '../../../../source/domain/run/page/page.ts';
+import {
+  buildRunPage,
+  formatFacts,
+  limitFacts,
+  listAllFacts,
+  mergeFacts,
+} from '../../../../source/domain/run/page/page.ts';
 import type { LiveFacts, RunPageData, RunPageInput } from '../../../../source/domain/run/page/types.ts';
 import { toQuestionWarnings } from '../../../../source/domain/run/recheck/question-warnings.ts';
 import { buildRunReport } from '../../../../source/domain/run/report/report.ts';
@@ -203,7 +209,7 @@ describe('a stop', () => {
     for (const kind of [...findingNames, undefined]) {
       const page = pageOf(diagnosed(stopped, { cause: causeOn('m1mac', { kind, text: 'EOF' }) }));
       expect(page.answer.text, kind).not.toContain('EOF');
-      expect(formatPageFacts(page).join(), kind).toContain('EOF');
+      expect(formatFacts(listAllFacts(page)).join(), kind).toContain('EOF');
     }
   });
 
@@ -412,7 +418,8 @@ it('lists a difference once while it verifies a node that is not ready', () => {
   const differences = [failingOn('m1mac', { verdict: 'settling', node: 'm1mac', text })];
   const comparison = { workloads: null, differences };
   run.see({ ...upgraded, ready: false, workloads: { state: 'starting', problems: [text], comparison } });
-  expect(formatPageFacts(pageOf(run.state()), ['waiting'])).toEqual(['waiting: not ready', `waiting: m1mac: ${text}`]);
+  const waits = listAllFacts(pageOf(run.state())).filter(({ label }) => label === 'waiting');
+  expect(formatFacts(waits)).toEqual(['waiting: not ready', `waiting: m1mac: ${text}`]);
 });
 
 it('names a choice in its advice as the list of choices does', () => {
