@@ -9,9 +9,10 @@ export interface FollowedLog {
   readonly source: LogSource;
   /**
    * `starting`: nothing has arrived yet. `waiting`: no process is following the log now, but one will be started.
+   * `refused`: no process is started for the log, because too many are open or talosctl cannot take its name.
    * `ended`: the log belongs to an earlier boot or an ended container, and has been read.
    */
-  readonly status: 'starting' | 'following' | 'waiting' | 'ended';
+  readonly status: 'starting' | 'following' | 'waiting' | 'refused' | 'ended';
   /** One sentence that says what failed and what happens next, or null if nothing failed. */
   readonly error: string | null;
 }
@@ -113,7 +114,7 @@ function createStatusMethods(
       if (!isClosed() && status.get().status === 'starting') status.set('following', null);
     },
     admit: () => status.set('starting', null),
-    refuse: (error) => status.set('waiting', error),
+    refuse: (error) => status.set('refused', error),
   };
 }
 

@@ -52,7 +52,7 @@ function describeStreams({ sources }: LogStatus, nodeNames: (address: string) =>
   if (sources.length === 0) return { mood: 'unknown', text: 'Opening.' };
   if (sources.every(({ status }) => status === 'ended')) return { mood: 'plain', text: 'The log has ended.' };
   const text = `${describeFollowStatus(sources, nodeNames).replace(/^./, (first) => first.toUpperCase())}.`;
-  if (sources.some(({ status }) => status === 'waiting')) return { mood: 'warning', text };
+  if (sources.some(({ status }) => status === 'waiting' || status === 'refused')) return { mood: 'warning', text };
   if (sources.some(({ status }) => status === 'starting')) return { mood: 'unknown', text };
   return { mood: 'healthy', text, aside: 'scroll up to stop following' };
 }

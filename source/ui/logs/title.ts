@@ -32,6 +32,7 @@ export function describeFollowStatus(sources: readonly FollowedLog[], nodeNames:
     isAnyOpen ? 'following' : null,
     describePending('opening', 'starting'),
     describePending('retrying', 'waiting'),
+    describePending('not showing', 'refused'),
   ]
     .filter(Boolean)
     .join(', ');

@@ -563,7 +563,7 @@ describe('many logs', () => {
     await pass(400);
     expect(children).toHaveLength(24);
     expect(status().at(-1)).toMatchObject({
-      status: 'waiting',
+      status: 'refused',
       error: 'too many logs at once: 25 selected, at most 24 possible',
     });
   });
