@@ -89,6 +89,11 @@ function getNodeExtensions({ extensions }: SimulatedNode, waits: boolean): Simul
 const staticPodStartupMs = 8000;
 export const overloadedPodStartupMs = 75_000;
 
+/** The recorded machines numbered their pods. Kubernetes never does, so no workload would match such a name. */
+function getPodSuffix({ applications, hasVaryingLoad }: Scenario, address: string, index: number): string {
+  return applications || hasVaryingLoad ? generateName(5, address) : String(index).padStart(5, '0');
+}
+
 /** Returns the time in ms since the epoch, or null if the pods have been ready since the simulation started. */
 export function getStaticPodsReadyTime(
   { node: { role }, hasVaryingLoad, has }: Pick<NodeState, 'node' | 'hasVaryingLoad' | 'has'>,
@@ -183,7 +188,7 @@ function buildNodeState(original: SimulatedNode, index: number, past: WorldHisto
     timedOutServices: listTimedOutServices(healthTimeouts, past.now),
     nodeDeleted: hasRecordedAction(past, address, 'nodeDeleted', Math.max(bootedAt, restoredAt)),
     applicationPods: past.applicationPods.filter(({ hostname }) => hostname === original.hostname),
-    podSuffix: scenario.applications ? generateName(5, address) : String(index).padStart(5, '0'),
+    podSuffix: getPodSuffix(scenario, address, index),
     drained: (now('cordoned') && isDrained(past, address)) || hasRecordedAction(past, address, 'wiped', restoredAt),
     raftLag: now('etcd-behind') ? raftLagEntries : 0,
     installed: getInstallation(node, faults),

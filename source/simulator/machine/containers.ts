@@ -34,7 +34,7 @@ interface PodTemplate {
   readonly namespace: string;
   readonly name: string;
   readonly container: string;
-  /** A static pod is named after its machine. Other pods get a numeric suffix. */
+  /** A static pod is named after its machine. Other pods get the node's suffix. */
   readonly isStatic: boolean;
   readonly stream: 'stdout' | 'stderr';
   readonly prompter: LogGenerator;

@@ -28,7 +28,7 @@ it('m1mac had a memory kill in a pod that /var/log/pods names', async () => {
   const kills = (await bootsOf('192.168.1.103')).flatMap(({ memoryKills }) => memoryKills);
   expect(kills).toMatchObject([{ at: start - 127 * minute, process: 'nginx' }]);
   const { stdout } = await simulate('list -l /var/log/pods -n 192.168.1.103', { scenario });
-  expect(stdout).toContain(`default_web-6d4cf56db6-00002_${kills[0]?.podUid}`);
+  expect(stdout).toContain(`default_web-6d4cf56db6-s76fd_${kills[0]?.podUid}`);
 });
 
 it('a reboot in the practice is added', async () => {
