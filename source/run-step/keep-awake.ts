@@ -4,6 +4,8 @@ import type { Socket } from 'node:net';
 /** Only the versions of systemd-inhibit that have this flag may ask for a password. The others refuse it. */
 const noPromptFlag = '--no-ask-password';
 
+const inhibitorLabels = ['--who=talos-tui', '--why=A node is being changed'];
+
 /** The program has no terminal, never delays our exit, and may be missing. */
 function startSilently(file: string, args: readonly string[]) {
   try {
@@ -31,8 +33,13 @@ export function keepAwake(platform: NodeJS.Platform = process.platform): () => v
   probe?.on('close', (code) => {
     if (code !== 0 || isReleased) return;
     const flags = help.includes(noPromptFlag) ? [noPromptFlag] : [];
-    const terms = ['--what=sleep', '--who=talos-tui', '--why=A node is being changed'];
-    inhibitor = startSilently('systemd-inhibit', [...flags, ...terms, 'cat']);
+    const inhibit = (what: string) =>
+      startSilently('systemd-inhibit', [...flags, `--what=${what}`, ...inhibitorLabels, 'cat']);
+    inhibitor = inhibit('sleep');
+    // Over SSH, logind's policy refuses to block sleep, but lets anyone keep the computer from counting as idle.
+    inhibitor?.on('exit', () => {
+      if (!isReleased) inhibitor = inhibit('idle');
+    });
   });
   return () => {
     isReleased = true;

@@ -44,6 +44,14 @@ it.each([
   await untilLogged(/ended/);
 });
 
+it('blocks idleness instead if it may not block sleep, as over SSH', async () => {
+  const untilLogged = installInhibitors({ body: '[ "$1" = --what=sleep ] && exit 1; /bin/cat' });
+  const release = keepAwake('linux');
+  await untilLogged(/^--what=sleep .*\n--what=idle .* cat\n$/);
+  release();
+  await untilLogged(/ended/);
+});
+
 it.each(['talosctl ends', 'it is killed'])("ends the supervisor's inhibitor when %s", async (how) => {
   const untilLogged = installInhibitors();
   const lab = await beginStep(true);
@@ -55,7 +63,7 @@ it.each(['talosctl ends', 'it is killed'])("ends the supervisor's inhibitor when
 
 it.each([
   ['missing', { names: [] }, true, /^$/],
-  ['refused', { body: 'echo denied >&2; exit 1' }, true, /^.*cat\n$/],
+  ['refused', { body: 'echo denied >&2; exit 1' }, true, /^--what=sleep .*cat\n--what=idle .*cat\n$|^-i -s cat\n$/],
   ['not wanted', {}, false, /^$/],
 ])('runs a step silently if the inhibitor is %s', async (_, options, isWanted, pattern) => {
   const untilLogged = installInhibitors(options);
