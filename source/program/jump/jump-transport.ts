@@ -23,14 +23,14 @@ import { createProcessRunner } from '../../talosctl/process-runner.ts';
 import type { TalosctlRunner } from '../../talosctl/runner.ts';
 import { getStepInputOption, getTalosctlEnvironment, getTalosIdentity, type Transport } from '../transport.ts';
 
-/** A socket path is limited to about 100 characters, of which ssh needs 17 and our own names need 27. */
-const maxSocketFolderLength = 60;
+/** On a Mac, a socket path may have 103 bytes, of which ssh needs 17 and our own names need 28. */
+const maxSocketFolderBytes = 58;
 
 /** Returns the parent of the folder that will hold the SSH control socket. */
 function findSocketFolder(): string {
   const runtime = process.env.XDG_RUNTIME_DIR;
   const folders = [...(runtime && path.isAbsolute(runtime) ? [runtime] : []), tmpdir()];
-  return folders.find((one) => one.length <= maxSocketFolderLength) ?? '/tmp';
+  return folders.find((folder) => Buffer.byteLength(folder) <= maxSocketFolderBytes) ?? '/tmp';
 }
 
 /** Creates the connection to the jump host without opening it. */
