@@ -1,4 +1,4 @@
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import process from 'node:process';
 import { type IPty, spawn as spawnInPty } from '@lydell/node-pty';
@@ -44,6 +44,11 @@ export function readProcessFile(file: string): string {
 
 /** As in proc(5): R, S, Z and so on. It is empty if there is no such process. */
 export function readProcessState(pid: number): string {
+  // A Mac has no /proc.
+  if (process.platform !== 'linux')
+    return spawnSync('/bin/ps', ['-o', 'stat=', '-p', `${pid}`], { encoding: 'utf8' })
+      .stdout.trim()
+      .charAt(0);
   const stat = readProcessFile(`${pid}/stat`);
   return stat.charAt(stat.lastIndexOf(')') + 2);
 }

@@ -1,9 +1,10 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readFileSync } from 'node:fs';
+import { existsSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, it } from 'vitest';
+import { isRunning } from '../helpers/computer.ts';
 
 const guard = path.resolve('source/talosctl/cleanup-guard.ts');
 
@@ -22,29 +23,18 @@ const parent = (folder: string) => `
   console.log(JSON.stringify([left, deaf, released]));
   setInterval(() => {}, 1000);`;
 
-const isAlive = (pid: number): boolean => {
-  try {
-    return !readFileSync(`/proc/${pid}/stat`, 'utf8').includes(') Z ');
-  } catch {
-    return false;
-  }
-};
-
-it.runIf(process.platform === 'linux')(
-  'kills leftover process groups and removes temporary folders when talos-tui is killed',
-  async () => {
-    const folder = mkdtempSync(path.join(tmpdir(), "talos-tui it's "));
-    const killed = spawn(process.execPath, ['--input-type=module', '-e', parent(folder)], {
-      // Whoever has little in his PATH is no exception.
-      env: { PATH: '/nowhere' },
-    });
-    const [reported] = await once(killed.stdout, 'data');
-    const [left, deaf, released] = JSON.parse(String(reported));
-    expect([left, deaf, released].map(isAlive)).toEqual([true, true, true]);
-    killed.kill('SIGKILL');
-    await expect.poll(() => [left, deaf].some(isAlive), { timeout: 60_000 }).toBe(false);
-    expect(existsSync(folder)).toBe(false);
-    expect(isAlive(released)).toBe(true);
-    process.kill(-released, 'SIGKILL');
-  },
-);
+it('kills leftover process groups and removes temporary folders when talos-tui is killed', async () => {
+  const folder = mkdtempSync(path.join(tmpdir(), "talos-tui it's "));
+  const killed = spawn(process.execPath, ['--input-type=module', '-e', parent(folder)], {
+    // Whoever has little in his PATH is no exception.
+    env: { PATH: '/nowhere' },
+  });
+  const [reported] = await once(killed.stdout, 'data');
+  const [left, deaf, released] = JSON.parse(String(reported));
+  expect([left, deaf, released].map(isRunning)).toEqual([true, true, true]);
+  killed.kill('SIGKILL');
+  await expect.poll(() => [left, deaf].some(isRunning), { timeout: 60_000 }).toBe(false);
+  expect(existsSync(folder)).toBe(false);
+  expect(isRunning(released)).toBe(true);
+  process.kill(-released, 'SIGKILL');
+});

@@ -1,7 +1,7 @@
-import { existsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { expect, it } from 'vitest';
 import { type LocalProgram, runLocalProgram } from '../../source/talosctl/child-process.ts';
+import { isRunning } from '../helpers/computer.ts';
 
 const run = (parts: Partial<LocalProgram>) =>
   runLocalProgram({
@@ -31,5 +31,6 @@ it('reports a missing program, a missing folder or a timeout', async () => {
   const late = await run({ arguments: ['-c', 'sleep 600 & echo $!; wait'], timeoutMs: 500 });
   expect(late.failure?.message).toBe('no response within 0.5 s');
   // What it has started ends with it.
-  expect(existsSync(`/proc/${late.stdout.trim()}/exe`)).toBe(false);
+  expect(late.stdout).toMatch(/^\d+\n$/);
+  await expect.poll(() => isRunning(Number(late.stdout))).toBe(false);
 });
