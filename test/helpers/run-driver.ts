@@ -7,8 +7,7 @@ import { openRunPractice, type RunPractice, type RunPracticeOptions } from './ru
 const upgrade = ['upgrade', '--to', 'v1.13.3'];
 
 /** Whoever sits before the wizard: reads the screen, and types what is asked for. */
-export interface RunDriver {
-  readonly lab: RunPractice;
+interface WizardDriver {
   readonly terminal: Terminal;
   /** Until it is on the screen. */
   readonly sees: (expectation: Expectation) => Promise<void>;
@@ -29,7 +28,13 @@ export interface RunDriver {
   readonly quit: () => Promise<Exit>;
 }
 
-export function drive(lab: RunPractice, terminal: Terminal): RunDriver {
+export interface RunDriver extends WizardDriver {
+  readonly lab: RunPractice;
+}
+
+export const drive = (lab: RunPractice, terminal: Terminal): RunDriver => ({ lab, ...driveWizard(terminal) });
+
+export function driveWizard(terminal: Terminal): WizardDriver {
   const sees = (expectation: Expectation): Promise<void> => terminal.waitFor(expectation);
 
   /** Enter comes by itself: what comes together with others is taken for pasted. */
@@ -61,7 +66,6 @@ export function drive(lab: RunPractice, terminal: Terminal): RunDriver {
   }
 
   return {
-    lab,
     terminal,
     sees,
     asked,
