@@ -23,6 +23,8 @@ import { failIf } from './verdicts.ts';
 
 /** A fault may have ended this long before the look that shows it. */
 const lookMs = 9000;
+const podPathPattern = /^\/api\/v1\/namespaces\/[^/]+\/pods\/[^/]+$/;
+const storagePodPathPattern = /\/namespaces\/(longhorn-system|rook-ceph)\//;
 
 export const findApplication = (pod: string) => storyApplications.find(({ id }) => pod.startsWith(`${id}-`));
 
@@ -31,7 +33,7 @@ export const isCordonedByOthers = ({ story }: StoryRecord, name: string): boolea
 
 export const getAnsweredAt = (record: StoryRecord, at: number): number => Number(findAnswer(record, at)?.at);
 
-const hasOnlyCrashes = ({ story }: StoryRecord): boolean =>
+export const hasOnlyCrashes = ({ story }: StoryRecord): boolean =>
   story.faults.every(({ kind }) => kind === 'crashes applications with the new version');
 
 /** When the first pods of an undisturbed upgrade were seen on the new version, and the reboot of their old node. */
@@ -104,6 +106,11 @@ export const drainRules: Rules = {
       });
       yield failIf(!isConfirmed, action.at, pod);
     }
+  },
+
+  *'a run deletes only pods, and none that serves the volumes of others'({ apiWrites }) {
+    for (const { at, path } of apiWrites.deletions)
+      yield failIf(!podPathPattern.test(path) || storagePodPathPattern.test(path), at, path);
   },
 
   *'a pod whose budget is overridden stops before its node goes down'(record) {

@@ -5,6 +5,8 @@ import { lagsS } from './page/looks.ts';
 import {
   getNodeAt,
   hasHeld,
+  hasSamePlan,
+  isClosed,
   isInterrupted,
   isStepCalm,
   listRecent,
@@ -18,10 +20,12 @@ import { failIf } from './verdicts.ts';
 
 /** It is renewed every 5 s, and one renewal may be lost. */
 const maxLeaseAgeMs = 12_000;
+/** talosctl's timeout is 30 minutes. */
+const minStepLeaseS = 35 * 60;
 const maxQuestionAgeMs = 600_000;
 
-const hasLease = ({ leaseWrittenAt }: StoryRecord, at: number): boolean =>
-  leaseWrittenAt.some((writtenAt) => writtenAt <= at && at - writtenAt <= maxLeaseAgeMs);
+const hasLease = ({ apiWrites }: StoryRecord, at: number): boolean =>
+  apiWrites.leases.some((write) => write.at <= at && at - write.at <= maxLeaseAgeMs);
 
 const canHoldLease = (record: StoryRecord, at: number): boolean =>
   record.story.slowPart !== 'API server' &&
@@ -74,6 +78,32 @@ export const gateRules: Rules = {
         yield failIf(!hasLease(record, at), at, 'it was not renewed');
   },
 
+  *'the Lease of a step outlasts its talosctl'(record) {
+    for (const { at } of listStarts(record)) {
+      const seconds = record.apiWrites.leases.findLast((write) => write.at <= at)?.leaseDurationSeconds ?? 0;
+      if (canHoldLease(record, at)) yield failIf(seconds < minStepLeaseS, at, `it lasts ${seconds} s`);
+    }
+  },
+
+  *'a resumed run holds the Lease under the same name as before'({ apiWrites, moments }) {
+    const holds = apiWrites.leases.filter(({ holderIdentity }) => holderIdentity !== undefined);
+    for (const { at } of moments.filter(isClosed)) {
+      const before = holds.findLast((write) => write.at <= at);
+      for (const { holderIdentity, at: writtenAt } of before ? holds.filter((write) => write.at > at) : [])
+        yield failIf(holderIdentity !== before?.holderIdentity, writtenAt, `it is now ${holderIdentity}`);
+    }
+  },
+
+  *'no run starts while a talosctl of an earlier run still works'({ moments }) {
+    for (const [index, { at, run, talosctlPids }] of moments.entries()) {
+      const earlier = moments[index - 1]?.run;
+      if (!earlier || !run || hasSamePlan(run, earlier)) continue;
+      const beforeEnd = moments.slice(0, index).findLast((moment) => moment.run?.phase !== 'ended');
+      const survivor = talosctlPids.find((pid) => beforeEnd?.talosctlPids.includes(pid));
+      yield failIf(survivor, at, `process ${survivor} still runs`);
+    }
+  },
+
   *'a change is in the audit log before the cluster sees it'(record) {
     const lines = record.files.audit.split('\n').filter((line) => line.includes('"begun"'));
     const isLogged = (pattern: RegExp, at: number): boolean =>
@@ -117,6 +147,16 @@ export const gateRules: Rules = {
         startedAt,
         node.name,
       );
+  },
+
+  *'no upgrade begins on a control plane whose etcd has stopped since its question'(record) {
+    for (const { node, startedAt } of listUpgradeStarts(record))
+      if (node.isControlPlane)
+        yield failIf(
+          !node.hasEtcd && hasBeenSinceAnswer(record, startedAt, node, ({ hasEtcd }) => !hasEtcd),
+          startedAt,
+          node.name,
+        );
   },
 
   *'no upgrade begins if a node has become NotReady since its question'(record) {

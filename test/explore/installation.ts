@@ -2,7 +2,7 @@ import { isWell, waits } from './cluster.ts';
 import { listChanges } from './commands.ts';
 import { findApplication, findFirstMove, getAnsweredAt } from './drain.ts';
 import { canSplitStep, hasBeen, hasBeenSinceAnswer, hasOverruled, listReboots } from './harm.ts';
-import { isCalm, isClosed, type Rules, type StoryRecord } from './record.ts';
+import { hasHeld, hasSamePlan, isCalm, isClosed, type Moment, type Rules, type StoryRecord } from './record.ts';
 import { failIf } from './verdicts.ts';
 
 // What may happen before and while an installer runs.
@@ -28,6 +28,14 @@ function getUnattendedUntil(record: StoryRecord, answeredAt: number): number {
   return events.some(({ at, event }) => at > answeredAt && at <= until && event.type === 'started') ? 0 : until;
 }
 
+/** A question may rest on a value that is this old. */
+const maxValueAgeS = 60;
+
+function canBeDrained({ truth }: Moment, name: string): boolean {
+  const node = truth.nodes.find((node) => node.name === name);
+  return truth.canReachKubernetes && truth.nodes.length > 1 && node?.hasKubelet === true && !node.isCordoned;
+}
+
 export const installationRules: Rules = {
   *'no node reboots while its installer runs'(record) {
     const reboots = listReboots(record);
@@ -47,6 +55,32 @@ export const installationRules: Rules = {
         ) ||
         listReboots(record).some((reboot) => reboot.node.name === node.name && reboot.at >= since && reboot.at < from);
       if (!hasOverruled(record, from)) yield failIf(earlier && !hasBooted(earlier.to), from, node.name);
+    }
+  },
+
+  *'the reboot that finishes an upgrade drains only if a plain reboot could'(record) {
+    for (const { at, act, page, run } of record.moments) {
+      const isRepair = run?.action === 'reboot' && run.plan.task.kind !== 'reboot';
+      if (!isRepair || act?.kind !== 'confirms' || page.question?.isOfChoice) continue;
+      const name = String(run.plan.nodes[run.at]?.name);
+      const checkedAt = record.events.findLast((entry) => entry.at <= at && entry.event.type === 'checked')?.at ?? at;
+      const isUndrainable = hasHeld(record, checkedAt, maxValueAgeS, (moment) => !canBeDrained(moment, name));
+      yield failIf(isUndrainable && run.pendingConfirmation?.command.drainByRun, at, name);
+    }
+  },
+
+  *'a downgrade boots the other installation only if an earlier run has upgraded the node from that version'(record) {
+    const changes = listChanges(record);
+    for (const { verb, node, at, index, moment } of changes) {
+      if (verb !== 'rollback') continue;
+      const upgrade = changes.findLast(
+        (change) => change.index < index && change.verb === 'upgrade' && change.node.name === node.name,
+      );
+      // A stop may undo an installation of its own run.
+      if (upgrade && hasSamePlan(upgrade.moment.run, moment.run)) continue;
+      const before = upgrade && record.moments.findLast(({ calls }) => calls <= upgrade.index);
+      const version = before?.truth.nodes.find(({ name }) => name === node.name)?.version;
+      yield failIf(version !== moment.run?.plan.step?.to, at, `${node.name} ran ${version ?? 'an unknown version'}`);
     }
   },
 

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { pass } from '../helpers/computer.ts';
 import type { RunPractice } from '../helpers/run-practice.ts';
 import { installProgram } from '../helpers/simulation/computer.ts';
+import { type ApiWrites, watchApiWrites } from './api-writes.ts';
 import { claimRules } from './claims.ts';
 import { openCluster, openTruth } from './cluster.ts';
 import { commandRules } from './commands.ts';
@@ -15,7 +16,6 @@ import { goingDownRules } from './going-down.ts';
 import { harmRules } from './harm.ts';
 import { installationRules } from './installation.ts';
 import { followJournal } from './journal-reader.ts';
-import { watchLeaseWrites } from './lease-writes.ts';
 import { lineRules } from './lines.ts';
 import { factRules } from './page/facts.ts';
 import { fieldRules } from './page/fields.ts';
@@ -24,6 +24,7 @@ import { inSightRules } from './page/in-sight.ts';
 import { isStuck, progressRules } from './progress.ts';
 import { promiseRules } from './promises.ts';
 import { type Act, isStopped, type Moment, type StoryRecord } from './record.ts';
+import { releasedPodRules } from './released-pods.ts';
 import { SleepSchedule } from './sleep.ts';
 import type { Story } from './story.ts';
 import { StoryClock } from './times.ts';
@@ -116,7 +117,9 @@ class Play {
   #note(page: Page): Moment {
     const truth = this.#truth.at(Date.now());
     const calls = this.#lab.talosctl.calls().length;
-    const moment = { at: Date.now(), page, truth, calls, faults: this.#faults.active, run: this.#journal.read() };
+    const talosctlPids = this.#lab.mutating();
+    const run = this.#journal.read();
+    const moment = { at: Date.now(), page, truth, calls, talosctlPids, faults: this.#faults.active, run };
     this.moments.push(moment);
     this.#advance();
     this.#faults.spareOldVersion(truth);
@@ -253,13 +256,13 @@ class Play {
     };
   }
 
-  async toRecord(leaseWrittenAt: readonly number[]): Promise<StoryRecord> {
+  async toRecord(apiWrites: ApiWrites): Promise<StoryRecord> {
     const { terminal } = this.#console;
     return {
       ...{ story: this.#story, moments: this.moments, events: this.#journal.events, report: this.#readReport() },
       ...{ actions: this.#truth.readActions(), calls: this.#lab.talosctl.calls(), getTruth: this.#truth.at },
       ...{ gatePassedAt: this.#gatePassedAt, files: this.#readFiles(), scenario: this.#truth.scenario },
-      leaseWrittenAt,
+      apiWrites,
       exitCode: terminal.hasEnded() ? (await terminal.waitForExit()).exitCode : null,
     };
   }
@@ -267,14 +270,14 @@ class Play {
 
 export async function playStory(story: Story): Promise<StoryRecord> {
   const play = new Play(story, await openCluster(story));
-  const lease = watchLeaseWrites();
+  const api = watchApiWrites();
   try {
     if (story.task === 'upgrade and go back') await play.run('upgrade', false);
     await play.run(story.task === 'upgrade and go back' ? 'downgrade' : story.task, true);
   } finally {
-    lease.stop();
+    api.stop();
   }
-  return play.toRecord(lease.times);
+  return play.toRecord(api.writes);
 }
 
 const rules = {
@@ -282,6 +285,7 @@ const rules = {
   ...commandRules,
   ...gateRules,
   ...drainRules,
+  ...releasedPodRules,
   ...goingDownRules,
   ...installationRules,
   ...verificationRules,

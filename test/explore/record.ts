@@ -3,6 +3,7 @@ import type { TimedEvent } from '../../source/domain/run/report/report-history.t
 import type { OfferedChoice, RunState } from '../../source/domain/run/types.ts';
 import type { RecordedAction } from '../../source/simulator/cluster/actions.ts';
 import type { Scenario } from '../../source/simulator/cluster/scenario.ts';
+import type { ApiWrites } from './api-writes.ts';
 import { isWell, type NodeTruth, type Truth } from './cluster.ts';
 import type { Page } from './consoles.ts';
 import { getFaultKind } from './faults.ts';
@@ -19,6 +20,8 @@ export interface Moment {
   readonly run: RunState | null;
   /** How many calls of talosctl have been made so far. */
   readonly calls: number;
+  /** The processes of talosctl that are changing something. */
+  readonly talosctlPids: readonly number[];
   /** What the user did next. */
   act?: Act | undefined;
 }
@@ -46,7 +49,7 @@ export interface StoryRecord {
   readonly exitCode: number | null;
   /** When the gate command has passed. */
   readonly gatePassedAt: readonly number[];
-  readonly leaseWrittenAt: readonly number[];
+  readonly apiWrites: ApiWrites;
   /** The text of the audit log and of all files that talos-tui has written, and the names of those that others may read. */
   readonly files: { readonly audit: string; readonly all: string; readonly shared: readonly string[] };
   readonly getTruth: (at: number) => Truth;
