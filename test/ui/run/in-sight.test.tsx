@@ -36,21 +36,24 @@ it('gives a note a row that lesser facts would have filled', async () => {
   expect(getHeight()).toBe(full - 1);
 });
 
-it('says what an installation waits for, once it is late', async () => {
+it.each([
+  ['install', 'for the installer to finish'],
+  ['drain', 'for the drain to finish'],
+] as const)('says what the step "%s" waits for, once it is late', async (name, text) => {
   const run = getRunProgress(runViews.working) ?? expect.unreachable();
-  const steps = [{ name: 'install', state: 'running', text: null, startedAt: readAt, endedAt: null }] as const;
-  const installing = {
+  const steps = [{ name, state: 'running', text: null, startedAt: readAt, endedAt: null }] as const;
+  const working = {
     ...run,
     milestones: null,
     step: run.step && { ...run.step, startedAt: readAt, reported: { ...reported, steps } },
   };
-  const { screen } = (await openRunPage(run.state, {}, installing)).app;
+  const { screen } = (await openRunPage(run.state, {}, working)).app;
   const state = { ...run.state, nodes: run.state.nodes.map((one) => ({ ...one, observation: null })) };
   const findWaits = (ms: number) =>
-    layoutRunPage(screen, { ...installing, state }, 80, 22, readAt + ms).facts.find(({ label }) => label === 'waiting')
+    layoutRunPage(screen, { ...working, state }, 80, 22, readAt + ms).facts.find(({ label }) => label === 'waiting')
       ?.items;
   expect(findWaits(1000)).toBeUndefined();
-  expect(findWaits(900_000)).toEqual(['for the installer to finish']);
+  expect(findWaits(900_000)).toEqual([text]);
 });
 
 it('shortens a text that would push the choices out of sight, but not on a larger terminal', async () => {

@@ -100,9 +100,19 @@ function listWaitFacts(input: RunPageInput, own: readonly string[]): readonly Fa
 /** talosctl sees a node return a few seconds before the run's next reading does. */
 const readingLagMs = 10_000;
 
+/** A drain has nothing to report between its stages, or just after the computer has slept. */
+const isDrainExplained = (input: RunPageInput, now: number): boolean =>
+  [...listDrainFacts(input, now), ...listWaitFacts(input, [])].some(({ items }) => items.length > 0);
+
 /** The node still responds, and nothing else says what these steps wait for. */
-function describeLateWait({ node }: CurrentStep, step: PageStep | undefined): readonly string[] {
+function describeLateWait(
+  input: RunPageInput,
+  { node }: CurrentStep,
+  step: PageStep | undefined,
+  now: number,
+): readonly string[] {
   if (!step?.isLate) return [];
+  if (step.name === 'move pods') return isDrainExplained(input, now) ? [] : ['for the drain to finish'];
   if (step.name === 'install') return ['for the installer to finish'];
   return step.name === 'reboot' ? [`for ${node.name} to go down`] : [];
 }
@@ -142,7 +152,7 @@ function listNodeWaits(
   const services = listAwaitedServices(turn, step);
   if (services.length > 0) return [`for ${joinFirst(services, 4)} to be healthy`];
   return [
-    ...describeLateWait(turn, step),
+    ...describeLateWait(input, turn, step, now),
     ...(isDue ? listNodeReasons(state, turn) : []),
     ...(observation?.lacks ?? []),
   ];
