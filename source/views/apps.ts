@@ -23,7 +23,8 @@ import { memoize } from '../state/selectors.ts';
 import { exitCodes } from '../text/errors.ts';
 import { listAppDetails } from './app-details.ts';
 import { unknownText } from './format.ts';
-import type { SheetColumn, SheetRow, SheetSection, SheetTone } from './sheet.ts';
+import type { SheetColumn, SheetRow, SheetSection } from './sheet.ts';
+import type { Tone } from './tone.ts';
 import type { CommandReport, ViewDefinition, ViewInput } from './view.ts';
 
 /** An application, or one of its pods. */
@@ -86,15 +87,15 @@ const columns: readonly SheetColumn[] = [
 /** On a narrow screen, the reason for trouble matters more than the usage. */
 const columnsForTrouble = columns.map((one) => (one.grows ? { ...one, min: 36 } : one));
 
-function describeUpStatus({ isTroubled, reason, ready, pods }: Application): readonly [string, SheetTone] {
+function describeUpStatus({ isTroubled, reason, ready, pods }: Application): readonly [string, Tone] {
   if (isTroubled) return [`${appGlyphs.up} ${reason}`, 'warning'];
   // It is being scaled to zero, or is a DaemonSet whose nodes are all down.
-  return ready === 0 ? [`– ${pods[0]?.problem ?? 'no pod is wanted'}`, 'dim'] : ['● up', 'good'];
+  return ready === 0 ? [`– ${pods[0]?.problem ?? 'no pod is wanted'}`, 'dim'] : ['● up', 'passed'];
 }
 
-function describeStatus({ app, pod }: AppRow, { cluster, now }: Input): readonly [string, SheetTone] {
+function describeStatus({ app, pod }: AppRow, { cluster, now }: Input): readonly [string, Tone] {
   if (!getCurrentApps(cluster)) return ['? not seen', 'dim'];
-  if (pod) return pod.problem === null ? ['● ready', 'good'] : [`✖ ${pod.problem}`, 'bad'];
+  if (pod) return pod.problem === null ? ['● ready', 'passed'] : [`✖ ${pod.problem}`, 'blocked'];
   if (cluster.muted?.includes(getAppMuteId(app.key))) return [`– muted, ${describeAppState(app, now)}`, 'dim'];
   if (app.state === 'up') return describeUpStatus(app);
   if (!app.isTroubled) return [`… ${app.isRollingOut && !app.isFiller ? 'rolling out' : app.reason}`, 'plain'];
@@ -102,7 +103,7 @@ function describeStatus({ app, pod }: AppRow, { cluster, now }: Input): readonly
     ? `since ${app.blame.node} got ${app.blame.change.to}`
     : formatWholeUnit(now - app.since);
   const lasted = now - app.since < minuteMs && !app.blame?.isProven ? '' : `${since}: `;
-  return [`${appGlyphs[app.state]} ${lasted}${app.reason}`, app.state === 'down' ? 'bad' : 'warning'];
+  return [`${appGlyphs[app.state]} ${lasted}${app.reason}`, app.state === 'down' ? 'blocked' : 'warning'];
 }
 
 function toSheetRow(row: AppRow, input: Input): SheetRow {
@@ -173,7 +174,7 @@ export const appsView: ViewDefinition<AppRow, AppListState> & CommandReport<AppL
   getTitle: getKey,
   table: ({ cluster, viewState }) => buildTable(cluster)(viewState),
   verdict: ({ cluster, viewState }) => ({
-    severity: 'plain',
+    mood: 'plain',
     text: [summarizeApps(cluster)?.text, `by ${viewState.sort}`].filter(Boolean).join(' · '),
   }),
   remarks: (input) => describeUnseen(input).map((text) => ({ label: null, text, tone: 'dim' })),

@@ -8,7 +8,8 @@ import { selectClusterVerdict, selectNodeVerdict, selectSymptoms } from '../stat
 import { selectNodes, selectTalosVersions } from '../state/selectors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { unknownText } from './format.ts';
-import type { DetailLine, SheetRow, SheetTone } from './sheet.ts';
+import type { DetailLine, SheetRow } from './sheet.ts';
+import type { Tone } from './tone.ts';
 import type { ViewDefinition } from './view.ts';
 
 const maxListedReasons = 5;
@@ -37,13 +38,13 @@ function getContextCheck(cluster: ClusterState, { isCurrent, check }: ContextEnt
 }
 
 const styleByHealth = {
-  healthy: ['●', 'good'],
+  healthy: ['●', 'passed'],
   degraded: ['▲', 'warning'],
-  unhealthy: ['✖', 'bad'],
+  unhealthy: ['✖', 'blocked'],
   unknown: ['○', 'plain'],
 } as const;
 
-const getCheckTone = (check: ContextCheck): SheetTone =>
+const getCheckTone = (check: ContextCheck): Tone =>
   check.kind === 'checked' ? styleByHealth[check.health][1] : 'plain';
 
 function healthCell(check: ContextCheck): string {
@@ -74,7 +75,7 @@ function contextDetails(entry: ContextEntry, check: ContextCheck, now: number): 
     check.kind === 'checked' ? check.summary : check.kind === 'unknown' ? `unknown: ${check.reason}` : 'checking';
   const versions = check.kind === 'checked' ? check.versions.join(', ') : '';
   return [
-    ...(problem === null ? [] : [{ label: null, text: sanitizeLine(problem), tone: 'bad' } as const]),
+    ...(problem === null ? [] : [{ label: null, text: sanitizeLine(problem), tone: 'blocked' } as const]),
     { label: 'health', text: sanitizeLine(healthText), tone: getCheckTone(check) },
     { label: 'Talos', text: versions || 'unknown' },
     certificateDetail(entry, now),
@@ -126,10 +127,10 @@ export const contextsView: ViewDefinition<ContextEntry, ContextListState> = {
   waiting: () => [],
   verdict: ({ viewState: { entries } }) => ({
     text: entries === null ? 'reading the talosconfig' : `${entries.length} in the talosconfig`,
-    severity: 'plain',
+    mood: 'plain',
   }),
   remarks: ({ viewState: { failure } }) =>
-    failure === null ? [] : [{ label: null, text: `✖ ${sanitizeLine(failure)}`, tone: 'bad' }],
+    failure === null ? [] : [{ label: null, text: `✖ ${sanitizeLine(failure)}`, tone: 'blocked' }],
   table(input) {
     const rows = contextsView.rows(input);
     const hasMarks = rows.some(({ production, readOnly }) => production || readOnly);

@@ -2,6 +2,7 @@ import { formatExactTimeSince } from '../domain/base/age.ts';
 import { talosTuiLine } from '../domain/base/command-line.ts';
 import { formatNameList, pluralize } from '../domain/base/count-text.ts';
 import { keyLabel } from '../domain/base/custom-keys.ts';
+import type { Answer } from '../domain/base/frame.ts';
 import { loadingState } from '../domain/base/loaded.ts';
 import { hasTrait, isApplicationFinding } from '../domain/cluster/status/finding-kinds.ts';
 import type { RecentChange } from '../domain/doctor/causes/changes-before.ts';
@@ -33,7 +34,7 @@ import { dueReleaseLines, summarizeDueReleases, upgradeKeyHint } from './release
 import type { DetailLine, SheetColumn, SheetRow, SheetSection } from './sheet.ts';
 import { describeStorage, listStorageDetails } from './storage.ts';
 import { doctorFindingDetails } from './tabs/diagnostics-tab.ts';
-import type { CommandReport, ViewDefinition, ViewInput, ViewVerdict } from './view.ts';
+import type { CommandReport, ViewDefinition, ViewInput } from './view.ts';
 
 type DoctorInput = ViewInput<DoctorState>;
 
@@ -285,25 +286,25 @@ function outageSuffixText(findings: readonly DoctorFinding[]): string {
   return isDown ? '; the Kubernetes API is down' : '';
 }
 
-function getDoctorVerdict(input: DoctorInput): ViewVerdict {
+function getDoctorVerdict(input: DoctorInput): Answer {
   const groups = listFindingGroups(input);
   if (groups.length === 0) {
-    if (!isReadingComplete(input)) return { text: 'looking …', severity: 'not known' };
+    if (!isReadingComplete(input)) return { text: 'looking …', mood: 'unknown' };
     const { starting, unread } = toDiagnosis(input);
     const { length } = starting;
     if (unread.failed.length > 0)
-      return { text: `cannot read ${formatNameList(unread.failed)}; no other problem found`, severity: 'not known' };
+      return { text: `cannot read ${formatNameList(unread.failed)}; no other problem found`, mood: 'unknown' };
     if (length === 0 && unread.outOfReach.length > 0)
-      return { text: 'no problem found in what could be read', severity: 'not known' };
+      return { text: 'no problem found in what could be read', mood: 'unknown' };
     return length === 0
-      ? { text: 'nothing is wrong', severity: 'fine' }
+      ? { text: 'nothing is wrong', mood: 'done' }
       : {
           text: `too early to assess ${pluralize(length, 'node')}; nothing else is wrong`,
-          severity: 'not known',
+          mood: 'unknown',
         };
   }
   const findings = listDoctorRows(input).map(({ finding }) => finding);
-  const isSevere = getMostSevereStyle(findings).tone === 'bad';
+  const isSevere = getMostSevereStyle(findings).tone === 'blocked';
   const applicationCount = groups.filter(({ cause }) => isApplicationFinding(cause)).length;
   const counts = [
     groups.length > applicationCount
@@ -311,7 +312,7 @@ function getDoctorVerdict(input: DoctorInput): ViewVerdict {
       : 'no problem with the cluster',
     ...(applicationCount > 0 ? [pluralize(applicationCount, 'application problem')] : []),
   ];
-  return { text: `${counts.join('; ')}${outageSuffixText(findings)}`, severity: isSevere ? 'grave' : 'warning' };
+  return { text: `${counts.join('; ')}${outageSuffixText(findings)}`, mood: isSevere ? 'failure' : 'warning' };
 }
 
 /** This view shows what is wrong with the cluster, why, and what to do about it. */
@@ -332,10 +333,10 @@ export const doctorView: ViewDefinition<DoctorRow, DoctorState> = {
   getTitle: ({ finding }) => finding.text,
   table: (input) => buildTable(input, listPageRows(input), pageRowDetails),
   verdict(input) {
-    const { text, severity } = getDoctorVerdict(input);
+    const { text, mood } = getDoctorVerdict(input);
     // Progress goes in the title, because a line that appears and disappears would move the rows.
     const isPending = listFindingGroups(input).length > 0 && pendingCheckDetails(input).length > 0;
-    return { text: isPending ? `${text}; still looking …` : text, severity };
+    return { text: isPending ? `${text}; still looking …` : text, mood };
   },
   remarks: (input) =>
     listPageRows(input).length === 0

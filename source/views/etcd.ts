@@ -1,6 +1,7 @@
 import type { ActionRequest } from '../domain/actions/types.ts';
 import { formatTimeSince } from '../domain/base/age.ts';
 import { formatBytes } from '../domain/base/bytes.ts';
+import type { Answer } from '../domain/base/frame.ts';
 import { getLastValue } from '../domain/base/loaded.ts';
 import { maxRaftLagEntries } from '../domain/cluster/etcd/etcd.ts';
 import {
@@ -26,14 +27,15 @@ import { selectFullDiagnosis, toFullDoctorInput } from '../state/findings.ts';
 import { selectEtcd, selectEtcdDoubt, selectMembers, selectNodes } from '../state/selectors.ts';
 import { exitCodes } from '../text/errors.ts';
 import { unknownText } from './format.ts';
-import type { DetailLine, SheetColumn, SheetRow, SheetSection, SheetTone } from './sheet.ts';
+import type { DetailLine, SheetColumn, SheetRow, SheetSection } from './sheet.ts';
 import type { TabDefinition } from './tabs/tab.ts';
-import type { CommandReport, ReportSection, ViewDefinition, ViewVerdict } from './view.ts';
+import type { Tone } from './tone.ts';
+import type { CommandReport, ReportSection, ViewDefinition } from './view.ts';
 
 /** The glyph, colour and label all convey the same status, so that each works without the others. */
-const styleByMemberStatus: Readonly<Record<EtcdMemberHealth, readonly [glyph: string, tone: SheetTone]>> = {
-  healthy: ['●', 'good'],
-  unhealthy: ['✖', 'bad'],
+const styleByMemberStatus: Readonly<Record<EtcdMemberHealth, readonly [glyph: string, tone: Tone]>> = {
+  healthy: ['●', 'passed'],
+  unhealthy: ['✖', 'blocked'],
   'not known': ['?', 'warning'],
   'not allowed': ['–', 'dim'],
   reading: ['…', 'dim'],
@@ -127,7 +129,7 @@ function memberProblemDetails(
     alarm === 'CORRUPT' && all.every((one) => one.alarms.includes(alarm)) ? allCorruptRemedy : getAlarmRemedy(alarm);
   const others = status?.errors.filter((error) => error !== reason) ?? [];
   const [glyph, tone] = styleByMemberStatus[health];
-  const textDetail = (text: string, lineTone: SheetTone = 'plain'): DetailLine => ({
+  const textDetail = (text: string, lineTone: Tone = 'plain'): DetailLine => ({
     label: null,
     text,
     tone: lineTone,
@@ -138,7 +140,7 @@ function memberProblemDetails(
       ? []
       : [textDetail(`${glyph} ${label ?? ''}${gap}${since}`, tone)]),
     ...(isCatchingUp(view) ? [{ label: 'what to do', text: catchUpRemedy }] : []),
-    ...others.map((error) => textDetail(`✖ ${error}`, 'bad')),
+    ...others.map((error) => textDetail(`✖ ${error}`, 'blocked')),
     ...alarms.flatMap((alarm) => [textDetail(`▲ alarm ${alarm}`, 'warning'), textDetail(`  → ${getAdvice(alarm)}`)]),
   ];
 }
@@ -254,20 +256,20 @@ function buildQuotaRemarks(cluster: ClusterState): readonly DetailLine[] {
 }
 
 /** Members with an alarm still count as healthy, so the alarm replaces their count. Only a lost quorum is worse. */
-function getVerdict(cluster: ClusterState): ViewVerdict {
+function getVerdict(cluster: ClusterState): Answer {
   const etcd = selectEtcd(cluster);
   const status = describeEtcd(etcd, selectEtcdDoubt(cluster));
   const alarms = new Set([
     ...(etcd.alarms ?? []).map(({ alarm }) => alarm),
     ...selectMembers(cluster).flatMap((member) => (hasAlarm(member) ? member.alarms : [])),
   ]);
-  if (alarms.size === 0 && status.severity === 'fine') {
-    if (findQuotaWarning(cluster)) return { text: `low on space; ${status.text}`, severity: 'warning' };
-    if (isQuotaInDoubt(cluster)) return { text: `quota not checked; ${status.text}`, severity: 'not known' };
+  if (alarms.size === 0 && status.mood === 'done') {
+    if (findQuotaWarning(cluster)) return { text: `low on space; ${status.text}`, mood: 'warning' };
+    if (isQuotaInDoubt(cluster)) return { text: `quota not checked; ${status.text}`, mood: 'unknown' };
   }
   if (alarms.size === 0 || !etcd.quorum?.held) return status;
   const effect = alarms.has('NOSPACE') || alarms.has('CORRUPT') ? ', so Kubernetes cannot write' : '';
-  return { text: `alarm ${[...alarms].join(' and ')}${effect}`, severity: 'grave' };
+  return { text: `alarm ${[...alarms].join(' and ')}${effect}`, mood: 'failure' };
 }
 
 const unreadMemberListText = 'member list not readable; there may be more members';
@@ -406,7 +408,7 @@ export const etcdView: ViewDefinition<EtcdMemberView> & CommandReport = {
   exitCode({ cluster }) {
     const hasStatus = selectMembers(cluster).some(({ status }) => status !== null);
     if (getLastValue(cluster.etcdMembers) === null && !hasStatus) return exitCodes.nothingRead;
-    return describeEtcd(selectEtcd(cluster)).severity === 'fine' ? exitCodes.healthy : exitCodes.notHealthy;
+    return describeEtcd(selectEtcd(cluster)).mood === 'done' ? exitCodes.healthy : exitCodes.notHealthy;
   },
   actions: [
     {

@@ -118,7 +118,7 @@ function buildExtensionsTable(input: ExtensionsInput): SheetSection {
 
 function buildDraftRemark({ isAsking, problem, edits }: ExtensionsDraft): DetailLine {
   if (isAsking) return { label: null, text: '… waiting for the Image Factory', tone: 'dim' };
-  if (problem !== null) return { label: null, text: `✖ ${problem}`, tone: 'bad' };
+  if (problem !== null) return { label: null, text: `✖ ${problem}`, tone: 'blocked' };
   if (edits.length > 0)
     return { label: null, text: `marked: ${describeSchematicEdits(edits)} · ↵ shows the new schematics` };
   const text =
@@ -144,7 +144,7 @@ export const extensionsView: ViewDefinition<ExtensionRow, ExtensionsDraft> & Com
   table: buildExtensionsTable,
   verdict: ({ nodes, cluster }) => ({
     text: pluralize(nodes.length, nodes.length < cluster.nodes.ids.length ? 'marked node' : 'node'),
-    severity: 'plain',
+    mood: 'plain',
   }),
   remarks: ({ viewState }) => [buildDraftRemark(viewState)],
   none: 'no extensions or kernel arguments',

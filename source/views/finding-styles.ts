@@ -2,7 +2,7 @@ import { findingRulesByName } from '../domain/cluster/status/finding-kinds.ts';
 import type { DoctorFinding } from '../domain/doctor/finding.ts';
 
 const styleBySeverity = {
-  bad: { glyph: '✖', tone: 'bad' },
+  bad: { glyph: '✖', tone: 'blocked' },
   warning: { glyph: '▲', tone: 'warning' },
   notice: { glyph: '–', tone: 'plain' },
 } as const;

@@ -7,7 +7,8 @@ import type { NodeRecord } from '../domain/cluster/nodes/node.ts';
 import { isLinkUp, type NetworkLink } from '../domain/tabs/network.ts';
 import type { ReadingPair } from '../domain/tabs/processes.ts';
 import type { PartReading } from '../state/tabs/tab-store.ts';
-import type { DetailLine, SheetColumn, SheetRow, SheetTone } from './sheet.ts';
+import type { DetailLine, SheetColumn, SheetRow } from './sheet.ts';
+import type { Tone } from './tone.ts';
 
 /** Builds the line under an unresponsive node: the cause, the start time, a note that its values are old, and a hint. */
 export function contactProblemText({ address, contact, facts }: NodeRecord, hasOldValues = true): string | null {
@@ -109,7 +110,7 @@ export function getLastTwoReadings<T>({ loaded, at, previous }: PartReading<T>):
 
 export interface TonedText {
   readonly text: string;
-  readonly tone?: SheetTone;
+  readonly tone?: Tone;
 }
 
 export const unknownText = '–';
@@ -153,7 +154,7 @@ export function explainMissingValue(loaded: Loaded<unknown>, { contact }: NodeRe
   const isUnresponsive = contact.state === 'failing';
   if (isUnresponsive && getLastValue(loaded) === null) return { text: '– the node is not responding', tone: 'dim' };
   if (error === null) return { text: loaded.status === 'loading' ? '… loading' : unknownText, tone: 'dim' };
-  return { text: `✖ could not be read: ${error.message}`, tone: 'bad' };
+  return { text: `✖ could not be read: ${error.message}`, tone: 'blocked' };
 }
 
 /** Describes the last value that was read, or explains why there is none. */

@@ -1,7 +1,5 @@
 import { parseRowFilter, type RowFilter } from '../text/row-filter.ts';
-
-/** A tone styles a row or a detail line. A glyph or word in the text always conveys the same meaning. */
-export type SheetTone = 'plain' | 'dim' | 'bold' | 'good' | 'warning' | 'bad';
+import type { Tone } from './tone.ts';
 
 export interface SheetColumn {
   /** Titles are in capitals, as in talosctl. */
@@ -28,7 +26,7 @@ export interface DetailLine {
   readonly label: string | null;
   /** Only the kinds `value` and `names` may have several lines. */
   readonly text: string;
-  readonly tone?: SheetTone;
+  readonly tone?: Tone;
   /**
    * A `value` comes from a file and is not rewrapped; a list shows only its first lines. A `command` is meant to be
    * copied.
@@ -75,7 +73,7 @@ export interface SheetRow {
   readonly key: string;
   /** There is one cell per column, each a single sanitised line. */
   readonly cells: readonly string[];
-  readonly tone?: SheetTone;
+  readonly tone?: Tone;
   /** The heading of the row's details. It defaults to the first cell. */
   readonly title?: string;
   /** The row is dimmed, because its values date from before its node stopped responding. */

@@ -1,4 +1,5 @@
 import type { ActionRequest } from '../domain/actions/types.ts';
+import type { Answer } from '../domain/base/frame.ts';
 import type { GuardedCommand } from '../domain/talos/roles.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import type { DetailLine, SheetSection, TabName } from './sheet.ts';
@@ -38,11 +39,6 @@ export interface CommandReport<Own = null> {
   warnings?(input: ViewInput<Own>): readonly string[];
   json(input: ViewInput<Own>): object;
   exitCode(input: ViewInput<Own>): number;
-}
-
-export interface ViewVerdict {
-  readonly text: string;
-  readonly severity: 'fine' | 'warning' | 'grave' | 'not known' | 'plain';
 }
 
 /** An action is a key that changes the cluster. The change is planned, shown and confirmed elsewhere. */
@@ -95,7 +91,7 @@ export interface ViewDefinition<Row, Own = null> {
   /** Returns true for the row on which the cursor starts. The default is the first row. */
   isInitial?(row: Row): boolean;
   table(input: ViewInput<Own>): SheetSection;
-  verdict(input: ViewInput<Own>): ViewVerdict;
+  verdict(input: ViewInput<Own>): Answer;
   /** Remarks are about the whole view, and appear below the page's title. */
   remarks(input: ViewInput<Own>): readonly DetailLine[];
   /** A key that needs a row shows this message while there are none, e.g. "no etcd members found yet". */

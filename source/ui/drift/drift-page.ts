@@ -151,8 +151,8 @@ function versionEditDetails({ edits }: DriftState): readonly DetailLine[] {
     ...(edits?.edits ?? []).flatMap(({ file, line, before, after }) => [
       toDetail(''),
       toDetail(`${sanitizeLine(file)}:${line}`, 'bold'),
-      toDetail(`  - ${sanitizeLine(before)}`, 'bad'),
-      toDetail(`  + ${sanitizeLine(after)}`, 'good'),
+      toDetail(`  - ${sanitizeLine(before)}`, 'blocked'),
+      toDetail(`  + ${sanitizeLine(after)}`, 'passed'),
     ]),
   ];
 }

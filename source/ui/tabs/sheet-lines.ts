@@ -1,24 +1,9 @@
 import { keyLabel } from '../../domain/base/custom-keys.ts';
 import { displayWidth } from '../../text/width.ts';
-import {
-  type DetailLine,
-  type SheetRow,
-  type SheetSection,
-  type SheetTone,
-  splitDetailLines,
-} from '../../views/sheet.ts';
+import { type DetailLine, type SheetRow, type SheetSection, splitDetailLines } from '../../views/sheet.ts';
 import { columnGap, formatCell, layoutColumns, type PlacedColumn } from '../text/columns.ts';
 import { fullCommandLines } from '../text/command-lines.ts';
-import { defaultLabelWidth, type Line, labelledLines, span, type Tone, wrapHanging } from '../text/lines.ts';
-
-export const tonesBySheetTone: Readonly<Record<SheetTone, Tone>> = {
-  plain: 'plain',
-  dim: 'dim',
-  bold: 'bold',
-  good: 'passed',
-  warning: 'warning',
-  bad: 'blocked',
-};
+import { defaultLabelWidth, type Line, labelledLines, span, wrapHanging } from '../text/lines.ts';
 
 const formatCells = (cells: readonly string[], placed: readonly PlacedColumn[]): readonly string[] =>
   placed.map((column, index) =>
@@ -68,10 +53,10 @@ function buildSectionLines(
   const hasTones = section.columns.some(({ hasTone }) => hasTone);
   const toRowLine = ({ cells, tone = 'plain', isOld }: SheetRow): Line => {
     const texts = formatCells(cells, placed);
-    if (!hasTones) return [span(texts.join(''), tonesBySheetTone[tone])];
+    if (!hasTones) return [span(texts.join(''), tone)];
     return texts.map((text, index) => {
       const { hasTone, isLabel } = section.columns[placed[index]?.at ?? 0] ?? {};
-      return span(text, hasTone ? tonesBySheetTone[tone] : isOld || isLabel ? 'dim' : 'plain');
+      return span(text, hasTone ? tone : isOld || isLabel ? 'dim' : 'plain');
     });
   };
   return {
@@ -95,11 +80,11 @@ export function sheetDetailLines(
   if (label === null) {
     // Continuation lines align with the text, not with its glyph or indentation.
     const [mark = ''] = /^ *([✔▲✖…→+-] )?/.exec(text) ?? [];
-    return wrapHanging(` ${mark}`, text.slice(mark.length), columns, tonesBySheetTone[tone]);
+    return wrapHanging(` ${mark}`, text.slice(mark.length), columns, tone);
   }
   const rest = (lines: number): string => `… ${lines} lines: ${keyLabel('details', 'd')}`;
   return splitDetailLines(detail, maxLines, rest).flatMap((line, at) =>
-    labelledLines(at === 0 ? label : '', line, columns, tonesBySheetTone[tone], width),
+    labelledLines(at === 0 ? label : '', line, columns, tone, width),
   );
 }
 

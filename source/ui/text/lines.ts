@@ -1,10 +1,9 @@
-import type { CheckStatus } from '../../domain/preflight/plan.ts';
 import { displayWidth, fitToWidth, wrapWords } from '../../text/width.ts';
 import type { TabName } from '../../views/sheet.ts';
+import type { Tone } from '../../views/tone.ts';
 import type { KeyName } from '../input/keys.ts';
 
-/** A span's tone is a plain style, the accent for keys and the focus, a check's status, or a graph's colour. */
-export type Tone = 'plain' | 'dim' | 'bold' | 'accent' | CheckStatus | 'cpu' | 'memory';
+export type { Tone };
 
 export type ClickAction = KeyName | { readonly tab: TabName };
 

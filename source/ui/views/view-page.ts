@@ -2,7 +2,6 @@ import { keyLabel } from '../../domain/base/custom-keys.ts';
 import type { KeyChoice } from '../../domain/base/frame.ts';
 import { displayWidth } from '../../text/width.ts';
 import type { DetailLine } from '../../views/sheet.ts';
-import type { ViewVerdict } from '../../views/view.ts';
 import { getViewDefinition, type ViewName } from '../../views/views.ts';
 import { clusterTitle, type Screen } from '../core/screen.ts';
 import { layoutListPage } from '../format/layout.ts';
@@ -11,18 +10,11 @@ import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { toKeyChoice } from '../pages/task-page.ts';
 import { getFilteredViewTable, getViewInput, getViewRowAtCursor } from '../pages/view-table.ts';
 import { cursorIndentSpan, getSectionLines, getTableWidth, sheetDetailLines } from '../tabs/sheet-lines.ts';
-import { keyChoiceLines, sectionLine } from '../text/frame-lines.ts';
-import { blankLine, type Line, span, type Tone, wrapHanging } from '../text/lines.ts';
+import { keyChoiceLines, sectionLine, stylesByMood } from '../text/frame-lines.ts';
+import { blankLine, type Line, span, wrapHanging } from '../text/lines.ts';
 import { previewViewAction } from './commands.ts';
 
-const styleBySeverity = {
-  fine: { glyph: '✔', tone: 'passed' },
-  warning: { glyph: '▲', tone: 'warning' },
-  grave: { glyph: '✖', tone: 'blocked' },
-  'not known': { glyph: '?', tone: 'bold' },
-} as const satisfies Readonly<
-  Record<Exclude<ViewVerdict['severity'], 'plain'>, { readonly glyph: string; readonly tone: Tone }>
->;
+const stylesByVerdict = { ...stylesByMood, unknown: { mark: '? ', tone: 'bold' } } as const;
 
 /** These hooks add content that depends on the screen's state, which a view itself cannot see. */
 interface ViewPageExtras extends Omit<PageDefinition, 'content'> {
@@ -41,18 +33,18 @@ interface ViewPageExtras extends Omit<PageDefinition, 'content'> {
 
 function titleLines(screen: Screen, name: ViewName, columns: number): readonly Line[] {
   const view = getViewDefinition(name);
-  const { text, severity } = view.verdict(getViewInput(screen, name));
+  const { text, mood } = view.verdict(getViewInput(screen, name));
   const { filter } = getPageViewState(screen, name);
   const title = [view.title, ...(view.isOfAll ? [] : [clusterTitle(screen)])];
   const end = filter === '' ? [] : [`/ ${filter}`];
-  if (severity === 'plain') {
+  if (mood === 'plain') {
     return wrapHanging(' ', [...title, text, ...end].filter(Boolean).join(' · '), columns, 'bold');
   }
-  const { glyph, tone } = styleBySeverity[severity];
+  const { mark, tone } = stylesByVerdict[mood];
   const heading = ` ${[...title, ...end].join(' · ')}`;
-  return displayWidth(`${heading} · ${glyph} ${text}`) < columns
-    ? [[span(`${heading} · `, 'bold'), span(`${glyph} ${text}`, tone)]]
-    : [[span(heading, 'bold')], ...wrapHanging(` ${glyph} `, text, columns, tone)];
+  return displayWidth(`${heading} · ${mark}${text}`) < columns
+    ? [[span(`${heading} · `, 'bold'), span(`${mark}${text}`, tone)]]
+    : [[span(heading, 'bold')], ...wrapHanging(` ${mark}`, text, columns, tone)];
 }
 
 /** Lists what can be done with the selected row. Any other key says why not when it is pressed. */

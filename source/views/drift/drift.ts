@@ -22,7 +22,8 @@ import { selectNodeNameLookup } from '../../state/selectors.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { displayWidth } from '../../text/width.ts';
-import type { DetailLine, SheetColumn, SheetRow, SheetTone } from '../sheet.ts';
+import type { DetailLine, SheetColumn, SheetRow } from '../sheet.ts';
+import type { Tone } from '../tone.ts';
 import { configValueLines, shortenValuePair } from '../value-lines.ts';
 import type { CommandReport, ViewDefinition, ViewInput } from '../view.ts';
 import {
@@ -37,7 +38,7 @@ import {
 
 type DriftInput = ViewInput<DriftState>;
 
-const textDetail = (text: string, tone: SheetTone = 'plain'): DetailLine => ({
+const textDetail = (text: string, tone: Tone = 'plain'): DetailLine => ({
   label: null,
   text: sanitizeLine(text),
   tone,
@@ -90,7 +91,7 @@ function explainMissingFolder(folder: Exclude<FolderView, { readonly kind: 'read
       ];
     case 'failed':
       return [
-        textDetail(`✖ ${folder.path}: ${folder.error.message}`, 'bad'),
+        textDetail(`✖ ${folder.path}: ${folder.error.message}`, 'blocked'),
         ...(folder.error.hint === null ? [] : [{ label: null, text: `  → ${sanitizeLine(folder.error.hint)}` }]),
       ];
     case 'untrusted':
@@ -121,7 +122,7 @@ function emptyPageDetails({ viewState, nodes: addresses, cluster }: DriftInput):
   const [only = ''] = addresses;
   const subject =
     addresses.length === 1 ? `${selectNodeNameLookup(cluster)(only)} is` : `All ${addresses.length} nodes are`;
-  return [textDetail(`✔ ${subject} in sync with your config files.`, 'good')];
+  return [textDetail(`✔ ${subject} in sync with your config files.`, 'passed')];
 }
 
 /** Reports how many of the folder's files still need converting to the Talos 1.14 form. */
@@ -147,7 +148,7 @@ function headerRemarks({ viewState }: DriftInput): readonly DetailLine[] {
     textDetail(`folder ${path} · ${statusText}`, 'dim'),
     ...(oldForm === null ? [] : [textDetail(oldForm)]),
     ...(viewState.proofs ?? []).map(({ text, isSame }) =>
-      isSame ? textDetail(`✔ ${text}`, 'good') : textDetail(`▲ ${text}`, 'warning'),
+      isSame ? textDetail(`✔ ${text}`, 'passed') : textDetail(`▲ ${text}`, 'warning'),
     ),
     ...(given.length === 0 ? [] : [textDetail(`not in your files, taken from the nodes: ${given.join(', ')}`)]),
     ...(folder.assignments?.isConfirmed === false
@@ -163,7 +164,7 @@ function headerRemarks({ viewState }: DriftInput): readonly DetailLine[] {
       : []),
     ...(fileErrors.length === 0
       ? []
-      : [textDetail(`✖ ${pluralize(fileErrors.length, 'mistake')} in its files, listed first`, 'bad')]),
+      : [textDetail(`✖ ${pluralize(fileErrors.length, 'mistake')} in its files, listed first`, 'blocked')]),
   ];
 }
 
@@ -264,7 +265,7 @@ function toSheetRow(input: DriftInput, row: DriftRow): SheetRow {
     text: `${names.join(' ')} ${driftFindingSummary(finding)}`,
     ...(isDifference || names.length === 0 ? {} : { title: nodesCellText(names) }),
     details: () => driftRowDetails(input, row),
-    ...(isDifference ? {} : { tone: finding.kind === 'mistake' ? 'bad' : 'warning' }),
+    ...(isDifference ? {} : { tone: finding.kind === 'mistake' ? 'blocked' : 'warning' }),
   };
 }
 
@@ -436,7 +437,7 @@ export const driftView: ViewDefinition<DriftRow, DriftState> & CommandReport<Dri
   waiting: emptyPageDetails,
   verdict: ({ viewState, nodes }) => ({
     text: viewState.folder.kind !== 'read' || isForOtherCluster(viewState) ? '' : driftCountsText(viewState, nodes),
-    severity: 'plain',
+    mood: 'plain',
   }),
   remarks: headerRemarks,
   table(input) {

@@ -114,13 +114,13 @@ function describeCheckResult({ state, summary, error, findings }: DoctorCheck, i
   if (problemCount > 0) return { ...getMostSevereStyle(findings), text: `${pluralize(problemCount, 'problem')}${age}` };
   const skipped = (text: string): CheckResultLabel => ({ glyph: statusGlyphs.skipped, text, tone: 'dim' });
   if (summary !== null && state === 'not read' && error === null) return skipped(summary);
-  if (summary !== null) return { glyph: statusGlyphs.passed, text: `${summary}${age}`, tone: error ? 'dim' : 'good' };
+  if (summary !== null) return { glyph: statusGlyphs.passed, text: `${summary}${age}`, tone: error ? 'dim' : 'passed' };
   if (isUnresponsive(input.node)) return skipped('the node is not responding');
   if (error?.kind === 'permission') return skipped(`not allowed: ${error.message}`);
   if (error?.kind === 'unimplemented') return skipped(error.message);
   return error === null
     ? { glyph: statusGlyphs.reading, text: 'loading', tone: 'dim' }
-    : { glyph: statusGlyphs.blocked, text: `could not be read: ${error.message}`, tone: 'bad' };
+    : { glyph: statusGlyphs.blocked, text: `could not be read: ${error.message}`, tone: 'blocked' };
 }
 
 function checkRow(check: DoctorCheck, input: TabInput): SheetRow {

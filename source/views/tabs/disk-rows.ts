@@ -10,19 +10,20 @@ import {
 } from '../../domain/cluster/nodes/disks.ts';
 import type { FileSystem, FullnessLevel } from '../../domain/talos/file-systems.ts';
 import { shortenHashes, unknownText } from '../format.ts';
-import type { DetailLine, SheetColumn, SheetRow, SheetTone } from '../sheet.ts';
+import type { DetailLine, SheetColumn, SheetRow } from '../sheet.ts';
+import type { Tone } from '../tone.ts';
 
 export const diskSizeText = (bytes: number | null): string => (bytes === null ? unknownText : formatBytes(bytes));
 
 interface FullnessStyle {
   readonly glyph: string;
   readonly text: string;
-  readonly tone: SheetTone;
+  readonly tone: Tone;
 }
 
 export const styleByFullness: Readonly<Record<NonNullable<FullnessLevel>, FullnessStyle>> = {
   filling: { glyph: '▲', text: 'is filling up', tone: 'warning' },
-  full: { glyph: '✖', text: 'is nearly full', tone: 'bad' },
+  full: { glyph: '✖', text: 'is nearly full', tone: 'blocked' },
 };
 
 export const usedPercentText = ({ usedPercent }: FileSystem): string =>
@@ -154,7 +155,7 @@ export function diskRows(disks: readonly DiskView[], noVolumesReason: string): r
       {
         key: `disk ${path}`,
         cells: [id, diskSizeText(bytes), '', diskTypeText(disk), model ?? unknownText, ''],
-        tone: disk.health?.isHealthy === false ? 'bad' : 'bold',
+        tone: disk.health?.isHealthy === false ? 'blocked' : 'bold',
         ...getMountPathProps(findFullestFileSystem(on)),
         details: () => diskDetails(disk, noVolumesReason),
       },
@@ -184,8 +185,8 @@ function encryptionText({ encryption, phase, type }: VolumeStatus): string {
 export const volumeProblemGlyph = ({ phase, error }: VolumeStatus): '✖' | '▲' =>
   phase === 'failed' || error !== null ? '✖' : '▲';
 
-export const volumeProblemTone = (volume: VolumeStatus): 'bad' | 'warning' =>
-  volumeProblemGlyph(volume) === '✖' ? 'bad' : 'warning';
+export const volumeProblemTone = (volume: VolumeStatus): 'blocked' | 'warning' =>
+  volumeProblemGlyph(volume) === '✖' ? 'blocked' : 'warning';
 
 function volumeStatusDetails(volume: VolumeStatus): readonly DetailLine[] {
   const { name, phase, type, path, device, bytes, error } = volume;
@@ -193,7 +194,7 @@ function volumeStatusDetails(volume: VolumeStatus): readonly DetailLine[] {
   return [
     { label: 'volume', text: `${name}${type === null ? '' : `, a ${type}`}${size}` },
     { label: 'phase', text: phase },
-    ...(error === null ? [] : [{ label: 'why', text: error, tone: 'bad' as const }]),
+    ...(error === null ? [] : [{ label: 'why', text: error, tone: 'blocked' as const }]),
     { label: 'location', text: path ?? 'none' },
     ...(device === null || device === path ? [] : [{ label: 'mounted', text: `as ${device}` }]),
     { label: 'encrypted', text: encryptionText(volume) },

@@ -138,7 +138,7 @@ function fullnessNotes(fileSystem: FileSystem): readonly DetailLine[] {
 
 function failingDiskNote({ id, health }: DiskView): DetailLine {
   const reason = health?.message ? `: ${health.message}` : '';
-  return { label: null, text: `✖ disk ${id} reports that it is failing (SMART)${reason}`, tone: 'bad' };
+  return { label: null, text: `✖ disk ${id} reports that it is failing (SMART)${reason}`, tone: 'blocked' };
 }
 
 function volumeProblemNote(volume: VolumeStatus): DetailLine {

@@ -12,19 +12,23 @@ const eventColumns: readonly SheetColumn[] = [
   { title: 'DETAILS', grows: true },
 ];
 
-const glyphBySeverity = { bad: '✖ ', warning: '▲ ', plain: '' } as const;
+const styleBySeverity = {
+  bad: { glyph: '✖ ', tone: 'blocked' },
+  warning: { glyph: '▲ ', tone: 'warning' },
+  plain: { glyph: '', tone: 'plain' },
+} as const;
 
 function eventRow(event: MachineEvent, now: number): SheetRow {
   const { id, at, kind, subject, message } = event;
-  const severity = getEventSeverity(event);
+  const { glyph, tone } = styleBySeverity[getEventSeverity(event)];
   return {
     key: id,
     title: `${formatEventKind(event)} ${subject}`,
-    cells: [formatLocalTimestamp(at, now), formatEventKind(event), subject, glyphBySeverity[severity] + message],
-    tone: severity,
+    cells: [formatLocalTimestamp(at, now), formatEventKind(event), subject, glyph + message],
+    tone,
     text: kind,
     details: () => [
-      { label: 'message', text: message, tone: severity },
+      { label: 'message', text: message, tone },
       { label: 'event', text: `${kind} ${id}, sent ${formatLocalTimestamp(at, now)} (node clock)` },
     ],
   };

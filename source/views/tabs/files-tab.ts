@@ -187,7 +187,7 @@ function usageStatusNotes({ read }: TabInput, path: string): readonly DetailLine
   if (loaded.status === 'failed') {
     const { kind, message } = loaded.error;
     const reason = kind === 'permission' ? 'not allowed' : 'could not be calculated';
-    return [{ label: null, text: `✖ ${reason}: ${message}`, tone: 'bad' }];
+    return [{ label: null, text: `✖ ${reason}: ${message}`, tone: 'blocked' }];
   }
   return getLastValue(loaded)?.mayBeIncomplete ? [incompleteListNote] : [];
 }

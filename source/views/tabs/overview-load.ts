@@ -24,7 +24,8 @@ import {
   labelValueRow,
   type TonedText,
 } from '../format.ts';
-import type { SheetRow, SheetSection, SheetTone } from '../sheet.ts';
+import type { SheetRow, SheetSection } from '../sheet.ts';
+import type { Tone } from '../tone.ts';
 import { getPartRequestKey } from './part-requests.ts';
 import type { TabInput } from './tab.ts';
 
@@ -52,7 +53,7 @@ interface ResourceUsage {
   readonly label: string;
   readonly now: string;
   readonly graph?: LoadGraph;
-  readonly tone?: SheetTone;
+  readonly tone?: Tone;
 }
 
 function usageRow({ label, now, graph = { values: [], minutes: 0 }, tone }: ResourceUsage): SheetRow {

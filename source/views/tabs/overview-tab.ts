@@ -45,7 +45,7 @@ const nodeSourceLabels: Readonly<Record<NodeSource, string>> = {
   kubernetes: 'the Kubernetes nodes',
 };
 
-const toneByHealth = { healthy: 'good', degraded: 'warning', unhealthy: 'bad', unknown: 'dim' } as const;
+const toneByHealth = { healthy: 'passed', degraded: 'warning', unhealthy: 'blocked', unknown: 'dim' } as const;
 const glyphByHealth = { healthy: '●', degraded: '▲', unhealthy: '✖', unknown: '○' } as const;
 
 /** Shows the node's health with one reason per row, problems first. */

@@ -13,7 +13,8 @@ import {
 } from '../../domain/tabs/resources.ts';
 import { hiddenSecretText } from '../../domain/tabs/secrets.ts';
 import { formatLocalTimestamp } from '../format.ts';
-import type { DetailLine, Sheet, SheetColumn, SheetRow, SheetSection, SheetTone } from '../sheet.ts';
+import type { DetailLine, Sheet, SheetColumn, SheetRow, SheetSection } from '../sheet.ts';
+import type { Tone } from '../tone.ts';
 import { getPartRequestKey } from './part-requests.ts';
 import {
   findShownTypeDefinition,
@@ -32,10 +33,10 @@ const changeColumns: readonly SheetColumn[] = [
   { title: 'CHANGE', grows: true },
 ];
 
-const toneByEvent: Readonly<Record<ResourceChange['event'], SheetTone>> = {
-  created: 'good',
+const toneByEvent: Readonly<Record<ResourceChange['event'], Tone>> = {
+  created: 'passed',
   updated: 'warning',
-  destroyed: 'bad',
+  destroyed: 'blocked',
 };
 
 const eventLabels: Readonly<Record<ResourceChange['event'], string>> = {

@@ -243,7 +243,7 @@ const hasInvalidName = ({ type, id }: TabChoices['resources']): boolean =>
 const invalidNameSheet: Sheet = {
   summary: 'resources',
   sections: [],
-  notes: [{ label: null, text: '✖ this is not a valid name', tone: 'bad' }],
+  notes: [{ label: null, text: '✖ this is not a valid name', tone: 'blocked' }],
 };
 
 function listRequiredParts({ resources }: TabChoices): readonly PartRequest[] {

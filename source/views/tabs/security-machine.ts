@@ -56,9 +56,9 @@ export function securityItemRow(
 export const meaningDetail = (text: string): DetailLine => ({ label: 'means', text });
 export const remedyDetail = (text: string): DetailLine => ({ label: 'what to do', text });
 
-export const goodStatusText = (text: string): TonedText => ({ text: `✔ ${text}`, tone: 'good' });
+export const goodStatusText = (text: string): TonedText => ({ text: `✔ ${text}`, tone: 'passed' });
 export const warningStatusText = (text: string): TonedText => ({ text: `▲ ${text}`, tone: 'warning' });
-export const badStatusText = (text: string): TonedText => ({ text: `✖ ${text}`, tone: 'bad' });
+export const badStatusText = (text: string): TonedText => ({ text: `✖ ${text}`, tone: 'blocked' });
 export const unknownStatusText = (text: string): TonedText => ({ text: `– ${text}`, tone: 'dim' });
 
 const securityStateCommand = 'get securitystate';

@@ -72,7 +72,7 @@ function releasesSections({ cluster, node }: TabInput): readonly SheetSection[] 
 const problemNotes = (sections: readonly SheetSection[]): readonly DetailLine[] =>
   sections.flatMap(({ rows }) =>
     rows.flatMap(({ cells: [what, text], tone }) =>
-      tone === 'warning' || tone === 'bad'
+      tone === 'warning' || tone === 'blocked'
         ? [{ label: null, text: `${text?.slice(0, 1)} ${what}: ${text?.slice(2)}`, tone }]
         : [],
     ),

@@ -7,7 +7,8 @@ import { isUnresponsive, type NodeRecord, nodeName, type TalosService } from '..
 import { countServices, isServiceDown } from '../../domain/cluster/status/health.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { contactProblemText, explainMissingValue, formatLocalTimestamp, getUnresponsiveAdvice } from '../format.ts';
-import type { DetailLine, SheetColumn, SheetRow, SheetTone } from '../sheet.ts';
+import type { DetailLine, SheetColumn, SheetRow } from '../sheet.ts';
+import type { Tone } from '../tone.ts';
 import type { CommandReport, ViewInput } from '../view.ts';
 import { partRequest } from './part-requests.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
@@ -26,10 +27,10 @@ const healthLabels = { OK: 'healthy', Fail: 'unhealthy', '?': 'not checked' } as
 const isFinishedOrSkipped = ({ state }: TalosService): boolean => state === 'Finished' || state === 'Skipped';
 
 /** A service is green only if its data is current and its node responds. */
-function getServiceTone(service: TalosService, { facts, contact }: NodeRecord): SheetTone {
+function getServiceTone(service: TalosService, { facts, contact }: NodeRecord): Tone {
   if (isFinishedOrSkipped(service)) return 'dim';
   if (isServiceDown(service)) return 'warning';
-  return facts.services.status === 'ok' && contact.state === 'answering' ? 'good' : 'dim';
+  return facts.services.status === 'ok' && contact.state === 'answering' ? 'passed' : 'dim';
 }
 
 function serviceStateText(service: TalosService): string {
@@ -81,7 +82,7 @@ function servicesFailureNotes(node: NodeRecord): readonly DetailLine[] {
     const next = getUnresponsiveAdvice(node);
     return [
       isUnresponsive(node)
-        ? { label: null, text: `✖ ${contact}`, tone: 'bad' }
+        ? { label: null, text: `✖ ${contact}`, tone: 'blocked' }
         : { label: null, text: `▲ ${contact}`, tone: 'warning' },
       ...(next === null ? [] : [{ label: 'what to do', text: next }]),
     ];

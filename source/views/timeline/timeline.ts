@@ -35,7 +35,7 @@ const explanationDetails = ({ nodes, details }: TimelineEntry): readonly DetailL
   ...details.map((text) => ({ label: null, text })),
 ];
 
-const toneBySeverity = { bad: 'bad', warning: 'warning', calm: 'plain' } as const;
+const toneBySeverity = { bad: 'blocked', warning: 'warning', calm: 'plain' } as const;
 
 const toPageRow = (entry: TimelineEntry, now: number): SheetRow => ({
   key: entry.key,
@@ -92,7 +92,7 @@ export const timelineView: ViewDefinition<TimelineEntry, Timeline> = {
   getNodes: () => [],
   getTitle: (entry) => entrySubjectText(entry) || 'cluster',
   table: (input) => buildEntriesSection(listNewestFirst(input).map((entry) => toPageRow(entry, input.now))),
-  verdict: (input) => ({ text: summaryText(input), severity: 'plain' }),
+  verdict: (input) => ({ text: summaryText(input), mood: 'plain' }),
   remarks: ({ viewState }) => viewState.missing.map((text) => ({ label: 'note', text, tone: 'dim' })),
   none: noEventsText,
   waiting: ({ viewState }) => (viewState.isReading ? [] : [{ label: null, text: 'No events in the last 30 days.' }]),

@@ -71,9 +71,9 @@ describe('disk problems', () => {
 
   it('are shown at the top: full file systems, then volumes, each worst first', () => {
     expect(sheet.notes.map(({ text, tone }) => [text, tone])).toEqual([
-      ['✖ /tmp is nearly full: 99 % used, 10 MB of 1.0 GB free', 'bad'],
+      ['✖ /tmp is nearly full: 99 % used, 10 MB of 1.0 GB free', 'blocked'],
       ['▲ /var is filling up: 87 % used, 13 GB of 100 GB free', 'warning'],
-      ['✖ volume u-data: failed, no disk matches', 'bad'],
+      ['✖ volume u-data: failed, no disk matches', 'blocked'],
       ['▲ volume u-more: waiting', 'warning'],
     ]);
     expect(sheet.summary).toBe('/var 87 % used, 13 GB of 100 GB free');

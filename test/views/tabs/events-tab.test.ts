@@ -38,9 +38,9 @@ describe('error and warning events', () => {
   it('are marked with a severity symbol', () => {
     const [section] = sheetOf('events', { [getPartRequestKey('events')]: read(stdout) }).sections;
     expect(section?.rows.map(({ cells, tone }) => `${tone} ${cells[1]}: ${cells[3]}`)).toEqual([
-      'bad config error: ✖ machine.type: unknown',
+      'blocked config error: ✖ machine.type: unknown',
       'warning machine: ▲ ready: false, unmet conditions: [services]',
-      'bad service: ✖ FAILED: exit code 1',
+      'blocked service: ✖ FAILED: exit code 1',
     ]);
   });
 

@@ -91,7 +91,7 @@ describe('the disk usage of a folder', () => {
     expect(sheetOf('files', readings, { choices: usage }).notes[0]).toEqual({
       label: 'disk',
       text: '✖ /var: 98.0 % of 1.0 TB used, 20 GB free',
-      tone: 'bad',
+      tone: 'blocked',
     });
   });
 });

@@ -161,7 +161,7 @@ describe('the load in the overview', () => {
 
   it.each([
     ['permission', 'not authorized', '– not allowed: not authorized |  |    [dim]'],
-    ['timeout', 'no response', '✖ could not be read: no response |  |    [bad]'],
+    ['timeout', 'no response', '✖ could not be read: no response |  |    [blocked]'],
     ['unimplemented', 'came with 1.8', '– came with 1.8 |  |    [dim]'],
   ] as const)('explains a read failure of kind %s', (kind, message, words) => {
     expect(textOf({ [getPartRequestKey('loadAverage')]: notTold(kind, message) })).toContain(`load | ${words}`);

@@ -88,12 +88,12 @@ describe('the boot security state', () => {
       ukiSigningKeyFingerprint: 'EF:01\u001b[31m',
     };
     const old = onTalos('v1.6.4');
-    expect(lineOf('secure boot', stateOf(all), old)).toBe('✔ on [good]');
+    expect(lineOf('secure boot', stateOf(all), old)).toBe('✔ on [passed]');
     expect(lineOf('booted from', stateOf(all), old)).toBe('a UKI, through systemd-boot');
-    expect(lineOf('kernel modules', stateOf(all), old)).toBe('✔ only signed ones are loaded [good]');
-    expect(lineOf('SELinux', stateOf(all), old)).toBe('✔ enabled, enforcing [good]');
+    expect(lineOf('kernel modules', stateOf(all), old)).toBe('✔ only signed ones are loaded [passed]');
+    expect(lineOf('SELinux', stateOf(all), old)).toBe('✔ enabled, enforcing [passed]');
     expect(lineOf('SELinux', stateOf({ selinuxState: 'enabled, permissive' }))).toBe('enabled, permissive');
-    expect(lineOf('FIPS 140-3', stateOf(all), old)).toBe('✔ enabled, strict [good]');
+    expect(lineOf('FIPS 140-3', stateOf(all), old)).toBe('✔ enabled, strict [passed]');
     expect(lineOf('PCR signing key', stateOf(all), old)).toBe('AB:CD');
     expect(lineOf('UKI signing key', stateOf(all), old)).toMatch(/^EF:01[^\u001b]*$/);
     expect(lineOf('UKI signing key', stateOf({}))).toBe('none');
@@ -121,7 +121,7 @@ describe('kernel arguments', () => {
       '▲ kernel arguments: mitigations=off nokaslr',
     ]);
     expect(lineOf('kernel arguments', cmdline('lockdown=confidentiality pti=on'))).toBe(
-      '✔ none that weaken security, lockdown=confidentiality [good]',
+      '✔ none that weaken security, lockdown=confidentiality [passed]',
     );
   });
 
@@ -188,7 +188,7 @@ describe('disk encryption', () => {
         ['STATE', { ...mount, encrypted: false }],
       ),
     );
-    expect(lineOf('EPHEMERAL', readings, onTalos('v1.6.4'))).toBe('✔ encrypted: luks2 [good]');
+    expect(lineOf('EPHEMERAL', readings, onTalos('v1.6.4'))).toBe('✔ encrypted: luks2 [passed]');
     expect(lineOf('STATE', readings, onTalos('v1.6.4'))).toBe('not encrypted');
   });
 });
@@ -199,9 +199,9 @@ describe('access', () => {
     lineOf('client certificate', {}, onTalos('v1.13.1', { certificateNotAfter: notAfter }));
 
   it('shows when the client certificate expires, and how to renew it', () => {
-    expect(certificate(readAt + 300 * day)).toMatch(/^✔ valid until 20\d\d-\d\d-\d\d \d\d:\d\d UTC \[good\]$/);
+    expect(certificate(readAt + 300 * day)).toMatch(/^✔ valid until 20\d\d-\d\d-\d\d \d\d:\d\d UTC \[passed\]$/);
     expect(certificate(readAt + 12.5 * day)).toMatch(/^▲ expires in 12 days: valid until .* \[warning\]$/);
-    expect(certificate(readAt - day)).toMatch(/^✖ expired on .* \[bad\]$/);
+    expect(certificate(readAt - day)).toMatch(/^✖ expired on .* \[blocked\]$/);
     expect(certificate(null)).toBe('– expiry unknown [dim]');
     expect(detailsOf('client certificate', {})).toContain(
       `as os:admin: talosctl -n ${ryzen} config new --roles os:admin`,

@@ -1,33 +1,29 @@
+import type { Answer } from '../../base/frame.ts';
 import type { EtcdAlarm } from '../nodes/node.ts';
 import { describeTooFewRead, type EtcdSummary } from './etcd.ts';
 import { describeEtcdDoubt, type EtcdDoubt } from './etcd-doubt.ts';
 import { isClusterWideAlarm } from './etcd-members.ts';
 
-export interface EtcdStatusText {
-  readonly text: string;
-  readonly severity: 'fine' | 'warning' | 'grave' | 'not known';
-}
-
 /** Returns e.g. "3 of 3 members healthy, can lose 1". */
-export function describeEtcd(etcd: EtcdSummary, doubt: EtcdDoubt | null = null): EtcdStatusText {
+export function describeEtcd(etcd: EtcdSummary, doubt: EtcdDoubt | null = null): Answer {
   const { members, quorum, healthyVoters, alarms, learners } = etcd;
-  if (etcd.notAllowed) return { text: 'not allowed to read its status', severity: 'not known' };
+  if (etcd.notAllowed) return { text: 'not allowed to read its status', mood: 'unknown' };
   if (members === null || quorum === null) {
     return {
       text: etcd.isPending ? 'waiting for the control planes' : explainMissingStatus(etcd),
-      severity: 'not known',
+      mood: 'unknown',
     };
   }
   const voters = members.length - (learners ?? 0);
   const learnersText = learners ? ` + ${learners} learner${learners === 1 ? '' : 's'}` : '';
-  if (!quorum.held) return { text: `no quorum: ${describeLostQuorum(etcd, voters, quorum.needed)}`, severity: 'grave' };
+  if (!quorum.held) return { text: `no quorum: ${describeLostQuorum(etcd, voters, quorum.needed)}`, mood: 'failure' };
   const few = describeTooFewRead(etcd);
-  if (few !== null) return { text: few, severity: 'warning' };
+  if (few !== null) return { text: few, mood: 'warning' };
   const healthy = `${healthyVoters} of ${voters} member${voters === 1 ? '' : 's'} healthy${learnersText}`;
-  if (doubt) return { text: `${healthy}, ${describeEtcdDoubt(doubt)}`, severity: 'warning' };
+  if (doubt) return { text: `${healthy}, ${describeEtcdDoubt(doubt)}`, mood: 'warning' };
   // A learner causes a warning, because it is either waiting to be promoted or stuck.
   const isFine = members.every(({ healthy: well, learner }) => well && !learner) && alarms?.length === 0;
-  return { text: `${healthy}, can lose ${quorum.tolerates}`, severity: isFine ? 'fine' : 'warning' };
+  return { text: `${healthy}, can lose ${quorum.tolerates}`, mood: isFine ? 'done' : 'warning' };
 }
 
 /** Without a leader no member is healthy, so the running members are counted instead. */

@@ -75,7 +75,7 @@ describe('the members of etcd', () => {
       facts: { ...node.facts, etcdStatus: denied },
     }));
     expect(views(nodes).map(({ health }) => health)).toEqual(Array(3).fill('not allowed'));
-    expect(words(nodes)).toEqual({ text: 'not allowed to read its status', severity: 'not known' });
+    expect(words(nodes)).toEqual({ text: 'not allowed to read its status', mood: 'unknown' });
   });
 
   it('show "reading" until their status arrives', () => {
@@ -214,7 +214,7 @@ describe('the etcd summary text', () => {
   const unheard = (name: 'intel' | 'm1mac') =>
     homelabNode(name, { machineStatus: loadingState }, { contact: failingContact(2) });
   it.each([
-    ['well', words(homelabNodes), '3 of 3 members healthy, can lose 1', 'fine'],
+    ['well', words(homelabNodes), '3 of 3 members healthy, can lose 1', 'done'],
     [
       'one lost',
       words([...homelabNodes.slice(0, 2), silentNode('m1mac')]),
@@ -225,7 +225,7 @@ describe('the etcd summary text', () => {
       'no quorum',
       words([member('ryzen', { leaderId: null }), silentNode('intel'), silentNode('m1mac')]),
       'no quorum: 1 of 3 running, 2 needed',
-      'grave',
+      'failure',
     ],
     [
       'two out of reach',
@@ -245,10 +245,10 @@ describe('the etcd summary text', () => {
       '3 of 3 members healthy, can lose 1',
       'warning',
     ],
-    ['some nodes only', words(homelabNodes.slice(0, 2)), 'the status of some members is unknown', 'not known'],
-    ['nobody', words([], loadingState), 'unknown', 'not known'],
-  ] as const)('%s', (_, reported, text, severity) => {
-    expect(reported).toEqual({ text, severity });
+    ['some nodes only', words(homelabNodes.slice(0, 2)), 'the status of some members is unknown', 'unknown'],
+    ['nobody', words([], loadingState), 'unknown', 'unknown'],
+  ] as const)('%s', (_, reported, text, mood) => {
+    expect(reported).toEqual({ text, mood });
   });
 
   it.each(['NOSPACE', 'CORRUPT', 'OTHER'])('has a remedy for the alarm %s', (alarm) => {
