@@ -35,6 +35,8 @@ const createPageBinding = (page: DeployPageName, binding: Omit<KeyBinding, 'focu
   unavailable: (screen) => findDeployKeyBlocker(screen) ?? binding.unavailable?.(screen) ?? null,
 });
 
+const getContinueLabel = (screen: Screen): string => (hasInvalidChoice(screen) ? 'next problem' : 'continue');
+
 function editSelectedChoice(screen: Screen): void {
   const row = getSelectedDeployChoice(screen);
   if (row?.key === continueRowKey) continueToFilesPage(screen);
@@ -68,8 +70,8 @@ export const deployBindings: readonly KeyBinding[] = [
   createPageBinding('deploy-choices', {
     keys: ['enter', ' '],
     footer: 'change',
-    footerNow: (screen) => (isOnContinueRow(screen, 'deploy-choices') ? 'continue' : 'change'),
-    description: 'change this setting; on the last row, continue',
+    footerNow: (screen) => (isOnContinueRow(screen, 'deploy-choices') ? getContinueLabel(screen) : 'change'),
+    description: 'change this setting; on the first row, continue',
     unavailable: (screen) =>
       isOnContinueRow(screen, 'deploy-choices') ? null : findChoiceBlocker(getSelectedDeployChoice(screen)),
     run: editSelectedChoice,
@@ -78,7 +80,7 @@ export const deployBindings: readonly KeyBinding[] = [
     name: 'continue',
     keys: ['c'],
     footer: 'continue',
-    footerNow: (screen) => (hasInvalidChoice(screen) ? 'next problem' : 'continue'),
+    footerNow: getContinueLabel,
     description: 'show the files that will be written, or the next choice that needs a change',
     run: continueToFilesPage,
   }),
