@@ -7,7 +7,7 @@ search | / | log logs
 next-match | n | log logs
 previous-match | N | log logs
 filter-log | & | log logs
-log-sources | a L | log logs
+log-sources | L a | log logs
 patterns | c | log logs | yields
 previous-boot | P | log logs
 level | e | log logs

@@ -91,7 +91,7 @@ it('the footer shows the keys that fit, giving priority to help and quit', () =>
     ' a actions   R restart   U start   x stop   ↵ log   Tab pane   ? help   q quit',
   );
   expect(footerText('log', 80, () => ({ canAct: true, isUrgent: false }))).toBe(
-    ' / search   n next   N previous   & filter   a logs   Tab pane   ? help   q quit',
+    ' / search   n next   N previous   & filter   L logs   Tab pane   ? help   q quit',
   );
   expect(footerText('sources', 80, () => ({ canAct: true, isUrgent: false }))).toBe(' ↵ show   Tab mark   esc back');
   expect(footerText('dialog', 80, () => ({ canAct: true, isUrgent: false }))).toBe(

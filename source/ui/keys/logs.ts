@@ -120,7 +120,7 @@ const viewingBindings: readonly KeyBinding[] = [
   },
   {
     name: 'log-sources',
-    keys: ['a', 'L'],
+    keys: ['L', 'a'],
     focus: logFocuses,
     footer: 'logs',
     description: 'choose logs: services, kernel, events or containers',
@@ -319,7 +319,7 @@ const fullScreenAndBackBindings: readonly KeyBinding[] = [
     name: 'full-screen',
     keys: ['f', 'q'],
     focus: ['logs'],
-    footer: 'back',
+    footer: null,
     description: 'leave full screen',
     run: returnFromLog,
   },
@@ -335,7 +335,7 @@ const fullScreenAndBackBindings: readonly KeyBinding[] = [
   {
     keys: ['escape'],
     focus: ['logs'],
-    footer: null,
+    footer: 'back',
     description: 'go back; first clears the selection, search and filter',
     run: (screen) => {
       if (!clearNextLogSetting(screen)) returnFromLog(screen);

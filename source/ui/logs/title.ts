@@ -69,8 +69,9 @@ export function describeLevelFilter(level: LogLevel): string {
   return level >= 4 ? 'errors' : `${levelNames[level]} and worse`;
 }
 
-/** The query is clipped to the first of these widths that leaves space for the number of matches. */
-const queryWidthSteps = [24, 8] as const;
+/** A query loses its end, but only as much of it as the rest of the title needs. */
+const maxQueryWidth = 24;
+const minQueryWidth = 8;
 
 function describeFilter(view: LogView, passed: ScanProgress | null, queryWidth: number): string | null {
   if (!passed) return null;
@@ -144,8 +145,10 @@ export function formatLogTitle(
       .filter(Boolean)
       .join(titleSeparator);
   const widthBeside = (others: string): number => columns - displayWidth(others) - titleSeparator.length;
-  const texts = queryWidthSteps.map(formatDetails);
-  const others = texts.find((text) => widthBeside(text) >= minLogNameWidth) ?? texts.at(-1) ?? '';
+  const whole = formatDetails(maxQueryWidth);
+  const missingWidth = minLogNameWidth - widthBeside(whole);
+  const queryWidth = Math.min(maxQueryWidth, Math.max(displayWidth(view.search), displayWidth(view.filter.trim())));
+  const others = missingWidth > 0 ? formatDetails(Math.max(minQueryWidth, queryWidth - missingWidth)) : whole;
   return [truncate(name, Math.max(minLogNameWidth, widthBeside(others))), others].filter(Boolean).join(titleSeparator);
 }
 

@@ -40,8 +40,9 @@ export interface FooterKeyStatus {
   readonly footer?: string | null | undefined;
 }
 
-function getItemRank({ name = '', keys, isPreferred }: KeyBinding, isUrgent: boolean): number {
-  const at = priorityKeyGroups.findIndex((group) => group.includes(name) || keys.some((key) => group.includes(key)));
+function getItemRank({ name, footer, keys, isPreferred }: KeyBinding, isUrgent: boolean): number {
+  const names = [name ?? footer ?? '', ...keys];
+  const at = priorityKeyGroups.findIndex((group) => names.some((one) => group.includes(one)));
   return at >= 0 ? at : priorityKeyGroups.length + (isUrgent || isPreferred ? 0 : 1);
 }
 

@@ -62,6 +62,11 @@ describe('the log title', () => {
     expect(titleOf([followed()], { search: 'x'.repeat(500) })).toMatch(/x{23}…: 0 lines$/);
   });
 
+  it('cuts no more of a search text than it must', () => {
+    const title = titleOf([followed()], { search: 'Startup probe already' }, 62);
+    expect(title).toBe('ryzen · kubelet… · following · / Startup probe alrea…: 0 lines');
+  });
+
   it('keeps the match counts visible on a narrow screen', () => {
     const title = titleOf([followed()], { filter: 'line -/no such words/', level: 2, search: 'line 5' }, 74);
     expect(title).toMatch(/ · \/ line 5: \d+ lines? · & line -\/…, info and worse: \d+ lines?$/);
