@@ -21,6 +21,8 @@ export interface IncidentSources {
   /** The applications in trouble, the worst first. */
   readonly apps: readonly Application[];
   readonly quorum: Quorum | null;
+  /** How many etcd members are left, if the quorum is lost. */
+  readonly membersLeft: string | null;
   readonly now: number;
 }
 
@@ -85,7 +87,8 @@ const isSilence = ({ finding }: ClusterProblem): boolean => finding?.name === 'n
 const isLostQuorum = ({ finding }: Pick<ClusterProblem, 'finding'>): boolean => finding?.name === 'etcd-quorum';
 
 /** Leaves out what row 2 says about a single problem. */
-function listCauses(problem: ClusterProblem, isSingle: boolean): readonly string[] {
+function listCauses(problem: ClusterProblem, isSingle: boolean, membersLeft: string | null): readonly string[] {
+  if (isLostQuorum(problem) && membersLeft !== null) return [`etcd members: ${membersLeft}`];
   if (problem.subject.kind === 'run') return isSingle ? [] : [problem.short];
   // The rest of that text is the error.
   const text = isSilence(problem) ? problem.short : formatHealthReason(problem);
@@ -156,7 +159,8 @@ function listDegradedApps(apps: readonly Application[]): readonly string[] {
 }
 
 /** Returns null if nothing needs the user. */
-export function buildIncident({ problems: all, selected, apps, quorum, now }: IncidentSources): IncidentSummary | null {
+export function buildIncident(sources: IncidentSources): IncidentSummary | null {
+  const { problems: all, selected, apps, quorum, membersLeft, now } = sources;
   const problems = all.filter(isAlarm);
   const problem =
     problems.find(({ subject }) => subject.kind === 'node' && subject.address === selected) ?? problems[0];
@@ -164,7 +168,7 @@ export function buildIncident({ problems: all, selected, apps, quorum, now }: In
   const others = problems.filter((other) => other.key !== problem.key && other.subject.kind !== 'app');
   const lead = findLead(problem, apps);
   const isApp = problem.subject.kind === 'app';
-  const causes = isApp && lead ? listAppCauses(lead.app, now) : listCauses(problem, others.length === 0);
+  const causes = isApp && lead ? listAppCauses(lead.app, now) : listCauses(problem, others.length === 0, membersLeft);
   const errors = new Set(listErrors(problem));
   errors.delete(problem.text);
   const run = problems.map(({ subject }) => subject).find((subject) => subject.kind === 'run');

@@ -1,3 +1,4 @@
+import { describeLostQuorum } from '../../domain/cluster/etcd/etcd-text.ts';
 import { buildIncident, type IncidentSummary } from '../../domain/health/incident.ts';
 import { isAboutCluster } from '../../domain/health/problems.ts';
 import type { ClusterState } from '../../state/cluster.ts';
@@ -21,8 +22,10 @@ export function selectIncident(
   const problems = isPlanned
     ? all.filter((problem) => !isAboutCluster(problem) || problem.symptoms.some(({ origin }) => origin === 'data'))
     : all;
-  const { quorum } = selectEtcd(state);
+  const etcd = selectEtcd(state);
+  const { quorum } = etcd;
+  const membersLeft = describeLostQuorum(etcd);
   return getIncident(
-    stabilizeSources({ problems, selected, apps: selectTroubledApps(state), quorum, now: state.clock }),
+    stabilizeSources({ problems, selected, apps: selectTroubledApps(state), quorum, membersLeft, now: state.clock }),
   );
 }

@@ -17,7 +17,7 @@ const small = { columns: 80, rows: 24 };
 const withIntel = (intel = homelabNode('intel')) => clusterOf([homelabNode('ryzen'), intel, homelabNode('m1mac')]);
 const silent = withIntel(homelabNode('intel', {}, { contact: failingContact(2) }));
 const [problem = expect.unreachable()] = selectProblems(silent);
-const sources = { selected: null, apps: [], quorum: null, now: 0 };
+const sources = { selected: null, apps: [], quorum: null, membersLeft: null, now: 0 };
 
 it('shows the error, the risk and the choices between the table and the log, until the node is back', async () => {
   const app = await renderApp(silent, small);
@@ -85,6 +85,13 @@ it('explains the problem of the selected node, and lists the others', () => {
   const incident = buildIncident({ ...sources, problems: [problem, other], selected: addresses.ryzen });
   expect(incident?.problem).toBe(other);
   expect(incident?.facts.find(({ label }) => label === 'also')?.items).toEqual([expect.stringMatching(/^intel: /)]);
+});
+
+it('counts the members that are left, because row 2 already reports the lost quorum', () => {
+  const finding = completeFinding({ name: 'etcd-quorum', text: 'etcd has no quorum: 1 of 3 running', next: '' }, null);
+  const problems = [{ ...problem, text: finding.text, finding }];
+  const incident = buildIncident({ ...sources, problems, membersLeft: '1 of 3 running' });
+  expect(incident?.facts.find(({ label }) => label === 'cause')?.items).toEqual(['etcd members: 1 of 3 running']);
 });
 
 it.each(['planned', 'starting', 'muted'] as const)('does not give the screen to a %s problem', (excuse) => {

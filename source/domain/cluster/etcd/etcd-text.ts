@@ -16,7 +16,8 @@ export function describeEtcd(etcd: EtcdSummary, doubt: EtcdDoubt | null = null):
   }
   const voters = members.length - (learners ?? 0);
   const learnersText = learners ? ` + ${learners} learner${learners === 1 ? '' : 's'}` : '';
-  if (!quorum.held) return { text: `no quorum: ${describeLostQuorum(etcd, voters, quorum.needed)}`, mood: 'failure' };
+  const lostQuorum = describeLostQuorum(etcd);
+  if (lostQuorum !== null) return { text: `no quorum: ${lostQuorum}`, mood: 'failure' };
   const few = describeTooFewRead(etcd);
   if (few !== null) return { text: few, mood: 'warning' };
   const healthy = `${healthyVoters} of ${voters} member${voters === 1 ? '' : 's'} healthy${learnersText}`;
@@ -26,9 +27,15 @@ export function describeEtcd(etcd: EtcdSummary, doubt: EtcdDoubt | null = null):
   return { text: `${healthy}, can lose ${quorum.tolerates}`, mood: isFine ? 'done' : 'warning' };
 }
 
-/** Without a leader no member is healthy, so the running members are counted instead. */
-function describeLostQuorum({ members, healthyVoters, list }: EtcdSummary, voters: number, needed: number): string {
-  const leaderless = (members ?? []).filter(
+/**
+ * Counts the members, or returns null unless the quorum is lost. Without a leader no member is healthy, so the running
+ * members are counted instead.
+ */
+export function describeLostQuorum({ members, quorum, learners, healthyVoters, list }: EtcdSummary): string | null {
+  if (members === null || quorum === null || quorum.held) return null;
+  const voters = members.length - (learners ?? 0);
+  const { needed } = quorum;
+  const leaderless = members.filter(
     ({ learner, problem }) => !learner && (problem === 'leaderless' || problem === 'electing'),
   ).length;
   if (leaderless === 0 || healthyVoters !== 0) return `${healthyVoters} of ${voters} healthy, ${needed} needed`;
