@@ -114,8 +114,8 @@ it.each<Partial<ConversionReport>>([
 
 it('warns that a downgrade becomes impossible, and about a pinned older talosctl', () => {
   expect(conversionWarningLines(shown)).toEqual([
-    '! Before a machine goes back to Talos 1.13, apply its old configuration: after a rollback it would never respond again.',
-    '! ../.mise.toml:3 names Talos 1.13: a talosctl of that version does not know the new documents.',
+    'Before a machine goes back to Talos 1.13, apply its old configuration: after a rollback it would never respond again.',
+    '../.mise.toml:3 names Talos 1.13: a talosctl of that version does not know the new documents.',
   ]);
   const [first] = shown.files;
   const known = { ...shown, others: [], files: first ? [{ ...first, moves: first.moves.slice(0, 1) }] : [] };

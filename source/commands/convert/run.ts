@@ -43,6 +43,8 @@ const practiceHintLines = (): readonly string[] => [
   `There, ${keyLabel('compare', 'c')} opens the page of differences, and ${keyLabel('convert', 'D')} converts.`,
 ];
 
+const markAsWarning = (text: string): string => `! ${text}`;
+
 /** Returns the exit code. */
 async function confirmAndWriteFiles(
   { shown, ...conversion }: PreparedConversion,
@@ -51,7 +53,7 @@ async function confirmAndWriteFiles(
   demo: ProgramOptions['demo'],
 ): Promise<number> {
   const copied = await conversion.uncommitted();
-  await print([...conversionWarningLines(shown), ...backupNoticeLines(shown, copied)]);
+  await print([...conversionWarningLines(shown), ...backupNoticeLines(shown, copied)].map(markAsWarning));
   if ((await askOnce(shutdown, [], `${confirmationWord} to write the files, or no to cancel`)) !== confirmationWord) {
     await print(['Nothing was written.']);
     return exitCodes.notHealthy;
@@ -95,7 +97,7 @@ async function showAndConvert(
   const hasChanges = listChangedFiles(shown).length > 0;
   await print(conversionPreviewLines(shown).map(({ text }) => text));
   if (hasChanges && !isDryRun) return confirmAndWriteFiles(conversion, print, shutdown, demo);
-  if (hasChanges) await print(conversionWarningLines(shown));
+  if (hasChanges) await print(conversionWarningLines(shown).map(markAsWarning));
   return getExitCode(shown);
 }
 

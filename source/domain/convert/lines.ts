@@ -83,15 +83,15 @@ export function conversionWarningLines(report: ConversionReport): readonly strin
   return [
     ...(unvalidated.length === 0
       ? []
-      : [`! Nothing was validated for ${formatNameList(unvalidated)}: Talos may refuse the new configuration.`]),
+      : [`Nothing was validated for ${formatNameList(unvalidated)}: Talos may refuse the new configuration.`]),
     ...(minor === null
       ? []
       : [
-          `! Before a machine goes back to Talos ${minor}, apply its old configuration: after a rollback it would never respond again.`,
+          `Before a machine goes back to Talos ${minor}, apply its old configuration: after a rollback it would never respond again.`,
         ]),
     ...report.others.map(
       ({ file, line, minor: own }) =>
-        `! ${file}:${line} names Talos ${own}: a talosctl of that version does not know the new documents.`,
+        `${file}:${line} names Talos ${own}: a talosctl of that version does not know the new documents.`,
     ),
   ];
 }
@@ -99,7 +99,7 @@ export function conversionWarningLines(report: ConversionReport): readonly strin
 /** @param copied - the paths of the files that are backed up */
 export function backupNoticeLines({ folder }: ConversionReport, copied: readonly string[]): readonly string[] {
   const names = copied.map((file) => file.slice(folder.length + 1));
-  return names.length === 0 ? [] : [`! Files with uncommitted changes are backed up: ${names.join(', ')}`];
+  return names.length === 0 ? [] : [`Files with uncommitted changes are backed up: ${names.join(', ')}`];
 }
 
 function explainNothingToConvert(report: ConversionReport): string {

@@ -127,11 +127,9 @@ export function openConversionSource(
         const copied = await opened.uncommitted();
         waiting = { plan: opened, copied };
         // The page may be longer than the screen, so warnings about what cannot be undone come first.
-        const warnings = [
-          ...shown.unread.map((reason) => `! ${reason}`),
-          ...conversionWarningLines(shown),
-          ...backupNoticeLines(shown, copied),
-        ].map((text) => ({ kind: 'warning', text }) as const);
+        const warnings = [...shown.unread, ...conversionWarningLines(shown), ...backupNoticeLines(shown, copied)].map(
+          (text) => ({ kind: 'warning', text }) as const,
+        );
         const lines = [...warnings, ...conversionPreviewLines(shown)];
         store.setState({ conversion: lines.map(({ kind, text }) => ({ kind, text: sanitizeText(text) })) });
         return null;

@@ -167,7 +167,7 @@ function getQuestionDetails(screen: Screen): readonly DetailLine[] | null {
     const tones = { warning: 'warning', heading: 'bold', detail: 'plain' } as const;
     return (state.conversion ?? []).map((line) => ({
       label: null,
-      text: line.kind === 'warning' ? line.text.replace(/^! /, '▲ ') : line.text,
+      text: line.kind === 'warning' ? `▲ ${line.text}` : line.text,
       tone: tones[line.kind],
     }));
   }

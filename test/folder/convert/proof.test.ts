@@ -73,7 +73,7 @@ it('warns that nothing was validated when talosctl is too old, even if it accept
   const unknown = '"KubeletConfig" "v1alpha1": not registered';
   const { shown, moves } = await convertedWith((text) => (text.includes('KubeletConfig') ? unknown : null), ['time']);
   expect(moves).toEqual(['time']);
-  expect(conversionWarningLines(shown)[0]).toMatch(/^! Nothing was validated for .*ryzen/);
+  expect(conversionWarningLines(shown)[0]).toMatch(/^Nothing was validated for .*ryzen/);
 });
 
 it('asks to rewrite a JSON patch, and writes nothing that would break it', async () => {
