@@ -70,7 +70,7 @@ export function buildNodesTableOutput(state: ClusterState, now: number): Command
   };
   const rows = selectNodes(state.nodes).map((node) => {
     const cpu = getLastValue(node.facts.cpu);
-    const { isOld: _, verdict: _verdict, ...cells } = getNodeCells(node, cellContext);
+    const { isOld: _, verdict: _verdict, shortTexts: _short, ...cells } = getNodeCells(node, cellContext);
     return { ...cells, cpu: formatPercentCell(cpu && getCpuPercentSinceBoot(cpu)) };
   });
   const placed = sizeColumnsToContent(rows).map((column) =>

@@ -81,7 +81,7 @@ export interface NodeVerdict extends HealthVerdict {
 export const toNodeVerdict = (symptoms: readonly Symptom[]): NodeVerdict => ({
   health: getWorstSeverity(symptoms),
   reasons: symptoms.map(({ text }) => text),
-  details: symptoms.map(({ key, short, text }) => ({ key, short, text })),
+  details: symptoms.map(({ key, short, clause, text }) => ({ key, short, text, ...(clause && { clause }) })),
   ...(symptoms[0]?.causeLabel && { causeLabel: symptoms[0].causeLabel }),
 });
 

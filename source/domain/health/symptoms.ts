@@ -89,16 +89,19 @@ function listMemberSymptoms(sources: SymptomSources): readonly Draft[] {
   const { etcd, nodes } = sources;
   if (etcd.isPending) return [];
   const severity = assessEtcdInDetail(etcd).health === 'unknown' ? 'unknown' : 'degraded';
-  return listEtcdMemberProblems(etcd).flatMap(({ member: { id, address }, wording, reason: { key } }) => {
-    const isOutdated = etcd.members?.some((one) => one.id === id && one.isOutdated);
-    if (address === null || isOutdated || nodes.get(address)?.own.health !== 'healthy') return [];
-    return {
-      ...createSymptom('member', severity, `etcd ${wording}`),
-      key,
-      address,
-      subject: toNodeSubject(address, sources),
-    };
-  });
+  return listEtcdMemberProblems(etcd).flatMap(
+    ({ member: { id, address }, wording, brief = wording, reason: { key } }) => {
+      const isOutdated = etcd.members?.some((one) => one.id === id && one.isOutdated);
+      if (address === null || isOutdated || nodes.get(address)?.own.health !== 'healthy') return [];
+      return {
+        ...createSymptom('member', severity, `etcd ${wording}`),
+        short: `etcd ${brief}`,
+        key,
+        address,
+        subject: toNodeSubject(address, sources),
+      };
+    },
+  );
 }
 
 export const isSelfReported = ({ origin }: Pick<Symptom, 'origin'>): boolean =>

@@ -20,6 +20,7 @@ import type { NodeLabel } from '../../domain/preflight/answers.ts';
 import type { VerdictLookup } from '../../state/problems.ts';
 import { memoize } from '../../state/selectors.ts';
 import { truncateMiddle } from '../../text/width.ts';
+import type { ColumnName } from './columns.ts';
 
 interface DriftTexts {
   /** The DRIFT cells by address, or null to hide the column. A cell is null while its node is being compared. */
@@ -94,47 +95,53 @@ function contactFailureText({ contact, isInMaintenance }: NodeRecord): string {
   return 'not responding';
 }
 
-/** Returns the health state, or the most severe reason if there is a problem. */
-export function healthText(node: NodeRecord, { health, reasons }: NodeVerdict): string {
-  if (node.contact.failures >= failureThreshold) return contactFailureText(node);
-  // A single failure proves nothing yet.
-  if (node.contact.state === 'failing' && reasons.length === 0) return 'retrying';
-  return shortenReason(reasons) ?? health;
-}
-
 /** A reason longer than this is shortened in the cell. The node's card shows all of it. */
 const maxReasonLength = 24;
 
-function shortenReason([reason]: readonly string[]): string | undefined {
-  if (reason === undefined || reason.length <= maxReasonLength) return reason;
-  const [head = ''] = reason.split(': ', 1);
-  return head.length < reason.length ? head : reason;
+/** Returns the health state, or the most severe reason if there is a problem. */
+export function healthText(node: NodeRecord, { health, details: [reason] }: NodeVerdict): string {
+  if (node.contact.failures >= failureThreshold) return contactFailureText(node);
+  // A single failure proves nothing yet.
+  if (node.contact.state === 'failing' && !reason) return 'retrying';
+  if (!reason) return health;
+  return reason.text.length <= maxReasonLength ? reason.text : (reason.clause ?? reason.short);
 }
 
-function formatLoadedValue<T>(loaded: Loaded<T>, format: (value: T) => string): string {
-  if (isNotAllowed(loaded) && getLastValue(loaded) === null) return 'not allowed';
+interface CellText {
+  readonly text: string;
+  /** For a column that is too narrow for the text. */
+  readonly short: string;
+}
+
+const toCellText = (text: string, short = text): CellText => ({ text, short });
+
+const notAllowedCell = toCellText('not allowed', 'denied');
+
+function formatLoadedValue<T>(loaded: Loaded<T>, format: (value: T) => string | CellText): CellText {
   const value = getLastValue(loaded);
-  return value === null ? unknownCellText : format(value);
+  if (value === null) return isNotAllowed(loaded) ? notAllowedCell : toCellText(unknownCellText);
+  const formatted = format(value);
+  return typeof formatted === 'string' ? toCellText(formatted) : formatted;
 }
 
-function etcdCellText(node: NodeRecord, etcd: EtcdSummary, list: readonly EtcdMember[] | null): string {
+function etcdCellText(node: NodeRecord, etcd: EtcdSummary, list: readonly EtcdMember[] | null): CellText {
   const id = findEtcdMemberId(node, list);
-  if (!id) return unknownCellText;
-  if (isNotAllowed(node.facts.etcdStatus)) return 'not allowed';
+  if (!id) return toCellText(unknownCellText);
+  if (isNotAllowed(node.facts.etcdStatus)) return notAllowedCell;
   const member = etcd.members?.find((candidate) => candidate.id === id);
   // A node remembers its ID after its member was removed.
-  if (list && !list.some((one) => one.id === id)) return unknownCellText;
+  if (list && !list.some((one) => one.id === id)) return toCellText(unknownCellText);
   const label = etcd.leaderId === id ? 'leader' : member?.learner ? 'learner' : 'member';
   const alarm = etcd.alarms?.find((candidate) => candidate.memberId === id);
-  if (alarm) return `${label} ${alarm.alarm}`;
-  return member && !member.healthy ? `${label} ✖` : label;
+  if (alarm) return toCellText(`${label} ${alarm.alarm}`, alarm.alarm);
+  return member && !member.healthy ? toCellText(`${label} ✖`, '✖') : toCellText(label);
 }
 
-function kubernetesCellText(node: NodeRecord): string {
+function kubernetesCellText(node: NodeRecord): CellText {
   return formatLoadedValue(node.facts.kubernetes, (kubernetes) => {
     if (kubernetes === null) return unknownCellText;
     const ready = kubernetes.ready ? 'Ready' : 'NotReady';
-    return kubernetes.cordoned ? `${ready}, cordoned` : ready;
+    return kubernetes.cordoned ? toCellText(`${ready}, cordoned`, 'cordoned') : ready;
   });
 }
 
@@ -161,6 +168,8 @@ export interface NodeCells {
   readonly age: string;
   /** The node's drift from the configuration folder. It is empty if there is no folder. */
   readonly config: string;
+  /** These replace a cell whose column is too narrow for it. */
+  readonly shortTexts: Partial<Readonly<Record<ColumnName, string>>>;
 }
 
 export function formatPercentCell(value: number | null): string {
@@ -179,14 +188,16 @@ interface NodeOnlyCells {
   readonly bootedAt: number | null;
 }
 
+function pickTexts<Name extends string>(cells: Record<Name, CellText>, form: keyof CellText): Record<Name, string> {
+  const entries = Object.entries<CellText>(cells).map(([name, cell]) => [name, cell[form]]);
+  return Object.fromEntries(entries);
+}
+
 /** These cells depend only on the node, so they are rebuilt only when the node changes. */
 const getNodeOnlyCells = memoize((node: NodeRecord): NodeOnlyCells => {
   const { facts, shown } = node;
   const isUp = node.contact.failures < failureThreshold;
-  const cells = {
-    name: getHostname(node) ?? node.remembered?.hostname ?? node.address,
-    address: node.address,
-    role: roleText(getNodeRole(node) ?? getCachedNodeInfo(node)?.role ?? null),
+  const loaded = {
     stage: formatLoadedValue(facts.machineStatus, (status) => status.stage),
     talos: formatLoadedValue(facts.version, (version) => version.talosVersion),
     kubernetesVersion: formatLoadedValue(facts.kubernetesVersion, (version) => version ?? unknownCellText),
@@ -195,9 +206,16 @@ const getNodeOnlyCells = memoize((node: NodeRecord): NodeOnlyCells => {
       return `${up}/${total}`;
     }),
     kubernetes: kubernetesCellText(node),
-    cpu: formatPercentCell(shown.cpuPercent),
     memory: formatLoadedValue(facts.memory, (memory) => formatPercentCell(getMemoryPercent(shown.memory ?? memory))),
     image: formatLoadedValue(facts.extensions, imageCellText),
+  };
+  const cells = {
+    name: getHostname(node) ?? node.remembered?.hostname ?? node.address,
+    address: node.address,
+    role: roleText(getNodeRole(node) ?? getCachedNodeInfo(node)?.role ?? null),
+    cpu: formatPercentCell(shown.cpuPercent),
+    ...pickTexts(loaded, 'text'),
+    shortTexts: pickTexts(loaded, 'short'),
   };
   return { cells, bootedAt: isUp ? parseBootTime(getBootMarker(node)) : null };
 });
@@ -223,7 +241,7 @@ export function getNodeCells(
   { etcd: summary, members, clock, late, configs, getVerdict }: NodeCellsContext,
 ): NodeCells {
   const { cells, bootedAt } = getNodeOnlyCells(node);
-  const etcd = etcdCellText(node, summary, members);
+  const { text: etcd, short: shortEtcd } = etcdCellText(node, summary, members);
   const up = formatUptime(bootedAt, clock) ?? unknownCellText;
   const remembered = getCachedNodeInfo(node);
   const age = late[node.address] ?? (remembered === null ? '' : formatTimeSince(remembered.at, clock));
@@ -234,7 +252,8 @@ export function getNodeCells(
   const verdict = getVerdict(node.address);
   if (isSame && last.isOld === isOld && last.verdict === verdict) return last;
   const health = `${healthGlyphs[verdict.health]} ${healthText(node, verdict)}`;
-  const next = { ...cells, health, verdict, etcd, uptime: up, isOld, age, config };
+  const shortTexts = { ...cells.shortTexts, etcd: shortEtcd };
+  const next = { ...cells, health, verdict, etcd, uptime: up, isOld, age, config, shortTexts };
   cellCache.set(node, next);
   return next;
 }

@@ -124,9 +124,6 @@ function diskCell({ node, meters }: NodeRowInput, width: number): Line {
   return [value, span(` ${filled}`, disk.fullness ? tone : 'dim'), span(rest, 'dim')];
 }
 
-const abbreviateCellText = (text: string, width: number): string =>
-  text.length <= width ? text : text === 'not allowed' ? 'denied' : (text.split(/,? /).at(-1) ?? text);
-
 /** Their last values would make a silent node look alive. */
 const liveColumns: readonly NodeColumn['name'][] = ['services', 'kubernetes'];
 
@@ -143,7 +140,8 @@ function buildCell(input: NodeRowInput, { name, width, align }: NodeColumn, tone
     return cell(`${Math.round(temperature.celsius)}°C`, temperature.heat ? gaugeTones[temperature.heat] : tone);
   }
   const isSecondary = name === 'address' || name === 'role';
-  return cell(name === 'address' ? cells[name] : abbreviateCellText(cells[name], width), isSecondary ? 'dim' : tone);
+  const text = cells[name].length <= width ? cells[name] : (cells.shortTexts[name] ?? cells[name]);
+  return cell(text, isSecondary ? 'dim' : tone);
 }
 
 /** Returns the cells after the name. Adjacent spans of one colour are merged, as many spans slow down scrolling. */

@@ -52,6 +52,13 @@ describe('the image cell', () => {
 });
 
 describe('a row', () => {
+  it('has short texts for narrow columns', () => {
+    const kubernetes = { name: 'ryzen', ready: false, cordoned: true };
+    const cells = cellsOf(homelabNode('ryzen', { kubernetes, services: denied, etcdStatus: denied }));
+    expect(cells.kubernetes).toBe('NotReady, cordoned');
+    expect(cells.shortTexts).toMatchObject({ kubernetes: 'cordoned', services: 'denied', etcd: 'denied' });
+  });
+
   it('shows the stabilized CPU and memory values, not the latest readings', () => {
     const shown = { cpuPercent: 10, memory: { usedBytes: 25, totalBytes: 100 } };
     const memory = { usedBytes: 27, totalBytes: 100 };

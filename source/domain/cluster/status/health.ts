@@ -19,6 +19,8 @@ export interface HealthReason {
   readonly key: string;
   /** The text without its details, e.g. "kubelet failed". */
   readonly short: string;
+  /** The text's first clause, if Talos continues `short` without a break, e.g. "etcd waiting for time sync". */
+  readonly clause?: string;
   readonly text: string;
 }
 
@@ -33,6 +35,9 @@ export const createHealthReason = (key: string, short: string, details: string |
   short,
   text: details === null ? short : `${short}: ${details}`,
 });
+
+/** Talos joins the links of an error with colons. */
+const getFirstClause = (error: string): string => error.split(': ', 1).join('');
 
 const healthSeverityOrder: readonly Health[] = ['healthy', 'unknown', 'degraded', 'unhealthy'];
 
@@ -104,8 +109,9 @@ function toServiceReason(listed: TalosService): HealthReason {
   const short = `${id} ${state === 'Running' ? 'not healthy' : formatServiceState(service)}`;
   // Talos repeats the state in the message: "Waiting for file …", "Failed to run pre stage: …".
   const lastEvent = formatLastEvent(service);
-  if (lastEvent.startsWith(`${state} `)) return { key, short, text: `${short}${lastEvent.slice(state.length)}` };
-  return createHealthReason(key, short, lastEvent || null);
+  if (!lastEvent.startsWith(`${state} `)) return createHealthReason(key, short, lastEvent || null);
+  const rest = lastEvent.slice(state.length);
+  return { key, short, clause: short + getFirstClause(rest), text: short + rest };
 }
 
 /** Returns e.g. "kubelet failed: exit code 1" for a service that is not up. */
@@ -152,7 +158,7 @@ function toSymptomReason(symptom: NodeSymptom): HealthReason {
     case 'condition': {
       const { name, reason } = symptom;
       const own = createHealthReason(`condition ${name}`, name, reason);
-      return reason.startsWith(`${name} `) ? { ...own, text: reason } : own;
+      return reason.startsWith(`${name} `) ? { ...own, clause: getFirstClause(reason), text: reason } : own;
     }
     case 'clock':
       return createHealthReason(symptom.kind, `clock ${symptom.offset}`);

@@ -41,6 +41,8 @@ export interface EtcdMemberProblem extends Pick<DoctorFinding, 'name' | 'next' |
   readonly name: 'etcd-alarm' | 'etcd-join' | 'etcd-member';
   /** This text follows the member's name, e.g. "is not responding". For an alarm it is e.g. "alarm NOSPACE". */
   readonly wording: string;
+  /** The first link of etcd's chain of errors. */
+  readonly brief?: string;
 }
 
 export const buildAlarmProblem = (alarm: string, address: string | null): EtcdMemberProblem => ({
@@ -63,7 +65,8 @@ export const learnerProblem: EtcdMemberProblem = {
  */
 export function buildUnhealthyProblem(reason: string | null, hasStatus: boolean, remove?: string): EtcdMemberProblem {
   const wording = (reason ?? 'is not healthy').replace(/^etcdserver: no/, 'sees no');
-  const problem = { name: 'etcd-member', wording } as const;
+  const [brief = wording] = wording.split(': ', 1);
+  const problem = { name: 'etcd-member', wording, brief } as const;
   if (hasStatus) {
     return { ...problem, next: catchUpRemedy };
   }
