@@ -71,8 +71,8 @@ function optionalPart(kind: HeaderPart['kind'], side: HeaderSide, text: string |
   return [short === undefined ? { kind, side, text } : { kind, side, text, short }];
 }
 
-export function upgradeHeaderPart(progressText: string): HeaderPart {
-  return { kind: 'upgrade', side: 'right', text: progressText, short: progressText.split(':')[0] ?? progressText };
+export function upgradeHeaderPart(text: string, short: string): HeaderPart {
+  return { kind: 'upgrade', side: 'right', text, short };
 }
 
 /** Shows an action that is running, or finished but still open. */
@@ -127,14 +127,16 @@ function limitedRolesText(roles: readonly string[] | null): string | null {
   return roles.length > 0 ? roles.join(', ') : 'no role';
 }
 
-function listPlaceParts(state: ClusterState): readonly HeaderPart[] {
+/** @param endpointLabel - the word before the endpoint's address */
+function listPlaceParts(state: ClusterState, endpointLabel = 'via'): readonly HeaderPart[] {
   const count = state.nodes.ids.length;
   const name = getLastValue(state.clusterName) ?? state.context;
   const loss = selectLinkLoss(state);
   // After a loss, the notice gives the age on every page.
   const late = loss ? null : selectClusterDataAge(state);
   const expiry = describeExpiry(state.certificateNotAfter, state.clock);
-  const endpoint = state.endpoint && `via ${state.endpoint}${selectIsVirtualEndpoint(state) ? ' (virtual)' : ''}`;
+  const endpoint =
+    state.endpoint && `${endpointLabel} ${state.endpoint}${selectIsVirtualEndpoint(state) ? ' (virtual)' : ''}`;
   const { jump } = state;
 
   return [
@@ -161,14 +163,12 @@ export function headerTexts(state: ClusterState): readonly string[] {
 
 /** The jump host follows the cluster's name, also while it is lost. Row 2 reports the loss. */
 function buildHeaderParts(state: ClusterState): readonly HeaderPart[] {
-  const place = listPlaceParts(state);
   const host = state.jump?.destination;
+  const place = listPlaceParts(state, host ? 'endpoint' : 'via');
   const shown = place.flatMap((part): readonly HeaderPart[] => {
-    const { kind, text } = part;
+    const { kind } = part;
     if (kind === 'nodes' || kind === 'jump host' || (kind === 'link lost' && state.linkOutage)) return [];
-    if (!host) return [part];
-    if (kind === 'endpoint') return [{ ...part, text: text.replace('via', 'endpoint') }];
-    if (kind !== 'name') return [part];
+    if (!host || kind !== 'name') return [part];
     const short = `via ${truncate(host.slice(host.indexOf('@') + 1), minNameWidth)}`;
     const latency = place.find((one) => one.kind === 'jump host')?.latency ?? '';
     return [part, { kind: 'jump host', side: 'left', text: `via ${host}`, short, latency }];

@@ -20,19 +20,34 @@ function describeStatus({ state }: RunProgress): string {
   return `${getCurrentStep(state)?.node.name} · ${phaseLabels[state.phase] ?? state.phase}`;
 }
 
+interface RunHeaderText {
+  readonly text: string;
+  /** For a narrow header. */
+  readonly short: string;
+}
+
+const toHeaderText = (short: string, detail?: string): RunHeaderText => ({
+  text: detail === undefined ? short : `${short}: ${detail}`,
+  short,
+});
+
+function describeEndForHeader(state: RunState, noun: string): RunHeaderText {
+  if (state.finalProblems?.length) return toHeaderText(`${noun} ended with problems`);
+  if (state.outcome !== 'complete') return toHeaderText(`${noun} ended early`);
+  return toHeaderText(`${noun} ended`, isRunComplete(state) ? 'complete' : `${getRunUnit(state.plan.nodes)}s skipped`);
+}
+
 /** Returns e.g. "upgrade 2/3: intel · waiting for confirmation" for other pages' headers, or null without a run. */
-export function describeRunForHeader(view: RunView): string | null {
+export function describeRunForHeader(view: RunView): RunHeaderText | null {
   const run = getRunProgress(view);
-  if (!run) return view.kind === 'theirs' ? 'another talos-tui has a run' : null;
+  if (!run) return view.kind === 'theirs' ? toHeaderText('another talos-tui has a run') : null;
   const { state } = run;
   const noun = getActionNoun(state.plan.task.kind, state.plan);
-  if (state.phase === 'ended') {
-    if (state.finalProblems?.length) return `${noun} ended with problems`;
-    const isCutShort = state.outcome === 'complete' && !isRunComplete(state);
-    return `${noun} ended: ${isCutShort ? `${getRunUnit(state.plan.nodes)}s skipped` : (state.outcome ?? '')}`;
-  }
-  if (isInFinalCheck(state)) return `${noun}: final check`;
-  return `${noun} ${Math.min(state.at + 1, state.plan.nodes.length)}/${state.plan.nodes.length}: ${getRunOverview(run).stop?.brief ?? describeStatus(run)}`;
+  if (state.phase === 'ended') return describeEndForHeader(state, noun);
+  if (isInFinalCheck(state)) return toHeaderText(noun, 'final check');
+  const total = state.plan.nodes.length;
+  const status = getRunOverview(run).stop?.brief ?? describeStatus(run);
+  return toHeaderText(`${noun} ${Math.min(state.at + 1, total)}/${total}`, status);
 }
 
 /** Lists the untouched nodes in a single line, and every other unfinished node with its result. */

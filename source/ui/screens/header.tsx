@@ -47,7 +47,8 @@ export interface HeaderProps {
 export function Header({ columns, screen }: HeaderProps): ReactElement {
   const content = useCluster(selectHeader);
   const isOpen = useView(isWizardOpen);
-  const run = useRunText(screen.upgrade.run, describeRunForHeader);
+  const runText = useRunText(screen.upgrade.run, (view) => describeRunForHeader(view)?.text ?? null);
+  const shortRunText = useRunText(screen.upgrade.run, (view) => describeRunForHeader(view)?.short ?? null);
   const marked = useView((view) => view.marked.length);
   const isActionOpen = useView((view) => view.pages.at(-1) === 'action');
   const { subscribe, getState } = screen.sources.actions;
@@ -56,7 +57,7 @@ export function Header({ columns, screen }: HeaderProps): ReactElement {
   const parts = [
     ...(screen.faults === null ? [] : [practiceHeaderPart(practiceBadgeText)]),
     ...(marked === 0 ? [] : markedCountParts(marked)),
-    ...(isOpen || run === null ? [] : [upgradeHeaderPart(run)]),
+    ...(isOpen || runText === null ? [] : [upgradeHeaderPart(runText, shortRunText ?? runText)]),
     ...(isActionOpen || action === null ? [] : [actionHeaderPart(action)]),
     ...content.parts,
   ];

@@ -429,7 +429,7 @@ describe('the run', () => {
     await type(app, 'abort\r');
     expect(getFocus(app.screen.view.getState())).toBe('report');
     await app.press('q');
-    expect(header(app)).toContain('upgrade ended: aborted');
+    expect(header(app)).toContain('upgrade ended early');
   });
 });
 
